@@ -98,3 +98,22 @@ test("retries never repeat or reorder a producer's records", () => {
     }),
   );
 });
+
+test("the records of a producer's last batches are not kept", () => {
+  const states = new ProducerStates();
+  const stored = { ...batch(0, 1), bytes: new Uint8Array(100) };
+  states.appended(stored);
+  expect(states.batches).toEqual([batch(0, 1)]);
+});
+
+test("of very many producers the one that wrote longest ago is forgotten, also after a rebuild", () => {
+  const before = new ProducerStates();
+  const of = (producerId: number, sequence = 0) => ({ ...batch(sequence, 1), producerId });
+  for (let id = 0; id < 10_000; id++) before.appended(of(id));
+  before.appended(of(0, 1));
+  const states = new ProducerStates();
+  states.rebuild(before.batches);
+  states.appended(of(10_000));
+  const kinds = [0, 1, 2].map((id) => states.check(of(id)).kind);
+  expect(kinds).toEqual(["duplicate", "next", "duplicate"]);
+});

@@ -30,6 +30,11 @@ export type SequenceCheck =
 
 /** The number of requests that a producer may have in flight, as in Kafka (KIP-98, KAFKA-5494). */
 const BATCHES_KEPT = 5;
+/**
+ * Each start of a client is another producer, so those that wrote longest ago are forgotten. Kafka goes by time
+ * (producer.id.expiration.ms), on which the members of a Raft group would not agree.
+ */
+const PRODUCERS_KEPT = 10_000;
 const SEQUENCE_END = 2 ** 31;
 
 const NO_BATCHES: readonly SequencedBatch[] = [];
@@ -47,7 +52,13 @@ const FENCED: SequenceCheck = { kind: "refused", errorCode: ErrorCode.INVALID_PR
  * be appended between `check` and the append of the checked batch.
  */
 export class ProducerStates {
+  /** The producer that wrote last stands last. */
   readonly #states = new Map<number, ProducerState>();
+
+  /** All that `rebuild` needs to make the same state. */
+  get batches(): readonly SequencedBatch[] {
+    return [...this.#states.values()].flatMap(({ batches }) => batches);
+  }
 
   /** Whether the batch continues its producer's sequence (Kafka: ProducerAppendInfo). */
   check(batch: Omit<SequencedBatch, "baseOffset" | "lastOffset">): SequenceCheck {
@@ -73,8 +84,10 @@ export class ProducerStates {
     if (producerId < 0) return;
     const state = this.#states.get(producerId);
     const isSameEpoch = state?.epoch === producerEpoch;
-    const batches = isSameEpoch ? [...state.batches, batch].slice(-BATCHES_KEPT) : [batch];
-    this.#states.set(producerId, { epoch: producerEpoch, batches });
+    const batches = [...(isSameEpoch ? state.batches : []), sequencedPart(batch)];
+    this.#states.delete(producerId);
+    this.#states.set(producerId, { epoch: producerEpoch, batches: batches.slice(-BATCHES_KEPT) });
+    if (this.#states.size > PRODUCERS_KEPT) this.#states.delete(this.#states.keys().next().value!);
   }
 
   /** Whether a retry or the next batch of its producer is recognized by this one. */
@@ -83,11 +96,17 @@ export class ProducerStates {
     return batches.some((kept) => kept.baseOffset === baseOffset);
   }
 
-  /** The log was truncated: derives the state anew from the remaining batches. */
+  /** Derives the state anew: from what a truncation has left, or from a snapshot. */
   rebuild(batches: Iterable<SequencedBatch>): void {
     this.#states.clear();
     for (const batch of batches) this.appended(batch);
   }
+}
+
+/** Without whatever else the batch has, so that its records do not stay in memory. */
+export function sequencedPart(batch: SequencedBatch): SequencedBatch {
+  const { producerId, producerEpoch, baseSequence, recordCount, baseOffset, lastOffset } = batch;
+  return { producerId, producerEpoch, baseSequence, recordCount, baseOffset, lastOffset };
 }
 
 /** Sequence numbers wrap around after 2^31 - 1. */

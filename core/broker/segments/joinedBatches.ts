@@ -1,4 +1,5 @@
 import { offset } from "../../base/ids.ts";
+import { sequencedPart } from "../replicas/producerStates.ts";
 import type { SequencedBatch } from "../replicas/producerStates.ts";
 import type { ReplicaLog, StoredBatch } from "../replicas/replicaLog.ts";
 
@@ -52,11 +53,11 @@ function lastOfProducers(batches: readonly StoredBatch[]): readonly SequencedBat
   const counts = new Map<number, number>();
   const kept: SequencedBatch[] = [];
   for (const batch of batches.flatMap((one) => one.producerBatches ?? [one]).toReversed()) {
-    const { producerId, producerEpoch, baseSequence, recordCount, baseOffset, lastOffset } = batch;
+    const { producerId } = batch;
     const count = counts.get(producerId) ?? 0;
     if (producerId < 0 || count === PRODUCER_BATCHES_KEPT) continue;
     counts.set(producerId, count + 1);
-    kept.push({ producerId, producerEpoch, baseSequence, recordCount, baseOffset, lastOffset });
+    kept.push(sequencedPart(batch));
   }
   return kept.toReversed();
 }
