@@ -1,10 +1,11 @@
-import { assert } from "../../base/assert.ts";
+import { offset } from "../../base/ids.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
 import type { Message, Snapshot } from "../../raft/index.ts";
 import { FIRST_OFFSET } from "../replicas/replicaLog.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
 import type { SegmentReader } from "../segments/segmentReader.ts";
 import { decodePartitionSnapshot, encodePartitionSnapshot } from "../storage/partitionSnapshot.ts";
+import { lackedBatches, snapshotOfLog } from "./logSnapshot.ts";
 import { SegmentsCopy } from "./segmentsCopy.ts";
 
 /** Raft asks again with each heartbeat. */
@@ -37,19 +38,22 @@ export class MemberSnapshots {
    * again.
    */
   forMember({ metadata, data }: Snapshot, to: NodeId): Snapshot | "snapshotTemporarilyUnavailable" {
-    const { segmentsEnd, batches } = decodePartitionSnapshot(data);
+    const { segmentsEnd, producers, batches } = decodePartitionSnapshot(data);
     const memberEnd = this.#memberEnds.get(to) ?? FIRST_OFFSET;
     if (memberEnd >= segmentsEnd) return { metadata, data };
+    const from = offset(Math.max(memberEnd, this.#log.firstOffset));
     let copy = this.#copies.get(to);
     // After a restart a member may know less than before.
-    if (copy === undefined || copy.from > memberEnd) {
-      copy = new SegmentsCopy(this.#log, this.#reader, memberEnd);
+    if (copy === undefined || copy.from > from || copy.isOvertaken) {
+      copy = new SegmentsCopy(this.#log, this.#reader, from);
       this.#copies.set(to, copy);
     }
     const flushed = copy.upTo(segmentsEnd);
     if (flushed === null) return "snapshotTemporarilyUnavailable";
     this.#copies.delete(to);
-    return { metadata, data: encodePartitionSnapshot(copy.from, ...flushed, batches) };
+    // Where the member's next records were deleted, its log begins anew.
+    const reliesOn = copy.from > memberEnd ? FIRST_OFFSET : copy.from;
+    return { metadata, data: encodePartitionSnapshot(reliesOn, producers, [...flushed, batches]) };
   }
 
   /** Drops what was read for members that no longer ask for it. */
@@ -66,19 +70,12 @@ export class MemberSnapshots {
   received(message: Message): Message | null {
     if (message.snapshot === null) return message;
     const { metadata, data } = message.snapshot;
-    const { segmentsEnd: from, batches } = decodePartitionSnapshot(data);
-    const { flushedEndOffset, logEndOffset } = this.#log;
-    if (from > logEndOffset) return null;
-    if (from <= flushedEndOffset) return message;
-    const held = heldBatches(this.#log, flushedEndOffset, from);
-    const kept = encodePartitionSnapshot(flushedEndOffset, held, batches);
-    return { ...message, snapshot: { metadata, data: kept } };
+    const { segmentsEnd, producers, batches } = decodePartitionSnapshot(data);
+    const log = this.#log;
+    if (segmentsEnd > log.logEndOffset) return null;
+    const lacked = lackedBatches(log, batches);
+    const beginsAnew = lacked[0] !== undefined && lacked[0].baseOffset > log.logEndOffset;
+    if (beginsAnew) return message;
+    return { ...message, snapshot: { metadata, data: snapshotOfLog(log, producers, lacked) } };
   }
-}
-
-/** Batches that are not flushed, which are always in memory. */
-export function heldBatches(log: ReplicaLog, from: Offset, end: Offset): Uint8Array {
-  const read = log.read(from, end, Number.POSITIVE_INFINITY);
-  if (read.kind !== "bytes") assert(false, `${log.key}: what is not flushed is in memory`);
-  return read.bytes;
 }

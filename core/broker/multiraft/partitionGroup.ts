@@ -1,6 +1,6 @@
 import { NO_BYTES } from "../../base/bytes.ts";
-import { leaderEpoch, NO_NODE } from "../../base/ids.ts";
-import type { NodeId, Term } from "../../base/ids.ts";
+import { leaderEpoch, NO_INDEX, NO_NODE } from "../../base/ids.ts";
+import type { Index, NodeId, Term } from "../../base/ids.ts";
 import type { ClusterMetadata, PartitionKey, PartitionMetadata } from "../../metadata/index.ts";
 import type { ConfChangeSingle, RawNode } from "../../raft/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
@@ -8,6 +8,7 @@ import type { CurrentLeader } from "../../wire/index.ts";
 import type { OpenReady } from "../consensus/openReady.ts";
 import type { ReadyLoop } from "../consensus/readyLoop.ts";
 import type { Snapshots } from "../consensus/snapshots.ts";
+import { decodePartitionSnapshot } from "../storage/partitionSnapshot.ts";
 import { memberId, nodeOfMember } from "./memberId.ts";
 import type { MemberSnapshots } from "./memberSnapshots.ts";
 import type { PartitionState, RaftProposal } from "./partitionState.ts";
@@ -42,6 +43,8 @@ export class PartitionGroup {
   #changedAtUs = Number.NEGATIVE_INFINITY;
   #leader: NodeId = NO_NODE;
   #term: Term;
+  /** Of the snapshot by which segments were last released. */
+  #releasedIndex: Index = NO_INDEX;
 
   constructor(
     metadata: PartitionMetadata,
@@ -71,6 +74,25 @@ export class PartitionGroup {
 
   get isReadable(): boolean {
     return this.loop.isActiveLeader;
+  }
+
+  /** Raft has taken a snapshot of the leader, which the partition's log does not reflect yet. */
+  get isRestoring(): boolean {
+    return this.raft.firstIndex > this.state.appliedIndex + 1;
+  }
+
+  /** Lets segments of deleted records go that the snapshot does not need, and takes one that needs fewer. */
+  releaseSegments(): void {
+    const { log } = this.state;
+    if (log.logStartOffset === log.firstOffset || this.isRestoring) return;
+    const { metadata, data } = this.loop.storage.snapshot();
+    if (metadata.index > this.#releasedIndex) {
+      this.#releasedIndex = metadata.index;
+      const { segmentsEnd, producers } = decodePartitionSnapshot(data);
+      if (producers !== null) log.snapshotSegmentsEnd = segmentsEnd;
+    }
+    const { snapshotSegmentsEnd: end, logStartOffset, flushedEndOffset } = log;
+    if (end <= logStartOffset && end < flushedEndOffset) this.snapshots.take();
   }
 
   /** The new leader, or null if it has not changed since the last call. */

@@ -2,14 +2,14 @@ import { assert } from "../../base/assert.ts";
 import { leaderEpoch as asLeaderEpoch, NO_INDEX, NO_TERM, offset } from "../../base/ids.ts";
 import type { Index, Offset, Term } from "../../base/ids.ts";
 import type { Entry, Snapshot } from "../../raft/index.ts";
-import { ErrorCode, readBatchHeader, rewriteBatchOffsets, splitBatches } from "../../wire/index.ts";
+import { ErrorCode, readBatchHeader, rewriteBatchOffsets } from "../../wire/index.ts";
 import type { BatchHeader } from "../../wire/index.ts";
 import type { StateMachine } from "../consensus/stateMachine.ts";
 import type { Outbox } from "../outbox.ts";
-import { storedBatch } from "../replicas/replicaLog.ts";
+import { FIRST_OFFSET, storedBatch } from "../replicas/replicaLog.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
-import { decodePartitionSnapshot, encodePartitionSnapshot } from "../storage/partitionSnapshot.ts";
-import { heldBatches } from "./memberSnapshots.ts";
+import { decodePartitionSnapshot } from "../storage/partitionSnapshot.ts";
+import { lackedBatches, snapshotOfLog } from "./logSnapshot.ts";
 
 /** A batch that was proposed to the partition's Raft group. */
 export interface RaftProposal {
@@ -30,7 +30,7 @@ export interface RaftProposal {
  * twice is stored once.
  */
 export class PartitionState implements StateMachine {
-  readonly #log: ReplicaLog;
+  readonly log: ReplicaLog;
   readonly #out: Outbox;
   readonly #sequenceOf: (index: Index) => number;
   #appliedIndex: Index = NO_INDEX;
@@ -47,7 +47,7 @@ export class PartitionState implements StateMachine {
    * `sequenceOf` returns the sequence of an entry's WAL record.
    */
   constructor(log: ReplicaLog, out: Outbox, sequenceOf: (index: Index) => number) {
-    this.#log = log;
+    this.log = log;
     this.#out = out;
     this.#sequenceOf = sequenceOf;
   }
@@ -62,7 +62,7 @@ export class PartitionState implements StateMachine {
 
   /** The first WAL record that is needed for a batch that is not in a segment yet. */
   get neededSequence(): number {
-    return this.#log.neededSequence;
+    return this.log.neededSequence;
   }
 
   /**
@@ -70,7 +70,7 @@ export class PartitionState implements StateMachine {
    * as large as the batches since the last one.
    */
   get isSnapshotSmall(): boolean {
-    return 2 * this.#log.flushableBytes <= this.#newBytes;
+    return 2 * this.log.flushableBytes <= this.#newBytes;
   }
 
   apply(entry: Entry): void {
@@ -79,8 +79,8 @@ export class PartitionState implements StateMachine {
     // section 8).
     if (entry.data.length === 0) return;
     const header = readBatchHeader(entry.data);
-    if (header === null) assert(false, `${this.#log.key}: entry ${entry.index} is no batch`);
-    const check = this.#log.producers.check(header);
+    if (header === null) assert(false, `${this.log.key}: entry ${entry.index} is no batch`);
+    const check = this.log.producers.check(header);
     switch (check.kind) {
       case "refused":
         this.#decided(entry, check.errorCode, -1);
@@ -96,7 +96,7 @@ export class PartitionState implements StateMachine {
 
   skip({ index, term }: Entry): void {
     if (index !== this.#appliedIndex + 1) {
-      assert(false, `${this.#log.key}: entry ${index} was applied after ${this.#appliedIndex}`);
+      assert(false, `${this.log.key}: entry ${index} was applied after ${this.#appliedIndex}`);
     }
     this.#appliedIndex = index;
     this.#appliedTerm = term;
@@ -104,31 +104,29 @@ export class PartitionState implements StateMachine {
 
   /** Encodes a `PartitionSnapshot` for this node's own disk. */
   encode(): Uint8Array {
-    const { flushedEndOffset, logEndOffset } = this.#log;
     this.#newBytes = 0;
-    return encodePartitionSnapshot(
-      flushedEndOffset,
-      heldBatches(this.#log, flushedEndOffset, logEndOffset),
-    );
+    return snapshotOfLog(this.log, this.log.producers.batches);
   }
 
   /**
    * Installs a newer snapshot. The log already matches its beginning (Raft's State Machine Safety),
-   * so only the missing batches are appended.
+   * so only the missing batches are appended. If the first of them were deleted, it begins anew.
    */
   restore({ metadata, data }: Snapshot): void {
-    const log = this.#log;
+    const { log } = this;
     assert(metadata.index > this.#appliedIndex, "a snapshot is newer than the applied state");
     this.#appliedIndex = metadata.index;
     this.#appliedTerm = metadata.term;
-    const { segmentsEnd, batches } = decodePartitionSnapshot(data);
+    const { segmentsEnd, producers, batches } = decodePartitionSnapshot(data);
     assert(segmentsEnd <= log.logEndOffset, `${log.key}: the snapshot continues the segments`);
-    const split = splitBatches(batches);
-    if (!split.ok) assert(false, `${log.key}: snapshot ${metadata.index}: ${split.message}`);
-    for (const bytes of split.batches) {
-      const header = readBatchHeader(bytes)!;
-      if (header.baseOffset >= log.logEndOffset) log.append(storedBatch(header, bytes));
+    const lacked = lackedBatches(log, batches);
+    if (lacked[0] !== undefined && lacked[0].baseOffset > log.logEndOffset) {
+      // The snapshot is durable and relies on no segment, so they can go at once.
+      log.truncate(FIRST_OFFSET, true);
+      log.beginAt(lacked[0].baseOffset);
     }
+    for (const batch of lacked) log.append(batch);
+    if (producers !== null) log.producers.rebuild(producers);
     this.#raiseHighWatermark();
   }
 
@@ -150,7 +148,7 @@ export class PartitionState implements StateMachine {
    * mode.
    */
   #append(entry: Entry, header: BatchHeader): void {
-    const log = this.#log;
+    const { log } = this;
     const baseOffset = log.logEndOffset;
     const lastOffset = offset(baseOffset + header.recordCount - 1);
     const leaderEpoch = asLeaderEpoch(entry.term);
@@ -169,7 +167,7 @@ export class PartitionState implements StateMachine {
   }
 
   #raiseHighWatermark(): void {
-    const log = this.#log;
+    const { log } = this;
     log.makeDurable(Number.POSITIVE_INFINITY);
     const { highWatermark: from, logEndOffset: to } = log;
     if (!log.raiseHighWatermark(to) || !this.#out.wantsEvents) return;
@@ -182,7 +180,7 @@ export class PartitionState implements StateMachine {
   #decided({ index, term }: Entry, errorCode: ErrorCode, baseOffset: number): void {
     const proposal = this.#proposals[0];
     if (proposal?.index !== index) return;
-    if (proposal.term !== term) assert(false, `${this.#log.key}: a leader's log was replaced`);
+    if (proposal.term !== term) assert(false, `${this.log.key}: a leader's log was replaced`);
     proposal.errorCode = errorCode;
     proposal.baseOffset = baseOffset;
     this.#proposals.shift();
@@ -190,7 +188,7 @@ export class PartitionState implements StateMachine {
 
   #emitDuplicate(producerId: number, baseOffset: Offset): void {
     if (!this.#out.wantsEvents) return;
-    const { topic, partition } = this.#log;
+    const { topic, partition } = this.log;
     this.#out.event({ kind: "duplicateFound", topic, partition, producerId, baseOffset });
   }
 }

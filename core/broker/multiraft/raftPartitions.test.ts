@@ -492,7 +492,11 @@ describe("a node that lags behind", () => {
   test("ignores a snapshot that continues more than it has", () => {
     const sent = sentToThird(withTopic(config), (sent) => {
       const { metadata, data } = sent.message.snapshot!;
-      const later = encodePartitionSnapshot(offset(30), decodePartitionSnapshot(data).batches);
+      const later = encodePartitionSnapshot(
+        offset(30),
+        [],
+        [decodePartitionSnapshot(data).batches],
+      );
       return { ...sent, message: { ...sent.message, snapshot: { metadata, data: later } } };
     });
     expect(sent.length).toBeGreaterThan(1);

@@ -205,6 +205,7 @@ export class RaftPartitions {
       const { loop, raft } = group;
       group.snapshots.tick();
       group.memberSnapshots.tick();
+      group.releaseSegments();
       loop.tick();
       if (group.campaignTicks > 0) this.#campaignAgain(group);
       if (!group.areMembersCurrent && group.isReadable) {
@@ -223,6 +224,8 @@ export class RaftPartitions {
     if (group === undefined) return;
     const sender = memberId(from, generation);
     group.memberSnapshots.memberLogEnds(sender, logEndOffset);
+    // It would rely on segments that the one before may remove; the leader sends it again.
+    if (peerMessage.message.snapshot !== null && group.isRestoring) return;
     const message = group.memberSnapshots.received(peerMessage.message);
     if (message === null) return;
     const isSame = sender === from && message.to === this.#self;

@@ -24,6 +24,11 @@ export class SegmentsCopy {
     this.#end = from;
   }
 
+  /** The segment that it would read next was deleted. */
+  get isOvertaken(): boolean {
+    return this.#end < this.#log.firstOffset;
+  }
+
   /** All batches before `end`, up to which the log is flushed; null while the disk is read. */
   upTo(end: Offset): readonly Uint8Array[] | null {
     this.idleTicks = 0;

@@ -159,7 +159,8 @@ export class FlushedPart {
     const last = this.#files.at(-1);
     if (last === undefined) return null;
     const { file, baseOffset, endOffset, headerBytes, sizeBytes } = last;
-    const isOfUse = baseOffset < endOffset || (baseOffset === this.endOffset && sizeBytes === 0);
+    const isNext = baseOffset === (this.#files.at(-2)?.endOffset ?? this.#log.firstOffset);
+    const isOfUse = baseOffset < endOffset || (isNext && sizeBytes === 0);
     if (this.#isDiscarded || !isOfUse) return { kind: "remove", file };
     if (sizeBytes === 0) return null;
     const usedBytes = headerBytes + this.#log.bytesBetween(baseOffset, endOffset);
@@ -190,8 +191,13 @@ export class FlushedPart {
 
   /** The file was created; null if the disk was full. */
   begun(file: Omit<PartitionFile, "endOffset" | "sizeBytes"> | null): void {
-    if (file === null) this.#emptyFor = Number.POSITIVE_INFINITY;
-    else this.#files = [...this.#files, { ...file, endOffset: this.endOffset, sizeBytes: 0 }];
+    if (file === null) {
+      this.#emptyFor = Number.POSITIVE_INFINITY;
+      return;
+    }
+    // Meanwhile the log may have been truncated, or have begun anew further on.
+    const endOffset = Math.min(this.endOffset, file.baseOffset) as Offset;
+    this.#files = [...this.#files, { ...file, endOffset, sizeBytes: 0 }];
   }
 
   /** A write of `sizeBytes` to the last file is in flight; its last batch ends before `endOffset`. */

@@ -120,6 +120,8 @@ export class ReplicaLog {
   readonly key: PartitionKey;
   /** The number of the Raft group that replicates the log; 0 in mode "isr". */
   group = 0;
+  /** The segment that ends here, and those behind it, are needed by the snapshot of that group. */
+  snapshotSegmentsEnd = FIRST_OFFSET;
   /** The first offset that clients can read: the metadata say which records were deleted. */
   logStartOffset = FIRST_OFFSET;
   /** A segment is closed at this size (segment.bytes), or at that of the broker if it is smaller. */

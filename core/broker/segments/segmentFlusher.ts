@@ -55,9 +55,9 @@ export interface FlusherParts {
  *   before it are removed.
  * - Deletion is a truncation to 0, and its files are removed first. A new log of the same name has
  *   nothing to flush before that truncation is durable.
- * The log of a Raft group is truncated only when it is deleted. Until its batches are flushed, they
- * are entries of the group in the WAL or part of its snapshot (`PartitionSnapshot`). Its deletion
- * is the record that drops the group.
+ * The log of a Raft group is truncated only when it is deleted, or begins anew with a durable snapshot.
+ * Until its batches are flushed, they are entries of the group in the WAL or part of its snapshot
+ * (`PartitionSnapshot`). Its deletion is the record that drops the group.
  */
 export class SegmentFlusher implements DiskUser {
   readonly #parts: FlusherParts;
@@ -372,9 +372,10 @@ function flushBytesOf(
  * How many of the first files hold only deleted records. One file with batches is kept, so that the end
  * of the log stays known.
  */
-function deletedFiles({ flushed, group, logStartOffset }: ReplicaLog): number {
-  if (group > 0) return 0;
+function deletedFiles(log: ReplicaLog): number {
+  const { flushed, group, logStartOffset, snapshotSegmentsEnd } = log;
+  const neededFrom = group > 0 ? Math.min(logStartOffset, snapshotSegmentsEnd - 1) : logStartOffset;
   const isKept = ({ baseOffset, endOffset }: PartitionFile): boolean =>
-    baseOffset <= logStartOffset && baseOffset < endOffset;
+    baseOffset <= neededFrom && baseOffset < endOffset;
   return Math.max(0, flushed.files.findLastIndex(isKept));
 }

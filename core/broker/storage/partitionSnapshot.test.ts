@@ -2,11 +2,28 @@ import { expect, test } from "vitest";
 import { offset } from "../../base/ids.ts";
 import { decodePartitionSnapshot, encodePartitionSnapshot } from "./partitionSnapshot.ts";
 
-test("a partition snapshot has the end of the segments, followed by batches", () => {
-  const data = encodePartitionSnapshot(offset(258), Uint8Array.of(7), Uint8Array.of(8, 9));
+test("a partition snapshot of version 1 has the end of the segments, followed by batches", () => {
+  const data = encodePartitionSnapshot(offset(258), null, [Uint8Array.of(7), Uint8Array.of(8, 9)]);
   expect([...data]).toEqual([2, 1, 0, 0, 0, 0, 0, 0, 7, 8, 9]);
   const { segmentsEnd, batches } = decodePartitionSnapshot(data);
   expect([segmentsEnd, [...batches]]).toEqual([258, [7, 8, 9]]);
+});
+
+test("one of version 2 begins with the last batches of producers", () => {
+  const place = { baseOffset: offset(6), lastOffset: offset(7), recordCount: 2 };
+  const producers = [{ producerId: 3, producerEpoch: 4, baseSequence: 5, ...place }];
+  const batches = Uint8Array.of(9);
+  const data = encodePartitionSnapshot(offset(258), producers, [batches]);
+  const golden =
+    "feffffffffffffff 01000000 0300000000000000 0400 05000000 0600000000000000 02000000 0201000000000000 09";
+  expect(Buffer.from(data).toString("hex")).toBe(golden.replaceAll(" ", ""));
+  expect(decodePartitionSnapshot(data)).toEqual({ segmentsEnd: 258, producers, batches });
+});
+
+test("a snapshot may have more batches than a function can have arguments", () => {
+  const batches = Array.from<Uint8Array>({ length: 500_000 }).fill(Uint8Array.of(1));
+  const data = encodePartitionSnapshot(offset(0), [], batches);
+  expect(decodePartitionSnapshot(data).batches).toHaveLength(500_000);
 });
 
 test("a truncated partition snapshot is refused", () => {

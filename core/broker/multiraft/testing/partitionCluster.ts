@@ -372,6 +372,7 @@ export class PartitionCluster {
       log = new ReplicaLog(metadata.topic, metadata.partition, topicId);
       logs.set(key, log);
     }
+    log.startAt(metadata.logStartOffset ?? offset(0));
     partitions.changed(metadata, log);
   }
 

@@ -1,0 +1,22 @@
+import { expect, test } from "vitest";
+import { offset } from "../../base/ids.ts";
+import { FlushedPart } from "./flushedPart.ts";
+
+test.each([5, 10, 20])(
+  "a file is removed that was created while the log began anew at %i",
+  (at) => {
+    const log = { firstOffset: offset(0), bytesBetween: () => 90, sequenceAt: () => 0 };
+    const flushed = new FlushedPart(log);
+    const first = { file: "first", baseOffset: offset(0), endOffset: offset(10) };
+    flushed.recover([{ ...first, headerBytes: 10, sizeBytes: 100 }], offset(10));
+    flushed.willBegin();
+    flushed.cut(offset(0));
+    log.firstOffset = offset(at);
+    flushed.begun({ file: "second", baseOffset: offset(10), headerBytes: 10 });
+    for (const file of ["second", "first"]) {
+      expect(flushed.nextCut()).toEqual({ kind: "remove", file });
+      flushed.carriedOut({ kind: "remove", file });
+    }
+    expect(flushed.endOffset).toBe(at);
+  },
+);
