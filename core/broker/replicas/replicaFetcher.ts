@@ -1,4 +1,5 @@
 import { assert } from "../../base/assert.ts";
+import { copyBytes } from "../../base/bytes.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import { ErrorCode, NO_TOPIC_ID, readBatchHeader, splitBatches } from "../../wire/index.ts";
@@ -157,7 +158,8 @@ export class ReplicaFetcher {
   /** Appends the leader's batches unchanged: they already have their offsets and leader epochs. */
   #append(log: ReplicaLog, records: Uint8Array): void {
     if (records.length === 0) return;
-    const split = splitBatches(records);
+    // A view would keep the whole response in memory, with the records of all other partitions.
+    const split = splitBatches(log.staysInMemory ? copyBytes(records) : records);
     assert(split.ok, "a leader sends whole batches");
     for (const bytes of split.batches) {
       const header = readBatchHeader(bytes);

@@ -292,8 +292,9 @@ export class ReplicaLog {
     this.#droppedCount = this.#batchAt(heldFrom);
     // Compaction may have joined the last one that was dropped with those behind it.
     if ((batches[this.#droppedCount]?.baseOffset ?? heldFrom) < heldFrom) this.#droppedCount++;
-    this.#positions.length = 1;
-    for (const { sizeBytes } of batches) this.#positions.push(this.#positions.at(-1)! + sizeBytes);
+    const positions = this.#positions;
+    positions.length = at + 1;
+    for (const { sizeBytes } of batches.slice(at)) positions.push(positions.at(-1)! + sizeBytes);
   }
 
   /**

@@ -34,3 +34,15 @@ test("a few entries stand for all batches that are no longer in memory, and each
   expect(read.length).toBeLessThan(4_000);
   expect(node.read(0, offset(11), 1).length).toBeGreaterThan(3_000);
 });
+
+test("many small batches are joined before they add up to much", () => {
+  const node = new ReplicasUnderTest({ ...SIZES, partitionFlushBytes: 1 });
+  for (let at = 0; at < 500; at++) node.append(0, 1, 1);
+  node.settle();
+  node.commit(0, 1);
+  node.tick();
+  node.settle();
+  node.tick();
+  expect(node.log(0).batches.length).toBeLessThan(150);
+  node.readAll();
+});

@@ -7,6 +7,8 @@ import type { ReplicaLog, StoredBatch } from "../replicas/replicaLog.ts";
 const JOINED_BYTES_MAX = 65_536;
 /** Fewer bytes would make small entries. */
 const JOINED_AT_ONCE_BYTES = 16 * JOINED_BYTES_MAX;
+/** So many small batches are joined sooner, or each partition would have thousands of entries. */
+const JOINED_AT_ONCE_COUNT = 400;
 /** Of each producer in an entry, as `ProducerStates` needs them. */
 const PRODUCER_BATCHES_KEPT = 5;
 
@@ -75,7 +77,8 @@ export function joinFlushed(log: ReplicaLog): void {
   const from = dropped[0]?.baseOffset;
   if (from === undefined) return;
   const end = offset(dropped.at(-1)!.lastOffset + 1);
-  if (log.bytesBetween(from, end) < JOINED_AT_ONCE_BYTES) return;
+  const isLittle = log.bytesBetween(from, end) < JOINED_AT_ONCE_BYTES;
+  if (isLittle && dropped.length < JOINED_AT_ONCE_COUNT) return;
   const files = flushed.files.filter(({ endOffset }) => endOffset > from);
   const joined = files.flatMap(({ baseOffset, endOffset }) =>
     runsOf(

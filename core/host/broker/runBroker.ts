@@ -162,6 +162,8 @@ class BrokerHost implements RunningBroker {
       logRetentionCheckIntervalMs: RETENTION_CHECK_INTERVAL_MS,
       queuedRequestBytesMax: QUEUED_REQUEST_BYTES_MAX,
       unwrittenBytesMax: UNWRITTEN_BYTES_MAX,
+      // The system caches what is in segments, and knows how much memory there is for all partitions together.
+      partitionMemoryBytes: 0,
       joinBatches: joinFlushed,
       segmentIndexes: joinedSegmentIndexes,
       ...config,
