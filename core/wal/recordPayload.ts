@@ -33,6 +33,11 @@ const FIELDS: { readonly [Kind in Exclude<WalRecordKind, "entry">]: FieldsOf<Kin
   openReplica: { topic: "text", partition: "i32", topicId: "text" },
 };
 
+/** Listing them for each record would take longer than writing it. */
+const FIELD_LISTS = new Map(
+  Object.entries(FIELDS).map(([kind, fields]) => [kind, Object.entries<FieldType>(fields)]),
+);
+
 const ENTRY_TYPES: readonly WalEntryType[] = [
   "EntryNormal",
   "EntryConfChange",
@@ -53,7 +58,7 @@ export function writePayload(writer: ByteWriter, record: WalRecord): number {
   if (record.kind === "entry") writeEntry(writer, record);
   else {
     const values = record as unknown as Readonly<Record<string, never>>;
-    for (const [name, type] of Object.entries<FieldType>(FIELDS[record.kind])) {
+    for (const [name, type] of FIELD_LISTS.get(record.kind)!) {
       writeField(writer, type, values[name]!);
       if (type === "bytes") bytesEnd = writer.size;
     }
@@ -118,7 +123,7 @@ function readFields(
   group: number,
 ): WalRecord | null {
   const record: Record<string, unknown> = { kind };
-  for (const [name, type] of Object.entries<FieldType>(FIELDS[kind])) {
+  for (const [name, type] of FIELD_LISTS.get(kind)!) {
     let value: unknown = group;
     if (type === "text") value = utf8Decode(reader.bytes(reader.u16()));
     else if (type === "bytes") value = reader.bytes(reader.u32());

@@ -288,18 +288,20 @@ const INT64: Codec = {
 const UUID: Codec = {
   bytesMin: 16,
   read: (reader) => {
-    const hex = hexWord(reader) + hexWord(reader) + hexWord(reader) + hexWord(reader);
+    const words = [reader.u32(), reader.u32(), reader.u32(), reader.u32()];
     // One string for all that have none.
-    return hex === NO_TOPIC_ID ? NO_TOPIC_ID : hex;
+    return words.every((word) => word === 0) ? NO_TOPIC_ID : words.map(hexWord).join("");
   },
   write: (writer, value: string) => {
     if (value.length !== 32) assert(false, `${value} is not 32 hex digits`);
-    for (let at = 0; at < 32; at += 8) writer.u32(Number.parseInt(value.slice(at, at + 8), 16));
+    for (let at = 0; at < 32; at += 8) {
+      writer.u32(value === NO_TOPIC_ID ? 0 : Number.parseInt(value.slice(at, at + 8), 16));
+    }
   },
 };
 
-function hexWord(reader: FrameReader): string {
-  return reader.u32().toString(16).padStart(8, "0");
+function hexWord(word: number): string {
+  return word.toString(16).padStart(8, "0");
 }
 
 /** Lengths and counts: -1 is null; compact ones are one more, without a sign. */
