@@ -88,6 +88,11 @@ export interface BrokerConfig {
    * they cut off what it lacks. Default: once its disk has them.
    */
   readonly syncTogether?: boolean;
+  /**
+   * A follower names all its partitions once in `fetchMaxWaitMs`, and in between only those in which something goes
+   * on, so that the others cost little. Default: every fetch names all.
+   */
+  readonly partialFetches?: boolean;
   /** A proposal without effect is proposed again after this long. Default: 1,000,000. */
   readonly proposalRetryUs: number;
   /** A log segment is closed when it reaches this size (log.segment.bytes). Default: 16 MiB. */

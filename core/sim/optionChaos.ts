@@ -31,6 +31,7 @@ function randomOptions(seed: number): Partial<RunOptions> {
     rackAwareReplicaSelector: chance.below(4) > 0,
     forwardProduce: chance.below(2) === 0,
     syncTogether: seed % 2 === 0,
+    partialFetches: seed % 3 > 0,
     // Short enough that consumers ask the leader again which replica to read from.
     metadataMaxAgeUs: chance.between(1, 8) * 1_000_000,
     ...(chance.below(6) === 0 ? { standalone: true, nodeCount: 1 } : {}),

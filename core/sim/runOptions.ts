@@ -104,6 +104,8 @@ export interface RunOptions {
    * them.
    */
   readonly syncTogether?: boolean;
+  /** Followers leave idle partitions out of most fetches, as on brokers with files. Default false. */
+  readonly partialFetches?: boolean;
   /** See `BrokerConfig`: a broker does not read on from clients that send too fast. Default: it always does. */
   readonly queuedRequestBytesMax?: number;
   readonly unwrittenBytesMax?: number;

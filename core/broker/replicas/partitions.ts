@@ -84,6 +84,15 @@ export class Partitions {
     return this.#followed;
   }
 
+  /** Undefined unless this broker fetches the partition. */
+  followedOf(key: PartitionKey): FollowedPartition | undefined {
+    const metadata = this.#known.get(key);
+    const log = this.logs.get(key);
+    if (!this.#isCaughtUp || log === undefined || metadata?.group !== 0) return undefined;
+    const hasOtherLeader = metadata.leader !== this.#self && metadata.leader !== NO_NODE;
+    return hasOtherLeader ? { metadata, log } : undefined;
+  }
+
   /**
    * Partitions that this broker led before it restarted, and that still have no other leader. It no
    * longer knows which ISR changes it had proposed, nor its high watermark, so it asks for a new

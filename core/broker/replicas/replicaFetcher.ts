@@ -2,6 +2,7 @@ import { assert } from "../../base/assert.ts";
 import { copyBytes } from "../../base/bytes.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
+import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import { ErrorCode, NO_TOPIC_ID, readBatchHeader, splitBatches } from "../../wire/index.ts";
 import type { FetchPartition, FetchPartitionResponse, FetchResponse } from "../../wire/index.ts";
 import type { PartitionsContext } from "../context.ts";
@@ -13,6 +14,8 @@ import type { ReplicaLog } from "./replicaLog.ts";
 interface SentFetch {
   readonly correlationId: number;
   readonly partitions: readonly FetchPartition[];
+  /** How many were followed, named or not. */
+  readonly followedCount: number;
 }
 
 /** The fetches of a follower from one leader. */
@@ -24,10 +27,17 @@ interface LeaderFetch {
   sentCount: number;
   /** When the fetch in flight times out, or when the back-off ends. */
   untilUs: number;
+  /** When a fetch has to name all partitions again. */
+  fullAtUs: number;
+  /** The partitions in which something goes on, each with the `sentCount` from which on it is idle. */
+  readonly active: Map<PartitionKey, number>;
 }
 
 /** So many timeouts may pass before a response: a round trip can be longer than one. */
 const SENT_KEPT = 32;
+
+/** A partition is idle after so many fetches without news. Its next records then take one more round trip. */
+const ACTIVE_FETCHES = 8;
 
 /** The limit for a whole response (replica.fetch.response.max.bytes). */
 const FETCH_RESPONSE_BYTES_MAX = 10_485_760;
@@ -36,6 +46,9 @@ const FETCH_RESPONSE_BYTES_MAX = 10_485_760;
  * Fetches from the leaders of followed partitions. There is one fetch in flight for each leader,
  * for all of its partitions. A fetch offset acknowledges everything below it, so the next fetch
  * waits until the records of the last one are durable.
+ *
+ * A partial fetch leaves idle partitions out, and the leader says which of them have records. Unlike with Kafka's fetch
+ * sessions (KIP-227) the leader remembers nothing, so that lost and repeated messages need no care.
  */
 export class ReplicaFetcher {
   readonly #context: PartitionsContext;
@@ -69,6 +82,10 @@ export class ReplicaFetcher {
     fetch.untilUs = this.#context.clock.nowUs;
     for (const [at, received] of response.partitions.entries()) {
       const requested = answered.partitions[at];
+      if (requested === undefined || hasNews(received)) {
+        const key = partitionKey(received.topic, received.partition);
+        fetch.active.set(key, fetch.sentCount + ACTIVE_FETCHES);
+      }
       if (requested === undefined || !isSamePartition(received, requested)) continue;
       const followed = this.#stillFollowed(leader, requested);
       if (followed === null) continue;
@@ -86,9 +103,12 @@ export class ReplicaFetcher {
     replicaEpoch: number,
   ): void {
     const { config, clock, out } = this.#context;
+    const active = this.#activeOnly(leader, fetch);
+    const named = active ?? followed;
+    if (active === null) fetch.fullAtUs = clock.nowUs + config.fetchMaxWaitMs * 1_000;
     // Another partition comes first each time: those at the end may find no room in the response.
-    const first = fetch.sentCount++ % followed.length;
-    const inTurn = [...followed.slice(first), ...followed.slice(0, first)];
+    const first = fetch.sentCount++ % named.length;
+    const inTurn = [...named.slice(first), ...named.slice(0, first)];
     const partitions = inTurn.map(({ metadata, log }): FetchPartition => {
       return {
         topic: log.topic,
@@ -104,14 +124,32 @@ export class ReplicaFetcher {
       api: "fetch",
       replicaId: config.id,
       replicaEpoch,
-      maxWaitMs: config.fetchMaxWaitMs,
+      maxWaitMs: Math.ceil((fetch.fullAtUs - clock.nowUs) / 1_000),
       minBytes: 1,
       maxBytes: FETCH_RESPONSE_BYTES_MAX,
       partitions,
+      ...(named.length < followed.length && { isPartial: true }),
     });
-    fetch.sent = [...fetch.sent.slice(1 - SENT_KEPT), { correlationId, partitions }];
+    const sent = { correlationId, partitions, followedCount: followed.length };
+    fetch.sent = [...fetch.sent.slice(1 - SENT_KEPT), sent];
     fetch.isInFlight = true;
     fetch.untilUs = clock.nowUs + config.fetchTimeoutUs;
+  }
+
+  /** The partitions that a partial fetch names; null if the next one has to name all. */
+  #activeOnly(leader: NodeId, fetch: LeaderFetch): readonly FollowedPartition[] | null {
+    const { config, clock, partitions } = this.#context;
+    const { active, sent, sentCount, fullAtUs } = fetch;
+    let isEnough = config.partialFetches === true && clock.nowUs < fullAtUs && sent.length === 0;
+    const named: FollowedPartition[] = [];
+    for (const [key, idleAt] of active) {
+      const one = partitions.followedOf(key);
+      if (sentCount >= idleAt) active.delete(key);
+      else if (one?.metadata.leader === leader) named.push(one);
+      // The leader knows newer metadata, and would answer every partial fetch at once.
+      else isEnough = false;
+    }
+    return isEnough && named.length > 0 ? named : null;
   }
 
   /** The request or its response was lost, or takes longer, or the leader is down. */
@@ -182,16 +220,23 @@ export class ReplicaFetcher {
   /** Null if the leader, its epoch or the log has changed since the fetch was sent. */
   #stillFollowed(leader: NodeId, requested: FetchPartition): FollowedPartition | null {
     const key = partitionKey(requested.topic, requested.partition);
-    const followed = this.#context.partitions.followed.get(leader);
-    const one = followed?.find(({ log }) => log.key === key);
-    if (one?.metadata.leaderEpoch !== requested.currentLeaderEpoch) return null;
+    const one = this.#context.partitions.followedOf(key);
+    if (one?.metadata.leader !== leader) return null;
+    if (one.metadata.leaderEpoch !== requested.currentLeaderEpoch) return null;
     return one.log.logEndOffset === requested.fetchOffset ? one : null;
   }
 
   #fetchOf(leader: NodeId): LeaderFetch {
     let fetch = this.#fetches.get(leader);
     if (fetch === undefined) {
-      fetch = { sent: [], isInFlight: false, sentCount: 0, untilUs: 0 };
+      fetch = {
+        sent: [],
+        isInFlight: false,
+        sentCount: 0,
+        untilUs: 0,
+        fullAtUs: 0,
+        active: new Map(),
+      };
       this.#fetches.set(leader, fetch);
     }
     return fetch;
@@ -201,7 +246,11 @@ export class ReplicaFetcher {
 /** When a partition goes, the leader answers at once, so only those that come need to be counted. */
 function isMoreThanAsked(followed: readonly FollowedPartition[], { sent }: LeaderFetch): boolean {
   const last = sent.at(-1);
-  return last !== undefined && followed.length > last.partitions.length;
+  return last !== undefined && followed.length > last.followedCount;
+}
+
+function hasNews({ errorCode, divergingEpoch, records }: FetchPartitionResponse): boolean {
+  return records.length > 0 || errorCode !== ErrorCode.NONE || divergingEpoch !== null;
 }
 
 function isDurable({ log }: FollowedPartition): boolean {

@@ -139,8 +139,7 @@ export class ReplicaLog {
   readonly #batches: StoredBatch[] = [];
   /** The position of each batch in bytes, followed by the end of the last one. */
   readonly #positions: number[] = [0];
-  /** Where the log begins while it is empty. */
-  #emptyAt = FIRST_OFFSET;
+  #logEndOffset = FIRST_OFFSET;
   /** The start offset of each leader epoch, oldest first (Kafka's leader epoch cache). */
   readonly #epochs: EpochStart[] = [];
   #droppedCount = 0;
@@ -166,13 +165,12 @@ export class ReplicaLog {
 
   /** The first offset that is stored: deleted records keep their space until a whole segment can go. */
   get firstOffset(): Offset {
-    return this.#batches[0]?.baseOffset ?? this.#emptyAt;
+    return this.#batches[0]?.baseOffset ?? this.#logEndOffset;
   }
 
   /** The offset of the next record (Kafka: LEO). */
   get logEndOffset(): Offset {
-    const last = this.#batches.at(-1);
-    return last === undefined ? this.#emptyAt : offset(last.lastOffset + 1);
+    return this.#logEndOffset;
   }
 
   /** Everything below this offset survives a crash of this node. */
@@ -212,7 +210,7 @@ export class ReplicaLog {
   /** An empty log begins here. Everything before was deleted. */
   beginAt(at: Offset): void {
     assert(this.#batches.length === 0, `${this.key}: only an empty log begins elsewhere`);
-    this.#emptyAt = this.#durableEndOffset = this.#highWatermark = at;
+    this.#logEndOffset = this.#durableEndOffset = this.#highWatermark = at;
     this.startAt(this.logStartOffset);
   }
 
@@ -224,6 +222,7 @@ export class ReplicaLog {
     if (leaderEpoch < lastEpoch) this.#fail("leader epochs never decrease");
     this.#positions.push(this.#sizeBytes + batch.sizeBytes);
     this.#batches.push(batch);
+    this.#logEndOffset = offset(lastOffset + 1);
     if (leaderEpoch !== lastEpoch) {
       this.#epochs.push({ epoch: leaderEpoch, startOffset: baseOffset });
     }
@@ -268,7 +267,7 @@ export class ReplicaLog {
     const batches = this.#batches;
     batches.length = this.#batchAt(to);
     this.#positions.length = batches.length + 1;
-    this.#emptyAt = FIRST_OFFSET;
+    this.#logEndOffset = offset((batches.at(-1)?.lastOffset ?? -1) + 1);
     this.#droppedCount = Math.min(this.#droppedCount, batches.length);
     const end = this.logEndOffset;
     this.flushed.cut(end);
@@ -439,6 +438,7 @@ export class ReplicaLog {
   #batchAt(at: number): number {
     let low = 0;
     let high = this.#batches.length;
+    if (at >= this.#logEndOffset) return high;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (this.#batches[middle]!.lastOffset < at) low = middle + 1;

@@ -1,6 +1,7 @@
 import { leaderEpoch, offset } from "../../base/ids.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
-import { topicOfId } from "../../metadata/index.ts";
+import { partitionKey, topicOfId } from "../../metadata/index.ts";
+import type { ClusterMetadata } from "../../metadata/index.ts";
 import { ErrorCode, NO_TOPIC_ID } from "../../wire/index.ts";
 import type { FetchPartition, FetchPartitionResponse, FetchRequest } from "../../wire/index.ts";
 import { connectionOf } from "../outbox.ts";
@@ -11,7 +12,7 @@ import type { EpochEnd, ReplicaLog } from "../replicas/replicaLog.ts";
 import type { ReadTicket, SegmentReader } from "../segments/segmentReader.ts";
 import { endpointsOf } from "./endpoints.ts";
 import { currentLeaderOf, explainLeadership, lookUpLeadership } from "./leadership.ts";
-import { followedLogOf, ledLogFor } from "./ledLog.ts";
+import { ledLogFor } from "./ledLog.ts";
 import { preferredReadReplica } from "./replicaSelector.ts";
 import type { ServingContext } from "./servingContext.ts";
 
@@ -52,6 +53,13 @@ type FetchState =
       readonly led: LedPartition | null;
     };
 
+/** With what was last found for it: most steps of a broker change nothing of that. */
+interface WaitingFetch extends PendingFetch {
+  states: readonly FetchState[];
+  /** By which they were found. */
+  metadata: ClusterMetadata;
+}
+
 const NOT_YET: FetchState = { kind: "notYet" };
 
 /** Handles the fetches of consumers and followers, which are the same request in Kafka. */
@@ -59,7 +67,7 @@ export class Fetch {
   readonly #context: ServingContext;
   readonly #isr: IsrKeeper;
   readonly #reader: SegmentReader;
-  #pending: PendingFetch[] = [];
+  #pending: WaitingFetch[] = [];
 
   constructor(context: ServingContext, isr: IsrKeeper, reader: SegmentReader) {
     this.#context = context;
@@ -118,8 +126,8 @@ export class Fetch {
    */
   #checkFollowed(requested: FetchPartition): FetchState {
     const { topic, partition, fetchOffset } = requested;
-    const log = followedLogOf(this.#context, topic, partition);
-    if (log === null) return refused(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    const log = this.#context.partitions.followedOf(partitionKey(topic, partition))?.log;
+    if (log === undefined) return refused(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     if (fetchOffset < log.logStartOffset || fetchOffset > log.logEndOffset) {
       return refused(ErrorCode.OFFSET_OUT_OF_RANGE);
     }
@@ -133,15 +141,13 @@ export class Fetch {
     if (origin.kind === "client" && requested.replicaId !== -1)
       return this.#respondUnauthorized(origin, requested);
     const request = this.#withTopics(requested);
-    if (request.replicaId !== -1) this.#updateFollower(request.replicaId, request);
-    const deadlineUs = this.#context.clock.nowUs + request.maxWaitMs * 1000;
-    const pending = {
-      origin,
-      request,
-      rack: this.#rackOf(origin, request),
-      deadlineUs,
-      tickets: null,
-    };
+    const { clock, state } = this.#context;
+    const rack = this.#rackOf(origin, request);
+    const states = request.partitions.map((one) => this.#check(request.replicaId, rack, one));
+    const deadlineUs = clock.nowUs + request.maxWaitMs * 1000;
+    const { metadata } = state;
+    const pending = { origin, request, rack, deadlineUs, tickets: null, states, metadata };
+    if (request.replicaId !== -1) this.#updateFollower(request.replicaId, pending);
     if (!this.#tryRespond(pending)) this.#pending.push(pending);
   }
 
@@ -183,7 +189,7 @@ export class Fetch {
 
   #respondUnauthorized(origin: Origin, { partitions }: FetchRequest): void {
     const responses = partitions.map((requested) =>
-      this.#errorResponse(requested, ErrorCode.TOPIC_AUTHORIZATION_FAILED),
+      this.#emptyResponse(requested, ErrorCode.TOPIC_AUTHORIZATION_FAILED),
     );
     const errorCode = ErrorCode.NONE;
     this.#context.out.respond(origin, {
@@ -194,20 +200,50 @@ export class Fetch {
     });
   }
 
-  #updateFollower(replica: NodeId, { partitions, replicaEpoch }: FetchRequest): void {
-    for (const requested of partitions) {
-      const state = this.#check(replica, null, requested);
+  #updateFollower(replica: NodeId, { request, states }: WaitingFetch): void {
+    for (const [at, { fetchOffset }] of request.partitions.entries()) {
+      const state = states[at]!;
       // A diverging log acknowledges nothing (KIP-595).
       if (state.kind !== "readable" || state.led === null) continue;
-      this.#isr.followerFetched(state.led, replica, requested.fetchOffset, replicaEpoch);
+      this.#isr.followerFetched(state.led, replica, fetchOffset, request.replicaEpoch);
     }
   }
 
-  #tryRespond(pending: PendingFetch): boolean {
-    const { origin, request, rack, deadlineUs } = pending;
-    const isOver = this.#context.clock.nowUs >= deadlineUs;
-    const states = request.partitions.map((one) => this.#check(request.replicaId, rack, one));
-    if (!isOver && pending.tickets === null && !hasEnough(request, states)) return false;
+  /** Checks those partitions again for which the result may be another now. */
+  #checkAgain(pending: WaitingFetch): void {
+    const { request, rack } = pending;
+    const { metadata } = this.#context.state;
+    const isSame = metadata === pending.metadata && rack === null;
+    pending.metadata = metadata;
+    pending.states = pending.states.map((state, at) => {
+      const requested = request.partitions[at]!;
+      const isStillAtEnd =
+        state.kind === "readable" &&
+        state.led !== null &&
+        requested.fetchOffset === this.#readableEnd(state.log, request.replicaId);
+      return isSame && isStillAtEnd ? state : this.#check(request.replicaId, rack, requested);
+    });
+  }
+
+  /** The partitions that a follower has left out although it lacks records of them. */
+  #leftOut({ request, states }: WaitingFetch): readonly FetchPartitionResponse[] {
+    const { replicaId, isPartial } = request;
+    if (isPartial !== true || replicaId === -1) return [];
+    const lacking = new Set<ReplicaLog>();
+    for (const { log, followers } of this.#context.partitions.led.values()) {
+      const end = followers.get(replicaId)?.logEndOffset;
+      if (end !== undefined && end < this.#readableEnd(log, replicaId)) lacking.add(log);
+    }
+    for (const state of states) if ("log" in state) lacking.delete(state.log);
+    return [...lacking].map((log) => this.#emptyResponse(log, ErrorCode.NONE));
+  }
+
+  #tryRespond(pending: WaitingFetch): boolean {
+    this.#checkAgain(pending);
+    const { origin, request, states, deadlineUs, tickets } = pending;
+    const leftOut = this.#leftOut(pending);
+    const isDue = this.#context.clock.nowUs >= deadlineUs || leftOut.length > 0;
+    if (!isDue && tickets === null && !hasEnough(request, states)) return false;
     let bytesLeft = request.maxBytes;
     let isWaiting = false;
     const partitions: FetchPartitionResponse[] = [];
@@ -232,7 +268,7 @@ export class Fetch {
     this.#context.out.respond(origin, {
       api: "fetch",
       errorCode: ErrorCode.NONE,
-      partitions,
+      partitions: partitions.concat(leftOut),
       nodeEndpoints,
     });
     return true;
@@ -289,10 +325,10 @@ export class Fetch {
   ): FetchPartitionResponse {
     if (state.kind === "refused") {
       const { errorCode, logStartOffset } = state;
-      return { ...this.#errorResponse(requested, errorCode), logStartOffset };
+      return { ...this.#emptyResponse(requested, errorCode), logStartOffset };
     }
     if (state.kind === "notYet") {
-      return this.#errorResponse(requested, ErrorCode.OFFSET_NOT_AVAILABLE);
+      return this.#emptyResponse(requested, ErrorCode.OFFSET_NOT_AVAILABLE);
     }
     const { topic, topicId, partition } = requested;
     const { log } = state;
@@ -311,8 +347,8 @@ export class Fetch {
     };
   }
 
-  #errorResponse(
-    { topic, topicId, partition }: FetchPartition,
+  #emptyResponse(
+    { topic, topicId, partition }: Pick<FetchPartition, "topic" | "topicId" | "partition">,
     errorCode: ErrorCode,
   ): FetchPartitionResponse {
     const leadership = lookUpLeadership(this.#context.leadershipSources, topic, partition);

@@ -47,15 +47,3 @@ export function ledLogFor(
   const { log, isHighWatermarkKnown } = led;
   return { log, leaderEpoch, led, isHighWatermarkKnown };
 }
-
-/** The log of a partition that this broker fetches from its leader; null if it does not. */
-export function followedLogOf(
-  { state, partitions }: ServingContext,
-  topic: string,
-  partition: number,
-): ReplicaLog | null {
-  const key = partitionKey(topic, partition);
-  const leader = state.metadata.partitions.get(key)?.leader;
-  const followed = leader === undefined ? undefined : partitions.followed.get(leader);
-  return followed?.find(({ log }) => log.key === key)?.log ?? null;
-}

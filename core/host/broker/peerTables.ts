@@ -37,7 +37,7 @@ export const PEER_APIS: Readonly<Record<string, PeerApi>> = {
   join: { request: join.fields, response: errorOnly.fields },
   ...Object.fromEntries(
     Object.entries({
-      fetch,
+      fetch: { ...fetch, request: { fields: { ...fetch.request.fields, isPartial: bool } } },
       produce,
       createTopics,
       createPartitions,

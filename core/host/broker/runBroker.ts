@@ -158,6 +158,7 @@ class BrokerHost implements RunningBroker {
       ...DEFAULT_BROKER_CONFIG,
       ...PROMPT_FOLLOWERS,
       syncTogether: true,
+      partialFetches: true,
       decodeBatch: decodeCompressedBatch,
       logRetentionCheckIntervalMs: RETENTION_CHECK_INTERVAL_MS,
       queuedRequestBytesMax: QUEUED_REQUEST_BYTES_MAX,

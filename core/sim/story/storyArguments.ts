@@ -62,6 +62,7 @@ const KNOWN_OPTIONS = {
   logRetentionCheckIntervalMs: 0,
   indexSegments: false,
   syncTogether: false,
+  partialFetches: false,
   queuedRequestBytesMax: 0,
   unwrittenBytesMax: 0,
 };

@@ -30,6 +30,11 @@ export interface FetchRequest {
   readonly partitions: readonly FetchPartition[];
   /** The rack of the consumer (KIP-392); empty or absent: none, or one of the versions before 11. */
   readonly rackId?: string;
+  /**
+   * Not in Kafka's frames. The follower has left partitions out: those of which it lacks records are to be named at the
+   * end of the response, without the records.
+   */
+  readonly isPartial?: boolean;
 }
 export interface FetchPartition {
   /** Empty when `topicId` is given instead (from version 13). */
@@ -73,7 +78,7 @@ export interface FetchPartitionResponse {
 /** By name up to version 12, by id from 13 on (KIP-516). */
 const topic = { topic: until(12, string), topicId: since(13, uuid) };
 
-export const fetch: Api<FetchRequest, FetchResponse> = {
+export const fetch: Api<Omit<FetchRequest, "isPartial">, FetchResponse> = {
   key: 1,
   minVersion: 4,
   maxVersion: 17,

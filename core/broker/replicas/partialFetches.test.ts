@@ -1,0 +1,71 @@
+import { expect, test } from "vitest";
+import { ErrorCode } from "../../wire/index.ts";
+import type { FetchRequest } from "../../wire/index.ts";
+import { produceAnswer, TestCluster, topicRequest } from "../testing/testCluster.ts";
+
+/** Node 1 leads every third of the partitions; `fetches` are those that node 2 sends to it. */
+function withPartitions() {
+  const cluster = new TestCluster(3, { partialFetches: true });
+  cluster.boot();
+  cluster.createTopic("orders", 60, 3, 2);
+  cluster.run(1_000_000);
+  const fetches: FetchRequest[] = [];
+  cluster.onOutput = (node, output) => {
+    if (node !== 2 || output.kind !== "send" || output.to !== 1) return;
+    const { message } = output;
+    if (message.kind === "request" && message.request.api === "fetch")
+      fetches.push(message.request);
+  };
+  return { cluster, fetches };
+}
+
+/** Returns how long it took. */
+function produce(cluster: TestCluster, partition: number): number {
+  const sentUs = cluster.nowUs;
+  const asked = cluster.produce(1, "orders", partition, "a", -1);
+  cluster.runUntil(() => asked.response !== null);
+  expect(produceAnswer(asked).errorCode).toBe(ErrorCode.NONE);
+  return asked.atUs - sentUs;
+}
+
+test("most fetches name only the partition that gets records", () => {
+  const { cluster, fetches } = withPartitions();
+  produce(cluster, 3);
+  for (let count = 0; count < 100; count++) produce(cluster, 0);
+  expect(fetches.filter(({ partitions }) => partitions.length === 1).length).toBeGreaterThan(85);
+});
+
+test("a record of an idle partition takes one more round trip", () => {
+  const { cluster } = withPartitions();
+  produce(cluster, 0);
+  const activeUs = produce(cluster, 0);
+  for (let partition = 3; partition < 60; partition += 3) {
+    expect(produce(cluster, partition)).toBeLessThanOrEqual(activeUs + 2 * cluster.latencyUs);
+  }
+});
+
+test("followers do not seem to lag in partitions that they leave out", () => {
+  const { cluster } = withPartitions();
+  const progress = [...cluster.broker(1).led.get("orders-3")!.followers.values()];
+  for (let count = 0; count < 30; count++) {
+    produce(cluster, 0);
+    cluster.run(count * 20_000);
+    for (const { caughtUpAtUs } of progress)
+      expect(cluster.nowUs - caughtUpAtUs).toBeLessThan(650_000);
+  }
+});
+
+test("a follower that does not know a partition yet does not ask without a pause", () => {
+  const { cluster, fetches } = withPartitions();
+  cluster.fateOf = (_, to, message) =>
+    to === 2 && message.kind === "raft" && message.message.type === "MsgApp" ? "lost" : "arrives";
+  cluster.ask(cluster.controller.id, topicRequest("carts", 3, 3, {}));
+  cluster.run(100_000);
+  const { log } = [...cluster.broker(1).led.values()].find((led) => led.log.topic === "carts")!;
+  cluster.produce(1, "carts", log.partition, "a", 1);
+  for (let count = 0; count < 2; count++) produce(cluster, 0);
+  fetches.length = 0;
+  cluster.run(300_000);
+  expect([log.logEndOffset, cluster.broker(2).replicas.has(log.key)]).toEqual([1, false]);
+  expect(fetches.length).toBeLessThan(3);
+});
