@@ -1,6 +1,6 @@
 import type { ReplicaLog } from "./replicas/replicaLog.ts";
 import type { SegmentIndexes } from "./segments/segmentIndexes.ts";
-import type { NodeId } from "../base/ids.ts";
+import type { NodeId, Offset } from "../base/ids.ts";
 import type { RaftTrace } from "../raft/trace.ts";
 import type { BatchDecoded } from "../wire/index.ts";
 
@@ -193,7 +193,7 @@ export interface BrokerConfig {
    * Remembers less of batches that are no longer in memory, by `ReplicaLog.replace`. Default: an entry for
    * each of them stays.
    */
-  readonly joinBatches?: (log: ReplicaLog) => void;
+  readonly joinBatches?: (log: ReplicaLog, before?: Offset) => void;
   /**
    * Keeps an index of each segment, so that a start need not read what is stored. `segments/segmentIndexes.ts` has
    * two: one for brokers with `joinBatches`, and one for others. Default: a start reads and checks everything.

@@ -67,6 +67,7 @@ export class Compactor {
       replacer: this.#replacer,
       decode: config.decodeBatch ?? decodeRecordBatch,
       replaced: (fromOffset, toOffset, segment) => {
+        config.joinBatches?.(log, toOffset);
         if (!out.wantsEvents) return;
         const { recordsBefore, recordsAfter, bytesBefore, bytesAfter } = segment;
         const counts = { recordsBefore, recordsAfter, bytesBefore, bytesAfter };

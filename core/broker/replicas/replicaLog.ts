@@ -287,13 +287,18 @@ export class ReplicaLog {
     const heldFrom = batches[this.#droppedCount]?.baseOffset ?? this.logEndOffset;
     const at = this.#batchAt(from);
     const kept = by.map((batch) => (batch.baseOffset < heldFrom ? withoutBytes(batch) : batch));
-    batches.splice(at, this.#batchAt(end) - at, ...kept);
+    const moved = kept.concat(batches.slice(this.#batchAt(end)));
+    const positions = this.#positions;
+    batches.length = at;
+    positions.length = at + 1;
+    // A segment may have more batches than `splice` can have arguments.
+    for (const batch of moved) {
+      batches.push(batch);
+      positions.push(positions.at(-1)! + batch.sizeBytes);
+    }
     this.#droppedCount = this.#batchAt(heldFrom);
     // Compaction may have joined the last one that was dropped with those behind it.
     if ((batches[this.#droppedCount]?.baseOffset ?? heldFrom) < heldFrom) this.#droppedCount++;
-    const positions = this.#positions;
-    positions.length = at + 1;
-    for (const { sizeBytes } of batches.slice(at)) positions.push(positions.at(-1)! + sizeBytes);
   }
 
   /**

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { offset } from "../../base/ids.ts";
 import { readBatchHeader } from "../../wire/index.ts";
+import { ReplicaLog, storedBatch, withoutBytes } from "../replicas/replicaLog.ts";
 import { joinFlushed } from "./joinedBatches.ts";
 import { ReplicasUnderTest } from "./testing/replicasUnderTest.ts";
 
@@ -35,14 +36,37 @@ test("a few entries stand for all batches that are no longer in memory, and each
   expect(node.read(0, offset(11), 1).length).toBeGreaterThan(3_000);
 });
 
-test("many small batches are joined before they add up to much", () => {
+test("batches that are flushed one by one are joined, too", () => {
   const node = new ReplicasUnderTest({ ...SIZES, partitionFlushBytes: 1 });
-  for (let at = 0; at < 500; at++) node.append(0, 1, 1);
-  node.settle();
-  node.commit(0, 1);
+  for (let at = 0; at < 50; at++) {
+    node.append(0, 1, 1);
+    node.settle();
+    node.commit(0, 1);
+    node.tick();
+    node.settle();
+  }
   node.tick();
-  node.settle();
-  node.tick();
-  expect(node.log(0).batches.length).toBeLessThan(150);
+  expect(node.log(0).batches).toHaveLength(node.log(0).epochStarts().length);
   node.readAll();
+});
+
+test("so are those of a compacted segment, however many it has", () => {
+  const [count, sizeBytes] = [250_000, 64];
+  const log = new ReplicaLog("orders", 0);
+  const header = readBatchHeader(new Uint8Array(sizeBytes))!;
+  const one = withoutBytes(storedBatch({ ...header, producerId: -1 }, new Uint8Array(sizeBytes)));
+  const batches = Array.from({ length: count + 1 }, (_, at) => {
+    return { ...one, baseOffset: offset(at), lastOffset: offset(at) };
+  });
+  const fileOf = (from: number, end: number) => {
+    const place = { baseOffset: offset(from), endOffset: offset(end) };
+    return { file: `${from}`, ...place, headerBytes: 0, sizeBytes: (end - from) * sizeBytes };
+  };
+  for (const batch of batches) log.append(batch);
+  log.flushed.recover([fileOf(0, count), fileOf(count, count + 1)], log.logEndOffset);
+  joinFlushed(log);
+  log.replace(offset(0), offset(count), batches.slice(0, count));
+  joinFlushed(log, offset(count));
+  expect(log.batches.length).toBeLessThan(300);
+  expect(log.bytesBetween(offset(0), offset(count))).toBe(count * sizeBytes);
 });

@@ -1,14 +1,11 @@
 import { offset } from "../../base/ids.ts";
+import type { Offset } from "../../base/ids.ts";
 import { sequencedPart } from "../replicas/producerStates.ts";
 import type { SequencedBatch } from "../replicas/producerStates.ts";
 import type { ReplicaLog, StoredBatch } from "../replicas/replicaLog.ts";
 
 /** How many bytes of a segment one entry stands for, at most. A read scans so much to find its place. */
 const JOINED_BYTES_MAX = 65_536;
-/** Fewer bytes would make small entries. */
-const JOINED_AT_ONCE_BYTES = 16 * JOINED_BYTES_MAX;
-/** So many small batches are joined sooner, or each partition would have thousands of entries. */
-const JOINED_AT_ONCE_COUNT = 400;
 /** Of each producer in an entry, as `ProducerStates` needs them. */
 const PRODUCER_BATCHES_KEPT = 5;
 
@@ -65,21 +62,21 @@ function lastOfProducers(batches: readonly StoredBatch[]): readonly SequencedBat
 }
 
 /**
- * For `BrokerConfig.joinBatches`: joins the batches of a log that are no longer in memory. The position of
+ * For `BrokerConfig.joinBatches`: joins the last batches before an offset that are no longer in memory. The position of
  * each in its file follows from the sizes before it, so none is joined with one of another file.
  */
-export function joinFlushed(log: ReplicaLog): void {
+export function joinFlushed(log: ReplicaLog, before: Offset = log.logEndOffset): void {
   const { batches, flushed } = log;
-  const past = log.droppedCount;
+  let past = log.droppedCount;
+  while (past > 0 && batches[past - 1]!.baseOffset >= before) past--;
   let first = past;
   while (first > 0 && batches[first - 1]!.producerBatches === undefined) first--;
-  const dropped = batches.slice(first, past);
-  const from = dropped[0]?.baseOffset;
-  if (from === undefined) return;
+  if (first === past) return;
+  // The entry before them may have room.
+  const dropped = batches.slice(Math.max(0, first - 1), past);
+  const from = dropped[0]!.baseOffset;
   const end = offset(dropped.at(-1)!.lastOffset + 1);
-  const isLittle = log.bytesBetween(from, end) < JOINED_AT_ONCE_BYTES;
-  if (isLittle && dropped.length < JOINED_AT_ONCE_COUNT) return;
-  const files = flushed.files.filter(({ endOffset }) => endOffset > from);
+  const files = flushed.files.filter((file) => file.endOffset > from && file.baseOffset < end);
   const joined = files.flatMap(({ baseOffset, endOffset }) =>
     runsOf(
       dropped.filter((batch) => batch.baseOffset >= baseOffset && batch.baseOffset < endOffset),
