@@ -27,7 +27,7 @@ function filled(): ReplicaLog {
 }
 
 /** Returns the segments that were to be replaced, and up to where a checkpoint was saved. */
-function compact(log: ReplicaLog, replace: (file: string) => boolean) {
+function compact(log: ReplicaLog, replace: (file: string) => boolean, stepped = () => {}) {
   const replaced: string[] = [];
   const saved: number[] = [];
   const compaction = new Compaction({
@@ -53,7 +53,10 @@ function compact(log: ReplicaLog, replace: (file: string) => boolean) {
     decode: decodeRecordBatch,
     replaced: () => {},
   });
-  for (let steps = 0; !compaction.step(); steps++) expect(steps).toBeLessThan(100);
+  for (let steps = 0; !compaction.step(); steps++) {
+    expect(steps).toBeLessThan(100);
+    stepped();
+  }
   return { replaced, saved };
 }
 
@@ -75,4 +78,14 @@ test("a truncation ends it", () => {
     return true;
   };
   expect(compact(log, truncate)).toEqual({ replaced: ["0"], saved: [] });
+});
+
+test("it ends when retention removes what it is about to read", () => {
+  const log = filled();
+  const removeFirst = (): void => {
+    if (log.firstOffset > 0) return;
+    log.flushed.beginWith(1, "1.first");
+    log.replace(offset(0), offset(1), []);
+  };
+  expect(compact(log, () => true, removeFirst)).toEqual({ replaced: [], saved: [] });
 });

@@ -72,11 +72,18 @@ export class Compaction {
     return this.#isReplacing;
   }
 
+  /** The disk has brought what the next step needs. */
+  get hasRead(): boolean {
+    return this.#ticket !== null && this.#ticket.result !== "waiting";
+  }
+
   /** Does a little. Returns true once it is over. */
   step(): boolean {
     if (this.#isReplacing) return false;
     // Other records may have taken the place of those that it has seen.
     if (this.#parts.log.flushed.cutSequence !== this.#cutSequence) return true;
+    // What it would read next was deleted.
+    if (this.#at < this.#parts.log.firstOffset) return true;
     if (!this.#isFinding) return this.#rewrite();
     this.#findLatest();
     return false;
@@ -96,7 +103,10 @@ export class Compaction {
     this.#knownTo = this.#at;
     if (this.#at < end && !this.#latest.isFull) return;
     this.#isFinding = false;
-    this.#at = this.#files[0]!.baseOffset;
+    // Retention may have removed the first ones meanwhile, and renamed the next.
+    const { flushed, firstOffset } = this.#parts.log;
+    this.#files = flushed.files.filter(({ baseOffset }) => baseOffset < end);
+    this.#at = firstOffset;
   }
 
   /** Returns true once there is nothing left to rewrite. */

@@ -11,6 +11,9 @@ import { SettledPart } from "./settledPart.ts";
 import type { SegmentReplacer } from "./segmentReplacer.ts";
 import type { TopicCleaning } from "./topicCleaning.ts";
 
+/** So many reads from disk follow each other between two ticks: the rest of the time belongs to clients. */
+const READS_PER_TICK = 4;
+
 /**
  * Compacts the logs of this broker (Kafka: LogCleaner), leader or not: replicas differ in what they still
  * have, but not in the last record of a key.
@@ -21,6 +24,9 @@ export class Compactor {
   readonly #replacer: SegmentReplacer;
   readonly #settled = new WeakMap<ReplicaLog, SettledPart>();
   #current: Compaction | null = null;
+  /** The logs that were checked during it, each with what begins its own. */
+  readonly #waiting = new Map<ReplicaLog, () => void>();
+  #readsLeft = 0;
 
   constructor(context: ServingContext, reader: SegmentReader, replacer: SegmentReplacer) {
     this.#context = context;
@@ -28,21 +34,54 @@ export class Compactor {
     this.#replacer = replacer;
   }
 
-  /** Goes on with the log that is being compacted. */
+  /** Goes on with the log that is being compacted, or with the next one. */
   tick(): void {
-    const current = this.#current;
-    if (current === null) return;
-    const { log, isReplacing } = current;
-    const isKept = this.#context.partitions.logs.get(log.key) === log;
-    if (isKept ? current.step() : !isReplacing) this.#current = null;
+    this.#readsLeft = READS_PER_TICK;
+    this.#beginNext();
+    this.#step();
   }
 
-  /** Begins to compact the log if enough of it is new, and no other one is being compacted. */
+  /** Goes on without waiting for a tick if the disk has been read. */
+  diskCompleted(): void {
+    if (this.#readsLeft === 0 || this.#current?.hasRead !== true) return;
+    this.#step();
+    if (--this.#readsLeft > 0) this.#step();
+  }
+
+  /** Compacts the log if enough of it is new, after those that were checked before. */
   check(log: ReplicaLog, cleaning: TopicCleaning): void {
     if (!cleaning.isCompacted) return;
+    const { topics } = this.#context.state.metadata;
     const joinsBefore = this.#joinsBefore(log);
+    this.#waiting.set(log, () => {
+      const isAsChecked =
+        this.#context.state.metadata.topics.get(log.topic) === topics.get(log.topic);
+      if (isAsChecked && this.#isKept(log)) this.#begin(log, cleaning, joinsBefore);
+    });
+    this.#beginNext();
+  }
+
+  #step(): void {
+    const current = this.#current;
+    if (current === null) return;
+    if (this.#isKept(current.log) ? current.step() : !current.isReplacing) this.#current = null;
+  }
+
+  #isKept(log: ReplicaLog): boolean {
+    return this.#context.partitions.logs.get(log.key) === log;
+  }
+
+  #beginNext(): void {
+    for (const [log, begin] of this.#waiting) {
+      if (this.#current !== null) return;
+      this.#waiting.delete(log);
+      begin();
+    }
+  }
+
+  #begin(log: ReplicaLog, cleaning: TopicCleaning, joinsBefore: Offset): void {
     // Until a truncation is carried out, the checkpoint may be one that it has made wrong.
-    if (this.#current !== null || log.flushed.isCutOpen) return;
+    if (log.flushed.isCutOpen) return;
     const { clock, config, out } = this.#context;
     const nowMs = Math.floor(clock.nowUs / 1_000);
     const files = oldFiles(log, nowMs - cleaning.minCompactionLagMs);

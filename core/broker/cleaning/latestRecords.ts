@@ -34,7 +34,9 @@ export class LatestRecords {
 function textOf(key: Uint8Array): string {
   let text = "";
   for (let at = 0; at < key.length; at += CHARS_AT_ONCE) {
-    text += String.fromCharCode(...key.subarray(at, at + CHARS_AT_ONCE));
+    const part = key.length > CHARS_AT_ONCE ? key.subarray(at, at + CHARS_AT_ONCE) : key;
+    // Several times as fast as to spread it.
+    text += Reflect.apply(String.fromCharCode, null, part) as string;
   }
   return text;
 }

@@ -158,3 +158,18 @@ describe.each(["isr", "raft"])("compaction in mode %s", (mode) => {
     expect(readAll(cluster).filter((record) => record.startsWith("gone"))).toEqual([]);
   });
 });
+
+test("one check has all logs compacted, each with several reads a tick", () => {
+  const cluster = booted({ logRetentionCheckIntervalMs: 20_000, partitionMemoryBytes: 0 });
+  cluster.createTopic("orders", 3, 3, 2, { "cleanup.policy": "compact", "segment.bytes": "100" });
+  const record = { key: utf8Encode("a"), value: new Uint8Array(100) };
+  const batch = { baseOffset: 0, leaderEpoch: -1, firstTimestampMs: 0, records: [record] };
+  for (const { leader, partition } of cluster.controller.metadata.partitions.values()) {
+    for (let count = 0; count < 10; count++) {
+      cluster.produceBatch(leader, "orders", partition, encodeRecordBatch(batch), -1);
+    }
+  }
+  cluster.run(26_000_000 - cluster.nowUs);
+  const logs = [...cluster.broker(1).replicas.values()];
+  expect(logs.map(({ flushed }) => flushed.compactedTo)).toEqual([9, 9, 9]);
+});

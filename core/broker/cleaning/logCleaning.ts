@@ -68,6 +68,10 @@ class LogCleaning implements Cleaning {
     for (const log of partitions.logs.values()) this.#check(log);
   }
 
+  diskCompleted(): void {
+    this.#compactor.diskCompleted();
+  }
+
   nextOperation(): DiskOperation | null {
     return this.#replacer.nextOperation();
   }

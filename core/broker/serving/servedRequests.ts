@@ -26,6 +26,8 @@ export interface Forwarding {
 /** Keeps of each log only what its topic asks for. */
 export interface Cleaning extends DiskUser {
   tick(): void;
+  /** Of any part of the node. */
+  diskCompleted(): void;
 }
 
 /** The requests that a broker takes of clients. */

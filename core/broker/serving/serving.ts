@@ -254,6 +254,7 @@ export class Serving implements Handlers {
 
   diskCompleted(): void {
     this.raftPartitions.diskCompleted();
+    this.#cleaning?.diskCompleted();
   }
 
   writeStarted(operation: number, lastSequence: number, sizeBytes: number): void {
