@@ -18,6 +18,8 @@ export interface CommandOption {
   /** Names its value in the help: "N". An option without one is on or off. */
   readonly value?: string;
   readonly summary: string;
+  /** Its values are joined with commas. Of other options the last one counts. */
+  readonly isRepeatable?: boolean;
   /** Another name of an option: help does not list it. */
   readonly isAlias?: boolean;
 }
@@ -68,7 +70,8 @@ export function readArguments(
     if (option.value !== undefined && (value ?? "") === "") {
       throw new CommandError(`${rawName} needs a value: ${rawName} ${option.value}`, 2);
     }
-    values[name] = value ?? true;
+    const before = option.isRepeatable === true ? values[name] : undefined;
+    values[name] = before === undefined ? (value ?? true) : `${before},${value}`;
   }
   return { values, words };
 }

@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { CommandError } from "./command.ts";
+import { CommandError, readArguments } from "./command.ts";
 import type { Command, OptionValues } from "./command.ts";
 import { runCommandLine } from "./commandLine.ts";
 import { COMMANDS } from "./commands.ts";
@@ -68,4 +68,9 @@ test("the version is that of the package", async () => {
 test.each(["0", "65536", "http", "-1"])("the port %s is refused", async (port) => {
   vi.spyOn(console, "error").mockReturnValue();
   expect(await runCommandLine([`--port=${port}`], COMMANDS)).toBe(2);
+});
+
+test("options of a topic can be given one by one, as to Kafka's tools", () => {
+  const args = ["create", "orders", "--config", "a=1", "--config", "b=2"];
+  expect(readArguments(args, COMMANDS["topics"]!).values).toEqual({ config: "a=1,b=2" });
 });

@@ -39,6 +39,7 @@ export const topics: Command = {
     config: {
       value: "NAME=VALUE,...",
       summary: "options of the topic; alter removes one that has no value",
+      isRepeatable: true,
     },
     json: { summary: "prints JSON" },
     ...CREDENTIAL_OPTIONS,
