@@ -174,6 +174,11 @@ export interface BrokerConfig {
   readonly queuedRequestBytesMax?: number;
   /** No producer is read on while the broker holds more than this that is not on its disk. Default: as above. */
   readonly unwrittenBytesMax?: number;
+  /**
+   * Records stay in memory until they are committed. While the partitions that the broker leads have more of them than
+   * this, those with more than their share refuse records, whatever `acks` says. Default: no limit.
+   */
+  readonly uncommittedBytesMax?: number;
   /** @deprecated Give `serve` to the constructor of `Broker` instead. */
   readonly serve?: ((parts: never) => unknown) | null;
   /** Whether the broker outputs events. Default: false, and then none is allocated. */

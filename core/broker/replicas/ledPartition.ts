@@ -117,6 +117,10 @@ export class LedPartition {
     return this.#metadata.isr.length < this.minInsyncReplicas;
   }
 
+  get uncommittedBytes(): number {
+    return this.log.bytesBetween(this.log.highWatermark, this.log.logEndOffset);
+  }
+
   /** False while earlier leaders may have committed more than this one knows. */
   get isHighWatermarkKnown(): boolean {
     return this.log.highWatermark >= this.epochStartOffset;

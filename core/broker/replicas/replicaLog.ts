@@ -444,6 +444,8 @@ export class ReplicaLog {
     let low = 0;
     let high = this.#batches.length;
     if (at >= this.#logEndOffset) return high;
+    // Where all that is flushed has left memory, this is what is asked for most.
+    if (this.#batches[this.#droppedCount]?.baseOffset === at) return this.#droppedCount;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (this.#batches[middle]!.lastOffset < at) low = middle + 1;

@@ -96,6 +96,11 @@ export class SegmentFlusher implements DiskUser {
     return this.#isFull;
   }
 
+  /** How much waits for it. Other batches stay in the WAL by intention. */
+  get dueBytes(): number {
+    return this.#due.reduce((sum, { flushableBytes }) => sum + flushableBytes, 0);
+  }
+
   /** The first WAL record that pending changes to segment files need. */
   get neededSequence(): number {
     if (!this.#areLeftoversGone) return 0;
@@ -152,15 +157,20 @@ export class SegmentFlusher implements DiskUser {
   /** Finds the logs to flush, and retries what failed because the disk was full. */
   tick(): void {
     this.#mayWrite = true;
-    const { partitions, config } = this.#parts;
+    const { partitions, config, wal } = this.#parts;
+    const overdueBefore = wal.closedBytes >= config.segmentBytesMax ? wal.segmentStart : 0;
     const due: ReplicaLog[] = [];
     for (const log of partitions.logs.values()) {
       log.dropFromMemory(config.partitionMemoryBytes);
       config.joinBatches?.(log);
       this.indexes?.tick(log);
-      if (this.#isDue(log)) due.push(log);
+      if (this.#isDue(log, overdueBefore)) due.push(log);
     }
-    this.#due = due;
+    // Those that keep the oldest part of the WAL come first, or the last of many would never have their turn.
+    this.#due = due
+      .map((log) => ({ log, sequence: Math.min(log.neededSequence, wal.segmentStart) }))
+      .sort((a, b) => a.sequence - b.sequence)
+      .map(({ log }) => log);
   }
 
   /** The next operation; null while one is in flight or there is nothing to do. */
@@ -191,7 +201,7 @@ export class SegmentFlusher implements DiskUser {
   }
 
   #flushed(log: ReplicaLog, fromOffset: Offset, batches: readonly HeldBatch[]): void {
-    const { config, out, release } = this.#parts;
+    const { config, out, wal, release } = this.#parts;
     this.#isFull = false;
     log.flushed.finish(true);
     this.indexes?.flushed(log, log.flushed.files.at(-1)!.file, batches);
@@ -204,20 +214,22 @@ export class SegmentFlusher implements DiskUser {
     }
     // Other logs come first, unless this one has another full flush.
     if (log.flushableBytes < flushBytesOf(log, config) && this.#due[0] === log) this.#due.shift();
-    release();
+    // It looks at all logs, in vain while the next one keeps the first segment of the WAL.
+    if ((this.#due[0]?.neededSequence ?? Infinity) >= (wal.segments[1]?.firstSequence ?? 0))
+      release();
   }
 
   /**
    * A log is due if it has files to cut, enough bytes to flush, or a few bytes that keep many WAL
    * segments from being removed.
    */
-  #isDue(log: ReplicaLog): boolean {
+  #isDue(log: ReplicaLog, overdueBefore: number): boolean {
     if (log.flushed.isCutOpen || deletedFiles(log) > 0) return true;
-    const { config, wal } = this.#parts;
+    const { config } = this.#parts;
     const bytes = log.flushableBytes;
     if (bytes === 0 || bytes >= flushBytesOf(log, config)) return bytes > 0;
     if (log.flushedEndOffset < log.flushesTo) return true;
-    return log.neededSequence < wal.segmentStart && wal.closedBytes >= config.segmentBytesMax;
+    return log.neededSequence < overdueBefore;
   }
 
   /** Leftover files are removed first, because new files may have the same names. */

@@ -65,13 +65,9 @@ export class BackPressure {
     }
   }
 
-  tick(): void {
-    const { partitions, config } = this.#context;
-    this.#unflushedBytes = 0;
-    for (const { flushableBytes } of partitions.logs.values()) {
-      // Less than that stays in the log by intention.
-      if (flushableBytes >= config.partitionFlushBytes) this.#unflushedBytes += flushableBytes;
-    }
+  /** `unflushedBytes`: see `SegmentFlusher.dueBytes`. */
+  tick(unflushedBytes: number): void {
+    this.#unflushedBytes = unflushedBytes;
   }
 
   get #unwrittenBytes(): number {

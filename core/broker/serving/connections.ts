@@ -110,17 +110,18 @@ export class Connections implements ClientResponses {
     return null;
   }
 
-  /** Handles the next frame, unless it has to wait for the requests before it. */
+  /** Handles the next frames, as far as they need not wait for the requests before them. */
   #handleNext(id: number, connection: Connection): void {
     const { exchanges, waiting } = connection;
-    const [frame] = waiting;
-    if (frame === undefined) return;
-    const [first] = exchanges;
-    if (first !== undefined && (first.header.api !== "produce" || !isProduce(frame))) return;
-    waiting.shift();
-    connection.waitingBytes -= frame.length;
-    this.#handleFrame(id, connection, frame);
-    if (exchanges.length > 0 && waiting.length > 0) this.#free.push(id);
+    do {
+      const [frame] = waiting;
+      if (frame === undefined) return;
+      const [first] = exchanges;
+      if (first !== undefined && (first.header.api !== "produce" || !isProduce(frame))) return;
+      waiting.shift();
+      connection.waitingBytes -= frame.length;
+      this.#handleFrame(id, connection, frame);
+    } while (exchanges.length > 0 && this.#connections.has(id));
   }
 
   #handleFrame(id: number, connection: Connection, frame: Uint8Array): void {

@@ -29,6 +29,8 @@ export interface PendingFetch {
 
 const NO_BYTES = new Uint8Array(0);
 const UNKNOWN_OFFSET = offset(-1);
+/** Of a response, whatever is asked for (fetch.max.bytes): it is held in memory several times. */
+const RESPONSE_BYTES_MAX = 16_777_216;
 const READS_FROM_FOLLOWERS_SINCE = 11;
 
 /** The current result for one partition of a fetch. */
@@ -239,25 +241,30 @@ export class Fetch {
   }
 
   #tryRespond(pending: WaitingFetch): boolean {
+    for (const { result } of pending.tickets?.values() ?? [])
+      if (result === "waiting") return false;
     this.#checkAgain(pending);
     const { origin, request, states, deadlineUs, tickets } = pending;
     const leftOut = this.#leftOut(pending);
     const isDue = this.#context.clock.nowUs >= deadlineUs || leftOut.length > 0;
     if (!isDue && tickets === null && !hasEnough(request, states)) return false;
-    let bytesLeft = request.maxBytes;
+    const bytesMax = Math.min(request.maxBytes, RESPONSE_BYTES_MAX);
+    let bytesLeft = bytesMax;
     let isWaiting = false;
     const partitions: FetchPartitionResponse[] = [];
     for (const [at, requested] of request.partitions.entries()) {
       const state = states[at]!;
       const maxBytes = Math.min(requested.maxBytes, bytesLeft);
-      const read = this.#read(pending, at, requested, state, maxBytes);
-      if (read === null) {
+      const read = this.#read(pending, at, maxBytes, tickets === null);
+      if (typeof read === "number") {
+        // Nothing is read from disk for which the response will have no room.
+        bytesLeft = Math.max(0, bytesLeft - read);
         isWaiting = true;
         continue;
       }
       // Only the first batch of a response may be larger than the limit, so that the consumer can
       // make progress (KIP-74).
-      const records = read.length > maxBytes && bytesLeft < request.maxBytes ? NO_BYTES : read;
+      const records = read.length > maxBytes && bytesLeft < bytesMax ? NO_BYTES : read;
       bytesLeft = Math.max(0, bytesLeft - records.length);
       partitions.push(this.#response(requested, state, records));
     }
@@ -297,25 +304,27 @@ export class Fetch {
   }
 
   /**
-   * Whole batches from memory or from disk; null while the disk is read. One batch is returned even if
-   * it is larger than the limit.
+   * Whole batches from memory or from disk, or how many bytes the disk is asked for. One batch is returned even if it is
+   * larger than the limit. A fetch waits for the disk only once.
    */
   #read(
-    pending: PendingFetch,
+    pending: WaitingFetch,
     at: number,
-    { fetchOffset }: FetchPartition,
-    state: FetchState,
     maxBytes: number,
-  ): Uint8Array | null {
+    mayWait: boolean,
+  ): Uint8Array | number {
+    const state = pending.states[at]!;
     if (state.kind !== "readable" || maxBytes <= 0) return NO_BYTES;
     const { log, end } = state;
-    const ticket = pending.tickets?.get(at);
-    if (ticket !== undefined) return ticket.result === "waiting" ? null : ticket.result;
+    const { fetchOffset } = pending.request.partitions[at]!;
+    const result = pending.tickets?.get(at)?.result;
+    if (typeof result === "object") return result;
     const read = log.read(fetchOffset, end, maxBytes);
     if (read.kind === "bytes") return read.bytes;
+    if (!mayWait) return NO_BYTES;
     pending.tickets ??= new Map();
     pending.tickets.set(at, this.#reader.request(log, fetchOffset, end, maxBytes));
-    return null;
+    return read.sizeBytes;
   }
 
   #response(

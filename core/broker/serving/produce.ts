@@ -110,7 +110,16 @@ export class Produce {
     if (led === undefined) return ErrorCode.LEADER_NOT_AVAILABLE;
     // lesson too-few-copies
     if (acks === -1 && led.isUnderMinIsr) return ErrorCode.NOT_ENOUGH_REPLICAS;
+    if (this.#isTooFarAhead(led)) return ErrorCode.NOT_ENOUGH_REPLICAS;
     return this.#append(led, header, records!);
+  }
+
+  /** Of its followers: see `BrokerConfig.uncommittedBytesMax`. */
+  #isTooFarAhead(led: LedPartition): boolean {
+    const { uncommittedBytesMax: bytesMax } = this.#context.config;
+    const all = this.#context.partitions.led;
+    if (bytesMax === undefined || led.uncommittedBytes <= bytesMax / all.size) return false;
+    return [...all.values()].reduce((sum, one) => sum + one.uncommittedBytes, 0) > bytesMax;
   }
 
   /** Appends the records, and responds when they may be acknowledged as `acks` asks. */

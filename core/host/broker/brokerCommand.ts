@@ -17,7 +17,6 @@ import { networkOf } from "./settings/network.ts";
 import { readSettings, SETTING_OPTIONS } from "./settings/settings.ts";
 
 const REPLICAS_DEFAULT = 3;
-const RETENTION_CHECK_INTERVAL_MS = 300_000;
 
 /**
  * V8 would collect garbage for every few MB of the records that pass through, which are no part of its heap. So that may
@@ -69,7 +68,6 @@ export const broker: Command = {
         folder,
         config: {
           defaultReplicationFactor: Math.min(REPLICAS_DEFAULT, addresses.length),
-          logRetentionCheckIntervalMs: RETENTION_CHECK_INTERVAL_MS,
           ...config,
         },
         log: (text: string) => log.write("info", "connection", text),

@@ -21,6 +21,9 @@ const ADMIN_TIMEOUT_MS = 5_000;
 const RETENTION_CHECK_INTERVAL_MS = 300_000;
 const QUEUED_REQUEST_BYTES_MAX = 8 * 1_024 * 1_024;
 const UNWRITTEN_BYTES_MAX = 32 * 1_024 * 1_024;
+const UNCOMMITTED_BYTES_MAX = 128 * 1_024 * 1_024;
+/** About what a producer has in flight: a follower that never reaches the end of the log leaves the ISR. */
+const FETCH_MAX_BYTES = 8 * 1_024 * 1_024;
 
 export interface BrokerOptions {
   /** From 1. */
@@ -157,12 +160,14 @@ class BrokerHost implements RunningBroker {
     return {
       ...DEFAULT_BROKER_CONFIG,
       ...PROMPT_FOLLOWERS,
+      fetchMaxBytes: FETCH_MAX_BYTES,
       syncTogether: true,
       partialFetches: true,
       decodeBatch: decodeCompressedBatch,
       logRetentionCheckIntervalMs: RETENTION_CHECK_INTERVAL_MS,
       queuedRequestBytesMax: QUEUED_REQUEST_BYTES_MAX,
       unwrittenBytesMax: UNWRITTEN_BYTES_MAX,
+      uncommittedBytesMax: UNCOMMITTED_BYTES_MAX,
       // The system caches what is in segments, and knows how much memory there is for all partitions together.
       partitionMemoryBytes: 0,
       joinBatches: joinFlushed,
