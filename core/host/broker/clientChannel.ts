@@ -41,6 +41,11 @@ export class ClientChannel {
 
   /** Whoever does not read the answers gets no more of them. */
   send(frame: Uint8Array): void {
+    // One sync may answer hundreds of requests: they go out in one write.
+    if (this.socket.writableCorked === 0) {
+      this.socket.cork();
+      process.nextTick(() => this.socket.uncork());
+    }
     this.socket.write(frame);
     if (this.socket.writableLength > this.#unreadBytesMax) this.pause("unread");
   }

@@ -12,6 +12,7 @@ import type {
   DiskOperation,
 } from "../../wal/disk.ts";
 import { FolderImage } from "./folderImage.ts";
+import { openFilesLimit } from "./openFilesLimit.ts";
 
 /** What a disk needs of a file system. */
 export type FileSystem = Pick<typeof nodeFiles, "mkdir" | "open" | "readdir" | "rename" | "rm">;
@@ -28,7 +29,8 @@ interface OpenFile {
 const SYNCED_WRITES =
   process.platform === "linux" ? constants.O_RDWR | constants.O_DSYNC : undefined;
 
-const OPEN_MAX = 256;
+/** Each partition writes to two files, which may be open twice; most of the limit is left to connections. */
+const OPEN_MAX = Math.min(4_096, openFilesLimit() / 8);
 const SYNCS_AT_ONCE = 16;
 const NO_SPACE: ReadonlySet<unknown> = new Set(["ENOSPC", "EDQUOT"]);
 

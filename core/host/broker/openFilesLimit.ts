@@ -1,0 +1,13 @@
+import { readFileSync } from "node:fs";
+
+const LIMIT_ASSUMED = 2_048;
+
+/** How many files and sockets this process may have open, where the system says so cheaply. */
+export function openFilesLimit(): number {
+  try {
+    const limits = readFileSync("/proc/self/limits", "utf8");
+    return Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? LIMIT_ASSUMED);
+  } catch {
+    return LIMIT_ASSUMED;
+  }
+}
