@@ -11,9 +11,10 @@ import { powerLosses } from "./crashloop/powerLosses.ts";
 import { readOptions } from "./options.mjs";
 import { showProgress } from "./showProgress.ts";
 
-const USAGE = `Use: npm run crashloop [-- --minutes M | --rounds N] [--power] [--port N]
+const USAGE = `Use: npm run crashloop [-- --minutes M | --rounds N] [--power] [--raft] [--port N]
   Kills processes of brokers under load, stops them, tears their writes and fills their disks.
   --power  takes the power from all brokers instead, so that what was not synced is gone
+  --raft   replicates the records by Raft groups instead of ISRs
   Default: 1 minute, port 28100.`;
 
 const { values } = readOptions(USAGE, {
@@ -21,6 +22,7 @@ const { values } = readOptions(USAGE, {
     minutes: { type: "string", default: "1" },
     rounds: { type: "string" },
     power: { type: "boolean", default: false },
+    raft: { type: "boolean", default: false },
     port: { type: "string", default: "28100" },
   },
 });
@@ -28,7 +30,7 @@ const { values } = readOptions(USAGE, {
 const addresses = [0, 1, 2].map((at) => `127.0.0.1:${Number(values.port) + at}`);
 const folder = mkdtempSync(join(tmpdir(), "chronik-crashloop-"));
 const cluster = await (values.power ? powerLosses : crashes)(addresses, folder);
-const load = await Load.start(addresses);
+const load = await Load.start(addresses, values.raft ? "raft" : "isr");
 const endsAtMs = Date.now() + Number(values.minutes) * 60_000;
 const isOver = (rounds: number): boolean =>
   values.rounds === undefined ? Date.now() >= endsAtMs : rounds >= Number(values.rounds);

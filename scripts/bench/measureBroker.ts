@@ -27,6 +27,7 @@ const RECORDS = 1_000_000;
 const RECORD_BYTES = 100;
 /** As many as the mock cluster gives a new topic. */
 const PARTITIONS = 4;
+const IDLE_PARTITIONS = 1_000;
 const SECONDS = 5;
 const SYNCS = 101;
 const PORT_DEFAULT = "28200";
@@ -38,6 +39,7 @@ Measures three broker processes on real files, beside librdkafka's mock cluster 
 copy the same bytes.
   --runs N       the medians of so many, after one to warm up (default 3)
   --minutes M    instead, their memory while 10,000 records a second come and go
+  --partitions N of those records (default ${PARTITIONS})
   --port N       the first of their ports (default ${PORT_DEFAULT})
   --disk DIR     where their data are (default: the folder for temporary files)
   --profile DIR  for a CPU profile of each process`;
@@ -57,6 +59,7 @@ export async function measureBroker(args: readonly string[]): Promise<void> {
       port: { type: "string", default: PORT_DEFAULT },
       disk: { type: "string", default: tmpdir() },
       profile: { type: "string" },
+      partitions: { type: "string", default: `${PARTITIONS}` },
       minutes: { type: "string" },
     },
   });
@@ -70,7 +73,7 @@ export async function measureBroker(args: readonly string[]): Promise<void> {
   try {
     await cluster.start();
     if (values.minutes !== undefined) {
-      await measureBrokerMemory(cluster, Number(values.minutes));
+      await measureBrokerMemory(cluster, Number(values.minutes), Number(values.partitions));
     } else {
       const program = join(dirname(path), "bareReplica.mjs");
       const bare = await BareReplicas.start(program, disk, Number(values.port) + PORTS_OF_BROKERS);
@@ -102,6 +105,7 @@ async function measureSpeed(
     // A broker that stays up compiles its code only once.
     await cluster.createTopic("warm-up", PARTITIONS);
     if (kcat !== null) await produceLines(kcat, cluster.addresses, "warm-up", lines);
+    await awaitedProduces("warm-up", await leadersOf(cluster.addresses, "warm-up"), 32, SECONDS);
     // By turns, so that other load on the machine affects all.
     for (let at = 0; at < runs; at++) {
       const topic = `bench-${at}`;
@@ -119,7 +123,16 @@ async function measureSpeed(
       bulk.bare.push(await bare.streamSeconds(RECORDS * RECORD_BYTES));
       single.bare.push(await bare.requestRate(1, SECONDS));
       many.bare.push(await bare.requestRate(32, SECONDS));
+    }
+    // Afterwards, because brokers that were restarted are cold again.
+    for (let at = 0; at < runs; at++)
       waits.chronik.push(await longestWaitMs(cluster, `restart-${at}`));
+    await cluster.createTopic("idle", IDLE_PARTITIONS);
+    const crowded: Figures = { chronik: [], mock: [], bare: [] };
+    for (let at = 0; at < runs; at++) {
+      crowded.chronik.push(
+        await awaitedProduces("idle", await leadersOf(cluster.addresses, "idle"), 1, SECONDS),
+      );
     }
     if ("reason" in client) {
       console.log(`kcat is not here, nor the mock cluster: ${client.reason}`);
@@ -127,6 +140,7 @@ async function measureSpeed(
       print("1,000,000 records of 100 B from kcat, acks=all", bulk, "s", "at most 1.5 × the mock");
     }
     print("awaited single produces, 1 connection", single, "a second", "2,000");
+    print("the same beside 1,000 idle partitions", crowded, "a second", "as without");
     print("awaited single produces, 32 connections", many, "a second", "10,000");
     print("longest produce while all are restarted in turn", waits, "ms", "200");
     console.log(`Medians of ${runs}, after a warm-up.`);

@@ -4,12 +4,11 @@ import { Producer } from "../../core/host/client/producer.ts";
 import type { BrokerCluster } from "./brokerCluster.ts";
 
 const TOPIC = "orders";
-const PARTITIONS = 4;
 const RECORDS_PER_SECOND = 10_000;
 const RECORD_BYTES = 100;
 const PAUSE_MS = 50;
 const SAMPLES = 10;
-/** Of a partition: less than a minute's records, so that most of what is sent is deleted again. */
+/** Of a partition: so little that most of what is sent is deleted again. */
 const CONFIGS = [
   { name: "retention.bytes", value: "10000000" },
   { name: "segment.bytes", value: "2000000" },
@@ -19,10 +18,14 @@ const CONFIGS = [
  * Sends 10,000 records a second to brokers that keep the last ones, and prints the memory of their processes ten times
  * on the way.
  */
-export async function measureBrokerMemory(brokers: BrokerCluster, minutes: number): Promise<void> {
+export async function measureBrokerMemory(
+  brokers: BrokerCluster,
+  minutes: number,
+  partitionCount: number,
+): Promise<void> {
   const cluster = new Cluster(brokers.addresses);
   await createTopics(cluster, [TOPIC], {
-    partitionCount: PARTITIONS,
+    partitionCount,
     replicationFactor: brokers.addresses.length,
     configs: CONFIGS,
   });

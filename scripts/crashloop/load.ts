@@ -2,6 +2,7 @@ import { Cluster, pause } from "../../core/host/client/cluster.ts";
 import { Consumer, EARLIEST } from "../../core/host/client/consumer.ts";
 import { createTopics } from "../../core/host/client/createTopics.ts";
 import { Producer } from "../../core/host/client/producer.ts";
+import type { ReplicationMode } from "../../core/metadata/topicOptions.ts";
 
 const TOPIC = "orders";
 const PARTITIONS = 6;
@@ -24,12 +25,12 @@ export class Load {
     this.#cluster = new Cluster(brokers);
   }
 
-  static async start(brokers: readonly string[]): Promise<Load> {
+  static async start(brokers: readonly string[], mode: ReplicationMode): Promise<Load> {
     const load = new Load(brokers);
     await createTopics(load.#cluster, [TOPIC], {
       partitionCount: PARTITIONS,
       replicationFactor: brokers.length,
-      configs: CONFIGS,
+      configs: [...CONFIGS, { name: "replication.mode", value: mode }],
     });
     load.#sending = Array.from({ length: PRODUCERS }, (_, at) => load.#produce(at));
     return load;
