@@ -91,7 +91,7 @@ export class Compactor {
     const cleanEnd = compactedTo < first.baseOffset ? first.baseOffset : compactedTo;
     const newBytes = log.bytesBetween(cleanEnd, last.endOffset);
     const allBytes = log.bytesBetween(first.baseOffset, last.endOffset);
-    const isOverdue = timeOf(log, cleanEnd) < nowMs - cleaning.maxCompactionLagMs;
+    const isOverdue = log.timeAt(cleanEnd) < nowMs - cleaning.maxCompactionLagMs;
     const isEnough = isOverdue || newBytes >= allBytes * cleaning.minCleanableDirtyRatio;
     if (newBytes === 0 || !isEnough) return;
     const { topic, partition } = log;
@@ -136,9 +136,4 @@ function oldFiles({ flushed, batches }: ReplicaLog, beforeMs: number): readonly 
   const young = batches.find(({ maxTimestampMs }) => maxTimestampMs > beforeMs);
   if (young === undefined) return closed;
   return closed.filter(({ endOffset }) => endOffset <= young.baseOffset);
-}
-
-/** Of the first record from this offset on. */
-function timeOf({ batches }: ReplicaLog, from: Offset): number {
-  return batches.find(({ lastOffset }) => lastOffset >= from)?.maxTimestampMs ?? Infinity;
 }

@@ -1,6 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { utf8Decode, utf8Encode } from "../../base/utf8.ts";
 import { decodeRecordBatch, encodeRecordBatch, splitBatches } from "../../wire/index.ts";
+import type { BrokerConfig } from "../config.ts";
+import { joinFlushed } from "../segments/joinedBatches.ts";
 import { booted } from "../testing/askCluster.ts";
 import { fetchAnswer, produceAnswer } from "../testing/testCluster.ts";
 import type { TestCluster } from "../testing/testCluster.ts";
@@ -8,7 +10,10 @@ import type { TestCluster } from "../testing/testCluster.ts";
 const CONFIG = { logRetentionCheckIntervalMs: 500 };
 
 /** A topic of one partition with these options, on all brokers. */
-function withTopic(options: Readonly<Record<string, string>>, config = CONFIG): TestCluster {
+function withTopic(
+  options: Readonly<Record<string, string>>,
+  config: Partial<BrokerConfig> = CONFIG,
+): TestCluster {
   const cluster = booted(config);
   cluster.createTopic("orders", 1, 3, 2, options);
   cluster.runUntil(() => cluster.alive.every(({ metadata }) => metadata.partitions.size > 0));
@@ -72,8 +77,18 @@ test("a segment is closed when it is too old, so that the next one can go later"
   expect(start).toBeLessThan(6);
 });
 
+test("a segment is as old as its first batch, also if one entry stands for all of them", () => {
+  const joining = { partitionFlushBytes: 1, partitionMemoryBytes: 0, joinBatches: joinFlushed };
+  const cluster = withTopic({ "segment.ms": "2000" }, { ...CONFIG, ...joining });
+  for (let count = 0; count < 8; count++) {
+    produce(cluster);
+    cluster.run(1_000_000);
+  }
+  expect(cluster.broker(1).replicas.get("orders-0")!.flushed.files).toHaveLength(3);
+});
+
 test("a broker that was not asked to look keeps everything", () => {
-  const cluster = withTopic({ "retention.ms": "1" }, {} as typeof CONFIG);
+  const cluster = withTopic({ "retention.ms": "1" }, {});
   produce(cluster);
   cluster.run(3_000_000);
   expect(starts(cluster)).toEqual([0, 0, 0]);

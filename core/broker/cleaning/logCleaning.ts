@@ -107,8 +107,7 @@ class LogCleaning implements Cleaning {
 /** Has the last segment closed if it was begun before this time. */
 function endOldSegment(log: ReplicaLog, beforeMs: number): void {
   const from = openSegmentStart(log);
-  const first = log.batches.find(({ baseOffset }) => baseOffset >= from);
-  if (first === undefined || first.maxTimestampMs >= beforeMs) return;
+  if (log.timeAt(from) >= beforeMs) return;
   if (from < log.flushedEndOffset) log.isSegmentOver = true;
   else log.flushesTo = log.highWatermark;
 }

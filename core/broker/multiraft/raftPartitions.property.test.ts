@@ -9,6 +9,7 @@ import {
   readBatchHeader,
 } from "../../wire/index.ts";
 import type { BrokerConfig } from "../config.ts";
+import { joinFlushed } from "../segments/joinedBatches.ts";
 import { joinedSegmentIndexes, segmentIndexes } from "../segments/segmentIndexes.ts";
 import { memberId } from "./memberId.ts";
 import type { RaftProposal } from "./raftPartitions.ts";
@@ -243,6 +244,7 @@ test("acknowledged batches are kept once on every replica after any crashes and 
         partitionFlushBytes: fc.constantFrom(1, 400, 100_000),
         partitionMemoryBytes: fc.constantFrom(0, 500, 100_000),
         segmentIndexes: fc.constantFrom(segmentIndexes, joinedSegmentIndexes),
+        joinBatches: fc.constantFrom(joinFlushed, () => {}),
       }),
       fc.array(action, { minLength: 10, maxLength: 60, size: "max" }),
       (seed, sizes, actions) => {

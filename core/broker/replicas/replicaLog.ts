@@ -33,6 +33,8 @@ export interface StoredBatch {
   readonly sequence: number;
   /** Of an entry that stands for several flushed batches of one epoch: the last ones of each producer. */
   readonly producerBatches?: readonly SequencedBatch[];
+  /** Of such an entry: `maxTimestampMs` of the first of them, by which a segment has its age. */
+  readonly begunAtMs?: number;
 }
 
 /** A batch whose bytes are in memory. */
@@ -403,6 +405,12 @@ export class ReplicaLog {
    */
   get #flushableEnd(): Offset {
     return offset(Math.min(this.#highWatermark, this.#durableEndOffset));
+  }
+
+  /** The time of the first batch from this offset on; infinite if there is none. */
+  timeAt(from: Offset): number {
+    const batch = this.#batches[this.#batchAt(from)];
+    return batch?.begunAtMs ?? batch?.maxTimestampMs ?? Number.POSITIVE_INFINITY;
   }
 
   /** The first batch below `end` with a record of this time or later; null if there is none. */

@@ -80,7 +80,7 @@ export function joinFlushed(log: ReplicaLog, before: Offset = log.logEndOffset):
   const joined = files.flatMap(({ baseOffset, endOffset }) =>
     runsOf(
       dropped.filter((batch) => batch.baseOffset >= baseOffset && batch.baseOffset < endOffset),
-    ).map(entryOf),
+    ).map((run) => ({ ...entryOf(run), begunAtMs: log.timeAt(run[0]!.baseOffset) })),
   );
   log.replace(from, end, joined);
 }
