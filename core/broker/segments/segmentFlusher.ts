@@ -96,7 +96,7 @@ export class SegmentFlusher implements DiskUser {
     return this.#isFull;
   }
 
-  /** How much waits for it. Other batches stay in the WAL by intention. */
+  /** What is left of the logs that the last tick found due. Other batches stay in the WAL by intention. */
   get dueBytes(): number {
     return this.#due.reduce((sum, { flushableBytes }) => sum + flushableBytes, 0);
   }

@@ -204,8 +204,8 @@ export class Serving implements Handlers {
   tick(isDiskFull: boolean): void {
     if (isDiskFull) this.raftPartitions.transferLeadership();
     this.#cleaning?.tick();
-    this.#flusher.tick();
     this.#backPressure?.tick(this.#flusher.dueBytes);
+    this.#flusher.tick();
     this.raftPartitions.tick();
     this.#isr.tick();
     this.groups.tick();
