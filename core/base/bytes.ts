@@ -125,8 +125,13 @@ export class ByteWriter {
   /** Returns a copy of the bytes written and resets the writer. */
   take(): Uint8Array {
     const taken = this.#bytes.slice(0, this.#size);
-    this.#size = 0;
+    this.clear();
     return taken;
+  }
+
+  /** Discards the bytes written, and keeps the buffer. */
+  clear(): void {
+    this.#size = 0;
   }
 
   #setI64(at: number, value: number): void {

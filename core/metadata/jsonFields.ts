@@ -21,17 +21,17 @@ export function parseJson(
  * `ifAbsent` supplies the value of fields that older versions lack.
  */
 export class Fields {
-  readonly #values: ReadonlyMap<string, unknown>;
+  readonly #values: Readonly<Record<string, unknown>>;
   readonly #path: string;
   readonly #problem: Problem;
-  readonly #readKeys = new Set<string>();
+  readonly #readKeys: string[] = [];
   readonly #inners: Fields[] = [];
 
   constructor(value: unknown, path: string, problem: Problem) {
     this.#path = path;
     this.#problem = problem;
     const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-    this.#values = new Map(isObject ? Object.entries(value) : []);
+    this.#values = isObject ? (value as Record<string, unknown>) : {};
     if (!isObject) this.#report(path, "is not an object");
   }
 
@@ -41,14 +41,14 @@ export class Fields {
 
   /** Rejects every field that has not been read, including those of nested objects. */
   rejectUnknown(): void {
-    for (const key of this.#values.keys()) {
-      if (!this.#readKeys.has(key)) this.reject(key, "is an unknown field");
+    for (const key of Object.keys(this.#values)) {
+      if (!this.#readKeys.includes(key)) this.reject(key, "is an unknown field");
     }
     for (const inner of this.#inners) inner.rejectUnknown();
   }
 
   has(key: string): boolean {
-    return this.#values.has(key);
+    return Object.hasOwn(this.#values, key);
   }
 
   inner(key: string): Fields {
@@ -154,8 +154,8 @@ export class Fields {
   }
 
   #get(key: string, ifAbsent?: unknown): unknown {
-    this.#readKeys.add(key);
-    return this.#values.has(key) ? this.#values.get(key) : ifAbsent;
+    this.#readKeys.push(key);
+    return this.has(key) ? this.#values[key] : ifAbsent;
   }
 
   #pathOf(key: string): string {

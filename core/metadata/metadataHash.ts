@@ -53,6 +53,8 @@ export function metadataFingerprint({
 
 /** Rows are immutable, so their checksums can be cached. */
 const checksums = new WeakMap<object, number>();
+/** Shared, because allocating a buffer takes longer than checksumming a row. */
+const rowWriter = new ByteWriter("little");
 
 function checksum<Row extends object>(
   row: Row,
@@ -60,9 +62,9 @@ function checksum<Row extends object>(
 ): number {
   let known = checksums.get(row);
   if (known !== undefined) return known;
-  const writer = new ByteWriter("little", 256);
-  write(writer, row);
-  known = crc32c(writer.peek());
+  rowWriter.clear();
+  write(rowWriter, row);
+  known = crc32c(rowWriter.peek());
   checksums.set(row, known);
   return known;
 }

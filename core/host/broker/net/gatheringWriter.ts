@@ -19,6 +19,11 @@ export class GatheringWriter extends ByteWriter {
     else this.#gathered.push({ at: this.size, bytes: value });
   }
 
+  override clear(): void {
+    super.clear();
+    this.#gathered.length = 0;
+  }
+
   override fresh(): GatheringWriter {
     return new GatheringWriter();
   }
