@@ -186,9 +186,10 @@ export class Nodes {
     if (process.queue(input)) return;
     const host = this.#host;
     host.checkers.protocol.stepping(process.node, input);
+    const { raft } = broker;
     broker.step(input, process.clock.shownUs(host.nowUs));
     // Check before the outputs leave the node, because the invariants compare them with its current state.
-    if (broker.outOfService !== null) host.checkers.ended(process.node);
+    if (broker.outOfService !== null) host.checkers.leftService(process.node, raft, host.nowUs);
     else if (this.#settings.isChecked) host.checkers.stepped(process, input, host.nowUs);
     process.saveDiskMarks(broker);
     this.#release(process, broker.takeOutputs());

@@ -19,6 +19,7 @@ import { Cost } from "./progress/cost.ts";
 import { ProtocolRules } from "./protocol/protocolRules.ts";
 import { PROGRESS_RULES, PROTOCOL_RULES } from "./rules.ts";
 import { MemberWatch, RaftGroupRules } from "./raft/raftGroupRules.ts";
+import type { RaftProbe } from "./raft/raftStep.ts";
 
 /** All invariant checkers of one world. After every step of a node, they check the state that it changed. */
 export class Checkers {
@@ -103,6 +104,16 @@ export class Checkers {
     this.#disks.ended(node);
     this.#brokerRules.ended(node);
     this.protocol.ended(node);
+  }
+
+  /**
+   * Called instead of `stepped` for a broker that is out of service. `raft` is its Raft node before the step, in
+   * which it may have committed its own removal.
+   */
+  leftService(node: NodeId, raft: RaftProbe | null, nowUs: number): void {
+    const member = this.#members.get(node);
+    if (member && raft !== null) this.found(this.#metadataRules.checkLast(member, raft), nowUs);
+    this.ended(node);
   }
 
   /** Called when a broker stops itself, possibly during startup. */

@@ -101,6 +101,37 @@ test("no deadline runs without a majority", () => {
   expect(new Cluster().play(20, { kind: "kill", node: 1 }, { kind: "kill", node: 2 })).toBeNull();
 });
 
+test("a broker that is short of space may hand over its partitions", () => {
+  const cluster = new Cluster({ shippedConfig: true });
+  const node = cluster.follower;
+  const { led } = cluster.world.processes[node - 1]!.broker!;
+  expect(led.size).toBe(1);
+  cluster.play(0.1, { kind: "diskFault", node, fault: "full", on: true }, CREATE);
+  expect(cluster.play(2, { kind: "diskFault", node, fault: "full", on: false })).toBeNull();
+  expect(led.size).toBe(0);
+});
+
+test("a leader may commit its own removal", () => {
+  const cluster = new Cluster({ preVote: false, checkQuorum: false });
+  const { leader, follower: node, world } = cluster;
+  const other = 6 - leader - node;
+  const { broker } = world.processes[leader - 1]!;
+  const remove = { kind: "admin", command: { kind: "removeNode", node } } as const;
+  cluster.play(5, { kind: "kill", node });
+  cluster.play(0.5, { kind: "pause", node: other }, remove);
+  const { lastIndex, commit } = broker!.raft!;
+  expect(commit).toBeLessThan(lastIndex);
+  // The leader must fail after the node has stored its removal, and before the acknowledgment arrives.
+  cluster.play(0, { kind: "restart", node });
+  const removed = world.processes[node - 1]!.broker!;
+  for (let left = 1_000; left > 0 && removed.storage!.lastIndex() < lastIndex; left--)
+    world.stepTimestamp();
+  cluster.play(0, { kind: "kill", node: leader }, { kind: "kill", node: other });
+  expect(cluster.play(1, { kind: "restart", node: other }, { kind: "timeOut", node })).toBeNull();
+  expect(removed.outOfService).toMatch(/which the cluster has removed/);
+  expect(world.processes[other - 1]!.broker!.raft!.commit).toBeGreaterThan(lastIndex);
+});
+
 test("a vote must be on the disk, whatever the node believes", () => {
   mutate(WalWriter.prototype, "append", (_, append, record) =>
     append(record.kind === "hardState" ? { ...record, vote: NO_NODE } : record),

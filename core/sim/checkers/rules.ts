@@ -42,6 +42,10 @@ export const MEMBERSHIP_SAFE = safety(
   "One membership change at a time",
   "A membership change waits for the previous one, and all nodes apply it with the same result.",
 );
+export const READ_QUORUM = safety(
+  "Reads need a majority",
+  "A leader serves a read only if a majority responded to a later heartbeat, or within the lease from an earlier one.",
+);
 export const READS_LINEARIZABLE = safety(
   "Reads are linearizable",
   "A ReadIndex read sees all that any node had applied when it started; so does a lease read, if clocks agree.",
@@ -74,6 +78,7 @@ const EARLY_RULES: readonly Rule[] = [
   COMMIT_QUORUM,
   LOGS_FOLLOW_LEADER,
   MEMBERSHIP_SAFE,
+  READ_QUORUM,
   ASSIGNMENTS_VALID,
   HIGH_WATERMARK_WAITS,
   EPOCHS_FENCED,
@@ -102,6 +107,10 @@ export const WRITES_ACKNOWLEDGED = liveness(
   "Writes are acknowledged",
   "A healthy cluster acknowledges a record before its producer gives up.",
 );
+export const READS_SERVED = liveness(
+  "Reads are served",
+  "A healthy cluster serves a linearizable read before it times out.",
+);
 export const LOGS_BOUNDED = liveness(
   "Snapshots keep the log short",
   "A node takes a snapshot and shortens its log when one is due, and not much more often.",
@@ -115,6 +124,7 @@ export const PROGRESS_RULES: readonly Rule[] = [
   ENTRIES_APPLIED,
   PARTITIONS_RECOVER,
   WRITES_ACKNOWLEDGED,
+  READS_SERVED,
   LOGS_BOUNDED,
   NO_NEEDLESS_WORK,
 ];

@@ -21,12 +21,15 @@ interface SnapshotCount {
 export class Cost {
   readonly #report: Report;
   readonly #snapshots = new WeakMap<Broker, SnapshotCount>();
+  /** These brokers have been short of space, so they may hand their partitions to other replicas. */
+  readonly #shortOfSpace = new Set<NodeId>();
 
   constructor(report: Report) {
     this.#report = report;
   }
 
   stepped(broker: Broker, input: BrokerInput): void {
+    if (broker.wal?.isOnReserve) this.#shortOfSpace.add(broker.id);
     const saving = broker.snapshotSaving;
     const isRequested =
       input.kind === "takeSnapshot" ||
@@ -68,16 +71,17 @@ export class Cost {
       if (group > 0 || message.type !== "MsgProp" || message.from !== node) continue;
       for (const { type, data } of message.entries) {
         const decoded = type === "EntryNormal" ? decodeCommand(data) : null;
-        if (!decoded?.ok || !isControllers(decoded.command, node)) continue;
+        if (!decoded?.ok || !this.#isControllers(decoded.command, node)) continue;
         const text = `${nodeName(node)} proposed ${decoded.command.kind}, although it is not the controller.`;
         this.#report(NO_NEEDLESS_WORK, text);
       }
     }
   }
-}
 
-/** A restarted leader requests a new epoch for itself; all other elections are the controller's. */
-function isControllers(command: MetadataCommand, proposer: NodeId): boolean {
-  if (command.kind === "setPartitionLeader") return command.leader !== proposer;
-  return command.kind.endsWith("Broker") || command.kind === "assignPartition";
+  #isControllers(command: MetadataCommand, proposer: NodeId): boolean {
+    // A restarted leader requests a new epoch for itself.
+    if (command.kind === "setPartitionLeader")
+      return command.leader !== proposer && !this.#shortOfSpace.has(proposer);
+    return command.kind.endsWith("Broker") || command.kind === "assignPartition";
+  }
 }

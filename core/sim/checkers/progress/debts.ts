@@ -1,4 +1,5 @@
 import { nodeName } from "../../../base/format.ts";
+import { NO_NODE } from "../../../base/ids.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import type { Broker } from "../../../broker/index.ts";
 import { nodeOfMember } from "../../../broker/multiraft/memberId.ts";
@@ -84,7 +85,11 @@ export class Debts {
       this.all.push({ rule: LEADER_ELECTED, text, isSlow: true });
       return null;
     }
-    const { progress } = leader.status();
+    const { progress, leadTransferee } = leader.status();
+    if (leadTransferee !== NO_NODE) {
+      const text = `${nodeName(nodeOfMember(leader.id))} has been transferring its leadership of ${name}, and dropping proposals,`;
+      this.all.push({ rule: ENTRIES_APPLIED, text });
+    }
     const { nodes } = this.#core.find(({ id }) => id === nodeOfMember(leader.id))!.metadata;
     let isStable = true;
     for (const { raft, state } of members) {

@@ -1,4 +1,4 @@
-import { formatSeconds } from "../../../base/format.ts";
+import { formatSeconds, nodeName } from "../../../base/format.ts";
 import type { Broker } from "../../../broker/index.ts";
 import { isInternalTopic, partitionKey } from "../../../metadata/index.ts";
 import type { ClusterMetadata } from "../../../metadata/index.ts";
@@ -7,7 +7,7 @@ import type { Action } from "../../actions/actions.ts";
 import type { History } from "../../client/history.ts";
 import type { Flight } from "../../network/network.ts";
 import type { Breach } from "../checker.ts";
-import { NO_NEEDLESS_WORK, WRITES_ACKNOWLEDGED } from "../rules.ts";
+import { NO_NEEDLESS_WORK, READS_SERVED, WRITES_ACKNOWLEDGED } from "../rules.ts";
 import { coreOf } from "./core.ts";
 import { Debts } from "./debts.ts";
 
@@ -51,6 +51,8 @@ export class Progress {
   #nextCheckUs = 0;
   #calm: Calm | null = null;
   #write: Write | null = null;
+  /** The broker whose latest read started in a healthy cluster. */
+  #reader: Broker | null = null;
   /** The number of leading operations that are known to have ended. */
   #endedCount = 0;
 
@@ -74,6 +76,7 @@ export class Progress {
   acting(action: Action): void {
     if (!this.#world.options.checkProgress) return;
     this.#calm = null;
+    this.#reader = action.kind === "readMetadata" ? this.#healthyBroker(action.node) : null;
     if (action.kind !== "produce") this.#write = null;
     else if (
       action.node === null &&
@@ -91,7 +94,7 @@ export class Progress {
     this.#nextCheckUs = nowUs + this.#timeoutUs / 2;
     const core = coreOf(world);
     if (core.length === 0 || this.#hasLateMessage(false)) {
-      this.#calm = this.#write = null;
+      this.#calm = this.#write = this.#reader = null;
       return null;
     }
     const debts = new Debts(core, world);
@@ -106,6 +109,7 @@ export class Progress {
     return (
       this.#checkDebts(calm, debts, deadlineUs) ??
       this.#checkWrite(core, debts) ??
+      this.#checkRead(debts) ??
       this.#checkQuiet(calm, debts, deadlineUs)
     );
   }
@@ -208,6 +212,25 @@ export class Progress {
     if (state !== "gaveUp" || !isSame) return null;
     const text = `A record for ${write.key} was never acknowledged, although all brokers were up and in sync.`;
     return { rule: WRITES_ACKNOWLEDGED, text };
+  }
+
+  /** Null unless every node is up, nothing is owed, and this node is a voter. */
+  #healthyBroker(node: number): Broker | null {
+    const world = this.#world;
+    const core = coreOf(world);
+    const { all, controller } = new Debts(core, world);
+    if (core.length < world.processes.length || all.length > 0 || this.#hasLateMessage(true))
+      return null;
+    const voters = controller?.raft?.status().confState.voters ?? [];
+    return core.find(({ id }) => id === node && voters.includes(id)) ?? null;
+  }
+
+  #checkRead({ all }: Debts): Breach | null {
+    // An earlier fault may still cause an election.
+    if (all.length > 0) this.#reader = null;
+    if (this.#reader?.lastRead?.failure !== "timedOut") return null;
+    const text = `A read on ${nodeName(this.#reader.id)} timed out, although all brokers were up and in sync.`;
+    return { rule: READS_SERVED, text };
   }
 
   #stateOf({ operation }: Write): string | undefined {

@@ -7,11 +7,11 @@ import type { ClusterMetadata, PartitionKey } from "../../../metadata/clusterMet
 import { ErrorCode } from "../../../wire/errorCode.ts";
 import type { FetchRequest, FetchResponse, ProduceResponse } from "../../../wire/index.ts";
 import type { Report, Rule } from "../checker.ts";
-import type { StorageProbe } from "../raft/storageProbe.ts";
 import { EPOCHS_FENCED, FAILED_SYNC_STOPS, PERSIST_FIRST, RECOVERY_COMPLETE } from "../rules.ts";
 import { PartitionLeader } from "./partitionLeader.ts";
 import { RaftMember } from "./raftMember.ts";
 import type { GroupHistory, MemberSource } from "./raftMember.ts";
+import { ReadQuorum } from "./readQuorum.ts";
 import type { SyncedLog } from "./syncedLog.ts";
 
 /** The number of unanswered fetches to remember. */
@@ -20,6 +20,7 @@ const FETCHES_KEPT = 64;
 /** Checks one incarnation of a broker against its inputs and its disk. */
 export class BrokerWatch {
   readonly broker: Broker;
+  readonly readQuorum: ReadQuorum;
   /** By group number. */
   members = new Map<number, RaftMember>();
   #leaders = new Map<PartitionKey, PartitionLeader>();
@@ -39,6 +40,7 @@ export class BrokerWatch {
     report: Report,
   ) {
     this.broker = broker;
+    this.readQuorum = new ReadQuorum(broker, report);
     this.#synced = synced;
     this.#historyOf = historyOf;
     this.#report = report;
@@ -75,6 +77,9 @@ export class BrokerWatch {
     if (input?.kind !== "diskCompletion") return;
     if (input.completion.error?.message.startsWith("fsync") && broker.stopped === null)
       this.#fail(FAILED_SYNC_STOPS, "kept running after an fsync had failed");
+    const overstated = this.#synced.overstatedSequence;
+    if (overstated !== null)
+      this.#fail(PERSIST_FIRST, `marked WAL record ${overstated} as durable before it was synced`);
     const missing = this.#synced.missingSnapshot;
     if (missing === null) return;
     const text = `recorded a snapshot up to entry ${missing.index} in its log before the snapshot's file was durable`;
@@ -141,18 +146,20 @@ export class BrokerWatch {
     const { raft, storage, config } = broker;
     this.#appliedIndex = broker.appliedIndex;
     const members = new Map<number, RaftMember>();
-    const add = (group: number, own: MemberSource, stored: StorageProbe): void => {
+    const add = (group: number, own: MemberSource): void => {
       const known = this.members.get(group);
-      members.set(group, known?.raft === own.raft ? known : this.#watch(group, own, stored));
+      members.set(group, known?.raft === own.raft ? known : this.#watch(group, own));
     };
     if (raft !== null && storage !== null)
-      add(
-        0,
-        { key: null, raft, state: broker, hasFirstConfig: config.peers.includes(broker.id) },
+      add(0, {
+        key: null,
+        raft,
+        state: broker,
         storage,
-      );
+        hasFirstConfig: config.peers.includes(broker.id),
+      });
     for (const { group, key, raft, state, loop } of broker.raftPartitions?.groups.values() ?? [])
-      add(group, { key, raft, state, hasFirstConfig: true }, loop.storage);
+      add(group, { key, raft, state, storage: loop.storage, hasFirstConfig: true });
     this.members = members;
     const leaders = new Map<PartitionKey, PartitionLeader>();
     for (const [key, led] of broker.led) {
@@ -162,7 +169,7 @@ export class BrokerWatch {
     this.#leaders = leaders;
   }
 
-  #watch(group: number, source: MemberSource, storage: StorageProbe): RaftMember {
+  #watch(group: number, source: MemberSource): RaftMember {
     const { id: node, generation } = this.broker;
     const member = new RaftMember({
       ...source,
@@ -172,7 +179,7 @@ export class BrokerWatch {
       history: this.#historyOf(group),
       report: this.#report,
     });
-    member.recovered(storage);
+    member.recovered();
     return member;
   }
 

@@ -21,6 +21,10 @@ export class LinearizableReads {
     this.#leasesVoidUntilUs = nowUs + 4 * config.electionTicks * config.tickUs;
   }
 
+  areLeasesValid(nowUs: number): boolean {
+    return nowUs >= this.#leasesVoidUntilUs;
+  }
+
   /** `applied` is the highest index that any node had applied before this step. */
   stepped(broker: Broker, input: BrokerInput, applied: number, nowUs: number): void {
     const read = broker.lastRead;
@@ -32,7 +36,7 @@ export class LinearizableReads {
     if (isForced) this.voidLeases(broker, nowUs);
     if (read === null) return;
     if (input.kind === "readMetadata") {
-      const isVoid = read.leaseLeftUs !== undefined && nowUs < this.#leasesVoidUntilUs;
+      const isVoid = read.leaseLeftUs !== undefined && !this.areLeasesValid(nowUs);
       this.#floors.set(broker, read.mode === "local" || isVoid ? 0 : applied);
     }
     const floor = this.#floors.get(broker) ?? 0;

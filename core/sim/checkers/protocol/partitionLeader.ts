@@ -5,6 +5,7 @@ import type { LedPartition } from "../../../broker/replicas/ledPartition.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../../metadata/clusterMetadata.ts";
 import type { FetchPartition } from "../../../wire/index.ts";
 import type { Report } from "../checker.ts";
+import { SequencesOnce } from "../partition/sequencesOnce.ts";
 import { HIGH_WATERMARK_WAITS, PERSIST_FIRST } from "../rules.ts";
 import type { SyncedLog } from "./syncedLog.ts";
 
@@ -45,10 +46,29 @@ export class PartitionLeader {
     if (hasRisen || metadata !== this.#metadata) this.#checkHighWatermark(newest, synced, hasRisen);
     if (log.logEndOffset > this.#end && this.#isUnderMinIsr && this.#isWaitingForAll())
       this.#fail(`accepted a record with acks=all, but ${this.#smallIsr}`);
+    if (log.logEndOffset > this.#end) this.#checkProducer();
+    if (this.#broker.metadata !== this.#cluster) this.#checkIsr();
     this.#metadata = metadata;
     this.#cluster = this.#broker.metadata;
     this.#highWatermark = log.highWatermark;
     this.#end = log.logEndOffset;
+  }
+
+  #checkProducer(): void {
+    const { batches, producers } = this.led.log;
+    const last = batches.at(-1);
+    if (last === undefined || last.producerId < 0 || producers.has(last)) return;
+    const text = `did not record sequence ${last.baseSequence} of producer ${last.producerId}, so it cannot detect a retry`;
+    this.#fail(text, SequencesOnce.rule);
+  }
+
+  #checkIsr(): void {
+    const { key, metadata } = this.led;
+    const applied = this.#broker.metadata.partitions.get(key)?.isr ?? metadata.isr;
+    if (applied.join() === metadata.isr.join()) return;
+    this.#fail(
+      `uses the ISR ${nodeNames(metadata.isr)}, but its metadata has ${nodeNames(applied)}`,
+    );
   }
 
   #checkHighWatermark(newest: ClusterMetadata, synced: SyncedLog, hasRisen: boolean): void {

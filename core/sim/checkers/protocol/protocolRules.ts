@@ -77,6 +77,7 @@ export class ProtocolRules {
     const { broker } = watch;
     if (clock.percent !== 100) this.#reads.voidLeases(broker, nowUs);
     this.#reads.stepped(broker, input, this.#appliedIndex, nowUs);
+    watch.readQuorum.stepped(input, nowUs, this.#reads.areLeasesValid(nowUs));
     this.#adopt(broker);
     watch.stepped(input, this.#metadata);
   }
@@ -90,6 +91,7 @@ export class ProtocolRules {
       if (message.kind === "raft") {
         const receiver = this.#watches.get(to)?.members.get(message.group)?.raft;
         watch?.members.get(message.group)?.sending(to, message.message, receiver);
+        if (message.group === 0) watch?.readQuorum.sending(message.message);
       } else if (message.kind === "request" && message.request.api === "fetch") {
         watch?.fetching(message.correlationId, message.request);
       }

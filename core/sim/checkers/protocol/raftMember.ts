@@ -2,15 +2,16 @@ import { nodeName, nodeNames } from "../../../base/format.ts";
 import { index } from "../../../base/ids.ts";
 import type { Index, NodeId } from "../../../base/ids.ts";
 import { nodeOfMember } from "../../../broker/multiraft/memberId.ts";
-import { describeConfState } from "../../../raft/index.ts";
-import type { ConfState, Message, RawNode } from "../../../raft/index.ts";
+import { asV2, decodeConfChange, describeConfState } from "../../../raft/index.ts";
+import type { ConfState, Entry, Message, RawNode } from "../../../raft/index.ts";
 import type { Report, Rule } from "../checker.ts";
 import { isQuorum } from "../raft/quorum.ts";
-import type { StorageProbe } from "../raft/storageProbe.ts";
+import type { SnapshotProbe, StorageProbe } from "../raft/storageProbe.ts";
 import {
   COMMIT_QUORUM,
   ELECTION_QUORUM,
   ELECTION_RESTRICTION,
+  LEADER_ELECTED,
   LOGS_FOLLOW_LEADER,
   MEMBERSHIP_SAFE,
   ONE_VOTE,
@@ -35,6 +36,7 @@ export interface MemberSource {
   readonly key: string | null;
   readonly raft: RawNode;
   readonly state: { readonly appliedIndex: Index };
+  readonly storage: StorageProbe;
   /** False for a node that was added later, which starts with the configuration of that time. */
   readonly hasFirstConfig: boolean;
 }
@@ -61,6 +63,9 @@ export class RaftMember {
   readonly #acknowledged = new Map<NodeId, number>();
   /** The vote request that the current step handles, if it may get a new vote. */
   #request: Message | null = null;
+  /** The rejected vote or pre-vote that the current step handles, if it has a higher term. */
+  #rejection: Message | null = null;
+  #snapshot: SnapshotProbe | null = null;
 
   constructor(parts: MemberParts) {
     const { raft } = parts;
@@ -72,8 +77,8 @@ export class RaftMember {
   }
 
   /** Compares the recovered state with what the disk had synced. */
-  recovered(storage: StorageProbe): void {
-    const { synced, raft } = this.#parts;
+  recovered(): void {
+    const { synced, raft, storage } = this.#parts;
     const snapshot = storage.snapshot().metadata;
     // A snapshot's file is durable before the log refers to it, and recovery may use it.
     if (snapshot.index > synced.snapshotIndex)
@@ -102,6 +107,8 @@ export class RaftMember {
     const { type, term, reject } = message;
     const { raft } = this;
     if (type === "MsgVote" && (term > raft.term || raft.vote !== from)) this.#request = message;
+    const isVote = type === "MsgVoteResp" || type === "MsgPreVoteResp";
+    if (isVote && reject && term > raft.term) this.#rejection = message;
     if (reject || term !== raft.term) return;
     if (type === "MsgVoteResp") this.#votes.add(from);
     if (type === "MsgAppResp" && message.index > (this.#acknowledged.get(from) ?? 0))
@@ -121,10 +128,12 @@ export class RaftMember {
       this.#isLeader = false;
     }
     if (this.#request !== null) this.#checkVote(this.#request);
+    if (this.#rejection !== null) this.#checkRejection(this.#rejection);
     if (appliedIndex !== this.#applied) this.#checkApplied(appliedIndex);
+    if (this.#parts.storage.snapshot() !== this.#snapshot) this.#checkSnapshot();
     if (isLeader && !this.#isLeader) this.#checkElection();
     else if (isLeader && commit > this.#commit) this.#checkCommit(before);
-    this.#request = null;
+    this.#request = this.#rejection = null;
     this.#term = term;
     this.#commit = commit;
     this.#applied = appliedIndex;
@@ -203,9 +212,24 @@ export class RaftMember {
     this.#report(ELECTION_RESTRICTION, text);
   }
 
+  /** A candidate that keeps its old term is rejected forever, even if it has the only up-to-date log. */
+  #checkRejection({ from, term }: Message): void {
+    const { raft, key, history } = this.#parts;
+    // Responses from nodes that have left or been replaced are ignored.
+    if (raft.term >= term || key !== null || history.changes.length > 1) return;
+    const text = `stayed in term ${raft.term} after ${nodeName(from)} had rejected it with term ${term}`;
+    this.#report(LEADER_ELECTED, text);
+  }
+
   #checkElection(): void {
     const { raft } = this;
-    this.#config = raft.status().confState;
+    const { confState, progress } = raft.status();
+    this.#config = confState;
+    const assumed = progress.find(({ id, match }) => id !== raft.id && match > 0);
+    if (assumed !== undefined) {
+      const text = `started term ${raft.term} with match index ${assumed.match} for ${nodeName(nodeOfMember(assumed.id))}, which has acknowledged nothing in that term`;
+      this.#report(COMMIT_QUORUM, text);
+    }
     this.#votes.add(raft.id);
     if (isQuorum(this.#config, (id) => this.#votes.has(id))) return;
     const text = `became leader of term ${raft.term} with the votes of ${this.#share((id) => this.#votes.has(id))}`;
@@ -229,7 +253,7 @@ export class RaftMember {
   }
 
   #checkApplied(applied: Index): void {
-    const { raft, synced, history, node, hasFirstConfig } = this.#parts;
+    const { raft, synced, history } = this.#parts;
     if (applied > synced.lastIndex && !this.#isBootstrap(applied)) {
       const text = `applied entry ${applied}, but the log on its disk ends at ${synced.lastIndex}`;
       this.#report(PERSIST_FIRST, text);
@@ -239,26 +263,56 @@ export class RaftMember {
       from <= applied && applied <= raft.lastIndex
         ? raft.entries(index(from), index(applied + 1))
         : [];
-    let mayHaveChanged = from > this.#applied + 1;
+    let lastChange: Entry | null = null;
     for (const entry of typeof entries === "string" ? [] : entries) {
       if (entry.type === "EntryNormal") continue;
-      mayHaveChanged = true;
+      lastChange = entry;
       if (entry.index > history.changes.at(-1)!) history.changes.push(entry.index);
     }
-    if (!mayHaveChanged) return;
+    if (lastChange === null && from <= this.#applied + 1) return;
     this.#config = raft.status().confState;
     // Raft adopts a snapshot's configuration before the state machine restores the snapshot.
-    if (!hasFirstConfig || raft.firstIndex > applied + 1) return;
-    const change = history.changes.findLast((at) => at <= applied)!;
-    const text = describeConfState(this.#config);
+    if (raft.firstIndex > applied + 1) return;
+    if (lastChange !== null) this.#checkEffect(lastChange);
+    this.#checkConfig(this.#config, applied, "has");
+  }
+
+  /** All nodes agree on a change that none of them carries out, so its effect is checked too. */
+  #checkEffect(entry: Entry): void {
+    const decoded = decodeConfChange(entry);
+    const changes = "error" in decoded ? [] : asV2(decoded).changes;
+    if (changes.length !== 1) return;
+    const { type, nodeId } = changes[0]!;
+    const isVoter = this.#config.voters.includes(nodeId);
+    const isLearner = this.#config.learners.includes(nodeId);
+    const hasEffect = {
+      ConfChangeAddNode: isVoter && !isLearner,
+      ConfChangeAddLearnerNode: isLearner && !isVoter,
+      ConfChangeRemoveNode: !isVoter && !isLearner,
+      ConfChangeUpdateNode: true,
+    }[type];
+    if (hasEffect) return;
+    const text = `applied ${type} for ${nodeName(nodeOfMember(nodeId))}, but has the configuration ${describeConfState(this.#config)}`;
+    this.#report(MEMBERSHIP_SAFE, text);
+  }
+
+  #checkSnapshot(): void {
+    this.#snapshot = this.#parts.storage.snapshot();
+    const { index: at, confState } = this.#snapshot.metadata;
+    if (at > 0 && confState !== undefined) this.#checkConfig(confState, at, "has a snapshot with");
+  }
+
+  /** Compares a configuration with the first one that any node had at this index. */
+  #checkConfig(config: ConfState, at: Index, verb: string): void {
+    const { history, node, hasFirstConfig } = this.#parts;
+    if (!hasFirstConfig) return;
+    const change = history.changes.findLast((each) => each <= at)!;
+    const text = describeConfState(config);
     const first = history.configs.get(change) ?? { node, text };
     history.configs.set(change, first);
     if (first.text === text) return;
     const other = `${nodeName(first.node)} had ${first.text}`;
-    this.#report(
-      MEMBERSHIP_SAFE,
-      `has the configuration ${text} at index ${applied}, but ${other}`,
-    );
+    this.#report(MEMBERSHIP_SAFE, `${verb} the configuration ${text} at index ${at}, but ${other}`);
   }
 
   /** A partition's first entries are the same on all its members, so they need not be durable. */

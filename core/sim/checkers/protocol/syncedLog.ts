@@ -62,6 +62,9 @@ export class SyncedLog {
   #position = SEGMENT_HEADER_BYTES;
   /** A snapshot that the log refers to, although its file was not durable by then. */
   missingSnapshot: SnapshotRecord | null = null;
+  /** A record that a later one marked as durable too early, so that a torn write could look like corruption. */
+  overstatedSequence: number | null = null;
+  #sequence = 0;
 
   constructor(disk: Disk) {
     this.#disk = disk;
@@ -86,8 +89,9 @@ export class SyncedLog {
 
   /** Reads the records that were synced since the last call. */
   catchUp(): void {
+    const syncedBefore = this.#sequence;
     for (;;) {
-      this.#readSegment();
+      this.#readSegment(syncedBefore);
       if (this.#disk.syncedBytes(this.#nextFile) === 0) return;
       this.#file = this.#nextFile;
       this.#nextFile = segmentFileName(++this.#segment + 1);
@@ -95,7 +99,7 @@ export class SyncedLog {
     }
   }
 
-  #readSegment(): void {
+  #readSegment(syncedBefore: number): void {
     const sizeBytes = this.#disk.syncedBytes(this.#file);
     // Recovery empties a segment with a torn preamble, and the broker writes it again.
     if (sizeBytes < this.#position) this.#position = SEGMENT_HEADER_BYTES;
@@ -110,6 +114,8 @@ export class SyncedLog {
       const read = header && readRecord(bytes, place, this.#position, header);
       if (header === null || read?.kind !== "record") return;
       this.#position += RECORD_HEADER_BYTES + header.payloadBytes;
+      this.#sequence = header.sequence;
+      if (header.durableBefore > syncedBefore) this.overstatedSequence = header.durableBefore;
       this.#replay(read.record);
     }
   }

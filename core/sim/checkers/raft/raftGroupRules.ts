@@ -93,6 +93,11 @@ export class RaftGroupRules {
     return firstBreach(this.#storageCheckers, stored, this.#isChecked);
   }
 
+  /** Checks the last step of a Raft node that its broker has discarded. */
+  checkLast({ step }: MemberWatch, raft: RaftProbe): Breach | null {
+    return step.refresh(raft) ? firstBreach(this.#raftCheckers, step, this.#isChecked) : null;
+  }
+
   #checkStep({ step, state, hashState }: MemberWatch): Breach | null {
     const breach = firstBreach(this.#raftCheckers, step, this.#isChecked);
     if (breach !== null || step.applied === step.previousApplied) return breach;

@@ -1,5 +1,5 @@
 import type { Index, NodeId, Term } from "../../../base/ids.ts";
-import type { HardState } from "../../../raft/message.ts";
+import type { ConfState, HardState } from "../../../raft/index.ts";
 
 /** The durable state that the checkers read. Raft's `Storage` implements it. */
 export interface StorageProbe {
@@ -11,7 +11,7 @@ export interface StorageProbe {
 }
 
 export interface SnapshotProbe {
-  readonly metadata: { readonly index: Index; readonly term: Term };
+  readonly metadata: { readonly index: Index; readonly term: Term; readonly confState?: ConfState };
 }
 
 /** A node and its disk, after a step. */
