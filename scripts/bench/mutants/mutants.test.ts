@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { Finding } from "../../../core/sim/explore/index.ts";
 import { editOf } from "../../../core/workshop/index.ts";
 import { loadEngine } from "../../build/workshop/loadEngine.ts";
 import { sourcesOf } from "../../build/workshop/regionSources.ts";
@@ -15,4 +16,24 @@ test("every mutant has its own ID and function", () => {
 
 test.each(MUTANTS)("$id applies and compiles", ({ hunk }) => {
   expect(engine.applyEdit(editOf([hunk], sources))).toBeNull();
+});
+
+test.each([
+  ["pre-vote-rejection-term-ignored", /stayed in term \d+ after n\d had rejected it/],
+  ["transfer-never-aborted", /has been transferring its leadership/],
+  ["match-index-kept", /with match index \d+ for n\d/],
+  ["learner-not-removed", /applied ConfChangeRemoveNode for n\d, but/],
+  ["installed-members-ignored", /has a snapshot with the configuration/],
+  ["all-reads-confirmed", /served a read before a majority/],
+  ["lease-starts-at-confirmation", /held a lease for another/],
+  ["heartbeat-context-dropped", /A read on n\d timed out/],
+  ["issued-marked-durable", /marked WAL record \d+ as durable/],
+  ["oldest-batches-remembered", /did not record sequence \d+/],
+])("the check that was written for %s finds it", (id, text) => {
+  const { area: profile, hunk } = MUTANTS.find((mutant) => mutant.id === id)!;
+  engine.applyEdit(editOf([hunk], sources));
+  const explorer = new engine.Explorer({ profile, seed: 1 });
+  let finding: Finding | null = null;
+  while (finding === null && explorer.runs < 500) finding = explorer.next();
+  expect(finding?.verdict.text).toMatch(text);
 });

@@ -4,6 +4,7 @@ import { isLeader } from "../director.ts";
 import type { Director } from "../director.ts";
 import { remediesOf } from "../remedies.ts";
 import { isHeld, onMessage } from "../step.ts";
+import { diskFault } from "./moves.ts";
 
 /** One term of the metadata group: who stands, who is left out, how far the leader gets, and how it ends. */
 export function electionRound(director: Director): void {
@@ -120,6 +121,7 @@ function echo(director: Director): void {
 
 function end(director: Director, leader: Process): void {
   const { node } = leader;
+  if (director.oneIn(40)) return failTransfer(director, leader);
   const ending = weighted(director.chance, [
     ["isolation", 5],
     ["crash", 1],
@@ -131,4 +133,15 @@ function end(director: Director, leader: Process): void {
   if (ending === "isolation") director.act({ kind: "cut", nodes: [node] });
   // A message is lost halfway, so an immediate end of the partition would save it.
   if (ending === "isolation" || director.oneIn(2)) director.calm();
+}
+
+/** A leader with a full disk starts to hand over, but its successor is cut off and the disk recovers. */
+function failTransfer(director: Director, leader: Process): void {
+  const { node } = leader;
+  diskFault("full")(director, leader);
+  director.request(leader);
+  if (director.until(["transferring"], "heartbeat", [node]) === null) return;
+  director.act({ kind: "cut", nodes: [leader.broker!.raft!.status().leadTransferee] });
+  director.act({ kind: "diskFault", node, fault: "full", on: false });
+  director.player.wait({ kind: "settled" });
 }

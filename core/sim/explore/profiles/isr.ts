@@ -1,5 +1,6 @@
 import { NO_NODE } from "../../../base/ids.ts";
 import type { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
+import { weighted } from "../../chance.ts";
 import type { Process } from "../../process.ts";
 import type { World } from "../../world.ts";
 import { HEALTHY_LINK } from "../../network/linkFaults.ts";
@@ -27,6 +28,7 @@ import {
   produceAt,
   reassign,
   SESSION_TIMING,
+  shrinkIsr,
   TOPIC,
 } from "./partitionMoves.ts";
 import { electLeader } from "./raft.ts";
@@ -46,6 +48,7 @@ export const ISR: Profile = {
     nodeCounts(3, 3, 3, 3, 3, 3, 4, 5),
     SESSION_TIMING,
     CONFIGS,
+    [{ snapshotTrailingEntries: 0 }],
     [{}, {}, { syncTogether: true }],
     [{}, {}, {}, { minIsrHoldsHighWatermark: false }],
   ],
@@ -61,7 +64,12 @@ export const ISR: Profile = {
     });
     director.calm("heartbeat");
   },
-  round: (director) => (director.oneIn(5) ? handoverRound(director) : epochRound(director)),
+  round: (director) =>
+    weighted(director.chance, [
+      [epochRound, 8],
+      [handoverRound, 2],
+      [snapshotRound, 1],
+    ])(director),
   requests: [
     [produce(-1), 5],
     [produce(1), 3],
@@ -140,6 +148,8 @@ function replace(director: Director, leader: Process, follower: Process | undefi
     director,
     leader,
   );
+  // A leader that is cut off still accepts records, which its successor's then replace.
+  if (director.oneIn(3)) produceAt(director, leader);
   if (follower !== undefined && director.oneIn(3)) reboot(director, follower);
   director.until(["leadsPartition"], "election");
   // A controller that keeps proposing an invalid leader shows only while the partition stays without one.
@@ -182,6 +192,23 @@ function handoverRound(director: Director): void {
   }
   director.act({ kind: "setLink", ...HEALTHY_LINK, ...link });
   director.player.wait({ kind: "settled" });
+}
+
+/** The partition's leader misses a change of its ISR, and learns of it from a metadata snapshot. */
+function snapshotRound(director: Director): void {
+  endFaults(director, 1);
+  const controller = director.anyLeader();
+  const leader = anyPartitionLeader(director);
+  if (controller === undefined || leader === undefined || leader === controller)
+    return epochRound(director);
+  const link = { ...HEALTHY_LINK, from: controller.node, to: leader.node };
+  director.act({ kind: "setLink", ...link, isCut: true });
+  shrinkIsr(director, leader);
+  director.calm();
+  plain("snapshot")(director, controller);
+  director.calm();
+  director.act({ kind: "setLink", ...link });
+  director.calm("heartbeat");
 }
 
 /** Ends each fault with a probability of one in `odds`. */

@@ -90,6 +90,7 @@ export const MEMBERSHIP: Profile = {
 function changeRound(director: Director): void {
   const leader = director.anyLeader();
   if (leader === undefined) return electionRound(director);
+  if (director.oneIn(6)) return removeLearner(director);
   for (let left = director.chance.between(1, 2); left > 0; left--) {
     const change = director.pick([add("addNode"), add("addNode"), remove, replace]);
     change(director, director.otherThan(leader));
@@ -99,6 +100,14 @@ function changeRound(director: Director): void {
     if (at === null) return;
     if (director.oneIn(2)) director.fault(at);
   }
+}
+
+function removeLearner(director: Director): void {
+  add("addLearner")(director, director.anyNode());
+  director.until(["changeApplied"], "election");
+  remove(director, director.world.processes.at(-1)!);
+  director.calm("election");
+  director.player.wait({ kind: "settled" });
 }
 
 const votersOf = (raft: RawNode): readonly number[] => raft.status().confState.voters;

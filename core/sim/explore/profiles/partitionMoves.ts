@@ -38,8 +38,14 @@ export function partitionOf({ processes }: World): PartitionMetadata | undefined
 
 export const logOf = ({ broker }: Process): ReplicaLog | undefined => broker?.replicas.get(KEY);
 
-export const leadsPartition = ({ state, broker }: Process): boolean =>
-  state === "running" && broker?.led.has(KEY) === true;
+/** One more than the epoch or term in which the node leads the partition; 0 if it does not. */
+const leadership = ({ broker }: Process): number => {
+  const raft = broker?.raftPartitions?.groups.get(KEY)?.raft;
+  return (raft?.role === "leader" ? raft.term : (broker?.led.get(KEY)?.leaderEpoch ?? -1)) + 1;
+};
+
+export const leadsPartition = (process: Process): boolean =>
+  process.state === "running" && leadership(process) > 0;
 
 /** Includes a deposed leader that still believes that it leads. */
 export const anyPartitionLeader = (director: Director): Process | undefined =>
@@ -93,6 +99,10 @@ export const reassign: Move = (director, at) => {
   electPreferredLeader(director, at);
 };
 
+/** Removes all replicas but this one from the ISR. */
+export const shrinkIsr: Move = (director, { node }) =>
+  director.act({ kind: "admin", command: { kind: "alterIsr", ...PARTITION, replicas: [node] } });
+
 /** Makes a replica the preferred leader, and waits until it leads. */
 export const handOver: Move = (director, at) => {
   const others = partitionOf(director.world)?.replicas.filter((node) => node !== at.node) ?? [];
@@ -115,7 +125,7 @@ export const PARTITION_TRIGGERS: Readonly<Record<string, Trigger>> = {
   recordSynced: ofLog((log) => log.durableEndOffset),
   recordCommitted: ofLog((log) => log.highWatermark),
   truncated: ofLog((log) => 0 - log.logEndOffset),
-  leadsPartition: ({ broker }) => (broker?.led.get(KEY)?.leaderEpoch ?? -1) + 1,
+  leadsPartition: leadership,
   isrProposed: ({ broker }) => broker?.led.get(KEY)?.proposals.length ?? 0,
   partitionChanged: ({ broker }) => broker?.metadata.partitions.get(KEY)?.partitionEpoch ?? 0,
 };

@@ -1,16 +1,19 @@
 import type { Snapshot } from "../../../raft/index.ts";
+import type { Flight } from "../../network/network.ts";
 import type { Process } from "../../process.ts";
 import type { World } from "../../world.ts";
 import type { Director } from "../director.ts";
 import type { Profile } from "../profile.ts";
 import { remediesOf } from "../remedies.ts";
-import { onMessage, typeOf } from "../step.ts";
+import { isHeld, onMessage, typeOf } from "../step.ts";
 import { electionRound } from "./electionRound.ts";
-import { createTopic, diskFault, isolate, plain } from "./moves.ts";
+import { createTopic, diskFault, isolate, plain, reboot } from "./moves.ts";
 import { anyPair, electLeader, RAFT, raftSituation } from "./raft.ts";
 import { diskStarts, sendTriggers } from "./triggers.ts";
 
 const MESSAGES = ["MsgSnap", "MsgApp", "MsgAppResp"];
+/** Enough waits for an election to outlast the leader's timeout for a snapshot. */
+const RESEND_WAITS_MAX = 4;
 
 /** Taking, sending and installing snapshots of the metadata. */
 export const SNAPSHOTS: Profile = {
@@ -21,7 +24,10 @@ export const SNAPSHOTS: Profile = {
     [{}, { segmentBytes: 512 }],
   ],
   setup: electLeader,
-  round: (director) => (director.oneIn(2) ? catchUpRound(director) : electionRound(director)),
+  round: (director) =>
+    director.pick([catchUpRound, catchUpRound, electionRound, electionRound, deposedRound])(
+      director,
+    ),
   requests: [
     [createTopic(1), 2],
     [createTopic(1, 3), 2],
@@ -84,10 +90,57 @@ function catchUpRound(director: Director): void {
   if (flight !== undefined && director.oneIn(3)) {
     if (director.oneIn(2)) director.act(onMessage("duplicateMessage", flight, world));
     director.act(onMessage("holdMessage", flight, world));
+    if (director.oneIn(3)) return overlapSnapshots(director, leader, follower, flight);
   }
   if (director.oneIn(2)) grow();
   const moment = director.pick(["installing", "renaming", "syncingDirectory", "saved", "applied"]);
   if (director.until([moment], "roundTrip", [follower.node]) !== null) director.fault(follower);
+}
+
+/** The leader gives up on a delayed snapshot and sends a newer one, and both arrive together. */
+function overlapSnapshots(
+  director: Director,
+  leader: Process,
+  follower: Process,
+  held: Flight,
+): void {
+  const { world } = director;
+  createTopic(1)(director, leader);
+  director.calm();
+  plain("snapshot")(director, leader);
+  diskFault("slow")(director, follower);
+  for (let left = RESEND_WAITS_MAX; left > 0; left--) {
+    if (director.until(["MsgSnap"], "election") !== null) break;
+  }
+  const newer = world.flights().findLast((each) => typeOf(each) === "MsgSnap" && !isHeld(each));
+  if (newer !== undefined) director.act(onMessage("holdMessage", newer, world));
+  for (const flight of [held, newer]) {
+    if (flight === undefined || !isHeld(flight)) continue;
+    director.act(onMessage("releaseMessage", flight, world));
+    director.until(["installing"], "roundTrip", [follower.node]);
+  }
+  director.act({ kind: "diskFault", node: follower.node, fault: "slow", on: false });
+  director.player.wait({ kind: "settled" });
+}
+
+/** A deposed leader returns with uncommitted entries that reach past its successor's snapshot. */
+function deposedRound(director: Director): void {
+  const deposed = director.anyLeader();
+  if (deposed === undefined) return electionRound(director);
+  const { node } = deposed;
+  createTopic(1, director.chance.between(3, 6))(director, deposed);
+  director.until(["committed"], "roundTrip", [node]);
+  isolate(director, deposed);
+  const successor = director.until(["elected"], "election");
+  if (successor === null) return;
+  director.until(["committed"], "roundTrip", [successor.node]);
+  plain("snapshot")(director, successor);
+  director.calm();
+  director.act({ kind: "heal" });
+  director.until(["installing"], "heartbeat", [node]);
+  director.until([director.pick(["applied", "saved"])], "roundTrip", [node]);
+  if (director.oneIn(2)) reboot(director, deposed);
+  else director.fault(deposed);
 }
 
 const installing = ({ broker }: Process): Snapshot | null =>

@@ -4,9 +4,10 @@ import type { World } from "../../world.ts";
 import type { Director, Move } from "../director.ts";
 import type { Profile } from "../profile.ts";
 import { ISR } from "./isr.ts";
-import { linger, plain } from "./moves.ts";
+import { isolate, linger, plain, reboot } from "./moves.ts";
 import { CONFIGS, nodeCounts } from "./options.ts";
 import {
+  anyPartitionLeader,
   consume,
   logOf,
   partitionOf,
@@ -76,6 +77,19 @@ const addPartition: Move = (director) =>
     command: { kind: "createPartitions", topic: TOPIC, partitionCount: 3 },
   });
 
+/** A follower misses several segments, catches up, and then has to recover from what it stored. */
+function lagRound(director: Director): void {
+  const follower = director.otherThan(anyPartitionLeader(director) ?? director.anyNode());
+  if (director.oneIn(2)) burst(director, follower);
+  isolate(director, follower);
+  burst(director, follower);
+  director.calm();
+  director.act({ kind: "heal" });
+  director.until(["recordAppended"], "heartbeat", [follower.node]);
+  if (director.oneIn(2)) director.calm();
+  reboot(director, follower);
+}
+
 /** The rest of a topic's life in both replication modes: segments, cleaning, producers, groups and deletion. */
 export const TOPICS: Profile = {
   ...ISR,
@@ -101,6 +115,7 @@ export const TOPICS: Profile = {
     electLeader(director);
     createOrders(director);
   },
+  round: (director) => (director.oneIn(4) ? lagRound(director) : ISR.round(director)),
   requests: [
     [burst, 4],
     [produce(-1), 2],

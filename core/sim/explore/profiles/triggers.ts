@@ -16,6 +16,7 @@ export const RAFT_TRIGGERS: Readonly<Record<string, Trigger>> = {
   newTerm: ofRaft((raft) => raft.term),
   voted: ofRaft((raft) => (raft.vote === NO_NODE || raft.vote === raft.id ? 0 : raft.term)),
   elected: ofRaft((raft) => (raft.role === "leader" ? raft.term : 0)),
+  transferring: ofRaft((raft) => (raft.role === "leader" ? raft.status().leadTransferee : 0)),
   appended: ofRaft((raft) => raft.lastIndex),
   stored: ({ broker }) => broker?.storage?.lastIndex() ?? 0,
   committed: ofRaft((raft) => raft.commit),
