@@ -4,12 +4,16 @@ import type { Check, Edit, JobUpdate, WorkshopTask } from "../../core/workshop/i
 import { loadEngine } from "../build/workshop/loadEngine.ts";
 import type { Engine } from "../build/workshop/loadEngine.ts";
 import { sourcesOf } from "../build/workshop/regionSources.ts";
+import { STORED_ACTIONS_MAX } from "../build/workshop/storedRuns.ts";
 import { readOptions, refuse } from "../options.mjs";
 
 const WARM_UP_RUNS = 200;
+const TARGET_SECONDS = [2, 15];
+const THE_BUG = "the bug";
 const USAGE = `Usage: npm run bench -- workshop [TASK...] [options]
 Runs the Workshop's search on the sample solutions of the exercises and on the famous bugs (default: all tasks).
-Prints the median CPU time of each, and fails if a wrong edit passes or a right one does not.
+Prints the median CPU time of each, and the share of famous bugs that were found quickly. Fails if a wrong edit
+passes, a right one does not, or the shipped code fails a counterexample too.
 
   --seeds N    number of searches per edit (default 3)
   --only KIND  search only the "right" or the "wrong" edits
@@ -22,6 +26,7 @@ interface Sample {
   readonly edit: Edit;
   readonly check: Check;
   readonly isRight: boolean;
+  readonly isFamousBug: boolean;
 }
 
 interface Measurement {
@@ -57,11 +62,15 @@ export async function measureWorkshop(args: readonly string[]): Promise<void> {
       `${name.padEnd(width)}${cells.map((cell) => `${cell}`.padStart(10)).join("")}  ${outcome}`,
     );
   print("edit", ["expected", "runs", "search s", "total s", "actions"], "result");
-  for (const { name, edit, check, isRight } of samples) {
+  /** The search time of each famous bug; infinite unless it was found and shrunk far enough. */
+  const bugSeconds: number[] = [];
+  for (const { name, edit, check, isRight, isFamousBug } of samples) {
     const all = Array.from({ length: seeds }, (_, at) =>
       measure(engine, edit, { ...check, ...runs }, at + 1),
     );
-    const expected = all.filter(({ result }) => result.kind === (isRight ? "passed" : "failed"));
+    const expected = all.filter(({ result }) =>
+      isRight ? result.kind === "passed" : isCaught(engine, result),
+    );
     if (expected.length < seeds) process.exitCode = 1;
     const median = (of: (one: Measurement) => number): number =>
       all.map(of).sort((a, b) => a - b)[seeds >> 1]!;
@@ -70,22 +79,42 @@ export async function measureWorkshop(args: readonly string[]): Promise<void> {
       median(({ result }) => ("runs" in result ? result.runs : 0)),
       median(({ searchSeconds }) => searchSeconds).toFixed(1),
       median(({ totalSeconds }) => totalSeconds).toFixed(1),
-      median(({ result }) =>
-        result.kind === "failed" ? result.counterexample.run.actions.length : 0,
-      ),
+      median(actionCount),
     ];
+    const isShort = (one: Measurement): boolean =>
+      expected.includes(one) && actionCount(one) <= STORED_ACTIONS_MAX;
+    if (isFamousBug)
+      bugSeconds.push(median((one) => (isShort(one) ? one.searchSeconds : Infinity)));
     print(name, cells, [...new Set(all.map(({ result }) => outcomeOf(result)))].join("; "));
   }
+  for (const limit of bugSeconds.length === 0 ? [] : TARGET_SECONDS) {
+    const count = bugSeconds.filter((seconds) => seconds <= limit).length;
+    console.log(
+      `${count} of ${bugSeconds.length} famous bugs were found within ${limit} s, and shrunk to at most ${STORED_ACTIONS_MAX} actions.`,
+    );
+  }
+}
+
+function isCaught(engine: Engine, result: JobUpdate): boolean {
+  if (result.kind !== "failed") return false;
+  const { run, verdict } = result.counterexample;
+  engine.applyEdit({});
+  return engine.judge(run, verdict.atUs).verdict === null;
+}
+
+function actionCount({ result }: Measurement): number {
+  return result.kind === "failed" ? result.counterexample.run.actions.length : 0;
 }
 
 function samplesOf(task: WorkshopTask): readonly Sample[] {
   if (task.kind === "described") return [];
   const sample = (title: string, edit: Edit, isRight: boolean): Sample => {
-    return { name: `${task.id}: ${title}`, edit, check: task.check, isRight };
+    const isFamousBug = title === THE_BUG;
+    return { name: `${task.id}: ${title}`, edit, check: task.check, isRight, isFamousBug };
   };
   if (task.kind === "bug") {
     const sources = sourcesOf(regionsOf(task));
-    return [{ title: "the bug", hunks: task.hunks, isCorrect: false }, ...(task.fixes ?? [])].map(
+    return [{ title: THE_BUG, hunks: task.hunks, isCorrect: false }, ...(task.fixes ?? [])].map(
       ({ title, hunks, isCorrect }) => sample(title, editOf(hunks, sources), isCorrect),
     );
   }
