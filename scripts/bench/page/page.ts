@@ -35,6 +35,7 @@ import type { PageServer } from "./pageServer.ts";
 import { measureStory } from "./pageStory.ts";
 import { tableOfFigures } from "./pageTable.ts";
 import type { Figure } from "./pageTable.ts";
+import { measureCounterexamples } from "./pageWorkshop.ts";
 import { watchStealTime } from "../stealTime.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
@@ -49,7 +50,7 @@ const EVENTS = 1_000_000;
 
 const USAGE = `Usage: npm run bench -- page [NAME...] [--quick] [--dist DIR] [--json]
 Builds the page and measures it in a headless Chromium.
-  NAME        load, story, scenes, calm, busy, heap or scrub (default: all)
+  NAME        load, story, scenes, workshop, calm, busy, heap or scrub (default: all)
   --quick     watch the heap for one minute instead of ten
   --events N  number of events in the scrubbed run (default: 1000000)
   --dist DIR  measure an existing build
@@ -69,6 +70,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   load: ({ browser, server }) => measureLoad(browser, server),
   story: ({ browser, server }) => measureStory(browser, server.origin),
   scenes: ({ browser, server }) => measureScenes(browser, server.origin),
+  workshop: ({ browser, server }) => measureCounterexamples(browser, server.origin),
   calm: measureCalm,
   busy: measureBusy,
   heap: measureHeap,
