@@ -5,7 +5,8 @@ import type { Check } from "../task.ts";
 
 /** Stops at the first violation of any invariant, or of Raft's contract. */
 export function firstViolation(profile: ProfileName, options: Partial<RunOptions> = {}): Check {
-  return { profile, options, runs: profile === "isr" ? 300 : 1_000 };
+  // A run with partitions takes several times as long.
+  return { profile, options, runs: profile === "isr" || profile === "topics" ? 300 : 1_000 };
 }
 
 /** Continues past the broken step of a protocol, to the harm that it does. */

@@ -318,6 +318,7 @@ export const EXERCISES: readonly Exercise[] = [
       },
     ],
     lessons: ["where-a-follower-cuts-its-log"],
-    check: ISR_CHECK,
+    // Truncating to the high watermark loses a record only after two quick leader changes.
+    check: { ...ISR_CHECK, runs: 600 },
   },
 ];

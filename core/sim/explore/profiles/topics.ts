@@ -40,6 +40,13 @@ function createOrders(director: Director): void {
   director.calm("heartbeat");
 }
 
+/** A record must be acknowledged only if the cluster was settled and nothing happens meanwhile. */
+function produceUndisturbed(director: Director): void {
+  director.player.wait({ kind: "settled" });
+  produce(-1)(director, director.anyNode());
+  director.player.wait({ kind: "settled" });
+}
+
 /** A producer that fills several segments, with batches in flight when the next fault strikes. */
 const burst: Move = (director) => {
   const client = 2;
@@ -114,6 +121,7 @@ export const TOPICS: Profile = {
   setup(director) {
     electLeader(director);
     createOrders(director);
+    if (director.oneIn(4)) produceUndisturbed(director);
   },
   round: (director) => (director.oneIn(4) ? lagRound(director) : ISR.round(director)),
   requests: [
