@@ -176,7 +176,8 @@ export class BrokerNode {
     this.context.wal.retry();
     if (this.context.wal.isOnReserve) {
       this.snapshots.take();
-      this.store.release();
+      // Each release starts a segment, and a full disk would queue one for every tick.
+      if (!this.context.wal.isReleasing) this.store.release();
     }
     const mustNotLead = this.#hasFailedWrite || this.#isStalled || this.#lifecycle.wantShutDown;
     if (mustNotLead) this.readyLoop?.transferLeadership();

@@ -155,6 +155,11 @@ export class WalWriter {
     this.#isOnReserve = isOnReserve;
   }
 
+  /** True while released segments are waiting to be removed. */
+  get isReleasing(): boolean {
+    return this.#removals.length > 0;
+  }
+
   /** The segments of the log, oldest first. */
   get segments(): readonly WalSegment[] {
     const open = this.#open.filter(({ segment }) => segment >= this.#startSegment);

@@ -111,6 +111,13 @@ test("a broker that is short of space may hand over its partitions", () => {
   expect(led.size).toBe(0);
 });
 
+test("a broker recovers promptly from a disk that was full for a minute", () => {
+  const cluster = new Cluster({ shippedConfig: true }, 0);
+  cluster.play(60, { kind: "diskFault", node: 1, fault: "full", on: true });
+  expect(cluster.play(3, { kind: "diskFault", node: 1, fault: "full", on: false })).toBeNull();
+  expect(cluster.world.isSettled).toBe(true);
+});
+
 test("a leader may commit its own removal", () => {
   const cluster = new Cluster({ preVote: false, checkQuorum: false });
   const { leader, follower: node, world } = cluster;
