@@ -123,7 +123,7 @@ test("a leader may commit its own removal", () => {
   const { leader, follower: node, world } = cluster;
   const other = 6 - leader - node;
   const { broker } = world.processes[leader - 1]!;
-  const remove = { kind: "admin", command: { kind: "removeNode", node } } as const;
+  const remove = { kind: "admin", command: { kind: "removeNode", node: nodeId(node) } } as const;
   cluster.play(5, { kind: "kill", node });
   cluster.play(0.5, { kind: "pause", node: other }, remove);
   const { lastIndex, commit } = broker!.raft!;
