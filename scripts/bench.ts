@@ -32,7 +32,7 @@ These benchmarks have their own options (npm run bench -- NAME --help):
   replays  whether runs with real clients and faults replay to the same trace
   page     load time, frame rate and memory usage of the built page
   workshop how quickly the Workshop finds the mistakes in wrong solutions and famous bugs
-  mutants  how many held-out one-line bugs the explorer finds on its own
+  mutants  how many one-line bugs the explorer finds on its own
 `;
 
 /** Benchmarks that manage their own processes and options. */

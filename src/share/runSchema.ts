@@ -70,7 +70,7 @@ const optionsFields = v.strictObject(
     slowDiskFactor: optionalInteger(2, 1_000),
     preferredLeaderCheckUs: optionalInteger(0, 1_000_000_000),
     partitionFlushBytes: optionalInteger(1, 16_777_216),
-    partitionMemoryBytes: optionalInteger(1, 16_777_216),
+    partitionMemoryBytes: optionalInteger(0, 16_777_216),
     autoCreateTopics: v.exactOptional(truth),
     rackCount: optionalInteger(0, NODES_MAX),
     rackAwareReplicaSelector: v.exactOptional(truth),

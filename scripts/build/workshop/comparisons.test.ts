@@ -1,7 +1,9 @@
 import * as v from "valibot";
 import { expect, test } from "vitest";
 import { scaled } from "../../../core/base/testScale.contract.ts";
+import { PROFILE_NAMES, profileOf } from "../../../core/sim/explore/profiles/profiles.ts";
 import { editOf, regionsOf } from "../../../core/workshop/index.ts";
+import { checkOptions } from "../../../src/share/runSchema.ts";
 import { comparisonSchema } from "../../../src/workshop/sandbox/comparisonSchema.ts";
 import { loadEngine } from "./loadEngine.ts";
 import { sourcesOf } from "./regionSources.ts";
@@ -10,6 +12,13 @@ import { PLAYABLE_BUGS, readStoredRun } from "./storedRuns.ts";
 const engine = await loadEngine();
 const bugs = PLAYABLE_BUGS.slice(0, scaled(PLAYABLE_BUGS.length));
 const sources = sourcesOf(bugs.flatMap(regionsOf));
+
+test.each(PROFILE_NAMES)("the page accepts every option of the %s profile", (name) => {
+  const results = profileOf(name)
+    .options.flat()
+    .map((options) => checkOptions(options));
+  expect(results.filter(({ ok }) => !ok)).toEqual([]);
+});
 
 test.each(bugs)("the page accepts the comparison of $id", async ({ id, hunks }) => {
   const stored = (await readStoredRun(id))!;
