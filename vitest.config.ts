@@ -42,7 +42,8 @@ export default defineConfig({
       "scripts/**/*.test.{ts,mjs}",
     ],
     exclude: ["**/node_modules/**", "**/dist/**", "e2e/**", ...(IS_FULL_SCALE ? [] : SLOW_TESTS)],
-    pool: "threads",
+    // A thread that spawns a process briefly duplicates every socket, so another thread cannot reuse its port.
+    pool: "forks",
     isolate: false,
     sequence: { sequencer: LongTestsFirst },
     setupFiles: ["scripts/testSetup.ts"],
