@@ -1,6 +1,10 @@
 /** A test cluster: simulated brokers that real Kafka clients can connect to. */
 export { startCluster } from "./cluster/startCluster.ts";
-export type { Cluster, WaitOptions } from "./cluster/testCluster.ts";
+export type { Cluster } from "./cluster/testCluster.ts";
+export type { WaitOptions } from "./cluster/context.ts";
+export type * from "./cluster/records/methods.ts";
+export type * from "./cluster/faults/methods.ts";
+export type * from "./cluster/time/methods.ts";
 export type { ActName, SavedRun, SaveOptions } from "./cluster/saveRun.ts";
 export type { ClusterOptions, TopicOptions } from "./cluster/clusterOptions.ts";
 export type { Condition } from "./cluster/conditions.ts";

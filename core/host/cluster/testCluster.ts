@@ -8,6 +8,13 @@ import { checkOptions, firstTopics, runOptionsOf } from "./clusterOptions.ts";
 import type { ClusterOptions } from "./clusterOptions.ts";
 import { Conditions, checkFor } from "./conditions.ts";
 import type { Condition } from "./conditions.ts";
+import type { ClusterContext, WaitOptions } from "./context.ts";
+import { faultMethods } from "./faults/methods.ts";
+import type { FaultMethods } from "./faults/methods.ts";
+import { recordMethods } from "./records/methods.ts";
+import type { RecordMethods } from "./records/methods.ts";
+import { timeMethods } from "./time/methods.ts";
+import type { TimeMethods } from "./time/methods.ts";
 import { Gateway } from "./gateway.ts";
 import { Log } from "./log.ts";
 import type { LogLine } from "./log.ts";
@@ -25,16 +32,16 @@ import { wallClockSync } from "./wallClockSync.ts";
 /** The default wait timeout, which is longer than any election. */
 const WAIT_MS = 10_000;
 
-export interface WaitOptions {
-  /** Default: 10,000. */
-  readonly timeoutMs?: number;
-}
-
 /**
  * A running test cluster. Brokers are numbered from 1. If an invariant is violated, the cluster halts and
  * every method except `save` rejects with the violation. That includes `stop`, so that no test misses it.
  */
-export interface Cluster extends Omit<PageActions, "cut" | "heal"> {
+export interface Cluster
+  extends
+    Omit<PageActions, "cut" | "heal" | keyof (RecordMethods & FaultMethods & TimeMethods)>,
+    RecordMethods,
+    FaultMethods,
+    TimeMethods {
   /** The bootstrap addresses, such as "127.0.0.1:50712". */
   readonly brokers: string[];
   /** The last 1,000 log lines, which explain why clients were disconnected or rejected. */
@@ -69,7 +76,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   // Addresses are part of the run's options, so ports are reserved now for brokers that may be added later.
   const gateway = await Gateway.open(NODES_MAX, options.firstPort ?? 0);
   try {
-    return new TestCluster(options, gateway).controls();
+    return new TestCluster(options, gateway).controls(options);
   } catch (error) {
     await gateway.close();
     throw error;
@@ -129,13 +136,33 @@ class TestCluster {
     });
   }
 
-  controls(): Cluster {
+  controls(options: ClusterOptions): Cluster {
     const world = this.#world;
     const log = this.#log;
     const { nodeCount } = world.options;
     const act = (body: ActionBody): Promise<void> => this.#act(body);
+    const context: ClusterContext = {
+      options,
+      world,
+      gateway: this.#gateway,
+      pacer: this.#pacer,
+      act: (body) => {
+        this.#throwIfHalted();
+        throwIfRejected(this.#tryAct(body));
+        this.#pacer.hurry();
+      },
+      wait: async (check, { timeoutMs = WAIT_MS } = {}) => {
+        this.#throwIfHalted();
+        await this.#conditions.wait(check, timeoutMs);
+      },
+      log: (text) => this.#write(text),
+      throwIfHalted: () => this.#throwIfHalted(),
+    };
     return {
       ...pageActions(act),
+      ...recordMethods(context),
+      ...faultMethods(context),
+      ...timeMethods(context),
       act,
       brokers: (world.options.advertisedAddresses ?? []).slice(0, nodeCount),
       get log() {
@@ -146,7 +173,7 @@ class TestCluster {
       slowDisk: (node, isSlow = true) =>
         act({ kind: "diskFault", node, fault: "slow", on: isSlow }),
       loseMessages: (lossPercent) => act({ kind: "setNetwork", ...world.network, lossPercent }),
-      leaderOf: (topic, partition = 0, options = {}) => this.#leaderOf(topic, partition, options),
+      leaderOf: (topic, partition = 0, wait = {}) => this.#leaderOf(topic, partition, wait),
       waitFor: async (condition, { timeoutMs = WAIT_MS } = {}) => {
         this.#throwIfHalted();
         await this.#conditions.wait(checkFor(condition), timeoutMs);

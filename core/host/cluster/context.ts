@@ -1,0 +1,29 @@
+import type { ActionBody, World } from "../../sim/index.ts";
+import type { ClusterOptions } from "./clusterOptions.ts";
+import type { Check } from "./conditions.ts";
+import type { Gateway } from "./gateway.ts";
+import type { Pacer } from "./pacer.ts";
+
+export interface WaitOptions {
+  /** Default: 10,000. */
+  readonly timeoutMs?: number;
+}
+
+/** The parts of a running cluster that its methods are built from. */
+export interface ClusterContext {
+  readonly options: ClusterOptions;
+  readonly world: World;
+  readonly gateway: Gateway;
+  readonly pacer: Pacer;
+  /**
+   * Takes an action and records it in the run.
+   *
+   * @throws Error if the action is rejected or the cluster has halted.
+   */
+  act(body: ActionBody): void;
+  /** Resolves when the check passes. Rejects on timeout, or if the cluster halts. */
+  wait(check: Check, options?: WaitOptions): Promise<void>;
+  /** Adds a line to `cluster.log`. */
+  log(text: string): void;
+  throwIfHalted(): void;
+}
