@@ -1,3 +1,4 @@
+import { clearTimeout, setTimeout } from "node:timers";
 import { DirectiveError } from "../../datadriven/arguments.ts";
 import { parseCommandLine } from "../../datadriven/dataFile.ts";
 import type { World } from "../../sim/index.ts";

@@ -4,6 +4,9 @@ import type { Check } from "./conditions.ts";
 import type { Gateway } from "./gateway.ts";
 import type { Pacer } from "./pacer.ts";
 
+/** The client id of the cluster's own requests, such as those of `seed` and `records`. */
+export const OWN_CLIENT_ID = "chronik-test-cluster";
+
 export interface WaitOptions {
   /** Default: 10,000. */
   readonly timeoutMs?: number;

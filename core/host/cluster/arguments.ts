@@ -1,0 +1,126 @@
+/** Validates arguments at run time, because vitest and tsx run tests without checking their types. */
+import { inspect } from "node:util";
+import { validationError } from "../../base/field.ts";
+import type { AnyField } from "../../base/field.ts";
+
+/** The values that an argument accepts: a field of `base/field.ts`, or a predicate. */
+export type Rule =
+  | AnyField
+  | {
+      /** A description with its article, such as "a string". */
+      readonly noun: string;
+      readonly accepts: (value: unknown) => boolean;
+    };
+
+export type Rules = Readonly<Record<string, Rule>>;
+
+/** A broker: its id, such as 2, or its name, such as "n2". */
+export type BrokerId = number | `n${number}`;
+
+export const STRING: Rule = { noun: "a string", accepts: (value) => typeof value === "string" };
+export const FUNCTION: Rule = {
+  noun: "a function",
+  accepts: (value) => typeof value === "function",
+};
+export const OBJECT: Rule = { noun: "an object", accepts: isObject };
+/** For a value that is validated elsewhere. */
+export const ANY: Rule = { noun: "a value", accepts: () => true };
+export const BROKER: Rule = {
+  noun: 'a broker, such as 2 or "n2"',
+  accepts: (value) => Number.isInteger(value) || (typeof value === "string" && /^n\d+$/.test(value)),
+};
+export const TIMEOUT_MS: Rule = {
+  noun: "a number of milliseconds, 0 or more",
+  accepts: (value) => typeof value === "number" && value >= 0,
+};
+
+/**
+ * Checks one value. `where` names the call, such as "produce()".
+ *
+ * @throws TypeError
+ */
+export function checkValue(where: string, name: string, value: unknown, rule: Rule): void {
+  const isValid =
+    "accepts" in rule ? rule.accepts(value) : validationError(rule, value, name) === null;
+  if (!isValid) throw new TypeError(`${where}: ${name} must be ${rule.noun}, not ${show(value)}.`);
+}
+
+/**
+ * Checks an object of named arguments. A field whose value is undefined counts as absent. `where` names the
+ * call, such as "produce()", or a nested object, such as "startCluster() option sasl".
+ *
+ * @throws TypeError for an unknown, missing or invalid field.
+ */
+export function checkFields(
+  where: string,
+  fields: unknown,
+  { required = {}, optional = {} }: { readonly required?: Rules; readonly optional?: Rules },
+): void {
+  if (!isObject(fields)) throw new TypeError(`${where}: expected an object, not ${show(fields)}.`);
+  for (const [name, value] of Object.entries(fields)) {
+    const rules = Object.hasOwn(required, name) ? required : optional;
+    if (!Object.hasOwn(rules, name)) {
+      const known = [...Object.keys(required), ...Object.keys(optional)];
+      throw new TypeError(`${where}: unknown option "${name}". ${suggest(name, known)}`);
+    }
+    if (value !== undefined) checkValue(where, name, value, rules[name]!);
+  }
+  for (const [name, { noun }] of Object.entries(required)) {
+    if (fields[name] === undefined) {
+      throw new TypeError(`${where}: ${name} is required, and must be ${noun}.`);
+    }
+  }
+}
+
+/**
+ * Converts 2 or "n2" to 2. The action that receives the id checks that the broker exists.
+ *
+ * @throws TypeError
+ */
+export function brokerId(where: string, broker: unknown): number {
+  checkValue(where, "the broker", broker, BROKER);
+  return typeof broker === "string" ? Number(broker.slice(1)) : (broker as number);
+}
+
+/** A sentence that names the known name closest to `name`, or lists them all if none is close. */
+export function suggest(name: string, known: readonly string[]): string {
+  const typed = name.toLowerCase();
+  let best: string | null = null;
+  let bestDistance = Infinity;
+  for (const candidate of known) {
+    const other = candidate.toLowerCase();
+    const distance = editDistance(typed, other);
+    const isPart =
+      Math.min(typed.length, other.length) >= 3 && (typed.includes(other) || other.includes(typed));
+    if (distance < bestDistance && (isPart || distance <= Math.ceil(typed.length / 3))) {
+      [best, bestDistance] = [candidate, distance];
+    }
+  }
+  if (best !== null) return `Did you mean "${best}"?`;
+  return known.length === 0 ? "There are none." : `Expected one of: ${known.join(", ")}.`;
+}
+
+/** The Levenshtein distance. */
+function editDistance(from: string, to: string): number {
+  let previous = Array.from({ length: to.length + 1 }, (_, index) => index);
+  for (let row = 0; row < from.length; row++) {
+    const current = [row + 1];
+    for (let column = 0; column < to.length; column++) {
+      const replaced = previous[column]! + Number(from[row] !== to[column]);
+      current.push(Math.min(replaced, previous[column + 1]! + 1, current[column]! + 1));
+    }
+    previous = current;
+  }
+  return previous[to.length]!;
+}
+
+/** Formats a value for an error message. */
+export function show(value: unknown): string {
+  if (typeof value === "string" && value.length <= 80) return JSON.stringify(value);
+  return inspect(value, { depth: 1, breakLength: Infinity, maxArrayLength: 5, maxStringLength: 80 });
+}
+
+/** Arrays, maps and the like are excluded, because their entries would be silently ignored. */
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return Object.prototype.toString.call(value) === "[object Object]";
+}
