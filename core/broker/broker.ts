@@ -329,6 +329,12 @@ function dispatch(node: BrokerNode, input: BrokerInput, moreFollow: boolean): st
     case "takeSnapshot":
       node.snapshots.take();
       break;
+    case "expireMember":
+      node.serving.groups.find(input.groupId)?.expire(input.memberId);
+      break;
+    case "rebalanceGroup":
+      node.serving.groups.find(input.groupId)?.requestRebalance();
+      break;
     case "holdStage":
       node.readyLoop?.hold(input.stage, input.on);
       break;

@@ -282,4 +282,6 @@ export interface BrokerControls {
   preVote: boolean;
   /** The learners that the controller must not promote yet. */
   readonly heldLearners: Set<NodeId>;
+  /** The client addresses of brokers that are added later, which are not known at the start. */
+  addedAddresses?: ReadonlyMap<NodeId, string>;
 }

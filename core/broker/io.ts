@@ -33,6 +33,10 @@ export type BrokerInput =
   | { readonly kind: "readMetadata"; readonly mode: ReadMode }
   /** Takes a snapshot of the metadata now. */
   | { readonly kind: "takeSnapshot" }
+  /** Ends a group member's session now. Ignored unless this broker coordinates the group. */
+  | { readonly kind: "expireMember"; readonly groupId: string; readonly memberId: string }
+  /** Makes a group's members rejoin. Ignored unless this broker coordinates the group. */
+  | { readonly kind: "rebalanceGroup"; readonly groupId: string }
   /** Pauses the metadata group's Ready loop before this stage, or resumes it. */
   | { readonly kind: "holdStage"; readonly stage: ReadyStage; readonly on: boolean };
 

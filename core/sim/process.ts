@@ -252,7 +252,10 @@ function brokerConfig(
     events,
     ...(shareBatch === undefined ? {} : { shareBatch }),
     ...(rack === undefined ? {} : { rack }),
-    addressOf: (id) => options.advertisedAddresses?.[id - 1] ?? DEFAULT_BROKER_CONFIG.addressOf(id),
+    addressOf: (id) =>
+      config.controls?.addedAddresses?.get(id) ??
+      options.advertisedAddresses?.[id - 1] ??
+      DEFAULT_BROKER_CONFIG.addressOf(id),
     random: (n) => election.below(n),
     segmentBytesMax: options.segmentBytes,
     contract: options.contractChecker === false ? "off" : "on",

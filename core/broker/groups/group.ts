@@ -251,10 +251,22 @@ export class Group implements GroupView {
     for (const member of this.#members) {
       const isWaiting = member.joining !== null || member.syncing !== null;
       if (nowUs < member.sessionDeadlineUs || (isWaiting && !member.isNew)) continue;
-      this.#remove(member);
-      this.#rebalance("sessionEnded", member.memberId);
+      this.expire(member.memberId);
     }
     if (nowUs >= this.#phaseDeadlineUs) this.#endPhase();
+  }
+
+  /** Removes a member whose session has ended. */
+  expire(memberId: string): void {
+    const member = this.#members.byId.get(memberId);
+    if (member === undefined) return;
+    this.#remove(member);
+    this.#rebalance("sessionEnded", memberId);
+  }
+
+  /** Makes all members rejoin, which they find out with their next heartbeat. */
+  requestRebalance(): void {
+    if (this.#state !== "empty") this.#rebalance("requested", "");
   }
 
   /** Called when the write of the group's record at this offset has completed or timed out. */

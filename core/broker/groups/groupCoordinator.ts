@@ -83,6 +83,12 @@ export class GroupCoordinator {
     return [...this.#shards.values()].flatMap(({ groups }) => [...groups.values()]);
   }
 
+  /** Returns the group if this broker coordinates it. */
+  find(groupId: string): Group | undefined {
+    const shard = this.shardOf(groupId);
+    return typeof shard === "number" ? undefined : shard.groups.get(groupId);
+  }
+
   handle(origin: Origin, request: GroupRequest, client: GroupClient): void {
     const { api } = request;
     if (api === "findCoordinator") {

@@ -49,4 +49,5 @@ export type RebalanceReason =
   | "memberLeft"
   | "sessionEnded"
   | "assignmentNotFetched"
-  | "assignmentNotStored";
+  | "assignmentNotStored"
+  | "requested";

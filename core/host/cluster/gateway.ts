@@ -3,7 +3,10 @@ import { createServer } from "node:net";
 import type { AddressInfo, Server, Socket } from "node:net";
 import type { SocketAnswer } from "../../sim/client/clientSide.ts";
 import type { ActionBody, ActionResult } from "../../sim/index.ts";
-import { decodeRequest, FrameSplitter } from "../../wire/index.ts";
+import { decodeRequest } from "../../wire/index.ts";
+import type { Channel } from "./channel.ts";
+import { InProcessConnection } from "./inProcessConnection.ts";
+import { SocketChannel } from "./socketChannel.ts";
 
 const HOST = "127.0.0.1";
 const FETCH_API_KEY = 1;
@@ -14,8 +17,7 @@ const FETCH_API_KEY = 1;
 const RESPONSE_EXPECTED_US = 5_000;
 const FETCH_EXPECTED_US = 1_000;
 
-/** A client is disconnected when its unread responses exceed this size. */
-const UNREAD_BYTES_MAX = 67_108_864;
+const STOPPED = "The cluster was stopped.";
 
 /** The cluster interface that the gateway uses. */
 export interface GatewayHost {
@@ -37,58 +39,91 @@ interface Request {
 interface Client {
   readonly id: number;
   readonly node: number;
-  readonly socket: Socket;
-  /** "127.0.0.1:50712" */
-  readonly address: string;
-  readonly splitter: FrameSplitter;
+  readonly channel: Channel;
   /** Requests whose response is expected soon, oldest first. */
   waiting: Request[];
 }
 
-/** Runs one loopback listener per broker, and turns socket events into actions of the run. */
+/** Runs one loopback listener per broker, and turns what clients send into actions of the run. */
 export class Gateway {
-  readonly #servers: readonly Server[];
+  readonly #firstPort: number;
+  readonly #servers: Server[] = [];
   readonly #clients = new Map<number, Client>();
-  /**
-   * Each broker's clients that are unknown to the simulation, because they have not sent a frame yet or were
-   * disconnected.
-   */
-  readonly #unknown: readonly Set<Client>[];
+  /** Clients that are unknown to the simulation, because they have not sent a frame yet or were disconnected. */
+  readonly #unknown = new Set<Client>();
   /** Clients that expect a response soon. */
   readonly #expecting = new Set<Client>();
-  readonly ports: readonly number[];
+  /** The last `addBroker` call. They take turns, because a broker's number decides its port. */
+  #adding: Promise<unknown> = Promise.resolve();
   #host: GatewayHost | null = null;
   #count = 0;
 
-  private constructor(servers: readonly Server[]) {
-    this.#servers = servers;
-    this.#unknown = servers.map(() => new Set());
-    this.ports = servers.map((server) => (server.address() as AddressInfo).port);
-    for (const [at, server] of servers.entries()) {
-      const node = at + 1;
-      server.on("connection", (socket) => this.#accept(socket, node));
-      // After an error such as too many open files, existing connections keep working.
-      server.on("error", ({ message }) =>
-        this.#host?.log(`n${node} could not accept a client. ${message}`),
-      );
-    }
+  private constructor(servers: readonly Server[], firstPort: number) {
+    this.#firstPort = firstPort;
+    for (const server of servers) this.#add(server);
   }
 
   /** `firstPort` is n1's port, or 0 for any free ports. */
   static async open(nodeCount: number, firstPort: number): Promise<Gateway> {
     const listening = await Promise.allSettled(
-      Array.from({ length: nodeCount }, (_, at) => listen(firstPort === 0 ? 0 : firstPort + at)),
+      Array.from({ length: nodeCount }, (_, at) => listen(firstPort, at + 1)),
     );
     const servers = listening.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
     const failed = listening.find((one) => one.status === "rejected");
-    if (failed === undefined) return new Gateway(servers);
+    if (failed === undefined) return new Gateway(servers, firstPort);
     for (const server of servers) server.close();
     throw failed.reason;
+  }
+
+  /** The ports of n1, n2, ... */
+  get ports(): readonly number[] {
+    return this.#servers.map(portOf);
   }
 
   /** Connections are rejected until this is called. */
   serve(host: GatewayHost): void {
     this.#host = host;
+  }
+
+  /** Opens a port for one more broker and calls `add`, which must add that broker or throw. */
+  addBroker(add: () => void): Promise<void> {
+    const added = this.#adding.then(async () => {
+      const server = await listen(this.#firstPort, this.#servers.length + 1);
+      try {
+        this.#hostOrThrow().act({ kind: "advertise", address: `${HOST}:${portOf(server)}` });
+        add();
+      } catch (error) {
+        server.close();
+        throw error;
+      }
+      this.#add(server);
+      this.#host?.hurry();
+    });
+    this.#adding = added.catch(() => {});
+    return added;
+  }
+
+  /**
+   * Opens a connection that needs neither a socket nor a login.
+   *
+   * @throws Error if the broker is not running.
+   */
+  connect(node: number, clientId: string): InProcessConnection {
+    const host = this.#hostOrThrow();
+    const id = ++this.#count;
+    const connected = host.act({ kind: "connect", socket: id, node, clientId });
+    if (!connected.ok) throw new Error(connected.message);
+    const connection = new InProcessConnection({
+      send: (frame) => {
+        const error = this.#send(client, frame, host);
+        if (error !== null) throw new Error(error);
+        host.hurry();
+      },
+      closed: () => this.#closed(client),
+    });
+    const client: Client = { id, node, channel: connection.channel, waiting: [] };
+    this.#clients.set(id, client);
+    return connection;
   }
 
   /** Whether any client expects a response soon. */
@@ -107,34 +142,29 @@ export class Gateway {
    */
   answer(answer: SocketAnswer): void {
     const client = this.#clients.get(answer.socket);
-    if (client === undefined || client.socket.destroyed) return;
+    if (client === undefined) return;
     if (answer.kind === "closed") {
-      this.#unknownOf(client).add(client);
-      return this.#drop(client, answer.reason);
+      this.#unknown.add(client);
+      return client.channel.end(answer.reason);
     }
     const { frame } = answer;
     const correlationId = new DataView(frame.buffer, frame.byteOffset).getInt32(4);
     const at = client.waiting.findIndex((request) => request.correlationId === correlationId);
     // Any earlier requests get no response: they are produce requests with acks=0.
     client.waiting.splice(0, at + 1);
-    if (client.socket.writableLength > UNREAD_BYTES_MAX) {
-      this.#drop(client, "The client is not reading its responses.");
-      client.socket.destroy();
-      return;
-    }
-    client.socket.write(frame);
+    client.channel.write(frame);
   }
 
   /** Disconnects clients whose broker went down before they sent anything. */
   dropSilent(): void {
-    for (const [at, clients] of this.#unknown.entries()) {
-      if (clients.size === 0 || this.#host?.whyDown(at + 1) === null) continue;
-      for (const { socket } of clients) socket.destroy();
+    for (const { node, channel } of this.#unknown) {
+      const whyDown = this.#host?.whyDown(node) ?? null;
+      if (whyDown !== null) channel.destroy(whyDown);
     }
   }
 
-  dropAll(): void {
-    for (const { socket } of this.#clients.values()) socket.destroy();
+  dropAll(reason = "The cluster has halted."): void {
+    for (const { channel } of this.#clients.values()) channel.destroy(reason);
   }
 
   async close(): Promise<void> {
@@ -142,51 +172,58 @@ export class Gateway {
     const closed = this.#servers.map(
       (server) => new Promise<void>((resolve) => server.close(() => resolve())),
     );
-    this.dropAll();
-    await Promise.all(closed);
+    this.dropAll(STOPPED);
+    await Promise.all([...closed, this.#adding]);
+  }
+
+  #hostOrThrow(): GatewayHost {
+    if (this.#host === null) throw new Error(STOPPED);
+    return this.#host;
+  }
+
+  #add(server: Server): void {
+    const node = this.#servers.push(server);
+    server.on("connection", (socket) => this.#accept(socket, node));
+    // After an error such as too many open files, existing connections keep working.
+    server.on("error", ({ message }) =>
+      this.#host?.log(`n${node} could not accept a client. ${message}`),
+    );
   }
 
   #accept(socket: Socket, node: number): void {
     const address = `${socket.remoteAddress}:${socket.remotePort}`;
     // A "close" event follows every error.
     socket.on("error", () => {});
+    const host = this.#host;
     // Keep listening while a broker is down, or another process might take its port.
-    const whyDown = this.#host === null ? "" : this.#host.whyDown(node);
-    if (whyDown !== null) {
-      this.#host?.log(`Rejected a connection from ${address}. ${whyDown}`);
+    const whyDown = host === null ? "" : host.whyDown(node);
+    if (host === null || whyDown !== null) {
+      host?.log(`Rejected a connection from ${address}. ${whyDown}`);
       socket.resetAndDestroy();
       return;
     }
-    const id = ++this.#count;
-    const splitter = new FrameSplitter();
-    const client = { id, node, socket, address, splitter, waiting: [] };
-    this.#clients.set(id, client);
-    this.#unknownOf(client).add(client);
-    socket.on("data", (chunk: Uint8Array) => this.#receive(client, chunk));
-    socket.on("close", () => this.#closed(client));
-  }
-
-  #receive(client: Client, chunk: Uint8Array): void {
-    const host = this.#host;
-    if (host === null || !this.#clients.has(client.id)) return;
-    const split = client.splitter.push(chunk);
-    if (!split.ok)
-      return this.#drop(client, `Invalid frame at byte ${split.offset}: ${split.message}.`);
-    for (const frame of split.frames) {
-      const error = this.#send(client, frame, host);
-      if (error !== null) return this.#drop(client, error);
-    }
-    if (split.frames.length > 0) host.hurry();
+    const channel = new SocketChannel(socket, {
+      receive: (frame) => {
+        const error = this.#send(client, frame, host);
+        host.hurry();
+        return error;
+      },
+      dropped: (reason) => host.log(`${address} was disconnected from n${node}. ${reason}`),
+      closed: () => this.#closed(client),
+    });
+    const client: Client = { id: ++this.#count, node, channel, waiting: [] };
+    this.#clients.set(client.id, client);
+    this.#unknown.add(client);
   }
 
   /** Returns why the frame cannot be sent, or null. */
   #send(client: Client, frame: Uint8Array, host: GatewayHost): string | null {
     const { id: socket, node } = client;
-    if (this.#unknownOf(client).has(client)) {
+    if (this.#unknown.has(client)) {
       const clientId = decodeRequest(frame).header?.clientId ?? "";
       const connected = host.act({ kind: "connect", socket, node, clientId });
       if (!connected.ok) return connected.message;
-      this.#unknownOf(client).delete(client);
+      this.#unknown.delete(client);
     }
     const { buffer, byteOffset, length } = frame;
     const text = Buffer.from(buffer, byteOffset, length).toString("base64");
@@ -202,28 +239,22 @@ export class Gateway {
     return null;
   }
 
-  #unknownOf({ node }: Client): Set<Client> {
-    return this.#unknown[node - 1]!;
-  }
-
-  #drop({ address, node, socket }: Client, reason: string): void {
-    this.#host?.log(`${address} was disconnected from n${node}. ${reason}`);
-    // Flush pending writes, but stop reading.
-    socket.removeAllListeners("data").destroySoon();
-  }
-
   #closed(client: Client): void {
     const { id } = client;
     this.#clients.delete(id);
     this.#expecting.delete(client);
-    if (this.#unknownOf(client).delete(client) || this.#host === null) return;
+    if (this.#unknown.delete(client) || this.#host === null) return;
     this.#host.act({ kind: "close", socket: id });
     this.#host.hurry();
   }
 }
 
-async function listen(port: number): Promise<Server> {
+async function listen(firstPort: number, node: number): Promise<Server> {
   const server = createServer({ noDelay: true });
-  await once(server.listen(port, HOST), "listening");
+  await once(server.listen(firstPort === 0 ? 0 : firstPort + node - 1, HOST), "listening");
   return server;
+}
+
+function portOf(server: Server): number {
+  return (server.address() as AddressInfo).port;
 }

@@ -1,4 +1,5 @@
 import { integer, text } from "../../base/field.ts";
+import { nodeId } from "../../base/ids.ts";
 import { WALL_CLOCK_MAX_MS } from "../run/runOptions.ts";
 import type { ActionTable, ActionWorld } from "./action.ts";
 import { node } from "./fields.ts";
@@ -94,4 +95,21 @@ const syncWallClock: ActionTable<SyncWallClockAction> = {
   did: () => null,
 };
 
-export const externalClientActions = { connect, send, close, syncWallClock };
+/** Sets the address that the next broker to be added advertises to clients. */
+export interface AdvertiseAction {
+  readonly kind: "advertise";
+  /** Such as "127.0.0.1:9095". */
+  readonly address: string;
+}
+
+const advertise: ActionTable<AdvertiseAction> = {
+  fields: { address: text((address) => /^[\w.-]{1,253}:\d{1,5}$/.test(address), "host:port") },
+  isTraced: true,
+  take: ({ address }, { controls, processes }) => {
+    const next = nodeId(processes.length + 1);
+    controls.addedAddresses = new Map(controls.addedAddresses).set(next, address);
+  },
+  did: () => null,
+};
+
+export const externalClientActions = { connect, send, close, syncWallClock, advertise };
