@@ -21,7 +21,9 @@ import type {
   ProduceOperation,
   ProducerSettings,
 } from "../client/clientSide.ts";
+import { mostUpToDateBroker } from "../mostUpToDateBroker.ts";
 import { NODES_MAX } from "../run/runOptions.ts";
+import type { RunOptions } from "../run/runOptions.ts";
 import type { ActionWorld, ActionTable } from "./action.ts";
 import { acks, node, program } from "./fields.ts";
 import { mustBeDown, mustVote } from "./nodeActions.ts";
@@ -60,7 +62,7 @@ const consume: ActionTable<ConsumeOperation> = {
   did: () => null,
 };
 
-const CONFIGS = /^[a-z.]{1,50}=[\w.,-]{1,50}( [a-z.]{1,50}=[\w.,-]{1,50}){0,19}$/;
+const CONFIGS = /^[a-z\d.]{1,50}=[\w.,:*+-]{0,200}( [a-z\d.]{1,50}=[\w.,:*+-]{0,200}){0,49}$/;
 
 /** The maximum number of partitions in a new topic. */
 const PARTITIONS_MAX = 100;
@@ -100,7 +102,8 @@ const createTopic: ActionTable<CreateTopicOperation> = {
     if (
       configs !== undefined &&
       options.logRetentionCheckIntervalMs === undefined &&
-      !options.shippedConfig
+      !options.shippedConfig &&
+      !hasExternalClients(options)
     ) {
       return "Retention and compaction are disabled in this run, so these topic options are not supported.";
     }
@@ -249,16 +252,26 @@ function mustWaitForAll(action: Pick<ProduceOperation, "acks" | "idempotent">): 
   return action.idempotent && action.acks !== -1 ? "An idempotent producer needs acks=all." : null;
 }
 
-function mustHaveTopic(topic: string, { topics }: ActionWorld): string | null {
-  return topics.has(topic) ? null : `There is no topic "${topic}".`;
+function hasExternalClients({ advertisedAddresses }: RunOptions): boolean {
+  return advertisedAddresses !== undefined;
+}
+
+/** Returns 0 for an unknown topic. Only the brokers know the topics that external clients have created. */
+function partitionCountOf(topic: string, { topics, options, processes }: ActionWorld): number {
+  const broker = hasExternalClients(options) ? mostUpToDateBroker(processes) : null;
+  return Math.max(topics.get(topic) ?? 0, broker?.metadata.topics.get(topic)?.partitionCount ?? 0);
+}
+
+function mustHaveTopic(topic: string, world: ActionWorld): string | null {
+  return partitionCountOf(topic, world) > 0 ? null : `There is no topic "${topic}".`;
 }
 
 function mustHavePartition(
   { topic, partition }: { readonly topic: string; readonly partition: number },
-  { topics }: ActionWorld,
+  world: ActionWorld,
 ): string | null {
-  const count = topics.get(topic);
-  if (count === undefined) return `There is no topic "${topic}".`;
+  const count = partitionCountOf(topic, world);
+  if (count === 0) return `There is no topic "${topic}".`;
   if (Number.isInteger(partition) && partition >= 0 && partition < count) return null;
   return `Topic "${topic}" has partitions 0 to ${count - 1}, not ${partition}.`;
 }
