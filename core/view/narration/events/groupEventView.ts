@@ -57,4 +57,5 @@ const REASONS = {
   sessionEnded: "A consumer's session expired",
   assignmentNotFetched: "A consumer did not fetch its assignment",
   assignmentNotStored: "The assignment could not be replicated",
+  requested: "A rebalance was requested",
 } as const;
