@@ -1,9 +1,9 @@
-import { clearTimeout, setTimeout } from "node:timers";
 import { DirectiveError } from "../../datadriven/arguments.ts";
 import { parseCommandLine } from "../../datadriven/dataFile.ts";
 import type { World } from "../../sim/index.ts";
 import { claim } from "../../sim/story/claim.ts";
 import { Tally } from "../../sim/story/tally.ts";
+import { clearTimeout, setTimeout } from "./realTimers.ts";
 
 /**
  * A condition to wait for: an assertion in scenario file syntax, such as "orders-0 leader=n2" or "n1
