@@ -282,6 +282,8 @@ export interface BrokerControls {
   preVote: boolean;
   /** The learners that the controller must not promote yet. */
   readonly heldLearners: Set<NodeId>;
+  /** The producer IDs that may continue their sequence in an unused log, because their topic was recreated. */
+  continuedProducers?: Set<number>;
   /** The client addresses of brokers that are added later, which are not known at the start. */
   addedAddresses?: ReadonlyMap<NodeId, string>;
 }

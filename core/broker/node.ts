@@ -95,6 +95,7 @@ export class BrokerNode {
       out,
       incarnation,
     );
+    partitions.mayContinue = (id) => config.controls?.continuedProducers?.has(id) ?? false;
     this.partitions = partitions;
     const state = new MetadataState(partitions, out);
     this.#generations = new Generations(id, generation, state);

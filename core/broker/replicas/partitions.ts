@@ -44,6 +44,8 @@ export class Partitions {
   readonly dropped: ReplicaLog[] = [];
   /** Null until `Serving` sets it. */
   raft: RaftRoles | null = null;
+  /** See `ProducerStates.mayContinue`. */
+  mayContinue: ((producerId: number) => boolean) | undefined;
   readonly #self: NodeId;
   /** The last entry that an earlier incarnation of this broker may have applied. */
   readonly #recoveredIndex: Index;
@@ -294,6 +296,7 @@ export class Partitions {
       log = new ReplicaLog(topic, partition, topicId);
       this.logs.set(key, log);
     }
+    log.producers.mayContinue = this.mayContinue;
     return log;
   }
 

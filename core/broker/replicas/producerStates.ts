@@ -57,6 +57,8 @@ export class ProducerStates {
   /** Ordered from least to most recently used. */
   readonly #states = new Map<number, ProducerState>();
   readonly #isLogUnused: () => boolean;
+  /** Whether a producer may continue its sequence in an unused log: see `BrokerControls`. */
+  mayContinue: ((producerId: number) => boolean) | undefined;
 
   /**
    * `isLogUnused` returns true if the log has never held a record, in which case no producer can have been
@@ -81,7 +83,8 @@ export class ProducerStates {
    * earlier batches to be rejected permanently (KAFKA-15591).
    */
   overtakesFirstBatch({ producerId, baseSequence }: IncomingBatch): boolean {
-    return producerId >= 0 && baseSequence !== 0 && this.#isLogUnused();
+    if (producerId < 0 || baseSequence === 0 || !this.#isLogUnused()) return false;
+    return this.mayContinue?.(producerId) !== true;
   }
 
   /** Whether the batch continues its producer's sequence. */

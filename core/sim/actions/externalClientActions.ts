@@ -4,6 +4,7 @@ import { WALL_CLOCK_MAX_MS } from "../run/runOptions.ts";
 import type { ActionTable, ActionWorld } from "./action.ts";
 import { node } from "./fields.ts";
 import { mustRun, processOf } from "./nodeActions.ts";
+import { retireTopic } from "./retireTopic.ts";
 
 /**
  * Actions of external clients: real programs whose sockets are connected to simulated brokers. Their frames
@@ -112,4 +113,11 @@ const advertise: ActionTable<AdvertiseAction> = {
   did: () => null,
 };
 
-export const externalClientActions = { connect, send, close, syncWallClock, advertise };
+export const externalClientActions = {
+  connect,
+  send,
+  close,
+  syncWallClock,
+  retireTopic,
+  advertise,
+};

@@ -423,7 +423,7 @@ function nextStamp({ sequences, ...producer }: Identity, partition: string): Sta
 }
 
 /** Omits options at their default values, except for min.insync.replicas, which every action specifies. */
-function configsOf(options: CreateTopicOperation): CreatableTopic["configs"] {
+export function configsOf(options: CreateTopicOperation): CreatableTopic["configs"] {
   const configs = TOPIC_OPTIONS.flatMap(({ field, name, defaultValue, storedSince }) => {
     const value = options[field] ?? defaultValue;
     if (value === defaultValue && storedSince !== 1) return [];

@@ -1,0 +1,88 @@
+import type { World } from "../../../sim/index.ts";
+import type { ClusterContext } from "../context.ts";
+
+/** Work that cannot be done. The message is for the user. */
+export class Failure extends Error {}
+
+/** Work that cannot be done until a broker is restarted. */
+export class Outage extends Failure {}
+
+/** A state that the cluster may leave by itself, such as a partition without a leader. */
+export class NotYet extends Error {}
+
+/** Longer than any election. */
+const TIMEOUT_MS = 10_000;
+/** The longest delay that a timer supports. */
+const FOREVER_MS = 2 ** 31 - 1;
+
+// Captured now, because a test may install fake timers.
+export const nowMs: () => number = performance.now.bind(performance);
+
+export interface CallOptions {
+  readonly timeoutMs?: number | undefined;
+  /** Wait for stopped brokers to be restarted, instead of failing. */
+  readonly outlastsOutage?: boolean;
+}
+
+/** The time limit of one method call. */
+export class Call {
+  readonly context: ClusterContext;
+  readonly timeoutMs: number;
+  readonly #outlastsOutage: boolean;
+  #deadlineMs: number;
+
+  constructor(context: ClusterContext, options: CallOptions = {}) {
+    this.context = context;
+    this.timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
+    this.#outlastsOutage = options.outlastsOutage ?? false;
+    this.#deadlineMs = nowMs() + this.timeoutMs;
+  }
+
+  get remainingMs(): number {
+    return this.#deadlineMs - nowMs();
+  }
+
+  /** Restarts the time limit, so that a large amount of work does not time out. */
+  madeProgress(): void {
+    this.#deadlineMs = nowMs() + this.timeoutMs;
+  }
+
+  /** Calls `probe` whenever the world advances, until it no longer throws `NotYet`. */
+  async until<T>(probe: (world: World) => T): Promise<T> {
+    let settle!: () => T;
+    const check = (world: World): string | null => {
+      try {
+        const value = probe(world);
+        settle = () => value;
+      } catch (error) {
+        const mayPass = this.#mayPass(error);
+        if (mayPass && this.remainingMs > 0) return error.message;
+        settle = () => {
+          throw mayPass ? new TimedOut(this.timeoutMs, error.message) : error;
+        };
+      }
+      return null;
+    };
+    await this.context.wait(check, { timeoutMs: FOREVER_MS });
+    return settle();
+  }
+
+  #mayPass(error: unknown): error is NotYet | Outage {
+    return error instanceof NotYet || (error instanceof Outage && this.#outlastsOutage);
+  }
+}
+
+export class TimedOut extends Failure {
+  readonly reason: string;
+
+  constructor(timeoutMs: number, reason: string) {
+    super(`Timed out after ${timeoutMs / 1_000} s. ${reason}`);
+    this.reason = reason;
+  }
+}
+
+/** Like `Promise.all`, but rejects only when all work has ended, so that none outlives a failed call. */
+export async function allDone<T>(work: readonly Promise<T>[]): Promise<T[]> {
+  await Promise.allSettled(work);
+  return await Promise.all(work);
+}

@@ -1,0 +1,94 @@
+import { partitionKey } from "../../../metadata/index.ts";
+import { decodeAssignment } from "../../../sim/client/consumerProtocol.ts";
+import type { DescribedGroup } from "../../../wire/index.ts";
+import { allDone } from "./call.ts";
+import type { Call } from "./call.ts";
+import type { Client } from "./client.ts";
+import { listOffset } from "./reader.ts";
+import { findTopic, toCoordinator } from "./routes.ts";
+
+export interface GroupDescription {
+  /** Kafka's name for the state. A group that does not exist is "Dead". */
+  readonly state: "Stable" | "PreparingRebalance" | "CompletingRebalance" | "Empty" | "Dead";
+  readonly members: readonly GroupMember[];
+  /** One entry for each partition that is assigned or has a committed offset, by topic and partition. */
+  readonly offsets: readonly GroupOffset[];
+  /** The sum of the partitions' lags. */
+  readonly lag: number;
+}
+
+export interface GroupMember {
+  readonly memberId: string;
+  readonly clientId: string;
+  /** The `group.instance.id` of a static member. */
+  readonly groupInstanceId: string | null;
+  /** Empty unless the group is stable. */
+  readonly assignments: readonly TopicPartition[];
+}
+
+export interface TopicPartition {
+  readonly topic: string;
+  readonly partition: number;
+}
+
+export interface GroupOffset extends TopicPartition {
+  /** The committed offset, which is that of the next record to read. Null if there is none. */
+  readonly offset: number | null;
+  /** The partition's high watermark. */
+  readonly endOffset: number;
+  /** The distance to `endOffset` from the committed offset, or from the log's start if that is later. */
+  readonly lag: number;
+}
+
+export async function describeGroup(
+  client: Client,
+  call: Call,
+  groupId: string,
+): Promise<GroupDescription> {
+  const { groupState, protocolType, members: described } = await fetchGroup(client, call, groupId);
+  const members = described.map(({ memberId, clientId, groupInstanceId, memberAssignment }) => {
+    const assigned = protocolType === "consumer" ? decodeAssignment(memberAssignment) : null;
+    const assignments = [...(assigned ?? [])].flatMap(([topic, partitions]) =>
+      partitions.map((partition) => ({ topic, partition })),
+    );
+    return { memberId, clientId, groupInstanceId, assignments: assignments.sort(byPartition) };
+  });
+  const { groups } = await client.request(call, {
+    route: toCoordinator(groupId),
+    request: { api: "offsetFetch", groups: [{ groupId, partitions: null }] },
+    subject: `the request for the offsets of group "${groupId}"`,
+    results: (response) => response.groups,
+  });
+  const known = new Map<string, TopicPartition & { readonly committedOffset?: number }>();
+  const committed = groups[0]!.partitions.filter(({ committedOffset }) => committedOffset >= 0);
+  for (const one of [...members.flatMap(({ assignments }) => assignments), ...committed]) {
+    known.set(partitionKey(one.topic, one.partition), one);
+  }
+  const lookups = [...known.values()].sort(byPartition).map(async (one): Promise<GroupOffset[]> => {
+    const { topic, partition, committedOffset: offset = null } = one;
+    const of = await call.until((world) => findTopic(world, topic));
+    // A member may still be assigned a partition of a deleted topic.
+    if (of === undefined || partition >= of.partitionCount) return [];
+    const start = await listOffset(client, call, of, partition, "start");
+    const endOffset = await listOffset(client, call, of, partition, "end");
+    const lag = Math.max(0, endOffset - Math.max(offset ?? 0, start));
+    return [{ topic, partition, offset, endOffset, lag }];
+  });
+  const offsets = (await allDone(lookups)).flat();
+  const lag = offsets.reduce((sum, one) => sum + one.lag, 0);
+  return { state: groupState as GroupDescription["state"], members, offsets, lag };
+}
+
+async function fetchGroup(client: Client, call: Call, groupId: string): Promise<DescribedGroup> {
+  const { groups } = await client.request(call, {
+    route: toCoordinator(groupId),
+    request: { api: "describeGroups", groups: [groupId] },
+    subject: `the request for group "${groupId}"`,
+    results: (response) => response.groups,
+  });
+  return groups[0]!;
+}
+
+function byPartition(a: TopicPartition, b: TopicPartition): number {
+  return a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1;
+}

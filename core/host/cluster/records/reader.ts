@@ -1,0 +1,181 @@
+import { offset } from "../../../base/ids.ts";
+import { partitionKey } from "../../../metadata/index.ts";
+import type { TopicMetadata } from "../../../metadata/index.ts";
+import { decodeCompressedBatch } from "../../../wire/codecs.ts";
+import { ErrorCode, splitBatches } from "../../../wire/index.ts";
+import type { BatchRecord } from "../../../wire/index.ts";
+import { allDone, Failure } from "./call.ts";
+import type { Call } from "./call.ts";
+import type { Client } from "./client.ts";
+import { checkPartition, partitionsOf, toBroker, toLeader, topicOf } from "./routes.ts";
+
+/** A record in a topic. `Data` is a string if the record was read with an `encoding`. */
+export interface TopicRecord<Data = Buffer> {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  /** Milliseconds since the Unix epoch. */
+  readonly timestamp: number;
+  readonly key: Data | null;
+  /** Null for a tombstone. */
+  readonly value: Data | null;
+  /** A header that occurs more than once has an array of values. */
+  readonly headers: Record<string, Data | null | (Data | null)[]>;
+}
+
+export interface ReadOptions {
+  /** Default: all partitions. */
+  readonly partition?: number;
+  /** Skip the records before this offset, in each partition. Default: 0. */
+  readonly fromOffset?: number;
+  /** Decode keys, values and headers to strings, usually with "utf8". Default: Buffers. */
+  readonly encoding?: BufferEncoding;
+}
+
+export type AnyRecord = TopicRecord<Buffer | string>;
+
+const FETCH_BYTES_MAX = 8_388_608;
+/** Kafka's special ListOffsets timestamps. */
+const TIMESTAMPS = { start: -2, end: -1 } as const;
+
+/** Reads a topic's committed records, by partition and then by offset. */
+export async function readTopic(
+  client: Client,
+  call: Call,
+  name: string,
+  { partition, fromOffset = 0, encoding }: ReadOptions,
+  node: number | null = null,
+): Promise<AnyRecord[]> {
+  const topic = await call.until((world) => topicOf(world, name));
+  const reads = selectPartitions(topic, partition).map((one) =>
+    readPartition(client, call, topic, { partition: one, fromOffset, encoding, node }),
+  );
+  return (await allDone(reads)).flatMap(({ records }) => records);
+}
+
+export function selectPartitions(topic: TopicMetadata, partition?: number): readonly number[] {
+  if (partition === undefined) return partitionsOf(topic);
+  checkPartition(topic, partition);
+  return [partition];
+}
+
+interface PartitionRead {
+  readonly partition: number;
+  readonly fromOffset: number;
+  readonly encoding: BufferEncoding | undefined;
+  /** Fetch from this broker, instead of following the leader. */
+  readonly node: number | null;
+}
+
+/** Reads up to the leader's high watermark. `next` is the offset at which a later read continues. */
+export async function readPartition(
+  client: Client,
+  call: Call,
+  of: TopicMetadata,
+  { partition, fromOffset, encoding, node }: PartitionRead,
+): Promise<{ readonly records: AnyRecord[]; readonly next: number }> {
+  const { topic, topicId } = of;
+  const key = partitionKey(topic, partition);
+  const records: AnyRecord[] = [];
+  let next = fromOffset;
+  let end = await listOffset(client, call, of, partition, "end");
+  while (next < end) {
+    const epochs = { currentLeaderEpoch: -1, lastFetchedEpoch: -1 } as const;
+    const position = { topic, topicId, partition, fetchOffset: offset(next), ...epochs };
+    const response = await client.request(call, {
+      route: node === null ? toLeader(of, partition) : toBroker(node),
+      request: {
+        api: "fetch",
+        replicaId: -1,
+        replicaEpoch: -1,
+        maxWaitMs: 0,
+        minBytes: 0,
+        maxBytes: FETCH_BYTES_MAX,
+        partitions: [{ ...position, maxBytes: FETCH_BYTES_MAX }],
+      },
+      subject: `the fetch from ${key}`,
+      results: (fetched) => [
+        fetched,
+        ...fetched.partitions.filter((one) => one.errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE),
+      ],
+      ...(node !== null && { mayRetry: () => false }),
+    });
+    const { errorCode, records: bytes } = response.partitions[0]!;
+    const before = next;
+    for (const batch of errorCode === ErrorCode.NONE ? decodeBatches(key, bytes) : []) {
+      for (const record of batch.records) {
+        if (record.offset >= before) records.push(recordOf(topic, partition, record, encoding));
+      }
+      next = Math.max(next, batch.header.lastOffset + 1);
+    }
+    if (next > before) continue;
+    // Retention has deleted the start of the log, or an unclean election has cut off its end.
+    next = Math.max(next, await listOffset(client, call, of, partition, "start"));
+    end = Math.min(end, await listOffset(client, call, of, partition, "end"));
+    if (next === before && errorCode === ErrorCode.NONE && node !== null) break;
+  }
+  return { records, next };
+}
+
+/** The partition's log start offset or high watermark. */
+export async function listOffset(
+  client: Client,
+  call: Call,
+  of: TopicMetadata,
+  partition: number,
+  which: keyof typeof TIMESTAMPS,
+): Promise<number> {
+  const { topic } = of;
+  const { partitions } = await client.request(call, {
+    route: toLeader(of, partition),
+    request: {
+      api: "listOffsets",
+      replicaId: -1,
+      partitions: [{ topic, partition, currentLeaderEpoch: -1, timestampMs: TIMESTAMPS[which] }],
+    },
+    subject: `the request for the ${which} offset of ${partitionKey(topic, partition)}`,
+    results: (response) => response.partitions,
+  });
+  return partitions[0]!.offset;
+}
+
+function decodeBatches(key: string, bytes: Uint8Array) {
+  const split = splitBatches(bytes);
+  if (!split.ok) throw new Failure(`Cannot decode the records of ${key}: ${split.message}.`);
+  return split.batches.map((batch) => {
+    const decoded = decodeCompressedBatch(batch);
+    if (decoded.ok) return decoded.batch;
+    throw new Failure(`Cannot decode the records of ${key}: ${decoded.message}.`);
+  });
+}
+
+function recordOf(
+  topic: string,
+  partition: number,
+  record: BatchRecord,
+  encoding: BufferEncoding | undefined,
+): AnyRecord {
+  const headers = new Map<string, AnyRecord["headers"][string]>();
+  for (const { key, value } of record.headers) {
+    const earlier = headers.get(key);
+    const data = dataOf(value, encoding);
+    if (Array.isArray(earlier)) earlier.push(data);
+    else headers.set(key, earlier === undefined ? data : [earlier, data]);
+  }
+  return {
+    topic,
+    partition,
+    offset: record.offset,
+    timestamp: record.timestampMs,
+    key: dataOf(record.key, encoding),
+    value: dataOf(record.value, encoding),
+    headers: headers.size === 0 ? {} : Object.fromEntries(headers),
+  };
+}
+
+/** Copies the bytes, so that a record neither shares nor retains the broker's response. */
+function dataOf(bytes: Uint8Array | null, encoding?: BufferEncoding): Buffer | string | null {
+  if (bytes === null) return null;
+  const copy = Buffer.from(bytes);
+  return encoding === undefined ? copy : copy.toString(encoding);
+}

@@ -1,0 +1,146 @@
+/**
+ * Chooses the broker for a request. Routes read the world instead of sending Metadata requests, so they are
+ * never stale, and they can tell a passing outage from one that only the test can end.
+ */
+import { nodeNames } from "../../../base/format.ts";
+import { partitionOfGroup } from "../../../broker/groups/offsetsTopic.ts";
+import type { Broker } from "../../../broker/index.ts";
+import { OFFSETS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
+import { memberIds, partitionKey } from "../../../metadata/index.ts";
+import type { ClusterMetadata, PartitionKey, TopicMetadata } from "../../../metadata/index.ts";
+import type { World } from "../../../sim/index.ts";
+import { mostUpToDateBroker } from "../../../sim/mostUpToDateBroker.ts";
+import { suggest } from "../arguments.ts";
+import { Failure, NotYet, Outage } from "./call.ts";
+
+/** @throws Failure, or NotYet while the cluster may still provide the broker. */
+export type Route = (world: World) => Broker;
+
+/** The newest metadata on any running broker. */
+export function metadataOf({ processes }: World): ClusterMetadata {
+  const broker = mostUpToDateBroker(processes);
+  if (broker === null) throw new Outage("No broker is running. Start them with powerOn().");
+  return broker.metadata;
+}
+
+/** The brokers that handle requests. */
+export function activeBrokers({ processes }: World): readonly Broker[] {
+  return processes.flatMap(({ state, isPaused, broker }) =>
+    state === "running" && !isPaused && broker?.outOfService === null ? [broker] : [],
+  );
+}
+
+/** The controller, once it has applied its whole log. */
+export const toController: Route = (world) => {
+  const brokers = activeBrokers(world);
+  const term = Math.max(...brokers.map(({ raft }) => raft?.term ?? 0));
+  const controller = brokers.find(
+    ({ raft }) => raft === null || (raft.role === "leader" && raft.term === term),
+  );
+  if (controller !== undefined && controller.appliedIndex >= (controller.raft?.lastIndex ?? 0)) {
+    return controller;
+  }
+  requireQuorum(world, "The cluster has no controller");
+  throw new NotYet("The cluster has no controller that can reach a majority of the brokers.");
+};
+
+/** Returns undefined if the topic does not exist. */
+export function findTopic(world: World, name: string): TopicMetadata | undefined {
+  // A restarted broker may not know a topic yet, so only the controller can say that there is none.
+  return metadataOf(world).topics.get(name) ?? toController(world).metadata.topics.get(name);
+}
+
+export function topicOf(world: World, name: string): TopicMetadata {
+  const topic = findTopic(world, name);
+  if (topic === undefined) throw new Failure(noTopic(world, name));
+  return topic;
+}
+
+export function noTopic(world: World, name: string): string {
+  const names = [...metadataOf(world).topics.keys()].filter((one) => one !== OFFSETS_TOPIC);
+  const hint = names.length === 0 ? "Create it with createTopic()." : suggest(name, names);
+  return `There is no topic "${name}". ${hint}`;
+}
+
+export function checkPartition({ topic, partitionCount }: TopicMetadata, partition: number): void {
+  if (partition < partitionCount) return;
+  throw new Failure(
+    `Topic "${topic}" has partitions 0 to ${partitionCount - 1}, not ${partition}.`,
+  );
+}
+
+export const partitionsOf = ({ partitionCount }: TopicMetadata): readonly number[] =>
+  Array.from({ length: partitionCount }, (_, partition) => partition);
+
+/** The partition's leader. With `needsReplicas`, enough replicas for acks=all must be running too. */
+export function toLeader(
+  { topic, topicId }: TopicMetadata,
+  partition: number,
+  needsReplicas = false,
+): Route {
+  const key = partitionKey(topic, partition);
+  return (world) => {
+    const current = findTopic(world, topic);
+    if (current?.topicId !== topicId) throw new Failure(`Topic "${topic}" was deleted meanwhile.`);
+    const known = metadataOf(world).partitions.get(key);
+    if (known === undefined) throw new NotYet(`${key} has no replicas yet.`);
+    const { replicas, leaderEpoch } = known;
+    const { replicationMode, minInsyncReplicas } = current.config;
+    const inSyncMin = needsReplicas ? Math.min(minInsyncReplicas, replicas.length) : 1;
+    const needed = replicationMode === "raft" ? majorityOf(replicas) : inSyncMin;
+    requireRunning(world, replicas, needed, `${key} needs ${needed} of its replicas`);
+    const [leader] = activeBrokers(world)
+      .filter((broker) => broker.replicas.get(key)?.topicId === topicId)
+      .sort((a, b) => ledEpoch(b, key) - ledEpoch(a, key));
+    if (leader !== undefined && ledEpoch(leader, key) >= leaderEpoch) return leader;
+    if (replicationMode === "isr") requireQuorum(world, `${key} has no leader`);
+    const isPaused = world.processes[known.leader - 1]?.isPaused ?? false;
+    throw new NotYet(isPaused ? `The leader of ${key} is paused.` : `${key} has no leader.`);
+  };
+}
+
+export function toCoordinator(groupId: string): Route {
+  return (world) => {
+    const topic = topicOf(world, OFFSETS_TOPIC);
+    const partition = partitionOfGroup(groupId, topic.partitionCount, topic.groupHash ?? null);
+    return toLeader(topic, partition)(world);
+  };
+}
+
+/** A broker that the caller chose. */
+export function toBroker(node: number): Route {
+  return ({ processes }) => {
+    const process = processes[node - 1];
+    if (process === undefined) {
+      throw new Failure(`There is no n${node}; the brokers are n1 to n${processes.length}.`);
+    }
+    if (process.state === "running" && process.broker !== null) return process.broker;
+    throw new Failure(`n${node} is not running. Start it with restart(${node}).`);
+  };
+}
+
+/** The epoch in which the broker believes that it leads the partition, or -1. */
+function ledEpoch({ id, led, raftPartitions }: Broker, key: PartitionKey): number {
+  const group = raftPartitions?.leaders.get(key);
+  return group?.leaderId === id ? group.leaderEpoch : (led.get(key)?.leaderEpoch ?? -1);
+}
+
+function requireQuorum(world: World, problem: string): void {
+  const members = memberIds(metadataOf(world));
+  const needed = majorityOf(members);
+  requireRunning(world, members, needed, `${problem}. An election needs ${needed} brokers`);
+}
+
+function requireRunning(
+  { processes }: World,
+  nodes: readonly number[],
+  needed: number,
+  problem: string,
+): void {
+  const down = nodes.filter((node) => processes[node - 1]?.state !== "running");
+  if (down.length === 0 || nodes.length - down.length >= needed) return;
+  const are = down.length === 1 ? "is" : "are";
+  throw new Outage(`${problem}, but ${nodeNames(down)} ${are} not running. Use restart().`);
+}
+
+const majorityOf = (nodes: readonly number[]): number => Math.floor(nodes.length / 2) + 1;
