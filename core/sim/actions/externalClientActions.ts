@@ -4,6 +4,7 @@ import { WALL_CLOCK_MAX_MS } from "../run/runOptions.ts";
 import type { ActionTable, ActionWorld } from "./action.ts";
 import { node } from "./fields.ts";
 import { mustRun, processOf } from "./nodeActions.ts";
+import { reportActions } from "./reportActions.ts";
 import { retireTopic } from "./retireTopic.ts";
 
 /**
@@ -120,4 +121,5 @@ export const externalClientActions = {
   syncWallClock,
   retireTopic,
   advertise,
+  ...reportActions,
 };
