@@ -111,3 +111,23 @@ export type {
   ProducerSettings,
 } from "./client/clientSide.ts";
 export type { Sharing } from "./disk/sharedBytes.ts";
+export type { ClientConnection } from "./client/clientSide.ts";
+export type {
+  DisconnectAction,
+  InjectFaultAction,
+  RemoveFaultAction,
+} from "./actions/requestFaultActions.ts";
+export { OWN_CLIENT_ID } from "./requests/exchange.ts";
+export type { Exchange, ExchangeOutcome } from "./requests/exchange.ts";
+export { FAULT_APIS, FAULT_EFFECTS } from "./requests/faultSpec.ts";
+export type {
+  FaultEffect,
+  FaultSpec,
+  RequestFault,
+  RequestFaultHit,
+  RequestMatch,
+} from "./requests/faultSpec.ts";
+export { describeFault, describeHit } from "./requests/faultText.ts";
+export { rejectionsOf } from "./requests/rejections.ts";
+export type { Rejection } from "./requests/rejections.ts";
+export type { Target } from "./requests/targets.ts";

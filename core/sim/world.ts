@@ -14,7 +14,7 @@ import type { Loss } from "./checkers/partition/partitionHistory.ts";
 import { Progress } from "./checkers/progress/progress.ts";
 import type { ClientProbe } from "./client/clientProbe.ts";
 import { createClients } from "./client/clients.ts";
-import type { ClientSide, ClientWorld, SocketAnswer } from "./client/clientSide.ts";
+import type { ClientConnection, ClientSide, ClientWorld, SocketAnswer } from "./client/clientSide.ts";
 import { ExternalClients } from "./client/externalClients.ts";
 import type { WorldParts } from "./deprecated.ts";
 import type { DiskWrite } from "./disk/disk.ts";
@@ -28,6 +28,11 @@ import type { ClientPayload, Flight, MovingFlight, NetworkEvent } from "./networ
 import { Nodes } from "./nodes.ts";
 import type { NodesHost, NodeTimer } from "./nodes.ts";
 import type { NodeProcess, Process } from "./process.ts";
+import type { Exchange } from "./requests/exchange.ts";
+import type { RequestFault } from "./requests/faultSpec.ts";
+import { Interceptor } from "./requests/interceptor.ts";
+import { RequestFaults } from "./requests/requestFaults.ts";
+import type { RequestFaultsHost } from "./requests/requestFaults.ts";
 import { brokerSettings } from "./run/brokerSettings.ts";
 import type { Codecs } from "./run/brokerSettings.ts";
 import type { ActionResult, Run } from "./run/run.ts";
@@ -90,6 +95,8 @@ export class World {
   readonly #actions: Pick<WorldParts, "refusalOf" | "traceAction" | "takeAction">;
   readonly #clients: ClientSide;
   readonly #networkFaults: NetworkFaults;
+  readonly #requestFaults: RequestFaults;
+  readonly #interceptor: Interceptor;
   readonly #actionWorld: ActionWorld;
   readonly #checkers: Checkers;
   readonly #progress: Progress;
@@ -134,6 +141,8 @@ export class World {
       shared: parts?.createSharedBytes() ?? new SharedBytes(),
     };
     this.#nodes = new Nodes(run, nodesSettings, this.#nodesHost());
+    this.#requestFaults = new RequestFaults(this.#requestFaultsHost());
+    this.#interceptor = new Interceptor(this.#requestFaults, this.#nodes.processes, this.#scheduler);
     this.#clients = (parts?.createClients ?? createClients)(
       this.#clientWorld(),
       (host) => new ExternalClients(host, hooks.onSocketAnswer, hooks.decodeBase64),
@@ -248,6 +257,24 @@ export class World {
   /** The latency and loss rate of all other inter-broker links. */
   get network(): NetworkSettings {
     return this.#networkFaults.settings;
+  }
+
+  /** Every request fault injected so far, oldest first. */
+  get requestFaults(): readonly RequestFault[] {
+    return this.#requestFaults.all;
+  }
+
+  /** The connections that clients consider open. */
+  get connections(): readonly ClientConnection[] {
+    return this.#clients.connections;
+  }
+
+  /**
+   * Calls `listener` whenever a client's request reaches a broker, and again with the same object when its
+   * outcome changes. The listener must not call `act`.
+   */
+  observeRequests(listener: (exchange: Exchange) => void): void {
+    this.#interceptor.observe(listener);
   }
 
   /** The node's disk operations that are in progress or finished within the last two seconds. */
@@ -461,6 +488,7 @@ export class World {
       clients,
       network: this.#network,
       networkFaults: this.#networkFaults,
+      requestFaults: this.#requestFaults,
       topics: this.#topics,
       step: (process, input) => nodes.step(process, input),
       losePower: (process) => nodes.losePower(process),
@@ -492,6 +520,25 @@ export class World {
     };
   }
 
+  #requestFaultsHost(): RequestFaultsHost {
+    const scheduler = this.#scheduler;
+    return {
+      world: () => this.#actionWorld,
+      startTimer: (client, afterUs, wake) =>
+        scheduler.schedule(this.nowUs + afterUs, { kind: "clientTimer", client, wake }),
+      hit: (node, event) => this.#emit(node, event),
+      disturbed: (spec) => this.#progress.acting({ ...spec, kind: "injectFault", atUs: this.nowUs }),
+      cause: (body, fault) => {
+        if (refusalOf(body, this.#actionWorld) !== null) return false;
+        const action = { ...body, atUs: this.nowUs };
+        this.#emit(NO_NODE, { kind: "actionTaken", action, fault });
+        this.#progress.acting(action);
+        takeAction(action, this.#actionWorld);
+        return true;
+      },
+    };
+  }
+
   #nodesHost(): NodesHost {
     const scheduler = this.#scheduler;
     return timed<NodesHost>(
@@ -516,6 +563,7 @@ export class World {
     return timed<ClientWorld>(scheduler, nodes, {
       options: this.options,
       history: this.#history,
+      interceptor: this.#interceptor,
       toBroker: (client, node, payload) => {
         const [from, to] = [network.client(client), network.node(node)];
         this.#trace.flight(network.send(from, to, payload, this.nowUs));

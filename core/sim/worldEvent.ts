@@ -2,6 +2,7 @@ import type { NodeId } from "../base/ids.ts";
 import type { BrokerEvent } from "../broker/event.ts";
 import type { Action } from "./actions/actions.ts";
 import type { Violation } from "./checkers/checker.ts";
+import type { RequestFaultHit } from "./requests/faultSpec.ts";
 import type { Flight } from "./network/network.ts";
 
 /** A timestamped event from a broker or from the simulator. */
@@ -16,8 +17,16 @@ export interface WorldEvent {
 
 /** An event that comes from the simulator instead of a broker. */
 export type SimulationEvent =
-  /** `message` is the message that the action targets, in its state before the action. */
-  | { readonly kind: "actionTaken"; readonly action: Action; readonly message?: Flight }
+  /**
+   * `message` is the message that the action targets, in its state before the action. `fault` is the
+   * request fault that caused the action, which is then not part of the run.
+   */
+  | {
+      readonly kind: "actionTaken";
+      readonly action: Action;
+      readonly message?: Flight;
+      readonly fault?: number;
+    }
   /** A replayed action was invalid in the current state and was skipped. */
   | { readonly kind: "actionRefused"; readonly action: Action; readonly message: string }
   /** `incarnation` is the number of times this node has started. */
@@ -64,6 +73,7 @@ export type SimulationEvent =
       readonly flight: Flight;
       readonly reason: "cut" | "loss" | "nodeDown" | "dropped";
     }
+  | RequestFaultHit
   | { readonly kind: "requestSent"; readonly request: number }
   /** The request received a response, timed out, or had its connection refused. */
   | { readonly kind: "requestEnded"; readonly request: number }

@@ -39,6 +39,9 @@ export {
   isFlexible,
   unsupportedVersionResponse,
 } from "./frame.ts";
+export { apiName, apiNameOfKey, unsupportedText } from "./apiName.ts";
+export type { ApiName } from "./apiName.ts";
+export { errorResponse } from "./errorResponse.ts";
 export { FRAME_BYTES_MAX, peekCorrelationId } from "./protocol.ts";
 export type {
   ApiVersionRange,

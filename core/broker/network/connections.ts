@@ -3,6 +3,8 @@ import {
   decodeRequest,
   encodeResponse,
   ErrorCode,
+  errorName,
+  unsupportedText,
   unsupportedVersionResponse,
 } from "../../wire/index.ts";
 import type { ClientRequest, ClientResponse, RequestHeader, Response } from "../../wire/index.ts";
@@ -132,10 +134,7 @@ export class Connections implements ClientResponses {
       const { header } = decoded;
       // Clients send ApiVersions before they know which versions are supported, so it always gets a response
       // (KIP-511).
-      if (header.api !== "apiVersions") {
-        const { apiKey, apiVersion } = header;
-        return this.#close(id, `Unsupported request: key ${apiKey}, version ${apiVersion}.`);
-      }
+      if (header.api !== "apiVersions") return this.#close(id, unsupportedText(header));
       this.#out.reply(id, unsupportedVersionResponse(header));
       if (connection.waiting.length > 0) this.#free.push(id);
       return;
@@ -173,7 +172,7 @@ function failureOf(response: Response): string | null {
   if (response.api !== "produce") return null;
   for (const { topic, partition, errorCode } of response.partitions) {
     if (errorCode === ErrorCode.NONE) continue;
-    return `A produce request with acks=0 for ${topic}-${partition} failed with error ${errorCode}.`;
+    return `A produce request with acks=0 for ${topic}-${partition} failed with ${errorName(errorCode)}.`;
   }
   return null;
 }

@@ -6,6 +6,7 @@ import type { DiskBackup } from "../disk/diskFaults.ts";
 import type { Network } from "../network/network.ts";
 import type { NodeProcess } from "../process.ts";
 import type { NetworkFaults } from "../network/networkFaults.ts";
+import type { RequestFaults } from "../requests/requestFaults.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 
 /**
@@ -47,6 +48,7 @@ export interface ActionWorld {
   readonly clients: ClientSide;
   readonly network: Pick<Network, "sentCount" | "flight">;
   readonly networkFaults: NetworkFaults;
+  readonly requestFaults: RequestFaults;
   /** The partition count of every topic whose creation was requested. */
   readonly topics: Map<string, number>;
   /** Passes an input to a running broker. */

@@ -5,9 +5,11 @@ import type { ActionWorld, ActionTable, MessageName } from "./action.ts";
 import { clientActions } from "./clientActions.ts";
 import { diskActions } from "./diskActions.ts";
 import { externalClientActions } from "./externalClientActions.ts";
+import { groupActions } from "./groupActions.ts";
 import { networkActions } from "./networkActions.ts";
 import { nodeActions } from "./nodeActions.ts";
 import { raftActions } from "./raftActions.ts";
+import { requestFaultActions } from "./requestFaultActions.ts";
 
 /** All action definitions, by kind. */
 export const ACTIONS = {
@@ -17,6 +19,8 @@ export const ACTIONS = {
   ...clientActions,
   ...externalClientActions,
   ...raftActions,
+  ...groupActions,
+  ...requestFaultActions,
 };
 
 export type Tables = typeof ACTIONS;

@@ -12,6 +12,7 @@ import type { ClientProbe, GuestProbe } from "./clientProbe.ts";
 import type { HistoryLog } from "./historyLog.ts";
 import type { ClientPayload } from "../network/network.ts";
 import type { Process } from "../process.ts";
+import type { Interceptor } from "../requests/interceptor.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 
 /** The clients of a world, and their connections to brokers. */
@@ -41,9 +42,22 @@ export interface ClientSide {
   refused(payload: ClientPayload, backUs: number): void;
   /** Notifies both ends that the network has broken a connection. */
   connectionBroke(connection: number): void;
+  /** The connections that clients consider open. */
+  readonly connections: readonly ClientConnection[];
+  /** Breaks a connection as an injected fault. */
+  disconnect(connection: number): void;
   handleOutput(node: NodeId, output: ClientOutput): void;
   /** Closes all connections of a broker incarnation that has ended. */
   brokerEnded(node: NodeId, incarnation: number): void;
+}
+
+/** A connection between a client and a broker. */
+export interface ClientConnection {
+  readonly id: number;
+  readonly client: number;
+  /** Kafka's `client.id`. A simulated client uses its name, such as "c2". */
+  readonly clientId: string;
+  readonly node: NodeId;
 }
 
 /**
@@ -60,13 +74,13 @@ export interface Guests {
   send(socket: number, frame: string): void;
   close(socket: number): void;
   receive(connection: number, frame: Uint8Array): void;
-  /** Reports that the broker has closed the connection or stopped. */
-  ended(connection: number, reason: string): void;
+  /** Reports that the connection was closed for `reason` or, without one, that the broker has stopped. */
+  ended(connection: number, reason?: string): void;
 }
 
 /** The connection operations that external clients use. */
 export interface GuestsWorld {
-  connect(client: number, node: NodeId, incarnation: number): number;
+  connect(client: number, node: NodeId, incarnation: number, clientId?: string): number;
   send(payload: ClientPayload): void;
 }
 
@@ -74,7 +88,13 @@ export interface GuestsWorld {
 export type SocketAnswer =
   /** One complete frame, including its size prefix. */
   | { readonly kind: "frame"; readonly socket: number; readonly frame: Uint8Array }
-  | { readonly kind: "closed"; readonly socket: number; readonly reason: string };
+  | {
+      readonly kind: "closed";
+      readonly socket: number;
+      readonly reason: string;
+      /** Set if a rejected request or an injected fault closed the connection. Both are reported elsewhere. */
+      readonly isReported?: true;
+    };
 
 /** The broker outputs that concern clients. */
 export type ClientOutput = Extract<BrokerOutput, { kind: "reply" | "adminReply" | "disconnect" }>;
@@ -99,6 +119,8 @@ export interface ClientWorld {
   responded?(by: NodeId, request: ClientRequest, response: ClientResponse): void;
   /** Called when a request reaches a broker (`isPending` is true), and again when the broker responds. */
   serving?(node: NodeId, request: ClientRequest, isPending: boolean): void;
+  /** Observes requests and applies request faults. Absent if the brokers are not simulated. */
+  readonly interceptor?: Interceptor;
   /** Whether the node is powered off in a run with `silentPowerOff`. Default false. */
   isSilent?(node: NodeId): boolean;
   requestSent(request: number): void;

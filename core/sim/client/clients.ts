@@ -3,6 +3,7 @@ import type { NodeId } from "../../base/ids.ts";
 import type { BrokerInput } from "../../broker/index.ts";
 import { timed } from "../timed.ts";
 import type {
+  ClientConnection,
   ClientOperation,
   ClientOutput,
   ClientSide,
@@ -140,11 +141,19 @@ class Clients implements ClientSide {
     this.#connections.broke(connection);
   }
 
+  get connections(): readonly ClientConnection[] {
+    return this.#connections.all;
+  }
+
+  disconnect(connection: number): void {
+    this.#connections.sever(connection);
+  }
+
   handleOutput(node: NodeId, output: ClientOutput): void {
     const { connection } = output;
     switch (output.kind) {
       case "reply":
-        return this.#connections.reply(node, connection, output.frame);
+        return this.#connections.reply(connection, output.frame);
       case "adminReply": {
         const { correlationId, response } = output;
         return this.#connections.replyToAdmin(node, connection, correlationId, response);
@@ -160,7 +169,7 @@ class Clients implements ClientSide {
 
   #ended(client: number, connection: number, how: Unanswered, reason?: string): void {
     this.#connections.forget(connection);
-    if (client > CLIENTS_MAX) this.guests?.ended(connection, reason ?? "The broker has stopped.");
+    if (client > CLIENTS_MAX) this.guests?.ended(connection, reason);
     else this.#requests.get(client)?.ended(connection, how);
   }
 

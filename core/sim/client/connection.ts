@@ -167,6 +167,7 @@ export class Connection {
       // KIP-511: a broker that does not support this version responds with version 0.
       const { errorCode } = reply.response;
       if (errorCode === ErrorCode.UNSUPPORTED_VERSION && apiVersion > 0) return this.#begin(0);
+      if (errorCode !== ErrorCode.NONE) return this.close();
       this.#versions = chooseVersions(reply.response, this.#isClassic);
       this.#sendQueued();
     });

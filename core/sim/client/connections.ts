@@ -1,33 +1,23 @@
-import { assert } from "../../base/assert.ts";
 import type { NodeId } from "../../base/ids.ts";
 import type { BrokerInput } from "../../broker/index.ts";
-import { decodeResponse, peekCorrelationId } from "../../wire/index.ts";
-import type { AdminResponse, ClientRequest, ClientResponse } from "../../wire/index.ts";
-import type { ClientWorld } from "./clientSide.ts";
-import { hasResponse } from "../network/network.ts";
-import type { ClientFrame, ClientPayload } from "../network/network.ts";
-import { tracedApiVersions } from "./tracedFrame.ts";
+import type { AdminResponse } from "../../wire/index.ts";
+import type { ClientConnection, ClientWorld } from "./clientSide.ts";
+import type { ClientPayload } from "../network/network.ts";
+import { Pipeline } from "./pipeline.ts";
+import type { PipelineWorld } from "./pipeline.ts";
 
-/** A pending request, which is needed to decode its response. */
-type InFlight = Pick<ClientFrame, "api" | "apiVersion" | "correlationId" | "request">;
+const SEVERED = "An injected fault closed the connection.";
 
 /** The state that the world needs to route a connection's messages. */
-interface Connection {
-  readonly id: number;
-  readonly client: number;
-  readonly node: NodeId;
+interface Connection extends ClientConnection {
   /** The incarnation of the broker that accepted the connection. Null until the first frame arrives. */
   incarnation: number | null;
   /** Whether the broker closed the connection or stopped. Later frames are ignored. */
   isClosed: boolean;
-  /** Pending requests in send order, which is also the order of their responses. */
-  readonly inFlight: InFlight[];
+  readonly pipeline: Pipeline;
 }
 
-type Carriers = Pick<
-  ClientWorld,
-  "toBroker" | "toClient" | "acknowledged" | "responded" | "serving"
->;
+type Carriers = PipelineWorld & Pick<ClientWorld, "toBroker">;
 
 /**
  * The connections between clients and brokers. When the process at either end stops, in-flight messages are
@@ -44,11 +34,21 @@ export class Connections {
     this.#carriers = carriers;
   }
 
+  get all(): readonly ClientConnection[] {
+    return [...this.#connections.values()];
+  }
+
   /** Pass the broker's `incarnation` if it has already accepted the connection. */
-  connect(client: number, node: NodeId, incarnation: number | null = null): number {
+  connect(
+    client: number,
+    node: NodeId,
+    incarnation: number | null = null,
+    clientId = `c${client}`,
+  ): number {
     const id = ++this.#count;
-    const connection = { id, client, node, incarnation, isClosed: false, inFlight: [] };
-    this.#connections.set(id, connection);
+    const ends = { id, client, clientId, node };
+    const pipeline = new Pipeline(ends, this.#carriers, () => this.sever(id));
+    this.#connections.set(id, { ...ends, incarnation, isClosed: false, pipeline });
     return id;
   }
 
@@ -56,15 +56,12 @@ export class Connections {
   send(payload: ClientPayload): void {
     const connection = this.#connections.get(payload.connection);
     if (connection === undefined) return;
-    if (payload.kind === "clientFrame" && hasResponse(payload.request)) {
-      connection.inFlight.push(payload);
-    }
     this.#carriers.toBroker(connection.client, connection.node, payload);
   }
 
   /**
    * Converts a payload that has reached a running broker into an input. Returns null if it was meant for an
-   * earlier incarnation.
+   * earlier incarnation, or if a fault keeps it from the broker.
    */
   accept(payload: ClientPayload, incarnation: number): BrokerInput | null {
     if (payload.kind === "connectionClosed" && this.#broken.has(payload.connection)) {
@@ -74,45 +71,26 @@ export class Connections {
     if (connection === undefined || connection.isClosed) return null;
     connection.incarnation ??= incarnation;
     if (connection.incarnation !== incarnation) return null;
-    const { id, node } = connection;
-    if (payload.kind === "clientFrame") this.#carriers.serving?.(node, payload.request, true);
+    const { id, pipeline } = connection;
     switch (payload.kind) {
       case "clientFrame":
-      case "unreadableFrame":
-        return { kind: "clientFrame", connection: id, frame: payload.frame };
+      case "unreadableFrame": {
+        const frame = pipeline.accept(payload);
+        return frame === null ? null : { kind: "clientFrame", connection: id, frame };
+      }
       case "adminRequest": {
         const { correlationId, request } = payload;
         return { kind: "adminRequest", connection: id, correlationId, request };
       }
       default:
-        this.#connections.delete(id);
+        this.forget(id);
         return { kind: "clientDisconnected", connection: id };
     }
   }
 
   /** Sends a broker's response, unless the client has closed the connection. */
-  reply(node: NodeId, id: number, frame: Uint8Array): void {
-    const connection = this.#connections.get(id);
-    if (connection === undefined) return;
-    const answered = connection.inFlight.shift();
-    assert(answered !== undefined, "a response must have a matching request");
-    const { api, apiVersion, correlationId, request } = answered;
-    assert(peekCorrelationId(frame) === correlationId, "responses must arrive in request order");
-    const { client } = connection;
-    this.#carriers.serving?.(node, request, false);
-    if (request.api === "produce" || request.api === "fetch") {
-      const decoded = decodeResponse(frame, request.api, apiVersion);
-      if (decoded.ok) this.#report(node, request, decoded.response);
-    }
-    const payload = { client, connection: id, frame, api, apiVersion, correlationId } as const;
-    const traced = api === "apiVersions" ? { traced: tracedApiVersions(frame, answered) } : {};
-    this.#carriers.toClient(node, client, { kind: "serverFrame", ...payload, ...traced });
-  }
-
-  #report(node: NodeId, request: ClientRequest, response: ClientResponse): void {
-    if (request.api === "produce" && response.api === "produce" && request.acks === -1)
-      this.#carriers.acknowledged(node, request, response);
-    else this.#carriers.responded?.(node, request, response);
+  reply(id: number, frame: Uint8Array): void {
+    this.#connections.get(id)?.pipeline.reply(frame);
   }
 
   replyToAdmin(node: NodeId, id: number, correlationId: number, response: AdminResponse): void {
@@ -128,15 +106,22 @@ export class Connections {
     const connection = this.#connections.get(id);
     if (connection === undefined || connection.isClosed) return;
     connection.isClosed = true;
+    connection.pipeline.close(reason);
     this.#notifyClient(connection, reason);
   }
 
+  /** Breaks a connection as an injected fault, unless it is already closed. */
+  sever(id: number): void {
+    if (this.#connections.get(id)?.isClosed === false) this.broke(id, SEVERED);
+  }
+
   /** Breaks a connection in the network. Later frames are ignored, and each end finds out after one delay. */
-  broke(id: number): void {
+  broke(id: number, reason?: string): void {
     const connection = this.#connections.get(id);
     if (connection === undefined) return;
     connection.isClosed = true;
-    this.#notifyClient(connection);
+    connection.pipeline.close();
+    this.#notifyClient(connection, reason);
     const { client, node, incarnation } = connection;
     if (incarnation === null) return;
     this.#broken.set(id, incarnation);
@@ -160,6 +145,7 @@ export class Connections {
 
   /** Removes a connection once the client knows that it was closed or refused. */
   forget(id: number): void {
+    this.#connections.get(id)?.pipeline.close();
     this.#connections.delete(id);
   }
 

@@ -53,7 +53,7 @@ export class ExternalClients implements Guests {
   open(id: number, clientId: string, by: Pick<Process, "node" | "incarnation">): void {
     const guest = this.#guestOf(clientId);
     guest.socketCount++;
-    const connection = this.#world.connect(guest.client, by.node, by.incarnation);
+    const connection = this.#world.connect(guest.client, by.node, by.incarnation, clientId);
     const socket = { id, connection, guest };
     this.#sockets.set(id, socket);
     this.#byConnection.set(connection, socket);
@@ -78,11 +78,16 @@ export class ExternalClients implements Guests {
     this.#answered({ kind: "frame", socket: socket.id, frame });
   }
 
-  ended(connection: number, reason: string): void {
+  ended(connection: number, reason?: string): void {
     const socket = this.#byConnection.get(connection);
     if (socket === undefined) return;
     this.#forget(connection);
-    this.#answered({ kind: "closed", socket: socket.id, reason });
+    const closed = { kind: "closed", socket: socket.id } as const;
+    this.#answered(
+      reason === undefined
+        ? { ...closed, reason: "The broker has stopped." }
+        : { ...closed, reason, isReported: true },
+    );
   }
 
   #guestOf(clientId: string): Guest {

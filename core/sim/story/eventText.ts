@@ -33,6 +33,8 @@ export function eventText({ event }: WorldEvent): string | null {
       return event.backupAtUs === null
         ? "loses all files on its disk"
         : "its disk is restored from the backup";
+    case "requestFaultHit":
+      return `fault ${event.fault} hits a ${event.api} request from ${event.clientId}: ${event.spec.error ?? event.spec.effect}`;
     case "actionRefused":
       return `${event.action.kind} is rejected: ${event.message}`;
     case "ruleBroken":

@@ -1,0 +1,140 @@
+import { OFFSETS_TOPIC } from "../../broker/replicas/internalTopic.ts";
+import { partitionKey } from "../../metadata/clusterMetadata.ts";
+import { decodeRequest, ErrorCode, errorName } from "../../wire/index.ts";
+import type { ErrorCodeName } from "../../wire/index.ts";
+import type { RunOptions } from "../run/runOptions.ts";
+import type { Exchange } from "./exchange.ts";
+import { clientText } from "./faultText.ts";
+import { errorsOf, targetText } from "./targets.ts";
+import type { Target, TargetError } from "./targets.ts";
+
+/** A request, or a part of one, that a broker did not accept. */
+export interface Rejection {
+  readonly api: string;
+  readonly clientId: string;
+  readonly target: Target;
+  /** Null if the broker closed the connection instead of responding. */
+  readonly error: ErrorCodeName | null;
+  /** The error with its cause and fix, if they are known. Ends with a period. */
+  readonly reason: string;
+  /** The number of the fault that injected the error, or null. */
+  readonly fault: number | null;
+  /** All of the above in one line. A client that repeats the request gets the same text. */
+  readonly text: string;
+}
+
+type Options = Pick<RunOptions, "autoCreateTopics">;
+
+const NO_TRANSACTIONS =
+  "Transactions are not supported. Remove the transactional id; idempotent producers work.";
+const NO_SASL =
+  "SASL is not enabled. Start the cluster with the sasl option, or remove SASL from the client.";
+const NO_KIP_848 =
+  "The consumer group protocol of KIP-848 is not supported. Set group.protocol to classic.";
+const NO_SHARE_GROUPS = "Share groups (KIP-932) are not supported. Use a consumer group.";
+
+/** The features behind the APIs that brokers cannot decode. */
+const MISSING_FEATURES: Readonly<Record<string, string>> = {
+  SaslHandshake: NO_SASL,
+  SaslAuthenticate: NO_SASL,
+  ConsumerGroupHeartbeat: NO_KIP_848,
+  ConsumerGroupDescribe: NO_KIP_848,
+  ShareGroupHeartbeat: NO_SHARE_GROUPS,
+  ShareFetch: NO_SHARE_GROUPS,
+  DescribeTransactions: NO_TRANSACTIONS,
+  ListTransactions: NO_TRANSACTIONS,
+};
+
+/** The rejections in an exchange, without the errors that are routine steps of the protocol. */
+export function rejectionsOf(exchange: Exchange, options: Options): readonly Rejection[] {
+  const { request, response, metadata, reason, outcome } = exchange;
+  if (reason !== null) return [rejection(exchange, {}, null, whyClosed(exchange, reason), null)];
+  if (outcome !== "error" || request === null || response === null) return [];
+  return errorsOf(request, response, metadata.topics).flatMap((error) => {
+    const { errorCode, target } = error;
+    const name = errorName(errorCode);
+    if (errorCode === exchange.injectedError) {
+      const { fault } = exchange;
+      return rejection(exchange, target, name, `${name}, injected by fault ${fault}.`, fault);
+    }
+    if (isRoutine(exchange, error)) return [];
+    const cause = causeOf(exchange, error, options);
+    return rejection(exchange, target, name, cause ? `${name}. ${cause}` : `${name}.`, null);
+  });
+}
+
+function rejection(
+  { api, clientId }: Exchange,
+  target: Target,
+  error: ErrorCodeName | null,
+  reason: string,
+  fault: number | null,
+): Rejection {
+  const name = targetText(target);
+  const text = `Rejected ${api}${name && ` for ${name}`} from ${clientText(clientId)}: ${reason}`;
+  return { api, clientId, target, error, reason, fault, text };
+}
+
+/** Whether a correct client gets this error from a healthy cluster, and carries on. */
+function isRoutine({ api, metadata }: Exchange, { errorCode }: TargetError): boolean {
+  switch (errorCode) {
+    case ErrorCode.MEMBER_ID_REQUIRED:
+    case ErrorCode.COORDINATOR_LOAD_IN_PROGRESS:
+      return true;
+    case ErrorCode.UNSUPPORTED_VERSION:
+      return api === "ApiVersions";
+    case ErrorCode.REBALANCE_IN_PROGRESS:
+      return api !== "OffsetCommit";
+    // The topic is being created.
+    case ErrorCode.LEADER_NOT_AVAILABLE:
+      return api === "Metadata";
+    // The first group makes the brokers create the offsets topic.
+    case ErrorCode.COORDINATOR_NOT_AVAILABLE: {
+      const count = metadata.topics.get(OFFSETS_TOPIC)?.partitionCount ?? 1;
+      const isCreated = metadata.partitions.has(partitionKey(OFFSETS_TOPIC, count - 1));
+      return api === "FindCoordinator" && !isCreated;
+    }
+    default:
+      return false;
+  }
+}
+
+function causeOf(exchange: Exchange, error: TargetError, options: Options): string | null {
+  const { errorCode, errorMessage, target } = error;
+  if (errorCode === ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED) return NO_TRANSACTIONS;
+  if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && target.topic !== undefined) {
+    return whyUnknown(exchange, target.topic, target.partition, options);
+  }
+  const { request } = exchange;
+  if (errorCode === ErrorCode.INVALID_SESSION_TIMEOUT && request?.api === "joinGroup") {
+    return `A session timeout of ${request.sessionTimeoutMs} ms is outside the range of the options groups.minSessionTimeoutMs and groups.maxSessionTimeoutMs.`;
+  }
+  return errorMessage && errorMessage.replace(/\.?$/, ".");
+}
+
+function whyUnknown(
+  { api, metadata }: Exchange,
+  topic: string,
+  partition: number | undefined,
+  { autoCreateTopics }: Options,
+): string | null {
+  const count = metadata.topics.get(topic)?.partitionCount;
+  if (count !== undefined) {
+    if (partition === undefined || (partition >= 0 && partition < count)) return null;
+    return `Topic "${topic}" has ${count} ${count === 1 ? "partition" : "partitions"}.`;
+  }
+  const missing = `Topic "${topic}" does not exist.`;
+  if (api !== "Metadata" && api !== "Produce") return missing;
+  if (!autoCreateTopics) return `${missing} Create it, or set the option autoCreateTopics to true.`;
+  if (api === "Produce") return missing;
+  return `${missing} Create it, or allow automatic topic creation in the client.`;
+}
+
+function whyClosed({ api, request, frame }: Exchange, reason: string): string {
+  const decoded = request === null ? decodeRequest(frame) : null;
+  if (decoded === null || decoded.ok || decoded.kind === "malformed") {
+    return reason.replace(/\.?$/, ".");
+  }
+  const fix = decoded.header.api === null ? "" : " Configure or upgrade the client to use one of them.";
+  return MISSING_FEATURES[api] ?? `${reason}${fix}`;
+}

@@ -1,0 +1,50 @@
+import { APIS } from "./apis.ts";
+import type { ClientApi } from "./apis.ts";
+import type { RequestHeader } from "./protocol.ts";
+
+/** An API's name in Kafka's documentation, such as "OffsetCommit". */
+export type ApiName = Capitalize<ClientApi>;
+
+/** APIs that clients and tools send, but that have no schema in `apis.ts`. */
+const OTHER_APIS: Readonly<Record<number, string>> = {
+  17: "SaslHandshake",
+  34: "AlterReplicaLogDirs",
+  35: "DescribeLogDirs",
+  36: "SaslAuthenticate",
+  43: "ElectLeaders",
+  48: "DescribeClientQuotas",
+  49: "AlterClientQuotas",
+  50: "DescribeUserScramCredentials",
+  51: "AlterUserScramCredentials",
+  55: "DescribeQuorum",
+  61: "DescribeProducers",
+  65: "DescribeTransactions",
+  66: "ListTransactions",
+  68: "ConsumerGroupHeartbeat",
+  69: "ConsumerGroupDescribe",
+  71: "GetTelemetrySubscriptions",
+  75: "DescribeTopicPartitions",
+  76: "ShareGroupHeartbeat",
+  78: "ShareFetch",
+};
+
+const NAMES = Object.fromEntries(
+  Object.keys(APIS).map((api) => [api, api.charAt(0).toUpperCase() + api.slice(1)]),
+) as Readonly<Record<ClientApi, ApiName>>;
+
+export const apiName = (api: ClientApi): ApiName => NAMES[api];
+
+/** The name of a request's API, or "API key 99" if the key is unknown. */
+export function apiNameOfKey({ api, apiKey }: Pick<RequestHeader, "api" | "apiKey">): string {
+  return api === null ? (OTHER_APIS[apiKey] ?? `API key ${apiKey}`) : apiName(api);
+}
+
+/** Explains why a request with an unsupported key or version is rejected. */
+export function unsupportedText(header: RequestHeader): string {
+  const name = apiNameOfKey(header);
+  if (header.api === null) return `${name} is not supported.`;
+  const { minVersion, maxVersion } = APIS[header.api];
+  const supported =
+    minVersion === maxVersion ? `version ${minVersion}` : `versions ${minVersion} to ${maxVersion}`;
+  return `${name} version ${header.apiVersion} is not supported. The broker supports ${supported}.`;
+}
