@@ -111,14 +111,13 @@ export type {
   ProducerSettings,
 } from "./client/clientSide.ts";
 export type { Sharing } from "./disk/sharedBytes.ts";
-export type { ClientConnection } from "./client/clientSide.ts";
 export type {
   DisconnectAction,
   InjectFaultAction,
   RemoveFaultAction,
 } from "./actions/requestFaultActions.ts";
 export { OWN_CLIENT_ID } from "./requests/exchange.ts";
-export type { Exchange, ExchangeOutcome } from "./requests/exchange.ts";
+export type { ClientConnection, Exchange, ExchangeOutcome } from "./requests/exchange.ts";
 export { FAULT_APIS, FAULT_EFFECTS } from "./requests/faultSpec.ts";
 export type {
   FaultEffect,

@@ -14,7 +14,11 @@ import type { Loss } from "./checkers/partition/partitionHistory.ts";
 import { Progress } from "./checkers/progress/progress.ts";
 import type { ClientProbe } from "./client/clientProbe.ts";
 import { createClients } from "./client/clients.ts";
-import type { ClientConnection, ClientSide, ClientWorld, SocketAnswer } from "./client/clientSide.ts";
+import type {
+  ClientSide,
+  ClientWorld,
+  SocketAnswer,
+} from "./client/clientSide.ts";
 import { ExternalClients } from "./client/externalClients.ts";
 import type { WorldParts } from "./deprecated.ts";
 import type { DiskWrite } from "./disk/disk.ts";
@@ -28,7 +32,7 @@ import type { ClientPayload, Flight, MovingFlight, NetworkEvent } from "./networ
 import { Nodes } from "./nodes.ts";
 import type { NodesHost, NodeTimer } from "./nodes.ts";
 import type { NodeProcess, Process } from "./process.ts";
-import type { Exchange } from "./requests/exchange.ts";
+import type { ClientConnection, Exchange } from "./requests/exchange.ts";
 import type { RequestFault } from "./requests/faultSpec.ts";
 import { Interceptor } from "./requests/interceptor.ts";
 import { RequestFaults } from "./requests/requestFaults.ts";
@@ -142,7 +146,11 @@ export class World {
     };
     this.#nodes = new Nodes(run, nodesSettings, this.#nodesHost());
     this.#requestFaults = new RequestFaults(this.#requestFaultsHost());
-    this.#interceptor = new Interceptor(this.#requestFaults, this.#nodes.processes, this.#scheduler);
+    this.#interceptor = new Interceptor(
+      this.#requestFaults,
+      this.#nodes.processes,
+      this.#scheduler,
+    );
     this.#clients = (parts?.createClients ?? createClients)(
       this.#clientWorld(),
       (host) => new ExternalClients(host, hooks.onSocketAnswer, hooks.decodeBase64),
@@ -527,7 +535,8 @@ export class World {
       startTimer: (client, afterUs, wake) =>
         scheduler.schedule(this.nowUs + afterUs, { kind: "clientTimer", client, wake }),
       hit: (node, event) => this.#emit(node, event),
-      disturbed: (spec) => this.#progress.acting({ ...spec, kind: "injectFault", atUs: this.nowUs }),
+      disturbed: (spec) =>
+        this.#progress.acting({ ...spec, kind: "injectFault", atUs: this.nowUs }),
       cause: (body, fault) => {
         if (refusalOf(body, this.#actionWorld) !== null) return false;
         const action = { ...body, atUs: this.nowUs };

@@ -26,7 +26,8 @@ export function errorResponse(
   const each = <Fields extends object>(
     partitions: readonly { readonly topic: string; readonly partition: number }[] | null,
     fields: Fields,
-  ) => (partitions ?? []).map(({ topic, partition }) => ({ topic, partition, errorCode, ...fields }));
+  ) =>
+    (partitions ?? []).map(({ topic, partition }) => ({ topic, partition, errorCode, ...fields }));
   const { api } = request;
   switch (api) {
     case "produce": {
@@ -56,7 +57,10 @@ export function errorResponse(
       return { api, partitions: each(request.partitions, nothing) };
     }
     case "offsetForLeaderEpoch":
-      return { api, partitions: each(request.partitions, { leaderEpoch: -1, endOffset: -1 } as const) };
+      return {
+        api,
+        partitions: each(request.partitions, { leaderEpoch: -1, endOffset: -1 } as const),
+      };
     case "deleteRecords":
       return { api, partitions: each(request.partitions, { lowWatermark: -1 }) };
     case "offsetCommit":
@@ -122,7 +126,13 @@ export function errorResponse(
       return { api, groups };
     }
     case "describeGroups": {
-      const nothing = { errorCode, groupState: "", protocolType: "", protocolData: "", members: [] };
+      const nothing = {
+        errorCode,
+        groupState: "",
+        protocolType: "",
+        protocolData: "",
+        members: [],
+      };
       return { api, groups: request.groups.map((groupId) => ({ groupId, ...nothing })) };
     }
     case "deleteGroups":

@@ -2,8 +2,8 @@ import { integer, oneOf, optional, text } from "../../base/field.ts";
 import type { FieldsOf } from "../../base/field.ts";
 import { isTopicName } from "../../metadata/clusterMetadata.ts";
 import { API_VERSIONS, apiName, ErrorCode } from "../../wire/index.ts";
-import type { ClientConnection } from "../client/clientSide.ts";
 import { OWN_CLIENT_ID } from "../requests/exchange.ts";
+import type { ClientConnection } from "../requests/exchange.ts";
 import { FAULT_APIS, FAULT_EFFECTS } from "../requests/faultSpec.ts";
 import type { FaultSpec, RequestMatch } from "../requests/faultSpec.ts";
 import { clientText, describeFault } from "../requests/faultText.ts";
@@ -36,7 +36,10 @@ const fields: FieldsOf<InjectFaultAction> = {
   group: optional(text(isName, "a group id")),
   clientId: optional(clientId),
   node: optional(node),
-  error: optional({ ...oneOf(FAULT_ERRORS), noun: "the name of an error, such as NOT_COORDINATOR" }),
+  error: optional({
+    ...oneOf(FAULT_ERRORS),
+    noun: "the name of an error, such as NOT_COORDINATOR",
+  }),
   delayMs: optional(integer(0, DAY_MS)),
   durationMs: optional(integer(1, DAY_MS)),
   times: optional(integer(0, INT32_MAX)),
@@ -64,14 +67,17 @@ function effectError({ effect, error, delayMs }: FaultSpec): string | null {
   if (effect !== "error" && error !== undefined) {
     return `The effect "${effect}" returns no error. Remove error, or use the effect "error".`;
   }
-  if (effect === "delay") return delayMs ? null : 'The effect "delay" needs a delayMs of 1 or more.';
+  if (effect === "delay")
+    return delayMs ? null : 'The effect "delay" needs a delayMs of 1 or more.';
   return delayMs === undefined || effect === "dropRequest" || effect === "dropResponse"
     ? null
     : `The effect "${effect}" has no delayMs. Only "delay", "dropRequest" and "dropResponse" do.`;
 }
 
 /** Returns why no request can match, or null if one can. */
-export function matchError(match: Omit<RequestMatch, "api"> & { readonly api?: string }): string | null {
+export function matchError(
+  match: Omit<RequestMatch, "api"> & { readonly api?: string },
+): string | null {
   const api = API_VERSIONS.find((range) => apiName(range.api) === match.api)?.api;
   if (api === undefined) return null;
   const name = (["topic", "partition", "group"] as const).find(
@@ -119,7 +125,8 @@ const disconnect: ActionTable<DisconnectAction> = {
   refusal: ({ clientId }, { clients: { connections } }) => {
     if (clientId === undefined || connectionsOf(clientId, connections).length > 0) return null;
     const others = new Set(connectionsOf(undefined, connections).map((one) => `"${one.clientId}"`));
-    const known = others.size === 0 ? "No client is." : `Connected clients: ${[...others].join(", ")}.`;
+    const known =
+      others.size === 0 ? "No client is." : `Connected clients: ${[...others].join(", ")}.`;
     return `Client "${clientId}" is not connected. ${known}`;
   },
   take: ({ clientId }, { clients }) => {

@@ -12,6 +12,7 @@ import type { ClientProbe, GuestProbe } from "./clientProbe.ts";
 import type { HistoryLog } from "./historyLog.ts";
 import type { ClientPayload } from "../network/network.ts";
 import type { Process } from "../process.ts";
+import type { ClientConnection } from "../requests/exchange.ts";
 import type { Interceptor } from "../requests/interceptor.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 
@@ -49,15 +50,6 @@ export interface ClientSide {
   handleOutput(node: NodeId, output: ClientOutput): void;
   /** Closes all connections of a broker incarnation that has ended. */
   brokerEnded(node: NodeId, incarnation: number): void;
-}
-
-/** A connection between a client and a broker. */
-export interface ClientConnection {
-  readonly id: number;
-  readonly client: number;
-  /** Kafka's `client.id`. A simulated client uses its name, such as "c2". */
-  readonly clientId: string;
-  readonly node: NodeId;
 }
 
 /**

@@ -3,7 +3,6 @@ import type { NodeId } from "../../base/ids.ts";
 import type { BrokerInput } from "../../broker/index.ts";
 import { timed } from "../timed.ts";
 import type {
-  ClientConnection,
   ClientOperation,
   ClientOutput,
   ClientSide,
@@ -16,6 +15,7 @@ import type {
 import type { Unanswered } from "./history.ts";
 import type { HistoryLog } from "./historyLog.ts";
 import type { ClientPayload } from "../network/network.ts";
+import type { ClientConnection } from "../requests/exchange.ts";
 import { CLIENTS_MAX } from "../run/runOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import type { ClientHost } from "./clientHost.ts";

@@ -1,8 +1,9 @@
 import type { NodeId } from "../../base/ids.ts";
 import type { BrokerInput } from "../../broker/index.ts";
 import type { AdminResponse } from "../../wire/index.ts";
-import type { ClientConnection, ClientWorld } from "./clientSide.ts";
+import type { ClientWorld } from "./clientSide.ts";
 import type { ClientPayload } from "../network/network.ts";
+import type { ClientConnection } from "../requests/exchange.ts";
 import { Pipeline } from "./pipeline.ts";
 import type { PipelineWorld } from "./pipeline.ts";
 

@@ -11,9 +11,10 @@ import {
 import type { ClientRequest, ClientResponse } from "../../wire/index.ts";
 import { hasResponse } from "../network/network.ts";
 import type { ClientFrame } from "../network/network.ts";
+import type { ClientConnection } from "../requests/exchange.ts";
 import type { Intercepted, RequestPayload } from "../requests/interceptor.ts";
 import type { Hit } from "../requests/requestFaults.ts";
-import type { ClientConnection, ClientWorld } from "./clientSide.ts";
+import type { ClientWorld } from "./clientSide.ts";
 import { tracedApiVersions } from "./tracedFrame.ts";
 
 export type PipelineWorld = Pick<
@@ -209,7 +210,10 @@ export class Pipeline {
     }
   }
 
-  #end(intercepted: Intercepted | null, outcome: "noResponse" | "requestDropped" | "disconnected"): null {
+  #end(
+    intercepted: Intercepted | null,
+    outcome: "noResponse" | "requestDropped" | "disconnected",
+  ): null {
     if (intercepted !== null) this.#world.interceptor?.ended(intercepted, outcome);
     return null;
   }

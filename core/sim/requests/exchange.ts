@@ -6,6 +6,15 @@ import type { Target } from "./targets.ts";
 /** The client id of the test cluster's own requests. A fault matches them only if it names this id. */
 export const OWN_CLIENT_ID = "chronik-test-cluster";
 
+/** A connection between a client and a broker. */
+export interface ClientConnection {
+  readonly id: number;
+  readonly client: number;
+  /** Kafka's `client.id`. A simulated client uses its name, such as "c2". */
+  readonly clientId: string;
+  readonly node: NodeId;
+}
+
 /**
  * - "ok", "error": the broker has responded, without or with an error code.
  * - "noResponse": a Produce request with acks=0.

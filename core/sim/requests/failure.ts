@@ -1,5 +1,11 @@
 import { errorResponse, NO_TOPIC_ID } from "../../wire/index.ts";
-import type { ClientRequest, ClientResponse, ErrorCode, MetadataRequest, RequestOf } from "../../wire/index.ts";
+import type {
+  ClientRequest,
+  ClientResponse,
+  ErrorCode,
+  MetadataRequest,
+  RequestOf,
+} from "../../wire/index.ts";
 import { matchesTarget } from "./faultSpec.ts";
 import { itemsOf, LAYOUTS, targetOf } from "./targets.ts";
 import type { Item, Target, Topics } from "./targets.ts";
@@ -65,7 +71,9 @@ function failTopics(
   return {
     rest: { ...request, topics: requested.filter((topic) => !isFailed(topic)) },
     complete: (served) =>
-      served.api === "metadata" ? { ...served, topics: [...served.topics, ...failed.topics] } : served,
+      served.api === "metadata"
+        ? { ...served, topics: [...served.topics, ...failed.topics] }
+        : served,
   };
 }
 

@@ -33,9 +33,9 @@ export const FAULT_EFFECTS = [
 export type FaultEffect = (typeof FAULT_EFFECTS)[number];
 
 /** The APIs that a fault can match. */
-export const FAULT_APIS: readonly ApiName[] = API_VERSIONS.filter(({ api }) => isSupported(api)).map(
-  ({ api }) => apiName(api),
-);
+export const FAULT_APIS: readonly ApiName[] = API_VERSIONS.filter(({ api }) =>
+  isSupported(api),
+).map(({ api }) => apiName(api));
 
 /** Selects requests. A request must match every field that is present. */
 export interface RequestMatch extends Target {

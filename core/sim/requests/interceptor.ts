@@ -1,10 +1,9 @@
 import { EMPTY_METADATA } from "../../metadata/clusterMetadata.ts";
 import { apiName, apiNameOfKey, decodeRequest, ErrorCode } from "../../wire/index.ts";
 import type { ClientResponse } from "../../wire/index.ts";
-import type { ClientConnection } from "../client/clientSide.ts";
 import type { ClientPayload } from "../network/network.ts";
 import type { Process } from "../process.ts";
-import type { Exchange, ExchangeOutcome } from "./exchange.ts";
+import type { ClientConnection, Exchange, ExchangeOutcome } from "./exchange.ts";
 import type { Hit, RequestFaults } from "./requestFaults.ts";
 import { errorsOf, targetsOf } from "./targets.ts";
 
@@ -24,7 +23,11 @@ export class Interceptor {
   readonly #listeners: ((exchange: Exchange) => void)[] = [];
   #count = 0;
 
-  constructor(faults: RequestFaults, processes: readonly Process[], clock: { readonly nowUs: number }) {
+  constructor(
+    faults: RequestFaults,
+    processes: readonly Process[],
+    clock: { readonly nowUs: number },
+  ) {
     this.#faults = faults;
     this.#processes = processes;
     this.#clock = clock;
@@ -85,7 +88,8 @@ export class Interceptor {
     const { frame } = payload;
     const request = payload.kind === "clientFrame" ? payload.request : null;
     // The payload of an ApiVersions request has the version of its response, which may be older.
-    const header = request === null || request.api === "apiVersions" ? decodeRequest(frame).header : null;
+    const header =
+      request === null || request.api === "apiVersions" ? decodeRequest(frame).header : null;
     return {
       id: this.#count,
       atUs: this.#clock.nowUs,

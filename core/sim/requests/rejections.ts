@@ -135,6 +135,7 @@ function whyClosed({ api, request, frame }: Exchange, reason: string): string {
   if (decoded === null || decoded.ok || decoded.kind === "malformed") {
     return reason.replace(/\.?$/, ".");
   }
-  const fix = decoded.header.api === null ? "" : " Configure or upgrade the client to use one of them.";
+  const fix =
+    decoded.header.api === null ? "" : " Configure or upgrade the client to use one of them.";
   return MISSING_FEATURES[api] ?? `${reason}${fix}`;
 }

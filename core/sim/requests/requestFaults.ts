@@ -1,9 +1,9 @@
 import type { NodeId } from "../../base/ids.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { ClientRequest } from "../../wire/index.ts";
-import type { ActionWorld } from "../actions/action.ts";
-import type { ActionBody } from "../actions/actions.ts";
 import { hasResponse } from "../network/network.ts";
+import type { NetworkFaults } from "../network/networkFaults.ts";
+import type { Process } from "../process.ts";
 import type { Exchange } from "./exchange.ts";
 import { failureOf } from "./failure.ts";
 import type { Failure } from "./failure.ts";
@@ -13,15 +13,27 @@ import type { FaultSpec, RequestFault, RequestFaultHit } from "./faultSpec.ts";
 /** How long "killBroker" waits for an acknowledgement that may never come, as in a Raft partition. */
 const ACKNOWLEDGEMENT_WAIT_US = 1_000_000;
 
+/** The actions that a fault can cause. */
+type Consequence =
+  | { readonly kind: "kill"; readonly node: number }
+  | { readonly kind: "restart"; readonly node: number }
+  | { readonly kind: "cut"; readonly nodes: readonly number[] }
+  | { readonly kind: "heal"; readonly nodes: readonly number[] }
+  | { readonly kind: "rebalance"; readonly group: string };
+
 /** The interface through which request faults access the world. */
 export interface RequestFaultsHost {
-  readonly world: () => ActionWorld;
+  readonly world: () => {
+    readonly nowUs: number;
+    readonly processes: readonly Process[];
+    readonly networkFaults: NetworkFaults;
+  };
   readonly startTimer: (client: number, afterUs: number, wake: () => boolean) => void;
   readonly hit: (node: NodeId, event: RequestFaultHit) => void;
   /** Called whenever a fault affects a request, because that suspends the liveness checks. */
   readonly disturbed: (spec: FaultSpec) => void;
   /** Takes an action on behalf of a fault. Returns false if the action is invalid in the current state. */
-  readonly cause: (body: ActionBody, fault: number) => boolean;
+  readonly cause: (body: Consequence, fault: number) => boolean;
 }
 
 /** A fault's effect on one request. */
@@ -87,7 +99,10 @@ export class RequestFaults {
       if (spec.error !== undefined) {
         const failure = failureOf(request, spec, ErrorCode[spec.error], exchange.metadata.topics);
         if (failure !== null) due = { fault, failure };
-      } else if (hasResponse(request) || (spec.effect !== "delay" && spec.effect !== "dropResponse")) {
+      } else if (
+        hasResponse(request) ||
+        (spec.effect !== "delay" && spec.effect !== "dropResponse")
+      ) {
         due = { fault, failure: null };
       }
     }
@@ -107,7 +122,8 @@ export class RequestFaults {
     this.#host.hit(node, { kind: "requestFaultHit", ...details });
     const spread = (): void => this.#host.disturbed(spec);
     spread();
-    const afterDelay = (then: () => void): void => this.#after(fault, client, spec.delayMs ?? 0, then);
+    const afterDelay = (then: () => void): void =>
+      this.#after(fault, client, spec.delayMs ?? 0, then);
     const result = { fault, failure, afterDelay, spread };
     if (spec.effect === "isolateBroker") this.#isolate(fault, exchange);
     else if (spec.effect === "rebalance") this.#rebalance(fault, targets);
@@ -124,7 +140,9 @@ export class RequestFaults {
     const { cause } = this.#host;
     const nodes = [node];
     if (!cause({ kind: "cut", nodes }, fault.id)) return;
-    this.#after(fault, client, fault.spec.durationMs, () => cause({ kind: "heal", nodes }, fault.id));
+    this.#after(fault, client, fault.spec.durationMs, () =>
+      cause({ kind: "heal", nodes }, fault.id),
+    );
   }
 
   #rebalance({ id }: Fault, targets: Exchange["targets"]): void {

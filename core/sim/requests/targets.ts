@@ -145,7 +145,10 @@ export function errorsOf(
     errors.push({ errorCode: errorCode!, errorMessage, target: targetOf(item, request, topics) });
   };
   if ("errorCode" in response && response.errorCode !== ErrorCode.NONE) {
-    add({ errorCode: response.errorCode, errorMessage: (response as Fields).errorMessage ?? null }, {});
+    add(
+      { errorCode: response.errorCode, errorMessage: (response as Fields).errorMessage ?? null },
+      {},
+    );
     return errors;
   }
   for (const item of itemsOf(response, LAYOUTS[response.api].response) as readonly Fields[]) {
@@ -170,7 +173,8 @@ function firstGroupOf(request: ClientRequest, topics: Topics): Fields {
 /** A phrase such as "orders-0", "topic orders", "group billing" or "orders-0 in group billing". */
 export function targetText({ topic, partition, group }: Target): string {
   const names: string[] = [];
-  if (topic !== undefined) names.push(partition === undefined ? `topic ${topic}` : `${topic}-${partition}`);
+  if (topic !== undefined)
+    names.push(partition === undefined ? `topic ${topic}` : `${topic}-${partition}`);
   else if (partition !== undefined) names.push(`partition ${partition}`);
   if (group !== undefined) names.push(`group ${group}`);
   return names.join(" in ");

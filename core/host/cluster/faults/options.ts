@@ -1,7 +1,12 @@
 import { FAULT_ERRORS, matchError } from "../../../sim/actions/requestFaultActions.ts";
 import { ACTIONS } from "../../../sim/actions/actions.ts";
 import { FAULT_APIS, FAULT_EFFECTS } from "../../../sim/index.ts";
-import type { FaultEffect, FaultSpec, InjectFaultAction, RequestMatch } from "../../../sim/index.ts";
+import type {
+  FaultEffect,
+  FaultSpec,
+  InjectFaultAction,
+  RequestMatch,
+} from "../../../sim/index.ts";
 import { API_VERSIONS, apiName, ErrorCode } from "../../../wire/index.ts";
 import type { ApiName } from "../../../wire/index.ts";
 import { ANY, BROKER, brokerId, checkFields, show, STRING, suggest } from "../arguments.ts";
@@ -53,7 +58,8 @@ export type FaultOptions = FaultTrigger &
     | { readonly effect: Exclude<FaultEffect, "error" | "delay"> }
   );
 
-const { topic, partition, group, clientId, delayMs, durationMs, onCall } = ACTIONS.injectFault.fields;
+const { topic, partition, group, clientId, delayMs, durationMs, onCall } =
+  ACTIONS.injectFault.fields;
 const FILTER_RULES: Rules = { api: STRING, topic, partition, group, clientId, node: BROKER };
 const FAULT_RULES: Rules = {
   ...FILTER_RULES,

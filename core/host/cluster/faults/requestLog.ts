@@ -61,7 +61,9 @@ export class RequestLog {
   list(match: Parameters<typeof matchesRequest>[0]): ClusterRequest[] {
     const oldestId = this.#lastId - REQUESTS_KEPT;
     return this.#rows
-      .filter((row): row is Row => row !== undefined && row.id > oldestId && matchesRequest(match, row))
+      .filter(
+        (row): row is Row => row !== undefined && row.id > oldestId && matchesRequest(match, row),
+      )
       .sort((one, other) => one.id - other.id)
       .map(requestOf);
   }
@@ -107,14 +109,28 @@ function rowOf(exchange: Exchange): Row {
   const { id, atUs, clientId, node, api, apiVersion, targets, outcome, fault } = exchange;
   const { request, response, metadata } = exchange;
   const acks = request?.api === "produce" ? request.acks : null;
-  const carrier = request?.api === "produce" ? request : response?.api === "fetch" ? response : null;
+  const carrier =
+    request?.api === "produce" ? request : response?.api === "fetch" ? response : null;
   let recordBytes = 0;
   for (const { records } of carrier?.partitions ?? []) recordBytes += records?.length ?? 0;
   const errors =
     outcome === "ok" || request === null || response === null
       ? NO_ERRORS
       : errorsOf(request, response, metadata.topics).map(({ errorCode }) => errorName(errorCode));
-  return { id, atUs, clientId, node, api, apiVersion, targets, acks, recordBytes, outcome, errors, fault };
+  return {
+    id,
+    atUs,
+    clientId,
+    node,
+    api,
+    apiVersion,
+    targets,
+    acks,
+    recordBytes,
+    outcome,
+    errors,
+    fault,
+  };
 }
 
 function requestOf({ targets, errors, ...facts }: Row): ClusterRequest {
