@@ -3,7 +3,7 @@ import { NO_NODE } from "../base/ids.ts";
 import type { NodeId } from "../base/ids.ts";
 import { wallClockMs } from "../broker/clock.ts";
 import type { BrokerControls } from "../broker/config.ts";
-import type { BrokerOutput, PeerMessage } from "../broker/index.ts";
+import type { Broker, BrokerOutput, PeerMessage } from "../broker/index.ts";
 import type { ActionWorld } from "./actions/action.ts";
 import { refusalOf, takeAction, traceAction } from "./actions/actions.ts";
 import type { Action, ActionBody } from "./actions/actions.ts";
@@ -11,14 +11,11 @@ import { BrokerRules } from "./checkers/brokerRules.ts";
 import type { Rule, Violation, Waiver } from "./checkers/checker.ts";
 import { Checkers } from "./checkers/checkers.ts";
 import type { Loss } from "./checkers/partition/partitionHistory.ts";
+import { coreOf } from "./checkers/progress/core.ts";
 import { Progress } from "./checkers/progress/progress.ts";
 import type { ClientProbe } from "./client/clientProbe.ts";
 import { createClients } from "./client/clients.ts";
-import type {
-  ClientSide,
-  ClientWorld,
-  SocketAnswer,
-} from "./client/clientSide.ts";
+import type { ClientSide, ClientWorld, SocketAnswer } from "./client/clientSide.ts";
 import { ExternalClients } from "./client/externalClients.ts";
 import type { WorldParts } from "./deprecated.ts";
 import type { DiskWrite } from "./disk/disk.ts";
@@ -191,6 +188,14 @@ export class World {
    */
   get isSettled(): boolean {
     return this.#progress.isSettled;
+  }
+
+  /**
+   * The running brokers that form a connected majority. Empty if there is none, or if a fault may prevent all
+   * progress.
+   */
+  get majority(): readonly Broker[] {
+    return coreOf(this.#actionWorld);
   }
 
   /** The time of the next event or action. Null if there is none, or if the world has halted. */

@@ -71,6 +71,8 @@ export interface RequestFault {
   readonly hits: number;
   /** False once the fault is used up or removed. */
   readonly isActive: boolean;
+  /** The brokers that the fault has powered off and will restart. */
+  readonly restarts: ReadonlySet<number>;
 }
 
 /** The event for a request that a fault has hit. Its node is the broker that received the request. */

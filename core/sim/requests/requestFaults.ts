@@ -53,6 +53,7 @@ interface Fault extends RequestFault {
   calls: number;
   hits: number;
   isActive: boolean;
+  readonly restarts: Set<number>;
   /** The callbacks that end the fault's current delays and outages. */
   readonly endings: Set<() => void>;
 }
@@ -77,7 +78,8 @@ export class RequestFaults {
 
   inject(spec: FaultSpec): void {
     const id = this.#all.length + 1;
-    const fault = { id, spec, calls: 0, hits: 0, isActive: true, endings: new Set<() => void>() };
+    const counts = { calls: 0, hits: 0, isActive: true };
+    const fault: Fault = { id, spec, ...counts, restarts: new Set(), endings: new Set() };
     this.#all.push(fault);
     this.#active = [...this.#active, fault];
   }
@@ -160,7 +162,9 @@ export class RequestFaults {
     const process = world().processes[node - 1]!;
     const { incarnation } = process;
     if (!cause({ kind: "kill", node }, fault.id)) return;
+    if (fault.spec.durationMs !== undefined) fault.restarts.add(node);
     this.#after(fault, client, fault.spec.durationMs, () => {
+      fault.restarts.delete(node);
       if (process.incarnation === incarnation) cause({ kind: "restart", node }, fault.id);
     });
   }
