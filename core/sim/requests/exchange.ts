@@ -6,6 +6,9 @@ import type { Target } from "./targets.ts";
 /** The client id of the test cluster's own requests. A fault matches them only if it names this id. */
 export const OWN_CLIENT_ID = "chronik-test-cluster";
 
+/** The API of a frame whose header is malformed. */
+export const UNKNOWN_API = "Unknown";
+
 /** A connection between a client and a broker. */
 export interface ClientConnection {
   readonly id: number;

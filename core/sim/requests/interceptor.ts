@@ -3,6 +3,7 @@ import { apiName, apiNameOfKey, decodeRequest, ErrorCode } from "../../wire/inde
 import type { ClientResponse } from "../../wire/index.ts";
 import type { ClientPayload } from "../network/network.ts";
 import type { Process } from "../process.ts";
+import { UNKNOWN_API } from "./exchange.ts";
 import type { ClientConnection, Exchange, ExchangeOutcome } from "./exchange.ts";
 import type { Hit, RequestFaults } from "./requestFaults.ts";
 import { errorsOf, targetsOf } from "./targets.ts";
@@ -96,7 +97,7 @@ export class Interceptor {
       client,
       clientId,
       node,
-      api: request ? apiName(request.api) : header ? apiNameOfKey(header) : "Unknown",
+      api: request ? apiName(request.api) : header ? apiNameOfKey(header) : UNKNOWN_API,
       apiVersion: header?.apiVersion ?? (payload.kind === "clientFrame" ? payload.apiVersion : -1),
       frame,
       request,

@@ -3,6 +3,7 @@ import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import { decodeRequest, ErrorCode, errorName } from "../../wire/index.ts";
 import type { ErrorCodeName } from "../../wire/index.ts";
 import type { RunOptions } from "../run/runOptions.ts";
+import { UNKNOWN_API } from "./exchange.ts";
 import type { Exchange } from "./exchange.ts";
 import { clientText } from "./faultText.ts";
 import { errorsOf, targetText } from "./targets.ts";
@@ -71,7 +72,8 @@ function rejection(
   fault: number | null,
 ): Rejection {
   const name = targetText(target);
-  const text = `Rejected ${api}${name && ` for ${name}`} from ${clientText(clientId)}: ${reason}`;
+  const what = api === UNKNOWN_API ? "a request" : api;
+  const text = `Rejected ${what}${name && ` for ${name}`} from ${clientText(clientId)}: ${reason}`;
   return { api, clientId, target, error, reason, fault, text };
 }
 
