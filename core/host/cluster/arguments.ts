@@ -25,10 +25,7 @@ export const FUNCTION: Rule = {
 export const OBJECT: Rule = { noun: "an object", accepts: isObject };
 /** For a value that is validated elsewhere. */
 export const ANY: Rule = { noun: "a value", accepts: () => true };
-export const BROKER: Rule = {
-  noun: 'a broker, such as 2 or "n2"',
-  accepts: (value) => Number.isInteger(value) || (typeof value === "string" && /^n\d+$/.test(value)),
-};
+export const BROKER: Rule = { noun: 'a broker, such as 2 or "n2"', accepts: isBrokerId };
 export const TIMEOUT_MS: Rule = {
   noun: "a number of milliseconds, 0 or more",
   accepts: (value) => typeof value === "number" && value >= 0,
@@ -78,8 +75,14 @@ export function checkFields(
  * @throws TypeError
  */
 export function brokerId(where: string, broker: unknown): number {
-  checkValue(where, "the broker", broker, BROKER);
-  return typeof broker === "string" ? Number(broker.slice(1)) : (broker as number);
+  if (!isBrokerId(broker)) {
+    throw new TypeError(`${where}: expected ${BROKER.noun}, not ${show(broker)}.`);
+  }
+  return typeof broker === "string" ? Number(broker.slice(1)) : broker;
+}
+
+function isBrokerId(value: unknown): value is BrokerId {
+  return Number.isInteger(value) || (typeof value === "string" && /^n\d+$/.test(value));
 }
 
 /** A sentence that names the known name closest to `name`, or lists them all if none is close. */
@@ -117,7 +120,12 @@ function editDistance(from: string, to: string): number {
 /** Formats a value for an error message. */
 export function show(value: unknown): string {
   if (typeof value === "string" && value.length <= 80) return JSON.stringify(value);
-  return inspect(value, { depth: 1, breakLength: Infinity, maxArrayLength: 5, maxStringLength: 80 });
+  return inspect(value, {
+    depth: 1,
+    breakLength: Infinity,
+    maxArrayLength: 5,
+    maxStringLength: 80,
+  });
 }
 
 /** Arrays, maps and the like are excluded, because their entries would be silently ignored. */

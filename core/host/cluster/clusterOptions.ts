@@ -1,15 +1,36 @@
+import { boolean, integer } from "../../base/field.ts";
 import { OFFSETS_TOPIC } from "../../broker/replicas/internalTopic.ts";
 import type { ActionBody } from "../../sim/index.ts";
 import { DEFAULT_RUN_OPTIONS, NODES_MAX } from "../../sim/run/runOptions.ts";
 import type { RunOptions } from "../../sim/run/runOptions.ts";
+import { KNOWN_OPTIONS } from "../../sim/story/storyArguments.ts";
+import {
+  ANY,
+  checkFields,
+  checkValue,
+  FUNCTION,
+  isObject,
+  OBJECT,
+  show,
+  STRING,
+} from "./arguments.ts";
+import type { Rule, Rules } from "./arguments.ts";
 import type { LogLine } from "./log.ts";
+import { createTopicAction, TOPIC_OPTION_RULES } from "./records/topicOptions.ts";
+import type { TopicOptions } from "./records/topicOptions.ts";
 import { realTimeMs } from "./wallClockSync.ts";
 
 export interface ClusterOptions {
   /** The number of brokers, 1 to 9. Default: 3. */
   readonly brokers?: number;
-  /** Topics to create at startup, by name. */
-  readonly topics?: Readonly<Record<string, TopicOptions>>;
+  /** Topics to create at startup: `["orders"]`, or `{ orders: { partitions: 3 } }`. */
+  readonly topics?: Readonly<Record<string, TopicOptions>> | readonly string[];
+  /** Create a topic when a client first uses it (auto.create.topics.enable). Default: true. */
+  readonly autoCreateTopics?: boolean;
+  /** The partition count of topics that do not specify one, 1 to 100 (num.partitions). Default: 1. */
+  readonly defaultPartitions?: number;
+  /** Apply each topic's retention and compaction settings, four times a second. Default: true. */
+  readonly cleanLogs?: boolean;
   /** The seed for all randomness in the cluster, 0 to 2^32 - 1. Default: 1. */
   readonly seed?: number;
   /**
@@ -18,7 +39,7 @@ export interface ClusterOptions {
    */
   readonly likeProduction?: boolean;
   /** Overrides for any other simulation option. */
-  readonly run?: Partial<Omit<RunOptions, "nodeCount" | "advertisedAddresses">>;
+  readonly run?: RunOverrides;
   /** n1's port; n2 uses the next one, and so on. Default: any free ports. */
   readonly firstPort?: number;
   /**
@@ -30,15 +51,14 @@ export interface ClusterOptions {
   readonly onLog?: (line: LogLine) => void;
 }
 
-export interface TopicOptions extends Partial<
-  Omit<
-    Extract<ActionBody, { readonly kind: "createTopic" }>,
-    "kind" | "topic" | "partitionCount" | "node"
-  >
-> {
-  /** The number of partitions. Default: 1. */
-  readonly partitions?: number;
-}
+/** The simulation's options, apart from those that the cluster derives. */
+type RunOverrides = Partial<Omit<RunOptions, "nodeCount" | "advertisedAddresses">>;
+
+const WHERE = "startCluster()";
+const PORT_MAX = 65_535;
+
+/** Kafka checks every 5 minutes, which is longer than a test lasts. */
+const CLEANING_INTERVAL_MS = 250;
 
 /** Real sockets add their own latency to the simulated client latency. */
 const FOR_TESTS: Partial<RunOptions> = {
@@ -66,35 +86,86 @@ const FOR_TESTS: Partial<RunOptions> = {
 };
 
 export function runOptionsOf(options: ClusterOptions, ports: readonly number[]): RunOptions {
-  const { brokers = 3, likeProduction = false, run } = options;
+  const { brokers = 3, likeProduction = false, run = {} } = options;
+  const { autoCreateTopics = true, cleanLogs = true, defaultPartitions } = options;
   return {
     ...DEFAULT_RUN_OPTIONS,
     ...(likeProduction ? {} : FOR_TESTS),
     wallClockStartMs: realTimeMs(),
-    ...run,
+    autoCreateTopics,
+    ...(defaultPartitions !== undefined && { defaultPartitions }),
+    ...(cleanLogs && { logRetentionCheckIntervalMs: CLEANING_INTERVAL_MS }),
+    ...Object.fromEntries(Object.entries<unknown>(run).filter(([, value]) => value !== undefined)),
     nodeCount: brokers,
     advertisedAddresses: ports.map((port) => `127.0.0.1:${port}`),
   };
 }
 
-/** @throws RangeError */
-export function checkOptions({ brokers = 3, seed = 1 }: ClusterOptions): void {
+const OPTION_RULES: Rules = {
+  brokers: ANY,
+  topics: {
+    noun: "an array of names, or an object with each topic's options",
+    accepts: (value) => Array.isArray(value) || isObject(value),
+  },
+  autoCreateTopics: boolean,
+  defaultPartitions: TOPIC_OPTION_RULES["partitions"]!,
+  cleanLogs: boolean,
+  seed: ANY,
+  likeProduction: boolean,
+  run: OBJECT,
+  firstPort: integer(0, PORT_MAX),
+  worker: boolean,
+  onLog: FUNCTION,
+} satisfies Record<keyof ClusterOptions, Rule>;
+
+const COUNT: Rule = {
+  noun: "a whole number, 0 or more",
+  accepts: (value) => Number.isSafeInteger(value) && Number(value) >= 0,
+};
+const { nodeCount: _, ...RUN_SAMPLES } = KNOWN_OPTIONS;
+const RUN_RULES: Rules = {
+  ...Object.fromEntries(
+    Object.entries(RUN_SAMPLES).map(([name, sample]) => [
+      name,
+      typeof sample === "boolean" ? boolean : COUNT,
+    ]),
+  ),
+  keepDiskMarks: boolean,
+  skippedInvariants: { noun: "an array of names", accepts: Array.isArray },
+};
+
+/** @throws TypeError or RangeError */
+export function checkOptions(options: ClusterOptions): void {
+  checkFields(WHERE, options, { optional: OPTION_RULES });
+  const { brokers = 3, seed = 1, firstPort = 0, run = {} } = options;
+  checkFields(`${WHERE} option run`, run, { optional: RUN_RULES });
   if (!Number.isInteger(brokers) || brokers < 1 || brokers > NODES_MAX) {
-    throw new RangeError(`The number of brokers must be from 1 to ${NODES_MAX}, not ${brokers}.`);
+    throw new RangeError(
+      `The number of brokers must be from 1 to ${NODES_MAX}, not ${show(brokers)}.`,
+    );
   }
   if (!Number.isInteger(seed) || seed < 0 || seed >= 2 ** 32) {
-    throw new RangeError(`The seed must be an integer from 0 to ${2 ** 32 - 1}, not ${seed}.`);
+    throw new RangeError(
+      `The seed must be an integer from 0 to ${2 ** 32 - 1}, not ${show(seed)}.`,
+    );
+  }
+  if (firstPort + brokers - 1 > PORT_MAX) {
+    throw new RangeError(`${brokers} brokers do not fit in the ports ${firstPort} to ${PORT_MAX}.`);
   }
 }
 
 /** The actions that create the initial topics. */
-export function firstTopics({ brokers = 3, topics = {} }: ClusterOptions): readonly ActionBody[] {
+export function firstTopics(options: ClusterOptions): readonly ActionBody[] {
+  const { brokers = 3, topics = {}, defaultPartitions } = options;
   // Create the offsets topic up front, so that the first consumer group does not wait for it.
-  const all: typeof topics = { [OFFSETS_TOPIC]: { partitions: 1 }, ...topics };
-  return Object.entries(all).map(([topic, { partitions = 1, ...others }]) => {
-    const { replicationFactor = Math.min(3, brokers) } = others;
-    const { minInsyncReplicas = Math.min(2, replicationFactor) } = others;
-    const replication = { replicationFactor, minInsyncReplicas };
-    return { kind: "createTopic", topic, partitionCount: partitions, ...others, ...replication };
-  });
+  const all = new Map<string, TopicOptions>([[OFFSETS_TOPIC, { partitions: 1 }]]);
+  for (const [key, value] of Object.entries<string | TopicOptions>(topics)) {
+    if (Array.isArray(topics)) {
+      checkValue(WHERE, `topics[${key}]`, value, STRING);
+      all.set(value as string, {});
+    } else all.set(key, value as TopicOptions);
+  }
+  return [...all].map(([topic, topicOptions]) =>
+    createTopicAction(`${WHERE} topic "${topic}"`, topic, topicOptions, brokers, defaultPartitions),
+  );
 }

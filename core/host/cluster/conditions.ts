@@ -1,52 +1,20 @@
-import { DirectiveError } from "../../datadriven/arguments.ts";
-import { parseCommandLine } from "../../datadriven/dataFile.ts";
 import type { World } from "../../sim/index.ts";
-import { claim } from "../../sim/story/claim.ts";
-import { Tally } from "../../sim/story/tally.ts";
 import { clearTimeout, setTimeout } from "./realTimers.ts";
 
-/**
- * A condition to wait for: an assertion in scenario file syntax, such as "orders-0 leader=n2" or "n1
- * role=follower" (see `core/sim/story/claim.ts`), or a predicate that does not modify the world.
- */
-export type Condition = string | ((world: World) => boolean);
-
-/** Returns why the condition is not met, or null if it is. */
+/** Returns why the condition is not met, or null if it is. Throws if it can no longer be met. */
 export type Check = (world: World) => string | null;
 
-/** @throws Error if the condition cannot be parsed. */
-export function checkFor(condition: Condition): Check {
-  if (typeof condition !== "string") {
-    return (world) => (condition(world) ? null : "The condition is not met.");
-  }
-  const line = parseCommandLine(`claim ${condition}`);
-  if ("error" in line) throw new Error(`Invalid condition "${condition}": ${line.error}.`);
-  if (line.args.every(({ values }) => values.length === 0)) {
-    throw new Error(
-      `Invalid condition "${condition}": expected a value, as in "orders-0 leader=n2".`,
-    );
-  }
-  // The tally stays empty, because counting events would slow the cluster down.
-  const tally = new Tally();
-  return (world) => {
-    try {
-      claim(world, tally, line);
-      return null;
-    } catch (error) {
-      if (error instanceof DirectiveError) return `"${condition}" is not met: ${error.message}.`;
-      throw error;
-    }
-  };
-}
+/** Node.js fires a timer with a longer delay immediately. */
+const TIMER_MAX_MS = 2 ** 31 - 1;
 
 interface Waiting {
   readonly check: Check;
   readonly resolve: () => void;
-  readonly reject: (error: Error) => void;
+  readonly reject: (error: unknown) => void;
   readonly timer: NodeJS.Timeout;
 }
 
-/** The pending `waitFor` and `leaderOf` calls. */
+/** The calls that are waiting for the world to reach a state. */
 export class Conditions {
   readonly #world: World;
   readonly #waiting = new Set<Waiting>();
@@ -60,23 +28,27 @@ export class Conditions {
   }
 
   /** On timeout, rejects with the reason why the condition is not met. */
-  wait(check: Check, timeoutMs: number): Promise<void> {
-    if (check(this.#world) === null) return Promise.resolve();
-    return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => {
-        this.#waiting.delete(waiting);
-        const reason = check(this.#world) ?? "The condition was met too late.";
-        reject(new Error(`Timed out after ${timeoutMs / 1_000} s. ${reason}`));
-      }, timeoutMs);
-      const waiting = { check, resolve, reject, timer };
+  async wait(check: Check, timeoutMs: number): Promise<void> {
+    if (check(this.#world) === null) return;
+    const isMet = await new Promise<boolean>((resolve, reject) => {
+      const expire = (): void => this.#end(waiting, () => resolve(false));
+      const timer = setTimeout(expire, Math.min(timeoutMs, TIMER_MAX_MS));
+      const waiting = { check, resolve: () => resolve(true), reject, timer };
       this.#waiting.add(waiting);
     });
+    // Thrown here, so that the stack trace leads to the caller.
+    const reason = isMet ? null : check(this.#world);
+    if (reason !== null) throw new Error(`Timed out after ${timeoutMs / 1_000} s. ${reason}`);
   }
 
   /** Call this after the world advances. */
   check(): void {
     for (const waiting of this.#waiting) {
-      if (waiting.check(this.#world) === null) this.#end(waiting, waiting.resolve);
+      try {
+        if (waiting.check(this.#world) === null) this.#end(waiting, waiting.resolve);
+      } catch (error) {
+        this.#end(waiting, () => waiting.reject(error));
+      }
     }
   }
 

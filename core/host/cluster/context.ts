@@ -7,8 +7,17 @@ import type { Pacer } from "./pacer.ts";
 /** The client id of the cluster's own requests, such as those of `seed` and `records`. */
 export const OWN_CLIENT_ID = "chronik-test-cluster";
 
+/** The default wait timeout, which is longer than any election. */
+export const WAIT_MS = 10_000;
+
+export class ClusterStopped extends Error {
+  constructor() {
+    super("The cluster was stopped.");
+  }
+}
+
 export interface WaitOptions {
-  /** Default: 10,000. */
+  /** In real milliseconds, which fake timers do not affect. Default: 10,000. */
   readonly timeoutMs?: number;
 }
 
@@ -24,7 +33,7 @@ export interface ClusterContext {
    * @throws Error if the action is rejected or the cluster has halted.
    */
   act(body: ActionBody): void;
-  /** Resolves when the check passes. Rejects on timeout, or if the cluster halts. */
+  /** Resolves when the check passes. Rejects on timeout, if the check throws, or if the cluster halts. */
   wait(check: Check, options?: WaitOptions): Promise<void>;
   /** Adds a line to `cluster.log`. */
   log(text: string): void;

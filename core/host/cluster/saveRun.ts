@@ -1,6 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import type { ActionBody, Run, World } from "../../sim/index.ts";
 import { formatRun } from "../../sim/run/runText.ts";
+import { checkFields, STRING } from "./arguments.ts";
 
 export interface SavedRun {
   /** The simulated time of the save. Replaying the run up to this time yields `traceHash`. */
@@ -19,20 +20,24 @@ export interface SaveOptions {
 }
 
 /** The names of the methods that act on a cluster. */
-export type ActName = ActionBody["kind"] | keyof typeof OTHER_KINDS;
+export type ActName = ActionBody["kind"] | keyof typeof OTHER_KINDS | "seed" | "reset";
 
 /** Methods whose name differs from their action's kind. */
 const OTHER_KINDS = { slowDisk: "diskFault", loseMessages: "setNetwork" } as const;
 
-/** Writes the world's run to a run file. */
+/** Writes the world's run to a run file. `calledAtUs` has the time of each method's last successful call. */
 export async function saveRun(
   world: World,
   file: string,
-  { caption, at }: SaveOptions = {},
+  options: SaveOptions = {},
+  calledAtUs: ReadonlyMap<string, number> = new Map(),
 ): Promise<SavedRun> {
+  checkFields("save()", options, { optional: { caption: STRING, at: STRING } });
+  const { caption, at } = options;
   const { run, nowUs } = world;
   const saved = { atUs: nowUs, traceHash: world.traceHash() };
-  const fullCaption = at === undefined ? caption : `${timePrefixOf(at, run)}: ${caption ?? at}`;
+  const fullCaption =
+    at === undefined ? caption : `${timePrefixOf(at, run, calledAtUs.get(at))}: ${caption ?? at}`;
   await writeFile(
     file,
     formatRun(run, {
@@ -45,10 +50,10 @@ export async function saveRun(
 }
 
 /** The caption prefix that the page parses as the time to open: "At 1.847 s". */
-function timePrefixOf(at: ActName, { actions }: Run): string {
+function timePrefixOf(at: ActName, { actions }: Run, calledAtUs = -1): string {
   const kind = Object.hasOwn(OTHER_KINDS, at) ? OTHER_KINDS[at as keyof typeof OTHER_KINDS] : at;
-  const action = actions.findLast((one) => one.kind === kind);
-  if (action === undefined) throw new Error(`This run has no "${at}" action.`);
+  const atUs = Math.max(calledAtUs, actions.findLast((one) => one.kind === kind)?.atUs ?? -1);
+  if (atUs < 0) throw new Error(`This run has no "${at}" action.`);
   // Round up, so that the action's effect is visible.
-  return `At ${(Math.ceil(action.atUs / 1_000) / 1_000).toFixed(3)} s`;
+  return `At ${(Math.ceil(atUs / 1_000) / 1_000).toFixed(3)} s`;
 }

@@ -15,7 +15,7 @@ import { nodeOf } from "./storyArguments.ts";
 import type { Tally } from "./tally.ts";
 
 /** Returns the actual value of a fact in scenario file syntax, or null if the name is unknown. */
-type Facts = (name: string) => string | null;
+export type Facts = (name: string) => string | null;
 
 type Comparison = (actual: string, claimed: string) => boolean;
 
@@ -52,8 +52,12 @@ const COMPARISONS: Readonly<Record<string, Comparison>> = {
  * The operators are =, !=, >= and <=.
  */
 export function claim(world: World, tally: Tally, d: Pick<Directive, "args">): string {
-  const factOf = factsOf(world, tally, bareKeys(d));
-  const claims = d.args.filter(({ values }) => values.length > 0);
+  return assertFacts(factsOf(world, tally, bareKeys(d)), d.args);
+}
+
+/** Compares each `name=value` argument with its fact. Throws a `DirectiveError` for the first that differs. */
+export function assertFacts(factOf: Facts, args: Directive["args"]): string {
+  const claims = args.filter(({ values }) => values.length > 0);
   if (claims.length === 0)
     throw new DirectiveError("claim needs at least one assertion, such as claim lost=0");
   const results = claims.map(({ key, values }) => {

@@ -55,7 +55,7 @@ export function numberOr(d: Directive, key: string, otherwise: number): number {
 }
 
 /** A sample value for each option, including optional ones, from which its type is inferred. */
-const KNOWN_OPTIONS = {
+export const KNOWN_OPTIONS = {
   ...DEFAULT_RUN_OPTIONS,
   fetchBackoffUs: 0,
   logRetentionCheckIntervalMs: 0,

@@ -8,7 +8,7 @@ import { actionOf } from "../../../sim/story/storyAction.ts";
 import { CommandError } from "../../terminal/commandError.ts";
 import { readPort } from "../command.ts";
 import type { Command } from "../command.ts";
-import type { TopicOptions } from "../../cluster/clusterOptions.ts";
+import type { TopicOptions } from "../../cluster/records/topicOptions.ts";
 import { isNewNode } from "../isNewNode.ts";
 import type { LogLine } from "../../cluster/log.ts";
 import { startCluster } from "../../cluster/testCluster.ts";

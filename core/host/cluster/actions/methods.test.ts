@@ -1,0 +1,139 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import type { World } from "../../../sim/index.ts";
+import { startCluster } from "../../cluster.ts";
+import type { Cluster } from "../../cluster.ts";
+import { clusterForTest } from "../../testing/clusterForTest.ts";
+import { replayFile } from "../../testing/replayFile.ts";
+
+/** A condition that must hold without any waiting. */
+const NOW = { timeoutMs: 0 };
+
+async function worldOf(cluster: Cluster): Promise<World> {
+  let found!: World;
+  await cluster.waitFor((world) => Boolean((found = world)));
+  return found;
+}
+
+describe("restart", () => {
+  test("resolves when the broker has rejoined its ISRs, so a rolling restart needs no waits", async () => {
+    const topics = { orders: { partitions: 2 }, ledger: { replicationMode: "raft" } } as const;
+    const cluster = await clusterForTest({ topics });
+    await cluster.startProducer({ client: 2, topic: "orders", recordsPerSecond: 200 });
+    for (const broker of [1, "n2", 3] as const) {
+      await cluster.kill(broker);
+      if (broker !== 3) await cluster.waitFor("orders-0 isrSize=2");
+      await cluster.restart(broker);
+      await cluster.waitFor("orders-0 isr=(n1 n2 n3) leader!=none", NOW);
+      await cluster.waitFor("orders-1 isr=(n1 n2 n3) leader!=none", NOW);
+    }
+    await cluster.stopClient({ client: 2, crash: false });
+    expect((await worldOf(cluster)).clients).toHaveLength(1);
+  });
+
+  test("does not wait without a majority, or behind a network partition", async () => {
+    const cluster = await clusterForTest({ topics: ["orders"] });
+    await cluster.powerCut();
+    await cluster.restart(1);
+    await cluster.waitFor("cluster controller=none", NOW);
+    await cluster.restart(2);
+    await cluster.waitFor("cluster controller!=none", NOW);
+    await cluster.waitFor("orders-0 isrSize=2");
+    await cluster.cut("n3");
+    await cluster.restart(3);
+    await cluster.waitFor("orders-0 isr=(n1 n2)", NOW);
+  });
+
+  test("waits for a wiped disk to be replaced", async () => {
+    const cluster = await clusterForTest({ topics: ["orders"] });
+    await cluster.wipeDisk(2);
+    await cluster.restart(2);
+    expect((await worldOf(cluster)).processes[1]?.broker?.generation).toBe(1);
+    await cluster.waitFor("orders-0 isr=(n1 n2 n3)", NOW);
+  });
+
+  test("rejects if the log is corrupt, and repair then brings the broker back", async () => {
+    const cluster = await clusterForTest({ topics: ["orders"] });
+    await cluster.kill(3);
+    await cluster.flipBit({ node: "n3", file: "wal-00000000000000000001.log", byte: 200 });
+    await expect(cluster.restart(3)).rejects.toThrow(/^n3 failed to start\. .*checksum is wrong/);
+    await cluster.repair(3);
+    await cluster.waitFor("cluster voters=(n1 n2 n3)", NOW);
+    await cluster.waitFor("orders-0 isr=(n1 n2 n3)", NOW);
+  });
+
+  test("does not reject if the test ends first", async () => {
+    const cluster = await startCluster({ brokers: 1 });
+    await cluster.kill(1);
+    const restarted = cluster.restart(1);
+    await cluster.stop();
+    await expect(restarted).resolves.toBeUndefined();
+    await expect(cluster.restart(1)).rejects.toThrow("The cluster was stopped.");
+  });
+});
+
+test("powerOn resolves when the partitions have leaders", async () => {
+  const cluster = await clusterForTest({ brokers: 1, topics: ["orders"] });
+  await cluster.powerCut();
+  await cluster.powerOn();
+  await cluster.waitFor("orders-0 leader=n1", NOW);
+  await cluster.waitFor("n1 role=leader", NOW);
+});
+
+test("membership changes resolve when they are committed, and replay", async () => {
+  const cluster = await clusterForTest();
+  expect(await cluster.addLearner()).toBe(4);
+  await cluster.waitFor("raft learners=n4", NOW);
+  await cluster.promote("n4");
+  await cluster.waitFor("cluster voters=(n1 n2 n3 n4)", NOW);
+  expect(await cluster.addNode()).toBe(5);
+  await cluster.kill(4);
+  await cluster.removeNode(4);
+  await cluster.waitFor("cluster voters=(n1 n2 n3 n5)", NOW);
+  await expect(cluster.restart(4)).rejects.toThrow("n4 was removed from the cluster.");
+
+  const folder = await mkdtemp(join(tmpdir(), "chronik-members-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const { traceHash } = await cluster.save(join(folder, "run.jsonl"));
+  expect((await replayFile(join(folder, "run.jsonl"))).traceHash()).toBe(traceHash);
+});
+
+test("admin, snapshot and readMetadata resolve to their outcome", async () => {
+  const cluster = await clusterForTest({ topics: ["orders"] });
+  await cluster.admin({
+    command: { kind: "createPartitions", topic: "orders", partitionCount: 2 },
+  });
+  const { rows } = await cluster.admin({ command: { kind: "listPartitions", topic: "orders" } });
+  expect(rows).toHaveLength(2);
+  const missing = cluster.admin({ command: { kind: "deleteTopic", topic: "payments" } });
+  await expect(missing).rejects.toThrow(/^admin\(\) failed\. .*payments/);
+  await cluster.snapshot(1);
+  expect((await worldOf(cluster)).processes[0]?.broker?.lastSnapshot?.index).toBeGreaterThan(1);
+  expect(await cluster.readMetadata({ node: "n2", mode: "readIndex" })).toContain("orders");
+});
+
+test("invalid arguments are rejected by name", async () => {
+  const cluster = await clusterForTest();
+  const cases: readonly (readonly [Promise<unknown>, string])[] = [
+    // @ts-expect-error -- A link has two ends.
+    [cluster.setLink({}), 'setLink(): from is required, and must be a broker, such as 2 or "n2".'],
+    // @ts-expect-error -- The field is misspelled.
+    [cluster.setLink({ from: 1, to: 2, cut: true }), 'unknown option "cut". Did you mean "isCut"?'],
+    // @ts-expect-error -- This is not a broker.
+    [cluster.kill("broker1"), 'kill(): expected a broker, such as 2 or "n2", not "broker1".'],
+    // @ts-expect-error -- The broker is missing.
+    [cluster.kill(), "kill(): node is required"],
+    [cluster.kill("n7"), "There is no n7; the brokers are n1 to n3."],
+    // @ts-expect-error -- The kind is misspelled.
+    [cluster.act({ kind: "kil", node: 1 }), 'unknown action kind "kil". Did you mean "kill"?'],
+    // @ts-expect-error -- The field would make the saved run unreadable.
+    [cluster.act({ kind: "kill", node: 1, force: true }), 'act(): unknown option "force".'],
+    // @ts-expect-error -- The command is misspelled.
+    [cluster.admin({ command: { kind: "listNode" } }), 'Did you mean "listNodes"?'],
+    // @ts-expect-error -- The option is misspelled.
+    [cluster.leaderOf("orders", 0, { timeout: 5 }), 'Did you mean "timeoutMs"?'],
+  ];
+  await Promise.all(cases.map(([call, message]) => expect(call).rejects.toThrow(message)));
+});

@@ -1,0 +1,161 @@
+import { ACTIONS } from "../../../sim/actions/actions.ts";
+import type { ActionBody } from "../../../sim/index.ts";
+import type { AdminResult } from "../../../wire/index.ts";
+import { isObject } from "../arguments.ts";
+import type { Check } from "../conditions.ts";
+import { ClusterStopped, WAIT_MS } from "../context.ts";
+import type { ClusterContext } from "../context.ts";
+import {
+  hasEnded,
+  hasRead,
+  hasSnapshot,
+  hasSucceeded,
+  isMetadataShared,
+  isServing,
+  isVoter,
+  lastResponse,
+} from "./completion.ts";
+import { actionWith, readAction } from "./readAction.ts";
+import type { ActionMethods } from "./types.ts";
+
+type Kind = ActionBody["kind"];
+
+/** Enough election timeouts for several split votes and the recovery that follows. */
+const ELECTIONS_MAX = 30;
+
+/** Starts an action without waiting for its outcome. A new broker gets its port first. */
+export async function startAction(context: ClusterContext, action: ActionBody): Promise<void> {
+  context.throwIfHalted();
+  if (action.kind !== "addNode" && action.kind !== "addLearner") context.act(action);
+  else await context.gateway.addBroker(() => context.act(action));
+}
+
+export function actionMethods(context: ClusterContext): ActionMethods {
+  const { world } = context;
+  const { electionTicks, tickUs } = world.options;
+  const timeoutMs = Math.max(WAIT_MS, (ELECTIONS_MAX * electionTicks * tickUs) / 1_000);
+
+  /** Takes an action, given its fields or its only broker, and returns the id of that broker. */
+  function take(kind: Kind, given: unknown = {}, where = `${kind}()`): number {
+    const isOnlyBroker = Object.keys(ACTIONS[kind].fields).join() === "node" && !isObject(given);
+    const fields = isOnlyBroker ? { node: given } : given;
+    const action = actionWith(where, kind, fields);
+    context.act(action);
+    return "node" in action ? (action.node ?? 0) : 0;
+  }
+
+  /** A method for an action that takes effect immediately. */
+  // oxlint-disable-next-line typescript/require-await -- Errors must reject the promise instead of throwing.
+  const immediate = (kind: Kind, where?: string) => async (given?: unknown) =>
+    void take(kind, given, where);
+
+  const until = (check: Check, options = { timeoutMs }): Promise<void> =>
+    context.wait(check, options);
+
+  /** Waits for the admin operation that the latest action started. It has a deadline of its own. */
+  async function operation(kind: Kind, id = world.history.operations.length): Promise<AdminResult> {
+    await until(hasSucceeded(`${kind}()`, id), { timeoutMs: Infinity });
+    const { result } = lastResponse(world, id)!;
+    await until(isMetadataShared(world));
+    return result!;
+  }
+
+  async function addBroker(kind: "addNode" | "addLearner"): Promise<number> {
+    context.throwIfHalted();
+    let [node, id] = [0, 0];
+    await context.gateway.addBroker(() => {
+      context.act({ kind });
+      [node, id] = [world.processes.length, world.history.operations.length];
+    });
+    await operation(kind, id);
+    await until(isServing(node));
+    return node;
+  }
+
+  return {
+    kill: immediate("kill"),
+    killProcess: immediate("killProcess"),
+    restart: async (broker) => unlessStopped(until(isServing(take("restart", broker)))),
+    powerCut: () => immediate("powerCut")(),
+    powerOn: async () => {
+      const down = world.processes.filter(({ state }) => state !== "running");
+      take("powerOn");
+      await unlessStopped(Promise.all(down.map(({ node }) => until(isServing(node)))));
+    },
+    pause: immediate("pause"),
+    resume: immediate("resume"),
+    skewClock: immediate("skewClock"),
+    moveWallClock: immediate("moveWallClock"),
+    addNode: () => addBroker("addNode"),
+    addLearner: () => addBroker("addLearner"),
+    promote: async (broker) => {
+      const node = take("promote", broker);
+      await unlessStopped(until(isVoter(node)).then(() => until(isServing(node))));
+    },
+    removeNode: async (broker) => {
+      take("removeNode", broker);
+      await unlessStopped(operation("removeNode"));
+    },
+    repair: async (broker) => {
+      const node = take("repair", broker);
+      await unlessStopped(operation("repair").then(() => until(isServing(node))));
+    },
+    admin: async (options) => {
+      take("admin", options);
+      return operation("admin");
+    },
+
+    cut: (...nodes) => immediate("cut")({ nodes }),
+    heal: (...nodes) => immediate("heal")(nodes.length > 0 ? { nodes } : {}),
+    loseMessages: (percent) =>
+      immediate("setNetwork")({ ...world.network, lossPercent: percent ?? null }),
+    setLink: immediate("setLink"),
+    setNetwork: immediate("setNetwork"),
+    dropMessage: immediate("dropMessage"),
+    holdMessage: immediate("holdMessage"),
+    releaseMessage: immediate("releaseMessage"),
+    duplicateMessage: immediate("duplicateMessage"),
+    delayMessage: immediate("delayMessage"),
+
+    slowDisk: (node, on = true) =>
+      immediate("diskFault", "slowDisk()")({ node, fault: "slow", on }),
+    diskFault: immediate("diskFault"),
+    failSync: immediate("failSync"),
+    tear: immediate("tear"),
+    flipBit: immediate("flipBit"),
+    wipeDisk: immediate("wipeDisk"),
+    backUpDisk: immediate("backUpDisk"),
+    restoreDisk: immediate("restoreDisk"),
+
+    timeOut: immediate("timeOut"),
+    setPreVote: immediate("setPreVote"),
+    holdStage: immediate("holdStage"),
+    snapshot: async (broker) => unlessStopped(until(hasSnapshot(world, take("snapshot", broker)))),
+    readMetadata: async (options) => {
+      const node = take("readMetadata", options);
+      const { broker } = world.processes[node - 1]!;
+      await until(hasRead(world, node));
+      return broker!.lastRead!.topics!;
+    },
+
+    startProducer: immediate("startProducer"),
+    startConsumer: immediate("startConsumer"),
+    stopClient: async (options) => {
+      take("stopClient", options);
+      // A producer gives up its pending records at its delivery timeout.
+      const deliveryMs = world.options.producerDeliveryTimeoutUs / 1_000;
+      await unlessStopped(until(hasEnded(options.client), { timeoutMs: timeoutMs + deliveryMs }));
+    },
+
+    act: async (action) => startAction(context, readAction("act()", action)),
+  };
+}
+
+/** A test may end while a fault that it scheduled, such as a restart on a timer, is still in progress. */
+async function unlessStopped(work: Promise<unknown>): Promise<void> {
+  try {
+    await work;
+  } catch (error) {
+    if (!(error instanceof ClusterStopped)) throw error;
+  }
+}

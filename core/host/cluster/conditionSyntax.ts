@@ -1,0 +1,115 @@
+import { bareKeys, DirectiveError } from "../../datadriven/arguments.ts";
+import { parseCommandLine } from "../../datadriven/dataFile.ts";
+import type { Directive } from "../../datadriven/dataFile.ts";
+import type { World } from "../../sim/index.ts";
+import { assertFacts, factOf } from "../../sim/story/claim.ts";
+import { Tally } from "../../sim/story/tally.ts";
+import { checkValue } from "./arguments.ts";
+import type { Check } from "./conditions.ts";
+import { GROUP_STATES, groupFact } from "./groupFacts.ts";
+
+/**
+ * A condition to wait for. A string names a subject, followed by comparisons that must all hold at the same
+ * time. The operators are `=`, `!=`, `>=` and `<=`, and a list is written in parentheses.
+ *
+ * | Subject | Facts | Example |
+ * | --- | --- | --- |
+ * | A consumer group | `members`, `lag`, `state` (Stable, Empty ...) | `"group billing members=2 lag=0"` |
+ * | A partition | `leader`, `epoch`, `isr`, `isrSize`, `replicas` | `"orders-0 leader!=n1 isr=(n2 n3)"` |
+ * | A replica | `end` (log end offset), `hw` (high watermark), `durable` | `"orders-0 n2 hw>=10"` |
+ * | A broker | `state` (running, paused, crashed, stopped), `role`, `term` | `"n2 state=stopped"` |
+ * | The cluster | `controller`, `voters`, `topics`, `partitions` | `"cluster controller!=none"` |
+ *
+ * A function is a synchronous predicate that must not modify the world. It is not available with `worker`.
+ */
+export type Condition = string | ((world: World) => boolean);
+
+const CONDITION = {
+  noun: 'a string such as "orders-0 leader=n2", or a function',
+  accepts: (value: unknown) => typeof value === "string" || typeof value === "function",
+};
+
+/** The facts whose values are brokers, and those among them whose order has no meaning. */
+const BROKER_SETS = ["isr", "voters", "learners"];
+const BROKER_FACTS = [...BROKER_SETS, "leader", "controller", "replicas", "follows"];
+
+/** @throws Error if the condition cannot be parsed. */
+export function checkFor(condition: Condition): Check {
+  checkValue("waitFor()", "the condition", condition, CONDITION);
+  return typeof condition === "string" ? checkForText(condition) : checkForPredicate(condition);
+}
+
+function checkForPredicate(predicate: (world: World) => unknown): Check {
+  return (world) => {
+    const result = predicate(world);
+    if (typeof (result as PromiseLike<unknown> | undefined)?.then === "function") {
+      throw new TypeError("waitFor(): the condition must return a boolean, not a promise.");
+    }
+    return result ? null : "The condition is not met.";
+  };
+}
+
+function checkForText(condition: string): Check {
+  const invalid = (reason: string): Error =>
+    new Error(`Invalid condition "${condition}": ${reason}.`);
+  const line = parseCommandLine(`claim ${condition}`);
+  if ("error" in line) throw invalid(line.error);
+  const subject = bareKeys(line);
+  if (subject.some((word) => /[<>]/.test(word)))
+    throw invalid("the operators are =, !=, >= and <=");
+  if (subject.length === line.args.length || subject.length > 2) {
+    throw invalid('expected a value, as in "orders-0 leader=n2"');
+  }
+  const groupId = subject[0] === "group" ? subject[1] : undefined;
+  if (subject[0] === "group" && groupId === undefined) {
+    throw invalid('expected a group id, as in "group billing lag=0"');
+  }
+  const states: readonly string[] = Object.values(GROUP_STATES);
+  for (const { key, values } of groupId === undefined ? [] : line.args) {
+    const [state] = values;
+    if (!key.startsWith("state") || state === undefined || states.includes(state)) continue;
+    throw invalid(`a group's state is one of ${states.join(", ")}`);
+  }
+  const args = line.args.map(withBrokerNames);
+  // The tally stays empty, because counting events would slow the cluster down.
+  const tally = new Tally();
+  return (world) => {
+    const facts = (name: string): string => {
+      const fact =
+        groupId === undefined
+          ? factOf(world, tally, [...subject, name].join(" "))
+          : groupFact(world, groupId, name);
+      if (fact !== null) return BROKER_SETS.includes(name) ? sorted(fact.split(" ")) : fact;
+      const [, node] = /^n(\d+)$/.exec(subject[0] ?? "") ?? [];
+      // The broker may be added later, or its disk may be unreadable for now.
+      if (node !== undefined && world.processes[Number(node) - 1]?.broker?.raft == null) {
+        throw new DirectiveError(`n${node} has no fact "${name}"`);
+      }
+      throw invalid(`unknown fact "${name}"`);
+    };
+    try {
+      assertFacts(facts, args);
+      return null;
+    } catch (error) {
+      if (error instanceof DirectiveError) return `"${condition}" is not met: ${error.message}.`;
+      throw error;
+    }
+  };
+}
+
+/** Lets `leader!=${id}` work with the ids that `leaderOf` returns. */
+function withBrokerNames(argument: Directive["args"][number]): Directive["args"][number] {
+  const name = argument.key.replace(/[!<>]$/, "");
+  if (!BROKER_FACTS.includes(name) || argument.values.length === 0) return argument;
+  const brokers = (argument.values.join(" ").match(/\S+/g) ?? []).map((word) =>
+    /^\d+$/.test(word) ? `n${word}` : word,
+  );
+  return {
+    ...argument,
+    values: [BROKER_SETS.includes(name) ? sorted(brokers) : brokers.join(" ")],
+  };
+}
+
+function sorted(words: readonly string[]): string {
+  return words.toSorted().join(" ");
+}

@@ -1,0 +1,176 @@
+import { createWorld } from "../../sim/createWorld.ts";
+import type { ActionBody, ActionResult, World } from "../../sim/index.ts";
+import { NOT_BUILT, pageFolder } from "../packageFiles.ts";
+import { LivePage } from "../web/livePage.ts";
+import { startAction } from "./actions/methods.ts";
+import { firstTopics, runOptionsOf } from "./clusterOptions.ts";
+import type { ClusterOptions } from "./clusterOptions.ts";
+import { Conditions } from "./conditions.ts";
+import { ClusterStopped, WAIT_MS } from "./context.ts";
+import type { ClusterContext } from "./context.ts";
+import type { Gateway } from "./gateway.ts";
+import { Log } from "./log.ts";
+import { Pacer } from "./pacer.ts";
+import { runUntilReady } from "./readiness.ts";
+import { CompressedRecording } from "./recording.ts";
+import { wallClockSync } from "./wallClockSync.ts";
+
+/** A world that runs in real time behind its gateway. */
+export class RunningCluster {
+  readonly context: ClusterContext;
+  readonly log: Log;
+  readonly #gateway: Gateway;
+  readonly #world: World;
+  readonly #pacer: Pacer;
+  readonly #conditions: Conditions;
+  readonly #syncWallClock: () => void;
+  /** Why the cluster has halted. */
+  #failure: Error | null = null;
+  #stopped: Promise<void> | null = null;
+  #page: Promise<LivePage> | null = null;
+  #openPage: LivePage | null = null;
+  /** The last incarnation of each broker whose fatal error was logged. */
+  readonly #loggedStops = new Map<number, number>();
+
+  constructor(options: ClusterOptions, gateway: Gateway) {
+    const { seed = 1, onLog } = options;
+    this.#gateway = gateway;
+    const run = { seed, options: runOptionsOf(options, gateway.ports), actions: [] };
+    const world = createWorld(run, {
+      recording: new CompressedRecording((reason) => this.#write(reason)),
+      keepRecent: false,
+      keepHistory: false,
+      onSocketAnswer: (answer) => gateway.answer(answer),
+      decodeBase64: (text) => Buffer.from(text, "base64"),
+    });
+    this.#world = world;
+    this.log = new Log(onLog);
+    this.#syncWallClock = wallClockSync(world, (body) => this.#tryAct(body));
+    for (const topic of firstTopics(options)) throwIfRejected(world.act(topic));
+    runUntilReady(world);
+    this.#syncWallClock();
+    this.#conditions = new Conditions(world);
+    this.#pacer = new Pacer(world, {
+      isAwaited: () => gateway.isAwaited(world.nowUs),
+      isWatched: () => !this.#conditions.isEmpty,
+      moved: () => this.#moved(),
+      failed: (error) => this.#fail(error instanceof Error ? error : new Error(String(error))),
+    });
+    gateway.serve({
+      get nowUs() {
+        return world.nowUs;
+      },
+      whyDown: (node) => {
+        if (this.#failure !== null) return "The cluster has halted.";
+        return this.#isRunning(node) ? null : `n${node} is not running.`;
+      },
+      act: (body) => this.#tryAct(body, true),
+      hurry: () => this.#pacer.hurry(),
+      log: (text) => this.#write(text),
+    });
+    this.context = {
+      options,
+      world,
+      gateway,
+      pacer: this.#pacer,
+      act: (body) => {
+        this.#throwIfHalted();
+        throwIfRejected(this.#tryAct(body));
+        this.#pacer.hurry();
+      },
+      wait: async (check, { timeoutMs = WAIT_MS } = {}) => {
+        this.#throwIfHalted();
+        await this.#conditions.wait(check, timeoutMs);
+      },
+      log: (text) => this.#write(text),
+      throwIfHalted: () => this.#throwIfHalted(),
+    };
+  }
+
+  async watch(port: number): Promise<string> {
+    this.#throwIfHalted();
+    const folder = pageFolder();
+    if (folder === null) throw new Error(NOT_BUILT);
+    const world = this.#world;
+    const host = {
+      get run() {
+        return world.run;
+      },
+      get nowUs() {
+        return world.nowUs;
+      },
+      act: (body: ActionBody) => startAction(this.context, body),
+    };
+    this.#page ??= LivePage.open(host, folder, port);
+    try {
+      this.#openPage = await this.#page;
+      return this.#openPage.address;
+    } catch (error) {
+      this.#page = null;
+      throw error;
+    }
+  }
+
+  stop(): Promise<void> {
+    return (this.#stopped ??= this.#stop());
+  }
+
+  #tryAct(body: ActionBody, isValid = false): ActionResult {
+    const atUs = this.#world.nowUs;
+    const result = this.#world.act(body, isValid);
+    if (result.ok) this.#openPage?.acted({ ...body, atUs });
+    return result;
+  }
+
+  async #stop(): Promise<void> {
+    this.#pacer.stop();
+    const failure = this.#failure;
+    this.#failure ??= new ClusterStopped();
+    this.#conditions.fail(this.#failure);
+    const closed = this.#gateway.close();
+    (await this.#page?.catch(() => null))?.close();
+    await closed;
+    if (failure !== null) throw failure;
+  }
+
+  #moved(): void {
+    this.#syncWallClock();
+    this.#openPage?.moved(this.#world.nowUs);
+    const { violation, processes } = this.#world;
+    if (violation !== null) {
+      return this.#fail(new Error(`${violation.rule}: ${violation.text}`));
+    }
+    for (const { node, broker, state, incarnation } of processes) {
+      if (state !== "stopped" || this.#loggedStops.get(node) === incarnation) continue;
+      this.#loggedStops.set(node, incarnation);
+      this.#write(`n${node} stopped. ${broker?.stopped ?? ""}`);
+    }
+    this.#gateway.dropSilent();
+    this.#conditions.check();
+  }
+
+  #fail(error: Error): void {
+    if (this.#failure !== null) return;
+    this.#failure = error;
+    this.#write(error.message);
+    this.#pacer.stop();
+    this.#gateway.dropAll();
+    this.#conditions.fail(error);
+  }
+
+  #write(text: string): void {
+    this.log.write({ atUs: this.#world.nowUs, text });
+  }
+
+  #throwIfHalted(): void {
+    if (this.#failure !== null) throw this.#failure;
+  }
+
+  #isRunning(node: number): boolean {
+    return this.#world.processes[node - 1]?.state === "running";
+  }
+}
+
+function throwIfRejected(result: ActionResult): void {
+  if (!result.ok) throw new Error(result.message);
+}
