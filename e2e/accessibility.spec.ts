@@ -90,8 +90,8 @@ for (const [name, colorScheme, viewport] of [
     const { name: leader } = await cluster.leader();
     const [follower = ""] = await cluster.followers();
     await cluster.kill(leader);
-    await cluster.pauseNode(follower);
-    await cluster.pause();
+    await cluster.pause(follower);
+    await cluster.pauseTime();
     await expectNoAxeViolations(page, "trouble");
     await page.keyboard.press("Home");
     await expect.poll(() => cluster.seconds()).toBe(0);

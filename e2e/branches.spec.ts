@@ -14,7 +14,7 @@ test("an action in the past forks a branch that can be compared and undone", asy
   const end = await cluster.seconds();
 
   await cluster.at(before - 0.001);
-  await cluster.pauseNode(follower);
+  await cluster.pause(follower);
   await expect(page.getByText("You are now on branch B.")).toBeVisible();
   await cluster.runUntil(async () => (await cluster.seconds()) >= end);
   await expectReplayed(cluster);

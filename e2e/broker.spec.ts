@@ -7,7 +7,12 @@ test("a topic fails over when brokers crash and recovers when they restart", asy
 }) => {
   await cluster.open();
   await cluster.runFast();
-  await cluster.createTopic({ topic: "payments", partitions: 6, copies: 3, minIsr: 2 });
+  await cluster.createTopic({
+    topic: "payments",
+    partitions: 6,
+    replicationFactor: 3,
+    minInsyncReplicas: 2,
+  });
   const names = Array.from({ length: 6 }, (_, i) => `payments-${i}`);
   await cluster.showPanel("Partitions");
   for (const name of names) await expect(cluster.partition(name)).toBeVisible();
@@ -41,7 +46,12 @@ test("an acks=all write fails with error 19 below the minimum ISR size and succe
 }) => {
   await cluster.open();
   await cluster.runFast();
-  await cluster.createTopic({ topic: "payments", partitions: 6, copies: 3, minIsr: 3 });
+  await cluster.createTopic({
+    topic: "payments",
+    partitions: 6,
+    replicationFactor: 3,
+    minInsyncReplicas: 3,
+  });
   await cluster.showPanel("Partitions");
   const { name: controller } = await cluster.leader();
   const killed = controller === "n1" ? "n2" : "n1";

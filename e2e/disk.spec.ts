@@ -31,7 +31,7 @@ test("the logs are unchanged after all nodes lose power", async ({ cluster }) =>
   const leader = await cluster.partitionLeader("orders-1");
   await cluster.produce({ to: leader, partition: "orders-1", key: "k1", value: "kept" });
   await expect(cluster.requests().first()).toContainText("offset 0");
-  await cluster.pause();
+  await cluster.pauseTime();
   const before = await logs(cluster);
   expect(before[0]!.length).toBeGreaterThan(4);
 
@@ -45,7 +45,7 @@ test("the logs are unchanged after all nodes lose power", async ({ cluster }) =>
   for (const name of NODES) await expect(cluster.node(name)).toHaveAccessibleName(/follower/);
   expect(await logs(cluster), "logs after the restart").toEqual(before);
 
-  await cluster.play();
+  await cluster.resumeTime();
   await expect(cluster.leaderGlyph()).toBeVisible();
   await expect.poll(() => cluster.partitionLeader("orders-1")).toMatch(/^n/);
   await cluster.readBack("orders-1");
@@ -169,7 +169,7 @@ test("the Disk panel shows a loading state, and its controls do not move", async
 test("every field of a hard state record is visible", async ({ cluster }) => {
   await cluster.open();
   await cluster.showDisk("n3");
-  await cluster.pause();
+  await cluster.pauseTime();
   await cluster
     .diskRecords()
     .filter({ hasText: /^state$/ })

@@ -37,7 +37,7 @@ test(
     await expect
       .poll(async () => (await facts(first.name)) === (await facts(second.name)))
       .toBe(true);
-    await cluster.pause();
+    await cluster.pauseTime();
     const [old, current] = await Promise.all([
       logEntries(cluster, first.name),
       logEntries(cluster, second.name),

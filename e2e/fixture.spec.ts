@@ -30,9 +30,9 @@ test("leader() waits for a leader during playback, but throws if playback is pau
   await cluster.open();
   const first = await cluster.leader();
   await cluster.kill(first.name);
-  await cluster.pause();
+  await cluster.pauseTime();
   await expect(cluster.leader()).rejects.toThrow(/^There is no leader at /);
-  await cluster.play();
+  await cluster.resumeTime();
   await cluster.runFast();
   expect((await cluster.leader()).term).toBeGreaterThan(first.term);
 });
@@ -44,11 +44,11 @@ test("open() waits only for the panels that an embedded page has", async ({ clus
   await expect(cluster.logRow("n1")).toBeVisible();
 });
 
-test("cutOff() isolates a group and healAll() reconnects it", async ({ cluster }) => {
+test("cut() isolates a group and heal() reconnects it", async ({ cluster }) => {
   await cluster.open("?scenario=five-brokers");
-  await cluster.cutOff("n3", "n1");
+  await cluster.cut(3, "n1");
   await expect(cluster.cutLine()).toBeVisible();
-  await cluster.healAll();
+  await cluster.heal();
   await expect(cluster.cutLine()).toHaveCount(0);
 });
 
@@ -69,4 +69,81 @@ test("openFile() opens a run at its saved time", async ({ cluster }) => {
   await cluster.openFile({ name: "run.jsonl", mimeType: "text/plain", buffer });
   await expect.poll(() => cluster.seconds()).toBe(6);
   await expect(cluster.node("n2")).toHaveAccessibleName(/without power/);
+});
+
+test("methods work from any panel, tab and scene, and restore it", async ({ cluster, page }) => {
+  await page.setViewportSize({ width: 1000, height: 720 });
+  await cluster.open();
+  await cluster.runFast();
+  await cluster.showPanel("Clients");
+  await cluster.showPanel("Disk");
+  await cluster.runCommand("Show the Log scene");
+
+  await cluster.createTopic("payments");
+  expect(await cluster.adminCommand("partition-info payments-0")).toContain("payments");
+  const leader = await cluster.leaderOf("payments");
+  cluster.way = "keyboard";
+  await cluster.pause(Number(leader.slice(1)));
+  expect(await cluster.nodeSentence(leader)).toMatch(/paused/);
+
+  await expect(cluster.disk()).toBeVisible();
+  await expect(page.getByRole("radio", { name: "Log", exact: true })).toBeChecked();
+  await page.getByRole("tab", { name: "Partitions" }).click();
+  await expect(cluster.region("Clients")).toBeVisible();
+});
+
+test("a topic can be created and deleted while time is paused", async ({ cluster }) => {
+  await cluster.open();
+  await cluster.pauseTime();
+  await cluster.createTopic("payments", { partitions: 2, replicationFactor: 2 });
+  await expect(cluster.partition("payments-1")).toHaveAccessibleName(/in sync n\d, n\d$/);
+  await expect(cluster.createTopic("payments")).rejects.toThrow("TOPIC_ALREADY_EXISTS");
+  await cluster.deleteTopic("payments");
+  await expect(cluster.partition("payments-0")).toBeHidden();
+});
+
+test("a wrong call throws its reason, and later calls still work", async ({ cluster }) => {
+  await expect(cluster.kill(1)).rejects.toThrow("Call open() first.");
+  await cluster.open();
+  await expect(cluster.restart(2)).rejects.toThrow('"Restart n2": n2 is already running.');
+  await cluster.pauseTime();
+  const misspelled = { topic: "a", partitionCount: 2 };
+  const cases: readonly (readonly [() => Promise<unknown>, string])[] = [
+    [() => cluster.kill("broker-2"), 'must be given as 2 or "n2"'],
+    [() => cluster.kill(7), 'There is no command "Power off n7"'],
+    [() => cluster.at(500), "The run currently ends at"],
+    [() => cluster.leaderOf("order"), "There is no partition order-0."],
+    [() => cluster.produce({ topic: "order", value: "v" }), 'no option "order-0"'],
+    [() => cluster.createTopic(misspelled), 'no field "partitionCount"'],
+    [() => cluster.createTopic("a", { partitions: 0 }), 'The field "partitions" rejects 0.'],
+    [() => cluster.createTopic("a b"), "A topic name must be"],
+    [() => cluster.deleteTopic("order"), 'There is no topic "order".'],
+    [() => cluster.adminCommand("partition-info order-0"), "failed: "],
+    [() => cluster.adminCommand("Cut link n1 to n2"), "Unknown command"],
+    [() => cluster.command("Cut link n1 to n2"), "Unknown command"],
+  ];
+  for (const [call, reason] of cases) await expect(call()).rejects.toThrow(reason);
+  cluster.way = "mouse";
+  await expect(cluster.restart(2)).rejects.toThrow("n2 is already running.");
+  await cluster.kill(2);
+  await expect(cluster.node(2)).toHaveAccessibleName(/without power/);
+});
+
+test("the names of earlier releases still work", async ({ cluster, page }) => {
+  await cluster.open();
+  await cluster.runFast();
+  await cluster.createTopic({ topic: "payments", partitions: 1, copies: 2, minIsr: 1 });
+  await expect(cluster.partition("payments-0")).toHaveAccessibleName(/in sync n\d, n\d$/);
+  await cluster.pause();
+  await cluster.pauseNode("n1");
+  await expect(cluster.node("n1")).toHaveAccessibleName(/paused/);
+  await cluster.resumeNode("n1");
+  await cluster.cutOff("n1");
+  await expect(cluster.cutLine()).toBeVisible();
+  await cluster.healAll();
+  await cluster.failNextSync("n1");
+  await cluster.tearNextWrite("n3");
+  await cluster.play();
+  await cluster.command("list-nodes");
+  await expect(page.getByRole("table", { name: "Response to list nodes" })).toBeVisible();
 });

@@ -16,10 +16,20 @@ test("at every width, all controls are clickable and text fields are readable", 
   page,
 }) => {
   await cluster.open();
-  await cluster.createTopic({ topic: LONG_NAME, partitions: 6, copies: 3, minIsr: 2 });
+  await cluster.createTopic({
+    topic: LONG_NAME,
+    partitions: 6,
+    replicationFactor: 3,
+    minInsyncReplicas: 2,
+  });
   // Kafka's longest topic name, with no line break opportunities.
-  await cluster.createTopic({ topic: "x".repeat(249), partitions: 1, copies: 1, minIsr: 1 });
-  await cluster.pause();
+  await cluster.createTopic({
+    topic: "x".repeat(249),
+    partitions: 1,
+    replicationFactor: 1,
+    minInsyncReplicas: 1,
+  });
+  await cluster.pauseTime();
   const faults: string[] = [];
   for (const [width, height] of SIZES) {
     // On a phone, a toast covers the suggestion until it is dismissed.

@@ -1,5 +1,7 @@
 import { expect } from "@playwright/test";
 import type { Locator, Page } from "@playwright/test";
+import { attributesOf, busyPanel, FOR_PLAYBACK, STALLED_MS } from "./fixture/waiting.ts";
+import { whenPossible, whenPresent, type Patience } from "./fixture/waiting.ts";
 import { slowExpect } from "./slowExpect.ts";
 
 /**
@@ -22,11 +24,13 @@ export interface CommandPath {
   readonly command: string | RegExp;
   /** The submenu that contains the command: "Clock on n1". */
   readonly submenu?: string;
+  /** How long to wait for the command to become available. */
+  readonly patience: Patience;
 }
 
 /** While paused, waits until the page reflects the last action. */
 export async function settled(page: Page): Promise<void> {
-  await slowExpect(page.locator('[aria-label="Time"][aria-busy="true"]')).toHaveCount(0);
+  await slowExpect(busyPanel(page)).toHaveCount(0);
 }
 
 /** Runs a command on an object using the given input method. */
@@ -36,15 +40,24 @@ export async function runCommand(
   object: Locator,
   target: CommandPath,
 ): Promise<void> {
-  if (way === "palette") return runInPalette(page, target.command);
+  if (way === "palette") return runInPalette(page, target.command, undefined, target.patience);
+  const missing = `Cannot run "${target.command}": the cluster diagram does not show its target.`;
+  await whenPresent(object, missing, target.patience);
   const menu = await openMenu(page, way, object);
   // Story mode starts with a short menu.
   if (await itemOf(menu, "More…").isVisible()) await choose(page, way, menu, "More…");
   const path = target.submenu === undefined ? [target.command] : [target.submenu, target.command];
-  for (const name of path) await choose(page, way, menu, name);
-  // A menu of checkboxes stays open. Escape closes the submenu first, then the menu.
-  for (let level = 0; level < 2 && (await menu.isVisible()); level++) {
-    await page.keyboard.press("Escape");
+  try {
+    for (const name of path) {
+      const obstacle = () => obstacleTo(name, itemOf(menu, name), itemOf(menu, /./));
+      await whenPossible(page, obstacle, target.patience);
+      await choose(page, way, menu, name);
+    }
+  } finally {
+    // A menu of checkboxes stays open. Escape closes the submenu first, then the menu.
+    for (let level = 0; level < 2 && (await menu.isVisible()); level++) {
+      await page.keyboard.press("Escape");
+    }
   }
   await expect(menu).toBeHidden();
   await settled(page);
@@ -55,13 +68,44 @@ export async function runInPalette(
   page: Page,
   command: string | RegExp,
   text = searchTextOf(command),
-) {
+  patience = FOR_PLAYBACK,
+): Promise<void> {
   await page.keyboard.press("Control+k");
   const palette = page.getByRole("dialog", { name: "Commands" });
-  await palette.getByRole("combobox", { name: "Command" }).fill(text);
-  await palette.getByRole("option", { name: command, exact: true }).first().click();
+  await whenPresent(palette, `Cannot run "${command}": Ctrl+K did not open the palette.`);
+  const field = palette.getByRole("combobox", { name: "Command" });
+  await field.fill(text);
+  const option = palette.getByRole("option", { name: command, exact: true }).first();
+  try {
+    const obstacle = () => obstacleTo(command, option, palette.getByRole("option"));
+    await whenPossible(page, obstacle, patience);
+    await option.click({ timeout: Math.max(STALLED_MS, patience.playingMs) });
+  } catch (error) {
+    await page.keyboard.press("Escape");
+    throw error;
+  }
   await expect(palette).toBeHidden();
   await settled(page);
+}
+
+const ALTERNATIVES_MAX = 5;
+
+/** Why a palette option or menu item cannot be chosen; null if it can. */
+async function obstacleTo(
+  command: string | RegExp,
+  item: Locator,
+  offered: Locator,
+): Promise<string | null> {
+  // Only a disabled command has a title, which is the reason.
+  const [reason] = await attributesOf(item, "title");
+  if (reason === "") return null;
+  if (reason !== undefined) return `Cannot run "${command}": ${reason}`;
+  const names = (await attributesOf(offered, "aria-label")).slice(0, ALTERNATIVES_MAX);
+  const hint =
+    names.length === 0
+      ? "Check that its broker, message or topic exists."
+      : `The page offers: ${names.join("; ")}.`;
+  return `There is no command "${command}" at this point in the run. ${hint}`;
 }
 
 /** Opens an object's menu. The cluster keeps running. */

@@ -23,10 +23,10 @@ test("a leader paused with the keyboard is replaced, and steps down when it resu
   await cluster.open(ADDRESS);
   cluster.way = "keyboard";
   const { name: leader, term } = await cluster.leader();
-  await cluster.pauseNode(leader);
+  await cluster.pause(leader);
   await expect(cluster.node(leader)).toHaveAccessibleName(/leader of term \d+, .*paused/);
   await cluster.runUntil(async () => (await cluster.leaderGlyph().count()) === 2);
-  await cluster.resumeNode(leader);
+  await cluster.resume(leader);
   await cluster.runFor(1);
   await expect(cluster.node(leader)).toHaveAccessibleName(/^n\d, follower/);
   expect((await cluster.leader()).term).toBeGreaterThan(term);
@@ -41,7 +41,7 @@ test("a node timed out from the palette starts an election immediately", async (
   await cluster.runFor(0.5);
   // If there is a leader, the others reject the pre-vote and the term is unchanged. Otherwise the node wins.
   expect(await cluster.leader()).toEqual({ name: leader, term });
-  await cluster.cutOff(leader);
+  await cluster.cut(leader);
   await cluster.runFor(2);
   await cluster.timeOut(candidate);
   await cluster.runUntil(async () => /leader of term/.test(await cluster.nodeSentence(candidate)));
@@ -70,8 +70,8 @@ test("injects slow writes, a torn write and a failed fsync with the keyboard", a
   cluster.way = "keyboard";
   const [first = "", second = ""] = await cluster.followers();
   await cluster.toggleDiskFault(first, "Slow writes");
-  await cluster.tearNextWrite(first);
-  await cluster.failNextSync(second);
+  await cluster.tear(first);
+  await cluster.failSync(second);
   await cluster.produce({ partition: "orders-0", key: "k", value: "v" });
   await cluster.runUntil(async () => /without power/.test(await cluster.nodeSentence(first)));
   await cluster.runUntil(async () => /stopped/.test(await cluster.nodeSentence(second)));

@@ -1,4 +1,8 @@
 import type { Locator, Page } from "@playwright/test";
+import type { BrokerId } from "./fixture/arguments.ts";
+import { meanwhile, showClusterScene, showPanel, showTab } from "./fixture/panels.ts";
+import { attributesOf, FOR_PLAYBACK, FOR_REQUEST } from "./fixture/waiting.ts";
+import { isPaused, timeBar, whenPresent } from "./fixture/waiting.ts";
 import { slowExpect } from "./slowExpect.ts";
 
 /** The accessible names of the page's regions. */
@@ -13,6 +17,7 @@ export type Region =
   | "Partitions"
   | "Ready"
   | "Request"
+  | "Request faults"
   | "Requests"
   | "Time"
   | "What happened";
@@ -22,29 +27,37 @@ export type Region =
  * a screen reader.
  */
 export class Screen {
+  /** Playwright's page. */
   readonly page: Page;
 
   constructor(page: Page) {
     this.page = page;
   }
 
+  /** A panel or another region of the page. */
   region(name: Region | (string & {})): Locator {
     return this.page.getByRole("region", { name, exact: true });
   }
 
+  /** Every node that considers itself the controller. */
   leaderGlyph(): Locator {
     return this.region("Cluster").getByRole("button", { name: /^n\d+, leader of term \d+/ });
   }
 
-  node(name: string): Locator {
+  /** A node in the cluster diagram. */
+  node(broker: BrokerId): Locator {
+    const name = nameOf(broker);
     return this.region("Cluster").getByRole("button", { name: new RegExp(`^${name}, `) });
   }
 
+  /** All nodes in the cluster diagram. */
   nodes(): Locator {
     return this.region("Cluster").getByRole("button", { name: /^n\d+, / });
   }
 
-  linkBetween(from: string, to: string): Locator {
+  /** The link between two nodes, in either order. */
+  linkBetween(one: BrokerId, other: BrokerId): Locator {
+    const [from, to] = [nameOf(one), nameOf(other)];
     const name = new RegExp(`^Link (${from} to ${to}|${to} to ${from})(;|$)`);
     return this.region("Cluster").getByRole("button", { name });
   }
@@ -60,24 +73,27 @@ export class Screen {
   }
 
   /** A node's row in the Log panel. */
-  logRow(name: string): Locator {
+  logRow(broker: BrokerId): Locator {
+    const name = nameOf(broker);
     return this.region("Log").getByRole("group", { name: new RegExp(`^${name}: `) });
   }
 
   /** The entries in a node's log. */
-  entries(name: string): Locator {
-    return this.logRow(name).getByRole("img", { name: /^entry \d+/ });
+  entries(broker: BrokerId): Locator {
+    return this.logRow(broker).getByRole("img", { name: /^entry \d+/ });
   }
 
+  /** A partition, such as "orders-0", in the Partitions panel. */
   partition(name: string): Locator {
     return this.region("Partitions").getByRole("button", { name: new RegExp(`^${name}, `) });
   }
 
-  /** The client requests, newest first. */
+  /** The requests in the Partitions panel, newest first. */
   requests(): Locator {
     return this.region("Requests").getByRole("listitem");
   }
 
+  /** The items of "What happened", including routine events. */
   events(): Locator {
     return this.region("What happened").getByRole("listitem");
   }
@@ -92,17 +108,24 @@ export class Screen {
     return this.disk().getByRole("option");
   }
 
+  /** The slider that moves the playhead. */
   timeBar(): Locator {
-    return this.page.getByRole("slider", { name: "Time", exact: true });
+    return timeBar(this.page);
   }
 
   /** A log summary such as "2 entries, commit 2", for comparing logs. */
-  async logFacts(name: string): Promise<string> {
-    return /^n\d+: (\d+ entries, commit \d+)/.exec(await labelOf(this.logRow(name)))?.[1] ?? "";
+  async logFacts(broker: BrokerId): Promise<string> {
+    const row = this.logRow(broker);
+    const read = async () => {
+      await whenPresent(row, `The Log panel does not show ${nameOf(broker)}.`, FOR_REQUEST);
+      return labelOf(row);
+    };
+    const label = await this.#onStage(() => meanwhile(showTab(this.page, "Log"), read));
+    return /^n\d+: (\d+ entries, commit \d+)/.exec(label)?.[1] ?? "";
   }
 
   /**
-   * The leader and its term according to the cluster diagram; with two leaders, the one with the higher term.
+   * The controller and its term according to the cluster diagram; with two leaders, the one with the higher term.
    * Waits for an election during playback, and throws if there is no leader while paused.
    */
   async leader(): Promise<Leader> {
@@ -110,39 +133,51 @@ export class Screen {
     const look = async () => {
       leaders = leadersIn(await labelsOf(this.leaderGlyph()));
       if (leaders.length > 0) return true;
-      const isStill = await this.page
-        .getByRole("button", { name: "Play", exact: true })
-        .isVisible();
-      if (isStill)
+      if (await isPaused(this.page))
         throw new Error(`There is no leader at ${await this.seconds()} s, and playback is paused.`);
       return false;
     };
-    await slowExpect
-      .poll(look, { message: "a leader is elected", timeout: ELECTION_MS })
-      .toBe(true);
+    await this.#onStage(() =>
+      slowExpect.poll(look, { message: "a leader is elected", timeout: ELECTION_MS }).toBe(true),
+    );
     return leaders.reduce((last, next) => (next.term > last.term ? next : last));
   }
 
-  /** All nodes except the metadata leader, sorted by name. */
+  /** All nodes except the controller, sorted by name. */
   async followers(): Promise<readonly string[]> {
     const { name: leader } = await this.leader();
     return (await this.nodeNames()).filter((name) => name !== leader);
   }
 
   /** A node's accessible name; "" if the node does not exist. */
-  async nodeSentence(name: string): Promise<string> {
-    return (await labelsOf(this.node(name)))[0] ?? "";
+  async nodeSentence(broker: BrokerId): Promise<string> {
+    return (await this.#onStage(() => labelsOf(this.node(broker))))[0] ?? "";
   }
 
+  /** The names of all nodes, sorted. */
   async nodeNames(): Promise<readonly string[]> {
-    const labels = await labelsOf(this.nodes());
+    const labels = await this.#onStage(() => labelsOf(this.nodes()));
     return labels.map((label) => label.split(",")[0]!).toSorted();
   }
 
-  /** A partition's leader according to the Partitions panel. */
-  async partitionLeader(name: string): Promise<string> {
-    const label = await labelOf(this.partition(name));
+  /** The name of a partition's leader, such as "n2"; "nobody" if it has none. */
+  async leaderOf(topic: string, partition = 0): Promise<string> {
+    const name = `${topic}-${partition}`;
+    const label = await meanwhile(showPanel(this.page, "Partitions"), async () => {
+      // A run creates its first topic only after the first election.
+      const isStarting = (await this.partition(".+-\\d+").count()) === 0;
+      const patience = isStarting ? FOR_PLAYBACK : FOR_REQUEST;
+      await whenPresent(this.partition(name), `There is no partition ${name}.`, patience);
+      return labelOf(this.partition(name));
+    });
     return /led by (n\d+)/.exec(label)?.[1] ?? "nobody";
+  }
+
+  /** Like `leaderOf`, for a partition name such as "orders-0". */
+  async partitionLeader(name: string): Promise<string> {
+    const [, topic, partition] = /^(.+)-(\d+)$/.exec(name) ?? [];
+    if (topic !== undefined) return this.leaderOf(topic, Number(partition));
+    throw new TypeError(`A partition must be given as "orders-0", not ${JSON.stringify(name)}.`);
   }
 
   /** The displayed time in seconds, with millisecond precision. */
@@ -154,7 +189,14 @@ export class Screen {
   async endSeconds(): Promise<number> {
     return Number(await this.timeBar().getAttribute("aria-valuemax")) / 1_000;
   }
+
+  #onStage<Result>(read: () => Promise<Result>): Promise<Result> {
+    return meanwhile(showClusterScene(this.page), read);
+  }
 }
+
+/** A locator takes any name, because it may be used to assert that nothing matches. */
+const nameOf = (broker: BrokerId): string => (typeof broker === "number" ? `n${broker}` : broker);
 
 export async function labelOf(locator: Locator): Promise<string> {
   return (await locator.getAttribute("aria-label")) ?? "";
@@ -162,7 +204,7 @@ export async function labelOf(locator: Locator): Promise<string> {
 
 /** The labels of the current matches. Does not wait. */
 function labelsOf(locator: Locator): Promise<string[]> {
-  return locator.evaluateAll((found) => found.map((each) => each.getAttribute("aria-label") ?? ""));
+  return attributesOf(locator, "aria-label");
 }
 
 interface Leader {

@@ -111,7 +111,7 @@ test("copies a run as a Playwright test and as a scenario file", async ({ cluste
     return page.evaluate(() => navigator.clipboard.readText());
   };
   const scenario = await copied("Copy as Playwright scenario");
-  expect(scenario).toContain('import { expect, test } from "chronik-playground/playwright";');
+  expect(scenario).toContain('import { expect, test } from "@chronik/core/playwright";');
   expect(scenario).toContain(`toBe("${hash}")`);
   expect(await copied("Copy as scenario file")).toMatch(/kill/);
 });

@@ -5,15 +5,15 @@ import { runInPalette } from "./input.ts";
 
 test("an action taken at a time before a crash forks the run", async ({ cluster, page }) => {
   await cluster.open();
-  await cluster.pause();
+  await cluster.pauseTime();
   const before = await cluster.seconds();
   const first = await cluster.leader();
-  await cluster.play();
+  await cluster.resumeTime();
   await cluster.runFast();
   await cluster.kill(first.name);
   await expect(cluster.node(first.name)).toHaveAccessibleName(/ without power /);
   await expect(cluster.leaderGlyph()).toBeVisible();
-  await cluster.pause();
+  await cluster.pauseTime();
 
   // Rewind to before the crash, when the node was still the leader.
   await cluster.dragBackTo(before);
@@ -28,7 +28,7 @@ test("an action taken at a time before a crash forks the run", async ({ cluster,
 
 test("steps forward and backward by event", async ({ cluster, page }) => {
   await cluster.open();
-  await cluster.pause();
+  await cluster.pauseTime();
   const time = () => cluster.seconds();
   const start = await time();
   // Events can be less than a millisecond apart.
@@ -72,7 +72,7 @@ test(
     await cluster.restart(name);
     await cluster.produce({ to: "n1", partition: "orders-0", key: "k", value: "v" });
     await expect(cluster.requests().first()).toContainText(/offset|NOT_LEADER/);
-    await cluster.pause();
+    await cluster.pauseTime();
 
     const inChromium = await cluster.hash();
     const link = await cluster.link();
@@ -101,7 +101,7 @@ test("a long replay shows its progress and can be canceled", async ({ cluster, p
   const stoppedAt = await cluster.seconds();
   expect(stoppedAt).toBeGreaterThan(5);
   expect(stoppedAt).toBeLessThan(1_800);
-  await cluster.play();
+  await cluster.resumeTime();
   await expect.poll(() => cluster.seconds()).toBeGreaterThan(stoppedAt);
 });
 

@@ -63,7 +63,12 @@ test("with --allow-changes the page can produce, consume and administer a real b
   const data = testInfo.outputPath("data");
   const { broker, watch, kafka } = await runWatched(FIRST_PORT + 5, data, "--allow-changes");
   await page.goto(watch.found);
-  await cluster.createTopic({ topic: "parcels", partitions: 1, copies: 1, minIsr: 1 });
+  await cluster.createTopic({
+    topic: "parcels",
+    partitions: 1,
+    replicationFactor: 1,
+    minInsyncReplicas: 1,
+  });
   await cluster.produce({ partition: "parcels-0", key: "k1", value: "sent" });
   await expect(cluster.requests().first()).toContainText("offset 0");
   await cluster.readBack("parcels-0");
@@ -120,7 +125,7 @@ test("the demo page kills, restarts and pauses real processes, and they all exit
   await page.getByRole("button", { name: `Restart ${first.name}` }).click();
   await expect(node).toHaveAccessibleName(/follower/);
   const second = await cluster.leader();
-  await cluster.pauseNode(second.name);
+  await cluster.pause(second.name);
   await expect(cluster.node(second.name)).toHaveAccessibleName(/paused/);
   await expect.poll(async () => (await cluster.leader()).term).toBeGreaterThan(second.term);
 

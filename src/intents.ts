@@ -49,7 +49,7 @@ function dispatch(intent: Intent, parts: IntentParts): void {
     }
     case "command": {
       const parsed = parseAdminCommand(intent.line);
-      store.change({ commandRefusal: parsed.ok ? null : parsed.message });
+      select(store, { commandRefusal: parsed.ok ? null : parsed.message });
       if (parsed.ok) dispatch({ kind: "act", action: commandAction(parsed.command) }, parts);
       return;
     }

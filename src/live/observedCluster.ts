@@ -274,12 +274,12 @@ const FRAME = {
   attempt: null,
 } as const;
 
-const HOW_TO_CHANGE = "Run “npx chronik watch --allow-changes” to enable changes.";
+const HOW_TO_CHANGE = "Run “chronik watch --allow-changes” to enable changes.";
 const ENDED = toast(
   "The connection to chronik watch was lost.",
-  "Run “npx chronik watch” again and open the URL that it prints.",
+  "Run “chronik watch” again and open the URL that it prints.",
 );
 const DEMO_ENDED = toast(
   "The demo has exited, and its brokers have stopped.",
-  "Run “npx chronik demo” again and open the URL that it prints.",
+  "Run “chronik demo” again and open the URL that it prints.",
 );

@@ -21,7 +21,7 @@ export function playwrightScenario(address: string, { shared, world, title }: Mo
       `  expect(await cluster.partitionLeader(${JSON.stringify(partition)})).toBe(${JSON.stringify(led)});`,
     );
   }
-  return `import { expect, test } from "chronik-playground/playwright";
+  return `import { expect, test } from "@chronik/core/playwright";
 
 test(${JSON.stringify(name)}, async ({ cluster }) => {
   await cluster.open(${JSON.stringify(address)});

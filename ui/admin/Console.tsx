@@ -47,12 +47,25 @@ export function Console() {
           Run
         </button>
       </form>
-      <div ref={answer} className="console-answer small" role="log" aria-label="Console output">
+      <div
+        ref={answer}
+        className="console-answer small"
+        role="log"
+        aria-label="Console output"
+        data-request={response?.id}
+        data-state={refusal === null ? stateOf(response) : "invalid"}
+      >
         {refusal === null ? null : <p className="tone-bad">{refusal}</p>}
         {refusal === null && response !== null ? <AdminResponse response={response} /> : null}
       </div>
     </>
   );
+}
+
+/** For the Playwright fixture, which waits until the client has stopped retrying. */
+function stateOf(response: AdminAnswerView | null): "pending" | "done" | "failed" {
+  if (response?.state === "ok") return "done";
+  return response?.isRejected === true ? "failed" : "pending";
 }
 
 const COMMANDS = [

@@ -100,7 +100,7 @@ function LastResponse() {
   const response = responseText(request) ?? "no response yet";
   const failed = request.state === "error" || request.state === "unanswered";
   return (
-    <p className="small wide" role="status">
+    <p className="small wide" role="status" data-request={request.id}>
       <b>{requestTitle(request)}</b>{" "}
       <span className={failed ? "tone-bad" : "quiet"}>{response}</span>
     </p>

@@ -137,23 +137,28 @@ export class BrokerViews {
       clients: this.#clients.of(clients),
       adminAnswers: this.#lastCommands
         .of(history.requests)
-        .flatMap((one) => this.#adminAnswer(one) ?? []),
+        .flatMap((one) => this.#adminAnswer(one, history) ?? []),
       ...this.#writtenLogs.of(world),
     };
   }
 
-  #adminAnswer(request: RequestRecord): AdminAnswerView | null {
+  #adminAnswer(
+    request: RequestRecord,
+    { operations }: WorldSource["history"],
+  ): AdminAnswerView | null {
     const known = this.#answers.get(request);
     if (known !== undefined) return known;
     const { facts, outcome } = request;
     if (facts.kind !== "admin") return null;
     const { state, text } = this.#requests.view(request);
     const result = outcome.kind === "answered" ? outcome.result : null;
+    const hasGivenUp = operations[request.operation - 1]?.state === "gaveUp";
     const view = {
       id: request.id,
       command: adminTarget(facts.command),
       node: nodeName(request.node),
       state,
+      ...(state === "error" && hasGivenUp && { isRejected: true as const }),
       text: result === null ? text : "",
       columns: result?.columns ?? [],
       rows: result?.rows ?? [],

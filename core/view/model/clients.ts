@@ -118,6 +118,8 @@ export interface AdminAnswerView {
   readonly command: string;
   readonly node: string;
   readonly state: "waiting" | "ok" | "error" | "unanswered";
+  /** Set if the response has an error that the client does not retry. */
+  readonly isRejected?: true;
   /** The reason, if the command has no result. */
   readonly text: string;
   readonly columns: readonly string[];
