@@ -75,7 +75,7 @@ describe("disconnects a client and logs the reason", () => {
     const socket = open();
     socket.write(bytes);
     await ended(socket);
-    expect(newLogText()).toMatch(/^127\.0\.0\.1:\d+ was disconnected from n1\. /);
+    expect(newLogText()).toMatch(/^(127\.0\.0\.1:\d+ was disconnected from n1\.|Rejected .* without an id:) /);
     expect(newLogText()).toContain(reason);
     await expectOthersServed();
   });

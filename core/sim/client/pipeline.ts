@@ -124,6 +124,7 @@ export class Pipeline {
   #suspectOf(intercepted: Intercepted | null): void {
     // The broker never gets past a frame that it cannot decode.
     if (this.#suspect?.exchange.request !== null) this.#suspect = intercepted;
+    else this.#end(intercepted, "disconnected");
   }
 
   /** Handles the broker's response to the oldest request that it has not responded to. */

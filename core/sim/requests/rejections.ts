@@ -49,7 +49,10 @@ const MISSING_FEATURES: Readonly<Record<string, string>> = {
 /** The rejections in an exchange, without the errors that are routine steps of the protocol. */
 export function rejectionsOf(exchange: Exchange, options: Options): readonly Rejection[] {
   const { request, response, metadata, reason, outcome } = exchange;
-  if (reason !== null) return [rejection(exchange, {}, null, whyClosed(exchange, reason), null)];
+  if (reason !== null) {
+    const fault = exchange.injectedError === null ? null : exchange.fault;
+    return [rejection(exchange, {}, null, whyClosed(exchange, reason), fault)];
+  }
   if (outcome !== "error" || request === null || response === null) return [];
   return errorsOf(request, response, metadata.topics).flatMap((error) => {
     const { errorCode, target } = error;

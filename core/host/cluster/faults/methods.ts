@@ -1,5 +1,7 @@
 /* oxlint-disable typescript/require-await -- Errors must reject the promise instead of throwing. */
 import { connectionsOf } from "../../../sim/actions/requestFaultActions.ts";
+import type { RequestMatch, World } from "../../../sim/index.ts";
+import { mostUpToDateBroker } from "../../../sim/mostUpToDateBroker.ts";
 import { checkValue, STRING } from "../arguments.ts";
 import type { ClusterContext } from "../context.ts";
 import { injectFaultAction, matchOf } from "./options.ts";
@@ -40,7 +42,7 @@ export interface FaultMethods {
   disconnect(clientId?: string): Promise<void>;
 }
 
-const logs = new WeakMap<ClusterContext["world"], RequestLog>();
+const logs = new WeakMap<World, RequestLog>();
 
 /** Empties `requests()`, and lets the log repeat its earlier lines. */
 export function forgetRequests({ world }: ClusterContext): void {
@@ -53,7 +55,9 @@ export function faultMethods(context: ClusterContext): FaultMethods {
   logs.set(world, log);
   return {
     injectFault: async (options) => {
-      context.act(injectFaultAction(options));
+      const action = injectFaultAction(options);
+      checkPartition(action, world);
+      context.act(action);
       const fault = world.requestFaults.at(-1)!;
       return {
         id: fault.id,
@@ -79,4 +83,14 @@ export function faultMethods(context: ClusterContext): FaultMethods {
       );
     },
   };
+}
+
+/** A topic that does not exist yet may still get any number of partitions. */
+function checkPartition({ topic, partition }: RequestMatch, world: World): void {
+  if (topic === undefined || partition === undefined) return;
+  const count = mostUpToDateBroker(world.processes)?.metadata.topics.get(topic)?.partitionCount;
+  if (count === undefined || partition < count) return;
+  throw new RangeError(
+    `injectFault(): topic "${topic}" has no partition ${partition}. Its last partition is ${count - 1}.`,
+  );
 }

@@ -6,7 +6,7 @@ import { errorName } from "../../../wire/index.ts";
 import type { ClusterContext } from "../context.ts";
 
 /** The number of most recent requests that are kept. */
-export const REQUESTS_KEPT = 20_000;
+const REQUESTS_KEPT = 20_000;
 /** The number of distinct log lines that are remembered, so that they are not repeated. */
 const LINES_REMEMBERED = 10_000;
 
