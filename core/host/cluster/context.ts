@@ -4,8 +4,7 @@ import type { Check } from "./conditions.ts";
 import type { Gateway } from "./gateway.ts";
 import type { Pacer } from "./pacer.ts";
 
-/** The client id of the cluster's own requests, such as those of `seed` and `records`. */
-export const OWN_CLIENT_ID = "chronik-test-cluster";
+export { OWN_CLIENT_ID } from "../../sim/index.ts";
 
 /** The default wait timeout, which is longer than any election. */
 export const WAIT_MS = 10_000;

@@ -1,6 +1,6 @@
 import { isSupported } from "../../broker/apis/unsupported.ts";
 import { API_VERSIONS, apiName } from "../../wire/index.ts";
-import type { ApiName, ErrorCodeName } from "../../wire/index.ts";
+import type { ApiName, ClientRequest, ErrorCodeName } from "../../wire/index.ts";
 import { OWN_CLIENT_ID } from "./exchange.ts";
 import type { Target } from "./targets.ts";
 
@@ -85,6 +85,9 @@ export interface RequestFaultHit {
   readonly client: number;
   readonly clientId: string;
   readonly api: string;
+  readonly apiVersion: number;
+  readonly frame: Uint8Array;
+  readonly request: ClientRequest;
   /** The request's targets that match the fault. */
   readonly targets: readonly Target[];
 }

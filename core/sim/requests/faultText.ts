@@ -23,7 +23,8 @@ export function describeFault(spec: FaultSpec): string {
 }
 
 /** A sentence such as "Fault 1 dropped the response to a Produce request for orders-0 from client c2." */
-export function describeHit({ fault, spec, api, clientId, targets }: RequestFaultHit): string {
+export function describeHit(hit: Pick<RequestFaultHit, "fault" | "spec" | "api" | "clientId" | "targets">): string {
+  const { fault, spec, api, clientId, targets } = hit;
   const names = targets.map(targetText).filter(Boolean);
   const more = names.length > 1 ? ` and ${names.length - 1} more` : "";
   const target = names.length === 0 ? "" : ` for ${names[0]}${more}`;

@@ -108,19 +108,19 @@ export class RequestFaults {
         due = { fault, failure: null };
       }
     }
-    return due === null ? null : this.#hit(due.fault, due.failure, exchange);
+    return due === null ? null : this.#hit(due.fault, due.failure, exchange, request);
   }
 
-  #hit(fault: Fault, failure: Failure | null, exchange: Exchange): Hit {
+  #hit(fault: Fault, failure: Failure | null, exchange: Exchange, request: ClientRequest): Hit {
     const { id, spec } = fault;
-    const { client, clientId, api, node, request } = exchange;
+    const { client, clientId, api, apiVersion, frame, node } = exchange;
     const hit = ++fault.hits;
     if (hit >= hitsMax(spec)) this.#deactivate(fault);
     else if (hit === 1 && !affectsBroker(spec)) {
       this.#after(fault, client, spec.durationMs, () => this.#deactivate(fault));
     }
     const targets = exchange.targets.filter((target) => matchesTarget(spec, target));
-    const details = { fault: id, spec, hit, client, clientId, api, targets };
+    const details = { fault: id, spec, hit, client, clientId, api, apiVersion, frame, request, targets };
     this.#host.hit(node, { kind: "requestFaultHit", ...details });
     const spread = (): void => this.#host.disturbed(spec);
     spread();
@@ -130,7 +130,7 @@ export class RequestFaults {
     if (spec.effect === "isolateBroker") this.#isolate(fault, exchange);
     else if (spec.effect === "rebalance") this.#rebalance(fault, targets);
     else if (spec.effect === "killBroker") {
-      if (request?.api === "produce" && request.acks === 1) {
+      if (request.api === "produce" && request.acks === 1) {
         return { ...result, responded: this.#killAfterResponse(fault, exchange) };
       }
       this.#kill(fault, exchange);

@@ -88,12 +88,11 @@ export class RequestLog {
   }
 
   /** An injected error is logged as a rejection instead. */
-  #logHit({ client, clientId, api, targets }: Exchange, fault: number): void {
-    const { spec, hits: hit } = this.#context.world.requestFaults[fault - 1]!;
+  #logHit({ clientId, api, targets }: Exchange, fault: number): void {
+    const { spec } = this.#context.world.requestFaults[fault - 1]!;
     if (spec.effect === "error") return;
     const matched = targets.filter((target) => matchesTarget(spec, target));
-    const details = { fault, spec, hit, client, clientId, api, targets: matched };
-    this.#logOnce(describeHit({ kind: "requestFaultHit", ...details }));
+    this.#logOnce(describeHit({ fault, spec, clientId, api, targets: matched }));
   }
 
   #logOnce(text: string): void {
