@@ -57,6 +57,8 @@ export type {
   Snapshot,
   SnapshotMetadata,
 } from "./message.ts";
+export { decodeMessage, encodeMessage } from "./messageCodec.ts";
+export type { MessageDecodeError } from "./messageCodec.ts";
 export type { ProgressState } from "./progress.ts";
 export { JointConfig, MajorityConfig } from "./membership/quorum.ts";
 export type { AckedIndex, GroupCommit, GroupOf, VoteOf, VoteResult } from "./membership/quorum.ts";

@@ -61,12 +61,13 @@ import { step, tick } from "./step.ts";
 import type { ReadProgress } from "./readOnly.ts";
 import type { StepResult } from "./stepResult.ts";
 import type { StorageError } from "./log/storage.ts";
-import { malformedField } from "./wellFormed.ts";
+import { messageProblem } from "./wellFormed.ts";
 
 export class RawNode {
   readonly #raft: Raft;
   readonly #cycle: ReadyCycle;
   readonly #hasThreads: boolean;
+  #malformedReason: string | null = null;
 
   /**
    * Starts or restarts a node from `config.storage`. To bootstrap a group, give every member an
@@ -114,6 +115,10 @@ export class RawNode {
   /** True between `ready` and `advance`. */
   get isReadyOpen(): boolean {
     return this.#cycle.isOpen;
+  }
+  /** Why `step` last returned "stepMalformed": the field, its value and what it must be. Null until then. */
+  get malformedReason(): string | null {
+    return this.#malformedReason;
   }
   /** The messages to other nodes that the next Ready will contain. For inspection only: do not send them. */
   get queuedMessages(): readonly Message[] {
@@ -305,13 +310,17 @@ export class RawNode {
 
   /**
    * Handles a message from a peer or, in "async" mode, from the host's append or apply thread. The message is
-   * kept by reference and must not be modified.
+   * kept by reference and must not be modified. If the result is "stepMalformed", see `malformedReason`.
    *
    * @throws InvariantError if the message reveals an invariant violation, for example when the leader commits
    * an entry that this node acknowledged and then lost.
    */
   step(m: Message): StepResult {
-    if (malformedField(m) !== null) return "stepMalformed";
+    const problem = messageProblem(m);
+    if (problem !== null) {
+      this.#malformedReason = problem;
+      return "stepMalformed";
+    }
     // Local thread IDs are valid only in this host's own messages, never in a peer's.
     const isFromThread = this.#hasThreads && isLocalThread(m.from);
     switch (m.type) {

@@ -8,7 +8,7 @@ import { splitChance } from "../../../sim/chance.ts";
 import { mutated, pick } from "../../../wire/testing/mutation.ts";
 import { REQUEST_SAMPLES, RESPONSE_SAMPLES } from "../../../wire/testing/samples.ts";
 import { PEER_HEAD_BYTES, sealPeerFrame } from "./peerFrame.ts";
-import { decodePeerMessage, encodePeerMessage } from "./peerMessage.ts";
+import { decodePeerMessage, encodePeerMessage, PEER_FORMAT } from "./peerMessage.ts";
 
 const frameOf = (message: PeerMessage): Uint8Array => joinBytes(encodePeerMessage(message));
 
@@ -65,6 +65,10 @@ test("round-trips every kind of message that brokers send", () => {
     const decoded = decodePeerMessage(frameOf(message));
     expect(decoded).toMatchObject({ ok: true, message });
   }
+});
+
+test("the format hash changes only deliberately, because brokers with different hashes cannot connect", () => {
+  expect(PEER_FORMAT).toMatchInlineSnapshot(`"580ea3ef"`);
 });
 
 test("a forwarded request keeps the topic ids added by the forwarding broker", () => {

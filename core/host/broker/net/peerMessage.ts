@@ -1,9 +1,8 @@
 import { crc32 } from "node:zlib";
 import { assert } from "../../../base/assert.ts";
 import type { PeerMessage } from "../../../broker/index.ts";
-import { MESSAGE_TYPES } from "../../../raft/message.ts";
 import type { Message as RaftMessage } from "../../../raft/message.ts";
-import { malformedField } from "../../../raft/wellFormed.ts";
+import { messageProblem } from "../../../raft/wellFormed.ts";
 import { StructCodec } from "../../../wire/codec.ts";
 import { FrameReader } from "../../../wire/frameReader.ts";
 import type { Request, Response } from "../../../wire/index.ts";
@@ -32,7 +31,7 @@ const HEADS: { readonly [Each in Kind]: Table } = {
 
 /** A message starts with its index in this list. */
 const FORMS: readonly Form[] = [
-  { kind: "raft", api: "", head: HEADS.raft, body: RAFT_MESSAGE.fields },
+  { kind: "raft", api: "", head: HEADS.raft, body: RAFT_MESSAGE },
   ...Object.entries(PEER_APIS).flatMap(([api, { request, response }]): Form[] => [
     { kind: "request", api, head: HEADS.request, body: request },
     { kind: "response", api, head: HEADS.response, body: response },
@@ -50,7 +49,6 @@ const CODECS = FORMS.map(({ kind, api, head, body }) => ({
 const NUMBERS = new Map(FORMS.map(({ kind, api }, number) => [`${kind} ${api}`, number]));
 /** The initial buffer size, which fits most messages. */
 const SHORT_BYTES = 512;
-const RAFT_TYPES: ReadonlySet<string> = new Set(MESSAGE_TYPES);
 
 /** Returns the frame in several parts, to avoid copying records. */
 export function encodePeerMessage(message: PeerMessage): readonly Uint8Array[] {
@@ -101,7 +99,7 @@ export function decodePeerMessage(frame: Uint8Array): PeerMessageDecoded {
   if (kind === "raft") {
     // `responses` is used only within a node.
     body["responses"] = [];
-    const problem = raftProblem(body as unknown as RaftMessage);
+    const problem = messageProblem(body as unknown as RaftMessage);
     if (problem !== null) return refused(`Malformed Raft message field: ${problem}.`);
   }
   if (message["stamp"] === null) delete message["stamp"];
@@ -126,6 +124,3 @@ const hasOptionalFields = ({ api }: Values): boolean => api === "brokerHeartbeat
 
 const withoutNulls = (values: Values): Values =>
   Object.fromEntries(Object.entries(values).filter(([, value]) => value !== null));
-
-const raftProblem = (message: RaftMessage): string | null =>
-  RAFT_TYPES.has(message.type) ? malformedField(message) : "type";

@@ -1,5 +1,5 @@
 import type { DiskStamp } from "../../../broker/index.ts";
-import type { Entry, Message as RaftMessage, Snapshot } from "../../../raft/message.ts";
+import { ENTRY_FIELDS, MESSAGE_FIELDS } from "../../../raft/messageCodec.ts";
 import { alterPartitionReassignments } from "../../../wire/apis/alterPartitionReassignments.ts";
 import { createPartitions } from "../../../wire/apis/createPartitions.ts";
 import { deleteTopics } from "../../../wire/apis/deleteTopics.ts";
@@ -7,8 +7,8 @@ import { createTopics } from "../../../wire/apis/createTopics.ts";
 import { fetch } from "../../../wire/apis/fetch.ts";
 import { produce } from "../../../wire/apis/produce.ts";
 import type { BrokerHeartbeatRequest, JoinRequest, JoinResponse } from "../../../wire/index.ts";
-import { bool, bytes, int16, int32, int64, list, message, nullable } from "../../../wire/schema.ts";
-import { string, struct, tagged, uuid } from "../../../wire/schema.ts";
+import { bool, int16, int32, int64, list, message } from "../../../wire/schema.ts";
+import { string, struct, uuid } from "../../../wire/schema.ts";
 import type { Field, Layout, Message, Table, Type } from "../../../wire/schema.ts";
 
 /** An inter-broker API: a client API, or one of the three APIs that only brokers use. */
@@ -68,47 +68,22 @@ export const DISK_STAMP: Field<DiskStamp> = struct({
   marks: list(struct({ node: int32, generation: int32, sequence: int64 })),
 });
 
-/** The member ids of a partition's Raft group include the generation of a disk (`memberId`), so they need 64 bits. */
-const nodes = list(int64);
-const entry: Field<Omit<Entry, "context">> = struct({
-  term: int64,
-  index: int64,
-  type: string,
-  data: bytes,
-});
-const snapshot: Field<Snapshot> = struct({
-  metadata: struct({
-    confState: struct({
-      voters: nodes,
-      learners: nodes,
-      votersOutgoing: nodes,
-      learnersNext: nodes,
-      autoLeave: bool,
-    }),
-    index: int64,
-    term: int64,
-  }),
-  data: bytes,
-});
+const { context: _context, ...entryFields } = ENTRY_FIELDS;
+const {
+  priority: _priority,
+  commitTerm: _commitTerm,
+  requestSnapshot: _requestSnapshot,
+  ...messageFields
+} = MESSAGE_FIELDS;
 
-/** The fields are in the order of `message()`. Fields for Raft options that brokers do not use are omitted. */
-export const RAFT_MESSAGE: Message<
-  Omit<RaftMessage, "responses" | "priority" | "commitTerm" | "requestSnapshot">
-> = message({
-  type: string,
+/** Brokers omit the fields of Raft options that they do not use, and their node ids have 32 bits. */
+export const RAFT_MESSAGE: Table = {
+  ...messageFields,
   to: int32,
   from: int32,
-  term: int64,
-  logTerm: int64,
-  index: int64,
-  entries: list(entry),
-  commit: int64,
+  entries: list(struct(entryFields)),
   vote: int32,
-  snapshot: tagged(0, snapshot),
-  reject: bool,
-  rejectHint: int64,
-  context: nullable(bytes),
-});
+};
 
 interface ApiTables {
   readonly request: { readonly fields: Table };
