@@ -8,6 +8,7 @@ import viteConfig from "./vite.config.ts";
 const SLOW_TESTS = [
   // These pack the project or start processes.
   "scripts/{installs,package,readme,replay}.test.ts",
+  "core/examples/keyValueStore.test.ts",
   "scripts/build/workshop/{editedFile,solutions}.test.ts",
   "scripts/bench/mutants/mutants.test.ts",
   "scripts/{bench/bench,stress/explore,stress/fuzz,stress/fuzz/socketFuzz}.test.ts",

@@ -38,7 +38,8 @@ export class DataDirectory {
   /** Creates the directory if it is missing. Throws if it is in use or belongs to another broker or cluster. */
   static async open(path: string, claim: Claim): Promise<DataDirectory> {
     await createDirectory(path);
-    const unlock = await lockDirectory(path);
+    const advice = "Stop that broker, or choose another directory with --data.";
+    const unlock = await lockDirectory(path, advice);
     try {
       const stored = await readIdentity(path);
       const folder = new DataDirectory(path, await identityOf(path, stored, claim), stored, unlock);

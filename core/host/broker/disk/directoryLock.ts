@@ -28,14 +28,14 @@ interface Holder {
  * Locks a data directory and returns the function that unlocks it. Node.js has no file locks, so the lock is
  * a socket name that the operating system releases when the process dies. If the holder's socket is not
  * visible (another container or machine, or macOS), the holder proves that it is alive by touching the lock
- * file.
+ * file. `advice` ends the error if the directory is in use.
  */
-export async function lockDirectory(folder: string): Promise<() => Promise<void>> {
+export async function lockDirectory(folder: string, advice: string): Promise<() => Promise<void>> {
   const path = join(folder, LOCK_FILE);
   const namespace = await readlink("/proc/self/ns/net").catch(() => "");
   const own: Holder = { pid: process.pid, host: hostname(), namespace };
   const name = await socketNameOf(folder);
-  const server = name === null ? null : await listen(name, folder);
+  const server = name === null ? null : await listen(name, folder, advice);
   // Keep the directory open; otherwise, after it is deleted, a new one could reuse its inode and thus its
   // socket name.
   let pinned: FileHandle | null = null;
@@ -44,7 +44,7 @@ export async function lockDirectory(folder: string): Promise<() => Promise<void>
     const holder = await holderOf(folder);
     const isLocal = holder?.host === own.host && holder.namespace === namespace;
     const isGone = holder === null || (isLocal && (server !== null || !isRunning(holder.pid)));
-    if (!isGone && (await isTouched(path))) throw inUse(folder, holder);
+    if (!isGone && (await isTouched(path))) throw inUse(folder, holder, advice);
     await writeFile(path, `${JSON.stringify(own)}\n`).catch(unlessFull);
   } catch (error) {
     server?.close();
@@ -69,14 +69,14 @@ async function socketNameOf(folder: string): Promise<string | null> {
   return process.platform === "win32" ? `\\\\.\\pipe\\${name}` : null;
 }
 
-async function listen(name: string, folder: string): Promise<Server> {
+async function listen(name: string, folder: string, advice: string): Promise<Server> {
   const server = createServer((socket) => socket.destroy()).unref();
   try {
     await once(server.listen(name), "listening");
     return server;
   } catch (error) {
     const isTaken = (error as NodeJS.ErrnoException).code === "EADDRINUSE";
-    throw isTaken ? inUse(folder, await holderOf(folder)) : error;
+    throw isTaken ? inUse(folder, await holderOf(folder), advice) : error;
   }
 }
 
@@ -106,9 +106,7 @@ async function isTouched(path: string): Promise<boolean> {
   return after !== undefined && after !== before;
 }
 
-function inUse(folder: string, holder: Holder | null): DataDirectoryError {
+function inUse(folder: string, holder: Holder | null, advice: string): DataDirectoryError {
   const user = holder === null ? "another process" : `process ${holder.pid} on ${holder.host}`;
-  return new DataDirectoryError(
-    `The data directory ${folder} is in use by ${user}. Stop that broker, or choose another directory with --data.`,
-  );
+  return new DataDirectoryError(`The data directory ${folder} is in use by ${user}. ${advice}`);
 }

@@ -8,7 +8,7 @@ import type { Problem } from "../../../metadata/jsonFields.ts";
 import { DataDirectoryError } from "./dataDirectoryError.ts";
 import { syncDirectory } from "./directorySync.ts";
 
-const IDENTITY_FILE = "identity.json";
+export const IDENTITY_FILE = "identity.json";
 const VERSION = 1;
 
 /** The identity shared by all brokers of a cluster. */

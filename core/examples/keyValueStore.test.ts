@@ -1,0 +1,134 @@
+/** Runs the example as three processes, and kills them with SIGKILL. */
+import { spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { connect, createServer } from "node:net";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { afterAll, expect, test, vi } from "vitest";
+
+const EXAMPLE = fileURLToPath(new URL("keyValueStore.ts", import.meta.url));
+const HOST = "127.0.0.1";
+const IDS = [1, 2, 3];
+const WAIT = { timeout: 30_000, interval: 50 };
+
+interface Status {
+  readonly lead: number;
+  readonly term: number;
+  readonly vote: number;
+  readonly applied: number;
+  readonly firstIndex: number;
+}
+
+const folder = mkdtempSync(join(tmpdir(), "chronik-example-"));
+const ports = await freePorts(2 * IDS.length);
+const running = new Map<number, ChildProcess>();
+const urlOf = (id: number, key: string): string => `http://${HOST}:${ports[id + 2]}/${key}`;
+
+afterAll(async () => {
+  await Promise.all([...running.keys()].map(kill));
+  rmSync(folder, { recursive: true });
+});
+
+test("the example has at most 150 lines and imports only entry points", () => {
+  const source = readFileSync(EXAMPLE, "utf8");
+  expect(source.trimEnd().split("\n").length).toBeLessThanOrEqual(150);
+  const imported = [...source.matchAll(/ from "(.*)";/g)].map(([, name]) => name!);
+  expect(imported.filter((name) => !/^(node:|@chronik\/core\/\w+$)/.test(name))).toEqual([]);
+});
+
+test("the store survives its leader's death, catches up by snapshot, and restarts from disk", async () => {
+  await Promise.all(IDS.map(start));
+  const first = await leader();
+  const [follower, other] = IDS.filter((id) => id !== first) as [number, number];
+  await put(first, "color", "blue");
+  expect(await get(follower, "color")).toBe("blue");
+  expect((await fetch(urlOf(other, "absent"))).status).toBe(404);
+  await once(connect(ports[first - 1]!, HOST).end("\0\0\0\u0002{}"), "close");
+
+  const before = await status(first);
+  await kill(first);
+  const second = await leader();
+  expect((await status(second)).term).toBeGreaterThan(before.term);
+  expect(await get(second, "color")).toBe("blue");
+
+  // The new leader compacts the entries that the old one lacks, so only a snapshot can bring it up to date.
+  const keys = Array.from({ length: 150 }, (_, at) => `key-${at}`);
+  await Promise.all(keys.map((key) => put(second, key, key.toUpperCase())));
+  await vi.waitFor(async () => {
+    expect((await status(second)).firstIndex).toBeGreaterThan(before.applied + 10);
+  }, WAIT);
+  await start(first);
+  await vi.waitFor(async () => expect((await status(first)).applied).toBeGreaterThan(150), WAIT);
+  expect(await get(first, "key-0")).toBe("KEY-0");
+
+  // A node that runs alone cannot learn its term or vote from a peer.
+  const last = await leader();
+  const { term, vote } = await status(last);
+  expect(vote).toBe(last);
+  await Promise.all(IDS.map(kill));
+  await start(last);
+  expect(await status(last)).toMatchObject({ term, vote });
+  expect((await fetch(urlOf(last, "color"))).status).toBe(503);
+
+  await Promise.all(IDS.filter((id) => id !== last).map(start));
+  await leader();
+  for (const id of IDS) {
+    expect([await get(id, "color"), await get(id, "key-149")]).toEqual(["blue", "KEY-149"]);
+  }
+});
+
+async function start(id: number): Promise<void> {
+  const args = [`${id}`, join(folder, `${id}`), ports.slice(0, 3).join(), `${ports[id + 2]}`];
+  const child = spawn(process.execPath, ["--import", "tsx", EXAMPLE, ...args], {
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+  running.set(id, child);
+  let errors = "";
+  child.stderr.on("data", (chunk) => (errors += chunk));
+  await new Promise((resolve, reject) => {
+    child.stdout.once("data", resolve);
+    child.once("close", () => reject(new Error(`Node ${id} exited: ${errors}`)));
+  });
+}
+
+async function kill(id: number): Promise<void> {
+  const child = running.get(id)!;
+  running.delete(id);
+  if (child.kill("SIGKILL")) await once(child, "exit");
+}
+
+async function status(id: number): Promise<Status> {
+  return (await (await fetch(urlOf(id, ""))).json()) as Status;
+}
+
+/** Waits until all running nodes follow one of them. */
+function leader(): Promise<number> {
+  return vi.waitFor(async () => {
+    const ids = [...running.keys()];
+    const leads = (await Promise.all(ids.map(status))).map(({ lead }) => lead);
+    expect(new Set(leads).size).toBe(1);
+    expect(ids).toContain(leads[0]);
+    return leads[0]!;
+  }, WAIT);
+}
+
+async function put(id: number, key: string, body: string): Promise<void> {
+  const response = await fetch(urlOf(id, key), { method: "PUT", body });
+  expect([response.status, await response.text()]).toEqual([200, body]);
+}
+
+async function get(id: number, key: string): Promise<string> {
+  return await (await fetch(urlOf(id, key))).text();
+}
+
+async function freePorts(count: number): Promise<number[]> {
+  const servers = Array.from({ length: count }, () => createServer().listen(0, HOST));
+  await Promise.all(servers.map((server) => once(server, "listening")));
+  const found = servers.map((server) => (server.address() as AddressInfo).port);
+  await Promise.all(servers.map((server) => once(server.close(), "close")));
+  return found;
+}

@@ -1,0 +1,217 @@
+import { NO_INDEX, NO_NODE, NO_TERM } from "../../base/ids.ts";
+import type { Index, NodeId, Term } from "../../base/ids.ts";
+import { WalStorage } from "../../broker/storage/walStorage.ts";
+import type {
+  ConfState,
+  Entry,
+  HardState,
+  Ready,
+  Snapshot,
+  SnapshotMetadata,
+  StorageError,
+} from "../../raft/index.ts";
+import { snapshotProblem } from "../../raft/wellFormed.ts";
+import { SnapshotStore, WalWriter } from "../../wal/index.ts";
+import type { DiskCompletion, DiskImage, DiskOperation, WalRecord } from "../../wal/index.ts";
+import type { FileStorage, StorageOptions } from "./fileStorage.ts";
+import { readyProblem } from "./readyProblem.ts";
+import { GROUP, recoverStorage } from "./recoverStorage.ts";
+import type { RecoveredStorage } from "./recoverStorage.ts";
+
+const SEGMENT_BYTES_MAX = 16 * 1024 * 1024;
+const TRAILING_ENTRIES = 1_000;
+const NO_HARD_STATE: HardState = { term: NO_TERM, vote: NO_NODE, commit: NO_INDEX };
+
+/** A directory, or a simulated disk. It gets one operation at a time. */
+export interface StorageDisk {
+  /** Identifies the disk in errors. */
+  readonly name: string;
+  readonly image: DiskImage;
+  execute(operation: DiskOperation): Promise<DiskCompletion>;
+  close(): Promise<void>;
+}
+
+/**
+ * Runs the broker's `WalStorage` on a disk of its own. The order of writes is the same as in a broker: first a
+ * snapshot's file, then its marker in the log, and only then are older segments released.
+ */
+export class DiskStorage implements FileStorage {
+  readonly #disk: StorageDisk;
+  readonly #wal: WalWriter;
+  readonly #snapshots: SnapshotStore;
+  readonly #log: WalStorage;
+  readonly #trailingEntries: number;
+  /** The last hard state written, whether or not it is durable. */
+  #hardState: HardState;
+  /** Settles when all writes requested so far have finished. */
+  #queue: Promise<unknown> = Promise.resolve();
+  #failure: Error | null = null;
+  #closing: Promise<void> | null = null;
+
+  static async open(disk: StorageDisk, options: StorageOptions): Promise<DiskStorage> {
+    const recovered = recoverStorage(disk.image, options);
+    if (typeof recovered === "string") {
+      throw new Error(`Cannot open the storage in ${disk.name}. ${recovered}`);
+    }
+    const storage = new DiskStorage(disk, recovered, options);
+    if (recovered.snapshots.snapshots.length === 0) await storage.#initialize();
+    else await storage.#resume(recovered.unmarked);
+    return storage;
+  }
+
+  private constructor(disk: StorageDisk, recovered: RecoveredStorage, options: StorageOptions) {
+    const { segmentBytesMax = SEGMENT_BYTES_MAX, trailingEntries = TRAILING_ENTRIES } = options;
+    let lastOperationId = 0;
+    const nextOperationId = (): number => ++lastOperationId;
+    const carryOver = (): WalRecord[] => {
+      const records: WalRecord[] = [];
+      this.#log.carryOver(records);
+      return records;
+    };
+    this.#disk = disk;
+    this.#wal = new WalWriter(recovered.walStart, { segmentBytesMax, nextOperationId, carryOver });
+    this.#snapshots = new SnapshotStore(recovered.snapshots, nextOperationId);
+    this.#log = new WalStorage(GROUP, recovered.memory, recovered.unmarked, this.#wal);
+    this.#trailingEntries = trailingEntries;
+    this.#hardState = this.#log.initialState().hardState ?? NO_HARD_STATE;
+  }
+
+  /** The first record binds the disk to its node, and the snapshot at index 0 stores the initial voters. */
+  async #initialize(): Promise<void> {
+    const empty = this.#log.snapshot();
+    this.#log.writeMarker(empty.metadata, false);
+    await this.#sync();
+    await this.#writeSnapshotFile(empty);
+  }
+
+  /** Completes a snapshot or a release that a crash interrupted. */
+  async #resume(unmarked: SnapshotMetadata | null): Promise<void> {
+    if (unmarked !== null) this.#log.writeMarker(unmarked, true);
+    await this.#releaseSegments();
+  }
+
+  initialState(): { readonly hardState: HardState | null; readonly confState: ConfState } {
+    const { hardState } = this.#log.initialState();
+    return { hardState, confState: this.#log.snapshot().metadata.confState };
+  }
+
+  entries(lo: Index, hi: Index, maxBytes: number): readonly Entry[] | StorageError {
+    return this.#log.entries(lo, hi, maxBytes);
+  }
+
+  term(i: Index): Term | StorageError {
+    return this.#log.term(i);
+  }
+
+  firstIndex(): Index {
+    return this.#log.firstIndex();
+  }
+
+  lastIndex(): Index {
+    return this.#log.lastIndex();
+  }
+
+  snapshot(): Snapshot;
+  snapshot(requestIndex: Index, to: NodeId): Snapshot | StorageError;
+  snapshot(requestIndex: Index = NO_INDEX, to: NodeId = NO_NODE): Snapshot | StorageError {
+    return this.#log.snapshot(requestIndex, to);
+  }
+
+  save(ready: Ready): Promise<void> {
+    return this.#enqueue(async () => {
+      const problem = readyProblem(ready, {
+        snapshotIndex: this.snapshot().metadata.index,
+        lastIndex: this.lastIndex(),
+        hardState: this.#hardState,
+      });
+      if (problem !== null) {
+        throw new TypeError(`save(): ${problem}. Save each Ready once, in order and unmodified.`);
+      }
+      const { snapshot, entries, hardState } = ready;
+      if (snapshot !== null) await this.#writeSnapshotFile(snapshot);
+      this.#log.write(ready);
+      this.#hardState = hardState ?? this.#hardState;
+      await this.#flush();
+      this.#log.stored(entries, snapshot);
+      if (snapshot !== null) await this.#releaseSegments();
+    });
+  }
+
+  saveSnapshot(index: Index, data: Uint8Array, confState: ConfState): Promise<void> {
+    return this.#enqueue(async () => {
+      const problem = snapshotProblem({ metadata: { index, term: NO_TERM, confState }, data });
+      if (problem !== null)
+        throw new TypeError(`saveSnapshot(index, data, confState): ${problem}.`);
+      if (index <= this.snapshot().metadata.index) return;
+      const { commit } = this.#hardState;
+      const term = this.term(index);
+      if (index > commit || typeof term === "string") {
+        throw new RangeError(
+          `saveSnapshot(): index ${index} is beyond the commit index, ${commit}. Pass the last applied index.`,
+        );
+      }
+      const snapshot = { metadata: { index, term, confState }, data };
+      await this.#writeSnapshotFile(snapshot);
+      this.#log.writeMarker(snapshot.metadata, false);
+      this.#log.keepSnapshot(snapshot, this.#trailingEntries);
+      await this.#releaseSegments();
+    });
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#queue
+      .then(() => (this.#failure === null ? this.#sync() : undefined))
+      .finally(() => this.#disk.close());
+    return this.#closing;
+  }
+
+  #enqueue(write: () => Promise<void>): Promise<void> {
+    if (this.#closing !== null) {
+      return Promise.reject(new Error(`The storage in ${this.#disk.name} is closed.`));
+    }
+    const written = this.#queue.then(() => {
+      if (this.#failure !== null) throw this.#failure;
+      return write();
+    });
+    this.#queue = written.catch(() => {});
+    return written;
+  }
+
+  async #writeSnapshotFile({ metadata, data }: Snapshot): Promise<void> {
+    const { index, term, confState: members } = metadata;
+    this.#snapshots.save({ group: GROUP, index, term, members, data });
+    await this.#flush();
+  }
+
+  /** The latest snapshot's marker must be durable before the entries that it replaces are deleted. */
+  async #releaseSegments(): Promise<void> {
+    await this.#sync();
+    this.#wal.releaseBefore(this.#log.neededSequence);
+    await this.#flush();
+  }
+
+  #sync(): Promise<void> {
+    this.#wal.requestSync();
+    return this.#flush();
+  }
+
+  /** Executes all pending disk operations. */
+  async #flush(): Promise<void> {
+    for (const writer of [this.#wal, this.#snapshots]) {
+      for (let next = writer.nextOperation(); next !== null; next = writer.nextOperation()) {
+        writer.complete(await this.#execute(next));
+      }
+    }
+    this.#log.writeCompleted();
+  }
+
+  async #execute(operation: DiskOperation): Promise<DiskCompletion> {
+    const completion = await this.#disk.execute(operation);
+    if (completion.error === null) return completion;
+    this.#failure = new Error(
+      `Cannot write to the storage in ${this.#disk.name}: ${completion.error.message}. ` +
+        "Fix the cause, then close the storage and open it again.",
+    );
+    throw this.#failure;
+  }
+}

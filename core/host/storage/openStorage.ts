@@ -1,0 +1,85 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { isCount } from "../../raft/wellFormed.ts";
+import { lockDirectory } from "../broker/disk/directoryLock.ts";
+import { createDirectory } from "../broker/disk/directorySync.ts";
+import { FileDisk } from "../broker/disk/fileDisk.ts";
+import { IDENTITY_FILE } from "../broker/disk/identity.ts";
+import { checkFields, checkValue } from "../cluster/arguments.ts";
+import type { Rule } from "../cluster/arguments.ts";
+import { DiskStorage } from "./diskStorage.ts";
+import type { StorageDisk } from "./diskStorage.ts";
+import type { FileStorage, StorageOptions } from "./fileStorage.ts";
+
+/**
+ * Opens a node's storage, creating the directory if necessary. Restore the state machine from `snapshot()`;
+ * a `RawNode` on this storage then returns the later committed entries again.
+ *
+ * Rejects if the directory is in use, belongs to another node, or is corrupt.
+ */
+export async function openStorage(
+  directory: string,
+  options: StorageOptions,
+): Promise<FileStorage> {
+  checkValue("openStorage()", "the directory", directory, PATH);
+  checkFields("openStorage()", options, {
+    required: { id: NODE_ID, initialVoters: NODE_IDS },
+    optional: { segmentBytesMax: integerFrom(1), trailingEntries: integerFrom(0) },
+  });
+  if (existsSync(join(directory, IDENTITY_FILE))) {
+    throw new Error(`${directory} is a broker's data directory. Choose another directory.`);
+  }
+  const disk = await openDisk(directory);
+  try {
+    return await DiskStorage.open(disk, options);
+  } catch (error) {
+    await disk.close();
+    throw error;
+  }
+}
+
+async function openDisk(directory: string): Promise<StorageDisk> {
+  await createDirectory(directory);
+  const unlock = await lockDirectory(directory, "Close that storage, or choose another directory.");
+  try {
+    const { disk, image } = await FileDisk.open(directory);
+    return {
+      name: directory,
+      image,
+      execute: (operation) =>
+        new Promise((resolve) => {
+          disk.onCompletion = resolve;
+          disk.submit(operation);
+        }),
+      close: () => disk.close().finally(unlock),
+    };
+  } catch (error) {
+    await unlock();
+    throw error;
+  }
+}
+
+const PATH: Rule = {
+  noun: "a path",
+  accepts: (value) => typeof value === "string" && value !== "",
+};
+
+/** A segment header has 32 bits for its node. */
+const isNodeId = (value: unknown): boolean =>
+  typeof value === "number" && value >>> 0 === value && value > 0;
+
+const NODE_ID: Rule = { noun: "an integer from 1 to 2^32 - 1", accepts: isNodeId };
+
+const NODE_IDS: Rule = {
+  noun: "a non-empty array of distinct node IDs",
+  accepts: (ids) =>
+    Array.isArray(ids) &&
+    ids.length > 0 &&
+    new Set(ids).size === ids.length &&
+    [...ids].every(isNodeId),
+};
+
+const integerFrom = (min: number): Rule => ({
+  noun: `an integer, ${min} or more`,
+  accepts: (value) => typeof value === "number" && isCount(value) && value >= min,
+});
