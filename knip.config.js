@@ -12,13 +12,7 @@ export default {
         "scripts/{,stress/}*.ts",
         "scripts/stress/explore/worker.ts",
       ],
-      project: [
-        "src/**/*.{ts,tsx}",
-        "ui/**/*.{ts,tsx}",
-        "e2e/**/*.ts",
-        "!e2e/dist/**",
-        "scripts/**/*.{mjs,ts}",
-      ],
+      project: ["src/**/*.{ts,tsx}", "ui/**/*.{ts,tsx}", "e2e/**/*.ts", "scripts/**/*.{mjs,ts}"],
       // The root package ships the built core, so it repeats the core's dependencies.
       ignoreDependencies: [
         "commander",
@@ -34,12 +28,13 @@ export default {
     core: {
       entry: [
         ...entryPoints.map(({ source }) => source),
+        "examples/keyValueStore.ts",
         "host/clusterWorker.ts",
         "host/workshop/gradingProcess.ts",
       ],
       project: ["**/*.ts", "!dist/**"],
-      // A peer dependency of the vitest entry point.
-      ignoreDependencies: ["vitest"],
+      // Peer dependencies of the vitest and playwright entry points.
+      ignoreDependencies: ["@playwright/test", "vitest"],
     },
   },
   ignoreExportsUsedInFile: { interface: true, type: true },

@@ -14,6 +14,7 @@ import { ensureChromium, root, tool } from "./install.mjs";
 import { cloneCheckout, everythingOf, freePort, RESOLUTIONS, UserFolder } from "./userFolder.ts";
 
 const INSTALL_TIMEOUT_MS = 900_000;
+const NAME = "@chronik/core";
 
 /** A browser app that simulates a cluster in a worker, and shows the number of leaders in its title. */
 const PAGE = {
@@ -22,8 +23,8 @@ const PAGE = {
 worker.onmessage = ({ data }) => (document.title = \`\${data} leads\`);
 export {};
 `,
-  "worker.ts": `import { threeBrokers } from "PACKAGE/sim";
-import { createWorld } from "PACKAGE/sim/clients";
+  "worker.ts": `import { threeBrokers } from "@chronik/core/sim";
+import { createWorld } from "@chronik/core/sim/clients";
 
 const world = createWorld(threeBrokers(42));
 world.runUntil(5_000_000);
@@ -84,36 +85,40 @@ describe("installation", () => {
     ]);
     expect(Object.fromEntries(paths)).toEqual({
       ...Object.fromEntries(built),
-      "./playwright": "./e2e/dist/cluster.js",
+      "./playwright": "./core/dist/playwright/cluster.js",
     });
   });
 
-  describe.each([
-    ["the tarball of the core", "@chronik/core", "chronik-core-"],
-    ["the tarball of the project", "chronik-playground", "chronik-playground-"],
-    ["git, under the name of the core", "@chronik/core", null],
-  ])("from %s", (_, name, tarball) => {
+  const tarballOf = (prefix: string): string =>
+    join(
+      source.path,
+      tarballs.find((each) => each.startsWith(prefix))!,
+    );
+
+  describe.each<[string, (user: UserFolder) => void | Promise<void>]>([
+    ["the tarball of the core", (user) => user.install(tarballOf("chronik-core-"))],
+    [
+      "the tarball of the project",
+      (user) => user.install(`${NAME}@file:${tarballOf("chronik-playground-")}`),
+    ],
+    ["git", installFromGit],
+  ])("from %s", (_, install) => {
     let user: UserFolder;
 
     beforeAll(async () => {
       user = new UserFolder();
-      if (tarball === null) await installFromGit(user);
-      else
-        user.install(
-          join(
-            source.path,
-            tarballs.find((each) => each.startsWith(tarball))!,
-          ),
-        );
-      user.write("everything.ts", everythingOf(name));
-      for (const [file, text] of Object.entries(PAGE)) {
-        user.write(file, text.replaceAll("PACKAGE", name));
-      }
+      await install(user);
+      user.write("everything.ts", everythingOf(NAME));
+      for (const [file, text] of Object.entries(PAGE)) user.write(file, text);
     }, INSTALL_TIMEOUT_MS);
 
     afterAll(() => user.remove(), INSTALL_TIMEOUT_MS);
 
-    test("every entry point can be imported and required", () => user.importAll(name));
+    test("every entry point can be imported and required", () => user.importAll(NAME));
+
+    test("the Playwright fixture can be imported", () => importFixture(user, NAME));
+
+    test("the links in the documentation work", () => expect(user.brokenLinks(NAME)).toEqual([]));
 
     test.each(RESOLUTIONS)(
       "the types compile with module %s and resolution %s",
@@ -147,14 +152,17 @@ describe("installation", () => {
     });
   });
 
+  test("the tarball of the project also works under its own name", () => {
+    const user = new UserFolder();
+    user.install(tarballOf("chronik-playground-"));
+    user.importAll("chronik-playground");
+    importFixture(user, "chronik-playground");
+    user.remove();
+  });
+
   test("the example in e2e/README.md passes against the packaged page", async () => {
     const user = new UserFolder();
-    user.install(
-      ...tarballs
-        .filter((each) => each.startsWith("chronik-playground-"))
-        .map((each) => join(source.path, each)),
-      join(root, "node_modules/@playwright/test"),
-    );
+    user.install(tarballOf("chronik-core-"));
     const readme = readFileSync(join(root, "e2e/README.md"), "utf8");
     const [example = "", config = ""] = [...readme.matchAll(/^```ts\n([^]*?)^```/gm)].map(
       ([, code = ""]) => code,
@@ -171,7 +179,6 @@ describe("installation", () => {
     user.remove();
   });
 
-  /** Uses the core's name as an alias, so that programs can switch between the two packages. */
   async function installFromGit(user: UserFolder): Promise<void> {
     const address = `@chronik/core@git+file://${source.path}`;
     const flags = ["--prefer-offline", "--no-audit", "--no-fund"];
@@ -182,6 +189,11 @@ describe("installation", () => {
     expect(requests, "requests to the registry").toEqual([]);
   }
 });
+
+function importFixture(user: UserFolder, name: string): void {
+  const program = `console.log(typeof (await import("${name}/playwright")).test.extend)`;
+  expect(user.run(process.execPath, ["--input-type=module", "--eval", program])).toBe("function\n");
+}
 
 const addressOf = (server: Server): string =>
   `http://localhost:${(server.address() as AddressInfo).port}/`;

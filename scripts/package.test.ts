@@ -1,12 +1,15 @@
+import { spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { pathToFileURL } from "node:url";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { root, tool } from "./install.mjs";
-import { everythingOf, RESOLUTIONS, UserFolder } from "./userFolder.ts";
+import { everythingOf, freePort, RESOLUTIONS, UserFolder } from "./userFolder.ts";
 
 /** Tests `@chronik/core` as users install it: from its tarball, into an empty project. */
 
 const PACK_TIMEOUT_MS = 300_000;
+const EXAMPLE = join("examples", "keyValueStore.ts");
 
 interface Manifest {
   readonly exports: Readonly<Record<string, { readonly types: string; readonly default: string }>>;
@@ -46,7 +49,28 @@ test("the package contains every entry point and no tests", () => {
   }
   const files = readdirSync(installed, { recursive: true, encoding: "utf8" });
   expect(files.filter((file) => /\.(test|contract)\.|testing|golden/.test(file))).toEqual([]);
-  expect(files.filter((file) => /(?<!\.d)\.ts$/.test(file))).toEqual([]);
+  expect(files.filter((file) => /(?<!\.d)\.ts$/.test(file))).toEqual([EXAMPLE]);
+});
+
+test("the links in the package's documentation work", () => {
+  expect(user.brokenLinks("@chronik/core")).toEqual([]);
+});
+
+test("a copy of the key-value store runs against the installed package", async () => {
+  user.write(
+    "store.mts",
+    readFileSync(join(user.path, "node_modules/@chronik/core", EXAMPLE), "utf8"),
+  );
+  const [raftPort, httpPort] = [await freePort(), await freePort()];
+  const tsx = pathToFileURL(join(root, "node_modules/tsx/dist/loader.mjs")).href;
+  const args = ["--import", tsx, "store.mts", "1", "data", `${raftPort}`, `${httpPort}`];
+  const store = spawn(process.execPath, args, {
+    cwd: user.path,
+    stdio: ["ignore", "ignore", "inherit"],
+  });
+  onTestFinished(() => void store.kill());
+  const put = () => fetch(`http://127.0.0.1:${httpPort}/color`, { method: "PUT", body: "blue" });
+  await expect.poll(async () => (await put()).text(), { timeout: 30_000 }).toBe("blue");
 });
 
 test("each entry point can be imported and required", () => user.importAll("@chronik/core"));

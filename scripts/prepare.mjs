@@ -9,7 +9,7 @@ const isPacked = process.env.npm_package_resolved !== undefined;
 if (isPacked) {
   // The build may run `npm install`, which must not trigger another build.
   delete process.env.npm_package_resolved;
-  await import("./build/buildPackage.mjs");
+  await import("./build/buildCore.mjs");
 } else if (existsSync(tool("tsc"))) {
   // The check skips installs without development dependencies.
   notePackages();

@@ -1,9 +1,11 @@
 /** Checks the project rules that the linter cannot express, and prints all violations. */
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { entryPoints } from "./build/entryPoints.mjs";
+import { dirname, join, posix } from "node:path";
+import { isPackaged } from "./build/copyGuides.mjs";
+import { entryPoints, FIXTURE_ENTRY_POINT } from "./build/entryPoints.mjs";
 import { root, say } from "./install.mjs";
+import { relativeLinks } from "./markdownLinks.mjs";
 
 const FILE_LINES_MAX = 700;
 const FOLDER_FILES_MAX = 30;
@@ -77,9 +79,22 @@ const rules = [
         ([, name]) => name,
       );
       // The Workshop's engine is not published: it works only in a bundle that bundleEngine builds.
-      const known = [...entryPoints.map(({ name }) => name), "@chronik/core/workshop/engine"];
+      const known = [
+        ...entryPoints.map(({ name }) => name),
+        FIXTURE_ENTRY_POINT,
+        "@chronik/core/workshop/engine",
+      ];
       return named.find((name) => !known.includes(name)) ?? null;
     },
+  },
+  {
+    // Anyone can register these names, and npm would then run their code.
+    name: "commands install a tarball or use npx --no-install, because our names are not on npm",
+    applies: (path) => /\.(ts|tsx|mjs|md|html)$/.test(path),
+    violation: (text) =>
+      /\b(npx( -y| --yes)?|npm (i|install)( -\S+)*) (@chronik\/core|chronik(-playground)?)(?![\w@/-])/.exec(
+        text,
+      )?.[0] ?? null,
   },
   {
     name: "no machine paths or registry URLs",
@@ -92,6 +107,12 @@ const rules = [
     applies: (path) => path.endsWith(".md"),
     violation: (text, path) =>
       relativeLinks(text).find((link) => !existsSync(join(root, dirname(path), link))) ?? null,
+  },
+  {
+    name: "READMEs in core link only to files in the package",
+    applies: (path) => /^core\/.*README\.md$/.test(path),
+    violation: (text, path) =>
+      relativeLinks(text).find((link) => !isPackaged(posix.join(dirname(path), link))) ?? null,
   },
 ];
 
@@ -116,14 +137,6 @@ for (const path of files) {
 }
 say(`${violations} violations in ${files.length} files`);
 process.exit(violations === 0 ? 0 : 1);
-
-/** Relative links without their anchors. Code blocks are ignored. */
-function relativeLinks(markdown) {
-  const prose = markdown.replace(/^```[^]*?^```$/gm, "").replace(/`[^`\n]*`/g, "");
-  return [...prose.matchAll(/\]\(([^)\s#]+)/g)]
-    .map(([, link]) => link)
-    .filter((link) => !/^[a-z]+:/.test(link));
-}
 
 function sourceFilesByFolder() {
   const counts = new Map();

@@ -1,12 +1,14 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
+import { realpathSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
-import { join, relative } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { expect } from "vitest";
 import { entryPoints } from "./build/entryPoints.mjs";
 import { root, tool } from "./install.mjs";
+import { relativeLinks } from "./markdownLinks.mjs";
 
 /** The runtime and peer dependencies of the core. */
 const { dependencies, peerDependencies } = JSON.parse(
@@ -64,6 +66,19 @@ export class UserFolder {
         if (Object.keys(require(name)).join() !== names.join()) throw new Error(name);
       }`,
     ]);
+  }
+
+  /** The relative links in the installed package's Markdown files that do not lead to a file in the package. */
+  brokenLinks(name: string): string[] {
+    const installed = join(this.path, "node_modules", name);
+    const files = readdirSync(installed, { recursive: true, encoding: "utf8" });
+    const pages = files.filter((file) => file.endsWith(".md") && !file.includes("node_modules"));
+    expect(pages).toContain(join("docs", "test-cluster.md"));
+    return pages.flatMap((page) =>
+      relativeLinks(readFileSync(join(installed, page), "utf8"))
+        .filter((link) => !files.includes(join(dirname(page), link)))
+        .map((link) => `${page}: ${link}`),
+    );
   }
 
   /** Compiles the project's TypeScript files into a directory named after the module system. */

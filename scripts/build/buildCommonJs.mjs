@@ -1,18 +1,25 @@
 /** Bundles an entry point as CommonJS, because test runners such as Jest cannot require ES modules. */
 import { writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { pathToFileURL } from "node:url";
 
 /**
- * Writes the bundle of `source` and its declarations next to the compiled module `built`. `values` lists the
- * exports that are not types.
+ * Writes the bundle of `source` and its declarations next to the compiled module `built`.
  *
- * @param {{ source: string, built: string, values: readonly string[] }} options
+ * @param {{ source: string, built: string }} options
  */
-export async function buildCommonJs({ source, built, values }) {
+export async function buildCommonJs({ source, built }) {
   // Not imported statically, because `npm pack` in a fresh clone installs Vite first.
   const { build } = await import("vite");
   const name = basename(built, ".js");
-  const output = { format: "cjs", entryFileNames: `${name}.cjs` };
+  const output = {
+    format: "cjs",
+    entryFileNames: `${name}.cjs`,
+    // Chunks stay beside the entry point, because packageFiles.ts locates files relative to itself.
+    chunkFileNames: `${name}-[name].cjs`,
+    // Jest does not support import() in CommonJS.
+    dynamicImportInCjs: false,
+  };
   await build({
     configFile: false,
     logLevel: "warn",
@@ -28,6 +35,7 @@ export async function buildCommonJs({ source, built, values }) {
     ssr: { noExternal: true },
   });
   const module = `"./${name}.js", { with: { "resolution-mode": "import" } }`;
+  const values = Object.keys(await import(pathToFileURL(built).href));
   const declared = values.map(
     (value) => `export declare const ${value}: typeof import(${module}).${value};\n`,
   );

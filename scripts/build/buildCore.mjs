@@ -1,11 +1,12 @@
 /**
- * Builds `core/dist`, the contents of `@chronik/core`: JavaScript and declarations for the entry points and
- * the command, and the page. `npm pack -w core` runs this.
+ * Builds the contents of `@chronik/core`: JavaScript and declarations for the entry points and the command,
+ * the page, and a copy of the guides. `npm pack` runs this for both tarballs.
  */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildCommonJs } from "./buildCommonJs.mjs";
 import { compile } from "./compile.mjs";
+import { copyGuides } from "./copyGuides.mjs";
 import { entryPoints } from "./entryPoints.mjs";
 import { checkNode, ensurePackages, root, run, tool } from "../install.mjs";
 
@@ -26,10 +27,20 @@ compile({
   to: dist,
 });
 
+const fixture = join(dist, "playwright");
+mkdirSync(fixture);
+compile({
+  project: join(root, "tsconfig.node.json"),
+  files: ["cluster.ts"],
+  from: join(root, "e2e"),
+  to: fixture,
+});
+
+copyGuides(join(root, "core", "docs"));
+
 await buildCommonJs({
   source: join(root, "core", "host", "cluster.ts"),
   built: join(dist, "host", "cluster.js"),
-  values: ["startCluster"],
 });
 
 // Not imported statically, because `npm pack` in a fresh clone installs tsx first.

@@ -5,8 +5,13 @@ import { root } from "../install.mjs";
 
 const { exports } = JSON.parse(readFileSync(join(root, "core", "package.json"), "utf8"));
 
+/** The Playwright fixture is built from `e2e`, so it is not among `entryPoints`. */
+export const FIXTURE_ENTRY_POINT = "@chronik/core/playwright";
+
 /** `name` is the import specifier, and `source` the path of the source file in `core`. */
-export const entryPoints = Object.entries(exports).map(([path, { default: built }]) => ({
-  name: `@chronik/core${path.slice(1)}`,
-  source: built.replace("./dist/", "").replace(/\.js$/, ".ts"),
-}));
+export const entryPoints = Object.entries(exports)
+  .map(([path, { default: built }]) => ({
+    name: `@chronik/core${path.slice(1)}`,
+    source: built.replace("./dist/", "").replace(/\.js$/, ".ts"),
+  }))
+  .filter(({ name }) => name !== FIXTURE_ENTRY_POINT);
