@@ -7,6 +7,7 @@ import type { ClusterMetadata, PartitionKey } from "../metadata/clusterMetadata.
 import type { RawNode, SnapshotMetadata } from "../raft/index.ts";
 import type { DiskImage } from "../wal/disk.ts";
 import type { SnapshotFile, WalWriter } from "../wal/index.ts";
+import type { CleaningWork } from "./cleaning/logCleaning.ts";
 import type { Clock } from "./clock.ts";
 import type { BrokerConfig } from "./config.ts";
 import type { MetadataRead } from "./consensus/metadataRead.ts";
@@ -122,7 +123,9 @@ export class Broker {
     const node = this.#node;
     if (node === null || this.#stopped !== null) return;
     this.#clock.nowUs = nowUs;
-    if (input.kind === "tick") this.#clock.wallOffsetUs = this.config.wallClockOffsetUs?.() ?? 0;
+    if (input.kind === "tick" || input.kind === "cleanLogs") {
+      this.#clock.wallOffsetUs = this.config.wallClockOffsetUs?.() ?? 0;
+    }
     this.#guard(() => dispatch(node, input, moreFollow));
     if (this.#stopped === null) this.#leaveIfDiskLost();
   }
@@ -282,6 +285,11 @@ export class Broker {
     return this.#node?.serving.groups.groups ?? [];
   }
 
+  /** The work that the last retention check started or found in progress. */
+  get unfinishedCleaning(): readonly CleaningWork[] {
+    return this.#node?.serving.unfinishedCleaning ?? [];
+  }
+
   /** The partitions in "raft" mode that have a replica on this broker. */
   get raftPartitions(): RaftPartitions | null {
     return this.#node?.serving.raftPartitions ?? null;
@@ -331,6 +339,12 @@ function dispatch(node: BrokerNode, input: BrokerInput, moreFollow: boolean): st
       break;
     case "expireMember":
       node.serving.groups.find(input.groupId)?.expire(input.memberId);
+      break;
+    case "ageSession":
+      node.serving.groups.find(input.groupId)?.ageSession(input.memberId, input.byUs);
+      break;
+    case "cleanLogs":
+      node.serving.cleanLogs();
       break;
     case "rebalanceGroup":
       node.serving.groups.find(input.groupId)?.requestRebalance();

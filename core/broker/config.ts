@@ -1,3 +1,5 @@
+import type { TimeSkip } from "./cleaning/timeSkips.ts";
+import type { GroupTimeouts } from "./groups/groupTimeouts.ts";
 import type { ReplicaLog } from "./replicas/replicaLog.ts";
 import type { DiskMark } from "./identity/diskMarks.ts";
 import type { SegmentIndexes } from "./segments/segmentIndexes.ts";
@@ -7,7 +9,7 @@ import type { Decompressed } from "../wire/codecs.ts";
 import type { BatchDecoded } from "../wire/index.ts";
 
 /** The broker configuration. Fields that end in `Us` are in microseconds of input time. */
-export interface BrokerConfig {
+export interface BrokerConfig extends GroupTimeouts {
   /** The broker id, starting at 1. */
   readonly id: NodeId;
   /**
@@ -170,6 +172,11 @@ export interface BrokerConfig {
    */
   readonly logRetentionMs?: number;
   /**
+   * When a simulated cluster started. Topics that do not set retention.ms treat no record as older than this,
+   * so that test data with fixed timestamps is not deleted on arrival. Default: 0.
+   */
+  readonly wallClockStartMs?: number;
+  /**
    * The retention size per partition for topics that do not set one (log.retention.bytes). Default:
    * unlimited.
    */
@@ -286,4 +293,6 @@ export interface BrokerControls {
   continuedProducers?: Set<number>;
   /** The client addresses of brokers that are added later, which are not known at the start. */
   addedAddresses?: ReadonlyMap<NodeId, string>;
+  /** Oldest first. */
+  timeSkips?: TimeSkip[];
 }

@@ -35,6 +35,15 @@ export type BrokerInput =
   | { readonly kind: "takeSnapshot" }
   /** Ends a group member's session now. Ignored unless this broker coordinates the group. */
   | { readonly kind: "expireMember"; readonly groupId: string; readonly memberId: string }
+  /** Brings the end of a group member's session forward. Ignored unless this broker coordinates the group. */
+  | {
+      readonly kind: "ageSession";
+      readonly groupId: string;
+      readonly memberId: string;
+      readonly byUs: number;
+    }
+  /** Applies retention, compaction and offset expiry now. `Broker.unfinishedCleaning` tells what is left. */
+  | { readonly kind: "cleanLogs" }
   /** Makes a group's members rejoin. Ignored unless this broker coordinates the group. */
   | { readonly kind: "rebalanceGroup"; readonly groupId: string }
   /** Pauses the metadata group's Ready loop before this stage, or resumes it. */

@@ -11,7 +11,7 @@ import { OffsetsLog } from "./apis/offsetsLog.ts";
 import { liveSources } from "./apis/partitions/leadership.ts";
 import { Produce } from "./apis/produce.ts";
 import { createCleaning } from "./cleaning/logCleaning.ts";
-import type { LogCleaning } from "./cleaning/logCleaning.ts";
+import type { CleaningWork, LogCleaning } from "./cleaning/logCleaning.ts";
 import type { ReadyLoop } from "./consensus/readyLoop.ts";
 import { Admin } from "./console/admin.ts";
 import { Changes } from "./console/changes.ts";
@@ -138,6 +138,7 @@ export class Serving {
       topic: new OffsetsLog(context, this.topics),
       random: config.random,
       initialRebalanceDelayMs: config.groupInitialRebalanceDelayMs,
+      timeouts: config,
       respond: (origin, response) => out.respond(origin, response),
       emit: out.wantsEvents ? (event) => out.event(event) : null,
     });
@@ -195,6 +196,17 @@ export class Serving {
     if (this.produce.isAnyOverdue() || this.fetch.isAnyOverdue()) {
       this.#context.partitions.mayCompleteRequests = true;
     }
+  }
+
+  /** Does the part of a tick that depends on the wall clock, without waiting for the next retention check. */
+  cleanLogs(): void {
+    this.#cleaning?.checkNow();
+    this.#flusher.tick();
+    this.groups.tick();
+  }
+
+  get unfinishedCleaning(): readonly CleaningWork[] {
+    return this.#cleaning?.unfinished ?? [];
   }
 
   /** Handles a Raft message for a partition's group. */

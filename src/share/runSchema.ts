@@ -37,6 +37,9 @@ const timeUs = boundedInteger(0, TIME_MAX_US);
 const optionalInteger = (min: number, max: number) => v.exactOptional(boundedInteger(min, max));
 const truth = v.boolean("is not true or false");
 
+/** The longest timeout in the Kafka protocol. */
+const TIMEOUT_MAX_MS = 2 ** 31 - 1;
+
 /** The ranges leave room to experiment, but keep a link from hanging the page. */
 const optionsFields = v.strictObject(
   {
@@ -72,11 +75,16 @@ const optionsFields = v.strictObject(
     partitionFlushBytes: optionalInteger(1, 16_777_216),
     partitionMemoryBytes: optionalInteger(0, 16_777_216),
     autoCreateTopics: v.exactOptional(truth),
+    defaultPartitions: optionalInteger(1, 100),
     rackCount: optionalInteger(0, NODES_MAX),
     rackAwareReplicaSelector: v.exactOptional(truth),
     forwardProduce: v.exactOptional(truth),
     groupInitialRebalanceDelayMs: optionalInteger(0, 60_000),
-    groupSessionTimeoutMs: optionalInteger(6_000, 60_000),
+    groupSessionTimeoutMs: optionalInteger(100, 60_000),
+    groupMinSessionTimeoutMs: optionalInteger(1, TIMEOUT_MAX_MS),
+    groupMaxSessionTimeoutMs: optionalInteger(100, TIMEOUT_MAX_MS),
+    groupForcedSessionTimeoutMs: optionalInteger(100, TIMEOUT_MAX_MS),
+    groupForcedRebalanceTimeoutMs: optionalInteger(1, TIMEOUT_MAX_MS),
     producerDeliveryTimeoutUs: optionalInteger(10_000, 600_000_000),
     consumerCommitIntervalUs: optionalInteger(10_000, 60_000_000),
     metadataMaxAgeUs: optionalInteger(100_000, 86_400_000_000),

@@ -12,6 +12,7 @@ import type {
 } from "../../wire/index.ts";
 import type { Forwarded } from "../../wire/interBroker.ts";
 import { LOG_APPEND_TIME, NO_TIMESTAMP } from "../../wire/recordBatch.ts";
+import { clockLeadMs } from "../cleaning/timeSkips.ts";
 import { wallClockMs } from "../clock.ts";
 import type { RaftProposal } from "../multiraft/raftPartitions.ts";
 import { connectionOf } from "../outbox.ts";
@@ -147,7 +148,7 @@ export class Produce {
     const sent = { header, bytes };
     const result = applyRecordRules(
       sent,
-      recordRules(option),
+      recordRules(option, clockLeadMs(config)),
       wallClockMs(clock),
       config.decompress,
     );

@@ -3,10 +3,12 @@ import { crc32c } from "../../base/crc32c.ts";
 import { leaderEpoch, offset } from "../../base/ids.ts";
 import { utf8Decode, utf8Encode } from "../../base/utf8.ts";
 import type { DiskCompletion, DiskOperation } from "../../wal/disk.ts";
+import type { BrokerConfig } from "../config.ts";
 import type { DiskStep, DiskUser } from "../diskQueue.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
 import { ArrivalTimes, UNKNOWN_MS } from "./arrivalTimes.ts";
 import type { ArrivalSpan } from "./arrivalTimes.ts";
+import { logId } from "./timeSkips.ts";
 
 /**
  * The file is only a hint: without it, records just appear to have arrived later. Numbers are little-endian.
@@ -31,6 +33,7 @@ type StoredSpans = ReadonlyMap<string, readonly ArrivalSpan[]>;
  */
 export class ArrivalStore implements DiskUser {
   readonly #logs: ReadonlyMap<string, ReplicaLog>;
+  readonly #config: Pick<BrokerConfig, "controls">;
   readonly #isDurable: boolean;
   readonly #nextOperationId: () => number;
   readonly #times = new WeakMap<ReplicaLog, ArrivalTimes>();
@@ -44,9 +47,11 @@ export class ArrivalStore implements DiskUser {
 
   constructor(
     logs: ReadonlyMap<string, ReplicaLog>,
-    isDurable: boolean,
+    config: Pick<BrokerConfig, "controls" | "segmentIndexes">,
     nextOperationId: () => number,
   ) {
+    const isDurable = config.segmentIndexes !== undefined;
+    this.#config = config;
     this.#logs = logs;
     this.#isDurable = isDurable;
     this.#nextOperationId = nextOperationId;
@@ -64,7 +69,7 @@ export class ArrivalStore implements DiskUser {
   of(log: ReplicaLog): ArrivalTimes {
     let times = this.#times.get(log);
     if (times === undefined) {
-      times = new ArrivalTimes(log, this.#stored?.get(keyOf(log)));
+      times = new ArrivalTimes(log, this.#stored?.get(logId(log)), this.#config);
       this.#times.set(log, times);
     }
     return times;
@@ -107,7 +112,7 @@ export class ArrivalStore implements DiskUser {
 
   #save(): void {
     const needed = [...this.#logs.values()].filter((log) => this.of(log).isNeeded);
-    const bytes = encode(new Map(needed.map((log) => [keyOf(log), this.of(log).spans])));
+    const bytes = encode(new Map(needed.map((log) => [logId(log), this.of(log).spans])));
     this.#isChanged = false;
     this.#steps = [
       { kind: "remove", file: TEMPORARY_FILE },
@@ -117,10 +122,6 @@ export class ArrivalStore implements DiskUser {
       { kind: "syncDirectory" },
     ];
   }
-}
-
-function keyOf({ topicId, key }: ReplicaLog): string {
-  return `${key}.${topicId}`;
 }
 
 function encode(stored: StoredSpans): Uint8Array {

@@ -1,5 +1,8 @@
 import type { LeaderEpoch, Offset } from "../../base/ids.ts";
+import { NO_TIMESTAMP } from "../../wire/recordBatch.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
+import { periodOf } from "./timeSkips.ts";
+import type { SkipSource } from "./timeSkips.ts";
 
 /** The records between the previous span's end and `endOffset` reached this broker between two wall-clock times. */
 export interface ArrivalSpan {
@@ -23,11 +26,13 @@ const SKEW_MS_MAX = 10_000;
  */
 export class ArrivalTimes {
   readonly #log: ReplicaLog;
+  readonly #config: SkipSource;
   #spans: ArrivalSpan[];
   /** True if some timestamps do not reflect the arrival time, so that the spans must be persisted. */
   isNeeded: boolean;
 
-  constructor(log: ReplicaLog, stored: readonly ArrivalSpan[] = []) {
+  constructor(log: ReplicaLog, stored: readonly ArrivalSpan[] = [], config: SkipSource = {}) {
+    this.#config = config;
     this.#log = log;
     this.#spans = [...stored];
     this.isNeeded = stored.length > 0;
@@ -58,11 +63,23 @@ export class ArrivalTimes {
    * record without a timestamp gets the end of that span, so it never appears older than it is.
    */
   writtenAtMs(at: Offset, timestampMs: number, nowMs: number): number {
+    const { leadMs, endMs } = periodOf(this.#config, this.#log, at);
     const span = this.#spans.find(({ endOffset }) => at < endOffset);
-    if (span === undefined) return nowMs;
+    if (span === undefined) return Math.min(nowMs, endMs);
     // A span in the future was sampled before the clock was set back.
     const { fromMs, toMs } = span.toMs > nowMs ? { fromMs: UNKNOWN_MS, toMs: nowMs } : span;
-    return timestampMs < 0 ? toMs : Math.min(Math.max(timestampMs, fromMs), toMs);
+    return Math.min(timestampMs < 0 ? toMs : Math.max(timestampMs + leadMs, fromMs), toMs, endMs);
+  }
+
+  /**
+   * Converts the timestamp of a client whose clock has missed a `TimeSkip`, so that its record does not count
+   * as old on arrival. The arrival time caps the shift, because the timestamp may need none.
+   */
+  onBrokerClock(at: Offset, timestampMs: number, nowMs: number): number {
+    const { leadMs } = periodOf(this.#config, this.#log, at);
+    if (leadMs === 0) return timestampMs;
+    const arrivedByMs = this.writtenAtMs(at, NO_TIMESTAMP, nowMs);
+    return Math.max(timestampMs, Math.min(timestampMs + leadMs, arrivedByMs));
   }
 
   #isInLog({ endOffset, leaderEpoch }: ArrivalSpan): boolean {

@@ -42,6 +42,11 @@ export class Compactor {
     this.#replacer = replacer;
   }
 
+  /** The log that is being compacted. */
+  get currentLog(): ReplicaLog | null {
+    return this.#current?.log ?? null;
+  }
+
   /** Continues the current compaction or starts the next one. */
   tick(): void {
     this.#readsLeft = READS_PER_TICK;

@@ -1,5 +1,9 @@
 import { assert } from "../../base/assert.ts";
-import type { ClusterMetadata, TopicMetadata } from "../../metadata/clusterMetadata.ts";
+import type {
+  ClusterMetadata,
+  PartitionKey,
+  TopicMetadata,
+} from "../../metadata/clusterMetadata.ts";
 import type { DiskCompletion, DiskOperation } from "../../wal/disk.ts";
 import { wallClockMs } from "../clock.ts";
 import type { DiskUser } from "../diskQueue.ts";
@@ -18,6 +22,12 @@ import { RetentionKeeper } from "./retentionKeeper.ts";
 import { SegmentReplacer } from "./segmentReplacer.ts";
 import { topicCleaning } from "./topicCleaning.ts";
 import type { TopicCleaning } from "./topicCleaning.ts";
+
+/** A change to a log that is due but not complete. */
+export interface CleaningWork {
+  readonly key: PartitionKey;
+  readonly task: "segment roll" | "compaction" | "retention";
+}
 
 /** Returns null if retention and compaction are disabled. */
 export function createCleaning(
@@ -49,6 +59,7 @@ export class LogCleaning implements DiskUser {
   #metadata: ClusterMetadata | null = null;
   #wasOnReserve = false;
   #nextCheckAtUs: number;
+  #unfinished: CleaningWork[] = [];
 
   constructor(
     context: CleaningContext,
@@ -70,11 +81,7 @@ export class LogCleaning implements DiskUser {
     this.#nextCheckAtUs = clock.nowUs + this.#intervalUs;
     this.#retention = new RetentionKeeper(context);
     this.#compactor = new Compactor(context, reader, compacting);
-    this.#arrivals = new ArrivalStore(
-      partitions.logs,
-      segmentIndexes !== undefined,
-      nextOperationId,
-    );
+    this.#arrivals = new ArrivalStore(partitions.logs, config, nextOperationId);
     this.#reserve =
       bytesMax === undefined
         ? null
@@ -101,7 +108,20 @@ export class LogCleaning implements DiskUser {
     if (!this.#arrivals.start(nowMs) || clock.nowUs < this.#nextCheckAtUs) return;
     this.#nextCheckAtUs = clock.nowUs + this.#intervalUs;
     this.#arrivals.sample(nowMs);
+    this.#unfinished = [];
     for (const log of partitions.logs.values()) this.#check(log, nowMs);
+    const compacted = this.#compactor.currentLog;
+    if (compacted !== null) this.#unfinished.push({ key: compacted.key, task: "compaction" });
+  }
+
+  checkNow(): void {
+    this.#nextCheckAtUs = this.#context.clock.nowUs;
+    this.tick();
+  }
+
+  /** As of the last check. */
+  get unfinished(): readonly CleaningWork[] {
+    return this.#unfinished;
   }
 
   diskCompleted(): void {
@@ -131,9 +151,14 @@ export class LogCleaning implements DiskUser {
     const of = this.#context.state.metadata.partitions.get(log.key);
     if (cleaning === undefined || of === undefined) return;
     const times = this.#arrivals.of(log);
-    endOldSegment(log, cleaning, times, nowMs);
+    const { key } = log;
+    if (endOldSegment(log, cleaning, times, nowMs)) {
+      this.#unfinished.push({ key, task: "segment roll" });
+    }
     this.#compactor.check(log, cleaning, times);
-    this.#retention.check(of, log, cleaning, times);
+    if (this.#retention.check(of, log, cleaning, times)) {
+      this.#unfinished.push({ key, task: "retention" });
+    }
   }
 
   /** Returns undefined if the log's topic was deleted. */
@@ -150,18 +175,22 @@ export class LogCleaning implements DiskUser {
   }
 }
 
-/** Rolls the active segment after segment.ms, or sooner if max.compaction.lag.ms requires it. */
+/**
+ * Rolls the active segment after segment.ms, or sooner if max.compaction.lag.ms requires it. Returns true if
+ * a roll is under way.
+ */
 function endOldSegment(
   log: ReplicaLog,
   { segmentMs, isCompacted, maxCompactionLagMs }: TopicCleaning,
   times: ArrivalTimes,
   nowMs: number,
-): void {
+): boolean {
   const from = openSegmentStart(log);
   const ageMsMax = isCompacted ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs;
-  if (nowMs - times.writtenAtMs(from, log.timeAt(from), nowMs) <= ageMsMax) return;
+  if (nowMs - times.writtenAtMs(from, log.timeAt(from), nowMs) <= ageMsMax) return false;
   if (from < log.flushedEndOffset) log.isSegmentOver = true;
   else log.flushesTo = log.highWatermark;
+  return from < log.highWatermark;
 }
 
 function segmentBytes(logs: Iterable<ReplicaLog>): number {

@@ -22,12 +22,14 @@ export function openSegmentStart(log: ReplicaLog): Offset {
 
 /**
  * A log's segments from its log start offset onward, oldest first. The last one is the active segment, which
- * may be empty and also includes committed records that have not been flushed yet.
+ * may be empty and also includes committed records that have not been flushed yet. Timestamps before
+ * `oldestMs` count as that time.
  */
 export function logSegments(
   log: ReplicaLog,
   times: ArrivalTimes,
   nowMs: number,
+  oldestMs = 0,
 ): readonly LogSegment[] {
   const { logStartOffset, highWatermark, flushed, batches } = log;
   const bases = [...flushed.files.map(({ baseOffset }) => baseOffset), openSegmentStart(log)];
@@ -40,7 +42,10 @@ export function logSegments(
     for (; at < batches.length && batches[at]!.baseOffset < end; at++) {
       const { lastOffset, maxTimestampMs: ms } = batches[at]!;
       if (lastOffset < from) continue;
-      const latestMs = ms < 0 ? times.writtenAtMs(lastOffset, ms, nowMs) : ms;
+      const latestMs =
+        ms < 0
+          ? times.writtenAtMs(lastOffset, ms, nowMs)
+          : times.onBrokerClock(lastOffset, Math.max(ms, oldestMs), nowMs);
       maxTimestampMs = Math.max(maxTimestampMs, latestMs);
     }
     const sizeBytes = log.bytesBetween(from, end);

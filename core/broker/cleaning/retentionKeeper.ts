@@ -25,26 +25,27 @@ export class RetentionKeeper {
     this.#proposer = new Proposer(metadataLog, clock, config.proposalRetryUs);
   }
 
-  /** Checks whether this partition exceeds its time or size limit. */
+  /** Enforces the partition's time and size limits. Returns true if the log still holds expired records. */
   check(
     of: PartitionMetadata,
     log: ReplicaLog,
     cleaning: TopicCleaning,
     times: ArrivalTimes,
-  ): void {
+  ): boolean {
     const { clock, config, out, wal } = this.#context;
     const isLeader = of.leader === config.id;
     const isDiskFull = wal.isFull || wal.isOnReserve;
-    if (!isLeader && !isDiskFull) return;
+    if (!isLeader && !isDiskFull) return false;
     const nowMs = wallClockMs(clock);
-    const found = expired(logSegments(log, times, nowMs), cleaning, nowMs);
+    const found = expired(logSegments(log, times, nowMs, cleaning.oldestMs), cleaning, nowMs);
     const isNew = found !== null && found.toOffset > log.logStartOffset;
     const start = isNew ? found.toOffset : log.logStartOffset;
     const isProposed = isLeader && cleaning.isDeleted && !wal.isFull && this.#propose(of, start);
-    if (!isNew || !(isProposed || isDiskFull)) return;
+    if (!isNew || !(isProposed || isDiskFull)) return isNew;
     if (isDiskFull) log.expireTo(start);
     const { topic, partition } = of;
     if (out.wantsEvents) out.event({ kind: "recordsExpired", topic, partition, ...found });
+    return !isDiskFull;
   }
 
   #propose(of: PartitionMetadata, logStartOffset: Offset): boolean {

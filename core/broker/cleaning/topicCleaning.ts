@@ -13,6 +13,8 @@ export interface TopicCleaning {
   /** Infinity if unlimited, like `retentionBytes`. */
   readonly retentionMs: number;
   readonly retentionBytes: number;
+  /** Retention treats no record as older than this. See `BrokerConfig.wallClockStartMs`. */
+  readonly oldestMs: number;
   readonly segmentBytes: number;
   readonly segmentMs: number;
   /** How long tombstones are kept. */
@@ -53,7 +55,7 @@ export function defaultOptions(
 
 export function topicCleaning(
   { topic, otherOptions }: Pick<TopicMetadata, "topic" | "otherOptions">,
-  config: Defaults,
+  config: Defaults & Pick<BrokerConfig, "wallClockStartMs">,
 ): TopicCleaning {
   const options = { ...defaultOptions(topic, config), ...otherOptions };
   const policies = listItems(options["cleanup.policy"] ?? "");
@@ -64,6 +66,7 @@ export function topicCleaning(
     isCompacted: policies.includes("compact"),
     retentionMs: limit("retention.ms"),
     retentionBytes: limit("retention.bytes"),
+    oldestMs: otherOptions?.["retention.ms"] === undefined ? (config.wallClockStartMs ?? 0) : 0,
     segmentBytes: number("segment.bytes"),
     segmentMs: number("segment.ms"),
     deleteRetentionMs: number("delete.retention.ms"),

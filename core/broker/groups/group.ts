@@ -264,6 +264,14 @@ export class Group implements GroupView {
     this.#rebalance("sessionEnded", memberId);
   }
 
+  /** Brings the end of a member's session forward. */
+  ageSession(memberId: string, byUs: number): void {
+    const member = this.#members.byId.get(memberId);
+    if (member === undefined) return;
+    member.sessionDeadlineUs -= byUs;
+    this.tick();
+  }
+
   /** Makes all members rejoin, which they find out with their next heartbeat. */
   requestRebalance(): void {
     if (this.#state !== "empty") this.#rebalance("requested", "");

@@ -27,6 +27,8 @@ import type { GroupRequest, OneGroupRequest } from "./errorResponse.ts";
 import { Group } from "./group.ts";
 import type { GroupClient, GroupContext, Stored } from "./group.ts";
 import type { GroupEvent } from "./groupEvent.ts";
+import { allowedSessionTimeoutMs } from "./groupTimeouts.ts";
+import type { GroupTimeouts } from "./groupTimeouts.ts";
 import type { CommittedOffset, GroupView } from "./groupView.ts";
 import { OffsetExpiry, OFFSETS_RETENTION_MS } from "./offsetExpiry.ts";
 import { decodeOffsetsRecord, encodeOffsetsRecord, NAME_CHARS_MAX } from "./offsetsRecord.ts";
@@ -43,13 +45,12 @@ interface GroupCoordinatorParts {
   readonly random: (n: number) => number;
   /** How long a new group waits for more members (group.initial.rebalance.delay.ms). */
   readonly initialRebalanceDelayMs: number;
+  readonly timeouts: GroupTimeouts;
   readonly respond: (origin: Origin, response: Response) => void;
   /** Null if events are disabled. */
   readonly emit: ((event: GroupEvent) => void) | null;
 }
 
-const SESSION_TIMEOUT_MIN_MS = 6_000;
-const SESSION_TIMEOUT_MAX_MS = 1_800_000;
 /** The time limit for a write (offsets.commit.timeout.ms). */
 const WRITE_TIMEOUT_US = 5_000_000;
 /** The maximum length of a committed offset's metadata (offset.metadata.max.bytes). */
@@ -281,17 +282,21 @@ export class GroupCoordinator {
   // Members.
 
   #join(origin: Origin, request: JoinGroupRequest, client: GroupClient, shard: Shard): void {
-    const { groupId, sessionTimeoutMs, rebalanceTimeoutMs, memberId } = request;
+    const { groupId, memberId } = request;
+    const { timeouts } = this.#parts;
+    const sessionTimeoutMs = timeouts.groupForcedSessionTimeoutMs ?? request.sessionTimeoutMs;
     const isKnown = shard.groups.has(groupId);
     const reject = (errorCode: ErrorCode): void =>
       this.#parts.respond(origin, errorResponse(request, errorCode));
-    if (sessionTimeoutMs < SESSION_TIMEOUT_MIN_MS || sessionTimeoutMs > SESSION_TIMEOUT_MAX_MS) {
+    if (sessionTimeoutMs !== allowedSessionTimeoutMs(sessionTimeoutMs, timeouts)) {
       return reject(ErrorCode.INVALID_SESSION_TIMEOUT);
     }
     if (!isKnown && memberId !== "") return reject(ErrorCode.UNKNOWN_MEMBER_ID);
     // The first version of the request has no rebalance timeout.
-    const requested =
-      rebalanceTimeoutMs < 0 ? { ...request, rebalanceTimeoutMs: sessionTimeoutMs } : request;
+    const rebalanceTimeoutMs =
+      timeouts.groupForcedRebalanceTimeoutMs ??
+      (request.rebalanceTimeoutMs < 0 ? sessionTimeoutMs : request.rebalanceTimeoutMs);
+    const requested = { ...request, sessionTimeoutMs, rebalanceTimeoutMs };
     this.#groupIn(shard, groupId).join(origin, requested, client);
   }
 

@@ -18,9 +18,13 @@ import type { Rule, Rules } from "./arguments.ts";
 import type { LogLine } from "./log.ts";
 import { createTopicAction, TOPIC_OPTION_RULES } from "./records/topicOptions.ts";
 import type { TopicOptions } from "./records/topicOptions.ts";
+import { checkSecurityOptions } from "./security/options.ts";
+import type { SecurityOptions } from "./security/options.ts";
+import { groupRunOptions } from "./time/options.ts";
+import type { TimeOptions } from "./time/options.ts";
 import { realTimeMs } from "./wallClockSync.ts";
 
-export interface ClusterOptions {
+export interface ClusterOptions extends SecurityOptions, TimeOptions {
   /** The number of brokers, 1 to 9. Default: 3. */
   readonly brokers?: number;
   /** Topics to create at startup: `["orders"]`, or `{ orders: { partitions: 3 } }`. */
@@ -95,6 +99,7 @@ export function runOptionsOf(options: ClusterOptions, ports: readonly number[]):
     autoCreateTopics,
     ...(defaultPartitions !== undefined && { defaultPartitions }),
     ...(cleanLogs && { logRetentionCheckIntervalMs: CLEANING_INTERVAL_MS }),
+    ...groupRunOptions(options.groups, likeProduction),
     ...Object.fromEntries(Object.entries<unknown>(run).filter(([, value]) => value !== undefined)),
     nodeCount: brokers,
     advertisedAddresses: ports.map((port) => `127.0.0.1:${port}`),
@@ -110,6 +115,9 @@ const OPTION_RULES: Rules = {
   autoCreateTopics: boolean,
   defaultPartitions: TOPIC_OPTION_RULES["partitions"]!,
   cleanLogs: boolean,
+  groups: OBJECT,
+  sasl: ANY,
+  tls: ANY,
   seed: ANY,
   likeProduction: boolean,
   run: OBJECT,
@@ -139,6 +147,7 @@ export function checkOptions(options: ClusterOptions): void {
   checkFields(WHERE, options, { optional: OPTION_RULES });
   const { brokers = 3, seed = 1, firstPort = 0, run = {} } = options;
   checkFields(`${WHERE} option run`, run, { optional: RUN_RULES });
+  checkSecurityOptions(options);
   if (!Number.isInteger(brokers) || brokers < 1 || brokers > NODES_MAX) {
     throw new RangeError(
       `The number of brokers must be from 1 to ${NODES_MAX}, not ${show(brokers)}.`,

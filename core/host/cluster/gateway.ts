@@ -4,8 +4,11 @@ import type { AddressInfo, Server, Socket } from "node:net";
 import type { SocketAnswer } from "../../sim/client/clientSide.ts";
 import type { ActionBody, ActionResult } from "../../sim/index.ts";
 import { decodeRequest } from "../../wire/index.ts";
-import type { Channel } from "./channel.ts";
+import type { Channel, Rejection } from "./channel.ts";
 import { InProcessConnection } from "./inProcessConnection.ts";
+import type { SecurityOptions } from "./security/options.ts";
+import { loadSecurity } from "./security/security.ts";
+import type { Security } from "./security/security.ts";
 import { SocketChannel } from "./socketChannel.ts";
 
 const HOST = "127.0.0.1";
@@ -47,30 +50,39 @@ interface Client {
 /** Runs one loopback listener per broker, and turns what clients send into actions of the run. */
 export class Gateway {
   readonly #firstPort: number;
+  readonly #security: Security;
   readonly #servers: Server[] = [];
   readonly #clients = new Map<number, Client>();
   /** Clients that are unknown to the simulation, because they have not sent a frame yet or were disconnected. */
   readonly #unknown = new Set<Client>();
   /** Clients that expect a response soon. */
   readonly #expecting = new Set<Client>();
+  /** The rejections in the log. Clients retry, and each attempt would add the same line. */
+  readonly #logged = new Set<string>();
   /** The last `addBroker` call. They take turns, because a broker's number decides its port. */
   #adding: Promise<unknown> = Promise.resolve();
   #host: GatewayHost | null = null;
   #count = 0;
 
-  private constructor(servers: readonly Server[], firstPort: number) {
+  private constructor(servers: readonly Server[], firstPort: number, security: Security) {
     this.#firstPort = firstPort;
+    this.#security = security;
     for (const server of servers) this.#add(server);
   }
 
   /** `firstPort` is n1's port, or 0 for any free ports. */
-  static async open(nodeCount: number, firstPort: number): Promise<Gateway> {
+  static async open(
+    nodeCount: number,
+    firstPort: number,
+    options: SecurityOptions = {},
+  ): Promise<Gateway> {
+    const security = await loadSecurity(options);
     const listening = await Promise.allSettled(
       Array.from({ length: nodeCount }, (_, at) => listen(firstPort, at + 1)),
     );
     const servers = listening.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
     const failed = listening.find((one) => one.status === "rejected");
-    if (failed === undefined) return new Gateway(servers, firstPort);
+    if (failed === undefined) return new Gateway(servers, firstPort, security);
     for (const server of servers) server.close();
     throw failed.reason;
   }
@@ -78,6 +90,11 @@ export class Gateway {
   /** The ports of n1, n2, ... */
   get ports(): readonly number[] {
     return this.#servers.map(portOf);
+  }
+
+  /** The certificate that clients must trust; undefined without TLS. */
+  get ca(): string | undefined {
+    return this.#security.tls?.ca;
   }
 
   /** Connections are rejected until this is called. */
@@ -145,7 +162,7 @@ export class Gateway {
     if (client === undefined) return;
     if (answer.kind === "closed") {
       this.#unknown.add(client);
-      return client.channel.end(answer.reason);
+      return client.channel.end(answer.reason, answer.isReported);
     }
     const { frame } = answer;
     const correlationId = new DataView(frame.buffer, frame.byteOffset).getInt32(4);
@@ -202,18 +219,27 @@ export class Gateway {
       socket.resetAndDestroy();
       return;
     }
-    const channel = new SocketChannel(socket, {
+    const channel = new SocketChannel(socket, this.#security, {
       receive: (frame) => {
         const error = this.#send(client, frame, host);
         host.hurry();
         return error;
       },
       dropped: (reason) => host.log(`${address} was disconnected from n${node}. ${reason}`),
+      rejected: (rejection) => this.#rejected(node, rejection),
       closed: () => this.#closed(client),
     });
     const client: Client = { id: ++this.#count, node, channel, waiting: [] };
     this.#clients.set(client.id, client);
     this.#unknown.add(client);
+  }
+
+  #rejected(node: number, rejection: Rejection): void {
+    const { clientId, reason } = rejection;
+    const line = `Rejected ${clientId === "" ? "a client" : `client "${clientId}"`}. ${reason}`;
+    this.#host?.act({ kind: "rejectClient", node, ...rejection });
+    if (!this.#logged.has(line)) this.#host?.log(line);
+    this.#logged.add(line);
   }
 
   /** Returns why the frame cannot be sent, or null. */

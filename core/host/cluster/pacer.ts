@@ -1,5 +1,5 @@
-import { clearTimeout, setImmediate, setTimeout } from "node:timers";
 import type { World } from "../../sim/index.ts";
+import { clearTimeout, setImmediate, setTimeout } from "./realTimers.ts";
 
 /** How far simulated time may run ahead of the wall clock while a client is waiting. */
 const AHEAD_MAX_US = 5_000;

@@ -32,6 +32,8 @@ import type { TimeMethods } from "./time/methods.ts";
 export interface Cluster extends ActionMethods, RecordMethods, FaultMethods, TimeMethods, Disposal {
   /** The bootstrap addresses, such as "127.0.0.1:50712". Clients discover added brokers through these. */
   readonly brokers: string[];
+  /** With the `tls` option, the certificate that clients must trust, in PEM format. */
+  readonly ca: string | undefined;
   /** The last 1,000 log lines, which explain why clients were disconnected or rejected. */
   readonly log: readonly LogLine[];
   /** Resolves to the id of the partition's leader, waiting for one if necessary. `partition` defaults to 0. */
@@ -62,7 +64,7 @@ const WAIT_RULES = { optional: { timeoutMs: TIMEOUT_MS } };
 /** Starts a test cluster in the current thread. */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   checkOptions(options);
-  const gateway = await Gateway.open(options.brokers ?? 3, options.firstPort ?? 0);
+  const gateway = await Gateway.open(options.brokers ?? 3, options.firstPort ?? 0, options);
   try {
     return controlsOf(new RunningCluster(options, gateway));
   } catch (error) {
@@ -84,6 +86,7 @@ function controlsOf(running: RunningCluster): Cluster {
   return {
     ...withCallTimes(methods, world, calledAtUs),
     brokers: [...(world.options.advertisedAddresses ?? [])],
+    ca: context.gateway.ca,
     get log() {
       return running.log.lines;
     },

@@ -11,10 +11,15 @@ export const realTimeMs: () => number = Date.now;
  * so that a replay repeats them.
  */
 export function wallClockSync(world: World, act: (body: ActionBody) => void): () => void {
-  // Nonzero if the run starts at a custom date.
-  const offsetMs = world.wallClockMs - realTimeMs();
+  // Nonzero if the run starts at a custom date, or once its clock has been advanced.
+  let leadMs = world.wallClockMs - realTimeMs();
+  const originMs = (): number => world.wallClockMs - world.nowUs / 1_000;
+  let knownOriginMs = originMs();
   return () => {
-    const toMs = realTimeMs() + offsetMs;
+    // Keep any jump that another action has made since the last call. Less than 1 ms is rounding.
+    leadMs += Math.trunc(originMs() - knownOriginMs);
+    const toMs = realTimeMs() + leadMs;
     if (Math.abs(toMs - world.wallClockMs) > DRIFT_MAX_MS) act({ kind: "syncWallClock", toMs });
+    knownOriginMs = originMs();
   };
 }

@@ -40,6 +40,8 @@ export type MessageName = (message: number) => string;
 /** The state and operations of the world that actions use. */
 export interface ActionWorld {
   readonly nowUs: number;
+  /** The run's wall-clock time minus `nowUs`. */
+  readonly wallOffsetUs: number;
   readonly options: RunOptions;
   /** Shared by all brokers. */
   readonly controls: BrokerControls;

@@ -6,6 +6,7 @@ import { node } from "./fields.ts";
 import { mustRun, processOf } from "./nodeActions.ts";
 import { reportActions } from "./reportActions.ts";
 import { retireTopic } from "./retireTopic.ts";
+import { timeActions } from "./timeActions.ts";
 
 /**
  * Actions of external clients: real programs whose sockets are connected to simulated brokers. Their frames
@@ -122,4 +123,5 @@ export const externalClientActions = {
   retireTopic,
   advertise,
   ...reportActions,
+  ...timeActions,
 };

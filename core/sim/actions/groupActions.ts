@@ -8,7 +8,8 @@ import type { ActionTable, ActionWorld } from "./action.ts";
 /** The maximum length of a string in the Kafka protocol. */
 const NAME_LENGTH_MAX = 32_767;
 const isName = ({ length }: string): boolean => length > 0 && length <= NAME_LENGTH_MAX;
-const group = text(isName, "a group id");
+export const groupField = text(isName, "a group id");
+export const memberField = text(isName, "a member id or client id");
 
 /** Ends the session of group members, as if their heartbeats had stopped. */
 export interface ExpireMemberAction {
@@ -19,7 +20,7 @@ export interface ExpireMemberAction {
 }
 
 const expireMember: ActionTable<ExpireMemberAction> = {
-  fields: { group, member: nullable(text(isName, "a member id or client id")) },
+  fields: { group: groupField, member: nullable(memberField) },
   defaults: { member: null },
   isTraced: true,
   refusal: ({ group, member }, world) => {
@@ -48,7 +49,7 @@ export interface RebalanceAction {
 }
 
 const rebalance: ActionTable<RebalanceAction> = {
-  fields: { group },
+  fields: { group: groupField },
   isTraced: true,
   refusal: ({ group }, world) => mustHaveMembers(group, world),
   take: ({ group }, world) => {

@@ -1,4 +1,5 @@
 import type { NodeId } from "../../base/ids.ts";
+import { allowedSessionTimeoutMs } from "../../broker/groups/groupTimeouts.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type {
   ClientRequest,
@@ -7,6 +8,7 @@ import type {
   RequestOf,
 } from "../../wire/index.ts";
 import type { GroupApi, RequestFacts } from "./history.ts";
+import { minSessionTimeoutMs } from "../run/brokerSettings.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import type { ClientHost } from "./clientHost.ts";
 import type { Reply } from "./connection.ts";
@@ -48,6 +50,7 @@ export class GroupMember {
   readonly #group: string;
   readonly #topic: string;
   readonly #options: RunOptions;
+  readonly #sessionTimeoutMs: number;
   readonly #host: ClientHost;
   readonly #requests: Requests;
   readonly #metadata: MetadataCache;
@@ -73,6 +76,10 @@ export class GroupMember {
     this.#group = group;
     this.#topic = topic;
     this.#options = options;
+    this.#sessionTimeoutMs = allowedSessionTimeoutMs(options.groupSessionTimeoutMs, {
+      ...options,
+      groupMinSessionTimeoutMs: minSessionTimeoutMs(options),
+    });
     this.#host = host;
     this.#requests = requests;
     this.#metadata = metadata;
@@ -158,7 +165,7 @@ export class GroupMember {
   #join(): void {
     this.#state = "joining";
     const round = ++this.#round;
-    const { groupSessionTimeoutMs: sessionTimeoutMs } = this.#options;
+    const sessionTimeoutMs = this.#sessionTimeoutMs;
     const metadata = encodeSubscription({ topics: [this.#topic] });
     const request: ClientRequest = {
       api: "joinGroup",
@@ -235,15 +242,13 @@ export class GroupMember {
       this.#listener.assigned(decodeAssignment(assignment)?.get(this.#topic) ?? []);
       this.#scheduleHeartbeat();
     };
-    const timeoutUs = this.#options.groupSessionTimeoutMs * 1_000 + JOIN_MARGIN_US;
+    const timeoutUs = this.#sessionTimeoutMs * 1_000 + JOIN_MARGIN_US;
     this.#send(request, onReply, this.#factsOf("syncGroup"), timeoutUs);
   }
 
   #scheduleHeartbeat(): void {
     const round = this.#round;
-    const afterUs = Math.floor(
-      (this.#options.groupSessionTimeoutMs * 1_000) / HEARTBEATS_PER_SESSION,
-    );
+    const afterUs = Math.floor((this.#sessionTimeoutMs * 1_000) / HEARTBEATS_PER_SESSION);
     this.#host.startTimer(afterUs, () => {
       if (round !== this.#round) return false;
       const request: ClientRequest = { api: "heartbeat", ...this.#identity() };

@@ -322,6 +322,17 @@ test("producers and consumers discover new partitions when their metadata expire
   expect(report()).toMatchObject(NOTHING_WRONG);
 });
 
+test.each<Partial<RunOptions>>([
+  { groupSessionTimeoutMs: 1_000 },
+  { groupMinSessionTimeoutMs: 10_000 },
+  { groupForcedSessionTimeoutMs: 900 },
+])("a consumer joins its group and stays in it with %o", (options) => {
+  const { wait, consume, consumer } = setUp({ groupInitialRebalanceDelayMs: 0, ...options });
+  consume(3, "blue");
+  wait(8_000_000);
+  expect(consumer(3)).toMatchObject({ state: "stable", generation: 1 });
+});
+
 test("a group member waits for its committed offsets instead of reading from the start", () => {
   const { world, act, wait, produce, consume } = setUp({ groupInitialRebalanceDelayMs: 0 });
   produce();

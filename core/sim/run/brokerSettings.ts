@@ -1,3 +1,4 @@
+import { SESSION_TIMEOUT_MIN_MS } from "../../broker/groups/groupTimeouts.ts";
 import type { BrokerConfig } from "../../broker/index.ts";
 import { segmentIndexes } from "../../broker/segments/segmentIndexes.ts";
 import { SHIPPED_TUNING } from "../../broker/shippedTuning.ts";
@@ -21,8 +22,15 @@ export function brokerSettings(options: RunOptions, codecs?: Codecs): Partial<Br
   const { segmentIndexes: joinedIndexes, ...shipped } = SHIPPED_TUNING;
   const { shippedConfig = false, indexSegments = shippedConfig } = options;
   return {
+    groupMinSessionTimeoutMs: minSessionTimeoutMs(options),
     ...(shippedConfig && { ...shipped, ...changedOptions(options) }),
     ...(indexSegments && { segmentIndexes: shippedConfig ? joinedIndexes : segmentIndexes }),
     ...(codecs && { decodeBatch: codecs.decodeCompressedBatch, decompress: codecs.decompress }),
   };
+}
+
+/** By default, brokers accept the session timeout of the run's own consumers. */
+export function minSessionTimeoutMs(options: RunOptions): number {
+  const { groupMinSessionTimeoutMs, groupSessionTimeoutMs } = options;
+  return groupMinSessionTimeoutMs ?? Math.min(SESSION_TIMEOUT_MIN_MS, groupSessionTimeoutMs);
 }

@@ -1,8 +1,10 @@
+import type { GroupTimeouts } from "../../broker/groups/groupTimeouts.ts";
+
 /**
  * All times are integers, and each name ends with its unit. Values are drawn uniformly between a minimum and
  * a maximum.
  */
-export interface RunOptions {
+export interface RunOptions extends GroupTimeouts {
   /** The initial number of brokers, from 1 to 9. All are voters in the metadata group. Default 3. */
   readonly nodeCount: number;
   /** Runs a single node without Raft. Ignored if there are several nodes. Default false. */
@@ -67,6 +69,8 @@ export interface RunOptions {
   readonly partitionMemoryBytes: number;
   /** Creates a missing topic when a client requests it. Default false. */
   readonly autoCreateTopics: boolean;
+  /** The partition count of a topic that is created on first use. Default 1. */
+  readonly defaultPartitions?: number;
   /** The number of racks (A, B, ...), to which nodes are assigned round-robin. Default 0. */
   readonly rackCount: number;
   /** Consumers read from a replica in their own rack instead of from the leader. Default false. */
@@ -80,7 +84,10 @@ export interface RunOptions {
   readonly minIsrHoldsHighWatermark: boolean;
   /** How long the first rebalance of a group waits for more members. Default 3 s. */
   readonly groupInitialRebalanceDelayMs: number;
-  /** A group member that sends no heartbeat for this long is removed. Default 6 s. */
+  /**
+   * The session timeout that simulated consumers ask for, within the brokers' limits. A value below 6 s also
+   * lowers the default of `groupMinSessionTimeoutMs`. Default 6 s.
+   */
   readonly groupSessionTimeoutMs: number;
   /** How long a producer keeps retrying a record. Default 30 s. */
   readonly producerDeliveryTimeoutUs: number;

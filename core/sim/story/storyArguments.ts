@@ -73,6 +73,11 @@ export const KNOWN_OPTIONS = {
   unwrittenBytesMax: 0,
   shippedConfig: false,
   wallClockStartMs: 0,
+  defaultPartitions: 0,
+  groupMinSessionTimeoutMs: 0,
+  groupMaxSessionTimeoutMs: 0,
+  groupForcedSessionTimeoutMs: 0,
+  groupForcedRebalanceTimeoutMs: 0,
 };
 
 /** Parses the seed and options of a `cluster` directive. Omitted options keep their defaults. */

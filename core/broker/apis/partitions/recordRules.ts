@@ -23,8 +23,14 @@ export interface Rejection {
   readonly errorMessage: string;
 }
 
-/** `option` returns the value of a topic option, or undefined if Kafka's default applies. */
-export function recordRules(option: (name: string) => string | undefined): RecordRules {
+/**
+ * `option` returns the value of a topic option, or undefined if Kafka's default applies. `clockLeadMs` is how
+ * far the broker's clock is known to be ahead of the clients' clocks.
+ */
+export function recordRules(
+  option: (name: string) => string | undefined,
+  clockLeadMs = 0,
+): RecordRules {
   const limit = (side: string): number => {
     const ms = Number(option(`message.timestamp.${side}.max.ms`) ?? Infinity);
     // The default is the largest 64-bit integer.
@@ -35,7 +41,7 @@ export function recordRules(option: (name: string) => string | undefined): Recor
   return {
     needsKeys: option("cleanup.policy")?.includes("compact") ?? false,
     isLogAppendTime: option("message.timestamp.type") === "LogAppendTime",
-    beforeMaxMs: limitOf("before"),
+    beforeMaxMs: limitOf("before") + clockLeadMs,
     afterMaxMs: limitOf("after"),
   };
 }

@@ -84,6 +84,7 @@ export class TestCoordinators {
         topic: this.#topicAt(broker),
         random,
         initialRebalanceDelayMs,
+        timeouts: {},
         respond: (origin, response) => this.#answered(connectionOf(origin), response),
         emit: (event) => this.events.push(event),
       });

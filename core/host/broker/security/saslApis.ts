@@ -106,6 +106,11 @@ export function decodeBeforeLogin(frame: Uint8Array): SaslDecoded | null {
   return { kind: "sasl", header: decoded.header, request: request as SaslRequest };
 }
 
+/** Checks only the API key, which follows the frame size. */
+export function isSaslRequest(frame: Uint8Array): boolean {
+  return frame[4] === 0 && (frame[5] === saslHandshake.key || frame[5] === saslAuthenticate.key);
+}
+
 export function encodeSaslResponse(header: RequestHeader, response: SaslResponse): Uint8Array {
   return PROTOCOL.encodeResponse(header, response as unknown as ClientResponse);
 }

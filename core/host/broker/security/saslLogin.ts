@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { RequestHeader } from "../../../wire/index.ts";
 import { decodeBeforeLogin, encodeSaslResponse, SaslError, withSaslVersions } from "./saslApis.ts";
 import type { SaslHandshakeResponse } from "./saslApis.ts";
-import { SCRAM_MECHANISMS, ScramServer } from "./scram.ts";
+import { ScramServer } from "./scram.ts";
 import type { ScramMechanism } from "./scram.ts";
 import type { Users } from "./users.ts";
 
@@ -20,27 +20,31 @@ interface SaslResult {
   readonly text: string;
 }
 
+type Passwords = Pick<Users, "keysOf" | "isPassword">;
+
+interface LoginSettings {
+  readonly mechanisms: readonly string[];
+  /** Slows down password guessing (Kafka: connection.failed.authentication.delay.ms). */
+  readonly failureDelayMs: number;
+  readonly onAuthenticated?: (user: string) => void;
+}
+
 const SIZE_BYTES = 4;
-/** Slows down password guessing (Kafka: connection.failed.authentication.delay.ms). */
-const FAILURE_DELAY_MS = 100;
 const FAILED = "The user is unknown or the password is wrong.";
 
 /** The server side of one client's SASL exchange. */
 export class SaslLogin {
-  readonly #users: Users;
-  readonly #mechanisms: readonly string[];
-  readonly #onAuthenticated: (user: string) => void;
+  readonly #users: Passwords;
+  readonly #settings: LoginSettings;
   #mechanism: string | null = null;
   #scram: ScramServer | null = null;
   #apiVersionsHeader: RequestHeader | null = null;
   /** After SaslHandshake v0, the client sends size-prefixed SASL tokens instead of Kafka requests. */
   #sendsBareTokens = false;
 
-  /** `isPrivate` means that the connection is safe from eavesdropping, so PLAIN is allowed. */
-  constructor(users: Users, isPrivate: boolean, onAuthenticated: (user: string) => void) {
-    this.#onAuthenticated = onAuthenticated;
+  constructor(users: Passwords, settings: LoginSettings) {
     this.#users = users;
-    this.#mechanisms = isPrivate ? [...SCRAM_MECHANISMS, "PLAIN"] : SCRAM_MECHANISMS;
+    this.#settings = settings;
   }
 
   async take(frame: Uint8Array): Promise<LoginStep> {
@@ -85,17 +89,19 @@ export class SaslLogin {
   }
 
   #choose(mechanism: string): SaslHandshakeResponse {
-    const isKnown = this.#mechanisms.includes(mechanism);
+    const { mechanisms } = this.#settings;
+    const isKnown = mechanisms.includes(mechanism);
     this.#mechanism = isKnown ? mechanism : null;
     this.#scram = null;
     const errorCode = isKnown ? SaslError.NONE : SaslError.UNSUPPORTED_SASL_MECHANISM;
-    return { api: "saslHandshake", errorCode, mechanisms: this.#mechanisms };
+    return { api: "saslHandshake", errorCode, mechanisms };
   }
 
   /** Returns null on failure, after a delay. */
   async #authenticate(bytes: Uint8Array): Promise<SaslResult | null> {
     const answer = await this.#respondTo(new TextDecoder().decode(bytes));
-    if (answer === null) await sleep(FAILURE_DELAY_MS);
+    const { failureDelayMs } = this.#settings;
+    if (answer === null && failureDelayMs > 0) await sleep(failureDelayMs);
     return answer;
   }
 
@@ -119,7 +125,7 @@ export class SaslLogin {
   }
 
   #authenticated(user: string, text: string): SaslResult {
-    this.#onAuthenticated(user);
+    this.#settings.onAuthenticated?.(user);
     return { outcome: "authenticated", text };
   }
 }

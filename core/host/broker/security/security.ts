@@ -4,7 +4,7 @@ import type { Socket } from "node:net";
 import { checkServerIdentity, TLSSocket } from "node:tls";
 import type { SecureContextOptions, Server, TlsOptions } from "node:tls";
 import { SaslLogin } from "./saslLogin.ts";
-import { ScramServer } from "./scram.ts";
+import { SCRAM_MECHANISMS, ScramServer } from "./scram.ts";
 import { expiryMs, firstToExpire, readTlsFiles, watchTlsFiles } from "./tlsFiles.ts";
 import type { TlsFiles } from "./tlsFiles.ts";
 import { BROKERS, Users } from "./users.ts";
@@ -31,6 +31,7 @@ export interface Credentials {
 export const NO_CREDENTIALS: Credentials = { tls: null, login: null };
 
 const CHECK_INTERVAL_MS = 1_000;
+const LOGIN_FAILURE_DELAY_MS = 100;
 
 /** Authenticates the connections to one broker, and holds its credentials for other brokers. */
 export class Security {
@@ -116,7 +117,12 @@ export class Security {
   loginOf(socket: Socket): SaslLogin | null {
     if (this.#users === null) return null;
     const isPrivate = socket instanceof TLSSocket || isLoopback(socket.remoteAddress ?? "");
-    return new SaslLogin(this.#users, isPrivate, (user) => this.authenticated(socket, user));
+    return new SaslLogin(this.#users, {
+      // PLAIN sends the password itself, so the connection must be safe from eavesdropping.
+      mechanisms: isPrivate ? [...SCRAM_MECHANISMS, "PLAIN"] : SCRAM_MECHANISMS,
+      failureDelayMs: LOGIN_FAILURE_DELAY_MS,
+      onAuthenticated: (user) => this.authenticated(socket, user),
+    });
   }
 
   /** Starts the SCRAM exchange of a broker or admin client; null if authentication is off. */

@@ -1,0 +1,24 @@
+/** The session and rebalance timeouts that group members get. */
+export interface GroupTimeouts {
+  /** The shortest session timeout that a member may ask for (group.min.session.timeout.ms). Default: 6 s. */
+  readonly groupMinSessionTimeoutMs?: number;
+  /** The longest session timeout that a member may ask for (group.max.session.timeout.ms). Default: 30 min. */
+  readonly groupMaxSessionTimeoutMs?: number;
+  /** The session timeout of every member, whatever it asks for. Default: what it asks for. */
+  readonly groupForcedSessionTimeoutMs?: number;
+  /** The rebalance timeout of every member, whatever it asks for. Default: what it asks for. */
+  readonly groupForcedRebalanceTimeoutMs?: number;
+}
+
+export const SESSION_TIMEOUT_MIN_MS = 6_000;
+export const SESSION_TIMEOUT_MAX_MS = 1_800_000;
+
+/** The session timeout closest to `wantedMs` that a member can have. */
+export function allowedSessionTimeoutMs(wantedMs: number, timeouts: GroupTimeouts): number {
+  const {
+    groupMinSessionTimeoutMs: minMs = SESSION_TIMEOUT_MIN_MS,
+    groupMaxSessionTimeoutMs: maxMs = SESSION_TIMEOUT_MAX_MS,
+    groupForcedSessionTimeoutMs: forcedMs,
+  } = timeouts;
+  return forcedMs ?? Math.min(Math.max(wantedMs, minMs), maxMs);
+}

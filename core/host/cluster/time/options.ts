@@ -1,0 +1,70 @@
+import { integer } from "../../../base/field.ts";
+import {
+  SESSION_TIMEOUT_MAX_MS,
+  SESSION_TIMEOUT_MIN_MS,
+} from "../../../broker/groups/groupTimeouts.ts";
+import type { RunOptions } from "../../../sim/run/runOptions.ts";
+import { checkFields } from "../arguments.ts";
+
+export interface GroupOptions {
+  /**
+   * The shortest session timeout that a consumer may ask for (group.min.session.timeout.ms). Default: 1, or
+   * Kafka's 6,000 with `likeProduction`.
+   */
+  readonly minSessionTimeoutMs?: number;
+  /** The longest session timeout that a consumer may ask for (group.max.session.timeout.ms). Default: 30 min. */
+  readonly maxSessionTimeoutMs?: number;
+  /**
+   * How long a new group waits for more members (group.initial.rebalance.delay.ms). Default: 0, or Kafka's
+   * 3,000 with `likeProduction`.
+   */
+  readonly initialRebalanceDelayMs?: number;
+  /**
+   * Replaces the session timeout that consumers ask for. It must be longer than their heartbeat interval, or
+   * they expire while running.
+   */
+  readonly sessionTimeoutMs?: number;
+  /** Replaces the rebalance timeout that consumers ask for: how long a rebalance waits for a member. */
+  readonly rebalanceTimeoutMs?: number;
+}
+
+export interface TimeOptions {
+  /** The timeouts of consumer groups. */
+  readonly groups?: GroupOptions;
+}
+
+const WHERE = "startCluster() option groups";
+/** The longest timeout in the Kafka protocol. */
+const TIMEOUT_MAX_MS = 2 ** 31 - 1;
+
+/** The run options that the `groups` option stands for. @throws TypeError, RangeError */
+export function groupRunOptions(
+  groups: GroupOptions = {},
+  likeProduction = false,
+): Partial<RunOptions> {
+  checkFields(WHERE, groups, {
+    optional: {
+      minSessionTimeoutMs: integer(1, TIMEOUT_MAX_MS),
+      maxSessionTimeoutMs: integer(100, TIMEOUT_MAX_MS),
+      initialRebalanceDelayMs: integer(0, 60_000),
+      sessionTimeoutMs: integer(100, TIMEOUT_MAX_MS),
+      rebalanceTimeoutMs: integer(1, TIMEOUT_MAX_MS),
+    },
+  });
+  const { minSessionTimeoutMs = likeProduction ? undefined : 1, maxSessionTimeoutMs } = groups;
+  const minMs = minSessionTimeoutMs ?? SESSION_TIMEOUT_MIN_MS;
+  const maxMs = maxSessionTimeoutMs ?? SESSION_TIMEOUT_MAX_MS;
+  if (minMs > maxMs) {
+    throw new RangeError(
+      `${WHERE}: minSessionTimeoutMs (${minMs}) must not exceed maxSessionTimeoutMs (${maxMs}).`,
+    );
+  }
+  const options = {
+    groupMinSessionTimeoutMs: minSessionTimeoutMs,
+    groupMaxSessionTimeoutMs: maxSessionTimeoutMs,
+    groupInitialRebalanceDelayMs: groups.initialRebalanceDelayMs,
+    groupForcedSessionTimeoutMs: groups.sessionTimeoutMs,
+    groupForcedRebalanceTimeoutMs: groups.rebalanceTimeoutMs,
+  };
+  return Object.fromEntries(Object.entries(options).filter(([, ms]) => ms !== undefined));
+}
