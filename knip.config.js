@@ -5,6 +5,7 @@ export default {
   workspaces: {
     ".": {
       entry: [
+        "e2e/cluster.ts",
         "src/worker.ts",
         "src/workshop/sandbox/worker.ts",
         "src/serviceWorker.ts",
