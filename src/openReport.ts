@@ -6,7 +6,7 @@ import type { PageStore } from "./store.ts";
 import { startTask } from "./session/startWorker.ts";
 
 /** Actions that come from cluster setup or from external clients, not from a test's fault injection. */
-const CLIENT_ACTIONS = /^(?:createTopic|connect|send|close|syncWallClock)$/;
+const CLIENT_ACTIONS = /^(?:createTopic|connect|send|close|syncWallClock|advertise|rejectClient)$/;
 
 /** Whether a test saved this run: it has a caption, or at least one action that changes the cluster. */
 const isRunOfTest = ({ run, caption, address, presentation }: Opening): boolean =>

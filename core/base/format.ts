@@ -3,11 +3,27 @@ export function nodeName(node: number): string {
   return `n${node}`;
 }
 
+/** Formats a list: "a, b and c". */
+export function formatList(items: readonly string[]): string {
+  return items.length < 2 ? items.join("") : `${items.slice(0, -1).join(", ")} and ${items.at(-1)}`;
+}
+
 /** Formats a list of node IDs: "n1, n2 and n4". */
 export function nodeNames(nodes: readonly number[]): string {
-  const names = nodes.map(nodeName);
-  const last = names.pop() ?? "no node";
-  return names.length === 0 ? last : `${names.join(", ")} and ${last}`;
+  return formatList(nodes.map(nodeName)) || "no node";
+}
+
+const RANGES_MAX = 4;
+
+/** Formats inclusive ranges of numbers: "0 to 2, 5 and 7 to 9". Only the first few are listed. */
+export function formatRanges(
+  ranges: readonly { readonly first: number; readonly last: number }[],
+): string {
+  const texts = ranges
+    .slice(0, RANGES_MAX)
+    .map(({ first, last }) => (first === last ? `${first}` : `${first} to ${last}`));
+  const others = ranges.slice(RANGES_MAX).reduce((sum, one) => sum + one.last - one.first + 1, 0);
+  return formatList(others === 0 ? texts : [...texts, `${others} more`]);
 }
 
 /** Formats a time or duration in microseconds: "1.250 s". */

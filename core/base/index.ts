@@ -6,6 +6,7 @@ export type { Endian } from "./bytes.ts";
 export { crc32c } from "./crc32c.ts";
 export { decodeText } from "./decodeText.ts";
 export type { DecodedText, TextDecoderClass } from "./decodeText.ts";
+export { editDistance } from "./editDistance.ts";
 export type {
   AnyField,
   Choice,
@@ -15,7 +16,7 @@ export type {
   FieldType,
   RecordTable,
 } from "./field.ts";
-export { formatSeconds, nodeName } from "./format.ts";
+export { formatRanges, formatSeconds, nodeName } from "./format.ts";
 export {
   index,
   leaderEpoch,

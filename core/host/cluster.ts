@@ -9,6 +9,7 @@ export type * from "./cluster/faults/methods.ts";
 export type * from "./cluster/time/methods.ts";
 export type { GroupOptions } from "./cluster/time/options.ts";
 export type { SaslOptions, TlsOptions } from "./cluster/security/options.ts";
+export type * from "./cluster/reportMethods.ts";
 export type { ActName, SavedRun, SaveOptions } from "./cluster/saveRun.ts";
 export type { ClusterOptions } from "./cluster/clusterOptions.ts";
 export type { TopicOptions } from "./cluster/records/topicOptions.ts";

@@ -50,6 +50,10 @@ import { startCluster } from "@chronik/core/cluster";
 
 let cluster;
 beforeAll(async () => void (cluster = await startCluster()));
+test("survives a pause", async () => {
+  await cluster.pause(2);
+  await cluster.resume(2);
+});
 test("loses", async () => {
   await cluster.kill(1);
   throw new Error("lost");
@@ -98,7 +102,14 @@ test("saves runs only for failed tests", () => {
 
 test("prints a summary and the command that opens the run", () => {
   expect(output).toContain("1 order was acknowledged. Every response arrived within");
-  expect(output).toMatch(/npx chronik --open "failed-runs\/orders\.test\.js-fails-a-b-\w+\.jsonl"/);
+  expect(output).toMatch(
+    /npx --no-install chronik --open "failed-runs\/orders\.test\.js-fails-a-b-\w+\.jsonl"/,
+  );
+});
+
+test("reports only the failed test on a shared cluster", () => {
+  expect(output).toContain("The test powered off n1.");
+  expect(output).not.toContain("paused n2");
 });
 
 test("turns unsafe test names into distinct, portable file names", () => {

@@ -20,6 +20,8 @@ const SAVE_MAX_MS = 120_000;
 const testClusters = new AsyncLocalStorage<Cluster[]>();
 /** The clusters shared by several tests, such as those started in `beforeAll`. */
 let fileClusters: Cluster[] = [];
+const usedClusters = new WeakSet<Cluster>();
+let runningCount = 0;
 
 onClusterStarted((cluster) => void (testClusters.getStore() ?? fileClusters).push(cluster));
 
@@ -30,7 +32,9 @@ function watchTests(): void {
   try {
     vitest.aroundEach(async (runTest, { task }) => {
       const own: Cluster[] = [];
-      await testClusters.run(own, runTest);
+      // Concurrent tests share one span, because their requests cannot be told apart.
+      if (runningCount++ === 0) await startTest();
+      await testClusters.run(own, runTest).finally(() => runningCount--);
       if (task.result?.state !== "fail" || task.fails === true) return;
       const clusters = [...fileClusters, ...own];
       if (clusters.length > 0) console.log(await save(clusters, task));
@@ -42,6 +46,17 @@ function watchTests(): void {
     console.warn(
       "@chronik/core/vitest is disabled: add it to setupFiles in the vitest configuration.",
     );
+  }
+}
+
+/** Starts a test on the shared clusters, and forgets those that have stopped since they served another test. */
+async function startTest(): Promise<void> {
+  const clusters = [...fileClusters];
+  const results = await Promise.allSettled(clusters.map((cluster) => cluster.startTest()));
+  for (const [at, cluster] of clusters.entries()) {
+    if (results[at]?.status === "fulfilled") usedClusters.add(cluster);
+    else if (usedClusters.has(cluster))
+      fileClusters = fileClusters.filter((one) => one !== cluster);
   }
 }
 
@@ -58,7 +73,8 @@ async function save(clusters: readonly Cluster[], task: TestContext["task"]): Pr
       const number = at === 0 ? "" : `-${at + 1}`;
       const file = `${FOLDER}/${runFileName(task.fullName)}${number}.jsonl`;
       await cluster.save(file, { caption: `${task.name}: ${reason}` });
-      lines.push(`  ${await summarizeRun(file)}`, `  npx chronik --open "${file}"`);
+      const summary = (await summarizeRun(file)).replace(/^/gm, "  ");
+      lines.push(summary, `  npx --no-install chronik --open "${file}"`);
     }
   } catch (problem) {
     lines.push(`  Cannot save the cluster's run: ${String(problem)}`);

@@ -1,9 +1,18 @@
 /** Summarizes what happened to the clients of a recorded run. */
 export { reportOf } from "./report/report.ts";
+export { formatReport } from "./report/formatReport.ts";
 export type {
+  FindingKind,
+  OffsetRange,
   ReportClient,
+  ReportFinding,
+  ReportGroup,
+  ReportMember,
   ReportMoment,
+  ReportProgress,
+  ReportRejection,
   ReportSpan,
   ReportStrip,
+  ReportTopic,
   RunReport,
 } from "./report/runReport.ts";

@@ -8,7 +8,9 @@ export type { ActionBody, ActionOf } from "../sim/actions/actions.ts";
 export type { RunOptions } from "../sim/run/runOptions.ts";
 export type {
   ReportClient,
+  ReportGroup,
   ReportMoment,
+  ReportProgress,
   ReportSpan,
   ReportStrip,
   RunReport,

@@ -1,3 +1,4 @@
+import { editDistance } from "@chronik/core/base";
 import type { LessonTitle } from "../../ui/lesson/lesson.ts";
 
 /** Words that say nothing about which lesson is meant. */
@@ -35,19 +36,3 @@ function similarity(words: readonly string[], known: readonly string[]): number 
 /** Allows one typo for every four letters. */
 const isAlike = (one: string, other: string): boolean =>
   editDistance(one, other) <= Math.floor(Math.min(one.length, other.length) / 4);
-
-/** Swapping two neighboring letters counts as one edit. */
-function editDistance(one: string, other: string): number {
-  const rows = [Array.from({ length: other.length + 1 }, (_, at) => at)];
-  for (let line = 0; line < one.length; line++) {
-    const [above, row] = [rows[line]!, [line + 1]];
-    for (let at = 0; at < other.length; at++) {
-      const replaced = above[at]! + (one[line] === other[at] ? 0 : 1);
-      const isSwap = one[line] === other[at - 1] && one[line - 1] === other[at];
-      const swapped = isSwap ? rows[line - 1]![at - 1]! + 1 : Infinity;
-      row.push(Math.min(replaced, swapped, above[at + 1]! + 1, row[at]! + 1));
-    }
-    rows.push(row);
-  }
-  return rows[one.length]![other.length]!;
-}

@@ -43,16 +43,18 @@ function Group({ group }: { group: GroupView }) {
             <tr>
               <th scope="col">partition</th>
               <th scope="col">committed</th>
+              <th scope="col">before that</th>
               <th scope="col">
                 <Word of="lag">lag</Word>
               </th>
             </tr>
           </thead>
           <tbody>
-            {shown.map(({ partition, committed, lag }) => (
+            {shown.map(({ partition, committed, earlier, lag }) => (
               <tr key={partition}>
                 <th scope="row">{partition}</th>
                 <td>{committed}</td>
+                <td className="quiet">{earlier.join(", ")}</td>
                 <td>{lag}</td>
               </tr>
             ))}

@@ -25,7 +25,7 @@ const CALM: Counted = {
   ],
   pending: [],
   losses: [],
-  groups: [{ offsets: [{ partition: "orders-0", committed: 38, lag: 3 }] }],
+  groups: [{ offsets: [{ partition: "orders-0", committed: 38, earlier: [], lag: 3 }] }],
   writtenLogs: {
     n1: { snapshotsTaken: 1, sizeBytes: 5_000 },
     n2: { snapshotsTaken: 0, sizeBytes: 0 },

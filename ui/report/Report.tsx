@@ -1,9 +1,11 @@
+import type { RunReport } from "@chronik/core/view";
 import type { ScreenProps } from "../screenProps.ts";
 import { useView } from "../pageContext.ts";
 import { PhoneBar } from "../story/PhoneBar.tsx";
 import { StoryBar } from "../story/StoryBar.tsx";
 import { StoryFrame } from "../story/StoryFrame.tsx";
 import { StoryTime } from "../story/StoryTime.tsx";
+import { ReportDetails } from "./ReportDetails.tsx";
 import { reportOf } from "./reportOf.ts";
 import { ReportStage } from "./ReportStage.tsx";
 import { ReportStrip } from "./ReportStrip.tsx";
@@ -11,8 +13,9 @@ import { ReportActions, ReportExplanation } from "./ReportWords.tsx";
 
 /** The report screen for a test's run: what its clients experienced, next to the cluster. */
 export function Report({ layout, onTab }: ScreenProps) {
-  const strip = useView((state) => reportOf(state)?.strip ?? null);
-  const saved = strip === null ? null : <ReportStrip strip={strip} />;
+  const report = useView(reportOf);
+  const strip = report?.strip ?? null;
+  const evidence = report === null ? null : <Evidence report={report} />;
   if (layout === "phone") {
     return (
       <StoryFrame bar={<PhoneBar />}>
@@ -23,7 +26,7 @@ export function Report({ layout, onTab }: ScreenProps) {
         <StoryTime />
         <div className="phone-report">
           <ReportActions onTab={onTab} />
-          {saved}
+          {evidence}
         </div>
       </StoryFrame>
     );
@@ -34,11 +37,33 @@ export function Report({ layout, onTab }: ScreenProps) {
         <ReportExplanation />
         <ReportActions onTab={onTab} />
       </div>
-      <main className={strip === null ? "scene-column" : "scene-column with-strip"}>
+      <main className="scene-column with-evidence">
         <ReportStage strip={strip} />
-        {saved}
+        <div className="report-evidence" role="group" aria-label="Evidence" tabIndex={0}>
+          {evidence}
+        </div>
       </main>
       <StoryTime />
     </StoryFrame>
+  );
+}
+
+/** The findings that the timeline of acknowledgments illustrates. */
+const ABOUT_WRITES: ReadonlySet<RunReport["kind"]> = new Set<RunReport["kind"]>([
+  "acknowledgedRecordsLost",
+  "recordsWrittenTwice",
+  "writesStalled",
+]);
+
+/** The timeline and the tables, starting with the one that supports the headline. */
+function Evidence({ report }: { report: RunReport }) {
+  const strip = report.strip === null ? null : <ReportStrip strip={report.strip} />;
+  const isStripFirst = ABOUT_WRITES.has(report.kind);
+  return (
+    <>
+      {isStripFirst ? strip : null}
+      <ReportDetails report={report} />
+      {isStripFirst ? null : strip}
+    </>
   );
 }

@@ -8,6 +8,8 @@ import { reportOf } from "./reportOf.ts";
 import { Link } from "../lesson/Link.tsx";
 
 const NO_NODES: readonly string[] = [];
+/** A longer headline would fill the column in the large font. */
+const SHORT_HEADLINE = 48;
 /** The first branch is the recorded run. */
 const RECORDED = "A";
 
@@ -17,13 +19,18 @@ export function ReportExplanation() {
   const report = useView(reportOf);
   return (
     <section className="told report-told" aria-label="What happened">
-      <div className="place">Recorded by a test</div>
+      <div className="place">
+        Recorded by a test
+        {report === null || report.span.fromUs === 0
+          ? null
+          : ` that started at ${formatSeconds(report.span.fromUs)}`}
+      </div>
       {caption === "" ? null : (
         <p className="lesson-title" dir="auto">
           <Named text={caption} />
         </p>
       )}
-      <h1>{report === null ? "Replaying this run…" : <Named text={report.headline} />}</h1>
+      <h1 className={(report?.headline.length ?? 0) > SHORT_HEADLINE ? "long" : undefined}>{report === null ? "Replaying this run…" : <Named text={report.headline} />}</h1>
       <p className="reason" role="status">
         {report === null ? "The report will appear here." : <Named text={report.reason} />}
       </p>
@@ -95,11 +102,11 @@ function Moments({ report: { moments } }: { report: RunReport }) {
 /** Slow enough to follow sub-second events. */
 const SPEED = 0.25;
 
-function PlayButton({ report: { start, strip } }: { report: RunReport }) {
+function PlayButton({ report: { start, strip, span } }: { report: RunReport }) {
   const { dispatch } = usePage();
   const play = (): void => {
     dispatch({ kind: "setSpeed", speed: SPEED });
-    dispatch({ kind: "seek", atUs: start?.atUs ?? strip?.fromUs ?? 0 });
+    dispatch({ kind: "seek", atUs: start?.atUs ?? strip?.fromUs ?? span.fromUs });
     dispatch({ kind: "play" });
   };
   return (

@@ -22,6 +22,8 @@ import type { RecordMethods } from "./records/methods.ts";
 import { RunningCluster } from "./runningCluster.ts";
 import { saveRun } from "./saveRun.ts";
 import type { SavedRun, SaveOptions } from "./saveRun.ts";
+import { reportMethods } from "./reportMethods.ts";
+import type { ReportMethods } from "./reportMethods.ts";
 import { timeMethods } from "./time/methods.ts";
 import type { TimeMethods } from "./time/methods.ts";
 
@@ -29,7 +31,8 @@ import type { TimeMethods } from "./time/methods.ts";
  * A running test cluster. Brokers are numbered from 1. If an invariant is violated, the cluster halts and
  * every method except `save` rejects with the violation. That includes `stop`, so that no test misses it.
  */
-export interface Cluster extends ActionMethods, RecordMethods, FaultMethods, TimeMethods, Disposal {
+export interface Cluster
+  extends ActionMethods, RecordMethods, FaultMethods, TimeMethods, ReportMethods, Disposal {
   /** The bootstrap addresses, such as "127.0.0.1:50712". Clients discover added brokers through these. */
   readonly brokers: string[];
   /** With the `tls` option, the certificate that clients must trust, in PEM format. */
@@ -82,6 +85,7 @@ function controlsOf(running: RunningCluster): Cluster {
     ...recordMethods(context),
     ...faultMethods(context),
     ...timeMethods(context),
+    ...reportMethods(context),
   };
   return {
     ...withCallTimes(methods, world, calledAtUs),

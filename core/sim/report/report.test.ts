@@ -215,7 +215,7 @@ test("the report includes the error code of a rejected write", () => {
     topic: "bills",
   });
   const { headline, reason } = reportOf(runWith(sent), READY_US + 1_000_000);
-  expect(headline).toMatch(/^No bill was acknowledged/);
+  expect(headline).toBe("your-service asked for the topic bills, which does not exist.");
   expect(reason).toContain("UNKNOWN_TOPIC_OR_PARTITION");
 });
 

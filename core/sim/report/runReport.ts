@@ -1,5 +1,7 @@
 /** A plain-language summary of what happened to the clients of a recorded run. */
 export interface RunReport {
+  /** The kind of the main finding, which `headline` and `reason` describe. */
+  readonly kind: FindingKind;
   /** For example: "No order was acknowledged for 0.947 s." */
   readonly headline: string;
   readonly reason: string;
@@ -13,6 +15,117 @@ export interface RunReport {
   readonly client: string | null;
   /** Null if no client wrote anything. */
   readonly strip: ReportStrip | null;
+  /** The time that the report covers: the last test, if several tests shared the cluster. */
+  readonly span: ReportSpan;
+  /** The findings that are less likely to be the cause, most likely first. */
+  readonly otherFindings: readonly ReportFinding[];
+  /** The topics that clients wrote to or read from. */
+  readonly topics: readonly ReportTopic[];
+  /** The consumer groups, followed by the consumers that have no group. */
+  readonly groups: readonly ReportGroup[];
+  readonly rejections: readonly ReportRejection[];
+  /** The faults that the test injected, including every request that a request fault hit. */
+  readonly faults: readonly ReportMoment[];
+}
+
+/** "none" means that the run shows nothing unusual. */
+export type FindingKind =
+  | "invariantViolated"
+  | "acknowledgedRecordsLost"
+  | "committedBeforeOutput"
+  | "sendNotRetried"
+  | "outputMissing"
+  | "recordsSkipped"
+  | "recordsReordered"
+  | "recordsWrittenTwice"
+  | "recordsFetchedTwice"
+  | "commitUnconfirmed"
+  | "unknownTopic"
+  | "requestsRejected"
+  | "recordsNotFetched"
+  | "writesStalled"
+  | "none";
+
+export type ReportFinding = Pick<RunReport, "kind" | "headline" | "reason">;
+
+/** The records that were written to one topic. */
+export interface ReportTopic {
+  readonly topic: string;
+  /** Whether a client's Metadata request created the topic. */
+  readonly isAutoCreated: boolean;
+  /** The client IDs of the producers, without the cluster's own client. */
+  readonly producers: readonly string[];
+  /** The number of records in the log, including duplicates. */
+  readonly stored: number;
+  /** The number of stored records that a retry added. */
+  readonly duplicates: number;
+  /** The number of records that were acknowledged, but are not in the log. */
+  readonly lost: number;
+  /** The number of records that were sent, but neither acknowledged nor stored. */
+  readonly failed: number;
+  /** The number of stored records that no consumer fetched. */
+  readonly unfetched: number;
+  /** The same facts as a phrase, such as "10 stored (by checkout), 3 never fetched". */
+  readonly text: string;
+}
+
+export interface ReportGroup {
+  /** The group ID, or the client ID of a consumer without a group. */
+  readonly name: string;
+  readonly isGroup: boolean;
+  readonly members: readonly ReportMember[];
+  readonly partitions: readonly ReportProgress[];
+}
+
+export interface ReportMember {
+  readonly memberId: string;
+  readonly clientId: string;
+  /** May be before the report's span. */
+  readonly joinedAtUs: number;
+  /** Null if the consumer was still a member at the end. */
+  readonly leftAtUs: number | null;
+  /** For example: "billing-1 joined at 0.412 s and left at 0.950 s". */
+  readonly text: string;
+}
+
+/** A group's progress in one partition. A fetched record reached the client, which may not have processed it. */
+export interface ReportProgress {
+  readonly topic: string;
+  readonly partition: number;
+  /** The offset of the first fetch, or null if there was none. */
+  readonly startOffset: number | null;
+  readonly fetched: readonly OffsetRange[];
+  readonly fetchedTwice: readonly OffsetRange[];
+  /** The records that the group passed over without fetching them. */
+  readonly skipped: readonly OffsetRange[];
+  /** The last committed offset, or null if there is none. */
+  readonly committed: number | null;
+  /** The offset that the next record would get. */
+  readonly endOffset: number;
+  /** For example: "started at offset 0, fetched 0 to 2, committed 2; the log ends at 3". */
+  readonly text: string;
+}
+
+/** Both ends are included. */
+export interface OffsetRange {
+  readonly first: number;
+  readonly last: number;
+}
+
+/** The requests of one client that were rejected for the same reason. */
+export interface ReportRejection {
+  /** The time of the first one. */
+  readonly atUs: number;
+  readonly clientId: string;
+  /** Kafka's name for the request, such as "OffsetCommit". */
+  readonly api: string;
+  /** Kafka's name for the error, or null if the connection was closed instead. */
+  readonly error: string | null;
+  readonly count: number;
+  /** Whether a request fault caused the rejection. */
+  readonly isInjected: boolean;
+  /** A sentence that describes the first one. */
+  readonly text: string;
 }
 
 export interface ReportMoment {

@@ -1,12 +1,13 @@
 import { nodeName } from "../../base/format.ts";
 import { NO_NODE } from "../../base/ids.ts";
-import { faultEffect, isFault, joinedActs } from "./faults.ts";
-import { lengthOf, streamsOf } from "./gap.ts";
-import type { Gap } from "./gap.ts";
-import { mainPhases, phaseText } from "./gapText.ts";
-import { isAcknowledged } from "./clientFrames.ts";
-import type { Write } from "./clientFrames.ts";
-import type { RecordedRun } from "./recordedRun.ts";
+import { joinedActs } from "./facts/faults.ts";
+import { streamsOf } from "./facts/sentRecords.ts";
+import { lengthOf } from "./findings/gap.ts";
+import type { Gap } from "./findings/gap.ts";
+import { mainPhases, phaseText } from "./findings/gapText.ts";
+import { isAcknowledged } from "./facts/writes.ts";
+import type { Write } from "./facts/writes.ts";
+import type { RecordedRun } from "./facts/recordedRun.ts";
 import type { ReportClient, ReportSpan, ReportStrip } from "./runReport.ts";
 import { partitionName, topicWords } from "./topicWords.ts";
 
@@ -40,7 +41,7 @@ export function stripOf(
     .slice(0, CLIENTS_MAX)
     .flat()
     .filter((write) => isDrawn(write, span));
-  const isEach = shown.length === drawn && shown.every(({ recordCount }) => recordCount === 1);
+  const isEach = shown.length === drawn && shown.every(({ records }) => records.length === 1);
   const leads = run.leads.get(about.key) ?? [];
   return {
     ...span,
@@ -62,9 +63,9 @@ export function stripOf(
       return { fromUs, toUs, text: phaseText(phase) };
     }),
     faults: joinedActs(
-      run.actions
-        .filter((action) => isFault(action) && isWithin(span, action.atUs))
-        .map((action) => ({ atUs: action.atUs, text: faultEffect(action) })),
+      run.faults
+        .filter(({ atUs }) => isWithin(span, atUs))
+        .map(({ atUs, label }) => ({ atUs, text: label })),
     ),
   };
 }

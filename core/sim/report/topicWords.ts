@@ -32,3 +32,19 @@ export function partitionName(
   const ofTopic = [...all].filter((other) => other.slice(0, other.lastIndexOf("-")) === topic);
   return ofTopic.length > 1 ? key : topic;
 }
+
+/** For example: "1 order", or "3 records in order-events". */
+export function recordsText(count: number, topic: string, adjective = ""): string {
+  const { one, many, where } = topicWords(topic);
+  return `${count} ${adjective}${count === 1 ? one : many}${where}`;
+}
+
+/** For example: "1 order was", or "3 acknowledged orders were". */
+export const recordsWere = (count: number, topic: string, adjective = ""): string =>
+  `${recordsText(count, topic, adjective)} ${count === 1 ? "was" : "were"}`;
+
+export const itOrThem = (count: number): string => (count === 1 ? "it" : "them");
+
+/** For example: "1 request" or "3 requests". */
+export const countText = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? "" : "s"}`;

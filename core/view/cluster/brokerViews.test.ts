@@ -176,6 +176,28 @@ describe("running clients", () => {
     }
   });
 
+  test("show the offsets that were committed before the last one", () => {
+    const { groups } = stage.runUntil(
+      (view) => (view.groups[0]?.offsets[0]?.earlier.length ?? 0) >= 2,
+    );
+    const { committed = 0, earlier = [] } = groups[0]?.offsets[0] ?? {};
+    expect(committed).toBeGreaterThan(earlier[0]!);
+    expect(earlier[0]).toBeGreaterThan(earlier[1]!);
+  });
+
+  test("have their commits narrated with group, partition and offset", () => {
+    const quiet = new Stage(threeBrokers(1042));
+    quiet.run(6);
+    quiet.act({ kind: "produce", node: null, ...ORDERS, value: "a", acks: -1 });
+    quiet.act({ kind: "startConsumer", client: 3, topic: "orders", group: "readers" });
+    const { events } = quiet.runUntil((view) => (view.groups[0]?.offsets.length ?? 0) > 0);
+    const texts = events.map(({ what }) => plainText(what));
+    expect(texts).toContainEqual(
+      expect.stringMatching(/^Group readers committed offset 1 of orders-0\b/),
+    );
+    expect(texts).not.toContainEqual(expect.stringMatching(/appended .* to __consumer_offsets/));
+  });
+
   test("are labeled with their client id if they are external", () => {
     const { options, ...run } = threeBrokers(1);
     const advertisedAddresses = ["127.0.0.1:9092"];

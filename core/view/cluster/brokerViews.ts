@@ -6,7 +6,7 @@ import type { Commands } from "./commands.ts";
 import type { DiskViews } from "../disk/diskView.ts";
 import type { EventDraft } from "../narration/events/eventDraft.ts";
 import type { DescribePayload } from "./requests/requestFacts.ts";
-import { ClientViews, groupViews } from "./groupViews.ts";
+import { ClientViews, groupViews, RecentCommits } from "./groupViews.ts";
 import { IsrEntries } from "./isrEntries.ts";
 import { Losses } from "./losses.ts";
 import { LastRequests } from "./requests/lastRequests.ts";
@@ -52,6 +52,7 @@ export class BrokerViews {
   readonly #sent = new SentRecords();
   readonly #writtenLogs = new WrittenLogs();
   readonly #clients = new ClientViews();
+  readonly #commits = new RecentCommits();
   readonly #lookups = new WeakMap<Lookup, LookupView>();
   readonly #lastCommands = new LastRequests(ADMIN_ANSWERS_MAX, commandOf);
   readonly #answers = new WeakMap<RequestRecord, AdminAnswerView>();
@@ -69,6 +70,7 @@ export class BrokerViews {
   observe(event: WorldEvent, context?: EventContext): void {
     if (context !== undefined) this.#details.observe(event, context);
     this.#sent.observe(event);
+    this.#commits.observe(event);
     this.#writtenLogs.observe(event);
     this.served.observe(event);
   }
@@ -133,7 +135,7 @@ export class BrokerViews {
       losses,
       sent: this.#sent.of(history, losses),
       partitionDetails: this.#details.of(drawn, world),
-      groups: groupViews(processes, scene.partitions),
+      groups: groupViews(processes, scene.partitions, this.#commits),
       clients: this.#clients.of(clients),
       adminAnswers: this.#lastCommands
         .of(history.requests)

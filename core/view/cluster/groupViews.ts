@@ -1,4 +1,4 @@
-import type { GroupView as Group } from "../../broker/groups/groupView.ts";
+import type { CommittedOffset, GroupView as Group } from "../../broker/groups/groupView.ts";
 import { decodeAssignment } from "../../sim/client/consumerProtocol.ts";
 import type {
   ClientFactView,
@@ -7,21 +7,59 @@ import type {
   GroupOffsetView,
   GroupView,
 } from "../model/clients.ts";
+import type { WorldEvent } from "../../sim/worldEvent.ts";
 import { Memos } from "../memo.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { ProcessSource, WorldSource } from "../source.ts";
 import { clientName, partitionName } from "./eventContext.ts";
 import type { PartitionView } from "../model/partition.ts";
 
+const COMMITS_MAX = 4;
+
+/** Remembers the last few offsets that each group committed, because a coordinator keeps only the last one. */
+export class RecentCommits {
+  /** By topic, and then by partition and group. Newest first. */
+  readonly #offsets = new Map<string, Map<string, readonly number[]>>();
+  #appliedIndex = 0;
+
+  observe({ event }: WorldEvent): void {
+    if (event.kind === "commandApplied" && event.index > this.#appliedIndex) {
+      this.#appliedIndex = event.index;
+      if (event.command.kind === "deleteTopic") this.#offsets.delete(event.command.topic);
+    }
+    if (event.kind !== "offsetsCommitted" || event.errorCode !== 0) return;
+    for (const commit of event.offsets) {
+      const { topic, partition, committedOffset } = commit;
+      const recent = [committedOffset, ...this.before(event.groupId, commit)].slice(0, COMMITS_MAX);
+      const ofTopic = this.#offsets.get(topic) ?? new Map<string, readonly number[]>();
+      this.#offsets.set(topic, ofTopic.set(`${partition} ${event.groupId}`, recent));
+    }
+  }
+
+  /** The offsets that preceded this commit, newest first. */
+  before(
+    group: string,
+    {
+      topic,
+      partition,
+      committedOffset,
+    }: Pick<CommittedOffset, "topic" | "partition" | "committedOffset">,
+  ): readonly number[] {
+    const recent = this.#offsets.get(topic)?.get(`${partition} ${group}`) ?? [];
+    return recent[0] === committedOffset ? recent.slice(1) : recent;
+  }
+}
+
 /** Returns a view of every group, as seen by its coordinator. */
 export function groupViews(
   processes: readonly ProcessSource[],
   partitions: Readonly<Record<string, PartitionView>>,
+  commits: RecentCommits,
 ): readonly GroupView[] {
   const views = processes.flatMap(({ node, state, broker }) =>
     state !== "running" || broker === null
       ? []
-      : [...broker.groups].map((group) => groupView(nodeName(node), group, partitions)),
+      : [...broker.groups].map((group) => groupView(nodeName(node), group, partitions, commits)),
   );
   return views.sort((a, b) => (a.name < b.name ? -1 : 1));
 }
@@ -30,6 +68,7 @@ function groupView(
   coordinator: string,
   group: Group,
   partitions: Readonly<Record<string, PartitionView>>,
+  commits: RecentCommits,
 ): GroupView {
   return {
     name: group.groupId,
@@ -47,6 +86,7 @@ function groupView(
       return {
         partition,
         committed: committed.committedOffset,
+        earlier: commits.before(group.groupId, committed),
         lag: Math.max(0, end - committed.committedOffset),
       };
     }),

@@ -88,6 +88,8 @@ export interface GroupMemberView {
 export interface GroupOffsetView {
   readonly partition: string;
   readonly committed: number;
+  /** The last few offsets that the group committed before this one, newest first. */
+  readonly earlier: readonly number[];
   /** The number of readable records after the committed offset. */
   readonly lag: number;
 }

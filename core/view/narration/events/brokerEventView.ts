@@ -35,7 +35,7 @@ export function brokerEventView(
   return (
     requestEventView(world, requests) ??
     kafkaEventView(node, event as BrokerEvent, context) ??
-    groupEventView(node, event) ??
+    groupEventView(node, event, context) ??
     diskEventView(node, event, context) ??
     cleaningEventView(node, event) ??
     backPressureEventView(node, event)

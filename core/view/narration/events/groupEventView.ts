@@ -1,11 +1,17 @@
 import type { NodeId } from "../../../base/index.ts";
+import { errorName } from "../../../wire/index.ts";
+import type { EventContext } from "../../cluster/eventContext.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
-import { count, nodeNoun, partitionNoun, say } from "../richText.ts";
+import { count, joined, nodeNoun, partitionNoun, say } from "../richText.ts";
 import type { WorldEvent } from "../../../sim/index.ts";
 
 /** Describes consumer group events. Returns null for routine and unrelated events. */
-export function groupEventView(node: NodeId, event: WorldEvent["event"]): EventDraft | null {
+export function groupEventView(
+  node: NodeId,
+  event: WorldEvent["event"],
+  context: EventContext,
+): EventDraft | null {
   switch (event.kind) {
     case "groupRebalanceBegan":
       return draft(
@@ -44,10 +50,42 @@ export function groupEventView(node: NodeId, event: WorldEvent["event"]): EventD
             say`${nodeNoun(node)} now coordinates ${count(event.groupCount, "group", "groups")}.`,
             say`It is the partition leader of ${partitionNoun({ topic: "__consumer_offsets", partition: event.partition })} and has loaded the committed offsets.`,
           );
-    // Commits are too frequent to list, and `groupsLoaded` already covers `groupsUnloaded`.
+    case "offsetsCommitted":
+      // Like individual records, commits are too frequent to list while a continuous producer is running.
+      return event.errorCode === 0 && context.producers.size > 0 ? null : committed(node, event);
+    // `groupsLoaded` already covers `groupsUnloaded`.
     default:
       return null;
   }
+}
+
+const OFFSETS_MAX = 3;
+
+function committed(
+  node: NodeId,
+  { groupId, offsets, errorCode }: Extract<WorldEvent["event"], { kind: "offsetsCommitted" }>,
+): EventDraft | null {
+  if (offsets.length === 0) return null;
+  const others = offsets.length - OFFSETS_MAX;
+  const what = joined([
+    ...offsets
+      .slice(0, OFFSETS_MAX)
+      .map((one) => say`offset ${one.committedOffset} of ${partitionNoun(one)}`),
+    ...(others > 0 ? [say`${count(others, "more offset", "more offsets")}`] : []),
+  ]);
+  return errorCode === 0
+    ? draft(
+        1,
+        "plain",
+        say`Group ${groupId} committed ${what}.`,
+        say`The coordinator, ${nodeNoun(node)}, has replicated the commit; after a rebalance, the group resumes there.`,
+      )
+    : draft(
+        1,
+        "warn",
+        say`Group ${groupId} could not commit ${what}.`,
+        say`The coordinator, ${nodeNoun(node)}, responded with ${errorName(errorCode)}.`,
+      );
 }
 
 const REASONS = {

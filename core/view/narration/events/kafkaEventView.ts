@@ -18,6 +18,7 @@ import {
   reportedOnDisk,
   say,
 } from "../richText.ts";
+import { isInternal } from "../../cluster/partitionView.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
 
 /** Describes topic, partition, replica and client request events. */
@@ -40,19 +41,23 @@ export function kafkaEventView(
     case "brokerSessionEnded":
       return sessionEnded(node, event.broker, context);
     case "recordsAppended":
-      return event.asLeader && isNotable(context) ? recordsAppended(node, event) : null;
+      return event.asLeader && isNotable(event, context) ? recordsAppended(node, event) : null;
     case "highWatermarkAdvanced":
-      return event.asLeader && isNotable(context) ? highWatermarkAdvanced(event, context) : null;
+      return event.asLeader && isNotable(event, context)
+        ? highWatermarkAdvanced(event, context)
+        : null;
     case "replicaTruncated":
       return replicaTruncated(node, event, context);
     case "partitionLeaderChanged":
       return leaderChanged(node, event, context);
     case "produceDecided":
-      return event.errorCode === 0 || !isNotable(context) ? null : produceRejected(node, event);
+      return event.errorCode === 0 || !isNotable(event, context)
+        ? null
+        : produceRejected(node, event);
     case "produceWaiting":
-      return isNotable(context) ? produceWaiting(node, event, context) : null;
+      return isNotable(event, context) ? produceWaiting(node, event, context) : null;
     case "produceAnswered":
-      return isNotable(context) ? produceAnswered(node, event, context) : null;
+      return isNotable(event, context) ? produceAnswered(node, event, context) : null;
     case "duplicateFound":
       return draft(
         2,
@@ -86,8 +91,12 @@ export function kafkaEventView(
   }
 }
 
-/** Individual records are not described while a continuous producer is running. */
-const isNotable = ({ producers }: EventContext): boolean => producers.size === 0;
+/**
+ * Individual records are not described while a continuous producer is running. Those of the offsets topic are
+ * described as commits and rebalances.
+ */
+const isNotable = ({ topic }: { readonly topic: string }, { producers }: EventContext): boolean =>
+  producers.size === 0 && !isInternal(topic);
 
 type Of<Kind extends BrokerEvent["kind"]> = Extract<BrokerEvent, { kind: Kind }>;
 

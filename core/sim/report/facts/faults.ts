@@ -1,7 +1,29 @@
-import { describeAction } from "../actions/actions.ts";
-import type { Action, ActionBody } from "../actions/actions.ts";
-import { DISK_FAULT_TABLE } from "../disk/diskFaults.ts";
-import type { ReportMoment } from "./runReport.ts";
+import { describeAction } from "../../actions/actions.ts";
+import type { Action, ActionBody } from "../../actions/actions.ts";
+import { DISK_FAULT_TABLE } from "../../disk/diskFaults.ts";
+import type { ReportMoment } from "../runReport.ts";
+
+/** Something that the test did to the cluster. */
+export interface Step extends ReportMoment {
+  /** Null if the step does not start a fault. */
+  readonly fault: Omit<Fault, "atUs"> | null;
+}
+
+export interface Fault {
+  readonly atUs: number;
+  /** Completes "Play from the ...". */
+  readonly name: string;
+  /** For example: "n1 lost power". */
+  readonly label: string;
+}
+
+/** Returns null for a client action. `subject` is what took the action. */
+export function stepOf(action: Action, subject: string): Step | null {
+  const text = actText(action)?.replace(/^You /, `${subject} `);
+  if (text === undefined) return null;
+  const fault = isFault(action) ? { name: faultName(action), label: faultEffect(action) } : null;
+  return { atUs: action.atUs, text, fault };
+}
 
 interface FaultWords {
   /** Completes "Play from the ...". */
@@ -33,9 +55,12 @@ const FAULTS: Partial<Record<ActionBody["kind"], FaultWords>> = {
   delayMessage: { name: "delayed message" },
   timeOut: { name: "election", effect: "timed out" },
   removeNode: { name: "removal", effect: "was removed" },
+  disconnect: { name: "disconnect" },
+  rebalance: { name: "rebalance" },
+  expireMember: { name: "expired session" },
 };
 
-/** The report describes client actions through their writes, not as test steps. */
+/** The report describes these actions through their effects, not as test steps. */
 const CLIENT_ACTIONS: ReadonlySet<ActionBody["kind"]> = new Set<ActionBody["kind"]>([
   "connect",
   "send",
@@ -46,10 +71,13 @@ const CLIENT_ACTIONS: ReadonlySet<ActionBody["kind"]> = new Set<ActionBody["kind
   "startProducer",
   "startConsumer",
   "stopClient",
+  "startTest",
+  "rejectClient",
+  "injectFault",
 ]);
 
 /** Whether the action starts a fault. The same kind of action may also end one. */
-export function isFault(action: Action): boolean {
+function isFault(action: Action): boolean {
   switch (action.kind) {
     case "diskFault":
     case "holdStage":
@@ -66,10 +94,10 @@ export function isFault(action: Action): boolean {
 }
 
 /** The name of a fault, such as "power failure". */
-export const faultName = ({ kind }: Action): string => FAULTS[kind]?.name ?? "fault";
+const faultName = ({ kind }: Action): string => FAULTS[kind]?.name ?? "fault";
 
 /** A label such as "n1 lost power", or the fault's name if it targets no single node. */
-export function faultEffect(action: Action): string {
+function faultEffect(action: Action): string {
   if (action.kind === "cut") return `${action.nodes.map((node) => `n${node}`).join(", ")} isolated`;
   const effect = FAULTS[action.kind]?.effect;
   return effect === undefined || !("node" in action)
@@ -78,20 +106,19 @@ export function faultEffect(action: Action): string {
 }
 
 /** Describes what the test did to the cluster in one sentence. Returns null for client actions. */
-export function actText(action: Action): string | null {
+function actText(action: Action): string | null {
   if (CLIENT_ACTIONS.has(action.kind)) return null;
   if (action.kind === "diskFault") {
     const { node, fault, on } = action;
     const { title, effect } = DISK_FAULT_TABLE[fault];
     return on
       ? `On n${node}, ${effect}.`
-      : `The test cleared a disk fault on n${node}: ${title.toLowerCase()}.`;
+      : `You cleared a disk fault on n${node}: ${title.toLowerCase()}.`;
   }
   if (action.kind === "setNetwork" && action.lossPercent > 0) {
     return `The network now loses ${action.lossPercent}% of inter-broker messages.`;
   }
-  const did = describeAction(action, () => "message");
-  return did === null ? null : did.replace(/^You /, "The test ");
+  return describeAction(action, () => "message");
 }
 
 /** The same action on several nodes within this interval is reported as one event. */

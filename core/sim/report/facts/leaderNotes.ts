@@ -1,10 +1,10 @@
-import { NO_NODE } from "../../base/ids.ts";
-import type { NodeId } from "../../base/ids.ts";
-import { OFFSETS_TOPIC } from "../../broker/replicas/internalTopic.ts";
-import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
-import { mostUpToDateBroker } from "../mostUpToDateBroker.ts";
-import type { Process } from "../process.ts";
-import type { World } from "../world.ts";
+import { NO_NODE } from "../../../base/ids.ts";
+import type { NodeId } from "../../../base/ids.ts";
+import { OFFSETS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
+import type { PartitionKey } from "../../../metadata/clusterMetadata.ts";
+import { mostUpToDateBroker } from "../../mostUpToDateBroker.ts";
+import type { Process } from "../../process.ts";
+import type { World } from "../../world.ts";
 
 /** An interval in which a partition had one leader, or none. */
 export interface Lead {
@@ -31,11 +31,11 @@ export class LeaderNotes {
   readonly isr = new Map<PartitionKey, readonly NodeId[]>();
   #seen = "";
 
-  /** Must be called after every step of the world. */
-  look({ processes, nowUs }: Pick<World, "processes" | "nowUs">): void {
+  /** Must be called after every step of the world. Returns whether a leader may have changed. */
+  look({ processes, nowUs }: Pick<World, "processes" | "nowUs">): boolean {
     // Leadership changes only when a node applies metadata, starts, stops or pauses.
     const seen = processes.map(stateOf).join();
-    if (seen === this.#seen) return;
+    if (seen === this.#seen) return false;
     this.#seen = seen;
     const known = mostUpToDateBroker(processes)?.metadata.partitions ?? [];
     for (const [key, { topic, isr }] of known) {
@@ -49,6 +49,7 @@ export class LeaderNotes {
       const node = leaderOf(processes, key);
       if (node !== leads.at(-1)?.node) leads.push({ node, fromUs: nowUs });
     }
+    return true;
   }
 }
 

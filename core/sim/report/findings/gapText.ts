@@ -1,13 +1,58 @@
-import { formatSeconds, nodeName, nodeNames } from "../../base/format.ts";
-import { ErrorCode, errorName } from "../../wire/index.ts";
+import { formatSeconds, nodeName, nodeNames } from "../../../base/format.ts";
+import { ErrorCode, errorName } from "../../../wire/index.ts";
 import { lengthOf } from "./gap.ts";
 import type { Gap, Phase } from "./gap.ts";
-import type { Write } from "./clientFrames.ts";
-import type { RecordedRun } from "./recordedRun.ts";
-import { topicWords } from "./topicWords.ts";
+import { NO_NODE } from "../../../base/ids.ts";
+import type { RecordedRun } from "../facts/recordedRun.ts";
+import type { Write } from "../facts/writes.ts";
+import type { ReportMoment } from "../runReport.ts";
+import { partitionName, topicWords } from "../topicWords.ts";
+import { failureText, momentsWith } from "./finding.ts";
+import type { Finding } from "./finding.ts";
+
+export function gapFinding(run: RecordedRun, gap: Gap): Finding {
+  const { fault, fromUs, toUs, isOpen } = gap;
+  const span = { fromUs: Math.min(fromUs, fault?.atUs ?? fromUs), toUs };
+  return {
+    kind: "writesStalled",
+    headline: gapHeadline(gap),
+    reason: gapReason(gap, run),
+    moments: momentsWith(run, span, eventsOf(gap, run)),
+    // Pick a time at which the response that ends the gap is still in flight.
+    atUs: isOpen ? toUs : toUs - Math.ceil(run.responseUs / 2),
+    about: gap,
+    fault,
+    span: gap,
+  };
+}
+
+/** The leader changes, client requests and ISR changes within a gap. */
+function eventsOf(gap: Gap, run: RecordedRun): readonly ReportMoment[] {
+  const { key, client, phases } = gap;
+  const led = partitionName(gap, run.leads.keys());
+  const turns: ReportMoment[] = [];
+  for (const [at, { kind, leader, fromUs: atUs }] of phases.entries()) {
+    const before = phases[at - 1];
+    if (leader !== NO_NODE && before !== undefined && before.leader !== leader) {
+      turns.push({ atUs, text: `${nodeName(leader)} becomes the partition leader of ${led}.` });
+    }
+    if (kind === "waiting")
+      turns.push({ atUs, text: `${client} sends a request to ${nodeName(leader)}.` });
+  }
+  for (const { atUs, key: other, nodes } of run.isrShrinks) {
+    // An ISR change matters only if the client was waiting for the leader.
+    const phase = phases.find(({ fromUs, toUs }) => atUs > fromUs && atUs <= toUs);
+    if (other !== key || phase?.kind !== "waiting") continue;
+    turns.push({
+      atUs,
+      text: `The ISR shrinks, and ${nodeName(phase.leader)} stops waiting for ${nodeNames(nodes)}.`,
+    });
+  }
+  return turns;
+}
 
 /** For example: "No order was acknowledged for 0.947 s." */
-export function gapHeadline(gap: Gap): string {
+function gapHeadline(gap: Gap): string {
   const { one, where } = topicWords(gap.topic);
   const when = gap.isOpen
     ? `after ${formatSeconds(gap.fromUs)}`
@@ -21,7 +66,7 @@ const SHARE_MIN = 0.04;
 /**
  * Explains a gap, for example: "n2 became the leader after 0.402 s. your-service contacted it 0.544 s later."
  */
-export function gapReason(gap: Gap, run: RecordedRun): string {
+function gapReason(gap: Gap, run: RecordedRun): string {
   const phases = mainPhases(gap);
   // A topic that does not exist never has a leader, so its gap has no phases.
   const [first] = phases;
@@ -74,6 +119,10 @@ function responseReason(phase: Phase, gap: Gap, run: RecordedRun): string {
   const leader = nodeName(phase.leader);
   const refused = refusalText(requestsDuring(phase, gap, run));
   if (refused !== null) return refused;
+  const unanswered = requestsDuring(phase, gap, run).find(
+    ({ request }) => request.faultEffect !== null && request.closedBy !== null,
+  );
+  if (unanswered !== undefined) return `The Produce request ${failureText(unanswered)}.`;
   const shrink = run.isrShrinks.find(
     ({ key, atUs }) => key === gap.key && atUs > phase.fromUs && atUs <= phase.toUs,
   );

@@ -1,11 +1,11 @@
-import { NO_NODE } from "../../base/ids.ts";
-import type { NodeId } from "../../base/ids.ts";
-import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
-import type { Action } from "../actions/actions.ts";
-import { isFault } from "./faults.ts";
-import { isAcknowledged } from "./clientFrames.ts";
-import type { Write } from "./clientFrames.ts";
-import type { RecordedRun } from "./recordedRun.ts";
+import { NO_NODE } from "../../../base/ids.ts";
+import type { NodeId } from "../../../base/ids.ts";
+import type { PartitionKey } from "../../../metadata/clusterMetadata.ts";
+import type { Fault } from "../facts/faults.ts";
+import type { RecordedRun } from "../facts/recordedRun.ts";
+import { streamsOf } from "../facts/sentRecords.ts";
+import { isAcknowledged } from "../facts/writes.ts";
+import type { Write } from "../facts/writes.ts";
 
 /** An interval in which none of a client's writes to a topic were acknowledged. */
 export interface Gap extends Span {
@@ -14,7 +14,7 @@ export interface Gap extends Span {
   /** The partition that stalled the client. */
   readonly key: PartitionKey;
   /** The fault that started the gap, or null if none had been injected. */
-  readonly fault: Action | null;
+  readonly fault: Fault | null;
   /** Whether the gap lasted until the end of the run. */
   readonly isOpen: boolean;
   /** Contiguous and sorted by time. */
@@ -53,18 +53,6 @@ export function longestGap(run: RecordedRun): Gap | null {
 }
 
 export const lengthOf = ({ fromUs, toUs }: Span): number => toUs - fromUs;
-
-/** Groups writes by client and topic. */
-export function streamsOf(writes: readonly Write[]): readonly (readonly Write[])[] {
-  const streams = new Map<string, Write[]>();
-  for (const write of writes) {
-    const name = `${write.topic} ${write.client}`;
-    const stream = streams.get(name) ?? [];
-    streams.set(name, stream);
-    stream.push(write);
-  }
-  return [...streams.values()];
-}
 
 function* gapsOf(writes: readonly Write[], run: RecordedRun): Generator<Gap> {
   const saved = writes.filter(isAcknowledged).sort((a, b) => a.endedAtUs - b.endedAtUs);
@@ -119,7 +107,7 @@ function gapIn(span: Span, next: Write | null, stream: Stream): Gap | null {
     next !== null && leaderChangesUs.some((atUs) => atUs > span.fromUs && atUs <= toUs);
   if (held.length === 0 && !hasLeaderChanged) return null;
 
-  const faults = run.actions.filter((action) => isFault(action) && action.atUs < toUs);
+  const faults = run.faults.filter(({ atUs }) => atUs < toUs);
   const fault = faults.find(({ atUs }) => atUs >= span.fromUs) ?? faults.at(-1) ?? null;
   const heldUs = held.reduce((first, { sentAtUs }) => Math.min(first, sentAtUs), Infinity);
   const during = fault === null || fault.atUs < span.fromUs ? Infinity : fault.atUs;

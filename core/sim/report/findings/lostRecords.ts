@@ -1,0 +1,38 @@
+import { nodeName } from "../../../base/format.ts";
+import { NO_NODE } from "../../../base/ids.ts";
+import type { RecordedRun } from "../facts/recordedRun.ts";
+import { recordCountOf } from "../facts/writes.ts";
+import { itOrThem, partitionName, recordsWere, topicWords } from "../topicWords.ts";
+import { findingOf } from "./finding.ts";
+import type { Finding } from "./finding.ts";
+
+/** Records were acknowledged, but are not in the log. */
+export function lostRecords(run: RecordedRun): Finding | null {
+  const [first] = run.lost;
+  if (first === undefined) return null;
+  const { client, topic, key, acks, endedAtUs } = first;
+  const node = nodeName(first.node);
+  const count = recordCountOf(run.lost.filter((write) => write.topic === topic));
+  const them = itOrThem(count);
+  const kind = "acknowledgedRecordsLost";
+  const headline = `${recordsWere(count, topic, "acknowledged ")} lost.`;
+  const moments = [
+    { atUs: endedAtUs, text: `${node} acknowledges ${count === 1 ? "it" : "the first of them"}.` },
+  ];
+  if (first.batch === null) {
+    const reason = `${client} sent two ${topicWords(topic).many} with the same sequence number, so ${node} discarded the second as a duplicate.`;
+    return findingOf(run, { kind, headline, reason }, moments, first);
+  }
+  // An isolated leader may acknowledge records after it has been replaced.
+  const leads = (run.leads.get(key) ?? []).filter((lead) => lead.node !== NO_NODE);
+  const current = leads.findLast(({ fromUs }) => fromUs <= first.batch!.atUs);
+  const next =
+    current?.node === first.node ? leads.find(({ fromUs }) => fromUs > current.fromUs) : current;
+  const leader = next === undefined ? "the next partition leader" : nodeName(next.node);
+  if (next !== undefined) {
+    const led = partitionName(first, run.leads.keys());
+    moments.push({ atUs: next.fromUs, text: `${leader} becomes the partition leader of ${led}.` });
+  }
+  const reason = `${node} acknowledged ${them} without replication (acks=${acks === -1 ? "all" : acks}), and ${leader} took over without ${them}.`;
+  return findingOf(run, { kind, headline, reason }, moments, first);
+}
