@@ -39,7 +39,7 @@ export interface Process {
   /** Whether the process is paused. Its inputs are queued until it resumes. */
   readonly isPaused: boolean;
   /** The node's clock, which is the broker's only source of time. */
-  readonly clock: Pick<NodeClock, "percent" | "worldUs" | "spanUs">;
+  readonly clock: Pick<NodeClock, "percent" | "wallClockMs" | "worldUs" | "spanUs">;
 }
 
 /** The configuration that all incarnations of a node share. */

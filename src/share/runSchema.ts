@@ -92,6 +92,7 @@ const optionsFields = v.strictObject(
     minIsrHoldsHighWatermark: v.exactOptional(truth),
     logRetentionCheckIntervalMs: optionalInteger(10, 86_400_000),
     indexSegments: v.exactOptional(truth),
+    followAtOnce: v.exactOptional(truth),
     syncTogether: v.exactOptional(truth),
     preVote: v.exactOptional(truth),
     checkQuorum: v.exactOptional(truth),

@@ -83,6 +83,7 @@ const FOR_TESTS: Partial<RunOptions> = {
   replicaLagTimeMaxUs: 500_000,
   fetchMaxWaitMs: 100,
   fetchBackoffUs: 10_000,
+  followAtOnce: true,
   groupInitialRebalanceDelayMs: 0,
   segmentBytes: 1_048_576,
   partitionFlushBytes: 65_536,

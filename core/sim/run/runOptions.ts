@@ -118,6 +118,11 @@ export interface RunOptions extends GroupTimeouts {
    */
   readonly indexSegments?: boolean;
   /**
+   * A follower fetches a new partition immediately, instead of after its pending fetch has returned. Default
+   * false.
+   */
+  readonly followAtOnce?: boolean;
+  /**
    * Followers write records in parallel with the leader, as in `chronik broker`. Default false, in which case
    * they wait for the leader's write.
    */

@@ -60,6 +60,7 @@ export const KNOWN_OPTIONS = {
   fetchBackoffUs: 0,
   logRetentionCheckIntervalMs: 0,
   indexSegments: false,
+  followAtOnce: false,
   syncTogether: false,
   preVote: true,
   checkQuorum: true,

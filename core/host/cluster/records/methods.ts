@@ -16,6 +16,7 @@ import { Producer } from "./producer.ts";
 import type { RecordPosition } from "./producer.ts";
 import { readTopic } from "./reader.ts";
 import type { ReadOptions, TopicRecord } from "./reader.ts";
+import { Reset } from "./reset.ts";
 import { toController, topicOf } from "./routes.ts";
 import { createTopicAction, TOPIC_OPTION_RULES } from "./topicOptions.ts";
 import type { TopicOptions } from "./topicOptions.ts";
@@ -104,6 +105,12 @@ export interface RecordMethods {
   waitForRecords(topic: string, options?: WaitForRecordsOptions): Promise<TopicRecord[]>;
   /** Resolves to a consumer group's state, members, committed offsets and lag. */
   group(groupId: string, options?: WaitOptions): Promise<GroupDescription>;
+  /**
+   * Returns the cluster to its state at startup: all brokers running, no faults, no groups, and only the
+   * initial topics, empty. Clients stay connected. A consumer that is still running keeps its group, and the
+   * topics that it subscribes to are emptied without restarting their offsets at 0.
+   */
+  reset(options?: WaitOptions): Promise<void>;
 }
 
 const WAIT: Rules = { timeoutMs: TIMEOUT_MS };
@@ -129,6 +136,7 @@ const GROUP_ID: Rule = {
 export function recordMethods(context: ClusterContext): RecordMethods {
   const client = new Client(context);
   const producer = new Producer(client);
+  const reset = new Reset(context, client);
   const callFor = (where: string, options: WaitOptions): Call => {
     checkFields(where, options, { optional: WAIT });
     return new Call(context, options);
@@ -214,6 +222,11 @@ export function recordMethods(context: ClusterContext): RecordMethods {
     async group(where, groupId: string, options: WaitOptions = {}) {
       checkValue(where, "the group", groupId, GROUP_ID);
       return await describeGroup(client, callFor(where, options), groupId);
+    },
+
+    async reset(where, options: WaitOptions = {}) {
+      await reset.run(callFor(where, options));
+      producer.reset();
     },
   };
   return Object.fromEntries(

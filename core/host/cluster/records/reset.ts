@@ -1,0 +1,246 @@
+import { isDeepStrictEqual } from "node:util";
+import type { Member } from "../../../broker/groups/groupMembers.ts";
+import type { GroupView } from "../../../broker/groups/groupView.ts";
+import { OFFSETS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
+import { partitionKey, TOPIC_OPTIONS } from "../../../metadata/index.ts";
+import type { TopicMetadata } from "../../../metadata/index.ts";
+import { decodeSubscription } from "../../../sim/client/consumerProtocol.ts";
+import type { World } from "../../../sim/index.ts";
+import type { NetworkSettings } from "../../../sim/network/linkFaults.ts";
+import { ConfigResourceType, ErrorCode } from "../../../wire/index.ts";
+import type { CreatableTopic } from "../../../wire/index.ts";
+import type { ClusterContext } from "../context.ts";
+import { allDone, NotYet } from "./call.ts";
+import type { Call } from "./call.ts";
+import { isRejectedWith, REQUEST_TIMEOUT_MS } from "./client.ts";
+import type { Client } from "./client.ts";
+import { checkHealthy, undoFaults } from "./heal.ts";
+import { metadataOf, partitionsOf, toController, toCoordinator, toLeader } from "./routes.ts";
+import { topicOf } from "./routes.ts";
+import { createTopic, deleteTopic, readyTopic } from "./topics.ts";
+
+/** How often a topic is deleted again after a client has created it ahead of the reset. */
+const RECREATIONS_MAX = 5;
+
+/**
+ * Returns a cluster to its state at startup.
+ *
+ * A running consumer keeps its position in memory, so it would skip or miss records if its offsets started
+ * again at 0. Its group is therefore left alone, and its topics are emptied instead of recreated.
+ */
+export class Reset {
+  readonly #client: Client;
+  readonly #topics: ReadonlyMap<string, TopicMetadata>;
+  readonly #network: NetworkSettings;
+  #startCount: number;
+
+  /** Call this at startup, since it remembers the current topics. */
+  constructor({ world }: ClusterContext, client: Client) {
+    this.#client = client;
+    this.#topics = metadataOf(world).topics;
+    this.#network = world.network;
+    this.#startCount = startCountOf(world);
+  }
+
+  async run(call: Call): Promise<void> {
+    await undoFaults(call, this.#network);
+    await call.until((world) => {
+      checkHealthy(world);
+      // After a quick restart, the metadata still describes the broker's previous incarnation as healthy.
+      if (startCountOf(world) === this.#startCount || world.isSettled) return;
+      throw new NotYet("The restarted brokers have not caught up.");
+    });
+    this.#startCount = startCountOf(call.context.world);
+    call.madeProgress();
+    const subscribed = await this.#resetGroups(call);
+    const { topics } = await call.until((world) => toController(world).metadata);
+    const names = new Set([...this.#topics.keys(), ...topics.keys()]);
+    names.delete(OFFSETS_TOPIC);
+    await allDone(
+      Array.from(names, (name) =>
+        this.#resetTopic(call, name, topics.get(name), subscribed.has(name)),
+      ),
+    );
+  }
+
+  /** Resolves to the topics that running consumers subscribe to. */
+  async #resetGroups(call: Call): Promise<ReadonlySet<string>> {
+    const { world } = call.context;
+    const groups = await this.#loadedGroups(call);
+    const connected = new Set(
+      world.clients.flatMap((one) => (one.kind === "guest" ? one.clientId : [])),
+    );
+    const subscribed = new Set<string>();
+    const resets = groups.map(async ({ groupId, members }) => {
+      const all = [...members.values()] as Member[];
+      const gone = all.filter(({ clientId }) => !connected.has(clientId));
+      for (const { clientId, protocols } of all) {
+        if (!connected.has(clientId)) continue;
+        const topics = protocols.flatMap(
+          ({ metadata }) => decodeSubscription(metadata)?.topics ?? [],
+        );
+        for (const topic of topics) subscribed.add(topic);
+      }
+      if (gone.length > 0) await this.#removeMembers(call, groupId, gone);
+      if (gone.length === all.length) await this.#deleteGroup(call, groupId);
+    });
+    await allDone(resets);
+    return subscribed;
+  }
+
+  /** A new coordinator knows its groups only once it has loaded them, which ListGroups waits for. */
+  async #loadedGroups(call: Call): Promise<readonly GroupView[]> {
+    const topic = await call.until((world) => topicOf(world, OFFSETS_TOPIC));
+    const groups = partitionsOf(topic).map(async (partition) => {
+      const route = toLeader(topic, partition);
+      await this.#client.request(call, {
+        route,
+        request: { api: "listGroups", statesFilter: [], typesFilter: [] },
+        subject: "the request for its groups",
+        results: (response) => [response],
+      });
+      return (await call.until(route)).groups;
+    });
+    return [...new Set((await allDone(groups)).flat())];
+  }
+
+  async #removeMembers(call: Call, groupId: string, gone: readonly Member[]): Promise<void> {
+    const members = gone.map(({ memberId, groupInstanceId }) => {
+      return { memberId, groupInstanceId, reason: "The test cluster was reset." };
+    });
+    await this.#client.request(call, {
+      route: toCoordinator(groupId),
+      request: { api: "leaveGroup", groupId, members },
+      subject: `the removal of the members of group "${groupId}"`,
+      results: (response) => [response],
+    });
+  }
+
+  async #deleteGroup(call: Call, groupId: string): Promise<void> {
+    await this.#client.request(call, {
+      route: toCoordinator(groupId),
+      request: { api: "deleteGroups", groups: [groupId] },
+      subject: `the deletion of group "${groupId}"`,
+      results: ({ groups }) =>
+        groups.filter(({ errorCode }) => errorCode !== ErrorCode.GROUP_ID_NOT_FOUND),
+    });
+  }
+
+  async #resetTopic(
+    call: Call,
+    name: string,
+    current: TopicMetadata | undefined,
+    isSubscribed: boolean,
+  ): Promise<void> {
+    const initial = this.#topics.get(name);
+    if (current !== undefined) {
+      const wanted = initial ?? current;
+      if (isSubscribed && hasSameShape(current, wanted))
+        return await this.#empty(call, current, wanted);
+      if (initial && (await call.until((world) => isUntouched(world, current, initial)))) return;
+      await deleteTopic(this.#client, call, current);
+    }
+    if (initial !== undefined) await this.#create(call, initial);
+  }
+
+  async #create(call: Call, initial: TopicMetadata): Promise<void> {
+    const { topic, partitionCount, replicationFactor } = initial;
+    const wanted = { topic, partitionCount, replicationFactor, configs: configsOf(initial) };
+    for (let attempt = 0; ; attempt++) {
+      try {
+        await createTopic(this.#client, call, wanted);
+        return;
+      } catch (error) {
+        if (!isRejectedWith(error, ErrorCode.TOPIC_ALREADY_EXISTS) || attempt === RECREATIONS_MAX) {
+          throw error;
+        }
+        // A connected client has created the topic on first use, with the default options.
+        await deleteTopic(this.#client, call, await call.until((world) => topicOf(world, topic)));
+      }
+    }
+  }
+
+  /** Deletes a topic's records and restores its configs. Its offsets continue. */
+  async #empty(call: Call, topic: TopicMetadata, wanted: TopicMetadata): Promise<void> {
+    let current = topic;
+    // A topic that is only compacted rejects DeleteRecords.
+    if (topic.otherOptions?.["cleanup.policy"] === "compact") {
+      current = {
+        ...topic,
+        otherOptions: { ...topic.otherOptions, "cleanup.policy": "compact,delete" },
+      };
+      await this.#configure(call, current);
+    }
+    await call.until((world) => readyTopic(world, topic.topic));
+    const deletions = partitionsOf(topic).map((partition) =>
+      this.#client.request(call, {
+        route: toLeader(topic, partition),
+        request: {
+          api: "deleteRecords",
+          partitions: [{ topic: topic.topic, partition, offset: -1 }],
+          timeoutMs: REQUEST_TIMEOUT_MS,
+        },
+        subject: `the deletion of the records of ${partitionKey(topic.topic, partition)}`,
+        results: ({ partitions }) => partitions,
+      }),
+    );
+    await allDone(deletions);
+    if (!hasSameConfigs(current, wanted)) await this.#configure(call, wanted);
+  }
+
+  /** Resolves when every broker applies these configs. */
+  async #configure(call: Call, wanted: TopicMetadata): Promise<void> {
+    const { topic } = wanted;
+    const resource = { resourceType: ConfigResourceType.TOPIC, resourceName: topic };
+    const resources = [{ ...resource, configs: configsOf(wanted) }];
+    await this.#client.request(call, {
+      route: toController,
+      request: { api: "alterConfigs", resources, validateOnly: false },
+      subject: `the configs of topic "${topic}"`,
+      results: ({ responses }) => responses,
+    });
+    await call.until((world) => {
+      for (const partition of partitionsOf(wanted)) {
+        const { id, metadata } = toLeader(topicOf(world, topic), partition)(world);
+        if (hasSameConfigs(metadata.topics.get(topic)!, wanted)) continue;
+        throw new NotYet(`n${id} has not applied the configs of topic "${topic}" yet.`);
+      }
+    });
+  }
+}
+
+function startCountOf({ processes }: World): number {
+  return processes.reduce((sum, { incarnation }) => sum + incarnation, 0);
+}
+
+/** Whether the topic has never had a record, and still has its initial options and preferred leaders. */
+function isUntouched(world: World, topic: TopicMetadata, initial: TopicMetadata): boolean {
+  if (!hasSameShape(topic, initial) || !hasSameConfigs(topic, initial)) return false;
+  return partitionsOf(topic).every((partition) => {
+    const key = partitionKey(topic.topic, partition);
+    const { id, metadata, replicas } = toLeader(topic, partition)(world);
+    return (
+      metadata.partitions.get(key)?.replicas[0] === id && replicas.get(key)?.logEndOffset === 0
+    );
+  });
+}
+
+/** Compares the options that cannot be restored without recreating the topic. */
+function hasSameShape(a: TopicMetadata, b: TopicMetadata): boolean {
+  return (
+    a.partitionCount === b.partitionCount &&
+    a.replicationFactor === b.replicationFactor &&
+    a.config.replicationMode === b.config.replicationMode
+  );
+}
+
+function hasSameConfigs(a: TopicMetadata, b: TopicMetadata): boolean {
+  return isDeepStrictEqual({ ...a.config, ...a.otherOptions }, { ...b.config, ...b.otherOptions });
+}
+
+function configsOf({ config, otherOptions = {} }: TopicMetadata): CreatableTopic["configs"] {
+  return [
+    ...TOPIC_OPTIONS.map(({ name, field }) => ({ name, value: String(config[field]) })),
+    ...Object.entries(otherOptions).map(([name, value]) => ({ name, value })),
+  ];
+}
