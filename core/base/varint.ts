@@ -19,6 +19,13 @@ export function writeVarint(writer: ByteWriter, value: number): void {
   writeUnsignedVarint(writer, zigzag(value));
 }
 
+/** The number of bytes that `writeVarint` writes. */
+export function varintSize(value: number): number {
+  let size = 1;
+  for (let rest = zigzag(value); rest >= 0x80; rest = Math.floor(rest / 0x80)) size++;
+  return size;
+}
+
 /** Reads a signed varint. A truncated or overlong value marks the reader as failed. */
 export function readVarint(reader: ByteReader): number {
   return unzigzag(readUnsignedVarint(reader));

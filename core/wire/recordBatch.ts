@@ -3,7 +3,7 @@ import { ByteReader, ByteWriter, copyBytes } from "../base/bytes.ts";
 import { crc32c } from "../base/crc32c.ts";
 import type { LeaderEpoch, Offset } from "../base/ids.ts";
 import { utf8Decode, utf8Encode } from "../base/utf8.ts";
-import { readVarint, writeVarint } from "../base/varint.ts";
+import { readVarint, varintSize, writeVarint } from "../base/varint.ts";
 
 /**
  * Kafka's record batch format v2 (KIP-98): a 61-byte big-endian header, followed by records that use zigzag
@@ -326,20 +326,23 @@ export function splitBatches(bytes: Uint8Array): BatchesSplit {
 }
 
 export function writeRecord(writer: ByteWriter, record: RecordInput, offsetDelta: number): void {
-  const body = new ByteWriter("big", 64);
-  body.i8(0);
-  writeVarint(body, record.timestampDeltaMs ?? 0);
-  writeVarint(body, offsetDelta);
-  writeNullableBytes(body, record.key);
-  writeNullableBytes(body, record.value);
-  const headers = record.headers ?? [];
-  writeVarint(body, headers.length);
-  for (const { key, value } of headers) {
-    writeNullableBytes(body, utf8Encode(key));
-    writeNullableBytes(body, value);
-  }
-  writeVarint(writer, body.size);
-  writer.bytes(body.peek());
+  const { key, value, timestampDeltaMs = 0, headers = [] } = record;
+  const headerParts = headers.flatMap((header) => [utf8Encode(header.key), header.value]);
+  let size = 1 + varintSize(timestampDeltaMs) + varintSize(offsetDelta);
+  size += nullableSize(key) + nullableSize(value) + varintSize(headers.length);
+  for (const part of headerParts) size += nullableSize(part);
+  writeVarint(writer, size);
+  writer.i8(0);
+  writeVarint(writer, timestampDeltaMs);
+  writeVarint(writer, offsetDelta);
+  writeNullableBytes(writer, key);
+  writeNullableBytes(writer, value);
+  writeVarint(writer, headers.length);
+  for (const part of headerParts) writeNullableBytes(writer, part);
+}
+
+function nullableSize(value: Uint8Array | null): number {
+  return value === null ? varintSize(-1) : varintSize(value.length) + value.length;
 }
 
 /** Returns null if the record is malformed, or if its offset is at or below `after` or outside the batch. */

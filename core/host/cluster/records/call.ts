@@ -20,7 +20,7 @@ export const nowMs: () => number = performance.now.bind(performance);
 
 export interface CallOptions {
   readonly timeoutMs?: number | undefined;
-  /** Wait for stopped brokers to be restarted, instead of failing. */
+  /** Wait for stopped brokers even if no request fault is going to restart them. */
   readonly outlastsOutage?: boolean;
 }
 
@@ -68,7 +68,9 @@ export class Call {
   }
 
   #mayPass(error: unknown): error is NotYet | Outage {
-    return error instanceof NotYet || (error instanceof Outage && this.#outlastsOutage);
+    if (!(error instanceof Outage)) return error instanceof NotYet;
+    const { requestFaults } = this.context.world;
+    return this.#outlastsOutage || requestFaults.some(({ restarts }) => restarts.size > 0);
   }
 }
 

@@ -10,7 +10,7 @@ import { toController } from "./routes.ts";
 /** Clock differences up to this size are rounding. */
 const CLOCK_ERROR_MS = 1;
 
-/** Undoes every fault in the network, on disks and on brokers, and stops the simulated clients. */
+/** Undoes every fault on requests, in the network, on disks and on brokers, and stops the simulated clients. */
 export async function undoFaults(call: Call, network: NetworkSettings): Promise<void> {
   const { context } = call;
   const { world } = context;
@@ -18,6 +18,7 @@ export async function undoFaults(call: Call, network: NetworkSettings): Promise<
     if (kind !== "producer" && kind !== "consumer") continue;
     context.act({ kind: "stopClient", client, crash: true });
   }
+  if (world.requestFaults.length > 0) context.act({ kind: "clearFaults" });
   healNetwork(context, network);
   for (const process of world.processes) healBroker(context, process);
   for (const process of world.processes) {
@@ -32,12 +33,23 @@ export async function undoFaults(call: Call, network: NetworkSettings): Promise<
     });
     healBroker(context, process);
   }
+  const { metadata } = await call.until(toController);
+  for (const { node, state } of world.processes) {
+    const known = metadata.nodes.get(node);
+    const isRemoved = known?.state === "removed" && known.isReplacing !== true;
+    // A broker that has stopped again has a corrupt disk.
+    if (state === "running" && !isRemoved) continue;
+    if (state === "running") context.act({ kind: "kill", node });
+    context.act({ kind: "repair", node });
+  }
 }
 
 /** Throws `NotYet` until every broker is registered and in the ISR of all its partitions. */
 export function checkHealthy(world: World): void {
   const { metadata } = toController(world);
-  for (const node of memberIds(metadata)) {
+  // A broker whose disk is being replaced is not a member for a moment.
+  const initial = world.processes.slice(0, world.options.nodeCount).map(({ node }) => node);
+  for (const node of new Set([...initial, ...memberIds(metadata)])) {
     const { broker } = world.processes[node - 1]!;
     const problem = broker?.stopped ?? broker?.outOfService ?? "";
     if (problem === "" && isAlive(metadata, node)) continue;

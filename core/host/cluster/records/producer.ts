@@ -68,6 +68,8 @@ export class Producer {
   readonly #topics = new Map<string, TopicState>();
   /** The topics that are being created on first use. */
   readonly #creations = new Map<string, Promise<TopicMetadata>>();
+  /** The id with which a lane starts. Null once a lane has given it up, since that lane cannot reuse it. */
+  #producerId: number | null = null;
 
   constructor(client: Client) {
     this.#client = client;
@@ -116,6 +118,7 @@ export class Producer {
   /** Forgets all topics, so that records without a key start at partition 0 again. */
   reset(): void {
     this.#topics.clear();
+    this.#producerId = null;
   }
 
   /** Looks up the topic, or creates it if the cluster creates topics on first use. */
@@ -188,7 +191,7 @@ export class Producer {
       if (stamp !== null) stamp.baseSequence += records.length;
       return partitions[0]!.baseOffset;
     } catch (error) {
-      if (stamp !== null) lane.stamp = null;
+      if (stamp !== null) lane.stamp = this.#producerId = null;
       // The leader has lost earlier batches, for example in an unclean election, and does not have this one.
       const hasGap = isRejectedWith(error, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
       if (hasGap && stamp?.baseSequence !== 0)
@@ -199,13 +202,15 @@ export class Producer {
   }
 
   async #newStamp(call: Call): Promise<NonNullable<Lane["stamp"]>> {
-    const { producerId } = await this.#client.request<"initProducerId">(call, {
-      route: toController,
-      request: INIT_PRODUCER_ID as RequestOf<"initProducerId">,
-      subject: "the request for a producer id",
-      results: (response) => [response],
-    });
-    return { producerId, producerEpoch: 0, baseSequence: 0 };
+    this.#producerId ??= await this.#client
+      .request<"initProducerId">(call, {
+        route: toController,
+        request: INIT_PRODUCER_ID as RequestOf<"initProducerId">,
+        subject: "the request for a producer id",
+        results: (response) => [response],
+      })
+      .then(({ producerId }) => producerId);
+    return { producerId: this.#producerId, producerEpoch: 0, baseSequence: 0 };
   }
 }
 
@@ -220,19 +225,19 @@ function checkRecords(world: World, topic: TopicMetadata, records: readonly Outg
   const limit = Number(option("max.message.bytes") ?? config?.messageBytesMax ?? Infinity);
   const bytesMax = Math.min(limit, REQUEST_RECORDS_BYTES_MAX);
   const { needsKeys } = recordRules(option);
+  const name = (at: number): string => (records.length === 1 ? "The record" : `Record ${at}`);
   for (const [at, record] of records.entries()) {
-    const name = (): string => (records.length === 1 ? "The record" : `Record ${at}`);
     checkPartition(topic, record.partition ?? 0);
     if (needsKeys && record.key === null) {
       throw new Failure(
-        `${name()} has no key, which the compacted topic "${topic.topic}" requires.`,
+        `${name(at)} has no key, which the compacted topic "${topic.topic}" requires.`,
       );
     }
     if (BATCH_HEADER_BYTES + sizeOf(record) <= bytesMax) continue;
     const { length } = encodeBatch([record], 0, null);
     if (length <= bytesMax) continue;
     throw new Failure(
-      `${name()} is too large: it takes ${length} bytes, but max.message.bytes of topic "${topic.topic}" allows ${bytesMax}.`,
+      `${name(at)} is too large: it takes ${length} bytes, but max.message.bytes of topic "${topic.topic}" allows ${bytesMax}.`,
     );
   }
   // A batch never spans segments, and retention deletes only whole segments.

@@ -10,6 +10,7 @@ import type { NetworkSettings } from "../../../sim/network/linkFaults.ts";
 import { ConfigResourceType, ErrorCode } from "../../../wire/index.ts";
 import type { CreatableTopic } from "../../../wire/index.ts";
 import type { ClusterContext } from "../context.ts";
+import { forgetRequests } from "../faults/methods.ts";
 import { allDone, NotYet } from "./call.ts";
 import type { Call } from "./call.ts";
 import { isRejectedWith, REQUEST_TIMEOUT_MS } from "./client.ts";
@@ -43,6 +44,7 @@ export class Reset {
   }
 
   async run(call: Call): Promise<void> {
+    call.context.act({ kind: "startTest", isReset: true });
     await undoFaults(call, this.#network);
     await call.until((world) => {
       checkHealthy(world);
@@ -61,6 +63,7 @@ export class Reset {
         this.#resetTopic(call, name, topics.get(name), subscribed.has(name)),
       ),
     );
+    forgetRequests(call.context);
   }
 
   /** Resolves to the topics that running consumers subscribe to. */
