@@ -7,12 +7,12 @@ import { INIT_PRODUCER_ID } from "../../../sim/client/producer.ts";
 import type { World } from "../../../sim/index.ts";
 import { mostUpToDateBroker } from "../../../sim/mostUpToDateBroker.ts";
 import { BATCH_HEADER_BYTES, encodeRecordBatch, ErrorCode } from "../../../wire/index.ts";
-import { FRAME_BYTES_MAX } from "../../../wire/index.ts";
+import { FRAME_BYTES_MAX, isRetriable } from "../../../wire/index.ts";
 import type { RequestOf } from "../../../wire/index.ts";
 import { allDone, Failure } from "./call.ts";
 import type { Call } from "./call.ts";
-import { isRejectedWith, Rejected, REQUEST_TIMEOUT_MS, Unanswered } from "./client.ts";
-import type { Client } from "./client.ts";
+import { isRejectedWith, Rejected, REQUEST_TIMEOUT_MS } from "./client.ts";
+import type { Client, Unanswered } from "./client.ts";
 import type { Outgoing } from "./newRecord.ts";
 import { checkPartition, findTopic, toBroker, toController, toLeader, topicOf } from "./routes.ts";
 import { createTopic, readyTopic } from "./topics.ts";
@@ -196,20 +196,21 @@ export class Producer {
       const hasGap = isRejectedWith(error, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
       if (hasGap && stamp?.baseSequence !== 0)
         return await this.#send(call, lane, records, delivery);
-      if (error instanceof Unanswered) error.message += " The record may or may not be in the log.";
-      throw error;
+      if (!(error instanceof Failure) || isFinal(error)) throw error;
+      throw new Failure(`${error.message} The write may or may not have taken effect.`);
     }
   }
 
   async #newStamp(call: Call): Promise<NonNullable<Lane["stamp"]>> {
-    this.#producerId ??= await this.#client
-      .request<"initProducerId">(call, {
+    if (this.#producerId === null) {
+      const { producerId } = await this.#client.request<"initProducerId">(call, {
         route: toController,
         request: INIT_PRODUCER_ID as RequestOf<"initProducerId">,
         subject: "the request for a producer id",
         results: (response) => [response],
-      })
-      .then(({ producerId }) => producerId);
+      });
+      this.#producerId = producerId;
+    }
     return { producerId: this.#producerId, producerEpoch: 0, baseSequence: 0 };
   }
 }
@@ -289,6 +290,11 @@ function encodeBatch(
       return { key, value, headers, timestampDeltaMs: timestampMs - firstTimestampMs };
     }),
   });
+}
+
+/** Whether the error proves that the batch is not in the log. */
+function isFinal(error: Failure): boolean {
+  return error instanceof Rejected && (!isRetriable(error.errorCode) || wasNotAppended(error));
 }
 
 function wasNotAppended(error: Rejected | Unanswered): boolean {

@@ -100,7 +100,7 @@ export async function readPartition(
       ],
       ...(node !== null && { mayRetry: () => false }),
     });
-    const { errorCode, records: bytes } = response.partitions[0]!;
+    const { errorCode, highWatermark, records: bytes } = response.partitions[0]!;
     const before = next;
     for (const batch of errorCode === ErrorCode.NONE ? decodeBatches(key, bytes) : []) {
       for (const record of batch.records) {
@@ -112,7 +112,9 @@ export async function readPartition(
     // Retention has deleted the start of the log, or an unclean election has cut off its end.
     next = Math.max(next, await listOffset(client, call, of, partition, "start"));
     end = Math.min(end, await listOffset(client, call, of, partition, "end"));
-    if (next === before && errorCode === ErrorCode.NONE && node !== null) break;
+    // Nothing is left below the end, or the chosen broker has nothing more.
+    const isExhausted = node !== null || (errorCode === ErrorCode.NONE && highWatermark >= end);
+    if (next === before && isExhausted) next = Math.max(next, end);
   }
   return { records, next };
 }

@@ -18,7 +18,9 @@ const valuesOf = async (cluster: Cluster, topic: string): Promise<(string | null
 const numbers = (length: number): string[] => Array.from({ length }, (_, at) => `${at}`);
 
 async function producerOf(cluster: Cluster) {
-  const producer = kafkaOf(cluster).producer({ createPartitioner: Partitioners.DefaultPartitioner });
+  const producer = kafkaOf(cluster).producer({
+    createPartitioner: Partitioners.DefaultPartitioner,
+  });
   await producer.connect();
   onTestFinished(() => producer.disconnect());
   return producer;
@@ -33,17 +35,32 @@ describe("writing and reading", () => {
       { key: bytes, value: null, timestamp: new Date(5_000) },
       { value: "é".repeat(2_000), headers: { a: ["1", null, "3"], b: bytes }, timestamp: 0 },
       { key: "", value: "", headers: new Map([["a", "1"]]) },
-      { value: new Uint8Array([7]), headers: [["a", null], ["a", "2"]] },
+      {
+        value: new Uint8Array([7]),
+        headers: [
+          ["a", null],
+          ["a", "2"],
+        ],
+      },
       "bare",
     ]);
     const [tombstone, large, empty, pairs, bare] = await cluster.records("t");
     expect(tombstone).toEqual({
-      topic: "t", partition: 0, offset: 0, timestamp: 5_000, key: bytes, value: null, headers: {},
+      topic: "t",
+      partition: 0,
+      offset: 0,
+      timestamp: 5_000,
+      key: bytes,
+      value: null,
+      headers: {},
     });
     expect(large).toMatchObject({ key: null, value: Buffer.from("é".repeat(2_000)), timestamp: 0 });
     expect(large!.headers).toEqual({ a: [Buffer.from("1"), null, Buffer.from("3")], b: bytes });
     expect(empty).toMatchObject({ key: Buffer.alloc(0), headers: { a: Buffer.from("1") } });
-    expect(pairs).toMatchObject({ value: Buffer.from([7]), headers: { a: [null, Buffer.from("2")] } });
+    expect(pairs).toMatchObject({
+      value: Buffer.from([7]),
+      headers: { a: [null, Buffer.from("2")] },
+    });
     expect(bare!.timestamp).toBeGreaterThan(startMs - 1_000);
     const last = await cluster.consume({ topic: "t", partition: 0, fromOffset: 4, ...TEXT });
     expect(last).toMatchObject([{ offset: 4, value: "bare" }]);
@@ -80,7 +97,9 @@ describe("writing and reading", () => {
     const leader = await cluster.leaderOf("t");
     const record = { topic: "t", partition: 0, key: "k", value: "v" };
     expect(await cluster.produce({ ...record, acks: 0 })).toEqual({ partition: 0, offset: -1 });
-    expect(await cluster.produce({ ...record, acks: 1, node: leader })).toMatchObject({ offset: 1 });
+    expect(await cluster.produce({ ...record, acks: 1, node: leader })).toMatchObject({
+      offset: 1,
+    });
     await cluster.produce({ ...record, acks: -1, idempotent: true, node: null });
     expect(await cluster.consume({ topic: "t", partition: 0, node: leader })).toHaveLength(3);
     const follower = (leader % 3) + 1;
@@ -97,8 +116,14 @@ describe("writing and reading", () => {
       },
       run: { logRetentionCheckIntervalMs: 10 },
     });
-    await cluster.seed("expiring", numbers(20).map((value) => ({ value, timestamp: 1 })));
-    await cluster.seed("compacted", numbers(20).map((value) => ({ key: "k", value })));
+    await cluster.seed(
+      "expiring",
+      numbers(20).map((value) => ({ value, timestamp: 1 })),
+    );
+    await cluster.seed(
+      "compacted",
+      numbers(20).map((value) => ({ key: "k", value })),
+    );
     await expect.poll(() => valuesOf(cluster, "expiring"), { timeout: 10_000 }).toEqual([]);
     await expect.poll(() => valuesOf(cluster, "compacted"), { timeout: 10_000 }).not.toContain("0");
     await cluster.seed("expiring", ["new"]);
@@ -110,7 +135,10 @@ describe("writing and reading", () => {
     const configs = { "message.timestamp.type": "LogAppendTime" };
     const cluster = await clusterForTest({ topics: { t: { configs, replicationMode } } });
     const producer = await producerOf(cluster);
-    const [sent] = await producer.send({ topic: "t", messages: [{ value: "x", timestamp: "12345" }] });
+    const [sent] = await producer.send({
+      topic: "t",
+      messages: [{ value: "x", timestamp: "12345" }],
+    });
     const [record] = await cluster.records("t");
     expect(record!.timestamp).toBe(Number(sent!.logAppendTime));
     expect(record!.timestamp).toBeGreaterThan(Date.now() - 60_000);
@@ -160,7 +188,9 @@ describe("failures", () => {
     await cluster.act({ kind: "kill", node: 3 });
     await expect(cluster.seed("t", ["a"])).rejects.toThrow("n2 and n3 are not running");
     await cluster.powerCut();
-    await expect(cluster.produce({ topic: "t", value: "a" })).rejects.toThrow("No broker is running");
+    await expect(cluster.produce({ topic: "t", value: "a" })).rejects.toThrow(
+      "No broker is running",
+    );
     const waiting = expect(cluster.waitForRecords("t")).rejects.toThrow("stopped");
     await cluster.stop();
     await waiting;
@@ -174,7 +204,7 @@ describe("failures", () => {
       const fault = await cluster.injectFault({ api: "Produce", clientId: OWN_CLIENT_ID, effect });
       await cluster.produce({ topic: "t", value: effect });
       expect(await fault.hits()).toBe(1);
-      await cluster.clearFaults();
+      if (effect === "isolateBroker") await cluster.heal();
     }
     expect((await waiting).map(({ value }) => value)).toEqual(effects);
     expect(await valuesOf(cluster, "t")).toEqual(effects);
@@ -183,7 +213,9 @@ describe("failures", () => {
   test("a record without idempotence is not retried after a lost response", async () => {
     const cluster = await clusterForTest({ brokers: 1, topics: { t: {} } });
     await cluster.injectFault({ api: "Produce", clientId: OWN_CLIENT_ID, effect: "dropResponse" });
-    await expect(cluster.produce({ topic: "t", value: "a", acks: 1 })).rejects.toThrow("may or may not");
+    await expect(cluster.produce({ topic: "t", value: "a", acks: 1 })).rejects.toThrow(
+      "may or may not",
+    );
     expect(await valuesOf(cluster, "t")).toEqual(["a"]);
   });
 });
@@ -201,10 +233,14 @@ describe("waitForRecords", () => {
   test("a timeout shows what the topic contains", async () => {
     const cluster = await clusterForTest({ brokers: 1 });
     await cluster.seed("orders", [{ key: "k", value: "sent" }]);
-    await expect(cluster.waitForRecords("orders", { match: () => false, timeoutMs: 10 })).rejects.toThrow(
+    await expect(
+      cluster.waitForRecords("orders", { match: () => false, timeoutMs: 10 }),
+    ).rejects.toThrow(
       'Expected 1 matching record in "orders", but found 0 among 1. The last records were:\n  orders-0 offset 0: key "k", value "sent"',
     );
-    await expect(cluster.waitForRecords("order", { timeoutMs: 10 })).rejects.toThrow('Did you mean "orders"?');
+    await expect(cluster.waitForRecords("order", { timeoutMs: 10 })).rejects.toThrow(
+      'Did you mean "orders"?',
+    );
   });
 });
 
@@ -220,10 +256,17 @@ test("group() reports members, assignments, offsets and lag", async () => {
   const committed = { topic: "t", partition: 0, offset: 2, endOffset: 3, lag: 1 };
   expect(await cluster.group("g")).toMatchObject({
     state: "Stable",
-    members: [{ clientId: "kafkajs", assignments: [0, 1].map((partition) => ({ topic: "t", partition })) }],
+    members: [
+      { clientId: "kafkajs", assignments: [0, 1].map((partition) => ({ topic: "t", partition })) },
+    ],
     offsets: [committed, { topic: "t", partition: 1, offset: null, endOffset: 3, lag: 3 }],
     lag: 4,
   });
   await consumer.disconnect();
-  expect(await cluster.group("g")).toEqual({ state: "Empty", members: [], offsets: [committed], lag: 1 });
+  expect(await cluster.group("g")).toEqual({
+    state: "Empty",
+    members: [],
+    offsets: [committed],
+    lag: 1,
+  });
 });

@@ -8,7 +8,11 @@ const kafkaOf = ({ brokers }: Cluster): Kafka =>
   new Kafka({ brokers, logLevel: logLevel.NOTHING, retry: { initialRetryTime: 10 } });
 
 test("reset restores the initial topics, and removes other topics and groups", async () => {
-  const topics = { orders: { partitions: 2 }, deleted: {}, altered: { configs: { "retention.ms": 9_000 } } };
+  const topics = {
+    orders: { partitions: 2 },
+    deleted: {},
+    altered: { configs: { "retention.ms": 9_000 } },
+  };
   const cluster = await clusterForTest({ brokers: 1, topics });
   const admin = kafkaOf(cluster).admin();
   await admin.connect();
@@ -25,7 +29,12 @@ test("reset restores the initial topics, and removes other topics and groups", a
 
   await cluster.reset();
 
-  expect((await admin.listTopics()).sort()).toEqual(["__consumer_offsets", "altered", "deleted", "orders"]);
+  expect((await admin.listTopics()).sort()).toEqual([
+    "__consumer_offsets",
+    "altered",
+    "deleted",
+    "orders",
+  ]);
   expect(await cluster.group("g")).toEqual({ state: "Dead", members: [], offsets: [], lag: 0 });
   expect(await cluster.seed("orders", ["a", "b"])).toEqual([
     { partition: 0, offset: 0 },
@@ -37,7 +46,9 @@ test("reset restores the initial topics, and removes other topics and groups", a
 });
 
 test("reset undoes faults on brokers, disks, the network and requests", async () => {
-  const cluster = await clusterForTest({ topics: { orders: { partitions: 3, minInsyncReplicas: 3 } } });
+  const cluster = await clusterForTest({
+    topics: { orders: { partitions: 3, minInsyncReplicas: 3 } },
+  });
   await cluster.injectFault({ api: "Produce", effect: "disconnect", times: Infinity });
   await cluster.act({ kind: "diskFault", node: 1, fault: "full", on: true });
   await cluster.act({ kind: "moveWallClock", node: 1, byMs: 3_600_000 });
@@ -65,23 +76,30 @@ test("reset undoes faults on brokers, disks, the network and requests", async ()
   expect(await cluster.seed("orders", ["a", "b", "c"])).toHaveLength(3);
 });
 
-test.each(["isr", "raft"] as const)("idempotent producers outlive a reset (%s)", async (replicationMode) => {
-  const cluster = await clusterForTest({ topics: { orders: { replicationMode } } });
-  const createPartitioner = Partitioners.DefaultPartitioner;
-  const first = kafkaOf(cluster).producer({ idempotent: true, createPartitioner });
-  await first.connect();
-  const second = new Producer({ clientId: "p", bootstrapBrokers: cluster.brokers, idempotent: true });
-  onTestFinished(async () => void (await Promise.all([first.disconnect(), second.close()])));
-  for (const round of ["1", "2"]) {
-    await first.send({ topic: "orders", messages: [{ value: round }] });
-    await second.send({ messages: [{ topic: "orders", value: Buffer.from(round) }] });
-    expect(await cluster.records("orders", { encoding: "utf8" })).toMatchObject([
-      { offset: 0, value: round },
-      { offset: 1, value: round },
-    ]);
-    await cluster.reset();
-  }
-});
+test.each(["isr", "raft"] as const)(
+  "idempotent producers outlive a reset (%s)",
+  async (replicationMode) => {
+    const cluster = await clusterForTest({ topics: { orders: { replicationMode } } });
+    const createPartitioner = Partitioners.DefaultPartitioner;
+    const first = kafkaOf(cluster).producer({ idempotent: true, createPartitioner });
+    await first.connect();
+    const second = new Producer({
+      clientId: "p",
+      bootstrapBrokers: cluster.brokers,
+      idempotent: true,
+    });
+    onTestFinished(async () => void (await Promise.all([first.disconnect(), second.close()])));
+    for (const round of ["1", "2"]) {
+      await first.send({ topic: "orders", messages: [{ value: round }] });
+      await second.send({ messages: [{ topic: "orders", value: Buffer.from(round) }] });
+      expect(await cluster.records("orders", { encoding: "utf8" })).toMatchObject([
+        { offset: 0, value: round },
+        { offset: 1, value: round },
+      ]);
+      await cluster.reset();
+    }
+  },
+);
 
 test("running consumers get each record once across resets", async () => {
   const topics = { orders: { configs: { "cleanup.policy": "compact" } } };
@@ -89,8 +107,15 @@ test("running consumers get each record once across resets", async () => {
   const seen = { kafkajs: [] as string[], platformatic: [] as string[] };
   const first = kafkaOf(cluster).consumer({ groupId: "a", maxWaitTimeInMs: 10 });
   await first.subscribe({ topic: "orders", fromBeginning: true });
-  await first.run({ eachMessage: async ({ message }) => void seen.kafkajs.push(String(message.value)) });
-  const second = new Consumer({ clientId: "c", groupId: "b", bootstrapBrokers: cluster.brokers, maxWaitTime: 10 });
+  await first.run({
+    eachMessage: async ({ message }) => void seen.kafkajs.push(String(message.value)),
+  });
+  const second = new Consumer({
+    clientId: "c",
+    groupId: "b",
+    bootstrapBrokers: cluster.brokers,
+    maxWaitTime: 10,
+  });
   onTestFinished(async () => void (await Promise.all([first.disconnect(), second.close(true)])));
   const stream = await second.consume({ topics: ["orders"], mode: "earliest" });
   stream.on("data", ({ value }) => seen.platformatic.push(String(value)));
@@ -98,7 +123,9 @@ test("running consumers get each record once across resets", async () => {
   for (const value of ["1", "2", "3"]) {
     sent.push(value);
     await cluster.produce({ topic: "orders", key: value, value });
-    await expect.poll(() => seen, { timeout: 10_000 }).toEqual({ kafkajs: sent, platformatic: sent });
+    await expect
+      .poll(() => seen, { timeout: 10_000 })
+      .toEqual({ kafkajs: sent, platformatic: sent });
     await cluster.reset();
     expect(await cluster.records("orders")).toEqual([]);
     expect(await cluster.group("a")).toMatchObject({ state: "Stable", lag: 0 });

@@ -22,6 +22,11 @@ import { createTopic, deleteTopic, readyTopic } from "./topics.ts";
 
 /** How often a topic is deleted again after a client has created it ahead of the reset. */
 const RECREATIONS_MAX = 5;
+/** The group has expired, or a consumer has joined it, since the reset looked at it. */
+const GROUP_CHANGED: ReadonlySet<ErrorCode> = new Set([
+  ErrorCode.GROUP_ID_NOT_FOUND,
+  ErrorCode.NON_EMPTY_GROUP,
+]);
 
 /**
  * Returns a cluster to its state at startup.
@@ -75,6 +80,7 @@ export class Reset {
     );
     const subscribed = new Set<string>();
     const resets = groups.map(async ({ groupId, members }) => {
+      // The view of a member omits its subscription.
       const all = [...members.values()] as Member[];
       const gone = all.filter(({ clientId }) => !connected.has(clientId));
       for (const { clientId, protocols } of all) {
@@ -124,8 +130,7 @@ export class Reset {
       route: toCoordinator(groupId),
       request: { api: "deleteGroups", groups: [groupId] },
       subject: `the deletion of group "${groupId}"`,
-      results: ({ groups }) =>
-        groups.filter(({ errorCode }) => errorCode !== ErrorCode.GROUP_ID_NOT_FOUND),
+      results: ({ groups }) => groups.filter(({ errorCode }) => !GROUP_CHANGED.has(errorCode)),
     });
   }
 

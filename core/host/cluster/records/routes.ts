@@ -41,7 +41,7 @@ export const toController: Route = (world) => {
     return controller;
   }
   requireQuorum(world, "The cluster has no controller");
-  throw new NotYet("The cluster has no controller that can reach a majority of the brokers.");
+  throw new NotYet(`The cluster has no controller that can reach a majority.${obstacles(world)}`);
 };
 
 /** Returns undefined if the topic does not exist. */
@@ -94,8 +94,7 @@ export function toLeader(
       .sort((a, b) => ledEpoch(b, key) - ledEpoch(a, key));
     if (leader !== undefined && ledEpoch(leader, key) >= leaderEpoch) return leader;
     if (replicationMode === "isr") requireQuorum(world, `${key} has no leader`);
-    const isPaused = world.processes[known.leader - 1]?.isPaused ?? false;
-    throw new NotYet(isPaused ? `The leader of ${key} is paused.` : `${key} has no leader.`);
+    throw new NotYet(`${key} has no leader.${obstacles(world)}`);
   };
 }
 
@@ -123,6 +122,17 @@ export function toBroker(node: number): Route {
 function ledEpoch({ id, led, raftPartitions }: Broker, key: PartitionKey): number {
   const group = raftPartitions?.leaders.get(key);
   return group?.leaderId === id ? group.leaderEpoch : (led.get(key)?.leaderEpoch ?? -1);
+}
+
+/** The faults that may prevent an election, as sentences. */
+function obstacles({ processes, cuts }: World): string {
+  const states = processes.flatMap(({ node, state, isPaused }) => {
+    if (state !== "running") return ` n${node} is not running.`;
+    return isPaused ? ` n${node} is paused.` : [];
+  });
+  return [...states, ...cuts.map(({ nodes }) => ` The network isolates ${nodeNames(nodes)}.`)].join(
+    "",
+  );
 }
 
 function requireQuorum(world: World, problem: string): void {

@@ -28,9 +28,18 @@ test("deleting and creating a topic leaves an empty topic", async () => {
 test("the defaults fit a single broker, and every spelling of an option is applied", async () => {
   const cluster = await clusterForTest({ brokers: 1 });
   const admin = await adminOf(cluster);
-  expect(await cluster.createTopic("a")).toEqual({ topic: "a", partitions: 1, replicationFactor: 1 });
+  expect(await cluster.createTopic("a")).toEqual({
+    topic: "a",
+    partitions: 1,
+    replicationFactor: 1,
+  });
   await cluster.createTopic("b", { partitions: 2, configs: { "retention.ms": 5_000 } });
-  await cluster.createTopic({ topic: "c", partitionCount: 2, configs: "retention.ms=5000", node: 1 });
+  await cluster.createTopic({
+    topic: "c",
+    partitionCount: 2,
+    configs: "retention.ms=5000",
+    node: 1,
+  });
   for (const name of ["b", "c"]) {
     const resources = [{ type: 2, name, configNames: ["retention.ms"] }];
     const described = await admin.describeConfigs({ resources, includeSynonyms: false });
@@ -84,7 +93,11 @@ test("a topic is created and deleted through the loss of the controller", async 
     return id;
   };
   const first = await controller();
-  await cluster.injectFault({ api: "CreateTopics", clientId: "chronik-test-cluster", effect: "dropResponse" });
+  await cluster.injectFault({
+    api: "CreateTopics",
+    clientId: "chronik-test-cluster",
+    effect: "dropResponse",
+  });
   await cluster.createTopic("a");
   await Promise.all([cluster.deleteTopic("a"), cluster.kill(first)]);
   await expect(cluster.records("a")).rejects.toThrow('There is no topic "a"');
