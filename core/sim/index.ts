@@ -88,6 +88,7 @@ export type {
   StopClientAction,
 } from "./actions/clientActions.ts";
 export type { ReadMetadataAction, SetPreVoteAction } from "./actions/raftActions.ts";
+export type { RetireTopicAction } from "./actions/retireTopic.ts";
 export type { DiskFaultAction, FlipBitAction } from "./actions/diskActions.ts";
 export type {
   CutAction,

@@ -15,7 +15,7 @@ import type { NewRecord, RecordData } from "./newRecord.ts";
 import { Producer } from "./producer.ts";
 import type { RecordPosition } from "./producer.ts";
 import { readTopic } from "./reader.ts";
-import type { ReadOptions, TopicRecord } from "./reader.ts";
+import type { Bytes, Encoding, ReadOptions, TopicRecord } from "./reader.ts";
 import { Reset } from "./reset.ts";
 import { toController, topicOf } from "./routes.ts";
 import { createTopicAction, TOPIC_OPTION_RULES } from "./topicOptions.ts";
@@ -26,7 +26,7 @@ import type { WaitForRecordsOptions } from "./waitForRecords.ts";
 
 export type { GroupDescription, GroupMember, GroupOffset, TopicPartition } from "./group.ts";
 export type { NewRecord, ReadOptions, RecordData, RecordPosition, TopicRecord };
-export type { WaitForRecordsOptions };
+export type { Bytes, Encoding, WaitForRecordsOptions };
 
 export interface CreateTopicOptions extends TopicOptions, WaitOptions {
   /** Send one request to this broker, instead of finding the controller and retrying. */
@@ -58,8 +58,6 @@ export interface ConsumeOptions extends ReadOptions, WaitOptions {
   readonly node?: BrokerId | null;
 }
 
-type AsText = { readonly encoding: BufferEncoding };
-
 /**
  * Topics, records and consumer groups. These methods retry through leader changes. They reject immediately if
  * too few brokers are running, and after `timeoutMs` without progress.
@@ -85,18 +83,20 @@ export interface RecordMethods {
   /** Resolves to the topic's committed records, by partition and then by offset, with their data as strings. */
   records(
     topic: string,
-    options: ReadOptions & WaitOptions & AsText,
+    options: ReadOptions & WaitOptions & { readonly encoding: Encoding },
   ): Promise<TopicRecord<string>[]>;
   /** Resolves to the topic's committed records, by partition and then by offset. */
   records(topic: string, options?: ReadOptions & WaitOptions): Promise<TopicRecord[]>;
   /** The same as `records`, with one object as its argument. */
-  consume(options: ConsumeOptions & AsText): Promise<TopicRecord<string>[]>;
+  consume(
+    options: ConsumeOptions & { readonly encoding: Encoding },
+  ): Promise<TopicRecord<string>[]>;
   /** The same as `records`, with one object as its argument. */
   consume(options: ConsumeOptions): Promise<TopicRecord[]>;
   /** Waits until the topic has `count` matching records, and resolves to all matches, with their data as strings. */
   waitForRecords(
     topic: string,
-    options: WaitForRecordsOptions<string> & AsText,
+    options: WaitForRecordsOptions<string> & { readonly encoding: Encoding },
   ): Promise<TopicRecord<string>[]>;
   /**
    * Waits until the topic has `count` matching records, including earlier ones, and resolves to all matches.
@@ -211,7 +211,7 @@ export function recordMethods(context: ClusterContext): RecordMethods {
     async waitForRecords(
       where,
       topic: string,
-      options: WaitForRecordsOptions<Buffer | string> = {},
+      options: WaitForRecordsOptions<Bytes | string> = {},
     ) {
       checkValue(where, "the topic", topic, TOPIC);
       const optional = { count: integer(1, Number.MAX_SAFE_INTEGER), match: FUNCTION, ...READ };

@@ -9,8 +9,23 @@ import type { Call } from "./call.ts";
 import type { Client } from "./client.ts";
 import { checkPartition, partitionsOf, toBroker, toLeader, topicOf } from "./routes.ts";
 
+/** Node's `Buffer`, or `Uint8Array` in a project without Node's types. */
+export type Bytes = typeof globalThis extends { Buffer: { alloc(size: number): infer B } }
+  ? B
+  : Uint8Array;
+
+export type Encoding =
+  | "utf8"
+  | "utf-8"
+  | "utf16le"
+  | "latin1"
+  | "ascii"
+  | "base64"
+  | "base64url"
+  | "hex";
+
 /** A record in a topic. `Data` is a string if the record was read with an `encoding`. */
-export interface TopicRecord<Data = Buffer> {
+export interface TopicRecord<Data = Bytes> {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
@@ -29,10 +44,10 @@ export interface ReadOptions {
   /** Skip the records before this offset, in each partition. Default: 0. */
   readonly fromOffset?: number;
   /** Decode keys, values and headers to strings, usually with "utf8". Default: Buffers. */
-  readonly encoding?: BufferEncoding;
+  readonly encoding?: Encoding;
 }
 
-export type AnyRecord = TopicRecord<Buffer | string>;
+export type AnyRecord = TopicRecord<Bytes | string>;
 
 const FETCH_BYTES_MAX = 8_388_608;
 /** Kafka's special ListOffsets timestamps. */
@@ -62,7 +77,7 @@ export function selectPartitions(topic: TopicMetadata, partition?: number): read
 interface PartitionRead {
   readonly partition: number;
   readonly fromOffset: number;
-  readonly encoding: BufferEncoding | undefined;
+  readonly encoding: Encoding | undefined;
   /** Fetch from this broker, instead of following the leader. */
   readonly node: number | null;
 }
@@ -155,7 +170,7 @@ function recordOf(
   topic: string,
   partition: number,
   record: BatchRecord,
-  encoding: BufferEncoding | undefined,
+  encoding: Encoding | undefined,
 ): AnyRecord {
   const headers = new Map<string, AnyRecord["headers"][string]>();
   for (const { key, value } of record.headers) {
@@ -176,7 +191,7 @@ function recordOf(
 }
 
 /** Copies the bytes, so that a record neither shares nor retains the broker's response. */
-function dataOf(bytes: Uint8Array | null, encoding?: BufferEncoding): Buffer | string | null {
+function dataOf(bytes: Uint8Array | null, encoding?: Encoding): Bytes | string | null {
   if (bytes === null) return null;
   const copy = Buffer.from(bytes);
   return encoding === undefined ? copy : copy.toString(encoding);

@@ -1,11 +1,11 @@
 import { configFields } from "../../../broker/console/topicConfig.ts";
 import { readTopicConfig } from "../../../broker/controller/creatableTopic.ts";
-import { OTHER_OPTIONS, TOPIC_OPTIONS } from "../../../metadata/index.ts";
+import { isTopicName, OTHER_OPTIONS, TOPIC_OPTIONS } from "../../../metadata/index.ts";
 import type { OptionValue } from "../../../metadata/index.ts";
 import { otherValuesText } from "../../../metadata/otherOptions.ts";
 import type { ActionOf } from "../../../sim/actions/actions.ts";
 import { clientActions } from "../../../sim/actions/clientActions.ts";
-import { checkFields, checkValue, isObject, show, suggest } from "../arguments.ts";
+import { checkFields, isObject, show, suggest } from "../arguments.ts";
 import type { Rules } from "../arguments.ts";
 
 export interface TopicOptions {
@@ -54,7 +54,9 @@ export function createTopicAction(
   brokerCount: number,
   defaultPartitions = 1,
 ): ActionOf<"createTopic"> {
-  checkValue(where, "the topic", topic, fields.topic);
+  if (!isTopicName(topic)) {
+    throw new TypeError(`${where}: invalid topic ${show(topic)}. ${fields.topic.rule!(topic)}`);
+  }
   checkFields(where, options, { optional: TOPIC_OPTION_RULES });
   const { configs = {}, ...named } = options;
   const chosen: Record<string, OptionValue> = {};
@@ -82,7 +84,7 @@ export function createTopicAction(
   } = chosen as Omit<TopicOptions, "configs" | "partitionCount">;
   if (replicationFactor > brokerCount) {
     throw new TypeError(
-      `${where}: replicationFactor must be between 1 and the number of brokers (${brokerCount}), not ${replicationFactor}.`,
+      `${where}: The replication factor must be between 1 and the number of brokers (${brokerCount}), got ${replicationFactor}.`,
     );
   }
   if (minInsyncReplicas > replicationFactor) {

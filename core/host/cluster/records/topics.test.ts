@@ -56,7 +56,7 @@ test("invalid calls are rejected with their reason", async () => {
     [() => cluster.createTopic("a b"), 'topic must be a topic name, not "a b"'],
     [create({ numPartitions: 2 }), 'Did you mean "partitions"?'],
     [create({ partitions: 2, partitionCount: 3 }), "partitions is given twice"],
-    [create({ replicationFactor: 4 }), "the number of brokers (3), not 4"],
+    [create({ replicationFactor: 4 }), "the number of brokers (3), got 4"],
     [create({ configs: { "min.insync.replicas": 4 } }), "replication factor (3), not 4"],
     [create({ configs: { "retention.sm": 1 } }), 'Did you mean "retention.ms"?'],
     [create({ configs: { "cleanup.policy": "x" } }), "Expected a list of delete and compact."],

@@ -6,10 +6,10 @@ import type { ClusterContext } from "../context.ts";
 import { allDone, Call, Failure, NotYet, Outage, TimedOut } from "./call.ts";
 import type { Client } from "./client.ts";
 import { readPartition, selectPartitions } from "./reader.ts";
-import type { AnyRecord, ReadOptions, TopicRecord } from "./reader.ts";
+import type { AnyRecord, Bytes, ReadOptions, TopicRecord } from "./reader.ts";
 import { findTopic, metadataOf, noTopic, toLeader } from "./routes.ts";
 
-export interface WaitForRecordsOptions<Data = Buffer> extends ReadOptions {
+export interface WaitForRecordsOptions<Data = Bytes> extends ReadOptions {
   /** The number of matching records to wait for. Default: 1. */
   readonly count?: number;
   /** Called once for each record. Default: every record matches. */
@@ -41,7 +41,7 @@ export async function waitForRecords(
   client: Client,
   context: ClusterContext,
   name: string,
-  options: WaitForRecordsOptions<Buffer | string>,
+  options: WaitForRecordsOptions<Bytes | string>,
 ): Promise<AnyRecord[]> {
   const { count = 1, match, timeoutMs, fromOffset = 0, encoding } = options;
   const wait = new Call(context, { timeoutMs, outlastsOutage: true });
@@ -123,7 +123,7 @@ function isDeleted(world: World, { topic, topicId }: TopicMetadata): boolean {
 
 function describeWait(
   topic: string,
-  { count = 1, match, partition, fromOffset }: WaitForRecordsOptions<Buffer | string>,
+  { count = 1, match, partition, fromOffset }: WaitForRecordsOptions<Bytes | string>,
   seen: Seen,
 ): string {
   const wanted = `${count} ${match === undefined ? "" : "matching "}record${count === 1 ? "" : "s"}`;
