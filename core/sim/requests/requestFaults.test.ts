@@ -243,6 +243,17 @@ describe("a request fault", () => {
     expect(bench.outcomes).toEqual(["error", "error", "ok"]);
   });
 
+  test("is not used up by a request on which it has no effect", () => {
+    const bench = new Bench();
+    bench.inject({ effect: "rebalance" });
+    bench.inject({ effect: "dropResponse" });
+    bench.send(produce(0, 0));
+    bench.run();
+    const waiting = { calls: 1, hits: 0, isActive: true };
+    expect(bench.world.requestFaults).toMatchObject([waiting, waiting]);
+    expect(bench.outcomes).toEqual(["noResponse"]);
+  });
+
   test("passes over other clients, brokers and topics, and the cluster's own client", () => {
     const bench = new Bench(OWN_CLIENT_ID);
     bench.inject({ effect: "disconnect", clientId: "other" });

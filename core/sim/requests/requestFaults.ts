@@ -101,14 +101,17 @@ export class RequestFaults {
       if (spec.error !== undefined) {
         const failure = failureOf(request, spec, ErrorCode[spec.error], exchange.metadata.topics);
         if (failure !== null) due = { fault, failure };
-      } else if (
-        hasResponse(request) ||
-        (spec.effect !== "delay" && spec.effect !== "dropResponse")
-      ) {
+      } else if (this.#hasEffect(spec, exchange, request)) {
         due = { fault, failure: null };
       }
     }
     return due === null ? null : this.#hit(due.fault, due.failure, exchange, request);
+  }
+
+  /** A fault is not used up by a request on which it would have no effect. */
+  #hasEffect(spec: FaultSpec, exchange: Exchange, request: ClientRequest): boolean {
+    if (spec.effect === "rebalance") return this.#groupsToRebalance(spec, exchange).size > 0;
+    return hasResponse(request) || (spec.effect !== "delay" && spec.effect !== "dropResponse");
   }
 
   #hit(fault: Fault, failure: Failure | null, exchange: Exchange, request: ClientRequest): Hit {
@@ -128,8 +131,11 @@ export class RequestFaults {
       this.#after(fault, client, spec.delayMs ?? 0, then);
     const result = { fault, failure, afterDelay, spread };
     if (spec.effect === "isolateBroker") this.#isolate(fault, exchange);
-    else if (spec.effect === "rebalance") this.#rebalance(fault, targets);
-    else if (spec.effect === "killBroker") {
+    else if (spec.effect === "rebalance") {
+      for (const group of this.#groupsToRebalance(spec, exchange)) {
+        this.#host.cause({ kind: "rebalance", group }, id);
+      }
+    } else if (spec.effect === "killBroker") {
       if (request.api === "produce" && request.acks === 1) {
         return { ...result, responded: this.#killAfterResponse(fault, exchange) };
       }
@@ -147,14 +153,14 @@ export class RequestFaults {
     );
   }
 
-  #rebalance({ id }: Fault, targets: Exchange["targets"]): void {
-    const named = targets.flatMap(({ group }) => group ?? []);
-    const all = this.#host
-      .world()
-      .processes.flatMap(({ broker }) => broker?.groups.map(({ groupId }) => groupId) ?? []);
-    for (const group of new Set(named.length > 0 ? named : all)) {
-      this.#host.cause({ kind: "rebalance", group }, id);
-    }
+  /** The groups with members among those that the fault and the request name, or among all groups. */
+  #groupsToRebalance(spec: FaultSpec, { targets }: Exchange): ReadonlySet<string> {
+    const named = targets.flatMap((one) => (matchesTarget(spec, one) ? (one.group ?? []) : []));
+    const { processes } = this.#host.world();
+    const groups = processes
+      .flatMap(({ broker }) => broker?.groups ?? [])
+      .flatMap(({ groupId, members }) => (members.size > 0 ? [groupId] : []));
+    return new Set(groups.filter((group) => named.length === 0 || named.includes(group)));
   }
 
   #kill(fault: Fault, { node, client }: Exchange): void {
