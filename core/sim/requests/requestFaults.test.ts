@@ -14,7 +14,13 @@ import { FAULT_ERRORS } from "../actions/requestFaultActions.ts";
 import { splitChance } from "../chance.ts";
 import { checkHistory, logsOf } from "../checkers/historyCheck.ts";
 import { createWorld, replay } from "../createWorld.ts";
-import { describeFault, describeHit, FAULT_EFFECTS, OWN_CLIENT_ID, rejectionsOf } from "../index.ts";
+import {
+  describeFault,
+  describeHit,
+  FAULT_EFFECTS,
+  OWN_CLIENT_ID,
+  rejectionsOf,
+} from "../index.ts";
 import type { ActionBody, Exchange, FaultSpec, Run, World } from "../index.ts";
 import { mostUpToDateBroker } from "../mostUpToDateBroker.ts";
 import { threeBrokers } from "../run/scenario.ts";
@@ -95,7 +101,9 @@ class Bench {
   }
 
   get rejections(): string[] {
-    return [...this.exchanges].flatMap((one) => rejectionsOf(one, this.world.options)).map(({ text }) => text);
+    return [...this.exchanges]
+      .flatMap((one) => rejectionsOf(one, this.world.options))
+      .map(({ text }) => text);
   }
 
   connect(clientId: string): void {
@@ -127,7 +135,9 @@ describe("a request fault", () => {
     expect(bench.received).toEqual([1, 2, 3]);
     expect(bench.outcomes).toEqual(["ok", "error", "ok"]);
     expect(bench.recordCount).toBe(2);
-    expect(bench.world.requestFaults).toMatchObject([{ id: 1, calls: 2, hits: 1, isActive: false }]);
+    expect(bench.world.requestFaults).toMatchObject([
+      { id: 1, calls: 2, hits: 1, isActive: false },
+    ]);
     expect(bench.rejections).toEqual([
       "Rejected Produce for orders-0 from client shop: NOT_ENOUGH_REPLICAS, injected by fault 1.",
     ]);
@@ -155,7 +165,9 @@ describe("a request fault", () => {
     bench.inject({ effect: "error", topic: "orders", error: "OFFSET_OUT_OF_RANGE" });
     const { topicId } = bench.metadata.topics.get("orders")!;
     const epochs = { currentLeaderEpoch: -1, lastFetchedEpoch: -1 } as const;
-    const partitions = [{ topic: "", topicId, partition: 0, fetchOffset: offset(0), maxBytes: 99, ...epochs }];
+    const partitions = [
+      { topic: "", topicId, partition: 0, fetchOffset: offset(0), maxBytes: 99, ...epochs },
+    ];
     const limits = { maxWaitMs: 0, minBytes: 0, maxBytes: 99 };
     bench.send({ api: "fetch", replicaId: -1, replicaEpoch: -1, ...limits, partitions }, 13);
     bench.run();
@@ -170,7 +182,9 @@ describe("a request fault", () => {
     bench.send(produce(0, 0));
     bench.run();
     expect([bench.received, bench.recordCount]).toEqual([["closed"], 0]);
-    expect(bench.rejections).toEqual(["Rejected Produce from client shop: MESSAGE_TOO_LARGE, injected by fault 1."]);
+    expect(bench.rejections).toEqual([
+      "Rejected Produce from client shop: MESSAGE_TOO_LARGE, injected by fault 1.",
+    ]);
   });
 
   test("delays a response and those behind it, until the delay ends or the fault is removed", () => {
@@ -193,16 +207,23 @@ describe("a request fault", () => {
   test.each([
     ["dropRequest", 1, [1], ["ok", "requestDropped", "requestDropped"]],
     ["dropResponse", 3, [1], ["ok", "responseDropped", "responseDropped"]],
-  ] as const)("%s silences the connection and then breaks it", (effect, count, received, outcomes) => {
-    const bench = new Bench();
-    bench.inject({ effect, onCall: 2, delayMs: 3_000 });
-    for (let sent = 0; sent < 3; sent++) bench.send(produce(-1, 0));
-    bench.run(2);
-    expect([bench.recordCount, bench.received, bench.outcomes]).toEqual([count, received, outcomes]);
-    bench.run(2);
-    expect(bench.received).toEqual([...received, "closed"]);
-    expectEqualReplay(bench.world);
-  });
+  ] as const)(
+    "%s silences the connection and then breaks it",
+    (effect, count, received, outcomes) => {
+      const bench = new Bench();
+      bench.inject({ effect, onCall: 2, delayMs: 3_000 });
+      for (let sent = 0; sent < 3; sent++) bench.send(produce(-1, 0));
+      bench.run(2);
+      expect([bench.recordCount, bench.received, bench.outcomes]).toEqual([
+        count,
+        received,
+        outcomes,
+      ]);
+      bench.run(2);
+      expect(bench.received).toEqual([...received, "closed"]);
+      expectEqualReplay(bench.world);
+    },
+  );
 
   test("disconnect loses the pending responses too", () => {
     const bench = new Bench();
@@ -218,19 +239,22 @@ describe("a request fault", () => {
     ["killBroker", 1, [1, "closed"]],
     ["killBroker", -1, ["closed"]],
     ["isolateBroker", 1, [1]],
-  ] as const)("%s with acks=%i loses the record, and the broker comes back", (effect, acks, received) => {
-    const bench = new Bench();
-    bench.inject({ effect, durationMs: 12_000 });
-    bench.send(produce(acks, 0));
-    bench.run(11);
-    expect(bench.received).toEqual(received);
-    expect(bench.outcomes).toEqual([acks === 1 ? "ok" : "disconnected"]);
-    expect(bench.metadata.partitions.get("orders-0")!.leader).not.toBe(bench.leader);
-    bench.run(8);
-    expect(bench.metadata.partitions.get("orders-0")!.isr).toHaveLength(3);
-    expect([bench.recordCount, bench.world.cuts]).toEqual([0, []]);
-    expectEqualReplay(bench.world);
-  });
+  ] as const)(
+    "%s with acks=%i loses the record, and the broker comes back",
+    (effect, acks, received) => {
+      const bench = new Bench();
+      bench.inject({ effect, durationMs: 12_000 });
+      bench.send(produce(acks, 0));
+      bench.run(11);
+      expect(bench.received).toEqual(received);
+      expect(bench.outcomes).toEqual([acks === 1 ? "ok" : "disconnected"]);
+      expect(bench.metadata.partitions.get("orders-0")!.leader).not.toBe(bench.leader);
+      bench.run(8);
+      expect(bench.metadata.partitions.get("orders-0")!.isr).toHaveLength(3);
+      expect([bench.recordCount, bench.world.cuts]).toEqual([0, []]);
+      expectEqualReplay(bench.world);
+    },
+  );
 
   test("ends durationMs after its first hit", () => {
     const bench = new Bench();
@@ -287,9 +311,9 @@ describe("a request fault", () => {
     expect(describeFault({ effect: "dropResponse", api: "Produce", topic: "orders" })).toBe(
       "drop the response to the next Produce request for topic orders",
     );
-    expect(describeFault({ effect: "error", error: "NOT_COORDINATOR", group: "g", times: 2, onCall: 3 })).toBe(
-      "fail the next 2 requests for group g after skipping 2 with NOT_COORDINATOR",
-    );
+    expect(
+      describeFault({ effect: "error", error: "NOT_COORDINATOR", group: "g", times: 2, onCall: 3 }),
+    ).toBe("fail the next 2 requests for group g after skipping 2 with NOT_COORDINATOR");
   });
 });
 
@@ -300,10 +324,17 @@ test("a rejection names the API, the client, the cause and the fix", () => {
   bench.send({ api: "findCoordinator", keyType: 1, keys: ["t"] }, 3);
   // Routine: the offsets topic does not exist yet, and the client is newer than the broker.
   bench.send({ api: "findCoordinator", keyType: 0, keys: ["g"] }, 3);
-  const versions = { api: "apiVersions", clientSoftwareName: "", clientSoftwareVersion: "" } as const;
+  const versions = {
+    api: "apiVersions",
+    clientSoftwareName: "",
+    clientSoftwareVersion: "",
+  } as const;
   bench.send(versions, 0, (frame) => frame.writeInt16BE(99, 6));
   bench.run();
-  for (const [key, version] of [[8, 1], [68, 0]] as const) {
+  for (const [key, version] of [
+    [8, 1],
+    [68, 0],
+  ] as const) {
     bench.connect("shop");
     bench.send(METADATA, 1, (frame) => frame.writeInt32BE(key * 65_536 + version, 4));
     bench.run();
@@ -340,38 +371,55 @@ const USED_APIS = [
 /** This error claims that the records were written, so a producer rightly counts them as acknowledged. */
 const HONEST_ERRORS = FAULT_ERRORS.filter((name) => name !== "DUPLICATE_SEQUENCE_NUMBER");
 
-test.each(SEEDS)("random request faults violate no invariant, and clients recover (seed %i)", (seed) => {
-  const chance = splitChance(seed, "chaos", 0, 0);
-  const pick = <T>(items: readonly T[]): T => items[chance.below(items.length)]!;
-  const { options, ...run } = threeBrokers(seed);
-  const world = createWorld({ ...run, options: { ...options, checkProgress: true } });
-  world.runUntil(5 * SECOND_US);
-  const producer = { topic: "orders", recordsPerSecond: 10, acks: -1, keyCount: 0, valueBytes: 10 } as const;
-  act(world, { kind: "startProducer", client: 2, ...producer, idempotent: true });
-  act(world, { kind: "startProducer", client: 3, ...producer, idempotent: false });
-  for (const client of [4, 5]) act(world, { kind: "startConsumer", client, topic: "orders", group: "g" });
-  for (let round = 0; round < 30; round++) {
-    const effect = chance.below(2) === 0 ? "error" : pick(FAULT_EFFECTS);
-    const api = pick(USED_APIS);
-    const isOutage = effect === "killBroker" || effect === "isolateBroker";
-    act(world, {
-      kind: "injectFault",
-      effect,
-      ...(api !== undefined && { api }),
-      ...((api === "Produce" || api === "Fetch") && chance.below(2) === 0 && { partition: chance.below(3) }),
-      ...(effect === "error" && { error: pick(HONEST_ERRORS) }),
-      ...((effect === "delay" || effect.startsWith("drop")) && { delayMs: chance.between(1, 2_000) }),
-      ...(isOutage ? { durationMs: chance.between(1, 3_000) } : { times: chance.between(1, 3) }),
-    });
-    if (round % 15 === 14) act(world, { kind: "disconnect" });
-    world.runUntil(world.nowUs + SECOND_US / 2);
-  }
-  act(world, { kind: "clearFaults" });
-  const before = world.history.acknowledged.length;
-  world.runUntil(world.nowUs + 10 * SECOND_US);
-  expect(world.requestFaults.filter(({ hits }) => hits > 0).length).toBeGreaterThan(10);
-  expect(world.history.acknowledged.length).toBeGreaterThan(before + 50);
-  const { lost, duplicates, unsafeReads } = checkHistory(world.history, logsOf(world.processes));
-  expect([lost, unsafeReads, duplicates.filter(({ idempotent }) => idempotent)]).toEqual([[], [], []]);
-  expectEqualReplay(world);
-});
+test.each(SEEDS)(
+  "random request faults violate no invariant, and clients recover (seed %i)",
+  (seed) => {
+    const chance = splitChance(seed, "chaos", 0, 0);
+    const pick = <T>(items: readonly T[]): T => items[chance.below(items.length)]!;
+    const { options, ...run } = threeBrokers(seed);
+    const world = createWorld({ ...run, options: { ...options, checkProgress: true } });
+    world.runUntil(5 * SECOND_US);
+    const producer = {
+      topic: "orders",
+      recordsPerSecond: 10,
+      acks: -1,
+      keyCount: 0,
+      valueBytes: 10,
+    } as const;
+    act(world, { kind: "startProducer", client: 2, ...producer, idempotent: true });
+    act(world, { kind: "startProducer", client: 3, ...producer, idempotent: false });
+    for (const client of [4, 5])
+      act(world, { kind: "startConsumer", client, topic: "orders", group: "g" });
+    for (let round = 0; round < 30; round++) {
+      const effect = chance.below(2) === 0 ? "error" : pick(FAULT_EFFECTS);
+      const api = pick(USED_APIS);
+      const isOutage = effect === "killBroker" || effect === "isolateBroker";
+      act(world, {
+        kind: "injectFault",
+        effect,
+        ...(api !== undefined && { api }),
+        ...((api === "Produce" || api === "Fetch") &&
+          chance.below(2) === 0 && { partition: chance.below(3) }),
+        ...(effect === "error" && { error: pick(HONEST_ERRORS) }),
+        ...((effect === "delay" || effect.startsWith("drop")) && {
+          delayMs: chance.between(1, 2_000),
+        }),
+        ...(isOutage ? { durationMs: chance.between(1, 3_000) } : { times: chance.between(1, 3) }),
+      });
+      if (round % 15 === 14) act(world, { kind: "disconnect" });
+      world.runUntil(world.nowUs + SECOND_US / 2);
+    }
+    act(world, { kind: "clearFaults" });
+    const before = world.history.acknowledged.length;
+    world.runUntil(world.nowUs + 10 * SECOND_US);
+    expect(world.requestFaults.filter(({ hits }) => hits > 0).length).toBeGreaterThan(10);
+    expect(world.history.acknowledged.length).toBeGreaterThan(before + 50);
+    const { lost, duplicates, unsafeReads } = checkHistory(world.history, logsOf(world.processes));
+    expect([lost, unsafeReads, duplicates.filter(({ idempotent }) => idempotent)]).toEqual([
+      [],
+      [],
+      [],
+    ]);
+    expectEqualReplay(world);
+  },
+);

@@ -123,7 +123,18 @@ export class RequestFaults {
       this.#after(fault, client, spec.durationMs, () => this.#deactivate(fault));
     }
     const targets = exchange.targets.filter((target) => matchesTarget(spec, target));
-    const details = { fault: id, spec, hit, client, clientId, api, apiVersion, frame, request, targets };
+    const details = {
+      fault: id,
+      spec,
+      hit,
+      client,
+      clientId,
+      api,
+      apiVersion,
+      frame,
+      request,
+      targets,
+    };
     this.#host.hit(node, { kind: "requestFaultHit", ...details });
     const spread = (): void => this.#host.disturbed(spec);
     spread();

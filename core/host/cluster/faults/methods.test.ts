@@ -15,11 +15,19 @@ afterAll(() => cluster.stop());
 function kafkaOf(clientId: string, retries = 5): Kafka {
   const retry = { retries, initialRetryTime: 10, maxRetryTime: 200 };
   const { brokers } = cluster;
-  return new Kafka({ clientId, brokers, retry, connectionTimeout: 20_000, logLevel: logLevel.NOTHING });
+  return new Kafka({
+    clientId,
+    brokers,
+    retry,
+    connectionTimeout: 20_000,
+    logLevel: logLevel.NOTHING,
+  });
 }
 
 async function producerOf(clientId: string, retries?: number) {
-  const producer = kafkaOf(clientId, retries).producer({ createPartitioner: Partitioners.DefaultPartitioner });
+  const producer = kafkaOf(clientId, retries).producer({
+    createPartitioner: Partitioners.DefaultPartitioner,
+  });
   await producer.connect();
   onTestFinished(() => producer.disconnect());
   return producer;
@@ -60,7 +68,12 @@ describe("injectFault", () => {
     await cluster.createTopic("strict", { partitions: 1 });
     const producer = await producerOf("strict", 2);
     const send = () => producer.send({ topic: "strict", messages: [{ value: "a" }] });
-    const fault = await cluster.injectFault({ api: "Produce", effect: "error", error: 19, times: Infinity });
+    const fault = await cluster.injectFault({
+      api: "Produce",
+      effect: "error",
+      error: 19,
+      times: Infinity,
+    });
     await expect(send()).rejects.toThrow("fewer in-sync replicas");
     expect(await fault.hits()).toBe(3);
     await fault.remove();
@@ -82,7 +95,11 @@ describe("injectFault", () => {
       heartbeatInterval: 100,
       retryDelay: 50,
     });
-    const stream = await consumer.consume({ topics: ["events"], mode: "earliest", maxWaitTime: 100 });
+    const stream = await consumer.consume({
+      topics: ["events"],
+      mode: "earliest",
+      maxWaitTime: 100,
+    });
     onTestFinished(() => consumer.close(true));
     const values = new Set<string>();
     stream.on("data", ({ value }) => values.add(value));
@@ -90,7 +107,8 @@ describe("injectFault", () => {
     await expect.poll(() => [...values], wait).toEqual(["a"]);
     expect(linesOf("reader")).toEqual([]);
 
-    const syncs = async () => (await cluster.requests({ api: "SyncGroup", group: "readers" })).length;
+    const syncs = async () =>
+      (await cluster.requests({ api: "SyncGroup", group: "readers" })).length;
     const before = await syncs();
     await cluster.injectFault({ api: "Heartbeat", group: "readers", effect: "rebalance" });
     await expect.poll(syncs, wait).toBeGreaterThan(before);
@@ -132,7 +150,9 @@ describe("the log has one line for a client that", () => {
     const producer = await producerOf("typo", 2);
     await expect(producer.send({ topic: "ordres", messages: [{ value: "a" }] })).rejects.toThrow();
     expect((await cluster.requests({ topic: "ordres" })).length).toBeGreaterThan(1);
-    expect(linesOf("typo")).toEqual([expect.stringMatching(/Metadata.*"ordres".*autoCreateTopics/)]);
+    expect(linesOf("typo")).toEqual([
+      expect.stringMatching(/Metadata.*"ordres".*autoCreateTopics/),
+    ]);
   });
 
   test("uses transactions", async () => {
