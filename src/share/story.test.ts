@@ -89,12 +89,23 @@ describe("an exported scenario file", () => {
   });
 });
 
+/** The actions with an id or a record that may contain any character, such as a line break. */
+const WITH_FREE_TEXT = [
+  "connect",
+  "disconnect",
+  "expireMember",
+  "injectFault",
+  "produce",
+  "rejectClient",
+  "startConsumer",
+];
+
 test("every action that has a directive round-trips through that directive", () => {
   fc.assert(
     fc.property(actionBody, (body) => {
       const directive = directiveOf(body);
       if (directive === null) {
-        expect(["connect", "produce", "startConsumer"]).toContain(body.kind);
+        expect(WITH_FREE_TEXT).toContain(body.kind);
         return;
       }
       const [part] = parsedText(`${directive}\n----\n`, "story");

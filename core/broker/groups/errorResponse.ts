@@ -23,26 +23,6 @@ export type OneGroupRequest =
   | OffsetCommitRequest;
 export type GroupRequest = OneGroupRequest | OffsetFetchRequest | FindCoordinatorRequest;
 
-export function errorResponse(request: OneGroupRequest, errorCode: ErrorCode): Response {
-  const { api } = request;
-  switch (api) {
-    case "joinGroup":
-      return joinGroupError(request.memberId, errorCode);
-    case "syncGroup":
-      return syncGroupError(errorCode);
-    case "heartbeat":
-      return { api, errorCode };
-    case "leaveGroup":
-      return { api, errorCode, members: [] };
-    case "offsetCommit": {
-      const partitions = request.partitions.map(({ topic, partition }) => {
-        return { topic, partition, errorCode };
-      });
-      return { api, partitions };
-    }
-  }
-}
-
 export function joinGroupError(memberId: string, errorCode: ErrorCode): JoinGroupResponse {
   return {
     api: "joinGroup",

@@ -2,7 +2,12 @@ import { assert } from "../../base/assert.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
-import { decodeRecordBatch, encodeRecordBatch, ErrorCode } from "../../wire/index.ts";
+import {
+  decodeRecordBatch,
+  encodeRecordBatch,
+  ErrorCode,
+  errorResponse,
+} from "../../wire/index.ts";
 import type {
   FindCoordinatorResponse,
   JoinGroupRequest,
@@ -17,12 +22,7 @@ import type {
 import { wallClockMs } from "../clock.ts";
 import type { Clock } from "../clock.ts";
 import type { Origin } from "../outbox.ts";
-import {
-  coordinatorError,
-  errorResponse,
-  nothingCommitted,
-  offsetFetchError,
-} from "./errorResponse.ts";
+import { coordinatorError, nothingCommitted, offsetFetchError } from "./errorResponse.ts";
 import type { GroupRequest, OneGroupRequest } from "./errorResponse.ts";
 import { Group } from "./group.ts";
 import type { GroupClient, GroupContext, Stored } from "./group.ts";

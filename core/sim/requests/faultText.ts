@@ -23,7 +23,9 @@ export function describeFault(spec: FaultSpec): string {
 }
 
 /** A sentence such as "Fault 1 dropped the response to a Produce request for orders-0 from client c2." */
-export function describeHit(hit: Pick<RequestFaultHit, "fault" | "spec" | "api" | "clientId" | "targets">): string {
+export function describeHit(
+  hit: Pick<RequestFaultHit, "fault" | "spec" | "api" | "clientId" | "targets">,
+): string {
   const { fault, spec, api, clientId, targets } = hit;
   const names = targets.map(targetText).filter(Boolean);
   const more = names.length > 1 ? ` and ${names.length - 1} more` : "";
@@ -54,9 +56,9 @@ function effectWords(spec: FaultSpec): readonly [string, string, (request: strin
     case "disconnect":
       return ["close", "closed", (request) => `the connection of ${request}`];
     case "killBroker":
-      return ["power off", "powered off", (request) => `the broker on ${request}${outage}`];
+      return ["power off", "powered off", (request) => `the broker receiving ${request}${outage}`];
     case "isolateBroker":
-      return ["isolate", "isolated", (request) => `the broker on ${request}${outage}`];
+      return ["isolate", "isolated", (request) => `the broker receiving ${request}${outage}`];
     case "rebalance":
       return ["start", "started", (request) => `a rebalance on ${request}`];
   }

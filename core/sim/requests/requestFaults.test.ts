@@ -114,10 +114,10 @@ class Bench {
     act(this.world, { kind: "injectFault", ...spec });
   }
 
-  send(request: ClientRequest, apiVersion = 9, edit = (_: Buffer): unknown => null): void {
+  send(request: ClientRequest, apiVersion = 9, edit?: (frame: Buffer) => void): void {
     const header = { apiVersion, correlationId: ++this.#correlationId, clientId: "shop" };
     const frame = Buffer.from(encodeRequest(request, header));
-    edit(frame);
+    edit?.(frame);
     act(this.world, { kind: "send", socket: this.#socket, frame: frame.toString("base64") });
   }
 

@@ -10,6 +10,7 @@ import { RequestLog } from "./requestLog.ts";
 import type { ClusterRequest } from "./requestLog.ts";
 
 export type { ClusterRequest, FaultOptions, RequestFilter };
+export type { FaultFields } from "./options.ts";
 
 /** A fault that has been injected. */
 export interface Fault {
@@ -42,17 +43,9 @@ export interface FaultMethods {
   disconnect(clientId?: string): Promise<void>;
 }
 
-const logs = new WeakMap<World, RequestLog>();
-
-/** Empties `requests()`, and lets the log repeat its earlier lines. */
-export function forgetRequests({ world }: ClusterContext): void {
-  logs.get(world)?.clear();
-}
-
 export function faultMethods(context: ClusterContext): FaultMethods {
   const { world } = context;
   const log = new RequestLog(context);
-  logs.set(world, log);
   return {
     injectFault: async (options) => {
       const action = injectFaultAction(options);

@@ -26,7 +26,9 @@ export interface RequestFilter {
   readonly node?: BrokerId;
 }
 
-interface FaultTrigger extends RequestFilter {
+/** The fields of `FaultOptions`. */
+export interface FaultFields extends RequestFilter {
+  readonly effect: FaultEffect;
   /** The number of requests to hit, or `Infinity`. Default 1, or `Infinity` if `durationMs` ends the fault. */
   readonly times?: number;
   /** Starts at the nth matching request. Default 1. */
@@ -36,10 +38,6 @@ interface FaultTrigger extends RequestFilter {
    * the test does that. For the other effects, the time from the first hit until the fault ends.
    */
   readonly durationMs?: number;
-}
-
-interface FaultAction {
-  readonly effect: FaultEffect;
   /** The error to return, by Kafka's name or code. Only for the effect "error". */
   readonly error?: NonNullable<FaultSpec["error"]> | number;
   /**
@@ -50,11 +48,10 @@ interface FaultAction {
 }
 
 /** Which requests a fault hits, and how. */
-export type FaultOptions = FaultTrigger &
-  FaultAction &
+export type FaultOptions = FaultFields &
   (
-    | ({ readonly effect: "error" } & Required<Pick<FaultAction, "error">>)
-    | ({ readonly effect: "delay" } & Required<Pick<FaultAction, "delayMs">>)
+    | ({ readonly effect: "error" } & Required<Pick<FaultFields, "error">>)
+    | ({ readonly effect: "delay" } & Required<Pick<FaultFields, "delayMs">>)
     | { readonly effect: Exclude<FaultEffect, "error" | "delay"> }
   );
 

@@ -1,5 +1,5 @@
 import { describeHit, OWN_CLIENT_ID, rejectionsOf } from "../../../sim/index.ts";
-import type { Exchange, ExchangeOutcome, Target } from "../../../sim/index.ts";
+import type { Exchange, ExchangeOutcome, Target, World } from "../../../sim/index.ts";
 import { matchesRequest, matchesTarget } from "../../../sim/requests/faultSpec.ts";
 import { errorsOf } from "../../../sim/requests/targets.ts";
 import { errorName } from "../../../wire/index.ts";
@@ -44,6 +44,13 @@ interface Row extends Omit<ClusterRequest, "topics" | "partitions" | "groups" | 
 
 const NO_ERRORS: readonly string[] = [];
 
+const logs = new WeakMap<World, RequestLog>();
+
+/** Empties `requests()`, and lets the log repeat its earlier lines. */
+export function forgetRequests({ world }: ClusterContext): void {
+  logs.get(world)?.clear();
+}
+
 /** Keeps the most recent requests, and writes each distinct rejection and fault to the cluster's log once. */
 export class RequestLog {
   readonly #context: ClusterContext;
@@ -55,6 +62,7 @@ export class RequestLog {
 
   constructor(context: ClusterContext) {
     this.#context = context;
+    logs.set(context.world, this);
     context.world.observeRequests((exchange) => this.#note(exchange));
   }
 

@@ -10,7 +10,7 @@ import type { NetworkSettings } from "../../../sim/network/linkFaults.ts";
 import { ConfigResourceType, ErrorCode } from "../../../wire/index.ts";
 import type { CreatableTopic } from "../../../wire/index.ts";
 import type { ClusterContext } from "../context.ts";
-import { forgetRequests } from "../faults/methods.ts";
+import { forgetRequests } from "../faults/requestLog.ts";
 import { allDone, NotYet } from "./call.ts";
 import type { Call } from "./call.ts";
 import { isRejectedWith, REQUEST_TIMEOUT_MS } from "./client.ts";
