@@ -5,7 +5,14 @@ export type { BrokerId } from "./cluster/arguments.ts";
 export type { WaitOptions } from "./cluster/context.ts";
 export type * from "./cluster/actions/types.ts";
 export type * from "./cluster/records/methods.ts";
-export type * from "./cluster/faults/methods.ts";
+export type {
+  ClusterRequest,
+  Fault,
+  FaultFields,
+  FaultMethods,
+  FaultOptions,
+  RequestFilter,
+} from "./cluster/faults/methods.ts";
 export type * from "./cluster/time/methods.ts";
 export type { GroupOptions } from "./cluster/time/options.ts";
 export type { SaslOptions, TlsOptions } from "./cluster/security/options.ts";

@@ -91,11 +91,13 @@ describe("an exported scenario file", () => {
 
 /** The actions with an id or a record that may contain any character, such as a line break. */
 const WITH_FREE_TEXT = [
+  "ageSession",
   "connect",
   "disconnect",
   "expireMember",
   "injectFault",
   "produce",
+  "rebalance",
   "rejectClient",
   "startConsumer",
 ];

@@ -24,8 +24,6 @@ export interface Rejection {
   readonly text: string;
 }
 
-type Options = Pick<RunOptions, "autoCreateTopics">;
-
 const NO_TRANSACTIONS =
   "Transactions are not supported. Remove the transactional id; idempotent producers work.";
 const NO_SASL =
@@ -47,7 +45,7 @@ const MISSING_FEATURES: Readonly<Record<string, string>> = {
 };
 
 /** The rejections in an exchange, without the errors that are routine steps of the protocol. */
-export function rejectionsOf(exchange: Exchange, options: Options): readonly Rejection[] {
+export function rejectionsOf(exchange: Exchange, options: RunOptions): readonly Rejection[] {
   const { request, response, metadata, reason, outcome } = exchange;
   if (reason !== null) {
     const fault = exchange.injectedError === null ? null : exchange.fault;
@@ -104,7 +102,7 @@ function isRoutine({ api, metadata }: Exchange, { errorCode }: TargetError): boo
   }
 }
 
-function causeOf(exchange: Exchange, error: TargetError, options: Options): string | null {
+function causeOf(exchange: Exchange, error: TargetError, options: RunOptions): string | null {
   const { errorCode, errorMessage, target } = error;
   if (errorCode === ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED) return NO_TRANSACTIONS;
   if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && target.topic !== undefined) {
@@ -121,7 +119,7 @@ function whyUnknown(
   { api, metadata }: Exchange,
   topic: string,
   partition: number | undefined,
-  { autoCreateTopics }: Options,
+  { autoCreateTopics }: RunOptions,
 ): string | null {
   const count = metadata.topics.get(topic)?.partitionCount;
   if (count !== undefined) {

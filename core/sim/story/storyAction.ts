@@ -46,7 +46,10 @@ export function directiveOf(action: ActionBody): string | null {
   const values = action as unknown as Readonly<Record<string, unknown>>;
   const parts: (string | null)[] = [action.kind];
   for (const name of words) {
-    if (values[name] !== undefined) parts.push(textOfValue(fields[name]!, values[name]));
+    if (values[name] === undefined) continue;
+    const text = textOfValue(fields[name]!, values[name]);
+    // A positional word cannot be quoted.
+    parts.push(fields[name]!.type.kind === "text" && /[\s=#(),\\]/.test(text) ? null : text);
   }
   for (const [name, field] of Object.entries(fields)) {
     const value = values[name];
