@@ -29,6 +29,7 @@ These benchmarks have their own options (npm run bench -- NAME --help):
   broker   throughput and latency of three broker processes on real files
   start    startup time of a broker with a large data directory
   cluster  latency and throughput of the test cluster, measured with kafkajs
+  faults   which planted bugs of eight small services exploreFaults finds
   replays  whether runs with real clients and faults replay to the same trace
   page     load time, frame rate and memory usage of the built page
   workshop how quickly the Workshop finds the mistakes in wrong solutions and famous bugs
@@ -41,6 +42,7 @@ const OTHERS: Readonly<Record<string, (args: readonly string[]) => Promise<void>
   broker: async (args) => (await import("./bench/broker/measureBroker.ts")).measureBroker(args),
   start: async (args) => (await import("./bench/broker/measureStart.ts")).measureStart(args),
   cluster: async (args) => (await import("./bench/core/cluster.ts")).measureCluster(args),
+  faults: async (args) => (await import("./bench/faults.ts")).measureFaults(args),
   replays: async (args) => (await import("./bench/core/replays.ts")).measureReplays(args),
   workshop: async (args) => (await import("./bench/workshop.ts")).measureWorkshop(args),
   mutants: async (args) => (await import("./bench/mutants/measureMutants.ts")).measureMutants(args),

@@ -1,5 +1,7 @@
 /** A test cluster: simulated brokers that real Kafka clients can connect to. */
 export { startCluster } from "./cluster/startCluster.ts";
+export { exploreFaults } from "./cluster/explore/exploreFaults.ts";
+export type * from "./cluster/explore/exploration.ts";
 export type { Cluster } from "./cluster/testCluster.ts";
 export type { BrokerId } from "./cluster/arguments.ts";
 export type { WaitOptions } from "./cluster/context.ts";

@@ -14,8 +14,10 @@ class Database {
   nextOffset = 0;
 
   /** Stores the row and the offset in one transaction. */
-  async insert(row: string, offset: number): Promise<void> {
+  async insert(row: string, offset: number, isConditional: boolean): Promise<void> {
     await sleep(20);
+    // After a failed ListOffsets request, kafkajs can deliver a record twice even without a rebalance.
+    if (isConditional && offset < this.nextOffset) return;
     this.rows.push(row);
     this.nextOffset = offset + 1;
   }
@@ -34,7 +36,8 @@ async function startLoader(brokers: string[], database: Database, isCorrected: b
   await consumer.subscribe({ topic: "clicks", fromBeginning: true });
   await consumer.run({
     autoCommit: false,
-    eachMessage: ({ message }) => database.insert(String(message.value), Number(message.offset)),
+    eachMessage: ({ message }) =>
+      database.insert(String(message.value), Number(message.offset), isCorrected),
   });
   if (!isCorrected) seek();
   return () => consumer.disconnect();

@@ -1,4 +1,5 @@
 import type { ClusterOptions } from "./clusterOptions.ts";
+import { currentInterceptor } from "./explore/interception.ts";
 import { clusterStarted } from "./startedClusters.ts";
 import { startCluster as start } from "./testCluster.ts";
 import type { Cluster } from "./testCluster.ts";
@@ -6,7 +7,11 @@ import { startInWorker } from "./workerCluster.ts";
 
 /** Starts a test cluster that any Kafka client on this machine can connect to. */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
-  const cluster = await (options.worker === true ? startInWorker(options) : start(options));
+  const launch = () => (options.worker === true ? startInWorker(options) : start(options));
+  // exploreFaults saves the one run that matters, so the listener does not hear of its clusters.
+  const interceptor = currentInterceptor();
+  if (interceptor !== undefined) return interceptor(launch, options);
+  const cluster = await launch();
   clusterStarted(cluster);
   return cluster;
 }

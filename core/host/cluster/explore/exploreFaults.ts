@@ -1,0 +1,65 @@
+import { boolean, integer } from "../../../base/field.ts";
+import { checkFields, checkValue, FUNCTION, OBJECT, STRING, TIMEOUT_MS } from "../arguments.ts";
+import type { Rules } from "../arguments.ts";
+import type { ClusterOptions } from "../clusterOptions.ts";
+import { startCluster } from "../startCluster.ts";
+import type { Cluster } from "../testCluster.ts";
+import type { Exploration, ExploreOptions } from "./exploration.ts";
+import { currentInterceptor } from "./interception.ts";
+
+const WHERE = "exploreFaults()";
+
+const OPTIONS: Rules = {
+  budgetMs: TIMEOUT_MS,
+  hangMs: TIMEOUT_MS,
+  concurrency: integer(1, 64),
+  filter: FUNCTION,
+  cluster: OBJECT,
+  signal: {
+    noun: "an AbortSignal",
+    // Test environments have several AbortSignal classes.
+    accepts: (value) => typeof (value as AbortSignal | null)?.throwIfAborted === "function",
+  },
+  throwOnFinding: boolean,
+  directory: STRING,
+  onProgress: FUNCTION,
+};
+
+/** Searches for faults that make a test fail. Each run receives a fresh cluster with the given options. */
+export function exploreFaults(
+  test: (cluster: Cluster) => unknown,
+  options: ExploreOptions & { readonly cluster: ClusterOptions },
+): Promise<Exploration>;
+/**
+ * Searches for faults that make a test fail. The test calls `startCluster` once, and must be repeatable. It
+ * runs without faults first, and then on a fresh cluster for each schedule of one or two faults.
+ *
+ * Rejects if a schedule makes the test fail twice. The error names the faults, the cause, a run file and the
+ * lines that reproduce the failure. Otherwise, resolves to a summary of what was covered.
+ */
+export function exploreFaults(test: () => unknown, options?: ExploreOptions): Promise<Exploration>;
+export async function exploreFaults(
+  test: (cluster: Cluster) => unknown,
+  options: ExploreOptions = {},
+): Promise<Exploration> {
+  checkValue(WHERE, "the test", test, FUNCTION);
+  checkFields(WHERE, options, { optional: OPTIONS });
+  const { cluster, throwOnFinding = true } = options;
+  if (cluster === undefined && test.length > 0) {
+    throw new TypeError(
+      `${WHERE}: the test takes an argument. To pass it a cluster, add the option "cluster", such as { cluster: {} }.`,
+    );
+  }
+  if (currentInterceptor() !== undefined) {
+    throw new Error(
+      `${WHERE} was called by a test that is already being explored. Remove one call.`,
+    );
+  }
+  // Loaded lazily, so that it does not slow down the start of every cluster.
+  const { search } = await import("./search.ts");
+  const run = cluster === undefined ? test : async () => test(await startCluster(cluster));
+  const exploration = await search({ run: run as () => unknown, source: String(test) }, options);
+  const { finding, message } = exploration;
+  if (finding !== null && throwOnFinding) throw new Error(message, { cause: finding.error });
+  return exploration;
+}

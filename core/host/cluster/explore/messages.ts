@@ -1,0 +1,139 @@
+import { inspect, stripVTControlCharacters } from "node:util";
+import type { FaultOptions } from "../faults/methods.ts";
+import type { Exploration, Finding, TriedSchedule } from "./exploration.ts";
+import type { Schedule } from "./schedules.ts";
+
+const ERROR_LINES_MAX = 20;
+const INCONCLUSIVE_LISTED = 3;
+
+type Totals = Pick<Exploration, "tried" | "planned" | "elapsedMs">;
+
+export function findingText(finding: Finding, { tried, elapsedMs }: Totals): string {
+  const { faults, error, report, code, file } = finding;
+  return [
+    `The test fails if ${describeSchedule(faults)}.`,
+    indented(errorText(error)),
+    "The cluster's report:",
+    indented(report),
+    "To reproduce the failure, add this after startCluster():",
+    indented(code),
+    "To open the failed run:",
+    indented(`npx --no-install chronik --open "${file}"`),
+    `exploreFaults tried ${counted(tried.length, "schedule")} in ${seconds(elapsedMs)}, and confirmed the failure with a rerun.`,
+  ].join("\n\n");
+}
+
+/** Describes a search that found nothing. `untried` are the schedules that the budget did not allow. */
+export function coverageText(totals: Totals, untried: readonly Schedule[]): string {
+  const { tried, planned, elapsedMs } = totals;
+  const having = (outcome: TriedSchedule["outcome"]): TriedSchedule[] =>
+    tried.filter((schedule) => schedule.outcome === outcome);
+  const lines = [
+    `exploreFaults: no failure confirmed in ${tried.length} of ${counted(planned, "schedule")} (${seconds(elapsedMs)}).`,
+  ];
+  const list = (label: string, schedules: readonly Schedule[], advice = ""): void => {
+    if (schedules.length > 0) lines.push(`  ${label}: ${tally(schedules)}.${advice}`);
+  };
+  const faultsOf = (outcome: TriedSchedule["outcome"]): Schedule[] =>
+    having(outcome).map(({ faults }) => faults);
+  list("Passed", faultsOf("passed"));
+  list("The client gave up, and its error reached the test", faultsOf("gaveUp"));
+  list("Never hit a request", faultsOf("notReached"));
+  list("Not tried", untried, ' Raise "budgetMs" or "concurrency" to try more.');
+  const inconclusive = having("inconclusive");
+  for (const { faults, reason = "" } of inconclusive.slice(0, INCONCLUSIVE_LISTED)) {
+    lines.push(`  Inconclusive if ${describeSchedule(faults)}: ${reason}`);
+  }
+  const unlisted = inconclusive.slice(INCONCLUSIVE_LISTED).map(({ faults }) => faults);
+  list("Also inconclusive", unlisted);
+  lines.push("  Not covered: crashes of the service itself, and three or more faults in one run.");
+  return lines.join("\n");
+}
+
+/** Counts schedules by kind: "4 lost responses, 1 rebalance, 20 pairs". */
+function tally(schedules: readonly Schedule[]): string {
+  const counts = new Map<string, number>();
+  for (const [fault, second] of schedules) {
+    const noun = second === undefined ? nounOf(fault!) : "pair";
+    counts.set(noun, (counts.get(noun) ?? 0) + 1);
+  }
+  return Array.from(counts, ([noun, count]) => counted(count, noun)).join(", ");
+}
+
+function nounOf({ effect, times }: FaultOptions): string {
+  if (effect === "error") return times === undefined ? "single error" : "repeated error";
+  if (effect === "dropResponse") return "lost response";
+  if (effect === "killBroker") return "killed broker";
+  return effect === "isolateBroker" ? "isolated broker" : effect;
+}
+
+/** A clause such as "the response to the 2nd Produce request for orders from client shop is lost". */
+export function describeSchedule(faults: Schedule): string {
+  return faults.map(describeFault).join(", and ");
+}
+
+function describeFault(fault: FaultOptions): string {
+  const { api, topic, group, clientId, onCall = 1, effect, error, times, durationMs = 0 } = fault;
+  const request = [
+    `the ${ordinal(onCall)} ${api} request`,
+    topic !== undefined && `for ${topic}`,
+    group !== undefined && `for group ${group}`,
+    clientId && `from client ${clientId}`,
+  ]
+    .filter(Boolean)
+    .join(" ");
+  switch (effect) {
+    case "error":
+      return times === undefined
+        ? `${request} fails with ${error}`
+        : `${request} and up to ${times - 1} after it fail with ${error}`;
+    case "dropResponse":
+      return `the response to ${request} is lost`;
+    case "killBroker":
+      return `the broker that receives ${request} loses power for ${seconds(durationMs)}`;
+    case "isolateBroker":
+      return `the broker that receives ${request} is cut off from the others for ${seconds(durationMs)}`;
+    default:
+      return `a ${effect} starts at ${request}`;
+  }
+}
+
+/** The `injectFault` calls of a schedule, as source text. */
+export function codeFor(faults: Schedule): string {
+  return faults
+    .map((fault) => {
+      const fields = Object.entries(fault).map(
+        ([name, value]) => `${name}: ${JSON.stringify(value)}`,
+      );
+      return `await cluster.injectFault({ ${fields.join(", ")} });`;
+    })
+    .join("\n");
+}
+
+/** The first lines of an error's message, without colors. */
+export function errorText(error: unknown): string {
+  // Errors from another realm, as in Jest, are not instances of Error.
+  const { message } = Object(error) as { message?: unknown };
+  const text = typeof message === "string" && message !== "" ? message : inspect(error);
+  const lines = stripVTControlCharacters(text).trimEnd().split("\n");
+  return lines.length > ERROR_LINES_MAX
+    ? [...lines.slice(0, ERROR_LINES_MAX), "..."].join("\n")
+    : lines.join("\n");
+}
+
+export function seconds(ms: number): string {
+  return `${Number((ms / 1_000).toFixed(ms < 1_000 ? 2 : 1))} s`;
+}
+
+function ordinal(count: number): string {
+  const isTeen = Math.floor(count / 10) % 10 === 1;
+  return `${count}${(!isTeen && ["th", "st", "nd", "rd"][count % 10]) || "th"}`;
+}
+
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+function indented(text: string): string {
+  return text.replaceAll(/^(?=.)/gm, "  ");
+}

@@ -1,0 +1,257 @@
+import { createHash } from "node:crypto";
+import { mkdir } from "node:fs/promises";
+import { join } from "node:path";
+import { runOptionsOf } from "../clusterOptions.ts";
+import type { FaultOptions } from "../faults/methods.ts";
+import { summarizeRun } from "../runSummary.ts";
+import { areTimersFrozen, nowMs } from "./clock.ts";
+import { endedInRebalance, equalDelay, surfacedTheError } from "./excuses.ts";
+import type { Exploration, ExploreOptions, Finding, TriedSchedule } from "./exploration.ts";
+import {
+  codeFor,
+  coverageText,
+  describeSchedule,
+  errorText,
+  findingText,
+  seconds,
+} from "./messages.ts";
+import { ProgressPrinter } from "./progressPrinter.ts";
+import { areAlike, planSchedules } from "./schedules.ts";
+import type { Schedule } from "./schedules.ts";
+import { runTest } from "./testRun.ts";
+import type { TestRun } from "./testRun.ts";
+
+const BUDGET_MS = 60_000;
+const FIRST_HANG_MS = 60_000;
+/** Longer than the usual timeouts of tests, whose own errors say more than "it hung". */
+const HANG_MS = 15_000;
+/** Real clients are not deterministic, so a failure gets this many chances to repeat. */
+const RERUNS_MAX = 2;
+const FAILOVER_MARGIN_MS = 500;
+
+export interface Test {
+  readonly run: () => unknown;
+  /** The test's source text, which tells its run files from those of other tests. */
+  readonly source: string;
+}
+
+/** @throws Error if the test cannot be explored, or the search is aborted. */
+export function search(test: Test, options: ExploreOptions): Promise<Exploration> {
+  return new Search(test, options).run();
+}
+
+class Search {
+  readonly #test: Test;
+  readonly #options: ExploreOptions;
+  readonly #printer: ProgressPrinter | null;
+  readonly #startMs = nowMs();
+  readonly #tried: TriedSchedule[] = [];
+  #hangMs: number;
+  #queue: Schedule[] = [];
+  #runningCount = 0;
+
+  constructor(test: Test, options: ExploreOptions) {
+    this.#test = test;
+    this.#options = options;
+    this.#printer = options.onProgress === undefined ? new ProgressPrinter() : null;
+    this.#hangMs = options.hangMs ?? FIRST_HANG_MS;
+  }
+
+  async run(): Promise<Exploration> {
+    await this.#plan();
+    let finding: Finding | null = null;
+    while (finding === null && this.#mayContinue()) {
+      for (const failed of await this.#runUntilFailure()) finding ??= await this.#judge(failed);
+    }
+    const result = {
+      finding,
+      tried: this.#tried,
+      planned: this.#planned(),
+      elapsedMs: nowMs() - this.#startMs,
+    };
+    if (finding !== null) return { ...result, message: findingText(finding, result) };
+    if (this.#tried.every(({ outcome }) => outcome === "notReached")) {
+      throw new Error(
+        `exploreFaults(): no fault hit a request in ${this.#tried.length} schedules. The test must send the same requests in every run, and must not call reset() or clearFaults().`,
+      );
+    }
+    const message = coverageText(result, this.#queue);
+    this.#printer?.print(message);
+    return { ...result, message };
+  }
+
+  async #plan(): Promise<void> {
+    await rejectFakeTimers();
+    const first = await this.#run([], false);
+    if (first.failure !== null) {
+      const text = `exploreFaults(): the test fails without any fault. Make it pass first.`;
+      throw failureError(text, first);
+    }
+    if (first.cluster === null) {
+      throw new Error(
+        'exploreFaults(): the test did not call startCluster(). Each run needs a fresh cluster, so start it inside the test instead of a hook, or use the option "cluster".',
+      );
+    }
+    this.#hangMs = this.#options.hangMs ?? HANG_MS + 3 * first.durationMs;
+    const second = await this.#run([]);
+    if (second.failure !== null) throw notRepeatable(second);
+    if (second.cluster === null) {
+      throw new Error(
+        "exploreFaults(): the test called startCluster() only in its first run. Start a fresh cluster in every run.",
+      );
+    }
+    const run = runOptionsOf(first.options, []);
+    const failoverUs = run.brokerSessionTimeoutUs + 2 * run.electionTicks * run.tickUs;
+    const baseline = {
+      runs: [first.requests, second.requests],
+      brokerCount: run.nodeCount,
+      failoverMs: Math.ceil(failoverUs / 100_000) * 100 + FAILOVER_MARGIN_MS,
+    } as const;
+    if (planSchedules(baseline).length === 0) {
+      throw new Error(
+        "exploreFaults(): no Kafka client produced or consumed during the test. Connect the service to cluster.brokers, and await its work. The cluster's own methods, such as seed(), are never failed.",
+      );
+    }
+    this.#queue = planSchedules(baseline, this.#options.filter);
+    if (this.#queue.length === 0) {
+      throw new Error('exploreFaults(): the option "filter" rejected every fault.');
+    }
+    const budget = seconds(this.#options.budgetMs ?? BUDGET_MS);
+    this.#printer?.print(
+      `exploreFaults: the test passes in ${seconds(second.durationMs)}. Trying ${this.#queue.length} schedules for up to ${budget}.`,
+    );
+  }
+
+  /** Runs schedules until one fails or none may start. Returns the failed runs, the smallest first. */
+  async #runUntilFailure(): Promise<TestRun[]> {
+    const failed: TestRun[] = [];
+    const work = async (): Promise<void> => {
+      while (failed.length === 0 && this.#mayContinue()) {
+        this.#runningCount++;
+        const run = await this.#run(this.#queue.shift()!);
+        if (run.failure === null) this.#record(run, isReached(run) ? "passed" : "notReached");
+        else if (surfacedTheError(run)) this.#record(run, "gaveUp");
+        else failed.push(run);
+      }
+    };
+    const workers = Array.from({ length: this.#options.concurrency ?? 1 }, () =>
+      work().catch((error: unknown) => {
+        this.#queue = [];
+        throw error;
+      }),
+    );
+    // No run may outlive the search, even if another one throws.
+    await Promise.allSettled(workers);
+    await Promise.all(workers);
+    return failed.sort((a, b) => a.faults.length - b.faults.length);
+  }
+
+  /** Decides whether a failure is a finding. The runs that this takes never overlap with others. */
+  async #judge(failed: TestRun): Promise<Finding | null> {
+    await rejectFakeTimers();
+    this.#printer?.print(`exploreFaults: checking a failure (${describeSchedule(failed.faults)}).`);
+    const clean = await this.#run([]);
+    if (clean.failure !== null) throw notRepeatable(clean, failed);
+    const repeated = await this.#confirm(failed);
+    if (typeof repeated === "string") {
+      this.#record(failed, "inconclusive", repeated);
+      return null;
+    }
+    this.#record(failed, "failed");
+    return this.#findingOf(repeated);
+  }
+
+  /** Returns a second failed run of the same faults, or the reason why the failure is not a finding. */
+  async #confirm(failed: TestRun): Promise<TestRun | string> {
+    // A fault that hit nothing played no part.
+    const faults = failed.faults.filter((_, at) => (failed.hits[at] ?? 0) > 0);
+    if (faults.length === 0) return "The test failed before any fault hit, so it may be flaky.";
+    if (endedInRebalance(failed)) {
+      return "The test ended while the group was waiting for a lost member. Lower the consumer's session timeout, or let the test wait longer.";
+    }
+    const delay = equalDelay(failed);
+    if (delay !== null && (await this.#run([delay])).failure !== null) {
+      return `The test also fails if the response is only ${seconds(delay.delayMs!)} late, which is how long the errors held up the client. Let the test wait longer.`;
+    }
+    for (let rerun = 0; rerun < RERUNS_MAX; rerun++) {
+      const again = await this.#run(faults);
+      const isExcused = surfacedTheError(again) || endedInRebalance(again);
+      if (again.failure !== null && isReached(again) && !isExcused) return again;
+    }
+    return `The failure did not repeat in ${RERUNS_MAX} reruns.`;
+  }
+
+  async #findingOf({ faults, failure, cluster, output }: TestRun): Promise<Finding> {
+    const { directory = "failed-runs" } = this.#options;
+    const code = codeFor(faults);
+    const hash = createHash("sha256").update(this.#test.source).update(code).digest("hex");
+    const file = join(directory, `explore-${hash.slice(0, 8)}.jsonl`);
+    await mkdir(directory, { recursive: true });
+    await cluster!.save(file, { caption: `The test failed: ${describeSchedule(faults)}` });
+    return { faults, error: failure!.error, report: await summarizeRun(file), file, code, output };
+  }
+
+  #run(faults: Schedule, isQuiet = true): Promise<TestRun> {
+    const { signal } = this.#options;
+    return runTest(this.#test.run, { faults, hangMs: this.#hangMs, isQuiet, signal });
+  }
+
+  #record({ faults, failure }: TestRun, outcome: TriedSchedule["outcome"], reason?: string): void {
+    const latest = {
+      faults,
+      outcome,
+      ...(failure !== null && { error: failure.error }),
+      ...(reason !== undefined && { reason }),
+    };
+    this.#tried.push(latest);
+    this.#runningCount--;
+    if (faults.length === 1 && (outcome === "gaveUp" || outcome === "inconclusive"))
+      this.#postpone(faults[0]!);
+    const elapsedMs = nowMs() - this.#startMs;
+    const progress = { latest, tried: this.#tried.length, planned: this.#planned(), elapsedMs };
+    this.#printer?.update(progress);
+    this.#options.onProgress?.(progress);
+  }
+
+  /** Drops the pairs with a fault that proved nothing, and leaves similar faults for last. */
+  #postpone(fault: FaultOptions): void {
+    const kept = this.#queue.filter((schedule) => !schedule.includes(fault));
+    const isSimilar = (schedule: Schedule): boolean => schedule.some((one) => areAlike(one, fault));
+    this.#queue = [...kept.filter((schedule) => !isSimilar(schedule)), ...kept.filter(isSimilar)];
+  }
+
+  #planned(): number {
+    return this.#tried.length + this.#runningCount + this.#queue.length;
+  }
+
+  #mayContinue(): boolean {
+    const { budgetMs = BUDGET_MS } = this.#options;
+    // A search that tried nothing would pass without meaning anything.
+    const isFirst = this.#tried.length + this.#runningCount === 0;
+    return this.#queue.length > 0 && (isFirst || nowMs() - this.#startMs < budgetMs);
+  }
+}
+
+function isReached({ faults, hits }: TestRun): boolean {
+  return faults.every((_, at) => (hits[at] ?? 0) > 0);
+}
+
+async function rejectFakeTimers(): Promise<void> {
+  if (!(await areTimersFrozen())) return;
+  throw new Error(
+    "exploreFaults(): fake timers are installed, so Kafka clients cannot retry after a fault. Use real timers in this test.",
+  );
+}
+
+function notRepeatable(clean: TestRun, previous?: TestRun): Error {
+  const after =
+    previous === undefined
+      ? "passed once, but failed when it ran again without any fault."
+      : `failed with these faults, and then also without any:\n\n${codeFor(previous.faults)}\n\n${errorText(previous.failure!.error)}\n`;
+  const text = `exploreFaults(): the test ${after}\nIt is flaky, or keeps state between runs. Create its state inside the test, and clean up in a finally block.`;
+  return failureError(text, clean);
+}
+
+function failureError(text: string, { failure }: TestRun): Error {
+  return new Error(`${text}\n${errorText(failure!.error)}`, { cause: failure!.error });
+}

@@ -1,0 +1,115 @@
+/** `npm run bench -- faults`: see `USAGE`. */
+import { mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { exploreFaults } from "../../core/host/cluster.ts";
+import type { Exploration } from "../../core/host/cluster.ts";
+import { readOptions, refuse } from "../options.mjs";
+import { SERVICES } from "../services/services.ts";
+import { machine } from "./machine.ts";
+
+const FOUND_WITHIN_MS = 60_000;
+
+const USAGE = `Usage: npm run bench -- faults [SERVICE...] [OPTIONS]
+Runs exploreFaults with its default options on services with one planted bug each, and on their corrected versions.
+The exit code is 1 if a corrected version is reported. Services: ${Object.keys(SERVICES).join(", ")}.
+
+  --tries N  searches of each corrected version, which take about a minute each (default 3)
+  --jobs N   searches at a time (default 4)
+  --verbose  print the message of every search`;
+
+interface Job {
+  readonly name: string;
+  readonly isCorrected: boolean;
+}
+
+type Result = Job & Exploration;
+
+export async function measureFaults(args: readonly string[]): Promise<void> {
+  const { values, positionals } = readOptions(USAGE, {
+    args: [...args],
+    allowPositionals: true,
+    options: {
+      tries: { type: "string", default: "3" },
+      jobs: { type: "string", default: "4" },
+      verbose: { type: "boolean" },
+    },
+  });
+  const names = positionals.length > 0 ? positionals : Object.keys(SERVICES);
+  for (const name of names) {
+    if (!Object.hasOwn(SERVICES, name)) refuse(`Unknown service "${name}".`, USAGE);
+  }
+  const tries = integerOf("tries", values.tries, 0);
+  const jobCount = integerOf("jobs", values.jobs, 1);
+  process.env["KAFKAJS_NO_PARTITIONER_WARNING"] = "1";
+  process.env["KAFKAJS_LOG_LEVEL"] = "nothing";
+
+  const directory = mkdtempSync(join(tmpdir(), "chronik-faults-"));
+  const jobs = Array.from({ length: 1 + tries }, (_, round) =>
+    names.map((name) => ({ name, isCorrected: round > 0 })),
+  ).flat();
+  const results: Result[] = [];
+  const work = async (): Promise<void> => {
+    for (let job = jobs.shift(); job !== undefined; job = jobs.shift()) {
+      const result = await explore(job, directory);
+      results.push(result);
+      const { name, isCorrected, finding, message } = result;
+      const title = `${name}${isCorrected ? ", corrected" : ""}`;
+      const isNotable = values.verbose === true || isCorrected === (finding !== null);
+      console.error(`${title}: ${isNotable ? `${message}\n` : message.split("\n")[0]}`);
+    }
+  };
+  await Promise.all(Array.from({ length: jobCount }, work));
+
+  printTable(names, results);
+  console.log(`\nThe run files are in ${directory}. ${machine()}`);
+  if (results.some(({ isCorrected, finding }) => isCorrected && finding !== null)) {
+    process.exitCode = 1;
+  }
+}
+
+async function explore(job: Job, directory: string): Promise<Result> {
+  const exploration = await exploreFaults(() => SERVICES[job.name]!.test(job.isCorrected), {
+    throwOnFinding: false,
+    directory: join(directory, job.name),
+    onProgress: () => {},
+  });
+  return { ...job, ...exploration };
+}
+
+function printTable(names: readonly string[], results: readonly Result[]): void {
+  console.log(
+    "| Bug | Client | Found in | Schedules | Fault | Corrected version reported | Report |",
+  );
+  console.log("| --- | --- | --- | --- | --- | --- | --- |");
+  for (const name of names) {
+    const own = results.filter((result) => result.name === name);
+    const { finding, elapsedMs, tried } = own.find(({ isCorrected }) => !isCorrected)!;
+    const corrected = own.filter(({ isCorrected }) => isCorrected);
+    const faults = finding?.faults.map(
+      ({ api, effect, times }) =>
+        `${api}: ${effect}${times === undefined ? "" : `, ${times} times`}`,
+    );
+    const cells = [
+      SERVICES[name]!.name,
+      SERVICES[name]!.client,
+      finding === null ? "not found" : `${(elapsedMs / 1_000).toFixed(1)} s`,
+      tried.length,
+      faults?.join("; ") ?? "",
+      `${corrected.filter((result) => result.finding !== null).length} of ${corrected.length}`,
+      finding?.report.split("\n")[0] ?? "",
+    ];
+    console.log(`| ${cells.join(" | ")} |`);
+  }
+  const found = results.filter(
+    ({ isCorrected, finding, elapsedMs }) =>
+      !isCorrected && finding !== null && elapsedMs <= FOUND_WITHIN_MS,
+  );
+  console.log(`\n${found.length} of ${names.length} bugs were found within 60 s each.`);
+}
+
+function integerOf(name: string, text: string, min: number): number {
+  const value = Number(text);
+  if (Number.isInteger(value) && value >= min) return value;
+  refuse(`--${name} must be an integer from ${min}, not "${text}".`, USAGE);
+}
