@@ -26,8 +26,13 @@ class Balances {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    await this.#consumer?.close(true);
+    await this.#close();
     await this.#running;
+  }
+
+  /** The client's types omit the promise that a forced close returns. */
+  #close(): Promise<void> {
+    return Promise.resolve(this.#consumer?.close(true));
   }
 
   #apply({ id, cents }: Deposit): void {
@@ -61,7 +66,7 @@ class Balances {
         }
       } catch (error) {
         console.error("The consumer failed, and will restart.", error);
-        await Promise.resolve(consumer.close(true)).catch(console.error);
+        await this.#close().catch(console.error);
         await sleep(250);
       }
     }

@@ -1,8 +1,12 @@
 import timers from "node:timers";
 
 // Captured now, because a test may install fake timers.
-const { setTimeout, clearTimeout } = timers;
+const { clearTimeout, setImmediate, setTimeout } = timers;
 export const nowMs: () => number = performance.now.bind(performance);
+
+export function nextTurn(): Promise<void> {
+  return new Promise((resolve) => setImmediate(resolve));
+}
 
 /** Waits for the promise, which must not reject. Resolves to false if it takes longer than `ms`. */
 export async function settlesWithin(promise: Promise<unknown>, ms: number): Promise<boolean> {

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { compileFunction } from "node:vm";
 import { Kafka, logLevel, Partitioners } from "kafkajs";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
@@ -106,7 +105,7 @@ describe("a finding", () => {
       const kafka = new Kafka({
         clientId: topic,
         brokers: cluster.brokers,
-        logLevel: 0,
+        logLevel: logLevel.NOTHING,
         connectionTimeout: 60_000,
       });
       const producer = kafka.producer({ retry: { retries: 0 } });
@@ -121,12 +120,14 @@ describe("a finding", () => {
 
   test.each([
     ["an unhandled rejection", () => void Promise.reject(new Error("Nobody listens."))],
-    ["an uncaught exception", () => setImmediate(() => assert.fail("Nobody listens."))],
+    [
+      "an uncaught exception",
+      () => new Promise(() => setImmediate(() => assert.fail("Nobody listens."))),
+    ],
   ])("can be %s, which the runner never sees, and keeps the console's output", async (_, crash) => {
     const test = onDuplicate(() => {
       console.error("Order %d is a duplicate.", 1);
-      crash();
-      return new Promise(() => {});
+      return crash();
     });
     const { finding } = await exploreFaults(test, { ...PATIENT, throwOnFinding: false });
     expect(finding).toMatchObject({
@@ -239,7 +240,7 @@ describe("the search rejects", () => {
     const test = async (): Promise<void> => {
       started = await startCluster(ORDERS);
       controller.abort(new Error("The runner timed out."));
-      await sleep(60_000);
+      await new Promise(() => {});
     };
     const options = { ...PATIENT, signal: controller.signal };
     await expect(exploreFaults(test, options)).rejects.toThrow("The runner timed out.");

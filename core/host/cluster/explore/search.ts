@@ -2,7 +2,6 @@ import { createHash } from "node:crypto";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { runOptionsOf } from "../clusterOptions.ts";
-import type { FaultOptions } from "../faults/methods.ts";
 import { summarizeRun } from "../runSummary.ts";
 import { areTimersFrozen, nowMs } from "./clock.ts";
 import { endedInRebalance, equalDelay, surfacedTheError } from "./excuses.ts";
@@ -130,8 +129,11 @@ class Search {
         this.#runningCount++;
         const run = await this.#run(this.#queue.shift()!);
         if (run.failure === null) this.#record(run, isReached(run) ? "passed" : "notReached");
-        else if (surfacedTheError(run)) this.#record(run, "gaveUp");
-        else failed.push(run);
+        else if (!surfacedTheError(run)) failed.push(run);
+        else {
+          this.#postponeSimilar(run);
+          this.#record(run, "gaveUp");
+        }
       }
     };
     const workers = Array.from({ length: this.#options.concurrency ?? 1 }, () =>
@@ -152,33 +154,40 @@ class Search {
     this.#printer?.print(`exploreFaults: checking a failure (${describeSchedule(failed.faults)}).`);
     const clean = await this.#run([]);
     if (clean.failure !== null) throw notRepeatable(clean, failed);
-    const repeated = await this.#confirm(failed);
-    if (typeof repeated === "string") {
-      this.#record(failed, "inconclusive", repeated);
-      return null;
+    const timeout = await this.#timeoutBehind(failed);
+    const repeated = timeout === null ? await this.#repeat(failed) : null;
+    if (repeated !== null) {
+      this.#record(failed, "failed");
+      return this.#findingOf(repeated);
     }
-    this.#record(failed, "failed");
-    return this.#findingOf(repeated);
+    if (timeout !== null) this.#postponeSimilar(failed);
+    const flaky = failed.hits.some((count) => count > 0)
+      ? `The failure did not repeat in ${RERUNS_MAX} reruns.`
+      : "The test failed before any fault hit, so it may be flaky.";
+    this.#record(failed, "inconclusive", timeout ?? flaky);
+    return null;
   }
 
-  /** Returns a second failed run of the same faults, or the reason why the failure is not a finding. */
-  async #confirm(failed: TestRun): Promise<TestRun | string> {
-    // A fault that hit nothing played no part.
-    const faults = failed.faults.filter((_, at) => (failed.hits[at] ?? 0) > 0);
-    if (faults.length === 0) return "The test failed before any fault hit, so it may be flaky.";
+  /** Explains why the failure may be only the test's own timeout; null if it is not. */
+  async #timeoutBehind(failed: TestRun): Promise<string | null> {
     if (endedInRebalance(failed)) {
       return "The test ended while the group was waiting for a lost member. Lower the consumer's session timeout, or let the test wait longer.";
     }
     const delay = equalDelay(failed);
-    if (delay !== null && (await this.#run([delay])).failure !== null) {
-      return `The test also fails if the response is only ${seconds(delay.delayMs!)} late, which is how long the errors held up the client. Let the test wait longer.`;
-    }
+    if (delay === null || (await this.#run([delay])).failure === null) return null;
+    return `The test also fails if the response is only ${seconds(delay.delayMs!)} late, which is how long the errors held up the client. Let the test wait longer.`;
+  }
+
+  /** Returns a second failed run of the faults that hit a request; null if the failure does not repeat. */
+  async #repeat(failed: TestRun): Promise<TestRun | null> {
+    const faults = failed.faults.filter((_, at) => (failed.hits[at] ?? 0) > 0);
+    if (faults.length === 0) return null;
     for (let rerun = 0; rerun < RERUNS_MAX; rerun++) {
       const again = await this.#run(faults);
       const isExcused = surfacedTheError(again) || endedInRebalance(again);
       if (again.failure !== null && isReached(again) && !isExcused) return again;
     }
-    return `The failure did not repeat in ${RERUNS_MAX} reruns.`;
+    return null;
   }
 
   async #findingOf({ faults, failure, cluster, output }: TestRun): Promise<Finding> {
@@ -205,19 +214,23 @@ class Search {
     };
     this.#tried.push(latest);
     this.#runningCount--;
-    if (faults.length === 1 && (outcome === "gaveUp" || outcome === "inconclusive"))
-      this.#postpone(faults[0]!);
+    // A fault that may fail the test on its own would make a pair look necessary.
+    if (faults.length === 1 && outcome === "inconclusive") {
+      this.#queue = this.#queue.filter((schedule) => !schedule.includes(faults[0]!));
+    }
     const elapsedMs = nowMs() - this.#startMs;
     const progress = { latest, tried: this.#tried.length, planned: this.#planned(), elapsedMs };
     this.#printer?.update(progress);
     this.#options.onProgress?.(progress);
   }
 
-  /** Drops the pairs with a fault that proved nothing, and leaves similar faults for last. */
-  #postpone(fault: FaultOptions): void {
-    const kept = this.#queue.filter((schedule) => !schedule.includes(fault));
-    const isSimilar = (schedule: Schedule): boolean => schedule.some((one) => areAlike(one, fault));
-    this.#queue = [...kept.filter((schedule) => !isSimilar(schedule)), ...kept.filter(isSimilar)];
+  /** Leaves the same fault at other requests for last, because it would take as long and prove as little. */
+  #postponeSimilar({ faults }: TestRun): void {
+    if (faults.length > 1) return;
+    const isSimilar = (schedule: Schedule): boolean =>
+      schedule.some((fault) => areAlike(fault, faults[0]!));
+    const others = this.#queue.filter((schedule) => !isSimilar(schedule));
+    this.#queue = [...others, ...this.#queue.filter(isSimilar)];
   }
 
   #planned(): number {

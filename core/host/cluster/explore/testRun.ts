@@ -2,7 +2,7 @@ import type { ClusterOptions } from "../clusterOptions.ts";
 import { OWN_CLIENT_ID } from "../context.ts";
 import type { ClusterRequest, Fault, FaultOptions } from "../faults/methods.ts";
 import type { Cluster } from "../testCluster.ts";
-import { nowMs, settlesWithin } from "./clock.ts";
+import { nextTurn, nowMs, settlesWithin } from "./clock.ts";
 import { intercepting } from "./interception.ts";
 import type { Interceptor } from "./interception.ts";
 import { errorText } from "./messages.ts";
@@ -86,6 +86,8 @@ class RunningTest {
       intercepting(this.#startCluster, async () => {
         try {
           await test();
+          // Node.js reports unhandled rejections at the end of a turn.
+          await nextTurn();
           this.#end(null);
         } catch (error) {
           this.#end({ error, isThrown: true });
