@@ -100,3 +100,40 @@ test("a test's caption sets the time at which its run opens, and other runs have
   await cluster.open("?seed=7&paused=1");
   await expect(page.getByText("Recorded by a test")).toBeHidden();
 });
+
+test("a failed test's report shows its consumer groups and rejected requests", async ({
+  cluster,
+  page,
+}, testInfo) => {
+  const file = testInfo.outputPath("failed.jsonl");
+  const brokers = await startBrokers(file, "your-service");
+  const [admin, producer] = [brokers.kafka.admin(), brokers.kafka.producer()];
+  const consumer = brokers.kafka.consumer({ groupId: "billing", maxWaitTimeInMs: 50 });
+  await Promise.all([admin.connect(), producer.connect(), consumer.connect()]);
+  await admin.createTopics({ topics: [{ topic: "orders" }] });
+  await producer.send({ topic: "orders", messages: [{ partition: 0, value: "order 1" }] });
+  await consumer.subscribe({ topic: "orders" });
+  const fetched = new Promise((resolve) => consumer.on(consumer.events.FETCH, resolve));
+  await consumer.run({ eachMessage: () => Promise.resolve() });
+  await fetched;
+  await Promise.all([admin.disconnect(), producer.disconnect(), consumer.disconnect()]);
+  await brokers.stop();
+  const [head = "", ...actions] = (await readFile(file, "utf8")).split("\n");
+  const caption = "bills an order: timed out";
+
+  await cluster.open("?seed=1&paused=1");
+  await drop(page, [JSON.stringify({ ...JSON.parse(head), caption }), ...actions].join("\n"));
+  await expect(page.getByRole("heading", { level: 1 })).toHaveText(
+    "Group billing started at offset 1, and never read the order before it.",
+  );
+  const group = page.getByRole("region", { name: "Group billing" });
+  const row = group.getByRole("row", { name: /^orders-0/ });
+  await expect(row.getByRole("cell")).toHaveText(["1", "none", "none", "0", "none", "1"]);
+  await expect(group).toContainText(/your-service joined at .* and left at/);
+  await expect(page.getByRole("region", { name: "Rejected requests" })).toContainText(
+    "TOPIC_ALREADY_EXISTS",
+  );
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  const { violations } = await new AxeBuilder({ page }).analyze();
+  expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
+});
