@@ -128,7 +128,14 @@ test("a failed test's report shows its consumer groups and rejected requests", a
   );
   const group = page.getByRole("region", { name: "Group billing" });
   const row = group.getByRole("row", { name: /^orders-0/ });
-  await expect(row.getByRole("cell")).toHaveText(["1", "none", "none", "0", "none", "1"]);
+  await expect(row.getByRole("cell")).toHaveText([
+    "1",
+    "nothing",
+    "nothing",
+    "offset 0",
+    "nothing",
+    "1",
+  ]);
   await expect(group).toContainText(/your-service joined at .* and left at/);
   await expect(page.getByRole("region", { name: "Rejected requests" })).toContainText(
     "TOPIC_ALREADY_EXISTS",

@@ -15,15 +15,17 @@ export function nodeNames(nodes: readonly number[]): string {
 
 const RANGES_MAX = 4;
 
-/** Formats inclusive ranges of numbers: "0 to 2, 5 and 7 to 9". Only the first few are listed. */
-export function formatRanges(
+/** Formats inclusive ranges: "offset 3", or "offsets 0 to 2 and 5". Only the first few are listed. */
+export function formatOffsets(
   ranges: readonly { readonly first: number; readonly last: number }[],
 ): string {
   const texts = ranges
     .slice(0, RANGES_MAX)
     .map(({ first, last }) => (first === last ? `${first}` : `${first} to ${last}`));
   const others = ranges.slice(RANGES_MAX).reduce((sum, one) => sum + one.last - one.first + 1, 0);
-  return formatList(others === 0 ? texts : [...texts, `${others} more`]);
+  if (ranges.length === 0) return "nothing";
+  const noun = ranges.length === 1 && ranges[0]!.first === ranges[0]!.last ? "offset" : "offsets";
+  return `${noun} ${formatList(others === 0 ? texts : [...texts, `${others} more`])}`;
 }
 
 /** Formats a time or duration in microseconds: "1.250 s". */

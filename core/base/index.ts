@@ -16,7 +16,7 @@ export type {
   FieldType,
   RecordTable,
 } from "./field.ts";
-export { formatRanges, formatSeconds, nodeName } from "./format.ts";
+export { formatOffsets, formatSeconds, nodeName } from "./format.ts";
 export {
   index,
   leaderEpoch,

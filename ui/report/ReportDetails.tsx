@@ -1,4 +1,4 @@
-import { formatRanges } from "@chronik/core/base";
+import { formatOffsets } from "@chronik/core/base";
 import type { ReportGroup, ReportMoment, ReportProgress, RunReport } from "@chronik/core/view";
 import type { ReactNode } from "react";
 import { Link } from "../lesson/Link.tsx";
@@ -107,12 +107,12 @@ function Group({ group, isWide }: { group: ReportGroup; isWide: boolean }) {
 
 const COLUMNS = [
   "Partition",
-  "Started at",
+  "Start offset",
   "Fetched",
   "Fetched twice",
   "Skipped",
-  "Committed",
-  "Log end",
+  "Committed offset",
+  "Log end offset",
 ];
 
 function ProgressTable({ partitions }: Pick<ReportGroup, "partitions">) {
@@ -132,10 +132,10 @@ function ProgressTable({ partitions }: Pick<ReportGroup, "partitions">) {
           <tr key={nameOf(progress)}>
             <th scope="row">{nameOf(progress)}</th>
             <td>{progress.startOffset ?? "no fetch"}</td>
-            <td>{formatRanges(progress.fetched) || "none"}</td>
+            <td>{formatOffsets(progress.fetched)}</td>
             <Unusual ranges={progress.fetchedTwice} />
             <Unusual ranges={progress.skipped} />
-            <td>{progress.committed ?? "none"}</td>
+            <td>{progress.committed ?? "nothing"}</td>
             <td>{progress.endOffset}</td>
           </tr>
         ))}
@@ -145,10 +145,10 @@ function ProgressTable({ partitions }: Pick<ReportGroup, "partitions">) {
 }
 
 function Unusual({ ranges }: { ranges: ReportProgress["skipped"] }) {
-  if (ranges.length === 0) return <td className="quiet">none</td>;
+  if (ranges.length === 0) return <td className="quiet">nothing</td>;
   return (
     <td className="tone-warn">
-      <b>{formatRanges(ranges)}</b>
+      <b>{formatOffsets(ranges)}</b>
     </td>
   );
 }

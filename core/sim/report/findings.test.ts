@@ -34,7 +34,7 @@ describe("a healthy run", () => {
       "  orders: 3 records stored, sent by shop",
       "  invoices: 2 records stored, sent by biller, none fetched by a consumer",
       "Group billing:",
-      "  orders-0: started at offset 0, fetched 0 to 2, committed 2, log end offset 3",
+      "  orders-0: started at offset 0, fetched offsets 0 to 2, committed offset 2, log end offset 3",
       "  biller joined at T and left at T",
     ]);
   });
@@ -249,7 +249,7 @@ describe("rejected requests", () => {
     const run = new ScriptedRun();
     const client = run.client("biller").join("billing", 1).join("billing", 1);
     expect(run.report().headline).toBe(
-      "The cluster rejected 2 JoinGroup requests of biller with INVALID_SESSION_TIMEOUT.",
+      "The cluster rejected 2 JoinGroup requests from biller with INVALID_SESSION_TIMEOUT.",
     );
     client.join("billing");
     expect(run.report()).toMatchObject({ kind: "none", rejections: [{ count: 2 }] });
@@ -284,6 +284,8 @@ describe("a shared cluster", () => {
     const node = [1, 2, 3].find((one) => one !== run.leaderOf("orders"))!;
     run.act({ kind: "kill", node });
     run.wait(15_000);
+    run.inject({ ...FAIL_SEND, topic: "bills" });
+    run.act({ kind: "skewClock", node: run.leaderOf("orders"), percent: 101 });
     return { run, node };
   }
 

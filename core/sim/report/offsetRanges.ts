@@ -1,4 +1,3 @@
-import { formatRanges } from "../../base/format.ts";
 import type { OffsetRange } from "./runReport.ts";
 
 /** A set of offsets as sorted ranges that neither overlap nor touch. */
@@ -37,7 +36,3 @@ export const sizeOf = (offsets: Offsets): number =>
 
 export const includes = (offsets: Offsets, offset: number): boolean =>
   offsets.some(({ first, last }) => offset >= first && offset <= last);
-
-/** For example: "offset 3" or "offsets 0 to 2 and 5". */
-export const offsetsText = (offsets: Offsets): string =>
-  `${sizeOf(offsets) === 1 ? "offset" : "offsets"} ${formatRanges(offsets)}`;

@@ -1,4 +1,4 @@
-import { formatList, formatRanges, formatSeconds } from "../../base/format.ts";
+import { formatList, formatOffsets, formatSeconds } from "../../base/format.ts";
 import { DEPARTURES } from "./facts/members.ts";
 import type { Member } from "./facts/members.ts";
 import { endOffsetOf, offsetAt } from "./facts/partitionLogs.ts";
@@ -93,10 +93,10 @@ function progressRow(progress: Progress): ReportProgress {
   const endOffset = endOffsetOf(log);
   const text = phrase(
     startOffset !== null && `started at offset ${startOffset}`,
-    `fetched ${formatRanges(fetched) || "nothing"}`,
-    fetchedTwice.length > 0 && `fetched ${formatRanges(fetchedTwice)} twice`,
-    skipped.length > 0 && `skipped ${formatRanges(skipped)}`,
-    isGroup && `committed ${committed ?? "nothing"}`,
+    `fetched ${formatOffsets(fetched)}`,
+    fetchedTwice.length > 0 && `fetched ${formatOffsets(fetchedTwice)} twice`,
+    skipped.length > 0 && `skipped ${formatOffsets(skipped)}`,
+    isGroup && `committed ${committed === null ? "nothing" : `offset ${committed}`}`,
     `log end offset ${endOffset}`,
   );
   const { topic, partition } = log;

@@ -65,7 +65,7 @@ export interface ReportTopic {
   readonly failed: number;
   /** The number of stored records that no consumer fetched. */
   readonly unfetched: number;
-  /** The same facts as a phrase, such as "10 stored (by checkout), 3 never fetched". */
+  /** The same facts as a phrase, such as "10 records stored, sent by shop, 1 duplicate". */
   readonly text: string;
 }
 
@@ -102,7 +102,7 @@ export interface ReportProgress {
   readonly committed: number | null;
   /** The offset that the next record would get. */
   readonly endOffset: number;
-  /** For example: "started at offset 0, fetched 0 to 2, committed 2; the log ends at 3". */
+  /** For example: "started at offset 0, fetched offsets 0 to 2, committed offset 2, log end offset 3". */
   readonly text: string;
 }
 

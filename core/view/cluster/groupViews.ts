@@ -7,6 +7,7 @@ import type {
   GroupOffsetView,
   GroupView,
 } from "../model/clients.ts";
+import { OWN_CLIENT_ID } from "../../sim/requests/exchange.ts";
 import type { WorldEvent } from "../../sim/worldEvent.ts";
 import { Memos } from "../memo.ts";
 import { nodeName } from "../narration/richText.ts";
@@ -112,13 +113,18 @@ export class ClientViews {
   readonly #known = new Memos<number, ClientView>();
 
   of(clients: WorldSource["clients"]): readonly ClientView[] {
-    return clients.flatMap((client) => {
-      if (client.kind === "person") return [];
-      const view = clientView(client);
-      const { kind, what, state, facts } = view;
-      const figures = facts.flatMap((fact) => [fact.what, fact.number]);
-      return [this.#known.at(view.id).of([kind, what, state, ...figures], () => view)];
-    });
+    // The test cluster's own client comes last, because a small stage draws only the first one.
+    const isOwn = (client: (typeof clients)[number]): number =>
+      Number(client.kind === "guest" && client.clientId === OWN_CLIENT_ID);
+    return clients
+      .toSorted((a, b) => isOwn(a) - isOwn(b))
+      .flatMap((client) => {
+        if (client.kind === "person") return [];
+        const view = clientView(client);
+        const { kind, what, state, facts } = view;
+        const figures = facts.flatMap((fact) => [fact.what, fact.number]);
+        return [this.#known.at(view.id).of([kind, what, state, ...figures], () => view)];
+      });
   }
 }
 

@@ -42,7 +42,7 @@ export class Replay {
     this.world.observeRequests((exchange) => this.#observeRequest(exchange));
     if (fromUs > 0) {
       this.#runUntil(fromUs - 1);
-      this.#noteEarlierFaults();
+      this.#startSpan();
     }
     this.#runUntil(toUs);
     this.#noteUnusedFaults();
@@ -77,6 +77,8 @@ export class Replay {
       }
       case "actionTaken": {
         const { action, fault } = event;
+        // Simulated time may not have moved since the previous test's last action.
+        if (action.kind === "startTest" && atUs === this.#fromUs && atUs > 0) this.#startSpan();
         if (action.kind === "injectFault") this.#injectedAtUs.push(atUs);
         if (action.kind === "rejectClient" && atUs >= this.#fromUs) {
           this.rejections.rejectedClient(action, atUs);
@@ -102,14 +104,20 @@ export class Replay {
   #hit(step: Step): void {
     const first = this.#hits.get(step.text);
     if (first !== undefined) {
-      this.steps[first.at] = { ...this.steps[first.at]!, text: `${step.text} (${++first.count} times)` };
+      this.steps[first.at] = {
+        ...this.steps[first.at]!,
+        text: `${step.text} (${++first.count} times)`,
+      };
     } else if (step.atUs >= this.#fromUs) {
       this.#hits.set(step.text, { at: this.steps.push(step) - 1, count: 1 });
     }
   }
 
-  /** An earlier test may have left the cluster damaged. */
-  #noteEarlierFaults(): void {
+  /** Forgets the steps of earlier tests, but notes the damage that they left behind. */
+  #startSpan(): void {
+    this.steps.length = 0;
+    this.#hits.clear();
+    this.#injectedAtUs.fill(-1);
     const note = (text: string): void => this.#step({ atUs: this.#fromUs, text, fault: null });
     const isolated = new Set(this.world.cuts.flatMap(({ nodes }): readonly number[] => nodes));
     for (const { node, state, isPaused } of this.world.processes) {

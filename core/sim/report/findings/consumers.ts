@@ -1,11 +1,11 @@
-import { formatSeconds } from "../../../base/format.ts";
+import { formatOffsets, formatSeconds } from "../../../base/format.ts";
 import { DEPARTURES } from "../facts/members.ts";
 import { offsetAt } from "../facts/partitionLogs.ts";
 import { readerName } from "../facts/progress.ts";
 import type { Progress, Repeat, Skip } from "../facts/progress.ts";
 import type { RecordedRun } from "../facts/recordedRun.ts";
 import { isAcknowledged } from "../facts/writes.ts";
-import { difference, includes, offsetsText, sizeOf, union } from "../offsetRanges.ts";
+import { difference, includes, sizeOf, union } from "../offsetRanges.ts";
 import type { Offsets } from "../offsetRanges.ts";
 import type { ReportMoment } from "../runReport.ts";
 import { itOrThem, recordsText, topicWords } from "../topicWords.ts";
@@ -37,7 +37,7 @@ export function redelivery(run: RecordedRun): Finding | null {
   const count = countIn(run, progress, repeatedIn);
   const cause = causeOf(repeat, progress, run);
   const reader = readerName(progress);
-  const offsets = `${offsetsText(repeat.offsets)} of ${log.key}`;
+  const offsets = `${formatOffsets(repeat.offsets)} of ${log.key}`;
   const effect =
     outputs[0] === undefined
       ? ""
@@ -175,7 +175,7 @@ function skipFinding(run: RecordedRun, isWanted: (skip: Skip) => boolean): Findi
     reason: sentences(
       change && `${change.text}.`,
       origin,
-      `It never fetched ${offsetsText(offsets)} of ${log.key}.`,
+      `It never fetched ${formatOffsets(offsets)} of ${log.key}.`,
     ),
   } as const;
   return findingOf(run, text, change ? [{ ...change, text: `${change.text}.` }, fetch] : [fetch]);
@@ -246,7 +246,7 @@ export function unfetchedRecords(run: RecordedRun): Finding | null {
     reason: sentences(
       sentAtUs === undefined
         ? `It was assigned ${log.key}, but sent no fetch for it.`
-        : `Its last fetch from ${log.key} was at ${formatSeconds(sentAtUs)}, and it did not get ${offsetsText(overdue(progress))}.`,
+        : `Its last fetch from ${log.key} was at ${formatSeconds(sentAtUs)}, and it did not get ${formatOffsets(overdue(progress))}.`,
       last?.left
         ? `Its last member, ${last.client}, ${DEPARTURES[last.left.how]} at ${formatSeconds(last.left.atUs)}.`
         : undefined,

@@ -1,4 +1,4 @@
-import { formatSeconds, nodeName } from "../../../base/format.ts";
+import { formatOffsets, formatSeconds, nodeName } from "../../../base/format.ts";
 import { NO_NODE } from "../../../base/ids.ts";
 import type { Input } from "../facts/outputs.ts";
 import { readerName } from "../facts/progress.ts";
@@ -9,7 +9,7 @@ import { hasFailed } from "../facts/sentRecords.ts";
 import type { SentRecord } from "../facts/sentRecords.ts";
 import { isAcknowledged } from "../facts/writes.ts";
 import { groupBy } from "../groupBy.ts";
-import { offsetsText, union } from "../offsetRanges.ts";
+import { union } from "../offsetRanges.ts";
 import type { ReportMoment } from "../runReport.ts";
 import { itOrThem, recordsText, recordsWere, topicWords } from "../topicWords.ts";
 import { failureText, findingOf, sentences } from "./finding.ts";
@@ -175,7 +175,7 @@ export function missingOutput(run: RecordedRun): Finding | null {
         ? `${readerName(progress)} committed ${inputText} before processing ${them}, and no ${one}${where} followed.`
         : `${readerName(progress)} committed ${inputText} without writing any ${one}${where} for ${them}.`,
       reason: sentences(
-        `No record in ${sample.topic} matches ${offsetsText(offsets)} of ${log.key}.`,
+        `No record in ${sample.topic} matches ${formatOffsets(offsets)} of ${log.key}.`,
         isEarly
           ? `The other ${topicWords(log.topic).many} each got one, always after the commit.`
           : `The other committed ${topicWords(log.topic).many} each got one.`,

@@ -1,4 +1,4 @@
-import { formatList, formatSeconds } from "../../../base/format.ts";
+import { formatList, formatOffsets, formatSeconds } from "../../../base/format.ts";
 import { DEPARTURES } from "../facts/members.ts";
 import { offsetsOf, readerName } from "../facts/progress.ts";
 import type { Progress } from "../facts/progress.ts";
@@ -6,7 +6,7 @@ import type { RecordedRun } from "../facts/recordedRun.ts";
 import { streamsOf } from "../facts/sentRecords.ts";
 import { isAcknowledged, recordCountOf } from "../facts/writes.ts";
 import type { Write } from "../facts/writes.ts";
-import { intersection, offsetsBetween, offsetsText, sizeOf } from "../offsetRanges.ts";
+import { intersection, offsetsBetween, sizeOf } from "../offsetRanges.ts";
 import type { RunReport } from "../runReport.ts";
 import { countText, recordsWere, topicWords } from "../topicWords.ts";
 import { findingOf } from "./finding.ts";
@@ -26,7 +26,8 @@ export function quietFinding(run: RecordedRun): Finding {
   const about = mostWritten(run.writes);
   const written = about === null ? idleText(run) : writtenText(run, about);
   const group = groupText(run);
-  const text = group === null ? written : { headline: group, reason: written.headline };
+  const reason = about === null ? "No records were skipped or fetched twice." : written.headline;
+  const text = group === null ? written : { headline: group, reason };
   return findingOf(run, { kind: "none", ...text }, []);
 }
 
@@ -51,7 +52,7 @@ function progressText(used: readonly Progress[]): readonly string[] {
   const [only] = used;
   if (only === undefined) return ["fetched no records"];
   if (used.length === 1) {
-    return [`fetched ${offsetsText(only.fetched)}`, `committed ${only.committed ?? "nothing"}`];
+    return [`fetched ${formatOffsets(only.fetched)}`, `committed ${only.committed ?? "nothing"}`];
   }
   const count = sizeOf(used.flatMap(({ fetched }) => fetched));
   const committed = sizeOf(
@@ -67,7 +68,7 @@ function idleText({ requests }: RecordedRun): Text {
   const headline = "No client wrote anything.";
   if (requests.length === 0) return { headline, reason: "No client sent a request." };
   if (requests.every(({ body }) => body.api === "apiVersions")) {
-    const reason = `${requests[0]!.client} only asked which APIs the brokers support. A client stops there if one that it needs is missing.`;
+    const reason = `${requests[0]!.client} only asked which APIs the brokers support. A client stops there if one that it needs is missing, such as SaslHandshake on a cluster without the sasl option.`;
     return { headline, reason };
   }
   return { headline, reason: "Clients only read records or requested metadata." };

@@ -76,7 +76,7 @@ export function lastingRejection(run: RecordedRun): Finding | null {
   const requests = count === 1 ? `the ${api} request` : `${count} ${api} requests`;
   const text = {
     kind: "requestsRejected",
-    headline: `The cluster rejected ${requests} of ${clientId || "a client"}${error === null ? "" : ` with ${error}`}.`,
+    headline: `The cluster rejected ${requests} from ${clientId || "a client"}${error === null ? "" : ` with ${error}`}.`,
     reason: sentences(
       !isInjected && rejection.reason.replace(`${error}.`, "").trim(),
       isInjected && "An injected fault caused this.",
