@@ -27,3 +27,6 @@ export const index = (value: number): Index => value as Index;
 export const offset = (value: number): Offset => value as Offset;
 export const leaderEpoch = (value: number): LeaderEpoch => value as LeaderEpoch;
 export const partitionEpoch = (value: number): PartitionEpoch => value as PartitionEpoch;
+
+/** The client id of the test cluster's own requests. */
+export const OWN_CLIENT_ID = "chronik-test-cluster";

@@ -1,3 +1,4 @@
+import { OWN_CLIENT_ID } from "../../base/ids.ts";
 import type { CommittedOffset, GroupView as Group } from "../../broker/groups/groupView.ts";
 import { decodeAssignment } from "../../sim/client/consumerProtocol.ts";
 import type {
@@ -7,7 +8,6 @@ import type {
   GroupOffsetView,
   GroupView,
 } from "../model/clients.ts";
-import { OWN_CLIENT_ID } from "../../sim/requests/exchange.ts";
 import type { WorldEvent } from "../../sim/worldEvent.ts";
 import { Memos } from "../memo.ts";
 import { nodeName } from "../narration/richText.ts";

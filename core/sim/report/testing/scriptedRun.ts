@@ -8,7 +8,7 @@ import {
   NO_TOPIC_ID,
   offset,
 } from "../../../wire/index.ts";
-import type { ClientApi, RequestOf, ResponseOf } from "../../../wire/index.ts";
+import type { ClientApi, ClientRequest, RequestOf, ResponseOf } from "../../../wire/index.ts";
 import type { ActionBody } from "../../actions/actions.ts";
 import type { SocketAnswer } from "../../client/clientSide.ts";
 import { encodeAssignment, encodeSubscription } from "../../client/consumerProtocol.ts";
@@ -96,7 +96,7 @@ export class ScriptedRun {
       this.#sockets.set(`${connection} ${node}`, socket);
       this.act({ kind: "connect", socket, node, clientId });
     }
-    const api: Api = request.api;
+    const api = (request as ClientRequest).api as Api;
     const header = { apiVersion: VERSIONS[api], correlationId: ++this.#count, clientId };
     this.act({ kind: "send", socket, frame: encodeBase64(encodeRequest(request, header)) });
     this.#answers.delete(socket);
@@ -211,7 +211,7 @@ class ScriptedClient {
     request: RequestOf<Api> & { readonly api: Api },
   ) {
     const node = this.#run.leaderOf(topic) || 1;
-    const connection = `${this.#number} ${request.api}`;
+    const connection = `${this.#number} ${(request as ClientRequest).api}`;
     return this.#run.request<Api>({ clientId: this.#clientId, connection, node }, request);
   }
 }
