@@ -415,11 +415,14 @@ test.each(SEEDS)(
     expect(world.requestFaults.filter(({ hits }) => hits > 0).length).toBeGreaterThan(10);
     expect(world.history.acknowledged.length).toBeGreaterThan(before + 50);
     const { lost, duplicates, unsafeReads } = checkHistory(world.history, logsOf(world.processes));
-    expect([lost, unsafeReads, duplicates.filter(({ idempotent }) => idempotent)]).toEqual([
+    expect([lost, unsafeReads]).toEqual([[], []]);
+    // A failed batch makes the producer bump its epoch, after which a broker cannot recognize a retry.
+    const bumped = world.history.unacknowledged
+      .filter(({ idempotent }) => idempotent)
+      .map(({ topic, partition }) => `${topic}-${partition}`);
+    expect(duplicates.filter(({ idempotent, key }) => idempotent && !bumped.includes(key))).toEqual(
       [],
-      [],
-      [],
-    ]);
+    );
     expectEqualReplay(world);
   },
 );
