@@ -3,8 +3,7 @@ import type { ClusterMetadata } from "../../metadata/clusterMetadata.ts";
 import type { ClientRequest, ClientResponse } from "../../wire/index.ts";
 import type { Target } from "./targets.ts";
 
-/** The client id of the test cluster's own requests. A fault matches them only if it names this id. */
-export const OWN_CLIENT_ID = "chronik-test-cluster";
+export { OWN_CLIENT_ID } from "../../base/ids.ts";
 
 /** The API of a frame whose header is malformed. */
 export const UNKNOWN_API = "Unknown";
