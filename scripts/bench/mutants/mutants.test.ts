@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Finding } from "../../../core/sim/explore/index.ts";
+import type { Finding, ProfileName } from "../../../core/sim/explore/index.ts";
 import { editOf } from "../../../core/workshop/index.ts";
 import { loadEngine } from "../../build/workshop/loadEngine.ts";
 import { sourcesOf } from "../../build/workshop/regionSources.ts";
@@ -18,7 +18,7 @@ test.each(MUTANTS)("$id applies and compiles", ({ hunk }) => {
   expect(engine.applyEdit(editOf([hunk], sources))).toBeNull();
 });
 
-test.each([
+test.each<[string, RegExp, ProfileName?]>([
   ["pre-vote-rejection-term-ignored", /stayed in term \d+ after n\d had rejected it/],
   ["transfer-never-aborted", /has been transferring its leadership/],
   ["match-index-kept", /with match index \d+ for n\d/],
@@ -29,8 +29,10 @@ test.each([
   ["heartbeat-context-dropped", /A read on n\d timed out/],
   ["issued-marked-durable", /marked WAL record \d+ as durable/],
   ["oldest-batches-remembered", /did not record sequence \d+/],
-])("the check that was written for %s finds it", (id, text) => {
-  const { area: profile, hunk } = MUTANTS.find((mutant) => mutant.id === id)!;
+  ["restore-misses-isr-change", /uses the ISR .+, but its metadata has/, "isr"],
+])("the check that was written for %s finds it", (...[id, text, otherProfile]) => {
+  const { area, hunk } = MUTANTS.find((mutant) => mutant.id === id)!;
+  const profile = otherProfile ?? area;
   engine.applyEdit(editOf([hunk], sources));
   const explorer = new engine.Explorer({ profile, seed: 1 });
   let finding: Finding | null = null;

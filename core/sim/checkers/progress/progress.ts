@@ -76,7 +76,7 @@ export class Progress {
   acting(action: Action): void {
     if (!this.#world.options.checkProgress) return;
     this.#calm = null;
-    this.#reader = action.kind === "readMetadata" ? this.#healthyBroker(action.node) : null;
+    this.#reader = action.kind === "readMetadata" ? this.#healthyVoter(action.node) : null;
     if (action.kind !== "produce") this.#write = null;
     else if (
       action.node === null &&
@@ -173,12 +173,20 @@ export class Progress {
     return { rule: NO_NEEDLESS_WORK, text };
   }
 
-  /** Null unless every node is up, nothing is owed, and the client waits long enough. */
-  #expectedWrite(topic: string, partition: number): Write | null {
+  /** Null unless every node is up, nothing is owed, and no message is late. */
+  #healthyController(): Broker | null {
     const world = this.#world;
-    const { options, processes } = world;
     const core = coreOf(world);
+    if (core.length < world.processes.length || this.#hasLateMessage(true)) return null;
     const { all, controller } = new Debts(core, world);
+    return all.length === 0 ? controller : null;
+  }
+
+  /** Null unless the cluster is healthy and the client waits long enough. */
+  #expectedWrite(topic: string, partition: number): Write | null {
+    const controller = this.#healthyController();
+    if (controller === null) return null;
+    const { options } = this.#world;
     const key = partitionKey(topic, partition);
     const patienceUs = Math.min(
       options.clientDeliveryTimeoutUs,
@@ -186,7 +194,6 @@ export class Progress {
       options.produceTimeoutMs * 1_000,
     );
     const attemptUs = options.clientRetryBackoffUs + 4 * options.clientLatencyMaxUs;
-    if (controller === null || all.length > 0 || core.length < processes.length) return null;
     const {
       config,
       metadata: { partitions, topics },
@@ -195,8 +202,7 @@ export class Progress {
     const { isr = [], replicas = [] } = partitions.get(key) ?? {};
     const hasLimits =
       isInternalTopic(topic) || Object.keys(topics.get(topic)?.otherOptions ?? {}).length > 0;
-    if (isr.length === 0 || isr.length < replicas.length || hasLimits || this.#hasLateMessage(true))
-      return null;
+    if (isr.length === 0 || isr.length < replicas.length || hasLimits) return null;
     return { operation: this.#history.operations.length, key, partitions };
   }
 
@@ -214,15 +220,10 @@ export class Progress {
     return { rule: WRITES_ACKNOWLEDGED, text };
   }
 
-  /** Null unless every node is up, nothing is owed, and this node is a voter. */
-  #healthyBroker(node: number): Broker | null {
-    const world = this.#world;
-    const core = coreOf(world);
-    const { all, controller } = new Debts(core, world);
-    if (core.length < world.processes.length || all.length > 0 || this.#hasLateMessage(true))
-      return null;
-    const voters = controller?.raft?.status().confState.voters ?? [];
-    return core.find(({ id }) => id === node && voters.includes(id)) ?? null;
+  /** Null unless the cluster is healthy and this node is a voter. */
+  #healthyVoter(node: number): Broker | null {
+    const voters = this.#healthyController()?.raft?.status().confState.voters ?? [];
+    return coreOf(this.#world).find(({ id }) => id === node && voters.includes(id)) ?? null;
   }
 
   #checkRead({ all }: Debts): Breach | null {
