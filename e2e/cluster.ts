@@ -8,15 +8,16 @@ import type {
   PlaywrightWorkerOptions,
   TestType,
 } from "@playwright/test";
-import { ClientControls } from "./fixture/clients.ts";
+import { RequestFaultControls } from "./fixture/requestFaults.ts";
 
 export type { BrokerId } from "./fixture/arguments.ts";
 export type { Acks, NewRecord, TopicOptions } from "./fixture/clients.ts";
 export type { DiskFault, Stage } from "./fixture/faults.ts";
+export type { Fault, FaultOptions } from "./fixture/requestFaults.ts";
 export type { StepUnit } from "./fixture/run.ts";
 
 /** Drives the cluster through the page, as a user would. README.md lists its methods. */
-export class Cluster extends ClientControls {}
+export class Cluster extends RequestFaultControls {}
 
 /** Collects page errors and console errors; a test expects none. */
 function watchConsole(page: Page): readonly string[] {

@@ -8,7 +8,7 @@ const SIZES = [
   [768, 1024],
   [390, 844],
 ] as const;
-const PANELS = ["Partitions", "Clients", "Admin"] as const;
+const PANELS = ["Partitions", "Clients", "Faults", "Admin"] as const;
 const LONG_NAME = "payments-of-all-customers-".repeat(4).slice(0, 91);
 
 test("at every width, all controls are clickable and text fields are readable", async ({

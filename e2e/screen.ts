@@ -13,11 +13,11 @@ export type Region =
   | "Cluster"
   | "Comparison"
   | "Disk"
+  | "Faults"
   | "Log"
   | "Partitions"
   | "Ready"
   | "Request"
-  | "Request faults"
   | "Requests"
   | "Time"
   | "What happened";

@@ -2,7 +2,6 @@
  * The page's only worker script. One instance runs the session; further instances run tasks that must not delay it.
  */
 import type { Run } from "@chronik/core/sim";
-import { reportOf } from "@chronik/core/sim/report";
 import type { RunReport } from "@chronik/core/sim/report";
 import { playStory } from "@chronik/core/sim/stories";
 import type { StoryResult } from "@chronik/core/sim/stories";
@@ -58,11 +57,22 @@ function post(message: Response): void {
 }
 
 function runTask(task: WorkerTask): void {
-  if (task.kind === "report") post(reportOf(task.run, task.untilUs));
+  if (task.kind === "report") void report(task.run, task.untilUs);
   else if (task.kind === "playStories") for (const story of task.stories) post(playStory(story));
   else if (task.kind === "writeNotes")
     for (const [name, lesson] of task.lessons) post(notesOf(name, lesson));
   else for (const response of (observed ??= new ObservedViews()).handle(task)) post(response);
+}
+
+/** Only the runs of tests have a report, so its code is not part of the first load. */
+async function report(run: Run, untilUs: number): Promise<void> {
+  try {
+    const { reportOf } = await import("@chronik/core/sim/report");
+    post(reportOf(run, untilUs));
+  } catch (error) {
+    // Unlike a rejected promise, this fires the worker's error event in the page.
+    reportError(error);
+  }
 }
 
 function receive(message: CommandMessage): void {

@@ -40,6 +40,10 @@ export const PANELS = {
     key: "C",
     command: { name: "Show producers, consumers and groups", words: "clients panel" },
   },
+  Faults: {
+    tab: "Partitions",
+    command: { name: "Inject a request fault", words: "faults panel drop delay error hits" },
+  },
   Admin: {
     tab: "Partitions",
     key: "A",

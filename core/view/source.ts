@@ -24,6 +24,8 @@ export interface WorldSource extends Pick<
   readonly processes: readonly ProcessSource[];
   /** Absent if no invariants are checked. */
   readonly waivers?: World["waivers"];
+  /** Absent for real brokers. */
+  readonly requestFaults?: World["requestFaults"];
 }
 
 export interface ProcessSource extends Pick<
@@ -37,9 +39,9 @@ export interface ProcessSource extends Pick<
   | "incarnation"
   | "nextTickAtUs"
   | "isPaused"
-  | "clock"
   | "interruptedReady"
 > {
+  readonly clock: Pick<Process["clock"], "percent" | "worldUs" | "spanUs">;
   readonly broker: BrokerSource | null;
   readonly remains: BrokerSource | null;
 }

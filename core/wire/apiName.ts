@@ -28,11 +28,9 @@ const OTHER_APIS: Readonly<Record<number, string>> = {
   78: "ShareFetch",
 };
 
-const NAMES = Object.fromEntries(
-  Object.keys(APIS).map((api) => [api, api.charAt(0).toUpperCase() + api.slice(1)]),
-) as Readonly<Record<ClientApi, ApiName>>;
-
-export const apiName = (api: ClientApi): ApiName => NAMES[api];
+/** Does not use `APIS`, so that the page's main script can name an API without loading the schemas. */
+export const apiName = (api: ClientApi): ApiName =>
+  (api.charAt(0).toUpperCase() + api.slice(1)) as ApiName;
 
 /** The name of a request's API, or "API key 99" if the key is unknown. */
 export function apiNameOfKey({ api, apiKey }: Pick<RequestHeader, "api" | "apiKey">): string {

@@ -40,6 +40,7 @@ export class LiveRun implements SessionPort {
   #knownCount: number;
   /** The cluster's current time. */
   #endUs: number;
+  #lastSent: Promise<unknown> = Promise.resolve();
   #isLive = true;
   /** False while the page shows a local branch. */
   #isShown = true;
@@ -174,7 +175,12 @@ export class LiveRun implements SessionPort {
     const { world } = store.pending();
     if (world === null) return;
     const action = choosePartition(request, world);
-    const response = await sendToProxy({ url: "cluster/act", token: this.#token }, action);
+    // A command can take several actions, and concurrent requests could arrive out of order.
+    const sent = this.#lastSent.then(() =>
+      sendToProxy({ url: "cluster/act", token: this.#token }, action),
+    );
+    this.#lastSent = sent;
+    const response = await sent;
     if (response?.ok === true) return;
     showToast(toast((await response?.text()) ?? "The cluster is not responding."));
   }

@@ -1,6 +1,7 @@
 import type { GroupView } from "@chronik/core/view";
 import { Word } from "../glyph/Word.tsx";
 import { useView } from "../pageContext.ts";
+import { GroupButton } from "./GroupButton.tsx";
 import { partitionRanges } from "./partitionRanges.ts";
 
 const NO_GROUPS: readonly GroupView[] = [];
@@ -22,7 +23,8 @@ function Group({ group }: { group: GroupView }) {
         <b>{name}</b> <span className={state === "stable" ? "quiet" : "tone-warn"}>{state}</span>
         <span className="quiet">
           , <Word of="generation">generation</Word> {generation}, coordinated by {coordinator}
-        </span>
+        </span>{" "}
+        {members.length === 0 ? null : <GroupButton action={{ kind: "rebalance", group: name }} />}
       </p>
       <ul>
         {members.map(({ id, isLeader, assignment }) => (
@@ -33,7 +35,8 @@ function Group({ group }: { group: GroupView }) {
               {assignment === null || assignment.length === 0
                 ? "no partitions"
                 : partitionRanges(assignment)}
-            </span>
+            </span>{" "}
+            <GroupButton action={{ kind: "expireMember", group: name, member: id }} />
           </li>
         ))}
       </ul>

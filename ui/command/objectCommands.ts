@@ -11,6 +11,7 @@ import { holdCommands, nodeCommands, stageCommands, diskMenuCommands } from "./n
 import { pageCommands } from "./pageCommands.ts";
 import { isInternal, partitionCommands, topicCommands } from "./partitionCommands.ts";
 import { possibleCommands } from "./realBrokers.ts";
+import { requestFaultCommands } from "./requestFaultCommands.ts";
 import { branchCommands, eventJumpCommands, readySteps, timeCommands } from "./timeCommands.ts";
 
 /** An object on the page, and its commands. */
@@ -133,6 +134,7 @@ export function allCommands(state: PageState): readonly Command[] {
     ...nodes.flatMap((from, at) =>
       nodes.slice(at + 1).flatMap((to) => linkCommands(from, to, state)),
     ),
+    ...requestFaultCommands(state),
   ];
   return [...new Map(all.map((command): [string, Command] => [command.id, command])).values()];
 }

@@ -111,9 +111,9 @@ const PHRASES: readonly Phrase[] = [
   },
   {
     form: "Produce … (for example k1=paid to orders-0)",
-    words: "send write record",
+    words: "send write record idempotently",
     pattern:
-      /^(?:produce|send|write) (?<key>[^=]*)=(?<value>.*?) to (?<topic>[\w.-]+)-(?<partition>\d+)(?: (?:via|at) (?<node>n\d))?(?: acks=?(?<acks>0|1|all))?$/i,
+      /^(?:produce|send|write) (?<key>[^=]*)=(?<value>.*?) to (?<topic>[\w.-]+)-(?<partition>\d+)(?: (?:via|at) (?<node>n\d))?(?: acks=?(?<acks>0|1|all))?(?<idempotent> idempotent(?:ly)?)?$/i,
     read: readProduce,
   },
   {
@@ -207,15 +207,19 @@ function readTopic(groups: Groups, { world }: PageState): PhraseCommand {
 }
 
 function readProduce(groups: Groups, { world }: PageState): PhraseCommand {
-  const { key = "", value = "", topic = "", partition, node, acks } = groups;
+  const { key = "", value = "", topic = "", partition, node, acks, idempotent } = groups;
   const number = Number(partition);
   const name = `${topic}-${number}`;
   const at = world?.nodes[node?.toLowerCase() ?? ""];
   return {
-    name: `Send ${key} = ${value} to ${name}${node === undefined ? "" : ` via ${node}`}`,
+    name: `Send ${key} = ${value} to ${name}${node === undefined ? "" : ` via ${node}`}${idempotent === undefined ? "" : " idempotently"}`,
     refusal: firstReason(
       [world?.partitions[name] === undefined, `There is no partition ${name}.`],
       [node !== undefined && at === undefined, `There is no node ${node}.`],
+      [
+        idempotent !== undefined && (acks === "0" || acks === "1"),
+        "An idempotent producer needs acks=all.",
+      ],
     ),
     does: acts({
       kind: "produce",
@@ -225,6 +229,7 @@ function readProduce(groups: Groups, { world }: PageState): PhraseCommand {
       key,
       value,
       acks: acks === "0" || acks === "1" ? ACKS[acks] : ACKS.all,
+      ...(idempotent !== undefined && { idempotent: true }),
     }),
   };
 }

@@ -50,6 +50,8 @@ export function pageWith({ nodes = [], world, page, playback }: Given = {}): Pag
         },
       },
       clients: [],
+      groups: [],
+      requestFaults: [],
       requests: [],
       sent: [],
       events: [],

@@ -1,6 +1,7 @@
 import { AdminPanel } from "../admin/AdminPanel.tsx";
 import { ClientsPanel } from "../clients/ClientsPanel.tsx";
 import { ComparePanel } from "../compare/ComparePanel.tsx";
+import { FaultsPanel } from "../faults/FaultsPanel.tsx";
 import { PanelSwitch } from "./PanelSwitch.tsx";
 import { RequestPanel } from "../request/RequestPanel.tsx";
 import { PartitionsPanel } from "../partitions/PartitionsPanel.tsx";
@@ -9,6 +10,7 @@ import type { SidePanelChoice } from "./sidePanelChoice.ts";
 const COMPONENTS = {
   Partitions: PartitionsPanel,
   Clients: ClientsPanel,
+  Faults: FaultsPanel,
   Admin: AdminPanel,
   Request: RequestPanel,
   Compare: ComparePanel,
@@ -20,5 +22,5 @@ export function SidePanel({ choice: { shown, show } }: { choice: SidePanelChoice
   const head = (
     <PanelSwitch label="Cluster panels" tab="Partitions" shown={shown} onChoose={show} />
   );
-  return <Panel head={head} />;
+  return <Panel head={head} show={show} />;
 }

@@ -35,7 +35,12 @@ function rowsOf([latest, ...earlier]: readonly RequestView[]): readonly RequestR
   const runs: RequestView[][] = [];
   for (const request of earlier) {
     const run = runs.at(-1);
-    if (run?.[0]?.to === request.to && run[0].text === request.text) run.push(request);
+    if (
+      run?.[0]?.to === request.to &&
+      run[0].text === request.text &&
+      run[0].fault === request.fault
+    )
+      run.push(request);
     else runs.push([request]);
   }
   const attempts = runs.length === 0 ? "" : attemptsOf([latest!]);

@@ -58,7 +58,8 @@ export function Received({ title, other }: ReceivedProps) {
 }
 
 function Response({ request }: { request: ReceivedView }) {
-  const { atUs, answeredAtUs, errorName, errorCode, isRetriable } = request;
+  const { atUs, answeredAtUs, errorName, errorCode, isRetriable, fault } = request;
+  if (fault !== undefined) return <td className="tone-bad">{fault}</td>;
   if (answeredAtUs === null) return <td className="quiet">pending</td>;
   if (errorName === null)
     return (

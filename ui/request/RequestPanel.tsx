@@ -41,6 +41,9 @@ export function RequestPanel({ head }: PanelProps) {
       ) : (
         <>
           {request === null ? <h2>{inspection.title}</h2> : null}
+          {inspection.fault === undefined ? null : (
+            <p className="small tone-bad">{inspection.fault}</p>
+          )}
           {inspection.frames.map((frame) => (
             <Frames key={frame.title} frame={frame} />
           ))}

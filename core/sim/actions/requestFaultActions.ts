@@ -1,13 +1,13 @@
 import { integer, oneOf, optional, text } from "../../base/field.ts";
 import type { FieldsOf } from "../../base/field.ts";
 import { isTopicName } from "../../metadata/clusterMetadata.ts";
-import { API_VERSIONS, apiName, ErrorCode } from "../../wire/index.ts";
+import { ErrorCode } from "../../wire/index.ts";
 import { OWN_CLIENT_ID } from "../requests/exchange.ts";
 import type { ClientConnection } from "../requests/exchange.ts";
 import { FAULT_APIS, FAULT_EFFECTS } from "../requests/faultSpec.ts";
 import type { FaultSpec, RequestMatch } from "../requests/faultSpec.ts";
 import { clientText, describeFault } from "../requests/faultText.ts";
-import { LAYOUTS } from "../requests/targets.ts";
+import { targetFields } from "../requests/targets.ts";
 import type { ActionTable } from "./action.ts";
 import { node } from "./fields.ts";
 
@@ -78,10 +78,8 @@ function effectError({ effect, error, delayMs }: FaultSpec): string | null {
 export function matchError(
   match: Omit<RequestMatch, "api"> & { readonly api?: string },
 ): string | null {
-  const api = API_VERSIONS.find((range) => apiName(range.api) === match.api)?.api;
-  if (api === undefined) return null;
   const name = (["topic", "partition", "group"] as const).find(
-    (one) => match[one] !== undefined && !LAYOUTS[api].names.includes(one),
+    (one) => match[one] !== undefined && !targetFields(match.api).includes(one),
   );
   return name === undefined
     ? null

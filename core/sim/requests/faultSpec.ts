@@ -1,7 +1,8 @@
 import { isSupported } from "../../broker/apis/unsupported.ts";
-import { API_VERSIONS, apiName } from "../../wire/index.ts";
+import { apiName } from "../../wire/index.ts";
 import type { ApiName, ClientRequest, ErrorCodeName } from "../../wire/index.ts";
 import { OWN_CLIENT_ID } from "./exchange.ts";
+import { LAID_OUT_APIS } from "./targets.ts";
 import type { Target } from "./targets.ts";
 
 export const FAULT_EFFECTS = [
@@ -33,9 +34,7 @@ export const FAULT_EFFECTS = [
 export type FaultEffect = (typeof FAULT_EFFECTS)[number];
 
 /** The APIs that a fault can match. */
-export const FAULT_APIS: readonly ApiName[] = API_VERSIONS.filter(({ api }) =>
-  isSupported(api),
-).map(({ api }) => apiName(api));
+export const FAULT_APIS: readonly ApiName[] = LAID_OUT_APIS.filter(isSupported).map(apiName);
 
 /** Selects requests. A request must match every field that is present. */
 export interface RequestMatch extends Target {

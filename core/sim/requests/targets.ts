@@ -1,6 +1,6 @@
 import { topicOfId } from "../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata } from "../../metadata/clusterMetadata.ts";
-import { ConfigResourceType, ErrorCode, NO_TOPIC_ID } from "../../wire/index.ts";
+import { apiName, ConfigResourceType, ErrorCode, NO_TOPIC_ID } from "../../wire/index.ts";
 import type { ClientApi, ClientRequest, ClientResponse } from "../../wire/index.ts";
 
 /** A partition, topic or group that a request names. An offset commit names a partition and a group. */
@@ -71,6 +71,15 @@ export const LAYOUTS: Readonly<Record<ClientApi, Layout>> = {
   createAcls: { ...NOTHING, response: "results" },
   deleteAcls: { ...NOTHING, response: "results" },
 };
+
+/** Every API. Unlike `API_VERSIONS`, this list does not pull the schemas into the page's main script. */
+export const LAID_OUT_APIS = Object.keys(LAYOUTS) as readonly ClientApi[];
+
+/** The fields of a target that an API has, given Kafka's name for it; all of them for an unknown API. */
+export function targetFields(name: string | undefined): readonly (keyof Target)[] {
+  const api = LAID_OUT_APIS.find((one) => apiName(one) === name);
+  return api === undefined ? OFFSETS.names : LAYOUTS[api].names;
+}
 
 /** The fields that the items of those lists have in one API or another. */
 interface Fields {

@@ -9,7 +9,9 @@ import type { DescribePayload } from "./requests/requestFacts.ts";
 import { ClientViews, groupViews, RecentCommits } from "./groupViews.ts";
 import { IsrEntries } from "./isrEntries.ts";
 import { Losses } from "./losses.ts";
-import { LastRequests } from "./requests/lastRequests.ts";
+import { hitLabel, requestFaultViews } from "./requests/faultViews.ts";
+import { requestFaultEventView } from "../narration/events/requestFaultEventView.ts";
+import { LastRequests, requestOf } from "./requests/lastRequests.ts";
 import { lookupView } from "./requests/lookupView.ts";
 import { PartitionViews } from "./partitionView.ts";
 import { pendingViews } from "./requests/pendingView.ts";
@@ -82,7 +84,9 @@ export class BrokerViews {
     requests: readonly RequestRecord[],
   ): EventDraft | null {
     return (
-      this.#describeOptional?.(event.node, event.event) ?? brokerEventView(event, context, requests)
+      this.#describeOptional?.(event.node, event.event) ??
+      requestFaultEventView(event, requests, this.served) ??
+      brokerEventView(event, context, requests)
     );
   }
 
@@ -116,7 +120,10 @@ export class BrokerViews {
   }
 
   requests(records: readonly RequestRecord[]): readonly RequestView[] {
-    return this.#requests.of(records);
+    return this.#requests.of(records).map((view) => {
+      const hit = this.served.hitOn(requestOf(records, view.id)?.frames?.request)?.hit;
+      return hit === undefined ? view : { ...view, fault: hitLabel(hit) };
+    });
   }
 
   readonly sentence = stateSentence;
@@ -137,6 +144,7 @@ export class BrokerViews {
       partitionDetails: this.#details.of(drawn, world),
       groups: groupViews(processes, scene.partitions, this.#commits),
       clients: this.#clients.of(clients),
+      requestFaults: requestFaultViews(world.requestFaults ?? [], this.served),
       adminAnswers: this.#lastCommands
         .of(history.requests)
         .flatMap((one) => this.#adminAnswer(one, history) ?? []),

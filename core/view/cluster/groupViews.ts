@@ -78,6 +78,7 @@ function groupView(
     generation: group.generation,
     members: [...group.members.values()].map((member): GroupMemberView => ({
       id: member.memberId,
+      clientId: member.clientId,
       isLeader: member.memberId === group.leader,
       assignment: partitionNames(decodeAssignment(member.assignment)),
     })),

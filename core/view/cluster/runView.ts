@@ -1,9 +1,10 @@
 import type { Action } from "../../sim/index.ts";
 import type { WorldEvent } from "../../sim/worldEvent.ts";
-import { count, nodeName } from "../narration/richText.ts";
+import { count, longSpan, nodeName } from "../narration/richText.ts";
 import type { EventContext } from "./eventContext.ts";
 import type { EventView } from "../model/event.ts";
 import type { RunDetailView, RunMarkView, RunView, TermBandView } from "../model/run.ts";
+import { effectLabel } from "./requests/faultViews.ts";
 import { RunDetails } from "./runDetails.ts";
 import type { Tone } from "../model/text.ts";
 
@@ -81,7 +82,12 @@ function markOf(
       return described?.drama === "loss" ? mark("record lost", "bad") : null;
     case "commandApplied":
       return described?.drama === "loss" ? mark("unclean election", "bad") : null;
+    case "requestFaultHit":
+      if (described === null) return null;
+      return mark(what.spec.effect === "error" ? "error injected" : effectLabel(what.spec), "bad");
     case "actionTaken":
+      // A hit has its own mark, at the same time.
+      if (what.fault !== undefined && what.action.kind !== "heal") return null;
       return actionMark(event.atUs, what.action);
     default:
       return null;
@@ -107,6 +113,14 @@ function actionMark(atUs: number, action: Action): RunMarkView | null {
       return mark(`${nodeName(action.node)} paused`, "warn");
     case "resume":
       return mark(`${nodeName(action.node)} resumed`, "plain");
+    case "disconnect":
+      return mark(`${action.clientId ?? "clients"} disconnected`, "warn");
+    case "rebalance":
+      return mark(`${action.group} rebalanced`, "warn");
+    case "expireMember":
+      return mark(`${action.group} member expired`, "warn");
+    case "advanceTime":
+      return mark(`clocks +${longSpan(action.ms)}`, "warn");
     default:
       return null;
   }

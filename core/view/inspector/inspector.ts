@@ -1,4 +1,5 @@
 import type { Flight, RequestRecord } from "../../sim/index.ts";
+import { describeHit } from "../../sim/requests/faultText.ts";
 import { describeRequest, describeResponse } from "../../wire/describe.ts";
 import type { FieldDescribed, FrameDescribed } from "../../wire/describe.ts";
 import { decodeRecordBatch, splitBatches } from "../../wire/index.ts";
@@ -19,6 +20,9 @@ type Api = Parameters<typeof describeResponse>[1];
 
 /** `RequestTracer` fills in these fields. */
 const NOTHING_TRACED = { recordSteps: [], received: [] };
+
+const faultOf = (received: Received | undefined): Pick<InspectionView, "fault"> =>
+  received?.hit === undefined ? {} : { fault: describeHit(received.hit) };
 
 /** Decodes the bytes of a request and its response, or of a single message. */
 export class Inspector {
@@ -47,7 +51,7 @@ export class Inspector {
         return null;
       case "request": {
         const request = requestOf(world.history.requests, what.id);
-        return request === null ? null : this.#request(request);
+        return request === null ? null : this.#request(request, served);
       }
       case "received": {
         const received = served?.received(what.id) ?? null;
@@ -61,21 +65,23 @@ export class Inspector {
     }
   }
 
-  #request({ frames }: RequestRecord): InspectionView | null {
+  #request({ frames }: RequestRecord, served: ServingEvents | null): InspectionView | null {
     if (frames === null) return null;
     const { api, apiVersion, request, answer } = frames;
     const views = [this.#frame(request, api, apiVersion, false)];
     if (answer !== null) views.push(this.#frame(answer, api, apiVersion, true));
-    return { ...NOTHING_TRACED, title: api, frames: views };
+    return { ...NOTHING_TRACED, title: api, frames: views, ...faultOf(served?.hitOn(request)) };
   }
 
-  #received({ node, event, answer }: Received): InspectionView {
+  #received(received: Received): InspectionView {
+    const { node, event, answer, hit } = received;
     const { api, apiVersion, clientId, frame } = event;
     const views = [this.#frame(frame, api, apiVersion, false)];
-    const answered = answer?.frame ?? null;
+    // After an injected error, the client receives a different response than the broker sent.
+    const answered = hit?.spec.effect === "error" ? null : (answer?.frame ?? null);
     if (answered !== null) views.push(this.#frame(answered, api, apiVersion, true));
     const title = `${api} from ${clientId ?? "a client"} to ${nodeName(node)}`;
-    return { ...NOTHING_TRACED, title, frames: views };
+    return { ...NOTHING_TRACED, title, frames: views, ...faultOf(received) };
   }
 
   #flightView({ payload, from, to }: Flight): InspectionView | null {

@@ -1,6 +1,7 @@
 import { errorName, isRetriable } from "../../wire/index.ts";
 import type { Inspected, InspectionView, ReceivedView } from "../model/inspection.ts";
 import type { ErrorReaders } from "../readers.ts";
+import { hitLabel } from "../cluster/requests/faultViews.ts";
 import { requestOf } from "../cluster/requests/lastRequests.ts";
 import { recordSteps } from "./recordSteps.ts";
 import { requestText } from "../cluster/requests/requestFacts.ts";
@@ -35,7 +36,7 @@ export class RequestTracer {
     };
   }
 
-  readonly #received = ({ id, atUs, node, event, answer }: Received): ReceivedView => {
+  readonly #received = ({ id, atUs, node, event, answer, hit }: Received): ReceivedView => {
     const { api, apiVersion, clientId, request } = event;
     const errorCode = answer?.errorCode ?? 0;
     return {
@@ -50,6 +51,7 @@ export class RequestTracer {
       errorName: errorCode === 0 ? null : errorName(errorCode),
       errorCode,
       isRetriable: errorCode !== 0 && isRetriable(errorCode),
+      ...(hit && { fault: hitLabel(hit) }),
     };
   };
 }

@@ -1,5 +1,6 @@
 import type { InspectionView } from "./inspection.ts";
 import type { PartitionDetailView, SentRecordView } from "./partitionDetail.ts";
+import type { RequestFaultView } from "./requestFault.ts";
 
 /** The part of the view that covers clients and how brokers serve them. */
 export interface BrokerPartView {
@@ -18,6 +19,8 @@ export interface BrokerPartView {
   readonly groups: readonly GroupView[];
   /** Running producers, consumers and external clients. */
   readonly clients: readonly ClientView[];
+  /** The active request faults and the most recent others, oldest first. */
+  readonly requestFaults: readonly RequestFaultView[];
   /** The responses to admin commands, newest last. */
   readonly adminAnswers: readonly AdminAnswerView[];
   /** Keyed by node name, like `writtenSizes`. */
@@ -81,6 +84,7 @@ export interface GroupView {
 }
 export interface GroupMemberView {
   readonly id: string;
+  readonly clientId?: string;
   readonly isLeader: boolean;
   /** Partition names such as "orders-0"; null if the assignment is missing or cannot be decoded. */
   readonly assignment: readonly string[] | null;

@@ -25,6 +25,8 @@ export interface ReceivedView {
   readonly errorCode: number;
   /** Whether clients automatically retry after this error. */
   readonly isRetriable: boolean;
+  /** Set if a request fault hit the request: "fault 1: response dropped". */
+  readonly fault?: string;
 }
 
 /**
@@ -40,6 +42,8 @@ export type Inspected =
 
 export interface InspectionView {
   readonly title: string;
+  /** Set if a request fault hit the request: a sentence that describes the hit. */
+  readonly fault?: string;
   /** A request and its response as bytes on the wire. */
   readonly frames: readonly FrameView[];
   /** The steps that the request's record went through, in order. */

@@ -20,6 +20,8 @@ export interface RequestView {
   readonly errorCode: number;
   /** The result, such as "offset 41", or a hint for an error, such as "n2 leads orders-1". */
   readonly text: string;
+  /** Set if a request fault hit the request: "fault 1: response dropped". */
+  readonly fault?: string;
   /** The leader named in the response. */
   readonly leaderHint: string | null;
   /** The records returned by a fetch. */

@@ -85,6 +85,19 @@ export const plainText = (text: RichText): string => text.map((part) => part.tex
 /** Formats a short duration, such as "14.9 ms" or "200 ms". */
 export const milliseconds = (us: number): string =>
   `${(us / 1000).toFixed(us % 1000 === 0 ? 0 : 1)} ms`;
+
+const UNITS = [
+  ["day", 86_400_000],
+  ["hour", 3_600_000],
+  ["minute", 60_000],
+] as const;
+
+/** Formats a duration in the largest unit that divides it, such as "7 days" or "1.500 s". */
+export function longSpan(ms: number): string {
+  const [unit, unitMs] = UNITS.find(([, size]) => ms % size === 0) ?? [];
+  return unit === undefined ? formatSeconds(ms * 1_000) : count(ms / unitMs!, unit, `${unit}s`);
+}
+
 /** Formats a count, such as "1 entry" or "3 entries". */
 export const count = (number: number, one: string, many: string): string =>
   `${number} ${number === 1 ? one : many}`;
