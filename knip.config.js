@@ -13,7 +13,14 @@ export default {
         "scripts/{,stress/}*.ts",
         "scripts/stress/explore/worker.ts",
       ],
-      project: ["src/**/*.{ts,tsx}", "ui/**/*.{ts,tsx}", "e2e/**/*.ts", "scripts/**/*.{mjs,ts}"],
+      project: [
+        "src/**/*.{ts,tsx}",
+        "ui/**/*.{ts,tsx}",
+        "e2e/**/*.ts",
+        "scripts/**/*.{mjs,ts}",
+        // Runs in a folder with its own dependencies.
+        "!scripts/clients/programs/nestjs.mjs",
+      ],
       // The root package ships the built core, so it repeats the core's dependencies.
       ignoreDependencies: [
         "commander",

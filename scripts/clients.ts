@@ -14,6 +14,7 @@ import type { Client, MissingClient } from "./clients/client.ts";
 import { findKafkajs, findPlatformatic } from "./clients/javascript.ts";
 import { runKafkajsSuite } from "./clients/kafkajsSuite.ts";
 import { findKcat } from "./clients/kcat.ts";
+import { tryNestjs } from "./clients/nestjs.ts";
 import { findPythonClients } from "./clients/python.ts";
 import { tableOf } from "./clients/table.ts";
 import type { Row } from "./clients/table.ts";
@@ -22,13 +23,14 @@ const BROKER_PORT = 28_600;
 const OPTIONS: Readonly<Record<string, CommandOption>> = {
   broker: { summary: "use three chronik broker processes instead of a test cluster" },
   port: { value: "N", summary: "port of the first broker (default: any free port)" },
+  nestjs: { summary: "run only the NestJS microservice" },
   kafkajs: { value: "GIT", summary: "run the kafkajs test suite from this Git repository instead" },
 };
 const USAGE = `Usage: npm run clients [-- OPTIONS]
 
 Runs kcat, kafkajs, @platformatic/kafka, confluent-kafka and kafka-python against the test cluster
-and prints a compatibility table. Missing clients are installed into node_modules/.cache if possible
-and skipped otherwise. Exits with code 1 if a check fails.
+and prints a compatibility table, then runs a NestJS microservice. Missing clients are installed into
+node_modules/.cache if possible and skipped otherwise. Exits with code 1 if a check fails.
 
 ${Object.entries(OPTIONS)
   .map(([name, { value = "", summary }]) => `  ${`--${name} ${value}`.padEnd(15)} ${summary}`)
@@ -39,12 +41,15 @@ async function main(args: readonly string[]): Promise<number> {
     console.log(USAGE);
     return 0;
   }
-  const { port, kafkajs, broker } = readArguments(args, { options: OPTIONS }).values;
+  const { port, kafkajs, broker, nestjs } = readArguments(args, { options: OPTIONS }).values;
   const firstPort = port === undefined ? 0 : readPort(String(port));
   if (kafkajs === undefined) {
-    return await tryAll(() =>
-      broker === true ? startBrokers(firstPort) : startCluster({ firstPort }),
-    );
+    if (broker === true) return await tryAll(() => startBrokers(firstPort));
+    const exitCode = nestjs === true ? 0 : await tryAll(() => startCluster({ firstPort }));
+    const outcome = await tryNestjs();
+    const reason = outcome.kind === "ok" ? "" : ` (${outcome.reason})`;
+    console.log(`A default NestJS microservice: ${outcome.kind}${reason}`);
+    return outcome.kind === "failed" ? 1 : exitCode;
   }
   const folder = resolve(callerFolder("clients"), String(kafkajs));
   const repository = existsSync(folder) ? folder : String(kafkajs);
@@ -75,7 +80,7 @@ async function tryAll(start: () => Promise<TargetCluster>): Promise<number> {
   const clients = [
     await findKcat(),
     findKafkajs(),
-    await findPlatformatic(),
+    findPlatformatic(),
     ...(await findPythonClients()),
   ];
   const cluster = await start();
@@ -103,7 +108,7 @@ try {
   const isTaken = "code" in error && error.code === "EADDRINUSE";
   console.error(
     isTaken
-      ? "A port is already in use. Choose a --port that starts a range of nine free ports."
+      ? "A port is already in use. Choose a --port that starts a range of three free ports."
       : error.message,
   );
   process.exitCode = error instanceof CommandError ? error.exitCode : 1;

@@ -100,7 +100,7 @@ export async function tryClient(client: Client, brokers: readonly string[]): Pro
   const trial = { client, brokers, topic: name, group: `${name}-group`, admin };
   const outcomes: Outcome[] = [];
   for (const check of CHECKS) {
-    outcomes.push(await outcomeOf(check, trial));
+    outcomes.push(await outcomeOf(() => check.pass(trial)));
     // Later checks need the topic even if this client could not create it.
     if (check.name === "create topic") {
       const topics = [{ topic: name, numPartitions: PARTITIONS }];
@@ -111,9 +111,9 @@ export async function tryClient(client: Client, brokers: readonly string[]): Pro
   return outcomes;
 }
 
-async function outcomeOf(check: Check, trial: Trial): Promise<Outcome> {
+export async function outcomeOf(check: () => Promise<void>): Promise<Outcome> {
   try {
-    await check.pass(trial);
+    await check();
     return { kind: "ok" };
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);

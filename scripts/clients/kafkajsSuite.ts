@@ -90,7 +90,7 @@ export async function runKafkajsSuite(repository: string, firstPort: number): Pr
 }
 
 async function runAgainstCluster(folder: string, firstPort: number): Promise<JestResults> {
-  const cluster = await startCluster({ firstPort, run: { autoCreateTopics: true } });
+  const cluster = await startCluster({ firstPort });
   try {
     pointTo(cluster.brokers, folder);
     console.log("Running the kafkajs tests, which takes a few minutes...");
