@@ -49,6 +49,8 @@ function optionOf(name: string, definition: CommandOption): Option {
   const { value, summary, short, isRepeatable = false, isAlias = false } = definition;
   const flags = `${short ? `-${short}, ` : ""}--${name}${value ? ` <${value}>` : ""}`;
   const option = new NamedOption(flags, summary).hideHelp(isAlias);
+  // Commander would otherwise report an absent "--no-..." flag as true.
+  option.negate = false;
   if (value === undefined) return option;
   return option.argParser((text, previous: string | undefined) => {
     if (text === "") throw new CommandError(`Option '${flags}' argument missing`, 2);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { Kafka, logLevel } from "kafkajs";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { startCluster } from "../../cluster.ts";
 
 const PROGRAM = fileURLToPath(new URL("../../chronik.ts", import.meta.url));
@@ -15,7 +15,11 @@ function run(...args: readonly string[]) {
   const child = spawn(process.execPath, [...options, PROGRAM, "dev", ...args]);
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   return {
-    next: async (): Promise<string> => String((await lines.next()).value),
+    next: async (): Promise<string> => {
+      const { done, value } = await lines.next();
+      if (done === true) throw new Error("The process has exited.");
+      return value;
+    },
     type: (line: string): void => void child.stdin.write(`${line}\n`),
     stop: (): void => void child.kill("SIGINT"),
     errors: createInterface({ input: child.stderr })[Symbol.asyncIterator](),
@@ -23,7 +27,7 @@ function run(...args: readonly string[]) {
   };
 }
 
-/** Finds nine consecutive free ports, and returns the first. */
+/** Finds three consecutive free ports, and returns the first. */
 async function freePort(): Promise<number> {
   for (let port = 20_000; ; port += 100) {
     const cluster = await startCluster({ firstPort: port }).catch(() => null);
@@ -47,7 +51,7 @@ test("prints the broker addresses, runs actions from stdin, and saves the run", 
   dev.type("kill n2");
   expect(await dev.next()).toBe("n2 is not running, so there is nothing to kill.");
   dev.type("shout");
-  expect(await dev.next()).toBe("unknown action shout");
+  expect(await dev.next()).toBe('Unknown command "shout". Type "help" for a list.');
 
   const kafka = new Kafka({ brokers: addresses.split(","), logLevel: logLevel.NOTHING });
   const admin = kafka.admin();
@@ -59,6 +63,59 @@ test("prints the broker addresses, runs actions from stdin, and saves the run", 
   expect(await dev.exitCode).toBe(0);
   expect(await readFile(file, "utf8")).toContain('"kind":"kill","node":2');
   await rm(folder, { recursive: true });
+});
+
+test("takes the cluster's options as flags, and its methods as commands", async () => {
+  const folder = await mkdtemp(join(tmpdir(), "chronik-dev-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const [port, caFile] = [await freePort(), join(folder, "ca.pem")];
+  const dev = run(
+    ...`--port ${port} --brokers 1 --default-partitions 2 --no-auto-create-topics`.split(" "),
+    ...`--groups sessionTimeoutMs=1000 --sasl billing:a:b --tls --save-ca`.split(" "),
+    caFile,
+  );
+  onTestFinished(dev.stop);
+  while ((await dev.next()) !== "Press Ctrl+C to stop.");
+  const answer = async (line: string): Promise<string> => {
+    dev.type(line);
+    for (;;) {
+      const text = await dev.next();
+      const isLogLine = /^\d+\.\d+ s /.test(text);
+      if (!isLogLine) return text;
+    }
+  };
+
+  expect(await answer("produce orders value=1")).toContain('There is no topic "orders".');
+  // Commands run in order, so a script need not wait for each response.
+  dev.type("createTopic orders retention.ms=60000\nproduce orders 1 key=7 value=(two words)");
+  dev.type("powerCut\nrestart n1\nwaitFor orders-1 leader=n1");
+  for (let count = 0; count < 5; count++) expect(await dev.next()).toBe("ok");
+  expect(JSON.parse(await answer("records orders"))).toMatchObject([
+    { partition: 1, key: "7", value: "two words" },
+  ]);
+  expect(await answer("advanceTime 120000")).toBe("ok");
+  expect(await answer("records orders")).toBe("[]");
+  expect(await answer("injectFault api=Metadata effect=delay delayMs=1 times=Infinity")).toBe("ok");
+  expect(await answer("group")).toBe("Usage: group GROUP");
+  expect(await answer("restrat n1")).toContain('Did you mean "restart"?');
+
+  const admin = new Kafka({
+    brokers: [`127.0.0.1:${port}`],
+    logLevel: logLevel.NOTHING,
+    ssl: { ca: await readFile(caFile) },
+    sasl: { mechanism: "plain", username: "billing", password: "a:b" },
+  }).admin();
+  await admin.connect();
+  await admin.listTopics();
+  await admin.disconnect();
+  expect(JSON.parse(await answer("requests api=Metadata"))).toContainEqual(
+    expect.objectContaining({ fault: 1 }),
+  );
+
+  dev.type("help\nclearFaults");
+  const help: string[] = [];
+  while (help.at(-1) !== "ok") help.push((await dev.next()).trim());
+  expect(help).toEqual(expect.arrayContaining(["kill NODE", "heal [NODE...]", "advanceTime MS"]));
 });
 
 test("reports an invalid option and exits with code 2", async () => {

@@ -1,18 +1,16 @@
+import { writeFile } from "node:fs/promises";
 import { createInterface } from "node:readline";
 import { setFlagsFromString } from "node:v8";
 import { formatSeconds } from "../../../base/format.ts";
-import { DirectiveError } from "../../../datadriven/arguments.ts";
-import { parseCommandLine } from "../../../datadriven/dataFile.ts";
-import type { ActionBody } from "../../../sim/index.ts";
-import { actionOf } from "../../../sim/story/storyAction.ts";
-import { CommandError } from "../../terminal/commandError.ts";
-import { readPort } from "../command.ts";
-import type { Command } from "../command.ts";
-import type { TopicOptions } from "../../cluster/records/topicOptions.ts";
-import { isNewNode } from "../isNewNode.ts";
+import type { ClusterOptions } from "../../cluster/clusterOptions.ts";
 import type { LogLine } from "../../cluster/log.ts";
 import { startCluster } from "../../cluster/testCluster.ts";
 import type { Cluster } from "../../cluster/testCluster.ts";
+import { CommandError } from "../../terminal/commandError.ts";
+import { readPort } from "../command.ts";
+import type { Command, OptionValues } from "../command.ts";
+import { isNewNode } from "../isNewNode.ts";
+import { runLine } from "./devInput.ts";
 
 const PORT_DEFAULT = "9092";
 const BROKERS_DEFAULT = "3";
@@ -29,45 +27,62 @@ const SMALL_HEAP = [
   ...(isNewNode ? ["--memory-saver-mode"] : []),
 ];
 
-/** A test cluster for clients in any language. Reads actions from stdin: "kill n2", "cut n1", "heal". */
+/** A test cluster for clients in any language. Reads commands from stdin: "kill n2", "cut n1", "heal". */
 export const dev: Command = {
-  summary: "Start a test cluster, and inject faults from stdin: kill n2, restart n2, cut n1, heal",
+  summary: "Start a test cluster, and inject faults from stdin: kill n2, restart n2, cut n1, help",
   options: {
     brokers: { value: "N", summary: `number of brokers, 1 to 9 (default ${BROKERS_DEFAULT})` },
     port: {
       value: "N",
       summary: `n1's port; the other brokers use the following ports (default ${PORT_DEFAULT})`,
     },
+    "page-port": {
+      value: "N",
+      summary: `the page's port (default ${PAGE_PORT}, or any free port)`,
+    },
     topics: {
       value: "NAME:N,...",
       summary: "topics to create, with partition counts: orders:6,payments",
+    },
+    "default-partitions": { value: "N", summary: "partition count of other topics (default 1)" },
+    "no-auto-create-topics": { summary: "do not create topics on first use" },
+    "no-clean-logs": { summary: "do not apply retention and compaction" },
+    groups: {
+      value: "NAME=MS,...",
+      summary: "consumer group timeouts: sessionTimeoutMs=1000,initialRebalanceDelayMs=0",
+      isRepeatable: true,
+    },
+    sasl: {
+      value: "USER:PASSWORD,...",
+      summary: "require a login with PLAIN or SCRAM",
+      isRepeatable: true,
+    },
+    tls: { summary: "require TLS, with a generated certificate" },
+    "save-ca": {
+      value: "FILE",
+      summary: "with --tls, write the CA certificate for clients to a file",
     },
     seed: { value: "N", summary: "random seed (default 1)" },
     "like-production": { summary: "use the same realistic latencies and timeouts as the page" },
     save: { value: "FILE", summary: "on exit, save the run to a file that the page can open" },
   },
   async run(values) {
-    const { brokers = BROKERS_DEFAULT, port = PORT_DEFAULT, topics = "", seed = "1" } = values;
-    const { save } = values;
+    const { save, "save-ca": caFile, "page-port": pagePort } = values;
+    if (caFile !== undefined && values["tls"] === undefined) {
+      throw new CommandError("--save-ca requires --tls.", 2);
+    }
     for (const flag of SMALL_HEAP) setFlagsFromString(flag);
-    const firstPort = readPort(String(port));
-    const cluster = await start({
-      brokers: Number(brokers),
-      seed: Number(seed),
-      firstPort,
-      topics: readTopics(String(topics)),
-      likeProduction: values["like-production"] === true,
-      onLog: printLine,
-    });
-    console.log(`Kafka runs at ${cluster.brokers.join(",")}`);
-    console.log(await watchMessage(cluster));
-    console.log("Press Ctrl+C to stop.");
-    const lines = createInterface({ input: process.stdin });
-    lines.on("line", (line) => void runAction(cluster, line));
-    await new Promise<void>((resolve) => {
-      for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => resolve());
-    });
-    lines.close();
+    const port = pagePort === undefined ? null : readPort(String(pagePort), "--page-port");
+    const cluster = await start(optionsOf(values));
+    try {
+      if (typeof caFile === "string") await writeFile(caFile, cluster.ca!);
+      const page = await watchMessage(cluster, port);
+      console.log(`Kafka runs at ${cluster.brokers.join(",")}\n${page}\nPress Ctrl+C to stop.`);
+    } catch (error) {
+      await cluster.stop();
+      throw error;
+    }
+    await serveInput(cluster);
     // Save and stop in the same turn, so that nothing happens after the saved state.
     const saved = typeof save === "string" ? cluster.save(save) : Promise.resolve();
     for (const one of await Promise.allSettled([saved, cluster.stop()])) {
@@ -76,55 +91,95 @@ export const dev: Command = {
   },
 };
 
-async function start(options: Parameters<typeof startCluster>[0]): Promise<Cluster> {
+function optionsOf(values: OptionValues): ClusterOptions {
+  const { brokers = BROKERS_DEFAULT, port = PORT_DEFAULT, seed = "1", sasl } = values;
+  const { "default-partitions": defaultPartitions } = values;
+  const topics = pairsOf(values["topics"], ":").map(([name, count]) => {
+    return [name, count === undefined ? {} : { partitions: numberOf(count) }] as const;
+  });
+  const groups = pairsOf(values["groups"], "=").map(([name, ms = ""]) => [name, numberOf(ms)]);
+  const users = pairsOf(sasl, ":").map(([name, password]) => {
+    if (password !== undefined) return [name, password] as const;
+    throw new CommandError("--sasl takes USER:PASSWORD pairs, whose passwords have no commas.", 2);
+  });
+  return {
+    brokers: numberOf(brokers),
+    seed: numberOf(seed),
+    firstPort: readPort(String(port)),
+    topics: Object.fromEntries(topics),
+    ...(defaultPartitions !== undefined && { defaultPartitions: numberOf(defaultPartitions) }),
+    autoCreateTopics: values["no-auto-create-topics"] === undefined,
+    cleanLogs: values["no-clean-logs"] === undefined,
+    groups: Object.fromEntries(groups) as Readonly<Record<string, number>>,
+    ...(sasl !== undefined && { sasl: { users: Object.fromEntries(users) } }),
+    tls: values["tls"] !== undefined,
+    likeProduction: values["like-production"] === true,
+    onLog: printLine,
+  };
+}
+
+/** Splits "a:1,b" into names and optional values. */
+function pairsOf(list: OptionValues[string], separator: string): [string, string?][] {
+  const items = String(list ?? "").split(",");
+  return items
+    .filter((item) => item !== "")
+    .map((item) => {
+      const at = item.indexOf(separator);
+      return at < 0 ? [item] : [item.slice(0, at), item.slice(at + 1)];
+    });
+}
+
+/** Other text is passed on unchanged, so that the cluster's error quotes it. */
+function numberOf(text: string | true): number {
+  return (text === "" || Number.isNaN(Number(text)) ? text : Number(text)) as number;
+}
+
+async function start(options: ClusterOptions): Promise<Cluster> {
   try {
     return await startCluster(options);
   } catch (error) {
     if (!(error instanceof Error)) throw error;
-    const isTaken = "code" in error && error.code === "EADDRINUSE";
-    if (!isTaken) throw new CommandError(error.message, error instanceof RangeError ? 2 : 1);
-    // Ports are also reserved for brokers that may be added later.
-    const range = `${options?.firstPort} to ${(options?.firstPort ?? 0) + 8}`;
-    throw new CommandError(
-      `A port in the range ${range} is already in use. Choose another range with --port N.`,
+    if (isPortInUse(error)) {
+      throw new CommandError(`Port ${error.port} is already in use. Choose another with --port N.`);
+    }
+    const isUsage = error instanceof RangeError || error instanceof TypeError;
+    throw new CommandError(error.message.replace(/^startCluster\(\):? /, ""), isUsage ? 2 : 1);
+  }
+}
+
+/** Failing to serve the page is fatal only if its port was chosen, because the brokers work without it. */
+async function watchMessage(cluster: Cluster, port: number | null): Promise<string> {
+  try {
+    const watched = cluster.watch(port ?? PAGE_PORT);
+    return `Watch it at ${await (port === null ? watched.catch(() => cluster.watch()) : watched)}`;
+  } catch (error) {
+    if (!isPortInUse(error)) return messageOf(error);
+    throw new CommandError(`Port ${port} is already in use. Choose another with --page-port N.`);
+  }
+}
+
+/** Runs the lines of stdin in order, until a signal arrives. */
+async function serveInput(cluster: Cluster): Promise<void> {
+  const lines = createInterface({ input: process.stdin });
+  let queue = Promise.resolve();
+  lines.on("line", (line) => {
+    if (line.trim() === "") return;
+    queue = queue.then(async () =>
+      console.log(await runLine(cluster, line.trim()).catch(messageOf)),
     );
-  }
+  });
+  await new Promise<void>((resolve) => {
+    for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => resolve());
+  });
+  lines.close();
 }
 
-/** Failing to serve the page is not fatal, because the brokers work without it. */
-async function watchMessage(cluster: Cluster): Promise<string> {
-  try {
-    return `Watch it at ${await cluster.watch(PAGE_PORT).catch(() => cluster.watch())}`;
-  } catch (error) {
-    return error instanceof Error ? error.message : String(error);
-  }
+function isPortInUse(error: unknown): error is Error & { readonly port: number } {
+  return error instanceof Error && "code" in error && error.code === "EADDRINUSE";
 }
 
-function readTopics(text: string): Readonly<Record<string, TopicOptions>> {
-  const topics = text.split(",").filter((topic) => topic !== "");
-  return Object.fromEntries(
-    topics.map((topic) => {
-      const [name = "", partitions = "1"] = topic.split(":");
-      return [name, { partitions: Number(partitions) }];
-    }),
-  );
-}
-
-async function runAction(cluster: Cluster, line: string): Promise<void> {
-  if (line.trim() === "") return;
-  try {
-    await cluster.act(readAction(line.trim()));
-    console.log("ok");
-  } catch (error) {
-    console.log(error instanceof Error ? error.message : String(error));
-  }
-}
-
-/** Parses an action in the syntax of scenario files. */
-function readAction(line: string): ActionBody {
-  const parsed = parseCommandLine(line);
-  if ("error" in parsed) throw new DirectiveError(parsed.error);
-  return actionOf({ ...parsed, input: "", expected: "", line: 1 });
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }
 
 function printLine({ atUs, text }: LogLine): void {
