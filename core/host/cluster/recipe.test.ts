@@ -3,29 +3,59 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
+import { OTHER_OPTIONS } from "../../metadata/index.ts";
+import { clusterForTest } from "../testing/clusterForTest.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
+const guide = readFileSync(join(ROOT, "docs/test-cluster.md"), "utf8");
+const reference = readFileSync(join(ROOT, "docs/test-cluster-api.md"), "utf8");
+const examples = [...`${guide}${reference}`.matchAll(/^```ts\n([^]*?)^```/gm)]
+  .map(([, source = ""]) => source)
+  .filter((source) => source.includes('from "node:test"'));
 
-test("the first example in docs/test-cluster.md passes as written", () => {
-  const text = readFileSync(join(ROOT, "docs/test-cluster.md"), "utf8");
-  const [, program = ""] = /^```ts\n([^]*?)^```/m.exec(text) ?? [];
+/** Runs the programs as tests in one process, which must exit by itself. */
+function runAll(programs: readonly string[]) {
   const folder = mkdtempSync(join(tmpdir(), "chronik-recipe-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
   symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"), "junction");
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
-  writeFileSync(join(folder, "orders.test.ts"), program);
+  for (const [at, program] of programs.entries()) writeFileSync(join(folder, `${at}.ts`), program);
+  writeFileSync(join(folder, "all.ts"), programs.map((_, at) => `import "./${at}.ts";`).join(""));
   // The package may not have been built.
   const paths = { "@chronik/core/cluster": [join(ROOT, "core/host/cluster.ts")] };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ compilerOptions: { paths } }));
-  const options = ["--import", "tsx", "--test", "orders.test.ts"];
+  const options = ["--import", "tsx", "--test-reporter=tap", "all.ts"];
   const { status, stdout, stderr } = spawnSync(process.execPath, options, {
     cwd: folder,
     encoding: "utf8",
+    timeout: 45_000,
     // Otherwise Node.js would treat the child as part of the current test run.
     env: { ...process.env, NODE_TEST_CONTEXT: undefined },
   });
-  const isSaved = existsSync(join(folder, "broker-died.jsonl"));
-  rmSync(folder, { recursive: true });
-  expect(status, `${stdout}${stderr}`).toBe(0);
-  expect(isSaved).toBe(true);
+  return { status, output: `${stdout}${stderr}`, folder };
+}
+
+test("the documented examples pass as written, and the first one cleans up after a failure", () => {
+  const failing = examples[0]!.replace("assert.equal(", 'throw new Error("Planted."); $&');
+  const { status, output, folder } = runAll([...examples, failing]);
+  const testCount = examples.join("").match(/^ *test\(/gm)?.length;
+  expect(output).toContain(`# pass ${testCount}\n# fail 1\n`);
+  expect(output).toContain("error: 'Planted.'");
+  expect(status).toBe(1);
+  expect(existsSync(join(folder, "broker-died.jsonl"))).toBe(true);
+});
+
+test("the reference names every member of the cluster", async () => {
+  const members = Object.keys(await clusterForTest({ brokers: 1 }));
+  expect(members.filter((name) => !new RegExp(`[\`.]${name}[\`(]`).test(reference))).toEqual([]);
+});
+
+test("the guide lists exactly the topic configs that have no effect", () => {
+  const [, item = ""] = /have no effect\.\*\*([^]*?)\n- /.exec(guide) ?? [];
+  const patterns = [...item.matchAll(/`(.+?)`/g)].map(
+    ([, name = ""]) => new RegExp(`^${name.replaceAll("*", ".+")}$`),
+  );
+  const listed = OTHER_OPTIONS.filter(({ name }) => patterns.some((one) => one.test(name)));
+  expect(listed).toEqual(OTHER_OPTIONS.filter(({ hasEffect }) => !hasEffect));
 });
