@@ -98,7 +98,11 @@ test("the cluster can be required without require(esm), as in Jest", () => {
 /**
  * Shows that a cluster in a worker thread runs while the test blocks its event loop, and prints its errors.
  */
-const THREAD = `startCluster({ worker: true, topics: { orders: {} } }).then(async (cluster) => {
+const THREAD = `startCluster({ worker: true, tls: true, topics: { orders: {} } }).then(async (cluster) => {
+  await cluster.seed("orders", ["open", Buffer.from("paid")]);
+  const [{ value }] = await cluster.waitForRecords("orders", { match: (one) => one.value.includes("id") });
+  const fault = await cluster.injectFault({ effect: "disconnect" });
+  console.log(value.toString(), await fault.hits(), cluster.ca.split("\\n")[0]);
   const before = await cluster.save("run.jsonl");
   for (const endMs = Date.now() + 500; Date.now() < endMs;);
   const after = await cluster.save("run.jsonl");
@@ -106,7 +110,7 @@ const THREAD = `startCluster({ worker: true, topics: { orders: {} } }).then(asyn
   await cluster.kill(await cluster.leaderOf("orders"));
   await cluster.kill(12).catch((error) => console.log(error.message));
   await cluster.waitFor(() => true).catch((error) => console.log(error.message));
-  await cluster.stop();
+  await cluster[Symbol.asyncDispose]();
   await cluster.save("run.jsonl").then(() => console.log("saved"));
   await startCluster({ worker: true, brokers: 12 }).catch((error) => console.log(String(error)));
 });`;
@@ -118,12 +122,20 @@ test.each([
   user.write(file, head + THREAD);
   const printed = user.run(process.execPath, ["--no-experimental-require-module", file]);
   expect(printed.trimEnd().split("\n")).toEqual([
+    "paid 0 -----BEGIN CERTIFICATE-----",
     "kept running",
     "There is no n12; the brokers are n1 to n3.",
     'A function cannot be passed to a cluster with "worker: true". Use a string condition, such as "orders-0 leader=n2".',
     "saved",
     "RangeError: The number of brokers must be from 1 to 9, not 12.",
   ]);
+});
+
+test("a cluster's type supports await using if the libraries declare it", () => {
+  const program = "await using cluster = await startCluster();";
+  user.write("using.mts", `import { startCluster } from "@chronik/core/cluster";\n${program}`);
+  const flags = ["--noEmit", "--module", "nodenext", "--lib", "esnext,dom"];
+  user.run(tool("tsc"), [...flags, "using.mts"]);
 });
 
 test.each(RESOLUTIONS)("the types compile with module %s and resolution %s", (module, resolution) =>

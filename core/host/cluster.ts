@@ -16,13 +16,13 @@ export type {
   RequestFilter,
 } from "./cluster/faults/methods.ts";
 export type * from "./cluster/time/methods.ts";
-export type { GroupOptions } from "./cluster/time/options.ts";
-export type { SaslOptions, TlsOptions } from "./cluster/security/options.ts";
+export type { GroupOptions, TimeOptions } from "./cluster/time/options.ts";
+export type { SaslOptions, SecurityOptions, TlsOptions } from "./cluster/security/options.ts";
 export type * from "./cluster/reportMethods.ts";
 export type { ActName, SavedRun, SaveOptions } from "./cluster/saveRun.ts";
 export type { ClusterOptions } from "./cluster/clusterOptions.ts";
 export type { TopicOptions } from "./cluster/records/topicOptions.ts";
-export type { Condition } from "./cluster/conditionSyntax.ts";
+export type { Condition } from "./cluster/waitFor/conditionSyntax.ts";
 export type { LogLine } from "./cluster/log.ts";
 export type { PageActions } from "./cluster/pageActions.ts";
 export type * from "./opaque.ts";

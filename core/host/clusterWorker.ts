@@ -1,10 +1,10 @@
-/** The entry point of a cluster's worker thread. `cluster/workerCluster.ts` is the parent's side. */
+/** The entry point of a cluster's worker thread. `cluster/worker/workerCluster.ts` is the parent's side. */
 import { parentPort, workerData } from "node:worker_threads";
 import type { ClusterOptions } from "./cluster/clusterOptions.ts";
-import { RemoteCalls } from "./cluster/remoteCalls.ts";
-import type { RemoteMessage } from "./cluster/remoteCalls.ts";
+import { RemoteCalls } from "./cluster/worker/remoteCalls.ts";
+import type { RemoteMessage } from "./cluster/worker/remoteCalls.ts";
 import { startCluster } from "./cluster/testCluster.ts";
-import type { FromWorker } from "./cluster/workerCluster.ts";
+import type { FromWorker } from "./cluster/worker/workerCluster.ts";
 
 const port = parentPort!;
 const post = (message: FromWorker): void => port.postMessage(message, []);

@@ -1,5 +1,6 @@
 /** Validates arguments at run time, because vitest and tsx run tests without checking their types. */
 import { inspect } from "node:util";
+import { editDistance } from "../../base/editDistance.ts";
 import { validationError } from "../../base/field.ts";
 import type { AnyField } from "../../base/field.ts";
 
@@ -39,7 +40,11 @@ export const TIMEOUT_MS: Rule = {
 export function checkValue(where: string, name: string, value: unknown, rule: Rule): void {
   const isValid =
     "accepts" in rule ? rule.accepts(value) : validationError(rule, value, name) === null;
-  if (!isValid) throw new TypeError(`${where}: ${name} must be ${rule.noun}, not ${show(value)}.`);
+  if (isValid) return;
+  // A text's noun, such as "a topic name", does not say which texts are valid.
+  const detail = "type" in rule && rule.type.kind === "text" ? (rule.rule?.(value) ?? "") : "";
+  const message = `${where}: ${name} must be ${rule.noun}, not ${show(value)}. ${detail}`;
+  throw new TypeError(message.trimEnd());
 }
 
 /**
@@ -101,20 +106,6 @@ export function suggest(name: string, known: readonly string[]): string {
   }
   if (best !== null) return `Did you mean "${best}"?`;
   return known.length === 0 ? "There are none." : `Expected one of: ${known.join(", ")}.`;
-}
-
-/** The Levenshtein distance. */
-function editDistance(from: string, to: string): number {
-  let previous = Array.from({ length: to.length + 1 }, (_, index) => index);
-  for (let row = 0; row < from.length; row++) {
-    const current = [row + 1];
-    for (let column = 0; column < to.length; column++) {
-      const replaced = previous[column]! + Number(from[row] !== to[column]);
-      current.push(Math.min(replaced, previous[column + 1]! + 1, current[column]! + 1));
-    }
-    previous = current;
-  }
-  return previous[to.length]!;
 }
 
 /** Formats a value for an error message. */

@@ -43,7 +43,7 @@ export interface ClusterOptions extends SecurityOptions, TimeOptions {
    */
   readonly likeProduction?: boolean;
   /** Overrides for any other simulation option. */
-  readonly run?: RunOverrides;
+  readonly run?: Partial<Omit<RunOptions, "nodeCount" | "advertisedAddresses">>;
   /** n1's port; n2 uses the next one, and so on. Default: any free ports. */
   readonly firstPort?: number;
   /**
@@ -54,9 +54,6 @@ export interface ClusterOptions extends SecurityOptions, TimeOptions {
   /** Called with each log line. The most recent lines are also in `Cluster.log`. */
   readonly onLog?: (line: LogLine) => void;
 }
-
-/** The simulation's options, apart from those that the cluster derives. */
-type RunOverrides = Partial<Omit<RunOptions, "nodeCount" | "advertisedAddresses">>;
 
 const WHERE = "startCluster()";
 const PORT_MAX = 65_535;

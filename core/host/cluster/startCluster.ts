@@ -3,7 +3,7 @@ import { currentInterceptor } from "./explore/interception.ts";
 import { clusterStarted } from "./startedClusters.ts";
 import { startCluster as start } from "./testCluster.ts";
 import type { Cluster } from "./testCluster.ts";
-import { startInWorker } from "./workerCluster.ts";
+import { startInWorker } from "./worker/workerCluster.ts";
 
 /** Starts a test cluster that any Kafka client on this machine can connect to. */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {

@@ -8,8 +8,8 @@ import type { ActionMethods } from "./actions/types.ts";
 import { checkFields, checkValue, STRING, TIMEOUT_MS } from "./arguments.ts";
 import { checkOptions } from "./clusterOptions.ts";
 import type { ClusterOptions } from "./clusterOptions.ts";
-import { checkFor } from "./conditionSyntax.ts";
-import type { Condition } from "./conditionSyntax.ts";
+import { checkFor } from "./waitFor/conditionSyntax.ts";
+import type { Condition } from "./waitFor/conditionSyntax.ts";
 import type { ClusterContext, WaitOptions } from "./context.ts";
 import { disposal } from "./disposal.ts";
 import type { Disposal } from "./disposal.ts";
@@ -29,7 +29,7 @@ import type { TimeMethods } from "./time/methods.ts";
 
 /**
  * A running test cluster. Brokers are numbered from 1. If an invariant is violated, the cluster halts and
- * every method except `save` rejects with the violation. That includes `stop`, so that no test misses it.
+ * every method except `save` and `report` rejects with the violation. That includes `stop`, so that no test misses it.
  */
 export interface Cluster
   extends ActionMethods, RecordMethods, FaultMethods, TimeMethods, ReportMethods, Disposal {

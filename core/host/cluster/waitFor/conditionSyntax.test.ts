@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { startCluster } from "../cluster.ts";
-import type { Cluster } from "../cluster.ts";
+import { startCluster } from "../../cluster.ts";
+import type { Cluster } from "../../cluster.ts";
 
 const NOW = { timeoutMs: 0 };
 let cluster: Cluster;

@@ -1,13 +1,13 @@
 import { Worker } from "node:worker_threads";
-import { clusterWorkerUrl } from "../packageFiles.ts";
-import { checkOptions } from "./clusterOptions.ts";
-import type { ClusterOptions } from "./clusterOptions.ts";
-import { disposal } from "./disposal.ts";
-import { Log } from "./log.ts";
-import type { LogLine } from "./log.ts";
+import { clusterWorkerUrl } from "../../packageFiles.ts";
+import { checkOptions } from "../clusterOptions.ts";
+import type { ClusterOptions } from "../clusterOptions.ts";
+import { disposal } from "../disposal.ts";
+import { Log } from "../log.ts";
+import type { LogLine } from "../log.ts";
 import { RemoteCalls } from "./remoteCalls.ts";
 import type { RemoteMessage } from "./remoteCalls.ts";
-import type { Cluster } from "./testCluster.ts";
+import type { Cluster } from "../testCluster.ts";
 
 export type FromWorker =
   | RemoteMessage

@@ -1,11 +1,11 @@
-import { bareKeys, DirectiveError } from "../../datadriven/arguments.ts";
-import { parseCommandLine } from "../../datadriven/dataFile.ts";
-import type { Directive } from "../../datadriven/dataFile.ts";
-import type { World } from "../../sim/index.ts";
-import { assertFacts, factOf } from "../../sim/story/claim.ts";
-import { Tally } from "../../sim/story/tally.ts";
-import { checkValue } from "./arguments.ts";
-import type { Check } from "./conditions.ts";
+import { bareKeys, DirectiveError } from "../../../datadriven/arguments.ts";
+import { parseCommandLine } from "../../../datadriven/dataFile.ts";
+import type { Directive } from "../../../datadriven/dataFile.ts";
+import type { World } from "../../../sim/index.ts";
+import { assertFacts, factOf } from "../../../sim/story/claim.ts";
+import { Tally } from "../../../sim/story/tally.ts";
+import { checkValue } from "../arguments.ts";
+import type { Check } from "../conditions.ts";
 import { GROUP_STATES, groupFact } from "./groupFacts.ts";
 
 /**

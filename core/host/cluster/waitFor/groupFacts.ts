@@ -1,11 +1,11 @@
-import type { GroupState, GroupView } from "../../broker/groups/groupView.ts";
-import { DirectiveError } from "../../datadriven/arguments.ts";
-import { partitionKey } from "../../metadata/index.ts";
-import { decodeAssignment } from "../../sim/client/consumerProtocol.ts";
-import type { World } from "../../sim/index.ts";
-import { Failure, NotYet, Outage } from "./records/call.ts";
-import type { GroupDescription, TopicPartition } from "./records/group.ts";
-import { findTopic, toCoordinator, toLeader } from "./records/routes.ts";
+import type { GroupState, GroupView } from "../../../broker/groups/groupView.ts";
+import { DirectiveError } from "../../../datadriven/arguments.ts";
+import { partitionKey } from "../../../metadata/index.ts";
+import { decodeAssignment } from "../../../sim/client/consumerProtocol.ts";
+import type { World } from "../../../sim/index.ts";
+import { Failure, NotYet, Outage } from "../records/call.ts";
+import type { GroupDescription, TopicPartition } from "../records/group.ts";
+import { findTopic, toCoordinator, toLeader } from "../records/routes.ts";
 
 export const GROUP_STATES: Readonly<Record<GroupState | "dead", GroupDescription["state"]>> = {
   stable: "Stable",
