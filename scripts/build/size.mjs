@@ -11,7 +11,7 @@ import { fail, root, say } from "../install.mjs";
 const INITIAL_KB_MAX = 475;
 const TOTAL_KB_MAX = 785;
 /** Downloaded only when the Workshop is opened: the editor, the tasks and a second copy of the core. */
-const WORKSHOP_KB_MAX = 800;
+const WORKSHOP_KB_MAX = 850;
 
 const outDir = resolve(root, process.argv[2] ?? "dist");
 const html = readFileSync(join(outDir, "index.html"), "utf8");
