@@ -5,12 +5,14 @@ import { root } from "../install.mjs";
 import { programClient } from "./client.ts";
 import type { Client } from "./client.ts";
 
-export const findKafkajs = (): Client => dependency("kafkajs", "kafkajs.ts");
-export const findPlatformatic = (): Client => dependency("@platformatic/kafka", "platformatic.ts");
+export const findKafkajs = (): Client =>
+  dependency("kafkajs", new URL("./programs/kafkajs.ts", import.meta.url));
+export const findPlatformatic = (): Client =>
+  dependency("@platformatic/kafka", new URL("./programs/platformatic.ts", import.meta.url));
 
 /** A client in the version that this project's tests depend on. */
-function dependency(name: string, program: string): Client {
-  const path = fileURLToPath(new URL(`./programs/${program}`, import.meta.url));
+function dependency(name: string, program: URL): Client {
+  const path = fileURLToPath(program);
   return programClient(name, versionIn(root, name), process.execPath, "--import", "tsx", path);
 }
 

@@ -22,7 +22,7 @@ export function tryNestjs(): Promise<Outcome> {
   return outcomeOf(async () => {
     const folder = await install();
     const program = join(folder, "service.mjs");
-    copyFileSync(new URL("./programs/nestjs.mjs", import.meta.url), program);
+    copyFileSync(join(import.meta.dirname, "programs", "nestjs.mjs"), program);
     const cluster = await startCluster();
     try {
       const printed = await run({ file: process.execPath, args: [program, ...cluster.brokers] });

@@ -75,7 +75,9 @@ describe("disconnects a client and logs the reason", () => {
     const socket = open();
     socket.write(bytes);
     await ended(socket);
-    expect(newLogText()).toMatch(/^(127\.0\.0\.1:\d+ was disconnected from n1\.|Rejected .* without an id:) /);
+    expect(newLogText()).toMatch(
+      /^(127\.0\.0\.1:\d+ was disconnected from n1\.|Rejected .* without an id:) /,
+    );
     expect(newLogText()).toContain(reason);
     await expectOthersServed();
   });
@@ -188,7 +190,7 @@ describe("invalid calls", () => {
     );
     await expect(startCluster({ brokers: 2, topics: { a: { replicationFactor: 3 } } }))
       .rejects //
-      .toThrow("replicationFactor must be between 1 and the number of brokers (2), not 3.");
+      .toThrow("The replication factor must be between 1 and the number of brokers (2), got 3.");
     await expect(cluster.kill(4)).rejects.toThrow("There is no n4; the brokers are n1 to n3.");
     await expect(cluster.restart(1)).rejects.toThrow("n1 is already running.");
     await expect(cluster.heal()).rejects.toThrow("There is no network partition to heal.");

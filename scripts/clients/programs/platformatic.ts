@@ -59,7 +59,8 @@ switch (job.task) {
       await message.commit();
       if (++read === count) break;
     }
-    await consumer.close(true);
+    await stream.close();
+    await consumer.close();
     break;
   }
 }

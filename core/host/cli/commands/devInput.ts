@@ -65,7 +65,7 @@ const METHODS: { readonly [Name in keyof Cluster & string]?: MethodCommand } = {
 };
 
 /** The arguments that stay strings even if they look like numbers. */
-const TEXTS = new Set(["topic", "key", "value", "group", "member", "clientId"]);
+const TEXTS = new Set(["topic", "key", "value", "group", "member", "clientId", "configs"]);
 
 /** Runs one line, and returns the text to print: "ok", a query's result or the help. */
 export async function runLine(cluster: Cluster, text: string): Promise<string> {
@@ -127,7 +127,10 @@ function withConfigs(fields: Fields): Fields {
   const entries = Object.entries(fields);
   const pairs = entries.filter(([name]) => name.includes(".")).map((pair) => pair.join("="));
   const others = Object.fromEntries(entries.filter(([name]) => !name.includes(".")));
-  return { ...others, configs: [others["configs"] ?? "", ...pairs].join(" ") };
+  return {
+    ...others,
+    configs: [(others["configs"] as string | undefined) ?? "", ...pairs].join(" "),
+  };
 }
 
 function help(cluster: Cluster): string {

@@ -2,6 +2,7 @@
 import { nodeName } from "../../../base/format.ts";
 import { NO_NODE } from "../../../base/ids.ts";
 import type { Broker } from "../../../broker/index.ts";
+import { isMember } from "../../../metadata/index.ts";
 import type { PartitionMetadata } from "../../../metadata/index.ts";
 import type { Process, RequestOutcome, World } from "../../../sim/index.ts";
 import { mostUpToDateBroker } from "../../../sim/mostUpToDateBroker.ts";
@@ -65,7 +66,15 @@ function whyNotServing(
         ? leader?.led.get(key)?.leaderEpoch === partition.leaderEpoch
         : leader?.raftPartitions?.groups.get(key)?.raft.role === "leader";
     if (!isLed) return `${key} has no leader.`;
-    if (!partition.isr.includes(node)) return `n${node} has not rejoined the ISR of ${key}.`;
+    // A leader's restart can push its followers out too, which would make the next kill unsafe.
+    const behind = majority.find(
+      ({ id, generation }) =>
+        partition.replicas.includes(id) &&
+        !partition.isr.includes(id) &&
+        isMember(metadata, id) &&
+        metadata.nodes.get(id)?.generation === generation,
+    );
+    if (behind !== undefined) return `n${behind.id} has not rejoined the ISR of ${key}.`;
   }
   return null;
 }
