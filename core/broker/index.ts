@@ -55,3 +55,6 @@ export type * from "./opaque.ts";
 export type { CleaningEvent } from "./cleaning/cleaningEvent.ts";
 export type { GroupEvent } from "./groups/groupEvent.ts";
 export type { OffsetValue } from "./groups/offsetsRecord.ts";
+export type { CleaningWork } from "./cleaning/logCleaning.ts";
+export type { TimeSkip } from "./cleaning/timeSkips.ts";
+export type { GroupTimeouts } from "./groups/groupTimeouts.ts";

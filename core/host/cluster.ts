@@ -6,7 +6,25 @@ export type { Cluster } from "./cluster/testCluster.ts";
 export type { BrokerId } from "./cluster/arguments.ts";
 export type { WaitOptions } from "./cluster/context.ts";
 export type * from "./cluster/actions/types.ts";
-export type * from "./cluster/records/methods.ts";
+export type {
+  Bytes,
+  ConsumeOptions,
+  CreatedTopic,
+  CreateTopicOptions,
+  Encoding,
+  GroupDescription,
+  GroupMember,
+  GroupOffset,
+  NewRecord,
+  ProduceOptions,
+  ReadOptions,
+  RecordData,
+  RecordMethods,
+  RecordPosition,
+  TopicPartition,
+  TopicRecord,
+  WaitForRecordsOptions,
+} from "./cluster/records/methods.ts";
 export type {
   ClusterRequest,
   Fault,
@@ -15,10 +33,10 @@ export type {
   FaultOptions,
   RequestFilter,
 } from "./cluster/faults/methods.ts";
-export type * from "./cluster/time/methods.ts";
+export type { TimeMethods } from "./cluster/time/methods.ts";
 export type { GroupOptions, TimeOptions } from "./cluster/time/options.ts";
 export type { SaslOptions, SecurityOptions, TlsOptions } from "./cluster/security/options.ts";
-export type * from "./cluster/reportMethods.ts";
+export type { ClusterReport, ReportMethods, ReportOptions } from "./cluster/reportMethods.ts";
 export type { ActName, SavedRun, SaveOptions } from "./cluster/saveRun.ts";
 export type { ClusterOptions } from "./cluster/clusterOptions.ts";
 export type { TopicOptions } from "./cluster/records/topicOptions.ts";

@@ -1,6 +1,7 @@
 export { leaderEpoch, nodeId, offset } from "../base/ids.ts";
 export type { LeaderEpoch, NodeId, Offset } from "../base/ids.ts";
 export type {
+  AdvertiseAction,
   CloseAction,
   ConnectAction,
   SendAction,
@@ -131,3 +132,6 @@ export { describeFault, describeHit } from "./requests/faultText.ts";
 export { rejectionsOf } from "./requests/rejections.ts";
 export type { Rejection } from "./requests/rejections.ts";
 export type { Target } from "./requests/targets.ts";
+export type { ExpireMemberAction, RebalanceAction } from "./actions/groupActions.ts";
+export type { RejectClientAction, StartTestAction } from "./actions/reportActions.ts";
+export type { AdvanceTimeAction, AgeSessionAction } from "./actions/timeActions.ts";
