@@ -30,7 +30,9 @@ export function ReportExplanation() {
           <Named text={caption} />
         </p>
       )}
-      <h1 className={(report?.headline.length ?? 0) > SHORT_HEADLINE ? "long" : undefined}>{report === null ? "Replaying this run…" : <Named text={report.headline} />}</h1>
+      <h1 className={(report?.headline.length ?? 0) > SHORT_HEADLINE ? "long" : undefined}>
+        {report === null ? "Replaying this run…" : <Named text={report.headline} />}
+      </h1>
       <p className="reason" role="status">
         {report === null ? "The report will appear here." : <Named text={report.reason} />}
       </p>

@@ -28,7 +28,11 @@ describe("an injected error", () => {
       const failure = failureOf(request, {}, CODE, topics)!;
       const served = { ...RESPONSE_SAMPLES.metadata, topics: [] };
       const response = failure.rest === null ? failure.response : failure.complete(served);
-      const received = decodeResponse(encodeResponse(header, response), request.api, header.apiVersion);
+      const received = decodeResponse(
+        encodeResponse(header, response),
+        request.api,
+        header.apiVersion,
+      );
       if (!received.ok) throw new Error(`${name}: ${received.message}`);
       const codes = errorsOf(request, received.response, topics).map(({ errorCode }) => errorCode);
       expect([name, new Set(codes)]).toEqual([name, new Set([CODE])]);
@@ -42,7 +46,9 @@ describe("an injected error", () => {
   function outcomeOf(request: ClientRequest, match: Parameters<typeof failureOf>[1]) {
     const failure = failureOf(request, match, CODE, topics)!;
     const response: ClientResponse =
-      failure.rest === null ? failure.response : failure.complete(errorResponse(failure.rest, ErrorCode.NONE));
+      failure.rest === null
+        ? failure.response
+        : failure.complete(errorResponse(failure.rest, ErrorCode.NONE));
     const failed = errorsOf(request, response, topics).map(({ target }) => target);
     return { failed, executed: failure.rest && targetsOf(failure.rest, topics), response };
   }
@@ -53,26 +59,39 @@ describe("an injected error", () => {
 
   test.each(PARTITION_APIS)("fails only the matching partition of %s, in its place", (api) => {
     const sample = REQUEST_SAMPLES[api] as ClientRequest & { partitions: readonly object[] };
-    const partitions = [0, 1, 2].map((partition) => ({ ...sample.partitions[0], topic: "a", partition }));
+    const partitions = [0, 1, 2].map((partition) => ({
+      ...sample.partitions[0],
+      topic: "a",
+      partition,
+    }));
     const request = { ...sample, partitions } as ClientRequest;
     const { failed, executed, response } = outcomeOf(request, { topic: "a", partition: 1 });
     expect(failed).toMatchObject([{ topic: "a", partition: 1 }]);
     expect(executed).toMatchObject([{ partition: 0 }, { partition: 2 }]);
-    expect(response).toMatchObject({ partitions: [{ partition: 0 }, { partition: 1 }, { partition: 2 }] });
+    expect(response).toMatchObject({
+      partitions: [{ partition: 0 }, { partition: 1 }, { partition: 2 }],
+    });
   });
 
   test("fails only the matching topic or group", () => {
     const named = ["a", "b"].map((topic) => ({ topic, topicId: "0".repeat(32) }));
-    expect(outcomeOf({ ...REQUEST_SAMPLES.metadata, topics: named }, { topic: "b" })).toMatchObject({
-      failed: [{ topic: "b" }],
-      executed: [{ topic: "a" }],
-    });
-    expect(outcomeOf({ api: "findCoordinator", keyType: 0, keys: ["g", "h"] }, { group: "g" })).toMatchObject({
+    expect(outcomeOf({ ...REQUEST_SAMPLES.metadata, topics: named }, { topic: "b" })).toMatchObject(
+      {
+        failed: [{ topic: "b" }],
+        executed: [{ topic: "a" }],
+      },
+    );
+    expect(
+      outcomeOf({ api: "findCoordinator", keyType: 0, keys: ["g", "h"] }, { group: "g" }),
+    ).toMatchObject({
       failed: [{ group: "g" }],
       executed: [{ group: "h" }],
     });
     const partitions = ["a", "b"].map((topic) => ({ topic, partition: 0 }));
-    const { failed } = outcomeOf({ api: "offsetFetch", groups: [{ groupId: "g", partitions }] }, { topic: "b" });
+    const { failed } = outcomeOf(
+      { api: "offsetFetch", groups: [{ groupId: "g", partitions }] },
+      { topic: "b" },
+    );
     expect(failed).toEqual([{ topic: "b", partition: 0, group: "g" }]);
   });
 

@@ -95,7 +95,7 @@ const UNITS = [
 /** Formats a duration in the largest unit that divides it, such as "7 days" or "1.500 s". */
 export function longSpan(ms: number): string {
   const [unit, unitMs] = UNITS.find(([, size]) => ms % size === 0) ?? [];
-  return unit === undefined ? formatSeconds(ms * 1_000) : count(ms / unitMs!, unit, `${unit}s`);
+  return unit === undefined ? formatSeconds(ms * 1_000) : count(ms / unitMs, unit, `${unit}s`);
 }
 
 /** Formats a count, such as "1 entry" or "3 entries". */

@@ -136,7 +136,7 @@ export class Client {
       else this.#idle.get(node)!.push(connection);
     }
     if (frame instanceof Unanswered) return frame;
-    const decoded = decodeResponse<A>(frame, request.api as A, versionOf(request.api));
+    const decoded = decodeResponse<A>(frame, request.api, versionOf(request.api));
     assert(decoded.ok, "a broker's response must be well-formed");
     return decoded.response;
   }

@@ -1,5 +1,5 @@
 import { Consumer, Producer } from "@platformatic/kafka";
-import { Kafka, logLevel, Partitioners } from "kafkajs";
+import { ConfigResourceTypes, Kafka, logLevel, Partitioners } from "kafkajs";
 import { expect, onTestFinished, test } from "vitest";
 import type { Cluster } from "../../cluster.ts";
 import { clusterForTest } from "../../testing/clusterForTest.ts";
@@ -20,7 +20,7 @@ test("reset restores the initial topics, and removes other topics and groups", a
   await cluster.seed("orders", ["a", "b", "c"]);
   await cluster.seed("extra", ["a"]);
   await cluster.deleteTopic("deleted");
-  const resource = { type: 2, name: "altered" };
+  const resource = { type: ConfigResourceTypes.TOPIC, name: "altered" };
   const configEntries = [{ name: "retention.ms", value: "1" }];
   await admin.alterConfigs({ validateOnly: false, resources: [{ ...resource, configEntries }] });
   await cluster.startConsumer({ client: 2, topic: "orders", group: "g" });
@@ -116,7 +116,8 @@ test("running consumers get each record once across resets", async () => {
     bootstrapBrokers: cluster.brokers,
     maxWaitTime: 10,
   });
-  onTestFinished(async () => void (await Promise.all([first.disconnect(), second.close(true)])));
+  onTestFinished(() => first.disconnect());
+  onTestFinished(() => second.close(true));
   const stream = await second.consume({ topics: ["orders"], mode: "earliest" });
   stream.on("data", ({ value }) => seen.platformatic.push(String(value)));
   const sent: string[] = [];

@@ -1,4 +1,4 @@
-import { Kafka, logLevel } from "kafkajs";
+import { ConfigResourceTypes, Kafka, logLevel } from "kafkajs";
 import { expect, onTestFinished, test } from "vitest";
 import { clusterForTest } from "../../testing/clusterForTest.ts";
 import type { Cluster } from "../../cluster.ts";
@@ -41,7 +41,7 @@ test("the defaults fit a single broker, and every spelling of an option is appli
     node: 1,
   });
   for (const name of ["b", "c"]) {
-    const resources = [{ type: 2, name, configNames: ["retention.ms"] }];
+    const resources = [{ type: ConfigResourceTypes.TOPIC, name, configNames: ["retention.ms"] }];
     const described = await admin.describeConfigs({ resources, includeSynonyms: false });
     expect(described.resources[0]!.configEntries).toMatchObject([{ configValue: "5000" }]);
     expect(await admin.fetchTopicOffsets(name)).toHaveLength(2);

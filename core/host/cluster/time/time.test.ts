@@ -116,7 +116,7 @@ describe("advanceTime", () => {
     await cluster.advanceTime(2 * DAY_MS);
     await cluster.restart(1);
     await cluster.advanceTime(0);
-    expect((await valuesIn(cluster)).sort()).toEqual(["a", "b"]);
+    expect((await valuesIn(cluster)).map(String).sort()).toEqual(["a", "b"]);
     await cluster.advanceTime(2 * DAY_MS);
     expect(await valuesIn(cluster)).toEqual([]);
   });
