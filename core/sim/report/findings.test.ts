@@ -299,7 +299,7 @@ describe("a shared cluster", () => {
       span: { fromUs },
       topics: [{ stored: 1, producers: ["second"] }],
       rejections: [],
-      faults: [{ text: `n${node} was already down.` }],
+      faults: [{ text: `n${node} was still down from earlier.` }],
     });
   });
 
@@ -307,6 +307,7 @@ describe("a shared cluster", () => {
     const { run } = afterFirstTest();
     run.act({ kind: "startTest", isReset: true });
     expect(run.report().topics).toEqual([]);
+    expect(formatReport(run.report())).toContain("before the last test or reset");
     run.act({ kind: "startTest", isReset: false });
     run.client("second").send("orders", "c");
     const toUs = run.world.nowUs;

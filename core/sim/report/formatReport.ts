@@ -6,9 +6,15 @@ const ROWS_MAX = 8;
 
 /** Formats a report for a terminal. The first line states the most probable cause. */
 export function formatReport(report: RunReport): string {
-  const { headline, reason, otherFindings, topics, groups, rejections, faults } = report;
+  const { kind, span, headline, reason, otherFindings, topics, groups, rejections, faults } =
+    report;
   return [
     `${headline} ${reason}`,
+    ...(kind === "none" && span.fromUs > 0
+      ? [
+          `This report leaves out the first ${formatSeconds(span.fromUs)}, before the last test or reset.`,
+        ]
+      : []),
     ...otherFindings.map((other) => `Also: ${other.headline} ${other.reason}`),
     ...section("Topics", firstRows(topics.map(({ topic, text }) => `${topic}: ${text}`))),
     ...groups.slice(0, ROWS_MAX).flatMap(groupSection),

@@ -23,6 +23,7 @@ test.each([
   ["n1 rolle=leader", 'unknown fact "rolle"'],
   ["orders-0 isrSize>2 epoch=0", "the operators are =, !=, >= and <="],
   ["group billing lags=0", 'unknown fact "lags"'],
+  ["cluster topics>=1", "topics is not a number"],
   ["group lag=0", "expected a group id"],
   ["group billing state=stable", "a group's state is one of Stable, "],
   ["orders-0", "expected a value"],

@@ -29,9 +29,11 @@ const CONDITION = {
   accepts: (value: unknown) => typeof value === "string" || typeof value === "function",
 };
 
-/** The facts whose values are brokers, and those among them whose order has no meaning. */
 const BROKER_SETS = ["isr", "voters", "learners"];
+/** The facts whose values are brokers. */
 const BROKER_FACTS = [...BROKER_SETS, "leader", "controller", "replicas", "follows"];
+/** The facts that are lists in no particular order. */
+const SETS = [...BROKER_SETS, "topics"];
 
 /** @throws Error if the condition cannot be parsed. */
 export function checkFor(condition: Condition): Check {
@@ -70,7 +72,11 @@ function checkForText(condition: string): Check {
     if (!key.startsWith("state") || state === undefined || states.includes(state)) continue;
     throw invalid(`a group's state is one of ${states.join(", ")}`);
   }
-  const args = line.args.map(withBrokerNames);
+  for (const name of [...BROKER_FACTS, "topics"]) {
+    if (!line.args.some(({ key }) => key === `${name}>` || key === `${name}<`)) continue;
+    throw invalid(`${name} is not a number, so compare it with = or !=`);
+  }
+  const args = line.args.map(normalized);
   // The tally stays empty, because counting events would slow the cluster down.
   const tally = new Tally();
   return (world) => {
@@ -79,7 +85,7 @@ function checkForText(condition: string): Check {
         groupId === undefined
           ? factOf(world, tally, [...subject, name].join(" "))
           : groupFact(world, groupId, name);
-      if (fact !== null) return BROKER_SETS.includes(name) ? sorted(fact.split(" ")) : fact;
+      if (fact !== null) return SETS.includes(name) ? sorted(fact.split(" ")) : fact;
       const [, node] = /^n(\d+)$/.exec(subject[0] ?? "") ?? [];
       // The broker may be added later, or its disk may be unreadable for now.
       if (node !== undefined && world.processes[Number(node) - 1]?.broker?.raft == null) {
@@ -97,17 +103,15 @@ function checkForText(condition: string): Check {
   };
 }
 
-/** Lets `leader!=${id}` work with the ids that `leaderOf` returns. */
-function withBrokerNames(argument: Directive["args"][number]): Directive["args"][number] {
+/** Sorts sets, and lets `leader!=${id}` work with the ids that `leaderOf` returns. */
+function normalized(argument: Directive["args"][number]): Directive["args"][number] {
   const name = argument.key.replace(/[!<>]$/, "");
-  if (!BROKER_FACTS.includes(name) || argument.values.length === 0) return argument;
-  const brokers = (argument.values.join(" ").match(/\S+/g) ?? []).map((word) =>
-    /^\d+$/.test(word) ? `n${word}` : word,
+  const hasBrokers = BROKER_FACTS.includes(name);
+  if (argument.values.length === 0 || (!hasBrokers && !SETS.includes(name))) return argument;
+  const words = (argument.values.join(" ").match(/\S+/g) ?? []).map((word) =>
+    hasBrokers && /^\d+$/.test(word) ? `n${word}` : word,
   );
-  return {
-    ...argument,
-    values: [BROKER_SETS.includes(name) ? sorted(brokers) : brokers.join(" ")],
-  };
+  return { ...argument, values: [SETS.includes(name) ? sorted(words) : words.join(" ")] };
 }
 
 function sorted(words: readonly string[]): string {

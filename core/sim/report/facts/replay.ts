@@ -121,9 +121,9 @@ export class Replay {
     const note = (text: string): void => this.#step({ atUs: this.#fromUs, text, fault: null });
     const isolated = new Set(this.world.cuts.flatMap(({ nodes }): readonly number[] => nodes));
     for (const { node, state, isPaused } of this.world.processes) {
-      if (state !== "running") note(`${nodeName(node)} was already down.`);
-      else if (isPaused) note(`${nodeName(node)} was already paused.`);
-      else if (isolated.has(node)) note(`${nodeName(node)} was already isolated.`);
+      if (state !== "running") note(`${nodeName(node)} was still down from earlier.`);
+      else if (isPaused) note(`${nodeName(node)} was still paused from earlier.`);
+      else if (isolated.has(node)) note(`${nodeName(node)} was still isolated from earlier.`);
     }
   }
 
