@@ -189,7 +189,7 @@ async function survive(machine: Machine, crash: () => void): Promise<FileStorage
   }
 }
 
-/** Performs a step as a restarted node would: it relearns its commit index, and keeps committed entries. */
+/** Performs a step as a restarted node would: it relearns its commit index, and keeps the entries that match. */
 async function catchUp(storage: FileStorage, step: Step): Promise<void> {
   const stored = storage.initialState().hardState ?? hardState(0, 0, 0);
   if ("local" in step) {
@@ -201,7 +201,7 @@ async function catchUp(storage: FileStorage, step: Step): Promise<void> {
   await perform(storage, {
     ...step,
     snapshot: isNew ? step.snapshot! : null,
-    entries: step.entries?.filter((entry) => entry.index > stored.commit) ?? [],
+    entries: step.entries?.filter((entry) => storage.term(entry.index) !== entry.term) ?? [],
   });
 }
 
