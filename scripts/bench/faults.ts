@@ -15,7 +15,7 @@ Runs exploreFaults with its default options on services with one planted bug eac
 The exit code is 1 if a corrected version is reported. Services: ${Object.keys(SERVICES).join(", ")}.
 
   --tries N  searches of each corrected version, which take about a minute each (default 3)
-  --jobs N   searches at a time (default 4)
+  --jobs N   searches of corrected versions at a time (default 4)
   --verbose  print the message of every search`;
 
 interface Job {
@@ -45,11 +45,8 @@ export async function measureFaults(args: readonly string[]): Promise<void> {
   process.env["KAFKAJS_LOG_LEVEL"] = "nothing";
 
   const directory = mkdtempSync(join(tmpdir(), "chronik-faults-"));
-  const jobs = Array.from({ length: 1 + tries }, (_, round) =>
-    names.map((name) => ({ name, isCorrected: round > 0 })),
-  ).flat();
   const results: Result[] = [];
-  const work = async (): Promise<void> => {
+  const work = async (jobs: Job[]): Promise<void> => {
     for (let job = jobs.shift(); job !== undefined; job = jobs.shift()) {
       const result = await explore(job, directory);
       results.push(result);
@@ -59,7 +56,12 @@ export async function measureFaults(args: readonly string[]): Promise<void> {
       console.error(`${title}: ${isNotable ? `${message}\n` : message.split("\n")[0]}`);
     }
   };
-  await Promise.all(Array.from({ length: jobCount }, work));
+  // These searches are timed, so they run one at a time.
+  await work(names.map((name) => ({ name, isCorrected: false })));
+  const corrected = Array.from({ length: tries }, () =>
+    names.map((name) => ({ name, isCorrected: true })),
+  ).flat();
+  await Promise.all(Array.from({ length: jobCount }, () => work(corrected)));
 
   printTable(names, results);
   console.log(`\nThe run files are in ${directory}. ${machine()}`);

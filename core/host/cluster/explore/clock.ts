@@ -4,8 +4,8 @@ import timers from "node:timers";
 const { clearTimeout, setImmediate, setTimeout } = timers;
 export const nowMs: () => number = performance.now.bind(performance);
 
-export function nextTurn(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
+export function onNextTurn(callback: () => void): void {
+  setImmediate(callback);
 }
 
 /** Waits for the promise, which must not reject. Resolves to false if it takes longer than `ms`. */

@@ -1,6 +1,6 @@
 /** Recognizes failures that a correct service would also have, so that they are not reported as bugs. */
-import { ErrorCode } from "../../../wire/index.ts";
 import type { FaultOptions } from "../faults/methods.ts";
+import { hitsStartup } from "./schedules.ts";
 import type { TestRun } from "./testRun.ts";
 
 /** A rebalance that takes this long is waiting for a member that is gone. */
@@ -9,23 +9,31 @@ const SLOW_JOIN_MS = 2_000;
 const TOLERATED_MS = 1_000;
 /** Clients double their backoff, and add jitter. */
 const BACKOFF_GROWTH = 2.5;
-/** The properties in which clients store Kafka's error code, and those that lead to other errors. */
-const CODE_PROPERTIES = ["code", "apiCode", "errorCode"];
+/** The properties that lead from an error to the errors behind it. */
 const CAUSE_PROPERTIES = ["cause", "errors", "originalError"];
 
-/** Whether the test failed with the very error that was injected until the client ran out of retries. */
-export function surfacedTheError({ faults, failure }: TestRun): boolean {
-  const error = faults.find(isRepeated)?.error;
-  if (error === undefined || failure?.isThrown !== true) return false;
-  const code = typeof error === "number" ? error : ErrorCode[error];
+/**
+ * Whether the test failed with a Kafka client's own error where giving up is acceptable. A service must
+ * survive one fault in its normal work, but may fail loudly at startup or under several faults.
+ */
+export function gaveUpLoudly({ faults, failure }: TestRun): boolean {
+  const mayGiveUp =
+    faults.length > 1 || faults.some((fault) => isRepeated(fault) || hitsStartup(fault));
+  if (!mayGiveUp || failure?.isThrown !== true) return false;
   const errors = new Set([failure.error]);
-  for (const one of errors) {
-    if (typeof one !== "object" || one === null) continue;
-    const properties = one as Record<string, unknown>;
-    if (CODE_PROPERTIES.some((name) => properties[name] === code)) return true;
+  for (const error of errors) {
+    const properties = Object(error) as Record<string, unknown>;
+    if (isClientError(properties)) return true;
     for (const cause of CAUSE_PROPERTIES.flatMap((name) => properties[name])) errors.add(cause);
   }
   return false;
+}
+
+/** Recognizes the errors of kafkajs, @platformatic/kafka and the clients built on librdkafka. */
+function isClientError({ name, code, origin }: Record<string, unknown>): boolean {
+  if (typeof name === "string" && name.startsWith("KafkaJS")) return true;
+  if (typeof code === "string") return code.startsWith("PLT_KFK_");
+  return typeof code === "number" && (origin === "kafka" || origin === "local");
 }
 
 /** Whether the run ended before a consumer got through a rebalance that waited for a session to expire. */
@@ -56,10 +64,11 @@ export function equalDelay({ faults, requests, sinceFirstHitMs }: TestRun): Faul
       topics.some((topic) => last.topics.includes(topic)),
   );
   const endUs = retry?.atUs ?? last.atUs + BACKOFF_GROWTH * Math.max(...gapsUs);
-  const delayMs = Math.ceil(Math.min((endUs - first.atUs) / 1_000, sinceFirstHitMs));
-  if (delayMs <= TOLERATED_MS) return null;
+  const heldMs = Math.ceil(Math.min((endUs - first.atUs) / 1_000, sinceFirstHitMs));
+  if (heldMs <= TOLERATED_MS) return null;
   const { error: _error, times: _times, durationMs: _durationMs, ...match } = faults[at]!;
-  return { ...match, effect: "delay", delayMs };
+  // Without a margin, a test that only just timed out could pass.
+  return { ...match, effect: "delay", delayMs: heldMs + TOLERATED_MS };
 }
 
 function isRepeated({ times = 1 }: FaultOptions): boolean {

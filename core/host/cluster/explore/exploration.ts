@@ -53,8 +53,8 @@ export interface TriedSchedule {
   /**
    * - "passed": every fault hit a request, and the test passed.
    * - "notReached": the test passed, but did not send the request that a fault was waiting for.
-   * - "gaveUp": the client ran out of retries, and its error reached the test, so nothing failed silently.
-   * - "inconclusive": the test failed, but the failure did not repeat or may be only a timeout.
+   * - "gaveUp": the client gave up at startup or under several faults, and its error reached the test.
+   * - "inconclusive": the test failed, but the failure did not repeat or may not be the service's fault.
    * - "failed": the test failed, and failed again in a rerun.
    */
   readonly outcome: "passed" | "notReached" | "gaveUp" | "inconclusive" | "failed";

@@ -22,7 +22,9 @@ interface Target {
   readonly isPolled?: boolean;
 }
 
-const TARGETS: Partial<Record<string, Target>> = {
+type Targets = Partial<Record<string, Target>>;
+
+const WORK_TARGETS: Targets = {
   Produce: {
     error: "NOT_LEADER_OR_FOLLOWER",
     costs: {
@@ -49,6 +51,10 @@ const TARGETS: Partial<Record<string, Target>> = {
     costs: { rebalance: 2, error: 7, lostResponse: 9, kill: 10, isolate: 12 },
     isPolled: true,
   },
+};
+
+/** The requests with which a client starts, or rejoins its group. */
+const STARTUP_TARGETS: Targets = {
   OffsetFetch: { error: "COORDINATOR_LOAD_IN_PROGRESS", costs: { error: 8, lostResponse: 12 } },
   ListOffsets: { error: "NOT_LEADER_OR_FOLLOWER", costs: { error: 8, lostResponse: 12 } },
   JoinGroup: { error: "COORDINATOR_LOAD_IN_PROGRESS", costs: { error: 10 } },
@@ -101,7 +107,7 @@ function streamsOf({ runs }: Baseline): Stream[] {
     ({ api, recordBytes }) => api === "Fetch" && recordBytes > 0,
   );
   for (const [at, { api, clientId, topics, groups, acks }] of runs[0].entries()) {
-    const target = TARGETS[api];
+    const target = WORK_TARGETS[api] ?? STARTUP_TARGETS[api];
     if (target === undefined || (api === "Fetch" && at > lastFetch)) continue;
     for (const topic of groups.length > 0 || topics.length === 0 ? [undefined] : topics) {
       const match = {
@@ -196,6 +202,10 @@ function pairsOf(singles: readonly Candidate[]): Candidate[] {
 function pointOf({ faults }: Candidate): string {
   const { api, clientId, topic, onCall } = faults[0]!;
   return JSON.stringify([api, clientId, topic, onCall]);
+}
+
+export function hitsStartup({ api }: FaultOptions): boolean {
+  return api !== undefined && api in STARTUP_TARGETS;
 }
 
 /** Whether two faults differ only in which request of a stream they hit. */

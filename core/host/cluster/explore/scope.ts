@@ -7,6 +7,8 @@ import { subscribe } from "node:diagnostics_channel";
 import type { Socket } from "node:net";
 import { format } from "node:util";
 import { runInThisContext } from "node:vm";
+import { errorText } from "./messages.ts";
+import { spinDetector } from "./spinDetector.ts";
 
 const OUTPUT_KEPT = 100;
 const CONSOLE_METHODS = ["debug", "error", "info", "log", "trace", "warn"] as const;
@@ -26,14 +28,14 @@ export class Scope {
   /** The most recent console messages, if they are captured. */
   readonly output: string[] = [];
   readonly #isQuiet: boolean;
-  readonly #onUncaught: (error: unknown) => void;
+  readonly #onCrash: (error: Error) => void;
   #resources: Resource[] = [];
   /** The ports of the run's cluster, once the run is over. */
   #closedPorts: readonly number[] | null = null;
 
-  constructor(isQuiet: boolean, onUncaught: (error: unknown) => void) {
+  constructor(isQuiet: boolean, onCrash: (error: Error) => void) {
     this.#isQuiet = isQuiet;
-    this.#onUncaught = onUncaught;
+    this.#onCrash = onCrash;
   }
 
   run<T>(action: () => T): T {
@@ -55,8 +57,13 @@ export class Scope {
 
   static #installHooks(): void {
     areHooksInstalled = true;
+    const watchPromise = spinDetector(
+      () => scopes.getStore(),
+      (scope, error) => scope.#onCrash(error),
+    );
     createHook({
       init(_id, type, _trigger, resource) {
+        if (type === "PROMISE") return watchPromise(resource);
         const scope = LINGERING.has(type) ? scopes.getStore() : undefined;
         if (scope === undefined) return;
         if (scope.#closedPorts === null) scope.#resources.push(resource as Resource);
@@ -84,7 +91,9 @@ export class Scope {
       const isUncaught = event === "uncaughtException" || event === "unhandledRejection";
       const scope = isUncaught ? scopes.getStore() : undefined;
       if (scope === undefined) return emit.apply(this, args);
-      scope.#onUncaught(error);
+      scope.#onCrash(
+        new Error(`Uncaught error or rejection: ${errorText(error)}`, { cause: error }),
+      );
       return true;
     };
   }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { runOptionsOf } from "../clusterOptions.ts";
 import { summarizeRun } from "../runSummary.ts";
 import { areTimersFrozen, nowMs } from "./clock.ts";
-import { endedInRebalance, equalDelay, surfacedTheError } from "./excuses.ts";
+import { endedInRebalance, equalDelay, gaveUpLoudly } from "./excuses.ts";
 import type { Exploration, ExploreOptions, Finding, TriedSchedule } from "./exploration.ts";
 import {
   codeFor,
@@ -17,6 +17,7 @@ import {
 import { ProgressPrinter } from "./progressPrinter.ts";
 import { areAlike, planSchedules } from "./schedules.ts";
 import type { Schedule } from "./schedules.ts";
+import { SpinError } from "./spinDetector.ts";
 import { runTest } from "./testRun.ts";
 import type { TestRun } from "./testRun.ts";
 
@@ -129,7 +130,7 @@ class Search {
         this.#runningCount++;
         const run = await this.#run(this.#queue.shift()!);
         if (run.failure === null) this.#record(run, isReached(run) ? "passed" : "notReached");
-        else if (!surfacedTheError(run)) failed.push(run);
+        else if (!gaveUpLoudly(run)) failed.push(run);
         else {
           this.#postponeSimilar(run);
           this.#record(run, "gaveUp");
@@ -154,28 +155,31 @@ class Search {
     this.#printer?.print(`exploreFaults: checking a failure (${describeSchedule(failed.faults)}).`);
     const clean = await this.#run([]);
     if (clean.failure !== null) throw notRepeatable(clean, failed);
-    const timeout = await this.#timeoutBehind(failed);
-    const repeated = timeout === null ? await this.#repeat(failed) : null;
+    const excuse = await this.#excuseFor(failed);
+    const repeated = excuse === null ? await this.#repeat(failed) : null;
     if (repeated !== null) {
       this.#record(failed, "failed");
       return this.#findingOf(repeated);
     }
-    if (timeout !== null) this.#postponeSimilar(failed);
+    if (excuse !== null) this.#postponeSimilar(failed);
     const flaky = failed.hits.some((count) => count > 0)
       ? `The failure did not repeat in ${RERUNS_MAX} reruns.`
       : "The test failed before any fault hit, so it may be flaky.";
-    this.#record(failed, "inconclusive", timeout ?? flaky);
+    this.#record(failed, "inconclusive", excuse ?? flaky);
     return null;
   }
 
-  /** Explains why the failure may be only the test's own timeout; null if it is not. */
-  async #timeoutBehind(failed: TestRun): Promise<string | null> {
+  /** Explains why a correct service could fail in the same way; null if it could not. */
+  async #excuseFor(failed: TestRun): Promise<string | null> {
+    if (failed.failure?.error instanceof SpinError) {
+      return `${failed.failure.error.message} A kafkajs consumer does this if it is stopped just after losing a connection.`;
+    }
     if (endedInRebalance(failed)) {
       return "The test ended while the group was waiting for a lost member. Lower the consumer's session timeout, or let the test wait longer.";
     }
     const delay = equalDelay(failed);
     if (delay === null || (await this.#run([delay])).failure === null) return null;
-    return `The test also fails if the response is only ${seconds(delay.delayMs!)} late, which is how long the errors held up the client. Let the test wait longer.`;
+    return `The test also fails if the response is only ${seconds(delay.delayMs!)} late, about as long as the errors held up the client. Let the test wait longer.`;
   }
 
   /** Returns a second failed run of the faults that hit a request; null if the failure does not repeat. */
@@ -184,7 +188,7 @@ class Search {
     if (faults.length === 0) return null;
     for (let rerun = 0; rerun < RERUNS_MAX; rerun++) {
       const again = await this.#run(faults);
-      const isExcused = surfacedTheError(again) || endedInRebalance(again);
+      const isExcused = gaveUpLoudly(again) || endedInRebalance(again);
       if (again.failure !== null && isReached(again) && !isExcused) return again;
     }
     return null;

@@ -2,10 +2,9 @@ import type { ClusterOptions } from "../clusterOptions.ts";
 import { OWN_CLIENT_ID } from "../context.ts";
 import type { ClusterRequest, Fault, FaultOptions } from "../faults/methods.ts";
 import type { Cluster } from "../testCluster.ts";
-import { nextTurn, nowMs, settlesWithin } from "./clock.ts";
+import { nowMs, onNextTurn, settlesWithin } from "./clock.ts";
 import { intercepting } from "./interception.ts";
 import type { Interceptor } from "./interception.ts";
-import { errorText } from "./messages.ts";
 import { Scope } from "./scope.ts";
 
 const POLL_MS = 250;
@@ -72,10 +71,7 @@ class RunningTest {
 
   constructor(settings: RunSettings) {
     this.#settings = settings;
-    this.#scope = new Scope(settings.isQuiet, (cause) => {
-      const error = new Error(`Uncaught error or rejection: ${errorText(cause)}`, { cause });
-      this.#end({ error, isThrown: false });
-    });
+    this.#scope = new Scope(settings.isQuiet, (error) => this.#end({ error, isThrown: false }));
     this.#ended = new Promise((resolve) => (this.#resolveEnded = resolve));
   }
 
@@ -87,7 +83,7 @@ class RunningTest {
         try {
           await test();
           // Node.js reports unhandled rejections at the end of a turn.
-          await nextTurn();
+          await new Promise<void>(onNextTurn);
           this.#end(null);
         } catch (error) {
           this.#end({ error, isThrown: true });
