@@ -171,4 +171,6 @@ test.runIf(released.length > 0)(
       ]);
     }
   },
+  // A baseline may pack the project.
+  2 * PACK_TIMEOUT_MS,
 );

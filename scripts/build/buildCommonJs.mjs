@@ -30,7 +30,8 @@ export async function buildCommonJs({ source, built }) {
       minify: false,
       emptyOutDir: false,
       outDir: dirname(built),
-      rolldownOptions: { output },
+      // Otherwise the entry point would also export what it shares with its chunks.
+      rolldownOptions: { preserveEntrySignatures: "strict", output },
     },
     ssr: { noExternal: true },
   });

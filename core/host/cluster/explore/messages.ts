@@ -15,7 +15,7 @@ export function findingText(finding: Finding, { tried, elapsedMs }: Totals): str
     indented(errorText(error)),
     "The cluster's report:",
     indented(report),
-    "To reproduce the failure, add this after startCluster():",
+    "To reproduce the failure, add this to the test, right after its cluster has started:",
     indented(code),
     "To open the failed run:",
     indented(`npx --no-install chronik --open "${file}"`),
