@@ -38,7 +38,7 @@ test("npm test installs its tools and runs tests", () => {
 });
 
 test("npm pack writes a package that runs the README's example", () => {
-  expect(README).toContain("`npm pack -w core`");
+  expect(README).toMatch(/^npm pack -w core /m);
   clone.run("npm", ["pack", "-w", "core"]);
   const tarball = readdirSync(clone.path).find((name) => name.endsWith(".tgz"))!;
   const user = new UserFolder();

@@ -13,7 +13,9 @@ test("reset restores the initial topics, and removes other topics and groups", a
     deleted: {},
     altered: { configs: { "retention.ms": 9_000 } },
   };
-  const cluster = await clusterForTest({ brokers: 1, topics });
+  // The group is still in its first rebalance at the time of the reset.
+  const groups = { initialRebalanceDelayMs: 300 };
+  const cluster = await clusterForTest({ brokers: 1, topics, groups });
   const admin = kafkaOf(cluster).admin();
   await admin.connect();
   onTestFinished(() => admin.disconnect());

@@ -126,6 +126,7 @@ export class Reset {
   }
 
   async #deleteGroup(call: Call, groupId: string): Promise<void> {
+    await call.until((world) => checkInitialDelayOver(world, groupId));
     await this.#client.request(call, {
       route: toCoordinator(groupId),
       request: { api: "deleteGroups", groups: [groupId] },
@@ -215,6 +216,14 @@ export class Reset {
       }
     });
   }
+}
+
+/** A group that loses its members during its first rebalance becomes empty only after the initial delay. */
+function checkInitialDelayOver(world: World, groupId: string): void {
+  const group = toCoordinator(groupId)(world).groups.find((one) => one.groupId === groupId);
+  if (group?.state !== "preparingRebalance" || group.members.size > 0) return;
+  const latestUs = world.nowUs + world.options.groupInitialRebalanceDelayMs * 1_000;
+  if (group.phaseDeadlineUs <= latestUs) throw new NotYet(`Group "${groupId}" is not empty yet.`);
 }
 
 function startCountOf({ processes }: World): number {
