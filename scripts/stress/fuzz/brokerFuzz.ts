@@ -32,7 +32,8 @@ export interface FuzzRange {
 
 /** Each round starts fresh brokers and is independent of other rounds. */
 export const FRAMES_PER_ROUND = 2_000;
-const HEAP_BYTES_MAX = 1_000_000_000;
+/** Growth is measured, because a test process also holds the data of earlier test files. */
+const HEAP_GROWTH_BYTES_MAX = 900_000_000;
 const SAMPLES = encodeSamples()
   .filter(({ direction }) => direction === "request")
   .map(({ frame }) => frame);
@@ -46,6 +47,7 @@ const SAMPLES = encodeSamples()
 export function fuzzBrokers({ seed, from, to }: FuzzRange): BrokerFuzzReport {
   const counts = { frames: 0, responses: 0, "connections closed": 0, rounds: 0 };
   let slowestMs = 0;
+  const heapAtStart = process.memoryUsage().heapUsed;
   for (let start = from; start < to; start += FRAMES_PER_ROUND) {
     const round = new Round(seed, start / FRAMES_PER_ROUND);
     round.run(Math.min(FRAMES_PER_ROUND, to - start));
@@ -55,9 +57,9 @@ export function fuzzBrokers({ seed, from, to }: FuzzRange): BrokerFuzzReport {
     counts["connections closed"] += clients.closedCount;
     counts.rounds++;
     slowestMs = Math.max(slowestMs, round.brokers.slowestMs);
-    const { heapUsed } = process.memoryUsage();
-    if (heapUsed > HEAP_BYTES_MAX)
-      throw new Error(`heap usage of ${heapUsed} bytes exceeds the limit`);
+    const growth = process.memoryUsage().heapUsed - heapAtStart;
+    if (growth > HEAP_GROWTH_BYTES_MAX)
+      throw new Error(`the heap grew by ${growth} bytes, which exceeds the limit`);
   }
   return { counts, slowestMs };
 }
