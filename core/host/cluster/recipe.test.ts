@@ -14,7 +14,7 @@ const examples = [...`${guide}${reference}`.matchAll(/^```ts\n([^]*?)^```/gm)]
   .map(([, source = ""]) => source)
   .filter((source) => source.includes('from "node:test"'));
 
-/** Runs the programs as tests in one process, which must exit by itself. */
+/** Runs the programs as tests in one process, which must exit without being killed. */
 function runAll(programs: readonly string[]) {
   const folder = mkdtempSync(join(tmpdir(), "chronik-recipe-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));

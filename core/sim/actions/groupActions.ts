@@ -15,7 +15,7 @@ export const memberField = text(isName, "a member id or client id");
 export interface ExpireMemberAction {
   readonly kind: "expireMember";
   readonly group: string;
-  /** A member id, client id or instance id. Null stands for all members. */
+  /** A member id, client id or instance id. Null means all members. */
   readonly member: string | null;
 }
 

@@ -106,7 +106,7 @@ export function itemsOf(message: object, list: string | undefined): readonly Ite
 /** FindCoordinator's `keyType` for a consumer group. Its other keys are transactional ids. */
 const GROUP_KEY = 0;
 
-/** `topics` resolves topic ids. An unknown id stands in for the name. */
+/** `topics` resolves topic ids. An unknown id is used as the name. */
 export function targetOf(item: Item, request: ClientRequest, topics: Topics): Target {
   if (request.api === "findCoordinator" && request.keyType !== GROUP_KEY) return {};
   if (typeof item === "string") return { group: item };

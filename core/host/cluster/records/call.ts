@@ -7,7 +7,7 @@ export class Failure extends Error {}
 /** Work that cannot be done until a broker is restarted. */
 export class Outage extends Failure {}
 
-/** A state that the cluster may leave by itself, such as a partition without a leader. */
+/** A transient state, such as a partition without a leader. */
 export class NotYet extends Error {}
 
 /** Longer than any election. */

@@ -83,7 +83,7 @@ export function readRecord(
   };
 }
 
-/** Reads the argument of `seed`, in which a bare value stands for a record without a key. */
+/** Reads the argument of `seed`, in which a bare value is a record without a key. */
 export function readRecords(
   where: string,
   records: readonly (NewRecord | RecordData)[],

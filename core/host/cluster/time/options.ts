@@ -37,7 +37,7 @@ const WHERE = "startCluster() option groups";
 /** The longest timeout in the Kafka protocol. */
 const TIMEOUT_MAX_MS = 2 ** 31 - 1;
 
-/** The run options that the `groups` option stands for. @throws TypeError, RangeError */
+/** Converts the `groups` option to run options. @throws TypeError, RangeError */
 export function groupRunOptions(
   groups: GroupOptions = {},
   likeProduction = false,

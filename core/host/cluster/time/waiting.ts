@@ -2,7 +2,7 @@ import type { World } from "../../../sim/index.ts";
 import { mostUpToDateBroker } from "../../../sim/mostUpToDateBroker.ts";
 import type { ClusterContext } from "../context.ts";
 
-/** Allows for a busy event loop, during which simulated time stands still. */
+/** Allows for a busy event loop, during which simulated time does not advance. */
 const TIMEOUT_MARGIN_MS = 10_000;
 
 /** Waits until `isDone` returns true, but for at most `limitUs` of simulated time. */

@@ -23,7 +23,7 @@ interface Caller {
   readonly reject: (error: unknown) => void;
 }
 
-/** The only key of an object that stands for a function of the other thread. */
+/** The only key of a placeholder for a function in the other thread. */
 const FUNCTION_KEY = "@chronik/function";
 
 /**

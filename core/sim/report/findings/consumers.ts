@@ -208,7 +208,7 @@ export function unconfirmedCommit(run: RecordedRun): Finding | null {
       if (!isStored || errorCode !== null || request.sentAtUs < run.startUs) continue;
       const change = changeIn(name, request.sentAtUs, run.endUs, run);
       const next = commits[at + 1];
-      // A consumer that retried the commit went on normally.
+      // A consumer that retried the commit continued normally.
       if (change === undefined || (next && next.request.sentAtUs < change.atUs)) continue;
       const reader = readerName(progress);
       const text = {
