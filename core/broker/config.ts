@@ -236,8 +236,8 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
    */
   readonly shareBatch?: (bytes: Uint8Array) => Uint8Array;
   /**
-   * Merges the index entries of batches that are no longer in memory, using `ReplicaLog.replace`. Default:
-   * one entry per batch.
+   * Merges the index entries of batches that are no longer in memory, and advances the log's
+   * `producerCheckpoint`. Default: one entry per batch.
    */
   readonly joinBatches?: (log: ReplicaLog, before?: Offset) => void;
   /**

@@ -3,6 +3,7 @@ import { ErrorCode } from "../../wire/index.ts";
 import type { MarkerInput } from "../../wire/recordBatch.ts";
 import type { SequencedBatch } from "./sequencedBatch.ts";
 import { TransactionIndex } from "./transactionIndex.ts";
+import type { OpenTransaction } from "./transactionIndex.ts";
 
 /**
  * Keeps a batch from being appended after its transaction has ended, where no marker would follow it (KIP-890).
@@ -26,6 +27,14 @@ export interface ProducerState {
   readonly marker: SequencedBatch | undefined;
 }
 
+/** The state of all producers before an offset. */
+export interface ProducerSnapshot {
+  readonly offset: Offset;
+  /** Each producer's last batches and last marker, in offset order. */
+  readonly batches: readonly SequencedBatch[];
+  readonly open: readonly OpenTransaction[];
+}
+
 export type SequenceCheck =
   | { readonly kind: "next" }
   /** The log already contains this batch, at these offsets. */
@@ -45,6 +54,7 @@ const SEQUENCE_END = 2 ** 31;
 const EPOCH_MAX = 0x7fff;
 
 const NO_BATCHES: readonly SequencedBatch[] = [];
+const NO_PRODUCERS: ProducerSnapshot = { offset: 0 as Offset, batches: NO_BATCHES, open: [] };
 
 const NEXT: SequenceCheck = { kind: "next" };
 const OUT_OF_ORDER = refused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
@@ -192,10 +202,11 @@ export class ProducerStates {
     );
   }
 
-  /** Rebuilds the state from the batches left after a truncation. */
-  rebuild(batches: Iterable<SequencedBatch>): void {
+  /** Rebuilds the state after a truncation, from a snapshot and the batches that are left after it. */
+  rebuild(batches: Iterable<SequencedBatch>, start: ProducerSnapshot = NO_PRODUCERS): void {
     this.#states.clear();
-    this.transactions.clear();
+    for (const batch of start.batches) this.#remember(batch);
+    this.transactions.rewind(start.offset, start.open);
     for (const batch of batches) this.appended(batch);
   }
 

@@ -10,6 +10,7 @@ import { isControl, isTransactional, readMarker } from "../../wire/recordBatch.t
 import type { Marker } from "../../wire/recordBatch.ts";
 import { FlushedPart } from "./flushedPart.ts";
 import { staysInMemory } from "./internalTopic.ts";
+import type { ProducerCheckpoint } from "./producerCheckpoint.ts";
 import { ProducerStates } from "./producerStates.ts";
 import type { SequencedBatch } from "./sequencedBatch.ts";
 import type { AbortedTransaction } from "./transactionIndex.ts";
@@ -36,7 +37,10 @@ export interface StoredBatch {
   readonly sequence: number;
   /** Absent if the batch is not part of a transaction, or if compaction has emptied it. */
   readonly transaction?: "data" | Marker;
-  /** For an entry that covers several flushed batches of one epoch: those that determine the producers' state. */
+  /**
+   * For an entry that covers several flushed batches of one epoch: those that determine the producers' state.
+   * Empty once the log's `producerCheckpoint` has passed the entry.
+   */
   readonly producerBatches?: readonly SequencedBatch[];
   /**
    * For an entry that covers several batches: the `maxTimestampMs` of the first one, which determines a
@@ -176,6 +180,8 @@ export class ReplicaLog {
     () => this.#logEndOffset === 0,
     () => this.firstOffset > 0,
   );
+  /** Null until the log is large enough to need one (`BrokerConfig.joinBatches`). */
+  producerCheckpoint: ProducerCheckpoint | null = null;
   /** The prefix that is also in segment files. */
   readonly flushed: FlushedPart;
   /** True if the current WAL segment records this log's topic ID. */
@@ -360,7 +366,9 @@ export class ReplicaLog {
     if (this.#highWatermark > end) this.#highWatermark = end;
     if (this.#expiredTo > end) this.#expiredTo = end;
     if (this.tombstoneRemoval.endOffset > end) this.tombstoneRemoval = { endOffset: end };
-    this.producers.rebuild(batches);
+    if (batches.length === 0) this.producerCheckpoint = null;
+    const start = this.producerCheckpoint?.truncate(end);
+    this.producers.rebuild(batches.slice(this.#batchAt(start?.offset ?? 0)), start);
     this.producers.transactions.replicatedTo(this.#highWatermark);
     // After an unclean election, new records may take offsets that this replica had deleted.
     this.#updateLogStart();
@@ -372,7 +380,8 @@ export class ReplicaLog {
    * earlier records in favor of those, the whole log must be replicated again.
    */
   truncationOffset(to: Offset): Offset {
-    return to < this.flushedEndOffset && this.#batches.some(isCompacted) ? FIRST_OFFSET : to;
+    if (to < this.flushedEndOffset && this.#batches.some(isCompacted)) return FIRST_OFFSET;
+    return this.producerCheckpoint?.truncationOffset(to) ?? to;
   }
 
   /**
@@ -380,6 +389,15 @@ export class ReplicaLog {
    * offsets, or with nothing when segments at the start of the log are deleted.
    */
   replace(from: Offset, end: Offset, by: readonly StoredBatch[]): void {
+    // These batches may include the marker of a transaction that is open at the checkpoint.
+    this.checkpointProducers(end);
+    this.merge(from, end, by);
+  }
+
+  /** Replaces the flushed batches between two offsets with entries that cover the same batches. */
+  merge(from: Offset, end: Offset, by: readonly StoredBatch[]): void {
+    if (from < (this.producerCheckpoint?.offset ?? 0)) this.checkpointProducers(end);
+    this.producerCheckpoint?.forgetBetween(from, end, this.firstOffset);
     const batches = this.#batches;
     const heldFrom = batches[this.#droppedCount]?.baseOffset ?? this.logEndOffset;
     const at = this.#batchAt(from);
@@ -399,6 +417,21 @@ export class ReplicaLog {
     this.#droppedCount = this.#batchAt(heldFrom);
     // Compaction may have merged the last evicted batch with later ones.
     if ((batches[this.#droppedCount]?.baseOffset ?? heldFrom) < heldFrom) this.#droppedCount++;
+  }
+
+  /** Advances `producerCheckpoint`, if there is one, and drops the `producerBatches` that it has passed. */
+  checkpointProducers(end: Offset): void {
+    const checkpoint = this.producerCheckpoint;
+    if (checkpoint === null || checkpoint.offset >= end) return;
+    const first = this.#batchAt(checkpoint.offset);
+    const entries = this.#batches.slice(first, this.#batchAt(end));
+    if (entries.length === 0) return;
+    this.producers.transactions.keepOnly(checkpoint.offset, end, entries);
+    checkpoint.advance(entries);
+    for (const [at, entry] of entries.entries()) {
+      if ("producerBatches" in entry)
+        this.#batches[first + at] = { ...entry, producerBatches: NONE };
+    }
   }
 
   /**
@@ -582,6 +615,7 @@ export class ReplicaLog {
   }
 }
 
+const NONE: readonly SequencedBatch[] = [];
 const NOTHING: LogRead = { kind: "bytes", bytes: NO_BYTES };
 
 /** Whether the entry has a whole batch between two offsets. */

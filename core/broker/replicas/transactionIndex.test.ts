@@ -43,15 +43,17 @@ test("a search finds a long transaction that ends after shorter ones", () => {
   expect(abortedOf(log, 6)).toEqual([[6, 7]]);
 });
 
-test("joining batches shrinks the index to the transactions at the ends of an entry", () => {
+test("joining batches shrinks the index to the transactions that span entries", () => {
   const epochs = Array.from({ length: 300 }, (_, epoch) => epoch);
   const log = logOf(epochs.flatMap((epoch) => [data(1, epoch), abort(1, epoch + 1)]));
   const entries = [log.batches.slice(0, 301), log.batches.slice(301)].map((run) => entryOf(run));
   log.replace(FIRST_OFFSET, log.logEndOffset, entries);
-  expect(abortedOf(log).flat()).toEqual([0, 1, 298, 299, 300, 301, 598, 599]);
+  expect(abortedOf(log).flat()).toEqual([300, 301]);
   expect(entries.flatMap(({ producerBatches }) => producerBatches)).toHaveLength(8);
   log.replace(FIRST_OFFSET, offset(301), []);
-  expect(abortedOf(log).flat()).toEqual([300, 301, 598, 599]);
+  expect(abortedOf(log).flat()).toEqual([300, 301]);
+  log.replace(offset(301), log.logEndOffset, []);
+  expect(abortedOf(log)).toEqual([]);
 });
 
 test("a log keeps an entry packed, and the entry lists the same batches", () => {

@@ -23,8 +23,8 @@ interface IndexedAbort extends AbortedTransaction {
 }
 
 /**
- * The transactions in one log, derived from its batches. An aborted transaction is indexed only as long as the
- * log has an entry for its marker, which bounds the index by the number of entries (see `keepOnly`).
+ * The transactions in one log, derived from its batches. An aborted transaction is indexed only as long as it
+ * spans several of the log's entries, because a read finds the others in the entry that it scans anyway.
  */
 export class TransactionIndex {
   /** Ordered by first offset. */
@@ -34,7 +34,7 @@ export class TransactionIndex {
   /** Transactions whose marker is not below the high watermark yet, by its offset. */
   readonly #unreplicated = new Map<Offset, OpenTransaction>();
   /** Ordered by last offset. */
-  #aborted: IndexedAbort[] = [];
+  readonly #aborted: IndexedAbort[] = [];
 
   /** By producer id. */
   get open(): ReadonlyMap<number, Readonly<OpenTransaction>> {
@@ -98,16 +98,21 @@ export class TransactionIndex {
 
   /**
    * Called when the log's entries between two offsets are replaced. If a marker is no longer listed, its
-   * transaction was deleted or compacted, or lies within one entry, where a read finds it (`SegmentReader`).
+   * transaction was deleted or compacted, or lies within one entry.
    */
   keepOnly(from: Offset, end: Offset, entries: readonly SequencedBatch[]): void {
     const aborted = this.#aborted;
     const [first, past] = [this.#abortedAt(from), this.#abortedAt(end)];
     if (first === past) return;
-    const batches = entries.flatMap((entry) => entry.producerBatches ?? [entry]);
-    const listed = new Set(batches.flatMap((one) => (one.transaction ? one.lastOffset : [])));
+    const entryStarts = new Map<Offset, Offset>();
+    for (const entry of entries) {
+      for (const { transaction, lastOffset } of entry.producerBatches ?? [entry]) {
+        if (transaction !== undefined) entryStarts.set(lastOffset, entry.baseOffset);
+      }
+    }
     for (const one of aborted.splice(first)) {
-      if (one.lastOffset >= end || listed.has(one.lastOffset)) aborted.push(one);
+      const spansEntries = one.firstOffset < (entryStarts.get(one.lastOffset) ?? -1);
+      if (spansEntries || one.lastOffset >= end) aborted.push(one);
     }
   }
 
@@ -123,14 +128,24 @@ export class TransactionIndex {
 
   /** Replaces the open transactions with those that these batches leave open. All markers are replicated. */
   restoreOpen(batches: readonly SequencedBatch[]): void {
-    this.#open = indexOf(batches.toSorted((a, b) => a.baseOffset - b.baseOffset)).#open;
-    this.#unstable = new Set(this.#open.values());
-    this.#unreplicated.clear();
+    this.#reopen(indexOf(batches.toSorted((a, b) => a.baseOffset - b.baseOffset)).#open.values());
   }
 
-  clear(): void {
-    this.restoreOpen([]);
-    this.#aborted = [];
+  /** The open transactions, for `rewind`. */
+  copyOpen(): readonly OpenTransaction[] {
+    return Array.from(this.#open.values(), (one) => ({ ...one }));
+  }
+
+  /** Returns to an offset at which these transactions were open. All earlier markers are replicated. */
+  rewind(to: Offset, open: readonly OpenTransaction[]): void {
+    this.#reopen(open);
+    this.#aborted.length = this.#abortedAt(to);
+  }
+
+  #reopen(open: Iterable<OpenTransaction>): void {
+    this.#open = new Map(Array.from(open, (one) => [one.firstBatch.producerId, { ...one }]));
+    this.#unstable = new Set(this.#open.values());
+    this.#unreplicated.clear();
   }
 
   /** The array index of the first aborted transaction that ends at or after this offset. */

@@ -2,6 +2,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { scaled } from "../../base/testScale.contract.ts";
 import { ErrorCode } from "../../wire/index.ts";
+import { advanceCheckpoint, joinFlushed } from "../segments/joinedBatches.ts";
 import { responseTo } from "../testing/clusterRequests.ts";
 import { testProducer, TransactionalTopic } from "../testing/transactionalTopic.ts";
 import type { TestProducer } from "../testing/transactionalTopic.ts";
@@ -129,7 +130,8 @@ test.each(["isr", "raft"])(
       steps,
       fc.boolean(),
       fc.constantFrom(300, 1_000, 100_000),
-      (all, isCompacted, segmentBytes) => {
+      fc.constantFrom(1, 300, Number.POSITIVE_INFINITY),
+      (all, isCompacted, segmentBytes, checkpointStepBytes) => {
         const cluster = new TransactionalTopic(
           {
             "replication.mode": mode,
@@ -143,6 +145,10 @@ test.each(["isr", "raft"])(
             partitionFlushBytes: 200,
             snapshotEntries: 4,
             snapshotTrailingEntries: 0,
+            joinBatches: (log, before) => {
+              joinFlushed(log, before);
+              advanceCheckpoint(log, checkpointStepBytes);
+            },
           },
         );
         const model = new Model(cluster, isCompacted);

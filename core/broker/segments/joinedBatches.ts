@@ -1,5 +1,6 @@
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
+import { ProducerCheckpoint } from "../replicas/producerCheckpoint.ts";
 import { BATCHES_KEPT, isMarker, sequencedPart } from "../replicas/producerStates.ts";
 import type { SequencedBatch } from "../replicas/sequencedBatch.ts";
 import type { ReplicaLog, StoredBatch } from "../replicas/replicaLog.ts";
@@ -10,6 +11,8 @@ import { packed } from "./producerBatches.ts";
  * offset.
  */
 const JOINED_BYTES_MAX = 65_536;
+/** The producer checkpoint advances in steps of this size, and stays at least one step behind. */
+const CHECKPOINT_STEP_BYTES = 1_048_576;
 
 /** Splits consecutive batches into runs that can each be covered by one entry. */
 export function runsOf<Batch extends StoredBatch>(batches: readonly Batch[]): readonly Batch[][] {
@@ -96,20 +99,26 @@ function summaryOfProducer(batches: readonly SequencedBatch[]): readonly Sequenc
   return [...kept];
 }
 
-/**
- * Implements `BrokerConfig.joinBatches` by merging the most recently evicted batches before an offset.
- * Batches in different files are never merged, because a batch's file position is computed from the sizes
- * before it.
- */
+/** Implements `BrokerConfig.joinBatches`. */
 export function joinFlushed(log: ReplicaLog, before: Offset = log.logEndOffset): void {
+  mergeEvicted(log, before);
+  advanceCheckpoint(log, CHECKPOINT_STEP_BYTES);
+}
+
+/**
+ * Merges the most recently evicted batches before an offset. Batches in different files are never merged,
+ * because a batch's file position is computed from the sizes before it.
+ */
+function mergeEvicted(log: ReplicaLog, before: Offset): void {
   const { batches, flushed } = log;
   let past = log.droppedCount;
   while (past > 0 && batches[past - 1]!.baseOffset >= before) past--;
   let first = past;
   while (first > 0 && !("producerBatches" in batches[first - 1]!)) first--;
   if (first === past) return;
-  // The preceding entry may have room for more.
-  const dropped = batches.slice(Math.max(0, first - 1), past);
+  // The preceding entry may have room for more, unless it no longer lists its producers.
+  if (first > 0 && batches[first - 1]!.baseOffset >= (log.producerCheckpoint?.offset ?? 0)) first--;
+  const dropped = batches.slice(first, past);
   const from = dropped[0]!.baseOffset;
   const end = offset(dropped.at(-1)!.lastOffset + 1);
   const files = flushed.files.filter((file) => file.endOffset > from && file.baseOffset < end);
@@ -120,5 +129,18 @@ export function joinFlushed(log: ReplicaLog, before: Offset = log.logEndOffset):
       packed(Object.assign(entryOf(run), { begunAtMs: log.timeAt(run[0]!.baseOffset) })),
     ),
   );
-  log.replace(from, end, joined);
+  log.merge(from, end, joined);
+}
+
+/** Takes at most one step, so that catching up after a restart cannot stall the broker. */
+export function advanceCheckpoint(log: ReplicaLog, stepBytes: number): void {
+  const from = log.producerCheckpoint?.offset ?? log.firstOffset;
+  const evictedEnd = log.batches[log.droppedCount]?.baseOffset ?? log.logEndOffset;
+  if (log.bytesBetween(from, evictedEnd) < 2 * stepBytes) return;
+  const step = log.read(from, evictedEnd, stepBytes);
+  if (step.kind !== "onDisk") return;
+  const end = offset(step.batches.at(-1)!.lastOffset + 1);
+  if (log.bytesBetween(end, evictedEnd) < stepBytes) return;
+  log.producerCheckpoint ??= new ProducerCheckpoint();
+  log.checkpointProducers(end);
 }
