@@ -1,7 +1,6 @@
-import { setFlagsFromString } from "node:v8";
 import { CommandError } from "../../terminal/commandError.ts";
 import type { Command } from "../command.ts";
-import { isNewNode } from "../isNewNode.ts";
+import { tuneHeapGrowth } from "../heapGrowth.ts";
 import { CONNECTION_LIMITS } from "../../broker/net/connectionLimits.ts";
 import { EventLog } from "../../broker/log/eventLog.ts";
 import { serveMetrics } from "../../broker/metrics/metricsServer.ts";
@@ -13,15 +12,6 @@ import { networkOf } from "../../broker/settings/network.ts";
 import { readSettings, SETTING_OPTIONS } from "../../broker/settings/settings.ts";
 
 const REPLICAS_DEFAULT = 3;
-
-/**
- * Record buffers live outside the V8 heap, yet every few MB of them would trigger a garbage collection. These
- * flags let the heap grow to a multiple of its live size, and make Node.js 24 count the buffers toward that
- * limit.
- */
-const HEAP_GROWTH = isNewNode
-  ? ["--external-memory-accounted-in-global-limit", "--heap-growing-percent=200"]
-  : ["--heap-growing-percent=400"];
 
 export const broker: Command = {
   summary: "Run a Kafka broker that stores its data on disk",
@@ -43,7 +33,7 @@ export const broker: Command = {
     "chronik broker --config server.properties --num.partitions 6",
   ],
   async run(values) {
-    for (const flag of HEAP_GROWTH) setFlagsFromString(flag);
+    tuneHeapGrowth();
     const { host, config, properties, warnings } = readSettings(values);
     const network = networkOf(host);
     const { id, addresses, listenAt, advertised } = network;

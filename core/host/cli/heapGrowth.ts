@@ -1,0 +1,29 @@
+import { constants, PerformanceObserver } from "node:perf_hooks";
+import type { NodeGCPerformanceDetail } from "node:perf_hooks";
+import { getHeapStatistics, setFlagsFromString } from "node:v8";
+import { isNewNode } from "./isNewNode.ts";
+
+/** The garbage that may accumulate between two full collections. */
+const GARBAGE_BYTES_MAX = 80_000_000;
+/** With less growth, a large heap would spend most of its time in collections. */
+const PERCENT_MIN = 50;
+const PERCENT_MAX = isNewNode ? 200 : 400;
+
+/**
+ * Record buffers live outside the V8 heap, yet every few MB of them would trigger a garbage collection. This
+ * lets a small heap grow to a multiple of its live size, and a larger one by `GARBAGE_BYTES_MAX`.
+ */
+export function tuneHeapGrowth(): void {
+  if (isNewNode) setFlagsFromString("--external-memory-accounted-in-global-limit");
+  setGrowth(PERCENT_MAX);
+  new PerformanceObserver((list) => {
+    const details = list.getEntries().map(({ detail }) => detail as NodeGCPerformanceDetail);
+    if (!details.some(({ kind }) => kind === constants.NODE_PERFORMANCE_GC_MAJOR)) return;
+    setGrowth((100 * GARBAGE_BYTES_MAX) / getHeapStatistics().used_heap_size);
+  }).observe({ type: "gc" });
+}
+
+function setGrowth(percent: number): void {
+  const limited = Math.max(PERCENT_MIN, Math.min(PERCENT_MAX, Math.round(percent)));
+  setFlagsFromString(`--heap-growing-percent=${limited}`);
+}
