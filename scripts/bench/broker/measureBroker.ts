@@ -27,6 +27,7 @@ import { LoadProgram } from "./comparison/loadProgram.ts";
 import { STAGES, WORKLOADS } from "./comparison/workloads.ts";
 import type { Stage } from "./comparison/workloads.ts";
 import { measureBrokerMemory } from "./measureBrokerMemory.ts";
+import { measureTransactionMemory } from "./measureTransactionMemory.ts";
 import { longestWaitMs } from "./rollingRestart.ts";
 
 const RESTART = {
@@ -45,6 +46,7 @@ const OPTIONS = {
   "warm-up": { type: "string", default: "180" },
   size: { type: "string", default: "1" },
   minutes: { type: "string" },
+  ids: { type: "string" },
   partitions: { type: "string", default: "4" },
   port: { type: "string", default: "28200" },
   disk: { type: "string", default: tmpdir() },
@@ -62,7 +64,8 @@ ${[...WORKLOADS, RESTART].map(({ name, what }) => `  ${name.padEnd(15)} ${what}`
   --warm-up S     warm each cluster up until its rate stops rising, for at most S seconds (default ${OPTIONS["warm-up"].default})
   --size N        multiply the records and the duration of each run by N, such as 10 (default ${OPTIONS.size.default})
   --minutes M     instead, measure Chronik's memory for M minutes at 10,000 records per second
-  --partitions N  number of partitions for --minutes (default ${OPTIONS.partitions.default})
+  --ids N         instead, measure Chronik's memory while N transactional ids run one transaction each
+  --partitions N  number of partitions for --minutes and --ids (default ${OPTIONS.partitions.default})
   --port N        first of 16 ports to listen on (default ${OPTIONS.port.default})
   --disk DIR      where to create the data directories (default: the system's temporary directory)
   --profile DIR   write a CPU profile of each Chronik broker to DIR`;
@@ -81,7 +84,7 @@ export async function measureBroker(args: readonly string[]): Promise<void> {
 }
 
 async function measure(options: ReturnType<typeof readArguments>): Promise<void> {
-  const { plan, hasRestart, minutes, partitions, port, disk, profile } = options;
+  const { plan, hasRestart, minutes, ids, partitions, port, disk, profile } = options;
   const stolenShare = watchStealTime();
   const program = await compile(new URL("./brokerProcess.ts", import.meta.url));
   process.once("exit", program.remove);
@@ -90,6 +93,8 @@ async function measure(options: ReturnType<typeof readArguments>): Promise<void>
   await cluster.start();
   if (minutes !== null) {
     await measureBrokerMemory(cluster, minutes, partitions);
+  } else if (ids !== null) {
+    await measureTransactionMemory(cluster, ids, partitions);
   } else {
     if (plan.workloads.length > 0) {
       const load = new LoadProgram(dirname(program.path));
@@ -133,8 +138,13 @@ function readArguments(args: readonly string[]) {
   if (unknown !== undefined) {
     refuse(`Unknown workload "${unknown}". Choose from ${names.join(", ")}.`, USAGE);
   }
-  if (values.minutes !== undefined && positionals.length > 0) {
-    refuse(`--minutes cannot be combined with the workload "${positionals[0]}".`, USAGE);
+  const memoryOptions = (["minutes", "ids"] as const).filter((name) => values[name] !== undefined);
+  if (memoryOptions.length > 1) refuse("--minutes cannot be combined with --ids.", USAGE);
+  if (memoryOptions.length > 0 && positionals.length > 0) {
+    refuse(
+      `--${memoryOptions[0]} cannot be combined with the workload "${positionals[0]}".`,
+      USAGE,
+    );
   }
   const disk = resolve(callerFolder("bench"), values.disk);
   if (statSync(disk, { throwIfNoEntry: false })?.isDirectory() !== true) {
@@ -151,6 +161,7 @@ function readArguments(args: readonly string[]) {
     plan,
     hasRestart: chosen.includes(RESTART.name),
     minutes: values.minutes === undefined ? null : positive("minutes"),
+    ids: values.ids === undefined ? null : positive("ids", "integer"),
     partitions: positive("partitions", "integer"),
     port: positive("port", "integer"),
     disk,

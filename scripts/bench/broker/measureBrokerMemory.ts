@@ -8,7 +8,7 @@ const TOPIC = "orders";
 const RECORDS_PER_SECOND = 10_000;
 const RECORD_BYTES = 100;
 const PAUSE_MS = 50;
-const SAMPLES = 10;
+export const MEMORY_SAMPLES = 10;
 /** Per-partition limits that are small enough for retention to delete most records. */
 const CONFIGS = [
   { name: "retention.bytes", value: "10000000" },
@@ -47,16 +47,19 @@ export async function measureBrokerMemory(
       await producer.add({ key: null, value });
     }
     await producer.flush();
-    if (sent < (sample * total) / SAMPLES) continue;
+    if (sent < (sample * total) / MEMORY_SAMPLES) continue;
     sample++;
-    const megabytes = brokers
-      .residentBytes()
-      .map((bytes) => `${Math.round(bytes / 1e6)} MB`)
-      .join(", ");
     const after = (passed / 60).toFixed(1);
     console.log(
-      `after ${after} minutes, ${acknowledged.toLocaleString("en")} records: ${megabytes}`,
+      `after ${after} minutes, ${acknowledged.toLocaleString("en")} records: ${residentMegabytes(brokers)}`,
     );
   }
   cluster.close();
+}
+
+export function residentMegabytes(brokers: BrokerCluster): string {
+  return brokers
+    .residentBytes()
+    .map((bytes) => `${Math.round(bytes / 1e6)} MB`)
+    .join(", ");
 }
