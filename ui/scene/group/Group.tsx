@@ -1,4 +1,6 @@
+import { useRef } from "react";
 import type { ReactNode } from "react";
+import { useMotion } from "../../hooks/useMotion.ts";
 import { Actionable } from "../marks/Actionable.tsx";
 import { Cell } from "../marks/Cell.tsx";
 import { ClientPill } from "../marks/ClientPill.tsx";
@@ -14,18 +16,24 @@ import type { GroupPicture, Span } from "./groupPicture.ts";
 /** The least height of the title, the members and the events together, and of a lane. */
 export const HEAD_EM = 5.8;
 export const LANE_EM = 1.4;
+const BAR_SHARE = 0.86;
 
 interface PartProps {
   readonly group: GroupPicture;
   readonly area: Area;
-  /** Times before the axis are at its start. */
+  /** Times outside the axis are at its start or its end. */
   readonly xOf: (atUs: number) => number;
 }
 
-/** A group's members, above a lane for each partition that shows who read it when. */
-export function Group({ group, area, xOf }: PartProps): ReactNode {
-  const { text: em } = useSceneBox();
-  const { x, y, width, height } = area;
+interface Layout {
+  readonly lanes: GroupPicture["lanes"];
+  readonly members: Area;
+  readonly events: Area;
+  readonly lanesY: number;
+  readonly pitch: number;
+}
+
+function layoutOf(group: GroupPicture, { x, y, width, height }: Area, em: number): Layout {
   const lanes = group.lanes.slice(0, Math.max(1, Math.floor((height / em - HEAD_EM) / LANE_EM)));
   const air = Math.max(
     0,
@@ -36,6 +44,14 @@ export function Group({ group, area, xOf }: PartProps): ReactNode {
   const events = { x, y: bandY, width, height: 1.7 * em + air };
   const lanesY = bandY + events.height;
   const pitch = (y + height - lanesY - 0.2 * em - air / 2) / lanes.length;
+  return { lanes, members, events, lanesY, pitch };
+}
+
+/** A group's members, above a lane for each partition that shows who read it when. */
+export function Group({ group, area, xOf }: PartProps): ReactNode {
+  const { text: em } = useSceneBox();
+  const { x, y, width, height } = area;
+  const { lanes, members, events, lanesY, pitch } = layoutOf(group, area, em);
   const statusWidth = Math.min(0.45 * width, 14 * em);
   return (
     <g role="group" aria-label={`Group ${group.name}`}>
@@ -51,9 +67,9 @@ export function Group({ group, area, xOf }: PartProps): ReactNode {
       <rect
         className="partition-band"
         x={x}
-        y={bandY}
+        y={events.y}
         width={width}
-        height={y + height - bandY}
+        height={y + height - events.y}
         rx={10}
       />
       <Events group={group} area={events} xOf={xOf} />
@@ -61,12 +77,29 @@ export function Group({ group, area, xOf }: PartProps): ReactNode {
         <Lane
           key={lane.name}
           {...lane}
-          area={{ x, y: lanesY + at * pitch, width, height: 0.86 * pitch }}
+          area={{ x, y: lanesY + at * pitch, width, height: BAR_SHARE * pitch }}
           xOf={xOf}
         />
       ))}
     </g>
   );
+}
+
+/**
+ * Covers a group's bars after the current time. The browser scales an HTML element without repainting the
+ * drawing, which it would do for a growing bar.
+ */
+export function Future({ group, area, xOf }: PartProps): ReactNode {
+  const { lanes, lanesY, pitch } = layoutOf(group, area, useSceneBox().text);
+  const cover = useRef<HTMLDivElement>(null);
+  const left = xOf(0);
+  const width = xOf(Infinity) - left;
+  useMotion((nowUs) => {
+    const share = 1 - (xOf(nowUs) - left) / width;
+    cover.current?.style.setProperty("transform", `scaleX(${share.toFixed(4)})`);
+  });
+  const rows = { top: lanesY - 2, height: (lanes.length - 1 + BAR_SHARE) * pitch + 4 };
+  return <div ref={cover} className="group-future" style={{ left, width, ...rows }} />;
 }
 
 function Members({ group, area }: Omit<PartProps, "xOf">): ReactNode {
@@ -155,15 +188,18 @@ function Lane({
         const x = xOf(span.fromUs);
         const width = Math.max(2, xOf(span.toUs) - x - 2);
         const size = width < 4 * em ? small : em;
+        const text = firstFitting(labelsOf(span), width - 4, size, { isStrong: true });
+        const margin = Math.min(0.5 * em, (width - textWidth(text, size, { isStrong: true })) / 2);
         return (
           <Cell
             key={at}
             {...area}
             x={x}
-            width={width}
+            width={at < spans.length - 1 ? width : Math.max(2, xOf(Infinity) - x - 2)}
             look={span.reader === null ? "lost" : "solid"}
             hue="record"
-            text={firstFitting(labelsOf(span), width - 4, size, { isStrong: true })}
+            text={text}
+            textStart={margin}
             textSize={size}
           />
         );

@@ -9,7 +9,7 @@ import { MARGIN } from "../partition/layout.ts";
 import { usePicture } from "../partition/usePicture.ts";
 import type { SceneProps } from "../scene.ts";
 import { useSceneBox } from "../sceneBox.ts";
-import { Group, HEAD_EM, LANE_EM } from "./Group.tsx";
+import { Future, Group, HEAD_EM, LANE_EM } from "./Group.tsx";
 import { groupsPicture } from "./groupPicture.ts";
 import type { GroupSpec } from "./spec.ts";
 
@@ -41,36 +41,41 @@ export function GroupScene({ spec, before }: SceneProps<GroupSpec>): ReactNode {
   const top = MARGIN + (room + gap - pitch * groups.length) / 2;
   const [left, right] = [(width > 40 * em ? 6.4 : 5.2) * em, width - 0.7 * em];
   const xOf = (atUs: number): number =>
-    left + ((right - left) * Math.max(0, atUs - fromUs)) / (toUs - fromUs);
+    left + ((right - left) * Math.max(0, Math.min(atUs, toUs) - fromUs)) / (toUs - fromUs);
   const stepUs = 1e6 * Math.ceil((4 * em) / Math.max(1, xOf(fromUs + 1e6) - left));
   const ticks = Array.from(
     { length: Math.floor((toUs - fromUs) / stepUs) },
     (_, at) => fromUs + at * stepUs,
   );
   const axisY = top + pitch * groups.length - gap + 0.9 * em;
+  const parts = groups.map((group, at) => ({
+    group,
+    area: { x: MARGIN, y: top + at * pitch, width: width - 2 * MARGIN, height: pitch - gap },
+    xOf,
+  }));
   return (
-    <Drawing label={`The readers of each partition of ${topic} over time`}>
-      {groups.map((group, at) => (
-        <Group
-          key={group.name}
-          group={group}
-          area={{ x: MARGIN, y: top + at * pitch, width: width - 2 * MARGIN, height: pitch - gap }}
-          xOf={xOf}
-        />
+    <>
+      <Drawing label={`The readers of each partition of ${topic} over time`}>
+        {parts.map((part) => (
+          <Group key={part.group.name} {...part} />
+        ))}
+        <Label x={MARGIN + 0.5 * em} y={axisY} size={small} tone="quiet">
+          time
+        </Label>
+        {ticks.map((atUs) => (
+          <Label
+            key={atUs}
+            x={xOf(atUs)}
+            y={axisY}
+            anchor="middle"
+            size={small}
+            tone="quiet"
+          >{`${atUs / 1e6} s`}</Label>
+        ))}
+      </Drawing>
+      {parts.map((part) => (
+        <Future key={part.group.name} {...part} />
       ))}
-      <Label x={MARGIN + 0.5 * em} y={axisY} size={small} tone="quiet">
-        time
-      </Label>
-      {ticks.map((atUs) => (
-        <Label
-          key={atUs}
-          x={xOf(atUs)}
-          y={axisY}
-          anchor="middle"
-          size={small}
-          tone="quiet"
-        >{`${atUs / 1e6} s`}</Label>
-      ))}
-    </Drawing>
+    </>
   );
 }

@@ -27,8 +27,8 @@ export interface Span {
 }
 
 const SECOND_US = 1_000_000;
-/** The timeline grows in steps of this length, so that not every frame renders it. */
-const TICK_US = 40_000;
+/** The precision of the labels. Between two ticks, the bars grow without a render. */
+const TICK_US = 100_000;
 const LEAD_US = 2 * SECOND_US;
 const SPAN_MAX_US = 18 * SECOND_US;
 

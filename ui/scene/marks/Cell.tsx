@@ -23,6 +23,8 @@ interface CellProps {
   readonly text?: string | undefined;
   /** Defaults to a size that suits the cell. */
   readonly textSize?: number | undefined;
+  /** The distance of `text` from the left edge. Default: centered. */
+  readonly textStart?: number | undefined;
   /** Small text before `text`, such as "term". Dropped if it does not fit. */
   readonly prefix?: string | undefined;
   /** Small text below `text`, such as "lost". Dropped if it does not fit. */
@@ -68,9 +70,9 @@ export const Cell = memo(function Cell(props: CellProps): ReactNode {
       ) : null}
       {text === "" ? null : (
         <Label
-          x={width / 2}
+          x={props.textStart ?? width / 2}
           y={(height - (hasNote ? small * 1.25 : 0)) / 2 - (hasNote ? 1 : 0)}
-          anchor="middle"
+          anchor={props.textStart === undefined ? "middle" : "start"}
           size={size}
         >
           {hasPrefix ? <Span size={small}>{prefix} </Span> : null}
