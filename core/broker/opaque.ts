@@ -7,7 +7,13 @@ export type { DiskUser } from "./diskQueue.ts";
 export type { RaftPartitions } from "./multiraft/raftPartitions.ts";
 export type { FlushedPart } from "./replicas/flushedPart.ts";
 export type { Partitions } from "./replicas/partitions.ts";
-export type { Guard, ProducerState, ProducerStates } from "./replicas/producerStates.ts";
+export type { ProducerCheckpoint } from "./replicas/producerCheckpoint.ts";
+export type {
+  Guard,
+  ProducerSnapshot,
+  ProducerState,
+  ProducerStates,
+} from "./replicas/producerStates.ts";
 export type { OpenTransaction, TransactionIndex } from "./replicas/transactionIndex.ts";
 export type { Serving as ServingBase, ServingParts } from "./serving.ts";
 export type { IndexWriter } from "./segments/indexWriter.ts";

@@ -25,9 +25,17 @@ class FlushedLog {
     const isMarker = kind === "commit" || kind === "abort";
     const marker = { isCommit: kind === "commit", coordinatorEpoch: 0 };
     const batch: StoredBatch = {
-      ...{ baseOffset: at, lastOffset: at, leaderEpoch: leaderEpoch(0), recordCount: 1 },
-      ...{ producerId, producerEpoch: 0, baseSequence: isMarker ? -1 : at },
-      ...{ maxTimestampMs: 0, sizeBytes, bytes: null, sequence: 0 },
+      baseOffset: at,
+      lastOffset: at,
+      leaderEpoch: leaderEpoch(0),
+      recordCount: 1,
+      producerId,
+      producerEpoch: 0,
+      baseSequence: isMarker ? -1 : at,
+      maxTimestampMs: 0,
+      sizeBytes,
+      bytes: null,
+      sequence: 0,
       ...(kind !== "idempotent" && { transaction: isMarker ? marker : "data" }),
     };
     this.batches.push(batch);
@@ -141,7 +149,8 @@ test("a transaction stays closed if its marker is deleted after the checkpoint",
 
 test("a transaction stays closed if compaction empties its marker after the checkpoint", () => {
   const flushed = withOpenTransactionAtCheckpoint();
-  const emptied = flushed.batches.slice(6, 9).map(({ transaction: _, ...batch }) => batch);
+  const emptied = flushed.batches.slice(6, 9).map((batch) => ({ ...batch, recordCount: 0 }));
+  for (const batch of emptied) delete batch.transaction;
   flushed.log.replace(offset(6), offset(9), emptied);
   flushed.truncate(9);
   expect(openOf(flushed.log)).toEqual([]);

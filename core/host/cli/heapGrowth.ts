@@ -1,5 +1,5 @@
 import { constants, PerformanceObserver } from "node:perf_hooks";
-import type { NodeGCPerformanceDetail } from "node:perf_hooks";
+import type { NodeGCPerformanceDetail, PerformanceEntry } from "node:perf_hooks";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { isNewNode } from "./isNewNode.ts";
 
@@ -17,10 +17,14 @@ export function tuneHeapGrowth(): void {
   if (isNewNode) setFlagsFromString("--external-memory-accounted-in-global-limit");
   setGrowth(PERCENT_MAX);
   new PerformanceObserver((list) => {
-    const details = list.getEntries().map(({ detail }) => detail as NodeGCPerformanceDetail);
-    if (!details.some(({ kind }) => kind === constants.NODE_PERFORMANCE_GC_MAJOR)) return;
+    if (!list.getEntries().some(isFullCollection)) return;
     setGrowth((100 * GARBAGE_BYTES_MAX) / getHeapStatistics().used_heap_size);
   }).observe({ type: "gc" });
+}
+
+function isFullCollection(entry: PerformanceEntry): boolean {
+  const { detail } = entry as PerformanceEntry & { readonly detail: NodeGCPerformanceDetail };
+  return detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR;
 }
 
 function setGrowth(percent: number): void {

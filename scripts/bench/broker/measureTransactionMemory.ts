@@ -30,6 +30,7 @@ export async function measureTransactionMemory(
   await createTopics(producers[0]!, [TOPIC], {
     partitionCount,
     replicationFactor: brokers.addresses.length,
+    configs: [],
   });
   let used = 0;
   for (let sample = 1; sample <= MEMORY_SAMPLES; sample++) {
