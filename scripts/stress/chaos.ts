@@ -5,7 +5,7 @@ import { readOptions, refuse } from "../options.mjs";
 import { parseSeeds, parseShard } from "./jobOptions.ts";
 
 const PROFILE_LINES = Object.entries(RANDOM_RUNS).map(
-  ([name, { description }]) => `${" ".repeat(19)}${name.padEnd(11)}${description}`,
+  ([name, { description }]) => `${" ".repeat(19)}${name.padEnd(13)}${description}`,
 );
 const USAGE = `Usage: npm run chaos -- [--kind K] [--seeds A..B] [--modes isr,raft] [--shard I/N]
 Runs each seed with all invariants checked. Prints each failure with the command that reproduces it,
