@@ -142,6 +142,7 @@ function withOpenTransactionAtCheckpoint(): FlushedLog {
 test("a transaction stays closed if its marker is deleted after the checkpoint", () => {
   const flushed = withOpenTransactionAtCheckpoint();
   flushed.log.replace(FIRST_OFFSET, offset(9), []);
+  expect(flushed.log.producerCheckpoint?.offset).toBe(9);
   flushed.append("idempotent", 3);
   flushed.truncate(10);
   expect(openOf(flushed.log)).toEqual([]);
