@@ -14,6 +14,7 @@ const PERCENT_MAX = isNewNode ? 200 : 400;
  * lets a small heap grow to a multiple of its live size, and a larger one by `GARBAGE_BYTES_MAX`.
  */
 export function tuneHeapGrowth(): void {
+  // Node.js 24 then counts the buffers toward the same limit as the heap.
   if (isNewNode) setFlagsFromString("--external-memory-accounted-in-global-limit");
   setGrowth(PERCENT_MAX);
   new PerformanceObserver((list) => {
