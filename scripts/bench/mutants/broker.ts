@@ -154,7 +154,11 @@ export const BROKER_MUTANTS: readonly Mutant[] = [
   {
     id: "truncated-batch-remembered",
     area: "topics",
-    hunk: ["core/broker/replicas/replicaLog.ts#truncate", "this.producers.rebuild(batches);", ""],
+    hunk: [
+      "core/broker/replicas/replicaLog.ts#truncate",
+      "this.producers.rebuild(batches.slice(this.#batchAt(start?.offset ?? 0)), start);",
+      "",
+    ],
     harm: "A former leader that truncated a batch and is elected again takes the producer's retry for a duplicate, and acknowledges records that it lacks.",
   },
   {

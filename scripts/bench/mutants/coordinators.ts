@@ -55,7 +55,11 @@ export const COORDINATOR_MUTANTS: readonly Mutant[] = [
   {
     id: "truncation-keeps-transactions",
     area: "transactions",
-    hunk: ["core/broker/replicas/producerStates.ts#rebuild", "this.transactions.clear();", ""],
+    hunk: [
+      "core/broker/replicas/producerStates.ts#rebuild",
+      "this.transactions.rewind(start.offset, start.open);",
+      "",
+    ],
     harm: "A replica that truncates a transaction's only batch still treats it as open, and reports a wrong last stable offset once it leads.",
   },
   {

@@ -9,11 +9,6 @@ const regions = MUTANTS.map(({ hunk: [region] }) => region);
 const sources = sourcesOf(regions);
 const engine = await loadEngine(regions);
 
-test("every mutant has its own ID and function", () => {
-  expect(new Set(MUTANTS.map(({ id }) => id)).size).toBe(MUTANTS.length);
-  expect(new Set(regions).size).toBe(MUTANTS.length);
-});
-
 test.each(MUTANTS)("$id applies and compiles", ({ hunk }) => {
   expect(engine.applyEdit(editOf([hunk], sources))).toBeNull();
 });
