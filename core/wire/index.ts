@@ -138,6 +138,7 @@ export type {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
 } from "./apis/groups/findCoordinator.ts";
+export { CoordinatorType } from "./apis/groups/findCoordinator.ts";
 export type { HeartbeatRequest, HeartbeatResponse } from "./apis/groups/heartbeat.ts";
 export { ConfigOperation } from "./apis/incrementalAlterConfigs.ts";
 export type {

@@ -1,9 +1,7 @@
 import { NO_NODE } from "../../base/ids.ts";
-import { ErrorCode, errorResponse } from "../../wire/index.ts";
+import { CoordinatorType, ErrorCode, errorResponse } from "../../wire/index.ts";
 import type { ClientResponse, FindCoordinatorRequest } from "../../wire/index.ts";
 import type { ApiContext, GroupApiContext } from "./apiContext.ts";
-
-const KeyType = { GROUP: 0, TRANSACTION: 1, SHARE: 2 } as const;
 
 /** Names the leader of each key's partition of the coordinator's topic, which the first request creates. */
 export function findCoordinatorResponse(
@@ -12,11 +10,11 @@ export function findCoordinatorResponse(
 ): ClientResponse {
   const { api, keyType, keys } = request;
   const coordinator =
-    keyType === KeyType.GROUP
+    keyType === CoordinatorType.GROUP
       ? groups
-      : keyType === KeyType.TRANSACTION && transactions?.().coordinator;
+      : keyType === CoordinatorType.TRANSACTION && transactions?.().coordinator;
   if (!coordinator) {
-    const what = keyType === KeyType.SHARE ? "share groups" : `the key type ${keyType}`;
+    const what = keyType === CoordinatorType.SHARE ? "share groups" : `the key type ${keyType}`;
     const message = `This broker does not support ${what}.`;
     return errorResponse(request, ErrorCode.INVALID_REQUEST, message);
   }

@@ -1,4 +1,4 @@
-import { ErrorCode } from "../../wire/index.ts";
+import { CoordinatorType, ErrorCode } from "../../wire/index.ts";
 import {
   assignRanges,
   decodeAssignment,
@@ -193,7 +193,11 @@ export class GroupMember {
   async #findCoordinator(): Promise<void> {
     // Refresh the metadata, because the coordinator's address may have changed.
     await this.#cluster.metadata([]);
-    const request = { api: "findCoordinator", keyType: 0, keys: [this.#groupId] } as const;
+    const request = {
+      api: "findCoordinator",
+      keyType: CoordinatorType.GROUP,
+      keys: [this.#groupId],
+    } as const;
     const { errorCode, nodeId } = (await this.#cluster.requestAny(request)).coordinators[0]!;
     this.#expect(errorCode);
     this.#coordinator = nodeId;

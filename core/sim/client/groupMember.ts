@@ -1,6 +1,6 @@
 import type { NodeId } from "../../base/ids.ts";
 import { allowedSessionTimeoutMs } from "../../broker/groups/groupTimeouts.ts";
-import { ErrorCode } from "../../wire/index.ts";
+import { CoordinatorType, ErrorCode } from "../../wire/index.ts";
 import type {
   ClientRequest,
   ClientResponse,
@@ -147,7 +147,11 @@ export class GroupMember {
 
   #findCoordinator(): void {
     const round = ++this.#round;
-    const request: ClientRequest = { api: "findCoordinator", keyType: 0, keys: [this.#group] };
+    const request: ClientRequest = {
+      api: "findCoordinator",
+      keyType: CoordinatorType.GROUP,
+      keys: [this.#group],
+    };
     const facts = this.#factsOf("findCoordinator");
     const onReply = (reply: Reply<ClientResponse>): void => {
       if (round !== this.#round) return;

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../base/ids.ts";
-import { ErrorCode } from "../../wire/index.ts";
+import { CoordinatorType, ErrorCode } from "../../wire/index.ts";
 import type { ClientRequest, ResponseOf } from "../../wire/index.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import type { ClientHost } from "./clientHost.ts";
@@ -111,7 +111,7 @@ export class IncrementalMember implements Member {
     const owned = this.#owned;
     const request: ClientRequest =
       node === null
-        ? { api: "findCoordinator", keyType: 0, keys: [this.#group] }
+        ? { api: "findCoordinator", keyType: CoordinatorType.GROUP, keys: [this.#group] }
         : this.#request(this.#epoch);
     this.#requests.send(node ?? this.#metadata.nextNode(), request, UNRECORDED, (reply) => {
       this.#isInFlight = false;

@@ -1,6 +1,6 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../broker/replicas/internalTopic.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
-import { decodeRequest, ErrorCode, errorName } from "../../wire/index.ts";
+import { CoordinatorType, decodeRequest, ErrorCode, errorName } from "../../wire/index.ts";
 import type { ErrorCodeName } from "../../wire/index.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import { UNKNOWN_API } from "./exchange.ts";
@@ -96,7 +96,7 @@ function isRoutine(
     // The first group or transaction makes the brokers create its coordinator's topic.
     case ErrorCode.COORDINATOR_NOT_AVAILABLE: {
       if (request?.api !== "findCoordinator") return false;
-      const topic = request.keyType === 0 ? OFFSETS_TOPIC : TRANSACTIONS_TOPIC;
+      const topic = request.keyType === CoordinatorType.GROUP ? OFFSETS_TOPIC : TRANSACTIONS_TOPIC;
       const count = metadata.topics.get(topic)?.partitionCount ?? 1;
       return !metadata.partitions.has(partitionKey(topic, count - 1));
     }

@@ -1,6 +1,12 @@
 import { topicOfId } from "../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata } from "../../metadata/clusterMetadata.ts";
-import { apiName, ConfigResourceType, ErrorCode, NO_TOPIC_ID } from "../../wire/index.ts";
+import {
+  apiName,
+  ConfigResourceType,
+  CoordinatorType,
+  ErrorCode,
+  NO_TOPIC_ID,
+} from "../../wire/index.ts";
 import type { ClientApi, ClientRequest, ClientResponse } from "../../wire/index.ts";
 
 /** A partition, topic or group that a request names. An offset commit names a partition and a group. */
@@ -118,12 +124,9 @@ export function itemsOf(message: object, list: string | undefined): readonly Ite
   return (message as Readonly<Record<string, readonly Item[] | null>>)[list] ?? [];
 }
 
-/** FindCoordinator's `keyType` for a consumer group. Its other keys are transactional ids. */
-const GROUP_KEY = 0;
-
 /** `topics` resolves topic ids. An unknown id is used as the name. */
 export function targetOf(item: Item, request: ClientRequest, topics: Topics): Target {
-  if (request.api === "findCoordinator" && request.keyType !== GROUP_KEY) return {};
+  if (request.api === "findCoordinator" && request.keyType !== CoordinatorType.GROUP) return {};
   if (typeof item === "string") return { group: item };
   const { topicId = NO_TOPIC_ID, partition } = item;
   const group = item.groupId ?? item.key ?? ("groupId" in request ? request.groupId : undefined);

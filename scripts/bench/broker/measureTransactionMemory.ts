@@ -5,7 +5,7 @@ import {
   withRetries,
 } from "../../../core/host/client/cluster.ts";
 import { createTopics } from "../../../core/host/client/createTopics.ts";
-import { encodeRecordBatch } from "../../../core/wire/index.ts";
+import { CoordinatorType, encodeRecordBatch } from "../../../core/wire/index.ts";
 import type { ErrorCode, MetadataTopic } from "../../../core/wire/index.ts";
 import type { BrokerCluster } from "./brokerCluster.ts";
 import { MEMORY_SAMPLES, residentMegabytes } from "./measureBrokerMemory.ts";
@@ -13,7 +13,6 @@ import { MEMORY_SAMPLES, residentMegabytes } from "./measureBrokerMemory.ts";
 const TOPIC = "payments";
 const PRODUCERS = 64;
 const TIMEOUT_MS = 60_000;
-const TRANSACTION_KEY = 1;
 const RECORDS = [{ key: null, value: new Uint8Array(100) }];
 
 /**
@@ -59,7 +58,7 @@ async function transact(cluster: Cluster, topic: MetadataTopic, serial: number):
     const keys = [transactionalId];
     const found = await cluster.requestAny({
       api: "findCoordinator",
-      keyType: TRANSACTION_KEY,
+      keyType: CoordinatorType.TRANSACTION,
       keys,
     });
     return found.coordinators[0]!;

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../base/ids.ts";
-import { ErrorCode, isRetriable } from "../../../wire/index.ts";
+import { CoordinatorType, ErrorCode, isRetriable } from "../../../wire/index.ts";
 import type { ClientRequest, ClientResponse, ProduceRequest } from "../../../wire/index.ts";
 import type { RunOptions } from "../../run/runOptions.ts";
 import type { ClientHost } from "../clientHost.ts";
@@ -8,10 +8,6 @@ import { isInvalidMetadata, MetadataCache } from "../metadataCache.ts";
 import type { Requests } from "../requests.ts";
 
 export type CoordinatorRequest = Extract<ClientRequest, { api: TransactionApi }>;
-
-/** FindCoordinator's key types. */
-const GROUP_KEY = 0;
-const TRANSACTION_KEY = 1;
 
 /** Sends a transactional producer's requests, and retries them through changes of leaders and coordinators. */
 export class RetryingSender {
@@ -41,8 +37,8 @@ export class RetryingSender {
   ): void {
     const [keyType, key] =
       request.api === "txnOffsetCommit"
-        ? [GROUP_KEY, request.groupId]
-        : [TRANSACTION_KEY, this.#transactionalId];
+        ? [CoordinatorType.GROUP, request.groupId]
+        : [CoordinatorType.TRANSACTION, this.#transactionalId];
     const name = `${keyType} ${key}`;
     const again = (): void => this.toCoordinator(request, then);
     const node = this.#coordinators.get(name);

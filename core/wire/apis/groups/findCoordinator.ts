@@ -4,9 +4,12 @@ import type { ErrorCode } from "../../errorCode.ts";
 import { flat, int16, int32, int8, list, message, nullable, since, string } from "../../schema.ts";
 import { struct, until } from "../../schema.ts";
 
+/** What a key names: a consumer group, a transactional id or a share group's partition. */
+export const CoordinatorType = { GROUP: 0, TRANSACTION: 1, SHARE: 2 } as const;
+
 export interface FindCoordinatorRequest {
   readonly api: "findCoordinator";
-  /** 0 for a consumer group, 1 for a transaction. */
+  /** A `CoordinatorType`. */
   readonly keyType: number;
   /** Exactly one key before version 4. */
   readonly keys: readonly string[];
