@@ -170,6 +170,10 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
    */
   readonly logRetentionCheckIntervalMs?: number;
   /**
+   * How often logs are checked for compaction between those checks (log.cleaner.backoff.ms). Default: never.
+   */
+  readonly logCleanerBackoffMs?: number;
+  /**
    * The retention time for topics that do not set one (log.retention.ms); -1 is unlimited. Default: 7 days.
    */
   readonly logRetentionMs?: number;

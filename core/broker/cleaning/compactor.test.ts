@@ -19,6 +19,20 @@ function withDeletedKey(options: Record<string, string>, ageMs = 0): CleanedTopi
   return cluster;
 }
 
+test("a broker compacts every 15 seconds, and applies retention at its own interval", () => {
+  const options = {
+    "cleanup.policy": "compact,delete",
+    "segment.ms": "100",
+    "retention.ms": "100",
+  };
+  const cluster = new CleanedTopic(options, { logRetentionCheckIntervalMs: 60_000 });
+  for (const value of ["1", "2", "3"]) cluster.write("key", value);
+  cluster.runMs(48_000);
+  expect(cluster.valuesOf("key")).toEqual(["3"]);
+  cluster.runMs(15_000);
+  expect(cluster.valuesOf("key")).toEqual([]);
+});
+
 describe.each(["isr", "raft"])("in %s mode", (mode) => {
   test.each([
     ["an old", 2 * DAY_MS],

@@ -52,6 +52,7 @@ const MEMORY_CHECK_INTERVAL_US = 250_000;
 export class LogCleaning implements DiskUser {
   readonly #context: CleaningContext;
   readonly #intervalUs: number;
+  readonly #backoffUs: number;
   readonly #retention: RetentionKeeper;
   readonly #compactor: Compactor;
   /** For the internal topics, which would grow in memory while they waited for a large log. */
@@ -70,6 +71,7 @@ export class LogCleaning implements DiskUser {
   #metadata: ClusterMetadata | null = null;
   #wasOnReserve = false;
   #nextCheckAtUs: number;
+  #nextCompactionCheckAtUs: number;
   #nextMemoryCheckAtUs = 0;
   #unfinished: CleaningWork[] = [];
 
@@ -91,6 +93,8 @@ export class LogCleaning implements DiskUser {
     this.#context = context;
     this.#intervalUs = intervalMs * 1_000;
     this.#nextCheckAtUs = clock.nowUs + this.#intervalUs;
+    this.#backoffUs = (config.logCleanerBackoffMs ?? Infinity) * 1_000;
+    this.#nextCompactionCheckAtUs = clock.nowUs + this.#backoffUs;
     this.#retention = new RetentionKeeper(context);
     this.#compactor = new Compactor(context, reader, compacting);
     this.#memoryCompactor = new Compactor(context, reader, freeing);
@@ -120,11 +124,13 @@ export class LogCleaning implements DiskUser {
     this.#wasOnReserve = wal.isOnReserve;
     const nowMs = wallClockMs(clock);
     if (!this.#arrivals.start(nowMs)) return;
-    if (clock.nowUs < this.#nextCheckAtUs) return this.#checkMemory();
-    this.#nextCheckAtUs = clock.nowUs + this.#intervalUs;
+    const isRetentionDue = clock.nowUs >= this.#nextCheckAtUs;
+    if (!isRetentionDue && clock.nowUs < this.#nextCompactionCheckAtUs) return this.#checkMemory();
+    if (isRetentionDue) this.#nextCheckAtUs = clock.nowUs + this.#intervalUs;
+    this.#nextCompactionCheckAtUs = clock.nowUs + this.#backoffUs;
     this.#arrivals.sample(nowMs);
     this.#unfinished = [];
-    for (const log of partitions.logs.values()) this.#check(log, nowMs);
+    for (const log of partitions.logs.values()) this.#check(log, nowMs, isRetentionDue);
     for (const { currentLog: compacted } of [this.#compactor, this.#memoryCompactor]) {
       if (compacted !== null) this.#unfinished.push({ key: compacted.key, task: "compaction" });
     }
@@ -174,7 +180,7 @@ export class LogCleaning implements DiskUser {
     }
   }
 
-  #check(log: ReplicaLog, nowMs: number): void {
+  #check(log: ReplicaLog, nowMs: number, isRetentionDue: boolean): void {
     const cleaning = this.#cleaningOf(log);
     const of = this.#context.state.metadata.partitions.get(log.key);
     if (cleaning === undefined || of === undefined) return;
@@ -185,7 +191,7 @@ export class LogCleaning implements DiskUser {
     }
     const compactor = log.staysInMemory ? this.#memoryCompactor : this.#compactor;
     compactor.check(log, cleaning, times);
-    if (this.#retention.check(of, log, cleaning, times)) {
+    if (isRetentionDue && this.#retention.check(of, log, cleaning, times)) {
       this.#unfinished.push({ key, task: "retention" });
     }
   }

@@ -9,6 +9,7 @@ import type { Target } from "./target.ts";
 /** Groups start, logs are cleaned and transactions time out without the default delays. */
 const PROPERTIES = {
   "group.initial.rebalance.delay.ms": "0",
+  "log.cleaner.backoff.ms": "1000",
   "log.retention.check.interval.ms": "1000",
   "transaction.abort.timed.out.transaction.cleanup.interval.ms": "500",
   // A periodic election would move a leader at an arbitrary step of a case.
@@ -24,7 +25,6 @@ const JAVA_OPTIONS = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms512m",
 export async function startKafka(firstPort: number): Promise<Target> {
   const properties = {
     ...PROPERTIES,
-    "log.cleaner.backoff.ms": 1_000,
     "log.initial.task.delay.ms": 1_000,
     // Otherwise a heartbeat's response depends on when the group's assignment was last computed.
     "group.consumer.assignment.interval.ms": 0,

@@ -152,6 +152,13 @@ const ROWS: readonly BrokerOption[] = [
     min: 0,
   },
   {
+    name: "log.cleaner.backoff.ms",
+    type: LONG,
+    meaning: "The longest time between two checks for compaction",
+    field: "logCleanerBackoffMs",
+    min: 0,
+  },
+  {
     name: "log.retention.bytes",
     type: LONG,
     meaning: "The default retention size per partition; -1: unlimited",

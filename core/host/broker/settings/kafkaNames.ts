@@ -25,7 +25,7 @@ const IGNORABLE: ReadonlySet<string> = new Set(
   fetch.max.bytes fetch.purgatory.purge.interval.requests follower.fetch.last.tiered.offset.enable
   follower.replication.throttled.rate group.max.session.timeout.ms group.max.size group.min.session.timeout.ms
   initial.broker.registration.timeout.ms inter.broker.protocol.version leader.imbalance.per.broker.percentage
-  leader.replication.throttled.rate log.cleaner.backoff.ms log.cleaner.dedupe.buffer.size
+  leader.replication.throttled.rate log.cleaner.dedupe.buffer.size
   log.cleaner.io.buffer.load.factor log.cleaner.io.buffer.size log.cleaner.io.max.bytes.per.second log.cleaner.threads
   log.dir.failure.timeout.ms log.flush.offset.checkpoint.interval.ms log.flush.scheduler.interval.ms
   log.flush.start.offset.checkpoint.interval.ms log.initial.task.delay.ms log.message.format.version
