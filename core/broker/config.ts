@@ -306,6 +306,7 @@ export const DEFAULT_BROKER_CONFIG: Omit<BrokerConfig, "id" | "peers" | "random"
 /** The defaults of a new installation. `DEFAULT_BROKER_CONFIG` cannot change, because stored runs use it. */
 export const KAFKA_DEFAULTS = {
   autoCreateTopics: true,
+  logCleanerBackoffMs: 15_000,
   strictConfigs: true,
 } as const satisfies Partial<BrokerConfig>;
 

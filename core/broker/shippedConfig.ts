@@ -8,8 +8,6 @@ import { SHIPPED_TUNING } from "./shippedTuning.ts";
  */
 export const SHIPPED_BROKER_CONFIG = {
   ...SHIPPED_TUNING,
-  // Not part of the tuning, because stored runs that use it must keep their traces.
-  logCleanerBackoffMs: 15_000,
   decodeBatch: decodeCompressedBatch,
   decompress,
 } as const satisfies Partial<BrokerConfig>;

@@ -4,7 +4,7 @@ import { joinedSegmentIndexes } from "./segments/segmentIndexes.ts";
 
 const MIB = 1_024 * 1_024;
 
-/** The part of `SHIPPED_BROKER_CONFIG` that simulated runs use. The page loads the codecs on demand. */
+/** `SHIPPED_BROKER_CONFIG` without the compression codecs, which the page loads on demand. */
 export const SHIPPED_TUNING = {
   // Followers may learn of a new leader before that broker knows it is the leader, and clients are blocked
   // while followers back off.

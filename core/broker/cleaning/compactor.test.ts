@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { nodeId } from "../../base/ids.ts";
 import { decodeRecordBatch, readBatchHeader, splitBatches } from "../../wire/index.ts";
+import { KAFKA_DEFAULTS } from "../config.ts";
 import { CleanedTopic, DAY_MS } from "../testing/cleanedTopic.ts";
 import { fetchResult, fetchRequest } from "../testing/testCluster.ts";
 
@@ -25,7 +26,11 @@ test("a broker compacts every 15 seconds, and applies retention at its own inter
     "segment.ms": "100",
     "retention.ms": "100",
   };
-  const cluster = new CleanedTopic(options, { logRetentionCheckIntervalMs: 60_000 });
+  const { logCleanerBackoffMs } = KAFKA_DEFAULTS;
+  const cluster = new CleanedTopic(options, {
+    logCleanerBackoffMs,
+    logRetentionCheckIntervalMs: 60_000,
+  });
   for (const value of ["1", "2", "3"]) cluster.write("key", value);
   cluster.runMs(48_000);
   expect(cluster.valuesOf("key")).toEqual(["3"]);
