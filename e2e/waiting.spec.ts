@@ -1,0 +1,14 @@
+import { expect, test } from "./cluster.ts";
+import { whenPossible } from "./fixture/waiting.ts";
+
+test("the fixture does not mistake a slow check for a paused page", async ({ page }) => {
+  await page.goto("/?seed=1042");
+  await expect(page.getByRole("button", { name: "Pause", exact: true })).toBeVisible();
+  const reasons = ["not yet", "not yet"];
+  const obstacle = async (): Promise<string | null> => {
+    await page.waitForTimeout(200);
+    return reasons.shift() ?? null;
+  };
+  await whenPossible(page, obstacle, { pausedMs: 100, playingMs: 60_000 });
+  expect(reasons).toEqual([]);
+});
