@@ -4,7 +4,7 @@ import type { ErrorCode } from "../../errorCode.ts";
 import { flat, int16, int32, int8, list, message, nullable, since, string } from "../../schema.ts";
 import { struct, until } from "../../schema.ts";
 
-/** What a key names: a consumer group, a transactional id or a share group's partition. */
+/** The type of a key: a group id, a transactional id or a share partition key. */
 export const CoordinatorType = { GROUP: 0, TRANSACTION: 1, SHARE: 2 } as const;
 
 export interface FindCoordinatorRequest {
