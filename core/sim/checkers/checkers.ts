@@ -17,7 +17,7 @@ import type { DiskHarm } from "./disks.ts";
 import type { Loss } from "./partition/partitionHistory.ts";
 import { Cost } from "./progress/cost.ts";
 import { ProtocolRules } from "./protocol/protocolRules.ts";
-import { ONE_OWNER, PROGRESS_RULES, PROTOCOL_RULES, TRANSACTION_RULES } from "./rules.ts";
+import { COORDINATOR_RULES, PROGRESS_RULES, PROTOCOL_RULES, TRANSACTION_RULES } from "./rules.ts";
 import { MemberWatch, RaftGroupRules } from "./raft/raftGroupRules.ts";
 import type { RaftProbe } from "./raft/raftStep.ts";
 
@@ -54,7 +54,7 @@ export class Checkers {
       ...brokerRules.rules,
       ...PROTOCOL_RULES,
       ...TRANSACTION_RULES,
-      ONE_OWNER,
+      ...COORDINATOR_RULES,
     ];
     const all = [...safety, ...PROGRESS_RULES];
     const unknown = skippedInvariants.find((skipped) => all.every(({ name }) => name !== skipped));

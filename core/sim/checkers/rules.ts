@@ -115,6 +115,19 @@ export const ONE_OWNER = safety(
   "One owner per partition",
   "A coordinator assigns a partition only after its previous owner has released it or left the group.",
 );
+export const COORDINATORS_MATCH_LOGS = safety(
+  "Coordinators match their logs",
+  "A coordinator's state equals the state that it would load from its own log.",
+);
+export const OFFSETS_KEPT = safety(
+  "Committed offsets are kept",
+  "A group resumes from the offset that it last committed, and commits only what it has read.",
+);
+export const COORDINATOR_RULES: readonly Rule[] = [
+  ONE_OWNER,
+  OFFSETS_KEPT,
+  COORDINATORS_MATCH_LOGS,
+];
 export const TRANSACTION_RULES: readonly Rule[] = [
   ATOMIC,
   ISOLATED,
