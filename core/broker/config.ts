@@ -80,7 +80,10 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
    * How long a follower pauses after a failed fetch (replica.fetch.backoff.ms). Default: 200,000.
    */
   readonly fetchBackoffUs: number;
-  /** The timeout of a follower's fetch. Must be longer than `fetchMaxWaitMs`. Default: 1,200,000. */
+  /**
+   * The shortest timeout of a follower's fetch, which grows with `fetchMaxWaitMs` and on a slow link. A late
+   * response is still used. Default: 1,200,000.
+   */
   readonly fetchTimeoutUs: number;
   /**
    * A follower fetches from a partition's new leader immediately, even if an earlier fetch from that broker is
@@ -98,8 +101,21 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
    * makes idle partitions cheap. Default: every fetch lists all partitions.
    */
   readonly partialFetches?: boolean;
-  /** A proposal that has not taken effect is retried after this long. Default: 1,000,000. */
+  /**
+   * A proposal that has not taken effect is retried after this long. It cannot be too short, because the first
+   * attempt still counts and its copies have no effect. Default: 1,000,000.
+   */
   readonly proposalRetryUs: number;
+  /**
+   * How long a broker waits for transaction markers and for the verification of a partition
+   * (request.timeout.ms). Default: `replicaLagTimeMaxUs` plus twice `brokerSessionTimeoutUs`, at least 3,000,000.
+   */
+  readonly requestTimeoutUs?: number;
+  /**
+   * How long the group coordinator waits for its records to be replicated (offsets.commit.timeout.ms).
+   * Default: the same sum, at least 5,000,000.
+   */
+  readonly offsetsCommitTimeoutUs?: number;
   /** A log segment is closed when it reaches this size (log.segment.bytes). Default: 16 MiB. */
   readonly segmentBytesMax: number;
   /**
@@ -112,8 +128,8 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
    */
   readonly snapshotTrailingEntries: number;
   /**
-   * A snapshot that a follower has not acknowledged after this long is sent again. Default:
-   * 3,000,000.
+   * A snapshot that a follower has not acknowledged after this long is sent again, or after
+   * `replicaLagTimeMaxUs` if that is longer. Default: 3,000,000.
    */
   readonly snapshotSendTimeoutUs: number;
   /**
