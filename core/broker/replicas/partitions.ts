@@ -52,8 +52,8 @@ export class Partitions {
   readonly #self: NodeId;
   /** The last entry that an earlier incarnation of this broker may have applied. */
   readonly #recoveredIndex: Index;
-  /** Identifies this incarnation in the metadata. */
-  readonly incarnation: number;
+  /** Identifies this incarnation in the metadata. `BrokerLifecycle` raises it if an earlier one used a higher value. */
+  incarnation: number;
   #isCaughtUp = false;
   /** False until the metadata has reached the generation of this node's disk. */
   readonly #canVote: () => boolean;
@@ -239,9 +239,9 @@ export class Partitions {
     this.#led.get(key)?.committed(metadata, this.#clock.nowUs);
     if (metadata.leader === this.#self) return;
     if (!before.replicas.includes(this.#self)) return this.#follow(metadata, log);
-    const followed = this.#followed.get(metadata.leader);
-    const at = followed?.findIndex((one) => one.log === log) ?? -1;
-    if (at >= 0) followed![at] = { metadata, log };
+    const followed = this.#followed.get(metadata.leader) ?? [];
+    const at = followed.findIndex((one) => one.log === log);
+    if (at >= 0) followed[at] = { metadata, log };
   }
 
   #newEpoch(

@@ -1,7 +1,7 @@
-import { assert } from "../../base/assert.ts";
+import { assert, required } from "../../base/assert.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
-import { ProducerStates } from "./producerStates.ts";
+import { batchesBefore, ProducerStates } from "./producerStates.ts";
 import type { ProducerSnapshot } from "./producerStates.ts";
 import type { SequencedBatch } from "./sequencedBatch.ts";
 
@@ -24,12 +24,18 @@ export class ProducerCheckpoint {
 
   /** Moves past these entries, which must be committed and start at the checkpoint. */
   advance(entries: readonly SequencedBatch[]): void {
+    const last = required(entries.at(-1), "A checkpoint advances by at least one entry.");
     const { transactions } = this.#states;
     for (const entry of entries) this.#states.appended(entry);
     const open = transactions.copyOpen();
     // The log's own index has the aborted transactions.
     transactions.rewind(START.offset, open);
-    this.#positions.push({ offset: offset(entries.at(-1)!.lastOffset + 1), open });
+    this.#positions.push({ offset: offset(last.lastOffset + 1), open });
+  }
+
+  /** Forgets the producers that have expired in the log's current state. */
+  keepOnly({ states }: ProducerStates): void {
+    this.#states.forget((producerId) => !states.has(producerId));
   }
 
   /** Called when the entries between two offsets are replaced, because a position must follow an entry. */
@@ -48,7 +54,7 @@ export class ProducerCheckpoint {
 
   /**
    * Called when the log is truncated to a `truncationOffset`. If that is before the checkpoint, a producer
-   * whose last batches were all removed is forgotten, as if it had been evicted.
+   * whose last batches were all removed is forgotten. It can retry only those batches, so none is stored twice.
    */
   truncate(end: Offset): ProducerSnapshot {
     assert(
@@ -58,10 +64,7 @@ export class ProducerCheckpoint {
     this.#positions = this.#positions.filter((one) => one.offset <= end);
     const position = this.#positions.at(-1) ?? START;
     const known = [...this.#states.batches, ...position.open.map(({ firstBatch }) => firstBatch)];
-    const batches = [...new Map(known.map((batch) => [batch.baseOffset, batch])).values()]
-      .filter(({ baseOffset }) => baseOffset < end)
-      .sort((a, b) => a.baseOffset - b.baseOffset);
-    const snapshot = { ...position, batches };
+    const snapshot = { ...position, batches: batchesBefore(end, known) };
     this.#states.rebuild([], snapshot);
     return snapshot;
   }

@@ -105,14 +105,42 @@ test("the producer state does not retain record data", () => {
   expect(states.batches).toEqual([batch(0, 1)]);
 });
 
-test("the least recently used producer is evicted when the limit is reached, even after the state is rebuilt", () => {
-  const before = new ProducerStates();
-  const of = (producerId: number, sequence = 0) => ({ ...batch(sequence, 1), producerId });
-  for (let id = 0; id < 10_000; id++) before.appended(of(id));
-  before.appended(of(0, 1));
+const of = (producerId: number, baseOffset: number) => ({ ...batch(0, 1, baseOffset), producerId });
+
+test("a retry is detected after any number of other producers, also after a rebuild and a restore", () => {
   const states = new ProducerStates();
-  states.rebuild(before.batches);
-  states.appended(of(10_000));
-  const kinds = [0, 1, 2].map((id) => states.check(of(id)).kind);
-  expect(kinds).toEqual(["duplicate", "next", "duplicate"]);
+  const log = Array.from({ length: 10_100 }, (_, at) => of(at, at));
+  for (const one of log) states.appended(one);
+  expect(states.check(of(0, 0)).kind).toBe("duplicate");
+  states.rebuild(log);
+  states.restore(states.batches);
+  expect(states.check(of(0, 0)).kind).toBe("duplicate");
+});
+
+test("only idle producers without an open transaction expire", () => {
+  const states = new ProducerStates();
+  states.appended({ ...of(1, 0), transaction: "data" });
+  for (const at of [1, 2, 3]) states.appended(of(at + 1, at));
+  states.appended({ ...of(2, 4), baseSequence: 1 });
+  states.expireBefore(states.idleEnd(2_000, 9_000, (at) => at * 1_000));
+  expect([...states.states.keys()]).toEqual([1, 4, 2]);
+});
+
+test("a producer's age restarts when the clock is set back past its arrival", () => {
+  const states = new ProducerStates();
+  states.appended(of(1, 0));
+  expect(states.idleEnd(8_000, 9_000, () => 9_000)).toBe(0);
+  expect(states.idleEnd(0, 1_000, () => 9_000)).toBe(0);
+  expect(states.idleEnd(1_000, 2_000, () => 9_000)).toBe(1);
+});
+
+test("a truncation keeps the producers whose batches were deleted", () => {
+  const states = new ProducerStates();
+  for (const at of [0, 1, 2]) states.appended(of(at, at));
+  states.rebuild([of(1, 1)]);
+  expect([0, 1, 2].map((at) => states.check(of(at, at)).kind)).toEqual([
+    "duplicate",
+    "duplicate",
+    "next",
+  ]);
 });

@@ -25,6 +25,8 @@ export interface ProducerState {
   readonly batches: readonly SequencedBatch[];
   /** The last marker, of any epoch. */
   readonly marker: SequencedBatch | undefined;
+  /** The latest wall-clock time at which the last batch can have arrived; null until `idleEnd` has looked it up. */
+  arrivedByMs: number | null;
 }
 
 /** The state of all producers before an offset. */
@@ -43,12 +45,6 @@ export type SequenceCheck =
 
 /** The number of requests that a producer may have in flight, as in Kafka (KIP-98, KAFKA-5494). */
 export const BATCHES_KEPT = 5;
-/**
- * Every client start creates a new producer ID, so the least recently used ones are evicted. Kafka expires
- * them by time (producer.id.expiration.ms), but the members of a Raft group would not agree on the time.
- * Producers with an open transaction do not count, and are never evicted.
- */
-const PRODUCERS_KEPT = 10_000;
 const SEQUENCE_END = 2 ** 31;
 /** This epoch cannot be bumped, so the marker of its transaction has the same one. */
 const EPOCH_MAX = 0x7fff;
@@ -74,8 +70,8 @@ export class ProducerStates {
   mayContinue: ((producerId: number) => boolean) | undefined;
 
   /**
-   * `isLogUnused` returns true if the log has never held a record, in which case no producer can have been
-   * evicted. `isLogTrimmed` returns true if its first segments have been removed.
+   * `isLogUnused` returns true if the log has never held a record, in which case no producer can have
+   * expired. `isLogTrimmed` returns true if its first segments have been removed.
    */
   constructor(isLogUnused: () => boolean = () => false, isLogTrimmed: () => boolean = () => false) {
     this.#isLogUnused = isLogUnused;
@@ -125,7 +121,7 @@ export class ProducerStates {
     const { producerId, producerEpoch, baseSequence, recordCount, guard } = batch;
     if (producerId < 0) return NEXT;
     const state = this.#states.get(producerId);
-    // An unknown producer may have been evicted, so it may continue with any sequence number, unless its
+    // An unknown producer may have expired, so it may continue with any sequence number, unless its
     // sequence restarts with every transaction.
     if (state === undefined) return guard === EPOCH_GUARD && baseSequence > 0 ? OUT_OF_ORDER : NEXT;
     const batches = producerEpoch === state.epoch ? state.batches : NO_BATCHES;
@@ -177,10 +173,43 @@ export class ProducerStates {
     const part = sequencedPart(batch);
     this.#remember(part);
     this.transactions.appended(part);
-    const { open } = this.transactions;
-    if (this.#states.size - open.size <= PRODUCERS_KEPT) return;
+  }
+
+  /**
+   * The offset before which the producers have been idle since `sinceMs`; 0 if there is none to expire. Each
+   * arrival time is looked up once, because the log may have deleted the batch by the next check.
+   */
+  idleEnd(sinceMs: number, nowMs: number, arrivedByMs: (at: Offset) => number): Offset {
+    let end = 0;
+    let isAnyActive = false;
+    for (const [producerId, state] of this.#states) {
+      if (this.transactions.open.has(producerId)) continue;
+      const lastOffset = lastOffsetOf(state);
+      // A time in the future was looked up before the clock was set back.
+      state.arrivedByMs = Math.min(state.arrivedByMs ?? arrivedByMs(lastOffset), nowMs);
+      isAnyActive ||= state.arrivedByMs > sinceMs;
+      if (!isAnyActive) end = Math.max(end, lastOffset + 1);
+    }
+    return end as Offset;
+  }
+
+  /** Forgets the producers whose last batch is before this offset. */
+  expireBefore(end: Offset): void {
+    this.forget((_, state) => lastOffsetOf(state) < end);
+  }
+
+  /** Forgets the least recently used producer without an open transaction. */
+  forgetOldest(): void {
     for (const producerId of this.#states.keys()) {
-      if (!open.has(producerId) && this.#states.delete(producerId)) return;
+      if (!this.transactions.open.has(producerId) && this.#states.delete(producerId)) return;
+    }
+  }
+
+  /** Forgets the matching producers, except those with an open transaction. */
+  forget(matches: (producerId: number, state: ProducerState) => boolean): void {
+    const { open } = this.transactions;
+    for (const [producerId, state] of this.#states) {
+      if (!open.has(producerId) && matches(producerId, state)) this.#states.delete(producerId);
     }
   }
 
@@ -191,7 +220,7 @@ export class ProducerStates {
     const batches = baseSequence < 0 ? before : [...before, batch].slice(-BATCHES_KEPT);
     const marker = isMarker(batch) ? batch : state?.marker;
     this.#states.delete(producerId);
-    this.#states.set(producerId, { epoch, batches, marker });
+    this.#states.set(producerId, { epoch, batches, marker, arrivedByMs: null });
   }
 
   /** Whether this batch is still used to detect its producer's retries and gaps, or to fence it. */
@@ -202,10 +231,15 @@ export class ProducerStates {
     );
   }
 
-  /** Rebuilds the state after a truncation, from a snapshot and the batches that are left after it. */
-  rebuild(batches: Iterable<SequencedBatch>, start: ProducerSnapshot = NO_PRODUCERS): void {
+  /**
+   * Rebuilds the state after a truncation, from a snapshot and the batches that are left after it. Without a
+   * snapshot, the known batches before those take its place, because the log has deleted them.
+   */
+  rebuild(batches: readonly SequencedBatch[], start: ProducerSnapshot = NO_PRODUCERS): void {
+    const firstOffset = start === NO_PRODUCERS ? (batches[0]?.baseOffset ?? 0) : 0;
+    const earlier = firstOffset > 0 ? batchesBefore(firstOffset, this.batches) : start.batches;
     this.#states.clear();
-    for (const batch of start.batches) this.#remember(batch);
+    for (const batch of earlier) this.#remember(batch);
     this.transactions.rewind(start.offset, start.open);
     for (const batch of batches) this.appended(batch);
   }
@@ -234,6 +268,20 @@ export function sequencedPart(batch: SequencedBatch): SequencedBatch {
   const part = { producerId, producerEpoch, baseSequence, recordCount, baseOffset, lastOffset };
   const { transaction } = batch;
   return transaction === undefined ? part : Object.assign(part, { transaction });
+}
+
+/** The distinct batches before an offset, in offset order. */
+export function batchesBefore(
+  end: number,
+  batches: readonly SequencedBatch[],
+): readonly SequencedBatch[] {
+  return [...new Map(batches.map((batch) => [batch.baseOffset, batch])).values()]
+    .filter(({ baseOffset }) => baseOffset < end)
+    .sort((a, b) => a.baseOffset - b.baseOffset);
+}
+
+function lastOffsetOf({ batches, marker }: ProducerState): Offset {
+  return Math.max(batches.at(-1)?.lastOffset ?? 0, marker?.lastOffset ?? 0) as Offset;
 }
 
 function refused(errorCode: ErrorCode): SequenceCheck {

@@ -1,4 +1,4 @@
-/** The broker's settings for transactions. */
+/** The broker's settings for transactions and idempotent producers. */
 export interface TransactionConfig {
   /** The number of partitions of `__transaction_state` (transaction.state.log.num.partitions). Default: 3. */
   readonly transactionTopicPartitions?: number;
@@ -16,6 +16,23 @@ export interface TransactionConfig {
    * protocol (transaction.partition.verification.enable). Without it, a transaction can hang. Default: true.
    */
   readonly transactionPartitionVerification?: boolean;
+  /**
+   * The estimated size of all transactional ids in the cluster at which new ones are rejected. Default: 128 MiB,
+   * or about 350,000 ids.
+   */
+  readonly transactionalIdsBytesMax?: number;
+  /**
+   * How long a partition remembers an idle producer (producer.id.expiration.ms). Needs
+   * `logRetentionCheckIntervalMs`. Default: 1 day.
+   */
+  readonly producerIdExpirationMs?: number;
+  /** How often producers are checked for expiry (producer.id.expiration.check.interval.ms). Default: 10 minutes. */
+  readonly producerIdExpirationCheckIntervalMs?: number;
+  /**
+   * The number of producers, summed over the broker's replicas, at which a partition that has a hundredth of
+   * them rejects new ones. Default: 1,000,000.
+   */
+  readonly producersMax?: number;
 }
 
 export const TRANSACTION_DEFAULTS = {
@@ -23,4 +40,8 @@ export const TRANSACTION_DEFAULTS = {
   transactionMaxTimeoutMs: 900_000,
   transactionAbortIntervalMs: 10_000,
   transactionalIdExpirationMs: 604_800_000,
+  transactionalIdsBytesMax: 134_217_728,
+  producerIdExpirationMs: 86_400_000,
+  producerIdExpirationCheckIntervalMs: 600_000,
+  producersMax: 1_000_000,
 } as const;
