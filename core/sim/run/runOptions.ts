@@ -115,6 +115,8 @@ export interface RunOptions extends GroupTimeouts {
    * How long a follower backs off after a rejected fetch, for example for a new partition. Default 200 ms.
    */
   readonly fetchBackoffUs?: number;
+  /** How long a follower waits for a response before it fetches again. Default 1.2 s. */
+  readonly fetchTimeoutUs?: number;
   /**
    * The interval at which brokers apply retention and compaction. By default they never do, and topics keep
    * all records.
