@@ -1,3 +1,4 @@
+import { required } from "../../base/assert.ts";
 import { NO_BYTES } from "../../base/bytes.ts";
 import { leaderEpoch, offset } from "../../base/ids.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
@@ -293,11 +294,12 @@ export class Fetch {
 
   #updateFollower(replica: NodeId, { request, states }: WaitingFetch): void {
     for (const [at, { fetchOffset }] of request.partitions.entries()) {
-      const state = states[at]!;
+      const state = itemAt(states, at);
       // A diverging log acknowledges nothing (KIP-595).
       if (state.kind !== "readable" || state.led === null) continue;
       if (fetchOffset === state.log.firstOffset) {
-        state.led.followers.get(replica)!.copiesSince = state.log.tombstoneRemoval;
+        const follower = required(state.led.followers.get(replica), "only a follower's fetch is readable");
+ follower.copiesSince = state.log.tombstoneRemoval;
       }
       this.#isr.followerFetched(state.led, replica, fetchOffset, request.replicaEpoch);
     }
@@ -310,7 +312,7 @@ export class Fetch {
     const isSame = metadata === pending.metadata && rack === null;
     pending.metadata = metadata;
     pending.states = pending.states.map((state, at) => {
-      const requested = request.partitions[at]!;
+      const requested = itemAt(request.partitions, at);
       const isStillAtEnd =
         state.kind === "readable" &&
         state.led !== null &&
@@ -347,7 +349,7 @@ export class Fetch {
     const records = this.#readAll(pending);
     if (records === null) return false;
     const partitions = request.partitions
-      .map((requested, at) => this.#response(pending, requested, states[at]!, records[at]!))
+      .map((requested, at) => this.#response(pending, requested, itemAt(states, at), itemAt(records, at)))
       .concat(unknown, omitted);
     this.#emitRejected(pending, partitions);
     this.#emitPreferred(partitions);
@@ -364,7 +366,7 @@ export class Fetch {
     let bytesLeft = Math.min(request.maxBytes, RESPONSE_BYTES_MAX);
     let isFirst = true;
     const all = request.partitions.map(({ fetchOffset, maxBytes: requestedBytes }, at) => {
-      const state = states[at]!;
+      const state = itemAt(states, at);
       const maxBytes = Math.max(0, Math.min(requestedBytes, bytesLeft));
       if (state.kind !== "readable" || (maxBytes === 0 && !isFirst)) return NO_RECORDS;
       const read = this.#read(pending, at, state, maxBytes, mayWait);
@@ -416,7 +418,7 @@ export class Fetch {
     maxBytes: number,
     mayWait: boolean,
   ): Fetched | number {
-    const { fetchOffset } = pending.request.partitions[at]!;
+    const { fetchOffset } = itemAt(pending.request.partitions, at);
     const ticket = pending.tickets?.get(at);
     if (typeof ticket?.result === "object")
       return { bytes: ticket.result, aborted: ticket.aborted };
@@ -478,6 +480,11 @@ export class Fetch {
   }
 }
 
+/** The lists of a fetch are parallel to its request's partitions. */
+function itemAt<Item>(items: readonly Item[], at: number): Item {
+  return required(items[at], "a fetch must have one item for each of its partitions");
+}
+
 /** Consumers that predate KIP-392 must read from the leader. */
 function mayReadFollower(origin: Origin): boolean {
   return origin.kind === "client" && origin.apiVersion >= READS_FROM_FOLLOWERS_SINCE;
@@ -508,7 +515,7 @@ function hasEnough(request: FetchRequest, states: readonly FetchState[]): boolea
     if (state.kind === "notYet") continue;
     if (state.kind !== "readable") return true;
     const { log, end } = state;
-    const { fetchOffset, maxBytes } = request.partitions[at]!;
+    const { fetchOffset, maxBytes } = itemAt(request.partitions, at);
     // The last stable offset may be inside an entry that covers several batches.
     const available = log.bytesBetween(fetchOffset, end) || Number(fetchOffset < end);
     if (available === 0) continue;

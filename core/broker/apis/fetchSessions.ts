@@ -13,7 +13,7 @@ const SESSIONS_MAX = 1_000;
 const CACHE_BYTES_MAX = 33_554_432;
 /** An estimate of a cached partition's size, without its topic name. */
 const PARTITION_BYTES = 300;
-/** A session that has been unused for this long may be evicted for a new one. */
+/** A session that was unused for this long may be evicted. Fixed because its client only sends a full fetch again. */
 const STALE_US = 120_000_000;
 const INT32_MAX = 0x7fff_ffff;
 const TOPIC_IDS_SINCE = 13;

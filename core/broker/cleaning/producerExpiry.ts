@@ -47,18 +47,22 @@ export class ProducerExpiry {
   check(nowMs: number): void {
     const { clock, partitions, raftPartitions } = this.#context;
     this.#nextCheckAtUs = clock.nowUs + this.#intervalUs;
+    const sinceMs = nowMs - this.#expirationMs;
     for (const log of partitions.logs.values()) {
       const { producers } = log;
       const times = this.#arrivals.of(log);
       // Arrival times are stored only for a log whose timestamps are unreliable.
       const oldEnd = times.isNeeded ? 0 : (this.#oldEnds.get(log) ?? 0);
       this.#oldEnds.delete(log);
-      const end = producers.idleEnd(nowMs - this.#expirationMs, nowMs, (at) =>
+      const end = producers.idleEnd(sinceMs, nowMs, (at) =>
         at < oldEnd ? -Infinity : times.writtenAtMs(at, NO_TIMESTAMP, nowMs),
       );
       if (end > 0 && log.group > 0) raftPartitions.expireProducers(log.key, end);
       else if (end > 0) producers.expireBefore(end);
       log.producerCheckpoint?.keepOnly(producers);
+      for (const [producerId, { arrivedAtMs }] of producers.firstBatches) {
+        if (arrivedAtMs <= sinceMs) producers.firstBatches.delete(producerId);
+      }
     }
   }
 }

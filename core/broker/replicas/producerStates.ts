@@ -29,6 +29,11 @@ export interface ProducerState {
   arrivedByMs: number | null;
 }
 
+/** The earliest transactional batch that a leader has received from a producer that the log does not know. */
+export interface FirstBatch extends Pick<SequencedBatch, "producerEpoch" | "baseSequence"> {
+  readonly arrivedAtMs: number;
+}
+
 /** The state of all producers before an offset. */
 export interface ProducerSnapshot {
   readonly offset: Offset;
@@ -62,6 +67,8 @@ const OUT_OF_ORDER = refused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
  */
 export class ProducerStates {
   readonly transactions: TransactionIndex = new TransactionIndex();
+  /** By producer id, until a batch is accepted. Not derived from the log (Kafka: VerificationStateEntry). */
+  readonly firstBatches: Map<number, FirstBatch> = new Map();
   /** Ordered from least to most recently used. */
   readonly #states = new Map<number, ProducerState>();
   readonly #isLogUnused: () => boolean;

@@ -1,9 +1,11 @@
+import { required } from "../../base/assert.ts";
 import { utf8Encode } from "../../base/utf8.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { AddedPartitions } from "../../wire/index.ts";
 import type { CoordinatorTopic } from "../coordinator/coordinatorTopic.ts";
 import { partitionOfKey } from "../coordinator/partitionOfKey.ts";
 import { Shards } from "../coordinator/shards.ts";
+import type { Mismatch } from "../coordinator/shardState.ts";
 import type { Transaction } from "./transaction.ts";
 import { TRANSACTION_DEFAULTS } from "./transactionConfig.ts";
 import type { TransactionConfig } from "./transactionConfig.ts";
@@ -32,15 +34,17 @@ interface HeldRequest {
   readonly deadlineUs: number;
 }
 
-/** Kafka fails such a request at once, which costs the client a backoff in almost every transaction. */
+/** Kafka fails such a request immediately, which costs the client a backoff. Fixed because a retry loses nothing. */
 const HOLD_US = 1_000_000;
-/**
- * The estimated size of all transactional ids in a cluster, which is enough for about 20,000. Every replica of
- * the state topic also keeps their records in memory.
- */
-const IDS_BYTES_MAX = 8 * 1_048_576;
 /** The longest string that a record's key can hold. */
 const ID_BYTES_MAX = 32_767;
+
+const NO_MARKERS: ShardParts["markers"] = {
+  start: (transaction, coordinatorEpoch, done) => {
+    return { transaction, coordinatorEpoch, missing: new Map(), done };
+  },
+  stop: () => {},
+};
 
 /** Coordinates the transactional ids in the partitions of the state topic that this broker leads. */
 export class TransactionCoordinator {
@@ -52,13 +56,16 @@ export class TransactionCoordinator {
   #expiredAtUs: number;
 
   constructor(parts: CoordinatorParts) {
-    const { topic, clock } = parts;
+    const { topic, clock, config } = parts;
+    const { transactionalIdsBytesMax = TRANSACTION_DEFAULTS.transactionalIdsBytesMax } = config;
     this.topic = topic;
     this.#parts = parts;
     this.#expiredAtUs = clock.nowUs;
     const shardParts = { ...parts, resume: (id: string) => this.#resume(id) };
-    this.#shards = new Shards(topic, clock, (log, batches) => {
-      return new TransactionShard(log, batches, IDS_BYTES_MAX / topic.partitionCount!, shardParts);
+    const copyParts = { ...shardParts, markers: NO_MARKERS, emit: null };
+    this.#shards = new Shards(topic, clock, (log, batches, isCopy) => {
+      const bytesMax = transactionalIdsBytesMax / required(topic.partitionCount, "a led topic must exist");
+      return new TransactionShard(log, batches, bytesMax, isCopy ? copyParts : shardParts);
     });
   }
 
@@ -70,6 +77,11 @@ export class TransactionCoordinator {
   /** Every partition's shard, or the reason why this broker does not have it. */
   shards(): (TransactionShard | ErrorCode)[] {
     return Array.from({ length: this.topic.partitionCount ?? 0 }, (_, at) => this.#shards.get(at));
+  }
+
+  /** See `Shards.audit`. */
+  audit(partition: number): Mismatch | null | undefined {
+    return this.#shards.audit(partition);
   }
 
   /** The id's partition of the state topic; null until that topic exists. */
@@ -97,8 +109,9 @@ export class TransactionCoordinator {
     if (typeof outcome !== "number") {
       shard.write(outcome, (errorCode) => done(errorCode, outcome.next));
     } else if (mayWait && isTemporary(outcome) && this.#parts.clock.nowUs < deadlineUs) {
-      if (!this.#held.has(transactionalId)) this.#held.set(transactionalId, []);
-      this.#held.get(transactionalId)!.push({ request, deadlineUs });
+      const held = this.#held.get(transactionalId) ?? [];
+      this.#held.set(transactionalId, held);
+      held.push({ request, deadlineUs });
     } else if (isTemporary(outcome)) {
       done(outcome);
     } else {
@@ -138,7 +151,7 @@ export class TransactionCoordinator {
     for (const shard of this.shards()) {
       if (typeof shard === "number") continue;
       shard.log.timeOutWrites();
-      if (isDue) shard.expire(expirationMs);
+      if (isDue && shard.expire(expirationMs)) this.#expiredAtUs = Number.NEGATIVE_INFINITY;
     }
     this.resumeAll();
   }

@@ -14,6 +14,7 @@ function smallShard() {
   const topic: CoordinatorTopic = {
     partitionCount: 1,
     batchBytesMax: 1_000,
+    writeTimeoutUs: 5_000_000,
     requestCreation: () => {},
     leaderOf: () => null,
     read: () => null,
@@ -22,33 +23,34 @@ function smallShard() {
   };
   const log = new ShardLog(topic, clock, 0, leaderEpoch(0));
   const markers = { start: () => null!, stop: () => {} };
-  const shard = new TransactionShard(log, [], 700, {
+  const shard = new TransactionShard(log, [], 600, {
     clock,
     environment,
     markers,
     resume: () => {},
     emit: null,
   });
-  const init = (transactionalId: string, isOpen: boolean): boolean => {
+  const init = (transactionalId: string, isOpen: boolean): ErrorCode | undefined => {
+    let result: ErrorCode | undefined;
     const request = { transactionalId, timeoutMs: 1_000, producerId: -1, producerEpoch: -1 };
     const change = initProducer(undefined, request, environment) as Change;
-    const isWritten = shard.write(change);
+    const isWritten = shard.write(change, (errorCode) => (result = errorCode));
     if (isWritten && isOpen)
       shard.write(addPartitions(change.next, change.next, environment) as Change);
     log.completeWrites();
-    return isWritten;
+    return result;
   };
   return { shard, clock, environment, init };
 }
 
-test("a new id replaces the longest idle one when memory is short, but never an open transaction", () => {
-  const { shard, init } = smallShard();
-  expect([init("a", true), init("b", false), init("c", true), init("d", false)]).toEqual([
-    true,
-    true,
-    true,
-    false,
-  ]);
+test("a new id is rejected when memory is short, until an idle one has expired", () => {
+  const { shard, environment, init } = smallShard();
+  const { NONE, POLICY_VIOLATION } = ErrorCode;
+  const errors = [init("a", true), init("b", false), init("c", false), init("b", false)];
+  expect(errors).toEqual([NONE, NONE, POLICY_VIOLATION, NONE]);
+  environment.nowMs += 500;
+  shard.expire(500);
+  expect(init("c", false)).toBe(NONE);
   expect(shard.all.map(({ transactionalId }) => transactionalId)).toEqual(["a", "c"]);
 });
 

@@ -1,6 +1,8 @@
+import { required } from "../../base/assert.ts";
 import { decodeRecordBatch, ErrorCode } from "../../wire/index.ts";
 import type { Clock } from "../clock.ts";
 import type { ShardLog } from "../coordinator/shardLog.ts";
+import type { ShardState } from "../coordinator/shardState.ts";
 import type { Markers, MarkerSender } from "./markerSender.ts";
 import type { Transaction, TransactionCause } from "./transaction.ts";
 import type { TransactionEvent } from "./transactionEvent.ts";
@@ -29,7 +31,7 @@ interface Entry {
 
 /** The estimated memory of an entry, without its id. */
 const ENTRY_BYTES = 300;
-/** The most ids that one check removes, so that it cannot stall the broker. */
+/** The most ids that one tick removes, so that it cannot stall the broker. */
 const EXPIRED_IDS_MAX = 2_000;
 
 /** The transactional ids in one partition of the state topic, while this broker leads it in one epoch. */
@@ -63,6 +65,15 @@ export class TransactionShard {
     }
   }
 
+  get state(): ShardState {
+    const state = new Map<string, object>([["the shard", { sizeBytes: this.#bytes }]]);
+    for (const [id, { latest, committed, markers }] of this.#entries) {
+      const sendsMarkers = markers !== null;
+      state.set(`transactional id ${JSON.stringify(id)}`, { latest, committed, sendsMarkers });
+    }
+    return state;
+  }
+
   /** The replicated state of every id. */
   get all(): Transaction[] {
     return [...this.#entries.keys()].flatMap((id) => this.describe(id) ?? []);
@@ -88,20 +99,25 @@ export class TransactionShard {
 
   /** Appends a change, and calls `done` once it is replicated or has failed. Returns false if it was rejected. */
   write({ next, cause }: Change, done?: (errorCode: ErrorCode) => void): boolean {
-    if (!this.#entries.has(next.transactionalId) && !this.#makeRoom(next.transactionalId)) {
-      done?.(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    // Forgetting another id to make room would stop fencing its zombies.
+    if (!this.#entries.has(next.transactionalId) && this.#bytes >= this.#bytesMax) {
+      done?.(ErrorCode.POLICY_VIOLATION);
       return false;
     }
     let entry: Entry | null = null;
-    const onCommit = (): void => this.#committed(entry!, next, cause);
+    const onCommit = (): void =>
+      this.#committed(required(entry, "a written transactional id must be known"), next, cause);
     if (!this.log.write([encodeTransaction(next)], { onCommit, complete: done })) return false;
     if (next.state === "Dead") entry = this.#remove(next.transactionalId);
     else entry = this.#put(next);
     return true;
   }
 
-  /** Aborts the transactions that have timed out, and removes the ids that have been idle for too long. */
-  expire(expirationMs: number): void {
+  /**
+   * Aborts the transactions that have timed out, and removes the ids that have been idle for too long. Returns
+   * true if more ids are due than one call removes.
+   */
+  expire(expirationMs: number): boolean {
     const { clock, environment } = this.#parts;
     const { nowMs } = environment;
     let left = EXPIRED_IDS_MAX;
@@ -111,9 +127,10 @@ export class TransactionShard {
         const outcome = abortAndFence(latest, "timeout", environment);
         if (typeof outcome !== "number") this.write(outcome);
       } else if (isIdle(latest) && nowMs >= latest.updatedAtMs + expirationMs && left-- > 0) {
-        this.#forget(latest);
+        this.write({ next: { ...latest, state: "Dead" }, cause: "expiry" });
       }
     }
+    return left < 0;
   }
 
   unload(): void {
@@ -148,20 +165,6 @@ export class TransactionShard {
       this.log.isCurrent && this.write(complete(transaction, this.#parts.environment));
     if (isAppended) this.#parts.resume(transaction.transactionalId);
     return isAppended;
-  }
-
-  /** Expires the longest idle ids early until a new one fits. Returns false if too few are idle. */
-  #makeRoom(transactionalId: string): boolean {
-    const fits = (): boolean => this.#bytes + bytesOf(transactionalId) <= this.#bytesMax;
-    for (const { latest } of this.#entries.values()) {
-      if (fits()) return true;
-      if (isIdle(latest) && !this.#forget(latest)) return false;
-    }
-    return fits() || this.#entries.size === 0;
-  }
-
-  #forget(known: Transaction): boolean {
-    return this.write({ next: { ...known, state: "Dead" }, cause: "expiry" });
   }
 
   #put(latest: Transaction): Entry {

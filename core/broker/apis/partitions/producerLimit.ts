@@ -1,6 +1,7 @@
 import type { PartitionKey } from "../../../metadata/clusterMetadata.ts";
 import { ErrorCode } from "../../../wire/index.ts";
 import type { PartitionsContext } from "../../context.ts";
+import type { ProducerStates } from "../../replicas/producerStates.ts";
 import { TRANSACTION_DEFAULTS } from "../../transactions/transactionConfig.ts";
 import type { Rejection } from "./recordRules.ts";
 
@@ -15,14 +16,18 @@ export function producerLimitRejection(
 ): Rejection | null {
   if (producerId < 0) return null;
   const { producersMax = TRANSACTION_DEFAULTS.producersMax } = config;
-  const known = logs.get(key)?.producers.states;
-  if (known === undefined || known.size < SHARE_MIN * producersMax) return null;
-  if (known.has(producerId)) return null;
+  const known = logs.get(key)?.producers;
+  if (known === undefined || countOf(known) < SHARE_MIN * producersMax) return null;
+  if (known.states.has(producerId) || known.firstBatches.has(producerId)) return null;
   let count = 0;
-  for (const { producers } of logs.values()) count += producers.states.size;
+  for (const { producers } of logs.values()) count += countOf(producers);
   if (count < producersMax) return null;
   return {
     errorCode: ErrorCode.POLICY_VIOLATION,
     errorMessage: `Partition ${key} cannot accept producer id ${producerId}: the broker has reached its limit of ${producersMax} producers. Reuse producers, or lower producer.id.expiration.ms.`,
   };
+}
+
+function countOf({ states, firstBatches }: ProducerStates): number {
+  return states.size + firstBatches.size;
 }

@@ -16,13 +16,13 @@ export function preferredReadReplica(
 ): NodeId | null {
   const isNear = (node: NodeId): boolean => metadata.nodes.get(node)?.rack === rack;
   if (rack === "" || isNear(leader)) return null;
-  let best: NodeId | null = null;
+  let best: { readonly node: NodeId; readonly progress: FollowerProgress } | null = null;
   for (const [node, progress] of followers) {
     const isCandidate = isNear(node) && isr.includes(node) && isAlive(metadata, node);
     if (!isCandidate || progress.logEndOffset < fetchOffset) continue;
-    if (best === null || isAhead(progress, followers.get(best)!)) best = node;
+    if (best === null || isAhead(progress, best.progress)) best = { node, progress };
   }
-  return best;
+  return best?.node ?? null;
 }
 
 function isAhead(a: FollowerProgress, b: FollowerProgress): boolean {

@@ -1,11 +1,14 @@
+import { required } from "../../../base/assert.ts";
 import type { LeaderEpoch } from "../../../base/ids.ts";
 import { ErrorCode, errorName } from "../../../wire/index.ts";
 import type { BatchHeader } from "../../../wire/index.ts";
+import { wallClockMs } from "../../clock.ts";
 import { EPOCH_GUARD } from "../../replicas/producerStates.ts";
 import type { Guard } from "../../replicas/producerStates.ts";
 import type { ReplicaLog } from "../../replicas/replicaLog.ts";
 import type { ServingContext } from "../servingContext.ts";
 import { ledLogFor } from "./ledLog.ts";
+import { producerLimitRejection } from "./producerLimit.ts";
 import type { Rejection } from "./recordRules.ts";
 
 /** A transactional batch for a partition that this broker leads. */
@@ -24,7 +27,6 @@ const ADDS_PARTITIONS_SINCE = 12;
 const TRANSACTION_ABORTABLE_SINCE = 11;
 /** Bounds the batches that wait for coordinators. Later ones get a retriable error. */
 const WAITING_BYTES_MAX = 67_108_864;
-const FIRST_BATCHES_KEPT = 10_000;
 /** Producers would react to these by looking for another coordinator, although the leader's is meant. */
 const COORDINATOR_ERRORS: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
@@ -42,8 +44,6 @@ export class Verifications {
   readonly #context: ServingContext;
   /** The batches that wait behind one that is being verified, by partition and producer. */
   readonly #queues = new Map<string, UnverifiedBatch[]>();
-  /** The first batch of each producer that a log does not know yet, which later ones must not overtake. */
-  readonly #firstBatches = new Map<string, BatchHeader>();
   #unsent: UnverifiedBatch[] = [];
   #waitingBytes = 0;
 
@@ -61,7 +61,9 @@ export class Verifications {
     const key = keyOf(batch);
     const queue = this.#queues.get(key);
     if (verified === undefined && !producers.states.has(header.producerId)) {
-      this.#noteFirstBatch(key, header);
+      const overLimit = producerLimitRejection(this.#context, log.key, header.producerId);
+      if (overLimit !== null) return void batch.finish(overLimit);
+      this.#noteFirstBatch(batch);
     }
     const errorCode = this.#leadershipError(batch) ?? producers.checkEpoch(header);
     if (errorCode !== ErrorCode.NONE) return this.#reject(batch, errorCode);
@@ -80,18 +82,19 @@ export class Verifications {
 
   /** Sends one request for all new batches of a transaction. */
   send(): void {
-    while (this.#unsent.length > 0) {
-      const first = this.#unsent[0]!;
+    for (let [first] = this.#unsent; first !== undefined; [first] = this.#unsent) {
       const batches = this.#unsent.filter((batch) => isSameTransaction(batch, first));
       this.#unsent = this.#unsent.filter((batch) => !isSameTransaction(batch, first));
       const { transactionalId, apiVersion, header } = first;
       const { producerId, producerEpoch } = header;
       const verifyOnly = apiVersion < ADDS_PARTITIONS_SINCE;
-      const guards = batches.map(({ log }) => (verifyOnly ? log.logEndOffset : EPOCH_GUARD));
+      const guarded = batches.map((batch) => ({ batch, guard: verifyOnly ? batch.log.logEndOffset : EPOCH_GUARD }));
       const partitions = batches.map(({ log: { topic, partition } }) => ({ topic, partition }));
       const request = { transactionalId, producerId, producerEpoch, verifyOnly, partitions };
       this.#context.verifier.verify(request, (errorCodes) => {
-        batches.forEach((batch, at) => this.#verified(batch, errorCodes[at]!, guards[at]!));
+        for (const [at, { batch, guard }] of guarded.entries()) {
+ this.#verified(batch, required(errorCodes[at], "a verification must have a result for every partition"), guard);
+}
         this.send();
       });
     }
@@ -99,13 +102,13 @@ export class Verifications {
 
   #verified(batch: UnverifiedBatch, result: ErrorCode, guard: Guard): void {
     const key = keyOf(batch);
-    const queue = this.#queues.get(key)!;
+    const queue = required(this.#queues.get(key), "a batch that is being verified must have a queue");
     this.#queues.delete(key);
     for (const { header } of [batch, ...queue]) this.#waitingBytes -= header.sizeBytes;
-    const errorCode = this.#leadershipError(batch) ?? (result || this.#orderError(key, batch));
+    const errorCode = this.#leadershipError(batch) ?? (result || this.#orderError(batch));
     if (errorCode !== ErrorCode.NONE) this.#reject(batch, errorCode);
     const isAccepted = errorCode === ErrorCode.NONE && batch.finish(guard);
-    if (isAccepted) this.#firstBatches.delete(key);
+    if (isAccepted) batch.log.producers.firstBatches.delete(batch.header.producerId);
     for (const next of queue) {
       const isSame = isSameTransaction(next, batch);
       // Asking again for each queued batch would multiply the time that an unavailable coordinator takes.
@@ -126,20 +129,21 @@ export class Verifications {
   }
 
   /** A log accepts any sequence number from an unknown producer, even while an earlier batch is being retried. */
-  #orderError(key: string, { log, header }: UnverifiedBatch): ErrorCode {
-    const first = log.producers.states.has(header.producerId) ? null : this.#firstBatches.get(key);
+  #orderError({ log, header }: UnverifiedBatch): ErrorCode {
+    const { states, firstBatches } = log.producers;
+    const first = states.has(header.producerId) ? null : firstBatches.get(header.producerId);
     const overtakes =
       first?.producerEpoch === header.producerEpoch && first.baseSequence < header.baseSequence;
     return overtakes ? ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER : ErrorCode.NONE;
   }
 
-  #noteFirstBatch(key: string, header: BatchHeader): void {
-    const batches = this.#firstBatches;
-    const known = batches.get(key) ?? header;
-    const order =
-      header.producerEpoch - known.producerEpoch || known.baseSequence - header.baseSequence;
-    if (order >= 0) batches.set(key, header);
-    if (batches.size > FIRST_BATCHES_KEPT) batches.delete(batches.keys().next().value!);
+  #noteFirstBatch({ log, header }: UnverifiedBatch): void {
+    const { firstBatches } = log.producers;
+    const { producerId, producerEpoch, baseSequence } = header;
+    const known = firstBatches.get(producerId) ?? header;
+    if ((producerEpoch - known.producerEpoch || known.baseSequence - baseSequence) < 0) return;
+    const arrivedAtMs = wallClockMs(this.#context.clock);
+    firstBatches.set(producerId, { producerEpoch, baseSequence, arrivedAtMs });
   }
 
   #reject({ finish, apiVersion }: UnverifiedBatch, errorCode: ErrorCode): void {
