@@ -26,6 +26,9 @@ const BROKER_FOLDERS = [
   "network",
   "apis",
 ];
+/** A constant with a literal duration. The groups are its doc comment and its name. */
+const TIME_CONSTANT =
+  /(\/\*\*(?:(?!\*\/)[^])*\*\/\s*)?(?:export )?const ((?!\w*PER_)\w*(?:_US|TICKS|(?:TIMEOUT|INTERVAL|RETRY|BACKOFF|DELAY|WAIT)\w*_MS)(?:_MIN|_MAX)?)(?:: number)? =\s[{\d]/g;
 
 const files = execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard"], {
   cwd: root,
@@ -46,6 +49,18 @@ const rules = [
     violation: (text, path) => {
       const later = BROKER_FOLDERS.slice(BROKER_FOLDERS.indexOf(path.split("/")[2]) + 1);
       return later.find((folder) => text.includes(`"../${folder}/`)) ?? null;
+    },
+  },
+  {
+    name: 'a timeout in core/broker comes from timeouts.ts, or its comment says "Fixed because" or "The default of"',
+    applies: (path) =>
+      /^core\/broker\/.*(?<!\.test)\.ts$/.test(path) && !path.includes("/testing/"),
+    violation: (text) => {
+      const unexplained = [...text.matchAll(TIME_CONSTANT)].find(
+        ([, comment = ""]) =>
+          !/Fixed because|The default of/.test(comment.replaceAll(/\s+\*?\s*/g, " ")),
+      );
+      return unexplained?.[2] ?? /\bnowUs [-+] (\w+ [<>]=? )?[1-9][\d_]*/.exec(text)?.[0] ?? null;
     },
   },
   {

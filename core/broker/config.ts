@@ -213,7 +213,8 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
   /**
    * Applies Kafka 4's rules for topic configs: segments of at least 1 MiB, no removed configs, and by default
    * no timestamps that are more than an hour ahead. `isStrict` names the clients that are exempt. It also
-   * places new topics by load, and makes CreateTopics wait for a Raft group's first leader. Default: false,
+   * places new topics by load, and makes CreateTopics wait for a Raft group's first leader. A broker then
+   * serves no client until it has caught up with a controller (`Broker.servesClients`). Default: false,
    * which allows the tiny segments and the simulated time of the playground, and which stored runs depend on.
    */
   readonly strictConfigs?: boolean;

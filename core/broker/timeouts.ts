@@ -10,6 +10,7 @@ type FetchLimits = Pick<BrokerConfig, "fetchMaxWaitMs" | "fetchTimeoutUs" | "rep
 /** Fixed because these are only lower bounds, which leave room for a failover when the limits are short. */
 const MIN_US = {
   disk: 2_000_000,
+  markers: 30_000_000,
   request: 3_000_000,
   replication: 5_000_000,
   roundTrip: 1_000_000,
@@ -42,6 +43,11 @@ export function offsetsCommitTimeoutUs(
 /** How long a request to another broker may take if it waits for replication (request.timeout.ms). */
 export function requestTimeoutUs(config: Limits & Pick<BrokerConfig, "requestTimeoutUs">): number {
   return config.requestTimeoutUs ?? Math.max(MIN_US.request, longestReplicationUs(config));
+}
+
+/** How long a leader holds a WriteTxnMarkers request, whose sender may be a tool with Kafka's timeout. */
+export function markersTimeoutUs(config: Limits & Pick<BrokerConfig, "requestTimeoutUs">): number {
+  return Math.max(MIN_US.markers, requestTimeoutUs(config));
 }
 
 /** A link with a longer round trip cannot keep a Raft leader in office. */

@@ -67,6 +67,7 @@ const optionsFields = v.strictObject(
     brokerSessionTimeoutUs: optionalInteger(10_000, 60_000_000),
     fetchMaxWaitMs: optionalInteger(10, 60_000),
     fetchBackoffUs: optionalInteger(1, 60_000_000),
+    fetchTimeoutUs: optionalInteger(1, 60_000_000),
     segmentBytes: optionalInteger(512, 16_777_216),
     snapshotEntries: optionalInteger(0, 1_000_000),
     snapshotTrailingEntries: optionalInteger(0, 1_000_000),

@@ -1,3 +1,4 @@
+import { required } from "../../base/assert.ts";
 import { dynamicConfigsOf } from "../../metadata/dynamicConfigs.ts";
 import { OTHER_OPTIONS, TOPIC_OPTIONS } from "../../metadata/index.ts";
 import type { ClusterMetadata, OtherOptions } from "../../metadata/index.ts";
@@ -36,8 +37,8 @@ interface Alteration extends Pick<Resource, "resourceType" | "resourceName"> {
 }
 
 /**
- * These requests have no timeout field, so use a timeout that is shorter than the clients' default request
- * timeout.
+ * These requests have no timeout field, and this one is shorter than the clients' default request timeout.
+ * Fixed because a timeout withdraws no proposal, so a retry finds the change made.
  */
 const TIMEOUT_MS = 15_000;
 
@@ -71,8 +72,8 @@ export function alterConfigs(
   );
   const options = { timeoutMs: TIMEOUT_MS, onAnyBroker: true };
   startAll(changes, rejectDuplicates(names, begins), options, (ends) => {
-    const responses = ends.map((end, at) => {
-      const { resourceType, resourceName } = resources[at]!;
+    const responses = resources.map(({ resourceType, resourceName }, at) => {
+      const end = required(ends[at], "Every resource has a result.");
       return { ...outcomeOf(end), resourceType, resourceName };
     });
     out.respond(origin, { api, responses });
@@ -159,17 +160,21 @@ function readAll(
 function applied(alteration: Alteration, before: Configs): Configs | TopicRefused {
   const after = new Map(alteration.isIncremental ? before : []);
   for (const config of alteration.configs) {
-    const { name, value } = config;
+    const { name } = config;
     const operation = operationOf(config);
-    if (operation === DELETE) after.delete(name);
-    else if (operation === SET) after.set(name, value!);
+    if (operation === DELETE) {
+      after.delete(name);
+      continue;
+    }
+    const value = required(config.value, "Only a deletion passes validation without a value.");
+    if (operation === SET) after.set(name, value);
     else if (operation === APPEND || operation === SUBTRACT) {
       const listName = alteration.resourceType === BROKER ? topicOptionOf(name) : name;
       const option = OTHER_OPTIONS.find((one) => one.name === listName);
       if (option?.type !== "list") return invalidConfig(`${quoted(name)} is not a list.`);
       // Like Kafka, starts from the built-in default, not from the broker's.
       const items = listItems(after.get(name) ?? option.defaultValue);
-      const named = listItems(value!);
+      const named = listItems(value);
       const kept = items.filter((item) => !named.includes(item));
       after.set(name, [...(operation === APPEND ? new Set([...items, ...named]) : kept)].join(","));
     } else return invalidRequest(`Unknown config operation ${operation}.`);

@@ -1,3 +1,4 @@
+import { required } from "../../base/assert.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
 import type { ClusterMetadata } from "../../metadata/index.ts";
@@ -11,6 +12,7 @@ import { done, proposing, refused } from "../controller/change.ts";
 import type { Change } from "../controller/change.ts";
 import type { Origin } from "../outbox.ts";
 import { isInternalTopic } from "../replicas/internalTopic.ts";
+import { replicationTimeoutUs } from "../timeouts.ts";
 import { otherOptionOf } from "../topicDefaults.ts";
 import { outcomeOf, startAll } from "./changeOutcome.ts";
 import { distinctPartitions } from "./partitions/distinctPartitions.ts";
@@ -20,16 +22,13 @@ import type { ApiContext } from "./apiContext.ts";
 /** The offset that means "up to the high watermark". */
 const ALL = -1;
 
-/** Kafka's timeout limits only the wait for followers, so it never fails a partition that has none. */
-const UNREPLICATED_TIMEOUT_MS_MIN = 5_000;
-
 /** Advances the log start offsets of partitions that this broker leads (KIP-107). */
 export function deleteRecords(
   context: ApiContext,
   origin: Origin,
   { api, partitions: listed, timeoutMs }: DeleteRecordsRequest,
 ): void {
-  const { out, changes, state, partitions: replicas } = context;
+  const { out, changes, config, state, partitions: replicas } = context;
   const requested = distinctPartitions(listed).map(({ item }) => item);
   const keys = requested.map(({ topic, partition }) => partitionKey(topic, partition));
   const begins = requested.map((one): BeginChange => {
@@ -47,15 +46,15 @@ export function deleteRecords(
     (key) => state.metadata.partitions.get(key)?.replicas.length !== 1,
   );
   const options = {
-    timeoutMs: hasFollowers ? timeoutMs : Math.max(timeoutMs, UNREPLICATED_TIMEOUT_MS_MIN),
+    // Kafka's timeout limits only the wait for followers, so it never fails a partition that has none.
+    timeoutMs: hasFollowers ? timeoutMs : Math.max(timeoutMs, replicationTimeoutUs(config) / 1_000),
     // The leader need not be the controller.
     onAnyBroker: true,
   };
   startAll(changes, begins, options, (ends) => {
-    const partitions = ends.map((end, at) => {
-      const { topic, partition } = requested[at]!;
-      const { errorCode } = outcomeOf(end);
-      const start = replicas.logs.get(keys[at]!)?.logStartOffset ?? -1;
+    const partitions = requested.map(({ topic, partition }, at) => {
+      const { errorCode } = outcomeOf(required(ends[at], "Every partition has a result."));
+      const start = replicas.logs.get(partitionKey(topic, partition))?.logStartOffset ?? -1;
       const isAccepted = errorCode === ErrorCode.NONE || errorCode === ErrorCode.REQUEST_TIMED_OUT;
       const lowWatermark = isAccepted ? start : -1;
       return { topic, partition, lowWatermark, errorCode };

@@ -14,6 +14,7 @@ interface PendingInit {
 
 /** The number of producer ids in a block (KIP-730). */
 const BLOCK_SIZE = 1_000;
+/** Fixed because the allocation continues after a timeout, and serves the retry. */
 const TIMEOUT_US = 2_000_000;
 
 /**
@@ -51,8 +52,10 @@ export class InitProducerId {
 
   /** Responds to waiting requests, and allocates another block when this one is used up. */
   completePending(): void {
-    while (this.#pending.length > 0 && this.#next < this.#end) {
-      this.#respond(this.#pending.shift()!.origin, ErrorCode.NONE, this.#next++);
+    while (this.#next < this.#end) {
+      const pending = this.#pending.shift();
+      if (pending === undefined) break;
+      this.#respond(pending.origin, ErrorCode.NONE, this.#next++);
     }
     if (this.#next < this.#end) {
       this.#onAvailable?.();

@@ -12,6 +12,7 @@ import type {
   PartitionLeader,
 } from "../coordinator/coordinatorTopic.ts";
 import { appendAsLeader } from "../replicas/replica.ts";
+import { replicationTimeoutUs } from "../timeouts.ts";
 import { otherOptionOf } from "../topicDefaults.ts";
 import { endpointOf } from "./cluster/endpoints.ts";
 import { acknowledgement } from "./produce.ts";
@@ -37,6 +38,10 @@ export class InternalLog implements CoordinatorTopic {
     return Number(
       otherOptionOf(this.metadata, config, "max.message.bytes") ?? config.messageBytesMax,
     );
+  }
+
+  get writeTimeoutUs(): number {
+    return replicationTimeoutUs(this.#context.config);
   }
 
   protected get metadata(): TopicMetadata | undefined {

@@ -8,6 +8,7 @@ import type { Topics } from "../controller/topics.ts";
 import type { OffsetsTopic } from "../groups/offsetsTopic.ts";
 import { OFFSETS_TOPIC } from "../replicas/internalTopic.ts";
 import { EPOCH_GUARD } from "../replicas/producerStates.ts";
+import { offsetsCommitTimeoutUs } from "../timeouts.ts";
 import { InternalLog } from "./internalLog.ts";
 import type { ServingContext } from "./servingContext.ts";
 
@@ -18,6 +19,10 @@ export class OffsetsLog extends InternalLog implements OffsetsTopic {
   constructor(context: ServingContext, topics: Topics) {
     super(OFFSETS_TOPIC, context, topics);
     this.#context = context;
+  }
+
+  override get writeTimeoutUs(): number {
+    return offsetsCommitTimeoutUs(this.#context.config);
   }
 
   get self(): NodeId {
@@ -68,11 +73,11 @@ export class OffsetsLog extends InternalLog implements OffsetsTopic {
     // A marker may end the transaction while its coordinator's response is on the way.
     const guard = verifyOnly ? log.logEndOffset : EPOCH_GUARD;
     const request = { ...transaction, partitions: [{ topic: OFFSETS_TOPIC, partition }] };
-    verifier.verify(request, ([errorCode]) => {
+    verifier.verify(request, ([errorCode = ErrorCode.NETWORK_EXCEPTION]) => {
       const current = partitions.led.get(key);
       const isLed = current?.log === log && current.leaderEpoch === leaderEpoch;
       if (!isLed) return done(ErrorCode.NOT_COORDINATOR);
-      done(errorCode! || log.producers.checkEpoch({ producerId, producerEpoch, guard }));
+      done(errorCode || log.producers.checkEpoch({ producerId, producerEpoch, guard }));
     });
   }
 }

@@ -1,3 +1,4 @@
+import { assert, required } from "../../base/assert.ts";
 import { NO_BYTES } from "../../base/bytes.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { LeaderEpoch, NodeId, Offset } from "../../base/ids.ts";
@@ -27,6 +28,7 @@ import { isInternalTopic } from "../replicas/internalTopic.ts";
 import type { LedPartition } from "../replicas/ledPartition.ts";
 import type { Guard } from "../replicas/producerStates.ts";
 import { appendAsLeader } from "../replicas/replica.ts";
+import { diskTimeoutUs } from "../timeouts.ts";
 import { otherOptionOf } from "../topicDefaults.ts";
 import { endpointsOf } from "./cluster/endpoints.ts";
 import { currentLeaderOf, explainLeadership, lookUpLeadership } from "./partitions/leadership.ts";
@@ -36,6 +38,7 @@ import { distinctPartitions } from "./partitions/distinctPartitions.ts";
 import { checkProducedBatch, onlyBatchOf, requestErrorOf } from "./partitions/producedBatch.ts";
 import { transactionalHeaderOf } from "./partitions/producedBatch.ts";
 import { ledLogFor } from "./partitions/ledLog.ts";
+import { producerLimitRejection } from "./partitions/producerLimit.ts";
 import { Verifications } from "./partitions/verifications.ts";
 import { applyRecordRules, recordRules } from "./partitions/recordRules.ts";
 import type { Batch, Rejection } from "./partitions/recordRules.ts";
@@ -97,8 +100,6 @@ const NOTHING: ProduceWait = { kind: "nothing" };
 const TOPIC_ID_VERSION = 13;
 /** Kafka's default of message.timestamp.after.max.ms. */
 const AFTER_MAX_MS = 3_600_000;
-/** Kafka's timeout covers only replication, so a short one must not cut off the write to the leader's disk. */
-const DISK_TIMEOUT_MS_MIN = 2_000;
 /** A request's batches are decompressed until they reach this size, so that one request cannot stall the broker. */
 const REQUEST_DECOMPRESSED_BYTES_MAX = 268_435_456;
 /** Kafka reports the log start offset with these errors, but not with those that it detects earlier. */
@@ -181,6 +182,8 @@ export class Produce {
     // A full disk cannot persist anything. The client can retry with another leader.
     const { isFull, isOnReserve } = this.#context.wal;
     if (isFull || isOnReserve) return ErrorCode.KAFKA_STORAGE_ERROR;
+    const overLimit = producerLimitRejection(this.#context, key, batch.header.producerId);
+    if (overLimit !== null) return overLimit;
     if (leadership.source === "raftGroup") return this.#propose(key, raftEntryOf(batch));
     const led = this.#context.partitions.led.get(key);
     // The broker led the partition before it restarted, and is still waiting for a new leader
@@ -261,13 +264,16 @@ export class Produce {
         requestError === null
           ? this.#handlePartition(origin, request, requested)
           : this.#decided(origin, request, requested, requestError);
-      return isById ? Object.assign(one, { topicId: requested.topicId! }) : one;
+      const { topicId } = requested;
+      return isById && topicId !== undefined ? Object.assign(one, { topicId }) : one;
     });
     this.#verifications?.send();
     const acks = request.acks === -1 ? -1 : 1;
-    const timeoutMs =
-      acks === 1 ? Math.max(request.timeoutMs, DISK_TIMEOUT_MS_MIN) : request.timeoutMs;
-    const deadlineUs = this.#context.clock.nowUs + timeoutMs * 1000;
+    const { clock, config } = this.#context;
+    const timeoutUs = request.timeoutMs * 1_000;
+    // Kafka's timeout covers only replication, so a short one must not cut off the write to the leader's disk.
+    const deadlineUs =
+      clock.nowUs + (acks === 1 ? Math.max(timeoutUs, diskTimeoutUs(config)) : timeoutUs);
     const pending = { origin, acks, deadlineUs, partitions } as const;
     if (request.acks === 0) return this.#respond(pending, 0);
     this.#pending.push(pending);
@@ -369,7 +375,10 @@ export class Produce {
       return decided.errorCode === null;
     };
     const sender = {
-      transactionalId: request.transactionalId!,
+      transactionalId: required(
+        request.transactionalId,
+        "A transactional batch without a transactional id has been rejected.",
+      ),
       apiVersion: versionOf(origin, request),
     };
     this.#verifications ??= new Verifications(this.#context);
@@ -475,12 +484,24 @@ export class Produce {
 
   #respond(pending: PendingProduce, acks: 0 | 1 | -1): void {
     const { out, state } = this.#context;
-    const partitions = pending.partitions.map((one) => this.#response(one));
+    const partitions = pending.partitions.map((one) => {
+      const { errorCode, waits } = one;
+      assert(
+        acks === 0 || errorCode !== null,
+        "A response waits for the result of every partition.",
+      );
+      const isStored = waits.kind !== "nothing" && waits.kind !== "coordinator";
+      assert(isStored || errorCode !== ErrorCode.NONE, "Only stored records are acknowledged.");
+      return this.#response(one);
+    });
     const nodeEndpoints = endpointsOf(state.metadata, partitions);
     out.respond(pending.origin, { api: "produce", partitions, nodeEndpoints });
     if (!out.wantsEvents) return;
     partitions.forEach(({ topic, partition, errorCode, baseOffset }, at) => {
-      const { waits } = pending.partitions[at]!;
+      const { waits } = required(
+        pending.partitions[at],
+        "Every response has a requested partition.",
+      );
       const lastOffset = waits.kind === "replicas" ? waits.lastOffset : baseOffset;
       const result = { errorCode, baseOffset, lastOffset, acks, waitedFor: waits.kind };
       out.event({ kind: "produceAnswered", topic, partition, ...result });
@@ -576,6 +597,7 @@ export function acknowledgement(
   // lesson failover-and-acks, 2 lines
   const end = acks === 1 ? led.log.durableEndOffset : led.log.highWatermark;
   if (end <= lastOffset) return null;
+  assert(end <= led.log.logEndOffset, "An acknowledged record is in the leader's log.");
   const isTooFew = acks === -1 && led.isUnderMinIsr;
   return isTooFew ? ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND : ErrorCode.NONE;
 }

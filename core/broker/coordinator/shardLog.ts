@@ -29,9 +29,6 @@ interface OpenWrite {
   complete: Waiter["complete"];
 }
 
-/** The time limit for a write (offsets.commit.timeout.ms). */
-const WRITE_TIMEOUT_US = 5_000_000;
-
 /** A coordinator's writes to one partition of its topic, while this broker leads it in one epoch. */
 export class ShardLog {
   readonly partition: number;
@@ -88,7 +85,7 @@ export class ShardLog {
 
   /** Waits for the replication of the batch that was appended last. */
   track(lastOffset: Offset, { onCommit, complete }: Waiter): void {
-    const deadlineUs = this.#clock.nowUs + WRITE_TIMEOUT_US;
+    const deadlineUs = this.#clock.nowUs + this.#topic.writeTimeoutUs;
     this.#writes.push({ lastOffset, deadlineUs, onCommit, complete });
   }
 

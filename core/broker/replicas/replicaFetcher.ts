@@ -6,6 +6,7 @@ import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import { ErrorCode, readBatchHeader, splitBatches } from "../../wire/index.ts";
 import type { FetchPartition, FetchPartitionResponse, FetchResponse } from "../../wire/index.ts";
 import type { PartitionsContext } from "../context.ts";
+import { fetchTimeoutUs } from "../timeouts.ts";
 import type { FollowedPartition } from "./partitions.ts";
 import { appendToReplica, restartReplica, truncateReplica } from "./replica.ts";
 import { storedBatch } from "./replicaLog.ts";
@@ -19,6 +20,7 @@ interface DivergingEpoch {
 
 interface SentFetch {
   readonly correlationId: number;
+  readonly sentAtUs: number;
   readonly partitions: readonly FetchPartition[];
   /** `Partitions.epochsFollowed` when the fetch was sent. */
   readonly epochsFollowed: number;
@@ -31,6 +33,8 @@ interface LeaderFetch {
   /** True until the latest fetch gets a response or times out. */
   isInFlight: boolean;
   sentCount: number;
+  /** How long the last response took. */
+  lastFetchUs: number;
   /** When the fetch in flight times out, or when the back-off ends. */
   untilUs: number;
   /** When the next full fetch, which lists all partitions, is due. */
@@ -91,6 +95,7 @@ export class ReplicaFetcher {
     fetch.sent = [];
     fetch.isInFlight = false;
     fetch.untilUs = this.#context.clock.nowUs;
+    fetch.lastFetchUs = fetch.untilUs - matching.sentAtUs;
     for (const [at, received] of response.partitions.entries()) {
       const requested = matching.partitions[at];
       if (requested === undefined || hasUpdate(received)) {
@@ -148,10 +153,10 @@ export class ReplicaFetcher {
       ...(named.length < followed.length && { isPartial: true }),
     });
     const epochsFollowed = this.#context.partitions.epochsFollowed(leader);
-    const sent = { correlationId, partitions, epochsFollowed };
+    const sent = { correlationId, sentAtUs: clock.nowUs, partitions, epochsFollowed };
     fetch.sent = [...fetch.sent.slice(1 - SENT_KEPT), sent];
     fetch.isInFlight = true;
-    fetch.untilUs = clock.nowUs + config.fetchTimeoutUs;
+    fetch.untilUs = clock.nowUs + fetchTimeoutUs(config, fetch.lastFetchUs);
   }
 
   /** The partitions to list in a partial fetch; null if the next fetch must be a full one. */
@@ -254,6 +259,7 @@ export class ReplicaFetcher {
         sent: [],
         isInFlight: false,
         sentCount: 0,
+        lastFetchUs: 0,
         untilUs: 0,
         fullAtUs: 0,
         active: new Map(),

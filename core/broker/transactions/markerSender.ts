@@ -1,3 +1,4 @@
+import { assert } from "../../base/assert.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
@@ -8,6 +9,7 @@ import type { OrderedMarkers } from "../../wire/interBroker.ts";
 import type { BrokerCalls } from "./brokerCalls.ts";
 import type { Transaction } from "./transaction.ts";
 import type { TransactionEvent } from "./transactionEvent.ts";
+import { isEnding } from "./transitions.ts";
 
 /** The markers of one transaction that are not known to be replicated. */
 export interface Markers {
@@ -49,7 +51,7 @@ export class MarkerSender {
     return this.#due.size > 0;
   }
 
-  /** Calls `done` once all markers are replicated. */
+  /** Calls `done` once all markers are replicated, and never if this coordinator has been fenced. */
   start(transaction: Transaction, coordinatorEpoch: number, done: () => boolean): Markers {
     const missing = new Map(transaction.partitions.map((partition) => [partition, null]));
     const markers: Markers = { transaction, coordinatorEpoch, missing, done };
@@ -104,8 +106,9 @@ export class MarkerSender {
         isFailed: false,
       };
       attempts.set(to, attempt);
-      if (!attempt.partitions.has(markers)) attempt.partitions.set(markers, []);
-      attempt.partitions.get(markers)!.push(one);
+      const partitions = attempt.partitions.get(markers) ?? [];
+      attempt.partitions.set(markers, partitions);
+      partitions.push(one);
       attempt.leaderEpochs.push({ ...one, leaderEpoch });
       markers.missing.set(one, attempt);
     }
@@ -123,6 +126,7 @@ export class MarkerSender {
           producerEpoch,
           version: transactionVersion,
         } = transaction;
+        assert(isEnding(transaction), "Markers are sent only for a decided transaction.");
         const committed = transaction.state === "PrepareCommit";
         emit?.({ kind: "markersSent", to, transactionalId, committed, partitions });
         return {
@@ -144,6 +148,10 @@ export class MarkerSender {
     attempt.isFailed = true;
     for (const [at, [markers, partitions]] of [...attempt.partitions].entries()) {
       const results = response?.markers[at]?.partitions ?? [];
+      // A newer coordinator has written to the partition, and it finishes the transaction.
+      if (results.some(({ errorCode }) => errorCode === ErrorCode.TRANSACTION_COORDINATOR_FENCED)) {
+        this.stop(markers);
+      }
       for (const [index, one] of partitions.entries()) {
         // A later attempt could still arrive during the producer's next transaction, so only the latest counts.
         const isLatest = markers.missing.get(one) === attempt;

@@ -80,6 +80,8 @@ const FOR_TESTS: Partial<RunOptions> = {
   replicaLagTimeMaxUs: 500_000,
   fetchMaxWaitMs: 100,
   fetchBackoffUs: 10_000,
+  // A follower must repeat a lost fetch before it reaches the lag limit.
+  fetchTimeoutUs: 250_000,
   followAtOnce: true,
   groupInitialRebalanceDelayMs: 0,
   groupConsumerHeartbeatIntervalMs: 100,

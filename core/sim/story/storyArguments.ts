@@ -58,6 +58,7 @@ export function numberOr(d: Directive, key: string, otherwise: number): number {
 export const KNOWN_OPTIONS = {
   ...DEFAULT_RUN_OPTIONS,
   fetchBackoffUs: 0,
+  fetchTimeoutUs: 0,
   logRetentionCheckIntervalMs: 0,
   indexSegments: false,
   followAtOnce: false,

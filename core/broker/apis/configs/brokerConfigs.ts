@@ -2,11 +2,14 @@ import { OTHER_OPTIONS, TOPIC_OPTIONS } from "../../../metadata/index.ts";
 import type { OtherOption, TopicOption } from "../../../metadata/index.ts";
 import { ConfigType } from "../../../wire/index.ts";
 import { defaultOptions } from "../../cleaning/topicCleaning.ts";
+import { DEFAULT_BROKER_CONFIG } from "../../config.ts";
 import type { BrokerConfig } from "../../config.ts";
 import { CONSUMER_TIMING_DEFAULTS } from "../../groups/consumerTiming.ts";
 import type { ConsumerTimingConfig } from "../../groups/consumerTiming.ts";
+import { SESSION_TIMEOUT_MAX_MS, SESSION_TIMEOUT_MIN_MS } from "../../groups/groupTimeouts.ts";
 import { OFFSETS_RETENTION_MS } from "../../groups/offsetExpiry.ts";
 import { BROKER_SYNONYMS } from "../../brokerSynonyms.ts";
+import { offsetsCommitTimeoutUs, requestTimeoutUs } from "../../timeouts.ts";
 import { TRANSACTION_DEFAULTS } from "../../transactions/transactionConfig.ts";
 import { configTypeOf } from "./configType.ts";
 
@@ -25,6 +28,8 @@ export interface SettableOption {
   readonly field: keyof BrokerConfig;
   /** The value if the field is not set, in the field's unit. */
   readonly defaultValue?: number | boolean;
+  /** Replaces `defaultValue` if the default follows from other settings. */
+  readonly defaultIn?: (config: typeof DEFAULT_BROKER_CONFIG) => number;
   /** The factor that converts the option's unit to the field's. Default: 1. */
   readonly factor?: number;
   /** The minimum value. */
@@ -48,7 +53,11 @@ const US_PER_MS = 1_000;
 const US_PER_S = 1_000_000;
 const MS_PER_MINUTE = 60_000;
 const MS_PER_HOUR = 3_600_000;
+const INT_MAX = 0x7fff_ffff;
 const WEEK_MS = 604_800_000;
+
+/** `chronik broker` converts this setting to ticks. */
+export const ELECTION_TIMEOUT = "controller.quorum.election.timeout.ms";
 
 const ROWS: readonly BrokerOption[] = [
   {
@@ -91,6 +100,13 @@ const ROWS: readonly BrokerOption[] = [
     field: "brokerSessionTimeoutUs",
     factor: US_PER_MS,
     min: 1,
+  },
+  {
+    name: ELECTION_TIMEOUT,
+    type: INT,
+    meaning: "The shortest time without a Raft leader before an election starts",
+    valueIn: ({ electionTicks = 0, tickUs = 0 }) =>
+      Math.round((electionTicks * tickUs) / US_PER_MS),
   },
   {
     name: "default.replication.factor",
@@ -142,6 +158,22 @@ const ROWS: readonly BrokerOption[] = [
     meaning: "How long a new consumer group waits for more members",
     field: "groupInitialRebalanceDelayMs",
     min: 0,
+  },
+  {
+    name: "group.max.session.timeout.ms",
+    type: INT,
+    meaning: "The longest session timeout that a member of a classic group may request",
+    field: "groupMaxSessionTimeoutMs",
+    defaultValue: SESSION_TIMEOUT_MAX_MS,
+    min: 1,
+  },
+  {
+    name: "group.min.session.timeout.ms",
+    type: INT,
+    meaning: "The shortest session timeout that a member of a classic group may request",
+    field: "groupMinSessionTimeoutMs",
+    defaultValue: SESSION_TIMEOUT_MIN_MS,
+    min: 1,
   },
   {
     name: "leader.imbalance.check.interval.seconds",
@@ -222,6 +254,15 @@ const ROWS: readonly BrokerOption[] = [
     min: 1,
   },
   {
+    name: "offsets.commit.timeout.ms",
+    type: INT,
+    meaning: "How long the group coordinator waits for its records to be replicated",
+    field: "offsetsCommitTimeoutUs",
+    defaultIn: offsetsCommitTimeoutUs,
+    factor: US_PER_MS,
+    min: 1,
+  },
+  {
     name: "offsets.retention.minutes",
     type: INT,
     meaning: "How long the committed offsets of an unused consumer group are kept",
@@ -235,6 +276,22 @@ const ROWS: readonly BrokerOption[] = [
     type: INT,
     meaning: "The partition count of the consumer offsets topic",
     field: "offsetsTopicPartitions",
+    min: 1,
+  },
+  {
+    name: "producer.id.expiration.check.interval.ms",
+    type: INT,
+    meaning: "How often idempotent producers are checked for expiry",
+    field: "producerIdExpirationCheckIntervalMs",
+    defaultValue: TRANSACTION_DEFAULTS.producerIdExpirationCheckIntervalMs,
+    min: 1,
+  },
+  {
+    name: "producer.id.expiration.ms",
+    type: INT,
+    meaning: "How long a partition remembers an idle producer and detects its retries",
+    field: "producerIdExpirationMs",
+    defaultValue: TRANSACTION_DEFAULTS.producerIdExpirationMs,
     min: 1,
   },
   {
@@ -264,6 +321,16 @@ const ROWS: readonly BrokerOption[] = [
     type: LONG,
     meaning: "A follower that lags for longer than this is removed from the ISR",
     field: "replicaLagTimeMaxUs",
+    factor: US_PER_MS,
+    min: 1,
+  },
+  {
+    name: "request.timeout.ms",
+    type: INT,
+    meaning:
+      "How long the broker waits for transaction markers and for the verification of a partition",
+    field: "requestTimeoutUs",
+    defaultIn: requestTimeoutUs,
     factor: US_PER_MS,
     min: 1,
   },
@@ -352,6 +419,10 @@ export function valueIn(config: Defaults, option: BrokerOption): string | null {
   if ("topicOption" in option) {
     const text = topicDefaultIn(config, option.topicOption);
     return factor === 1 ? text : String(Math.floor(Number(text) / factor));
+  }
+  if (option.defaultIn !== undefined && config[option.field] === undefined) {
+    const derived = option.defaultIn({ ...DEFAULT_BROKER_CONFIG, ...config });
+    return String(Math.min(Math.ceil(derived / factor), INT_MAX));
   }
   const value = (config[option.field] as ConfigValue | undefined) ?? option.defaultValue;
   // -1 means no limit, in any unit.

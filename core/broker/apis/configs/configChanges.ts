@@ -79,7 +79,7 @@ export function configureBroker(
   const last = configureResource("broker", name, before, after);
   return (current) => {
     const steps = topics.map((change) => change(current));
-    topics = topics.filter((_, at) => steps[at]!.kind === "waiting");
+    topics = topics.filter((_, at) => steps[at]?.kind === "waiting");
     if (topics.length === 0) return last(current);
     const proposals = steps.flatMap((step) => (step.kind === "waiting" ? step.proposals : []));
     return waiting("The new default is not committed for all topics yet.", proposals);

@@ -1,3 +1,4 @@
+import { required } from "../../../base/assert.ts";
 import { dynamicConfigsOf } from "../../../metadata/dynamicConfigs.ts";
 import type { ClusterMetadata, OtherOptions } from "../../../metadata/index.ts";
 import { ConfigSource } from "../../../wire/index.ts";
@@ -41,7 +42,7 @@ export function configLayers(config: BrokerConfig, metadata: ClusterMetadata): C
   }
   // Since KIP-966, a Kafka cluster always has a cluster-wide value of min.insync.replicas.
   const initial = config.strictConfigs === true && {
-    [MIN_ISR]: given[MIN_ISR] ?? defaults[MIN_ISR]!,
+    [MIN_ISR]: given[MIN_ISR] ?? required(defaults[MIN_ISR], "min.insync.replicas has a default."),
   };
   return [
     [ConfigSource.DYNAMIC_BROKER, ofBroker],
@@ -55,7 +56,10 @@ export function configLayers(config: BrokerConfig, metadata: ClusterMetadata): C
 export function valuesOf(layers: ConfigLayers, brokerOption: string): Synonym[] {
   const names = namesOf(brokerOption);
   return layers.flatMap(([source, values]) =>
-    names.flatMap((name) => (name in values ? { name, value: values[name]!, source } : [])),
+    names.flatMap((name) => {
+      const value = values[name];
+      return value === undefined ? [] : { name, value, source };
+    }),
   );
 }
 

@@ -1,3 +1,4 @@
+import { required } from "../../../base/assert.ts";
 import { OTHER_OPTIONS, TOPIC_OPTIONS } from "../../../metadata/index.ts";
 import type {
   ClusterMetadata,
@@ -71,7 +72,8 @@ export function describeTopicConfigs(
       describe(option, String(topic.config[option.field]), `${option.meaning}.`),
     ),
     ...OTHER_OPTIONS.flatMap((option) => {
-      const value = canonicalText(option, own.get(option.name) ?? defaults[option.name]!);
+      const text = own.get(option.name) ?? defaults[option.name];
+      const value = canonicalText(option, required(text, "Every topic option has a default."));
       return describe(option, value, option.hasEffect ? null : "Has no effect on this broker.");
     }),
   ];

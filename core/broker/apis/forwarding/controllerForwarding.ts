@@ -3,13 +3,12 @@ import type { NodeId } from "../../../base/ids.ts";
 import type { ClientRequest, RequestOf, Response } from "../../../wire/index.ts";
 import { connectionOf } from "../../outbox.ts";
 import type { Origin } from "../../outbox.ts";
+import { roundTripTimeoutUs } from "../../timeouts.ts";
 import { isStrict } from "../configs/strictClients.ts";
 import { withSeenTopics } from "./seenTopics.ts";
 import type { BrokerContext } from "../../context.ts";
 
-/** Added to the request's timeout to allow for the round trip to the controller. */
-const ROUND_TRIP_US = 1_000_000;
-/** The timeout of requests that have none. */
+/** The timeout of requests that have none. Fixed because a timeout withdraws no proposal, so a retry continues. */
 export const DEFAULT_TIMEOUT_MS = 10_000;
 
 type ForwardedRequest =
@@ -45,7 +44,7 @@ export class ControllerForwarding {
     // The error for a disabled deletion depends on the request's version, which is not forwarded.
     if (request.api === "deleteTopics" && config.deleteTopicEnable === false) return false;
     const timeoutMs = "timeoutMs" in request ? request.timeoutMs : DEFAULT_TIMEOUT_MS;
-    const deadlineUs = clock.nowUs + timeoutMs * 1_000 + ROUND_TRIP_US;
+    const deadlineUs = clock.nowUs + timeoutMs * 1_000 + roundTripTimeoutUs(config);
     const named =
       "topics" in request
         ? request.topics

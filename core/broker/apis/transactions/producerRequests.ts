@@ -1,3 +1,4 @@
+import { required } from "../../../base/assert.ts";
 import { ErrorCode } from "../../../wire/index.ts";
 import type {
   AddedPartitions,
@@ -84,7 +85,7 @@ export function addPartitionsToTxn(
   if (left === 0) out.respond(origin, { api, partitions: [], transactions });
   for (const [at, added] of requested.entries()) {
     addOrVerify(context, origin, added, OWN_EPOCHS, (partitions) => {
-      transactions[at]!.partitions = partitions;
+      transactions[at] = { transactionalId: added.transactionalId, partitions };
       if (--left === 0) out.respond(origin, { api, partitions: [], transactions });
     });
   }
@@ -121,7 +122,10 @@ export function endTxn(
     // A held duplicate in a shared epoch could end the next transaction.
     mayWait: hasOwnEpoch,
     done: (errorCode, transaction) => {
-      const producer = errorCode === ErrorCode.NONE ? nextProducer(transaction!) : NO_PRODUCER;
+      const producer =
+        errorCode === ErrorCode.NONE
+          ? nextProducer(required(transaction, "Only a known transaction can end."))
+          : NO_PRODUCER;
       out.respond(origin, {
         api,
         errorCode: errorFor(origin, errorCode, FENCED_SINCE),
@@ -143,7 +147,8 @@ function addOrVerify(
   const finish = (errorCodes: readonly ErrorCode[]): void =>
     done(
       partitions.map(({ topic, partition }, at) => {
-        return { topic, partition, errorCode: errorFor(origin, errorCodes[at]!, FENCED_SINCE) };
+        const errorCode = required(errorCodes[at], "Every partition has a result.");
+        return { topic, partition, errorCode: errorFor(origin, errorCode, FENCED_SINCE) };
       }),
     );
   const problems = partitions.map((one) => {

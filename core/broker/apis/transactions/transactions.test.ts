@@ -118,6 +118,8 @@ class Bench {
 }
 
 const all = (outcome: string): string[] => PARTITIONS.map(() => outcome);
+const markerCount = ({ cluster }: Bench): number =>
+  cluster.events.filter(({ event }) => event.kind === "markersSent").length;
 const isMarkers = (message: PeerMessage): boolean =>
   message.kind === "request" && message.request.api === "writeTxnMarkers";
 
@@ -169,6 +171,54 @@ describe.each([
     cluster.run(100_000);
     expect(bench.outcomes(2)).toEqual(all("open"));
   });
+});
+
+describe("with Kafka's limits", () => {
+  const LIMITS = { replicaLagTimeMaxUs: 30_000_000, brokerSessionTimeoutUs: 9_000_000 };
+
+  test("a commit sends each marker once although a follower needs 6 s per write", () => {
+    const bench = new Bench(true, "isr", LIMITS);
+    const { cluster, coordinator } = bench;
+    bench.write();
+    cluster.diskUs.set(
+      [1, 2, 3].find((id) => id !== coordinator && id !== cluster.controller.id)!,
+      6_000_000,
+    );
+    expect(bench.end(true)).toBe(ErrorCode.NONE);
+    cluster.runUntil(() => bench.state === "CompleteCommit", 40_000_000);
+    expect(markerCount(bench)).toBe(PARTITIONS.length);
+  });
+
+  test("a lost marker is sent again as soon as its broker has restarted", () => {
+    const bench = new Bench(true, "isr", LIMITS);
+    const { cluster, coordinator } = bench;
+    const leader = (coordinator % 3) + 1;
+    bench.write();
+    cluster.fateOf = (_from, to, message) =>
+      to === leader && isMarkers(message) ? "lost" : "arrives";
+    expect(bench.end(true)).toBe(ErrorCode.NONE);
+    cluster.run(500_000);
+    expect(bench.state).toBe("PrepareCommit");
+    cluster.fateOf = () => "arrives";
+    cluster.restart(leader);
+    cluster.run(4_000_000);
+    expect(bench.state).toBe("CompleteCommit");
+  });
+});
+
+test("a coordinator sends no more markers once a partition has fenced it", () => {
+  const bench = new Bench(false);
+  const { cluster } = bench;
+  bench.write();
+  const partitions = [{ topic: "orders", partition: 0 }];
+  const newer = { ...bench.producer, committed: true, coordinatorEpoch: 99, transactionVersion: 1 };
+  bench.send(bench.leaderOf("orders", 0), {
+    api: "writeTxnMarkers",
+    markers: [{ ...newer, partitions }],
+  });
+  bench.end(true);
+  cluster.run(1_000_000);
+  expect([bench.state, markerCount(bench)]).toEqual(["PrepareCommit", PARTITIONS.length]);
 });
 
 test("no marker is sent before the decision is replicated", () => {

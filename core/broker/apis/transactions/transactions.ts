@@ -37,7 +37,7 @@ export class Transactions implements Verifier {
   ) {
     const { config, clock, out, state } = context;
     const emit = out.wantsEvents ? (event: TransactionEvent) => out.event(event) : null;
-    const calls = new BrokerCalls(config.id, clock, out, handle);
+    const calls = new BrokerCalls(context, handle);
     const markers = new MarkerSender({
       self: config.id,
       metadata: () => state.metadata,

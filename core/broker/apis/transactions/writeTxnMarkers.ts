@@ -1,3 +1,4 @@
+import { assert, required } from "../../../base/assert.ts";
 import {
   ErrorCode,
   readBatchHeader,
@@ -14,6 +15,7 @@ import type { LedPartition } from "../../replicas/ledPartition.ts";
 import { EPOCH_GUARD } from "../../replicas/producerStates.ts";
 import { appendAsLeader } from "../../replicas/replica.ts";
 import { FIRST_OFFSET } from "../../replicas/replicaLog.ts";
+import { markersTimeoutUs } from "../../timeouts.ts";
 import { otherOptionOf } from "../../topicDefaults.ts";
 import { ledLogFor } from "../partitions/ledLog.ts";
 import { acknowledgement } from "../produce.ts";
@@ -34,8 +36,6 @@ interface PendingMarkers {
   readonly outcomes: Outcome[][];
 }
 
-/** Kafka's request.timeout.ms. */
-const TIMEOUT_US = 30_000_000;
 /** From this transaction version on, every marker bumps its producer's epoch (KIP-890). */
 const BUMPS_EPOCH_SINCE = 2;
 
@@ -51,11 +51,12 @@ export class WriteTxnMarkers {
   }
 
   handle(origin: Origin, request: Request): void {
-    const { clock, partitions } = this.#context;
+    const { clock, config, partitions } = this.#context;
     const outcomes = request.markers.map((marker) =>
       marker.partitions.map(({ topic, partition }) => this.#write(marker, topic, partition)),
     );
-    this.#pending.push({ origin, request, deadlineUs: clock.nowUs + TIMEOUT_US, outcomes });
+    const deadlineUs = clock.nowUs + markersTimeoutUs(config);
+    this.#pending.push({ origin, request, deadlineUs, outcomes });
     partitions.mayCompleteRequests = true;
   }
 
@@ -85,7 +86,9 @@ export class WriteTxnMarkers {
     const markers = request.markers.map(({ producerId, partitions }, row) => ({
       producerId,
       partitions: partitions.map(({ topic, partition }, at) => {
-        return { topic, partition, errorCode: outcomes[row]![at] as ErrorCode };
+        const errorCode = outcomes[row]?.[at];
+        assert(typeof errorCode === "number", "Every marker has a result before the response.");
+        return { topic, partition, errorCode };
       }),
     }));
     out.respond(origin, { api: request.api, markers });
@@ -101,7 +104,8 @@ export class WriteTxnMarkers {
     const found = ledLogFor(this.#context, topic, partition, -1);
     if (typeof found === "number") return found;
     if (topic === TRANSACTIONS_TOPIC) return ErrorCode.INVALID_TOPIC_EXCEPTION;
-    if (marker.producerId < 0 || marker.producerEpoch < 0) return ErrorCode.INVALID_REQUEST;
+    const isProducerValid = Number.isSafeInteger(marker.producerId) && marker.producerId >= 0;
+    if (!isProducerValid || marker.producerEpoch < 0) return ErrorCode.INVALID_REQUEST;
     if (wal.isFull || wal.isOnReserve) return ErrorCode.KAFKA_STORAGE_ERROR;
     const bytes = this.#encode(marker, topic);
     if (found.led !== null) return this.#append(found.led, marker, bytes);
@@ -125,7 +129,8 @@ export class WriteTxnMarkers {
     const marker = { ...requested, isCommit: requested.committed };
     const check = log.producers.checkMarker(marker, marker.transactionVersion >= BUMPS_EPOCH_SINCE);
     if (check.kind === "refused") return check.errorCode;
-    const { lastOffset } = appendAsLeader(this.#context, led, readBatchHeader(bytes)!, bytes);
+    const header = required(readBatchHeader(bytes), "An encoded marker has a complete header.");
+    const { lastOffset } = appendAsLeader(this.#context, led, header, bytes);
     const appended = { leaderEpoch, lastOffset };
     if (log.topic === OFFSETS_TOPIC) this.#groups.markerAppended(log.partition, marker, appended);
     return () => {

@@ -1,9 +1,13 @@
-import { BROKER_OPTIONS } from "../../../broker/apis/configs/brokerConfigs.ts";
+import { BROKER_OPTIONS, ELECTION_TIMEOUT } from "../../../broker/apis/configs/brokerConfigs.ts";
 import type {
   SettableOption,
   TopicDefaultOption,
 } from "../../../broker/apis/configs/brokerConfigs.ts";
 import { readTopicConfig } from "../../../broker/controller/topicConfigs.ts";
+import {
+  SESSION_TIMEOUT_MAX_MS,
+  SESSION_TIMEOUT_MIN_MS,
+} from "../../../broker/groups/groupTimeouts.ts";
 import { DEFAULT_BROKER_CONFIG } from "../../../broker/index.ts";
 import type { BrokerConfig } from "../../../broker/index.ts";
 import { valuesText } from "../../../metadata/optionValue.ts";
@@ -34,6 +38,17 @@ export const BROKER_SETTINGS: readonly Setting<Config>[] = [
     read: (text) => (boolean(text) ? {} : { preferredLeaderCheckUs: 0 }),
   },
   {
+    name: ELECTION_TIMEOUT,
+    value: "N",
+    meaning: "the shortest time without a Raft leader before an election starts (default 1000)",
+    read: (text) => {
+      const { heartbeatTicks, tickUs } = DEFAULT_BROKER_CONFIG;
+      const tickMs = tickUs / US_PER_MS;
+      const timeoutMs = integer((heartbeatTicks + 1) * tickMs, 0x7fff_ffff)(text);
+      return { electionTicks: Math.ceil(timeoutMs / tickMs) };
+    },
+  },
+  {
     name: "replica.selector.class",
     value: "CLASS",
     meaning: "Kafka's RackAwareReplicaSelector lets consumers read from a replica in their rack",
@@ -56,7 +71,6 @@ export function configOf(parts: readonly Config[]): Config {
   const config = {
     ...atLeast("brokerSessionTimeoutUs", INTERVALS_PER_TIMEOUT * heartbeatUs),
     ...atLeast("replicaLagTimeMaxUs", INTERVALS_PER_TIMEOUT * waitUs),
-    ...atLeast("fetchTimeoutUs", 2 * waitUs),
     ...given,
   };
   const all = { ...DEFAULT_BROKER_CONFIG, ...config };
@@ -68,13 +82,16 @@ export function configOf(parts: readonly Config[]): Config {
     ["replica.fetch.wait.max.ms", all.fetchMaxWaitMs],
     ["replica.lag.time.max.ms", all.replicaLagTimeMaxUs / US_PER_MS],
   );
+  const minMs = given.groupMinSessionTimeoutMs ?? SESSION_TIMEOUT_MIN_MS;
+  const maxMs = given.groupMaxSessionTimeoutMs ?? SESSION_TIMEOUT_MAX_MS;
+  if (minMs > maxMs) {
+    const message = `group.min.session.timeout.ms (${minMs}) must not exceed group.max.session.timeout.ms (${maxMs}).`;
+    throw new CommandError(message, 2);
+  }
   return config;
 }
 
-function atLeast(
-  field: "brokerSessionTimeoutUs" | "replicaLagTimeMaxUs" | "fetchTimeoutUs",
-  minUs: number,
-): Config {
+function atLeast(field: "brokerSessionTimeoutUs" | "replicaLagTimeMaxUs", minUs: number): Config {
   return minUs > DEFAULT_BROKER_CONFIG[field] ? { [field]: minUs } : {};
 }
 

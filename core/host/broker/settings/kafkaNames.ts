@@ -18,12 +18,12 @@ const IGNORABLE: ReadonlySet<string> = new Set(
   control.plane.listener.name controlled.shutdown.max.retries controlled.shutdown.retry.backoff.ms
   controller.performance.always.log.threshold.ms controller.performance.sample.period.ms
   controller.quorum.append.linger.ms controller.quorum.auto.join.enable controller.quorum.election.backoff.max.ms
-  controller.quorum.election.timeout.ms controller.quorum.fetch.max.bytes controller.quorum.fetch.snapshot.max.bytes
+  controller.quorum.fetch.max.bytes controller.quorum.fetch.snapshot.max.bytes
   controller.quorum.fetch.timeout.ms controller.quorum.request.timeout.ms controller.quorum.retry.backoff.ms
   controller.quota.window.num controller.quota.window.size.seconds controller.socket.timeout.ms cordoned.log.dirs
   delete.records.purgatory.purge.interval.requests early.start.listeners eligible.leader.replicas.enable
   fetch.max.bytes fetch.purgatory.purge.interval.requests follower.fetch.last.tiered.offset.enable
-  follower.replication.throttled.rate group.max.session.timeout.ms group.max.size group.min.session.timeout.ms
+  follower.replication.throttled.rate group.max.size
   initial.broker.registration.timeout.ms inter.broker.protocol.version leader.imbalance.per.broker.percentage
   leader.replication.throttled.rate log.cleaner.dedupe.buffer.size
   log.cleaner.io.buffer.load.factor log.cleaner.io.buffer.size log.cleaner.io.max.bytes.per.second log.cleaner.threads
@@ -36,13 +36,13 @@ const IGNORABLE: ReadonlySet<string> = new Set(
   metadata.max.retention.ms metric.reporters metrics.jmx.exclude metrics.jmx.include metrics.num.samples
   metrics.recording.level metrics.sample.window.ms num.io.threads num.network.threads
   num.recovery.threads.per.data.dir num.replica.alter.log.dirs.threads num.replica.fetchers offset.metadata.max.bytes
-  offsets.commit.required.acks offsets.commit.timeout.ms offsets.load.buffer.size offsets.retention.check.interval.ms
+  offsets.commit.required.acks offsets.load.buffer.size offsets.retention.check.interval.ms
   offsets.topic.compression.codec offsets.topic.replication.factor offsets.topic.segment.bytes principal.builder.class
-  process.roles producer.id.expiration.check.interval.ms producer.id.expiration.ms
+  process.roles
   producer.purgatory.purge.interval.requests queued.max.request.bytes queued.max.requests quota.window.num
   quota.window.size.seconds replica.alter.log.dirs.io.max.bytes.per.second replica.fetch.min.bytes
   replica.fetch.response.max.bytes replica.high.watermark.checkpoint.interval.ms replica.socket.receive.buffer.bytes
-  replica.socket.timeout.ms replication.quota.window.num replication.quota.window.size.seconds request.timeout.ms
+  replica.socket.timeout.ms replication.quota.window.num replication.quota.window.size.seconds
   reserved.broker.max.id sasl.client.callback.handler.class sasl.enabled.mechanisms sasl.jaas.config
   sasl.mechanism.controller.protocol sasl.mechanism.inter.broker.protocol sasl.server.callback.handler.class
   sasl.server.max.receive.size security.providers server.max.startup.time.ms socket.connection.setup.timeout.max.ms

@@ -70,10 +70,13 @@ describe("a properties file", () => {
     ],
     ["replica.selector.class=a.b.RackAwareReplicaSelector", { rackAwareReplicaSelector: true }],
     ["log.retention.ms=9223372036854775807", { logRetentionMs: Number.MAX_SAFE_INTEGER }],
+    ["replica.fetch.wait.max.ms=1500", { fetchMaxWaitMs: 1_500, replicaLagTimeMaxUs: 4_500_000 }],
     [
-      "replica.fetch.wait.max.ms=1500",
-      { fetchMaxWaitMs: 1_500, fetchTimeoutUs: 3_000_000, replicaLagTimeMaxUs: 4_500_000 },
+      "request.timeout.ms=30000\noffsets.commit.timeout.ms=7000",
+      { requestTimeoutUs: 30_000_000, offsetsCommitTimeoutUs: 7_000_000 },
     ],
+    ["controller.quorum.election.timeout.ms=4950", { electionTicks: 50 }],
+    ["group.min.session.timeout.ms=100", { groupMinSessionTimeoutMs: 100 }],
     [
       "broker.heartbeat.interval.ms=2000",
       { brokerHeartbeatIntervalUs: 2_000_000, brokerSessionTimeoutUs: 6_000_000 },
