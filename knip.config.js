@@ -48,6 +48,8 @@ export default {
   ignoreExportsUsedInFile: { interface: true, type: true },
   ignoreDependencies: [
     "lines",
+    // flock.ts computes the name of the platform's package.
+    /^@koromix\/koffi-/,
     "@arethetypeswrong/cli",
     "@fontsource-variable/inter",
     "oxlint",

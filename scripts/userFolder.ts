@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { realpathSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
@@ -10,10 +10,11 @@ import { entryPoints } from "./build/entryPoints.mjs";
 import { root, tool } from "./install.mjs";
 import { relativeLinks } from "./markdownLinks.mjs";
 
-/** The runtime and peer dependencies of the core. */
-const { dependencies, peerDependencies } = JSON.parse(
+type DependencyKind = "dependencies" | "optionalDependencies" | "peerDependencies";
+
+const { dependencies, optionalDependencies, peerDependencies } = JSON.parse(
   readFileSync(join(root, "core/package.json"), "utf8"),
-) as Readonly<Record<"dependencies" | "peerDependencies", Readonly<Record<string, string>>>>;
+) as Readonly<Record<DependencyKind, Readonly<Record<string, string>>>>;
 
 /** The supported combinations of `module` and `moduleResolution`. */
 export const RESOLUTIONS = [
@@ -51,7 +52,9 @@ export class UserFolder {
 
   needed(): string[] {
     const names = Object.keys({ ...dependencies, ...peerDependencies });
-    return names.map((name) => join(root, "node_modules", name));
+    const pathOf = (name: string): string => join(root, "node_modules", name);
+    const forThisPlatform = Object.keys(optionalDependencies).map(pathOf).filter(existsSync);
+    return [...names.map(pathOf), ...forThisPlatform];
   }
 
   /** Imports and requires every entry point of the installed package. */

@@ -7,11 +7,11 @@ import {
   readFileSync,
   rmSync,
 } from "node:fs";
-import { symlinkSync, truncateSync, utimesSync, writeFileSync } from "node:fs";
+import { symlinkSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Kafka, logLevel } from "kafkajs";
-import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { readSegmentHeader } from "../../../wal/segmentHeader.ts";
 import { testPort } from "../../testing/testPorts.ts";
 import { sendAdminRequest } from "../../client/adminClient.ts";
@@ -166,17 +166,6 @@ describe("a directory is rejected", () => {
     symlinkSync(path("n1"), path("link"), "junction");
     const second = start(1, { addresses: [FOUR[3]!], folder: path("link") });
     await expect(second).rejects.toThrow(`is in use by process ${process.pid}`);
-  });
-
-  test("while a broker on another machine keeps the lock fresh, and is accepted after that broker dies", async () => {
-    mkdirSync(path("n1"));
-    const lock = path("n1", "lock");
-    writeFileSync(lock, JSON.stringify({ pid: 7, host: "elsewhere", namespace: "" }));
-    const timer = setInterval(() => utimesSync(lock, new Date(), new Date()), 200);
-    onTestFinished(() => clearInterval(timer));
-    await expect(start(1, ALONE)).rejects.toThrow("is in use by process 7 on elsewhere");
-    clearInterval(timer);
-    await startAll(ALONE, [1]);
   });
 
   test("by a broker with another id, by a cluster with another name, and by a standalone broker", async () => {

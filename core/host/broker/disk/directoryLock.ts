@@ -1,112 +1,125 @@
-import { once } from "node:events";
-import type { FileHandle } from "node:fs/promises";
-import { open, readFile, readlink, rm, stat, utimes, writeFile } from "node:fs/promises";
-import { createServer } from "node:net";
-import type { Server } from "node:net";
+import { closeSync, openSync } from "node:fs";
+import { readFile, rm, writeFile } from "node:fs/promises";
 import { hostname } from "node:os";
-import { join } from "node:path";
+import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { DataDirectoryError } from "./dataDirectoryError.ts";
-import { unlessFull } from "./noSpace.ts";
+import { tryFlock } from "./flock.ts";
+import { isTouched, keepTouching, tryListen } from "./legacyLock.ts";
+import { lockScopeOf } from "./lockScope.ts";
+import type { LockScope } from "./lockScope.ts";
+import { isNoSpace } from "./noSpace.ts";
 
 const LOCK_FILE = "lock";
-const TOUCH_MS = 1_000;
-/**
- * Long enough to observe an update of the lock file's modification time on a file system with one-second
- * timestamps.
- */
-const WATCH_MS = 2_500;
+/** Time for the winner of simultaneous starts to write the lock file, so that the errors can name it. */
+const NAMING_MS = 250;
 
+/** The content of the lock file. Chronik 0.3.0 writes no scope. */
 interface Holder {
   readonly pid: number;
   readonly host: string;
-  /** Abstract socket names are visible only within one network namespace. */
-  readonly namespace: string;
+  readonly scope?: LockScope;
 }
+
+type Release = () => void | Promise<void>;
 
 /**
- * Locks a data directory and returns the function that unlocks it. Node.js has no file locks, so the lock is
- * a socket name that the operating system releases when the process dies. If the holder's socket is not
- * visible (another container or machine, or macOS), the holder proves that it is alive by touching the lock
- * file. `advice` ends the error if the directory is in use.
+ * Locks a data directory and returns the function that unlocks it. `advice` ends the error if the directory is
+ * in use.
+ *
+ * The lock is `flock(2)` on the directory itself. The kernel grants it to one descriptor, whatever the path or
+ * namespace, and keeps it until that descriptor is closed, so it outlasts a suspension but not the process.
+ * Other kernels may not see it, so the holder also creates the lock file exclusively, and replaces an existing
+ * one only if its own lock proves that the writer is gone.
  */
 export async function lockDirectory(folder: string, advice: string): Promise<() => Promise<void>> {
-  const path = join(folder, LOCK_FILE);
-  const namespace = await readlink("/proc/self/ns/net").catch(() => "");
-  const own: Holder = { pid: process.pid, host: hostname(), namespace };
-  const name = await socketNameOf(folder);
-  const server = name === null ? null : await listen(name, folder, advice);
-  // Keep the directory open; otherwise, after it is deleted, a new one could reuse its inode and thus its
-  // socket name.
-  let pinned: FileHandle | null = null;
+  const path = resolve(folder, LOCK_FILE);
+  const releases: Release[] = [];
+  const unlock = async (): Promise<void> => {
+    for (const release of releases.splice(0).toReversed()) await release();
+  };
+  const inUse = async (): Promise<DataDirectoryError> => {
+    await sleep(NAMING_MS);
+    const user = nameOf(await holderOf(path));
+    return new DataDirectoryError(`The data directory ${folder} is in use by ${user}. ${advice}`);
+  };
   try {
-    if (process.platform === "linux") pinned = await open(folder, "r");
-    const holder = await holderOf(folder);
-    const isLocal = holder?.host === own.host && holder.namespace === namespace;
-    const isGone = holder === null || (isLocal && (server !== null || !isRunning(holder.pid)));
-    if (!isGone && (await isTouched(path))) throw inUse(folder, holder, advice);
-    await writeFile(path, `${JSON.stringify(own)}\n`).catch(unlessFull);
+    // Windows has no flock, but its named pipes are exclusive, and also end with their process.
+    if (process.platform !== "win32") {
+      const descriptor = openSync(folder, "r");
+      releases.push(() => closeSync(descriptor));
+      const releaseFlock = flockDirectory(folder, descriptor);
+      if (releaseFlock === null) throw await inUse();
+      releases.push(releaseFlock);
+    }
+    const releaseName = await tryListen(folder);
+    if (releaseName === null) throw await inUse();
+    releases.push(releaseName);
+
+    const scope = await lockScopeOf(folder);
+    while (!(await tryCreate(path, scope))) {
+      const previous = await holderOf(path);
+      if (isLegacy(previous) && (await isTouched(path))) throw await inUse();
+      if (!isGone(previous, scope)) {
+        throw new DataDirectoryError(
+          `The data directory ${folder} may be in use by ${nameOf(previous)}, which cannot be checked from ` +
+            `this machine. If that process has stopped, delete ${path} and start again.`,
+        );
+      }
+      await rm(path, { force: true });
+    }
+    releases.push(() => rm(path, { force: true }).catch(() => {}), keepTouching(path));
+    return unlock;
   } catch (error) {
-    server?.close();
-    await pinned?.close();
+    await unlock();
     throw error;
   }
-  const touch = (): void => void utimes(path, new Date(), new Date()).catch(() => {});
-  const timer = setInterval(touch, TOUCH_MS).unref();
-  return async () => {
-    clearInterval(timer);
-    await rm(path, { force: true }).catch(() => {});
-    if (server !== null) await new Promise((resolve) => server.close(resolve));
-    await pinned?.close();
-  };
 }
 
-/** The name is based on the inode, which is the same for every path to the directory. */
-async function socketNameOf(folder: string): Promise<string | null> {
-  const { dev, ino } = await stat(folder, { bigint: true });
-  const name = `chronik-${dev}-${ino}`;
-  if (process.platform === "linux") return `\0${name}`;
-  return process.platform === "win32" ? `\\\\.\\pipe\\${name}` : null;
-}
-
-async function listen(name: string, folder: string, advice: string): Promise<Server> {
-  const server = createServer((socket) => socket.destroy()).unref();
+function flockDirectory(folder: string, descriptor: number): Release | null {
   try {
-    await once(server.listen(name), "listening");
-    return server;
+    return tryFlock(descriptor);
   } catch (error) {
-    const isTaken = (error as NodeJS.ErrnoException).code === "EADDRINUSE";
-    throw isTaken ? inUse(folder, await holderOf(folder), advice) : error;
+    const { message } = error as Error;
+    throw new DataDirectoryError(`Cannot lock the data directory ${folder}. ${message}`);
   }
 }
 
-async function holderOf(folder: string): Promise<Holder | null> {
+const isLegacy = (holder: Holder | null): boolean => holder !== null && holder.scope === undefined;
+
+/** Whether a process that holds the kernel's lock in `own` knows that the lock file is stale. */
+function isGone(holder: Holder | null, own: LockScope): boolean {
+  // Another machine may be writing the file right now.
+  if (holder === null) return own.isLocal;
+  const { scope = own } = holder;
+  return scope.mount === own.mount || (scope.isLocal && own.isLocal);
+}
+
+/** Returns false if the lock file exists. */
+async function tryCreate(path: string, scope: LockScope): Promise<boolean> {
+  const own: Holder = { pid: process.pid, host: hostname(), scope };
   try {
-    const holder = JSON.parse(await readFile(join(folder, LOCK_FILE), "utf8")) as Holder;
-    return Number.isInteger(holder.pid) && holder.pid > 0 ? holder : null;
+    await writeFile(path, `${JSON.stringify(own)}\n`, { flag: "wx" });
+  } catch (error) {
+    const { code, syscall } = error as NodeJS.ErrnoException;
+    if (code === "EEXIST") return false;
+    // A broker must start on a full disk in order to free space, and an empty file still excludes other machines.
+    const isExclusive = scope.isLocal || syscall !== "open";
+    if (!isNoSpace(error) || !isExclusive) throw error;
+  }
+  return true;
+}
+
+/** Null if the file is missing or incomplete. */
+async function holderOf(path: string): Promise<Holder | null> {
+  try {
+    const holder = JSON.parse(await readFile(path, "utf8")) as Holder;
+    return Number.isInteger(holder.pid) && holder.scope !== null ? holder : null;
   } catch {
     return null;
   }
 }
 
-function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === "EPERM";
-  }
-}
-
-async function isTouched(path: string): Promise<boolean> {
-  const touchedAt = async (): Promise<number | undefined> =>
-    (await stat(path).catch(() => undefined))?.mtimeMs;
-  const before = await touchedAt();
-  await sleep(WATCH_MS);
-  const after = await touchedAt();
-  return after !== undefined && after !== before;
-}
-
-function inUse(folder: string, holder: Holder | null, advice: string): DataDirectoryError {
-  const user = holder === null ? "another process" : `process ${holder.pid} on ${holder.host}`;
-  return new DataDirectoryError(`The data directory ${folder} is in use by ${user}. ${advice}`);
+function nameOf(holder: Holder | null): string {
+  return holder === null ? "another process" : `process ${holder.pid} on ${holder.host}`;
 }
