@@ -24,6 +24,7 @@ import type { Controller } from "./controller/controller.ts";
 import { Members, refuseJoin } from "./controller/members.ts";
 import { Topics } from "./controller/topics.ts";
 import type { DiskQueue, DiskUser } from "./diskQueue.ts";
+import type { Mismatch } from "./coordinator/shardState.ts";
 import { GroupCoordinator } from "./groups/groupCoordinator.ts";
 import type { PeerMessage } from "./io.ts";
 import { RaftPartitions } from "./multiraft/raftPartitions.ts";
@@ -181,6 +182,13 @@ export class Serving {
   /** The transactional ids that this broker coordinates. */
   get transactions(): readonly Transaction[] {
     return this.#transactions?.coordinator.all ?? [];
+  }
+
+  /** See `Shards.audit`. */
+  auditCoordinator(topic: string, partition: number): Mismatch | null | undefined {
+    const coordinator =
+      topic === TRANSACTIONS_TOPIC ? this.#transactions?.coordinator : this.groups;
+    return coordinator?.audit(partition);
   }
 
   /** The sequence number of the oldest WAL record that pending segment changes still need. */

@@ -7,6 +7,8 @@ export interface CoordinatorTopic {
   readonly partitionCount: number | null;
   /** The size limit of a batch (max.message.bytes). */
   readonly batchBytesMax: number;
+  /** How long a write waits for its replication. */
+  readonly writeTimeoutUs: number;
   /** Asks the controller to create the topic. May be called repeatedly. */
   requestCreation(): void;
   /** The leader in the committed metadata. Null if the partition is unknown, NO_NODE if it has no leader. */

@@ -2,26 +2,28 @@ import { ErrorCode } from "../../wire/index.ts";
 import type { Clock } from "../clock.ts";
 import type { CoordinatorTopic } from "./coordinatorTopic.ts";
 import { ShardLog } from "./shardLog.ts";
+import { findMismatch } from "./shardState.ts";
+import type { Mismatch, ShardState } from "./shardState.ts";
 
 /** The state that a coordinator keeps for one partition of its topic. */
 export interface LoadedShard {
   readonly log: ShardLog;
+  readonly state: ShardState;
   /** Fails all pending requests, including the writes of `log`. */
   unload(): void;
 }
+
+/** Builds a shard from its log. A copy is only read, so it must not send anything or emit events. */
+type Load<Shard> = (log: ShardLog, batches: Iterable<Uint8Array>, isCopy: boolean) => Shard;
 
 /** Loads a partition's shard when this broker becomes its leader, and drops it when the epoch ends. */
 export class Shards<Shard extends LoadedShard> {
   readonly #topic: CoordinatorTopic;
   readonly #clock: Clock;
-  readonly #load: (log: ShardLog, batches: Iterable<Uint8Array>) => Shard;
+  readonly #load: Load<Shard>;
   readonly #shards = new Map<number, Shard>();
 
-  constructor(
-    topic: CoordinatorTopic,
-    clock: Clock,
-    load: (log: ShardLog, batches: Iterable<Uint8Array>) => Shard,
-  ) {
+  constructor(topic: CoordinatorTopic, clock: Clock, load: Load<Shard>) {
     this.#topic = topic;
     this.#clock = clock;
     this.#load = load;
@@ -43,9 +45,21 @@ export class Shards<Shard extends LoadedShard> {
     if (led === null) return ErrorCode.NOT_COORDINATOR;
     if (!led.isComplete) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
     const log = new ShardLog(this.#topic, this.#clock, partition, led.leaderEpoch);
-    const shard = this.#load(log, led.batches);
+    const shard = this.#load(log, led.batches, false);
     this.#shards.set(partition, shard);
     return shard;
+  }
+
+  /**
+   * Compares a shard with the one that its log would load, without changing anything. Returns undefined if the
+   * shard is not loaded or has writes in progress.
+   */
+  audit(partition: number): Mismatch | null | undefined {
+    const shard = this.#shards.get(partition);
+    const led = this.#topic.read(partition);
+    if (shard === undefined || shard.log.isWriting) return undefined;
+    if (led?.leaderEpoch !== shard.log.leaderEpoch || !led.isComplete) return undefined;
+    return findMismatch(shard.state, this.#load(shard.log, led.batches, true).state);
   }
 
   /** Completes the writes that have been replicated. */

@@ -10,6 +10,7 @@ import type {
 } from "../../wire/index.ts";
 import { wallClockMs } from "../clock.ts";
 import type { Clock } from "../clock.ts";
+import { UNSAVED } from "../coordinator/shardState.ts";
 import type { Origin } from "../outbox.ts";
 import type { ConsumerTimingConfig } from "./consumerTiming.ts";
 import type { GroupEvent, RebalanceReason } from "./groupEvent.ts";
@@ -40,8 +41,11 @@ export interface GroupContext {
   readonly emit: ((event: GroupEvent) => void) | null;
   respond(origin: Origin, response: Response): void;
   nextMemberId(name: string): string;
-  /** Writes the group's record, and calls `complete` once it is replicated or has failed. */
-  store(group: Group, value: GroupValue, complete: (errorCode: ErrorCode) => void): void;
+  /**
+   * Writes the group's record, and calls `complete` once it is replicated or has failed. Returns false if nothing
+   * was appended.
+   */
+  store(group: Group, value: GroupValue, complete: (errorCode: ErrorCode) => void): boolean;
 }
 
 /** The steps that the coordinator may still spend on matching patterns in this tick. */
@@ -139,6 +143,29 @@ export class Group implements GroupView {
   /** Consumers whose subscriptions are unknown may be reading any topic. */
   isSubscribedTo(topic: string): boolean {
     return this.#subscribedTopics?.has(topic) ?? this.#protocolType === CONSUMER_PROTOCOL;
+  }
+
+  /** A group has no record before its first generation, unless it has replaced a consumer group. */
+  get hasRecord(): boolean {
+    return this.#generation > 0 || this.emptySinceMs >= 0;
+  }
+
+  /** See `ShardState`. A rebalance is stored only with its result. */
+  get durableState(): object | typeof UNSAVED | null {
+    const { state, generation, protocolType, protocolName, leader } = this;
+    if (state !== "stable" && state !== "empty") return UNSAVED;
+    if (!this.hasRecord) return null;
+    const members = this.roster.values(protocolName ?? "", null);
+    return {
+      state,
+      generation,
+      protocolType,
+      protocolName,
+      leader,
+      members: new Map(members.map((member) => [member.memberId, member])),
+      subscribedTopics: this.#subscribedTopics,
+      emptySinceMs: state === "empty" ? this.emptySinceMs : null,
+    };
   }
 
   // Requests.
@@ -393,7 +420,7 @@ export class Group implements GroupView {
   }
 
   /** Writes the group's record with new assignments, or with the current ones if null. */
-  store(assignments: Assignments | null, complete: (errorCode: ErrorCode) => void): void {
+  store(assignments: Assignments | null, complete: (errorCode: ErrorCode) => void): boolean {
     const value = {
       protocolType: this.#protocolType ?? "",
       generation: this.#generation,
@@ -402,7 +429,7 @@ export class Group implements GroupView {
       stateTimestampMs: wallClockMs(this.context.clock),
       members: this.roster.values(this.#protocolName ?? "", assignments),
     };
-    this.context.store(this, value, complete);
+    return this.context.store(this, value, complete);
   }
 
   // Members.

@@ -5,6 +5,7 @@ import type { Clock } from "../clock.ts";
 import { partitionOfKey } from "../coordinator/partitionOfKey.ts";
 import type { ShardLog } from "../coordinator/shardLog.ts";
 import { Shards } from "../coordinator/shards.ts";
+import type { Mismatch } from "../coordinator/shardState.ts";
 import type { Origin } from "../outbox.ts";
 import type { GroupContext, StepBudget } from "./group.ts";
 import type { GroupEvent } from "./groupEvent.ts";
@@ -53,7 +54,9 @@ export class GroupCoordinator {
     this.timeouts = parts.timeouts;
     this.expiry = new OffsetExpiry(parts.clock, parts.topic.retentionMs);
     this.emit = parts.emit;
-    this.#shards = new Shards(parts.topic, parts.clock, (log, batches) => this.#load(log, batches));
+    this.#shards = new Shards(parts.topic, parts.clock, (log, batches, isCopy) =>
+      this.#load(log, batches, isCopy),
+    );
   }
 
   /** The groups that this broker coordinates. */
@@ -84,6 +87,11 @@ export class GroupCoordinator {
    */
   shard(partition: number): Shard | ErrorCode {
     return this.#shards.get(partition);
+  }
+
+  /** See `Shards.audit`. */
+  audit(partition: number): Mismatch | null | undefined {
+    return this.#shards.audit(partition);
   }
 
   /** Called when this broker has appended a transaction marker to a partition of the offsets topic. */
@@ -124,9 +132,10 @@ export class GroupCoordinator {
     this.#shards.completePending();
   }
 
-  #load(log: ShardLog, batches: Iterable<Uint8Array>): Shard {
+  #load(log: ShardLog, batches: Iterable<Uint8Array>, isCopy: boolean): Shard {
     const { partition, leaderEpoch } = log;
-    const { clock, topic, initialRebalanceDelayMs, respond, emit } = this.#parts;
+    const { clock, topic, initialRebalanceDelayMs, respond } = this.#parts;
+    const emit = isCopy ? null : this.emit;
     const shard = new Shard(log, {
       clock,
       topic,
@@ -138,7 +147,7 @@ export class GroupCoordinator {
       nextMemberId: (name) => this.#nextMemberId(name),
     });
     loadGroups(shard, batches, topic);
-    this.#topics = null;
+    if (!isCopy) this.#topics = null;
     emit?.({ kind: "groupsLoaded", partition, leaderEpoch, groupCount: shard.groups.size });
     return shard;
   }

@@ -12,7 +12,7 @@ import { joinGroupError, joinGroupResponse } from "./groupResponses.ts";
 export const MEMBER_ID_REQUIRED_VERSION = 4;
 /** From this version on, a leader can be told to skip the assignment (KIP-814). */
 const SKIP_ASSIGNMENT_VERSION = 9;
-/** How long a new member may wait for the response to its first join (group.new.member.join.timeout). */
+/** How long a new member may wait for its first join. Fixed because it is in Kafka too, and awaits no write. */
 const NEW_MEMBER_JOIN_TIMEOUT_US = 300_000_000;
 
 /** Admits a new or returning member, and starts a rebalance if the assignment may have to change. */

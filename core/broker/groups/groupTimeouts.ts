@@ -10,7 +10,9 @@ export interface GroupTimeouts {
   readonly groupForcedRebalanceTimeoutMs?: number;
 }
 
+/** The default of group.min.session.timeout.ms. */
 export const SESSION_TIMEOUT_MIN_MS = 6_000;
+/** The default of group.max.session.timeout.ms. */
 export const SESSION_TIMEOUT_MAX_MS = 1_800_000;
 
 /** The session timeout closest to `wantedMs` that a member can have. */

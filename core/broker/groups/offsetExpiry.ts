@@ -8,7 +8,7 @@ import { CONSUMER_PROTOCOL } from "./subscriptions.ts";
 
 /** Kafka's default for offsets.retention.minutes: 7 days. */
 export const OFFSETS_RETENTION_MS = 604_800_000;
-/** Kafka deletes expired offsets and unused groups this often (offsets.retention.check.interval.ms). */
+/** Kafka's offsets.retention.check.interval.ms. Fixed because it only delays the deletion of expired offsets. */
 const CHECK_INTERVAL_MS = 600_000;
 /** January 1, 2000. An earlier timestamp comes from a simulated or unset clock. */
 const REAL_TIME_MIN_MS = 946_684_800_000;
@@ -58,9 +58,8 @@ export class OffsetExpiry {
   #deleteUnused(shard: Shard, group: AnyGroup): void {
     const sinceMs = this.#comparable(Math.max(group.emptySinceMs, group.offsetStore.changedAtMs));
     if (shard.nowMs < sinceMs + CHECK_INTERVAL_MS || group.offsetStore.isWriting) return;
-    // A group has no record before its first generation.
-    if (group.generation === 0) shard.groups.delete(group.groupId);
-    else deleteGroup(shard, group);
+    if (group.type === "consumer" || group.hasRecord) deleteGroup(shard, group);
+    else shard.groups.delete(group.groupId);
   }
 
   /** Retention starts at the commit or when the last member left, whichever is later. */

@@ -38,6 +38,16 @@ export class OffsetStore {
     return this.unreplicated.length > 0;
   }
 
+  /** The producers whose open transactions have offsets. */
+  get producerIds(): number[] {
+    return [...this.#pending.values()].flat().map(({ producerId }) => producerId);
+  }
+
+  /** See `ShardState`. */
+  get durableState(): object {
+    return { committed: this.committed, pending: this.#pending };
+  }
+
   /** Whether an open transaction has an offset for the partition (KIP-447). */
   isUnstable(key: PartitionKey): boolean {
     const isForKey = (one: OffsetsRecord): boolean =>
@@ -52,8 +62,8 @@ export class OffsetStore {
   latest(): Map<PartitionKey, CommittedOffset> {
     const offsets = new Map(this.committed);
     for (const [key, all] of this.#pending) {
-      const { offset, isSuperseded } = all.at(-1)!;
-      if (!isSuperseded) offsets.set(key, offset);
+      const last = all.at(-1);
+      if (last?.isSuperseded === false) offsets.set(key, last.offset);
     }
     for (const record of this.unreplicated.flatMap(({ records }) => records)) {
       if (record.kind !== "offset") continue;
@@ -90,8 +100,10 @@ export class OffsetStore {
     const offsets: CommittedOffset[] = [];
     for (const [key, all] of this.#pending) {
       const at = all.findIndex((one) => one.producerId === producerId);
-      if (at < 0) continue;
-      const { offset, isSuperseded } = all.splice(at, 1)[0]!;
+      const pending = all[at];
+      if (pending === undefined) continue;
+      const { offset, isSuperseded } = pending;
+      all.splice(at, 1);
       if (all.length === 0) this.#pending.delete(key);
       if (!isCommit || isSuperseded) continue;
       this.#commit(key, offset, all.slice(0, at));

@@ -1,15 +1,17 @@
+import { assert } from "../../base/assert.ts";
 import type { Offset } from "../../base/ids.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { RecordInput } from "../../wire/index.ts";
 import { wallClockMs } from "../clock.ts";
 import type { LoadedShard } from "../coordinator/shards.ts";
 import type { ShardLog } from "../coordinator/shardLog.ts";
+import type { ShardState } from "../coordinator/shardState.ts";
 import type { ConsumerGroup } from "./consumer/consumerGroup.ts";
 import { Group } from "./group.ts";
 import type { GroupContext } from "./group.ts";
 import type { CommittedOffset } from "./groupView.ts";
 import { encodeOffsetsRecord } from "./offsetsRecord.ts";
-import type { OffsetsRecord } from "./offsetsRecord.ts";
+import type { GroupValue, OffsetsRecord } from "./offsetsRecord.ts";
 import type { TransactionalProducer } from "./offsetsTopic.ts";
 import type { OffsetStore } from "./offsetStore.ts";
 
@@ -34,9 +36,8 @@ export class Shard implements LoadedShard {
     this.log = log;
     this.context = {
       ...services,
-      store: (group, value, complete) => {
-        this.write(group, [{ kind: "group", groupId: group.groupId, value }], complete);
-      },
+      store: (group, value, complete) =>
+        this.write(group, [{ kind: "group", groupId: group.groupId, value }], complete),
     };
   }
 
@@ -44,9 +45,25 @@ export class Shard implements LoadedShard {
     return wallClockMs(this.context.clock);
   }
 
-  /** Creates a classic group without members. */
-  create(groupId: string, offsetStore?: OffsetStore): Group {
-    const group = new Group(groupId, this.context, null, offsetStore);
+  get state(): ShardState {
+    return new Map(
+      [...this.groups.values()].flatMap(({ groupId, durableState, offsetStore }) => {
+        const name = `group ${JSON.stringify(groupId)}`;
+        const awaitedMarkers = new Set(
+          offsetStore.producerIds.filter((id) => this.#transactions.get(id)?.has(offsetStore)),
+        );
+        const offsets = { ...offsetStore.durableState, awaitedMarkers };
+        return [
+          ...(durableState === null ? [] : [[name, durableState] as const]),
+          ...(offsetStore.isEmpty ? [] : [[`the offsets of ${name}`, offsets] as const]),
+        ];
+      }),
+    );
+  }
+
+  /** Creates a classic group without members. `value` is its record, if it has one. */
+  create(groupId: string, offsetStore?: OffsetStore, value: GroupValue | null = null): Group {
+    const group = new Group(groupId, this.context, value, offsetStore);
     group.offsetStore.changedAtMs = this.nowMs;
     this.groups.set(groupId, group);
     return group;
@@ -68,7 +85,9 @@ export class Shard implements LoadedShard {
     { producer, alongside = [] }: WriteOptions = {},
   ): boolean {
     const onCommit = (): void => {
-      offsetStore.apply(offsetStore.unreplicated.shift()!);
+      const write = offsetStore.unreplicated.shift();
+      assert(write?.records === records, "a group's records must be replicated in log order");
+      offsetStore.apply(write);
       if (records[0]?.kind === "offset") offsetStore.changedAtMs = this.nowMs;
     };
     const header = producer && { ...producer, baseSequence: 0, isTransactional: true };

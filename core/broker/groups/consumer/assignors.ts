@@ -1,3 +1,4 @@
+import { required } from "../../../base/assert.ts";
 import { partitionId } from "./member.ts";
 import type { PartitionId } from "./member.ts";
 
@@ -26,28 +27,41 @@ export const ASSIGNORS: ReadonlyMap<string, Assignor> = new Map([
   ["range", assignRanges],
 ]);
 
+/** A subscriber during an assignment. */
+interface Reader extends Subscriber {
+  /** Its position among the subscribers. */
+  readonly index: number;
+  /** The number of partitions that it has been given. */
+  load: number;
+}
+
 /**
  * Splits each topic into consecutive ranges, so that members get the same partitions of topics of equal size,
  * as a join needs.
  */
 function assignRanges(subscribers: readonly Subscriber[], topics: Topics): PartitionId[][] {
-  const result = subscribers.map((): PartitionId[] => []);
-  for (const [{ topicId, partitionCount }, readers] of readersByTopic(subscribers, topics)) {
-    const quota = Math.floor(partitionCount / readers.length);
+  const readers = subscribers.map((one) => ({ ...one, share: [] as PartitionId[] }));
+  for (const [{ topicId, partitionCount }, ranked] of readersByTopic(readers, topics)) {
+    const quota = Math.floor(partitionCount / ranked.length);
     let partition = 0;
-    for (const [rank, reader] of readers.entries()) {
-      const end = partition + quota + (rank < partitionCount % readers.length ? 1 : 0);
-      while (partition < end) result[reader]!.push(partitionId(topicId, partition++));
+    for (const [rank, { share }] of ranked.entries()) {
+      const end = partition + quota + (rank < partitionCount % ranked.length ? 1 : 0);
+      while (partition < end) share.push(partitionId(topicId, partition++));
     }
   }
-  return result;
+  return readers.map(({ share }) => share);
 }
 
 /** The partitions of all topics that have the same subscribers, and so are interchangeable. */
 interface Pool {
-  /** The partitions of each subscriber, by its index. */
-  readonly shares: Map<number, PartitionId[]>;
+  readonly shares: ReadonlyMap<Reader | undefined, Share>;
   readonly unassigned: PartitionId[];
+}
+
+/** One subscriber's partitions of a pool. */
+interface Share {
+  readonly reader: Reader;
+  readonly partitions: PartitionId[];
 }
 
 /**
@@ -55,81 +69,90 @@ interface Pool {
  * least two fewer than its owner.
  */
 function assignUniformly(subscribers: readonly Subscriber[], topics: Topics): PartitionId[][] {
-  const pools = poolsOf(subscribers, topics);
-  const loads = subscribers.map(() => 0);
-  for (const { shares } of pools) for (const [at, share] of shares) loads[at]! += share.length;
-  const give = ({ shares }: Pool, to: number, partition: PartitionId): void => {
-    shares.get(to)!.push(partition);
-    loads[to]!++;
-  };
+  const readers = subscribers.map((one, index): Reader => ({ ...one, index, load: 0 }));
+  const pools = poolsOf(readers, topics);
   for (const pool of pools) {
-    for (const one of pool.unassigned) give(pool, extremesOf(pool, loads).lightest, one);
+    for (const one of pool.unassigned) give(extremesOf(pool).lightest, one);
   }
   // Every move lowers the sum of the squared loads, so the loop ends.
   for (let isBalanced = false; !isBalanced;) {
     isBalanced = true;
-    for (const pool of pools) {
-      for (;;) {
-        const { lightest, heaviest } = extremesOf(pool, loads);
-        if (heaviest < 0 || loads[heaviest]! - loads[lightest]! < 2) break;
-        loads[heaviest]!--;
-        give(pool, lightest, pool.shares.get(heaviest)!.pop()!);
-        isBalanced = false;
-      }
-    }
+    for (const pool of pools) while (moveOne(pool)) isBalanced = false;
   }
-  return subscribers.map((_, at) => pools.flatMap(({ shares }) => shares.get(at) ?? []).sort());
+  return readers.map((reader) =>
+    pools.flatMap(({ shares }) => shares.get(reader)?.partitions ?? []).sort(),
+  );
+}
+
+function give({ reader, partitions }: Share, partition: PartitionId): void {
+  partitions.push(partition);
+  reader.load++;
+}
+
+/** Returns false if the pool is balanced. */
+function moveOne(pool: Pool): boolean {
+  const { lightest, heaviest } = extremesOf(pool);
+  if (heaviest === null || heaviest.reader.load - lightest.reader.load < 2) return false;
+  heaviest.reader.load--;
+  give(lightest, required(heaviest.partitions.pop(), "the heaviest share must not be empty"));
+  return true;
 }
 
 /** The pools with the fewest subscribers come first, because their partitions have the least choice. */
-function poolsOf(subscribers: readonly Subscriber[], topics: Topics): Pool[] {
-  const owners = new Map<PartitionId, number>();
-  for (const [at, { target }] of subscribers.entries()) for (const id of target) owners.set(id, at);
+function poolsOf(readers: readonly Reader[], topics: Topics): Pool[] {
+  const owners = new Map<PartitionId, Reader>();
+  for (const reader of readers) for (const id of reader.target) owners.set(id, reader);
   const pools = new Map<string, Pool>();
-  for (const [{ topicId, partitionCount }, readers] of readersByTopic(subscribers, topics)) {
-    const key = readers.join();
-    const pool = pools.get(key) ?? {
-      shares: new Map(readers.map((at) => [at, []])),
+  for (const [{ topicId, partitionCount }, ranked] of readersByTopic(readers, topics)) {
+    const key = ranked.map(({ index }) => index).join();
+    const pool: Pool = pools.get(key) ?? {
+      shares: new Map(ranked.map((reader) => [reader, { reader, partitions: [] }])),
       unassigned: [],
     };
     pools.set(key, pool);
     for (let partition = 0; partition < partitionCount; partition++) {
       const id = partitionId(topicId, partition);
-      (pool.shares.get(owners.get(id) ?? -1) ?? pool.unassigned).push(id);
+      const share = pool.shares.get(owners.get(id));
+      if (share === undefined) pool.unassigned.push(id);
+      else give(share, id);
     }
   }
   return [...pools.values()].sort((a, b) => a.shares.size - b.shares.size);
 }
 
-/** The pool's least loaded subscriber, and the most loaded one that has a partition of it (else -1). */
-function extremesOf(
-  { shares }: Pool,
-  loads: readonly number[],
-): { readonly lightest: number; readonly heaviest: number } {
-  let lightest = -1;
-  let heaviest = -1;
-  for (const [at, share] of shares) {
-    if (lightest < 0 || loads[at]! < loads[lightest]!) lightest = at;
-    if (share.length > 0 && (heaviest < 0 || loads[at]! >= loads[heaviest]!)) heaviest = at;
+/** The shares of the pool's least loaded subscriber, and of the most loaded one that has a partition of it. */
+function extremesOf({ shares }: Pool): {
+  readonly lightest: Share;
+  readonly heaviest: Share | null;
+} {
+  let lightest: Share | null = null;
+  let heaviest: Share | null = null;
+  for (const share of shares.values()) {
+    const { load } = share.reader;
+    if (lightest === null || load < lightest.reader.load) lightest = share;
+    if (share.partitions.length > 0 && load >= (heaviest?.reader.load ?? 0)) heaviest = share;
   }
-  return { lightest, heaviest };
+  return { lightest: required(lightest, "a pool must have a subscriber"), heaviest };
 }
 
 /**
- * The existing topics in the order of their names, each with the indexes of its subscribers. Static members
- * come first and are sorted by instance id, so that a restart does not change their rank.
+ * The existing topics in the order of their names, each with its subscribers. Static members come first and are
+ * sorted by instance id, so that a restart does not change their rank.
  */
-function readersByTopic(subscribers: readonly Subscriber[], topics: Topics): [Topic, number[]][] {
-  const ranks = subscribers.map(({ instanceId, memberId }, at) => {
-    return { at, key: instanceId === null ? `1${memberId}` : `0${instanceId}` };
+function readersByTopic<One extends Subscriber>(
+  subscribers: readonly One[],
+  topics: Topics,
+): [Topic, One[]][] {
+  const ranks = subscribers.map((one) => {
+    return { one, key: one.instanceId === null ? `1${one.memberId}` : `0${one.instanceId}` };
   });
-  const readers = new Map<string, number[]>();
-  for (const { at } of ranks.sort((a, b) => (a.key < b.key ? -1 : 1))) {
-    for (const name of subscribers[at]!.topics) {
-      const known = readers.get(name);
-      if (known !== undefined) known.push(at);
-      else if (topics.has(name)) readers.set(name, [at]);
+  const readers = new Map<string, [Topic, One[]]>();
+  for (const { one } of ranks.sort((a, b) => (a.key < b.key ? -1 : 1))) {
+    for (const name of one.topics) {
+      const topic = topics.get(name);
+      if (topic !== undefined && !readers.has(name)) readers.set(name, [topic, []]);
+      readers.get(name)?.[1].push(one);
     }
   }
-  return [...readers.keys()].sort().map((name) => [topics.get(name)!, readers.get(name)!]);
+  return [...readers].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
 }

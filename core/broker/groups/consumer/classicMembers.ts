@@ -28,7 +28,9 @@ export function joinClassicMember(
   const { clientId, apiVersion } = clientOf(origin);
   const reject = (errorCode: ErrorCode, memberId = ""): void =>
     context.respond(origin, joinGroupError(memberId, errorCode));
+  const [preferred] = protocols;
   const isSupported =
+    preferred !== undefined &&
     request.protocolType === group.protocolType &&
     protocols.some(({ name }) => allSupport(group.roster.values(), name));
   if (!isSupported) return reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
@@ -37,7 +39,7 @@ export function joinClassicMember(
   if (request.memberId === "" && instanceId === null && apiVersion >= MEMBER_ID_REQUIRED_VERSION) {
     return reject(ErrorCode.MEMBER_ID_REQUIRED, memberId);
   }
-  const subscription = SUBSCRIPTION.decode(protocols[0]!.metadata);
+  const subscription = SUBSCRIPTION.decode(preferred.metadata);
   if (subscription === null) return reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   const size = protocols.reduce(
     (sum, { name, metadata }) => sum + name.length + metadata.length,
@@ -70,7 +72,7 @@ export function joinClassicMember(
     ...joinGroupError(memberId, ErrorCode.NONE),
     generationId: member.current.epoch,
     protocolType: group.protocolType,
-    protocolName: converted ? converted.protocolName : protocols[0]!.name,
+    protocolName: converted ? converted.protocolName : preferred.name,
   };
   group.records.whenReplicated((errorCode) =>
     errorCode === ErrorCode.NONE ? context.respond(origin, response) : reject(errorCode),
@@ -98,7 +100,7 @@ export function syncClassicMember(
   const reject = (errorCode: ErrorCode): void => context.respond(origin, syncGroupError(errorCode));
   const member = findInGeneration(group, request);
   if (typeof member === "number") return reject(member);
-  const ownName = member.metadata.classic!.protocols[0]!.name;
+  const ownName = member.metadata.classic?.protocols[0]?.name;
   if (
     (protocolType ?? group.protocolType) !== group.protocolType ||
     (protocolName ?? ownName) !== ownName

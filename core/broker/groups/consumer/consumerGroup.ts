@@ -1,4 +1,4 @@
-import { assert } from "../../../base/assert.ts";
+import { assert, required } from "../../../base/assert.ts";
 import { crc32c } from "../../../base/crc32c.ts";
 import { utf8Encode } from "../../../base/utf8.ts";
 import { partitionKey } from "../../../metadata/clusterMetadata.ts";
@@ -6,6 +6,7 @@ import type { PartitionKey } from "../../../metadata/clusterMetadata.ts";
 import { ErrorCode } from "../../../wire/index.ts";
 import type { RecordInput } from "../../../wire/index.ts";
 import type { ShardLog } from "../../coordinator/shardLog.ts";
+import { UNSAVED } from "../../coordinator/shardState.ts";
 import { consumerTimingOf } from "../consumerTiming.ts";
 import { Group } from "../group.ts";
 import type { GroupContext } from "../group.ts";
@@ -170,6 +171,24 @@ export class ConsumerGroup implements GroupView {
     return this.offsetStore.committed;
   }
 
+  /** See `ShardState`. Changes stay unsaved only while the log rejects writes. */
+  get durableState(): object | typeof UNSAVED {
+    if (!this.records.isSaved) return UNSAVED;
+    return {
+      groupEpoch: this.#groupEpoch,
+      assignmentEpoch: this.#assignmentEpoch,
+      emptySinceMs: this.emptySinceMs,
+      topicsHash: this.#topicsHash,
+      subscribedTopics: this.#subscribedTopics,
+      patterns: mapValues(this.#patterns, ({ names }) => names),
+      members: mapValues(this.#roster, ({ metadata, target, current }) => {
+        return { ...metadata, ...current, target: new Set(target) };
+      }),
+      instances: mapValues(this.#byInstance, ({ memberId }) => memberId),
+      owners: mapValues(this.#owners, ({ memberId }) => memberId),
+    };
+  }
+
   isSubscribedTo(topic: string): boolean {
     return this.#subscribedTopics.has(topic);
   }
@@ -204,8 +223,10 @@ export class ConsumerGroup implements GroupView {
 
   /** Returns the member, which is added if it is new. */
   open(memberId: string): ConsumerMember {
-    if (!this.#roster.has(memberId)) this.add(newMember(memberId));
-    return this.#roster.get(memberId)!;
+    const known = this.#roster.get(memberId);
+    const member = known ?? newMember(memberId);
+    if (known === undefined) this.add(member);
+    return member;
   }
 
   /** Adds a member with its assignments, which no other member may own. */
@@ -248,10 +269,11 @@ export class ConsumerGroup implements GroupView {
 
   /** Removes members, whose partitions are free from then on. */
   remove(members: readonly ConsumerMember[], reason: EpochReason): void {
-    if (members.length === 0) return;
+    const [first] = members;
+    if (first === undefined) return;
     for (const member of members) this.#delete(member);
     if (this.downgrade(true)) return;
-    this.#bumpEpoch(reason, members[0]!.memberId);
+    this.#bumpEpoch(reason, first.memberId);
     if (!this.isUnused) return;
     this.#finishAssignment();
     const { groupId, generation } = this;
@@ -339,9 +361,10 @@ export class ConsumerGroup implements GroupView {
       const { memberId, metadata, target } = member;
       return { memberId, instanceId: metadata.instanceId, topics: this.#topicsOf(member), target };
     });
-    const targets = ASSIGNORS.get(this.protocolName)!(subscribers, this.shard.context.topic.topics);
+    const assignor = required(ASSIGNORS.get(this.protocolName), "a group's assignor must exist");
+    const targets = assignor(subscribers, this.shard.context.topic.topics);
     for (const [at, member] of members.entries()) {
-      const target = targets[at]!;
+      const target = required(targets[at], "an assignor must return a target for each member");
       if (areEqual(target, member.target)) continue;
       member.target = target;
       this.records.put("target", member.memberId, { topics: toTopics(target) });
@@ -439,7 +462,7 @@ export class ConsumerGroup implements GroupView {
     const late = this.#all().filter(
       (one) => nowUs >= Math.min(one.sessionDeadlineUs, one.rebalanceDeadlineUs),
     );
-    const isSilent = late.length > 0 && nowUs >= late[0]!.sessionDeadlineUs;
+    const isSilent = nowUs >= (late[0]?.sessionDeadlineUs ?? NEVER_US);
     this.remove(late, isSilent ? "sessionEnded" : "memberFenced");
     this.records.save();
   }
@@ -492,6 +515,13 @@ export class ConsumerGroup implements GroupView {
     for (const partition of ownedBy(member)) this.#owners.delete(partition);
     this.records.deleteMember(memberId);
   }
+}
+
+function mapValues<Value, Result>(
+  map: ReadonlyMap<string, Value>,
+  transform: (value: Value) => Result,
+): ReadonlyMap<string, Result> {
+  return new Map(Array.from(map, ([key, value]) => [key, transform(value)]));
 }
 
 /** Returns null if the group's records have been deleted. */

@@ -13,28 +13,32 @@ export function classicValueOf(
   generation: number,
   mustRebalance: boolean,
 ): GroupValue | null {
-  for (const { metadata } of roster.values()) if (metadata.classic === null) return null;
-  const [first] = roster.values();
+  const members = [];
+  for (const member of roster.values()) {
+    const { classic } = member.metadata;
+    if (classic === null) return null;
+    members.push({ member, ...classic });
+  }
+  const [first] = members;
   if (first === undefined) return null;
-  const protocols = first.metadata.classic!.protocols;
+  const { protocols } = first;
   const protocolName = protocols.find(({ name }) => allSupport(roster.values(), name))?.name ?? "";
   return {
     protocolType: CONSUMER_PROTOCOL,
     generation,
     protocolName,
-    leader: mustRebalance ? null : first.memberId,
+    leader: mustRebalance ? null : first.member.memberId,
     stateTimestampMs: wallClockMs(clock),
-    members: Array.from(roster.values(), (member) => {
-      const { instanceId, clientId, clientHost, rebalanceTimeoutMs, classic } = member.metadata;
+    members: members.map(({ member, sessionTimeoutMs, protocols }) => {
+      const { instanceId, clientId, clientHost, rebalanceTimeoutMs } = member.metadata;
       return {
         memberId: member.memberId,
         groupInstanceId: instanceId,
         clientId,
         clientHost,
         rebalanceTimeoutMs,
-        sessionTimeoutMs: classic!.sessionTimeoutMs,
-        subscription:
-          classic!.protocols.find(({ name }) => name === protocolName)?.metadata ?? NO_BYTES,
+        sessionTimeoutMs,
+        subscription: protocols.find(({ name }) => name === protocolName)?.metadata ?? NO_BYTES,
         assignment: classicAssignment(topic, member),
       };
     }),

@@ -22,6 +22,10 @@ export class GroupRecords {
     this.#log = log;
   }
 
+  get isSaved(): boolean {
+    return this.#unsaved.size === 0;
+  }
+
   put<Kind extends RecordKind>(kind: Kind, name: string, value: RecordValues[Kind] | null): void {
     this.#unsaved.set(`${kind} ${name}`, encodeRecord(kind, this.#groupId, name, value));
   }
@@ -48,7 +52,7 @@ export class GroupRecords {
 
   /** Appends the changes, or these records instead. Returns false, and keeps the changes, if that fails. */
   save(instead?: readonly RecordInput[]): boolean {
-    if (instead === undefined && this.#unsaved.size === 0) return true;
+    if (instead === undefined && this.isSaved) return true;
     // A size limit would leave the group stuck. Each member's record is checked when it is received.
     const appended = this.#log.append(instead ?? [...this.#unsaved.values()], undefined, Infinity);
     if (!appended.ok) return false;

@@ -87,14 +87,14 @@ function join(group: ConsumerGroup, request: Request): ConsumerMember | Response
   const { instanceId } = request;
   const memberId = request.memberId || group.shard.context.nextMemberId("consumer");
   const previous = group.findByInstance(instanceId);
-  if (previous === undefined) return group.open(memberId);
+  if (instanceId === null || previous === undefined) return group.open(memberId);
   // A classic member does not announce that it leaves, so it can always be replaced.
   const isReleased =
     previous.current.epoch === STATIC_LEAVE_EPOCH || previous.metadata.classic !== null;
   if (isReleased && (group.roster.get(memberId) ?? previous) === previous) {
     return group.replace(previous, memberId);
   }
-  const message = `Instance id ${quoted(instanceId!)} is in use by member ${quoted(previous.memberId)}. Stop that consumer, or wait until its session expires.`;
+  const message = `Instance id ${quoted(instanceId)} is in use by member ${quoted(previous.memberId)}. Stop that consumer, or wait until its session expires.`;
   return rejection(ErrorCode.UNRELEASED_INSTANCE_ID, message);
 }
 

@@ -1,3 +1,4 @@
+import { required } from "../../../base/assert.ts";
 import type { RecordInput, TopicPartitions } from "../../../wire/index.ts";
 import { bytes, int32, int64, int8, list, message, nullable } from "../../../wire/schema.ts";
 import { nullAsEmpty, string, struct, tagged, uuid } from "../../../wire/schema.ts";
@@ -113,9 +114,10 @@ export function encodeRecord<Kind extends RecordKind>(
 
 /** Applies a record to the stored groups, and ignores unknown and malformed records. */
 export function replayConsumerRecord(groups: Map<string, StoredGroup>, record: RecordInput): void {
-  const type = record.key?.[0] === 0 ? record.key[1] : undefined;
-  const kind = KINDS.find((one) => FORMATS[one].type === type);
-  if (kind !== undefined) replay(groups, kind, record.key!, record.value);
+  const { key, value } = record;
+  if (key?.[0] !== 0) return;
+  const kind = KINDS.find((one) => FORMATS[one].type === key[1]);
+  if (kind !== undefined) replay(groups, kind, key, value);
 }
 
 function replay(
@@ -142,7 +144,9 @@ function emptyGroup(): StoredGroup {
 export function toStored(current: CurrentAssignment): StoredAssignment {
   const topicsOf = (assigned: Assigned): StoredTopic[] =>
     toTopics(assigned.keys()).map(({ topicId, partitions }) => {
-      const epochs = partitions.map((partition) => assigned.get(partitionId(topicId, partition))!);
+      const epochs = partitions.map((partition) =>
+        required(assigned.get(partitionId(topicId, partition)), "a partition id must be canonical"),
+      );
       return { topicId, partitions, epochs };
     });
   const { assigned, revoking } = current;

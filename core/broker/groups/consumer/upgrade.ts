@@ -29,7 +29,7 @@ export function upgrade(
   }
   const group = new ConsumerGroup(groupId, shard, classic?.offsetStore ?? new OffsetStore());
   if (classic !== undefined) group.records.deleteClassicGroup();
-  group.create(members.length === 0 ? 1 : Math.max(classic!.generation, 1));
+  group.create(members.length === 0 ? 1 : Math.max(classic?.generation ?? 0, 1));
   for (const member of members) {
     // A faulty group leader may have assigned a partition twice.
     const target = [...new Set(member.target)].filter((one) => group.ownerOf(one) === undefined);
@@ -49,8 +49,8 @@ function convert(
   member: Member,
 ): ConsumerMember | string {
   const { clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols } = member;
-  const protocol = protocols.find(({ name }) => name === protocolName) ?? protocols[0]!;
-  const subscription = SUBSCRIPTION.decode(protocol.metadata);
+  const protocol = protocols.find(({ name }) => name === protocolName) ?? protocols[0];
+  const subscription = protocol === undefined ? null : SUBSCRIPTION.decode(protocol.metadata);
   const assignment =
     member.assignment.length === 0
       ? { topics: [], userData: null }

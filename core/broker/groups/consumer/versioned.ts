@@ -1,3 +1,4 @@
+import { required } from "../../../base/assert.ts";
 import { ByteWriter } from "../../../base/bytes.ts";
 import { StructCodec } from "../../../wire/codec.ts";
 import { FrameReader } from "../../../wire/frameReader.ts";
@@ -22,16 +23,21 @@ export class Versioned<Value> {
   }
 
   /** Returns null if the bytes are malformed. */
-  decode(bytes: Uint8Array): (Value & { readonly version: number }) | null {
+  decode(bytes: Uint8Array): Value | null {
     const reader = new FrameReader(bytes);
     const version = reader.i16();
     if (version < 0) return null;
     const value = this.#codecOf(version).read(reader) as Value;
-    return reader.failed ? null : { ...value, version };
+    return reader.failed ? null : value;
+  }
+
+  /** The version of an encoded value, or the latest one that is known. */
+  versionOf(bytes: Uint8Array): number {
+    return Math.min(new FrameReader(bytes).i16(), this.#codecs.length - 1);
   }
 
   /** A later version only adds fields at the end. */
   #codecOf(version: number): StructCodec {
-    return this.#codecs[version] ?? this.#codecs.at(-1)!;
+    return required(this.#codecs[version] ?? this.#codecs.at(-1), "a format must have a version");
   }
 }

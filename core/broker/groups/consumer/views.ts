@@ -31,9 +31,9 @@ export function memberView(
 /** The member's partitions as SyncGroup returns them, in the version of its subscription. */
 export function classicAssignment(cluster: OffsetsTopic, member: ConsumerMember): Uint8Array {
   const [protocol] = member.metadata.classic?.protocols ?? [];
-  const version = protocol && SUBSCRIPTION.decode(protocol.metadata)?.version;
+  const version = protocol === undefined ? 0 : SUBSCRIPTION.versionOf(protocol.metadata);
   const topics = namedTopics(cluster, member.current.assigned.keys());
-  return ASSIGNMENT.encode({ topics, userData: null }, Math.min(version ?? 0, 3));
+  return ASSIGNMENT.encode({ topics, userData: null }, version);
 }
 
 /** Omits the partitions of deleted topics. */

@@ -254,6 +254,7 @@ export class TestCoordinators {
       configsOf: () => this.groupConfigs,
       verify: (_partition, _transaction, done) => this.verify(done),
       batchBytesMax: 1_048_588,
+      writeTimeoutUs: 5_000_000,
       requestCreation: () => this.creationsAsked++,
       leaderOf: () => {
         const { id, ledEpoch } = this.led;
