@@ -1,3 +1,4 @@
+import { required } from "../../base/assert.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { BeginChange, ChangeOptions, Changes } from "../console/changes.ts";
 import { done, refused } from "../controller/change.ts";
@@ -32,7 +33,7 @@ export function rejectDuplicates(
   const counts = new Map<string, number>();
   for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
   return begins.map((begin, at) => {
-    const name = names[at]!;
+    const name = required(names[at], "Every change must have a name.");
     if (counts.get(name) === 1) return begin;
     return () => () => refused(ErrorCode.INVALID_REQUEST, repeatedName(name));
   });
@@ -55,6 +56,17 @@ export function startAll(
       if (left === 0) ended(ends);
     });
   }
+}
+
+/** Pairs each requested item with the result of its change. */
+export function withOutcomes<Item>(
+  items: readonly Item[],
+  ends: readonly ChangeEnd[],
+): [Item, ChangeOutcome][] {
+  return items.map((item, at) => [
+    item,
+    outcomeOf(required(ends[at], "Every change must end before its response.")),
+  ]);
 }
 
 /** Checks whether the change is possible without applying it. */

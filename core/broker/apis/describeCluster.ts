@@ -3,7 +3,7 @@ import { ErrorCode } from "../../wire/index.ts";
 import type { DescribeClusterRequest, DescribeClusterResponse } from "../../wire/index.ts";
 import { CLUSTER_OPERATIONS } from "./cluster/allowedOperations.ts";
 import { clusterOf } from "./cluster/describedCluster.ts";
-import { endpointOf } from "./cluster/endpoints.ts";
+import { endpointOfMember } from "./cluster/endpoints.ts";
 import type { ServingContext } from "./servingContext.ts";
 
 const BROKERS = 1;
@@ -32,7 +32,7 @@ export function describeClusterResponse(
   const { metadata } = context.state;
   const { clusterId, controllerId } = clusterOf(context);
   const brokers = memberIds(metadata)
-    .map((id) => ({ ...endpointOf(metadata, id)!, isFenced: !isAlive(metadata, id) }))
+    .map((id) => ({ ...endpointOfMember(metadata, id), isFenced: !isAlive(metadata, id) }))
     .filter(({ isFenced }) => !isFenced || request.includeFencedBrokers);
   return {
     api,

@@ -1,3 +1,4 @@
+import { required } from "../../base/assert.ts";
 import type { FieldTable } from "../../base/field.ts";
 import { nodeId } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
@@ -182,7 +183,14 @@ function formOf(
 ): CommandForm {
   const names = Object.keys(fields);
   const parameters = names.includes("partition")
-    ? [PARTITION, ...names.slice(2).map((field) => PARAMETERS[field]!)]
+    ? [
+        PARTITION,
+        ...names
+          .slice(2)
+          .map((field) =>
+            required(PARAMETERS[field], "Every field after a partition must be a parameter."),
+          ),
+      ]
     : names.flatMap((field) => PARAMETERS[field] ?? []);
   const words = parameters.map(({ usage }) => (isLastOptional ? `[${usage}]` : usage));
   const named =
@@ -211,7 +219,10 @@ export function parseAdminCommand(line: string): CommandParsed {
 
 /** The inverse of `parseAdminCommand`. */
 export function formatAdminCommand(command: AdminCommand): string {
-  const { name, parameters, isLastOptional } = FORMS.find(({ kind }) => kind === command.kind)!;
+  const { name, parameters, isLastOptional } = required(
+    FORMS.find(({ kind }) => kind === command.kind),
+    "Every admin command must have a form.",
+  );
   const values = command as unknown as Readonly<Record<string, unknown>>;
   const isLeftOut = isLastOptional && values["topic"] === null;
   const words = isLeftOut ? [] : parameters.map(({ write }) => write(values));

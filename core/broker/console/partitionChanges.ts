@@ -1,4 +1,5 @@
 /** Changes to the replicas and the leader of a partition. */
+import { required } from "../../base/assert.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import {
@@ -12,7 +13,7 @@ import {
   replicasDuringMove,
   targetOf,
 } from "../../metadata/index.ts";
-import type { ClusterMetadata, PartitionMetadata } from "../../metadata/index.ts";
+import type { ClusterMetadata, PartitionKey, PartitionMetadata } from "../../metadata/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import { done, proposing, refused, waiting } from "../controller/change.ts";
 import type { Change, ChangeStep, Proposal } from "../controller/change.ts";
@@ -85,7 +86,7 @@ function moveAll(before: ClusterMetadata, moves: readonly Move[]): Change {
     for (const { of: planned, replicas } of moves) {
       if (!isSameTopic(before, metadata, planned.topic)) continue;
       const key = partitionKey(planned.topic, planned.partition);
-      const of = metadata.partitions.get(key)!;
+      const of = keptPartition(metadata, key);
       if (targetOf(of).join() === replicas.join()) continue;
       const command = { kind: "reassignPartition", ...seenEpochs(of), replicas } as const;
       proposals.push({ purpose: key, command, basis: of });
@@ -116,8 +117,8 @@ export function alterIsr(
   if (problem !== null) return () => refused(ErrorCode.INVALID_REQUEST, problem);
   const isr = first.isr.filter((node) => replicas.includes(node));
   const command = smallerIsr(before, first, isr);
-  return whileTopicExists(before, topic, ({ partitions }) => {
-    const of = partitions.get(key)!;
+  return whileTopicExists(before, topic, (metadata) => {
+    const of = keptPartition(metadata, key);
     if (isr.length < first.isr.length && of.partitionEpoch === first.partitionEpoch) {
       return proposing(`The ISR of ${key} has not changed yet.`, `isr ${key}`, command, first);
     }
@@ -163,7 +164,7 @@ export function electPreferredLeaders(before: ClusterMetadata, topic: string | n
       if (command !== null) proposals.push({ purpose: key, command, basis: of });
       if (of.leader === of.replicas[0] && of.leader === leader) continue;
       const outcome = of.leader === of.replicas[0] ? "elected" : "not in sync or not alive";
-      rows.push([of.topic, of.partition, nodeNames([of.replicas[0]!]), outcome]);
+      rows.push([of.topic, of.partition, nodeNames(of.replicas.slice(0, 1)), outcome]);
     }
     if (proposals.length > 0) return waiting("Some leaders have not been elected yet.", proposals);
     const elected = rows.filter((row) => row[3] === "elected").length;
@@ -187,8 +188,12 @@ export function electLeader(
     return () => refused(ErrorCode.ELECTION_NOT_NEEDED, `n${first.leader} already leads ${key}.`);
   }
   return whileTopicExists(before, topic, (metadata) =>
-    stepOf(metadata, metadata.partitions.get(key)!),
+    stepOf(metadata, keptPartition(metadata, key)),
   );
+}
+
+function keptPartition({ partitions }: ClusterMetadata, key: PartitionKey): PartitionMetadata {
+  return required(partitions.get(key), "A partition must exist as long as its topic.");
 }
 
 function preferredStep(metadata: ClusterMetadata, of: PartitionMetadata): ChangeStep {

@@ -1,3 +1,4 @@
+import { required } from "../../base/assert.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { aliveIds, isMember, targetOf } from "../../metadata/index.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../metadata/index.ts";
@@ -24,7 +25,7 @@ export function planRebalance(metadata: ClusterMetadata): Move[] {
   const alive = aliveIds(metadata);
   const loads = new Map(alive.map((node) => [node, 0]));
   for (const of of metadata.partitions.values()) {
-    for (const node of targetOf(of)) if (loads.has(node)) loads.set(node, loads.get(node)! + 1);
+    for (const node of targetOf(of)) if (loads.has(node)) addLoad(loads, node, 1);
   }
   for (const [of, replicas] of spread) {
     if (!replaceLost(metadata, replicas, loads)) spread.delete(of);
@@ -34,7 +35,7 @@ export function planRebalance(metadata: ClusterMetadata): Move[] {
   while (moveOne(metadata, lists, loads, stuck));
   const leads = new Map(alive.map((node) => [node, 0]));
   for (const [first] of lists) {
-    if (first !== undefined && leads.has(first)) leads.set(first, leads.get(first)! + 1);
+    if (first !== undefined && leads.has(first)) addLoad(leads, first, 1);
   }
   while (moveLeadership(lists, leads));
   return [...spread]
@@ -55,7 +56,7 @@ function replaceLost(
     const successor = candidates.find(addsRack) ?? candidates[0];
     if (successor === undefined) return false;
     replicas[at] = successor;
-    loads.set(successor, loads.get(successor)! + 1);
+    addLoad(loads, successor, 1);
   }
   return true;
 }
@@ -77,7 +78,7 @@ function moveOne(
   const nodes = ascending(loads);
   for (const to of nodes) {
     for (const from of nodes.toReversed()) {
-      if (loads.get(from)! - loads.get(to)! < 2) break;
+      if (loadOf(loads, from) - loadOf(loads, to) < 2) break;
       const pair = `${from} ${to}`;
       if (stuck.has(pair)) continue;
       const isMovable = (replicas: readonly NodeId[]) => canMove(metadata, replicas, from, to);
@@ -89,8 +90,8 @@ function moveOne(
         continue;
       }
       replicas[replicas.indexOf(from)] = to;
-      loads.set(from, loads.get(from)! - 1);
-      loads.set(to, loads.get(to)! + 1);
+      addLoad(loads, from, -1);
+      addLoad(loads, to, 1);
       for (const [other, nodes] of stuck) {
         if (canMove(metadata, replicas, ...nodes)) stuck.delete(other);
       }
@@ -108,17 +109,22 @@ function moveLeadership(spread: readonly NodeId[][], leads: Map<NodeId, number>)
   const nodes = ascending(leads);
   for (const from of nodes.toReversed()) {
     const reached = reachableFrom(from, spread, leads);
-    const to = nodes.find((node) => leads.get(from)! - leads.get(node)! >= 2 && reached.has(node));
+    const to = nodes.find(
+      (node) => loadOf(leads, from) - loadOf(leads, node) >= 2 && reached.has(node),
+    );
     if (to === undefined) continue;
     for (let node = to; node !== from;) {
-      const replicas = reached.get(node)!;
-      const before = replicas[0]!;
+      const replicas = required(
+        reached.get(node),
+        "Every node on the path must have been reached.",
+      );
+      const before = required(replicas[0], "A partition must have a replica.");
       replicas[replicas.indexOf(node)] = before;
       replicas[0] = node;
       node = before;
     }
-    leads.set(from, leads.get(from)! - 1);
-    leads.set(to, leads.get(to)! + 1);
+    addLoad(leads, from, -1);
+    addLoad(leads, to, 1);
     return true;
   }
   return false;
@@ -170,6 +176,14 @@ function isAloneInRack(
 ): boolean {
   const rack = nodes.get(node)?.rack;
   return replicas.every((other) => other === leaving || nodes.get(other)?.rack !== rack);
+}
+
+function loadOf(loads: ReadonlyMap<NodeId, number>, node: NodeId): number {
+  return required(loads.get(node), "Only live nodes may take part in a rebalance.");
+}
+
+function addLoad(loads: Map<NodeId, number>, node: NodeId, count: number): void {
+  loads.set(node, loadOf(loads, node) + count);
 }
 
 /** Sorts nodes by load, then by id. */

@@ -1,3 +1,4 @@
+import { required } from "../../base/assert.ts";
 import type { NodeId } from "../../base/ids.ts";
 import {
   isAlive,
@@ -81,7 +82,10 @@ export function createPartitions(
   const { topicId } = first;
   const chosen = assignment === null ? {} : { assignment };
   return whileTopicExists(before, topic, (metadata) => {
-    const known = metadata.topics.get(topic)!;
+    const known = required(
+      metadata.topics.get(topic),
+      "A topic must exist while it is being changed.",
+    );
     if (known.partitionCount < partitionCount) {
       const shape = { topic, topicId, partitionCount, ...chosen };
       const command = { kind: "createPartitions", ...shape } as const;
@@ -134,7 +138,10 @@ export function alterTopic(before: ClusterMetadata, topic: string, requested: Al
   if (problem !== null) return () => refused(ErrorCode.INVALID_CONFIG, problem);
   const { topicId } = first;
   return whileTopicExists(before, topic, (metadata) => {
-    const known = metadata.topics.get(topic)!;
+    const known = required(
+      metadata.topics.get(topic),
+      "A topic must exist while it is being changed.",
+    );
     const isDone =
       isConfigured(known.config, options) && areOptionsSet(known.otherOptions, otherOptions);
     if (!isDone) {

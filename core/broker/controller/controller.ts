@@ -254,7 +254,7 @@ export class Controller {
   #areRacksKnown(members: readonly NodeId[]): boolean {
     if (this.#context.config.rack === undefined) return true;
     const { nodes } = this.#metadata;
-    return members.every((node) => nodes.get(node)!.brokerEpoch > 0 || !this.isAlive(node));
+    return members.every((node) => (nodes.get(node)?.brokerEpoch ?? 0) > 0 || !this.isAlive(node));
   }
 
   #electLeader(of: PartitionMetadata): void {

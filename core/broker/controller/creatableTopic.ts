@@ -1,3 +1,4 @@
+import { required } from "../../base/assert.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { isTopicName, memberIds, partitionKey } from "../../metadata/index.ts";
 import type { ClusterMetadata, CreateTopic } from "../../metadata/index.ts";
@@ -153,6 +154,8 @@ function manual(requested: CreatableTopic, metadata: ClusterMetadata): Shape | T
   }
   const invalid = (message: string) => rejection("INVALID_REPLICA_ASSIGNMENT", message);
   const { assignments } = requested;
+  const replicationFactor = required(assignments[0], "A manual assignment must not be empty.")
+    .brokerIds.length;
   const assignment: (readonly NodeId[])[] = [];
   for (const [at, { partition, brokerIds }] of sorted(assignments).entries()) {
     if (partition !== at)
@@ -160,17 +163,12 @@ function manual(requested: CreatableTopic, metadata: ClusterMetadata): Shape | T
         `Partition ${at} is missing from the assignment, or another partition is listed twice.`,
       );
     const key = partitionKey(requested.topic, at);
-    const problem = firstReplicasProblem(
-      metadata,
-      key,
-      brokerIds,
-      assignments[0]!.brokerIds.length,
-    );
+    const problem = firstReplicasProblem(metadata, key, brokerIds, replicationFactor);
     if (problem !== null) return invalid(problem);
     assignment.push(brokerIds);
   }
   const partitionCount = assignment.length;
-  return { partitionCount, replicationFactor: assignment[0]!.length, assignment };
+  return { partitionCount, replicationFactor, assignment };
 }
 
 function sorted(assignments: CreatableTopic["assignments"]): CreatableTopic["assignments"] {

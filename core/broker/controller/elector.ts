@@ -1,3 +1,4 @@
+import { required } from "../../base/assert.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { isAlive, isReassigned } from "../../metadata/index.ts";
@@ -42,7 +43,11 @@ export function forcedLeader(
   if (of.group !== 0 || alive.length === 0) return null;
   const successor = electFromIsr(alive, of.isr);
   if (successor !== undefined) return leadBy(of, successor, false);
-  return { ...leadBy(of, uncleanSuccessor(of, alive)!, true), isForced: true };
+  const unclean = required(
+    uncleanSuccessor(of, alive),
+    "An unclean election must choose a live replica.",
+  );
+  return { ...leadBy(of, unclean, true), isForced: true };
 }
 
 /** The command that starts a new leader epoch. */

@@ -1,7 +1,10 @@
+import { required } from "../../base/assert.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { assignReplicas, isAlive, partitionKey, targetOf } from "../../metadata/index.ts";
 import type { ClusterMetadata } from "../../metadata/index.ts";
 import { isInternalTopic } from "../replicas/internalTopic.ts";
+
+const NO_MEMBER = "Only a cluster with a member may place a topic.";
 
 /** The number of preferred leaders and of replicas on each node. */
 interface Loads {
@@ -39,13 +42,13 @@ export class Placement {
       assignReplicas(members, count, replicationFactor, rackOf, { firstLeader, fenced });
     const first = this.#metadata.partitions.get(partitionKey(topic, 0))?.replicas[0];
     if (first !== undefined && leaders.includes(first)) return spread(first, partitionCount);
-    if (isInternalTopic(topic)) return spread(leaders[0]!, partitionCount);
+    if (isInternalTopic(topic)) return spread(required(leaders[0], NO_MEMBER), partitionCount);
     // Whole rounds add the same load wherever they start.
     const rest = partitionCount % leaders.length;
     const [best] = leaders
       .map((node) => ({ node, ...this.#loadUnder(spread(node, rest)) }))
       .sort((a, b) => a.leaders - b.leaders || a.replicas - b.replicas);
-    return spread(best!.node, partitionCount);
+    return spread(required(best, NO_MEMBER).node, partitionCount);
   }
 
   /** Counts a partition whose assignment is not committed yet. */
@@ -56,7 +59,7 @@ export class Placement {
   /** The existing load on the nodes that these partitions would use. */
   #loadUnder(partitions: readonly NodeId[][]): { leaders: number; replicas: number } {
     const { leaders, replicas } = this.#loads;
-    const firsts = partitions.map(([first]) => first!);
+    const firsts = partitions.flatMap((nodes) => nodes.slice(0, 1));
     return { leaders: sum(leaders, firsts), replicas: sum(replicas, partitions.flat()) };
   }
 
@@ -71,7 +74,8 @@ export class Placement {
 
 function count({ leaders, replicas }: Loads, topic: string, nodes: readonly NodeId[]): void {
   if (isInternalTopic(topic)) return;
-  leaders.set(nodes[0]!, (leaders.get(nodes[0]!) ?? 0) + 1);
+  const leader = required(nodes[0], "A partition must have a replica.");
+  leaders.set(leader, (leaders.get(leader) ?? 0) + 1);
   for (const node of nodes) replicas.set(node, (replicas.get(node) ?? 0) + 1);
 }
 

@@ -56,6 +56,6 @@ export class DiskMarks {
   raise(mark: DiskMark): void {
     const at = this.#all.findIndex(({ node }) => node === mark.node);
     if (at < 0) this.#all = [...this.#all, mark];
-    else if (isAhead(mark, this.#all[at]!)) this.#all = this.#all.with(at, mark);
+    else if (isAhead(mark, this.of(mark.node))) this.#all = this.#all.with(at, mark);
   }
 }

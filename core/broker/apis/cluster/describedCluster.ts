@@ -2,7 +2,7 @@ import { NO_NODE } from "../../../base/ids.ts";
 import { aliveIds } from "../../../metadata/index.ts";
 import type { MetadataResponse } from "../../../wire/index.ts";
 import type { BrokerContext } from "../../context.ts";
-import { endpointOf } from "./endpoints.ts";
+import { endpointOfMember } from "./endpoints.ts";
 
 /** The id of a cluster whose host gives it neither a name nor disk ids. */
 const DEFAULT_CLUSTER_ID = "chronik";
@@ -14,7 +14,7 @@ export function clusterOf(context: BrokerContext): Cluster {
   const { metadata } = context.state;
   const { leader } = context.metadataLog;
   return {
-    brokers: aliveIds(metadata).map((id) => endpointOf(metadata, id)!),
+    brokers: aliveIds(metadata).map((id) => endpointOfMember(metadata, id)),
     clusterId: clusterIdOf(context),
     controllerId: leader === NO_NODE ? -1 : leader,
   };

@@ -1,3 +1,4 @@
+import { required } from "../../../base/assert.ts";
 import { NO_NODE } from "../../../base/ids.ts";
 import {
   isAlive,
@@ -34,8 +35,14 @@ function describePartition(
   topic: string,
   partition: number,
 ): MetadataPartition {
-  const { replicas, isr } = metadata.partitions.get(partitionKey(topic, partition))!;
-  const { leader, leaderEpoch } = lookUpLeadership(leadershipSources, topic, partition)!;
+  const { replicas, isr } = required(
+    metadata.partitions.get(partitionKey(topic, partition)),
+    "A served partition must have replicas.",
+  );
+  const { leader, leaderEpoch } = required(
+    lookUpLeadership(leadershipSources, topic, partition),
+    "A served partition must have a leader epoch.",
+  );
   const isOffline = leader === NO_NODE;
   return {
     errorCode: isOffline ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.NONE,

@@ -1,3 +1,4 @@
+import { required } from "../../../base/assert.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import type { ClusterMetadata } from "../../../metadata/clusterMetadata.ts";
 import type { CurrentLeader, NodeEndpoint } from "../../../wire/index.ts";
@@ -12,6 +13,10 @@ export function endpointOf({ nodes }: ClusterMetadata, node: NodeId): NodeEndpoi
   if (known === undefined) return null;
   const { address, rack } = known;
   return { nodeId: node, ...hostAndPort(address), ...(rack ? { rack } : {}) };
+}
+
+export function endpointOfMember(metadata: ClusterMetadata, member: NodeId): NodeEndpoint {
+  return required(endpointOf(metadata, member), "A member must be in the metadata.");
 }
 
 export function hostAndPort(address: string): Pick<NodeEndpoint, "host" | "port"> {

@@ -7,7 +7,7 @@ import { cancelReassignment, reassign } from "../../console/partitionChanges.ts"
 import { waiting } from "../../controller/change.ts";
 import type { Change } from "../../controller/change.ts";
 import type { Origin } from "../../outbox.ts";
-import { outcomeOf, startAll, topLevelError, validated } from "../changeOutcome.ts";
+import { startAll, topLevelError, validated, withOutcomes } from "../changeOutcome.ts";
 import { unlessRecreated } from "../forwarding/forwardedChange.ts";
 import type { ApiContext } from "../apiContext.ts";
 
@@ -33,10 +33,9 @@ export function alterPartitionReassignments(
     });
   });
   startAll(changes, begins, { timeoutMs }, (ends) => {
-    const partitions = ends.toReversed().map((end, at) => {
-      const { topic, partition } = requested[at]!;
-      return { topic, partition, ...outcomeOf(end) };
-    });
+    const partitions = withOutcomes(requested, ends.toReversed()).map(
+      ([{ topic, partition }, outcome]) => ({ topic, partition, ...outcome }),
+    );
     out.respond(origin, {
       api,
       allowReplicationFactorChange,

@@ -1,3 +1,4 @@
+import { required } from "../../../base/assert.ts";
 import { ErrorCode } from "../../../wire/index.ts";
 import type { CreatePartitionsRequest } from "../../../wire/index.ts";
 import type { Forwarded } from "../../../wire/interBroker.ts";
@@ -9,7 +10,7 @@ import {
 import { PARTITIONS_MAX } from "../../controller/creatableTopic.ts";
 import { repeatedName, splitRepeated } from "../../controller/repeated.ts";
 import type { Origin } from "../../outbox.ts";
-import { outcomeOf, startAll, validated } from "../changeOutcome.ts";
+import { startAll, validated, withOutcomes } from "../changeOutcome.ts";
 import { unlessRecreated } from "../forwarding/forwardedChange.ts";
 import type { ApiContext } from "../apiContext.ts";
 
@@ -27,7 +28,8 @@ export function createPartitions(
       const assignment = assignments?.map(({ brokerIds }) => brokerIds) ?? null;
       const change = addPartitions(metadata, topic, count, assignment);
       if (change(metadata).kind === "refused") return change;
-      addedCount += count - metadata.topics.get(topic)!.partitionCount;
+      const known = required(metadata.topics.get(topic), "A topic that can grow must exist.");
+      addedCount += count - known.partitionCount;
       if (addedCount > PARTITIONS_MAX) return rejectTooManyPartitions;
       return validateOnly ? validated(change) : change;
     });
@@ -36,7 +38,10 @@ export function createPartitions(
     return { topic, errorCode: ErrorCode.INVALID_REQUEST, errorMessage: repeatedName(topic) };
   });
   startAll(changes, begins, { timeoutMs }, (ends) => {
-    const results = ends.map((end, at) => ({ topic: single[at]!.topic, ...outcomeOf(end) }));
+    const results = withOutcomes(single, ends).map(([{ topic }, outcome]) => ({
+      topic,
+      ...outcome,
+    }));
     out.respond(origin, { api, topics: [...rejected, ...results] });
   });
 }

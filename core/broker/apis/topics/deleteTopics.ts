@@ -9,7 +9,7 @@ import { refused } from "../../controller/change.ts";
 import type { Change } from "../../controller/change.ts";
 import { repeatedName, splitRepeated } from "../../controller/repeated.ts";
 import type { Origin } from "../../outbox.ts";
-import { outcomeOf, startAll } from "../changeOutcome.ts";
+import { startAll, withOutcomes } from "../changeOutcome.ts";
 import { unlessRecreated } from "../forwarding/forwardedChange.ts";
 import type { ApiContext } from "../apiContext.ts";
 
@@ -59,7 +59,10 @@ export function deleteTopics(
     return unlessRecreated(request, one.topic, (metadata) => deletion(metadata, one, ids));
   });
   startAll(changes, begins, { timeoutMs }, (ends) => {
-    const results = ends.map((end, at) => ({ ...kept[at]!, ...outcomeOf(end) }));
+    const results = withOutcomes(kept, ends).map(([target, outcome]) => ({
+      ...target,
+      ...outcome,
+    }));
     out.respond(origin, { api, topics: [...rejected, ...results] });
   });
 }

@@ -6,7 +6,7 @@ import type { Forwarded } from "../../../wire/interBroker.ts";
 import type { BeginChange } from "../../console/changes.ts";
 import { electLeader } from "../../console/partitionChanges.ts";
 import type { Origin } from "../../outbox.ts";
-import { outcomeOf, startAll, topLevelError } from "../changeOutcome.ts";
+import { startAll, topLevelError, withOutcomes } from "../changeOutcome.ts";
 import { unlessRecreated } from "../forwarding/forwardedChange.ts";
 import type { ApiContext } from "../apiContext.ts";
 
@@ -29,10 +29,11 @@ export function electLeaders(
     );
   });
   startAll(changes, begins, { timeoutMs }, (ends) => {
-    const results = ends.map((end, at) => {
-      const { topic, partition } = requested[at]!;
-      return { topic, partition, ...outcomeOf(end) };
-    });
+    const results = withOutcomes(requested, ends).map(([{ topic, partition }, outcome]) => ({
+      topic,
+      partition,
+      ...outcome,
+    }));
     const errorCode = topLevelError(results);
     if (request.partitions !== null) {
       return out.respond(origin, {
