@@ -12,6 +12,7 @@ import type { Clock } from "./clock.ts";
 import type { BrokerConfig } from "./config.ts";
 import type { MetadataRead } from "./consensus/metadataRead.ts";
 import type { FinishedReady, OpenReady } from "./consensus/openReady.ts";
+import type { Mismatch } from "./coordinator/shardState.ts";
 import type { Serve } from "./deprecated.ts";
 import type { Transaction } from "./transactions/transaction.ts";
 import type { GroupView } from "./groups/groupView.ts";
@@ -58,6 +59,7 @@ export class Broker {
   #diskGuard: DiskGuard | null = null;
   #lostDisk: LostDisk | null = null;
   #stopped: string | null = null;
+  #failedAssertion: InvariantError | null = null;
   #damage: Damage | null = null;
 
   /**
@@ -154,6 +156,7 @@ export class Broker {
       if (!(error instanceof InvariantError)) throw error;
       // Discard this input's outputs, because they may rely on the violated invariant.
       this.#out.retract(before);
+      this.#failedAssertion = error;
       reason = error.message;
     }
     if (reason === null) return;
@@ -170,6 +173,31 @@ export class Broker {
   /** The reason why the broker stopped permanently; null while it is running. */
   get stopped(): string | null {
     return this.#stopped;
+  }
+
+  /** The invariant violation that stopped the broker, or null. */
+  get failedAssertion(): Error | null {
+    return this.#failedAssertion;
+  }
+
+  /** The epoch under which the cluster has registered this incarnation; null until the broker has applied it. */
+  get brokerEpoch(): number | null {
+    return this.#node?.brokerEpoch ?? null;
+  }
+
+  /**
+   * With `config.strictConfigs`, false until the broker has applied all the metadata that was committed before it
+   * started. Until then, it closes every client connection.
+   */
+  get servesClients(): boolean {
+    return this.#node?.servesClients ?? false;
+  }
+
+  /** Whether this incarnation is a registered member of the cluster, and is not fenced. */
+  get isInService(): boolean {
+    const known = this.metadata.nodes.get(this.id);
+    const isRunning = this.#stopped === null && this.brokerEpoch !== null;
+    return isRunning && known?.state === "member" && !known.isFenced;
   }
 
   /** The reason why a running broker is not participating (its disk is lost or was removed), or null. */
@@ -298,6 +326,14 @@ export class Broker {
     return this.#node?.serving.transactions ?? [];
   }
 
+  /**
+   * Compares the coordinator of a partition of an internal topic with the state that it would load from its log, which
+   * reads the whole partition. Returns null if they match, and undefined if it is not loaded or is writing.
+   */
+  auditCoordinator(topic: string, partition: number): Mismatch | null | undefined {
+    return this.#node?.serving.auditCoordinator(topic, partition);
+  }
+
   /** The work that the last retention check started or found in progress. */
   get unfinishedCleaning(): readonly CleaningWork[] {
     return this.#node?.serving.unfinishedCleaning ?? [];
@@ -323,7 +359,7 @@ function dispatch(node: BrokerNode, input: BrokerInput, moreFollow: boolean): st
       node.peerMessage(input.from, input.message);
       break;
     case "clientFrame":
-      node.serving.clientFrame(input.connection, input.frame, input.address);
+      node.clientFrame(input.connection, input.frame, input.address);
       break;
     case "clientDisconnected":
       node.serving.clientDisconnected(input.connection);

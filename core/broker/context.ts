@@ -14,6 +14,8 @@ export interface BrokerContext {
   readonly wal: WalWriter;
   readonly state: MetadataState;
   readonly metadataLog: MetadataLog;
+  /** See `Broker.servesClients`. Default: always true. */
+  readonly servesClients?: () => boolean;
 }
 
 /** The context of components that work with partition replicas. */

@@ -75,3 +75,4 @@ export type {
 } from "./transactions/transaction.ts";
 export type { TransactionConfig } from "./transactions/transactionConfig.ts";
 export type { TransactionEvent } from "./transactions/transactionEvent.ts";
+export type { Mismatch } from "./coordinator/shardState.ts";

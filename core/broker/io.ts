@@ -82,7 +82,16 @@ export type BrokerOutput =
       readonly parts?: readonly Uint8Array[];
     }
   /** The host closes the connection and reads nothing more from it. */
-  | { readonly kind: "disconnect"; readonly connection: number; readonly reason: string }
+  | {
+      readonly kind: "disconnect";
+      readonly connection: number;
+      readonly reason: string;
+      /**
+       * Set if the broker serves no client at present. The host should reset the connection, because KafkaJS
+       * retries the same bootstrap address after an orderly close.
+       */
+      readonly isRefused?: true;
+    }
   /**
    * The host must pause reading from the connection, which blocks the client (Kafka: a muted channel), or
    * resume reading.

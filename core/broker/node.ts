@@ -1,4 +1,4 @@
-import { unreachable } from "../base/assert.ts";
+import { required, unreachable } from "../base/assert.ts";
 import { NO_INDEX } from "../base/ids.ts";
 import type { NodeId } from "../base/ids.ts";
 import type { DiskCompletion } from "../wal/disk.ts";
@@ -29,6 +29,8 @@ import { RaftStore } from "./storage/raftStore.ts";
 import type { Recovered } from "./storage/recover.ts";
 import { METADATA_GROUP } from "./storage/walStorage.ts";
 
+const NOT_CAUGHT_UP = "The broker serves no clients until it has caught up with a controller.";
+
 /** Creates the components of a node and routes each input to the one that handles it. */
 export class BrokerNode {
   readonly context: BrokerContext;
@@ -55,6 +57,7 @@ export class BrokerNode {
   #firstSegment: number;
   #lastSegment: number;
   #isDiskFull = false;
+  #servesClients: boolean;
 
   constructor(
     config: BrokerConfig,
@@ -66,6 +69,8 @@ export class BrokerNode {
   ) {
     this.#diskGuard = diskGuard;
     const { id } = config;
+    // A standalone node is its own controller, and has all of the metadata on its disk.
+    this.#servesClients = config.peers.length === 0 || config.strictConfigs !== true;
     const { generation, logs, walStart, leftovers } = recovered;
     const disk = new DiskQueue(clock);
     this.#disk = disk;
@@ -86,7 +91,8 @@ export class BrokerNode {
     this.store = store;
     const storage = store.storageOf(METADATA_GROUP);
     const canVote = (): boolean => this.#generations.canVote;
-    const incarnation = nextIncarnation(id, storage, clock.nowUs);
+    const incarnation = nextIncarnation(config, storage, clock.nowUs);
+    out.lastCorrelationId = incarnation;
     const partitions = new Partitions(
       id,
       logs,
@@ -120,7 +126,8 @@ export class BrokerNode {
     const local = new LocalMetadataLog(id, wal, storage, state, snapshots);
     const metadataLog =
       this.readyLoop === null ? local : new RaftMetadataLog(this.readyLoop, state);
-    const context = { config, clock, out, wal, state, metadataLog };
+    const servesClients = (): boolean => this.#servesClients;
+    const context = { config, clock, out, wal, state, metadataLog, servesClients };
     this.context = context;
     this.#controller = new Controller(context);
     const controller = this.#controller;
@@ -165,7 +172,25 @@ export class BrokerNode {
     this.#runGroups();
     this.#lifecycle.run();
     this.#controller.run();
-    this.serving.settle(this.#lifecycle.brokerEpoch);
+    const { brokerEpoch } = this;
+    // A quorum commits the registration after this incarnation has started, so it follows all earlier changes.
+    if (brokerEpoch !== null) this.#servesClients = true;
+    this.serving.settle(brokerEpoch);
+  }
+
+  get brokerEpoch(): number | null {
+    return this.#lifecycle.brokerEpoch;
+  }
+
+  get servesClients(): boolean {
+    return this.#servesClients;
+  }
+
+  /** Like Kafka, the broker serves no client before it has caught up, because a client would trust stale metadata. */
+  clientFrame(connection: number, frame: Uint8Array, address?: string): void {
+    if (this.#servesClients) return this.serving.clientFrame(connection, frame, address);
+    const clients = required(this.context.out.clients, "A running node must have connections.");
+    clients.refuse(connection, NOT_CAUGHT_UP);
   }
 
   #runGroups(): void {
@@ -290,8 +315,9 @@ export class BrokerNode {
     const { wal, out } = this.context;
     const operation = this.#disk.next(this.#log);
     if (operation !== null) {
+      const inFlight = required(wal.inFlight, "A started WAL operation must be in flight.");
+      const { id, bytes, lastSequence, sync } = inFlight;
       out.disk(operation);
-      const { id, bytes, lastSequence, sync } = wal.inFlight!;
       this.readyLoop?.writeStarted(id, lastSequence, bytes);
       this.serving.writeStarted(id, lastSequence, bytes);
       if (out.wantsEvents) out.event({ kind: "writeStarted", operation: id, bytes, sync });

@@ -36,6 +36,8 @@ export function connectionOf(origin: Origin): number | null {
 /** Encodes responses to clients (`Connections`). */
 export interface ClientResponses {
   respond(origin: ClientOrigin, response: Response): void;
+  /** Closes the connection, and ignores the frames that are already on their way. */
+  refuse(connection: number, reason: string): void;
 }
 
 const NOTHING: readonly BrokerOutput[] = [];
@@ -51,15 +53,12 @@ export class Outbox {
   /** Null until the connections have been created. */
   clients: ClientResponses | null = null;
   #outputs: BrokerOutput[] = [];
-  #lastCorrelationId: number;
+  /** Starts at the broker's incarnation, so that a late response to an earlier one cannot match a new request. */
+  lastCorrelationId: number;
 
-  /**
-   * Correlation ids start at the broker's start time, `nowUs`, so that a late response to an earlier
-   * incarnation cannot match a new request.
-   */
-  constructor(wantsEvents: boolean, nowUs: number) {
+  constructor(wantsEvents: boolean, lastCorrelationId: number) {
     this.wantsEvents = wantsEvents;
-    this.#lastCorrelationId = nowUs;
+    this.lastCorrelationId = lastCorrelationId;
   }
 
   /** `logEndOffset`: see `PeerMessage`. */
@@ -82,7 +81,7 @@ export class Outbox {
 
   /** Returns the correlation id of the request, which its response will carry. */
   sendRequest(to: NodeId, request: Request): number {
-    const correlationId = ++this.#lastCorrelationId;
+    const correlationId = ++this.lastCorrelationId;
     this.#send(to, { kind: "request", correlationId, request, generation: this.generation });
     return correlationId;
   }
@@ -120,7 +119,8 @@ export class Outbox {
 
   /** The parts are joined only if the host reads `frame`. */
   replyInParts(connection: number, parts: readonly Uint8Array[]): void {
-    if (parts.length === 1) return this.reply(connection, parts[0]!);
+    const [first] = parts;
+    if (first !== undefined && parts.length === 1) return this.reply(connection, first);
     let joined: Uint8Array | undefined;
     this.#outputs.push({
       kind: "reply",
@@ -134,6 +134,11 @@ export class Outbox {
 
   disconnect(connection: number, reason: string): void {
     this.#outputs.push({ kind: "disconnect", connection, reason });
+  }
+
+  /** Like `disconnect`, but makes the client try another broker. */
+  refuse(connection: number, reason: string): void {
+    this.#outputs.push({ kind: "disconnect", connection, reason, isRefused: true });
   }
 
   mute(connection: number, on: boolean): void {

@@ -1,6 +1,7 @@
 import type { ClusterMetadata } from "../../metadata/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { AdminCommand, AdminRequest, AdminResult } from "../../wire/index.ts";
+import type { BrokerContext } from "../context.ts";
 import { refused } from "../controller/change.ts";
 import type { Change, ChangeStep } from "../controller/change.ts";
 import type { ControllerContext } from "../controller/controller.ts";
@@ -12,6 +13,7 @@ import type { ReadCommand } from "./reads.ts";
 import { alterIsr, electPreferredLeaders, reassign, rebalance } from "./partitionChanges.ts";
 import { alterTopic, createPartitions, deleteTopic } from "./topicChanges.ts";
 
+type AdminContext = ControllerContext & Pick<BrokerContext, "servesClients">;
 type ChangeCommand = Exclude<AdminCommand, ReadCommand>;
 
 /**
@@ -19,12 +21,12 @@ type ChangeCommand = Exclude<AdminCommand, ReadCommand>;
  * response is sent when the change is committed; on a timeout it reports what the change was waiting for.
  */
 export class Admin {
-  readonly #context: ControllerContext;
+  readonly #context: AdminContext;
   readonly #changes: Changes;
   /** Null on a standalone node. */
   readonly #members: Members | null;
 
-  constructor(context: ControllerContext, changes: Changes, members: Members | null) {
+  constructor(context: AdminContext, changes: Changes, members: Members | null) {
     this.#context = context;
     this.#changes = changes;
     this.#members = members;
@@ -62,10 +64,11 @@ export class Admin {
   }
 
   #read(command: ReadCommand): ChangeStep {
-    const { metadataLog, state } = this.#context;
+    const { metadataLog, state, config, servesClients } = this.#context;
     const { metadata, appliedIndex } = state;
     const { leader: controller, confState } = metadataLog;
-    return readCluster({ metadata, appliedIndex, controller, confState }, command);
+    const behind = servesClients?.() === false && { behind: config.id };
+    return readCluster({ metadata, appliedIndex, controller, confState, ...behind }, command);
   }
 
   #respondTo(origin: Origin, step: ChangeStep): void {

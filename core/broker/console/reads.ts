@@ -18,7 +18,7 @@ import type {
 import type { ConfState } from "../../raft/index.ts";
 import { otherEntries } from "../../metadata/otherOptions.ts";
 import { ErrorCode } from "../../wire/index.ts";
-import type { AdminCommand, AdminResult } from "../../wire/index.ts";
+import type { AdminCommand, AdminResponse, AdminResult } from "../../wire/index.ts";
 import { done, refused } from "../controller/change.ts";
 import type { ChangeStep } from "../controller/change.ts";
 import { nodeNameOrNone, nodeNames } from "./names.ts";
@@ -30,6 +30,17 @@ export interface KnownCluster {
   /** 0 if the controller is not known. */
   readonly controller: NodeId;
   readonly confState: ConfState;
+  /** The broker's id, if it has not caught up since it started. */
+  readonly behind?: NodeId;
+}
+
+/** Marks a result that may be stale. */
+const NOT_CAUGHT_UP = { name: "caught up", value: "no" } as const;
+
+/** Whether a response comes from a broker that has not caught up, so that another broker may know better. */
+export function isFromStartingBroker({ errorCode, result }: AdminResponse): boolean {
+  if (result === null) return errorCode === ErrorCode.BROKER_NOT_AVAILABLE;
+  return result.facts.some(({ name }) => name === NOT_CAUGHT_UP.name);
 }
 
 const READ_KINDS = [
@@ -51,8 +62,23 @@ export function isRead(command: AdminCommand): command is ReadCommand {
 /** A partition's most severe problem, or "whole" if it has none. */
 type Condition = "whole" | "being moved" | "under-replicated" | "under min ISR" | "offline";
 
-/** Executes a read-only command. */
+/**
+ * Executes a read-only command. A broker that has not caught up still describes the cluster, so that an
+ * operator can diagnose a lost quorum, but it describes no topic.
+ */
 export function readCluster(known: KnownCluster, command: ReadCommand): ChangeStep {
+  if (known.behind === undefined) return read(known, command);
+  if ("topic" in command) {
+    const message = `Broker ${known.behind} has not caught up with a controller since it started. Query another broker, or start a majority of the brokers.`;
+    return refused(ErrorCode.BROKER_NOT_AVAILABLE, message);
+  }
+  const step = read(known, command);
+  if (step.kind !== "done") return step;
+  const { facts, columns, rows } = step.result;
+  return done([...facts, NOT_CAUGHT_UP], columns, rows);
+}
+
+function read(known: KnownCluster, command: ReadCommand): ChangeStep {
   const { metadata } = known;
   if ("topic" in command && command.topic !== null && !metadata.topics.has(command.topic)) {
     const message = `Topic ${command.topic} does not exist.`;
@@ -99,9 +125,10 @@ function clusterStatus({
 }
 
 /** Lists all problems, worst first. */
-function health({ metadata, controller, confState }: KnownCluster): ChangeStep {
+function health({ metadata, controller, confState, behind }: KnownCluster): ChangeStep {
   const rows: (readonly [string, string])[] = [];
   if (controller === NO_NODE) rows.push(["no controller", "cluster"]);
+  if (behind !== undefined) rows.push(["not caught up", nodeNameOrNone(behind)]);
   for (const condition of ["offline", "under min ISR", "under-replicated"] as const) {
     for (const [key, of] of metadata.partitions) {
       if (conditionOf(metadata, of) === condition) rows.push([condition, key]);

@@ -4,6 +4,7 @@ import { isMember } from "../../metadata/index.ts";
 import { Proposer } from "../consensus/proposer.ts";
 import { othersOf } from "../identity/diskMarks.ts";
 import type { DiskMark } from "../identity/diskMarks.ts";
+import { incarnationAfter } from "../identity/incarnation.ts";
 import type { Partitions } from "../replicas/partitions.ts";
 import type { Controller, ControllerContext } from "./controller.ts";
 import { leadBy } from "./elector.ts";
@@ -22,8 +23,6 @@ export class BrokerLifecycle {
   readonly #canWrite: () => boolean;
   readonly #diskMarks: () => readonly DiskMark[];
   readonly #proposer: Proposer;
-  /** See `nextIncarnation`. */
-  #incarnation: number;
   #heartbeatAtUs = Number.NEGATIVE_INFINITY;
   #heartbeatTo: NodeId = NO_NODE;
   /** When set, heartbeats tell the controller that this broker is about to shut down. */
@@ -41,7 +40,6 @@ export class BrokerLifecycle {
     this.#canWrite = canWrite;
     this.#diskMarks = diskMarks;
     this.#proposer = new Proposer(metadataLog, clock, config.proposalRetryUs);
-    this.#incarnation = context.partitions.incarnation;
   }
 
   /**
@@ -49,9 +47,9 @@ export class BrokerLifecycle {
    * so that a fetch from an earlier incarnation cannot add this one to an ISR (KIP-903).
    */
   get brokerEpoch(): number | null {
-    const { state, config } = this.#context;
+    const { state, config, partitions } = this.#context;
     const known = state.metadata.nodes.get(config.id);
-    return known?.incarnation === this.#incarnation ? known.brokerEpoch : null;
+    return known?.incarnation === partitions.incarnation ? known.brokerEpoch : null;
   }
 
   /**
@@ -95,7 +93,7 @@ export class BrokerLifecycle {
   }
 
   sendHeartbeat(): void {
-    const { config, clock, metadataLog, out, state } = this.#context;
+    const { config, clock, metadataLog, out, state, partitions } = this.#context;
     const { leader } = metadataLog;
     this.#heartbeatTo = leader;
     if (leader === NO_NODE) return;
@@ -103,11 +101,11 @@ export class BrokerLifecycle {
     if (!this.#canWrite()) return;
     const known = state.metadata.nodes.get(config.id);
     // Incarnations must increase, even if the clock has been set back since the previous one.
-    if (known !== undefined && known.incarnation > this.#incarnation) {
-      this.#incarnation = known.incarnation + 1;
+    if (known !== undefined && known.incarnation > partitions.incarnation) {
+      partitions.incarnation = incarnationAfter(known.incarnation, config);
     }
     const { id: brokerId, rack, advertised, diskId } = config;
-    const incarnation = this.#incarnation;
+    const { incarnation } = partitions;
     const heartbeat = {
       brokerId,
       incarnation,

@@ -1,8 +1,9 @@
 import { NO_INDEX } from "../../base/ids.ts";
-import type { Index, NodeId } from "../../base/ids.ts";
+import type { Index } from "../../base/ids.ts";
 import { decodeCommand, decodeMetadata } from "../../metadata/index.ts";
 import { NO_LIMIT_BYTES } from "../../raft/index.ts";
 import type { Entry, Snapshot } from "../../raft/index.ts";
+import type { BrokerConfig } from "../config.ts";
 
 interface MetadataStorage {
   snapshot(): Snapshot;
@@ -11,12 +12,27 @@ interface MetadataStorage {
   entries(lo: Index, hi: Index, maxBytes: number): readonly Entry[] | string;
 }
 
+const STEP_MAX = 2 ** 30;
+
+/**
+ * Returns an incarnation above `latest`. The step is random, because an earlier incarnation may have started
+ * from the same value, and its registration may not have reached this broker yet.
+ */
+export function incarnationAfter(latest: number, { random }: Pick<BrokerConfig, "random">): number {
+  return latest + 1 + random(STEP_MAX);
+}
+
 /**
  * Returns the incarnation of a starting broker. This is its start time, unless the broker has already
  * registered with that value or a later one. A host's clock may restart at zero, and a broker that mistook an
  * old registration for its own would act on stale metadata and delete newer logs.
  */
-export function nextIncarnation(self: NodeId, storage: MetadataStorage, nowUs: number): number {
+export function nextIncarnation(
+  config: Pick<BrokerConfig, "id" | "random">,
+  storage: MetadataStorage,
+  nowUs: number,
+): number {
+  const self = config.id;
   let latest = -1;
   const { metadata, data } = storage.snapshot();
   const decoded = metadata.index > NO_INDEX ? decodeMetadata(data) : null;
@@ -33,5 +49,5 @@ export function nextIncarnation(self: NodeId, storage: MetadataStorage, nowUs: n
       latest = Math.max(latest, result.command.incarnation);
     }
   }
-  return Math.max(nowUs, latest + 1);
+  return nowUs > latest ? nowUs : incarnationAfter(latest, config);
 }

@@ -42,7 +42,7 @@ export class LostDisk {
   step(input: BrokerInput, nowUs: number): void {
     if (input.kind === "tick") this.#requestReplacement(nowUs);
     else if (input.kind === "peerMessage") this.#peerMessage(input.message);
-    else if (input.kind === "clientFrame") this.#out.disconnect(input.connection, this.#problem);
+    else if (input.kind === "clientFrame") this.#out.refuse(input.connection, this.#problem);
     else if (input.kind === "adminRequest") {
       const { connection, correlationId } = input;
       const error = { errorCode: ErrorCode.NOT_CONTROLLER, errorMessage: this.reason };

@@ -63,6 +63,13 @@ export class Connections implements ClientResponses {
     this.#handleNext(id, connection);
   }
 
+  refuse(id: number, reason: string): void {
+    if (this.#closed.has(id)) return;
+    this.#closed.add(id);
+    this.#out.refuse(id, reason);
+    this.#out.event({ kind: "clientDropped", connection: id, reason });
+  }
+
   /** The total size of the queued frames; null once the connection is closed. */
   waitingBytes(id: number): number | null {
     return this.#connections.get(id)?.waitingBytes ?? null;
@@ -94,26 +101,31 @@ export class Connections implements ClientResponses {
     const exchange = exchanges.find((one) => one.origin === origin);
     assert(exchange?.header.api === response.api, "a response must match a request in progress");
     exchange.response = response;
-    while (exchanges[0]?.response) {
-      const reason = this.#sendResponse(id, exchanges.shift()!);
+    for (let first = exchanges[0]; first?.response; first = exchanges[0]) {
+      exchanges.shift();
+      const reason = this.#sendResponse(id, first, first.response);
       if (reason !== null) return this.#close(id, reason);
     }
     if (waiting.length > 0) this.#free.push(id);
   }
 
   /** Sends a response. Returns the reason why the connection must be closed, or null. */
-  #sendResponse(id: number, { header, request, response }: Exchange): string | null {
+  #sendResponse(
+    id: number,
+    { header, request }: Exchange,
+    response: ClientResponse,
+  ): string | null {
     // An event needs the whole frame.
     if (request.api === "fetch" && !this.#out.wantsEvents) {
-      this.#out.replyInParts(id, encodeResponseParts(header, response!));
+      this.#out.replyInParts(id, encodeResponseParts(header, response));
       return null;
     }
     const hasNoResponse = request.api === "produce" && request.acks === 0;
-    const frame = hasNoResponse ? null : encodeResponse(header, response!);
-    this.#out.event({ kind: "requestAnswered", connection: id, response: response!, frame });
+    const frame = hasNoResponse ? null : encodeResponse(header, response);
+    this.#out.event({ kind: "requestAnswered", connection: id, response, frame });
     // A producer with acks=0 gets no response, so closing the connection is the only way to
     // report an error (Kafka: KafkaApis).
-    if (frame === null) return failureOf(response!);
+    if (frame === null) return failureOf(response);
     this.#out.reply(id, frame);
     return null;
   }

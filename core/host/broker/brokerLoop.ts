@@ -123,7 +123,8 @@ export class BrokerLoop {
             listener.reply(output.connection, part);
           break;
         case "disconnect":
-          listener.disconnect(output.connection, output.reason);
+          if (output.isRefused) listener.refuse(output.connection, output.reason);
+          else listener.disconnect(output.connection, output.reason);
           break;
         case "mute":
           // Resuming delivers buffered frames synchronously, so it must wait for the remaining outputs.
@@ -144,10 +145,4 @@ export class BrokerLoop {
     }
     observer?.stepped(broker, input, outputs, atUs);
   }
-}
-
-/** Whether, according to the broker's metadata, the cluster has registered the incarnation that started at `startedAtUs`. */
-export function isInService({ config, metadata }: Broker, startedAtUs: number): boolean {
-  const known = metadata.nodes.get(config.id);
-  return known?.state === "member" && !known.isFenced && known.incarnation >= startedAtUs;
 }

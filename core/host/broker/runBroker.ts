@@ -1,7 +1,7 @@
 import { nodeId, observeBroker } from "../../broker/index.ts";
 import type { Broker, DiskMark } from "../../broker/index.ts";
 import { recover } from "../../broker/storage/recover.ts";
-import { BrokerLoop, isInService } from "./brokerLoop.ts";
+import { BrokerLoop } from "./brokerLoop.ts";
 import { brokerConfigOf, claimOf } from "./brokerOptions.ts";
 import type { BrokerOptions } from "./brokerOptions.ts";
 import { nowUs } from "./clock.ts";
@@ -22,9 +22,10 @@ import { Security } from "./security/security.ts";
 import { enableSimdCrc32c } from "./simdCrc32c.ts";
 
 const ADMIN_TIMEOUT_MS = 5_000;
+const RECOVERING = "The broker is reading its data directory.";
 
 export interface RunningBroker {
-  /** Resolves once the cluster has registered this broker. */
+  /** Resolves once the cluster has registered this incarnation, and the broker has caught up. */
   readonly ready: Promise<void>;
   /** Resolves when the broker has stopped: to null after a requested stop, otherwise to the fatal error. */
   readonly stopped: Promise<string | null>;
@@ -45,6 +46,11 @@ export async function runBroker(options: BrokerOptions): Promise<RunningBroker> 
   const host = new BrokerHost(options, security, directory);
   await host.start();
   return host;
+}
+
+function assertionText({ message, stack = message }: Error): string {
+  const advice = "This is a bug in Chronik. Restart the broker, and report this message.";
+  return `An assertion failed, so the broker stopped before it wrote anything more. ${advice}\n${stack}`;
 }
 
 /** Owns a broker's files and sockets, from startup to shutdown. */
@@ -119,7 +125,7 @@ class BrokerHost implements RunningBroker {
   }
 
   #listenerHost(): ListenerHost {
-    const { id, log } = this.#options;
+    const { id, addresses, log } = this.#options;
     const [loop, membership] = [this.#loop, this.#membership];
     return {
       get cluster() {
@@ -127,6 +133,10 @@ class BrokerHost implements RunningBroker {
       },
       id,
       clientFrame: (connection, frame, address) => {
+        // Recovery can take minutes, during which other brokers can serve the client.
+        if (loop.broker === null && addresses.length > 1) {
+          return this.#listener?.refuse(connection, RECOVERING);
+        }
         loop.submit({ kind: "clientFrame", connection, frame, address });
         // During recovery, buffer at most one frame per client.
         if (loop.broker === null) this.#listener?.pause(connection, "start");
@@ -168,14 +178,15 @@ class BrokerHost implements RunningBroker {
   }
 
   #stepped(broker: Broker): void {
-    if (this.#becomeReady !== null && isInService(broker, this.#loop.startedAtUs)) {
+    if (this.#becomeReady !== null && broker.isInService) {
       this.#becomeReady();
       this.#becomeReady = null;
     }
     this.#marks?.update(broker.diskMarks);
     this.#membership.metadataApplied(broker);
-    const { stopped, nextGeneration } = broker;
-    if (stopped !== null) void this.#stop(stopped);
+    const { stopped, failedAssertion, nextGeneration } = broker;
+    if (failedAssertion !== null) void this.#stop(assertionText(failedAssertion));
+    else if (stopped !== null) void this.#stop(stopped);
     else if (nextGeneration !== null) this.#membership.replaceDisk(broker, nextGeneration);
   }
 

@@ -1,4 +1,5 @@
 import { formatAdminCommand } from "../../broker/admin.ts";
+import { isFromStartingBroker } from "../../broker/console/reads.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { AdminCommand, AdminResponse } from "../../wire/index.ts";
 import { CommandError } from "../terminal/commandError.ts";
@@ -13,8 +14,8 @@ import type { Credentials } from "../broker/security/security.ts";
 const TIMEOUT_MS = 10_000;
 
 /**
- * Sends an admin command to each broker in turn, skipping those that are down or respond with NOT_CONTROLLER.
- * Returns null if none responds.
+ * Sends an admin command to each broker in turn, skipping those that are down, have not caught up or respond
+ * with NOT_CONTROLLER. Returns null if none responds.
  *
  * @throws CommandError if every reachable broker rejects the connection
  */
@@ -31,7 +32,8 @@ export async function sendAdminRequest(
       return null;
     });
     last = response ?? last;
-    if (response !== null && response.errorCode !== ErrorCode.NOT_CONTROLLER) break;
+    if (response === null || isFromStartingBroker(response)) continue;
+    if (response.errorCode !== ErrorCode.NOT_CONTROLLER) break;
   }
   if (last === null && rejection !== null) throw rejection;
   return last;

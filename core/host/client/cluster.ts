@@ -10,7 +10,7 @@ import type {
 import { NO_CREDENTIALS } from "../broker/security/security.ts";
 import type { Credentials } from "../broker/security/security.ts";
 import { CommandError } from "../terminal/commandError.ts";
-import { Connection, ConnectionLost } from "./connection.ts";
+import { Connection, ConnectionLost, ConnectionRefused } from "./connection.ts";
 
 const RETRY_MS = 100;
 /** How long a command retries before it gives up. */
@@ -82,16 +82,18 @@ export class Cluster {
 
   /** Sends the request to each broker in turn until one responds. */
   async requestAny<A extends ClientApi>(request: RequestOf<A>): Promise<ResponseOf<A>> {
-    const lost: string[] = [];
+    const lost: ConnectionLost[] = [];
     for (const address of new Set([...this.#brokers.values(), ...this.#seeds])) {
       try {
         return await (await this.#connect(address)).send(request);
       } catch (error) {
         if (!(error instanceof ConnectionLost)) throw error;
-        lost.push(error.message);
+        lost.push(error);
       }
     }
-    throw new CommandError(`No broker responded. ${lost.join("; ")}.`);
+    const text = `No broker responded. ${lost.map(({ message }) => message).join("; ")}`;
+    const isStarting = lost.some((error) => error instanceof ConnectionRefused);
+    throw isStarting ? new Retriable(text) : new CommandError(`${text}.`);
   }
 
   /**

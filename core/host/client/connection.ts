@@ -38,6 +38,8 @@ const TLS_ALERT = 0x15;
 const CLOSED = "the broker closed the connection";
 const HAS_NO_TLS = `${CLOSED}, probably because it does not use TLS`;
 const NEEDS_LOGIN = `${CLOSED}, probably because it requires a login (--user)`;
+const NOT_SERVING =
+  "the broker reset the connection, probably because it is starting, has no controller or has not been added to the cluster";
 
 /** The request header fields other than the version. */
 type RequestId = Omit<RequestFrameOptions, "apiVersion">;
@@ -54,6 +56,9 @@ interface Pending {
 /** The broker is unreachable or does not respond correctly. Another broker may still work. */
 export class ConnectionLost extends Error {}
 
+/** The broker is running, but does not serve clients yet. */
+export class ConnectionRefused extends ConnectionLost {}
+
 /** A connection to one broker, using the newest API versions that both sides support. */
 export class Connection {
   readonly address: string;
@@ -64,14 +69,17 @@ export class Connection {
   #lastId = 0;
   /** The likely cause if the broker closes the connection before it responds. */
   #whyClosed = CLOSED;
+  #hasResponded = false;
 
   private constructor(address: string, socket: Socket) {
     this.address = address;
     this.#socket = socket;
     socket.on("data", (chunk: Uint8Array) => this.#receive(chunk));
-    socket.on("error", (error: NodeJS.ErrnoException) =>
-      this.#end(error.code === "ECONNRESET" ? this.#whyClosed : socketProblem(error)),
-    );
+    socket.on("error", (error: NodeJS.ErrnoException) => {
+      if (error.code !== "ECONNRESET") this.#end(socketProblem(error));
+      else if (this.#hasResponded) this.#end(this.#whyClosed);
+      else this.#end(NOT_SERVING, ConnectionRefused);
+    });
     socket.on("close", () => this.#end(this.#whyClosed));
   }
 
@@ -187,23 +195,24 @@ export class Connection {
       const response = decode(frame);
       if (response === null) return this.#end(`received a malformed ${api} response`);
       this.#whyClosed = CLOSED;
+      this.#hasResponded = true;
       this.#pending.delete(id);
       clearTimeout(timer);
       resolve(response as never);
     }
   }
 
-  #end(reason: string): void {
+  #end(reason: string, Lost = ConnectionLost): void {
     this.#socket.destroy();
     for (const { reject, timer } of this.#pending.values()) {
       clearTimeout(timer);
-      reject(this.#lost(reason));
+      reject(this.#lost(reason, Lost));
     }
     this.#pending.clear();
   }
 
-  #lost(reason: string): ConnectionLost {
-    return new ConnectionLost(`${this.address}: ${reason}`);
+  #lost(reason: string, Lost = ConnectionLost): ConnectionLost {
+    return new Lost(`${this.address}: ${reason}`);
   }
 }
 

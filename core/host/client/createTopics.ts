@@ -13,7 +13,7 @@ export async function createTopics(
   names: readonly string[],
   wanted: Wanted,
 ): Promise<void> {
-  const { topics: known } = await cluster.metadata(names);
+  const { topics: known } = await withRetries(() => cluster.metadata(names));
   const existed = ({ topic }: { readonly topic: string }): boolean =>
     known.some((one) => one.topic === topic && one.errorCode === ErrorCode.NONE);
   await withRetries(async () => {

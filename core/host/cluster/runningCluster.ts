@@ -65,7 +65,9 @@ export class RunningCluster {
       },
       whyDown: (node) => {
         if (this.#failure !== null) return "The cluster has halted.";
-        return this.#isRunning(node) ? null : `n${node} is not running.`;
+        if (!this.#isRunning(node)) return `n${node} is not running.`;
+        const servesClients = world.processes[node - 1]?.broker?.servesClients === true;
+        return servesClients ? null : `n${node} has not caught up with a controller.`;
       },
       act: (body) => this.#tryAct(body, true),
       hurry: () => this.#pacer.hurry(),

@@ -14,6 +14,7 @@ const FILES = [
   "runBroker",
   "security",
   "socketFuzz",
+  "startup",
   "wallClock",
   "watchPage",
 ] as const;

@@ -2,7 +2,6 @@ import type { NodeId } from "../../../base/ids.ts";
 import type { Broker, BrokerInput } from "../../../broker/index.ts";
 import { isAlive } from "../../../metadata/index.ts";
 import type { AdminResponse } from "../../../wire/index.ts";
-import { isInService } from "../brokerLoop.ts";
 
 /** An election takes up to two election timeouts, and must not fail the health checks of all brokers. */
 const SILENT_ELECTION_TIMEOUTS = 3;
@@ -27,7 +26,6 @@ export class BrokerHealth {
   readonly #process: ProcessState;
   readonly #heardAtUs = new Map<NodeId, number>();
   #broker: Broker | null = null;
-  #startedAtUs = 0;
   #nowUs = 0;
   #controllerHeardAtUs = 0;
   #isStopping = false;
@@ -39,7 +37,6 @@ export class BrokerHealth {
   stepped(broker: Broker, input: BrokerInput | null, atUs: number): void {
     this.#broker = broker;
     this.#nowUs = atUs;
-    if (input === null) this.#startedAtUs = atUs;
     const from = input?.kind === "peerMessage" ? input.from : broker.id;
     this.#heardAtUs.set(from, atUs);
     if (input === null || from === (broker.raft?.lead ?? broker.id)) {
@@ -55,9 +52,9 @@ export class BrokerHealth {
     const fault = this.#fault(broker);
     if (fault !== null) return { isFault: true, message: fault };
     if (this.#isStopping) return absent("The broker is shutting down.");
-    if (isInService(broker, this.#startedAtUs)) return null;
+    if (broker.isInService) return null;
     const known = broker.metadata.nodes.get(broker.id);
-    return known?.state === "member" && known.incarnation >= this.#startedAtUs
+    return known?.state === "member" && broker.brokerEpoch !== null
       ? absent("The broker is fenced: the controller is not receiving its heartbeats.")
       : absent("The broker has not joined the cluster yet.");
   }
@@ -77,7 +74,7 @@ export class BrokerHealth {
     const { result } = response;
     const problem = this.problem();
     if (result?.facts[0]?.name !== "health" || problem?.isFault !== true) return response;
-    const facts = [{ name: "health", value: "critical" }];
+    const facts = [{ name: "health", value: "critical" }, ...result.facts.slice(1)];
     const rows = [[problem.message, `n${this.#broker?.id}`], ...result.rows];
     return { ...response, result: { ...result, facts, rows } };
   }

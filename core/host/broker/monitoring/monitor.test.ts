@@ -77,7 +77,8 @@ test("an election does not fail the health check", () => {
 
 test("a restarted broker is unhealthy until the cluster registers it again, even if its stored metadata lists it", () => {
   const { cluster, broker, monitor, healthProblem } = monitored(3, follower);
-  monitor.stepped(broker, null, [], cluster.nowUs);
+  cluster.kill(broker.id);
+  monitor.stepped(cluster.restart(broker.id), null, [], 0);
   expect(healthProblem()).toBe("The broker has not joined the cluster yet.");
 });
 

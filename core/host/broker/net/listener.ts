@@ -50,9 +50,14 @@ const RESERVED = 100;
 const LOGIN_BYTES_MAX = 524_288;
 /** A snapshot of a partition's Raft group contains all records that the receiver is missing. */
 const BROKER_FRAME_BYTES_MAX = 1_073_741_824;
+/** Node.js reports a reset as an orderly close if it arrives together with data, such as TLS session tickets. */
+const TLS_RESET_DELAY_MS = 100;
 const TOO_MANY = "Too many connections. Close some, or raise max.connections.";
 const PARTIAL_LIMIT =
   "Partially received requests exceeded the memory limit, and this connection had been stalled the longest.";
+
+const endpointsOf = ({ localAddress, localPort, remoteAddress, remotePort }: Socket): string =>
+  `${localAddress} ${localPort} ${remoteAddress} ${remotePort}`;
 
 /** Accepts connections from clients and other brokers. */
 export class Listener {
@@ -60,7 +65,8 @@ export class Listener {
   readonly #limits: ConnectionLimits;
   readonly #log: (text: string) => void;
   readonly #servers: Server[] = [];
-  readonly #sockets = new Set<Socket>();
+  /** The TCP sockets, by their endpoints. */
+  readonly #sockets = new Map<string, Socket>();
   readonly #clients = new Map<number, ClientChannel>();
   /** SASL exchanges in progress, by connection. */
   readonly #logins = new Map<number, SaslLogin>();
@@ -112,8 +118,13 @@ export class Listener {
     server.maxConnections = connectionsMax + RESERVED;
     server.on("drop", () => this.#log(`Rejected a connection. ${TOO_MANY}`));
     server.on("connection", (socket: Socket) => {
-      this.#sockets.add(socket);
-      socket.on("close", () => this.#sockets.delete(socket));
+      // The remote address is unknown if the connection has already been reset.
+      if (socket.remoteAddress === undefined) return void socket.destroy();
+      const endpoints = endpointsOf(socket);
+      this.#sockets.set(endpoints, socket);
+      socket.on("close", () => {
+        if (this.#sockets.get(endpoints) === socket) this.#sockets.delete(endpoints);
+      });
     });
     server.on("tlsClientError", ({ message }: Error, socket: Socket) => {
       const problem = peerCertificateProblem(socket);
@@ -154,6 +165,22 @@ export class Listener {
     this.#end(channel.socket, reason);
   }
 
+  /** Resets a client's connection, which clients treat like a refused one: they try their next address. */
+  refuse(connection: number, reason: string): void {
+    const socket = this.#clients.get(connection)?.socket;
+    if (socket === undefined) return;
+    this.#clients.delete(connection);
+    this.#log(`Rejected a client. ${reason}`);
+    // A TLS socket cannot be reset, but the TCP socket under it can.
+    const tcp = this.#sockets.get(endpointsOf(socket));
+    const reset = (): void => {
+      if (tcp?.writable === true) tcp.resetAndDestroy();
+      else socket.destroy();
+    };
+    if (tcp === socket) reset();
+    else setTimeout(() => setImmediate(reset), TLS_RESET_DELAY_MS).unref();
+  }
+
   /** Makes clients reconnect, so that they find another broker. */
   disconnectClients(): void {
     for (const { socket } of this.#clients.values()) socket.destroySoon();
@@ -161,7 +188,7 @@ export class Listener {
 
   async close(): Promise<void> {
     this.#endRenewals();
-    for (const socket of this.#sockets) socket.destroy();
+    for (const socket of this.#sockets.values()) socket.destroy();
     const closed = this.#servers.map(
       (server) => new Promise((resolve) => server.close(() => resolve(null))),
     );
@@ -272,7 +299,9 @@ export class Listener {
     this.#clients.set(id, channel);
     socket.on("close", () => {
       this.#logins.delete(id);
-      if (this.#clients.delete(id)) this.#host.clientLeft(id);
+      this.#clients.delete(id);
+      // The broker remembers the connections that it has closed until it is told this.
+      this.#host.clientLeft(id);
     });
     // Clients reconnect on demand.
     socket.setTimeout(idleMs, () => socket.destroy());

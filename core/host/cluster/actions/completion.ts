@@ -44,7 +44,7 @@ function throwIfRemoved({ id, generation, isDiskEmpty }: Broker, { metadata }: B
 }
 
 function whyNotServing(
-  { node, broker, clock, sinceUs }: Process,
+  { node, broker }: Process,
   { metadata, raft }: Broker,
   majority: readonly Broker[],
 ): string | null {
@@ -54,7 +54,7 @@ function whyNotServing(
     return `n${node} has not joined the cluster.`;
   }
   if (broker?.config.controls?.heldLearners.has(node) === true) return null;
-  const isRegistered = known.brokerEpoch > 0 && clock.worldUs(known.incarnation) >= sinceUs;
+  const isRegistered = known.brokerEpoch === broker?.brokerEpoch;
   if (known.state !== "member" || !isRegistered || known.isFenced) {
     return `n${node} has not registered with the controller.`;
   }

@@ -1,0 +1,29 @@
+import { expect, onTestFinished, test, vi } from "vitest";
+import { InvariantError } from "../../base/assert.ts";
+import { Produce } from "../../broker/apis/produce.ts";
+import { NO_CREDENTIALS } from "../broker/security/security.ts";
+import { Connection } from "../client/connection.ts";
+import { startCluster } from "../cluster.ts";
+
+test("a broker that restarts without a quorum refuses clients until it has caught up", async () => {
+  const cluster = await startCluster({ topics: ["orders"] });
+  onTestFinished(() => cluster.stop());
+  for (const node of [1, 2, 3]) await cluster.kill(node);
+  await cluster.restart(1);
+  const connect = () => Connection.open(cluster.brokers[0]!, NO_CREDENTIALS);
+  await expect(connect()).rejects.toThrow(/reset the connection|ECONNRESET/);
+  await cluster.restart(2);
+  await cluster.restart(3);
+  (await connect()).close();
+});
+
+test("a failed assertion in a request handler fails the test", async () => {
+  const cluster = await startCluster({ topics: ["orders"] });
+  onTestFinished(() => void vi.restoreAllMocks());
+  vi.spyOn(Produce.prototype, "handle").mockImplementation(() => {
+    throw new InvariantError("The test's invariant must hold.");
+  });
+  const message = /test's invariant must hold/;
+  await expect(cluster.produce({ topic: "orders", value: "paid" })).rejects.toThrow(message);
+  await expect(cluster.stop()).rejects.toThrow(message);
+});
