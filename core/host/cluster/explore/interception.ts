@@ -8,15 +8,23 @@ export type Interceptor = (
   options: ClusterOptions,
 ) => Promise<Cluster>;
 
-/** Stored globally, because a test runner may load this module twice. */
-const INTERCEPTORS = Symbol.for("@chronik/core: the interceptor of startCluster");
-const known = globalThis as { [INTERCEPTORS]?: AsyncLocalStorage<Interceptor> };
+/** Stored globally, because a test runner may load this module twice. Each copy adds its own storage. */
+const STORAGES = Symbol.for("@chronik/core: the interceptors of startCluster");
+const known = globalThis as { [STORAGES]?: Set<AsyncLocalStorage<Interceptor>> };
+const storage = new AsyncLocalStorage<Interceptor>();
 
 /** Calls `run`, and intercepts every `startCluster` call that results from it, even asynchronously. */
 export function intercepting<T>(interceptor: Interceptor, run: () => T): T {
-  return (known[INTERCEPTORS] ??= new AsyncLocalStorage()).run(interceptor, run);
+  (known[STORAGES] ??= new Set()).add(storage);
+  return storage.run(interceptor, run);
+}
+
+/** Ends all interceptions that this copy of the module has started. */
+export function stopIntercepting(): void {
+  known[STORAGES]?.delete(storage);
+  storage.disable();
 }
 
 export function currentInterceptor(): Interceptor | undefined {
-  return known[INTERCEPTORS]?.getStore();
+  return [...(known[STORAGES] ?? [])].map((each) => each.getStore()).find(Boolean);
 }

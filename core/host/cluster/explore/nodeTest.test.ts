@@ -69,6 +69,22 @@ test("a test that hangs is a finding, and its leaked consumers neither log nor k
   expect(output).not.toContain('"level":"ERROR"');
 });
 
+test("a search removes its async hooks", () => {
+  const { status, output } = runProgram(`
+    import { executionAsyncId } from "node:async_hooks";
+    import { exploreFaults } from "@chronik/core/cluster";
+
+    // Promises have async ids only while a hook is enabled.
+    const isHooked = async () => (await null, executionAsyncId() !== 0);
+    const states = [await isHooked()];
+    await exploreFaults(async () => states.push(await isHooked())).catch(() => {});
+    await new Promise((resolve) => setImmediate(resolve));
+    console.log([...states, await isHooked()].join());
+  `);
+  expect(status, output).toBe(0);
+  expect(output).toContain("false,true,false");
+});
+
 test("an endless loop of promises ends its run instead of blocking the process", () => {
   const { status, output } = runProgram(`
     import { exploreFaults } from "@chronik/core/cluster";

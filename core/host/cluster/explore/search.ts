@@ -7,6 +7,7 @@ import { summarizeRun } from "../runSummary.ts";
 import { areTimersFrozen } from "./clock.ts";
 import { endedInRebalance, equalDelay, gaveUpLoudly } from "./excuses.ts";
 import type { Exploration, ExploreOptions, Finding, TriedSchedule } from "./exploration.ts";
+import { withHooks } from "./hooks.ts";
 import {
   codeFor,
   coverageText,
@@ -38,7 +39,7 @@ export interface Test {
 
 /** @throws Error if the test cannot be explored, or the search is aborted. */
 export function search(test: Test, options: ExploreOptions): Promise<Exploration> {
-  return new Search(test, options).run();
+  return withHooks(() => new Search(test, options).run());
 }
 
 class Search {

@@ -4,6 +4,7 @@ import type { ClusterRequest, Fault, FaultOptions } from "../faults/methods.ts";
 import { nowMs, setImmediate } from "../realTimers.ts";
 import type { Cluster } from "../testCluster.ts";
 import { settlesWithin } from "./clock.ts";
+import { runIn } from "./hooks.ts";
 import { intercepting } from "./interception.ts";
 import type { Interceptor } from "./interception.ts";
 import { Scope } from "./scope.ts";
@@ -62,6 +63,7 @@ class RunningTest {
   readonly #ended: Promise<void>;
   #resolveEnded = (): void => {};
   #isEnded = false;
+  #hasReturned = false;
   /** The last time at which no fault had hit yet. */
   #unhitAtMs = nowMs();
   #failure: Failure | null = null;
@@ -79,10 +81,11 @@ class RunningTest {
   async run(test: () => unknown): Promise<TestRun> {
     const { faults, signal } = this.#settings;
     const startMs = nowMs();
-    const settled = this.#scope.run(() =>
+    const settled = runIn(this.#scope, () =>
       intercepting(this.#startCluster, async () => {
         try {
           await test();
+          this.#hasReturned = true;
           // Node.js reports unhandled rejections at the end of a turn.
           await new Promise((resolve) => setImmediate(resolve));
           this.#end(null);
@@ -100,7 +103,8 @@ class RunningTest {
     );
     const hits = await this.#hits();
     const output = [...this.#scope.output];
-    this.#scope.close(cluster?.brokers.map((address) => Number(address.split(":")[1])) ?? []);
+    const ports = cluster?.brokers.map((address) => Number(address.split(":")[1])) ?? [];
+    this.#scope.close(ports, this.#failure !== null || !this.#hasReturned);
     // This rejects if the cluster violated an invariant, which the test may not have noticed.
     await cluster?.stop().catch((error: unknown) => (this.#failure ??= { error, isThrown: true }));
     await settlesWithin(settled, CLEANUP_MS);
@@ -132,7 +136,7 @@ class RunningTest {
       throw this.#misuse;
     }
     this.#options = options;
-    this.#starting = this.#scope.outside(async () => {
+    this.#starting = runIn(undefined, async () => {
       const cluster = await start();
       this.#cluster = cluster;
       for (const fault of this.#settings.faults) {
