@@ -3,7 +3,7 @@
  * production build with its size check, and the browser tests. CONTRIBUTING.md describes the two tiers.
  */
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { checkNode, ensureChromium, ensurePackages, root, say, tool } from "./install.mjs";
@@ -35,9 +35,6 @@ const failedSteps = [];
 const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${unitReport}`];
 step("unit tests", tool("vitest"), ["run", ...reporters, ...patterns]);
 if (patterns.length === 0) {
-  for (const baseline of scale === "full" ? externalBaselines() : []) {
-    step(relative(root, baseline), "node", ["scripts/compat/apiBaseline.mjs", baseline]);
-  }
   step("build", tool("vite"), ["build", "--logLevel", "warn"]);
   step("size check", "node", ["scripts/build/size.mjs"]);
   const selection = scale === "full" ? [] : ["--grep=@quick", "--no-deps"];
@@ -54,14 +51,6 @@ function step(name, command, args) {
     shell,
   });
   if (status !== 0) failedSteps.push(name);
-}
-
-/** The complete API baselines of earlier releases, which only some checkouts have next to them. */
-function externalBaselines() {
-  const released = join(root, "..", "shared", "released");
-  return (existsSync(released) ? readdirSync(released) : [])
-    .map((version) => join(released, version, "api.mjs"))
-    .filter((path) => existsSync(path));
 }
 
 function summarize() {

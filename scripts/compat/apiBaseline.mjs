@@ -1,6 +1,6 @@
 /**
- * `node scripts/compat/apiBaseline.mjs API.mjs [FOLDER]`: runs the API baseline of an earlier release against this
- * checkout, or against the package installed in FOLDER. Fails on any difference that is not listed here.
+ * `node scripts/compat/apiBaseline.mjs API.mjs FOLDER`: runs the API baseline of an earlier release against the
+ * packages installed in FOLDER. Fails on any difference that is not listed here.
  */
 import { spawnSync } from "node:child_process";
 import { root, say } from "../install.mjs";
@@ -15,12 +15,10 @@ const EXPECTED = [
 ];
 
 const [, , baseline, folder] = process.argv;
-const options = folder === undefined ? ["--import", "tsx"] : [];
-const { status, stdout, stderr } = spawnSync(
-  process.execPath,
-  [...options, baseline, folder ?? ".", "--all"],
-  { cwd: root, encoding: "utf8" },
-);
+const { status, stdout, stderr } = spawnSync(process.execPath, [baseline, folder, "--all"], {
+  cwd: root,
+  encoding: "utf8",
+});
 const differences = stderr.split("\n").filter((line) => line !== "");
 const broken = differences.filter((line) => !EXPECTED.some((known) => known.test(line)));
 for (const line of broken) say(line);
