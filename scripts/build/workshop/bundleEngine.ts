@@ -3,6 +3,8 @@ import { build } from "vite";
 import type { Rolldown } from "vite";
 import { regionsOf, TASKS } from "../../../core/workshop/index.ts";
 import type { Region } from "../../../core/workshop/index.ts";
+import { ALIASES } from "./aliases.ts";
+import type { Alias } from "./aliases.ts";
 import { instrument } from "./instrument.ts";
 import { ROOT } from "./sourceFile.ts";
 
@@ -12,16 +14,23 @@ interface EngineBundle {
   readonly format: "es" | "iife";
   /** Regions to make editable in addition to those of the tasks. */
   readonly regions?: readonly Region[];
+  /** Default: `ALIASES`. */
+  readonly aliases?: readonly Alias[];
 }
 
 /** Bundles an entry file with a copy of the core whose regions can be replaced. Returns one script. */
-export async function bundleEngine({ entry, format, regions = [] }: EngineBundle): Promise<string> {
+export async function bundleEngine({
+  entry,
+  format,
+  regions = [],
+  aliases = ALIASES,
+}: EngineBundle): Promise<string> {
   const [{ output }] = (await build({
     configFile: false,
     logLevel: "warn",
     root: ROOT,
     publicDir: false,
-    plugins: [instrument([...TASKS.flatMap(regionsOf), ...regions])],
+    plugins: [instrument([...TASKS.flatMap(regionsOf), ...regions], aliases)],
     resolve: { alias: { "@chronik/core": join(ROOT, "core") } },
     build: {
       write: false,

@@ -39,7 +39,7 @@ export class SourceFile {
     return parsedFiles.get(path)!;
   }
 
-  private constructor(path: string, text: string) {
+  constructor(path: string, text: string) {
     this.path = path;
     this.text = text;
     const { program, comments } = parseSync(path, text);

@@ -1,0 +1,33 @@
+import { join } from "node:path";
+import { insertion } from "../../../core/workshop/engine/splice.ts";
+import type { Splice } from "../../../core/workshop/engine/splice.ts";
+import { ROOT } from "./sourceFile.ts";
+import type { SourceFile } from "./sourceFile.ts";
+
+/** TypeScript that only the engine's copy of the core gets, at the end of a file or of a class ("FILE#Class"). */
+export type Alias = readonly [place: `core/${string}.ts${"" | `#${string}`}`, code: string];
+
+/** The names that stored links, drafts and solutions may use, and that the core no longer has. */
+export const ALIASES: readonly Alias[] = [
+  ["core/broker/apis/produce.ts", "const DISK_TIMEOUT_MS_MIN = 2_000;"],
+  ["core/broker/apis/partitions/verifications.ts", "const FIRST_BATCHES_KEPT = 10_000;"],
+];
+
+/** The absolute path of the file that gets an alias. */
+export function pathOfAlias([place]: Alias): string {
+  return join(ROOT, place.replace(/#.*/, ""));
+}
+
+/** @throws Error if the class of an alias does not exist. */
+export function aliasSplices(file: SourceFile, aliases: readonly Alias[]): Splice[] {
+  const own = aliases.filter((alias) => pathOfAlias(alias) === file.path);
+  return own.map(([place, code]) => {
+    const [, className] = place.split("#");
+    if (className === undefined) return insertion(file.text.length, `${code}\n`);
+    const node = file.declared.get(className)?.node;
+    if (node?.type !== "ClassDeclaration") {
+      throw new Error(`The class of alias ${place} does not exist. Move the alias to its class.`);
+    }
+    return insertion(node.body.end - 1, `${code}\n`);
+  });
+}

@@ -1,0 +1,171 @@
+/**
+ * Opens the directories that release 0.3.0 wrote: those of two brokers out of three, and one of
+ * `@chronik/core/storage`. The early transactions are in segments and snapshots, and the late ones only in the log.
+ */
+import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { nodeId, offset } from "@chronik/core/base";
+import { RawNode } from "@chronik/core/raft";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { SHIPPED_BROKER_CONFIG } from "../../core/broker/shippedConfig.ts";
+import { DAY_MS } from "../../core/broker/testing/cleanedTopic.ts";
+import { responseTo } from "../../core/broker/testing/clusterRequests.ts";
+import { fetchRequest } from "../../core/broker/testing/testCluster.ts";
+import type { TestCluster } from "../../core/broker/testing/testCluster.ts";
+import { DataDirectory } from "../../core/host/broker/disk/dataDirectory.ts";
+import { MarksFile } from "../../core/host/broker/disk/marksFile.ts";
+import { openStorage } from "../../core/host/storage.ts";
+import { startBrokersOn, summaryOf } from "./storedCluster.ts";
+
+type ByName = Readonly<Record<string, object>>;
+
+interface Expected {
+  readonly stoppedAtMs: number;
+  /** See `summaryOf`. */
+  readonly partitions: Readonly<Record<string, string>>;
+  /** The last stable offset of each partition, and the first offsets of its aborted transactions. */
+  readonly isolation: ByName;
+  readonly transactions: ByName;
+  /** The committed offsets of each group. */
+  readonly groups: ByName;
+  /** The members of the KIP-848 group "modern". */
+  readonly members: ByName;
+}
+
+const RELEASE = join(import.meta.dirname, "0.3.0");
+const expected = JSON.parse(readFileSync(join(RELEASE, "expected.json"), "utf8")) as Expected;
+const VOTERS = [1, 2, 3].map(nodeId);
+const [GROUP, TRANSACTION] = [0, 1];
+
+function startBrokersAt(wallClockMs: number): TestCluster {
+  const directories = ["n1", "n2"].map((name) => join(RELEASE, "data", name));
+  return startBrokersOn(directories, {
+    ...SHIPPED_BROKER_CONFIG,
+    peers: VOTERS,
+    brokerSessionTimeoutUs: 1_000_000,
+    logRetentionCheckIntervalMs: 500,
+    wallClockOffsetUs: () => wallClockMs * 1_000,
+  });
+}
+
+function copyOf(path: string): string {
+  const copy = mkdtempSync(join(tmpdir(), "chronik-compat-"));
+  onTestFinished(() => rmSync(copy, { recursive: true }));
+  cpSync(join(RELEASE, path), copy, { recursive: true });
+  return copy;
+}
+
+const leaderOf = (cluster: TestCluster, key: string): number =>
+  cluster.alive.find(({ led }) => led.has(key))?.id ??
+  cluster.controller.metadata.partitions.get(key)!.leader;
+
+describe("brokers on the data directories of 0.3.0", () => {
+  let cluster: TestCluster;
+  beforeAll(() => void (cluster = startBrokersAt(expected.stoppedAtMs)));
+
+  const coordinatorOf = (keyType: number, key: string): number =>
+    responseTo(cluster, { api: "findCoordinator", keyType, keys: [key] }).coordinators[0]!.nodeId;
+
+  test.each(Object.entries(expected.partitions))("serve every record of %s", (key, summary) => {
+    const leader = leaderOf(cluster, key);
+    const log = cluster.broker(leader).replicas.get(key)!;
+    expect(summaryOf(cluster, log, leader)).toBe(summary);
+  });
+
+  test.each(Object.entries(expected.isolation))(
+    "know the open and aborted transactions in %s",
+    (key, isolation) => {
+      const leader = leaderOf(cluster, key);
+      const { topic, partition } = cluster.broker(leader).replicas.get(key)!;
+      const [stable, aborted] = [new Set<number>(), new Set<number>()];
+      const { logEndOffset } = cluster.broker(leader).replicas.get(key)!;
+      for (let at = 0; at < logEndOffset; at++) {
+        const request = fetchRequest(
+          { topic, partition, fetchOffset: offset(at) },
+          { isolationLevel: 1 },
+        );
+        const [response] = responseTo(cluster, request, leader, 11).partitions;
+        stable.add(response!.lastStableOffset!);
+        for (const { firstOffset } of response!.abortedTransactions ?? []) aborted.add(firstOffset);
+      }
+      expect({ lastStableOffset: Math.max(...stable), abortedFrom: [...aborted] }).toEqual(
+        isolation,
+      );
+    },
+  );
+
+  test.each(Object.entries(expected.transactions))("load the transaction %s", (id, state) => {
+    const request = { api: "describeTransactions", transactionalIds: [id] } as const;
+    const { transactionStates } = responseTo(cluster, request, coordinatorOf(TRANSACTION, id));
+    expect(transactionStates).toMatchObject([state]);
+  });
+
+  test.each(Object.entries(expected.groups))("load the offsets of group %s", (groupId, offsets) => {
+    const groups = [{ groupId, partitions: null }];
+    const request = { api: "offsetFetch", groups, requireStable: false } as const;
+    const [group] = responseTo(cluster, request, coordinatorOf(GROUP, groupId), 8).groups;
+    const committed = group!.partitions.map(({ topic, partition, committedOffset }) => [
+      `${topic}-${partition}`,
+      committedOffset,
+    ]);
+    expect([group!.errorCode, Object.fromEntries(committed)]).toEqual([0, offsets]);
+  });
+
+  test("load the members of a KIP-848 group", () => {
+    const request = {
+      api: "consumerGroupDescribe",
+      groups: ["modern"],
+      includeAuthorizedOperations: false,
+    } as const;
+    const [group] = responseTo(cluster, request, coordinatorOf(GROUP, "modern")).groups;
+    const members = group!.members.map((member) => [member.memberId, member]);
+    expect(Object.fromEntries(members)).toMatchObject(expected.members);
+  });
+});
+
+test("records without a timestamp expire by the arrival times that 0.3.0 stored", () => {
+  const cluster = startBrokersAt(expected.stoppedAtMs + 8 * DAY_MS);
+  const log = cluster.broker(leaderOf(cluster, "untimed-0")).replicas.get("untimed-0")!;
+  expect(log.logStartOffset).toBe(3);
+});
+
+test("a broker keeps the identity and the disk marks that 0.3.0 stored", async () => {
+  const folder = copyOf("data/n1");
+  const claim = { node: nodeId(1), name: "other addresses", isNamed: false, voters: VOTERS };
+  const directory = await DataDirectory.open(folder, claim);
+  await directory.close();
+  const id = "XgSO22Ej5E1MBDTDH5cb2w";
+  expect(directory.identity).toMatchObject({ diskId: id, clusterId: id, isUpgraded: false });
+  const { saved } = await MarksFile.open(folder, (error) => expect.unreachable(error.message));
+  expect(saved).toEqual(
+    [421, 423, 422].map((sequence, at) => ({ node: at + 1, generation: 0, sequence })),
+  );
+});
+
+test("a Raft node resumes from the storage directory of 0.3.0", async () => {
+  const id = nodeId(1);
+  const storage = await openStorage(copyOf("storage"), { id, initialVoters: [id] });
+  onTestFinished(() => storage.close());
+  const limits = { maxSizePerMsgBytes: 1 << 20, maxInflightMessages: 256 };
+  const ticks = { electionTicks: 10, heartbeatTicks: 1 };
+  const node = new RawNode({ id, storage, random: () => 0, ...ticks, ...limits });
+  const commands = [1, 2, 3].flatMap((term) =>
+    Array.from({ length: 12 }, (_, key) => `set k${key} to ${term} ${"v".repeat(30)}`),
+  );
+  const { metadata, data } = storage.snapshot();
+  expect(metadata).toMatchObject({ index: 21, term: 2, confState: { learners: [2] } });
+  expect(Buffer.from(data).toString()).toBe(commands.slice(0, 18).join("\n"));
+  expect([node.term, node.vote]).toEqual([3, 1]);
+
+  const replayed: string[] = [];
+  node.campaign();
+  while (node.hasReady()) {
+    const ready = node.ready();
+    await storage.save(ready);
+    const entries = ready.committedEntries.filter(({ type }) => type === "EntryNormal");
+    replayed.push(...entries.map((entry) => Buffer.from(entry.data).toString()));
+    node.advance(ready);
+  }
+  expect(replayed.filter((command) => command !== "")).toEqual(commands.slice(18));
+});
