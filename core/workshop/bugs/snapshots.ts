@@ -16,8 +16,8 @@ export const SNAPSHOT_BUGS: readonly FamousBug[] = [
     hunks: [
       [
         `${SNAPSHOTS}##saveToInstall`,
-        "const { snapshot } = this.#toInstall!;\n  this.#save(() => snapshot, true);",
-        "this.#toInstall!.isDurable = true;",
+        "this.#save(() => toInstall.snapshot, true);",
+        "toInstall.isDurable = true;",
       ],
     ],
     note: "The snapshot’s file must be durable before the log refers to it, and before the follower acknowledges it.",
