@@ -298,8 +298,11 @@ export class Fetch {
       // A diverging log acknowledges nothing (KIP-595).
       if (state.kind !== "readable" || state.led === null) continue;
       if (fetchOffset === state.log.firstOffset) {
-        const follower = required(state.led.followers.get(replica), "only a follower's fetch is readable");
- follower.copiesSince = state.log.tombstoneRemoval;
+        const follower = required(
+          state.led.followers.get(replica),
+          "only a follower's fetch is readable",
+        );
+        follower.copiesSince = state.log.tombstoneRemoval;
       }
       this.#isr.followerFetched(state.led, replica, fetchOffset, request.replicaEpoch);
     }
@@ -349,7 +352,9 @@ export class Fetch {
     const records = this.#readAll(pending);
     if (records === null) return false;
     const partitions = request.partitions
-      .map((requested, at) => this.#response(pending, requested, itemAt(states, at), itemAt(records, at)))
+      .map((requested, at) =>
+        this.#response(pending, requested, itemAt(states, at), itemAt(records, at)),
+      )
       .concat(unknown, omitted);
     this.#emitRejected(pending, partitions);
     this.#emitPreferred(partitions);

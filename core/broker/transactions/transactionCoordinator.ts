@@ -64,24 +64,28 @@ export class TransactionCoordinator {
     const shardParts = { ...parts, resume: (id: string) => this.#resume(id) };
     const copyParts = { ...shardParts, markers: NO_MARKERS, emit: null };
     this.#shards = new Shards(topic, clock, (log, batches, isCopy) => {
-      const bytesMax = transactionalIdsBytesMax / required(topic.partitionCount, "a led topic must exist");
-      return new TransactionShard(log, batches, bytesMax, isCopy ? copyParts : shardParts);
+      const bytesMax =
+        transactionalIdsBytesMax / required(topic.partitionCount, "a led topic must exist");
+      const shard = new TransactionShard(log, batches, bytesMax, isCopy ? copyParts : shardParts);
+      if (isCopy) while (shard.isLoading) shard.load();
+      return shard;
     });
   }
 
   /** The replicated state of the ids that this broker coordinates. */
   get all(): readonly Transaction[] {
-    return [...this.#shards.loaded].flatMap((shard) => shard.all);
+    return [...this.#shards.loaded].flatMap((shard) => (shard.isLoading ? [] : shard.all));
   }
 
   /** Every partition's shard, or the reason why this broker does not have it. */
   shards(): (TransactionShard | ErrorCode)[] {
-    return Array.from({ length: this.topic.partitionCount ?? 0 }, (_, at) => this.#shards.get(at));
+    return Array.from({ length: this.topic.partitionCount ?? 0 }, (_, at) => this.#shard(at));
   }
 
   /** See `Shards.audit`. */
   audit(partition: number): Mismatch | null | undefined {
-    return this.#shards.audit(partition);
+    const isLoading = [...this.#shards.loaded].some((shard) => shard.isLoading);
+    return isLoading ? undefined : this.#shards.audit(partition);
   }
 
   /** The id's partition of the state topic; null until that topic exists. */
@@ -93,7 +97,7 @@ export class TransactionCoordinator {
   shardOf(transactionalId: string): TransactionShard | ErrorCode {
     if (!isValidId(transactionalId)) return ErrorCode.INVALID_REQUEST;
     const partition = this.partitionOf(transactionalId);
-    return partition === null ? ErrorCode.NOT_COORDINATOR : this.#shards.get(partition);
+    return partition === null ? ErrorCode.NOT_COORDINATOR : this.#shard(partition);
   }
 
   /** Applies a transition, and responds once its result is replicated. */
@@ -148,12 +152,21 @@ export class TransactionCoordinator {
       config.transactionalIdExpirationMs ?? TRANSACTION_DEFAULTS.transactionalIdExpirationMs;
     const isDue = expiresNow || clock.nowUs >= this.#expiredAtUs + intervalMs * 1_000;
     if (isDue) this.#expiredAtUs = clock.nowUs;
+    for (const shard of this.#shards.loaded) {
+      if (shard.isLoading && shard.log.isCurrent) shard.load();
+    }
     for (const shard of this.shards()) {
       if (typeof shard === "number") continue;
       shard.log.timeOutWrites();
       if (isDue && shard.expire(expirationMs)) this.#expiredAtUs = Number.NEGATIVE_INFINITY;
     }
     this.resumeAll();
+  }
+
+  #shard(partition: number): TransactionShard | ErrorCode {
+    const shard = this.#shards.get(partition);
+    const isLoading = typeof shard !== "number" && shard.isLoading;
+    return isLoading ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : shard;
   }
 
   #resume(transactionalId: string): void {

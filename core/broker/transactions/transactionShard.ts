@@ -33,6 +33,8 @@ interface Entry {
 const ENTRY_BYTES = 300;
 /** The most ids that one tick removes, so that it cannot stall the broker. */
 const EXPIRED_IDS_MAX = 2_000;
+/** The most batches that one tick loads, for the same reason. */
+const LOADED_BATCHES_MAX = 4_000;
 
 /** The transactional ids in one partition of the state topic, while this broker leads it in one epoch. */
 export class TransactionShard {
@@ -41,14 +43,29 @@ export class TransactionShard {
   readonly #bytesMax: number;
   /** Least recently changed first. */
   readonly #entries = new Map<string, Entry>();
+  /** The batches that remain to be loaded, newest first. */
+  readonly #unloaded: Uint8Array[];
   #bytes = 0;
 
-  /** All of `batches` must be committed. The shard resumes the markers that its predecessor was sending. */
+  /** All of `batches` must be committed. A long log needs further calls of `load`. */
   constructor(log: ShardLog, batches: Iterable<Uint8Array>, bytesMax: number, parts: ShardParts) {
     this.log = log;
     this.#parts = parts;
     this.#bytesMax = bytesMax;
-    for (const batch of batches) {
+    this.#unloaded = Array.from(batches).reverse();
+    this.load();
+  }
+
+  /** While true, the state is incomplete and must not be used. */
+  get isLoading(): boolean {
+    return this.#unloaded.length > 0;
+  }
+
+  /** Loads the next batches. After the last one, the shard resumes the markers that its predecessor was sending. */
+  load(): void {
+    const { log } = this;
+    const parts = this.#parts;
+    for (const batch of this.#unloaded.splice(-LOADED_BATCHES_MAX).reverse()) {
       const decoded = decodeRecordBatch(batch);
       for (const record of decoded.ok ? decoded.batch.records : []) {
         const value = decodeTransaction(record);
@@ -56,6 +73,7 @@ export class TransactionShard {
         else if (value !== null) this.#put(value).committed = value;
       }
     }
+    if (this.isLoading) return;
     const { partition, leaderEpoch } = log;
     const transactionCount = this.#entries.size;
     parts.emit?.({ kind: "transactionsLoaded", partition, leaderEpoch, transactionCount });

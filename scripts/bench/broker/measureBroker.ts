@@ -27,7 +27,7 @@ import { LoadProgram } from "./comparison/loadProgram.ts";
 import { STAGES, WORKLOADS } from "./comparison/workloads.ts";
 import type { Stage } from "./comparison/workloads.ts";
 import { measureBrokerMemory } from "./measureBrokerMemory.ts";
-import { measureTransactionMemory } from "./measureTransactionMemory.ts";
+import { measureTransactionMemory, SHORT_EXPIRY } from "./measureTransactionMemory.ts";
 import { longestWaitMs } from "./rollingRestart.ts";
 
 const RESTART = {
@@ -88,7 +88,13 @@ async function measure(options: ReturnType<typeof readArguments>): Promise<void>
   const stolenShare = watchStealTime();
   const program = await compile(new URL("./brokerProcess.ts", import.meta.url));
   process.once("exit", program.remove);
-  const cluster = new BrokerCluster(program.path, disk, port, profileOptions(profile));
+  const cluster = new BrokerCluster(
+    program.path,
+    disk,
+    port,
+    profileOptions(profile),
+    ids === null ? {} : { properties: SHORT_EXPIRY },
+  );
   process.once("exit", () => cluster.kill());
   await cluster.start();
   if (minutes !== null) {

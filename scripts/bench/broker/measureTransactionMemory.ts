@@ -15,6 +15,12 @@ const PRODUCERS = 64;
 const TIMEOUT_MS = 60_000;
 const RECORDS = [{ key: null, value: new Uint8Array(100) }];
 
+/** With the defaults of days, no id would expire during a run. */
+export const SHORT_EXPIRY = {
+  "producer.id.expiration.ms": "30000",
+  "transactional.id.expiration.ms": "30000",
+} as const;
+
 /**
  * Uses each transactional id for one transaction, aborts every second one, and prints the brokers' memory
  * usage ten times during the run. The topic retains all records.

@@ -46,7 +46,8 @@ export function ledLogFor(
   if (!isLeader) {
     const isFollower =
       source === "raftGroup" ? leader !== NO_NODE : partitions.followedOf(key) !== undefined;
-    if (!acceptsFollower || !isFollower || log === undefined) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    if (!acceptsFollower || !isFollower || log === undefined)
+      return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     return { log, leaderEpoch, isLeader, led: null, isHighWatermarkKnown: true };
   }
   if (source === "raftGroup") {

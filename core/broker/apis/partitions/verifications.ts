@@ -63,7 +63,7 @@ export class Verifications {
     if (verified === undefined && !producers.states.has(header.producerId)) {
       const overLimit = producerLimitRejection(this.#context, log.key, header.producerId);
       if (overLimit !== null) return void batch.finish(overLimit);
-      this.#noteFirstBatch(batch);
+      this.#recordFirstBatch(batch);
     }
     const errorCode = this.#leadershipError(batch) ?? producers.checkEpoch(header);
     if (errorCode !== ErrorCode.NONE) return this.#reject(batch, errorCode);
@@ -88,13 +88,20 @@ export class Verifications {
       const { transactionalId, apiVersion, header } = first;
       const { producerId, producerEpoch } = header;
       const verifyOnly = apiVersion < ADDS_PARTITIONS_SINCE;
-      const guarded = batches.map((batch) => ({ batch, guard: verifyOnly ? batch.log.logEndOffset : EPOCH_GUARD }));
+      const guarded = batches.map((batch) => ({
+        batch,
+        guard: verifyOnly ? batch.log.logEndOffset : EPOCH_GUARD,
+      }));
       const partitions = batches.map(({ log: { topic, partition } }) => ({ topic, partition }));
       const request = { transactionalId, producerId, producerEpoch, verifyOnly, partitions };
       this.#context.verifier.verify(request, (errorCodes) => {
         for (const [at, { batch, guard }] of guarded.entries()) {
- this.#verified(batch, required(errorCodes[at], "a verification must have a result for every partition"), guard);
-}
+          this.#verified(
+            batch,
+            required(errorCodes[at], "a verification must have a result for every partition"),
+            guard,
+          );
+        }
         this.send();
       });
     }
@@ -102,7 +109,10 @@ export class Verifications {
 
   #verified(batch: UnverifiedBatch, result: ErrorCode, guard: Guard): void {
     const key = keyOf(batch);
-    const queue = required(this.#queues.get(key), "a batch that is being verified must have a queue");
+    const queue = required(
+      this.#queues.get(key),
+      "a batch that is being verified must have a queue",
+    );
     this.#queues.delete(key);
     for (const { header } of [batch, ...queue]) this.#waitingBytes -= header.sizeBytes;
     const errorCode = this.#leadershipError(batch) ?? (result || this.#orderError(batch));
@@ -137,7 +147,7 @@ export class Verifications {
     return overtakes ? ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER : ErrorCode.NONE;
   }
 
-  #noteFirstBatch({ log, header }: UnverifiedBatch): void {
+  #recordFirstBatch({ log, header }: UnverifiedBatch): void {
     const { firstBatches } = log.producers;
     const { producerId, producerEpoch, baseSequence } = header;
     const known = firstBatches.get(producerId) ?? header;
