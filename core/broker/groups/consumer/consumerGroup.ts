@@ -20,7 +20,7 @@ import type { Topics } from "./assignors.ts";
 import { classicValueOf } from "./downgrade.ts";
 import { GroupRecords } from "./groupRecords.ts";
 import { areEqual, isReconciled, NEVER_US, newMember, nextAssignment } from "./member.ts";
-import { ownedBy, sortedNames, toIds, toTopics } from "./member.ts";
+import { ownedBy, partitionId, sortedNames, toIds, toTopics } from "./member.ts";
 import type { ConsumerMember, CurrentAssignment, MemberMetadata, PartitionId } from "./member.ts";
 import { PatternMatches } from "./patternMatches.ts";
 import { fromStored, toStored } from "./records.ts";
@@ -44,6 +44,9 @@ const GROUP_STATES: Readonly<Record<ConsumerGroupState, GroupState>> = {
   Reconciling: "completingRebalance",
   Stable: "stable",
 };
+
+/** No topics have this hash, so the next heartbeat starts a rebalance. */
+const OUTDATED_HASH = -1;
 
 /**
  * A group that uses the consumer protocol (KIP-848). It has three kinds of epoch, each of which follows the
@@ -84,10 +87,17 @@ export class ConsumerGroup implements GroupView {
     this.records = new GroupRecords(groupId, shard.log);
   }
 
-  /** Starts a group that has no records yet. */
-  create(epoch: number): void {
+  /** Starts a group that has no records yet, with the members of the classic group that it replaces. */
+  create(epoch: number, members: readonly ConsumerMember[]): void {
+    for (const member of members) {
+      this.#add(member);
+      this.renewSession(member);
+    }
+    this.#updateSubscribedTopics();
     this.#groupEpoch = epoch;
-    this.records.put("group", "", { epoch, topicsHash: 0 });
+    // A classic group may be rebalancing, or its leader may not have noticed new partitions yet.
+    this.#topicsHash = this.#isFullyAssigned() ? this.#hashTopics() : OUTDATED_HASH;
+    this.records.put("group", "", { epoch, topicsHash: this.#topicsHash });
     this.#finishAssignment();
   }
 
@@ -110,7 +120,7 @@ export class ConsumerGroup implements GroupView {
       // An unclean election can leave records from different times. The member rejoins, and the group rebalances.
       if (ownedBy(member).some((one) => this.#owners.has(one))) {
         this.records.deleteMember(memberId);
-        this.#topicsHash = -1;
+        this.#topicsHash = OUTDATED_HASH;
         continue;
       }
       this.#index(member);
@@ -225,12 +235,12 @@ export class ConsumerGroup implements GroupView {
   open(memberId: string): ConsumerMember {
     const known = this.#roster.get(memberId);
     const member = known ?? newMember(memberId);
-    if (known === undefined) this.add(member);
+    if (known === undefined) this.#add(member);
     return member;
   }
 
   /** Adds a member with its assignments, which no other member may own. */
-  add(member: ConsumerMember): void {
+  #add(member: ConsumerMember): void {
     const { memberId, metadata, target, current } = member;
     this.#index(member);
     this.records.put("member", memberId, metadata);
@@ -243,7 +253,7 @@ export class ConsumerGroup implements GroupView {
     this.#delete(previous);
     const member = { ...previous, memberId, rebalanceDeadlineUs: NEVER_US };
     member.current = { ...previous.current, epoch: 0, previousEpoch: 0 };
-    this.add(member);
+    this.#add(member);
     return member;
   }
 
@@ -351,6 +361,17 @@ export class ConsumerGroup implements GroupView {
     const { topics } = this.shard.context.topic;
     const existing = [...this.#subscribedTopics].sort().flatMap((name) => topics.get(name) ?? []);
     return crc32c(utf8Encode(existing.map((one) => `${one.topicId}${one.partitionCount}`).join()));
+  }
+
+  /** Whether every partition of the subscribed topics belongs to a member that subscribes to its topic. */
+  #isFullyAssigned(): boolean {
+    const { topics } = this.shard.context.topic;
+    return [...this.#subscribedTopics].every((name) => {
+      const { topicId = "", partitionCount = 0 } = topics.get(name) ?? {};
+      return Array.from({ length: partitionCount }, (_, at) => partitionId(topicId, at)).every(
+        (partition) => this.#owners.get(partition)?.metadata.topicNames.includes(name),
+      );
+    });
   }
 
   // The assignment epoch.

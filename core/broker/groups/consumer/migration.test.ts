@@ -4,7 +4,7 @@ import { commit, committed, heartbeat, joinAs, subscriptionTo } from "../testing
 import { join, sync } from "../testing/testCoordinators.ts";
 import type { TestCoordinators } from "../testing/testCoordinators.ts";
 import { ASSIGNMENT } from "./classicFormats.ts";
-import { settle, TestConsumer, withOrders } from "./testing/testConsumer.ts";
+import { setTopic, settle, TestConsumer, withOrders } from "./testing/testConsumer.ts";
 
 const CLASSIC = { protocols: [{ name: "range", metadata: subscriptionTo("orders") }] };
 
@@ -24,6 +24,23 @@ function upgraded(): { all: TestCoordinators; id: string; modern: TestConsumer }
   return { all, id, modern };
 }
 
+/** A static classic member with these partitions, which has just restarted with the consumer protocol. */
+function restarted(partitions: number[]): { all: TestCoordinators; modern: TestConsumer } {
+  const all = withOrders();
+  const joined = all.ask(join("", { ...CLASSIC, groupInstanceId: "one" }));
+  all.run(3_000);
+  const { memberId } = joined.response!;
+  const assignment = ASSIGNMENT.encode({
+    topics: [{ topic: "orders", partitions }],
+    userData: null,
+  });
+  all.ask({ ...sync(1, memberId, {}, "one"), assignments: [{ memberId, assignment }] });
+  all.replicate();
+  const modern = new TestConsumer(all, "m", { instanceId: "one" });
+  modern.beat();
+  return { all, modern };
+}
+
 function rejoin(all: TestCoordinators, id: string): readonly number[] | undefined {
   const joined = all.ask(join(id, CLASSIC));
   all.replicate();
@@ -38,6 +55,18 @@ test("a classic member keeps its partitions until it rejoins the upgraded group"
   expect(all.ask(heartbeat(1, id)).response!.errorCode).toBe(ErrorCode.REBALANCE_IN_PROGRESS);
   expect(rejoin(all, id)).toEqual([0, 1]);
   expect([settle([modern]), committed(all)]).toEqual([[[2, 3]], 5]);
+});
+
+test("a static member that changes its protocol keeps its partitions, and gets new ones later", () => {
+  const { all, modern } = restarted([0, 1, 2, 3]);
+  expect([modern.epoch, modern.partitions]).toEqual([1, [0, 1, 2, 3]]);
+  expect(all.led.coordinator.find("g")!.isSubscribedTo("orders")).toBe(true);
+  setTopic(all, "orders", "1", 6);
+  expect(settle([modern])).toEqual([[0, 1, 2, 3, 4, 5]]);
+});
+
+test("an upgraded group assigns the partitions that its classic leader had left out", () => {
+  expect(restarted([0, 1]).modern.partitions).toEqual([0, 1, 2, 3]);
 });
 
 test("a downgraded group rebalances even if the coordinator changes first", () => {

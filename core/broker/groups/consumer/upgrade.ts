@@ -7,7 +7,7 @@ import { ASSIGNMENT, idsOf, SUBSCRIPTION } from "./classicFormats.ts";
 import { ConsumerGroup } from "./consumerGroup.ts";
 import type { GroupHost } from "./consumerGroup.ts";
 import { newMember, sortedNames } from "./member.ts";
-import type { ConsumerMember } from "./member.ts";
+import type { ConsumerMember, PartitionId } from "./member.ts";
 
 /**
  * Creates a consumer group, which replaces the classic group with this id, if any. The classic members keep
@@ -21,32 +21,27 @@ export function upgrade(
   const members: ConsumerMember[] = [];
   if (classic !== undefined && classic.state !== "empty") {
     if (classic.protocolType !== CONSUMER_PROTOCOL) return "its members are not consumers";
+    const taken = new Set<PartitionId>();
     for (const member of classic.roster) {
-      const converted = convert(classic, member);
+      const converted = convert(classic, member, taken);
       if (typeof converted === "string") return converted;
       members.push(converted);
     }
   }
   const group = new ConsumerGroup(groupId, shard, classic?.offsetStore ?? new OffsetStore());
   if (classic !== undefined) group.records.deleteClassicGroup();
-  group.create(members.length === 0 ? 1 : Math.max(classic?.generation ?? 0, 1));
-  for (const member of members) {
-    // A faulty group leader may have assigned a partition twice.
-    const target = [...new Set(member.target)].filter((one) => group.ownerOf(one) === undefined);
-    const assigned = new Map(target.map((one) => [one, member.current.epoch]));
-    Object.assign(member, { target, current: { ...member.current, assigned } });
-    group.add(member);
-    group.renewSession(member);
-  }
+  group.create(members.length === 0 ? 1 : Math.max(classic?.generation ?? 0, 1), members);
   classic?.unload(ErrorCode.REBALANCE_IN_PROGRESS);
   shard.groups.set(groupId, group);
   if (members.length > 0) shard.context.emit?.({ kind: "groupConverted", groupId, to: "consumer" });
   return group;
 }
 
+/** Adds the member's partitions to `taken`. */
 function convert(
   { context, generation, protocolName }: Group,
   member: Member,
+  taken: Set<PartitionId>,
 ): ConsumerMember | string {
   const { clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols } = member;
   const protocol = protocols.find(({ name }) => name === protocolName) ?? protocols[0];
@@ -59,6 +54,12 @@ function convert(
     return "a member's subscription or assignment is malformed";
   }
   if (assignment.userData?.length) return "the data of its custom assignor would be lost";
+  // A faulty group leader may have assigned a partition twice.
+  const target = [...new Set(idsOf(context.topic, assignment.topics))].filter(
+    (one) => !taken.has(one),
+  );
+  for (const one of target) taken.add(one);
+  const assigned = new Map(target.map((one) => [one, generation]));
   const blank = newMember(member.memberId);
   return {
     ...blank,
@@ -72,7 +73,7 @@ function convert(
       rebalanceTimeoutMs,
       classic: { sessionTimeoutMs, protocols },
     },
-    target: idsOf(context.topic, assignment.topics),
-    current: { ...blank.current, epoch: generation, previousEpoch: generation },
+    target,
+    current: { ...blank.current, epoch: generation, previousEpoch: generation, assigned },
   };
 }
