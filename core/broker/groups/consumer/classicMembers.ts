@@ -50,7 +50,7 @@ export function joinClassicMember(
   const member = admit(group, request, memberId);
   if (typeof member === "number") return reject(member);
   const { metadata } = member;
-  group.update(member, {
+  const updated = {
     instanceId: instanceId ?? metadata.instanceId,
     rackId: subscription.rackId ?? metadata.rackId,
     clientId,
@@ -60,8 +60,8 @@ export function joinClassicMember(
     rebalanceTimeoutMs,
     assignor: metadata.assignor,
     classic: { sessionTimeoutMs, protocols: copyOf(protocols) },
-  });
-  group.reconcile(member, idsOf(context.topic, subscription.owned));
+  };
+  group.update(member, updated, idsOf(context.topic, subscription.owned));
   group.renewSession(member);
   member.rebalanceDeadlineUs = NEVER_US;
   group.startRebalanceTimeout(member);

@@ -3,6 +3,7 @@ import { decodeRecordBatch, ErrorCode } from "../../../wire/index.ts";
 import type { DescribedConsumerGroup } from "../../../wire/index.ts";
 import { codes, commit, committed } from "../testing/groupRequests.ts";
 import type { TestCoordinators } from "../testing/testCoordinators.ts";
+import { toTopics } from "./member.ts";
 import { setTopic, settle, TestConsumer, withOrders } from "./testing/testConsumer.ts";
 
 function pair(fieldsOfB = {}): { all: TestCoordinators; a: TestConsumer; b: TestConsumer } {
@@ -188,4 +189,22 @@ test("recovers from a log that gives a partition two owners", () => {
     [0, 1],
     [2, 3],
   ]);
+});
+
+test("a member that drops a topic during a revocation is no longer assigned its partitions", () => {
+  const all = withOrders(2);
+  setTopic(all, "invoices", "2", 3);
+  const first = new TestConsumer(all, "a", {
+    subscribedTopicNames: ["orders", "invoices"],
+    serverAssignor: "range",
+  });
+  settle([first]);
+  const topicPartitions = toTopics(first.owned);
+  new TestConsumer(all, "b").beat();
+  first.beat();
+  expect(first.partitions).toHaveLength(4);
+  first.beat({ subscribedTopicNames: ["orders"], topicPartitions });
+  expect(first.partitions).toEqual([0]);
+  // The member owns the others until it has confirmed their revocation.
+  expect(all.led.coordinator.groups[0]!.members.get("a")!.owned).toHaveLength(5);
 });

@@ -20,7 +20,7 @@ import type { Topics } from "./assignors.ts";
 import { classicValueOf } from "./downgrade.ts";
 import { GroupRecords } from "./groupRecords.ts";
 import { areEqual, isReconciled, NEVER_US, newMember, nextAssignment } from "./member.ts";
-import { ownedBy, partitionId, sortedNames, toIds, toTopics } from "./member.ts";
+import { ownedBy, partitionId, revokeOthers, sortedNames, toIds, toTopics } from "./member.ts";
 import type { ConsumerMember, CurrentAssignment, MemberMetadata, PartitionId } from "./member.ts";
 import { PatternMatches } from "./patternMatches.ts";
 import { fromStored, toStored } from "./records.ts";
@@ -257,8 +257,15 @@ export class ConsumerGroup implements GroupView {
     return member;
   }
 
-  /** Stores a member's new metadata, and brings the group epoch and the target assignment up to date. */
-  update(member: ConsumerMember, metadata: MemberMetadata): void {
+  /**
+   * Stores a member's new metadata, brings the group epoch and the target assignment up to date, and moves the
+   * member toward its target, given the partitions that it reports as its own.
+   */
+  update(
+    member: ConsumerMember,
+    metadata: MemberMetadata,
+    reported: readonly PartitionId[] | null,
+  ): void {
     const { memberId, metadata: before } = member;
     const assignor = metadata.assignor === before.assignor ? null : this.protocolName;
     const isNew = member.current.previousEpoch < 0;
@@ -268,13 +275,13 @@ export class ConsumerGroup implements GroupView {
       member.metadata = metadata;
       this.records.put("member", memberId, metadata);
     }
-    const isChanged =
-      !areEqual(metadata.topicNames, before.topicNames) ||
-      metadata.pattern !== before.pattern ||
-      (assignor !== null && assignor !== this.protocolName);
+    const isResubscribed =
+      !areEqual(metadata.topicNames, before.topicNames) || metadata.pattern !== before.pattern;
+    const isChanged = isResubscribed || (assignor !== null && assignor !== this.protocolName);
     if (isChanged) this.#bumpEpoch(isNew ? "memberJoined" : "subscriptionChanged", memberId);
     else this.#checkTopics();
     if (this.#assignmentEpoch < this.#groupEpoch) this.#assign();
+    this.#reconcile(member, reported, isResubscribed);
   }
 
   /** Removes members, whose partitions are free from then on. */
@@ -404,12 +411,23 @@ export class ConsumerGroup implements GroupView {
 
   // Member epochs.
 
-  /** Moves a member toward its target, given the partitions that it reports as its own. */
-  reconcile(member: ConsumerMember, reported: readonly PartitionId[] | null): void {
+  #reconcile(
+    member: ConsumerMember,
+    reported: readonly PartitionId[] | null,
+    isResubscribed: boolean,
+  ): void {
     if (isReconciled(member, this.#assignmentEpoch)) return;
     const isOwnedByOther = (one: PartitionId): boolean =>
       (this.#owners.get(one) ?? member) !== member;
-    const next = nextAssignment(member, this.#assignmentEpoch, reported, isOwnedByOther);
+    let next = nextAssignment(member, this.#assignmentEpoch, reported, isOwnedByOther);
+    // A member that waits in an earlier epoch must not keep a topic that it no longer subscribes to.
+    if (isResubscribed && next.state === "unrevoked") {
+      const { topics } = this.shard.context.topic;
+      next = revokeOthers(
+        next,
+        new Set(this.#topicsOf(member).map((name) => topics.get(name)?.topicId)),
+      );
+    }
     if (next !== member.current) this.setAssignment(member, next);
   }
 

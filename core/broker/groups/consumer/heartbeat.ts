@@ -68,8 +68,8 @@ function stay(group: ConsumerGroup, origin: Origin, request: Request): Response 
   const member = memberEpoch === JOIN_EPOCH ? join(group, request) : findInEpoch(group, request);
   if ("api" in member) return member;
   const before = member.current.assigned;
-  group.update(member, metadataAfter(member.metadata, origin, request));
-  group.reconcile(member, topicPartitions && toIds(topicPartitions));
+  const metadata = metadataAfter(member.metadata, origin, request);
+  group.update(member, metadata, topicPartitions && toIds(topicPartitions));
   group.renewSession(member);
   const { epoch, assigned } = member.current;
   // A client sends all fields after an error or a timeout, when it may have missed an assignment.

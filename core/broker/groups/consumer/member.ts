@@ -119,6 +119,18 @@ export function nextAssignment(
   return { epoch: targetEpoch, previousEpoch, state, assigned, revoking: NO_PARTITIONS };
 }
 
+/** Adds the partitions of other topics than these to a revocation that is in progress. */
+export function revokeOthers(
+  current: CurrentAssignment,
+  topicIds: ReadonlySet<string | undefined>,
+): CurrentAssignment {
+  const dropped = [...current.assigned].filter(([one]) => !topicIds.has(placeOf(one).topicId));
+  if (dropped.length === 0) return current;
+  const revoking = new Map([...current.revoking, ...dropped]);
+  const assigned = new Map([...current.assigned].filter(([one]) => !revoking.has(one)));
+  return { ...current, previousEpoch: current.epoch, assigned, revoking };
+}
+
 /** A member owns a partition until it has confirmed its revocation. */
 export function ownedBy({ current }: ConsumerMember): PartitionId[] {
   return [...current.assigned.keys(), ...current.revoking.keys()];
