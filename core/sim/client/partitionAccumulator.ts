@@ -134,8 +134,8 @@ export class PartitionAccumulator {
   }
 
   /**
-   * Handles OUT_OF_ORDER_SEQUENCE_NUMBER. The error is expected while an earlier batch awaits a retry.
-   * Otherwise the broker has lost its producer state, and the epoch must be bumped.
+   * Handles OUT_OF_ORDER_SEQUENCE_NUMBER and UNKNOWN_PRODUCER_ID, which are expected while an earlier batch
+   * awaits a retry. Otherwise the broker has lost its producer state, and the epoch must be bumped.
    */
   outOfOrder(batch: Batch, notBeforeUs: number): void {
     const isNext = batch.baseSequence === this.#lastAckedSequence + 1;

@@ -96,6 +96,12 @@ test("a batch that may be in the log fails instead of being sent again in a new 
   expect(cluster.history.unacknowledged.map(({ value }) => value)).toEqual(["c2-1", "c2-2"]);
 });
 
+test("a batch that the broker rejects with UNKNOWN_PRODUCER_ID is sent again in a new epoch", () => {
+  const { cluster, producer } = startIdempotent();
+  cluster.answer(cluster.next(), failed(ErrorCode.UNKNOWN_PRODUCER_ID));
+  expect(producer.probe).toMatchObject({ producerEpoch: 1, failedCount: 0, retryCount: 1 });
+});
+
 test("an idempotent producer sends nothing to a new leader while the old one has a batch in flight", () => {
   const { cluster, producer } = startIdempotent();
   const [first, second] = [cluster.next(), cluster.next()];

@@ -308,6 +308,7 @@ export class Producer implements Program {
       case ErrorCode.DUPLICATE_SEQUENCE_NUMBER:
         return this.#acknowledge(accumulator, batch, answer?.baseOffset ?? -1);
       case ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER:
+      case ErrorCode.UNKNOWN_PRODUCER_ID:
         this.#retryCount++;
         return accumulator.outOfOrder(batch, this.#host.nowUs + this.#backoffUs(batch));
       case ErrorCode.INVALID_PRODUCER_EPOCH:
