@@ -1,3 +1,4 @@
+import type { ErrorCode } from "../../wire/index.ts";
 import type { TransactionStep } from "./transactionStep.ts";
 
 /** A read-only view of a client, for display and checks. */
@@ -39,8 +40,13 @@ export interface ConsumerProbe {
   readonly client: number;
   readonly topic: string;
   readonly group: string | null;
-  /** "finding": looking up its coordinator. "joining": joining its group. "stable": has its assignment. */
-  readonly state: "finding" | "joining" | "stable" | "stopping";
+  /**
+   * "finding": looking up its coordinator. "joining": joining its group. "stable": has its assignment.
+   * "failed": reads nothing after a fatal error.
+   */
+  readonly state: "finding" | "joining" | "stable" | "stopping" | "failed";
+  /** The fatal error, such as INVALID_SESSION_TIMEOUT. */
+  readonly errorCode?: ErrorCode;
   readonly memberId: string;
   readonly generation: number;
   readonly assigned: readonly { readonly partition: number; readonly position: number }[];

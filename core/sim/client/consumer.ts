@@ -66,7 +66,8 @@ export class Consumer implements Program {
   /** Replaced on every assignment, so that responses to earlier requests are ignored. */
   #positions = new Map<number, Position>();
   readonly #fetching = new Set<NodeId>();
-  #state: "running" | "stopping" | "over" = "running";
+  #state: "running" | "failed" | "stopping" | "over" = "running";
+  #errorCode: ErrorCode | null = null;
   /** True during the final commit before a revocation, when fetched records are discarded. */
   #isPaused = false;
   #isCommitting = false;
@@ -94,6 +95,7 @@ export class Consumer implements Program {
     const listener: MemberListener = {
       assigned: (partitions) => this.#assigned(partitions),
       revoked: (then, isKept) => this.#revoked(then, isKept),
+      failed: (errorCode) => this.#failed(errorCode),
     };
     const Membership = settings.groupProtocol === "consumer" ? IncrementalMember : GroupMember;
     this.#member =
@@ -112,13 +114,14 @@ export class Consumer implements Program {
 
   get probe(): ConsumerProbe {
     const { client, topic, group, groupProtocol, isolationLevel } = this.#settings;
-    const state = this.#member?.state ?? "stable";
+    const state = this.#state === "running" ? (this.#member?.state ?? "stable") : this.#state;
     return {
       kind: "consumer",
       client,
       topic,
       group,
-      state: this.#state === "running" && state !== "over" ? state : "stopping",
+      state: state === "over" ? "stopping" : state,
+      ...(this.#errorCode !== null && { errorCode: this.#errorCode }),
       memberId: this.#member?.memberId ?? "",
       generation: this.#member?.generation ?? -1,
       assigned: [...this.#positions.values()].map(({ partition, offset: position }) => ({
@@ -138,6 +141,15 @@ export class Consumer implements Program {
     this.#state = "stopping";
     this.#isPaused = true;
     this.#commit(() => member.leave(() => this.#end()));
+  }
+
+  /** The consumer stays listed with its error until it is stopped. */
+  #failed(errorCode: ErrorCode): void {
+    if (this.#state === "running") this.#state = "failed";
+    this.#errorCode = errorCode;
+    this.#positions = new Map();
+    this.#sink?.revoked(() => {});
+    this.#recordAssignment("stopped");
   }
 
   #end(isCrash = false): void {

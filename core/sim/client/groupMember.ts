@@ -1,6 +1,5 @@
 import type { NodeId } from "../../base/ids.ts";
-import { allowedSessionTimeoutMs } from "../../broker/groups/groupTimeouts.ts";
-import { CoordinatorType, ErrorCode } from "../../wire/index.ts";
+import { CoordinatorType, ErrorCode, isRetriable } from "../../wire/index.ts";
 import type {
   ClientRequest,
   ClientResponse,
@@ -8,7 +7,7 @@ import type {
   RequestOf,
 } from "../../wire/index.ts";
 import type { GroupApi, RequestFacts } from "./history.ts";
-import { minSessionTimeoutMs } from "../run/brokerSettings.ts";
+import { consumerSessionTimeoutMs } from "../run/brokerSettings.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import type { ClientHost } from "./clientHost.ts";
 import type { Reply } from "./connection.ts";
@@ -29,6 +28,13 @@ export interface MemberListener {
   assigned(partitions: readonly number[]): void;
   /** The listener commits, stops reading all partitions that are not kept, and then calls `then`. */
   revoked(then: () => void, isKept?: (partition: number) => boolean): void;
+  /** The member has ended after an error that Kafka's consumer throws from `poll`. */
+  failed(errorCode: ErrorCode): void;
+}
+
+/** Whether a request would fail again with this error, unless the member handles it. */
+export function isFatal(errorCode: ErrorCode): boolean {
+  return errorCode !== ErrorCode.NONE && !isRetriable(errorCode);
 }
 
 /** A consumer's membership in its group, under either protocol. */
@@ -79,10 +85,7 @@ export class GroupMember {
     this.#group = group;
     this.#topic = topic;
     this.#options = options;
-    this.#sessionTimeoutMs = allowedSessionTimeoutMs(options.groupSessionTimeoutMs, {
-      ...options,
-      groupMinSessionTimeoutMs: minSessionTimeoutMs(options),
-    });
+    this.#sessionTimeoutMs = consumerSessionTimeoutMs(options);
     this.#host = host;
     this.#requests = requests;
     this.#metadata = metadata;
@@ -123,9 +126,9 @@ export class GroupMember {
     this.#round++;
   }
 
-  /** Handles an error in an OffsetCommit or OffsetFetch response. */
+  /** Handles an error in an OffsetCommit or OffsetFetch response, which never ends the membership. */
   handleCoordinatorError(errorCode: ErrorCode): void {
-    if (this.#state === "stable") this.#handleError(errorCode);
+    if (this.#state === "stable") this.#handleError(errorCode, false);
   }
 
   /** The group leader triggers a rebalance if a topic's partition count has changed since the assignment. */
@@ -159,6 +162,7 @@ export class GroupMember {
         reply.kind === "answered" && reply.response.api === "findCoordinator"
           ? reply.response.coordinators[0]
           : undefined;
+      if (found !== undefined && isFatal(found.errorCode)) return this.#fail(found.errorCode);
       if (found === undefined || found.errorCode !== ErrorCode.NONE || found.nodeId <= 0) {
         return this.#retryLater(() => this.#findCoordinator());
       }
@@ -272,7 +276,7 @@ export class GroupMember {
     });
   }
 
-  #handleError(errorCode: ErrorCode): void {
+  #handleError(errorCode: ErrorCode, mayFail = true): void {
     switch (errorCode) {
       case ErrorCode.NOT_COORDINATOR:
       case ErrorCode.COORDINATOR_NOT_AVAILABLE:
@@ -287,11 +291,17 @@ export class GroupMember {
         this.#generation = -1;
         return this.#rejoin();
       default:
+        if (mayFail && isFatal(errorCode)) return this.#fail(errorCode);
         // The coordinator is loading the group or cannot write, so the request is retried.
         return this.#state === "stable"
           ? this.#resumeHeartbeats()
           : this.#retryLater(() => this.#join());
     }
+  }
+
+  #fail(errorCode: ErrorCode): void {
+    this.end();
+    this.#listener.failed(errorCode);
   }
 
   #resumeHeartbeats(): void {

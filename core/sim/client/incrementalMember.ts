@@ -3,6 +3,7 @@ import { CoordinatorType, ErrorCode } from "../../wire/index.ts";
 import type { ClientRequest, ResponseOf } from "../../wire/index.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import type { ClientHost } from "./clientHost.ts";
+import { isFatal } from "./groupMember.ts";
 import type { Member, MemberListener } from "./groupMember.ts";
 import type { MetadataCache } from "./metadataCache.ts";
 import { UNRECORDED } from "./requests.ts";
@@ -118,7 +119,9 @@ export class IncrementalMember implements Member {
       if (this.#isOver) return;
       const response = reply.kind === "answered" ? reply.response : null;
       if (response?.api === "consumerGroupHeartbeat") return this.#answered(response, owned);
-      const nodeId = response?.api === "findCoordinator" ? response.coordinators[0]!.nodeId : -1;
+      const found = response?.api === "findCoordinator" ? response.coordinators[0] : undefined;
+      if (found !== undefined && isFatal(found.errorCode)) return this.#fail(found.errorCode);
+      const nodeId = found?.nodeId ?? -1;
       this.#coordinator = nodeId === -1 ? null : nodeId;
       this.#isInSync = false;
       this.#heartbeatAfter(nodeId === -1 ? this.#options.clientRetryBackoffUs : 1);
@@ -157,8 +160,14 @@ export class IncrementalMember implements Member {
       this.#epoch = JOINING;
       this.#target = [];
       if (this.#owned.length > 0 || this.#isRevoking) return this.#reconcile();
-    } else this.#coordinator = null;
+    } else if (isFatal(errorCode)) return this.#fail(errorCode);
+    else this.#coordinator = null;
     this.#heartbeatAfter(this.#options.clientRetryBackoffUs);
+  }
+
+  #fail(errorCode: ErrorCode): void {
+    this.end();
+    this.#listener.failed(errorCode);
   }
 
   #reconcile(): void {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
+import { ErrorCode } from "../../wire/index.ts";
 import { checkHistory, logsOf } from "../checkers/historyCheck.ts";
 import type { ActionBody } from "../actions/actions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
@@ -325,12 +326,47 @@ test("producers and consumers discover new partitions when their metadata expire
 test.each<Partial<RunOptions>>([
   { groupSessionTimeoutMs: 1_000 },
   { groupMinSessionTimeoutMs: 10_000 },
+  { groupMaxSessionTimeoutMs: 1_000 },
   { groupForcedSessionTimeoutMs: 900 },
 ])("a consumer joins its group and stays in it with %o", (options) => {
   const { wait, consume, consumer } = setUp({ groupInitialRebalanceDelayMs: 0, ...options });
   consume(3, "blue");
   wait(8_000_000);
   expect(consumer(3)).toMatchObject({ state: "stable", generation: 1 });
+});
+
+test.each<Partial<RunOptions>>([
+  { groupSessionTimeoutMs: 1_000, groupMinSessionTimeoutMs: 2_000 },
+  { groupSessionTimeoutMs: 9_000, groupMaxSessionTimeoutMs: 8_000 },
+])("a consumer fails after one JoinGroup request with %o, and can be stopped", (options) => {
+  const { world, wait, consume, consumer, stop } = setUp(options);
+  consume(3, "blue");
+  wait(4_000_000);
+  const errorCode = ErrorCode.INVALID_SESSION_TIMEOUT;
+  expect(consumer(3)).toMatchObject({ state: "failed", errorCode });
+  const joins = world.history.requests.filter(
+    ({ facts }) => facts.kind === "group" && facts.api === "joinGroup",
+  );
+  expect(joins).toMatchObject([{ outcome: { errorCode } }]);
+  stop(3, false);
+  expect(consumer(3)).toBeUndefined();
+});
+
+test.each([
+  ["classic", "FindCoordinator", "GROUP_AUTHORIZATION_FAILED", "failed"],
+  ["classic", "JoinGroup", "GROUP_MAX_SIZE_REACHED", "failed"],
+  ["classic", "JoinGroup", "COORDINATOR_LOAD_IN_PROGRESS", "stable"],
+  ["classic", "OffsetFetch", "UNKNOWN_SERVER_ERROR", "stable"],
+  ["consumer", "FindCoordinator", "GROUP_AUTHORIZATION_FAILED", "failed"],
+  ["consumer", "ConsumerGroupHeartbeat", "GROUP_MAX_SIZE_REACHED", "failed"],
+  ["consumer", "ConsumerGroupHeartbeat", "NOT_COORDINATOR", "stable"],
+] as const)("a %s member whose %s gets %s is %s", (groupProtocol, api, error, state) => {
+  const { act, wait, consumer } = setUp({ groupInitialRebalanceDelayMs: 0 });
+  act({ kind: "injectFault", effect: "error", api, error, times: 1 });
+  act({ kind: "startConsumer", client: 3, topic: "orders", group: "blue", groupProtocol });
+  wait(5_000_000);
+  expect(consumer(3).state).toBe(state);
+  expect(consumer(3).errorCode).toBe(state === "failed" ? ErrorCode[error] : undefined);
 });
 
 test("a group member waits for its committed offsets instead of reading from the start", () => {

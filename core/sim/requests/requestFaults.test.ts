@@ -387,9 +387,15 @@ test.each(SEEDS)(
     } as const;
     act(world, { kind: "startProducer", client: 2, ...producer, idempotent: true });
     act(world, { kind: "startProducer", client: 3, ...producer, idempotent: false });
-    for (const client of [4, 5])
+    const consume = (client: number) =>
       act(world, { kind: "startConsumer", client, topic: "orders", group: "g" });
+    for (const client of [4, 5]) consume(client);
     for (let round = 0; round < 30; round++) {
+      for (const probe of world.clients) {
+        if (probe.kind !== "consumer" || probe.state !== "failed") continue;
+        act(world, { kind: "stopClient", client: probe.client, crash: true });
+        consume(probe.client);
+      }
       const effect = chance.below(2) === 0 ? "error" : pick(FAULT_EFFECTS);
       const api = pick(USED_APIS);
       const isOutage = effect === "killBroker" || effect === "isolateBroker";
@@ -415,13 +421,7 @@ test.each(SEEDS)(
     expect(world.history.acknowledged.length).toBeGreaterThan(before + 50);
     const { lost, duplicates, unsafeReads } = checkHistory(world.history, logsOf(world.processes));
     expect([lost, unsafeReads]).toEqual([[], []]);
-    // A failed batch makes the producer bump its epoch, after which a broker cannot recognize a retry.
-    const bumped = world.history.unacknowledged
-      .filter(({ idempotent }) => idempotent)
-      .map(({ topic, partition }) => `${topic}-${partition}`);
-    expect(duplicates.filter(({ idempotent, key }) => idempotent && !bumped.includes(key))).toEqual(
-      [],
-    );
+    expect(duplicates.filter(({ idempotent }) => idempotent)).toEqual([]);
     expectEqualReplay(world);
   },
 );

@@ -2,11 +2,16 @@ import { encodeBase64 } from "../../base/base64.ts";
 import { ByteWriter } from "../../base/bytes.ts";
 import { crc32c } from "../../base/crc32c.ts";
 import { utf8Encode } from "../../base/utf8.ts";
-import { SESSION_TIMEOUT_MIN_MS } from "../../broker/groups/groupTimeouts.ts";
+import {
+  allowedSessionTimeoutMs,
+  SESSION_TIMEOUT_MIN_MS,
+} from "../../broker/groups/groupTimeouts.ts";
 import type { BrokerConfig } from "../../broker/index.ts";
 import { segmentIndexes } from "../../broker/segments/segmentIndexes.ts";
 import { SHIPPED_TUNING } from "../../broker/shippedTuning.ts";
+import { compress, decodeCompressedBatch, decompress } from "../../wire/codecs.ts";
 import type { Run } from "./run.ts";
+import { DEFAULT_RUN_OPTIONS } from "./runOptions.ts";
 import type { RunOptions } from "./runOptions.ts";
 import { changedOptions } from "./runText.ts";
 
@@ -17,22 +22,27 @@ export interface Codecs {
   readonly compress?: NonNullable<BrokerConfig["compress"]>;
 }
 
-/** Whether a run can contain compressed batches. Only external clients compress. */
+const CODECS: Codecs = { compress, decodeCompressedBatch, decompress };
+
+/** @deprecated Every world has the codecs, so there is no need to pass them. */
 export function needsCodecs({ options }: Pick<Run, "options">): boolean {
   return options.advertisedAddresses !== undefined;
 }
 
 /** The broker settings that a run implies, apart from options that are passed through by name. */
-export function brokerSettings(options: RunOptions, codecs?: Codecs): Partial<BrokerConfig> {
+export function brokerSettings(
+  options: RunOptions,
+  codecs: Codecs = CODECS,
+): Partial<BrokerConfig> {
   const { segmentIndexes: joinedIndexes, ...shipped } = SHIPPED_TUNING;
   const { shippedConfig = false, indexSegments = shippedConfig } = options;
   return {
     groupMinSessionTimeoutMs: minSessionTimeoutMs(options),
     ...(shippedConfig && { ...shipped, ...changedOptions(options) }),
     ...(indexSegments && { segmentIndexes: shippedConfig ? joinedIndexes : segmentIndexes }),
-    ...(codecs && { decodeBatch: codecs.decodeCompressedBatch, decompress: codecs.decompress }),
-    // Simulated consumers cannot read compressed batches, so only runs with real clients compress.
-    ...(codecs?.compress && needsCodecs({ options }) && { compress: codecs.compress }),
+    decodeBatch: codecs.decodeCompressedBatch,
+    decompress: codecs.decompress,
+    compress: codecs.compress ?? compress,
   };
 }
 
@@ -48,7 +58,15 @@ export function clusterNameOf({ seed, options }: Run): Pick<BrokerConfig, "clust
 }
 
 /** By default, brokers accept the session timeout of the run's own consumers. */
-export function minSessionTimeoutMs(options: RunOptions): number {
+function minSessionTimeoutMs(options: RunOptions): number {
   const { groupMinSessionTimeoutMs, groupSessionTimeoutMs } = options;
   return groupMinSessionTimeoutMs ?? Math.min(SESSION_TIMEOUT_MIN_MS, groupSessionTimeoutMs);
+}
+
+/** The default adapts to the brokers' limits. A chosen value is sent as it is, and a broker may reject it. */
+export function consumerSessionTimeoutMs(options: RunOptions): number {
+  const { groupSessionTimeoutMs: wantedMs, groupForcedSessionTimeoutMs } = options;
+  return wantedMs === DEFAULT_RUN_OPTIONS.groupSessionTimeoutMs
+    ? allowedSessionTimeoutMs(wantedMs, options)
+    : (groupForcedSessionTimeoutMs ?? wantedMs);
 }

@@ -85,8 +85,9 @@ export interface RunOptions extends GroupTimeouts {
   /** How long the first rebalance of a group waits for more members. Default 3 s. */
   readonly groupInitialRebalanceDelayMs: number;
   /**
-   * The session timeout that simulated consumers ask for, within the brokers' limits. A value below 6 s also
-   * lowers the default of `groupMinSessionTimeoutMs`. Default 6 s.
+   * The session timeout that simulated consumers ask for. A value below 6 s also lowers the default of
+   * `groupMinSessionTimeoutMs`. Outside the brokers' limits, a consumer fails with INVALID_SESSION_TIMEOUT.
+   * Default 6 s, or the closest value within those limits.
    */
   readonly groupSessionTimeoutMs: number;
   /** How often a member of a KIP-848 group sends a heartbeat. Default 5 s, as in Kafka. */

@@ -1,4 +1,5 @@
 import { OWN_CLIENT_ID } from "../../base/ids.ts";
+import { errorName } from "../../wire/index.ts";
 import type { CommittedOffset, GroupView as Group } from "../../broker/groups/groupView.ts";
 import { decodeAssignment } from "../../sim/client/consumerProtocol.ts";
 import type {
@@ -185,8 +186,10 @@ function factsOf(client: Running): readonly ClientFactView[] {
     if (producerId >= 0) facts.push({ what: "producer id", number: producerId });
     return facts;
   }
-  const { group, generation, assigned, readCount, topic } = client;
+  const { group, generation, assigned, readCount, topic, errorCode } = client;
   const facts = [{ what: "read", number: readCount }];
+  if (errorCode !== undefined)
+    facts.unshift({ what: `${errorName(errorCode)}, error code`, number: errorCode });
   const counter = client.groupProtocol === "consumer" ? "epoch" : "generation";
   if (group !== null) facts.push({ what: `group ${group}, ${counter}`, number: generation });
   for (const { partition, position } of assigned) {

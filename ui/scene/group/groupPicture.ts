@@ -104,6 +104,7 @@ function noteOf(
   const count = changes.findLast(({ client }) => client === consumer.id)?.partitions.length ?? 0;
   if (consumer.isStopping) return phrase("warn", "leaving");
   if (isIncremental && !usesKip848(consumer)) return phrase("warn", "still classic", "classic");
+  if (consumer.state === "failed") return phrase("bad", "failed");
   if (count === 0) return phrase("warn", consumer.state === "stable" ? "idle" : "waiting");
   return phrase("quiet", `reads ${count} ${count === 1 ? "partition" : "partitions"}`, "reading");
 }

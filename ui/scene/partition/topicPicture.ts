@@ -127,6 +127,7 @@ function reorderingOf(
 }
 
 function statusOf({ state, facts, topic }: ClientView, partitions: readonly string[]): Phrase {
+  if (state === "failed") return phrase("bad", "failed");
   if (state !== "stable") return phrase("warn", state === "stopping" ? "leaving" : "rebalancing");
   const count = facts.filter(({ what }) => what.startsWith(`${topic}-`)).length;
   if (count === 0) return phrase("bad", "idle: no partition", "idle");
