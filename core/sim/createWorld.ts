@@ -1,11 +1,10 @@
-import { compress, decodeCompressedBatch, decompress } from "../wire/codecs.ts";
 import type { Run } from "./run/run.ts";
 import { World } from "./world.ts";
 import type { WorldHooks } from "./world.ts";
 
-/** Creates a world whose brokers can read compressed batches. */
+/** Creates a world at the start of `run`. */
 export function createWorld(run: Run, hooks: WorldHooks = {}): World {
-  return new World(run, { codecs: { compress, decodeCompressedBatch, decompress }, ...hooks });
+  return new World(run, hooks);
 }
 
 /** Simulates `run` from the start up to `atUs`. */

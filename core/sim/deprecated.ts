@@ -4,7 +4,6 @@ import { createAdmin } from "../broker/deprecated.ts";
 import type { CreateAdmin } from "../broker/deprecated.ts";
 import { serve } from "../broker/index.ts";
 import type { BrokerConfig, SegmentIndexes, Serve } from "../broker/index.ts";
-import { decodeCompressedBatch, decompress } from "../wire/codecs.ts";
 import { decodeResponse } from "../wire/index.ts";
 import type { ActionWorld } from "./actions/action.ts";
 import { refusalOf, takeAction, traceAction } from "./actions/actions.ts";
@@ -91,10 +90,10 @@ export function withGuests(
   return { ...parts, createClients: (world) => parts.createClients(world, createGuests) };
 }
 
-/** @deprecated Use the hook `codecs`, or `createWorld`. */
+/** @deprecated `new World(run, hooks)` is complete without parts. */
 export const withShippedConfig = (parts: WorldParts): WorldParts => ({
   ...parts,
-  shippedConfigOf: (options) => brokerSettings(options, { decodeCompressedBatch, decompress }),
+  shippedConfigOf: (options) => brokerSettings(options),
 });
 
 /** @deprecated Use `decodeResponse` from `@chronik/core/wire`. */

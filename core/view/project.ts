@@ -111,7 +111,7 @@ export class Projector {
     this.#brokers.lookAt(partition, drawn);
   }
 
-  /** Replaces the default inspector. Use `new Inspector(codecs)` to show the records of compressed batches. */
+  /** Replaces the default inspector. */
   showInspector(inspector: Inspector): void {
     this.#inspector = inspector;
   }

@@ -90,6 +90,13 @@ it("opens the Lab and the first visit without any chunk", () => {
   expect(runs.map(showInBundle)).toEqual([10_000_000, 10_000_000]);
 });
 
+it("loads the codecs before it creates a topic that compresses", () => {
+  const sizes = { partitionCount: 1, replicationFactor: 1, minInsyncReplicas: 1 };
+  const configs = "compression.type=lz4";
+  const action = { kind: "createTopic", topic: "orders", ...sizes, configs } as const;
+  expect(chunksNeededBy({ kind: "act", action })).toContain("rare");
+});
+
 it("opens no built-in scenario with the rare chunk", () => {
   expect(SCENARIOS.filter((it) => chunksOf(it.run(it.seed)).includes("rare"))).toEqual([]);
 });

@@ -1,4 +1,4 @@
-import { DEFAULT_RUN_OPTIONS, needsCodecs } from "@chronik/core/sim";
+import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
 import type { ActionBody, RunOptions } from "@chronik/core/sim";
 import type { ProduceByKey } from "../../ui/page.ts";
 import type { DeferredChunk } from "./deferred.ts";
@@ -18,8 +18,8 @@ export function chunksNeededBy(command: Command): readonly DeferredChunk[] {
  * match only loads the code early.
  */
 function needsRare(command: Command): boolean {
-  if (command.kind === "open" && needsCodecs(command.run)) return true;
-  return /transaction|startProcessor|groupProtocol/i.test(JSON.stringify(command));
+  const words = /advertisedAddresses|compression|transaction|startProcessor|groupProtocol/i;
+  return words.test(JSON.stringify(command));
 }
 
 function needsCommon(command: Command): boolean {

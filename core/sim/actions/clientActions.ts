@@ -105,7 +105,7 @@ const createTopic: ActionTable<CreateTopicOperation> = {
       return `min.insync.replicas must be an integer from 1 to the replication factor (${replicationFactor}).`;
     }
     if (
-      configs !== undefined &&
+      configs?.split(" ").some((pair) => !pair.startsWith("compression.")) &&
       options.logRetentionCheckIntervalMs === undefined &&
       !options.shippedConfig &&
       !hasExternalClients(options)

@@ -2,7 +2,7 @@ import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
-import { decodeRecordBatch } from "../../wire/index.ts";
+import { decodeCompressedBatch } from "../../wire/codecs.ts";
 import type { RecordBatch } from "../../wire/index.ts";
 import { mostUpToDateBroker } from "../mostUpToDateBroker.ts";
 import { textOf, valueName } from "../client/records.ts";
@@ -114,7 +114,7 @@ type ReadBatches = (log: ReplicaLog, node: NodeId) => readonly RecordBatch[];
 
 const batchesInMemory: ReadBatches = ({ batches }) =>
   batches.flatMap(({ bytes }) => {
-    const decoded = bytes === null ? null : decodeRecordBatch(bytes);
+    const decoded = bytes === null ? null : decodeCompressedBatch(bytes);
     return decoded?.ok === true ? [decoded.batch] : [];
   });
 

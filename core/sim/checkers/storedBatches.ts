@@ -2,7 +2,8 @@ import { assert } from "../../base/assert.ts";
 import { offset } from "../../base/ids.ts";
 import type { ReplicaLog } from "../../broker/index.ts";
 import { SegmentReader } from "../../broker/segments/segmentReader.ts";
-import { decodeRecordBatch, splitBatches } from "../../wire/index.ts";
+import { decodeCompressedBatch } from "../../wire/codecs.ts";
+import { splitBatches } from "../../wire/index.ts";
 import type { RecordBatch } from "../../wire/index.ts";
 import type { DiskProbe } from "../disk/diskFaults.ts";
 import type { World } from "../world.ts";
@@ -39,7 +40,7 @@ export function storedBatches(log: ReplicaLog, { files }: DiskProbe): readonly R
     const split = ticket.result === "waiting" ? null : splitBatches(ticket.result);
     if (split?.ok !== true || split.batches.length === 0) return batches;
     for (const bytes of split.batches) {
-      const decoded = decodeRecordBatch(bytes);
+      const decoded = decodeCompressedBatch(bytes);
       if (!decoded.ok) return batches;
       batches.push(decoded.batch);
       from = offset(decoded.batch.header.lastOffset + 1);

@@ -1,6 +1,7 @@
 import type { LeaderEpoch, Offset } from "../../base/ids.ts";
 import { utf8Decode } from "../../base/utf8.ts";
-import { decodeRecordBatch, splitBatches } from "../../wire/index.ts";
+import { decodeCompressedBatch } from "../../wire/codecs.ts";
+import { splitBatches } from "../../wire/index.ts";
 import type { FetchPartitionResponse } from "../../wire/index.ts";
 import type { ReadRecord } from "./history.ts";
 import { deliveryFilter } from "./isolation.ts";
@@ -27,7 +28,7 @@ export function readBatches(
   let leaderEpoch: LeaderEpoch | -1 = -1;
   const split = splitBatches(bytes);
   for (const batchBytes of split.ok ? split.batches : []) {
-    const decoded = decodeRecordBatch(batchBytes);
+    const decoded = decodeCompressedBatch(batchBytes);
     if (!decoded.ok) break;
     const { header, records } = decoded.batch;
     nextOffset = header.lastOffset + 1;

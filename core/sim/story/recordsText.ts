@@ -1,7 +1,7 @@
 import { nodeName } from "../../base/format.ts";
 import type { ReplicaLog } from "../../broker/index.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
-import { decodeRecordBatch } from "../../wire/index.ts";
+import { decodeCompressedBatch } from "../../wire/codecs.ts";
 import { readMarker } from "../../wire/recordBatch.ts";
 import { textOf, valueName } from "../client/records.ts";
 import type { World } from "../world.ts";
@@ -45,7 +45,7 @@ function epochsText(log: ReplicaLog): string {
 /** The records whose batches are in memory. */
 export function recordsOf({ batches }: ReplicaLog): readonly HeldRecord[] {
   return batches.flatMap(({ bytes, leaderEpoch }) => {
-    const decoded = bytes === null ? null : decodeRecordBatch(bytes);
+    const decoded = bytes === null ? null : decodeCompressedBatch(bytes);
     if (decoded?.ok !== true) return [];
     const marker = readMarker(bytes!);
     return decoded.batch.records.map(({ offset, key, value }) => {

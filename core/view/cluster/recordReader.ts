@@ -1,4 +1,4 @@
-import { decodeRecordBatch } from "../../wire/index.ts";
+import { decodeCompressedBatch } from "../../wire/codecs.ts";
 import type { BatchRecord } from "../../wire/index.ts";
 import { isControl } from "../../wire/recordBatch.ts";
 import { utf8Decode } from "../../base/index.ts";
@@ -14,12 +14,12 @@ const BATCHES_KEPT = 2_048;
 
 /** Decodes record batches and caches recently used ones, since every frame needs the same batches. */
 export class RecordReader {
-  readonly #decode: typeof decodeRecordBatch;
+  readonly #decode: typeof decodeCompressedBatch;
   /** A two-generation cache: a hit moves the batch to the newer generation. */
   #known = new Map<Uint8Array, Read>();
   #older: ReadonlyMap<Uint8Array, Read> = new Map();
 
-  constructor(decode = decodeRecordBatch) {
+  constructor(decode = decodeCompressedBatch) {
     this.#decode = decode;
   }
 
@@ -46,9 +46,9 @@ export class RecordReader {
   }
 }
 
-/** Returns no records if decoding failed. Brokers validate batches, so only compressed ones can fail. */
+/** Returns no records if decoding failed. */
 export function recordsOfBatch(
-  decoded: ReturnType<typeof decodeRecordBatch>,
+  decoded: ReturnType<typeof decodeCompressedBatch>,
   durable: boolean,
 ): readonly RecordView[] {
   if (!decoded.ok) return [];

@@ -1,4 +1,4 @@
-import { decodeRecordBatch } from "../../../wire/index.ts";
+import { decodeCompressedBatch } from "../../../wire/codecs.ts";
 import type { BatchRecord } from "../../../wire/index.ts";
 import type { BatchProbe, ReplicaProbe } from "../brokerProbe.ts";
 import { isCompacted, positionIn } from "./committedBatches.ts";
@@ -107,7 +107,7 @@ export class CommittedRecords {
 
   #add(committed: CommittedBatch, bytes: Uint8Array | null): void {
     const { lastOffset, maxTimestampMs } = committed.batch;
-    const decoded = bytes === null ? null : decodeRecordBatch(bytes);
+    const decoded = bytes === null ? null : decodeCompressedBatch(bytes);
     const live = { values: 0, tombstones: 0 };
     let timestampMs = maxTimestampMs;
     if (decoded?.ok === true) {
