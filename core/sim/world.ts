@@ -68,10 +68,7 @@ export interface WorldHooks {
   readonly onSocketAnswer?: (answer: SocketAnswer) => void;
   /** Decodes the frames of external clients. The default is portable, but slower than Node's. */
   readonly decodeBase64?: (text: string) => Uint8Array;
-  /**
-   * The `@chronik/core/wire/codecs` module. Required if `needsCodecs(run)` is true; `createWorld` supplies
-   * it.
-   */
+  /** Replaces the brokers' compression codecs. Default: those of `@chronik/core/wire/codecs`. */
   readonly codecs?: Codecs;
 }
 
@@ -609,7 +606,7 @@ export class World {
         if (this.#hooks.checkers ?? true)
           this.#checkers.responded(by, request, response, this.nowUs);
       },
-      serving: (node, request, isPending) => this.#checkers.serving(node, request, isPending),
+      serving: (...args) => this.#checkers.serving(...args),
       isSilent: (node) => this.#silentNodes.isSilent(nodes.processOf(node)),
       requestSent: (request) => this.#emit(NO_NODE, { kind: "requestSent", request }),
       requestEnded: (request) => this.#emit(NO_NODE, { kind: "requestEnded", request }),

@@ -19,6 +19,7 @@ const DEFERRED: Readonly<Record<DeferredChunk, Readonly<Record<string, RegExp>>>
     "core/broker/groups": /^(loadGroups|shard)/,
     "core/broker/segments": /^(indexWriter|indexedSegment|joinedBatches)/,
     "core/sim/client": /^(consumer|consumerProtocol|externalClients|producer)\./,
+    "core/sim/checkers/offsets": /^offsetRules/,
     "core/sim/checkers/progress": /^(core|cost|debts)/,
     "core/sim/requests": /^failure/,
     "core/view/inspector": /^recordSteps/,

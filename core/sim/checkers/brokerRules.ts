@@ -10,6 +10,7 @@ import {
 import type { ClusterMetadata, PartitionKey } from "../../metadata/clusterMetadata.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
 import type {
+  ClientApi,
   ClientRequest,
   ClientResponse,
   DeleteRecordsRequest,
@@ -23,8 +24,9 @@ import { AcknowledgedKept } from "./partition/acknowledgedKept.ts";
 import type { BrokerProbe, GroupProbe, MachineProbe, ReplicaProbe } from "./brokerProbe.ts";
 import type { Breach, Rule, RuleFilter, Waiver } from "./checker.ts";
 import { fetchProblem } from "./partition/fetchedRecords.ts";
+import { OffsetRules } from "./offsets/offsetRules.ts";
 import { OneOwner } from "./oneOwner.ts";
-import { READS_COMMITTED } from "./rules.ts";
+import { OFFSETS_KEPT, READS_COMMITTED } from "./rules.ts";
 import { LeaderInSync } from "./partition/leaderInSync.ts";
 import type { Loss, PartitionHistory } from "./partition/partitionHistory.ts";
 import { PartitionRules } from "./partition/partitionRules.ts";
@@ -56,6 +58,14 @@ interface LiveBroker {
   kept: ReadonlyMap<PartitionKey, WatchedReplica>;
 }
 
+const OFFSET_APIS: ReadonlySet<ClientApi> = new Set([
+  "offsetCommit",
+  "txnOffsetCommit",
+  "offsetFetch",
+  "offsetDelete",
+  "deleteGroups",
+]);
+
 const NO_REPLICAS: ReadonlyMap<PartitionKey, WatchedReplica> = new Map();
 
 /** Checks the partition invariants against the most recent metadata that any broker has applied. */
@@ -68,6 +78,9 @@ export class BrokerRules {
   transactions: TransactionRules | null = null;
   /** Null until a client uses the group protocol of KIP-848. */
   #owners: OneOwner | null = null;
+  /** Null until a client uses committed offsets. */
+  #offsets: OffsetRules | null = null;
+  readonly #deleted = new Set<PartitionKey>();
   sentTransactions: readonly TransactionRecord[] = [];
   haltsAtAnomaly = false;
   readonly #live = new Map<NodeId, LiveBroker>();
@@ -87,12 +100,30 @@ export class BrokerRules {
 
   /** The invariants waived so far, oldest first. A waiver outlives its topic, like the losses. */
   get waivers(): readonly Waiver[] {
-    return [...this.#waivers, ...(this.transactions?.waivers ?? [])];
+    const areOffsetsWaived = this.#offsets !== null && !this.isClean;
+    return [
+      ...this.#waivers,
+      ...(this.transactions?.waivers ?? []),
+      ...(areOffsetsWaived ? [{ rule: OFFSETS_KEPT.name, partition: "the cluster" }] : []),
+    ];
   }
 
   /** False after any unclean election. */
   get isClean(): boolean {
     return this.#waivers.length === 0;
+  }
+
+  /** The most recent metadata that any broker has applied. */
+  get metadata(): ClusterMetadata {
+    return this.#metadata;
+  }
+
+  get appliedIndex(): Index {
+    return this.#appliedIndex;
+  }
+
+  wasDeleted(key: PartitionKey): boolean {
+    return this.#deleted.has(key);
   }
 
   historyOf(key: PartitionKey): PartitionHistory | undefined {
@@ -141,9 +172,14 @@ export class BrokerRules {
   }
 
   /** Called when a request reaches a broker, and again when the broker responds. */
-  serving(node: NodeId, request: ClientRequest, isPending: boolean): void {
+  serving(
+    node: NodeId,
+    request: ClientRequest,
+    isPending: boolean,
+    client = Infinity,
+  ): Breach | null {
     const live = this.#live.get(node);
-    if (live === undefined) return;
+    if (live === undefined) return null;
     if (isPending && request.api === "consumerGroupHeartbeat")
       (this.#owners ??= new OneOwner()).arrived(request);
     if (isPending && startsTransactions(request)) this.#transactions.observe(request, null);
@@ -151,9 +187,10 @@ export class BrokerRules {
       this.#atArrival.set(request, live.broker.metadata);
     if (isPending && request.api === "fetch" && request.sessionId)
       this.#fullFetches.set(request, live.broker.expandFetch?.(request) ?? request);
-    if (request.api !== "deleteRecords") return;
-    if (isPending) live.deletions.add(request);
-    else live.deletions.delete(request);
+    if (request.api === "deleteRecords") live.deletions[isPending ? "add" : "delete"](request);
+    if (OFFSET_APIS.has(request.api)) this.#offsets ??= new OffsetRules(this, this.#clocks);
+    else if (request.api !== "fetch") return null;
+    return this.#offsets?.serving(live.broker, request, isPending, client) ?? null;
   }
 
   /** Called when a broker responds to a produce request with acks=all. */
@@ -185,6 +222,9 @@ export class BrokerRules {
   /** Called when a broker responds to a request of a transactional producer or a group member. */
   coordinated(by: NodeId, request: ClientRequest, response: ClientResponse): Breach | null {
     this.transactions?.observe(request, response);
+    const broker = this.#live.get(by)?.broker;
+    if (broker !== undefined && OFFSET_APIS.has(request.api))
+      return this.#offsets?.responded(broker, request, response) ?? null;
     if (request.api !== "consumerGroupHeartbeat" || response.api !== request.api || !this.isClean)
       return null;
     return this.#owners?.responded(by, this.#metadata, request, response) ?? null;
@@ -210,6 +250,7 @@ export class BrokerRules {
       const history =
         topic && this.#partitions.get(partitionKey(topic.topic, requested.partition))?.history;
       if (history === undefined || history.topicId !== topic?.topicId) continue;
+      this.#offsets?.fetched(request, history.key, returned.records);
       const text = fetchProblem(by, history, requested.fetchOffset, returned);
       if (text !== null) return { rule: READS_COMMITTED, text };
       if (request.isolationLevel !== 1 || !history.hasTransactions) continue;
@@ -250,6 +291,7 @@ export class BrokerRules {
       let known = this.#partitions.get(key);
       if (known !== undefined && known.history.topicId !== topicId) {
         known.history.isOver = true;
+        this.#deleted.add(key);
         known = undefined;
       }
       const text = this.#leaderInSync.check(id, known?.history.metadata ?? null, partition);
@@ -282,6 +324,7 @@ export class BrokerRules {
     for (const [key, { history }] of this.#partitions) {
       if (this.#metadata.partitions.has(key)) continue;
       history.isOver = true;
+      this.#deleted.add(key);
       this.#partitions.delete(key);
     }
   }
@@ -329,6 +372,7 @@ export class BrokerRules {
     const hasChanged = replica.refresh();
     return (
       (hasChanged ? rules.check(replica) : null) ??
+      (hasChanged ? this.#offsets?.check(replica) : null) ??
       rules.checkDeletions(replica, policy, requestedStart(live, rules.history.key)) ??
       (hasChanged ? this.#checkKept(rules, replica.node) : null) ??
       (hasChanged && rules.history.hasTransactions ? this.#transactions.check(replica) : null)

@@ -12,6 +12,7 @@ import type { RunOptions } from "../run/runOptions.ts";
 import type { BrokerProbe } from "./brokerProbe.ts";
 import type { BrokerRules } from "./brokerRules.ts";
 import type { Breach, Rule, RuleFilter, Violation, Waiver } from "./checker.ts";
+import { CoordinatorState } from "./coordinatorState.ts";
 import { Disks } from "./disks.ts";
 import type { DiskHarm } from "./disks.ts";
 import type { Loss } from "./partition/partitionHistory.ts";
@@ -28,6 +29,7 @@ export class Checkers {
   /** The running nodes as members of the metadata group; null for a node without Raft. */
   readonly #members = new Map<NodeId, MemberWatch | null>();
   readonly #disks = new Disks();
+  readonly #coordinators = new CoordinatorState();
   /** Nodes report their disks' events and their inputs directly to these checkers. */
   readonly protocol = new ProtocolRules((rule, text) => this.found({ rule, text }, this.#nowUs));
   /** Null without `checkProgress`. */
@@ -129,8 +131,8 @@ export class Checkers {
   }
 
   /** See `BrokerRules.serving`. */
-  serving(node: NodeId, request: ClientRequest, isPending: boolean): void {
-    this.#brokerRules.serving(node, request, isPending);
+  serving(node: NodeId, request: ClientRequest, isPending: boolean, client?: number): void {
+    this.found(this.#brokerRules.serving(node, request, isPending, client), this.#nowUs);
   }
 
   stepped(process: NodeProcess, input: BrokerInput, nowUs: number): void {
@@ -141,6 +143,7 @@ export class Checkers {
     this.#checkMember(member, nowUs);
     this.found(this.#brokerRules.stepped(node, nowUs), nowUs);
     this.protocol.stepped(process, input, nowUs);
+    this.found(this.#coordinators.stepped(broker!, input), nowUs);
     this.#cost?.stepped(broker!, input);
   }
 

@@ -126,7 +126,7 @@ export interface ClientWorld {
   /** Called when a broker responds to any other request that the checkers follow. */
   responded?(by: NodeId, request: ClientRequest, response: ClientResponse): void;
   /** Called when a request reaches a broker (`isPending` is true), and again when the broker responds. */
-  serving?(node: NodeId, request: ClientRequest, isPending: boolean): void;
+  serving?(node: NodeId, request: ClientRequest, isPending: boolean, client?: number): void;
   /** Observes requests and applies request faults. Absent if the brokers are not simulated. */
   readonly interceptor?: Interceptor;
   /** Whether the node is powered off in a run with `silentPowerOff`. Default false. */

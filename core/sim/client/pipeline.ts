@@ -29,6 +29,9 @@ const CHECKED_APIS: ReadonlySet<ClientApi> = new Set([
   "fetch",
   "initProducerId",
   "consumerGroupHeartbeat",
+  "offsetCommit",
+  "txnOffsetCommit",
+  "offsetFetch",
 ]);
 
 /** A request whose response has not been sent yet. */
@@ -106,7 +109,7 @@ export class Pipeline {
   }
 
   #serve(payload: ClientFrame, served: ClientRequest, intercepted: Intercepted | null): void {
-    this.#world.serving?.(this.#connection.node, served, true);
+    this.#world.serving?.(this.#connection.node, served, true, this.#connection.client);
     if (hasResponse(served)) {
       this.#pending.push({
         payload,

@@ -5,7 +5,11 @@ import type { TopicMetadata } from "../../../metadata/clusterMetadata.ts";
 /** The broker settings that affect record deletion. */
 export type CleaningSettings = Pick<
   BrokerConfig,
-  "logRetentionCheckIntervalMs" | "logRetentionMs" | "logRetentionBytes" | "topicDefaults"
+  | "offsetsRetentionMs"
+  | "logRetentionCheckIntervalMs"
+  | "logRetentionMs"
+  | "logRetentionBytes"
+  | "topicDefaults"
 >;
 
 /** The deletions that a topic's options allow on one broker. */
@@ -39,10 +43,11 @@ export function policyOf(topic: TopicMetadata | undefined, broker: CleaningSetti
   return {
     cleans: broker.logRetentionCheckIntervalMs !== undefined,
     deletes: policy.includes("delete"),
-    compacts: policy.includes("compact"),
+    // An internal log that has outgrown a segment is compacted without delay, because it stays in memory.
+    compacts: isInternal || policy.includes("compact"),
     retentionMs: number("retention.ms", broker.logRetentionMs ?? 7 * DAY_MS),
     retentionBytes: number("retention.bytes", broker.logRetentionBytes ?? -1),
-    deleteRetentionMs: number("delete.retention.ms", DAY_MS),
-    minCompactionLagMs: number("min.compaction.lag.ms", 0),
+    deleteRetentionMs: isInternal ? 0 : number("delete.retention.ms", DAY_MS),
+    minCompactionLagMs: isInternal ? 0 : number("min.compaction.lag.ms", 0),
   };
 }

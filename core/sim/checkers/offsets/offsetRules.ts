@@ -1,0 +1,256 @@
+import { nodeName } from "../../../base/format.ts";
+import type { Index } from "../../../base/ids.ts";
+import { OFFSETS_RETENTION_MS } from "../../../broker/groups/offsetExpiry.ts";
+import { OFFSETS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
+import { partitionKey, withTopicNames } from "../../../metadata/clusterMetadata.ts";
+import type { ClusterMetadata, PartitionKey } from "../../../metadata/clusterMetadata.ts";
+import { ErrorCode } from "../../../wire/errorCode.ts";
+import type { ClientRequest, ClientResponse, RequestOf, ResponseOf } from "../../../wire/index.ts";
+import { CLIENTS_MAX } from "../../run/runOptions.ts";
+import type { BrokerProbe } from "../brokerProbe.ts";
+import type { Breach } from "../checker.ts";
+import { positionIn } from "../partition/committedBatches.ts";
+import type { PartitionHistory } from "../partition/partitionHistory.ts";
+import type { ReplicaStep } from "../partition/replicaWatch.ts";
+import type { WallClocks } from "../partition/wallClocks.ts";
+import { OFFSETS_KEPT } from "../rules.ts";
+import { ConsumedOffsets } from "./consumedOffsets.ts";
+import type { Partitions } from "./consumedOffsets.ts";
+import { LoggedOffsets } from "./loggedOffsets.ts";
+import type { LoggedOffset, OffsetHistory } from "./loggedOffsets.ts";
+import { SentOffsets } from "./sentOffsets.ts";
+import type { Commit } from "./sentOffsets.ts";
+
+interface Cluster extends Partitions {
+  /** The most recent metadata that any broker has applied, and its index. */
+  readonly metadata: ClusterMetadata;
+  readonly appliedIndex: Index;
+  /** False after an unclean election, which may lose commits or the records that they refer to. */
+  readonly isClean: boolean;
+}
+
+/** The state of the cluster when a request reached a broker. */
+interface Arrival {
+  readonly client: number;
+  readonly batchCount: number;
+  /** Such a broker may be a deposed coordinator, which responds from its last state, as in Kafka. */
+  readonly isBehind: boolean;
+}
+
+const NO_OFFSET = -1;
+
+/**
+ * Checks committed offsets against the clients' requests and the committed batches of the offsets topic. It reads
+ * nothing from a group coordinator.
+ */
+export class OffsetRules {
+  readonly #cluster: Cluster;
+  readonly #clocks: WallClocks;
+  readonly #sent = new SentOffsets();
+  readonly #logged = new LoggedOffsets();
+  readonly #consumed: ConsumedOffsets;
+  readonly #arrivals = new WeakMap<ClientRequest, Arrival>();
+  /** The number of replayed batches in each partition of the offsets topic. */
+  readonly #replayedCounts = new Map<PartitionHistory, number>();
+  /** False once a batch was only on disk when it was first seen. */
+  #isLogKnown = true;
+
+  /** Must be called before the first commit reaches a broker, so that earlier batches hold no offsets. */
+  constructor(cluster: Cluster, clocks: WallClocks) {
+    this.#cluster = cluster;
+    this.#clocks = clocks;
+    this.#consumed = new ConsumedOffsets(cluster);
+    this.#watchPartitions();
+  }
+
+  /** Called when a request reaches a broker, and again when the broker responds. */
+  serving(
+    broker: BrokerProbe,
+    request: ClientRequest,
+    isPending: boolean,
+    client: number,
+  ): Breach | null {
+    const { metadata, appliedIndex, isClean } = this.#cluster;
+    if (request.api === "deleteGroups" || request.api === "offsetDelete")
+      this.#sent.deleting(request, isPending, this.#clocks.nowMs);
+    if (!isPending) return null;
+    const isBehind = broker.appliedIndex < appliedIndex;
+    this.#arrivals.set(request, { client, batchCount: this.#logged.batchCount, isBehind });
+    if (request.api !== "offsetCommit" && request.api !== "txnOffsetCommit") return null;
+    this.#sent.committing(request, metadata, this.#clocks.nowMs);
+    // An external client, or a producer without a consumer, may commit any offset.
+    const isConsumer = client <= CLIENTS_MAX && Boolean(request.memberId);
+    return isConsumer && isClean ? breachOf(this.#consumed.commitProblem(client, request)) : null;
+  }
+
+  /** Called when a broker returns records of this partition. */
+  fetched(request: ClientRequest, key: PartitionKey, records: Uint8Array): void {
+    const client = this.#arrivals.get(request)?.client ?? Infinity;
+    if (client <= CLIENTS_MAX) this.#consumed.fetched(client, key, records);
+  }
+
+  /** Replays the batches that a replica of the offsets topic has just committed. */
+  check({ history, log: { batches } }: ReplicaStep): Breach | null {
+    if (history.metadata.topic !== OFFSETS_TOPIC || !this.#cluster.isClean) return null;
+    if (this.#replayedCounts.size === 0) this.#watchPartitions(0);
+    const fresh = history.committed.slice(this.#replayedCounts.get(history) ?? Infinity);
+    if (fresh.length > 0) this.#replayedCounts.set(history, history.committed.length);
+    const records = fresh.flatMap((batch) => {
+      const bytes = batches[positionIn(batches, batch.lastOffset)]?.bytes ?? null;
+      if (bytes === null) this.#isLogKnown = false;
+      return bytes === null ? [] : this.#logged.replay(batch, bytes);
+    });
+    const unsent = records.find((one) => one.value !== null && !this.#sent.sourceOf(one));
+    if (unsent === undefined) return null;
+    return breachOf(`${history.key} has ${offsetText(unsent)}, but no client committed it.`);
+  }
+
+  responded(broker: BrokerProbe, request: ClientRequest, response: ClientResponse): Breach | null {
+    const arrival = this.#arrivals.get(request);
+    if (arrival === undefined || !this.#isChecked) return null;
+    if (request.api === "offsetFetch" && response.api === request.api)
+      return breachOf(this.#fetchProblem(broker, arrival, request, response));
+    const isCommit = request.api === "offsetCommit" || request.api === "txnOffsetCommit";
+    if (!isCommit || (response.api !== "offsetCommit" && response.api !== "txnOffsetCommit"))
+      return null;
+    return breachOf(this.#commitProblem(broker, arrival, request, response.partitions));
+  }
+
+  /** `replayedCount` defaults to all batches so far. */
+  #watchPartitions(replayedCount?: number): void {
+    const partitionCount = this.#cluster.metadata.topics.get(OFFSETS_TOPIC)?.partitionCount ?? 0;
+    for (let partition = 0; partition < partitionCount; partition++) {
+      const history = this.#cluster.historyOf(partitionKey(OFFSETS_TOPIC, partition));
+      if (history) this.#replayedCounts.set(history, replayedCount ?? history.committed.length);
+    }
+  }
+
+  /** Groups lose their offsets if the offsets topic is deleted, gets more partitions or may delete records. */
+  get #isChecked(): boolean {
+    const { isClean, metadata } = this.#cluster;
+    const histories = [...this.#replayedCounts.keys()];
+    return (
+      isClean &&
+      this.#isLogKnown &&
+      histories.length === metadata.topics.get(OFFSETS_TOPIC)?.partitionCount &&
+      histories.every(({ isOver, deletableTo }) => !isOver && deletableTo === 0)
+    );
+  }
+
+  /** An acknowledged offset must be in the committed log. */
+  #commitProblem(
+    { id, metadata: { topics } }: BrokerProbe,
+    { batchCount }: Arrival,
+    { groupId, partitions }: Commit,
+    results: ResponseOf<"offsetCommit" | "txnOffsetCommit">["partitions"],
+  ): string | null {
+    const requested = withTopicNames<Commit["partitions"][number]>(topics, partitions);
+    for (const result of withTopicNames<(typeof results)[number]>(topics, results)) {
+      const { topic, partition, errorCode } = result;
+      if (errorCode !== ErrorCode.NONE || !topics.has(topic)) continue;
+      const offsets = requested
+        .filter((one) => one.topic === topic && one.partition === partition)
+        .map(({ committedOffset }) => committedOffset);
+      const logged = this.#logged
+        .of(groupId, topic, partition)
+        .logged.findLast(({ value }) => value !== null && offsets.includes(value.committedOffset));
+      if (logged !== undefined && logged.loggedAt >= batchCount) continue;
+      return `${nodeName(id)} acknowledged offset ${offsets.at(-1)} of ${partitionKey(topic, partition)} for group ${groupId}, but ${OFFSETS_TOPIC} has not committed it.`;
+    }
+    return null;
+  }
+
+  #fetchProblem(
+    broker: BrokerProbe,
+    arrival: Arrival,
+    request: RequestOf<"offsetFetch">,
+    response: ResponseOf<"offsetFetch">,
+  ): string | null {
+    const { topics } = broker.metadata;
+    for (const [at, { groupId, partitions: requested }] of request.groups.entries()) {
+      const group = response.groups[at];
+      if (group?.errorCode !== ErrorCode.NONE) continue;
+      const results = withTopicNames(topics, group.partitions);
+      const omitted = [...(requested === null ? this.#logged.ofGroup(groupId) : [])]
+        .flatMap(({ logged }) => logged.slice(0, 1))
+        .filter((a) => !results.some((b) => a.topic === b.topic && a.partition === b.partition))
+        .map((one) => ({ ...one, committedOffset: NO_OFFSET, errorCode: ErrorCode.NONE }));
+      for (const { topic, partition, committedOffset, errorCode } of [...results, ...omitted]) {
+        if (errorCode !== ErrorCode.NONE || !topics.has(topic)) continue;
+        const history = this.#logged.of(groupId, topic, partition);
+        const isStable = request.requireStable === true && requested !== null;
+        const reason =
+          this.#valueProblem(broker, arrival, history, committedOffset) ??
+          (isStable ? this.#stabilityProblem(broker, arrival, history) : null);
+        if (reason === null) continue;
+        const value = committedOffset === NO_OFFSET ? "no offset" : `offset ${committedOffset}`;
+        return `${nodeName(broker.id)} returned ${value} of ${partitionKey(topic, partition)} for group ${groupId}, but ${reason}.`;
+      }
+    }
+    return null;
+  }
+
+  /** The returned offset must have been the current one at some time since the request arrived. */
+  #valueProblem(
+    broker: BrokerProbe,
+    { batchCount, isBehind }: Arrival,
+    { current, logged }: OffsetHistory,
+    returned: number,
+  ): string | null {
+    const first = isBehind ? -1 : current.findLastIndex(({ currentAt }) => currentAt < batchCount);
+    const isReturned = ({ value }: LoggedOffset): boolean => value?.committedOffset === returned;
+    if (current.slice(Math.max(first, 0)).some(isReturned)) return null;
+    if (returned === NO_OFFSET) {
+      // A tombstone does not justify itself, so the search goes back to the offset that it deleted.
+      const from = current.findLastIndex(({ value }, at) => at <= first && value !== null);
+      const kept = current[from];
+      if (kept === undefined || current.slice(from).some((one) => this.#mayBeGone(broker, one)))
+        return null;
+      return `the group committed offset ${kept.value?.committedOffset}, which was not deleted and has not expired`;
+    }
+    const source = logged.findLast(isReturned);
+    if (source === undefined) return `${OFFSETS_TOPIC} has not committed that offset`;
+    const outcome = source.transaction?.outcome ?? "committed";
+    if (outcome !== "committed") return `the transaction of that offset is ${outcome}`;
+    const latest = current.at(-1)?.value;
+    return latest ? `offset ${latest.committedOffset} has replaced it` : "it was deleted";
+  }
+
+  /** With `requireStable`, a consumer must wait for a transaction that may still replace the offset (KIP-447). */
+  #stabilityProblem(
+    broker: BrokerProbe,
+    { batchCount, isBehind }: Arrival,
+    { logged }: OffsetHistory,
+  ): string | null {
+    const last = logged.at(-1);
+    if (isBehind || last?.transaction?.outcome !== "open" || last.loggedAt >= batchCount)
+      return null;
+    if (this.#mayBeGone(broker, last)) return null;
+    return `an open transaction may still commit offset ${last.value?.committedOffset}`;
+  }
+
+  /** Whether a request, the deletion of its topic or its age may have removed an offset. */
+  #mayBeGone({ config }: BrokerProbe, record: LoggedOffset): boolean {
+    const { topic, value } = record;
+    const source = this.#sent.sourceOf(record);
+    if (value === null || source === undefined) return false;
+    const { commitTimestampMs, expireTimestampMs, topicId } = value;
+    const retentionMs =
+      expireTimestampMs === undefined
+        ? (config.offsetsRetentionMs ?? OFFSETS_RETENTION_MS)
+        : expireTimestampMs - commitTimestampMs;
+    return (
+      this.#sent.isDeletedSince(record, source.atMs) ||
+      this.#cluster.metadata.topics.get(topic)?.topicId !== (topicId ?? source.topicId) ||
+      this.#clocks.longestSinceMs(source.atMs) >= retentionMs
+    );
+  }
+}
+
+function offsetText({ groupId, topic, partition, value }: LoggedOffset): string {
+  return `offset ${value?.committedOffset} of ${partitionKey(topic, partition)} for group ${groupId}`;
+}
+
+function breachOf(text: string | null): Breach | null {
+  return text === null ? null : { rule: OFFSETS_KEPT, text };
+}
