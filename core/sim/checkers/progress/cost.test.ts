@@ -1,7 +1,30 @@
-import { expect, test } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
+import { PartitionGroup } from "../../../broker/multiraft/partitionGroup.ts";
 import type { Action } from "../../actions/actions.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../run/runOptions.ts";
 import { World } from "../../world.ts";
+
+afterEach(() => void vi.restoreAllMocks());
+
+test("a storm in a partition's Raft group is caught", () => {
+  const play = () => {
+    const options = { ...DEFAULT_RUN_OPTIONS, nodeCount: 1, checkProgress: true };
+    const world = new World({ seed: 1, options, actions: [] });
+    const sizes = { partitionCount: 1, replicationFactor: 1, minInsyncReplicas: 1 };
+    world.act({ kind: "createTopic", topic: "orders", ...sizes, replicationMode: "raft" });
+    const records = { recordsPerSecond: 10, keyCount: 0, valueBytes: 10, idempotent: false };
+    world.act({ kind: "startProducer", client: 2, topic: "orders", acks: -1, ...records });
+    world.runUntil(5_000_000);
+    return world.violation;
+  };
+  expect(play()).toBeNull();
+  vi.spyOn(PartitionGroup.prototype, "releaseSegments").mockImplementation(function (
+    this: PartitionGroup,
+  ) {
+    this.snapshots.take();
+  });
+  expect(play()?.text).toMatch(/^n1 took \d+ snapshots of orders-0 within/);
+});
 
 test("snapshots that release the WAL segments of an earlier incarnation are not a storm", () => {
   const options = {
