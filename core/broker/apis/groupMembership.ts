@@ -18,7 +18,7 @@ import type { GroupCoordinator } from "../groups/groupCoordinator.ts";
 import { joinMember } from "../groups/groupJoin.ts";
 import { joinGroupError, syncGroupError } from "../groups/groupResponses.ts";
 import { allowedSessionTimeoutMs } from "../groups/groupTimeouts.ts";
-import { isStorable } from "../groups/offsetsRecord.ts";
+import { encodeOffsetsRecord, isStorable } from "../groups/offsetsRecord.ts";
 import type { AnyGroup, Shard } from "../groups/shard.ts";
 import { clientOf } from "../outbox.ts";
 import type { Origin } from "../outbox.ts";
@@ -28,6 +28,13 @@ import type { GroupApiContext } from "./apiContext.ts";
 const SYNC_PROTOCOL_VERSION = 5;
 /** The longest suffix that a member id adds to the client id or instance id. */
 const MEMBER_ID_SUFFIX_BYTES = 37;
+const NO_MEMBERS = {
+  protocolType: "",
+  generation: 0,
+  protocolName: null,
+  leader: null,
+  members: [],
+};
 
 export function joinGroup(
   { groups: coordinator, out }: GroupApiContext,
@@ -67,10 +74,12 @@ function openClassicGroup(
   const known = shard.groups.get(groupId);
   if (known !== undefined && known.type !== "consumer") return known;
   if (memberId !== "") return ErrorCode.UNKNOWN_MEMBER_ID;
-  if (known?.records.save(known.tombstones()) === false) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
-  const group = shard.create(groupId, known?.offsetStore);
-  group.emptySinceMs = known?.emptySinceMs ?? -1;
-  return group;
+  if (known === undefined) return shard.create(groupId);
+  // Without this record, the next coordinator would count the retention of the offsets from their commit.
+  const value = { ...NO_MEMBERS, stateTimestampMs: known.emptySinceMs };
+  const records = [...known.tombstones(), encodeOffsetsRecord({ kind: "group", groupId, value })];
+  if (!known.records.save(records)) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
+  return shard.create(groupId, known.offsetStore, value);
 }
 
 export function syncGroup(

@@ -75,13 +75,15 @@ export class Group implements GroupView {
   #generation = 0;
   #protocolType: string | null = null;
   #protocolName: string | null = null;
-  /** The topics of this generation's subscriptions; null if they are unknown. */
+  /** The topics of the subscriptions in this generation's record; null if they are unknown. */
   #subscribedTopics: ReadonlySet<string> | null = null;
   #phaseDeadlineUs = NEVER_US;
   /** The delay of the first rebalance, which lets more members join. */
   #initialDelay: { hasNewcomer: boolean; readonly untilUs: number } | null = null;
   /** This generation's assignment, held here until it is replicated. */
   #assigning: Assignments | null = null;
+  /** The log has rejected the record which says that the last member has left. */
+  #isEmptyUnsaved = false;
 
   /** Creates a new group, or loads it from its record. Loaded members get a full session timeout. */
   constructor(
@@ -96,7 +98,7 @@ export class Group implements GroupView {
     if (value === null) return;
     this.emptySinceMs = value.stateTimestampMs;
     this.#generation = value.generation;
-    this.#protocolType = value.protocolType;
+    this.#protocolType = value.protocolType || null;
     this.roster.load(value, context.clock.nowUs);
     if (value.members.length > 0) this.#state = "stable";
     this.#useProtocol(value.protocolName);
@@ -153,7 +155,7 @@ export class Group implements GroupView {
   /** See `ShardState`. A rebalance is stored only with its result. */
   get durableState(): object | typeof UNSAVED | null {
     const { state, generation, protocolType, protocolName, leader } = this;
-    if (state !== "stable" && state !== "empty") return UNSAVED;
+    if (state === "empty" ? this.#isEmptyUnsaved : state !== "stable") return UNSAVED;
     if (!this.hasRecord) return null;
     const members = this.roster.values(protocolName ?? "", null);
     return {
@@ -249,6 +251,7 @@ export class Group implements GroupView {
       this.expire(member.memberId);
     }
     if (nowUs >= this.#phaseDeadlineUs) this.#endPhase();
+    if (this.#isEmptyUnsaved && this.#state === "empty") this.#storeEmpty();
   }
 
   /** Removes a member whose session has ended. */
@@ -376,10 +379,14 @@ export class Group implements GroupView {
     this.#phaseDeadlineUs = NEVER_US;
     this.#useProtocol(null);
     this.emptySinceMs = wallClockMs(this.context.clock);
-    // This write is not awaited. If it is lost, the next coordinator lets the sessions expire.
-    this.store(null, () => {});
+    this.#storeEmpty();
     const { groupId, generation } = this;
     this.context.emit?.({ kind: "groupEmptied", groupId, generation });
+  }
+
+  /** This write is not awaited. If it is lost, the next coordinator lets the sessions expire. */
+  #storeEmpty(): void {
+    this.#isEmptyUnsaved = !this.store(null, () => {});
   }
 
   // Assigning.
@@ -421,12 +428,15 @@ export class Group implements GroupView {
 
   /** Writes the group's record with new assignments, or with the current ones if null. */
   store(assignments: Assignments | null, complete: (errorCode: ErrorCode) => void): boolean {
+    // A static member may have restarted with another subscription.
+    this.#useProtocol(this.#protocolName);
     const value = {
       protocolType: this.#protocolType ?? "",
       generation: this.#generation,
       protocolName: this.#protocolName,
       leader: this.leader,
-      stateTimestampMs: wallClockMs(this.context.clock),
+      stateTimestampMs:
+        this.#state === "empty" ? this.emptySinceMs : wallClockMs(this.context.clock),
       members: this.roster.values(this.#protocolName ?? "", assignments),
     };
     return this.context.store(this, value, complete);

@@ -7,7 +7,7 @@ import { readInt64, writeInt64 } from "../../wire/int64.ts";
 /**
  * A record of the offsets topic, in Kafka's format: OffsetCommitKey 1 with OffsetCommitValue 4, or
  * GroupMetadataKey 2 with GroupMetadataValue 3. An offset with its own expiry is an OffsetCommitValue 1, the only
- * version with that field. Version 3 can also be read. The last record for a key wins, and one without a value is a tombstone.
+ * version with that field, followed by its topic id. Version 3 can also be read. The last record for a key wins, and one without a value is a tombstone.
  */
 export type OffsetsRecord =
   | {
@@ -122,6 +122,7 @@ function encodeOffset(value: OffsetValue): Uint8Array {
     writeString(writer, value.metadata);
     writer.i64(value.commitTimestampMs);
     writeInt64(writer, expireTimestampMs);
+    if (topicId !== null) writeTopicId(writer, topicId);
     return writer.take();
   }
   writer.i32(value.committedLeaderEpoch);
@@ -133,9 +134,17 @@ function encodeOffset(value: OffsetValue): Uint8Array {
   if (topicId !== null) {
     writeUnsignedVarint(writer, TOPIC_ID_TAG);
     writeUnsignedVarint(writer, TOPIC_ID_BYTES);
-    for (const byte of topicId.match(/../g) ?? []) writer.u8(Number.parseInt(byte, 16));
+    writeTopicId(writer, topicId);
   }
   return writer.take();
+}
+
+function writeTopicId(writer: ByteWriter, topicId: string): void {
+  for (const byte of topicId.match(/../g) ?? []) writer.u8(Number.parseInt(byte, 16));
+}
+
+function topicIdOf(bytes: Uint8Array): string {
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
 function decodeOffset(reader: ByteReader, version: number): OffsetValue | undefined {
@@ -147,7 +156,7 @@ function decodeOffset(reader: ByteReader, version: number): OffsetValue | undefi
       metadata: readString(reader) ?? "",
       commitTimestampMs: reader.i64(),
       expireTimestampMs: readInt64(reader),
-      topicId: null,
+      topicId: reader.remaining === TOPIC_ID_BYTES ? topicIdOf(reader.bytes(TOPIC_ID_BYTES)) : null,
     };
   }
   const isFlexible = version === OFFSET_VALUE_VERSION;
@@ -167,7 +176,7 @@ function readTaggedFields(reader: ByteReader): Pick<OffsetValue, "topicId" | "re
     const tag = readUnsignedVarint(reader);
     const field = reader.bytes(readUnsignedVarint(reader));
     if (tag === TOPIC_ID_TAG && field.length === TOPIC_ID_BYTES) {
-      fields.topicId = Array.from(field, (byte) => byte.toString(16).padStart(2, "0")).join("");
+      fields.topicId = topicIdOf(field);
     } else if (tag === RETENTION_TAG && field.length === RETENTION_BYTES) {
       fields.retentionMs = new ByteReader(field, "big").i64();
     }
