@@ -10,6 +10,7 @@ import {
   encodeRecordBatch,
   validateRecordBatch,
 } from "./recordBatch.ts";
+import { unhex } from "./testing/hex.ts";
 
 const MEGABYTE = 1_000_000;
 const GZIP = 1;
@@ -22,17 +23,17 @@ const text = utf8Encode("chronik ".repeat(10_000));
 const raw = compress(text);
 const first = compress(text.subarray(0, 32_768));
 const second = compress(text.subarray(32_768));
-const xerial = bytesOf(
+const xerial = unhex(
   `82534e4150505900 00000001 00000001
    ${hexLength(first)} ${hexOf(first)} ${hexLength(second)} ${hexOf(second)}`,
 );
 /** Uses linked blocks, block checksums and a content checksum. */
-const lz4Frame = bytesOf(
+const lz4Frame = unhex(
   `04224d18 5440ae 12010000 8f6368726f6e696b200800 ${"ff".repeat(256)} e0506f6e696b20 31e9bd2f
    42000000 0f0800 ${"ff".repeat(56)} a0506f6e696b20 04016ff6 00000000 d957631c`,
 );
-const zstdStreamed = bytesOf("28b52ffd0458850000406368726f6e696b2001007538cb0b17bd02a0c7");
-const zstdSized = bytesOf("28b52ffda080380100850000406368726f6e696b2001007538cb0b17");
+const zstdStreamed = unhex("28b52ffd0458850000406368726f6e696b2001007538cb0b17bd02a0c7");
+const zstdSized = unhex("28b52ffda080380100850000406368726f6e696b2001007538cb0b17");
 
 const compressed = [
   { name: "gzip", codec: GZIP, bytes: new Uint8Array(gzipSync(text)) },
@@ -109,12 +110,12 @@ test("a compressed batch is decoded by decodeCompressedBatch and rejected by dec
 
 test("length fields that would make a decompression library loop forever are rejected", () => {
   // A literal of 2^32 - 4 bytes, which overflows to a backward step.
-  expect(decompress(SNAPPY, bytesOf("08 fc fbffffff 00000000"), MEGABYTE).ok).toBe(false);
+  expect(decompress(SNAPPY, unhex("08 fc fbffffff 00000000"), MEGABYTE).ok).toBe(false);
   // A stored block and a compressed block of two gigabytes each.
-  expect(decompress(LZ4, bytesOf("04224d18 604082 ffffffff 00"), MEGABYTE).ok).toBe(false);
-  expect(decompress(LZ4, bytesOf("04224d18 604082 ffffff7f 00"), MEGABYTE).ok).toBe(false);
+  expect(decompress(LZ4, unhex("04224d18 604082 ffffffff 00"), MEGABYTE).ok).toBe(false);
+  expect(decompress(LZ4, unhex("04224d18 604082 ffffff7f 00"), MEGABYTE).ok).toBe(false);
   // A window of one gigabyte.
-  expect(decompress(ZSTD, bytesOf("28b52ffd 00a0 010000"), MEGABYTE)).toMatchObject({
+  expect(decompress(ZSTD, unhex("28b52ffd 00a0 010000"), MEGABYTE)).toMatchObject({
     ok: false,
     message: expect.stringContaining("window"),
   });
@@ -134,10 +135,6 @@ function batchWith(header: Uint8Array, codec: number, records: Uint8Array): Uint
   view.setInt16(21, codec);
   view.setUint32(17, crc32c(batch, 21));
   return batch;
-}
-
-function bytesOf(hex: string): Uint8Array {
-  return new Uint8Array(Buffer.from(hex.replace(/\s/g, ""), "hex"));
 }
 
 function hexOf(bytes: Uint8Array): string {

@@ -22,6 +22,7 @@ export const MAGIC = 2;
 export const LENGTH_END = 12;
 export const COMPRESSION_MASK = 0x07;
 export const GZIP = 1;
+export const LZ4 = 3;
 export const ZSTD = 4;
 const CODEC_MAX = ZSTD;
 /** Brokers reject a batch that expands beyond this size, so every stored batch can be read. */

@@ -15,7 +15,7 @@ const ZLIB: Codec = {
 /** With one spare byte in the only chunk, zlib neither allocates a second one nor copies the result. */
 function inflate(bytes: Uint8Array, sizeBytes: number): Uint8Array {
   const chunkSize = Math.max(sizeBytes + 1, constants.Z_MIN_CHUNK);
-  const inflated = gunzipSync(bytes, { chunkSize, maxOutputLength: sizeBytes + 1 });
+  const inflated = gunzipSync(bytes, { chunkSize, maxOutputLength: Math.max(sizeBytes, 1) });
   // A plain array keeps the code that scans the records monomorphic.
   return new Uint8Array(inflated.buffer, inflated.byteOffset, inflated.length);
 }

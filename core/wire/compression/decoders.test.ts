@@ -3,13 +3,13 @@ import * as fc from "fast-check";
 import { decompress as fzstd } from "fzstd";
 import { describe, expect, test } from "vitest";
 import { utf8Encode } from "../../base/utf8.ts";
+import { joinBytes } from "../../base/bytes.ts";
 import { compress, decompress } from "../codecs.ts";
+import { LZ4, ZSTD } from "../recordBatch.ts";
+import { unhex } from "../testing/hex.ts";
 
 type Convert = (bytes: Uint8Array) => Uint8Array;
 const lz4js: { compress: Convert; decompress: Convert } = createRequire(import.meta.url)("lz4js");
-
-const LZ4 = 3;
-const ZSTD = 4;
 
 function lines(count: number, step: number = 7_919): Uint8Array {
   const line = (at: number): string =>
@@ -62,6 +62,55 @@ test("valid frames are decoded as by fzstd and lz4js, which earlier releases use
     }
   });
   fc.assert(property, { seed: 1, numRuns: 40, examples: [[lines(6_000)]] });
+});
+
+test.each([
+  ["a zstd block that is larger than its window", ZSTD, "28b52ffd 2001 1d0000 0807 00"],
+  [
+    "four zstd streams for four literals",
+    ZSTD,
+    "28b52ffd 0000 850000 460003 8010 010001000100 02020202 00",
+  ],
+  [
+    "an lz4 block that ends with one literal",
+    LZ4,
+    "04224d18604082 0a000000 5c7ce87fb4470100 1015 00000000",
+  ],
+  [
+    "an lz4 match in the last 12 bytes of a full block",
+    LZ4,
+    `04224d18604082 1a010000 8f0102030405060708 0100 ${"ff".repeat(256)}d5 500102030405 0100 500102030405 00000000`,
+  ],
+  ["lz4 content after an empty stored block", LZ4, "04224d18604082 00000080 01000080 07 00000000"],
+  [
+    "lz4 content after an empty compressed block",
+    LZ4,
+    "04224d18604082 01000000 00 01000080 07 00000000",
+  ],
+])("%s is rejected, because Kafka's consumers cannot read it", (_, codec, frame) => {
+  expect(decompress(codec, unhex(frame))).toMatchObject({
+    ok: false,
+    message: expect.stringMatching(/maximum block size|four streams|too close|empty block/),
+  });
+});
+
+test("an lz4 frame may end with an empty block", () => {
+  expectDecoded(LZ4, unhex("04224d18604082 01000080 07 00000080 00000000"), Uint8Array.of(7));
+});
+
+describe("content that is large enough to be measured first", () => {
+  const content = new Uint8Array(5 * 1024 * 1024).fill(7);
+  const lz4Blocks = compress(LZ4, content).subarray(7);
+
+  test.each([
+    [ZSTD, unhex(`28b52ffd 0458 ${"02001007".repeat(39)} 03001007 60d66770`)],
+    [LZ4, joinBytes([unhex("04224d18 6440a7"), lz4Blocks, unhex("f4eb8e60")])],
+  ])("is decoded, and its checksum is verified (codec %i)", (codec, frame) => {
+    expectDecoded(codec, frame, content);
+    expect(decompress(codec, frame.with(frame.length - 1, 0))).toMatchObject({
+      message: expect.stringContaining("checksum mismatch"),
+    });
+  });
 });
 
 describe.each([

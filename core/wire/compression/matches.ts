@@ -10,8 +10,8 @@ export interface Sequence {
 
 export const MATCH_BYTES_MIN = 4;
 /** The lz4 format requires literals at the end of a block, and that no match starts close to the end. */
-const LAST_LITERAL_BYTES = 5;
-const LAST_MATCH_BYTES = 12;
+export const LAST_LITERAL_BYTES = 5;
+export const LAST_MATCH_BYTES = 12;
 /** Only the end of a long match is indexed, which keeps repetitive data fast. */
 const INDEXED_BYTES_MAX = 16;
 const HASH_BITS = 14;

@@ -25,22 +25,27 @@ export function compressSnappy(bytes: Uint8Array): Uint8Array {
 }
 
 export function decompressSnappy(bytes: Uint8Array, bytesMax: number): Uint8Array {
-  if (!XERIAL_MAGIC.every((byte, at) => bytes[at] === byte)) return snappyBlock(bytes, bytesMax);
-  const output = new Output(bytesMax, 4 * bytes.length);
+  if (!XERIAL_MAGIC.every((byte, at) => bytes[at] === byte)) {
+    if (checkSnappyBlock(bytes) > bytesMax) throw new TooLarge();
+    return uncompress(bytes, bytesMax);
+  }
+  let sizeBytes = 0;
+  for (const block of xerialBlocks(bytes)) sizeBytes += checkSnappyBlock(block);
+  if (sizeBytes > bytesMax) throw new TooLarge();
+  const output = new Output(sizeBytes, sizeBytes);
+  for (const block of xerialBlocks(bytes)) output.append(uncompress(block, sizeBytes));
+  return output.bytes;
+}
+
+function* xerialBlocks(bytes: Uint8Array): Generator<Uint8Array> {
   const view = viewOf(bytes);
   check(bytes.length >= XERIAL_HEADER_BYTES, "the header is truncated");
   for (let at = XERIAL_HEADER_BYTES; at < bytes.length;) {
     const start = at + 4;
     at = start + view.getUint32(at);
     check(at <= bytes.length, "a block is truncated");
-    output.append(snappyBlock(bytes.subarray(start, at), bytesMax - output.size));
+    yield bytes.subarray(start, at);
   }
-  return output.bytes;
-}
-
-function snappyBlock(block: Uint8Array, bytesMax: number): Uint8Array {
-  if (checkSnappyBlock(block) > bytesMax) throw new TooLarge();
-  return uncompress(block, bytesMax);
 }
 
 /**

@@ -1,5 +1,6 @@
 import { xxHash64Low } from "./checksums.ts";
-import { check, checkSize, Output } from "./output.ts";
+import { check, checkSize, collect } from "./output.ts";
+import type { Output } from "./output.ts";
 import { BackwardBits, Input, readStateTable } from "./zstdBits.ts";
 import { LiteralsDecoder } from "./zstdLiterals.ts";
 import { BLOCK_BYTES_MAX, COMPRESSED, MAGIC, RAW, REPEATED, stateTable } from "./zstdTables.ts";
@@ -16,8 +17,10 @@ const SKIPPABLE = 0x184d2a5;
  * block, where a few bytes can demand billions of steps.
  */
 export function decompressZstd(bytes: Uint8Array, bytesMax: number): Uint8Array {
-  const input = new Input(bytes);
-  const output = new Output(bytesMax, 4 * bytes.length);
+  return collect(bytes.length, bytesMax, (output) => readFrames(new Input(bytes), output));
+}
+
+function readFrames(input: Input, output: Output): void {
   do {
     const magic = input.number(4);
     if (magic >>> 4 === SKIPPABLE) {
@@ -27,7 +30,6 @@ export function decompressZstd(bytes: Uint8Array, bytesMax: number): Uint8Array 
     check(magic === MAGIC, "invalid magic number");
     readFrame(input, output);
   } while (input.remaining > 0);
-  return output.bytes;
 }
 
 function readFrame(input: Input, output: Output): void {
@@ -48,7 +50,9 @@ function readFrame(input: Input, output: Output): void {
   for (let isLast = false; !isLast;) isLast = blocks.read(input);
   if (sizeLength > 0) checkSize(output.size - start, declaredBytes);
   if ((flags & 0x04) === 0) return;
-  check(input.number(4) === xxHash64Low(output.bytes.subarray(start)), "checksum mismatch");
+  const checksum = input.number(4);
+  if (!output.isKept) return;
+  check(checksum === xxHash64Low(output.bytes.subarray(start)), "checksum mismatch");
 }
 
 /** Decodes the blocks of one frame, each of which may reuse the tables and distances of earlier ones. */
@@ -72,11 +76,14 @@ class BlockDecoder {
     const header = input.number(3);
     const kind = (header >> 1) & 3;
     const size = header >> 3;
-    check(kind <= COMPRESSED && size <= BLOCK_BYTES_MAX, "invalid block header");
-    const end = output.size + Math.min(this.#windowBytes, BLOCK_BYTES_MAX);
+    // The limit applies to the block's compressed size as well as to its content.
+    const blockBytesMax = Math.min(this.#windowBytes, BLOCK_BYTES_MAX);
+    check(kind <= COMPRESSED, "invalid block header");
+    check(size <= blockBytesMax, "a block exceeds the maximum block size");
+    const end = output.size + blockBytesMax;
     if (kind === RAW) output.append(input.bytes, input.skip(size), size);
     else if (kind === COMPRESSED) this.#readCompressed(input.take(size));
-    else output.reserve(size).fill(input.number(1), output.size, (output.size += size));
+    else output.fill(input.number(1), size);
     check(output.size <= end, "a block exceeds the maximum block size");
     return (header & 1) === 1;
   }

@@ -5,13 +5,23 @@ import { BLOCK_BYTES_MAX, COMPRESSED, highestBit, RAW, REPEATED } from "./zstdTa
 
 const CODE_BITS_MAX = 11;
 const WEIGHTS_MAX = 255;
+const FOUR_STREAMS_BYTES_MIN = 6;
 const BAD_CODE = "invalid Huffman code";
+
+/** Shared by all blocks, because a few bytes of input can fill it. */
+let scratch: Uint8Array | undefined;
+
+function literalsBuffer(size: number): Uint8Array {
+  check(size <= BLOCK_BYTES_MAX, "a block has too many literals");
+  return (scratch ??= new Uint8Array(BLOCK_BYTES_MAX)).subarray(0, size);
+}
 
 /** Decodes the literals of a frame's blocks (RFC 8878, 3.1.1.3.1). */
 export class LiteralsDecoder {
   /** The last Huffman code: for every value of the next bits, a byte plus 256 times its code length. */
   #code: Uint16Array | null = null;
 
+  /** The result is valid until the next call. */
   read(block: Input): Uint8Array {
     const first = block.number(1);
     const kind = first & 3;
@@ -19,8 +29,7 @@ export class LiteralsDecoder {
     if (kind === RAW || kind === REPEATED) {
       const size =
         format % 2 === 0 ? first >> 3 : (first >> 4) + 16 * block.number((format + 1) / 2);
-      check(size <= BLOCK_BYTES_MAX, "a block has too many literals");
-      if (kind === REPEATED) return new Uint8Array(size).fill(block.number(1));
+      if (kind === REPEATED) return literalsBuffer(size).fill(block.number(1));
       return block.bytes.subarray(block.skip(size), block.at);
     }
     const headerBytes = Math.max(format + 1, 2);
@@ -30,10 +39,13 @@ export class LiteralsDecoder {
     if (kind === COMPRESSED) this.#code = huffmanCode(readWeights(input));
     // Every literal takes at least one bit.
     check(sizes % sizeEnd <= 8 * input.remaining, "a block has too many literals");
-    const literals = new Uint8Array(sizes % sizeEnd);
+    const literals = literalsBuffer(sizes % sizeEnd);
     const streamSizes = format === 0 ? [] : [input.number(2), input.number(2), input.number(2)];
     const share = Math.ceil(literals.length / 4);
-    check(streamSizes.length * share <= literals.length, "too few literals for four streams");
+    check(
+      format === 0 || literals.length >= FOUR_STREAMS_BYTES_MIN,
+      "too few literals for four streams",
+    );
     streamSizes.forEach((size, at) => {
       this.#decode(input.take(size), literals.subarray(at * share, (at + 1) * share));
     });

@@ -36,8 +36,7 @@ export function requestErrorOf({ transactionalId, partitions }: ProduceRequest):
 
 /** The unvalidated header of a partition's first batch; null unless that batch is transactional. */
 export function transactionalHeaderOf(records: Uint8Array | null): BatchHeader | null {
-  if (records?.[MAGIC_AT] !== MAGIC || ((records[FLAGS_AT] ?? 0) & TRANSACTIONAL) === 0)
-    return null;
+  if (records?.[MAGIC_AT] !== MAGIC || (flagsOf(records) & TRANSACTIONAL) === 0) return null;
   return typeof batchSizeAt(records, 0) === "number" ? readBatchHeader(records) : null;
 }
 
@@ -49,7 +48,7 @@ export function onlyBatchOf(records: Uint8Array, apiVersion: number): Uint8Array
     const isOldClient = apiVersion < ONE_BATCH_SINCE;
     return isOldClient ? ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT : ErrorCode.INVALID_RECORD;
   }
-  if (apiVersion < ZSTD_SINCE && (records[FLAGS_AT]! & COMPRESSION_MASK) === ZSTD) {
+  if (apiVersion < ZSTD_SINCE && (flagsOf(records) & COMPRESSION_MASK) === ZSTD) {
     return ErrorCode.UNSUPPORTED_COMPRESSION_TYPE;
   }
   if (sizeBytes === records.length) return records;
@@ -58,11 +57,16 @@ export function onlyBatchOf(records: Uint8Array, apiVersion: number): Uint8Array
   return next === "corrupt" ? ErrorCode.CORRUPT_MESSAGE : ErrorCode.INVALID_RECORD;
 }
 
+function flagsOf(batch: Uint8Array): number {
+  return batch[FLAGS_AT] ?? 0;
+}
+
 function batchSizeAt(records: Uint8Array, start: number): number | "incomplete" | "corrupt" {
   const remaining = records.length - start;
   if (remaining < LENGTH_END) return "incomplete";
   let length = 0;
-  for (let at = LENGTH_AT; at < LENGTH_END; at++) length = (length << 8) | records[start + at]!;
+  for (let at = LENGTH_AT; at < LENGTH_END; at++)
+    length = (length << 8) | (records[start + at] ?? 0);
   const sizeBytes = length + LENGTH_END;
   if (sizeBytes < SIZE_BYTES_MIN || (records[start + MAGIC_AT] ?? 0) > MAGIC) return "corrupt";
   return sizeBytes > remaining ? "incomplete" : sizeBytes;

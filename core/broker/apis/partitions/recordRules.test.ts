@@ -2,7 +2,7 @@ import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { joinBytes } from "../../../base/bytes.ts";
 import { utf8Encode } from "../../../base/utf8.ts";
-import { decodeCompressedBatch } from "../../../wire/codecs.ts";
+import { compress, decodeCompressedBatch } from "../../../wire/codecs.ts";
 import {
   BATCH_HEADER_BYTES,
   encodeRecordBatch,
@@ -15,7 +15,7 @@ import type {
   RecordBatch,
   RecordBatchInput,
 } from "../../../wire/index.ts";
-import { GZIP, rebuildBatch } from "../../../wire/recordBatch.ts";
+import { GZIP, LZ4, rebuildBatch } from "../../../wire/recordBatch.ts";
 import { COMPRESSED_BATCHES, withRightChecksum } from "../../../wire/testing/compressed.ts";
 import type { BrokerConfig } from "../../config.ts";
 import { responseTo } from "../../testing/clusterRequests.ts";
@@ -241,6 +241,19 @@ test("a compressed batch is stored only if a consumer can decompress it", () => 
   });
   topic.send(holding(20));
   expect(topic.stored.map(({ records }) => records[0]!.value!.length)).toEqual([20 * 2 ** 20]);
+});
+
+test("lz4 blocks that are linked are rejected, as in Kafka, but remain readable", () => {
+  const plain = batchAt([NOW_MS]);
+  const frame = compress(LZ4, plain.subarray(BATCH_HEADER_BYTES));
+  // The flags without block independence, the block size, and their checksum.
+  frame.set([0x40, 0x40, 0xc0], 4);
+  const { bytes } = rebuildBatch(plain, LZ4, frame);
+  expect(new Topic({}).send(bytes)).toMatchObject({
+    errorCode: ErrorCode.UNKNOWN_SERVER_ERROR,
+    errorMessage: expect.stringContaining("independent blocks"),
+  });
+  expect(decodeCompressedBatch(bytes).ok).toBe(true);
 });
 
 test("a compressed batch with more than a million headers is rejected", () => {

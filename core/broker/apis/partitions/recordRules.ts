@@ -1,8 +1,9 @@
+import { assert } from "../../../base/assert.ts";
 import { BATCH_HEADER_BYTES, ErrorCode, stampBatch } from "../../../wire/index.ts";
 import type { BatchHeader } from "../../../wire/index.ts";
 import type { RecordError } from "../../../wire/apis/produce.ts";
 import { codecOf, DECOMPRESSED_BYTES_MAX, LOG_APPEND_TIME } from "../../../wire/recordBatch.ts";
-import { NO_TIMESTAMP, rebuildBatch } from "../../../wire/recordBatch.ts";
+import { LZ4, NO_TIMESTAMP, rebuildBatch } from "../../../wire/recordBatch.ts";
 import { RecordScanner, renumberRecords } from "../../../wire/recordScanner.ts";
 import type { BrokerConfig } from "../../config.ts";
 import { SEGMENT_BYTES_MIN } from "../../controller/topicConfigs.ts";
@@ -108,6 +109,11 @@ export function applyRecordRules(
       const errorCode = result.isTooLarge ? MESSAGE_TOO_LARGE : UNKNOWN_SERVER_ERROR;
       return { errorCode, errorMessage: `The batch cannot be decompressed: ${result.message}.` };
     }
+    if (hasLinkedBlocks(source, records)) {
+      const errorMessage =
+        "The batch has linked lz4 blocks, which Kafka's consumers cannot read. Compress it with independent blocks.";
+      return { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage };
+    }
     records = result.bytes;
   }
   const found = checkRecords(header, records, rules, nowMs);
@@ -118,6 +124,10 @@ export function applyRecordRules(
       : malformed(header);
   }
   if (!found.isNumbered) records = renumberRecords(records);
+  assert(
+    target === 0 || compress !== undefined,
+    "Only a broker with codecs rebuilds a compressed batch.",
+  );
   const stored = compress?.(target, records, rules.level) ?? records;
   const rebuilt = rebuildBatch(bytes, target, stored);
   if (rebuilt.bytes.length > rules.batchBytesMax || records.length > DECOMPRESSED_BYTES_MAX) {
@@ -125,6 +135,15 @@ export function applyRecordRules(
     return { errorCode: ErrorCode.MESSAGE_TOO_LARGE, errorMessage };
   }
   return stamped(rebuilt, rules, nowMs, found.maxTimestampMs);
+}
+
+/** The position of an lz4 frame's flags, and the flag for independent blocks. */
+const LZ4_FLAGS_AT = 4;
+const LZ4_INDEPENDENT = 0x20;
+
+/** `decompress` accepts such a frame, because a log may already contain one. */
+export function hasLinkedBlocks(codec: number, records: Uint8Array): boolean {
+  return codec === LZ4 && ((records[LZ4_FLAGS_AT] ?? 0) & LZ4_INDEPENDENT) === 0;
 }
 
 /** Every produced record passes through this loop, so it allocates nothing for a valid one. */
