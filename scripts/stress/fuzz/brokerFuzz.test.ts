@@ -3,8 +3,9 @@ import { FRAMES_PER_ROUND, fuzzBrokers } from "./brokerFuzz.ts";
 
 /** `npm run fuzz -- broker` runs a million frames. */
 test("brokers respond or close the connection for any input, and keep serving", () => {
-  const { counts } = fuzzBrokers({ seed: 1, from: 0, to: 4 * FRAMES_PER_ROUND });
+  const { counts, coverage } = fuzzBrokers({ seed: 1, from: 0, to: 4 * FRAMES_PER_ROUND });
   expect(counts.rounds).toBe(4);
+  expect(coverage.missed).toEqual([]);
   // Require many of both outcomes; otherwise, frames are being rejected too early to exercise much code.
   expect(counts.responses).toBeGreaterThan(counts.frames / 4);
   expect(counts["connections closed"]).toBeGreaterThan(counts.frames / 10);

@@ -3,8 +3,10 @@ import type { NodeId } from "../../../core/base/ids.ts";
 import { Broker, DEFAULT_BROKER_CONFIG } from "../../../core/broker/index.ts";
 import type { BrokerConfig, BrokerInput, BrokerOutput } from "../../../core/broker/index.ts";
 import { TestEnvironment, TICK_US } from "../../../core/broker/testing/testEnvironment.ts";
+import { NATIVE_CODECS } from "../../../core/host/broker/nativeCodecs.ts";
 import type { Chance } from "../../../core/sim/chance.ts";
 import type { DiskImage } from "../../../core/wal/disk.ts";
+import { decodeCompressedBatch } from "../../../core/wire/codecs.ts";
 
 const STEPS_MAX = 100_000;
 
@@ -39,7 +41,16 @@ export class FuzzedBrokers extends TestEnvironment<Broker> {
       events: chance.below(2) === 0,
       autoCreateTopics: chance.below(2) === 0,
       forwardProduce: chance.below(2) === 0,
+      ...NATIVE_CODECS,
+      decodeBatch: decodeCompressedBatch,
       groupInitialRebalanceDelayMs: 200,
+      // Short enough for members, transactions and offsets to expire within a round.
+      groupConsumerSessionTimeoutMs: 10_000,
+      transactionAbortIntervalMs: 1_000,
+      transactionalIdExpirationMs: 20_000,
+      offsetsRetentionMs: 20_000,
+      logCleanerBackoffMs: 5_000,
+      transactionPartitionVerification: chance.below(4) > 0,
       segmentBytesMax: 65_536,
       partitionFlushBytes: 4_096,
       partitionMemoryBytes: 4_096,
@@ -73,8 +84,8 @@ export class FuzzedBrokers extends TestEnvironment<Broker> {
     const startMs = performance.now();
     super.step(id, input);
     this.slowestMs = Math.max(this.slowestMs, performance.now() - startMs);
-    const { stopped } = this.node(id);
-    if (stopped !== null) throw new Error(`broker ${id} stopped: ${stopped}`);
+    const { stopped, failedAssertion } = this.node(id);
+    if (stopped !== null) throw failedAssertion ?? new Error(`broker ${id} stopped: ${stopped}`);
   }
 
   override runUntil(isTrue: () => boolean): void {

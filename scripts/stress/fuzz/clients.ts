@@ -1,6 +1,6 @@
 import type { Broker } from "../../../core/broker/index.ts";
 import type { Chance } from "../../../core/sim/chance.ts";
-import { decodeRequest, decodeResponse, ErrorCode } from "../../../core/wire/index.ts";
+import { decodeRequest, decodeResponse } from "../../../core/wire/index.ts";
 import type {
   ClientApi,
   ClientRequest,
@@ -9,7 +9,8 @@ import type {
 } from "../../../core/wire/index.ts";
 import type { BrokerListener } from "./brokers.ts";
 import { pick } from "../../../core/wire/testing/mutation.ts";
-import type { Known } from "./anyRequest.ts";
+import type { Coverage } from "./coverage.ts";
+import { Known } from "./known.ts";
 
 interface Client {
   readonly id: number;
@@ -27,20 +28,21 @@ const CONNECTIONS_PER_BROKER = 16;
 /** A client closes its connection when more requests than this are in flight, and also at random. */
 const IN_FLIGHT_MAX = 12;
 const CLOSE_EVERY = 50;
-const KNOWN_MAX = 8;
 
 /** Tracks all client connections. Each response must be valid and match the oldest pending request. */
 export class Clients implements BrokerListener {
-  readonly known: Known = { members: [], topicIds: [] };
+  readonly known = new Known();
   sentCount = 0;
   responseCount = 0;
   closedCount = 0;
   lastResponse: { readonly id: number; readonly response: ClientResponse } | null = null;
   readonly #chance: Chance;
   readonly #clients = new Map<number, Client>();
+  readonly #coverage: Coverage;
   #lastId = 0;
 
-  constructor(chance: Chance) {
+  constructor(chance: Chance, coverage: Coverage) {
+    this.#coverage = coverage;
     this.#chance = chance;
   }
 
@@ -48,10 +50,12 @@ export class Clients implements BrokerListener {
     return [...this.#clients.values()];
   }
 
-  /** Returns a new or existing connection to this broker. */
-  connect(broker: Broker): number {
-    const open = this.open.filter((client) => client.broker === broker);
-    const isEnough = open.length >= CONNECTIONS_PER_BROKER;
+  /** Returns a new or existing connection to this broker. On an idle one, no request is in the way. */
+  connect(broker: Broker, mustBeIdle: boolean): number {
+    const open = this.open.filter(
+      (client) => client.broker === broker && !(mustBeIdle && client.pending.length > 0),
+    );
+    const isEnough = open.length >= (mustBeIdle ? 1 : CONNECTIONS_PER_BROKER);
     return isEnough ? pick(this.#chance, open).id : this.openConnection(broker);
   }
 
@@ -107,28 +111,8 @@ export class Clients implements BrokerListener {
     }
     this.responseCount++;
     this.lastResponse = { id, response: decoded.response };
-    this.#learn(pending.request, decoded.response);
+    if (pending.request === null) return;
+    this.#coverage.responded(pending.header);
+    this.known.learn(pending.request, decoded.response);
   }
-
-  #learn(request: ClientRequest | null, response: ClientResponse): void {
-    const { members, topicIds } = this.known;
-    if (request?.api === "joinGroup" && response.api === "joinGroup") {
-      const { groupId, groupInstanceId } = request;
-      const { memberId, generationId, errorCode } = response;
-      if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.MEMBER_ID_REQUIRED) return;
-      const former = members.findIndex((member) => member.memberId === memberId);
-      if (former >= 0) members.splice(former, 1);
-      remember(members, { groupId, memberId, groupInstanceId, generationId });
-    } else if (response.api === "createTopics") {
-      for (const { topicId, errorCode } of response.topics) {
-        if (errorCode === ErrorCode.NONE) remember(topicIds, topicId);
-      }
-    }
-  }
-}
-
-/** Adds an item, and keeps only the last `KNOWN_MAX`. */
-function remember<Item>(items: Item[], item: Item): void {
-  items.push(item);
-  if (items.length > KNOWN_MAX) items.shift();
 }

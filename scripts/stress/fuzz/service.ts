@@ -1,11 +1,17 @@
 import { utf8Encode } from "../../../core/base/utf8.ts";
 import { offset } from "../../../core/base/ids.ts";
 import type { Broker } from "../../../core/broker/index.ts";
+import { partitionKey } from "../../../core/metadata/index.ts";
 import { encodeRecordBatch, encodeRequest, NO_TOPIC_ID } from "../../../core/wire/index.ts";
 import type { ClientRequest, RequestOf, ResponseOf } from "../../../core/wire/index.ts";
 import { API_VERSIONS } from "../../../core/wire/index.ts";
+import { decodeCompressedBatch } from "../../../core/wire/codecs.ts";
+import { isControl, readMarker, splitBatches } from "../../../core/wire/recordBatch.ts";
+import { hex } from "../../../core/wire/testing/hex.ts";
 import type { FuzzedBrokers } from "./brokers.ts";
 import type { Clients } from "./clients.ts";
+import { RECORD_FORMATS } from "./recordFormats.ts";
+import type { RecordFormat } from "./recordFormats.ts";
 
 type Api = ClientRequest["api"];
 
@@ -17,6 +23,10 @@ const RECORDS = encodeRecordBatch({
 });
 const NAMED_FETCH_VERSION = 12;
 const GROUP = "valid";
+const INTERNAL_FORMATS = new Map<string, readonly RecordFormat[]>([
+  ["__consumer_offsets", [RECORD_FORMATS.offsets, RECORD_FORMATS.consumerGroup]],
+  ["__transaction_state", [RECORD_FORMATS.transaction]],
+]);
 
 /** Sends valid requests, to check that a cluster still serves them after fuzzing. */
 export class Service {
@@ -37,7 +47,10 @@ export class Service {
     });
     this.#createTopic("orders", "isr");
     this.#createTopic("events", length === 1 ? "isr" : "raft");
-    for (const broker of this.#brokers.alive) this.#coordinatorOf(broker);
+    for (const broker of this.#brokers.alive) {
+      this.#coordinatorOf(broker, "group");
+      this.#coordinatorOf(broker, "transaction");
+    }
   }
 
   /** @throws Error if a valid request fails or gets no response. */
@@ -67,6 +80,35 @@ export class Service {
       expectNoError(errorCode, "initProducerId");
     }
     this.#expectGroup(topic);
+    for (const broker of this.#brokers.alive) {
+      for (const { log } of broker.led.values()) {
+        if (log.highWatermark === log.logStartOffset) continue;
+        const records = this.#fetch(broker, log.topic, log.partition, log.logStartOffset, 2 ** 30);
+        expectReadable(log.topic, records);
+      }
+    }
+  }
+
+  #fetch(
+    broker: Broker,
+    topic: string,
+    partition: number,
+    from: number,
+    maxBytes: number,
+  ): Uint8Array {
+    const epochs = { currentLeaderEpoch: -1, lastFetchedEpoch: -1 } as const;
+    const place = { topic, topicId: NO_TOPIC_ID, partition, fetchOffset: offset(from) };
+    const [fetched] = this.#send(broker, {
+      api: "fetch",
+      replicaId: -1,
+      replicaEpoch: -1,
+      maxWaitMs: 1_000,
+      minBytes: 1,
+      maxBytes,
+      partitions: [{ ...place, ...epochs, maxBytes }],
+    }).partitions;
+    expectNoError(fetched?.errorCode, "fetch");
+    return fetched?.records ?? new Uint8Array(0);
   }
 
   /** Produces a record and reads it back. */
@@ -81,31 +123,16 @@ export class Service {
           partitions: [{ topic, partition: 0, records: RECORDS }],
         });
         const { errorCode, baseOffset } = partitions[0]!;
-        if (errorCode === 0) return { broker, baseOffset };
+        // Another broker may have forwarded the request to the leader.
+        const isLeader =
+          broker.metadata.partitions.get(partitionKey(topic, 0))?.leader === broker.id;
+        if (errorCode === 0 && isLeader) return { broker, baseOffset };
       }
       return null;
     });
     const place = { topic, partition: 0, currentLeaderEpoch: -1 } as const;
     const { broker, baseOffset } = leader;
-    const { partitions } = this.#send(broker, {
-      api: "fetch",
-      replicaId: -1,
-      replicaEpoch: -1,
-      maxWaitMs: 1_000,
-      minBytes: 1,
-      maxBytes: 10_000,
-      partitions: [
-        {
-          ...place,
-          topicId: NO_TOPIC_ID,
-          fetchOffset: offset(baseOffset),
-          lastFetchedEpoch: -1,
-          maxBytes: 10_000,
-        },
-      ],
-    });
-    expectNoError(partitions[0]?.errorCode, "fetch");
-    if (partitions[0]?.records.length !== RECORDS.length)
+    if (this.#fetch(broker, topic, 0, baseOffset, 10_000).length !== RECORDS.length)
       throw new Error("the produced record is missing");
     const ends = this.#send(broker, {
       api: "listOffsets",
@@ -116,7 +143,7 @@ export class Service {
   }
 
   #expectGroup(topic: string): void {
-    const coordinator = this.#coordinatorOf(this.#brokers.alive[0]!);
+    const coordinator = this.#coordinatorOf(this.#brokers.alive[0]!, "group");
     // As in Kafka, commits fail while the offsets topic has a tiny limit, which a valid request may have set.
     const unset = { name: "max.message.bytes", configOperation: 1, value: null } as const;
     this.#send(coordinator, {
@@ -143,10 +170,11 @@ export class Service {
       throw new Error("the committed offset is missing");
   }
 
-  /** Returns the group's coordinator, waiting for the offsets topic if necessary. */
-  #coordinatorOf(via: Broker): Broker {
+  /** Returns a coordinator, waiting for its internal topic if necessary. */
+  #coordinatorOf(via: Broker, type: "group" | "transaction"): Broker {
+    const keyType = type === "group" ? 0 : 1;
     return this.#retry("findCoordinator", () => {
-      const request = { api: "findCoordinator", keyType: 0, keys: [GROUP] } as const;
+      const request = { api: "findCoordinator", keyType, keys: [GROUP] } as const;
       const [found] = this.#send(via, request).coordinators;
       if (found?.errorCode !== 0) return null;
       return this.#brokers.alive.find(({ id }) => id === found.nodeId) ?? null;
@@ -201,6 +229,23 @@ export class Service {
       for (let ticks = 0; ticks < 5; ticks++) this.#brokers.tick();
     }
     throw new Error(`${what} still fails after repeated attempts`);
+  }
+}
+
+/** A batch or a coordinator's record that was stored but cannot be decoded is lost data. */
+function expectReadable(topic: string, records: Uint8Array): void {
+  const split = splitBatches(records);
+  if (!split.ok) throw new Error(`${topic} has malformed batches: ${split.message}`);
+  const formats = INTERNAL_FORMATS.get(topic);
+  for (const bytes of split.batches) {
+    const decoded = decodeCompressedBatch(bytes);
+    if (!decoded.ok) throw new Error(`${topic} has a malformed batch: ${decoded.message}`);
+    for (const record of decoded.batch.records) {
+      const isReadable = isControl(decoded.batch.header)
+        ? readMarker(bytes) !== null
+        : record.value === null || (formats?.some((one) => one.decode(record) !== null) ?? true);
+      if (!isReadable) throw new Error(`${topic} has a malformed record: ${hex(bytes)}`);
+    }
   }
 }
 
