@@ -1,3 +1,4 @@
+import { required } from "../base/assert.ts";
 import { joinBytes } from "../base/bytes.ts";
 
 /**
@@ -37,12 +38,18 @@ export interface DiskAppend {
   readonly parts?: readonly Uint8Array[];
 }
 
+/** The contents of a file that the image lists. */
+export function listedFile(image: DiskImage, file: string): Uint8Array {
+  return required(image.get(file), "a file that the disk lists must exist");
+}
+
 /** An append, still without an id, whose parts are joined only if the disk reads `bytes`. */
 export function appendOfParts(
   { file, sync }: Pick<DiskAppend, "file" | "sync">,
   parts: readonly Uint8Array[],
 ): Omit<DiskAppend, "id"> {
-  if (parts.length === 1) return { kind: "append", file, bytes: parts[0]!, sync };
+  const only = parts.length === 1 ? parts[0] : undefined;
+  if (only !== undefined) return { kind: "append", file, bytes: only, sync };
   let joined: Uint8Array | undefined;
   return {
     kind: "append",

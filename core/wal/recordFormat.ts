@@ -1,4 +1,4 @@
-import { assert } from "../base/assert.ts";
+import { assert, required } from "../base/assert.ts";
 import { ByteReader } from "../base/bytes.ts";
 import type { ByteWriter } from "../base/bytes.ts";
 import { crc32c, joinedCrc32c } from "../base/crc32c.ts";
@@ -113,7 +113,7 @@ export function readRecordHeader(
 ): RecordHeader | null {
   if (bytes.length - position < RECORD_HEADER_BYTES) return null;
   const isVersion1 = place.version === 1;
-  const code = bytes[isVersion1 ? position + VERSION_1_KIND_AT : position]!;
+  const code = bytes[isVersion1 ? position + VERSION_1_KIND_AT : position] ?? 0;
   // Check the kind first, because a scan for records calls this function for every byte.
   if (isVersion1 ? code === 0 : (code & KIND_BASE_MASK) !== KIND_BASE) return null;
   const seed = checksumSeed(place.segment, position);
@@ -178,8 +178,9 @@ function checksumSeed(segment: number, position: number): number {
 }
 
 function u32At(bytes: Uint8Array, at: number): number {
-  const low = bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16);
-  return (low | (bytes[at + 3]! << 24)) >>> 0;
+  const high = required(bytes[at + 3], "a field must lie within the record's header");
+  const low = (bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8) | ((bytes[at + 2] ?? 0) << 16);
+  return (low | (high << 24)) >>> 0;
 }
 
 /** Only safe integers are ever written; any other value decodes to a number that fails validation. */

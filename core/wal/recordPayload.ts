@@ -1,3 +1,4 @@
+import { required } from "../base/assert.ts";
 import type { ByteReader, ByteWriter } from "../base/bytes.ts";
 import type { Index, Term } from "../base/ids.ts";
 import { utf8Decode, utf8Encode } from "../base/utf8.ts";
@@ -43,6 +44,10 @@ const FIELD_LISTS = new Map(
   Object.entries(FIELDS).map(([kind, fields]) => [kind, Object.entries<FieldType>(fields)]),
 );
 
+function fieldsOf(kind: keyof typeof FIELDS): readonly (readonly [string, FieldType])[] {
+  return required(FIELD_LISTS.get(kind), "every record kind must list its fields");
+}
+
 const ENTRY_TYPES: readonly WalEntryType[] = [
   "EntryNormal",
   "EntryConfChange",
@@ -70,10 +75,10 @@ export function writePayload(writer: ByteWriter, record: WalRecord): CheckedRang
   if (record.kind === "entry") writeEntry(writer, record);
   else {
     const values = record as unknown as Readonly<Record<string, never>>;
-    for (const [name, type] of FIELD_LISTS.get(record.kind)!) {
+    for (const [name, type] of fieldsOf(record.kind)) {
       if (type === "bytes" && record.kind === "produce" && record.checked !== undefined) {
         range = writeCheckedBatch(writer, record.batch, record.checked.from);
-      } else writeField(writer, type, values[name]!);
+      } else writeField(writer, type, values[name] as never);
     }
   }
   writer.u8(END_MARK);
@@ -146,7 +151,7 @@ function readFields(
   group: number,
 ): WalRecord | null {
   const record: Record<string, unknown> = { kind };
-  for (const [name, type] of FIELD_LISTS.get(kind)!) {
+  for (const [name, type] of fieldsOf(kind)) {
     let value: unknown = group;
     if (type === "text") value = utf8Decode(reader.bytes(reader.u16()));
     else if (type === "bytes") value = reader.bytes(reader.u32());

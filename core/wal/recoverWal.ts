@@ -1,3 +1,4 @@
+import { required } from "../base/assert.ts";
 import { finish } from "../base/steps.ts";
 import type { Steps } from "../base/steps.ts";
 import type { DiskImage } from "./disk.ts";
@@ -74,7 +75,8 @@ export function* readWal(
   const segments: WalSegment[] = [];
   for (const [at, file] of live.entries()) {
     const { segment } = file;
-    if (at > 0 && segment !== live[at - 1]!.segment + 1) return missing(files, segment - 1);
+    const before = live[at - 1];
+    if (before !== undefined && segment !== before.segment + 1) return missing(files, segment - 1);
     const firstSequence = scan.lastSequence + 1;
     const unreadable = yield* scan.read(file);
     if (unreadable !== null) {
@@ -94,7 +96,7 @@ export function* readWal(
   // missing segments.
   if (live[0]?.segment !== startSegment) return missing(files, startSegment, true);
   const leftovers = files.slice(0, files.length - live.length).map(({ file }) => file);
-  return recovered(scan, segments, live[live.length - 1]!, leftovers);
+  return recovered(scan, segments, lastOf(live), leftovers);
 }
 
 /** The first segment of the log, according to the newest segment with a complete preamble. */
@@ -161,7 +163,7 @@ function recovered(
   leftovers: readonly string[],
 ): WalRecovered {
   const { recordCount, generation, lastSequence, index, completeHeader } = scan;
-  const { segment, file, sizeBytes } = segments[segments.length - 1]!;
+  const { segment, file, sizeBytes } = lastOf(segments);
   const cutBytes = lastFile.bytes.length - sizeBytes;
   const segmentCount = segments.length;
   const sentence = recoveredSentence(recordCount, segmentCount, cutBytes);
@@ -186,12 +188,16 @@ function recovered(
   };
 }
 
+function lastOf<Segment>(segments: readonly Segment[]): Segment {
+  return required(segments.at(-1), "a log that is not fresh must have a segment");
+}
+
 /**
  * A missing first segment may have been removed on purpose. In that case, the file that was actually lost is
  * the newest segment, which recorded the removal.
  */
 function missing(files: readonly SegmentFile[], segment: number, isFirst = false): WalDamaged {
-  const next = segmentFileName(files.at(-1)!.segment + 1);
+  const next = segmentFileName(lastOf(files).segment + 1);
   const what = `its file is missing (${segmentFileName(segment)}${isFirst ? `, or else the newest file, ${next}` : ""})`;
   const nowhere = { recordNumber: null, position: 0, next: 0, what };
   return damaged(files, segment, nowhere, "segmentMissing");

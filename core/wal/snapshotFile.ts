@@ -1,6 +1,7 @@
 import { ByteReader, ByteWriter } from "../base/bytes.ts";
 import { crc32c } from "../base/crc32c.ts";
 import type { Index, NodeId, Term } from "../base/ids.ts";
+import { listedFile } from "./disk.ts";
 import type { DiskImage } from "./disk.ts";
 
 /** A snapshot of a Raft group's state machine, with the group's configuration. */
@@ -120,7 +121,7 @@ export function findSnapshots(image: DiskImage, group: number | null = null): Sn
       leftovers.push(file);
       continue;
     }
-    const snapshot = decodeSnapshot(image.get(file)!);
+    const snapshot = decodeSnapshot(listedFile(image, file));
     if (typeof snapshot === "string") ignored.push({ file, reason: snapshot });
     else if (snapshotFileName(snapshot) === file) snapshots.push(snapshot);
     else ignored.push({ file, reason: "its group or index does not match its file name" });

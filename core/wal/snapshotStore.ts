@@ -1,4 +1,4 @@
-import { assert } from "../base/assert.ts";
+import { assert, required } from "../base/assert.ts";
 import type { DiskCompletion, DiskOperation } from "./disk.ts";
 import {
   encodeSnapshot,
@@ -130,7 +130,7 @@ export class SnapshotStore {
     const { snapshot, step } = this.#save;
     const id = this.#nextOperationId();
     const file = temporaryFileName(snapshot);
-    const kind = STEPS[step]!;
+    const kind = required(STEPS[step], "a save must end after its last step");
     switch (kind) {
       case "create":
         return { kind, id, file };

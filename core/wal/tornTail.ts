@@ -1,3 +1,4 @@
+import { listedFile } from "./disk.ts";
 import type { DiskImage } from "./disk.ts";
 import { readRecord, readRecordHeader, RECORD_HEADER_BYTES } from "./recordFormat.ts";
 import { readSegmentHeader, segmentOfFileName } from "./segmentHeader.ts";
@@ -21,7 +22,7 @@ export function findSegmentFiles(image: DiskImage): SegmentFile[] {
       segment,
       file,
       get bytes() {
-        return image.get(file)!;
+        return listedFile(image, file);
       },
     });
   }

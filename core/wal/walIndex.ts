@@ -17,7 +17,7 @@ export class WalIndex {
     const entries = this.#groups.get(group);
     if (entries === undefined) return null;
     const at = index - entries.first;
-    return at >= 0 && at < entries.sequences.length ? entries.sequences[at]! : null;
+    return at >= 0 ? (entries.sequences[at] ?? null) : null;
   }
 
   /** Null if the group has no entries. */

@@ -306,6 +306,15 @@ describe("releaseBefore", () => {
     expect(writer.segments).toEqual(recovery.start.segments);
   });
 
+  test("starts no more segments once the log holds only preambles", () => {
+    const { disk, writer } = open();
+    for (let count = 0; count < 10; count++) {
+      writer.releaseBefore(Infinity);
+      settle(writer, disk);
+    }
+    expect(files(disk)).toEqual([5, 6]);
+  });
+
   test("no segment is removed before the new start of the log is durable", () => {
     const { disk, writer } = open();
     writer.releaseBefore(5);

@@ -1,10 +1,11 @@
-import { assert } from "../base/assert.ts";
+import { assert, required } from "../base/assert.ts";
 import { sizeOfParts } from "../base/bytes.ts";
 import { appendOfParts } from "./disk.ts";
 import type { DiskCompletion, DiskError, DiskOperation } from "./disk.ts";
 import type { WalRecord } from "./record.ts";
 import { SegmentBuffer } from "./segmentBuffer.ts";
 import type { WalSegment } from "./segmentBuffer.ts";
+import { segmentOfFileName } from "./segmentHeader.ts";
 import type { SegmentOwner } from "./segmentHeader.ts";
 import type { WalIndex } from "./walIndex.ts";
 import type { WalStart } from "./walStart.ts";
@@ -82,6 +83,8 @@ export class WalWriter {
   /** False after a write failed for lack of space, until `retry`. */
   #canRetry = true;
   #lastSequence: number;
+  /** The last record that may not be part of a preamble. */
+  #appendedSequence: number;
   #issuedSequence: number;
   #syncSequence: number;
   #durableSequence: number;
@@ -94,6 +97,7 @@ export class WalWriter {
     this.#index = start.index;
     this.#truncate = start.truncate;
     this.#lastSequence = start.lastSequence;
+    this.#appendedSequence = start.lastSequence;
     this.#issuedSequence = start.lastSequence;
     this.#syncSequence = start.lastSequence;
     this.#durableSequence = start.lastSequence;
@@ -106,7 +110,7 @@ export class WalWriter {
     const fileState = start.exists ? "durable" : "missing";
     this.#open = [new SegmentBuffer(last.segment, last.firstSequence, fileState, start.sizeBytes)];
     this.#mustRoll = start.closed;
-    this.#startSegment = start.segments[0]!.segment;
+    this.#startSegment = (start.segments[0] ?? last).segment;
     for (const file of start.leftovers) this.#removals.push({ file, afterSequence: 0 });
   }
 
@@ -171,8 +175,7 @@ export class WalWriter {
 
   /** Total size of all segments except the current one. */
   get closedBytes(): number {
-    const { segments } = this;
-    return sizeOf(segments) - segments.at(-1)!.sizeBytes;
+    return sizeOf(this.segments) - this.#current.sizeBytes;
   }
 
   /** Sequence number of the first record in the current segment. */
@@ -193,7 +196,8 @@ export class WalWriter {
     const current = this.#current;
     if (current.sizeBytes === 0) this.#writePreamble(current);
     else if (this.#mustRoll || current.sizeBytes >= this.#options.segmentBytesMax) this.#roll();
-    return this.#append(record);
+    this.#appendedSequence = this.#append(record);
+    return this.#appendedSequence;
   }
 
   /** Requests that all records appended so far become durable. */
@@ -210,13 +214,14 @@ export class WalWriter {
     const current = this.#current;
     const live = this.segments;
     const hasBegun = current.sizeBytes > 0;
-    let released = 0;
-    while (released + (hasBegun ? 1 : 2) < live.length) {
-      if (live[released + 1]!.firstSequence > sequence) break;
-      released++;
-    }
-    if (released === 0) return;
-    this.#startSegment = live[released]!.segment;
+    // Releasing nothing but preambles would only write another one, which the next call would release.
+    if (this.#appendedSequence < (live[0]?.firstSequence ?? 0)) return;
+    const candidates = hasBegun ? live : live.slice(0, -1);
+    const released = candidates.findLastIndex(({ firstSequence }) => firstSequence <= sequence);
+    if (released <= 0) return;
+    const first = required(live[released], "the log must keep a segment");
+    assert(first.firstSequence <= sequence, "a segment that is still needed must not be released");
+    this.#startSegment = first.segment;
     this.#closed = this.#closed.filter(({ segment }) => segment >= this.#startSegment);
     if (hasBegun) this.#roll();
     else this.#writePreamble(current);
@@ -255,7 +260,7 @@ export class WalWriter {
   }
 
   #completed({ kind }: WalWrite): void {
-    const segment = this.#open[0]!;
+    const segment = this.#writing;
     if (kind === "create") segment.fileState = "notDurable";
     else if (kind === "syncDirectory") segment.fileState = "durable";
     else if (kind === "truncate" && this.#write !== null) this.#write.isTruncated = true;
@@ -279,7 +284,12 @@ export class WalWriter {
   }
 
   get #current(): SegmentBuffer {
-    return this.#open[this.#open.length - 1]!;
+    return required(this.#open[this.#open.length - 1], "the log must have an active segment");
+  }
+
+  /** The segment that the disk is working on. */
+  get #writing(): SegmentBuffer {
+    return required(this.#open[0], "the log must have an active segment");
   }
 
   #append(record: WalRecord): number {
@@ -316,6 +326,7 @@ export class WalWriter {
   #nextTruncate(): DiskOperation | null {
     const cut = this.#truncate;
     if (cut === null) return null;
+    assert(this.#issuedSequence === this.#durableSequence, "a torn tail must be truncated first");
     this.#truncate = null;
     return { kind: "truncate", id: this.#start("truncate", 0, true), ...cut };
   }
@@ -327,6 +338,9 @@ export class WalWriter {
   #nextRemoval(): DiskOperation | null {
     const next = this.#removals[0];
     if (next === undefined || next.afterSequence > this.#durableSequence) return null;
+    const segment = segmentOfFileName(next.file) ?? Infinity;
+    assert(segment < this.#startSegment, "only segments before the log's start may be removed");
+    assert(segment < this.#writing.segment, "a segment may be removed only after its last write");
     this.#removals.shift();
     return { kind: "remove", id: this.#start("remove", 0, false), file: next.file };
   }
@@ -334,8 +348,9 @@ export class WalWriter {
   #nextRetry(): DiskOperation | null {
     const write = this.#write;
     if (write === null) return null;
-    const { file, issuedBytes } = this.#open[0]!;
+    const { file, issuedBytes } = this.#writing;
     if (write.isTruncated) return this.#nextAppend(file, write);
+    assert(write.firstSequence > this.#durableSequence, "durable records must not be truncated");
     const id = this.#start("truncate", 0, true);
     return { kind: "truncate", id, file, sizeBytes: issuedBytes - sizeOfParts(write.parts) };
   }
@@ -343,7 +358,7 @@ export class WalWriter {
   /** Segments are written sequentially: each is durable before the next file is created. */
   #nextWrite(): DiskOperation | null {
     for (;;) {
-      const segment = this.#open[0]!;
+      const segment = this.#writing;
       if (segment.sizeBytes === 0) return null;
       const { file } = segment;
       if (segment.fileState === "missing") {
@@ -367,12 +382,18 @@ export class WalWriter {
         return { kind: "sync", id: this.#start("sync", 0, true), file };
       }
       if (this.#open.length === 1) return null;
+      assert(isDurable, "a segment must be durable before the next one is created");
       this.#open.shift();
       if (segment.segment >= this.#startSegment) this.#closed.push(segment.toWalSegment());
     }
   }
 
   #nextAppend(file: string, { parts, firstSequence, lastSequence }: RecordWrite): DiskOperation {
+    assert(firstSequence === this.#issuedSequence + 1, "records must be written without gaps");
+    assert(
+      this.#writing.fileState === "durable",
+      "a segment's name must be durable before a write",
+    );
     this.#issuedSequence = lastSequence;
     const sync = this.#wantsSync;
     const id = this.#start("append", sizeOfParts(parts), sync, firstSequence);

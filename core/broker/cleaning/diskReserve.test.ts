@@ -110,6 +110,25 @@ test("retention deletes segments on a disk that rejects all writes", () => {
   expect(cluster.controller.metadata.partitions.get("orders-0")!.logStartOffset).toBe(30);
 });
 
+test.each([
+  ["accepts small writes", 6_000],
+  ["rejects all writes", 0],
+])("an idle broker on its reserved space starts no WAL segments if its disk %s", (_, freeBytes) => {
+  const cluster = new CleanedTopic({}, { ...SMALL_SEGMENTS, partitionFlushBytes: 1 }, 1);
+  for (let count = 0; count < 60; count++) cluster.write("key", VALUE);
+  cluster.runMs(1_000);
+  // A metadata write fills the disk, because an unflushed record would pin the WAL.
+  cluster.disk(1).roomBytes = cluster.disk(1).usedBytes;
+  cluster.alter({ "retention.ms": "-1" });
+  cluster.runMs(400);
+  const wal = cluster.broker(1).wal!;
+  cluster.disk(1).roomBytes = freeBytes && cluster.disk(1).usedBytes + freeBytes;
+  cluster.runMs(1_000);
+  const { segment } = wal.segments.at(-1)!;
+  cluster.runMs(5_000);
+  expect([wal.isOnReserve, wal.segments.at(-1)!.segment]).toEqual([true, segment]);
+});
+
 test("compaction frees space on a full disk", () => {
   const cluster = filled(1, "isr", SMALL_SEGMENTS);
   cluster.alter({ "cleanup.policy": "compact" });

@@ -48,8 +48,8 @@ export const WAL_MUTANTS: readonly Mutant[] = [
     area: "snapshots",
     hunk: [
       "core/wal/walWriter.ts#releaseBefore",
-      "live[released + 1]!.firstSequence",
-      "live[released]!.firstSequence",
+      "findLastIndex(({ firstSequence }) => firstSequence <= sequence)",
+      "findLastIndex((_, at) => (live[at - 1]?.firstSequence ?? 0) <= sequence)",
     ],
     harm: "A snapshot releases the closed segment that holds the next entry or unflushed records, which are missing after a restart.",
   },
