@@ -17,6 +17,10 @@ import type { TopicCleaning } from "./topicCleaning.ts";
 
 /** The maximum number of disk reads between two ticks, which leaves the remaining time for clients. */
 const READS_PER_TICK = 4;
+/** A log in memory waits for no higher min.cleanable.dirty.ratio, so it at most doubles between compactions. */
+const MEMORY_DIRTY_RATIO_MAX = 0.5;
+/** Its segments are merged up to at least this size, because even an emptied segment takes space. */
+const MEMORY_MERGED_BYTES_MIN = 1_024;
 
 /**
  * Compacts this broker's logs (Kafka: LogCleaner), on leaders and followers alike. Replicas may differ in
@@ -65,16 +69,18 @@ export class Compactor {
   }
 
   /** Queues the log for compaction, which starts if enough of the log is dirty. */
-  check(log: ReplicaLog, cleaning: TopicCleaning, times: ArrivalTimes): void {
+  check(log: ReplicaLog, configured: TopicCleaning, times: ArrivalTimes): void {
+    const cleaning = isLargeInMemory(log) ? withoutDelays(configured) : configured;
     if (!cleaning.isCompacted) return;
-    const { state, partitions } = this.#context;
+    const { state, partitions, wal } = this.#context;
     const topic = state.metadata.topics.get(log.topic);
     const isValid = (): boolean =>
       state.metadata.topics.get(log.topic) === topic && partitions.logs.get(log.key) === log;
-    const joinsBefore = this.#joinsBefore(log);
+    const settled = this.#mayJoin(log) ? this.#settledPartOf(log) : null;
+    settled?.advance(wal);
     this.#waiting.set(log, () => {
       this.#isCurrentValid = isValid;
-      if (isValid()) this.#begin(log, cleaning, times, joinsBefore);
+      if (isValid()) this.#begin(log, cleaning, times, settled?.endOffset ?? FIRST_OFFSET);
     });
     this.#beginNext();
   }
@@ -115,6 +121,7 @@ export class Compactor {
     const hasExpired = (this.#nextHorizonsMs.get(log) ?? Infinity) <= nowMs && !keepsTombstones();
     if (!hasExpired && (newBytes === 0 || !isEnough)) return;
     const { topic, partition } = log;
+    const segmentBytes = Math.min(cleaning.segmentBytes, config.segmentBytesMax);
     this.#current = new Compaction({
       log,
       files,
@@ -126,7 +133,7 @@ export class Compactor {
       }),
       tombstones: new Tombstones(() => wallClockMs(clock), cleaning.deleteRetentionMs),
       keepsTombstones,
-      segmentBytesMax: Math.min(cleaning.segmentBytes, config.segmentBytesMax),
+      segmentBytesMax: Math.max(segmentBytes, log.staysInMemory ? MEMORY_MERGED_BYTES_MIN : 0),
       reader: this.#reader,
       replacer: this.#replacer,
       decode: config.decodeBatch ?? decodeRecordBatch,
@@ -154,24 +161,20 @@ export class Compactor {
   }
 
   /**
-   * Whether empty batches may be merged. Merging is disabled if an unclean election could
-   * truncate flushed batches, or if a Raft snapshot depends on where segments end.
+   * Whether empty batches may be merged, which they may not if a Raft snapshot depends on where segments end.
+   * An unclean election never splits a merged batch (`ReplicaLog.truncationOffset`).
    */
   #mayJoin(log: ReplicaLog): boolean {
-    const { state, config } = this.#context;
-    const isClean = state.metadata.topics.get(log.topic)?.config.uncleanLeaderElection === false;
+    const { config } = this.#context;
     // If one entry covers many batches, a follower's position among them is unknown.
     const isListed = config.joinBatches === undefined || isInternalTopic(log.topic);
-    return log.group === 0 && isClean && isListed;
+    return log.group === 0 && isListed;
   }
 
-  /** The offset before which empty batches may be merged. */
-  #joinsBefore(log: ReplicaLog): Offset {
-    if (!this.#mayJoin(log)) return FIRST_OFFSET;
-    const settled = this.#settled.get(log) ?? new SettledPart();
+  #settledPartOf(log: ReplicaLog): SettledPart {
+    const settled = this.#settled.get(log) ?? new SettledPart(log);
     this.#settled.set(log, settled);
-    settled.advance(log, this.#context.wal);
-    return settled.endOffset;
+    return settled;
   }
 }
 
@@ -180,6 +183,12 @@ export function isLargeInMemory(log: ReplicaLog): boolean {
   return (
     log.staysInMemory && log.bytesBetween(log.firstOffset, log.logEndOffset) > log.segmentBytesMax
   );
+}
+
+/** Overrides the options that delay or disable compaction, which in Kafka cost disk space but no memory. */
+function withoutDelays(cleaning: TopicCleaning): TopicCleaning {
+  const minCleanableDirtyRatio = Math.min(cleaning.minCleanableDirtyRatio, MEMORY_DIRTY_RATIO_MAX);
+  return { ...cleaning, isCompacted: true, minCompactionLagMs: 0, minCleanableDirtyRatio };
 }
 
 /**

@@ -19,16 +19,35 @@ interface Pending {
  * WAL continues the segments.
  */
 export class SettledPart {
+  readonly #log: ReplicaLog;
+  /** The log's `cutSequence` at the last call to `advance`. */
+  #cutSequence: number;
   #endOffset = FIRST_OFFSET;
   #pending: Pending | null = null;
 
+  constructor(log: ReplicaLog) {
+    this.#log = log;
+    this.#cutSequence = log.flushed.cutSequence;
+  }
+
   get endOffset(): Offset {
-    return this.#endOffset;
+    return this.#wasCut ? FIRST_OFFSET : this.#endOffset;
+  }
+
+  /** After an unclean election, the WAL may continue the segments at an offset that was already settled. */
+  get #wasCut(): boolean {
+    return this.#log.flushed.cutSequence !== this.#cutSequence;
   }
 
   /** Advances `endOffset` if possible. Call this periodically. */
-  advance({ flushedEndOffset }: ReplicaLog, wal: WalWriter): void {
+  advance(wal: Pick<WalWriter, "segments" | "lastSequence" | "durableSequence">): void {
     const { segments, lastSequence: sequence, durableSequence } = wal;
+    const { flushed, flushedEndOffset } = this.#log;
+    if (this.#wasCut) {
+      this.#cutSequence = flushed.cutSequence;
+      this.#endOffset = FIRST_OFFSET;
+      this.#pending = null;
+    }
     const pending = this.#pending;
     if (pending === null) {
       this.#pending = { endOffset: flushedEndOffset, sequence, isReleased: false };
