@@ -1,3 +1,4 @@
+import { assert } from "../../base/assert.ts";
 import type { LeaderEpoch, Offset } from "../../base/ids.ts";
 import { NO_TIMESTAMP } from "../../wire/recordBatch.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
@@ -49,8 +50,9 @@ export class ArrivalTimes {
     const from = this.#spans.at(-1)?.endOffset ?? firstOffset;
     if (leaderEpoch === -1 || from === endOffset) return false;
     for (let at = batches.length - 1; !this.isNeeded && at >= 0; at--) {
-      const { lastOffset, maxTimestampMs: ms } = batches[at]!;
-      if (lastOffset < from) break;
+      const batch = batches[at];
+      if (batch === undefined || batch.lastOffset < from) break;
+      const ms = batch.maxTimestampMs;
       this.isNeeded = ms < 0 || ms < fromMs - SKEW_MS_MAX || ms > toMs + SKEW_MS_MAX;
     }
     this.#spans.push({ endOffset, leaderEpoch, fromMs, toMs });
@@ -92,10 +94,12 @@ export class ArrivalTimes {
   #mergeTwo(nowMs: number): void {
     const spans = this.#spans;
     const losses = spans.slice(1).map(({ toMs }, at) => {
-      const earlierMs = spans[at - 1]?.toMs ?? spans[at]!.fromMs;
+      const earlierMs = spans[at - 1]?.toMs ?? spans[0]?.fromMs ?? UNKNOWN_MS;
       return Math.abs(toMs - earlierMs) / (Math.abs(nowMs - earlierMs) + 1);
     });
     const at = losses.indexOf(Math.min(...losses));
-    spans.splice(at, 2, { ...spans[at + 1]!, fromMs: spans[at]!.fromMs });
+    const [earlier, later] = spans.slice(at);
+    assert(earlier !== undefined && later !== undefined, "there must be two spans to merge");
+    spans.splice(at, 2, { ...later, fromMs: earlier.fromMs });
   }
 }

@@ -1,10 +1,11 @@
+import { assert, required } from "../../base/assert.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
-import { readBatchHeader, splitBatches } from "../../wire/index.ts";
+import { splitBatches } from "../../wire/index.ts";
 import type { BatchDecoded, BatchHeader, BatchRecord } from "../../wire/index.ts";
 import { isControl, isTransactional } from "../../wire/recordBatch.ts";
 import type { PartitionFile } from "../replicas/flushedPart.ts";
-import { FIRST_OFFSET } from "../replicas/replicaLog.ts";
+import { FIRST_OFFSET, headerOf } from "../replicas/replicaLog.ts";
 import type { ReplicaLog, TombstoneRemoval } from "../replicas/replicaLog.ts";
 import type { AbortedTransaction } from "../replicas/transactionIndex.ts";
 import type { ReadTicket, SegmentReader } from "../segments/segmentReader.ts";
@@ -52,6 +53,8 @@ export interface CompactionParts {
 export class Compaction {
   readonly #parts: CompactionParts;
   readonly #latest = new LatestRecords(KEYS_BYTES_MAX);
+  /** The end offset of the last segment to compact. */
+  readonly #endOffset: Offset;
   /** The next offset to read. */
   #at: Offset;
   #ticket: ReadTicket | null = null;
@@ -76,6 +79,7 @@ export class Compaction {
 
   constructor(parts: CompactionParts) {
     this.#parts = parts;
+    this.#endOffset = required(parts.files.at(-1), "a compaction needs a segment").endOffset;
     this.#at = this.#knownTo = parts.cleanEnd;
     this.#files = parts.files;
     this.#segment = this.#newSegment();
@@ -114,7 +118,7 @@ export class Compaction {
     if (tombstoneRemoval !== this.#tombstoneRemoval) return true;
     // Abort if an unclean election has removed a marker.
     const unstable = Math.max(producers.transactions.firstUnstableOffset, logStartOffset);
-    if (unstable < this.#parts.files.at(-1)!.endOffset) return true;
+    if (unstable < this.#endOffset) return true;
     // Abort if the next records to read were deleted.
     if (this.#at < this.#parts.log.firstOffset) return true;
     if (!this.#isFinding) return this.#rewrite();
@@ -123,7 +127,7 @@ export class Compaction {
   }
 
   #findLatest(): void {
-    const end = this.#parts.files.at(-1)!.endOffset;
+    const end = this.#endOffset;
     const batches = this.#read(end);
     if (batches === null) return;
     for (const bytes of batches) {
@@ -178,7 +182,7 @@ export class Compaction {
     const segment = this.#segment;
     const { recordsAfter } = segment;
     segment.add(bytes);
-    const header = readBatchHeader(bytes)!;
+    const header = headerOf(bytes);
     const { producerId } = header;
     if (!isTransactional(header) || header.recordCount === 0) return;
     if (isControl(header)) this.#keepsRecords.delete(producerId);
@@ -190,7 +194,7 @@ export class Compaction {
 
   /** Decodes a batch of the last read. An aborted batch appears to have no records. */
   #decode(bytes: Uint8Array): BatchDecoded {
-    const header = this.#aborted.length === 0 ? null : readBatchHeader(bytes)!;
+    const header = this.#aborted.length === 0 ? null : headerOf(bytes);
     if (header === null || !isTransactional(header)) return this.#parts.decode(bytes);
     const { producerId, baseOffset: at } = header;
     const isAborted = this.#aborted.some(
@@ -274,9 +278,10 @@ export class Compaction {
     this.#aborted = aborted;
     this.#ticket = null;
     const split = splitBatches(result);
-    const batches = split.ok ? split.batches : [];
+    assert(split.ok, "a read must return only whole batches");
+    const { batches } = split;
     const last = batches.at(-1);
-    if (last !== undefined) this.#at = offset(readBatchHeader(last)!.lastOffset + 1);
+    if (last !== undefined) this.#at = offset(headerOf(last).lastOffset + 1);
     return batches;
   }
 }

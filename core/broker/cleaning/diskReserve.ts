@@ -1,3 +1,4 @@
+import { required } from "../../base/assert.ts";
 import type { DiskCompletion, DiskOperation } from "../../wal/disk.ts";
 import type { WalWriter } from "../../wal/index.ts";
 import type { Clock } from "../clock.ts";
@@ -8,6 +9,7 @@ const FILE = "reserved-space";
 const SHARE_OF_STORED = 1 / 4;
 const STEP_BYTES_MIN = 4_096;
 const WRITE_BYTES_MAX = 1_048_576;
+/** Fixed because it only delays the next attempt after one has failed. */
 const RETRY_US = 1_000_000;
 /** Limits the write rate of repeated attempts to restore a large reserve. */
 const RETRY_BYTES_PER_US = 8;
@@ -58,7 +60,7 @@ export class DiskReserve implements DiskUser {
 
   /** Errors other than a full disk are left for the WAL to detect, because nothing depends on this file. */
   complete({ error }: DiskCompletion): null {
-    const step = this.#inFlight!;
+    const step = required(this.#inFlight, "no disk operation is in flight");
     this.#inFlight = null;
     if (error?.kind === "full") this.#release();
     else if (step.kind === "remove") this.#sizeBytes = null;

@@ -19,6 +19,7 @@ import type { ArrivalTimes } from "./arrivalTimes.ts";
 import { Compactor, isLargeInMemory } from "./compactor.ts";
 import { DiskReserve } from "./diskReserve.ts";
 import { openSegmentStart } from "./logSegments.ts";
+import { ProducerExpiry } from "./producerExpiry.ts";
 import { ReserveMode } from "./reserveMode.ts";
 import { RetentionKeeper } from "./retentionKeeper.ts";
 import { SegmentReplacer } from "./segmentReplacer.ts";
@@ -45,7 +46,10 @@ export function createCleaning(
 
 /** The active segments of an internal topic share this size, because its logs stay in memory until compaction. */
 const INTERNAL_SEGMENTS_BYTES = 1_572_864;
-/** How often those logs are checked once they have outgrown a segment. */
+/**
+ * How often those logs are checked once they have outgrown a segment. Fixed because a check interrupts
+ * nothing.
+ */
 const MEMORY_CHECK_INTERVAL_US = 250_000;
 
 /** Applies each topic's retention and compaction settings to its logs. */
@@ -58,6 +62,7 @@ export class LogCleaning implements DiskUser {
   /** For the internal topics, which would grow in memory while they waited for a large log. */
   readonly #memoryCompactor: Compactor;
   readonly #arrivals: ArrivalStore;
+  readonly #producers: ProducerExpiry;
   readonly #reserve: DiskReserve | null;
   readonly #reserveMode: ReserveMode;
   /** In order of priority. */
@@ -99,6 +104,7 @@ export class LogCleaning implements DiskUser {
     this.#compactor = new Compactor(context, reader, compacting);
     this.#memoryCompactor = new Compactor(context, reader, freeing);
     this.#arrivals = new ArrivalStore(partitions.logs, config, nextOperationId);
+    this.#producers = new ProducerExpiry(context, this.#arrivals);
     this.#reserve =
       bytesMax === undefined
         ? null
@@ -125,10 +131,12 @@ export class LogCleaning implements DiskUser {
     const nowMs = wallClockMs(clock);
     if (!this.#arrivals.start(nowMs)) return;
     const isRetentionDue = clock.nowUs >= this.#nextCheckAtUs;
-    if (!isRetentionDue && clock.nowUs < this.#nextCompactionCheckAtUs) return this.#checkMemory();
+    const isDue = isRetentionDue || this.#producers.isDue;
+    if (!isDue && clock.nowUs < this.#nextCompactionCheckAtUs) return this.#checkMemory();
     if (isRetentionDue) this.#nextCheckAtUs = clock.nowUs + this.#intervalUs;
     this.#nextCompactionCheckAtUs = clock.nowUs + this.#backoffUs;
     this.#arrivals.sample(nowMs);
+    if (this.#producers.isDue) this.#producers.check(nowMs);
     this.#unfinished = [];
     for (const log of partitions.logs.values()) this.#check(log, nowMs, isRetentionDue);
     for (const { currentLog: compacted } of [this.#compactor, this.#memoryCompactor]) {
@@ -137,6 +145,7 @@ export class LogCleaning implements DiskUser {
   }
 
   checkNow(): void {
+    this.#producers.makeDue();
     this.#nextCheckAtUs = this.#context.clock.nowUs;
     this.tick();
   }

@@ -39,8 +39,7 @@ export function logSegments(
   for (const end of [...bases, highWatermark]) {
     if (end <= from && end < highWatermark) continue;
     let maxTimestampMs = -1;
-    for (; at < batches.length && batches[at]!.baseOffset < end; at++) {
-      const batch = batches[at]!;
+    for (let batch = batches[at]; batch && batch.baseOffset < end; batch = batches[++at]) {
       if (batch.lastOffset < from) continue;
       maxTimestampMs = Math.max(maxTimestampMs, latestMsOf(batch, times, nowMs, oldestMs));
     }

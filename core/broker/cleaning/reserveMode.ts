@@ -3,12 +3,13 @@ import { leadBy } from "../controller/elector.ts";
 import type { LedPartition } from "../replicas/ledPartition.ts";
 import { truncateReplica } from "../replicas/replica.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
+import { fetchTimeoutUs } from "../timeouts.ts";
 import type { CleaningContext } from "./cleaningContext.ts";
 import type { SegmentReplacer } from "./segmentReplacer.ts";
 
 /**
- * Transfers are rate-limited, because each one writes to the WAL and all members of a group may be short of
- * space.
+ * Fixed because it only limits the rate of transfers. Each one writes to the WAL, and all members of a group
+ * may be short of space.
  */
 const RAFT_TRANSFER_INTERVAL_US = 5_000_000;
 
@@ -53,7 +54,7 @@ export class ReserveMode {
   /** Hands leadership to an ISR member that is still fetching, which shows that it has space. */
   #handOver({ key, metadata, followers }: LedPartition, sinceUs: number): void {
     const { clock, config } = this.#context;
-    const afterUs = Math.max(sinceUs, clock.nowUs - config.fetchTimeoutUs);
+    const afterUs = Math.max(sinceUs, clock.nowUs - fetchTimeoutUs(config));
     const next = metadata.isr.find((replica) => {
       const progress = followers.get(replica);
       return progress !== undefined && progress.brokerEpoch > 0 && progress.fetchedAtUs > afterUs;

@@ -1,3 +1,4 @@
+import { assert } from "../../base/assert.ts";
 import type { Offset } from "../../base/ids.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { PartitionMetadata } from "../../metadata/clusterMetadata.ts";
@@ -40,6 +41,7 @@ export class RetentionKeeper {
     const found = findExpired(log, cleaning, times, wallClockMs(clock));
     const isNew = found !== null && found.toOffset > log.logStartOffset;
     const start = isNew ? found.toOffset : log.logStartOffset;
+    assert(!isNew || start <= log.highWatermark, "only committed records may expire");
     const isProposed = isLeader && cleaning.isDeleted && !wal.isFull && this.#propose(of, start);
     if (!isNew || !(isProposed || isDiskFull)) return isNew;
     if (isDiskFull) log.expireTo(start);

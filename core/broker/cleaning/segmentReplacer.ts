@@ -1,12 +1,11 @@
-import { assert } from "../../base/assert.ts";
+import { assert, required } from "../../base/assert.ts";
 import { joinBytes } from "../../base/bytes.ts";
 import type { DiskCompletion, DiskOperation } from "../../wal/disk.ts";
 import { encodeCompactedBatch } from "../../wire/compactedBatch.ts";
-import { readBatchHeader } from "../../wire/index.ts";
 import { diskFailure } from "../diskQueue.ts";
 import type { DiskStep, DiskUser } from "../diskQueue.ts";
 import type { PartitionFile } from "../replicas/flushedPart.ts";
-import { storedBatch } from "../replicas/replicaLog.ts";
+import { headerOf, storedBatch } from "../replicas/replicaLog.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
 import { checkpointFileName, encodeCheckpoint } from "../segments/compactionCheckpoint.ts";
 import {
@@ -88,9 +87,10 @@ export class SegmentReplacer implements DiskUser {
     const headerBytes = header.length;
     const sizeBytes = batches.reduce((sum, { length }) => sum + length, headerBytes);
     const replacement = { file, baseOffset, endOffset, headerBytes, sizeBytes };
-    const stored = batches.map((bytes) => storedBatch(readBatchHeader(bytes)!, bytes));
+    const stored = batches.map((bytes) => storedBatch(headerOf(bytes), bytes));
     const indexes = log.staysInMemory ? undefined : this.#indexes;
     const index = indexes?.encode(header, stored);
+    const { cutSequence } = log.flushed;
     this.#steps = [
       ...writeSegment(unfinished, header, batches),
       // The old indexes must be gone before the new segment is renamed (see `SegmentIndexes`).
@@ -98,12 +98,15 @@ export class SegmentReplacer implements DiskUser {
         ? []
         : [...files.map((one) => remove(indexes.fileOf(one.file))), syncDirectory]),
       () => {
-        // The log may have been truncated, deleted or trimmed by retention in the meantime.
-        if (!files.every((one) => log.flushed.files.includes(one))) {
+        // Even a truncation of later segments may have removed the records that superseded these.
+        const wasCut = log.flushed.cutSequence !== cutSequence;
+        // The log may also have been deleted or trimmed by retention in the meantime.
+        if (wasCut || !files.every((one) => log.flushed.files.includes(one))) {
           giveUp();
           return null;
         }
         // Later reads are queued behind the rename, so they find the new batches.
+        assert(stored[0]?.baseOffset === baseOffset, "a compacted segment must keep its offsets");
         log.flushed.replace(replacement);
         log.replace(baseOffset, endOffset, stored);
         this.#giveUp = null;
@@ -111,7 +114,7 @@ export class SegmentReplacer implements DiskUser {
       },
       syncDirectory,
       () => {
-        this.#removeReplaced(others.map((one) => one.file));
+        this.#removeFiles(log, others);
         if (index !== undefined) log.flushed.newIndexes.set(replacement, index);
         done(true);
         return null;
@@ -127,7 +130,7 @@ export class SegmentReplacer implements DiskUser {
   replaceAll(log: ReplicaLog, done: (isReplaced: boolean) => void): void {
     const { topic, topicId, partition, logEndOffset: endOffset } = log;
     const { files } = log.flushed;
-    const { lastOffset, leaderEpoch } = log.batches.at(-1)!;
+    const { lastOffset, leaderEpoch } = required(log.batches.at(-1), "the log must have a batch");
     const baseOffset = lastOffset;
     const place = { baseOffset, lastOffset, leaderEpoch, attributes: 0 };
     const batch = encodeCompactedBatch({ ...place, ...NO_PRODUCER, ...NO_TIMESTAMPS }, []);
@@ -138,24 +141,33 @@ export class SegmentReplacer implements DiskUser {
     this.#steps = [
       ...writeSegment(unfinished, header, [batch]),
       () => {
-        if (log.flushed.files !== files || log.logEndOffset !== endOffset) {
+        // An unclean election may have lowered the log start offset in the meantime.
+        const isDeleted = log.logEndOffset === endOffset && log.logStartOffset >= endOffset;
+        if (log.flushed.files !== files || !isDeleted) {
           giveUp();
           return null;
         }
         const sizes = { headerBytes: header.length, sizeBytes: header.length + batch.length };
         log.flushed.keepOnly({ file, baseOffset, endOffset, ...sizes });
-        log.replace(log.firstOffset, endOffset, [storedBatch(readBatchHeader(batch)!, batch)]);
+        log.replace(log.firstOffset, endOffset, [storedBatch(headerOf(batch), batch)]);
         log.isSegmentOver = true;
         this.#giveUp = null;
         return { kind: "rename", file: unfinished, to: file };
       },
       syncDirectory,
       () => {
-        this.#removeReplaced(files.map((one) => one.file));
+        this.#removeFiles(log, files);
         done(true);
         return null;
       },
     ];
+  }
+
+  #removeFiles({ flushed }: ReplicaLog, replaced: readonly PartitionFile[]): void {
+    const names = new Set(replaced.map(({ file }) => file));
+    const isInUse = flushed.files.some(({ file }) => names.has(file));
+    assert(!isInUse, "a segment that its log still uses must not be removed");
+    this.#removeReplaced([...names]);
   }
 
   #mayGiveUp(unfinished: string, done: (isReplaced: boolean) => void): () => void {

@@ -60,8 +60,8 @@ export class LocalMetadataLog implements MetadataLog {
   }
 
   run(): void {
-    while (this.#waiting.length > 0) {
-      const { entry, sequence } = this.#waiting[0]!;
+    for (let next = this.#waiting[0]; next !== undefined; next = this.#waiting[0]) {
+      const { entry, sequence } = next;
       if (sequence > this.#wal.durableSequence) return;
       this.#waiting.shift();
       this.#storage.stored([entry], null);

@@ -1,3 +1,4 @@
+import { required } from "../../base/assert.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { Index, NodeId, Term } from "../../base/ids.ts";
 import { utf8Decode, utf8Encode } from "../../base/utf8.ts";
@@ -80,7 +81,10 @@ export class MetadataReads {
     }
     for (const [context, pending] of this.#pending) {
       const { read } = pending;
-      if (read.state === "applying" && this.#context.state.appliedIndex >= read.index!) {
+      if (
+        read.state === "applying" &&
+        this.#context.state.appliedIndex >= (read.index ?? Infinity)
+      ) {
         this.#pending.delete(context);
         this.#serve(read);
         continue;
@@ -127,7 +131,8 @@ export class MetadataReads {
   }
 
   #fail(context: string, failure: ReadFailure): void {
-    this.#update(this.#pending.get(context)!, { state: "failed", failure });
+    const pending = required(this.#pending.get(context), "only a pending read can fail");
+    this.#update(pending, { state: "failed", failure });
     this.#pending.delete(context);
   }
 

@@ -92,7 +92,7 @@ export class RaftObserver {
         const fromIndex = first.index;
         this.#out.event({ kind: "logTruncated", fromIndex, toIndex: this.#lastIndex });
       }
-      this.#lastIndex = entries.at(-1)!.index;
+      this.#lastIndex = (entries.at(-1) ?? first).index;
     }
     for (const entry of entries) {
       if (role !== "leader" || entry.term !== term) continue;

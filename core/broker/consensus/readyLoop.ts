@@ -1,4 +1,4 @@
-import { assert, unreachable } from "../../base/assert.ts";
+import { assert, required, unreachable } from "../../base/assert.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { CheckedRawNode, decodeConfChange, NO_LIMIT_BYTES, RawNode } from "../../raft/index.ts";
 import type {
@@ -17,6 +17,7 @@ import type { BrokerConfig, BrokerControls } from "../config.ts";
 import type { ReadyStage } from "../io.ts";
 import type { Outbox } from "../outbox.ts";
 import type { WalStorage } from "../storage/walStorage.ts";
+import { snapshotSendTimeoutUs } from "../timeouts.ts";
 import type { FinishedReady, OpenReady } from "./openReady.ts";
 import { RaftObserver } from "./raftObserver.ts";
 import { SnapshotSends } from "./snapshotSends.ts";
@@ -124,7 +125,12 @@ export class ReadyLoop {
     this.#state = state;
     this.#snapshots = snapshots;
     this.#peers = peers;
-    this.#snapshotSends = new SnapshotSends(this.raft, clock, config.snapshotSendTimeoutUs, events);
+    this.#snapshotSends = new SnapshotSends(
+      this.raft,
+      clock,
+      snapshotSendTimeoutUs(config),
+      events,
+    );
     this.#events = events;
     this.#observer =
       events === null ? null : new RaftObserver(this.raft, events, electionTicks, checkQuorum);
@@ -144,7 +150,7 @@ export class ReadyLoop {
     if (ready.snapshot !== null) this.#snapshots.install(ready.snapshot);
     this.#observer?.readyTaken(ready);
     this.#stagesDone = 0;
-    const stage = this.#order[0]!;
+    const stage = required(this.#order[0], "a Ready must have at least one stage");
     return { ready, takenAtUs, stage, sequence: NOT_WRITTEN, write: null, isDurable: false };
   }
 

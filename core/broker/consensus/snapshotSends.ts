@@ -3,7 +3,7 @@ import type { RawNode, Snapshot } from "../../raft/index.ts";
 import type { Clock } from "../clock.ts";
 import type { Outbox } from "../outbox.ts";
 
-/** Assumes that a follower can receive and store at least 10 MB per second. */
+/** Allows for 10 MB per second. Fixed because a slower follower's acknowledgment still counts afterward. */
 const BYTE_US_MAX = 0.1;
 
 /**

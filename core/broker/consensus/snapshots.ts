@@ -116,9 +116,9 @@ export class Snapshots implements SnapshotSaver {
   }
 
   #saveToInstall(): void {
-    if (!this.isInstalling || this.#saving !== null) return;
-    const { snapshot } = this.#toInstall!;
-    this.#save(() => snapshot, true);
+    const toInstall = this.#toInstall;
+    if (toInstall === null || toInstall.isDurable || this.#saving !== null) return;
+    this.#save(() => toInstall.snapshot, true);
   }
 
   /** Returns false while another group's snapshot is being written. */

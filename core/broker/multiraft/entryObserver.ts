@@ -23,7 +23,7 @@ export class EntryObserver {
   willRun(group: PartitionGroup, durableSequence: number): void {
     const { openReady } = group;
     const last = openReady?.ready.entries.at(-1);
-    if (last !== undefined && openReady!.sequence <= durableSequence) {
+    if (openReady !== null && last !== undefined && openReady.sequence <= durableSequence) {
       this.#report(group, "durable", last.index, last.term);
     }
   }

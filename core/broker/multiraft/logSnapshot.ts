@@ -1,6 +1,6 @@
 import { assert } from "../../base/assert.ts";
-import { readBatchHeader, splitBatches } from "../../wire/index.ts";
-import { FIRST_OFFSET, isCompacted, storedBatch } from "../replicas/replicaLog.ts";
+import { splitBatches } from "../../wire/index.ts";
+import { FIRST_OFFSET, headerOf, isCompacted, storedBatch } from "../replicas/replicaLog.ts";
 import type { HeldBatch, ReplicaLog } from "../replicas/replicaLog.ts";
 import { encodePartitionSnapshot } from "../storage/partitionSnapshot.ts";
 import type { PartitionSnapshot } from "../storage/partitionSnapshot.ts";
@@ -33,7 +33,7 @@ interface LogUpdate {
 export function logUpdate(log: ReplicaLog, { segmentsEnd, batches }: PartitionSnapshot): LogUpdate {
   const split = splitBatches(batches);
   if (!split.ok) assert(false, `${log.key}: invalid batches in a snapshot: ${split.message}`);
-  const all = split.batches.map((bytes) => storedBatch(readBatchHeader(bytes)!, bytes));
+  const all = split.batches.map((bytes) => storedBatch(headerOf(bytes), bytes));
   const missing = all.filter(({ baseOffset }) => baseOffset >= log.logEndOffset);
   const hasGap = missing[0] !== undefined && missing[0].baseOffset > log.logEndOffset;
   const replacesLog = hasGap || (segmentsEnd === FIRST_OFFSET && missing.some(isCompacted));

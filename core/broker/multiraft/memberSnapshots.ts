@@ -9,12 +9,6 @@ import { logUpdate, snapshotOfLog } from "./logSnapshot.ts";
 import { SegmentsCopy } from "./segmentsCopy.ts";
 
 /**
- * A copy is dropped after this many ticks without a request. Raft requests a snapshot that it needs on every
- * heartbeat.
- */
-const IDLE_TICKS_MAX = 50;
-
-/**
  * Converts the snapshots that members of a partition's Raft group send each other. A stored snapshot refers
  * to the node's own segments (`PartitionSnapshot`), and those differ between members.
  */
@@ -74,10 +68,10 @@ export class MemberSnapshots {
     this.#copies.clear();
   }
 
-  /** Drops the copies for members that no longer need them. */
-  tick(): void {
+  /** Drops the copies that are no longer needed. Raft requests a snapshot at every heartbeat response. */
+  tick(idleTicksMax: number): void {
     for (const [member, copy] of this.#copies) {
-      if (++copy.idleTicks > IDLE_TICKS_MAX) this.#copies.delete(member);
+      if (++copy.idleTicks > idleTicksMax) this.#copies.delete(member);
     }
   }
 

@@ -12,6 +12,7 @@ import { decodePartitionSnapshot } from "../storage/partitionSnapshot.ts";
 import { memberId, nodeOfMember } from "./memberId.ts";
 import type { MemberSnapshots } from "./memberSnapshots.ts";
 import type { PartitionState, RaftProposal } from "./partitionState.ts";
+import { batchEntry } from "./producerEntries.ts";
 
 /**
  * One partition's Raft group on this node.
@@ -122,8 +123,9 @@ export class PartitionGroup {
       const { OUT_OF_ORDER_SEQUENCE_NUMBER, NOT_LEADER_OR_FOLLOWER } = ErrorCode;
       return this.isReadable ? OUT_OF_ORDER_SEQUENCE_NUMBER : NOT_LEADER_OR_FOLLOWER;
     }
+    const entry = batchEntry(records, state.log.producers, raft.lastIndex - state.appliedIndex);
     // A leader drops proposals while it transfers its leadership.
-    if (raft.role !== "leader" || !this.loop.propose(records)) {
+    if (raft.role !== "leader" || !this.loop.propose(entry)) {
       return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     }
     return state.proposed(raft.lastIndex, raft.term);

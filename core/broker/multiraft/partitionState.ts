@@ -1,4 +1,4 @@
-import { assert } from "../../base/assert.ts";
+import { assert, required } from "../../base/assert.ts";
 import { leaderEpoch as asLeaderEpoch, NO_INDEX, NO_TERM, offset } from "../../base/ids.ts";
 import type { Index, Offset, Term } from "../../base/ids.ts";
 import type { Entry, Snapshot } from "../../raft/index.ts";
@@ -13,6 +13,7 @@ import { FIRST_OFFSET, storedBatch } from "../replicas/replicaLog.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
 import { decodePartitionSnapshot } from "../storage/partitionSnapshot.ts";
 import { logUpdate, snapshotOfLog } from "./logSnapshot.ts";
+import { evictIfUnmarked, manyProducersBytes, readExpiryEntry } from "./producerEntries.ts";
 
 /** A batch that was proposed to the partition's Raft group. */
 export interface RaftProposal {
@@ -70,16 +71,19 @@ export class PartitionState implements StateMachine {
 
   /**
    * Whether a snapshot would be at most half the size of the batches applied since the last one. A snapshot
-   * contains all unflushed batches.
+   * contains all unflushed batches and all producers.
    */
   get isSnapshotSmall(): boolean {
-    return 2 * this.log.flushableBytes <= this.#newBytes;
+    const { flushableBytes, producers } = this.log;
+    return 2 * (flushableBytes + manyProducersBytes(producers)) <= this.#newBytes;
   }
 
   apply(entry: Entry): void {
     this.skip(entry);
     // A new leader appends an empty entry to commit the entries of earlier terms (Raft paper, section 8).
     if (entry.data.length === 0) return;
+    const expiredEnd = readExpiryEntry(entry.data);
+    if (expiredEnd !== null) return this.log.producers.expireBefore(expiredEnd);
     const header = readBatchHeader(entry.data);
     if (header === null)
       assert(false, `${this.log.key}: entry ${entry.index} is not a record batch`);
@@ -94,6 +98,7 @@ export class PartitionState implements StateMachine {
         return;
       case "next":
         this.#append(entry, header);
+        evictIfUnmarked(this.log.producers, header);
     }
   }
 
@@ -134,9 +139,12 @@ export class PartitionState implements StateMachine {
     assert(segmentsEnd <= log.logEndOffset, `${log.key}: the snapshot must start within the log`);
     const { replacesLog, batches } = logUpdate(log, snapshot);
     if (replacesLog) {
+      const { baseOffset } = required(batches[0], "a log must not be replaced by an empty one");
+      const isLonger = (batches.at(-1)?.lastOffset ?? -1) >= log.logEndOffset;
+      assert(isLonger, "a snapshot must not replace a log with a shorter one");
       // The snapshot is durable and self-contained, so the segments can be deleted immediately.
       log.truncate(FIRST_OFFSET, true);
-      log.beginAt(batches[0]!.baseOffset);
+      log.beginAt(baseOffset);
     }
     for (const batch of batches) log.append(batch);
     if (producers !== null) log.producers.restore(producers);

@@ -23,12 +23,14 @@ import { FIRST_OFFSET } from "../replicas/replicaLog.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
 import type { SegmentReader } from "../segments/segmentReader.ts";
 import type { RaftStore } from "../storage/raftStore.ts";
+import { replicationTimeoutUs } from "../timeouts.ts";
 import { EntryObserver } from "./entryObserver.ts";
 import { generationOfMember, memberId, nodeOfMember } from "./memberId.ts";
 import { MemberSnapshots } from "./memberSnapshots.ts";
 import { PartitionGroup } from "./partitionGroup.ts";
 import { PartitionState } from "./partitionState.ts";
 import type { RaftProposal } from "./partitionState.ts";
+import { expiryEntry } from "./producerEntries.ts";
 
 export type { RaftProposal } from "./partitionState.ts";
 
@@ -153,9 +155,9 @@ export class RaftPartitions {
     const { store, metadata } = this.#parts;
     if (store.has(group) && !store.storageOf(group).isPartlyBootstrapped) return false;
     const { nodes } = metadata();
-    const generations = replicas.map((replica) => nodes.get(replica)?.generation ?? 0);
-    if (partitionEpoch > 0 && generations.some((generation) => generation > 0)) return false;
-    store.storageOf(group).bootstrap(replicas.map((node, at) => memberId(node, generations[at]!)));
+    const generationOf = (replica: NodeId): number => nodes.get(replica)?.generation ?? 0;
+    if (partitionEpoch > 0 && replicas.some((replica) => generationOf(replica) > 0)) return false;
+    store.storageOf(group).bootstrap(replicas.map((node) => memberId(node, generationOf(node))));
     return true;
   }
 
@@ -208,7 +210,7 @@ export class RaftPartitions {
     for (const group of this.#groups.values()) {
       const { loop, raft } = group;
       group.snapshots.tick();
-      group.memberSnapshots.tick();
+      group.memberSnapshots.tick(replicationTimeoutUs(config) / config.tickUs);
       group.releaseSegments();
       loop.tick();
       if (group.campaignTicks > 0) this.#campaignAgain(group);
@@ -268,8 +270,7 @@ export class RaftPartitions {
   /** Runs all queued groups until they have to wait for the disk. */
   run(): void {
     let isAnyDone = false;
-    for (let at = 0; at < this.#queue.length; at++) {
-      const group = this.#queue[at]!;
+    for (const group of this.#queue) {
       group.isQueued = false;
       const { appliedIndex } = group.state;
       this.#observer?.willRun(group, this.#parts.wal.durableSequence);
@@ -302,6 +303,14 @@ export class RaftPartitions {
     if (typeof proposal !== "number") this.#observer?.proposed(group);
     this.#touched(group);
     return proposal;
+  }
+
+  /** If this node leads the partition, proposes to expire the producers whose last batch is before `end`. */
+  expireProducers(key: PartitionKey, end: Offset): void {
+    const group = this.#groups.get(key);
+    if (group?.isReadable !== true || this.#parts.wal.isOnReserve) return;
+    group.loop.propose(expiryEntry(end));
+    this.#touched(group);
   }
 
   /** Whether this node leads the partition and knows all committed records. */
@@ -375,7 +384,7 @@ export class RaftPartitions {
     const { wal, store } = this.#parts;
     const { segments } = wal;
     if (segments.length <= SEGMENTS_KEPT) return;
-    const neededFrom = segments[1]!.firstSequence;
+    const neededFrom = segments[1]?.firstSequence ?? 0;
     for (const { group, state, snapshots } of this.#groups.values()) {
       const isHoldingLog = store.storageOf(group).neededSequence < neededFrom;
       if (isHoldingLog && state.neededSequence >= neededFrom) snapshots.take();

@@ -1,7 +1,8 @@
-import { assert } from "../../base/assert.ts";
+import { assert, required } from "../../base/assert.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
-import { readBatchHeader, splitBatches } from "../../wire/index.ts";
+import { splitBatches } from "../../wire/index.ts";
+import { headerOf } from "../replicas/replicaLog.ts";
 import type { ReplicaLog, TombstoneRemoval } from "../replicas/replicaLog.ts";
 import type { ReadTicket, SegmentReader } from "../segments/segmentReader.ts";
 
@@ -40,7 +41,7 @@ export class SegmentsCopy {
     this.idleTicks = 0;
     this.#wantedEnd = end;
     if (!this.read()) return null;
-    return this.#batches.filter((batch) => readBatchHeader(batch)!.lastOffset < end);
+    return this.#batches.filter((batch) => headerOf(batch).lastOffset < end);
   }
 
   /** Continues reading the requested batches. Returns false while a disk read is in progress. */
@@ -61,6 +62,7 @@ export class SegmentsCopy {
     const split = splitBatches(bytes);
     if (!split.ok) assert(false, `${this.#log.key}: segments must contain only whole batches`);
     for (const batch of split.batches) this.#batches.push(batch);
-    this.#end = offset(readBatchHeader(split.batches.at(-1)!)!.lastOffset + 1);
+    const last = required(split.batches.at(-1), "a read of flushed records must return a batch");
+    this.#end = offset(headerOf(last).lastOffset + 1);
   }
 }

@@ -1,4 +1,4 @@
-import { assert } from "../../base/assert.ts";
+import { assert, required } from "../../base/assert.ts";
 import type { Offset } from "../../base/ids.ts";
 
 /** A segment file of a partition. */
@@ -83,6 +83,11 @@ export class FlushedPart {
     return this.#files;
   }
 
+  /** The file that is being written or truncated. */
+  get lastFile(): PartitionFile {
+    return required(this.#files.at(-1), "a file must be created before it is changed");
+  }
+
   /**
    * The oldest WAL record still needed: either the first unflushed batch or a truncation that the files do
    * not reflect yet. Without the truncation record, recovery would bring truncated batches back.
@@ -118,7 +123,8 @@ export class FlushedPart {
   /** Drops the first `count` files and records the new name of the next one. */
   beginWith(count: number, file: string): void {
     const [first, ...rest] = this.#files.slice(count);
-    this.#files = [{ ...first!, file }, ...rest];
+    assert(first !== undefined, "a log must keep a segment");
+    this.#files = [{ ...first, file }, ...rest];
   }
 
   /** Replaces all files with one that ends at the log end offset, after all records were deleted. */
@@ -229,13 +235,12 @@ export class FlushedPart {
   }
 
   #change(change: (last: PartitionFile) => PartitionFile): void {
-    const last = this.#files.at(-1);
-    assert(last !== undefined, "a file must be created before it is written to");
-    this.#files = [...this.#files.slice(0, -1), change(last)];
+    this.#files = [...this.#files.slice(0, -1), change(this.lastFile)];
   }
 
   /** The file that holds the flushed batch at this offset. */
   fileAt(offset: Offset): PartitionFile {
-    return this.#files.findLast(({ baseOffset }) => baseOffset <= offset)!;
+    const file = this.#files.findLast(({ baseOffset }) => baseOffset <= offset);
+    return required(file, "a batch that is not in memory must be in a segment");
   }
 }

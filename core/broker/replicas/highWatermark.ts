@@ -1,3 +1,4 @@
+import { assert } from "../../base/assert.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
 import { isAlive } from "../../metadata/index.ts";
 import type { ClusterMetadata } from "../../metadata/index.ts";
@@ -15,6 +16,7 @@ export function raiseHighWatermark(context: PartitionsContext, led: LedPartition
   const from = log.highWatermark;
   if (log.durableEndOffset <= from) return;
   if (led.isUnderMinIsr && context.config.minIsrHoldsHighWatermark) return;
+  assert(log.lastEpoch <= led.leaderEpoch, "a leader must not commit records of a later epoch");
   const to = nextHighWatermark(context, led);
   if (!log.raiseHighWatermark(to)) return;
   context.partitions.mayCompleteRequests = true;

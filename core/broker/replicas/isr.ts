@@ -1,3 +1,4 @@
+import { assert } from "../../base/assert.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
 import type { PartitionsContext } from "../context.ts";
 import { mayJoinIsr, raiseHighWatermark } from "./highWatermark.ts";
@@ -23,6 +24,7 @@ export class IsrKeeper {
   ): void {
     const progress = led.followers.get(replica);
     if (progress === undefined) return;
+    assert(fetchOffset <= led.log.logEndOffset, "a follower must not be ahead of its leader");
     progress.brokerEpoch = brokerEpoch;
     this.#updateProgress(led, progress, fetchOffset);
     raiseHighWatermark(this.#context, led);
@@ -113,7 +115,8 @@ export class IsrKeeper {
   }
 
   #propose(led: LedPartition, isr: readonly NodeId[], reason: string): void {
-    const { topic, partition, leaderEpoch, partitionEpoch } = led.metadata;
+    const { topic, partition, leader, leaderEpoch, partitionEpoch } = led.metadata;
+    assert(isr.includes(leader), "a leader must not leave its own ISR");
     const { metadataLog, clock, out, state } = this.#context;
     const { nodes } = state.metadata;
     const isProposed = metadataLog.propose({

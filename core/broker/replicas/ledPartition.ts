@@ -1,3 +1,4 @@
+import { assert } from "../../base/assert.ts";
 import { offset } from "../../base/ids.ts";
 import type { LeaderEpoch, NodeId, Offset } from "../../base/ids.ts";
 import type { PartitionKey, PartitionMetadata } from "../../metadata/clusterMetadata.ts";
@@ -83,6 +84,12 @@ export class LedPartition {
    * epoch.
    */
   committed(metadata: PartitionMetadata, nowUs: number): void {
+    assert(
+      metadata.leaderEpoch === this.leaderEpoch,
+      "a new leader epoch needs a new leader state",
+    );
+    const isInOrder = metadata.partitionEpoch >= this.#metadata.partitionEpoch;
+    assert(isInOrder, "a partition epoch must never decrease");
     const isSameReplicas = this.#metadata.replicas === metadata.replicas;
     this.#metadata = metadata;
     this.#proposals = [];

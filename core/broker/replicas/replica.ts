@@ -1,3 +1,4 @@
+import { assert } from "../../base/assert.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
 import { batchChecksum, rewriteBatchOffsets } from "../../wire/index.ts";
@@ -57,6 +58,7 @@ export function appendAsLeader(
   records: Uint8Array,
 ): { readonly baseOffset: Offset; readonly lastOffset: Offset } {
   const baseOffset = log.logEndOffset;
+  assert(baseOffset >= log.logStartOffset, "a leader must not append before the log start offset");
   const lastOffset = offset(baseOffset + header.recordCount - 1);
   const bytes = rewriteBatchOffsets(records, baseOffset, leaderEpoch);
   const stored = storedBatch({ ...header, baseOffset, lastOffset, leaderEpoch }, bytes);
@@ -78,6 +80,7 @@ export function truncateReplica(
   losesCommitted = false,
 ): void {
   const { topic, partition, logEndOffset: fromOffset, highWatermark } = log;
+  assert(log.group === 0, "the log of a Raft group must not be truncated through the WAL");
   openInWal(wal, log);
   const newest = log.batches.slice(-REPORTED_BATCHES_MAX);
   const end = log.truncate(toOffset, losesCommitted);

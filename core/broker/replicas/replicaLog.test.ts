@@ -30,6 +30,21 @@ function logOf(...batches: (readonly [number, number])[]): ReplicaLog {
   return log;
 }
 
+test("a log is copied again if it loses committed records after unflushed compacted batches", () => {
+  const log = logOf();
+  log.append({ ...PLAIN, lastOffset: offset(4), recordCount: 0 });
+  log.append({ ...PLAIN, baseOffset: offset(5), lastOffset: offset(5) });
+  expect(log.truncationOffset(offset(5))).toBe(5);
+  log.raiseHighWatermark(offset(6));
+  expect(log.truncationOffset(offset(5))).toBe(0);
+});
+
+test("a log forgets the leader epochs whose segments were removed", () => {
+  const log = logOf([1, 0], [1, 1], [1, 2]);
+  log.replace(offset(0), offset(2), []);
+  expect(log.epochStarts()).toEqual([{ epoch: 2, startOffset: 2 }]);
+});
+
 describe("a log's offsets", () => {
   test("are 0 in an empty log", () => {
     const log = logOf();

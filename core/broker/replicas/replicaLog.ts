@@ -1,10 +1,10 @@
-import { assert } from "../../base/assert.ts";
+import { assert, required } from "../../base/assert.ts";
 import { joinBytes, NO_BYTES } from "../../base/bytes.ts";
 import { offset } from "../../base/ids.ts";
 import type { LeaderEpoch, Offset } from "../../base/ids.ts";
 import { NO_TOPIC_ID, partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
-import { decodeRecordBatch } from "../../wire/index.ts";
+import { decodeRecordBatch, readBatchHeader } from "../../wire/index.ts";
 import type { BatchHeader } from "../../wire/index.ts";
 import { isControl, isTransactional, readMarker } from "../../wire/recordBatch.ts";
 import type { Marker } from "../../wire/recordBatch.ts";
@@ -51,6 +51,11 @@ export interface StoredBatch {
 
 /** A batch whose bytes are in memory. */
 export type HeldBatch = StoredBatch & { readonly bytes: Uint8Array };
+
+/** The header of a batch that has already been validated. */
+export function headerOf(batch: Uint8Array): BatchHeader {
+  return required(readBatchHeader(batch), "a stored batch must have a complete header");
+}
 
 /** `header` is the header of `bytes`, with the assigned offsets and leader epoch. */
 export function storedBatch(header: BatchHeader, bytes: Uint8Array, sequence = 0): HeldBatch {
@@ -361,7 +366,7 @@ export class ReplicaLog {
     const end = this.logEndOffset;
     this.untruncatedFrom = end;
     this.flushed.cut(end);
-    while (this.#epochs.length > 0 && this.#epochs.at(-1)!.startOffset >= end) this.#epochs.pop();
+    while ((this.#epochs.at(-1)?.startOffset ?? -1) >= end) this.#epochs.pop();
     if (this.#durableEndOffset > end) this.#durableEndOffset = end;
     if (this.#highWatermark > end) this.#highWatermark = end;
     if (this.#expiredTo > end) this.#expiredTo = end;
@@ -380,7 +385,7 @@ export class ReplicaLog {
    * earlier records in favor of those, the whole log must be replicated again.
    */
   truncationOffset(to: Offset): Offset {
-    if (to < this.flushedEndOffset && this.#batches.some(isCompacted)) return FIRST_OFFSET;
+    if (to < this.#highWatermark && this.#batches.some(isCompacted)) return FIRST_OFFSET;
     return this.producerCheckpoint?.truncationOffset(to) ?? to;
   }
 
@@ -396,6 +401,7 @@ export class ReplicaLog {
 
   /** Replaces the flushed batches between two offsets with entries that cover the same batches. */
   merge(from: Offset, end: Offset, by: readonly StoredBatch[]): void {
+    this.#checkReplacement(from, end, by);
     if (from < (this.producerCheckpoint?.offset ?? 0)) this.checkpointProducers(end);
     this.producerCheckpoint?.forgetBetween(from, end, this.firstOffset);
     const batches = this.#batches;
@@ -410,13 +416,24 @@ export class ReplicaLog {
     positions.length = at + 1;
     // A segment may have more batches than `splice` accepts as arguments.
     for (const batch of moved) {
+      positions.push(this.#sizeBytes + batch.sizeBytes);
       batches.push(batch);
-      positions.push(positions.at(-1)! + batch.sizeBytes);
     }
+    while ((this.#epochs[1]?.startOffset ?? Infinity) <= this.firstOffset) this.#epochs.shift();
     this.producers.transactions.keepOnly(from, end, by);
     this.#droppedCount = this.#batchAt(heldFrom);
     // Compaction may have merged the last evicted batch with later ones.
     if ((batches[this.#droppedCount]?.baseOffset ?? heldFrom) < heldFrom) this.#droppedCount++;
+  }
+
+  #checkReplacement(from: Offset, end: Offset, by: readonly StoredBatch[]): void {
+    let next: number = by[0]?.baseOffset ?? end;
+    if (next !== from && from !== this.firstOffset) this.#fail("only a prefix may be dropped");
+    for (const { baseOffset, lastOffset } of by) {
+      if (baseOffset !== next) this.#fail("offsets must be contiguous");
+      next = lastOffset + 1;
+    }
+    if (next !== end) this.#fail("a replacement must end where the replaced batches end");
   }
 
   /** Advances `producerCheckpoint`, if there is one, and drops the `producerBatches` that it has passed. */
@@ -441,7 +458,7 @@ export class ReplicaLog {
   endOfEpoch(epoch: LeaderEpoch): EpochEnd {
     let endOffset = this.logEndOffset;
     for (let at = this.#epochs.length - 1; at >= 0; at--) {
-      const start = this.#epochs[at]!;
+      const start = required(this.#epochs[at], "a leader epoch must have a start offset");
       if (start.epoch <= epoch) return { epoch: start.epoch, endOffset };
       endOffset = start.startOffset;
     }
@@ -477,7 +494,7 @@ export class ReplicaLog {
   bytesBetween(from: Offset, end: Offset): number {
     const first = this.#batchAt(from);
     const past = this.#batchAt(end);
-    return past <= first ? 0 : this.#positions[past]! - this.#positions[first]!;
+    return past <= first ? 0 : this.#positionOf(past) - this.#positionOf(first);
   }
 
   /**
@@ -486,29 +503,30 @@ export class ReplicaLog {
    * covers batches on both sides of `end`.
    */
   read(from: Offset, end: Offset, maxBytes: number): LogRead {
-    const positions = this.#positions;
     const first = this.#batchAt(from);
+    const start = this.#positionOf(first);
     const isDropped = first < this.#droppedCount;
-    const file = isDropped ? this.flushed.fileAt(this.#batches[first]!.baseOffset) : null;
+    const file = isDropped ? this.flushed.fileAt(this.#entry(first).baseOffset) : null;
     const most =
       file === null
         ? this.#batches.length
         : Math.min(this.#droppedCount, this.#batchAt(file.endOffset));
     let past = first;
-    while (past < most && startsBefore(this.#batches[past]!, from, end)) {
-      if (past > first && positions[past + 1]! - positions[first]! > maxBytes) break;
+    while (past < most && startsBefore(this.#entry(past), from, end)) {
+      if (past > first && this.#positionOf(past + 1) - start > maxBytes) break;
       past++;
     }
     if (past === first) return NOTHING;
     const batches = this.#batches.slice(first, past);
     const aborted = this.producers.transactions.abortedBetween(
       from,
-      batches.at(-1)!.lastOffset + 1,
+      this.#entry(past - 1).lastOffset + 1,
     );
     const found = aborted.length > 0 && { aborted };
     if (file === null) return { kind: "bytes", bytes: bytesOf(batches), ...found };
-    const sizeBytes = positions[past]! - positions[first]!;
-    const position = file.headerBytes + this.bytesBetween(file.baseOffset, batches[0]!.baseOffset);
+    const sizeBytes = this.#positionOf(past) - start;
+    const position =
+      file.headerBytes + this.bytesBetween(file.baseOffset, this.#entry(first).baseOffset);
     return { kind: "onDisk", file: file.file, position, sizeBytes, batches, ...found };
   }
 
@@ -523,8 +541,8 @@ export class ReplicaLog {
     const flushed = this.#batchAt(this.flushedEndOffset);
     while (this.#droppedCount < flushed) {
       const at = this.#droppedCount;
-      if (this.#positions[at]! >= keptFrom) return;
-      this.#batches[at] = withoutBytes(this.#batches[at]!);
+      if (this.#positionOf(at) >= keptFrom) return;
+      this.#batches[at] = withoutBytes(this.#entry(at));
       this.#droppedCount++;
     }
   }
@@ -538,10 +556,10 @@ export class ReplicaLog {
   nextFlush(bytesMax: number): readonly HeldBatch[] {
     const first = this.#batchAt(this.flushedEndOffset);
     const most = this.#batchAt(this.#flushableEnd);
-    const start = this.#positions[first]!;
+    const start = this.#positionOf(first);
     let past = first + 1;
     assert(past <= most, `${this.key}: no batch to flush`);
-    while (past < most && this.#positions[past + 1]! - start <= bytesMax) past++;
+    while (past < most && this.#positionOf(past + 1) - start <= bytesMax) past++;
     // Unflushed batches are always in memory.
     return this.#batches.slice(first, past) as HeldBatch[];
   }
@@ -593,7 +611,17 @@ export class ReplicaLog {
   }
 
   get #sizeBytes(): number {
-    return this.#positions[this.#batches.length]!;
+    return this.#positionOf(this.#batches.length);
+  }
+
+  /** The batch with this array index. */
+  #entry(at: number): StoredBatch {
+    return required(this.#batches[at], "a batch index must be inside the log");
+  }
+
+  /** The byte position of the batch with this array index, or of the log's end. */
+  #positionOf(at: number): number {
+    return required(this.#positions[at], "every batch must have a position");
   }
 
   /** The array index of the batch that contains offset `at`, or of the next batch. */
@@ -608,7 +636,7 @@ export class ReplicaLog {
     if (at >= (this.#batches[high - 1]?.baseOffset ?? Infinity)) return high - 1;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.#batches[middle]!.lastOffset < at) low = middle + 1;
+      if (this.#entry(middle).lastOffset < at) low = middle + 1;
       else high = middle;
     }
     return low;
@@ -626,9 +654,10 @@ function startsBefore(entry: StoredBatch, from: Offset, end: Offset): boolean {
 
 /** The bytes of batches that are in memory. A single one is not copied. */
 function bytesOf(batches: readonly StoredBatch[]): Uint8Array {
-  const parts = batches.map(({ bytes }) => bytes);
-  assert(!parts.includes(null), "unflushed batches must stay in memory");
-  return parts.length === 1 ? parts[0]! : joinBytes(parts as Uint8Array[]);
+  const parts = batches.map(({ bytes }) =>
+    required(bytes, "unflushed batches must stay in memory"),
+  );
+  return (parts.length === 1 ? parts[0] : undefined) ?? joinBytes(parts);
 }
 
 function firstSince(batch: StoredBatch | null, timestampMs: number): TimedOffset | null {

@@ -88,8 +88,8 @@ export class TransactionIndex {
   /** The indexed transactions that overlap these offsets, in the order of their markers. */
   abortedBetween(from: Offset, end: number): readonly AbortedTransaction[] {
     const found: AbortedTransaction[] = [];
-    for (let at = this.#abortedAt(from); at < this.#aborted.length; at++) {
-      const aborted = this.#aborted[at]!;
+    let at = this.#abortedAt(from);
+    for (let aborted = this.#aborted[at]; aborted !== undefined; aborted = this.#aborted[++at]) {
       if (aborted.firstOffset < end) found.push(aborted);
       if (aborted.stableOffset >= end) break;
     }
@@ -153,7 +153,7 @@ export class TransactionIndex {
     let [low, high] = [0, this.#aborted.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.#aborted[middle]!.lastOffset < offset) low = middle + 1;
+      if ((this.#aborted[middle]?.lastOffset ?? Infinity) < offset) low = middle + 1;
       else high = middle;
     }
     return low;
@@ -170,5 +170,7 @@ export function indexOf(batches: readonly SequencedBatch[]): TransactionIndex {
 function firstOffsetOf(
   transactions: ReadonlySet<OpenTransaction> | ReadonlyMap<number, OpenTransaction>,
 ): number {
-  return transactions.size === 0 ? Infinity : transactions.values().next().value!.firstOffset;
+  return transactions.size === 0
+    ? Infinity
+    : (transactions.values().next().value?.firstOffset ?? Infinity);
 }

@@ -45,7 +45,8 @@ export class IndexWriter implements DiskUser {
     const file = indexFileName(segment);
     if (log.staysInMemory || this.#incomplete.has(file)) return;
     // The log was truncated in the meantime.
-    if (log.flushedEndOffset <= batches.at(-1)!.lastOffset) return this.cut(segment);
+    if (batches.some(({ lastOffset }) => lastOffset >= log.flushedEndOffset))
+      return this.cut(segment);
     const bytes = encodeIndexEntries(this.#toEntries(batches));
     this.#steps.push({ kind: "append", file, bytes, sync: false });
   }

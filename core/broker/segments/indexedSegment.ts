@@ -1,7 +1,8 @@
-import { joinBytes } from "../../base/bytes.ts";
+import { joinBytes, sizeOfParts } from "../../base/bytes.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
 import type { Steps } from "../../base/steps.ts";
+import { listedFile } from "../../wal/disk.ts";
 import type { DiskImage, PartedImage } from "../../wal/disk.ts";
 import { BATCH_HEADER_BYTES } from "../../wire/index.ts";
 import type { HeldBatch, StoredBatch } from "../replicas/replicaLog.ts";
@@ -51,7 +52,7 @@ export class IndexedSegment implements SegmentSource {
     this.#image = image;
     this.#file = file;
     this.head = readPart(image, file, 0, HEAD_BYTES);
-    this.sizeBytes = isParted(image) ? image.sizeOf(file) : image.get(file)!.length;
+    this.sizeBytes = isParted(image) ? image.sizeOf(file) : listedFile(image, file).length;
   }
 
   *read(header: PartitionSegmentHeader, place: SegmentPlace): Steps<SegmentContents> {
@@ -96,11 +97,10 @@ export class IndexedSegment implements SegmentSource {
       epoch = entry.leaderEpoch;
       position += entry.sizeBytes;
     }
-    const count = known.batches.length;
-    if (count === 0) return;
-    const indexEnd = found.ends[count - 1]!;
+    const indexEnd = found.ends[known.batches.length - 1];
+    if (indexEnd === undefined) return;
     Object.assign(known, { endOffset, epoch, position, isIndexed: indexEnd === index.length });
-    known.index.push(index.subarray(known.index[0]!.length, indexEnd));
+    known.index.push(index.subarray(sizeOfParts(known.index), indexEnd));
   }
 
   /**
@@ -116,7 +116,7 @@ export class IndexedSegment implements SegmentSource {
       this.#take(batches, known, staysInMemory ? null : cutTo);
       if (problem !== null && isRest) {
         // Repeat the check on the whole file, so that the error reports the absolute position.
-        const whole = this.#image.get(this.#file)!;
+        const whole = listedFile(this.#image, this.#file);
         return openBatches(whole, known.position, known.endOffset, known.epoch).problem;
       }
       // The next batch is larger than one step.
@@ -153,5 +153,5 @@ function isParted(image: DiskImage): image is PartedImage {
 
 function readPart(image: DiskImage, file: string, position: number, sizeBytes: number): Uint8Array {
   if (isParted(image)) return image.read(file, position, sizeBytes);
-  return image.get(file)!.subarray(position, position + sizeBytes);
+  return listedFile(image, file).subarray(position, position + sizeBytes);
 }

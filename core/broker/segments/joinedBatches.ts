@@ -1,3 +1,4 @@
+import { assert, required } from "../../base/assert.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
 import { ProducerCheckpoint } from "../replicas/producerCheckpoint.ts";
@@ -14,22 +15,24 @@ const JOINED_BYTES_MAX = 65_536;
 /** The producer checkpoint advances in steps of this size, and stays at least one step behind. */
 const CHECKPOINT_STEP_BYTES = 1_048_576;
 
+/** Consecutive batches of one segment. */
+type Run<Batch> = [Batch, ...Batch[]];
+
 /** Splits consecutive batches into runs that can each be covered by one entry. */
-export function runsOf<Batch extends StoredBatch>(batches: readonly Batch[]): readonly Batch[][] {
-  const runs: Batch[][] = [];
-  let run: Batch[] = [];
+export function runsOf<Batch extends StoredBatch>(
+  batches: readonly Batch[],
+): readonly Run<Batch>[] {
+  const runs: Run<Batch>[] = [];
   let sizeBytes = 0;
   for (const batch of batches) {
     const isFull = sizeBytes + batch.sizeBytes > JOINED_BYTES_MAX;
-    if (run.length > 0 && (isFull || !isSameKind(run[0]!, batch))) {
-      runs.push(run);
-      run = [];
+    const run = runs.at(-1);
+    if (run === undefined || isFull || !isSameKind(run[0], batch)) {
+      runs.push([batch]);
       sizeBytes = 0;
-    }
-    run.push(batch);
+    } else run.push(batch);
     sizeBytes += batch.sizeBytes;
   }
-  if (run.length > 0) runs.push(run);
   return runs;
 }
 
@@ -41,12 +44,13 @@ function isSameKind(one: StoredBatch, other: StoredBatch): boolean {
 
 /** The entry that covers a run. */
 export function entryOf(batches: readonly StoredBatch[]): StoredBatch {
-  const [first] = batches;
+  const [first, last] = [batches[0], batches.at(-1)];
+  assert(first !== undefined && last !== undefined, "an entry must cover at least one batch");
   const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
   return {
-    baseOffset: first!.baseOffset,
-    lastOffset: batches.at(-1)!.lastOffset,
-    leaderEpoch: first!.leaderEpoch,
+    baseOffset: first.baseOffset,
+    lastOffset: last.lastOffset,
+    leaderEpoch: first.leaderEpoch,
     recordCount: sum(batches.map(({ recordCount }) => recordCount)),
     producerId: -1,
     producerEpoch: -1,
@@ -77,7 +81,7 @@ function summaryOf(batches: readonly SequencedBatch[]): readonly SequencedBatch[
  * run. The transaction of each of these is listed with its first batch and its marker.
  */
 function summaryOfProducer(batches: readonly SequencedBatch[]): readonly SequencedBatch[] {
-  const last = batches.at(-1)!;
+  const last = required(batches.at(-1), "a listed producer must have a batch");
   const sequenced = batches.filter(({ baseSequence }) => baseSequence >= 0).slice(-BATCHES_KEPT);
   const kept = new Set([
     ...sequenced.filter((one) => !one.transaction || one.producerEpoch === last.producerEpoch),
@@ -111,22 +115,22 @@ export function joinFlushed(log: ReplicaLog, before: Offset = log.logEndOffset):
  */
 function mergeEvicted(log: ReplicaLog, before: Offset): void {
   const { batches, flushed } = log;
+  const baseOffsetOf = (at: number): Offset => batches[at]?.baseOffset ?? log.logEndOffset;
   let past = log.droppedCount;
-  while (past > 0 && batches[past - 1]!.baseOffset >= before) past--;
+  while (past > 0 && baseOffsetOf(past - 1) >= before) past--;
   let first = past;
-  while (first > 0 && !("producerBatches" in batches[first - 1]!)) first--;
+  while (first > 0 && !("producerBatches" in (batches[first - 1] ?? {}))) first--;
   if (first === past) return;
   // The preceding entry may have room for more, unless it no longer lists its producers.
-  if (first > 0 && batches[first - 1]!.baseOffset >= (log.producerCheckpoint?.offset ?? 0)) first--;
+  if (first > 0 && baseOffsetOf(first - 1) >= (log.producerCheckpoint?.offset ?? 0)) first--;
   const dropped = batches.slice(first, past);
-  const from = dropped[0]!.baseOffset;
-  const end = offset(dropped.at(-1)!.lastOffset + 1);
+  const [from, end] = [baseOffsetOf(first), baseOffsetOf(past)];
   const files = flushed.files.filter((file) => file.endOffset > from && file.baseOffset < end);
   const joined = files.flatMap(({ baseOffset, endOffset }) =>
     runsOf(
       dropped.filter((batch) => batch.baseOffset >= baseOffset && batch.baseOffset < endOffset),
     ).map((run) =>
-      packed(Object.assign(entryOf(run), { begunAtMs: log.timeAt(run[0]!.baseOffset) })),
+      packed(Object.assign(entryOf(run), { begunAtMs: log.timeAt(run[0].baseOffset) })),
     ),
   );
   log.merge(from, end, joined);
@@ -138,8 +142,9 @@ export function advanceCheckpoint(log: ReplicaLog, stepBytes: number): void {
   const evictedEnd = log.batches[log.droppedCount]?.baseOffset ?? log.logEndOffset;
   if (log.bytesBetween(from, evictedEnd) < 2 * stepBytes) return;
   const step = log.read(from, evictedEnd, stepBytes);
-  if (step.kind !== "onDisk") return;
-  const end = offset(step.batches.at(-1)!.lastOffset + 1);
+  const last = step.kind === "onDisk" ? step.batches.at(-1) : undefined;
+  if (last === undefined) return;
+  const end = offset(last.lastOffset + 1);
   if (log.bytesBetween(end, evictedEnd) < stepBytes) return;
   log.producerCheckpoint ??= new ProducerCheckpoint();
   log.checkpointProducers(end);

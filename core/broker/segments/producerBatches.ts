@@ -11,10 +11,10 @@ const BYTES = Symbol("producerBatches");
  * transactional producer, and as objects they would fill the heap although they are rarely read.
  */
 export function packed(entry: StoredBatch): StoredBatch {
-  if (!hasTransaction(entry.producerBatches!)) return entry;
-  const { producerBatches, ...rest } = entry;
+  if (!hasTransaction(entry.producerBatches ?? [])) return entry;
+  const { producerBatches = [], ...rest } = entry;
   const writer = new ByteWriter("little");
-  writeProducers(writer, producerBatches!, true);
+  writeProducers(writer, producerBatches, true);
   return Object.defineProperties(rest, {
     [BYTES]: { value: writer.take() },
     producerBatches: { get: unpack, enumerable: true },

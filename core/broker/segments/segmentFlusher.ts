@@ -1,4 +1,4 @@
-import { assert } from "../../base/assert.ts";
+import { assert, required } from "../../base/assert.ts";
 import { NO_BYTES, sizeOfParts } from "../../base/bytes.ts";
 import { GATHERED_BYTES_MIN, GatheringWriter } from "../../base/gatheringWriter.ts";
 import { offset } from "../../base/ids.ts";
@@ -139,6 +139,7 @@ export class SegmentFlusher implements DiskUser {
     const { partitions, wal, out } = this.#parts;
     for (const log of partitions.dropped.splice(0)) {
       const { topic, partition } = log;
+      assert(partitions.logs.get(log.key) !== log, "a replica in use must not be deleted");
       const { neededSequence, batches, flushed } = log;
       const isInFiles =
         batches.length > 0 || flushed.files.length > 0 || flushed.checkpoint !== null;
@@ -233,12 +234,12 @@ export class SegmentFlusher implements DiskUser {
     const { config, out, wal, release } = this.#parts;
     this.#isFull = false;
     log.flushed.finish(true);
-    this.indexes?.flushed(log, log.flushed.files.at(-1)!.file, batches);
+    const { file } = log.flushed.lastFile;
+    this.indexes?.flushed(log, file, batches);
     log.dropFromMemory(config.partitionMemoryBytes);
     if (log.neededSequence === Number.POSITIVE_INFINITY) log.isInWal = false;
     const { topic, partition, flushedEndOffset: toOffset } = log;
     if (out.wantsEvents && toOffset > fromOffset) {
-      const { file } = log.flushed.files.at(-1)!;
       out.event({ kind: "batchesFlushed", topic, partition, fromOffset, toOffset, file });
     }
     // Move on to other logs, unless this one has enough for another flush.
@@ -321,7 +322,9 @@ export class SegmentFlusher implements DiskUser {
     }
     if (!isDurable) return null;
     const { file } = cut;
-    const { isCut } = log.flushed.files.at(-1)!;
+    const { isCut, baseOffset, endOffset } = log.flushed.lastFile;
+    const keepsRecords = cut.kind === "truncate" || endOffset <= baseOffset;
+    assert(keepsRecords, "a segment must not be removed while the log has its records");
     return this.#start(cut, () => {
       log.flushed.carriedOut(cut);
       if (cut.kind === "remove") this.#removed(file);
@@ -336,7 +339,10 @@ export class SegmentFlusher implements DiskUser {
     const { flushed } = log;
     const count = deletedFiles(log);
     if (flushed.nextCut() !== null || count === 0) return null;
-    const { file, baseOffset } = flushed.files[count]!;
+    const { file, baseOffset } = required(flushed.files[count], "a log must keep a segment");
+    assert(baseOffset <= log.logStartOffset, "only segments of deleted records may be removed");
+    const isNeeded = log.group > 0 && baseOffset >= log.snapshotSegmentsEnd;
+    assert(!isNeeded, "a segment must not be removed while its group's snapshot ends in it");
     const to = partitionFileName(log, baseOffset, true);
     const { topic, partition, firstOffset: fromOffset } = log;
     const sizeBytes = log.bytesBetween(fromOffset, baseOffset);
@@ -358,8 +364,13 @@ export class SegmentFlusher implements DiskUser {
     const usedBytes = lastSegmentBytes(log);
     const freeBytes = Math.min(config.segmentBytesMax, log.segmentBytesMax) - usedBytes;
     const batches = log.nextFlush(freeBytes);
+    const [first, newest] = [batches[0], batches.at(-1)];
+    assert(first?.baseOffset === baseOffset, "a flush must continue the log's segments");
+    const endOffset = offset((newest ?? first).lastOffset + 1);
+    assert(endOffset <= log.highWatermark, "only committed records may be flushed");
+    assert(endOffset <= log.durableEndOffset, "only durable records may be flushed");
     // As in Kafka, a segment rolls before it would overflow. An empty one takes a batch of any size.
-    const isFull = usedBytes > 0 && batches[0]!.sizeBytes > freeBytes;
+    const isFull = usedBytes > 0 && first.sizeBytes > freeBytes;
     if (last === undefined || isFull || log.isSegmentOver) {
       const file = partitionFileName(log, baseOffset, last === undefined);
       const header = encodeSegmentHeader({ ...owner, topic, topicId, partition, baseOffset });
@@ -376,10 +387,12 @@ export class SegmentFlusher implements DiskUser {
         () => log.flushed.begun(null),
       );
     }
+    const isNext = Math.max(last.baseOffset, last.endOffset) === baseOffset;
+    assert(isNext, "the batches of a segment must be contiguous");
     const identity = { ...owner, topic, topicId, partition, baseOffset: last.baseOffset };
     const header = last.sizeBytes === 0 ? encodeSegmentHeader(identity) : NO_BYTES;
     const parts = sealedParts(header, batches);
-    log.flushed.start(offset(batches.at(-1)!.lastOffset + 1), sizeOfParts(parts));
+    log.flushed.start(endOffset, sizeOfParts(parts));
     return this.#start(
       appendOfParts({ file: last.file, sync: true }, parts),
       () => this.#flushed(log, baseOffset, batches),

@@ -64,5 +64,5 @@ export const segmentIndexes: SegmentIndexes = /* @__PURE__ */ indexesOf((batches
 
 /** For brokers with `BrokerConfig.joinBatches`. */
 export const joinedSegmentIndexes: SegmentIndexes = /* @__PURE__ */ indexesOf((batches) =>
-  runsOf(batches).map((run) => ({ entry: entryOf(run), last: run.at(-1)!.bytes })),
+  runsOf(batches).map((run) => ({ entry: entryOf(run), last: (run.at(-1) ?? run[0]).bytes })),
 );

@@ -1,4 +1,4 @@
-import { assert } from "../../base/assert.ts";
+import { assert, required } from "../../base/assert.ts";
 import { copyBytes, joinBytes, NO_BYTES } from "../../base/bytes.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
@@ -102,8 +102,9 @@ export class SegmentReader implements DiskUser {
       return diskFailure(error?.message ?? "a read returned no data");
     }
     const bytes = givesBytes === true ? sealed : copyBytes(sealed);
-    const { batches, problem } = openBatches(bytes, 0, place.batches[0]!.baseOffset, 0, true);
-    const damage = difference(batches, bytes.length, place) ?? problem;
+    const { baseOffset } = required(place.batches[0], "a read from disk must cover a batch");
+    const { batches, problem } = openBatches(bytes, 0, baseOffset, 0, true);
+    const damage = difference(batches, bytes.length, place, problem);
     if (damage !== null) {
       this.#foundDamage(place.file);
       return `${place.file} is corrupt in the range starting at byte ${place.position}: ${damage}.`;
@@ -116,10 +117,12 @@ export class SegmentReader implements DiskUser {
       leftBytes = isWanted ? leftBytes - batch.sizeBytes : 0;
       return isWanted;
     });
-    const start = wanted[0]!.bytes.byteOffset - bytes.byteOffset;
+    const [first, last] = [wanted[0], wanted.at(-1)];
+    assert(first !== undefined && last !== undefined, "a read must include its first offset");
+    const start = first.bytes.byteOffset - bytes.byteOffset;
     const sizeBytes = wanted.reduce((sum, batch) => sum + batch.sizeBytes, 0);
     const wantedBytes = bytes.subarray(start, start + sizeBytes);
-    const from = offset(wanted.at(-1)!.lastOffset + 1);
+    const from = offset(last.lastOffset + 1);
     const isEmpty = wanted.every(({ recordCount }) => recordCount === 0);
     if (read.seeksRecords && isEmpty && from < read.end) {
       this.#queue.unshift({ ...read, from, empty: afterEmpty(read, wantedBytes) });
@@ -163,11 +166,14 @@ function difference(
   found: readonly HeldBatch[],
   foundBytes: number,
   { sizeBytes, batches }: OnDisk,
+  problem: string | null,
 ): string | null {
   if (foundBytes !== sizeBytes) return `only ${foundBytes} of ${sizeBytes} bytes could be read`;
   const other = found.find(({ baseOffset, leaderEpoch }) => {
     const known = batches.find(({ lastOffset }) => lastOffset >= baseOffset);
     return known?.leaderEpoch !== leaderEpoch;
   });
-  return other === undefined ? null : `unexpected batch at offset ${other.baseOffset}`;
+  if (other !== undefined) return `unexpected batch at offset ${other.baseOffset}`;
+  const isShort = problem === null && found.at(-1)?.lastOffset !== batches.at(-1)?.lastOffset;
+  return isShort ? "the batches end at an unexpected offset" : problem;
 }

@@ -1,6 +1,8 @@
+import { assert, required } from "../../base/assert.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
 import type { Steps } from "../../base/steps.ts";
+import { listedFile } from "../../wal/disk.ts";
 import type { DiskImage } from "../../wal/disk.ts";
 import type { PartitionFile } from "../replicas/flushedPart.ts";
 import { staysInMemory } from "../replicas/internalTopic.ts";
@@ -97,14 +99,14 @@ function* readLog(
   names: readonly string[],
   options: ReadOptions,
 ): Steps<StoredSegments> {
-  const found = noSegments(names, groupOfFileName(names[0]!));
+  const found = noSegments(names, groupOfFileName(required(names[0], "a log must have a file")));
   const { group } = found;
   const cutTo =
     (group === 0 ? options.cuts.get(prefix) : options.segmentEnds.get(group)) ??
     Number.POSITIVE_INFINITY;
   // Files before the one marked as first were about to be removed.
   for (const file of names.slice(Math.max(0, names.findLastIndex(isFirstFile)))) {
-    const source = options.indexes?.open(image, file) ?? wholeSegment(image.get(file)!);
+    const source = options.indexes?.open(image, file) ?? wholeSegment(listedFile(image, file));
     const problem = yield* readFile(file, source, options.owner, cutTo, found);
     if (problem !== null) return { ...found, problem: `${file}: ${problem}` };
   }
@@ -151,7 +153,8 @@ function* readFile(
 /** Names the file that should continue the readable segments. */
 export function missingFile({ log, group, names, files, batches }: StoredSegments): string {
   const end = endOf(batches.at(-1));
-  const next = partitionFileName({ ...log!, group }, end);
+  assert(log !== null, "an unreadable first header must be reported instead of a missing file");
+  const next = partitionFileName({ ...log, group }, end);
   const last = files.at(-1)?.file;
   if (names.includes(next)) return `${next} is truncated`;
   if (last !== undefined) return `${last} is truncated or ${next} is missing`;

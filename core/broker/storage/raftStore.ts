@@ -107,6 +107,7 @@ export class RaftStore implements DiskUser {
    * The group's files are removed once that record is durable.
    */
   drop(group: number, saver: SnapshotSaver | null): void {
+    assert(group !== METADATA_GROUP, "the metadata log must never be dropped");
     this.#storages.delete(group);
     if (saver !== null) this.#waiting.delete(saver);
     if (saver !== null && this.#saver === saver) this.#saver = null;
@@ -134,8 +135,8 @@ export class RaftStore implements DiskUser {
     const durable = this.#wal.durableSequence;
     for (const storage of this.#storages.values()) storage.writeCompleted();
     this.#forget();
-    if (this.#markers.length === 0 || this.#markers[0]! > durable) return;
-    while (this.#markers.length > 0 && this.#markers[0]! <= durable) this.#markers.shift();
+    if ((this.#markers[0] ?? Infinity) > durable) return;
+    while ((this.#markers[0] ?? Infinity) <= durable) this.#markers.shift();
     this.release();
   }
 

@@ -1,4 +1,4 @@
-import { unreachable } from "../../base/assert.ts";
+import { required, unreachable } from "../../base/assert.ts";
 import { NO_INDEX, NO_NODE, NO_TERM } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
 import type { Steps } from "../../base/steps.ts";
@@ -94,7 +94,7 @@ export function* recover(config: BrokerConfig, image: DiskImage): Steps<Recovery
   const ends = segmentEndsOf(groups);
   const found = yield* replicas.finish(image, owner, ends, config.segmentIndexes);
   if (!found.ok) return damaged(`${found.sentence} ${UNTIL_REPAIRED}`, null);
-  const { storage } = groups.get(METADATA_GROUP)!;
+  const { storage } = required(groups.get(METADATA_GROUP), "every disk must have a metadata group");
   const foreign = foreignDisk(config, storage);
   if (foreign !== null) return { ok: false, reason: foreign, damage: null };
   const event = wal.outcome === "recovered" ? recoveredEvent(storage, wal.report, snapshots) : null;

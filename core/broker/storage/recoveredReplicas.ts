@@ -94,7 +94,7 @@ export class RecoveredReplicas {
     const part = this.#partOf(topic, partition);
     const { batches, missing } = part;
     if (missing !== null && toOffset <= missing) part.missing = null;
-    while (batches.length > 0 && batches[batches.length - 1]!.lastOffset >= toOffset) batches.pop();
+    batches.length = batches.findLastIndex(({ lastOffset }) => lastOffset < toOffset) + 1;
     if (batches.length === 0) part.start = Math.min(part.start ?? toOffset, toOffset);
     part.lastCutTo = toOffset;
     part.cutTo = Math.min(part.cutTo, toOffset);

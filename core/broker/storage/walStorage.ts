@@ -1,3 +1,4 @@
+import { assert } from "../../base/assert.ts";
 import { NO_BYTES } from "../../base/bytes.ts";
 import { NO_INDEX, NO_NODE, term } from "../../base/ids.ts";
 import type { Index, NodeId, Term } from "../../base/ids.ts";
@@ -126,12 +127,13 @@ export class WalStorage implements Storage {
       } as const;
       return { term: BOOTSTRAP_TERM, index: (at + 1) as Index, ...encodeConfChange(change) };
     });
+    assert(this.#lastHardState === null, "a group with a hard state must not be bootstrapped");
     for (const entry of entries) this.writeEntry(entry);
-    const commit = members.length as Index;
-    this.#writeHardState({ term: BOOTSTRAP_TERM, vote: NO_NODE, commit });
+    const hardState = { term: BOOTSTRAP_TERM, vote: NO_NODE, commit: members.length as Index };
+    this.#writeHardState(hardState);
     this.#wal.requestSync();
     this.#memory.append(entries);
-    this.#memory.setHardState(this.#lastHardState!);
+    this.#memory.setHardState(hardState);
   }
 
   /**
@@ -162,6 +164,9 @@ export class WalStorage implements Storage {
   }
 
   #writeHardState(hardState: HardState): void {
+    const last = this.#lastHardState ?? hardState;
+    assert(hardState.term >= last.term, "a group's term must never decrease");
+    assert(hardState.commit >= last.commit, "a group's commit index must never decrease");
     const sequence = this.#wal.append({ kind: "hardState", group: this.group, ...hardState });
     this.#hardStates.push({ hardState, sequence });
     this.#lastHardState = hardState;
@@ -170,6 +175,8 @@ export class WalStorage implements Storage {
   /** Returns the sequence number of the WAL record. */
   writeEntry({ term, index, type, data, context }: Entry): number {
     const { group } = this;
+    assert(index > (this.#lastHardState?.commit ?? 0), "committed entries must never be replaced");
+    assert(index > (this.#lastMarker?.index ?? 0), "a new entry must follow the group's snapshot");
     return this.#wal.append({
       kind: "entry",
       group,
@@ -188,6 +195,7 @@ export class WalStorage implements Storage {
   writeMarker(metadata: SnapshotMetadata, installed: boolean): number {
     const { group } = this;
     const { index, term } = metadata;
+    assert(index >= (this.#lastMarker?.index ?? 0), "a snapshot must not be older than the last");
     const sequence = this.#wal.append({ kind: "snapshot", group, index, term, installed });
     this.#lastMarker = metadata;
     return sequence;
@@ -232,8 +240,9 @@ export class WalStorage implements Storage {
   writeCompleted(): void {
     const durable = this.#wal.durableSequence;
     let count = 0;
-    while (count < this.#hardStates.length && this.#hardStates[count]!.sequence <= durable) {
-      this.#memory.setHardState(this.#hardStates[count]!.hardState);
+    for (const { hardState, sequence } of this.#hardStates) {
+      if (sequence > durable) break;
+      this.#memory.setHardState(hardState);
       count++;
     }
     if (count > 0) this.#hardStates.splice(0, count);

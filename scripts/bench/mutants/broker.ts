@@ -82,8 +82,8 @@ export const BROKER_MUTANTS: readonly Mutant[] = [
     area: "isr",
     hunk: [
       "core/broker/storage/recoveredReplicas.ts#truncate",
-      "lastOffset >= toOffset",
-      "lastOffset > toOffset",
+      "lastOffset < toOffset",
+      "lastOffset <= toOffset",
     ],
     harm: "A former leader that truncated a batch of one record and fetched its replacement recovers both, and cannot restart.",
   },
