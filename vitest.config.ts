@@ -24,7 +24,7 @@ const SLOW_TESTS = [
   // These enumerate crash points or simulate long runs.
   "core/broker/multiraft/{deletedRecords,segmentCrash}.test.ts",
   "core/broker/{consensus/snapshots,segments/compactionCheckpoint}.test.ts",
-  "core/sim/{client/programs,disk/lostDisk}.test.ts",
+  "core/sim/{client/programs,disk/lostDisk,explore/slow}.test.ts",
   "core/view/project.test.ts",
   "src/session/time.test.ts",
 ];

@@ -1,3 +1,4 @@
+import { requestTimeoutUs } from "../../broker/timeouts.ts";
 import type { Process } from "../process.ts";
 import type { Run } from "../run/run.ts";
 import type { RunOptions } from "../run/runOptions.ts";
@@ -24,6 +25,8 @@ const TIMESTAMPS_MAX = 40_000;
 const RESTLESS_TIMEOUTS = 5;
 /** Longer than every deadline of the liveness invariants. */
 const SETTLING_TIMEOUTS = 100;
+/** The same in request timeouts, for runs with long limits. */
+const SETTLING_REQUESTS = 6;
 
 /** Thrown to leave a script when its run is over. */
 class RunOver extends Error {}
@@ -148,7 +151,13 @@ export class Player {
 
   #runUntilSettled(): void {
     const { world } = this;
-    const limitUs = world.nowUs + SETTLING_TIMEOUTS * electionUs(world.options);
+    const { options } = world;
+    const limitUs =
+      world.nowUs +
+      Math.max(
+        SETTLING_TIMEOUTS * electionUs(options),
+        SETTLING_REQUESTS * requestTimeoutUs(options),
+      );
     while (!world.isSettled && world.nowUs < limitUs) {
       this.#runUntil(world.nowUs + world.options.tickUs);
       this.onChange?.();

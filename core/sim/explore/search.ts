@@ -12,7 +12,9 @@ export type ProfileName =
   | "isr"
   | "topics"
   | "transactions"
-  | "groups";
+  | "groups"
+  | "coordinators"
+  | "slow";
 
 /** The profile and seed to explore. The same search plays the same runs in the same order. */
 export interface Search {

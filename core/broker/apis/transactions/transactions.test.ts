@@ -311,3 +311,14 @@ test("an idle id expires for good, but an open transaction keeps its id", () => 
 test("an id that does not fit in a record is rejected", () => {
   expect(new Bench(true).init("é".repeat(16_384)).errorCode).toBe(ErrorCode.INVALID_REQUEST);
 });
+
+test("a marker with a producer id beyond 2^53 is rejected", () => {
+  const bench = new Bench(false);
+  const partitions = [{ topic: "orders", partition: 0 }];
+  const marker = { producerId: 2 ** 62, producerEpoch: 0, committed: true, coordinatorEpoch: 0 };
+  const { markers } = bench.send(bench.leaderOf("orders", 0), {
+    api: "writeTxnMarkers",
+    markers: [{ ...marker, transactionVersion: 1, partitions }],
+  });
+  expect(markers[0]?.partitions[0]?.errorCode).toBe(ErrorCode.INVALID_REQUEST);
+});

@@ -1,20 +1,51 @@
-import type { Broker } from "../../../broker/index.ts";
+import type { NodeId } from "../../../base/ids.ts";
+import type { Broker, BrokerConfig } from "../../../broker/index.ts";
+import { fetchTimeoutUs } from "../../../broker/timeouts.ts";
 import type { ActionWorld } from "../../actions/action.ts";
-import type { NodeProcess } from "../../process.ts";
 import { isQuorum } from "../raft/quorum.ts";
 
-/**
- * The running brokers that reach each other and hold a majority of the voters. The other nodes are down or
- * cut off. Empty if there is no such majority, or if a fault is active that may prevent all progress.
- */
+/** The running brokers that reach each other and hold a majority of the voters. The others are down or cut off. */
+export interface Core {
+  readonly brokers: readonly Broker[];
+  /** The brokers that are too slow for Raft's timeouts, but not for the ISR or their session. No quorum needs them. */
+  readonly slow: ReadonlySet<NodeId>;
+  /** The longest message plus write among those brokers; 0 if there are none. */
+  readonly slowHopUs: number;
+}
+
+const NO_CORE: Core = { brokers: [], slow: new Set(), slowHopUs: 0 };
+
+/** Raft needs a round trip, including its writes, to be well below the timeouts (Raft paper, section 5.6). */
+const HOPS_PER_TIMEOUT = 4;
+
+/** The brokers of the core, or none if one of them is slow. */
 export function coreOf(world: ActionWorld): readonly Broker[] {
+  const { brokers, slow } = toleratedCoreOf(world);
+  return slow.size === 0 ? brokers : [];
+}
+
+/** Has no brokers if there is no such majority, or if a fault is active that may prevent all progress. */
+export function toleratedCoreOf(world: ActionWorld): Core {
+  const { options, processes } = world;
   const { cuts, links, settings } = world.networkFaults;
-  if (links.length > 0 || settings.lossPercent > 0) return [];
+  const isLossy = links.some(({ isCut, lossPercent }) => isCut || lossPercent > 0);
+  if (isLossy || settings.lossPercent > 0) return NO_CORE;
   const running: Broker[] = [];
-  for (const process of world.processes) {
-    if (process.state !== "running") continue;
-    if (!isTimely(process, world)) return [];
-    if (process.broker!.outOfService === null) running.push(process.broker!);
+  const slow = new Set<NodeId>();
+  let slowHopUs = 0;
+  for (const { node, state, broker, disk, clock, isPaused } of processes) {
+    if (state !== "running" || broker === null) continue;
+    const isHeld = isPaused || broker.heldStages.size > 0;
+    if (isHeld || clock.percent !== 100 || disk.faults.full) return NO_CORE;
+    const factor = disk.faults.slow ? options.slowDiskFactor : 1;
+    const writeUs = factor * (options.syncMaxUs + options.writeMaxUs);
+    const hopUs = settings.latencyMaxUs + extraLatencyUs(node, world) + writeUs;
+    if (HOPS_PER_TIMEOUT * hopUs > raftSlackUs(broker.config)) {
+      if (hopUs > toleratedHopUs(broker.config)) return NO_CORE;
+      slow.add(node);
+      slowHopUs = Math.max(slowHopUs, hopUs);
+    }
+    if (broker.outOfService === null) running.push(broker);
   }
   for (const { id } of running) {
     const side = running.filter((other) =>
@@ -22,18 +53,18 @@ export function coreOf(world: ActionWorld): readonly Broker[] {
     );
     const voters = side.filter((broker) => isCurrent(broker, side)).map((broker) => broker.id);
     const hasQuorum = ({ raft, config }: Broker): boolean => {
-      if (raft === null) return true;
+      if (raft === null) return slow.size === 0;
       const { confState } = raft.status();
       // A node that has lost its configuration must not suspend the deadlines.
       const known =
         confState.voters.length > 0 ? confState : { ...confState, voters: config.peers };
-      return isQuorum(known, (voter) => voters.includes(voter));
+      return isQuorum(known, (voter) => voters.includes(voter) && !slow.has(voter));
     };
     // Only CheckQuorum keeps a removed node from deposing leaders (Raft thesis, section 4.2.3).
     const mayBeDisrupted = voters.length < side.length && !side[0]!.config.checkQuorum;
-    if (side.every(hasQuorum)) return mayBeDisrupted ? [] : side;
+    if (side.every(hasQuorum)) return mayBeDisrupted ? NO_CORE : { brokers: side, slow, slowHopUs };
   }
-  return [];
+  return NO_CORE;
 }
 
 /** A node cannot vote from its removal until it has applied the command that admits its new disk. */
@@ -44,16 +75,32 @@ function isCurrent({ id, generation }: Broker, brokers: readonly Broker[]): bool
   });
 }
 
-/** Raft needs a round trip, including its writes, to be well below the timeouts (Raft paper, section 5.6). */
-function isTimely(process: NodeProcess, { options, networkFaults }: ActionWorld): boolean {
-  const { config, heldStages } = process.broker!;
-  const { slow, full } = process.disk.faults;
-  const slackUs = Math.min(
+/** Each slow link counts against one of its ends, the one with more such links, so that the other stays timely. */
+function extraLatencyUs(node: NodeId, { networkFaults: { links } }: ActionWorld): number {
+  const linksOf = (end: NodeId) => links.filter(({ from, to }) => from === end || to === end);
+  const own = linksOf(node);
+  const counted = own.filter(({ from, to }) => {
+    const other = from === node ? to : from;
+    return (own.length - linksOf(other).length || node - other) > 0;
+  });
+  return Math.max(0, ...counted.map((link) => link.extraLatencyUs));
+}
+
+function raftSlackUs(config: BrokerConfig): number {
+  return Math.min(
     (config.electionTicks - config.heartbeatTicks) * config.tickUs,
-    config.brokerSessionTimeoutUs - config.brokerHeartbeatIntervalUs - config.tickUs,
-    Math.min(config.replicaLagTimeMaxUs, config.fetchTimeoutUs) - config.fetchMaxWaitMs * 1_000,
+    sessionSlackUs(config),
+    Math.min(config.replicaLagTimeMaxUs, fetchTimeoutUs(config, Infinity)) -
+      config.fetchMaxWaitMs * 1_000,
   );
-  const hopUs = networkFaults.settings.latencyMaxUs + options.syncMaxUs + options.writeMaxUs;
-  const isHeld = process.isPaused || heldStages.size > 0;
-  return 4 * hopUs <= slackUs && !isHeld && process.clock.percent === 100 && !slow && !full;
+}
+
+/** A broker must keep its session, and stay in the ISR although two fetches in a row each wait for two writes. */
+function toleratedHopUs(config: BrokerConfig): number {
+  const lagSlackUs = config.replicaLagTimeMaxUs - config.fetchMaxWaitMs * 1_000;
+  return Math.min(sessionSlackUs(config), lagSlackUs / HOPS_PER_TIMEOUT);
+}
+
+function sessionSlackUs(config: BrokerConfig): number {
+  return config.brokerSessionTimeoutUs - config.brokerHeartbeatIntervalUs - config.tickUs;
 }

@@ -9,6 +9,7 @@ import type { RawNode } from "../../../raft/index.ts";
 import type { ActionWorld } from "../../actions/action.ts";
 import type { Breach } from "../checker.ts";
 import { isQuorum } from "../raft/quorum.ts";
+import type { Core } from "./core.ts";
 import { ENTRIES_APPLIED, LEADER_ELECTED, LOGS_BOUNDED, PARTITIONS_RECOVER } from "../rules.ts";
 
 /** Work that the cluster owes. Its text stays the same for as long as there is no progress. */
@@ -35,9 +36,11 @@ export class Debts {
   /** The controller; null until the metadata log has a leader. */
   readonly controller: Broker | null;
   readonly #core: readonly Broker[];
+  readonly #slow: Core["slow"];
 
-  constructor(core: readonly Broker[], world: ActionWorld) {
+  constructor({ brokers: core, slow }: Core, world: ActionWorld) {
     this.#core = core;
+    this.#slow = slow;
     const members = core.flatMap((state) =>
       state.raft === null ? [] : { raft: state.raft, state },
     );
@@ -83,7 +86,8 @@ export class Debts {
       const { minInsyncReplicas } = topics.get(topic)!.config;
       const needed =
         group > 0 ? (replicas.length + 1) / 2 : Math.min(minInsyncReplicas, replicas.length);
-      return isUp(leader) && replicas.filter(isUp).length >= needed;
+      const counted = replicas.filter((node) => isUp(node) && !(group > 0 && this.#slow.has(node)));
+      return isUp(leader) && counted.length >= needed;
     });
   }
 
@@ -201,8 +205,9 @@ export class Debts {
     const configs = members
       .map(({ raft }) => raft.status().confState)
       .filter(({ voters }) => voters.length > 0);
-    const isUp = (id: NodeId): boolean => members.some(({ raft }) => raft.id === id);
-    if (configs.length === 0 || !configs.every((config) => isQuorum(config, isUp))) return;
+    const isTimely = (id: NodeId): boolean =>
+      members.some(({ raft }) => raft.id === id) && !this.#slow.has(nodeOfMember(id));
+    if (configs.length === 0 || !configs.every((config) => isQuorum(config, isTimely))) return;
     const leader = this.#addGroup(key, members);
     if (leader === null) return;
     if (partition.leader !== nodeOfMember(leader.id))

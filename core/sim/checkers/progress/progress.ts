@@ -1,5 +1,6 @@
 import { formatSeconds, nodeName } from "../../../base/format.ts";
 import type { Broker } from "../../../broker/index.ts";
+import { fetchTimeoutUs, requestTimeoutUs } from "../../../broker/timeouts.ts";
 import { isInternalTopic, partitionKey } from "../../../metadata/index.ts";
 import { otherEntries } from "../../../metadata/otherOptions.ts";
 import type { ClusterMetadata } from "../../../metadata/index.ts";
@@ -9,7 +10,9 @@ import type { History } from "../../client/history.ts";
 import type { Flight } from "../../network/network.ts";
 import type { Breach } from "../checker.ts";
 import { NO_NEEDLESS_WORK, READS_SERVED, WRITES_ACKNOWLEDGED } from "../rules.ts";
-import { coreOf } from "./core.ts";
+import { coordinatorDebts } from "./coordinatorDebts.ts";
+import { toleratedCoreOf } from "./core.ts";
+import type { Core } from "./core.ts";
 import { Debts } from "./debts.ts";
 import type { Debt } from "./debts.ts";
 
@@ -17,6 +20,8 @@ import type { Debt } from "./debts.ts";
 const SLOW_FACTOR = 5;
 /** Covers the timeouts that are not run options, of which resending a snapshot is the longest. */
 const DEADLINE_MIN_US = 6_000_000;
+/** The longest work, the end of a transaction, has three steps, and a slow broker delays each by four hops. */
+const SLOW_HOPS = 12;
 
 /** A period in which no fault starts or ends. */
 interface Calm {
@@ -74,13 +79,18 @@ export class Progress {
 
   get isSettled(): boolean {
     if (this.#write !== null && this.#stateOf(this.#write) !== "done") return false;
-    return this.#debtsOf(coreOf(this.#world)).all.length === 0;
+    return this.#debtsOf(toleratedCoreOf(this.#world)).all.length === 0;
   }
 
-  #debtsOf(core: readonly Broker[]): Debts {
-    const debts = new Debts(core, this.#world);
-    const open = this.#world.options.checkProgress ? this.#openTransactions() : [];
-    if (open.length > 0 && debts.isWritable) debts.all.push(...open);
+  #debtsOf(core: Core): Debts {
+    const world = this.#world;
+    const debts = new Debts(core, world);
+    if (!world.options.checkProgress) return debts;
+    const open = [...this.#openTransactions(), ...coordinatorDebts(core, world)];
+    if (open.length === 0 || !debts.isWritable) return debts;
+    // A request that was lost before the calm period is repeated after its timeout.
+    const retryUs = Math.max(0, requestTimeoutUs(world.options) - DEADLINE_MIN_US);
+    debts.all.push(...open.map((debt) => ({ ...debt, graceUs: (debt.graceUs ?? 0) + retryUs })));
     return debts;
   }
 
@@ -104,25 +114,28 @@ export class Progress {
     const { nowUs } = world;
     if (nowUs < this.#nextCheckUs) return null;
     this.#nextCheckUs = nowUs + this.#timeoutUs / 2;
-    const core = coreOf(world);
-    if (core.length === 0 || this.#hasLateMessage(false)) {
+    const core = toleratedCoreOf(world);
+    if (core.brokers.length === 0 || this.#hasLateMessage(false)) {
       this.#calm = this.#write = this.#reader = null;
       return null;
     }
     const debts = this.#debtsOf(core);
-    const calm = this.#calmOf(core);
-    const { config } = core[0]!;
-    const deadlineUs = Math.max(
-      DEADLINE_MIN_US,
-      6 * this.#timeoutUs +
-        Math.max(config.brokerSessionTimeoutUs, config.replicaLagTimeMaxUs) +
-        2 * config.fetchBackoffUs,
-    );
+    const calm = this.#calmOf(core.brokers);
+    const { config } = core.brokers[0]!;
+    const deadlineUs =
+      Math.max(
+        DEADLINE_MIN_US,
+        6 * this.#timeoutUs +
+          Math.max(config.brokerSessionTimeoutUs, config.replicaLagTimeMaxUs) +
+          2 * config.fetchBackoffUs,
+      ) +
+      SLOW_HOPS * core.slowHopUs;
     return (
       this.#checkDebts(calm, debts, deadlineUs) ??
-      this.#checkWrite(core, debts) ??
+      this.#checkWrite(core.brokers, debts) ??
       this.#checkRead(debts) ??
-      this.#checkQuiet(calm, debts, deadlineUs)
+      // A slow broker cannot stay the leader of a Raft group, and its proposals arrive late.
+      (core.slow.size > 0 ? null : this.#checkQuiet(calm, debts, deadlineUs))
     );
   }
 
@@ -188,8 +201,8 @@ export class Progress {
   /** Null unless every node is up, nothing is owed, and no message is late. */
   #healthyController(): Broker | null {
     const world = this.#world;
-    const core = coreOf(world);
-    if (core.length < world.processes.length || this.#hasLateMessage(true)) return null;
+    const core = toleratedCoreOf(world);
+    if (core.brokers.length < world.processes.length || this.#hasLateMessage(true)) return null;
     const { all, controller } = new Debts(core, world);
     return all.length === 0 ? controller : null;
   }
@@ -210,7 +223,9 @@ export class Progress {
       config,
       metadata: { partitions, topics },
     } = controller;
-    if (patienceUs < config.fetchTimeoutUs + config.fetchBackoffUs + 4 * attemptUs) return null;
+    const { slowHopUs } = toleratedCoreOf(this.#world);
+    const fetchUs = fetchTimeoutUs(config, slowHopUs) + config.fetchBackoffUs;
+    if (patienceUs < fetchUs + 4 * attemptUs + SLOW_HOPS * slowHopUs) return null;
     const { isr = [], replicas = [] } = partitions.get(key) ?? {};
     const hasLimits =
       isInternalTopic(topic) || otherEntries(topics.get(topic)?.otherOptions).length > 0;
@@ -235,7 +250,10 @@ export class Progress {
   /** Null unless the cluster is healthy and this node is a voter. */
   #healthyVoter(node: number): Broker | null {
     const voters = this.#healthyController()?.raft?.status().confState.voters ?? [];
-    return coreOf(this.#world).find(({ id }) => id === node && voters.includes(id)) ?? null;
+    const { brokers, slow } = toleratedCoreOf(this.#world);
+    // A read times out with the election timeout.
+    if (slow.size > 0) return null;
+    return brokers.find(({ id }) => id === node && voters.includes(id)) ?? null;
   }
 
   #checkRead({ all }: Debts): Breach | null {
@@ -259,7 +277,9 @@ export class Progress {
   /** A delayed message is a fault until it has arrived. A held one is as good as lost, except to a client. */
   #hasLateMessage(includesHeld: boolean): boolean {
     const { networkFaults, options } = this.#world;
-    const limitUs = 2 * Math.max(networkFaults.settings.latencyMaxUs, options.clientLatencyMaxUs);
+    const extraUs = Math.max(0, ...networkFaults.links.map((link) => link.extraLatencyUs));
+    const latencyUs = networkFaults.settings.latencyMaxUs + extraUs;
+    const limitUs = 2 * Math.max(latencyUs, options.clientLatencyMaxUs);
     for (const { sentAtUs, arrivesAtUs, heldAtUs } of this.#network.inFlight) {
       if (heldAtUs === null ? arrivesAtUs - sentAtUs > limitUs : includesHeld) return true;
     }

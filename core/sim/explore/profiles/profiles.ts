@@ -1,11 +1,13 @@
 import type { Profile } from "../profile.ts";
 import type { ProfileName } from "../search.ts";
+import { COORDINATORS } from "./coordinators.ts";
 import { DISK } from "./disk.ts";
 import { GROUPS } from "./groups.ts";
 import { ISR } from "./isr.ts";
 import { MEMBERSHIP } from "./membership.ts";
 import { RAFT } from "./raft.ts";
 import { READS } from "./reads.ts";
+import { SLOW } from "./slow.ts";
 import { SNAPSHOTS } from "./snapshots.ts";
 import { TOPICS } from "./topics.ts";
 import { TRANSACTIONS } from "./transactions.ts";
@@ -20,6 +22,8 @@ const PROFILES: Readonly<Record<ProfileName, Profile>> = {
   topics: TOPICS,
   transactions: TRANSACTIONS,
   groups: GROUPS,
+  coordinators: COORDINATORS,
+  slow: SLOW,
 };
 
 export const PROFILE_NAMES = Object.keys(PROFILES) as readonly ProfileName[];
