@@ -1,3 +1,4 @@
+import { required } from "../../base/assert.ts";
 import type { NodeId } from "../../base/ids.ts";
 import {
   assignReplicas,
@@ -237,7 +238,7 @@ export class Controller {
         spread ??= isAdaptive
           ? placement.place(topic, members, partitionCount, replicationFactor, rackOf)
           : assignReplicas(members, partitionCount, replicationFactor, rackOf);
-        replicas = spread[partition]!;
+        replicas = required(spread[partition], "Every partition must be placed.");
       }
       if (!replicas.every((node) => isMember(metadata, node))) continue;
       placement.add(topic, replicas);

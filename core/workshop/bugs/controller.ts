@@ -59,8 +59,8 @@ export const CONTROLLER_BUGS: readonly FamousBug[] = [
     hunks: [
       [
         ASSIGN,
-        "replicas = spread[partition]!;",
-        "replicas = [0, 1, 2].map((at) => members[(partition + at) % members.length]);",
+        'required(spread[partition], "Every partition must be placed.")',
+        "[0, 1, 2].map((at) => members[(partition + at) % members.length])",
       ],
       ACCEPT_ANY_REPLICAS,
     ],
