@@ -66,8 +66,8 @@ test("a log keeps an entry packed, and the entry lists the same batches", () => 
 });
 
 test("a producer with an open transaction is never evicted, in a log or from a snapshot", () => {
-  const others = Array.from({ length: 10_001 }, (_, at) => data(at + 1, 0, false));
-  const { producers, lastStableOffset } = logOf([data(0), ...others]);
+  const { producers, lastStableOffset } = logOf([data(0), data(1, 0, false), data(2, 0, false)]);
+  producers.forgetOldest();
   expect([0, 1, 2].map((id) => producers.states.has(id))).toEqual([true, false, true]);
   expect(lastStableOffset).toBe(0);
   const restored = new ProducerStates();
