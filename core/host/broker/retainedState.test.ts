@@ -9,8 +9,9 @@ import { tableSizes } from "./testing/tableSizes.ts";
 
 const CLIENTS = 16;
 const SEGMENT_BYTES = 4_096;
-/** These follow a log's stored batches, which are removed a segment at a time, or fill up to a fixed capacity. */
-const BOUNDED = /^(ReplicaLog\.#(batches|positions)|TransactionIndex\.#aborted|Inflights\.#ring)$/;
+/** These follow a log's stored batches, which are removed a segment at a time, or have a fixed capacity. */
+const BOUNDED =
+  /^(ReplicaLog\.#(batches|positions)|TransactionIndex\.#aborted|Inflights\.#ring|ReadyLoop\.#last(Synced)?)$/;
 /** The size of the fetch session cache, which only new sessions make room in. */
 const SESSIONS_MAX = 1_000;
 const SESSION_TIMEOUT_MS = 6_000;
