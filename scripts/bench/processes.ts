@@ -1,4 +1,4 @@
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -35,6 +35,13 @@ export async function compile(
   // Brokers read their version from package.json.
   mkdirSync(join(folder, "core"), { recursive: true });
   copyFileSync(join(root, "core", "package.json"), join(folder, "core", "package.json"));
+  // The directory lock loads a native module, which cannot be bundled.
+  mkdirSync(join(folder, "node_modules"), { recursive: true });
+  symlinkSync(
+    join(root, "node_modules", "@koromix"),
+    join(folder, "node_modules", "@koromix"),
+    "junction",
+  );
   return {
     path: join(folder, relative(root, fileURLToPath(entry)).replace(/ts$/, "mjs")),
     remove: () => rmSync(folder, { recursive: true, force: true }),

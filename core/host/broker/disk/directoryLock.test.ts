@@ -58,7 +58,8 @@ interface Contender {
 }
 
 async function startContender(disguise: string): Promise<Contender> {
-  const env = { ...process.env, NODE_PATH: pathOf("../../../../node_modules") };
+  const NODE_PATH = disguise === "without-flock" ? "" : pathOf("../../../../node_modules");
+  const env = { ...process.env, NODE_PATH };
   const child = fork(program, [disguise], { execArgv: [], env });
   const exited = once(child, "exit");
   const response = async (): Promise<LockResponse> => String((await once(child, "message"))[0]);
@@ -138,6 +139,22 @@ test.runIf(!IS_WINDOWS)(
   async () => {
     const holder = await startHolder("other-node-version");
     await expect(lock()).rejects.toThrow(inUseBy(holder.pid));
+  },
+);
+
+test.runIf(!IS_WINDOWS)(
+  "without flock, the lock file excludes others until it is deleted",
+  async () => {
+    const holder = await startHolder("without-flock");
+    await expect(lock()).rejects.toThrow(`in use by process ${holder.pid}`);
+    await holder.kill();
+    await expect(lock()).rejects.toThrow(`If that process has stopped, delete ${lockFile}`);
+    const next = await startContender("without-flock");
+    expect(await next.request({ lock: folder })).toMatch(
+      /because the optional dependency \S+ is not installed/,
+    );
+    rmSync(lockFile);
+    expect(await next.request({ lock: folder })).toBe("locked");
   },
 );
 

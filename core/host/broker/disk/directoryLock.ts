@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { DataDirectoryError } from "./dataDirectoryError.ts";
 import { tryFlock } from "./flock.ts";
 import { isTouched, keepTouching, tryListen } from "./legacyLock.ts";
-import { lockScopeOf } from "./lockScope.ts";
+import { lockScopeOf, NO_SCOPE } from "./lockScope.ts";
 import type { LockScope } from "./lockScope.ts";
 import { isNoSpace } from "./noSpace.ts";
 
@@ -30,7 +30,7 @@ type Release = () => void | Promise<void>;
  * The lock is `flock(2)` on the directory itself. The kernel grants it to one descriptor, whatever the path or
  * namespace, and keeps it until that descriptor is closed, so it outlasts a suspension but not the process.
  * Other kernels may not see it, so the holder also creates the lock file exclusively, and replaces an existing
- * one only if its own lock proves that the writer is gone.
+ * one only if its own lock proves that the writer is gone. Without `flock`, that file alone is the lock.
  */
 export async function lockDirectory(folder: string, advice: string): Promise<() => Promise<void>> {
   const path = resolve(folder, LOCK_FILE);
@@ -44,26 +44,28 @@ export async function lockDirectory(folder: string, advice: string): Promise<() 
     return new DataDirectoryError(`The data directory ${folder} is in use by ${user}. ${advice}`);
   };
   try {
+    let scope = await lockScopeOf(folder);
+    let obstacle = "which cannot be checked from this machine";
     // Windows has no flock, but its named pipes are exclusive, and also end with their process.
     if (process.platform !== "win32") {
       const descriptor = openSync(folder, "r");
       releases.push(() => closeSync(descriptor));
-      const releaseFlock = flockDirectory(folder, descriptor);
-      if (releaseFlock === null) throw await inUse();
-      releases.push(releaseFlock);
+      const flock = tryFlock(descriptor);
+      if (flock.kind === "taken") throw await inUse();
+      if (flock.kind === "locked") releases.push(flock.release);
+      else [scope, obstacle] = [NO_SCOPE, `which cannot be checked because ${flock.reason}`];
     }
     const releaseName = await tryListen(folder);
     if (releaseName === null) throw await inUse();
     releases.push(releaseName);
 
-    const scope = await lockScopeOf(folder);
     while (!(await tryCreate(path, scope))) {
       const previous = await holderOf(path);
       if (isLegacy(previous) && (await isTouched(path))) throw await inUse();
       if (!isGone(previous, scope)) {
         throw new DataDirectoryError(
-          `The data directory ${folder} may be in use by ${nameOf(previous)}, which cannot be checked from ` +
-            `this machine. If that process has stopped, delete ${path} and start again.`,
+          `The data directory ${folder} may be in use by ${nameOf(previous)}, ${obstacle}. ` +
+            `If that process has stopped, delete ${path} and start again.`,
         );
       }
       await rm(path, { force: true });
@@ -76,19 +78,11 @@ export async function lockDirectory(folder: string, advice: string): Promise<() 
   }
 }
 
-function flockDirectory(folder: string, descriptor: number): Release | null {
-  try {
-    return tryFlock(descriptor);
-  } catch (error) {
-    const { message } = error as Error;
-    throw new DataDirectoryError(`Cannot lock the data directory ${folder}. ${message}`);
-  }
-}
-
 const isLegacy = (holder: Holder | null): boolean => holder !== null && holder.scope === undefined;
 
 /** Whether a process that holds the kernel's lock in `own` knows that the lock file is stale. */
 function isGone(holder: Holder | null, own: LockScope): boolean {
+  if (own.mount === null) return false;
   // Another machine may be writing the file right now.
   if (holder === null) return own.isLocal;
   const { scope = own } = holder;

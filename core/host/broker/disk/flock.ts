@@ -11,34 +11,37 @@ interface Koffi {
   errno(): number;
 }
 
-/**
- * Takes an exclusive `flock(2)` lock on an open file or directory. Returns the function that releases it, or
- * null if another descriptor holds it, even one of this process. Throws if such locks are unavailable.
- */
-export function tryFlock(descriptor: number): (() => void) | null {
-  const koffi = loadKoffi();
+export type Flock =
+  | { readonly kind: "locked"; readonly release: () => void }
+  /** Another descriptor holds the lock, perhaps one of this process. */
+  | { readonly kind: "taken" }
+  | { readonly kind: "unavailable"; readonly reason: string };
+
+/** Takes an exclusive `flock(2)` lock on an open file or directory. */
+export function tryFlock(descriptor: number): Flock {
+  const name = `@koromix/koffi-${type().toLowerCase()}-${arch()}`;
+  const koffi = loadKoffi(name);
+  if (koffi === null) {
+    return { kind: "unavailable", reason: `the optional dependency ${name} is not installed` };
+  }
   const flock = koffi.load(null).func("int flock(int, int)");
-  // Closing would not release the lock while a child process that is being spawned shares the descriptor.
-  if (flock(descriptor, LOCK_EX | LOCK_NB) === 0) return () => void flock(descriptor, LOCK_UN);
+  if (flock(descriptor, LOCK_EX | LOCK_NB) === 0) {
+    // Closing would not release the lock while a child process that is being spawned shares the descriptor.
+    return { kind: "locked", release: () => void flock(descriptor, LOCK_UN) };
+  }
   const errno = koffi.errno();
-  if (errno === constants.errno.EWOULDBLOCK) return null;
-  throw new Error(
-    `flock failed with ${getSystemErrorName(-errno)}. Choose a directory on a file system that supports locks.`,
-  );
+  if (errno === constants.errno.EWOULDBLOCK) return { kind: "taken" };
+  return { kind: "unavailable", reason: `flock failed with ${getSystemErrorName(-errno)}` };
 }
 
 /**
  * Node.js has no file locks, so Koffi calls the C library. Its prebuilt binary is loaded directly, because the
  * `koffi` package has an install script that may need a compiler.
  */
-function loadKoffi(): Koffi {
-  const name = `@koromix/koffi-${type().toLowerCase()}-${arch()}`;
+function loadKoffi(name: string): Koffi | null {
   try {
     return createRequire(import.meta.url)(name) as Koffi;
-  } catch (cause) {
-    throw new Error(
-      `The package ${name} could not be loaded. Install Chronik on this machine, with its optional dependencies.`,
-      { cause },
-    );
+  } catch {
+    return null;
   }
 }

@@ -4,10 +4,13 @@ import { hostname, type } from "node:os";
 /** The processes that a kernel's lock on a directory excludes. */
 export interface LockScope {
   /** Identifies the running kernel and its mount of the file system. Equal for all processes in the scope. */
-  readonly mount: string;
+  readonly mount: string | null;
   /** False if processes outside the scope may have access to the directory, as on a network file system. */
   readonly isLocal: boolean;
 }
+
+/** The scope of a process that holds no kernel lock. */
+export const NO_SCOPE: LockScope = { mount: null, isLocal: false };
 
 /** Linux's type numbers for the file systems that only one kernel mounts at a time. */
 const LOCAL_TYPES: readonly number[] = Object.values({
