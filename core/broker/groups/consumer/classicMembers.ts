@@ -2,6 +2,7 @@ import { ErrorCode } from "../../../wire/index.ts";
 import type { JoinGroupRequest, LeaveGroupRequest, SyncGroupRequest } from "../../../wire/index.ts";
 import { clientOf } from "../../outbox.ts";
 import type { Origin } from "../../outbox.ts";
+import { Group } from "../group.ts";
 import type { Sender } from "../group.ts";
 import { MEMBER_ID_REQUIRED_VERSION } from "../groupJoin.ts";
 import { copyOf, hostOf } from "../groupMembers.ts";
@@ -65,14 +66,12 @@ export function joinClassicMember(
   group.renewSession(member);
   member.rebalanceDeadlineUs = NEVER_US;
   group.startRebalanceTimeout(member);
-  // The member may have replaced the last one that used the consumer protocol.
-  const converted =
-    group.downgrade(group.state !== "stable") && group.shard.groups.get(group.groupId);
+  const successor = group.shard.groups.get(group.groupId);
   const response = {
     ...joinGroupError(memberId, ErrorCode.NONE),
     generationId: member.current.epoch,
     protocolType: group.protocolType,
-    protocolName: converted ? converted.protocolName : preferred.name,
+    protocolName: successor instanceof Group ? successor.protocolName : preferred.name,
   };
   group.records.whenReplicated((errorCode) =>
     errorCode === ErrorCode.NONE ? context.respond(origin, response) : reject(errorCode),

@@ -278,10 +278,18 @@ export class ConsumerGroup implements GroupView {
     const isResubscribed =
       !areEqual(metadata.topicNames, before.topicNames) || metadata.pattern !== before.pattern;
     const isChanged = isResubscribed || (assignor !== null && assignor !== this.protocolName);
+    // The member may have replaced the last one that used the consumer protocol.
+    const mayDowngrade = metadata.classic !== null;
+    if (mayDowngrade && (isChanged || this.#isTargetOutdated()) && this.#downgrade(true)) return;
     if (isChanged) this.#bumpEpoch(isNew ? "memberJoined" : "subscriptionChanged", memberId);
     else this.#checkTopics();
     if (this.#assignmentEpoch < this.#groupEpoch) this.#assign();
     this.#reconcile(member, reported, isResubscribed);
+    if (mayDowngrade) this.#downgrade(this.state !== "stable");
+  }
+
+  #isTargetOutdated(): boolean {
+    return this.#assignmentEpoch < this.#groupEpoch || this.#hashTopics() !== this.#topicsHash;
   }
 
   /** Removes members, whose partitions are free from then on. */
@@ -289,7 +297,7 @@ export class ConsumerGroup implements GroupView {
     const [first] = members;
     if (first === undefined) return;
     for (const member of members) this.#delete(member);
-    if (this.downgrade(true)) return;
+    if (this.#downgrade(true)) return;
     this.#bumpEpoch(reason, first.memberId);
     if (!this.isUnused) return;
     this.#finishAssignment();
@@ -298,7 +306,7 @@ export class ConsumerGroup implements GroupView {
   }
 
   /** Replaces the group with a classic one if all its members use that protocol. Returns whether it did. */
-  downgrade(mustRebalance: boolean): boolean {
+  #downgrade(mustRebalance: boolean): boolean {
     const { groupId, shard, generation } = this;
     const value = classicValueOf(shard.context, this.#roster, generation, mustRebalance);
     if (value === null) return false;
@@ -495,7 +503,7 @@ export class ConsumerGroup implements GroupView {
       return;
     }
     // This retries a conversion whose write has failed.
-    if (this.downgrade(true)) return;
+    if (this.#downgrade(true)) return;
     const { nowUs } = this.shard.context.clock;
     if ([...this.#patterns.values()].some(({ isSearching }) => isSearching)) this.#checkTopics();
     const late = this.#all().filter(
