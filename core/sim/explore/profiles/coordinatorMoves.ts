@@ -35,6 +35,13 @@ export const COORDINATOR_OPTIONS: Profile["options"] = [
   ],
 ];
 
+/** Small segments let the internal topics be compacted several times in a run. */
+export const COMPACTION: Profile["options"][number] = [
+  {},
+  {},
+  { logRetentionCheckIntervalMs: 200, segmentBytes: 512, partitionFlushBytes: 200 },
+];
+
 const COMPACTED = "segment.bytes=200 cleanup.policy=compact min.cleanable.dirty.ratio=0.01";
 const CLEANING = [
   "segment.bytes=200 retention.bytes=300",

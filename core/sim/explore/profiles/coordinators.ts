@@ -4,6 +4,7 @@ import type { Profile } from "../profile.ts";
 import {
   approachTriggers,
   atLeaderOf,
+  COMPACTION,
   COORDINATOR_OPTIONS,
   createTopic,
   EXPIRY_US,
@@ -63,6 +64,7 @@ function round(director: Director): void {
 export const COORDINATORS: Profile = {
   options: [
     ...COORDINATOR_OPTIONS,
+    COMPACTION,
     [{ advertisedAddresses: ["n1:9092", "n2:9092", "n3:9092", "n4:9092"] }],
   ],
   setup(director) {

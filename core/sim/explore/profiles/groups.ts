@@ -7,6 +7,7 @@ import { onMessage } from "../step.ts";
 import {
   anyGroupProtocol,
   approachTriggers,
+  COMPACTION,
   atLeaderOf,
   COORDINATOR_OPTIONS,
   createTopic,
@@ -97,7 +98,7 @@ function failoverRound(director: Director): void {
 
 /** One group of consumers or processors: incremental rebalances (KIP-848), migration and failover. */
 export const GROUPS: Profile = {
-  options: [...COORDINATOR_OPTIONS, [{ consumerCommitIntervalUs: 100_000 }]],
+  options: [...COORDINATOR_OPTIONS, [{ consumerCommitIntervalUs: 100_000 }], COMPACTION],
   setup(director) {
     electLeader(director);
     createTopic(director, TOPIC, PARTITIONS.length);
