@@ -193,10 +193,10 @@ export class Broker {
     return this.#node?.servesClients ?? false;
   }
 
-  /** Whether this incarnation is a registered member of the cluster, and is not fenced. */
+  /** Whether the broker has caught up since it started, is a member of the cluster and is not fenced. */
   get isInService(): boolean {
     const known = this.metadata.nodes.get(this.id);
-    const isRunning = this.#stopped === null && this.brokerEpoch !== null;
+    const isRunning = this.#stopped === null && this.#node?.isCaughtUp === true;
     return isRunning && known?.state === "member" && !known.isFenced;
   }
 

@@ -19,6 +19,7 @@ import { BrokerLifecycle } from "./controller/brokerLifecycle.ts";
 import { Controller } from "./controller/controller.ts";
 import { diskFailure, DiskQueue } from "./diskQueue.ts";
 import type { DiskUser } from "./diskQueue.ts";
+import { CatchUp } from "./identity/catchUp.ts";
 import type { DiskGuard } from "./identity/diskGuard.ts";
 import { nextIncarnation } from "./identity/incarnation.ts";
 import type { PeerMessage } from "./io.ts";
@@ -57,7 +58,7 @@ export class BrokerNode {
   #firstSegment: number;
   #lastSegment: number;
   #isDiskFull = false;
-  #servesClients: boolean;
+  readonly #catchUp = new CatchUp();
 
   constructor(
     config: BrokerConfig,
@@ -69,8 +70,6 @@ export class BrokerNode {
   ) {
     this.#diskGuard = diskGuard;
     const { id } = config;
-    // A standalone node is its own controller, and has all of the metadata on its disk.
-    this.#servesClients = config.peers.length === 0 || config.strictConfigs !== true;
     const { generation, logs, walStart, leftovers } = recovered;
     const disk = new DiskQueue(clock);
     this.#disk = disk;
@@ -126,7 +125,7 @@ export class BrokerNode {
     const local = new LocalMetadataLog(id, wal, storage, state, snapshots);
     const metadataLog =
       this.readyLoop === null ? local : new RaftMetadataLog(this.readyLoop, state);
-    const servesClients = (): boolean => this.#servesClients;
+    const servesClients = (): boolean => this.servesClients;
     const context = { config, clock, out, wal, state, metadataLog, servesClients };
     this.context = context;
     this.#controller = new Controller(context);
@@ -173,8 +172,11 @@ export class BrokerNode {
     this.#lifecycle.run();
     this.#controller.run();
     const { brokerEpoch } = this;
-    // A quorum commits the registration after this incarnation has started, so it follows all earlier changes.
-    if (brokerEpoch !== null) this.#servesClients = true;
+    if (brokerEpoch !== null && !this.isCaughtUp) {
+      const { config, state, out } = this.context;
+      const isOwnDisk = state.metadata.nodes.get(config.id)?.generation === out.generation;
+      if (isOwnDisk) this.#catchUp.registered(state.appliedIndex);
+    }
     this.serving.settle(brokerEpoch);
   }
 
@@ -182,13 +184,18 @@ export class BrokerNode {
     return this.#lifecycle.brokerEpoch;
   }
 
+  get isCaughtUp(): boolean {
+    return this.#catchUp.isDone;
+  }
+
   get servesClients(): boolean {
-    return this.#servesClients;
+    // A standalone node is its own controller, and has all of the metadata on its disk.
+    return this.isCaughtUp || this.readyLoop === null || this.context.config.strictConfigs !== true;
   }
 
   /** Like Kafka, the broker serves no client before it has caught up, because a client would trust stale metadata. */
   clientFrame(connection: number, frame: Uint8Array, address?: string): void {
-    if (this.#servesClients) return this.serving.clientFrame(connection, frame, address);
+    if (this.servesClients) return this.serving.clientFrame(connection, frame, address);
     const clients = required(this.context.out.clients, "A running node must have connections.");
     clients.refuse(connection, NOT_CAUGHT_UP);
   }
@@ -227,6 +234,7 @@ export class BrokerNode {
     switch (message.kind) {
       case "raft":
         if (message.group !== METADATA_GROUP) return this.serving.raftMessage(from, message);
+        this.#catchUp.received(message.message);
         this.readyLoop?.step(message.message);
         this.serving.quorum.messageHandled(message.message);
         return this.reads?.messageHandled(message.message);

@@ -7,11 +7,19 @@ import type { TestRequest } from "./testing/testCluster.ts";
 
 const SECOND_US = 1_000_000;
 
-function createCluster(): TestCluster {
-  const cluster = new TestCluster(3, { strictConfigs: true });
+function createCluster(config = {}): TestCluster {
+  const cluster = new TestCluster(3, { strictConfigs: true, ...config });
   cluster.boot();
   cluster.createTopic("orders");
   return cluster;
+}
+
+function replaceDisk(cluster: TestCluster, id: number): void {
+  cluster.kill(id);
+  cluster.run(3 * SECOND_US);
+  const removal = cluster.removeNode(id);
+  cluster.runUntil(() => removal.response !== null);
+  cluster.wipe(id, 1);
 }
 
 const askForTopics = (cluster: TestCluster, id: number): TestRequest =>
@@ -52,13 +60,40 @@ test("a new broker serves no client until it has been added", () => {
 test("a broker with a replaced disk serves no client until it has copied the metadata", () => {
   const cluster = createCluster();
   const id = followerOf(cluster);
-  cluster.kill(id);
-  cluster.run(3 * SECOND_US);
-  const removal = cluster.removeNode(id);
-  cluster.runUntil(() => removal.response !== null);
-  cluster.wipe(id, 1);
-  if (!cluster.isUp(id)) cluster.restart(id);
+  replaceDisk(cluster, id);
+  cluster.restart(id);
   expect(firstTopics(cluster, id)).toEqual(["orders"]);
+});
+
+/** Restarts a broker with the start time of the incarnation that the cluster has registered. */
+function restartAtSameTime(cluster: TestCluster, id: number): void {
+  const { nowUs } = cluster;
+  cluster.nowUs = cluster.controller.metadata.nodes.get(nodeId(id))!.incarnation;
+  cluster.restart(id);
+  cluster.nowUs = nowUs;
+}
+
+test("a replacement disk that reuses a start time does not trust the lost disk's registration", () => {
+  const cluster = createCluster({ oneEntryPerMessage: true });
+  cluster.createTopic("wide", 40);
+  cluster.createTopic("later");
+  const id = followerOf(cluster);
+  replaceDisk(cluster, id);
+  restartAtSameTime(cluster, id);
+  expect(firstTopics(cluster, id)).toEqual(["orders", "wide", "later"]);
+});
+
+test("a broker that reuses a start time does not trust a registration that it had not stored", () => {
+  const cluster = new TestCluster(3, { strictConfigs: true, oneEntryPerMessage: true });
+  cluster.runUntil(() => cluster.alive.some(({ raft }) => raft?.role === "leader"));
+  const id = followerOf(cluster);
+  cluster.step(id, { kind: "holdStage", stage: "persist", on: true });
+  cluster.runUntil(() => (cluster.controller.metadata.nodes.get(nodeId(id))?.brokerEpoch ?? 0) > 0);
+  cluster.kill(id);
+  cluster.createTopic("wide", 80, 2, 1);
+  cluster.createTopic("later", 1, 2, 1);
+  restartAtSameTime(cluster, id);
+  expect(firstTopics(cluster, id)).toEqual(["wide", "later"]);
 });
 
 test("a broker that restarts without a quorum describes the cluster, but no topic", () => {

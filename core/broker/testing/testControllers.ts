@@ -165,6 +165,7 @@ export class TestControllers {
       respond: ({ connection }, response) => {
         this.#responses[connection]!.response = response;
       },
+      refuse: (connection, reason) => out.refuse(connection, reason),
     };
     let seed: number = id;
     const random = (n: number): number => {

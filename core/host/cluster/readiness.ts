@@ -25,7 +25,8 @@ export function runUntilReady(world: World): void {
 function isReady({ history, processes }: World): boolean {
   if (history.operations.some(({ state }) => state === "running")) return false;
   return processes.every(({ broker }) => {
-    if (broker === null || broker.metadata.nodes.size < processes.length) return false;
+    if (broker?.servesClients !== true || broker.metadata.nodes.size < processes.length)
+      return false;
     // A follower that has not fetched yet would delay the first record.
     const isFollowed = [...broker.led.values()].every(({ followers }) =>
       [...followers.values()].every(({ brokerEpoch }) => brokerEpoch > 0),

@@ -54,7 +54,7 @@ export class BrokerHealth {
     if (this.#isStopping) return absent("The broker is shutting down.");
     if (broker.isInService) return null;
     const known = broker.metadata.nodes.get(broker.id);
-    return known?.state === "member" && broker.brokerEpoch !== null
+    return known?.state === "member" && known.isFenced && broker.brokerEpoch !== null
       ? absent("The broker is fenced: the controller is not receiving its heartbeats.")
       : absent("The broker has not joined the cluster yet.");
   }

@@ -54,7 +54,7 @@ function whyNotServing(
     return `n${node} has not joined the cluster.`;
   }
   if (broker?.config.controls?.heldLearners.has(node) === true) return null;
-  const isRegistered = known.brokerEpoch === broker?.brokerEpoch;
+  const isRegistered = broker?.servesClients === true && known.brokerEpoch === broker.brokerEpoch;
   if (known.state !== "member" || !isRegistered || known.isFenced) {
     return `n${node} has not registered with the controller.`;
   }
