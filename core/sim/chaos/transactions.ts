@@ -181,9 +181,12 @@ function takeStep(driver: Driver, client: number, isInTransaction: boolean): voi
   }
 }
 
-/** Restarts a processor that has crashed or was fenced. */
+/** Restarts a processor that has crashed, failed or was fenced. */
 function* supervise(driver: Driver, client: number): Episode {
   for (;;) {
+    const probe = driver.world.clients.find((one) => one.client === client);
+    if (probe?.kind === "consumer" && probe.state === "failed")
+      driver.act({ kind: "stopClient", client, crash: true });
     const transactionalId = `billing-${client}`;
     // Mixing the protocols makes the group migrate in both directions.
     const topics = {

@@ -8,6 +8,7 @@ import { ErrorCode } from "../../../wire/index.ts";
 import type { ActionBody } from "../../actions/actions.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../run/runOptions.ts";
 import { World } from "../../world.ts";
+import { COORDINATORS_MATCH_LOGS, OFFSETS_KEPT } from "../rules.ts";
 
 const SETTINGS = { transactionalId: "shop", transactionVersion: 2, timeoutMs: 20_000 } as const;
 const START = { kind: "startTransactionalProducer", client: 2, ...SETTINGS } as const;
@@ -45,10 +46,10 @@ afterEach(() => void vi.restoreAllMocks());
 class Cluster {
   readonly world: World;
 
-  constructor() {
+  constructor(skippedInvariants: readonly string[] = []) {
     const fast = { transactionAbortIntervalMs: 500, groupInitialRebalanceDelayMs: 0 };
     const options = { ...DEFAULT_RUN_OPTIONS, ...fast, nodeCount: 1, checkProgress: true };
-    this.world = new World({ seed: 1, options, actions: [] });
+    this.world = new World({ seed: 1, options: { ...options, skippedInvariants }, actions: [] });
     const sizes = { partitionCount: 2, replicationFactor: 1, minInsyncReplicas: 1 };
     this.play(
       3,
@@ -154,13 +155,14 @@ test("the last stable offset must pass a marker", () => {
 test("an abandoned transaction must be aborted after its timeout", () => {
   const abandon = () => new Cluster().play(16, { ...START, timeoutMs: 1_000 }, BEGIN, write(0));
   expect(abandon()).toBeNull();
-  vi.spyOn(TransactionShard.prototype, "expire").mockReturnValue();
+  vi.spyOn(TransactionShard.prototype, "expire").mockReturnValue(false);
   expect(abandon()).toMatch(/^The last stable offset advances: .* of orders-0 has stayed open for/);
 });
 
 test("a restarted processor repeats an input only if its offsets were lost", () => {
   const restart = (): string | null => {
-    const cluster = new Cluster();
+    // These would halt the run at the lost offset, before an input is repeated.
+    const cluster = new Cluster([OFFSETS_KEPT.name, COORDINATORS_MATCH_LOGS.name]);
     cluster.play(5, { ...READ, topic: "invoices" }, PROCESS, START, BEGIN, write(0), COMMIT);
     cluster.play(1, { kind: "stopClient", client: 4, crash: false });
     const violation = cluster.play(4, PROCESS);
