@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import { hex } from "../../../core/wire/testing/hex.ts";
 import { encodeSamples } from "../../../core/wire/testing/goldenFrames.ts";
 import type { Broker } from "../../../core/broker/index.ts";
@@ -7,6 +8,7 @@ import { FuzzedBrokers } from "./brokers.ts";
 import { Clients } from "./clients.ts";
 import { mutatedFrame, pick } from "../../../core/wire/testing/mutation.ts";
 import { partitionOfKey } from "../../../core/broker/coordinator/partitionOfKey.ts";
+import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../core/broker/replicas/internalTopic.ts";
 import { partitionKey } from "../../../core/metadata/index.ts";
 import { ALL_API_VERSIONS, decodeRequest } from "../../../core/wire/index.ts";
 import type { ClientRequest } from "../../../core/wire/index.ts";
@@ -42,6 +44,7 @@ export interface FuzzRange {
 /** Each round starts fresh brokers and is independent of other rounds. */
 export const FRAMES_PER_ROUND = 2_000;
 const RESTART_EVERY = 500;
+const AUDIT_EVERY = 100;
 /** Growth is measured, because a test process also holds the data of earlier test files. */
 const HEAP_GROWTH_BYTES_MAX = 900_000_000;
 const SAMPLES = encodeSamples()
@@ -108,6 +111,7 @@ class Round {
       const frame = this.#anyFrame();
       try {
         this.#act(frame);
+        if (at % AUDIT_EVERY === 0) brokers.alive.forEach(expectLoadableState);
       } catch (error) {
         throw this.#failure(`frame ${at} (${hex(frame.subarray(0, 200))})`, error);
       }
@@ -179,16 +183,27 @@ class Round {
       return first && leaderOf(first.topic, first.partition);
     }
     if ("groupId" in request && request.api !== "addOffsetsToTxn") {
-      return coordinatorOf("__consumer_offsets", request.groupId);
+      return coordinatorOf(OFFSETS_TOPIC, request.groupId);
     }
     if (!("transactionalId" in request)) return undefined;
-    return coordinatorOf("__transaction_state", request.transactionalId ?? "");
+    return coordinatorOf(TRANSACTIONS_TOPIC, request.transactionalId ?? "");
   }
 
   #failure(where: string, error: unknown): Error {
     const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);
     const what = `round ${this.#number + 1} of seed ${this.#seed}, ${where}: ${reason}`;
     return new Error(what, { cause: error });
+  }
+}
+
+/** Checks that every value which a request left in a coordinator would be loaded unchanged from its log. */
+function expectLoadableState(broker: Broker): void {
+  for (const { log } of broker.led.values()) {
+    if (log.topic !== OFFSETS_TOPIC && log.topic !== TRANSACTIONS_TOPIC) continue;
+    const mismatch = broker.auditCoordinator(log.topic, log.partition);
+    if (!mismatch) continue;
+    const text = inspect(mismatch, { depth: 4, maxStringLength: 60, breakLength: Infinity });
+    throw new Error(`the coordinator of ${log.key} differs from its log: ${text}`);
   }
 }
 

@@ -27,9 +27,8 @@ const OVERLOOKED: { readonly [codec: string]: RegExp } = {
 
 type Outcome =
   | "accepted by all"
-  | "rejected by all"
+  | "rejected, as by Kafka"
   | "accepted, as by Kafka but not the program"
-  | "rejected, as by Kafka but not the program"
   | "rejected, as by the program but not Kafka"
   | "rejected only here";
 
@@ -53,7 +52,9 @@ export function fuzzCodecs({ seed, from, to }: FuzzRange): { readonly [what: str
         valid[at]?.bytes ?? anyVariation(any, codec, any.of(valid).bytes, any.of(valid).bytes),
     );
     const kafka = kafkaVerdicts(name, inputs);
-    const program = name === "lz4" || name === "zstd" ? programVerdicts(name, inputs) : kafka;
+    // lz4 needs a process per input, and cannot overrule Kafka's rejection of a variation.
+    const contested = inputs.map((input, at) => (kafka[at] || valid[at] ? input : null));
+    const program = name === "lz4" || name === "zstd" ? programVerdicts(name, contested) : kafka;
     for (const [at, input] of inputs.entries()) {
       try {
         const outcome = compare(codec, input, kafka[at] ?? null, program[at] ?? null, valid[at]);
@@ -88,9 +89,7 @@ function compare(
     if (!isSame(ours, kafka)) throw new Error("Kafka decodes different bytes");
     return isSame(ours, program) ? "accepted by all" : "accepted, as by Kafka but not the program";
   }
-  if (kafka === null) {
-    return program === null ? "rejected by all" : "rejected, as by Kafka but not the program";
-  }
+  if (kafka === null) return "rejected, as by Kafka";
   if (!isSame(kafka, program)) return "rejected, as by the program but not Kafka";
   const overlooked = OVERLOOKED[CODECS[codec]?.name ?? ""];
   // Without a second reference, as for gzip and snappy, Kafka's tolerance of trailing data proves nothing.

@@ -31,11 +31,15 @@ const DECOMPRESS_ALL = {
   lz4: 'cd "$0" && for f in *.lz4; do lz4 -d -qq "$f" "${f%.lz4}" || : > "$f.failed"; done',
 };
 
-export function programVerdicts(program: Program, inputs: readonly Uint8Array[]): Verdict[] {
+/** Skips the inputs that are null. */
+export function programVerdicts(
+  program: Program,
+  inputs: readonly (Uint8Array | null)[],
+): Verdict[] {
   const folder = mkdtempSync(join(tmpdir(), "chronik-fuzz-"));
   const suffix = program === "zstd" ? "zst" : "lz4";
   try {
-    inputs.forEach((input, at) => writeFileSync(join(folder, `${at}.${suffix}`), input));
+    inputs.forEach((input, at) => input && writeFileSync(join(folder, `${at}.${suffix}`), input));
     run("sh", ["-c", DECOMPRESS_ALL[program], folder], new Uint8Array(0));
     return inputs.map((_, at) => {
       const path = join(folder, `${at}`);
