@@ -77,8 +77,9 @@ function slowRound(director: Director): void {
   }
 }
 
-const slowCount = ({ processes, links }: World): number =>
-  processes.filter(({ disk }) => disk.faults.slow).length + Math.sign(links.length);
+const slowCount = (world: World): number =>
+  world.processes.filter(({ node }) => world.disk(node).faults.slow).length +
+  Math.sign(world.links.length);
 
 const isEndingSlowly = (world: World): boolean =>
   slowCount(world) === 1 &&
