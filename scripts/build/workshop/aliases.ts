@@ -11,6 +11,16 @@ export type Alias = readonly [place: `core/${string}.ts${"" | `#${string}`}`, co
 export const ALIASES: readonly Alias[] = [
   ["core/broker/apis/produce.ts", "const DISK_TIMEOUT_MS_MIN = 2_000;"],
   ["core/broker/apis/partitions/verifications.ts", "const FIRST_BATCHES_KEPT = 10_000;"],
+  [
+    "core/broker/apis/partitions/verifications.ts#Verifications",
+    `readonly #firstBatches = new Map<string, BatchHeader>();
+    #noteFirstBatch(key: string, header: BatchHeader): void {
+      const logs = [...this.#context.partitions.logs.values()];
+      const log = logs.find((log) => keyOf({ log, header } as UnverifiedBatch) === key);
+      if (log !== undefined) this.#recordFirstBatch({ log, header } as UnverifiedBatch);
+      if (!this.#firstBatches.has(key)) this.#firstBatches.set(key, header);
+    }`,
+  ],
 ];
 
 /** The absolute path of the file that gets an alias. */
