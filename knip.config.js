@@ -11,6 +11,7 @@ export default {
         "src/serviceWorker.ts",
         "scripts/{,build/,compat/}*.mjs",
         "scripts/{,stress/}*.ts",
+        "scripts/compat/recordWorkshopNames.ts",
         "scripts/stress/explore/worker.ts",
         "scripts/oracle/cases/**/*.ts",
       ],
