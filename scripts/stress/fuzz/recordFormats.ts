@@ -126,7 +126,7 @@ function anyConsumerRecord(odd: OddValues) {
   const values = anyConsumerValues(odd);
   const kind = odd.any.of(Object.keys(values) as RecordKind[]);
   const name = kind === "group" || kind === "targetEpoch" ? "" : odd.string();
-  return { kind, groupId: odd.string(), name, value: { ...values[kind], version: 0 } };
+  return { kind, groupId: odd.string(), name, value: values[kind] };
 }
 
 function decodeConsumerRecord(record: RecordInput): unknown {
