@@ -86,7 +86,7 @@ describe("brokers on the data directories of 0.3.0", () => {
           { isolationLevel: 1 },
         );
         const [response] = responseTo(cluster, request, leader, 11).partitions;
-        stable.add(response!.lastStableOffset!);
+        stable.add(response!.lastStableOffset);
         for (const { firstOffset } of response!.abortedTransactions ?? []) aborted.add(firstOffset);
       }
       expect({ lastStableOffset: Math.max(...stable), abortedFrom: [...aborted] }).toEqual(
