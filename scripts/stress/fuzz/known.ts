@@ -9,7 +9,7 @@ export interface KnownMember {
   readonly generationId: number;
 }
 
-export interface KnownConsumer extends KnownMember {
+interface KnownConsumer extends KnownMember {
   readonly assigned: readonly TopicPartitions[];
 }
 

@@ -170,11 +170,12 @@ export const RECORD_FORMATS = {
   ),
   transaction: format(anyTransaction, encodeTransaction, decodeTransaction),
   subscription: format(
-    ({ any, list, string, nullable, byName }) => {
-      const version = any.of([3, 4, 0x7fff]);
-      return { topicNames: list(string), owned: list(byName), rackId: nullable(), version };
-    },
-    (value) => ({ key: null, value: SUBSCRIPTION.encode(value, value.version) }),
+    ({ list, string, nullable, byName }) => ({
+      topicNames: list(string),
+      owned: list(byName),
+      rackId: nullable(),
+    }),
+    (value) => ({ key: null, value: SUBSCRIPTION.encode(value, 3) }),
     ({ value }) => value && SUBSCRIPTION.decode(value),
   ),
   subscribedTopics: format(
@@ -189,7 +190,6 @@ export const RECORD_FORMATS = {
     ({ any, list, byName, bytes }) => ({
       topics: list(byName),
       userData: any.of([null, bytes()]),
-      version: 0,
     }),
     (value) => ({ key: null, value: ASSIGNMENT.encode(value) }),
     ({ value }) => value && ASSIGNMENT.decode(value),

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { ByteReader, ByteWriter } from "../../../../core/base/bytes.ts";
 import { kafkaClassPath } from "../../../oracle/kafka/install.ts";
 
-export type Program = "lz4" | "zstd";
+type Program = "lz4" | "zstd";
 /** The decompressed bytes, or null if the input is rejected or expands to more than `BYTES_MAX`. */
 export type Verdict = Uint8Array | null;
 
