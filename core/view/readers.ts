@@ -6,6 +6,11 @@ import type { describeRequest, describeResponse } from "../wire/describe.ts";
 import type * as wire from "../wire/index.ts";
 import type { cleaningEventView } from "./narration/events/cleaningEventView.ts";
 
+/** The decoder for the record batches that a view shows. */
+export interface BatchReader {
+  readonly decodeRecordBatch: typeof wire.decodeRecordBatch;
+}
+
 /** @deprecated The view imports these functions. Only `decodeRecordBatch` is still used if given. */
 export interface Readers {
   readonly decodeCommand: typeof decodeCommand;
@@ -26,6 +31,11 @@ export interface Readers {
 
 /** @deprecated `Projector` needs no readers. */
 export type ClusterReaders = Omit<Readers, "decodeRecordBatch" | "errorName">;
+
+/** The decoder for the record batches that a view shows. */
+export interface BatchReader {
+  readonly decodeRecordBatch: typeof wire.decodeRecordBatch;
+}
 
 /** @deprecated The view imports these functions. Only `describeOptional` is still used if given. */
 export interface ClientReaders {

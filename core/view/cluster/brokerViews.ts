@@ -26,7 +26,7 @@ import { SentRecords } from "./records/sentRecords.ts";
 import { payloadFacts } from "./requests/requestFacts.ts";
 import { adminTarget, RequestViews } from "./requests/requestView.ts";
 import { nodeName } from "../narration/richText.ts";
-import type { ClientReaders, Readers } from "../readers.ts";
+import type { BatchReader, ClientReaders } from "../readers.ts";
 import type { WorldSource } from "../source.ts";
 import { NO_DISK_SUGGESTIONS, suggestionView } from "../narration/suggestions/suggestion.ts";
 import type { Lookup, EventContext } from "./eventContext.ts";
@@ -68,8 +68,8 @@ export class BrokerViews {
   /** Created on first use, because the page loads its code on demand. */
   #transactions: TransactionViews | null = null;
 
-  /** Both arguments are deprecated. */
-  constructor(readers?: Readers, clientReaders?: ClientReaders) {
+  /** `clientReaders` is deprecated. */
+  constructor(readers?: BatchReader, clientReaders?: ClientReaders) {
     const records = new RecordReader(readers?.decodeRecordBatch);
     this.#partitions = new PartitionViews(records);
     this.#losses = new Losses(records);

@@ -1,4 +1,4 @@
-import { decodeCompressedBatch } from "../../wire/codecs.ts";
+import { decodeRecordBatch } from "../../wire/index.ts";
 import type { BatchRecord } from "../../wire/index.ts";
 import { isControl } from "../../wire/recordBatch.ts";
 import { utf8Decode } from "../../base/index.ts";
@@ -14,12 +14,12 @@ const BATCHES_KEPT = 2_048;
 
 /** Decodes record batches and caches recently used ones, since every frame needs the same batches. */
 export class RecordReader {
-  readonly #decode: typeof decodeCompressedBatch;
+  readonly #decode: typeof decodeRecordBatch;
   /** A two-generation cache: a hit moves the batch to the newer generation. */
   #known = new Map<Uint8Array, Read>();
   #older: ReadonlyMap<Uint8Array, Read> = new Map();
 
-  constructor(decode = decodeCompressedBatch) {
+  constructor(decode = decodeRecordBatch) {
     this.#decode = decode;
   }
 
@@ -46,9 +46,9 @@ export class RecordReader {
   }
 }
 
-/** Returns no records if decoding failed. */
+/** Returns no records if decoding failed. Brokers validate batches, so only a missing codec can cause that. */
 export function recordsOfBatch(
-  decoded: ReturnType<typeof decodeCompressedBatch>,
+  decoded: ReturnType<typeof decodeRecordBatch>,
   durable: boolean,
 ): readonly RecordView[] {
   if (!decoded.ok) return [];

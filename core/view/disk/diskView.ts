@@ -12,7 +12,7 @@ import { RecordReader } from "../cluster/recordReader.ts";
 import { nodeName } from "../narration/richText.ts";
 import { SegmentFile } from "./segmentFile.ts";
 import type { Scene } from "../narration/status/sentence.ts";
-import type { Readers } from "../readers.ts";
+import type { BatchReader } from "../readers.ts";
 import type { ProcessSource, WorldSource } from "../source.ts";
 import { suggestionView } from "../narration/suggestions/suggestion.ts";
 import type { DiskSuggestions } from "../narration/suggestions/suggestion.ts";
@@ -56,8 +56,7 @@ export class DiskViews {
   readonly #contents = new Memos<number, Contents>();
   readonly #cut = new Memo<DiskCutView | null>();
 
-  /** The argument is deprecated. */
-  constructor(readers?: Readers) {
+  constructor(readers?: BatchReader) {
     this.#batches = new RecordReader(readers?.decodeRecordBatch);
   }
 

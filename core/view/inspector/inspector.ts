@@ -2,8 +2,7 @@ import type { Flight, RequestRecord } from "../../sim/index.ts";
 import { describeHit } from "../../sim/requests/faultText.ts";
 import { describeRequest, describeResponse } from "../../wire/describe.ts";
 import type { FieldDescribed, FrameDescribed } from "../../wire/describe.ts";
-import { decodeCompressedBatch } from "../../wire/codecs.ts";
-import { splitBatches } from "../../wire/index.ts";
+import { decodeRecordBatch, splitBatches } from "../../wire/index.ts";
 import { FRAME_BYTES_SHOWN_MAX } from "../model/inspection.ts";
 import type { FrameFieldView, FrameView, Inspected, InspectionView } from "../model/inspection.ts";
 import { requestOf } from "../cluster/requests/lastRequests.ts";
@@ -27,15 +26,15 @@ const faultOf = (received: Received | undefined): Pick<InspectionView, "fault"> 
 
 /** Decodes the bytes of a request and its response, or of a single message. */
 export class Inspector {
-  readonly #decodeBatch: typeof decodeCompressedBatch;
+  readonly decodeBatch: typeof decodeRecordBatch;
   /** Caches decoded frames. */
   readonly #known = new WeakMap<Uint8Array, FrameView>();
   /** The inspected message, kept here because the world may already have discarded it. */
   #flight: Flight | null = null;
 
-  /** `codecs` replaces the decoder from `@chronik/core/wire/codecs`. */
+  /** Pass `@chronik/core/wire/codecs` to show the records of compressed batches too. */
   constructor(codecs: Partial<FrameReaders> = {}) {
-    this.#decodeBatch = codecs.decodeCompressedBatch ?? decodeCompressedBatch;
+    this.decodeBatch = codecs.decodeCompressedBatch ?? decodeRecordBatch;
   }
 
   /** Returns null for inter-broker messages, which the simulator does not encode. */
@@ -134,7 +133,7 @@ export class Inspector {
     if (!batches.ok) return;
     for (const batch of batches.batches) {
       flat.push(...batchFields(batch, batch.byteOffset - frame.byteOffset, depth + 1));
-      records.push(...recordsOfBatch(this.#decodeBatch(batch), true));
+      records.push(...recordsOfBatch(this.decodeBatch(batch), true));
     }
   }
 }

@@ -97,19 +97,21 @@ class Cluster {
   }
 }
 
+type ArgumentsOf<Method> = Method extends (...args: infer Args) => unknown ? Args : never;
+
 /** Changes the arguments of a method. */
-function distort<Name extends string, Args extends unknown[]>(
-  owner: Record<Name, (...args: Args) => unknown>,
+function distort<Owner extends object, Name extends keyof Owner>(
+  owner: Owner,
   name: Name,
-  change: (...args: NoInfer<Args>) => NoInfer<Args>,
+  change: (args: ArgumentsOf<Owner[Name]>) => unknown[],
 ): void {
-  const original = owner[name];
+  const original = owner[name] as (...args: unknown[]) => unknown;
   vi.spyOn(owner as Record<string, typeof original>, name as string).mockImplementation(function (
-    this: unknown,
-    ...args: Args
+    this: Owner,
+    ...args
   ) {
-    return original.apply(this, change(...args));
-  } as never);
+    return original.apply(this, change(args as never));
+  });
 }
 
 /** Makes coordinators load only the first batches of their logs. */
@@ -179,7 +181,7 @@ test("a commit must not be acknowledged before it is replicated", () => {
 
 test("a coordinator must store the offset that was sent", () => {
   const cluster = new Cluster();
-  distort(Shard.prototype, "write", (group, records, ...rest) => {
+  distort(Shard.prototype, "write", ([group, records, ...rest]) => {
     const changed = records.map((one) =>
       one.kind === "offset" ? { ...one, value: { ...one.value!, committedOffset: 6 } } : one,
     );
@@ -202,7 +204,7 @@ test.each([
     return cluster;
   };
   expect(play().fetch()).toBe(expected);
-  distort(OffsetStore.prototype, "endTransaction", (producer, isCommit) => [producer, !isCommit]);
+  distort(OffsetStore.prototype, "endTransaction", ([producer, isCommit]) => [producer, !isCommit]);
   const broken = play();
   broken.fetch();
   expect(broken.problem).toMatch(text);
@@ -222,7 +224,7 @@ test.each([
   [2, /c3 committed offset 2 of orders-0 for group g, but the high watermark is 1/],
 ])("a simulated consumer that has read nothing must not commit offset %i", (offset, text) => {
   const cluster = new Cluster();
-  distort(Requests.prototype, "send", (node, request, ...rest) => {
+  distort(Requests.prototype, "send", ([node, request, ...rest]) => {
     if (request.api !== "offsetCommit") return [node, request, ...rest];
     const partitions = request.partitions.map((one) => ({ ...one, committedOffset: offset }));
     return [node, { ...request, partitions }, ...rest];
