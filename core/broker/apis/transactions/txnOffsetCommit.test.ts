@@ -37,11 +37,12 @@ function start(config: Partial<BrokerConfig> = {}) {
   return {
     cluster,
     send,
-    sendOffset(offset: number) {
+    sendOffset(offset: number, sentId: number = producerId) {
       send(find(TRANSACTION, "t"), { api: "addOffsetsToTxn", ...producer, groupId });
       const request = {
         ...commit([offset]),
         ...producer,
+        producerId: sentId,
         groupId,
         api: "txnOffsetCommit",
       } as const;
@@ -76,6 +77,15 @@ test("an offset is rejected if its transaction ends during the verification", ()
     partitions: [{ errorCode: ErrorCode.INVALID_TXN_STATE }],
   });
   expect(producer.fetch(true)).toMatchObject({ committedOffset: -1, errorCode: ErrorCode.NONE });
+});
+
+test("a producer id that no marker can have is rejected, even without verification", () => {
+  const producer = start({ transactionPartitionVerification: false });
+  for (const producerId of [-1, 2 ** 62]) {
+    expect(producer.sendOffset(5, producerId).response).toMatchObject({
+      partitions: [{ errorCode: ErrorCode.INVALID_PRODUCER_ID_MAPPING }],
+    });
+  }
 });
 
 test("committed, aborted and pending offsets survive compaction and a restart", () => {

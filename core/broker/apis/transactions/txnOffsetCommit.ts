@@ -35,6 +35,10 @@ export function txnOffsetCommit(
   };
   coordinator.topic.verify(shard.log.partition, transaction, (errorCode) => {
     if (errorCode !== ErrorCode.NONE) return respond(verificationError(errorCode, apiVersion));
+    // Verification can be turned off, and no marker could end the transaction of such a producer.
+    if (!Number.isSafeInteger(producerId) || producerId < 0 || producerEpoch < 0) {
+      return respond(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+    }
     // The member is checked only now, because the group may have rebalanced during the verification.
     const commit = { groupId, generationId, memberId, groupInstanceId, partitions, producer };
     commitOffsets(coordinator, { ...commit, hasMemberEpochs: hasTopicIds }, respond);
