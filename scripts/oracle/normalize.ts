@@ -10,8 +10,14 @@ const LINE_LENGTH_MAX = 160;
 const TEXT_LENGTH_MAX = 80;
 /** The arrays of structs whose order always has a meaning. */
 const ORDERED = new Set(["", "records", "headers", "synonyms"]);
-/** The arrays of numbers whose order has no meaning. */
-const UNORDERED = new Set(["isrNodes", "offlineReplicas", "eligibleLeaderReplicas", "partitions"]);
+/** The arrays of numbers and strings whose order has no meaning. */
+const UNORDERED = new Set([
+  "isrNodes",
+  "offlineReplicas",
+  "eligibleLeaderReplicas",
+  "partitions",
+  "subscribedTopicNames",
+]);
 /** A broker's clock is read in whole milliseconds, and a simulated one may lag. */
 const CLOCK_SLACK_MS = 5_000;
 

@@ -1,5 +1,6 @@
 import { weighted } from "../../../core/sim/chance.ts";
 import type { Chance, Weights } from "../../../core/sim/chance.ts";
+import type { Struct } from "../protocol/codec.ts";
 import { messageNamed } from "../protocol/definitions.ts";
 import type { Steps } from "../steps/steps.ts";
 
@@ -25,20 +26,35 @@ export interface ProducerModel {
 
 export interface MemberModel {
   readonly name: string;
+  readonly protocol: "classic" | "consumer";
   readonly instanceId: string | null;
+  /** The topics that the member may subscribe to. */
+  readonly topics: readonly [string, ...string[]];
   /** A reference to the member's id. Null until a static or old client's first join completes. */
   id: string | null;
+  /** The topic of a classic member. */
   subscription: string;
+  /** The version and the other fields of a classic member's subscription. */
+  optionalFields?: Struct;
+  /** References to the member's generations or epochs in a consumer group, the latest last. */
+  readonly epochs: string[];
+  /** A static member that has left with epoch -2. */
+  isReleased?: boolean;
+  /** A dynamic classic member that joined a consumer group, where Kafka's id does not start with the client id. */
+  readonly hasRandomId: boolean;
   /** The name of the member's JoinGroup request, while it waits for the other member. */
   joining: string | null;
 }
 
 export interface GroupModel {
+  /** Applies only while all members use the classic protocol. */
   state: "Empty" | "PreparingRebalance" | "CompletingRebalance" | "Stable";
   /** The leader comes first. */
   members: MemberModel[];
   /** The name of the response that has the latest generation. */
   generation: string | null;
+  /** `Model.subscriptions` when the leader last assigned every partition. */
+  assignedFor?: string;
 }
 
 /** The state that a sequence's later operations depend on. */
@@ -48,6 +64,8 @@ export class Model {
   readonly producers: ProducerModel[] = [];
   readonly group: GroupModel = { state: "Empty", members: [], generation: null };
   session: { readonly name: string; readonly version: number; epoch: number } | null = null;
+  /** With null, consumers name no assignor. Kafka's default one is random unless members share no topic. */
+  assignor: "range" | null = "range";
   #names = 0;
 
   constructor(setting: Setting) {
@@ -56,6 +74,43 @@ export class Model {
 
   get replicas(): number[] {
     return [1, 2].slice(0, this.setting.brokers);
+  }
+
+  get consumers(): MemberModel[] {
+    return this.group.members.filter(({ protocol }) => protocol === "consumer");
+  }
+
+  get classicMembers(): MemberModel[] {
+    return this.group.members.filter(({ protocol }) => protocol === "classic");
+  }
+
+  /** The members' topics with their partition counts. */
+  get subscriptions(): string {
+    const { members } = this.group;
+    return members.map(({ subscription: it }) => `${it} ${this.topics.get(it)?.partitions}`).join();
+  }
+
+  /** Adds a member to the group, or puts it in the place of a static member's previous incarnation. */
+  addMember(
+    protocol: MemberModel["protocol"],
+    isStatic: boolean,
+    previous?: MemberModel,
+  ): MemberModel {
+    const { members } = this.group;
+    const name = this.name("m");
+    const free = ["$t", "$u"].find((it) => members.every(({ topics }) => !topics.includes(it)));
+    const own: MemberModel["topics"] = this.assignor === null ? [free ?? "$v"] : ["$t", "$u"];
+    // The range assignor ranks dynamic members by their ids.
+    const isRandom = protocol === "classic" && this.consumers.length > 0;
+    const isUnranked = members.some((it) => it.hasRandomId || (isRandom && it.instanceId === null));
+    const newInstanceId =
+      isStatic || (isUnranked && this.assignor !== null) ? `instance-${name}` : null;
+    const { instanceId = newInstanceId, topics = own } = previous ?? {};
+    const hasRandomId = isRandom && instanceId === null;
+    const state = { id: null, subscription: topics[0], epochs: [], joining: null };
+    const member = { name, protocol, instanceId, hasRandomId, topics, ...state };
+    members[previous === undefined ? members.length : members.indexOf(previous)] = member;
+    return member;
   }
 
   /** A new name for a response or a member. */
@@ -84,7 +139,7 @@ export class Draw {
   }
 
   pick<const T>(...choices: readonly T[]): T {
-    return choices[this.#chance.below(choices.length)]!;
+    return choices[this.#chance.below(choices.length || 1)]!;
   }
 
   weighted<T>(weights: Weights<T>): T {

@@ -2,6 +2,7 @@ import { splitChance } from "../../../core/sim/chance.ts";
 import type { Weights } from "../../../core/sim/chance.ts";
 import { flatten } from "../steps/steps.ts";
 import type { Step } from "../steps/steps.ts";
+import * as consumers from "./consumerOperations.ts";
 import * as groups from "./groupOperations.ts";
 import { Draw, Model } from "./model.ts";
 import type { Operation, Setting } from "./model.ts";
@@ -42,6 +43,30 @@ const MEMBERS: Weights<Operation> = [
   [groups.heartbeat, 3],
   [groups.leave, 3],
 ];
+const CONSUMERS: Weights<Operation> = [
+  [consumers.join, 8],
+  [consumers.heartbeat, 24],
+  [consumers.restart, 5],
+  [consumers.leave, 3],
+  [consumers.describe, 6],
+  [topics.createTopic, 3],
+  [topics.createPartitions, 3],
+  [topics.deleteTopics, 1],
+];
+/** Classic members dominate, so that a group is often stable before it is converted. */
+const MIGRATIONS: Weights<Operation> = [
+  ...MEMBERS,
+  [groups.sync, 7],
+  [groups.restartAsClassic, 4],
+  [groups.describeGroup, 2],
+  [consumers.join, 2],
+  [consumers.heartbeat, 8],
+  [consumers.restart, 5],
+  [consumers.leave, 3],
+  [consumers.describe, 4],
+  [topics.createTopic, 1],
+  [topics.createPartitions, 2],
+];
 /** A sequence that keeps to related requests reaches deeper states. */
 const MIXES: readonly Weights<Operation>[] = [
   RECORDS,
@@ -49,6 +74,10 @@ const MIXES: readonly Weights<Operation>[] = [
   [...OFFSETS, ...MEMBERS],
   [...OFFSETS, ...TOPICS],
   [...RECORDS, ...TOPICS, ...OFFSETS, ...MEMBERS],
+  CONSUMERS,
+  [...CONSUMERS, ...OFFSETS],
+  MIGRATIONS,
+  [...MIGRATIONS, ...OFFSETS],
 ];
 
 export function sequenceOf(seed: number): Sequence {
@@ -56,7 +85,8 @@ export function sequenceOf(seed: number): Sequence {
   const draw = drawOf(0);
   const mix = draw.pick(...MIXES);
   const rest = Array.from({ length: draw.between(8, 30) }, () => draw.weighted(mix));
-  return [topics.createFirstTopic, ...rest].map(
+  const setup = [topics.createFirstTopic, ...(draw.oneIn(2) ? [consumers.useDefaultAssignor] : [])];
+  return [...setup, ...rest].map(
     (operation, at) => (model) => flatten(operation(model, drawOf(at + 1))),
   );
 }

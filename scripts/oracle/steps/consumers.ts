@@ -2,10 +2,22 @@
 import type { Struct } from "../protocol/codec.ts";
 import { QUIET, request } from "./groups.ts";
 import type { Options } from "./groups.ts";
+import { send, settle } from "./steps.ts";
 import type { Step, Steps } from "./steps.ts";
-import { topic } from "./topics.ts";
+import { TIMEOUT_MS, topic } from "./topics.ts";
 
 export const fourPartitions: Steps = topic("$t", { partitions: 4, replicas: [1] });
+
+/** Adds two partitions to `fourPartitions`. */
+export const sixPartitions: Steps = [
+  send(
+    "CreatePartitions",
+    3,
+    { topics: [{ name: "$t", count: 6, assignments: null }], timeoutMs: TIMEOUT_MS },
+    QUIET,
+  ),
+  settle,
+];
 
 /** Joins with the range assignor, whose result is fully specified, unless `fields` names another. */
 export function join(member: string, fields: Struct = {}, options: Options = {}): Step {
@@ -37,6 +49,11 @@ export function acknowledge(member: string, options: Options = {}): Step {
 
 export function leave(member: string, fields: Struct = {}): Step {
   return tryBeat(member, { memberEpoch: -1, ...fields });
+}
+
+export function deleteOffset(name: string): Step {
+  const topics = [{ name, partitions: [{ partitionIndex: 0 }] }];
+  return request("OffsetDelete", 0, { groupId: "$g", topics });
 }
 
 export function describe(options: Options = {}): Step {

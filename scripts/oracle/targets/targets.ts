@@ -16,6 +16,12 @@ const PROPERTIES = {
   "auto.leader.rebalance.enable": "false",
 };
 
+/** Otherwise a heartbeat's response depends on when the group's assignment was last computed. */
+const PROMPT_ASSIGNMENT = {
+  "group.consumer.assignment.interval.ms": 0,
+  "group.consumer.assignor.offload.enable": false,
+};
+
 /** With Chronik's shorter defaults, a busy machine would cause failovers that no case expects. */
 const KAFKA_TIMEOUTS = { "broker.session.timeout.ms": "9000", "replica.lag.time.max.ms": "30000" };
 
@@ -25,10 +31,8 @@ const JAVA_OPTIONS = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms512m",
 export async function startKafka(firstPort: number): Promise<Target> {
   const properties = {
     ...PROPERTIES,
+    ...PROMPT_ASSIGNMENT,
     "log.initial.task.delay.ms": 1_000,
-    // Otherwise a heartbeat's response depends on when the group's assignment was last computed.
-    "group.consumer.assignment.interval.ms": 0,
-    "group.consumer.assignor.offload.enable": false,
   };
   const kafka = new KafkaCluster({ firstPort, properties, javaOptions: JAVA_OPTIONS });
   await kafka.start();
@@ -38,6 +42,7 @@ export async function startKafka(firstPort: number): Promise<Target> {
 /** Starts a Kafka that spends as little as possible on each of thousands of short-lived topics and groups. */
 export async function startKafkaForSequences(firstPort: number, brokers: number): Promise<Target> {
   const properties = {
+    ...PROMPT_ASSIGNMENT,
     "group.initial.rebalance.delay.ms": 0,
     "group.coordinator.append.linger.ms": 0,
     "offsets.topic.num.partitions": 4,

@@ -3,6 +3,7 @@ import type { Struct } from "../../protocol/codec.ts";
 import { alter, ofGroup, SET } from "../../steps/configs.ts";
 import {
   beat,
+  deleteOffset,
   describe,
   epochs,
   fourPartitions,
@@ -14,7 +15,7 @@ import {
   tryBeat,
 } from "../../steps/consumers.ts";
 import * as classic from "../../steps/groups.ts";
-import { commit, committed, deleteGroups, listed, QUIET, request } from "../../steps/groups.ts";
+import { commit, committed, deleteGroups, listed, QUIET } from "../../steps/groups.ts";
 import type { Options } from "../../steps/groups.ts";
 import type { Cases, Step } from "../../steps/steps.ts";
 import { topic } from "../../steps/topics.ts";
@@ -29,11 +30,6 @@ function commitAs(memberId: string, epoch: number | string, partition = 0, versi
 
 function fetchAs(memberId: string | null, memberEpoch: number | string): Step {
   return committed(FIRST, { fields: { memberId, memberEpoch } });
-}
-
-function deleteOffset(name: string): Step {
-  const topics = [{ name, partitions: [{ partitionIndex: 0 }] }];
-  return request("OffsetDelete", 0, { groupId: "$g", topics });
 }
 
 const invalidJoin = (fields: Struct, options: Options = {}): Step =>

@@ -10,7 +10,9 @@ import {
   leave,
   owning,
   pair,
+  revoking,
   single,
+  sixPartitions,
 } from "../../steps/consumers.ts";
 import { QUIET } from "../../steps/groups.ts";
 import { send, settle, valuesOf } from "../../steps/steps.ts";
@@ -62,21 +64,18 @@ export default {
   "topic-created-later": [join("a"), fourPartitions, beat("a"), epochs()],
   "topic-deleted": [single(), deleteTopic, beat("a"), acknowledge("a"), epochs()],
   "topic-recreated": [single(), deleteTopic, topic("$t"), beat("a"), acknowledge("a")],
-  "partitions-added": [
-    single(),
-    send(
-      "CreatePartitions",
-      3,
-      { topics: [{ name: "$t", count: 6, assignments: null }], timeoutMs: TIMEOUT_MS },
-      QUIET,
-    ),
-    settle,
-    beat("a"),
-  ],
+  "partitions-added": [single(), sixPartitions, beat("a")],
   "unrelated-topic": [single(), other(1), beat("a")],
   "subscribe-to-more": [single(), other(1), beat("a", names("$t", "$u"))],
   "subscribe-to-other": [single(), other(1), beat("a", names("$u")), acknowledge("a"), epochs()],
   unsubscribe: [pair(), beat("a", names()), acknowledge("a"), beat("b")],
+  "unsubscribe-while-revoking": [
+    other(2),
+    revoking(names("$t", "$u")),
+    beat("a", names("$t")),
+    describe(),
+    acknowledge("a"),
+  ],
   "range-remainder": [fourPartitions, joinAll({ c: {}, a: {}, b: {} }), targets],
   "range-copartitions": [
     fourPartitions,

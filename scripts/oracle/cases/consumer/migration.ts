@@ -3,12 +3,14 @@ import type { Struct } from "../../protocol/codec.ts";
 import {
   acknowledge,
   beat,
+  deleteOffset,
   describe,
   epochs,
   fourPartitions,
   join,
   leave,
   single,
+  sixPartitions,
 } from "../../steps/consumers.ts";
 import * as classic from "../../steps/groups.ts";
 import { commit, committed, listed, QUIET } from "../../steps/groups.ts";
@@ -63,6 +65,18 @@ const mixed = [
   beat("a", {}, QUIET),
 ];
 
+/** A classic group whose static member c owns these partitions. */
+const staticGroup = (partitions: number[]): Steps => {
+  const own = { ...assignment, assignedPartitions: [{ topic: "$t", partitions }] };
+  return [
+    fourPartitions,
+    classic.first("c", { fields: { ...subscription([]), groupInstanceId: "one" }, ...QUIET }),
+    sync({ generationId: 1, assignments: [{ memberId: "@c.memberId", assignment: own }] }, QUIET),
+  ];
+};
+/** Real clients name no assignor unless one is configured. */
+const RESTARTED = { instanceId: "one", serverAssignor: null };
+
 export default {
   upgrade: [classicGroup, join("a"), describe(), listed(), classic.describe()],
   "upgrade-eager": [upgraded, heartbeat(), rejoin(), sync(), heartbeat(), beat("a"), epochs()],
@@ -113,12 +127,18 @@ export default {
     join("a"),
   ],
   "upgrade-replaces-static-member": [
-    fourPartitions,
-    classic.first("c", { fields: { ...subscription([]), groupInstanceId: "one" }, ...QUIET }),
-    sync({ generationId: 1, assignments: [{ memberId: "@c.memberId", assignment }] }, QUIET),
+    staticGroup(ALL),
     join("a", { instanceId: "one" }),
     describe(),
   ],
+  "upgrade-without-assignor": [
+    staticGroup(ALL),
+    join("a", RESTARTED),
+    deleteOffset("$t"),
+    sixPartitions,
+    beat("a"),
+  ],
+  "upgrade-of-incomplete-assignment": [staticGroup([0, 1]), join("a", RESTARTED), beat("a")],
   "heartbeat-does-not-upgrade": [classicGroup, beat("a", { memberEpoch: 1 }), leave("a"), listed()],
   // Member c gets a random id, and the range assignor puts static members first.
   "classic-joins": [
@@ -162,6 +182,7 @@ export default {
   ],
   "classic-requests-of-consumer": [single(), classic.heartbeat("a", 2), classic.sync("a", 2)],
   downgrade: [mixed, leave("a"), listed(), heartbeat(), rejoin(2, 3), describe()],
+  "downgrade-before-revocation": [upgraded, leave("a"), classic.describe(), join("b")],
   "downgrade-keeps-offsets": [
     mixed,
     commitAt(GENERATION),
@@ -175,5 +196,11 @@ export default {
     classic.first("c", { fields: { ...subscription([]), groupInstanceId: "one" } }),
     sync({ generationId: "@c.generationId" }),
     listed(),
+  ],
+  "downgrade-with-other-subscription": [
+    single({ instanceId: "one", subscribedTopicNames: ["$t", "$u"] }),
+    classic.first("c", { fields: { ...subscription([]), groupInstanceId: "one" } }),
+    listed(),
+    classic.join("c", { fields: { ...subscription([]), groupInstanceId: "one" } }),
   ],
 } satisfies Cases;
