@@ -67,3 +67,4 @@ export type * from "./source.ts";
 export type { ClusterReaders, DecodeResponse, ErrorName, Readers } from "./readers.ts";
 export type * from "./opaque.ts";
 export type { Narration } from "./narration/facts.ts";
+export type { BatchReader } from "./readers.ts";

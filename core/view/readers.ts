@@ -32,11 +32,6 @@ export interface Readers {
 /** @deprecated `Projector` needs no readers. */
 export type ClusterReaders = Omit<Readers, "decodeRecordBatch" | "errorName">;
 
-/** The decoder for the record batches that a view shows. */
-export interface BatchReader {
-  readonly decodeRecordBatch: typeof wire.decodeRecordBatch;
-}
-
 /** @deprecated The view imports these functions. Only `describeOptional` is still used if given. */
 export interface ClientReaders {
   readonly decodeResponse: DecodeResponse;

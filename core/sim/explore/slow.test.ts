@@ -8,7 +8,8 @@ afterEach(() => void vi.restoreAllMocks());
 
 /** Six ticks of the profile are 3 s. */
 function giveUpOnCallsAfter3s(): void {
-  const { call, tick } = BrokerCalls.prototype;
+  const call = Reflect.get(BrokerCalls.prototype, "call");
+  const tick = Reflect.get(BrokerCalls.prototype, "tick");
   let waiting: { calls: BrokerCalls; ticks: number; end: (response: null) => void }[] = [];
   vi.spyOn(BrokerCalls.prototype, "call").mockImplementation(function (
     this: BrokerCalls,
@@ -22,7 +23,7 @@ function giveUpOnCallsAfter3s(): void {
       isOver = true;
     };
     waiting.push({ calls: this, ticks: 6, end });
-    call.call(this, to, request, end as Parameters<typeof call>[2]);
+    call.call(this, to, request, end);
   });
   vi.spyOn(BrokerCalls.prototype, "tick").mockImplementation(function (this: BrokerCalls) {
     for (const one of waiting)

@@ -44,17 +44,16 @@ function entriesOf(value: object): [key: unknown, value: unknown][] | null {
 
 /** Only the inspector can read private fields. On the same thread, it responds synchronously. */
 function privateFields(session: Session, value: object): [name: string, value: unknown][] {
-  const post = <Result>(method: string, parameters: object): Result => {
+  const post = (method: string, parameters: object): object => {
     let result: object | undefined;
     session.post(method, parameters, (_, response) => (result = response));
     if (result === undefined) throw new Error(`The inspector did not respond to ${method}.`);
-    return result as Result;
+    return result;
   };
   Reflect.set(globalThis, HANDLE, value);
-  const { objectId } = post<Runtime.EvaluateReturnType>("Runtime.evaluate", {
-    expression: HANDLE,
-  }).result;
-  const { privateProperties = [] } = post<{ privateProperties?: Runtime.PropertyDescriptor[] }>(
+  const evaluated = post("Runtime.evaluate", { expression: HANDLE }) as Runtime.EvaluateReturnType;
+  const { objectId } = evaluated.result;
+  const { privateProperties = [] }: { privateProperties?: Runtime.PropertyDescriptor[] } = post(
     "Runtime.getProperties",
     { objectId, ownProperties: true },
   );

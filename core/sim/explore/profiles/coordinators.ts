@@ -120,7 +120,7 @@ export const COORDINATORS: Profile = {
     return [
       group?.type,
       group?.state,
-      members.map(({ groupInstanceId }) => groupInstanceId !== null).sort(),
+      members.map(({ groupInstanceId }) => groupInstanceId ?? "").sort(),
       (group?.offsets.size ?? 0) > 0,
       transactionsOf(world).map(({ state }) => state),
     ].join();

@@ -64,7 +64,7 @@ function startProducer(director: Director, client: number): void {
 }
 
 /** Writes to one or both partitions. The world rejects the steps that do not apply to the producer's state. */
-export function write(director: Director, client: number = PRODUCERS[0]): void {
+function write(director: Director, client: number = PRODUCERS[0]): void {
   startProducer(director, client);
   director.act({ kind: "beginTransaction", client });
   for (const partition of director.pick([[0, 1], [0, 1], [0], [1]])) {
