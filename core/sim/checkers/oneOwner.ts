@@ -14,8 +14,10 @@ interface Claim {
   /** The highest member epoch in its requests since it joined. */
   epoch: number;
   lastArrival: number;
-  /** The partitions that it has ever been assigned. */
-  readonly assigned: Set<string>;
+  /** The partitions that it has been assigned, and has not revoked since. */
+  assigned: Set<string>;
+  /** The last assignment that it was sent. */
+  latest: readonly string[];
   /** The partitions that it has reported and not released, as "TOPIC_ID PARTITION". */
   owned: ReadonlySet<string>;
   /** Set when a coordinator gives one of them to another member, which it may do only after removing this one. */
@@ -63,6 +65,7 @@ export class OneOwner {
       epoch: 0,
       lastArrival: 0,
       assigned: new Set(),
+      latest: [],
       owned: new Set(),
     };
     const { lost } = claim;
@@ -75,9 +78,12 @@ export class OneOwner {
     if (!isAccepted || memberEpoch < claim.epoch) return null;
     members.set(memberId, claim);
     // A member cannot claim a partition that it was not given, or has released in a later heartbeat.
-    for (const name of namesOf(assignment?.topicPartitions ?? [])) claim.assigned.add(name);
-    if (topicPartitions !== null && this.#arrivals.get(request) === claim.lastArrival)
+    if (assignment !== null) claim.latest = namesOf(assignment.topicPartitions);
+    for (const name of claim.latest) claim.assigned.add(name);
+    if (topicPartitions !== null && this.#arrivals.get(request) === claim.lastArrival) {
       claim.owned = new Set(namesOf(topicPartitions).filter((name) => claim.assigned.has(name)));
+      claim.assigned = new Set([...claim.owned, ...claim.latest]);
+    }
     for (const { topicId, partitions } of assignment?.topicPartitions ?? []) {
       const topic = topicOfId(topics, topicId)?.topic;
       for (const partition of topic === undefined ? [] : partitions) {

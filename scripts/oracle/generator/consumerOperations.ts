@@ -44,11 +44,14 @@ function extraTopics({ consumers, group, subscriptions }: Model): string[] {
 function enter(model: Model, member: MemberModel, draw: Draw, extra: string[] = []): Steps {
   member.id ??= member.name;
   member.isReleased = false;
+  const topics = [...anySubscription(member, draw), ...extra];
+  // Kafka may assign partitions to a new member that subscribes to nothing.
+  if (topics.length === 0 && model.group.members.length > 1) topics.push("$w");
   const fields = {
     memberEpoch: JOIN,
     instanceId: member.instanceId,
     rebalanceTimeoutMs: TIMEOUT_MS,
-    subscribedTopicNames: [...anySubscription(member, draw), ...extra],
+    subscribedTopicNames: topics,
     serverAssignor: model.assignor,
     topicPartitions: [],
     ...draw.sometimes(4, { rackId: "west" }),

@@ -104,7 +104,9 @@ function rejoin(model: Model, member: MemberModel, draw: Draw): Steps {
   const isRestart = member.instanceId !== null && draw.oneIn(2);
   const before = member.subscription;
   if (isRestart) member.id = null;
-  if (draw.oneIn(3)) member.subscription = draw.pick(...member.topics);
+  // Kafka would not notice the new subscription of a restarted member until the next rebalance or failover.
+  const keepsTopic = isRestart && state === "Stable" && model.consumers.length === 0;
+  if (draw.oneIn(3) && !keepsTopic) member.subscription = draw.pick(...member.topics);
   const isChanged = member.subscription !== before;
   if (isChanged || model.consumers.length > 0) {
     member.optionalFields = anySubscriptionFields(member, draw);

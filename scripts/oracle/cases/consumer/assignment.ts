@@ -60,6 +60,7 @@ export default {
   "two-topics": [fourPartitions, other(1), join("a", names("$t", "$u"))],
   "duplicate-names": [fourPartitions, join("a", names("$t", "$t")), describe()],
   "no-topics": [join("a", names()), describe()],
+  "no-topics-after-a-leave": [pair(), leave("b"), join("c", names()), targets],
   "invalid-topic-name": [join("a", names("no spaces", ""))],
   "topic-created-later": [join("a"), fourPartitions, beat("a"), epochs()],
   "topic-deleted": [single(), deleteTopic, beat("a"), acknowledge("a"), epochs()],
@@ -75,6 +76,13 @@ export default {
     beat("a", names("$t")),
     describe(),
     acknowledge("a"),
+  ],
+  "claim-after-revocation": [
+    single(),
+    beat("a", { ...names(), topicPartitions: [] }),
+    beat("a", owning(0)),
+    join("b"),
+    beat("a"),
   ],
   "range-remainder": [fourPartitions, joinAll({ c: {}, a: {}, b: {} }), targets],
   "range-copartitions": [

@@ -139,6 +139,14 @@ export default {
     beat("a"),
   ],
   "upgrade-of-incomplete-assignment": [staticGroup([0, 1]), join("a", RESTARTED), beat("a")],
+  "static-restart-with-other-topic": [
+    staticGroup(ALL),
+    classic.first("c", {
+      fields: { ...classic.protocols(["range"], ["$u"]), groupInstanceId: "one" },
+      ...QUIET,
+    }),
+    deleteOffset("$t"),
+  ],
   "heartbeat-does-not-upgrade": [classicGroup, beat("a", { memberEpoch: 1 }), leave("a"), listed()],
   // Member c gets a random id, and the range assignor puts static members first.
   "classic-joins": [
