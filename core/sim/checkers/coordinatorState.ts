@@ -13,7 +13,7 @@ const INITIAL_CREDIT_BYTES = 262_144;
 const CREDIT_BYTES_PER_TICK = 1_024;
 const VALUE_CHARS_MAX = 200;
 
-/** What a coordinator had received when it was last compared with its log. */
+/** The log end and the number of client frames when a coordinator was last compared with its log. */
 interface Audited {
   readonly logEndOffset: number;
   readonly frameCount: number;
