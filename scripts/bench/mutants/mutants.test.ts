@@ -31,7 +31,9 @@ test.each<[string, RegExp, ProfileName?]>([
   const { area, hunk } = MUTANTS.find((mutant) => mutant.id === id)!;
   const profile = otherProfile ?? area;
   engine.applyEdit(editOf([hunk], sources));
-  const explorer = new engine.Explorer({ profile, seed: 1 });
+  // This invariant would end a run before it processes an input twice.
+  const options = { skippedInvariants: ["Committed offsets are kept"] };
+  const explorer = new engine.Explorer({ profile, seed: 1, options });
   let finding: Finding | null = null;
   while (finding === null && explorer.runs < 500) finding = explorer.next();
   expect(finding?.verdict.text).toMatch(text);
