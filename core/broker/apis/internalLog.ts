@@ -66,10 +66,11 @@ export class InternalLog implements CoordinatorTopic {
   read(partition: number): LedLog | null {
     const led = this.#context.partitions.led.get(partitionKey(this.#name, partition));
     if (led === undefined) return null;
-    const { leaderEpoch, log, isHighWatermarkKnown: isComplete } = led;
+    const { leaderEpoch, log, isHighWatermarkKnown } = led;
     return {
       leaderEpoch,
-      isComplete,
+      // The log may end with a decision or a marker that a failover could still undo.
+      isComplete: isHighWatermarkKnown && log.highWatermark >= log.logEndOffset,
       // Computed lazily, because the batches are needed only to load a shard.
       get batches() {
         return log.batches.map(bytesOf);

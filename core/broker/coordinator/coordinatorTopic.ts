@@ -29,7 +29,7 @@ export interface PartitionLeader {
 
 export interface LedLog {
   readonly leaderEpoch: LeaderEpoch;
-  /** Whether the log is known to contain everything that earlier leaders committed. */
+  /** Whether the log is known to contain everything that earlier leaders committed, and nothing uncommitted. */
   readonly isComplete: boolean;
   readonly batches: Iterable<Uint8Array>;
 }

@@ -1,12 +1,10 @@
 import { NO_NODE } from "../../../base/ids.ts";
 import type { NodeId } from "../../../base/ids.ts";
-import { partitionKey } from "../../../metadata/clusterMetadata.ts";
 import { ErrorCode, errorResponse } from "../../../wire/index.ts";
 import type { AddedPartitions, ClientRequest, Response } from "../../../wire/index.ts";
 import type { OrderedMarkers } from "../../../wire/interBroker.ts";
 import { wallClockMs } from "../../clock.ts";
 import type { Topics } from "../../controller/topics.ts";
-import type { LedLog } from "../../coordinator/coordinatorTopic.ts";
 import type { Origin } from "../../outbox.ts";
 import { TRANSACTIONS_TOPIC } from "../../replicas/internalTopic.ts";
 import { BrokerCalls } from "../../transactions/brokerCalls.ts";
@@ -135,24 +133,13 @@ export class Transactions implements Verifier {
 }
 
 class TransactionsLog extends InternalLog {
-  readonly #context: ServingContext;
-
   constructor(context: ServingContext, topics: Topics) {
     super(TRANSACTIONS_TOPIC, context, topics);
-    this.#context = context;
   }
 
   /** A transaction could never end if max.message.bytes rejected its last record. */
   override get batchBytesMax(): number {
     return Number.POSITIVE_INFINITY;
-  }
-
-  /** A leader that starts a new epoch may have uncommitted decisions, for which it must not send markers yet. */
-  override read(partition: number): LedLog | null {
-    const led = this.#context.partitions.led.get(partitionKey(TRANSACTIONS_TOPIC, partition));
-    if (led === undefined || led.log.highWatermark >= led.log.logEndOffset)
-      return super.read(partition);
-    return { leaderEpoch: led.leaderEpoch, isComplete: false, batches: [] };
   }
 }
 
