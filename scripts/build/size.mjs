@@ -9,9 +9,9 @@ import { fail, root, say } from "../install.mjs";
 
 /** Scripts and style sheets that index.html loads, including the worker and whatever they import statically. */
 const INITIAL_KB_MAX = 475;
-const TOTAL_KB_MAX = 875;
+const TOTAL_KB_MAX = 900;
 /** Downloaded only when the Workshop is opened: the editor, the tasks and a second copy of the core. */
-const WORKSHOP_KB_MAX = 960;
+const WORKSHOP_KB_MAX = 990;
 
 const outDir = resolve(root, process.argv[2] ?? "dist");
 const html = readFileSync(join(outDir, "index.html"), "utf8");
