@@ -48,6 +48,7 @@ export async function waitForRecords(
   const { count = 1, match, timeoutMs, fromOffset = 0, encoding, isolationLevel } = options;
   const wait = new Call(context, { timeoutMs, outlastsOutage: true });
   let seen = new Seen();
+  let isOverdue = false;
   const positionOf = (partition: number): number => seen.positions.get(partition) ?? fromOffset;
   try {
     while (seen.matches.length < count) {
@@ -60,6 +61,8 @@ export async function waitForRecords(
           partitions: withNewRecords(world, topic, selected, positionOf, isolationLevel),
         };
       });
+      // A steady stream of records that do not match must not prolong the wait.
+      if (isOverdue) throw new TimedOut(0, "");
       const call = new Call(context, {
         timeoutMs: Math.max(wait.remainingMs, READ_MS_MIN),
         outlastsOutage: true,
@@ -88,8 +91,7 @@ export async function waitForRecords(
       for (const record of records) {
         if (match === undefined || (await match(record))) seen.matches.push(record);
       }
-      // A steady stream of records that do not match must not prolong the wait.
-      if (seen.matches.length < count && wait.remainingMs <= 0) throw new TimedOut(0, "");
+      isOverdue = wait.remainingMs <= 0;
     }
   } catch (error) {
     if (!(error instanceof TimedOut)) throw error;
