@@ -27,6 +27,8 @@ interface Member {
 
 /** More WAL segments than this mean that snapshots do not release them. */
 const SEGMENTS_MAX = 10;
+/** A WAL segment is created, written, and synced in its directory. */
+const WRITES_PER_SEGMENT = 3;
 
 /** The work that the connected majority of brokers has yet to do. */
 export class Debts {
@@ -37,8 +39,10 @@ export class Debts {
   readonly controller: Broker | null;
   readonly #core: readonly Broker[];
   readonly #slow: Core["slow"];
+  readonly #slowHopUs: number;
 
-  constructor({ brokers: core, slow }: Core, world: ActionWorld) {
+  constructor({ brokers: core, slow, slowHopUs }: Core, world: ActionWorld) {
+    this.#slowHopUs = slowHopUs;
     this.#core = core;
     this.#slow = slow;
     const members = core.flatMap((state) =>
@@ -124,11 +128,19 @@ export class Debts {
         const at = state.appliedIndex + 1;
         const verb = raft === leader && leader.commit < at ? "committed" : "applied";
         const text = `${nodeName(node)} has not ${verb} entry ${at} of ${name} in term ${leader.term}`;
-        this.all[raft === leader ? "unshift" : "push"]({ rule: ENTRIES_APPLIED, text });
+        const debt = { rule: ENTRIES_APPLIED, text, graceUs: this.#rollingUs(node) };
+        this.all[raft === leader ? "unshift" : "push"](debt);
       }
     }
     if (isStable) this.terms.set(name, leader.term);
     return leader;
+  }
+
+  /** With small segments, one Ready may fill several, and a slow broker must write each of them in turn. */
+  #rollingUs(node: NodeId): number {
+    if (!this.#slow.has(node)) return 0;
+    const rolledCount = (this.#core.find(({ id }) => id === node)?.wal?.segments.length ?? 1) - 1;
+    return rolledCount * WRITES_PER_SEGMENT * this.#slowHopUs;
   }
 
   #addSnapshots({ id, config, appliedIndex, lastSnapshot, raft, replicas, wal }: Broker): void {
