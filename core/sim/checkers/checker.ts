@@ -1,3 +1,4 @@
+import type { InvariantId } from "./invariantIds.ts";
 import type { RaftStep } from "./raft/raftStep.ts";
 import type { ReplicaStep } from "./partition/replicaWatch.ts";
 import type { StoredState } from "./raft/storageProbe.ts";
@@ -17,6 +18,9 @@ export interface Violation {
 
 /** An invariant that is checked after every step and listed in the page. `README.md` has a table of them. */
 export interface Rule {
+  /** The stable id for `RunOptions.skippedInvariants`. Every invariant in `World.rules` has one. */
+  readonly id?: string;
+  /** The title, which a later release may reword. */
   readonly name: string;
   /** A one-line description. */
   readonly meaning: string;
@@ -24,6 +28,11 @@ export interface Rule {
   readonly isLiveness?: boolean;
   /** True if the invariant is waived once a disk has lied about an fsync, or was wiped or rolled back. */
   readonly needsSoundDisks?: boolean;
+}
+
+/** A built-in invariant. */
+export interface Invariant extends Rule {
+  readonly id: InvariantId;
 }
 
 /** Whether a violation of an invariant halts the run. */

@@ -15,6 +15,8 @@ import type { Breach, Rule, RuleFilter, Violation, Waiver } from "./checker.ts";
 import { CoordinatorState } from "./coordinatorState.ts";
 import { Disks } from "./disks.ts";
 import type { DiskHarm } from "./disks.ts";
+import { findInvariantId, INVARIANT_NOUN } from "./invariantIds.ts";
+import type { InvariantId } from "./invariantIds.ts";
 import type { Loss } from "./partition/partitionHistory.ts";
 import { Cost } from "./progress/cost.ts";
 import { ProtocolRules } from "./protocol/protocolRules.ts";
@@ -58,15 +60,9 @@ export class Checkers {
       ...TRANSACTION_RULES,
       ...COORDINATOR_RULES,
     ];
-    const all = [...safety, ...PROGRESS_RULES];
-    const unknown = skippedInvariants.find((skipped) => all.every(({ name }) => name !== skipped));
-    if (unknown !== undefined) {
-      throw new RangeError(
-        `skippedInvariants contains the unknown invariant "${unknown}". Use a name from the list of invariants, such as "${all[0]!.name}".`,
-      );
-    }
-    this.rules = (checkProgress ? all : safety).filter(({ name }) =>
-      onlyStateMachineSafety ? name === "State Machine Safety" : !skippedInvariants.includes(name),
+    const skipped = new Set<string | undefined>(skippedInvariants.map(knownInvariantId));
+    this.rules = [...safety, ...(checkProgress ? PROGRESS_RULES : [])].filter(({ id }) =>
+      onlyStateMachineSafety ? id === "state-machine-safety" : !skipped.has(id),
     );
   }
 
@@ -185,6 +181,15 @@ export class Checkers {
     } = breach;
     this.#violation = { rule: name, atUs, ...facts, ...(isLiveness && { isLiveness }) };
   }
+}
+
+/** `World` does not validate its options, but must not ignore a misspelled one. */
+function knownInvariantId(idOrTitle: string): InvariantId {
+  const id = findInvariantId(idOrTitle);
+  if (id !== undefined) return id;
+  throw new RangeError(
+    `skippedInvariants contains the unknown invariant "${idOrTitle}". Use ${INVARIANT_NOUN}.`,
+  );
 }
 
 function memberOf(broker: BrokerProbe, isDiskLost: boolean): MemberWatch | null {

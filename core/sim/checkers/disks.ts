@@ -1,6 +1,6 @@
 import { nodeName } from "../../base/format.ts";
 import type { NodeId } from "../../base/ids.ts";
-import type { Breach, Rule } from "./checker.ts";
+import type { Breach, Invariant } from "./checker.ts";
 
 /**
  * "failed": an operation returned an error. "corrupted": a bit flipped. "lied": a sync falsely reported
@@ -19,7 +19,8 @@ interface DiskState {
  * regardless of the reason it reports.
  */
 export class Disks {
-  readonly rule: Rule = {
+  readonly rule: Invariant = {
+    id: "healthy-broker-runs",
     name: "A broker with a healthy disk never stops",
     meaning: "A broker stops itself only if its disk has failed, is corrupt or was lost.",
   };

@@ -21,6 +21,7 @@ import type { RunOptions } from "../run/runOptions.ts";
 import { threeBrokers } from "../run/scenario.ts";
 import { World } from "../world.ts";
 import { checkAssignments } from "./protocol/assignments.ts";
+import { INVARIANT_IDS } from "./invariantIds.ts";
 import { EARLY_INVARIANTS } from "./rules.ts";
 
 const SECOND_US = 1_000_000;
@@ -416,6 +417,17 @@ test("a lying fsync waives the invariants that need sound disks", () => {
   expect(cluster.world.waivers.map(({ rule }) => rule)).toContain(
     "Recovery returns what was synced",
   );
+});
+
+test("every invariant has its own id, which skips only that invariant", () => {
+  const checked = (skippedInvariants: readonly string[]) =>
+    new Cluster({ checkProgress: true, skippedInvariants }).world.rules.map(({ id }) => id);
+  const all = checked([]);
+  expect(all).toHaveLength(INVARIANT_IDS.length);
+  expect(new Set(all)).toEqual(new Set(INVARIANT_IDS));
+  const others = all.filter((id) => id !== "one-vote" && id !== "election-safety");
+  expect(checked(["one-vote", "election-safety"])).toEqual(others);
+  expect(checked(["One vote per term", "Election Safety"])).toEqual(others);
 });
 
 test("an unknown name in skippedInvariants is rejected", () => {

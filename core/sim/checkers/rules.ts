@@ -1,74 +1,95 @@
-import type { Rule } from "./checker.ts";
+import type { Invariant, Rule } from "./checker.ts";
+import type { InvariantId } from "./invariantIds.ts";
 
-const safety = (name: string, meaning: string): Rule => ({ name, meaning, needsSoundDisks: true });
-const liveness = (name: string, meaning: string): Rule => ({
-  ...safety(name, meaning),
+const safety = (id: InvariantId, name: string, meaning: string): Invariant => ({
+  id,
+  name,
+  meaning,
+  needsSoundDisks: true,
+});
+const liveness = (id: InvariantId, name: string, meaning: string): Invariant => ({
+  ...safety(id, name, meaning),
   isLiveness: true,
 });
 
 export const PERSIST_FIRST = safety(
+  "persist-first",
   "Persist before responding",
   "A node sends, acknowledges and applies only what its disk has synced.",
 );
 export const FAILED_SYNC_STOPS = safety(
+  "failed-sync-stops",
   "A failed fsync stops the broker",
   "A broker stops after an fsync fails, because the unsynced data may be gone.",
 );
 export const RECOVERY_COMPLETE = safety(
+  "recovery-complete",
   "Recovery returns what was synced",
   "A broker restarts with exactly the log that it had synced, or does not start.",
 );
 export const ONE_VOTE = safety(
+  "one-vote",
   "One vote per term",
   "A node votes for at most one candidate in each term, even across crashes.",
 );
 export const ELECTION_RESTRICTION = safety(
+  "election-restriction",
   "Election restriction",
   "A node votes only for a candidate whose log is at least as up-to-date as its own.",
 );
 export const ELECTION_QUORUM = safety(
+  "election-quorum",
   "Elections need a majority",
   "A candidate becomes leader only with the votes of a majority in its own term.",
 );
 export const COMMIT_QUORUM = safety(
+  "commit-quorum",
   "Commits need a majority",
   "The commit index only advances, and only to an entry that a majority stored in the leader's term.",
 );
 export const LOGS_FOLLOW_LEADER = safety(
+  "logs-follow-leader",
   "Logs follow the leader",
   "Only leaders create entries, and a follower removes only uncommitted entries that conflict with them.",
 );
 export const MEMBERSHIP_SAFE = safety(
+  "membership-safe",
   "One membership change at a time",
   "A membership change waits for the previous one, and all nodes apply it with the same result.",
 );
 export const READ_QUORUM = safety(
+  "read-quorum",
   "Reads need a majority",
   "A leader serves a read only if a majority responded to a later heartbeat, or within the lease from an earlier one.",
 );
 export const READS_LINEARIZABLE = safety(
+  "reads-linearizable",
   "Reads are linearizable",
   "A ReadIndex read sees all that any node had applied when it started; so does a lease read, if clocks agree.",
 );
 export const ASSIGNMENTS_VALID = safety(
+  "assignments-valid",
   "Assignments and elections are valid",
   "A partition's replicas are distinct brokers, and a clean election picks a member of the ISR.",
 );
 export const HIGH_WATERMARK_WAITS = safety(
+  "high-watermark-waits",
   "The high watermark waits for the ISR",
   "A record is committed only once the whole ISR, of at least min.insync.replicas, has it.",
 );
 export const EPOCHS_FENCED = safety(
+  "epochs-fenced",
   "Stale leader epochs are fenced",
   "A follower ignores the response to a fetch from an earlier leader epoch.",
 );
 export const READS_COMMITTED = safety(
+  "reads-committed",
   "Consumers read committed records",
   "A fetch returns only committed records, in order and without gaps.",
 );
 
 /** Invariants about the protocols' steps. A bug usually violates one of them before it does any harm. */
-const EARLY_RULES: readonly Rule[] = [
+export const EARLY_RULES: readonly Invariant[] = [
   PERSIST_FIRST,
   FAILED_SYNC_STOPS,
   RECOVERY_COMPLETE,
@@ -84,7 +105,7 @@ const EARLY_RULES: readonly Rule[] = [
   EPOCHS_FENCED,
 ];
 /** Pass these as `skippedInvariants` to let a run continue to the harm. */
-export const EARLY_INVARIANTS: readonly string[] = EARLY_RULES.map(({ name }) => name);
+export const EARLY_INVARIANTS: readonly InvariantId[] = EARLY_RULES.map(({ id }) => id);
 export const PROTOCOL_RULES: readonly Rule[] = [
   ...EARLY_RULES,
   READS_LINEARIZABLE,
@@ -92,34 +113,42 @@ export const PROTOCOL_RULES: readonly Rule[] = [
 ];
 
 export const ATOMIC = safety(
+  "transactions-atomic",
   "Transactions are atomic",
   "A transaction is visible entirely or not at all, as its producer requested and was told.",
 );
 export const ISOLATED = safety(
+  "transactions-isolated",
   "read_committed reads only committed transactions",
   "A read_committed consumer gets every committed record, and none of an aborted or open transaction.",
 );
 export const FENCED = safety(
+  "producers-fenced",
   "Fenced producers write nothing",
   "Once a producer has a new epoch, no transactional record of an earlier epoch is written.",
 );
 export const STABLE_OFFSET_ADVANCES = safety(
+  "stable-offset-advances",
   "The last stable offset advances",
   "Only an open transaction holds back the last stable offset, and every transaction ends.",
 );
 export const EXACTLY_ONCE = safety(
+  "exactly-once",
   "Each input is processed once",
   "A consume-transform-produce loop commits exactly one output for each input, in order.",
 );
 export const ONE_OWNER = safety(
+  "one-owner",
   "One owner per partition",
   "A coordinator assigns a partition only after its previous owner has released it or left the group.",
 );
 export const COORDINATORS_MATCH_LOGS = safety(
+  "coordinators-match-logs",
   "Coordinators match their logs",
   "A coordinator's state equals the state that it would load from its own log.",
 );
 export const OFFSETS_KEPT = safety(
+  "offsets-kept",
   "Committed offsets are kept",
   "A group resumes from the offset that it last committed, and commits only what it has read.",
 );
@@ -137,30 +166,37 @@ export const TRANSACTION_RULES: readonly Rule[] = [
 ];
 
 export const LEADER_ELECTED = liveness(
+  "leader-elected",
   "A leader is elected",
   "A majority of nodes that can reach each other elects a leader.",
 );
 export const ENTRIES_APPLIED = liveness(
+  "entries-applied",
   "Entries are committed and applied",
   "A leader with a majority commits its log, and every node that it reaches applies it.",
 );
 export const PARTITIONS_RECOVER = liveness(
+  "partitions-recover",
   "Partitions recover",
   "Live brokers register, dead leaders are replaced, and live replicas catch up and rejoin the ISR.",
 );
 export const WRITES_ACKNOWLEDGED = liveness(
+  "writes-acknowledged",
   "Writes are acknowledged",
   "A healthy cluster acknowledges a record before its producer gives up.",
 );
 export const READS_SERVED = liveness(
+  "reads-served",
   "Reads are served",
   "A healthy cluster serves a linearizable read before it times out.",
 );
 export const LOGS_BOUNDED = liveness(
+  "logs-bounded",
   "Snapshots keep the log short",
   "A node takes a snapshot and shortens its log when one is due, and not much more often.",
 );
 export const NO_NEEDLESS_WORK = liveness(
+  "no-needless-work",
   "A stable cluster stays quiet",
   "Without a fault or a request, there are no elections and no controller proposals.",
 );

@@ -40,7 +40,7 @@ export const RAFT_CLASSICS: readonly FamousBug[] = [
     hunks: [["core/raft/election.ts#grantsVote", "return canVote && ", "return "]],
     note: "Any two majorities share a node. That rules out a second leader only if the shared node votes once.",
     rule: "Election Safety",
-    check: harm("raft", { skippedInvariants: [...EARLY_INVARIANTS, "Terms and votes are kept"] }),
+    check: harm("raft", { skippedInvariants: [...EARLY_INVARIANTS, "hard-state-kept"] }),
     sources: [
       paper("figure 2 and section 5.2"),
       issue(

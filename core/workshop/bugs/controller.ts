@@ -152,7 +152,7 @@ export const CONTROLLER_BUGS: readonly FamousBug[] = [
     note: "Followers use epochs to find where their log diverges from the leader’s, and leaders use them to reject stale requests.",
     rule: "Replicas agree below the high watermark",
     check: harm("isr", {
-      skippedInvariants: [...EARLY_INVARIANTS, "The leader is in sync", "One leader per epoch"],
+      skippedInvariants: [...EARLY_INVARIANTS, "leader-in-sync", "one-leader-per-epoch"],
       checkProgress: false,
     }),
     sources: [

@@ -32,7 +32,7 @@ export const TRANSACTION_BUGS: readonly FamousBug[] = [
     note: "The coordinator does not know this transaction, so no timeout aborts it. The reference has KIP-890’s fix for older clients: before a transaction’s first record, the leader verifies with the coordinator that the transaction is still open.",
     rule: STABLE_OFFSET_ADVANCES.name,
     // The late record has a stale epoch, which would end the run before the transaction hangs.
-    check: { ...firstViolation("transactions", { skippedInvariants: [FENCED.name] }), runs: 500 },
+    check: { ...firstViolation("transactions", { skippedInvariants: [FENCED.id] }), runs: 500 },
     sources: [
       KIP_890,
       {

@@ -1,5 +1,7 @@
+import type { Invariant } from "../../sim/checkers/checker.ts";
 import { Disks } from "../../sim/checkers/disks.ts";
-import { EARLY_INVARIANTS } from "../../sim/checkers/rules.ts";
+import { HardStateKept } from "../../sim/checkers/raft/hardStateKept.ts";
+import { EARLY_RULES } from "../../sim/checkers/rules.ts";
 import { Explorer } from "../../sim/explore/index.ts";
 import type { Finding, Search } from "../../sim/explore/index.ts";
 import type { JobUpdate, Tally } from "../job.ts";
@@ -10,7 +12,8 @@ interface Outcome {
 }
 
 /** The invariants that a mistake violates before it does any harm. */
-export const CAUSES: readonly string[] = [...EARLY_INVARIANTS, "Terms and votes are kept"];
+const CAUSE_RULES: readonly Invariant[] = [...EARLY_RULES, new HardStateKept().rule];
+export const CAUSES: readonly string[] = CAUSE_RULES.map(({ id }) => id);
 
 /** About one second. */
 const HARM_RUNS_MAX = 100;
@@ -21,7 +24,7 @@ const HARM_RUNS_MAX = 100;
  */
 export function* findCounterexample(search: Search, runs: number): Generator<JobUpdate, Outcome> {
   const first = yield* explore(search, runs, { runs: 0, situations: 0 });
-  const isCause = first.finding !== null && CAUSES.includes(first.finding.verdict.rule);
+  const isCause = CAUSE_RULES.some(({ name }) => name === first.finding?.verdict.rule);
   if (!isCause || search.options?.contractChecker !== false) return first;
   const skippedInvariants = [...new Set([...(search.options.skippedInvariants ?? []), ...CAUSES])];
   const options = { ...search.options, skippedInvariants };

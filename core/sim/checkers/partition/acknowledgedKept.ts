@@ -1,7 +1,7 @@
 import { nodeName } from "../../../base/format.ts";
 import { NO_NODE } from "../../../base/ids.ts";
 import type { LeaderEpoch, NodeId } from "../../../base/ids.ts";
-import type { Rule } from "../checker.ts";
+import type { Invariant } from "../checker.ts";
 import { isSentBatch } from "./committedBatches.ts";
 import type { PartitionHistory } from "./partitionHistory.ts";
 import type { ReplicaWatch } from "./replicaWatch.ts";
@@ -16,7 +16,8 @@ import type { ReplicaWatch } from "./replicaWatch.ts";
  * the last acknowledged one.
  */
 export class AcknowledgedKept {
-  static readonly rule: Rule = {
+  static readonly rule: Invariant = {
+    id: "acknowledged-kept",
     name: "Acknowledged records are kept",
     meaning:
       "A record acknowledged with acks=all stays on the leader and all live in-sync replicas.",

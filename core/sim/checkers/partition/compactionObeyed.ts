@@ -1,6 +1,6 @@
 import { nodeName } from "../../../base/format.ts";
 import type { BatchProbe } from "../brokerProbe.ts";
-import type { Rule } from "../checker.ts";
+import type { Invariant } from "../checker.ts";
 import { isCompacted, positionIn } from "./committedBatches.ts";
 import type { BatchSummary, CommittedRecords } from "./committedRecords.ts";
 import type { ReplicaStep, ReplicaWatch } from "./replicaWatch.ts";
@@ -12,7 +12,8 @@ import type { WallClocks } from "./wallClocks.ts";
  * compare the records themselves at the end (`keptRecords.ts`).
  */
 export class CompactionObeyed {
-  static readonly rule: Rule = {
+  static readonly rule: Invariant = {
+    id: "compaction-obeyed",
     name: "Compaction keeps the latest records",
     meaning:
       "Compaction removes only superseded records, and tombstones older than delete.retention.ms.",

@@ -1,7 +1,7 @@
 import { nodeName } from "../../../base/format.ts";
 import { NO_NODE, offset } from "../../../base/ids.ts";
 import type { LeaderEpoch, NodeId } from "../../../base/ids.ts";
-import type { ReplicaChecker, Rule } from "../checker.ts";
+import type { Invariant, ReplicaChecker } from "../checker.ts";
 import type { ReplicaStep } from "./replicaWatch.ts";
 
 /**
@@ -10,7 +10,8 @@ import type { ReplicaStep } from "./replicaWatch.ts";
  * election.
  */
 export class HighWatermarkKept implements ReplicaChecker {
-  static readonly rule: Rule = {
+  static readonly rule: Invariant = {
+    id: "high-watermark-kept",
     name: "The high watermark never goes back",
     meaning: "The high watermark that consumers see never decreases, even when the leader changes.",
   };

@@ -3,14 +3,15 @@ import { NO_NODE } from "../../../base/ids.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import { partitionKey } from "../../../metadata/clusterMetadata.ts";
 import type { PartitionMetadata } from "../../../metadata/clusterMetadata.ts";
-import type { Rule } from "../checker.ts";
+import type { Invariant } from "../checker.ts";
 
 /**
  * The invariants of a partition's metadata (LeaderInIsr in Kafka's TLA+ models): the leader holds all
  * committed records, and the ISR is never empty. Epochs never decrease, because fencing relies on them.
  */
 export class LeaderInSync {
-  readonly rule: Rule = {
+  readonly rule: Invariant = {
+    id: "leader-in-sync",
     name: "The leader is in sync",
     meaning:
       "A partition's leader is in its ISR, the ISR contains only its replicas, and epochs never decrease.",

@@ -1,5 +1,5 @@
 import { nodeName } from "../../../base/format.ts";
-import type { ReplicaChecker, Rule } from "../checker.ts";
+import type { Invariant, ReplicaChecker } from "../checker.ts";
 import type { ReplicaStep } from "./replicaWatch.ts";
 
 /**
@@ -7,7 +7,8 @@ import type { ReplicaStep } from "./replicaWatch.ts";
  * acknowledge records that no consumer can read. A follower or a deposed leader may lag behind.
  */
 export class LogStartInLog implements ReplicaChecker {
-  static readonly rule: Rule = {
+  static readonly rule: Invariant = {
+    id: "log-start-in-log",
     name: "The log start never passes the log end",
     meaning: "A partition's leader never appends a record before its log start offset.",
   };

@@ -1,6 +1,6 @@
 import { nodeName } from "../../../base/format.ts";
 import type { LeaderEpoch, NodeId } from "../../../base/ids.ts";
-import type { ReplicaChecker, Rule } from "../checker.ts";
+import type { Invariant, ReplicaChecker } from "../checker.ts";
 import type { ReplicaStep } from "./replicaWatch.ts";
 
 /**
@@ -8,7 +8,8 @@ import type { ReplicaStep } from "./replicaWatch.ts";
  * mode the epoch is the term, and this is the same as Election Safety.
  */
 export class OneLeaderPerEpoch implements ReplicaChecker {
-  static readonly rule: Rule = {
+  static readonly rule: Invariant = {
+    id: "one-leader-per-epoch",
     name: "One leader per epoch",
     meaning: "At most one broker appends to a partition as its leader in each leader epoch.",
   };

@@ -1,5 +1,5 @@
 import { nodeName } from "../../../base/format.ts";
-import type { ReplicaChecker, Rule } from "../checker.ts";
+import type { Invariant, ReplicaChecker } from "../checker.ts";
 import { positionIn } from "./committedBatches.ts";
 import type { ReplicaStep } from "./replicaWatch.ts";
 
@@ -9,7 +9,8 @@ import type { ReplicaStep } from "./replicaWatch.ts";
  * new leader's log and applies only to leaders of that epoch or a later one.
  */
 export class ReplicasAgree implements ReplicaChecker {
-  static readonly rule: Rule = {
+  static readonly rule: Invariant = {
+    id: "replicas-agree",
     name: "Replicas agree below the high watermark",
     meaning: "Once a record is below a high watermark, it never changes on any replica.",
   };

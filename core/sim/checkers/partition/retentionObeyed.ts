@@ -1,5 +1,5 @@
 import { nodeName } from "../../../base/format.ts";
-import type { Rule } from "../checker.ts";
+import type { Invariant } from "../checker.ts";
 import type { CommittedRecords } from "./committedRecords.ts";
 import type { ReplicaStep } from "./replicaWatch.ts";
 import type { TopicPolicy } from "./topicPolicy.ts";
@@ -9,7 +9,8 @@ import type { TopicPolicy } from "./topicPolicy.ts";
  * record may therefore be deleted once any broker that hosts a replica has been entitled to delete it.
  */
 export class RetentionObeyed {
-  static readonly rule: Rule = {
+  static readonly rule: Invariant = {
+    id: "retention-obeyed",
     name: "Only expired records are deleted",
     meaning:
       "The log start offset advances only as far as retention or a DeleteRecords request allows.",

@@ -1,6 +1,6 @@
 import { nodeName } from "../../../base/format.ts";
 import type { ReplicaProbe, SequenceProbe } from "../brokerProbe.ts";
-import type { ReplicaChecker, Rule } from "../checker.ts";
+import type { Invariant, ReplicaChecker } from "../checker.ts";
 import { isSequenced, spanOf } from "./committedBatches.ts";
 import type { ReplicaStep } from "./replicaWatch.ts";
 
@@ -12,7 +12,8 @@ const SEQUENCES_HALF = 0x4000_0000;
  * previous one.
  */
 export class SequencesOnce implements ReplicaChecker {
-  static readonly rule: Rule = {
+  static readonly rule: Invariant = {
+    id: "sequences-once",
     name: "Each sequence once",
     meaning: "A log contains each batch from an idempotent producer only once, in sequence order.",
   };

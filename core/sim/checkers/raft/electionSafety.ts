@@ -1,11 +1,12 @@
 import { nodeName } from "../../../base/format.ts";
 import type { NodeId, Term } from "../../../base/ids.ts";
-import type { RaftChecker } from "../checker.ts";
+import type { Invariant, RaftChecker } from "../checker.ts";
 import type { RaftStep } from "./raftStep.ts";
 
 /** Raft paper, Figure 3. Tracks every leader in the run, across crashes. */
 export class ElectionSafety implements RaftChecker {
-  readonly rule = {
+  readonly rule: Invariant = {
+    id: "election-safety",
     name: "Election Safety",
     meaning: "At most one leader is elected in each term.",
   };

@@ -2,7 +2,7 @@ import { nodeName } from "../../../base/format.ts";
 import { NO_NODE } from "../../../base/ids.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import type { HardState } from "../../../raft/message.ts";
-import type { StorageChecker } from "../checker.ts";
+import type { Invariant, StorageChecker } from "../checker.ts";
 import type { StoredState } from "./storageProbe.ts";
 
 /** A node's durable state at the last check. */
@@ -19,7 +19,8 @@ interface StoredHardState {
  * for itself, until the cluster has replaced the disk.
  */
 export class HardStateKept implements StorageChecker {
-  readonly rule = {
+  readonly rule: Invariant = {
+    id: "hard-state-kept",
     name: "Terms and votes are kept",
     meaning: "A node never loses its persisted term or vote, even after a crash.",
   };

@@ -1,10 +1,11 @@
 import { nodeName } from "../../../base/format.ts";
-import type { RaftChecker } from "../checker.ts";
+import type { Invariant, RaftChecker } from "../checker.ts";
 import type { RaftStep } from "./raftStep.ts";
 
 /** Raft paper, Figure 3: within one term, a leader's log only grows. */
 export class LeaderAppendOnly implements RaftChecker {
-  readonly rule = {
+  readonly rule: Invariant = {
+    id: "leader-append-only",
     name: "Leader Append-Only",
     meaning: "A leader only appends to its log; it never overwrites or deletes entries.",
   };

@@ -2,7 +2,7 @@ import { nodeName } from "../../../base/format.ts";
 import { index } from "../../../base/ids.ts";
 import type { NodeId, Term } from "../../../base/ids.ts";
 import type { Entry } from "../../../raft/message.ts";
-import type { RaftChecker } from "../checker.ts";
+import type { Invariant, RaftChecker } from "../checker.ts";
 import { isSameEntry } from "./raftStep.ts";
 import type { RaftStep } from "./raftStep.ts";
 
@@ -19,7 +19,8 @@ interface Commitment {
  * Entries in a leader's snapshot count as present if the snapshot's last entry matches the committed one.
  */
 export class LeaderCompleteness implements RaftChecker {
-  readonly rule = {
+  readonly rule: Invariant = {
+    id: "leader-completeness",
     name: "Leader Completeness",
     meaning: "Once an entry is committed, every leader of a later term has it in its log.",
   };

@@ -2,7 +2,7 @@ import { nodeName } from "../../../base/format.ts";
 import { index } from "../../../base/ids.ts";
 import type { NodeId, Term } from "../../../base/ids.ts";
 import type { Entry } from "../../../raft/message.ts";
-import type { RaftChecker } from "../checker.ts";
+import type { Invariant, RaftChecker } from "../checker.ts";
 import { isSameEntry } from "./raftStep.ts";
 import type { RaftStep } from "./raftStep.ts";
 
@@ -20,7 +20,8 @@ interface Sighting {
  * Snapshot contents are checked by State Machine Safety.
  */
 export class LogMatching implements RaftChecker {
-  readonly rule = {
+  readonly rule: Invariant = {
+    id: "log-matching",
     name: "Log Matching",
     meaning:
       "Two logs that have an entry with the same index and term are identical up to that entry.",

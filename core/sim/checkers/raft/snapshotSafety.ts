@@ -1,6 +1,6 @@
 import { nodeName } from "../../../base/format.ts";
 import type { Index, NodeId, Term } from "../../../base/ids.ts";
-import type { StorageChecker } from "../checker.ts";
+import type { Invariant, StorageChecker } from "../checker.ts";
 import type { SnapshotProbe, StoredState } from "./storageProbe.ts";
 
 /** A node's durable state at the last check. */
@@ -15,7 +15,8 @@ interface Stored {
  * verifies the snapshot's data when a node restores it.
  */
 export class SnapshotSafety implements StorageChecker {
-  readonly rule = {
+  readonly rule: Invariant = {
+    id: "snapshot-safety",
     name: "Snapshots hold what was applied",
     meaning: "A snapshot ends at an applied entry, and the log continues from there without a gap.",
   };

@@ -2,7 +2,7 @@ import { nodeName } from "../../../base/format.ts";
 import { index } from "../../../base/ids.ts";
 import type { Index, NodeId, Term } from "../../../base/ids.ts";
 import type { Entry } from "../../../raft/message.ts";
-import type { RaftChecker } from "../checker.ts";
+import type { Invariant, RaftChecker } from "../checker.ts";
 import { isSameEntry } from "./raftStep.ts";
 import type { RaftStep } from "./raftStep.ts";
 
@@ -23,7 +23,8 @@ interface State {
  * is deterministic.
  */
 export class StateMachineSafety implements RaftChecker {
-  readonly rule = {
+  readonly rule: Invariant = {
+    id: "state-machine-safety",
     name: "State Machine Safety",
     meaning: "No two nodes apply different entries at the same index.",
   };
