@@ -1,14 +1,10 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import react from "@vitejs/plugin-react";
-import type { Plugin, Rolldown } from "vite";
+import type { Plugin } from "vite";
 import { defineConfig, transformWithOxc } from "vite";
-import { deferredModules } from "./scripts/build/deferredModules.ts";
-import { lessonTasks } from "./scripts/build/lessonTasks.ts";
-import { lessonTitles } from "./scripts/build/lessonTitles.ts";
 import { markedLines } from "./scripts/build/markedLines.ts";
-import { preloadWorker } from "./scripts/build/preloadWorker.ts";
 import { site, SITE_FILES } from "./scripts/build/site.ts";
 import { regionSources } from "./scripts/build/workshop/regionSources.ts";
 import { WORKSHOP_FILES, workshopSandbox } from "./scripts/build/workshop/sandbox.ts";
@@ -79,65 +75,21 @@ function serviceWorker(): Plugin {
 /** Suppresses the performance hints that the bundler prints on slow machines. */
 const QUIET = { bundlerTimings: false };
 
-type Graph = Rolldown.ChunkingContext;
-
-/** Puts the Lab into two chunks, one of which the Story shares, because every request delays the first screen. */
-function labChunkOf(id: string, graph: Graph): string | null {
-  const importers = new Set([id]);
-  // A Set's iterator also visits the items that are added along the way.
-  for (const module of importers) {
-    for (const importer of graph.getModuleInfo(module)?.importers ?? []) importers.add(importer);
-  }
-  const names = new Set([...importers].map((path) => basename(path)));
-  if (!names.has("Lab.tsx")) return null;
-  const others = ["Story.tsx", "LaterScene.tsx", "LearnPage.tsx", "WorkshopScreen.tsx"];
-  return others.some((name) => names.has(name)) ? "screens" : "lab";
-}
-
-const CHUNKS = [
-  // One initial script: with more, the render-blocking style sheet gets less of the bandwidth.
-  { name: "index", tags: ["$initial" as const] },
-  ...["screens", "lab"].map((name) => ({
-    name: (id: string, graph: Graph) => (labChunkOf(id, graph) === name ? name : null),
-  })),
-  // Merges the tiny chunks that the other screens share.
-  { name: "shared", minShareCount: 2, entriesAware: true, entriesAwareMergeThreshold: 1_000 },
-];
-
 export default defineConfig({
   // Relative, so that the built page runs from any folder of any static host.
   base: "./",
   plugins: [
     markedLines(import.meta.dirname),
-    lessonTitles(import.meta.dirname),
-    lessonTasks(),
     regionSources(),
     react(),
     contentSecurityPolicy(),
     site(import.meta.dirname, process.env["CHRONIK_SITE"]),
     workshopSandbox(import.meta.dirname),
     serviceWorker(),
-    preloadWorker(),
   ],
   // The page imports the core's TypeScript source directly.
   resolve: { alias: { "@chronik/core": join(import.meta.dirname, "core") } },
-  worker: {
-    format: "es",
-    plugins: () => [deferredModules(import.meta.dirname)],
-    rolldownOptions: {
-      output: {
-        comments: false,
-        // WebKit runs a worker's entry a second time if a chunk imports it, so the entry shares no code.
-        entryFileNames: "assets/workerEntry-[hash].js",
-        codeSplitting: {
-          groups: [
-            { name: "worker", tags: ["$initial"], test: (id) => !id.endsWith("src/worker.ts") },
-          ],
-        },
-      },
-      checks: QUIET,
-    },
-  },
+  worker: { format: "es", rolldownOptions: { output: { comments: false }, checks: QUIET } },
   build: {
     target: "es2023",
     // Inlining fonts or icons as data: URLs would require a looser content security policy.
@@ -146,13 +98,9 @@ export default defineConfig({
     chunkSizeWarningLimit: Infinity,
     modulePreload: { polyfill: false },
     rolldownOptions: {
-      output: {
-        codeSplitting: { groups: CHUNKS },
-        // A shared chunk's name lists all of its importers.
-        chunkFileNames: ({ name }) => `assets/${name.split("~")[0]}-[hash].js`,
-      },
+      // One initial script: with more, the render-blocking style sheet gets less of the bandwidth.
+      output: { codeSplitting: { groups: [{ name: "index", tags: ["$initial"] }] } },
       checks: QUIET,
-      optimization: { inlineConst: true },
     },
   },
 });

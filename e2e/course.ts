@@ -1,9 +1,8 @@
 import { expect } from "@playwright/test";
 import type { Locator, Page } from "@playwright/test";
-import { join } from "node:path";
-import { lessonNames } from "../scripts/build/lessonTitles.ts";
+// oxlint-disable-next-line no-restricted-imports -- each lesson has its own tests, which are declared before a page opens.
+export { LESSON_NAMES as COURSE } from "../src/lessons/lessons.ts";
 
-export const COURSE: readonly string[] = lessonNames(join(import.meta.dirname, ".."));
 export const FIRST_VISIT = "first-visit";
 
 /** Loads the page only once, and then navigates as the Back button does. */

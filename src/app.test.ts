@@ -4,8 +4,8 @@ import { scriptedActions } from "@chronik/core/sim/actions";
 import { FIRST_VISIT } from "../ui/learn/firstVisit.ts";
 import type { LessonIntent, LessonState } from "../ui/lesson/lesson.ts";
 import { App } from "./app.ts";
-import { firstVisit } from "./lessons/firstVisit.ts";
-import { lessonNamed } from "./lessons/openLesson.ts";
+import { lesson as firstVisit } from "./lessons/firstVisit.ts";
+import { loadLesson } from "./lessons/lessons.ts";
 import { Rehearsal } from "./lessons/play/rehearsal.ts";
 import type { WorkerEvents, WorkerLike } from "./session/port.ts";
 import type { FrameMessage } from "./session/protocol.ts";
@@ -300,7 +300,7 @@ async function travel(by: -1 | 1): Promise<void> {
 }
 
 const NAME = "save-first-then-answer";
-const rehearsal = new Rehearsal(await lessonNamed(NAME));
+const rehearsal = new Rehearsal(await loadLesson(NAME));
 const STEP_COUNT = rehearsal.lesson.steps.length;
 
 test("the first visit shows its cluster before its question, in the state that the question is about", async () => {
@@ -480,7 +480,7 @@ describe("an exercise", () => {
   async function solve(name: string): Promise<number> {
     await start(`?lesson=${name}&step=exercise`);
     const startUs = nowUs()!;
-    const { solution } = (await lessonNamed(name)).exercise;
+    const { solution } = (await loadLesson(name)).exercise;
     for (const { atUs, ...action } of scriptedActions(solution, startUs).actions) {
       workers.at(-1)!.advance(atUs);
       app.dispatch({ kind: "act", action });

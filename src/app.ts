@@ -14,6 +14,7 @@ import { describeEditedFailure, describeFailure } from "./failure.ts";
 import { createFrameBus } from "./frameBus.ts";
 import { initialState } from "./initialState.ts";
 import { createDispatch } from "./intents.ts";
+import { CHAPTERS } from "./lessons/lessons.ts";
 import { writeNotes } from "./lessons/writeNotes.ts";
 import type { LiveRunHost } from "./live/liveRun.ts";
 import { load, requestOf } from "./load.ts";
@@ -24,6 +25,7 @@ import { describeNotice, toast } from "./notices.ts";
 import type { Toast } from "./notices.ts";
 import { openReport } from "./openReport.ts";
 import { Player } from "./player.ts";
+import { watchScorecard } from "./scorecard/scorecard.ts";
 import { openSessionPort } from "./session/port.ts";
 import type { SessionPort, WorkerLike } from "./session/port.ts";
 import type { BranchFrame, Failure, Frame } from "./session/protocol.ts";
@@ -52,10 +54,9 @@ export class App implements PagePort {
   readonly deferredStores: PagePort["deferredStores"];
   readonly dispatch: PagePort["dispatch"];
   readonly scenarios = SCENARIOS;
-  readonly loadChapters: PagePort["loadChapters"] = async () =>
-    (await import("./lessons/catalog.ts")).INDEX;
+  readonly chapters = CHAPTERS;
   readonly writeNotes = writeNotes;
-  readonly loadScorecard: PagePort["loadScorecard"] = () => import("./scorecard/scorecard.ts");
+  readonly watchScorecard = watchScorecard;
   readonly loadWorkshop: PagePort["loadWorkshop"] = async () =>
     (await import("./workshop/openWorkshop.ts")).openWorkshop(this, (shown) =>
       this.#showToast(shown),

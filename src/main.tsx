@@ -22,7 +22,7 @@ const opened = app.start();
 // because it may redirect to another release.
 if (/[?&]embed=/.test(location.search)) void opened.then(draw);
 else {
-  const loaded = workerDownloaded().then(() => loadScreen(screenOf(app.store.pending()), app));
+  const loaded = loadScreen(screenOf(app.store.pending()), app);
   void (location.hash === "" ? loaded : opened.then(() => loaded)).then(draw);
 }
 // The Back button and a pasted link change the URL without reloading the page.
@@ -79,23 +79,4 @@ async function keepOffline(): Promise<void> {
   } catch {
     // The browser is offline or forbids service workers, as in a private window or a cross-site iframe.
   }
-}
-
-/**
- * Resolves once the worker script has been preloaded. The screen is downloaded afterward, so that the worker
- * can simulate in the meantime.
- */
-function workerDownloaded(): Promise<unknown> {
-  const link = document.querySelector<HTMLLinkElement>('link[href*="/worker-"]');
-  const isPending =
-    // The Workshop does not use the worker.
-    app.store.pending().workshop === null &&
-    link?.relList.supports(link.rel) === true &&
-    performance.getEntriesByName(link.href).length === 0;
-  if (!isPending) return Promise.resolve();
-  return new Promise((resolve) => {
-    link.addEventListener("load", resolve);
-    // If the preload failed, wait for the worker's own attempt.
-    app.store.subscribe(({ boot }) => boot !== "loading" && resolve(boot));
-  });
 }

@@ -111,9 +111,7 @@ export function Page() {
           />
         )}
       </Suspense>
-      <Suspense>
-        {Dialog === null || screen === "workshop" ? null : <Dialog onClose={closeDialog} />}
-      </Suspense>
+      {Dialog === null || screen === "workshop" ? null : <Dialog onClose={closeDialog} />}
       {hasToast ? <Toast /> : null}
     </div>
   );

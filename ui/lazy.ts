@@ -4,7 +4,7 @@ import { diagnoseLoadFailure, LoadError } from "./notice/LoadError.tsx";
 import type { LoadFailure } from "./notice/LoadError.tsx";
 
 /**
- * A screen or dialog that loads on first render and shows an error if that fails. Loading is retried on
+ * A screen that loads on first render and shows an error if that fails. Loading is retried on
  * every mount, when the network comes back, and when the user clicks "Try again".
  */
 export function lazyWithFallback<Props extends object>(

@@ -24,10 +24,9 @@ export interface PagePort {
   };
   readonly dispatch: (intent: Intent) => void;
   readonly scenarios: readonly ScenarioTitle[];
-  /** Downloads the lesson index; rejects if that fails. */
-  readonly loadChapters: () => Promise<readonly ChapterState[]>;
+  readonly chapters: readonly ChapterState[];
   readonly writeNotes: WriteNotes;
-  readonly loadScorecard: () => Promise<{ readonly watchScorecard: WatchScorecard }>;
+  readonly watchScorecard: WatchScorecard;
   /** Downloads the Workshop; rejects if that fails. */
   readonly loadWorkshop: () => Promise<WorkshopPort>;
 }

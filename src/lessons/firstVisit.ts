@@ -7,10 +7,7 @@ const MESSAGE_SPEED = 1 / 40;
  * The introductory lesson. Its topic is replicated by Raft, so the elected leader is also the node that takes
  * the records.
  */
-export const firstVisit: Lesson = {
-  title: "",
-  about: "A Raft cluster elects a leader, stores a record and survives a failure.",
-  minutes: 4,
+export const lesson: Lesson = {
   goals: [
     "Explain why a particular node is elected.",
     "Tell which disks have a record when it is acknowledged.",

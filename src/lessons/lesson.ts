@@ -10,11 +10,6 @@ import type { SceneSpec } from "../../ui/scene/scene.ts";
  * "{cluster leader} is the leader." In a result, `{took}` is the time from the action to its outcome.
  */
 export interface Lesson {
-  readonly title: string;
-  /** One sentence for the index. It must not give away an answer. */
-  readonly about: string;
-  /** The expected duration, including the exercise; 0 for an open-ended challenge. */
-  readonly minutes: number;
   /** Two or three learning goals, for the teaching notes. */
   readonly goals: readonly string[];
   /** A question for the class followed by its answer, for the teaching notes. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { CLASS_PLANS, namesOf } from "../../ui/learn/classPlan.ts";
-import { titleOf, TITLES } from "./catalog.ts";
+import { findLesson, LESSONS } from "./lessons.ts";
 import { parseClassList, parsePaper, parseStep, stepName, unknownLesson } from "./lessonLink.ts";
 import { nearestLesson } from "./nearestLesson.ts";
 
@@ -14,11 +14,11 @@ describe("an unknown lesson", () => {
     ["lesson 2", "two-ask-at-once"],
     ["99", "rebalances"],
   ])("%j is closest to %s", (text, name) => {
-    expect(nearestLesson(text, TITLES)?.name).toBe(name);
+    expect(nearestLesson(text, LESSONS)?.name).toBe(name);
   });
 
   test("is found by its exact title", () => {
-    expect(TITLES.map(({ title }) => nearestLesson(title, TITLES))).toEqual(TITLES);
+    expect(LESSONS.map(({ title }) => nearestLesson(title, LESSONS))).toEqual(LESSONS);
   });
 
   test.each(["", "the", "zebra", "constructor", "x".repeat(10_000)])(
@@ -82,6 +82,6 @@ test.each(CLASS_PLANS)(
   (plan) => {
     expect(parseClassList(namesOf(plan).join())).toEqual({ value: namesOf(plan), problem: null });
     expect(plan.parts.reduce((sum, [, minutes]) => sum + minutes, 0)).toBe(plan.minutes);
-    expect(plan.parts.filter(([name, minutes]) => minutes < titleOf(name)!.minutes)).toEqual([]);
+    expect(plan.parts.filter(([name, minutes]) => minutes < findLesson(name)!.minutes)).toEqual([]);
   },
 );

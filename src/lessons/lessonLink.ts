@@ -2,7 +2,7 @@ import { lessonAddress, PAPERS } from "../../ui/learn/lessonAddress.ts";
 import type { Paper } from "../../ui/learn/lessonAddress.ts";
 import type { ProblemState } from "../../ui/page.ts";
 import { shorten } from "../share/parsed.ts";
-import { titleOf, TITLES } from "./catalog.ts";
+import { findLesson, LESSONS } from "./lessons.ts";
 import { nearestLesson } from "./nearestLesson.ts";
 import type { Position } from "./play/cue.ts";
 
@@ -42,7 +42,7 @@ export function parseClassList(text: string | null): Corrected<readonly string[]
   const names = [...new Set((text ?? "").split(",").map((name) => name.trim()))];
   const items = names
     .filter((name) => name !== "")
-    .map((name) => ({ name, lesson: titleOf(name) ?? nearestLesson(name, TITLES) }));
+    .map((name) => ({ name, lesson: findLesson(name) ?? nearestLesson(name, LESSONS) }));
   const known = [...new Set(items.flatMap(({ lesson }) => lesson?.name ?? []))];
   const value = known.length === 0 ? null : known;
   const unknown = items.filter(({ name, lesson }) => lesson?.name !== name);
@@ -78,7 +78,7 @@ export function parsePaper(text: string | null): Corrected<Paper | null> {
 
 export function unknownLesson(name: string): ProblemState {
   const title = `There is no lesson “${shorten(name)}”.`;
-  const nearest = nearestLesson(name, TITLES);
+  const nearest = nearestLesson(name, LESSONS);
   if (nearest === null) return { title, detail: "Choose one from the list." };
   const link = { text: "Open it.", address: lessonAddress(nearest.name) };
   return { title, detail: `The closest match is “${nearest.title}”.`, link };

@@ -4,10 +4,8 @@ import { describe, expect, test } from "vitest";
 import { IS_FULL_SCALE } from "../../core/base/testScale.contract.ts";
 import { FIRST_VISIT } from "../../ui/learn/firstVisit.ts";
 import { withoutMarkup } from "../../ui/lesson/spans.ts";
-import { titleOf } from "./catalog.ts";
 import type { Words } from "./lesson.ts";
-import { LESSON_NAMES } from "./lessons.ts";
-import { lessonNamed } from "./openLesson.ts";
+import { LESSON_NAMES, loadLesson } from "./lessons.ts";
 import { hasPlaceholder } from "./play/facts.ts";
 import { SPEED_DEFAULT } from "./play/lessonPlayer.ts";
 import { observerAt, Rehearsal } from "./play/rehearsal.ts";
@@ -42,7 +40,7 @@ const CHOSEN = (import.meta.env["LESSON"] as string | undefined)?.split(",");
 
 const lessons = await Promise.all(
   (CHOSEN ?? [FIRST_VISIT.name, ...LESSON_NAMES]).map(
-    async (name) => [name, await lessonNamed(name)] as const,
+    async (name) => [name, await loadLesson(name)] as const,
   ),
 );
 
@@ -52,7 +50,7 @@ describe.each(lessons)("%s", (name, lesson) => {
   const tried = (script: string) => attemptScript(lesson, rehearsal.exercise().start, script);
 
   test("plays to the end, with every action accepted and every check true", () => {
-    if (CHOSEN !== undefined) console.log(transcriptOf(rehearsal));
+    if (CHOSEN !== undefined) console.log(`# ${name}\n${transcriptOf(rehearsal)}`);
     expect([...played(), rehearsal.exercise()].flatMap(({ mistakes }) => mistakes)).toEqual([]);
     expect(rehearsal.exercise().code === null, "code.when holds").toBe(lesson.code === undefined);
   });
@@ -182,9 +180,8 @@ describe.each(lessons)("%s", (name, lesson) => {
     expect(goals.length).toBeLessThanOrEqual(3);
   });
 
-  test.skipIf(name === FIRST_VISIT.name)("has an index entry, teaching notes and a source", () => {
-    const { title, about, minutes, goals, discussion, takeaway, steps } = lesson;
-    expect(titleOf(name)).toEqual({ name, title, about, minutes });
+  test.skipIf(name === FIRST_VISIT.name)("has teaching notes and a source", () => {
+    const { goals, discussion, takeaway, steps } = lesson;
     expect([2, 3], "learning goals").toContain(goals.length);
     expect(discussion, "a question, then its answer").toMatch(/\?\s+\S/);
     expect(takeaway.href).toMatch(/^https:/);

@@ -1,10 +1,14 @@
+import { FIRST_VISIT } from "../../ui/learn/firstVisit.ts";
+import type { ChapterState, LessonTitle } from "../../ui/lesson/lesson.ts";
 import type { Lesson } from "./lesson.ts";
 
-interface Chapter {
-  readonly title: string;
-  readonly about: string;
-  /** By the name used in URLs and stored progress, which never changes. Each lesson loads on demand. */
-  readonly lessons: Readonly<Record<string, () => Promise<{ readonly lesson: Lesson }>>>;
+/** Everything that the index shows is stated here, so that the index loads no lesson. */
+interface ListedLesson extends LessonTitle {
+  readonly load: () => Promise<{ readonly lesson: Lesson }>;
+}
+
+interface Chapter extends ChapterState {
+  readonly lessons: readonly ListedLesson[];
 }
 
 /** The course, in order. */
@@ -12,77 +16,264 @@ export const CHAPTERS: readonly Chapter[] = [
   {
     title: "Leader election",
     about: "How Raft chooses one leader per term.",
-    lessons: {
-      "a-leader-is-elected": () => import("./election/electionsAndRequestVote.ts"),
-      "two-ask-at-once": () => import("./election/splitVotes.ts"),
-      "the-old-leader-returns": () => import("./election/termsAndStaleLeaders.ts"),
-      "ask-before-a-new-term": () => import("./election/preVote.ts"),
-    },
+    lessons: [
+      {
+        name: "a-leader-is-elected",
+        title: "Elections and RequestVote",
+        about: "Five nodes start without a leader, and have to agree on one.",
+        minutes: 4,
+        load: () => import("./election/electionsAndRequestVote.ts"),
+      },
+      {
+        name: "two-ask-at-once",
+        title: "Split votes and election timeouts",
+        about: "Two nodes time out together, and then the network slows down.",
+        minutes: 5,
+        load: () => import("./election/splitVotes.ts"),
+      },
+      {
+        name: "the-old-leader-returns",
+        title: "Terms and stale leaders",
+        about: "An isolated leader returns to a cluster that has moved on.",
+        minutes: 4,
+        load: () => import("./election/termsAndStaleLeaders.ts"),
+      },
+      {
+        name: "ask-before-a-new-term",
+        title: "Pre-vote",
+        about:
+          "An isolated follower rejoins a healthy cluster, once without pre-vote and once with it.",
+        minutes: 4,
+        load: () => import("./election/preVote.ts"),
+      },
+    ],
   },
   {
     title: "Log replication",
     about: "How every node gets the same entries in the same order.",
-    lessons: {
-      "the-life-of-an-entry": () => import("./replication/appendEntries.ts"),
-      "a-leader-without-a-majority": () => import("./replication/networkPartitions.ts"),
-      "the-last-common-entry": () => import("./replication/logMatching.ts"),
-      "the-election-restriction": () => import("./replication/electionRestriction.ts"),
-      "copies-are-not-enough": () => import("./replication/figure8.ts"),
-      snapshots: () => import("./replication/snapshots.ts"),
-      "membership-changes": () => import("./replication/membershipChanges.ts"),
-      "an-old-leader-answers-a-read": () => import("./replication/staleReads.ts"),
-    },
+    lessons: [
+      {
+        name: "the-life-of-an-entry",
+        title: "AppendEntries and replicated state machines",
+        about: "Follow one command from the client into every node’s state machine.",
+        minutes: 4,
+        load: () => import("./replication/appendEntries.ts"),
+      },
+      {
+        name: "a-leader-without-a-majority",
+        title: "Network partitions and quorums",
+        about: "Five nodes split into two and three, and a client writes to both sides.",
+        minutes: 5,
+        load: () => import("./replication/networkPartitions.ts"),
+      },
+      {
+        name: "the-last-common-entry",
+        title: "Log matching and repair",
+        about: "A new leader meets a follower whose log has diverged.",
+        minutes: 5,
+        load: () => import("./replication/logMatching.ts"),
+      },
+      {
+        name: "the-election-restriction",
+        title: "The election restriction",
+        about: "The leader has crashed, and the survivors’ logs differ. Who can win?",
+        minutes: 5,
+        load: () => import("./replication/electionRestriction.ts"),
+      },
+      {
+        name: "copies-are-not-enough",
+        title: "Figure 8: entries from earlier terms",
+        about: "An entry is on three of five nodes. Is it safe?",
+        minutes: 7,
+        load: () => import("./replication/figure8.ts"),
+      },
+      {
+        name: "snapshots",
+        title: "Snapshots and InstallSnapshot",
+        about: "A log cannot grow forever, but a follower is far behind.",
+        minutes: 4,
+        load: () => import("./replication/snapshots.ts"),
+      },
+      {
+        name: "membership-changes",
+        title: "Membership changes",
+        about: "A running cluster gains a node, and replaces one that has failed.",
+        minutes: 5,
+        load: () => import("./replication/membershipChanges.ts"),
+      },
+      {
+        name: "an-old-leader-answers-a-read",
+        title: "Stale reads, ReadIndex and leases",
+        about: "A leader has been replaced, but does not know it yet. Clients can still reach it.",
+        minutes: 6,
+        load: () => import("./replication/staleReads.ts"),
+      },
+    ],
   },
   {
     title: "Durability",
     about: "What must be on disk, and when.",
-    lessons: {
-      "the-ready-loop": () => import("./durability/readyLoop.ts"),
-      "save-first-then-answer": () => import("./durability/persistBeforeAcknowledging.ts"),
-      "the-bug-report-that-was-wrong": () => import("./durability/oneReadyAtATime.ts"),
-      "kill-9-is-no-loss-of-power": () => import("./durability/killNine.ts"),
-      "half-a-write": () => import("./durability/tornWrites.ts"),
-      "the-disk-that-lies": () => import("./durability/whenFsyncLies.ts"),
-      "make-two-nodes-disagree": () => import("./durability/breakStateMachineSafety.ts"),
-    },
+    lessons: [
+      {
+        name: "the-ready-loop",
+        title: "The Ready loop",
+        about: "Follow one vote from Raft’s decision to the disk and the network.",
+        minutes: 5,
+        load: () => import("./durability/readyLoop.ts"),
+      },
+      {
+        name: "save-first-then-answer",
+        title: "Persist before acknowledging",
+        about: "A follower loses power in the middle of writing an entry.",
+        minutes: 4,
+        load: () => import("./durability/persistBeforeAcknowledging.ts"),
+      },
+      {
+        name: "the-bug-report-that-was-wrong",
+        title: "One Ready at a time",
+        about: "Test a real bug report against the code, then find the cause of the crash.",
+        minutes: 6,
+        load: () => import("./durability/oneReadyAtATime.ts"),
+      },
+      {
+        name: "kill-9-is-no-loss-of-power",
+        title: "kill -9 is not a power failure",
+        about: "Follow a write through the page cache, and crash the node in two different ways.",
+        minutes: 4,
+        load: () => import("./durability/killNine.ts"),
+      },
+      {
+        name: "half-a-write",
+        title: "Torn writes and checksums",
+        about: "A node restarts and finds damaged bytes in its log, twice.",
+        minutes: 5,
+        load: () => import("./durability/tornWrites.ts"),
+      },
+      {
+        name: "the-disk-that-lies",
+        title: "When fsync lies",
+        about: "Three replicas, acks=all, and storage that reports success too early.",
+        minutes: 4,
+        load: () => import("./durability/whenFsyncLies.ts"),
+      },
+      {
+        name: "make-two-nodes-disagree",
+        title: "Challenge: break State Machine Safety",
+        about: "Make two nodes apply different entries at the same index, by any means.",
+        minutes: 0,
+        load: () => import("./durability/breakStateMachineSafety.ts"),
+      },
+    ],
   },
   {
     title: "Kafka producers and consumers",
     about: "What a partition promises its clients.",
-    lessons: {
-      "partitions-and-keys": () => import("./clients/partitionsAndKeys.ts"),
-      "the-high-watermark": () => import("./clients/highWatermark.ts"),
-      "what-acks-all-waits-for": () => import("./clients/acksAll.ts"),
-      "the-idempotent-producer": () => import("./clients/idempotentProducer.ts"),
-    },
+    lessons: [
+      {
+        name: "partitions-and-keys",
+        title: "Partitions, keys, ordering and consumer groups",
+        about: "Where a record goes, in which order it is read, and by whom.",
+        minutes: 6,
+        load: () => import("./clients/partitionsAndKeys.ts"),
+      },
+      {
+        name: "the-high-watermark",
+        title: "The high watermark and consumers",
+        about: "When a record becomes visible to consumers.",
+        minutes: 4,
+        load: () => import("./clients/highWatermark.ts"),
+      },
+      {
+        name: "what-acks-all-waits-for",
+        title: "acks=all: ISR versus majority quorum",
+        about: "Two ways to decide that enough replicas have a record.",
+        minutes: 6,
+        load: () => import("./clients/acksAll.ts"),
+      },
+      {
+        name: "the-idempotent-producer",
+        title: "Retries and the idempotent producer",
+        about: "A producer gets no response, and cannot tell whether its record was written.",
+        minutes: 5,
+        load: () => import("./clients/idempotentProducer.ts"),
+      },
+    ],
   },
   {
     title: "Kafka failures",
     about: "What happens to records when brokers fail.",
-    lessons: {
-      "too-few-copies": () => import("./failures/minInsyncReplicas.ts"),
-      "failover-and-acks": () => import("./failures/failoverAndAcks.ts"),
-      "any-leader-at-any-price": () => import("./failures/uncleanLeaderElection.ts"),
-      "where-a-follower-cuts-its-log": () => import("./failures/leaderEpochs.ts"),
-    },
+    lessons: [
+      {
+        name: "too-few-copies",
+        title: "min.insync.replicas",
+        about: "Replicas fail one by one while a producer keeps writing.",
+        minutes: 5,
+        load: () => import("./failures/minInsyncReplicas.ts"),
+      },
+      {
+        name: "failover-and-acks",
+        title: "Failover, the controller and acks=0/1/all",
+        about: "Three records with three acks settings meet the same failure.",
+        minutes: 6,
+        load: () => import("./failures/failoverAndAcks.ts"),
+      },
+      {
+        name: "any-leader-at-any-price",
+        title: "Unclean leader election",
+        about: "The choice that remains when every in-sync replica is down.",
+        minutes: 5,
+        load: () => import("./failures/uncleanLeaderElection.ts"),
+      },
+      {
+        name: "where-a-follower-cuts-its-log",
+        title: "Leader epochs and truncation",
+        about: "After a failover, how does a replica know which of its records to keep?",
+        minutes: 5,
+        load: () => import("./failures/leaderEpochs.ts"),
+      },
+    ],
   },
   {
     title: "Transactions and rebalances",
     about: "How coordinators keep producers and consumers consistent.",
-    lessons: {
-      transactions: () => import("./coordinators/transactions.ts"),
-      "the-zombie-producer": () => import("./coordinators/zombieProducer.ts"),
-      rebalances: () => import("./coordinators/rebalances.ts"),
-    },
+    lessons: [
+      {
+        name: "transactions",
+        title: "Transactions and the last stable offset",
+        about: "A producer commits to two partitions, and its coordinator fails halfway through.",
+        minutes: 7,
+        load: () => import("./coordinators/transactions.ts"),
+      },
+      {
+        name: "the-zombie-producer",
+        title: "Zombie producers and fencing",
+        about: "A stalled producer is replaced, and then wakes up and carries on.",
+        minutes: 6,
+        load: () => import("./coordinators/zombieProducer.ts"),
+      },
+      {
+        name: "rebalances",
+        title: "Classic and incremental rebalances",
+        about: "A consumer joins each of two groups, which use different protocols.",
+        minutes: 6,
+        load: () => import("./coordinators/rebalances.ts"),
+      },
+    ],
   },
 ];
 
-const LOADERS = new Map(CHAPTERS.flatMap(({ lessons }) => Object.entries(lessons)));
+export const LESSONS: readonly ListedLesson[] = CHAPTERS.flatMap(({ lessons }) => lessons);
 
-export const LESSON_NAMES: readonly string[] = [...LOADERS.keys()];
+export const LESSON_NAMES: readonly string[] = LESSONS.map(({ name }) => name);
+
+const INTRODUCTION: ListedLesson = { ...FIRST_VISIT, load: () => import("./firstVisit.ts") };
+
+export function findLesson(name: string): ListedLesson | undefined {
+  return [INTRODUCTION, ...LESSONS].find((lesson) => lesson.name === name);
+}
 
 export async function loadLesson(name: string): Promise<Lesson> {
-  const load = LOADERS.get(name);
-  if (load === undefined) throw new Error(`There is no lesson "${name}". Add it to CHAPTERS.`);
-  return (await load()).lesson;
+  const listed = findLesson(name);
+  if (listed === undefined) throw new Error(`There is no lesson "${name}". Add it to CHAPTERS.`);
+  return (await listed.load()).lesson;
 }

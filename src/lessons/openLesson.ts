@@ -7,11 +7,10 @@ import { createOpening, SEED_DEFAULT } from "../share/openRequest.ts";
 import type { Opening } from "../share/openRequest.ts";
 import type { Parsed } from "../share/parsed.ts";
 import { parsePresentation } from "../share/presentation.ts";
-import { placeOf, titleOf } from "./catalog.ts";
-import { firstVisit } from "./firstVisit.ts";
 import type { Lesson, Step } from "./lesson.ts";
 import { parseClassList, parsePaper, parseStep, stepName, unknownLesson } from "./lessonLink.ts";
-import { loadLesson } from "./lessons.ts";
+import { lessonPlace } from "./lessonPlace.ts";
+import { findLesson, loadLesson } from "./lessons.ts";
 import type { Position } from "./play/cue.ts";
 import { LessonPlayer } from "./play/lessonPlayer.ts";
 import type { PlacedLesson } from "./play/lessonState.ts";
@@ -28,6 +27,8 @@ export interface LessonOpening extends PlacedLesson {
   readonly Player: typeof LessonPlayer;
 }
 
+const FIRST_VISIT_TITLE = "A Raft cluster elects a leader, stores a record and survives a failure.";
+
 const EMPTY = {
   run: { seed: SEED_DEFAULT, options: DEFAULT_RUN_OPTIONS, actions: [] },
   endsAtUs: 0,
@@ -42,12 +43,13 @@ export async function openLesson(search: string): Promise<Parsed<LessonOpening>>
     const title = "This URL has an invalid parameter.";
     return { ok: false, problem: { title, detail: `${presentation.error}.` } };
   }
-  if (titleOf(name) === undefined) return { ok: false, problem: unknownLesson(name) };
+  if (findLesson(name) === undefined) return { ok: false, problem: unknownLesson(name) };
   const isProjected = query.get("projector") === "1";
-  const written = await lessonNamed(name);
+  const written = await loadLesson(name);
   const lesson = isProjected ? waitingForClass(written) : written;
   const position = parseStep(query.get("step"), lesson.steps.length);
   const classList = parseClassList(query.get("lessons"));
+  const place = lessonPlace(name, classList.value);
   const paper = parsePaper(query.get("view"));
   // A newcomer sees the cluster while the worker is still rehearsing the first step.
   const showsSetup = name === FIRST_VISIT.name && stepName(position.value) === "1";
@@ -55,7 +57,7 @@ export async function openLesson(search: string): Promise<Parsed<LessonOpening>>
   const opening = createOpening({
     run,
     viewAtUs: endsAtUs,
-    title: lesson.title || lesson.about,
+    title: place.title || FIRST_VISIT_TITLE,
     address: search === "" ? location.pathname : search,
     presentation: presentation.value,
   });
@@ -63,7 +65,7 @@ export async function openLesson(search: string): Promise<Parsed<LessonOpening>>
     name,
     lesson,
     classList: classList.value,
-    place: placeOf(name, classList.value),
+    place,
     position: position.value,
     isProjected,
     paper: paper.value,
@@ -74,9 +76,6 @@ export async function openLesson(search: string): Promise<Parsed<LessonOpening>>
   };
   return { ok: true, value };
 }
-
-export const lessonNamed = async (name: string): Promise<Lesson> =>
-  name === FIRST_VISIT.name ? firstVisit : loadLesson(name);
 
 /** Adds a button to every step, so that a class has time to vote before anything happens. */
 function waitingForClass(lesson: Lesson): Lesson {

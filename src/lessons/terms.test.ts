@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { GLOSSARY } from "../../ui/bar/glossary.ts";
 import { glossaryWords } from "../../ui/bar/glossaryWords.ts";
-import { firstVisit } from "./firstVisit.ts";
+import { FIRST_VISIT } from "../../ui/learn/firstVisit.ts";
 import type { Lesson } from "./lesson.ts";
-import { LESSON_NAMES, loadLesson } from "./lessons.ts";
+import { LESSONS, loadLesson } from "./lessons.ts";
 
 /** Terms that a newcomer may need to look up. */
 const TERMS = `
@@ -14,21 +14,19 @@ const TERMS = `
   .split(",")
   .map((term) => term.trim());
 
-const lessons: readonly (readonly [string, Lesson])[] = [
-  ["first-visit", firstVisit],
-  ...(await Promise.all(LESSON_NAMES.map(async (name) => [name, await loadLesson(name)] as const))),
-];
+test.each([FIRST_VISIT, ...LESSONS])(
+  "$name uses only terms that the glossary explains",
+  async ({ name, about }) => {
+    const text = [about, ...textsOf(await loadLesson(name))].join(" ");
+    const used = TERMS.filter((term) => new RegExp(`(?<![\\w-])${term}s?(?![\\w-])`).test(text));
+    const isExplained = (term: string): boolean =>
+      GLOSSARY.some(({ word }) => word === term) ||
+      glossaryWords(term).some(({ word }) => word !== null);
+    expect(used.filter((term) => !isExplained(term))).toEqual([]);
+  },
+);
 
-test.each(lessons)("%s uses only terms that the glossary explains", (_, lesson) => {
-  const text = textsOf(lesson).join(" ");
-  const used = TERMS.filter((term) => new RegExp(`(?<![\\w-])${term}s?(?![\\w-])`).test(text));
-  const isExplained = (term: string): boolean =>
-    GLOSSARY.some(({ word }) => word === term) ||
-    glossaryWords(term).some(({ word }) => word !== null);
-  expect(used.filter((term) => !isExplained(term))).toEqual([]);
-});
-
-function textsOf({ about, steps, takeaway, exercise }: Lesson): readonly (string | undefined)[] {
+function textsOf({ steps, takeaway, exercise }: Lesson): readonly (string | undefined)[] {
   const { task, goals, hint, result } = exercise;
   const told = steps.flatMap(({ situation, question, answers, meanwhile, result: end }) => [
     question,
@@ -36,5 +34,5 @@ function textsOf({ about, steps, takeaway, exercise }: Lesson): readonly (string
     ...[situation, ...meanwhile, end].flatMap((words) => [words?.sentence, words?.reason]),
   ]);
   const done = [task, ...goals.map(({ text }) => text), hint, result.sentence, result.reason];
-  return [about, ...told, takeaway.text, ...done];
+  return [...told, takeaway.text, ...done];
 }

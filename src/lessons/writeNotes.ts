@@ -1,13 +1,13 @@
 import type { LessonNotes, WriteNotes } from "../../ui/learn/paper/notes.ts";
 import { startTask } from "../session/startWorker.ts";
+import { loadLesson } from "./lessons.ts";
 
 export const writeNotes: WriteNotes = (names, { written, failed }) => {
   const canceled = new AbortController();
   const { signal } = canceled;
   const write = async (): Promise<void> => {
-    const { lessonNamed } = await import("./openLesson.ts");
     const lessons = await Promise.all(
-      names.map(async (name) => [name, await lessonNamed(name)] as const),
+      names.map(async (name) => [name, await loadLesson(name)] as const),
     );
     if (signal.aborted) return;
     const worker = startTask({ kind: "writeNotes", lessons: new Map(lessons) });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { firstVisit } from "../lessons/firstVisit.ts";
+import { lesson as firstVisit } from "../lessons/firstVisit.ts";
 import type { Step } from "../lessons/lesson.ts";
 import { Prompter } from "./prompter.ts";
 

@@ -1,5 +1,6 @@
 import type { Run } from "@chronik/core/sim";
 import type { WorldView } from "@chronik/core/view";
+import type { LessonNotes } from "../../ui/learn/paper/notes.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import type { Cue, Position, StepCue } from "../lessons/play/cue.ts";
 import { Referee } from "../lessons/play/referee.ts";
@@ -62,4 +63,25 @@ export class Prompter {
     while (this.#replay.runChunk(run.actions, atUs).kind === "unfinished");
     return this.#replay.view();
   }
+}
+
+/** Plays a whole lesson, so that its answer key comes from the run. */
+export function lessonNotes(name: string, lesson: Lesson): LessonNotes {
+  const prompter = new Prompter(lesson);
+  const steps = lesson.steps.map(({ scene: spec = lesson.scene }, step) => {
+    const { situation, question, answers, result, before, earlier } = prompter.stepCue(step);
+    const scene = { spec, isAnswerHidden: true, before, earlier };
+    return { situation, question, answers, result, scene, world: before };
+  });
+  const { task, goals, hint } = prompter.rehearsal.exercise();
+  const solution = lesson.exercise.solution.trim().split(/\s*\n\s*/);
+  const { goals: learningGoals, discussion, takeaway } = lesson;
+  return {
+    name,
+    learningGoals,
+    discussion,
+    takeaway,
+    steps,
+    exercise: { task, goals, hint, solution },
+  };
 }

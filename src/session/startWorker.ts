@@ -3,11 +3,6 @@ import { PageWorker } from "./pageWorker.ts";
 import type { WorkerLike } from "./port.ts";
 
 export function startSession(): WorkerLike {
-  // Set by public/headStart.js.
-  const page = globalThis as { earlyWorker?: Worker };
-  const { earlyWorker } = page;
-  delete page.earlyWorker;
-  if (earlyWorker !== undefined) return earlyWorker;
   // Vite only bundles a worker whose constructor is named `Worker`.
   const Worker: new (script: URL, options: WorkerOptions) => WorkerLike =
     origin === "null" ? PageWorker : globalThis.Worker;

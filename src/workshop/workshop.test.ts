@@ -6,7 +6,7 @@ import type { Intent, ProblemState } from "../../ui/page.ts";
 import { EXAMPLES } from "../../ui/workshop/stage/examples.ts";
 import { messageOf } from "../../ui/workshop/stage/messages.ts";
 import type { Subject } from "../../ui/workshop/workshop.ts";
-import { titleOf } from "../lessons/catalog.ts";
+import { findLesson } from "../lessons/lessons.ts";
 import { Drafts } from "./drafts.ts";
 import { FakeStorage } from "./testing.ts";
 import { Workshop } from "./workshop.ts";
@@ -259,5 +259,5 @@ test("a famous bug replays its stored run, and its editor and fixes search", asy
 test("every exercise has an example, and every task links to lessons that exist", () => {
   expect(Object.keys(EXAMPLES)).toEqual(EXERCISES.map(({ id }) => id));
   const lessons = TASKS.flatMap((task) => task.lessons);
-  expect(lessons.filter((name) => titleOf(name) === undefined)).toEqual([]);
+  expect(lessons.filter((name) => findLesson(name) === undefined)).toEqual([]);
 });

@@ -1,16 +1,16 @@
-import { lazyWithFallback } from "../lazy.ts";
-
-export type DialogName = "metrics" | "help" | "legend" | "scorecard" | "share";
+import { MetricsDialog } from "../metrics/MetricsDialog.tsx";
+import { HelpDialog } from "../notice/HelpDialog.tsx";
+import { ScorecardDialog } from "../scorecard/ScorecardDialog.tsx";
+import { ShareDialog } from "../share/ShareDialog.tsx";
+import { LegendDialog } from "./LegendDialog.tsx";
 
 /** Dialogs open on the right and leave the status line visible. The simulation keeps running. */
 export const DIALOGS = {
-  metrics: lazyWithFallback(
-    async () => (await import("../metrics/MetricsDialog.tsx")).MetricsDialog,
-  ),
-  help: lazyWithFallback(async () => (await import("../notice/HelpDialog.tsx")).HelpDialog),
-  legend: lazyWithFallback(async () => (await import("./LegendDialog.tsx")).LegendDialog),
-  scorecard: lazyWithFallback(
-    async () => (await import("../scorecard/ScorecardDialog.tsx")).ScorecardDialog,
-  ),
-  share: lazyWithFallback(async () => (await import("../share/ShareDialog.tsx")).ShareDialog),
+  metrics: MetricsDialog,
+  help: HelpDialog,
+  legend: LegendDialog,
+  scorecard: ScorecardDialog,
+  share: ShareDialog,
 };
+
+export type DialogName = keyof typeof DIALOGS;

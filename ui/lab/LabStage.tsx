@@ -1,17 +1,18 @@
-import { Suspense } from "react";
+import { useMemo } from "react";
 import type { ReactNode } from "react";
-import { lazyWithFallback } from "../lazy.ts";
+import { Scene } from "../scene/Scene.tsx";
 import { Sentence } from "../stage/Sentence.tsx";
 import { Stage } from "../stage/Stage.tsx";
 import { SceneSwitch } from "./SceneSwitch.tsx";
 import { useStagedScene } from "./stageChoice.ts";
 
-/** Loaded on first use, so that the scenes do not delay the Lab. */
-const StagedScene = lazyWithFallback(async () => (await import("./StagedScene.tsx")).StagedScene);
+const NO_EARLIER = [] as const;
 
 /** The scene switch and the chosen scene. The Lab's Cluster scene shows every message and link. */
 export function LabStage({ children }: { children?: ReactNode }) {
   const kind = useStagedScene();
+  // Without a focus in its spec, a scene follows the selected node and partition.
+  const spec = useMemo(() => ({ kind }), [kind]);
   return (
     <>
       <SceneSwitch />
@@ -22,9 +23,7 @@ export function LabStage({ children }: { children?: ReactNode }) {
           <Sentence />
           {children}
           <div className="staged-scene">
-            <Suspense>
-              <StagedScene kind={kind} />
-            </Suspense>
+            <Scene spec={spec} isAnswerHidden={false} before={null} earlier={NO_EARLIER} />
           </div>
         </section>
       )}

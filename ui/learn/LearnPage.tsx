@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState } from "react";
+import { useEffect, useRef } from "react";
 import type { ReactNode } from "react";
 import type { ChapterState, LessonTitle } from "../lesson/lesson.ts";
 import { usePage, useView } from "../pageContext.ts";
@@ -16,25 +16,16 @@ import { useOwnKeys } from "./useOwnKeys.ts";
 
 /** The lesson index, a class link's lessons, or their printable pages. */
 export function LearnPage(): ReactNode {
-  const { loadChapters } = usePage();
+  const { chapters } = usePage();
   const classList = useView((state) => state.classList);
   const paper = useView((state) => state.paper);
   const address = indexAddress(classList, paper);
-  const [chapters, setChapters] = useState<readonly ChapterState[] | null>(null);
   const copier = useCopy();
-  useEffect(() => {
-    loadChapters().then(setChapters, () => setChapters([]));
-  }, [loadChapters]);
   useOwnKeys(isForWholePage);
-  const lessons = lessonsOf(chapters ?? [], classList);
+  const lessons = lessonsOf(chapters, classList);
   return (
-    <Scroller key={address} isBusy={chapters === null}>
-      {chapters === null ? null : chapters.length === 0 ? (
-        <div className="learn-columns">
-          <h1>Lessons</h1>
-          <p className="learn-about">Could not load the lessons. Reload the page.</p>
-        </div>
-      ) : paper !== null ? (
+    <Scroller key={address}>
+      {paper !== null ? (
         <PaperPage paper={paper} lessons={lessons} classList={classList} />
       ) : classList !== null ? (
         <ClassLessons lessons={lessons} copier={copier} />
@@ -46,12 +37,12 @@ export function LearnPage(): ReactNode {
   );
 }
 
-function Scroller({ isBusy, children }: { isBusy: boolean; children: ReactNode }): ReactNode {
+function Scroller({ children }: { children: ReactNode }): ReactNode {
   const main = useRef<HTMLElement>(null);
   // Focus the page so that it can be scrolled with the keyboard.
   useEffect(() => main.current?.focus(), []);
   return (
-    <main className="learn" ref={main} tabIndex={-1} aria-busy={isBusy}>
+    <main className="learn" ref={main} tabIndex={-1}>
       {children}
     </main>
   );

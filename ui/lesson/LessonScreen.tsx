@@ -2,7 +2,6 @@ import { useState } from "react";
 import type { ReactNode } from "react";
 import { useMedia } from "../hooks/useMotion.ts";
 import { useView } from "../pageContext.ts";
-import { useIsSceneLoaded } from "../scene/loadScenes.ts";
 import { Scene } from "../scene/Scene.tsx";
 import { Answers } from "./Answers.tsx";
 import { CodePanel } from "./CodePanel.tsx";
@@ -26,12 +25,8 @@ interface LessonScreenProps {
   readonly menu: ReactNode;
 }
 
-/** The question waits for the scene that it is about. */
-const OPENING: Partial<LessonState> = { phase: "opening", exercise: null, takeaway: null };
-
 /** A lesson on any screen. The parts are always the same, and arrangements.css places them. */
-export function LessonScreen({ lesson: state, isAlone, menu }: LessonScreenProps) {
-  const lesson = useIsSceneLoaded(state.scene.spec.kind) ? state : { ...state, ...OPENING };
+export function LessonScreen({ lesson, isAlone, menu }: LessonScreenProps) {
   const { name, phase, stepCount, sentence, reason, question, verdict, exercise } = lesson;
   const isProjected = useView((state) => state.isProjected);
   const isPaused = useView(({ playback }) => playback.mode === "paused");

@@ -135,10 +135,12 @@ export type LessonIntent =
 
 /** An entry in the lesson index. */
 export interface LessonTitle {
+  /** Appears in URLs and stored progress, so it never changes. */
   readonly name: string;
   readonly title: string;
-  /** One sentence. */
+  /** One sentence. It must not give away an answer. */
   readonly about: string;
+  /** The expected duration, including the exercise; 0 for an open-ended challenge. */
   readonly minutes: number;
 }
 

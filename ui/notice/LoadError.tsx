@@ -11,7 +11,7 @@ const MESSAGES: Readonly<Record<LoadFailure, string>> = {
   unknown: "Could not load this part of the page. Try again, or reload.",
 };
 
-/** Replaces a screen or dialog that failed to load. `failure` is null during a retry. */
+/** Replaces a screen that failed to load. `failure` is null during a retry. */
 export function LoadError({ failure }: { failure: LoadFailure | null }) {
   const isSaved = useView((state) => state.isKept);
   const isOutdated = failure === "new release";

@@ -5,11 +5,6 @@ import { Dialog } from "../notice/Dialog.tsx";
 import { usePage } from "../pageContext.ts";
 import type { Scorecard, ScorecardTest, Verdict } from "./scorecard.ts";
 
-const NOT_LOADED: Scorecard = {
-  tests: [],
-  problem: "Could not load the tests. Check your connection and reopen this dialog.",
-};
-
 /** Runs the planned tests and shows their results. */
 export function ScorecardDialog({ onClose }: { onClose: () => void }) {
   const { tests, problem } = useScorecard();
@@ -103,21 +98,8 @@ function VerdictText({ verdict }: { verdict: Verdict | null }) {
 }
 
 function useScorecard(): Scorecard {
-  const { loadScorecard } = usePage();
+  const { watchScorecard } = usePage();
   const [scorecard, setScorecard] = useState<Scorecard>({ tests: [], problem: null });
-  useEffect(() => {
-    let isOpen = true;
-    let stop = (): void => {};
-    loadScorecard().then(
-      ({ watchScorecard }) => {
-        if (isOpen) stop = watchScorecard(setScorecard);
-      },
-      () => setScorecard(NOT_LOADED),
-    );
-    return () => {
-      isOpen = false;
-      stop();
-    };
-  }, [loadScorecard]);
+  useEffect(() => watchScorecard(setScorecard), [watchScorecard]);
   return scorecard;
 }

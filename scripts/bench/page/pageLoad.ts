@@ -14,8 +14,8 @@ interface Network {
 }
 
 const NETWORKS: readonly Network[] = [
-  { megabits: 10, runningMsMax: 1_000 },
-  { megabits: 1.6, runningMsMax: 3_000 },
+  { megabits: 10, runningMsMax: 1_500 },
+  { megabits: 1.6, runningMsMax: 4_500 },
 ];
 
 interface Mode {

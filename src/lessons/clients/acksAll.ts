@@ -2,9 +2,6 @@ import lines from "lines:core/broker/replicas/isr.ts#what-acks-all-waits-for";
 import type { Lesson } from "../lesson.ts";
 
 export const lesson: Lesson = {
-  title: "acks=all: ISR versus majority quorum",
-  about: "Two ways to decide that enough replicas have a record.",
-  minutes: 6,
   goals: [
     "State what `acks=all` waits for, and how the ISR shrinks.",
     "Compare the ISR with a majority quorum under slow and failed replicas.",

@@ -2,9 +2,6 @@ import lines from "lines:core/broker/replicas/highWatermark.ts#the-high-watermar
 import type { Lesson } from "../lesson.ts";
 
 export const lesson: Lesson = {
-  title: "The high watermark and consumers",
-  about: "When a record becomes visible to consumers.",
-  minutes: 4,
   goals: [
     "Compute the high watermark from the logs of the in-sync replicas.",
     "Distinguish an acknowledged record from a committed one.",

@@ -10,9 +10,6 @@ const ORDERS = `
   run until=3s`;
 
 export const lesson: Lesson = {
-  title: "Retries and the idempotent producer",
-  about: "A producer gets no response, and cannot tell whether its record was written.",
-  minutes: 5,
   goals: [
     "Explain how a retry duplicates a record, even with acks=all.",
     "Describe how a producer ID and a sequence number let a broker recognize a retry.",

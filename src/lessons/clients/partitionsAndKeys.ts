@@ -2,9 +2,6 @@ import lines from "lines:core/sim/client/partitioner.ts#partitions-and-keys";
 import type { Lesson } from "../lesson.ts";
 
 export const lesson: Lesson = {
-  title: "Partitions, keys, ordering and consumer groups",
-  about: "Where a record goes, in which order it is read, and by whom.",
-  minutes: 6,
   goals: [
     "Predict a record’s partition from its key.",
     "State which ordering Kafka guarantees, and which it does not.",

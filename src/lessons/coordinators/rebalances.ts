@@ -24,9 +24,6 @@ const JOIN = `
 const UPGRADE = "startConsumer c4 orders group=billing groupProtocol=consumer";
 
 export const lesson: Lesson = {
-  title: "Classic and incremental rebalances",
-  about: "A consumer joins each of two groups, which use different protocols.",
-  minutes: 6,
   goals: [
     "Compare the partitions that pause in an eager classic rebalance and in one under KIP-848.",
     "Explain why one unresponsive member delays a whole classic group.",

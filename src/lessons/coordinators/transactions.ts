@@ -18,9 +18,6 @@ const WRITE_A = "produceInTransaction c2 orders 0 key=a value=1";
 const WRITE_BOTH = `${WRITE_A}\nproduceInTransaction c2 orders 1 key=b value=2\nrun 2s`;
 
 export const lesson: Lesson = {
-  title: "Transactions and the last stable offset",
-  about: "A producer commits to two partitions, and its coordinator fails halfway through.",
-  minutes: 7,
   goals: [
     "Explain why a read_committed consumer stops at the last stable offset.",
     "Name the write that decides a transaction, and explain why it survives the coordinator.",

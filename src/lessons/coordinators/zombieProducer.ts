@@ -18,9 +18,6 @@ const REPLACE = "startTransactionalProducer c4 payments\nrun 2s";
 const WRITE_B = "beginTransaction c4\nproduceInTransaction c4 orders 0 key=b value=2";
 
 export const lesson: Lesson = {
-  title: "Zombie producers and fencing",
-  about: "A stalled producer is replaced, and then wakes up and carries on.",
-  minutes: 6,
   goals: [
     "Describe what happens to an open transaction when its producer is replaced.",
     "Explain how the producer epoch fences a zombie, and why the transactional ID must stay the same.",

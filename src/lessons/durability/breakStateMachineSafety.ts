@@ -9,9 +9,6 @@ const CREATE_ORDERS =
   "createTopic orders partitionCount=1 replicationFactor=1 minInsyncReplicas=1 node=n1";
 
 export const lesson: Lesson = {
-  title: "Challenge: break State Machine Safety",
-  about: "Make two nodes apply different entries at the same index, by any means.",
-  minutes: 0,
   goals: [
     "Define State Machine Safety, and distinguish it from logs that merely differ.",
     "Find an assumption behind Raft’s safety proof, and build a run that violates it.",

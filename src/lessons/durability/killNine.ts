@@ -1,9 +1,6 @@
 import type { Lesson } from "../lesson.ts";
 
 export const lesson: Lesson = {
-  title: "kill -9 is not a power failure",
-  about: "Follow a write through the page cache, and crash the node in two different ways.",
-  minutes: 4,
   goals: [
     "Name the three places that a write passes through, and who owns each.",
     "Predict what survives a killed process, and what survives a power failure.",

@@ -9,9 +9,6 @@ const CLUSTER = `
 const N2 = { kind: "ready", node: "n2" } as const;
 
 export const lesson: Lesson = {
-  title: "One Ready at a time",
-  about: "Test a real bug report against the code, then find the cause of the crash.",
-  minutes: 6,
   goals: [
     "Test the cause that a bug report claims before accepting its fix.",
     "Explain what happens to input that arrives between `ready()` and `advance()`.",

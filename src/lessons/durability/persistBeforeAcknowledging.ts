@@ -13,9 +13,6 @@ const oneFollower = (fault: string): string => `
   run until=2650ms`;
 
 export const lesson: Lesson = {
-  title: "Persist before acknowledging",
-  about: "A follower loses power in the middle of writing an entry.",
-  minutes: 4,
   goals: [
     "Explain why a follower acknowledges an entry only after the fsync.",
     "Use matchIndex to tell what the leader believes a follower has.",

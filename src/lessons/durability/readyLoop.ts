@@ -18,9 +18,6 @@ const twoCandidates = (slowDiskFactor: number, delayUs: number): string => `
   run until=2400ms`;
 
 export const lesson: Lesson = {
-  title: "The Ready loop",
-  about: "Follow one vote from Raft’s decision to the disk and the network.",
-  minutes: 5,
   goals: [
     "Name the five steps of the Ready loop, and the part of the Ready that each one handles.",
     "Explain why a node persists its term and vote before it responds to RequestVote.",

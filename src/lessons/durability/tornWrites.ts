@@ -2,9 +2,6 @@ import lines from "lines:core/wal/recoverWal.ts#half-a-write";
 import type { Lesson } from "../lesson.ts";
 
 export const lesson: Lesson = {
-  title: "Torn writes and checksums",
-  about: "A node restarts and finds damaged bytes in its log, twice.",
-  minutes: 5,
   goals: [
     "Explain how a length and a checksum expose a damaged write.",
     "Distinguish a torn write from corruption, and explain why only one is safe to truncate.",

@@ -10,9 +10,6 @@ const ONE_DURABLE_RECORD = `
   run until=4s`;
 
 export const lesson: Lesson = {
-  title: "When fsync lies",
-  about: "Three replicas, acks=all, and storage that reports success too early.",
-  minutes: 4,
   goals: [
     "Explain why a broker cannot detect an fsync that lies.",
     "Explain why replication does not protect against a failure that all replicas share.",

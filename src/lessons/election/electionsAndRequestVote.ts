@@ -2,9 +2,6 @@ import lines from "lines:core/raft/election.ts#a-leader-is-elected";
 import type { Lesson } from "../lesson.ts";
 
 export const lesson: Lesson = {
-  title: "Elections and RequestVote",
-  about: "Five nodes start without a leader, and have to agree on one.",
-  minutes: 4,
   goals: [
     "Describe how a follower becomes a candidate, and a candidate the leader.",
     "Explain why a candidate needs a majority of all nodes, including those that are down.",

@@ -4,9 +4,6 @@ import type { Lesson } from "../lesson.ts";
 const WITH_PRE_VOTE = "cluster seed=7\ntimeOut n1\nrun until=1s";
 
 export const lesson: Lesson = {
-  title: "Pre-vote",
-  about: "An isolated follower rejoins a healthy cluster, once without pre-vote and once with it.",
-  minutes: 4,
   goals: [
     "Explain how a rejoining node can depose a healthy leader.",
     "Describe when a node grants a pre-vote, and why a pre-vote changes no term.",

@@ -7,9 +7,6 @@ const slowDown = (nodes: readonly string[]): string =>
   nodes.map((node) => `skewClock ${node} percent=25`).join("\n");
 
 export const lesson: Lesson = {
-  title: "Split votes and election timeouts",
-  about: "Two nodes time out together, and then the network slows down.",
-  minutes: 5,
   goals: [
     "Explain how a split vote arises, and how randomized timeouts resolve it.",
     "State the timing requirement: broadcastTime ≪ electionTimeout ≪ MTBF.",

@@ -2,9 +2,6 @@ import lines from "lines:core/raft/step.ts#the-old-leader-returns";
 import type { Lesson } from "../lesson.ts";
 
 export const lesson: Lesson = {
-  title: "Terms and stale leaders",
-  about: "An isolated leader returns to a cluster that has moved on.",
-  minutes: 4,
   goals: [
     "Explain how two nodes can both believe that they are the leader.",
     "Use terms to decide which of two leaders steps down.",

@@ -11,9 +11,6 @@ const ORDERS = `
   run until=4s`;
 
 export const lesson: Lesson = {
-  title: "Failover, the controller and acks=0/1/all",
-  about: "Three records with three acks settings meet the same failure.",
-  minutes: 6,
   goals: [
     "State what acks=0, acks=1 and acks=all each promise.",
     "Describe how the controller detects a failed broker and picks the next partition leader.",

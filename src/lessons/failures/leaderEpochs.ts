@@ -2,9 +2,6 @@ import lines from "lines:core/broker/replicas/replicaFetcher.ts#where-a-follower
 import type { Lesson } from "../lesson.ts";
 
 export const lesson: Lesson = {
-  title: "Leader epochs and truncation",
-  about: "After a failover, how does a replica know which of its records to keep?",
-  minutes: 5,
   goals: [
     "Explain why truncating to the high watermark can lose an acknowledged record.",
     "Use leader epochs to find the offset at which two logs diverge.",

@@ -14,9 +14,6 @@ const ONE_REPLICA_DOWN = `
   run until=7s`;
 
 export const lesson: Lesson = {
-  title: "min.insync.replicas",
-  about: "Replicas fail one by one while a producer keeps writing.",
-  minutes: 5,
   goals: [
     "Predict the response to acks=all from the size of the ISR and min.insync.replicas.",
     "Explain why the setting does not protect a producer that uses acks=1.",

@@ -2,9 +2,6 @@ import lines from "lines:core/broker/controller/elector.ts#any-leader-at-any-pri
 import type { Lesson } from "../lesson.ts";
 
 export const lesson: Lesson = {
-  title: "Unclean leader election",
-  about: "The choice that remains when every in-sync replica is down.",
-  minutes: 5,
   goals: [
     "Explain why a partition stays offline although one of its replicas is running.",
     "Predict which records an unclean election loses, and what a consumer observes.",

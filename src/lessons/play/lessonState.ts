@@ -1,7 +1,7 @@
 import type { WorldView } from "@chronik/core/view";
 import { lessonAddress } from "../../../ui/learn/lessonAddress.ts";
 import type { LessonState } from "../../../ui/lesson/lesson.ts";
-import type { LessonPlace } from "../catalog.ts";
+import type { LessonPlace } from "../lessonPlace.ts";
 import type { Lesson, Words } from "../lesson.ts";
 import { stepName } from "../lessonLink.ts";
 import type { Cue, ExerciseCue, Position, StepCue } from "./cue.ts";
@@ -54,7 +54,6 @@ export function lessonStateOf(placed: PlacedLesson, progress: Progress): LessonS
   };
   const opening: LessonState = {
     name,
-    title: lesson.title,
     ...place,
     address: lessonAddress(name, { step: stepName(position), classList }),
     step,

@@ -75,7 +75,7 @@ export class Rehearsal {
       this.#steps.push(this.#play(step));
     }
     const step = this.#steps[index];
-    if (step === undefined) throw new Error(`"${this.lesson.title}" has no step ${index + 1}.`);
+    if (step === undefined) throw new Error(`The lesson has no step ${index + 1}.`);
     return step;
   }
 

@@ -2,9 +2,6 @@ import lines from "lines:core/raft/membership/quorum.ts#the-life-of-an-entry";
 import type { Lesson } from "../lesson.ts";
 
 export const lesson: Lesson = {
-  title: "AppendEntries and replicated state machines",
-  about: "Follow one command from the client into every node’s state machine.",
-  minutes: 4,
   goals: [
     "Distinguish appending, committing and applying an entry.",
     "Explain how followers learn that an entry is committed.",

@@ -2,9 +2,6 @@ import lines from "lines:core/raft/log/log.ts#the-election-restriction";
 import type { Lesson } from "../lesson.ts";
 
 export const lesson: Lesson = {
-  title: "The election restriction",
-  about: "The leader has crashed, and the survivors’ logs differ. Who can win?",
-  minutes: 5,
   goals: [
     "Decide which of two logs is more up-to-date.",
     "Explain why every leader has all committed entries.",

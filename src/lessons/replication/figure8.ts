@@ -44,9 +44,6 @@ const SCRIPT = `
   run until=4100ms`;
 
 export const lesson: Lesson = {
-  title: "Figure 8: entries from earlier terms",
-  about: "An entry is on three of five nodes. Is it safe?",
-  minutes: 7,
   goals: [
     "Explain how an entry on a majority can still be overwritten.",
     "State the commit rule, and why a new leader appends a no-op.",

@@ -2,9 +2,6 @@ import lines from "lines:core/raft/replication.ts#the-last-common-entry";
 import type { Lesson } from "../lesson.ts";
 
 export const lesson: Lesson = {
-  title: "Log matching and repair",
-  about: "A new leader meets a follower whose log has diverged.",
-  minutes: 5,
   goals: [
     "Apply the AppendEntries consistency check to two logs.",
     "Trace nextIndex from an election to a repaired log.",

@@ -2,9 +2,6 @@ import lines from "lines:core/broker/controller/members.ts#membership-changes";
 import type { Lesson } from "../lesson.ts";
 
 export const lesson: Lesson = {
-  title: "Membership changes",
-  about: "A running cluster gains a node, and replaces one that has failed.",
-  minutes: 5,
   goals: [
     "Explain why a new node joins as a learner.",
     "Compute the majority after each change, and the number of failures that it tolerates.",

@@ -3,9 +3,6 @@ import type { Lesson } from "../lesson.ts";
 const SHOWN = ["commit", "copies", "commands", "client", "messages"] as const;
 
 export const lesson: Lesson = {
-  title: "Network partitions and quorums",
-  about: "Five nodes split into two and three, and a client writes to both sides.",
-  minutes: 5,
   goals: [
     "Predict which side of a network partition can commit.",
     "Explain why a quorum is a majority of all nodes, reachable or not.",

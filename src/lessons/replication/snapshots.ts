@@ -4,9 +4,6 @@ import type { Lesson } from "../lesson.ts";
 const SHOWN = ["snapshots", "commands", "applied", "messages"] as const;
 
 export const lesson: Lesson = {
-  title: "Snapshots and InstallSnapshot",
-  about: "A log cannot grow forever, but a follower is far behind.",
-  minutes: 4,
   goals: [
     "Describe what a snapshot contains and what it replaces.",
     "Predict when a leader sends InstallSnapshot instead of AppendEntries.",

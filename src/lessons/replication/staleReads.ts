@@ -2,9 +2,6 @@ import lines from "lines:core/broker/consensus/metadataReads.ts#an-old-leader-an
 import type { Lesson } from "../lesson.ts";
 
 export const lesson: Lesson = {
-  title: "Stale reads, ReadIndex and leases",
-  about: "A leader has been replaced, but does not know it yet. Clients can still reach it.",
-  minutes: 6,
   goals: [
     "Explain how a deposed leader can return stale data.",
     "Describe the steps of a ReadIndex read.",

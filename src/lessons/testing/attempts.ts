@@ -7,7 +7,7 @@ import { startAction } from "../../intents.ts";
 import { choosePartition } from "../../session/choosePartition.ts";
 import { Prompter } from "../../session/prompter.ts";
 import { defaultOpening } from "../../share/opening.ts";
-import { placeOf } from "../catalog.ts";
+import { lessonPlace } from "../lessonPlace.ts";
 import type { Lesson } from "../lesson.ts";
 import { lessonStateOf } from "../play/lessonState.ts";
 import { Referee, UNTRIED } from "../play/referee.ts";
@@ -64,7 +64,7 @@ export function menuActions(
   const cue = new Prompter(lesson).cue(position);
   const world = cue.before;
   const shown = lessonStateOf(
-    { name, lesson, classList: null, place: placeOf(name, null) },
+    { name, lesson, classList: null, place: lessonPlace(name, null) },
     {
       position,
       cue,

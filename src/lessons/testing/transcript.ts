@@ -13,7 +13,6 @@ export function transcriptOf(rehearsal: Rehearsal): string {
     ...attemptLines(attemptScript(lesson, start, script), lesson),
   ];
   return [
-    `# ${lesson.title}`,
     ...lesson.steps.flatMap((_, at) => stepLines(rehearsal.step(at), at)),
     ...(code === null ? [] : [`Code: ${code.sentence} ${code.effect}`]),
     ...(code?.values ?? []).map(({ name, value, meaning }) => `  ${name} = ${value}: ${meaning}`),
