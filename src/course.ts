@@ -1,8 +1,7 @@
 import type { Actor } from "xstate";
 import { FIRST_VISIT } from "../ui/learn/firstVisit.ts";
-import { indexAddress, lessonAddress } from "../ui/learn/lessonAddress.ts";
+import { indexAddress, lessonAddress, workshopAddress } from "../ui/learn/lessonAddress.ts";
 import type { Intent, PageState, WorkshopRoute } from "../ui/page.ts";
-import { workshopAddress } from "../ui/workshopAddress.ts";
 import type { LessonOpening } from "./lessons/openLesson.ts";
 import type { LessonPlayer } from "./lessons/play/lessonPlayer.ts";
 import { requestOf } from "./load.ts";

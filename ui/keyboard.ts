@@ -3,6 +3,7 @@ import type { Command } from "./command/command.ts";
 import { draftCommands } from "./command/draftCommands.ts";
 import { keyCommands } from "./command/objectCommands.ts";
 import type { PageState } from "./page.ts";
+import { storedChoice } from "./storedChoice.ts";
 
 interface Pressed {
   readonly key: string;
@@ -44,3 +45,12 @@ export function keyCommand(
   // Shift plus a letter acts like the letter, unless the combination has its own command.
   return find(key) ?? (key.startsWith("Shift+") ? find(key.slice("Shift+".length)) : null);
 }
+
+/** Whether single-key shortcuts are enabled. Speech input and typos can trigger them by accident. */
+const choice = storedChoice("chronik.singleKeys", ["on", "off"]);
+
+export const singleKeys = (): boolean => choice.get() === "on";
+
+export const useSingleKeys = (): boolean => choice.use() === "on";
+
+export const setSingleKeys = (isEnabled: boolean): void => choice.set(isEnabled ? "on" : "off");

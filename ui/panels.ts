@@ -1,3 +1,4 @@
+import type { ReactNode } from "react";
 import { EVENT_SEARCH, PRODUCE_KEY } from "./focusTargets.ts";
 import type { PageState, PanelName } from "./page.ts";
 
@@ -81,3 +82,8 @@ export type PlacedPanel = {
 }[PanelTitle];
 
 export const PANEL_ROWS = Object.entries(PANELS) as readonly (readonly [PanelTitle, PanelRow])[];
+
+/** Each panel receives its tab's panel switch and shows it in its header. */
+export interface PanelProps {
+  readonly head: ReactNode;
+}

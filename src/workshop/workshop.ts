@@ -10,7 +10,7 @@ import type {
   WorkshopTask,
 } from "@chronik/core/workshop";
 import type { Intent, ProblemState, WorkshopRoute } from "../../ui/page.ts";
-import { workshopAddress } from "../../ui/workshopAddress.ts";
+import { workshopAddress } from "../../ui/learn/lessonAddress.ts";
 import { isRunning, isSameEdit, regionsOf, subjectOf } from "../../ui/workshop/workshop.ts";
 import type {
   Attempt,
@@ -22,7 +22,6 @@ import type {
 } from "../../ui/workshop/workshop.ts";
 import { nearestLesson } from "../lessons/nearestLesson.ts";
 import { shorten } from "../share/parsed.ts";
-import { startAttempt, withUpdate } from "./attempt.ts";
 import type { Drafts } from "./drafts.ts";
 import { formatEditLink, parseEditLink } from "./editLink.ts";
 import type { Engine } from "./sandbox/engine.ts";
@@ -343,4 +342,23 @@ function variantsOf(task: WorkshopTask, { editOf }: WorkshopHost): Desk["variant
     editOf(hunks),
   ]);
   return { bug: editOf(task.hunks), ...Object.fromEntries(fixes) };
+}
+
+/** Enough for a smooth curve, however often the engine reports. */
+const CURVE_POINTS = 200;
+
+function startAttempt(edit: Edit, runsMax: number, earlierRuns: number): Attempt {
+  const progress = { curve: [], update: null, counterexample: null };
+  return { edit, isReplay: false, earlierRuns, runsMax, ...progress };
+}
+
+function withUpdate(attempt: Attempt, update: JobUpdate): Attempt {
+  const counterexample =
+    "counterexample" in update ? update.counterexample : attempt.counterexample;
+  if (!("runs" in update)) return { ...attempt, update };
+  const point = { runs: update.runs, situations: update.situations };
+  const slotOf = (runs: number): number =>
+    Math.ceil(Math.min(1, runs / attempt.runsMax) * CURVE_POINTS);
+  const earlier = attempt.curve.filter(({ runs }) => slotOf(runs) < slotOf(point.runs));
+  return { ...attempt, update, counterexample, curve: [...earlier, point] };
 }

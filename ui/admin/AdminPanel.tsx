@@ -1,6 +1,6 @@
 import { ONLY_WATCHED } from "../command/realBrokers.ts";
 import { useView } from "../pageContext.ts";
-import type { PanelProps } from "../panelProps.ts";
+import type { PanelProps } from "../panels.ts";
 import { Console } from "./Console.tsx";
 import { Dials } from "./Dials.tsx";
 import { IsrForm } from "./IsrForm.tsx";

@@ -2,8 +2,7 @@ import type { NodeView } from "@chronik/core/view";
 import { NodePill } from "../glyph/NodePill.tsx";
 import { Word } from "../glyph/Word.tsx";
 import { useAct, useView } from "../pageContext.ts";
-import { differsFromOther } from "./metadataHashes.ts";
-import { StateHash } from "./StateHash.tsx";
+import { differsFromOther, fingerprint } from "./metadataHashes.ts";
 
 const NO_NODES: readonly string[] = [];
 
@@ -109,4 +108,31 @@ function Row({ name }: { name: string }) {
 function brokerText({ process, hasPower, isFenced }: NodeView): string {
   const power = process === "running" ? "running" : hasPower ? "stopped" : "powered off";
   return isFenced ? `${power}, fenced` : power;
+}
+
+const CELL = 4;
+
+interface StateHashProps {
+  readonly node: NodeView;
+  /** Whether another node applied the same entries but has different metadata. */
+  readonly differs: boolean;
+}
+
+/** A node's metadata hash, with an identicon for comparing hashes at a glance. */
+function StateHash({ node, differs }: StateHashProps) {
+  const { metadataHash, applied } = node;
+  if (metadataHash === "") return <span className="quiet">unknown</span>;
+  const title = differs
+    ? `Nodes that applied entry ${applied} should have identical metadata, but they differ`
+    : `CRC-32C of the metadata after entry ${applied}`;
+  return (
+    <span className={differs ? "state-hash tone-bad" : "state-hash"} title={title}>
+      <svg width={4 * CELL} height={4 * CELL} aria-hidden="true">
+        <path fill="currentColor" d={fingerprint(metadataHash, CELL)} />
+      </svg>
+      <span className="code">{metadataHash}</span>
+      <span className="quiet">at {applied}</span>
+      {differs ? <b>differs</b> : null}
+    </span>
+  );
 }

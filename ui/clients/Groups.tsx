@@ -1,7 +1,6 @@
-import type { GroupView } from "@chronik/core/view";
+import type { ActionOf, GroupView } from "@chronik/core/view";
 import { Word } from "../glyph/Word.tsx";
-import { useView } from "../pageContext.ts";
-import { GroupButton } from "./GroupButton.tsx";
+import { useAct, useView } from "../pageContext.ts";
 import { partitionRanges } from "./partitionRanges.ts";
 
 const NO_GROUPS: readonly GroupView[] = [];
@@ -77,5 +76,26 @@ function Group({ group }: { group: GroupView }) {
         <p className="quiet">and {offsets.length - OFFSETS_MAX} more with equal or lower lag</p>
       ) : null}
     </section>
+  );
+}
+
+/** Rebalances a group or expires a member. Real brokers support neither. */
+function GroupButton({ action }: { action: ActionOf<"rebalance" | "expireMember"> }) {
+  const act = useAct();
+  const isReal = useView(({ realBrokers }) => realBrokers != null);
+  if (isReal) return null;
+  const [verb, object] =
+    action.kind === "rebalance"
+      ? ["Rebalance", `group ${action.group}`]
+      : ["Expire", action.member];
+  return (
+    <button
+      type="button"
+      className="button small-button"
+      aria-label={`${verb} ${object}`}
+      onClick={() => act(action)}
+    >
+      {verb}
+    </button>
   );
 }

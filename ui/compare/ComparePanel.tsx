@@ -3,10 +3,16 @@ import { useMemo } from "react";
 import { plainText } from "../glyph/Rich.tsx";
 import type { ComparedWorld, ComparisonState } from "../page.ts";
 import { usePage, useView } from "../pageContext.ts";
-import type { PanelProps } from "../panelProps.ts";
+import type { PanelProps } from "../panels.ts";
 import { formatSeconds } from "../timeText.ts";
-import { comparedNodes, comparedPartitions, firstDifference, mineOf } from "./differences.ts";
-import { NODE_COLUMNS, PARTITION_COLUMNS } from "./differences.ts";
+import {
+  comparedNodes,
+  comparedPartitions,
+  firstDifference,
+  mineOf,
+  NODE_COLUMNS,
+  PARTITION_COLUMNS,
+} from "./differences.ts";
 import { DifferenceTable } from "./DifferenceTable.tsx";
 
 /** Compares the current branch with another at the same time. */

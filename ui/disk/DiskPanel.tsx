@@ -4,7 +4,7 @@ import { openOverlay } from "../gesture/overlay.ts";
 import { NodePill } from "../glyph/NodePill.tsx";
 import { useDetails } from "../hooks/useDetails.ts";
 import { useAct, useNodeId, useView } from "../pageContext.ts";
-import type { PanelProps } from "../panelProps.ts";
+import type { PanelProps } from "../panels.ts";
 import { Bytes } from "./Bytes.tsx";
 import { CutSlider } from "./CutSlider.tsx";
 import { FaultControls } from "./FaultControls.tsx";

@@ -2,7 +2,7 @@ import type { RequestFaultView } from "@chronik/core/view";
 import { refusalOfReal } from "../command/realBrokers.ts";
 import { lostAcknowledgment } from "../command/requestFaultCommands.ts";
 import { useAct, usePage, useView } from "../pageContext.ts";
-import type { PanelProps } from "../panelProps.ts";
+import type { PanelProps } from "../panels.ts";
 import { selectPartition } from "../partitions/selectPartition.ts";
 import { FaultForm } from "./FaultForm.tsx";
 

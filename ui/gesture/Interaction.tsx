@@ -3,8 +3,7 @@ import { useStore } from "zustand";
 import { refOf } from "../brush.ts";
 import type { Command, LayoutEffect } from "../command/command.ts";
 import { toggled } from "../command/draftCommands.ts";
-import { keyCommand } from "../keyboard.ts";
-import { singleKeys } from "../keyboardChoice.ts";
+import { keyCommand, singleKeys } from "../keyboard.ts";
 import { stageScene } from "../lab/stageChoice.ts";
 import { Definition } from "../menu/Definition.tsx";
 import { Menu } from "../menu/Menu.tsx";
@@ -18,7 +17,6 @@ import { CutBar } from "./CutBar.tsx";
 import { CutGesture } from "./CutGesture.tsx";
 import { awaitLongPress } from "./longPress.ts";
 import { closeOverlay, openOverlay, overlayStore } from "./overlay.ts";
-import { releaseClicked } from "./releaseClicked.ts";
 
 interface InteractionProps {
   /** Applies a command's effect on the page layout. */
@@ -156,4 +154,13 @@ function menuPosition({ clientX, clientY, button, target, detail }: MouseEvent):
   const isKeyboard = button !== 2 && detail === 0;
   if (isKeyboard && target instanceof Element) return target.getBoundingClientRect();
   return new DOMRectReadOnly(clientX, clientY, 0, 0);
+}
+
+/** Blurs a button after a mouse click, so that Space toggles playback again. Menu items keep the focus. */
+function releaseClicked({ detail, target }: MouseEvent): void {
+  const focused = document.activeElement;
+  if (detail === 0 || !(target instanceof Element)) return;
+  if (!(focused instanceof HTMLElement || focused instanceof SVGElement)) return;
+  const pressed = target.closest("button, [role=button]");
+  if (focused === pressed && pressed.closest("[role=menu]") === null) focused.blur();
 }

@@ -36,3 +36,6 @@ export function indexAddress(
 export function absoluteUrl(address: string, page: string): string {
   return new URL(address, page).href;
 }
+
+/** The query string that opens a task. */
+export const workshopAddress = (task: string): string => `?workshop=${encodeURIComponent(task)}`;

@@ -1,5 +1,5 @@
 import { usePage, useView } from "../pageContext.ts";
-import { workshopAddress } from "../workshopAddress.ts";
+import { workshopAddress } from "../learn/lessonAddress.ts";
 import type { LessonTask } from "./lesson.ts";
 import { Link } from "./Link.tsx";
 

@@ -7,8 +7,12 @@ import { Icon } from "../glyph/Icon.tsx";
 import { entryText, menuEntries, typedAhead } from "./menuEntries.ts";
 import type { MenuEntry } from "./menuEntries.ts";
 import { MenuItem } from "./MenuItem.tsx";
-import { useObjectCommands } from "./useObjectCommands.ts";
 import { usePlaced } from "./usePlaced.ts";
+import { objectCommands } from "../command/objectCommands.ts";
+import { areSameCommands } from "../command/sameCommands.ts";
+import type { PageState } from "../page.ts";
+import { useView } from "../pageContext.ts";
+import { storyCommands } from "./storyCommands.ts";
 
 interface MenuProps {
   /** The object's brush id. The object stays highlighted while the menu is open. */
@@ -177,4 +181,26 @@ function useTypeAhead(): (texts: readonly string[], letter: string, from: number
     typed.current = { letters: isContinued ? typed.current.letters + letter : letter, atMs: nowMs };
     return typedAhead(texts, typed.current.letters, from);
   };
+}
+
+/**
+ * An object's current commands. Story mode gets the short menu unless `isFull` is set. The result keeps its
+ * identity while the menu would look the same.
+ */
+function useObjectCommands(ref: string, isFull: boolean): ObjectCommands | null {
+  const last = useRef<ObjectCommands | null>(null);
+  const seen = useRef<PageState | null>(null);
+  return useView((state) => {
+    if (seen.current === state) return last.current;
+    seen.current = state;
+    const isShort = state.density === "story" && !isFull;
+    const now = (isShort ? storyCommands : objectCommands)(ref, state);
+    if (!readsTheSame(last.current, now)) last.current = now;
+    return last.current;
+  });
+}
+
+function readsTheSame(one: ObjectCommands | null, other: ObjectCommands | null): boolean {
+  if (one === null || other === null) return one === other;
+  return areSameCommands(one.commands, other.commands);
 }

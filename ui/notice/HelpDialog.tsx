@@ -1,7 +1,7 @@
 import { CheckField } from "../form/fields.tsx";
 import { useLayout } from "../layout.ts";
 import { useMedia } from "../hooks/useMotion.ts";
-import { setSingleKeys, useSingleKeys } from "../keyboardChoice.ts";
+import { setSingleKeys, useSingleKeys } from "../keyboard.ts";
 import { usePage, useView } from "../pageContext.ts";
 import { helpGroups } from "./helpGroups.ts";
 import type { KeyGroup } from "./helpGroups.ts";

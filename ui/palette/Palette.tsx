@@ -3,9 +3,11 @@ import type { KeyboardEvent } from "react";
 import type { Command } from "../command/command.ts";
 import { useOverlayPopover } from "../gesture/useOverlayPopover.ts";
 import { Icon } from "../glyph/Icon.tsx";
-import { usePage } from "../pageContext.ts";
+import { usePage, useView } from "../pageContext.ts";
 import { recentIds, remember } from "./recent.ts";
-import { usePaletteOptions } from "./usePaletteOptions.ts";
+import { areSameCommands } from "../command/sameCommands.ts";
+import type { PageState, ScenarioTitle } from "../page.ts";
+import { inOrderOf, paletteOptions } from "./paletteOptions.ts";
 
 interface PaletteProps {
   /** The field's initial text. */
@@ -130,4 +132,29 @@ function movedTo(key: string, from: number, count: number): number | null {
     default:
       return null;
   }
+}
+
+/**
+ * The options for a query. The cluster keeps running, so commands can become enabled or disabled, but their
+ * order stays fixed because the user may be about to click one.
+ */
+function usePaletteOptions(
+  text: string,
+  recent: readonly string[],
+  titles: readonly ScenarioTitle[],
+): readonly Command[] {
+  const last = useRef<{ text: string; titles: readonly ScenarioTitle[]; of: PageState } | null>(
+    null,
+  );
+  const options = useRef<readonly Command[]>([]);
+  return useView((state) => {
+    const before = last.current;
+    const isSameSearch = before?.text === text && before.titles === titles;
+    if (isSameSearch && before.of === state) return options.current;
+    last.current = { text, titles, of: state };
+    const found = paletteOptions(text, state, recent, titles);
+    const now = isSameSearch ? inOrderOf(options.current, found) : found;
+    if (!areSameCommands(options.current, now)) options.current = now;
+    return options.current;
+  });
 }

@@ -2,7 +2,7 @@ import { useIsLow } from "../layout.ts";
 import { useDetails } from "../hooks/useDetails.ts";
 import type { PageState } from "../page.ts";
 import { useAct, useView } from "../pageContext.ts";
-import type { PanelProps } from "../panelProps.ts";
+import type { PanelProps } from "../panels.ts";
 import { Matrix } from "./Matrix.tsx";
 import { PartitionLine } from "./PartitionLine.tsx";
 import { ProduceForm } from "./ProduceForm.tsx";

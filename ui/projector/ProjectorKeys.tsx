@@ -1,4 +1,4 @@
-import { singleKeys } from "../keyboardChoice.ts";
+import { singleKeys } from "../keyboard.ts";
 import { useOwnKeys } from "../learn/useOwnKeys.ts";
 import { usePage } from "../pageContext.ts";
 import type { LessonState } from "../lesson/lesson.ts";

@@ -4,7 +4,7 @@ import { countText } from "../countText.ts";
 import { NodePill } from "../glyph/NodePill.tsx";
 import { Word } from "../glyph/Word.tsx";
 import { useView } from "../pageContext.ts";
-import type { PanelProps } from "../panelProps.ts";
+import type { PanelProps } from "../panels.ts";
 import { formatSeconds } from "../timeText.ts";
 import { Gate } from "./Gate.tsx";
 import { HeldStageActions } from "./HeldStageActions.tsx";

@@ -1,14 +1,12 @@
-import type { LookupView, RequestView } from "@chronik/core/view";
+import type { LookupView, RecordStepView, RequestView } from "@chronik/core/view";
 import { usePage, useView } from "../pageContext.ts";
 import type { PageState } from "../page.ts";
 import { pendingOf, waitText } from "../partitions/pendingText.ts";
-import { responseText, requestTitle } from "../partitions/requestText.ts";
-import type { PanelProps } from "../panelProps.ts";
-import { formatSeconds } from "../timeText.ts";
+import { requestTitle, responseText } from "../partitions/requestText.ts";
+import type { PanelProps } from "../panels.ts";
+import { formatSeconds, spanText } from "../timeText.ts";
 import { Frames } from "./Frames.tsx";
 import { Received } from "./Received.tsx";
-import { Steps } from "./Steps.tsx";
-import { Trace } from "./Trace.tsx";
 
 /** One request with its outcome, its record's timeline and its bytes; or a list of requests. */
 export function RequestPanel({ head }: PanelProps) {
@@ -105,3 +103,58 @@ function lookupOfInspected(state: PageState): LookupView | null {
     ) ?? null
   );
 }
+
+const NO_STEPS: readonly RecordStepView[] = [];
+
+/** The record's timeline. Clicking a step jumps to it. */
+function Steps({ sentAtUs }: { sentAtUs: number }) {
+  const { dispatch } = usePage();
+  const steps = useView(({ world }) => world?.inspection?.recordSteps ?? NO_STEPS);
+  if (steps.length === 0) return null;
+  return (
+    <section className="trace small" aria-label="Record timeline">
+      <p className="quiet">Record timeline:</p>
+      <ol>
+        {steps.map(({ atUs, node, text }) => (
+          <li key={`${node} ${text}`}>
+            <button
+              type="button"
+              className="link"
+              title={`Go to ${formatSeconds(atUs)}`}
+              onClick={() => dispatch({ kind: "seek", atUs })}
+            >
+              +{spanText(atUs - sentAtUs)}
+            </button>{" "}
+            <b>{node}</b> <span className="quiet">{text}</span>
+          </li>
+        ))}
+      </ol>
+    </section>
+  );
+}
+
+/** The sources consulted to find the leader, in order, and the result. */
+function Trace({ lookup }: { lookup: LookupView }) {
+  const { node, partition, steps, outcome, errorName } = lookup;
+  return (
+    <div className="trace small">
+      <p className="quiet">
+        {node} looks up the partition leader of {partition}:
+      </p>
+      <ol aria-label="Leadership lookup">
+        {steps.map(({ source, state, text }) => (
+          <li key={source} className={state}>
+            <b>{NAMES[source]}</b> <span className="quiet">{text}</span>
+          </li>
+        ))}
+      </ol>
+      <p className={errorName === null ? "" : "tone-bad"}>{outcome}</p>
+    </div>
+  );
+}
+
+const NAMES = {
+  raftGroup: "the partition’s Raft group",
+  metadata: "replicated metadata",
+  standalone: "standalone metadata",
+} as const;

@@ -3,7 +3,7 @@ import type { MouseEvent, ReactNode } from "react";
 import { useStore } from "zustand";
 import { Icon } from "../glyph/Icon.tsx";
 import { usePage } from "../pageContext.ts";
-import { workshopAddress } from "../workshopAddress.ts";
+import { workshopAddress } from "../learn/lessonAddress.ts";
 import { nameOf } from "./workshop.ts";
 import { useWorkshop } from "./workshopContext.ts";
 

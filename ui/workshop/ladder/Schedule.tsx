@@ -1,12 +1,10 @@
 import type { Comparison, ScheduleRow } from "@chronik/core/workshop";
-import { useEffect, useRef } from "react";
+import { useEffect, useLayoutEffect, useRef, useState } from "react";
 import type { ReactNode, RefObject } from "react";
 import { useReducedMotion } from "../../hooks/useMotion.ts";
 import { DiffersIcon } from "./DiffersIcon.tsx";
-import { NOTE_LINE_HEIGHT, areCaptionsStaggered, frameOf } from "./geometry.ts";
+import { areCaptionsStaggered, frameOf, NOTE_LINE_HEIGHT } from "./geometry.ts";
 import { LadderDrawing } from "./LadderDrawing.tsx";
-import { useRowEdges } from "./useRowEdges.ts";
-import type { RowEdges } from "./useRowEdges.ts";
 
 export const SIDE_PADDING = 24;
 
@@ -160,4 +158,33 @@ function RowText({ row: { kind, step, title, detail } }: { row: ScheduleRow }): 
       <b>{unbroken(title)}</b> {detail === "" ? null : <p>{unbroken(detail)}</p>}
     </div>
   );
+}
+
+/** The vertical positions of the schedule's rows, relative to the list. */
+interface RowEdges {
+  /** Where each row's drawing starts. */
+  readonly tops: readonly number[];
+  readonly bottoms: readonly number[];
+}
+
+/** Measures the rows, because their heights depend on how the browser wraps their text. */
+function useRowEdges(): readonly [RefObject<HTMLOListElement | null>, RowEdges] {
+  const ref = useRef<HTMLOListElement>(null);
+  const [edges, setEdges] = useState<RowEdges>({ tops: [], bottoms: [] });
+  useLayoutEffect(() => {
+    const list = ref.current;
+    if (list === null) return undefined;
+    const measure = (): void => {
+      const rooms = [...list.querySelectorAll<HTMLElement>(".ladder-room")];
+      setEdges({
+        tops: rooms.map(({ offsetTop }) => offsetTop),
+        bottoms: rooms.map(({ offsetTop, offsetHeight }) => offsetTop + offsetHeight),
+      });
+    };
+    measure();
+    const observer = new ResizeObserver(measure);
+    observer.observe(list);
+    return () => observer.disconnect();
+  }, []);
+  return [ref, edges];
 }
