@@ -17,7 +17,7 @@ import { createDispatch } from "./intents.ts";
 import { CHAPTERS } from "./lessons/lessons.ts";
 import { writeNotes } from "./lessons/writeNotes.ts";
 import type { LiveRunHost } from "./live/liveRun.ts";
-import { load, requestOf } from "./load.ts";
+import { load, requestFromUrl } from "./load.ts";
 import type { EditedCode, Loaded, PageRequest, WorkshopRequest } from "./load.ts";
 import { openingMachine } from "./machines/opening.ts";
 import { playbackMachine } from "./machines/playback.ts";
@@ -131,7 +131,7 @@ export class App implements PagePort {
   /** Opens the current URL, and resolves once its run has been sent to the worker. */
   async start(): Promise<void> {
     applyTheme(this.store.pending().theme);
-    this.#request(requestOf(location, readDensity()), "replaceState");
+    this.#request(requestFromUrl(location, readDensity()), "replaceState");
     await waitFor(this.#lifecycle, (state) => state.matches({ request: "idle" }));
   }
 
@@ -162,7 +162,7 @@ export class App implements PagePort {
   }
 
   #leaveEdited(to: "workshop" | "shipped"): void {
-    if (to === "workshop") return this.#request(requestOf(location, "lab"), "pushState");
+    if (to === "workshop") return this.#request(requestFromUrl(location, "lab"), "pushState");
     const run = this.#branch?.run ?? this.#opening.run;
     const viewAtUs = this.#branch === null ? (this.#opening.viewAtUs ?? 0) : this.#player.nowUs();
     // The run comes from the sandbox, so it is checked like any other file.
@@ -323,7 +323,7 @@ export class App implements PagePort {
     this.#course.lesson?.frameArrived(frame);
     const state = this.#workerState();
     if (state === "booting" || state === "opening") this.#openingFrameArrived(frame, world);
-    if (this.#branch !== null) store.change(partsOf(store.pending(), world, this.#branch));
+    if (this.#branch !== null) store.change(stateFromFrame(store.pending(), world, this.#branch));
     this.#showScenario();
     this.#player.showScrubbed();
     if (frame.notice === null) {
@@ -482,7 +482,11 @@ function isSameRun(one: BranchFrame, other: BranchFrame): boolean {
 }
 
 /** Derives state from a frame. Unchanged values keep their identity. */
-function partsOf(state: PageState, world: WorldView, branch: BranchFrame): Partial<PageState> {
+function stateFromFrame(
+  state: PageState,
+  world: WorldView,
+  branch: BranchFrame,
+): Partial<PageState> {
   const { bands, marks } = branch.time ?? world.run;
   const { name, others } = branch;
   const shown = state.branch;

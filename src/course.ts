@@ -4,7 +4,7 @@ import { indexAddress, lessonAddress, workshopAddress } from "../ui/learn/lesson
 import type { Intent, PageState, WorkshopRoute } from "../ui/page.ts";
 import type { LessonOpening } from "./lessons/openLesson.ts";
 import type { LessonPlayer } from "./lessons/play/lessonPlayer.ts";
-import { requestOf } from "./load.ts";
+import { requestFromUrl } from "./load.ts";
 import type { PageRequest, WorkshopRequest } from "./load.ts";
 import type { playbackMachine } from "./machines/playback.ts";
 import type { Player } from "./player.ts";
@@ -58,7 +58,7 @@ export class Course {
       case "openLesson":
         return open({ kind: "openLesson", search: this.#addressOf(intent.name, "1") });
       case "openLessonLink":
-        return open(requestOf({ search: intent.search, hash: "" }, "story"));
+        return open(requestFromUrl({ search: intent.search, hash: "" }, "story"));
       case "openWorkshop":
         return open({ kind: "openWorkshop", route: { task: intent.task, hash: "" } });
       case "showLessons":
@@ -99,7 +99,8 @@ export class Course {
       this.showIndex(method, wanted.paper);
       return true;
     }
-    if (method === "pushState" || viewOf(wanted) !== viewOf(this.#open.opened)) return false;
+    if (method === "pushState" || lessonViewKey(wanted) !== lessonViewKey(this.#open.opened))
+      return false;
     const { classList, isProjected, opening } = wanted;
     store.change({ classList, isProjected, embed: opening.presentation?.embed ?? null });
     store.change({ showsLessons: false, workshop: null, problem: null });
@@ -215,5 +216,5 @@ const PAPER_TITLES = { notes: "Teaching notes", handout: "Handout" } as const;
 export const pageTitle = (title: string): string => `${title} · Chronik Playground`;
 
 /** Everything about a lesson's URL that is fixed once the lesson is open. */
-const viewOf = ({ name, classList, isProjected, opening }: LessonOpening): string =>
+const lessonViewKey = ({ name, classList, isProjected, opening }: LessonOpening): string =>
   JSON.stringify([name, classList, isProjected, opening.presentation?.theme]);

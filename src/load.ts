@@ -43,7 +43,7 @@ export interface EditedCode {
 }
 
 /** Routes a URL. The bare URL opens the introductory lesson, unless the user last chose Lab mode. */
-export function requestOf(
+export function requestFromUrl(
   { search, hash }: Pick<Location, "search" | "hash">,
   mode: PageState["density"],
 ): PageRequest | WorkshopRequest {

@@ -1,6 +1,6 @@
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
-import { loadScreen, screenOf } from "../ui/screens.ts";
+import { loadScreen, selectScreen } from "../ui/screens.ts";
 import { Page } from "../ui/Page.tsx";
 import { PageProvider } from "../ui/pageContext.ts";
 import { App } from "./app.ts";
@@ -22,7 +22,7 @@ const opened = app.start();
 // because it may redirect to another release.
 if (/[?&]embed=/.test(location.search)) void opened.then(draw);
 else {
-  const loaded = loadScreen(screenOf(app.store.pending()), app);
+  const loaded = loadScreen(selectScreen(app.store.pending()), app);
   void (location.hash === "" ? loaded : opened.then(() => loaded)).then(draw);
 }
 // The Back button and a pasted link change the URL without reloading the page.

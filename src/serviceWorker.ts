@@ -57,39 +57,39 @@ scope.addEventListener("activate", (event) => {
 scope.addEventListener("fetch", (event) => {
   const { request } = event;
   const isOurs = request.method === "GET" && request.url.startsWith(scope.registration.scope);
-  if (!isOurs || request.url.startsWith(urlOf("v/"))) return;
+  if (!isOurs || request.url.startsWith(scopedUrl("v/"))) return;
   event.respondWith(request.mode === "navigate" ? page(request) : file(request));
 });
 
 async function install(): Promise<void> {
-  const hadWorkshop = (await caches.match(urlOf(SANDBOX_PAGE), MATCH_OPTIONS)) !== undefined;
+  const hadWorkshop = (await caches.match(scopedUrl(SANDBOX_PAGE), MATCH_OPTIONS)) !== undefined;
   await cacheAll(hadWorkshop ? [...__FILES__, ...__WORKSHOP_FILES__] : __FILES__);
 }
 
 async function keepWorkshop(): Promise<void> {
-  const kept = await (await caches.open(CACHE)).match(urlOf(SANDBOX_PAGE), MATCH_OPTIONS);
+  const kept = await (await caches.open(CACHE)).match(scopedUrl(SANDBOX_PAGE), MATCH_OPTIONS);
   if (kept === undefined) await cacheAll(__WORKSHOP_FILES__);
 }
 
 /** Bypasses the browser's HTTP cache, which may hold the page of another version. */
 async function cacheAll(names: readonly string[]): Promise<void> {
   const cache = await caches.open(CACHE);
-  await cache.addAll(names.map((name) => new Request(urlOf(name), { cache: "no-cache" })));
+  await cache.addAll(names.map((name) => new Request(scopedUrl(name), { cache: "no-cache" })));
 }
 
 /** Caches are listed in creation order. Those of other releases do not contain this scope's index.html. */
 async function deleteOld(): Promise<void> {
   const others: string[] = [];
   for (const cacheName of await caches.keys()) {
-    const page = await caches.match(urlOf("index.html"), { ...MATCH_OPTIONS, cacheName });
+    const page = await caches.match(scopedUrl("index.html"), { ...MATCH_OPTIONS, cacheName });
     if (page !== undefined && cacheName !== CACHE) others.push(cacheName);
   }
   await Promise.all(others.slice(0, -1).map((name) => caches.delete(name)));
 }
 
 async function page({ url }: Request): Promise<Response> {
-  const name = url.split(/[?#]/)[0] === urlOf(SANDBOX_PAGE) ? SANDBOX_PAGE : "index.html";
-  const cached = (await caches.open(CACHE)).match(urlOf(name), MATCH_OPTIONS);
+  const name = url.split(/[?#]/)[0] === scopedUrl(SANDBOX_PAGE) ? SANDBOX_PAGE : "index.html";
+  const cached = (await caches.open(CACHE)).match(scopedUrl(name), MATCH_OPTIONS);
   // Leave redirects to the browser.
   const fetched = fetch(url, { redirect: "manual", cache: "no-cache" }).catch(() => null);
   const first = await Promise.race([fetched, after(NETWORK_TIMEOUT_MS)]);
@@ -108,4 +108,4 @@ async function file(request: Request): Promise<Response> {
   return cached ?? (await caches.match(request.url, MATCH_OPTIONS)) ?? fetch(request);
 }
 
-const urlOf = (name: string): string => new URL(name, scope.registration.scope).href;
+const scopedUrl = (name: string): string => new URL(name, scope.registration.scope).href;

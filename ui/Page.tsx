@@ -89,7 +89,7 @@ export function Page() {
   useFileDrop();
   const Dialog = dialog === null ? null : DIALOGS[dialog];
   return (
-    <div className={`app ${embed === null ? classOf(screen, layout) : "embed"}`}>
+    <div className={`app ${embed === null ? gridClass(screen, layout) : "embed"}`}>
       <Definitions />
       <Interaction onLayout={onLayout} onShow={onShow} />
       {isEdited ? <EditedCode /> : hasProblem ? <Problem /> : null}
@@ -118,7 +118,7 @@ export function Page() {
 }
 
 /** Story mode and the Workshop use one grid at every width except on phones. */
-function classOf(screen: ScreenName, layout: Layout): string {
+function gridClass(screen: ScreenName, layout: Layout): string {
   if (screen === "lab") return layout;
   const name = screen === "workshop" ? screen : "story";
   return layout === "phone" ? `${name} phone` : name;

@@ -33,7 +33,7 @@ export async function loadScreen(name: ScreenName, page: PagePort): Promise<void
   if (!loaded.has(name)) loaded.set(name, screen);
 }
 
-export function screenOf({ density, report, workshop }: PageState): ScreenName {
+export function selectScreen({ density, report, workshop }: PageState): ScreenName {
   if (workshop !== null) return "workshop";
   return density === "story" && report !== null ? "report" : density;
 }
@@ -41,7 +41,7 @@ export function screenOf({ density, report, workshop }: PageState): ScreenName {
 /** The screen to render. The previous screen stays until the next one has loaded. */
 export function useScreen(): { readonly name: ScreenName; readonly Screen: Screen | undefined } {
   const page = usePage();
-  const wanted = useView(screenOf);
+  const wanted = useView(selectScreen);
   const [lastLoaded, setLastLoaded] = useState({ name: wanted });
   useEffect(() => {
     let isCurrent = true;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { CLASS_PLANS, namesOf } from "../../ui/learn/classPlan.ts";
+import { CLASS_PLANS, plannedLessons } from "../../ui/learn/classPlan.ts";
 import { findLesson, LESSONS } from "./lessons.ts";
 import { parseClassList, parsePaper, parseStep, stepName, unknownLesson } from "./lessonLink.ts";
 import { nearestLesson } from "./nearestLesson.ts";
@@ -80,7 +80,10 @@ test("an unknown view names the valid ones", () => {
 test.each(CLASS_PLANS)(
   "the $minutes-minute plan adds up, and gives each lesson its time",
   (plan) => {
-    expect(parseClassList(namesOf(plan).join())).toEqual({ value: namesOf(plan), problem: null });
+    expect(parseClassList(plannedLessons(plan).join())).toEqual({
+      value: plannedLessons(plan),
+      problem: null,
+    });
     expect(plan.parts.reduce((sum, [, minutes]) => sum + minutes, 0)).toBe(plan.minutes);
     expect(plan.parts.filter(([name, minutes]) => minutes < findLesson(name)!.minutes)).toEqual([]);
   },

@@ -10,7 +10,7 @@ import { hasPlaceholder } from "./play/facts.ts";
 import { SPEED_DEFAULT } from "./play/lessonPlayer.ts";
 import { observerAt, Rehearsal } from "./play/rehearsal.ts";
 import { attemptActions, attemptScript, attemptSlowly, menuActions } from "./testing/attempts.ts";
-import { transcriptOf } from "./testing/transcript.ts";
+import { formatTranscript } from "./testing/transcript.ts";
 
 /** The longest wall-clock wait without new narration. */
 const WAIT_MAX_S = 10;
@@ -50,7 +50,7 @@ describe.each(lessons)("%s", (name, lesson) => {
   const tried = (script: string) => attemptScript(lesson, rehearsal.exercise().start, script);
 
   test("plays to the end, with every action accepted and every check true", () => {
-    if (CHOSEN !== undefined) console.log(`# ${name}\n${transcriptOf(rehearsal)}`);
+    if (CHOSEN !== undefined) console.log(`# ${name}\n${formatTranscript(rehearsal)}`);
     expect([...played(), rehearsal.exercise()].flatMap(({ mistakes }) => mistakes)).toEqual([]);
     expect(rehearsal.exercise().code === null, "code.when holds").toBe(lesson.code === undefined);
   });

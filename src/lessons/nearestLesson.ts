@@ -9,18 +9,18 @@ export function nearestLesson<Titled extends Pick<LessonTitle, "name" | "title">
   text: string,
   lessons: readonly Titled[],
 ): Titled | null {
-  const words = wordsOf(text.slice(0, 100));
+  const words = splitWords(text.slice(0, 100));
   if (words.length === 1 && /^\d+$/.test(words.join())) {
     return lessons[Math.min(Math.max(Number(words[0]), 1), lessons.length) - 1] ?? null;
   }
   const scores = lessons.map(({ name, title }) =>
-    Math.max(similarity(words, wordsOf(name)), similarity(words, wordsOf(title))),
+    Math.max(similarity(words, splitWords(name)), similarity(words, splitWords(title))),
   );
   const best = Math.max(...scores);
   return best === 0 ? null : (lessons[scores.indexOf(best)] ?? null);
 }
 
-const wordsOf = (text: string): readonly string[] =>
+const splitWords = (text: string): readonly string[] =>
   text
     .toLowerCase()
     .split(/[^a-z\d]+/)

@@ -31,7 +31,8 @@ export type ObservedResponse = WorldPatch | string;
 type Observed = Extract<ObservedTask, { readonly kind: "observed" }>;
 
 /** For example, "You paused n2."; null for a read-only action. */
-const sentenceOf = (action: ActionBody): string | null => describeAction(action, () => "message");
+const actionSentence = (action: ActionBody): string | null =>
+  describeAction(action, () => "message");
 
 /** Turns the states of running brokers into views, each encoded as a patch to the previous one. */
 export class ObservedViews {
@@ -44,7 +45,7 @@ export class ObservedViews {
     if (task.kind === "observed") return [this.take(task)];
     const responses =
       task.kind === "describe"
-        ? [sentenceOf(task.action)]
+        ? [actionSentence(task.action)]
         : // Send a patch immediately, because brokers do not report changes to the page's own clients.
           [this.#act(task.action), this.#world && this.#patchOf(this.#world)];
     return responses.filter((response) => response !== null);
@@ -54,7 +55,7 @@ export class ObservedViews {
   #act(request: ActionBody | ProduceByKey): string | null {
     const { partitions = {} } = this.#sent ?? {};
     const action = choosePartition(request, { partitions });
-    return this.#world?.act(action) ?? sentenceOf(action);
+    return this.#world?.act(action) ?? actionSentence(action);
   }
 
   take({ line, lookAt, inspected = null, proxy = null }: Observed): WorldPatch {

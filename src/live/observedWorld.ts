@@ -197,7 +197,7 @@ export class ObservedWorld implements WorldSource {
     for (const { node, broker } of this.processes) {
       const { raft = null, appliedIndex = 0 } = broker ?? {};
       if (raft === null || appliedIndex <= this.#emittedIndex) continue;
-      for (const { index, data } of entriesOf(raft, this.#emittedIndex + 1, appliedIndex + 1)) {
+      for (const { index, data } of readEntries(raft, this.#emittedIndex + 1, appliedIndex + 1)) {
         const decoded = data.length === 0 ? null : decodeCommand(data);
         if (decoded?.ok !== true) continue;
         const { command } = decoded;
@@ -269,7 +269,7 @@ const latestUs = (observed: readonly (ObservedBroker | null)[]): number =>
 /** Caches the last decoded metadata, because views detect changes by object identity. */
 const KNOWN_METADATA = new Map<string, ClusterMetadata>();
 
-function metadataOf(text: string): ClusterMetadata {
+function parseMetadata(text: string): ClusterMetadata {
   let metadata = KNOWN_METADATA.get(text);
   if (metadata === undefined) {
     const decoded = decodeMetadata(decodeBase64(text));
@@ -285,7 +285,7 @@ function brokerSource(observed: ObservedBroker, before: BrokerSource | null): Br
   const { raft, groups } = observed;
   const source = raft && raftSource(raft, before?.raft ?? null);
   return {
-    metadata: metadataOf(observed.metadata),
+    metadata: parseMetadata(observed.metadata),
     appliedIndex: observed.appliedIndex,
     openReady: null,
     lastReady: null,
@@ -324,7 +324,7 @@ function raftSource(
   { status, entries, durableIndex }: NonNullable<ObservedBroker["raft"]>,
   before: RaftSource | null,
 ): RaftSource & Pick<BrokerSource, "storage"> {
-  const known = new Map(entriesOf(before, 0, Infinity).map((entry) => [entry.index, entry]));
+  const known = new Map(readEntries(before, 0, Infinity).map((entry) => [entry.index, entry]));
   const tail = entries.map((entry) => {
     const same = known.get(entry.index);
     return same?.term === entry.term ? same : { ...entry, data: decodeBase64(entry.data) };
@@ -340,7 +340,7 @@ function raftSource(
   };
 }
 
-function entriesOf(raft: RaftSource | null, from: number, past: number): readonly Entry[] {
+function readEntries(raft: RaftSource | null, from: number, past: number): readonly Entry[] {
   const entries = raft?.entries(index(from), index(past)) ?? [];
   return typeof entries === "string" ? [] : entries;
 }

@@ -1,14 +1,14 @@
 import { playStory } from "@chronik/core/sim/stories";
 import { describe, expect, test } from "vitest";
 import { PLANNED_TESTS } from "./plannedTests.ts";
-import { startTimeOf } from "./scorecard.ts";
+import { watchFromUs } from "./scorecard.ts";
 
 describe("a planned test", () => {
   test.each(PLANNED_TESTS)("passes: $title", ({ story }) => {
     const { run, claimCount, difference } = playStory(story);
     expect(difference).toBeNull();
     expect(claimCount).toBeGreaterThan(0);
-    expect(startTimeOf(run!)).toBeGreaterThan(0);
+    expect(watchFromUs(run!)).toBeGreaterThan(0);
   });
 });
 
@@ -39,7 +39,7 @@ describe("a scenario file", () => {
 test("a test's run opens at its first fault, or else at its first record", () => {
   const produce = { kind: "produce", atUs: 2 } as never;
   const kill = { kind: "kill", atUs: 3, node: 1 } as const;
-  expect(startTimeOf({ actions: [produce, kill] })).toBe(3);
-  expect(startTimeOf({ actions: [produce] })).toBe(2);
-  expect(startTimeOf({ actions: [] })).toBe(0);
+  expect(watchFromUs({ actions: [produce, kill] })).toBe(3);
+  expect(watchFromUs({ actions: [produce] })).toBe(2);
+  expect(watchFromUs({ actions: [] })).toBe(0);
 });

@@ -45,14 +45,14 @@ function show(next: Scorecard): void {
 function withResult({ tests, problem }: Scorecard, result: StoryResult): Scorecard {
   const at = tests.findIndex(({ verdict }) => verdict === null);
   const played = tests.map((test, index) =>
-    index === at ? { ...test, verdict: verdictOf(test.title, result) } : test,
+    index === at ? { ...test, verdict: toVerdict(test.title, result) } : test,
   );
   return { tests: played, problem };
 }
 
-function verdictOf(title: string, { run, claimCount, difference }: StoryResult): Verdict {
+function toVerdict(title: string, { run, claimCount, difference }: StoryResult): Verdict {
   if (run === null) return { claimCount, difference, watch: null };
-  const shared = { run, viewAtUs: startTimeOf(run), origin: HERE, scenario: "", caption: "" };
+  const shared = { run, viewAtUs: watchFromUs(run), origin: HERE, scenario: "", caption: "" };
   const text = formatRunFile(shared);
   const watch = { kind: "openFile", name: title, bytes: new TextEncoder().encode(text) } as const;
   return { claimCount, difference, watch };
@@ -62,7 +62,7 @@ const FAULTS: readonly ActionBody["kind"][] = ["kill", "powerCut", "cut"];
 const RECORDS: readonly ActionBody["kind"][] = ["produce", "startProducer"];
 
 /** The time of the first fault or, if there is none, of the first produced record. */
-export function startTimeOf({ actions }: Pick<Run, "actions">): number {
+export function watchFromUs({ actions }: Pick<Run, "actions">): number {
   const first = (kinds: readonly ActionBody["kind"][]): number | undefined =>
     actions.find(({ kind }) => kinds.includes(kind))?.atUs;
   return first(FAULTS) ?? first(RECORDS) ?? 0;

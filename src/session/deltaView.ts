@@ -215,7 +215,7 @@ function restored(template: unknown, changes: DeltaReader): unknown {
   for (const key of Object.keys(template)) {
     const now = restored(template[key], changes);
     if (now === template[key]) continue;
-    value ??= copyOf(template);
+    value ??= shallowCopy(template);
     value[key] = now;
   }
   return value ?? template;
@@ -225,5 +225,5 @@ const isData = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null;
 
 /** Plain assignment is safe: keys are field, node or partition names, never `__proto__`. */
-const copyOf = (data: Readonly<Record<string, unknown>>): Record<string, unknown> =>
+const shallowCopy = (data: Readonly<Record<string, unknown>>): Record<string, unknown> =>
   Object.assign<object, Record<string, unknown>>(Array.isArray(data) ? [] : {}, data);

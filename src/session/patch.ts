@@ -70,7 +70,7 @@ function diffList(previous: readonly unknown[], next: readonly unknown[], patch:
   let run: { readonly from: number; length: number; readonly lengthAt: number } | null = null;
   let from = 0;
   for (const item of next) {
-    const at = positionOf(previous, item, from);
+    const at = findPosition(previous, item, from);
     if (at !== -1) {
       from = at + 1;
       if (run !== null && run.from + run.length === at) patch[run.lengthAt] = ++run.length;
@@ -82,7 +82,7 @@ function diffList(previous: readonly unknown[], next: readonly unknown[], patch:
     }
     run = null;
     count += 1;
-    const before = counterpartOf(previous, item, from);
+    const before = findCounterpart(previous, item, from);
     if (before === null) patch.push(VALUE, item);
     else {
       patch.push(CHANGED, before);
@@ -93,13 +93,13 @@ function diffList(previous: readonly unknown[], next: readonly unknown[], patch:
   patch[countAt] = count;
 }
 
-function positionOf(previous: readonly unknown[], item: unknown, from: number): number {
+function findPosition(previous: readonly unknown[], item: unknown, from: number): number {
   const after = previous.indexOf(item, from);
   return after === -1 && from > 0 ? previous.lastIndexOf(item, from - 1) : after;
 }
 
 /** Finds the previous version of a changed item, searching from index `from`. */
-function counterpartOf(previous: readonly unknown[], now: unknown, from: number): number | null {
+function findCounterpart(previous: readonly unknown[], now: unknown, from: number): number | null {
   if (!isRecord(now) || from >= previous.length) return null;
   const id = now["id"];
   if (id === undefined) return from;

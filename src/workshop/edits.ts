@@ -1,5 +1,5 @@
 import type { Edit } from "@chronik/core/workshop";
-import { nameOf, regionsOf } from "../../ui/workshop/workshop.ts";
+import { regionName, editedRegions } from "../../ui/workshop/workshop.ts";
 
 /** The format of an edit in a draft or a link. */
 export const formatEdit = (edit: Edit): string => JSON.stringify({ v: 1, edit });
@@ -16,14 +16,15 @@ export function parseEdit(data: unknown, starter: Edit): ParsedEdit {
   if (data["v"] > 1) return { kind: "newer" };
   const entries = isRecord(data["edit"]) ? Object.entries(data["edit"]) : [];
   if (data["v"] !== 1 || entries.length === 0) return { kind: "damaged" };
-  const regions = regionsOf(starter);
+  const regions = editedRegions(starter);
   const edit = { ...starter };
   for (const [key, text] of entries) {
     if (typeof text !== "string") return { kind: "damaged" };
     // A function may have moved to another file since the edit was stored.
     const region =
-      regions.find((own) => own === key) ?? regions.find((own) => nameOf(own) === nameOf(key));
-    if (region === undefined) return { kind: "foreign", name: nameOf(key) };
+      regions.find((own) => own === key) ??
+      regions.find((own) => regionName(own) === regionName(key));
+    if (region === undefined) return { kind: "foreign", name: regionName(key) };
     // The editor shows every line break as \n, and the code that runs must be the code that is shown.
     edit[region] = text.replace(/\r\n?/g, "\n");
   }

@@ -4,7 +4,7 @@ import { editOf, EXERCISES, TASKS } from "@chronik/core/workshop";
 import type { Counterexample, Exercise, FamousBug, Job, JobUpdate } from "@chronik/core/workshop";
 import type { Intent, ProblemState } from "../../ui/page.ts";
 import { EXAMPLES } from "../../ui/workshop/stage/examples.ts";
-import { messageOf } from "../../ui/workshop/stage/messages.ts";
+import { attemptMessage } from "../../ui/workshop/stage/messages.ts";
 import type { Subject } from "../../ui/workshop/workshop.ts";
 import { findLesson } from "../lessons/lessons.ts";
 import { Drafts } from "./drafts.ts";
@@ -74,7 +74,7 @@ function openTab(storage = new FakeStorage()) {
     type: (text: string) => workshop.dispatch({ kind: "type", region: FIRST.region, text }),
     run: () => workshop.dispatch({ kind: "run", subject: "editor" }),
     text: () => desk().edit[FIRST.region],
-    message: (subject: Subject = "editor") => messageOf(desk().attempts[subject]!, subject),
+    message: (subject: Subject = "editor") => attemptMessage(desk().attempts[subject]!, subject),
     passed: () => [...workshop.store.getState().passed],
   };
 }

@@ -11,7 +11,7 @@ import type {
 } from "@chronik/core/workshop";
 import type { Intent, ProblemState, WorkshopRoute } from "../../ui/page.ts";
 import { workshopAddress } from "../../ui/learn/lessonAddress.ts";
-import { isRunning, isSameEdit, regionsOf, subjectOf } from "../../ui/workshop/workshop.ts";
+import { isRunning, isSameEdit, editedRegions, deskSubject } from "../../ui/workshop/workshop.ts";
 import type {
   Attempt,
   Desk,
@@ -191,7 +191,7 @@ export class Workshop implements WorkshopPort {
     const variants = variantsOf(task, this.#host);
     // A bug's editors include the functions that its fixes change.
     const shipped = Object.values(variants)
-      .flatMap((edit = {}) => regionsOf(edit))
+      .flatMap((edit = {}) => editedRegions(edit))
       .map((region): [Region, string] => [region, this.sourceOf(region).text]);
     const starter: Edit =
       task.kind === "exercise"
@@ -253,7 +253,7 @@ export class Workshop implements WorkshopPort {
   }
 
   #keepSearching(): void {
-    const subject = subjectOf(this.#desk);
+    const subject = deskSubject(this.#desk);
     const attempt = this.#desk.attempts[subject];
     if (attempt?.update?.kind !== "passed") return;
     // Runs of other code must not count toward this code's total.

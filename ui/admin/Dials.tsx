@@ -32,12 +32,12 @@ export function Dials() {
 }
 
 /** Whole milliseconds are precise enough here. */
-const msOf = (us: number): number => Math.max(1, Math.round(us / 1_000));
+const toWholeMs = (us: number): number => Math.max(1, Math.round(us / 1_000));
 
 function NetworkForm({ network }: { network: NetworkView }) {
   const act = useAct();
-  const [minMs, setMinMs] = useState(msOf(network.latencyMinUs));
-  const [maxMs, setMaxMs] = useState(msOf(network.latencyMaxUs));
+  const [minMs, setMinMs] = useState(toWholeMs(network.latencyMinUs));
+  const [maxMs, setMaxMs] = useState(toWholeMs(network.latencyMaxUs));
   const [lossPercent, setLoss] = useState(network.lossPercent);
   const set = (): void =>
     act({

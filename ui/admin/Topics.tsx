@@ -8,7 +8,7 @@ const NO_PARTITIONS: Readonly<Record<string, PartitionView>> = {};
 export function Topics() {
   const act = useAct();
   const partitions = useView((state) => state.world?.partitions ?? NO_PARTITIONS);
-  const topics = topicsOf(partitions);
+  const topics = groupByTopic(partitions);
   return (
     <table className="facts-table small" aria-label="Topics">
       <thead>
@@ -63,7 +63,7 @@ interface Topic {
   readonly first: PartitionView;
 }
 
-function topicsOf(partitions: Readonly<Record<string, PartitionView>>): readonly Topic[] {
+function groupByTopic(partitions: Readonly<Record<string, PartitionView>>): readonly Topic[] {
   const topics = new Map<string, Topic>();
   for (const first of Object.values(partitions)) {
     const known = topics.get(first.topic);

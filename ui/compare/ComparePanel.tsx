@@ -9,7 +9,7 @@ import {
   comparedNodes,
   comparedPartitions,
   firstDifference,
-  mineOf,
+  currentBranchWorld,
   NODE_COLUMNS,
   PARTITION_COLUMNS,
 } from "./differences.ts";
@@ -26,7 +26,11 @@ export function ComparePanel({ head }: PanelProps) {
       {comparison === null || world === null ? (
         <p className="small quiet">There is no branch to compare with.</p>
       ) : (
-        <Comparison mine={mineOf(world, comparison)} name={name} comparison={comparison} />
+        <Comparison
+          mine={currentBranchWorld(world, comparison)}
+          name={name}
+          comparison={comparison}
+        />
       )}
     </section>
   );

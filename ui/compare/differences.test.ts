@@ -2,7 +2,7 @@ import type { EventView } from "@chronik/core/view";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { ComparedWorld } from "../page.ts";
-import { firstDifference, mineOf } from "./differences.ts";
+import { firstDifference, currentBranchWorld } from "./differences.ts";
 
 const event = (id: number, atUs: number, what: string): EventView => ({
   id,
@@ -19,9 +19,17 @@ test("compares branches at the same time, or uses the other branch's end if that
   const [mine, other] = [at(3), at(3)];
   const comparison = { name: "A", forkedAtUs: 1, isAtEnd: false, mine, other };
   const shown = [at(2), at(3), at(4)];
-  expect(shown.map((world) => mineOf(world, comparison))).toEqual([mine, shown[1], mine]);
+  expect(shown.map((world) => currentBranchWorld(world, comparison))).toEqual([
+    mine,
+    shown[1],
+    mine,
+  ]);
   const ended = { ...comparison, isAtEnd: true };
-  expect(shown.map((world) => mineOf(world, ended))).toEqual([mine, shown[1], shown[2]]);
+  expect(shown.map((world) => currentBranchWorld(world, ended))).toEqual([
+    mine,
+    shown[1],
+    shown[2],
+  ]);
 });
 
 describe("firstDifference", () => {

@@ -7,7 +7,10 @@ import type { ComparedWorld, ComparisonState } from "../page.ts";
  * The state to show for the current branch. The other branch is updated only a few times per second, so
  * between updates both sides show the last compared time.
  */
-export function mineOf(world: ComparedWorld, comparison: ComparisonState): ComparedWorld {
+export function currentBranchWorld(
+  world: ComparedWorld,
+  comparison: ComparisonState,
+): ComparedWorld {
   const { isAtEnd, mine, other } = comparison;
   const isShown = isAtEnd ? world.nowUs >= other.nowUs : world.nowUs === other.nowUs;
   return isShown ? world : mine;
@@ -28,8 +31,8 @@ export const PARTITION_COLUMNS = ["partition leader", "ISR", "HW", "LEO"] as con
 
 /** One row for each node in either branch. */
 export function comparedNodes(mine: ComparedWorld, theirs: ComparedWorld): readonly ComparedRow[] {
-  return namesOf(mine.nodeNames, theirs.nodeNames).map((name) =>
-    rowOf(name, nodeWords(mine, name), nodeWords(theirs, name)),
+  return mergeNames(mine.nodeNames, theirs.nodeNames).map((name) =>
+    compareRow(name, nodeWords(mine, name), nodeWords(theirs, name)),
   );
 }
 
@@ -38,9 +41,13 @@ export function comparedPartitions(
   mine: ComparedWorld,
   theirs: ComparedWorld,
 ): readonly ComparedRow[] {
-  return namesOf(mine.partitionNames, theirs.partitionNames)
+  return mergeNames(mine.partitionNames, theirs.partitionNames)
     .map((name) =>
-      rowOf(name, partitionWords(mine.partitions[name]), partitionWords(theirs.partitions[name])),
+      compareRow(
+        name,
+        partitionWords(mine.partitions[name]),
+        partitionWords(theirs.partitions[name]),
+      ),
     )
     .filter(({ cells }) => cells.some(isDifferent));
 }
@@ -50,11 +57,11 @@ export function isDifferent({ mine, theirs }: ComparedCell): boolean {
 }
 
 /** The union of both lists, starting with the current branch's names. */
-function namesOf(mine: readonly string[], theirs: readonly string[]): readonly string[] {
+function mergeNames(mine: readonly string[], theirs: readonly string[]): readonly string[] {
   return [...new Set([...mine, ...theirs])];
 }
 
-function rowOf(name: string, mine: readonly string[], theirs: readonly string[]): ComparedRow {
+function compareRow(name: string, mine: readonly string[], theirs: readonly string[]): ComparedRow {
   return { name, cells: mine.map((word, at) => ({ mine: word, theirs: theirs[at] ?? "" })) };
 }
 

@@ -22,7 +22,7 @@ interface EmbedBodyProps {
 
 /** Shows the panels named in the URL. The status line and the invariant status are always shown. */
 export function EmbedBody({ panels, choice, side }: EmbedBodyProps) {
-  const link = useView(({ scenario, caption }) => scenario.link || addressOf(scenario, caption));
+  const link = useView(({ scenario, caption }) => scenario.link || fullPageUrl(scenario, caption));
   const isNarrow = useLayout() === "phone";
   const has = (name: PanelName): boolean => panels.includes(name);
   return (
@@ -57,7 +57,7 @@ export function EmbedBody({ panels, choice, side }: EmbedBodyProps) {
 }
 
 /** During playback there is no link to the current time, so this links to the start of the run. */
-function addressOf({ name, seed }: PageState["scenario"], caption: string): string {
+function fullPageUrl({ name, seed }: PageState["scenario"], caption: string): string {
   const search = `?${name === "" ? "" : `scenario=${name}&`}seed=${seed}`;
   return `${location.pathname}${withCaption(search, caption)}`;
 }

@@ -6,7 +6,7 @@ import { CheckField } from "../form/fields.tsx";
 import { topicOf } from "../geometry/matrixLayout.ts";
 import { useList } from "../hooks/useList.ts";
 import { useAct } from "../pageContext.ts";
-import { faultOf, FIRST_DRAFT, hasField } from "./draft.ts";
+import { draftToFault, FIRST_DRAFT, hasField } from "./draft.ts";
 import type { Draft } from "./draft.ts";
 
 const EFFECTS: Readonly<Record<ActionOf<"injectFault">["effect"], string>> = {
@@ -23,8 +23,8 @@ const EFFECTS: Readonly<Record<ActionOf<"injectFault">["effect"], string>> = {
 type Option = readonly [value: string, label: string];
 
 const ANY: Option = ["", "any"];
-const optionOf = (name: string): Option => [name, name];
-const APIS = [ANY, ...FAULT_APIS.toSorted().map(optionOf)];
+const toOption = (name: string): Option => [name, name];
+const APIS = [ANY, ...FAULT_APIS.toSorted().map(toOption)];
 const ERRORS = faultErrors().map(([name, code]): Option => [name, `${name} (${code})`]);
 const DAY_MS = 86_400_000;
 const COUNT_MAX = 1_000_000;
@@ -56,7 +56,7 @@ export function FaultForm() {
       label="New fault"
       send="Inject"
       isPrimary
-      onSend={() => act(faultOf(isUnlimited ? { ...draft, times: UNLIMITED } : draft))}
+      onSend={() => act(draftToFault(isUnlimited ? { ...draft, times: UNLIMITED } : draft))}
     >
       <Choice label="effect" options={effects} {...bind("effect")} />
       <Choice label="request" options={APIS} {...bind("api")} />

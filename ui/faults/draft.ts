@@ -39,7 +39,7 @@ export function hasField({ effect, api }: Draft, field: keyof Draft): boolean {
   }
 }
 
-export function faultOf(draft: Draft): Fault {
+export function draftToFault(draft: Draft): Fault {
   const fields = Object.entries(draft)
     .filter(([field, text]) => text !== "" && hasField(draft, field as keyof Draft))
     .map(([field, text]) => [field, NUMBERS.has(field) ? Number(text) : text]);

@@ -24,7 +24,7 @@ const LABEL_MAX = 180;
 export function placeBranches(forks: readonly Fork[], scale: RunScale): readonly PlacedBranch[] {
   const placed: PlacedBranch[] = [];
   const byFork = forks
-    .map((fork, index) => ({ index, forkX: scale.x(fork.forkedAtUs), width: widthOf(fork) }))
+    .map((fork, index) => ({ index, forkX: scale.x(fork.forkedAtUs), width: forkWidth(fork) }))
     .sort((a, b) => b.forkX - a.forkX || b.index - a.index);
   let free = scale.width;
   for (const { index, forkX, width } of byFork) {
@@ -36,7 +36,7 @@ export function placeBranches(forks: readonly Fork[], scale: RunScale): readonly
   return placed;
 }
 
-function widthOf({ label }: Fork): number {
+function forkWidth({ label }: Fork): number {
   return Math.min(LABEL_MAX, label.length * LETTER + 20) + COMPARE;
 }
 

@@ -27,14 +27,21 @@ export function flightProgress(
   const { sentAtUs, lostAtUs, heldAtUs } = flight;
   if (nowUs < sentAtUs) return null;
   if (lostAtUs !== null && nowUs >= lostAtUs) {
-    return nowUs < lostAtUs + crossUs ? { fraction: shareOf(flight, lostAtUs), lost: true } : null;
+    return nowUs < lostAtUs + crossUs
+      ? { fraction: traveledFraction(flight, lostAtUs), lost: true }
+      : null;
   }
   if (heldAtUs !== null)
-    return { fraction: shareOf(flight, Math.min(nowUs, heldAtUs)), lost: false };
-  return nowUs < flight.arrivesAtUs ? { fraction: shareOf(flight, nowUs), lost: false } : null;
+    return { fraction: traveledFraction(flight, Math.min(nowUs, heldAtUs)), lost: false };
+  return nowUs < flight.arrivesAtUs
+    ? { fraction: traveledFraction(flight, nowUs), lost: false }
+    : null;
 }
 
-function shareOf({ movesFromUs, movesFromFraction, arrivesAtUs }: Flight, atUs: number): number {
+function traveledFraction(
+  { movesFromUs, movesFromFraction, arrivesAtUs }: Flight,
+  atUs: number,
+): number {
   const share = spanProgress(movesFromUs, arrivesAtUs, atUs);
   return movesFromFraction + (1 - movesFromFraction) * share;
 }

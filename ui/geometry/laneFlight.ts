@@ -94,7 +94,8 @@ export function settledFlights(
 ): readonly FlightView[] {
   const { fromUs, toUs } = settledSpan(nowUs, windowUs);
   return flights.filter(
-    (flight) => flight.heldAtUs === null && endOf(flight) >= fromUs && endOf(flight) < toUs,
+    (flight) =>
+      flight.heldAtUs === null && flightEndUs(flight) >= fromUs && flightEndUs(flight) < toUs,
   );
 }
 
@@ -106,20 +107,21 @@ export function freshFlights(
 ): readonly FlightView[] {
   const { toUs } = settledSpan(nowUs, windowUs);
   return flights.filter(
-    (flight) => flight.sentAtUs <= nowUs && (flight.heldAtUs !== null || endOf(flight) >= toUs),
+    (flight) =>
+      flight.sentAtUs <= nowUs && (flight.heldAtUs !== null || flightEndUs(flight) >= toUs),
   );
 }
 
 /** Fetches are merged first, then heartbeats and client requests, then the oldest of the rest. */
 export function flightCrowd(flights: readonly FlightView[], singleMax: number): Crowd<FlightView> {
-  return crowdOf(flights, singleMax, rankOf);
+  return crowdOf(flights, singleMax, flightRank);
 }
 
-function endOf({ lostAtUs, arrivesAtUs }: FlightView): number {
+function flightEndUs({ lostAtUs, arrivesAtUs }: FlightView): number {
   return lostAtUs ?? arrivesAtUs;
 }
 
-function rankOf({ kind, lostAtUs, heldAtUs }: FlightView): Rank {
+function flightRank({ kind, lostAtUs, heldAtUs }: FlightView): Rank {
   if (lostAtUs !== null || heldAtUs !== null) return 0;
   switch (kind) {
     case "vote":

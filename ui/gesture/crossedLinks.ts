@@ -10,7 +10,7 @@ export type Pair = readonly [string, string];
 
 /** The links that a straight line crosses, in node order. */
 export function crossedLinks(from: Spot, to: Spot, nodes: readonly PlacedNode[]): readonly Pair[] {
-  return pairsOf(nodes).flatMap(([a, b]): readonly Pair[] =>
+  return allPairs(nodes).flatMap(([a, b]): readonly Pair[] =>
     crosses(from, to, a, b) ? [[a.name, b.name]] : [],
   );
 }
@@ -35,7 +35,7 @@ export function severedSide(
   return own.length < other.length ? own : other;
 }
 
-function pairsOf<Node>(nodes: readonly Node[]): readonly (readonly [Node, Node])[] {
+function allPairs<Node>(nodes: readonly Node[]): readonly (readonly [Node, Node])[] {
   return nodes.flatMap((a, at) => nodes.slice(at + 1).map((b): readonly [Node, Node] => [a, b]));
 }
 

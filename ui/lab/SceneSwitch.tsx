@@ -7,7 +7,7 @@ import { SCENE_KINDS, SCENE_TITLES, stageScene, useStagedScene } from "./stageCh
 /** Chooses the scene on the stage, and names what it draws. */
 export function SceneSwitch() {
   const staged = useStagedScene();
-  const subject = useView((state) => subjectOf(staged, state));
+  const subject = useView((state) => sceneSubject(staged, state));
   const group = useId();
   return (
     <div className="scene-switch">
@@ -30,7 +30,7 @@ export function SceneSwitch() {
   );
 }
 
-function subjectOf(kind: SceneKind, { selectedNode, selectedPartition }: PageState): string {
+function sceneSubject(kind: SceneKind, { selectedNode, selectedPartition }: PageState): string {
   switch (kind) {
     case "cluster":
     case "transaction":

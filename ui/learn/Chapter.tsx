@@ -7,7 +7,7 @@ import { useView } from "../pageContext.ts";
 import { LearnIcon } from "./LearnIcon.tsx";
 import { absoluteUrl, lessonAddress } from "./lessonAddress.ts";
 import { LessonLink } from "./LessonLink.tsx";
-import { lengthOf } from "./summary.ts";
+import { durationText } from "./summary.ts";
 import type { Copier } from "./useCopy.ts";
 
 /** The lessons that a lecturer has chosen for a class link, in order. */
@@ -71,7 +71,7 @@ function LessonRow({
       </LessonLink>
       <span className={`lesson-length ${progress ?? ""}`}>
         {progress === "done" ? <Icon name="check" /> : null}
-        {progress === null ? lengthOf(lesson) : progress === "done" ? "Done" : "Started"}
+        {progress === null ? durationText(lesson) : progress === "done" ? "Done" : "Started"}
       </span>
       <button
         type="button"

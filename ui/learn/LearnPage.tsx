@@ -7,7 +7,7 @@ import { CopyNotice } from "./CopyNotice.tsx";
 import { absoluteUrl, indexAddress, lessonAddress } from "./lessonAddress.ts";
 import { LessonLink } from "./LessonLink.tsx";
 import { PaperPage } from "./paper/PaperPage.tsx";
-import { lessonsOf, summaryOf } from "./summary.ts";
+import { listLessons, summarizeProgress } from "./summary.ts";
 import { TeachCard } from "./TeachCard.tsx";
 import { useClassDraft } from "./useClassDraft.ts";
 import { useCopy } from "./useCopy.ts";
@@ -22,7 +22,7 @@ export function LearnPage(): ReactNode {
   const address = indexAddress(classList, paper);
   const copier = useCopy();
   useOwnKeys(isForWholePage);
-  const lessons = lessonsOf(chapters, classList);
+  const lessons = listLessons(chapters, classList);
   return (
     <Scroller key={address}>
       {paper !== null ? (
@@ -59,7 +59,7 @@ function WholeCourse({
   chapters: readonly ChapterState[];
   copier: Copier;
 }): ReactNode {
-  const lessons = lessonsOf(chapters, null);
+  const lessons = listLessons(chapters, null);
   const { choice } = useClassDraft();
   return (
     <div className="learn-columns">
@@ -69,7 +69,7 @@ function WholeCourse({
           <Chapter
             key={chapter.title}
             chapter={chapter}
-            firstNumber={lessonsOf(chapters.slice(0, at), null).length + 1}
+            firstNumber={listLessons(chapters.slice(0, at), null).length + 1}
             copier={copier}
             choice={choice}
           />
@@ -115,7 +115,7 @@ function Introduction({
 }): ReactNode {
   const progress = useView((state) => state.lessonProgress);
   const classList = useView((state) => state.classList);
-  const { doneCount, next, isBegun } = summaryOf(lessons, progress);
+  const { doneCount, next, isBegun } = summarizeProgress(lessons, progress);
   return (
     <header>
       <p className="learn-origin">

@@ -2,13 +2,13 @@ import { useId, useState } from "react";
 import type { ReactNode } from "react";
 import type { ChapterState } from "../lesson/lesson.ts";
 import type { Choice } from "./Chapter.tsx";
-import { CLASS_PLANS, minutesOf, planOf } from "./classPlan.ts";
+import { CLASS_PLANS, totalMinutes, planRows } from "./classPlan.ts";
 import type { PlanRow } from "./classPlan.ts";
 import { embedCode } from "./embedCode.ts";
 import { LearnIcon } from "./LearnIcon.tsx";
 import { absoluteUrl, indexAddress, lessonAddress } from "./lessonAddress.ts";
 import { LessonLink } from "./LessonLink.tsx";
-import { lessonsOf } from "./summary.ts";
+import { listLessons } from "./summary.ts";
 import { useClassDraft } from "./useClassDraft.ts";
 import type { Copier } from "./useCopy.ts";
 
@@ -21,7 +21,7 @@ interface TeachCardProps {
 export function TeachCard({ chapters, copy }: TeachCardProps): ReactNode {
   const heading = useId();
   const { plan, setPlan, names, choice } = useClassDraft();
-  const rows = planOf(lessonsOf(chapters, names));
+  const rows = planRows(listLessons(chapters, names));
   const options = [
     ...CLASS_PLANS.map(({ minutes }, at) => [at, `${minutes} min`] as const),
     [null, "Choose lessons"] as const,
@@ -49,7 +49,7 @@ export function TeachCard({ chapters, copy }: TeachCardProps): ReactNode {
         {about ??
           (rows.length === 0
             ? "Check lessons in the course, in the order you want."
-            : `About ${minutesOf(rows)} minutes, without discussion.`)}
+            : `About ${totalMinutes(rows)} minutes, without discussion.`)}
       </p>
       <ol className="plan">
         {rows.map((row) => (

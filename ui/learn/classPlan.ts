@@ -52,17 +52,18 @@ export const CLASS_PLANS: readonly ClassPlan[] = [
   },
 ];
 
-export const namesOf = ({ parts }: ClassPlan): readonly string[] => parts.map(([name]) => name);
+export const plannedLessons = ({ parts }: ClassPlan): readonly string[] =>
+  parts.map(([name]) => name);
 
 /** The schedule for these lessons: a plan's if they are exactly its lessons, and otherwise their own durations. */
-export function planOf(lessons: readonly LessonTitle[]): readonly PlanRow[] {
+export function planRows(lessons: readonly LessonTitle[]): readonly PlanRow[] {
   const names = lessons.map(({ name }) => name).join();
-  const plan = CLASS_PLANS.find((known) => namesOf(known).join() === names);
+  const plan = CLASS_PLANS.find((known) => plannedLessons(known).join() === names);
   return lessons.map((lesson, at) => {
     const [, minutes = lesson.minutes, how = ""] = plan?.parts[at] ?? [];
     return { ...lesson, minutes, how };
   });
 }
 
-export const minutesOf = (rows: readonly LessonTitle[]): number =>
+export const totalMinutes = (rows: readonly LessonTitle[]): number =>
   rows.reduce((sum, { minutes }) => sum + minutes, 0);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { ChapterState } from "../lesson/lesson.ts";
-import { minutesOf, planOf } from "./classPlan.ts";
-import { lessonsOf, summaryOf } from "./summary.ts";
+import { totalMinutes, planRows } from "./classPlan.ts";
+import { listLessons, summarizeProgress } from "./summary.ts";
 
 const lesson = (name: string, title: string, minutes = 3) => ({ name, title, about: "", minutes });
 const chapters: readonly ChapterState[] = [
@@ -20,18 +20,18 @@ const chapters: readonly ChapterState[] = [
   },
 ];
 
-const course = lessonsOf(chapters, null);
+const course = listLessons(chapters, null);
 
 describe("a class list", () => {
   test("keeps its order, and leaves out lessons that do not exist", () => {
     const names = ["the-old-leader-returns", "gone", "first-visit", "two-ask-at-once"];
-    const plan = planOf(lessonsOf(chapters, names));
+    const plan = planRows(listLessons(chapters, names));
     expect(plan.map(({ title }) => title)).toEqual([
       "The old leader returns",
       "First visit",
       "Two ask at once",
     ]);
-    expect(minutesOf(plan)).toBe(10);
+    expect(totalMinutes(plan)).toBe(10);
   });
 });
 
@@ -42,12 +42,12 @@ describe("the index summary", () => {
       "two-ask-at-once": "begun",
       "make-two-nodes-disagree": "done",
     } as const;
-    expect(summaryOf(course, progress).doneCount).toBe(1);
+    expect(summarizeProgress(course, progress).doneCount).toBe(1);
   });
 
   test("suggests a lesson in progress, or else the first unopened one", () => {
-    const nextOf = (progress: Parameters<typeof summaryOf>[1]) =>
-      summaryOf(course, progress).next?.name;
+    const nextOf = (progress: Parameters<typeof summarizeProgress>[1]) =>
+      summarizeProgress(course, progress).next?.name;
     expect(nextOf({})).toBe("two-ask-at-once");
     expect(nextOf({ "make-two-nodes-disagree": "begun" })).toBe("make-two-nodes-disagree");
     expect(nextOf({ "two-ask-at-once": "done" })).toBe("the-old-leader-returns");
@@ -57,6 +57,6 @@ describe("the index summary", () => {
     const progress = Object.fromEntries(
       chapters.flatMap(({ lessons }) => lessons.map(({ name }) => [name, "done" as const])),
     );
-    expect(summaryOf(course, progress).next).toBeNull();
+    expect(summarizeProgress(course, progress).next).toBeNull();
   });
 });

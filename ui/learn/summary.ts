@@ -2,7 +2,7 @@ import type { ChapterState, LessonProgress, LessonTitle } from "../lesson/lesson
 import { FIRST_VISIT } from "./firstVisit.ts";
 
 /** The lessons with these names, in their order; the whole course if `names` is null. */
-export function lessonsOf(
+export function listLessons(
   chapters: readonly ChapterState[],
   names: readonly string[] | null,
 ): readonly LessonTitle[] {
@@ -11,7 +11,7 @@ export function lessonsOf(
   return names?.flatMap((name) => known.filter((lesson) => lesson.name === name)) ?? course;
 }
 
-export const lengthOf = ({ minutes }: LessonTitle): string =>
+export const durationText = ({ minutes }: LessonTitle): string =>
   minutes === 0 ? "open-ended" : `${minutes} min`;
 
 interface Summary {
@@ -23,7 +23,10 @@ interface Summary {
 }
 
 /** The summary at the top of the lesson index. */
-export function summaryOf(lessons: readonly LessonTitle[], progress: LessonProgress): Summary {
+export function summarizeProgress(
+  lessons: readonly LessonTitle[],
+  progress: LessonProgress,
+): Summary {
   const begun = lessons.find(({ name }) => progress[name] === "begun");
   const untouched = lessons.find(({ name }) => progress[name] === undefined);
   return {

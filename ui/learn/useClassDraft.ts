@@ -1,6 +1,6 @@
 import { createStore, useStore } from "zustand";
 import type { Choice } from "./Chapter.tsx";
-import { CLASS_PLANS, namesOf } from "./classPlan.ts";
+import { CLASS_PLANS, plannedLessons } from "./classPlan.ts";
 
 interface Draft {
   /** An index into `CLASS_PLANS`; null for the lecturer's own choice. */
@@ -26,7 +26,7 @@ export function useClassDraft(): ClassDraft {
   return {
     plan,
     setPlan: (next) => draft.setState({ plan: next }),
-    names: planned === undefined ? own : namesOf(planned),
+    names: planned === undefined ? own : plannedLessons(planned),
     choice:
       planned === undefined ? { names: own, set: (names) => draft.setState({ own: names }) } : null,
   };

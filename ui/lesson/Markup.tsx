@@ -1,6 +1,6 @@
 import { Fragment } from "react";
 import { wholeWords, withGlossary } from "../glyph/ExplainedText.tsx";
-import { spansOf } from "./spans.ts";
+import { parseSpans } from "./spans.ts";
 
 interface MarkupProps {
   readonly text: string;
@@ -10,7 +10,7 @@ interface MarkupProps {
 
 /** A lesson's text, with `code` in code font and [a] as a record chip. */
 export function Markup({ text, hasGlossary = false }: MarkupProps) {
-  return spansOf(text).map((span, at) => {
+  return parseSpans(text).map((span, at) => {
     if (span.kind === "plain") {
       return (
         <Fragment key={at}>

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { spansOf, withoutMarkup } from "./spans.ts";
+import { parseSpans, withoutMarkup } from "./spans.ts";
 
 test("splits text at code and record chips", () => {
-  expect(spansOf("[a] needs `acks=all`.")).toEqual([
+  expect(parseSpans("[a] needs `acks=all`.")).toEqual([
     { kind: "record", text: "a" },
     { kind: "plain", text: " needs " },
     { kind: "code", text: "acks=all" },
@@ -11,12 +11,12 @@ test("splits text at code and record chips", () => {
 });
 
 test("leaves brackets inside code, longer brackets and a lone backtick alone", () => {
-  expect(spansOf("`log[i]`")).toEqual([{ kind: "code", text: "log[i]" }]);
-  expect(spansOf("[1, 2] and `")).toEqual([{ kind: "plain", text: "[1, 2] and `" }]);
+  expect(parseSpans("`log[i]`")).toEqual([{ kind: "code", text: "log[i]" }]);
+  expect(parseSpans("[1, 2] and `")).toEqual([{ kind: "plain", text: "[1, 2] and `" }]);
 });
 
 test("keeps a number on the same line as its unit or noun", () => {
-  const [span] = spansOf("Entry 12 waits 30 s for 2 servers.");
+  const [span] = parseSpans("Entry 12 waits 30 s for 2 servers.");
   expect(span?.text.replaceAll("\u{a0}", "~")).toBe("Entry~12 waits 30~s for 2 servers.");
 });
 

@@ -13,7 +13,7 @@ const BEFORE_NUMBER =
   /(?<=\b(?:entry|entries|index|term|offset|epoch|partition|step|figure|section|kill)) (?=-?\d)/gi;
 
 /** Splits a lesson's text at `code` and at record chips such as [a], and prevents bad line breaks. */
-export function spansOf(text: string): readonly Span[] {
+export function parseSpans(text: string): readonly Span[] {
   const spans: Span[] = [];
   const addPlain = (plain: string): void => {
     if (plain !== "") spans.push({ kind: "plain", text: unbroken(plain) });

@@ -55,7 +55,7 @@ function OpenMenu({ own, of, at, onPerform, onClose }: OpenMenuProps) {
   /** The item that opened the current submenu; it gets the focus back when the submenu closes. */
   const submenuOpener = useRef<string | null>(null);
   useLayoutEffect(() => {
-    const items = itemsOf(root.current);
+    const items = menuItems(root.current);
     const back = items.find((item) => item.ariaLabel === submenuOpener.current);
     (opened === null ? (back ?? items[0]) : (items[1] ?? items[0]))?.focus({ preventScroll: true });
   }, [opened]);
@@ -76,7 +76,7 @@ function OpenMenu({ own, of, at, onPerform, onClose }: OpenMenuProps) {
     onPerform(command);
   };
   const onKeyDown = (event: KeyboardEvent): void => {
-    const items = itemsOf(root.current);
+    const items = menuItems(root.current);
     const from = items.findIndex((item) => item === document.activeElement);
     const focus = (index: number): void => items[(index + items.length) % items.length]?.focus();
     const handled = (() => {
@@ -155,7 +155,7 @@ function OpenMenu({ own, of, at, onPerform, onClose }: OpenMenuProps) {
   );
 }
 
-function itemsOf(root: HTMLElement | null): readonly HTMLElement[] {
+function menuItems(root: HTMLElement | null): readonly HTMLElement[] {
   return [...(root?.querySelectorAll<HTMLElement>("[role^=menuitem]") ?? [])];
 }
 

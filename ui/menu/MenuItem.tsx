@@ -34,7 +34,7 @@ export function MenuItem({ entry, onChoose }: { entry: MenuEntry; onChoose: () =
       {rule}
       <button
         {...base}
-        role={roleOf(isOn, submenu?.picks)}
+        role={ariaRole(isOn, submenu?.picks)}
         aria-label={name}
         {...(isOn === undefined ? {} : { "aria-checked": isOn })}
         {...(refusal === null ? {} : { "aria-disabled": true, title: refusal })}
@@ -53,7 +53,7 @@ export function MenuItem({ entry, onChoose }: { entry: MenuEntry; onChoose: () =
   );
 }
 
-function roleOf(isOn: boolean | undefined, picks: "one" | "any" | undefined) {
+function ariaRole(isOn: boolean | undefined, picks: "one" | "any" | undefined) {
   if (isOn === undefined) return "menuitem";
   return picks === "one" ? "menuitemradio" : "menuitemcheckbox";
 }

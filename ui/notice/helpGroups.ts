@@ -23,20 +23,20 @@ interface KeyRow {
 /** All shortcuts, derived from the commands. */
 export function helpGroups(state: PageState): readonly KeyGroup[] {
   const node = state.selectedNode;
-  const story = rowsOf(lessonCommands(state));
+  const story = shortcutRows(lessonCommands(state));
   return [
     ...(story.length === 0 ? [] : [{ title: "Story", rows: story }]),
-    { title: "Playback", rows: rowsOf([...timeCommands(state), ...branchCommands(state)]) },
+    { title: "Playback", rows: shortcutRows([...timeCommands(state), ...branchCommands(state)]) },
     {
       title: `Selected node (${node})`,
-      rows: [...selectRow(selectCommands(state)), ...rowsOf(nodeCommands(node, state))],
+      rows: [...selectRow(selectCommands(state)), ...shortcutRows(nodeCommands(node, state))],
     },
-    { title: "Hovered message", rows: rowsOf(messageCommands(null, state)) },
-    { title: "Page", rows: [...rowsOf(pageCommands(state)), ...OBJECT_ROWS] },
+    { title: "Hovered message", rows: shortcutRows(messageCommands(null, state)) },
+    { title: "Page", rows: [...shortcutRows(pageCommands(state)), ...OBJECT_ROWS] },
   ];
 }
 
-function rowsOf(commands: readonly Command[]): readonly KeyRow[] {
+function shortcutRows(commands: readonly Command[]): readonly KeyRow[] {
   return commands.flatMap(({ key, name, refusal }) =>
     key === undefined ? [] : [{ keys: key.split("+").map(keyText), meaning: name, refusal }],
   );

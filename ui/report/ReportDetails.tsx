@@ -79,7 +79,7 @@ function Timed({ atUs, text }: ReportMoment) {
   );
 }
 
-const nameOf = ({ topic, partition }: ReportProgress): string => `${topic}-${partition}`;
+const partitionName = ({ topic, partition }: ReportProgress): string => `${topic}-${partition}`;
 
 function Group({ group, isWide }: { group: ReportGroup; isWide: boolean }) {
   const { name, isGroup, partitions, members } = group;
@@ -91,8 +91,8 @@ function Group({ group, isWide }: { group: ReportGroup; isWide: boolean }) {
       {hasTable ? <ProgressTable partitions={partitions} /> : null}
       <ul>
         {(hasTable ? [] : partitions).map((progress) => (
-          <li key={nameOf(progress)}>
-            <b>{nameOf(progress)}</b>: {progress.text}
+          <li key={partitionName(progress)}>
+            <b>{partitionName(progress)}</b>: {progress.text}
           </li>
         ))}
         {members.map(({ memberId, text }) => (
@@ -129,8 +129,8 @@ function ProgressTable({ partitions }: Pick<ReportGroup, "partitions">) {
       </thead>
       <tbody>
         {partitions.map((progress) => (
-          <tr key={nameOf(progress)}>
-            <th scope="row">{nameOf(progress)}</th>
+          <tr key={partitionName(progress)}>
+            <th scope="row">{partitionName(progress)}</th>
             <td>{progress.startOffset ?? "no fetch"}</td>
             <td>{formatOffsets(progress.fetched)}</td>
             <Unusual ranges={progress.fetchedTwice} />

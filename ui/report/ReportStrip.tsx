@@ -58,7 +58,7 @@ export function ReportStrip({ strip }: { strip: Strip }) {
         </span>
       </div>
       <div className="report-strip-box" ref={box}>
-        <svg width={size.width} height={height} role="img" aria-label={wordsOf(strip)}>
+        <svg width={size.width} height={height} role="img" aria-label={stripDescription(strip)}>
           {clients.map((client, at) => (
             <g key={client.name} transform={`translate(0 ${at * row})`}>
               <g transform={`translate(${left} ${isWide ? 0 : NAME_HEIGHT})`}>
@@ -144,7 +144,7 @@ interface LedProps {
 function Led({ strip, x, y, width }: LedProps) {
   const { leads, faults } = strip;
   const middle = y + BAR_HEIGHT / 2;
-  const spans = spansOf(strip);
+  const spans = stripSpans(strip);
   const moments = spans
     .slice(1)
     .map(({ fromUs }) => fromUs)
@@ -194,7 +194,7 @@ function Led({ strip, x, y, width }: LedProps) {
 type TextSpan = Strip["phases"][number];
 
 /** The labeled spans of the leader row: the leaders, or the phases of a gap if there is one. */
-function spansOf({ leads, phases, toUs }: Strip): readonly TextSpan[] {
+function stripSpans({ leads, phases, toUs }: Strip): readonly TextSpan[] {
   const [first, last] = [phases[0], phases.at(-1)];
   const all = leads.map((lead) => ({ ...lead, text: `${lead.node} leads` }));
   if (first === undefined || last === undefined) return all;
@@ -268,7 +268,7 @@ function Track({ strip: { fromUs, toUs }, left, width }: TrackProps) {
 }
 
 /** The strip's text alternative. */
-function wordsOf({ clients, leads, led }: Strip): string {
+function stripDescription({ clients, leads, led }: Strip): string {
   const saved = clients.map(({ name, gap }) =>
     gap === null
       ? `${name} could write throughout.`

@@ -4,7 +4,7 @@ import { useStore } from "zustand";
 import { Icon } from "../glyph/Icon.tsx";
 import { usePage } from "../pageContext.ts";
 import { workshopAddress } from "../learn/lessonAddress.ts";
-import { nameOf } from "./workshop.ts";
+import { regionName } from "./workshop.ts";
 import { useWorkshop } from "./workshopContext.ts";
 
 interface TaskListProps {
@@ -29,7 +29,7 @@ export function TaskList({ open, label, onChoose }: TaskListProps) {
   return (
     <nav className="task-list" aria-label={label}>
       <div>
-        {groupsOf(tasks.filter(({ kind }) => kind === "exercise")).map(([group, members]) => (
+        {groupTasks(tasks.filter(({ kind }) => kind === "exercise")).map(([group, members]) => (
           <details key={group} open={onChoose !== undefined || members.includes(open)}>
             <summary className="task-heading">
               <h2>{group}</h2>
@@ -54,7 +54,7 @@ export function TaskList({ open, label, onChoose }: TaskListProps) {
           <h2>Famous bugs</h2>
           <span>{bugs.length}</span>
         </header>
-        {groupsOf(bugs).map(([group, members]) => (
+        {groupTasks(bugs).map(([group, members]) => (
           <details key={group} name={label} open={members.includes(open)}>
             <summary>
               <Icon name="down" /> {group} <span>{members.length}</span>
@@ -68,7 +68,7 @@ export function TaskList({ open, label, onChoose }: TaskListProps) {
 }
 
 /** The groups in order of first appearance. */
-function groupsOf(tasks: readonly WorkshopTask[]): readonly [string, readonly WorkshopTask[]][] {
+function groupTasks(tasks: readonly WorkshopTask[]): readonly [string, readonly WorkshopTask[]][] {
   const names = [...new Set(tasks.map(({ group }) => group))];
   return names.map((name) => [name, tasks.filter(({ group }) => group === name)]);
 }
@@ -91,7 +91,7 @@ function ExerciseRow({ task, number, isPassed }: ExerciseRowProps) {
       )}
       <span>
         {task.title}{" "}
-        {task.kind === "exercise" ? <code>{nameOf(task.region).split(".").at(-1)}</code> : null}
+        {task.kind === "exercise" ? <code>{regionName(task.region).split(".").at(-1)}</code> : null}
       </span>
     </>
   );

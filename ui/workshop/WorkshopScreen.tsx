@@ -3,12 +3,12 @@ import type { ComponentType } from "react";
 import { useStore } from "zustand";
 import { useMedia } from "../hooks/useMotion.ts";
 import type { ScreenProps } from "../screenProps.ts";
-import { announcementOf } from "./stage/messages.ts";
+import { attemptAnnouncement } from "./stage/messages.ts";
 import { Stage } from "./stage/Stage.tsx";
 import type { StageView } from "./stage/Stage.tsx";
 import { TaskList } from "./TaskList.tsx";
 import { WorkColumn } from "./WorkColumn.tsx";
-import { subjectOf } from "./workshop.ts";
+import { deskSubject } from "./workshop.ts";
 import type { Desk, WorkshopPort } from "./workshop.ts";
 import { WorkshopBar } from "./WorkshopBar.tsx";
 import { useWorkshop, WorkshopProvider } from "./workshopContext.ts";
@@ -33,7 +33,7 @@ function DeskView({ desk }: { desk: Desk }) {
   // Both widths match workshop.css.
   const isStacked = useMedia("(max-width: 999px)");
   const hasRoomForList = useMedia("(min-width: 1280px)");
-  const subject = subjectOf(desk);
+  const subject = deskSubject(desk);
   const run = (): void => {
     setView("result");
     dispatch({ kind: "run", subject });
@@ -46,7 +46,7 @@ function DeskView({ desk }: { desk: Desk }) {
       <Stage desk={desk} view={view} isStacked={isStacked} onView={setView} />
       {showsList ? <TaskList open={desk.task} label="Exercises and bugs" /> : null}
       <div className="hidden-text" role="status" aria-label="Verdict">
-        {announcementOf(desk.attempts[subject], subject)}
+        {attemptAnnouncement(desk.attempts[subject], subject)}
       </div>
     </main>
   );

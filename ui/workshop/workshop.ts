@@ -90,14 +90,14 @@ export const isRunning = (attempt: Attempt | undefined): boolean =>
     attempt.update.kind === "shrinking");
 
 /** The code that the work column shows. */
-export const subjectOf = ({ mode }: Desk): Subject => (mode === "reading" ? "bug" : "editor");
+export const deskSubject = ({ mode }: Desk): Subject => (mode === "reading" ? "bug" : "editor");
 
-export const regionsOf = (edit: Edit): readonly Region[] => Object.keys(edit) as Region[];
+export const editedRegions = (edit: Edit): readonly Region[] => Object.keys(edit) as Region[];
 
-export const fileOf = (region: Region): string => region.slice(0, region.indexOf("#"));
+export const regionFile = (region: Region): string => region.slice(0, region.indexOf("#"));
 
 /** The name of a region's function. */
-export const nameOf = (region: string): string => region.slice(region.indexOf("#") + 1);
+export const regionName = (region: string): string => region.slice(region.indexOf("#") + 1);
 
 export const isSameEdit = (one: Edit, other: Edit): boolean =>
-  [...regionsOf(one), ...regionsOf(other)].every((region) => one[region] === other[region]);
+  [...editedRegions(one), ...editedRegions(other)].every((region) => one[region] === other[region]);

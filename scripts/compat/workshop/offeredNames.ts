@@ -3,7 +3,7 @@ import type { Type } from "typescript/unstable/sync";
 import { regionsOf, TASKS } from "../../../core/workshop/index.ts";
 import type { Region, WorkshopTask } from "../../../core/workshop/index.ts";
 import { SOLUTIONS } from "../../../core/workshop/exercises/solutions.ts";
-import { nameOf } from "../../../ui/workshop/workshop.ts";
+import { regionName } from "../../../ui/workshop/workshop.ts";
 import { findRegion } from "../../build/workshop/findRegion.ts";
 import type { CoreTypes, Members } from "./coreTypes.ts";
 
@@ -91,11 +91,13 @@ export function lostNames(offered: OfferedNames, core: CoreTypes): string[] {
     if (task === undefined) problems.add(`Task ${id} no longer exists. Restore its ID.`);
     const current = task === undefined ? [] : regionsOf(task);
     for (const was of task === undefined ? [] : regions) {
-      const region = current.includes(was) ? was : current.find((is) => nameOf(is) === nameOf(was));
+      const region = current.includes(was)
+        ? was
+        : current.find((is) => regionName(is) === regionName(was));
       if (region !== undefined) successors.set(was, region);
       else {
         problems.add(
-          `Task ${id} no longer edits ${nameOf(was)}. Keep that function and its name; it may move to another file.`,
+          `Task ${id} no longer edits ${regionName(was)}. Keep that function and its name; it may move to another file.`,
         );
       }
     }

@@ -34,11 +34,11 @@ export function isButtonAction(actions: readonly Action[], cue: Cue): boolean {
   const count = cue.start.run.actions.length;
   const own = actions.length === count + 1 ? actions[count] : undefined;
   const button = cue.kind === "step" ? cue.end.run.actions[count] : undefined;
-  return own !== undefined && button !== undefined && bodyOf(own) === bodyOf(button);
+  return own !== undefined && button !== undefined && actionKey(own) === actionKey(button);
 }
 
 /** Ignores the time and the order of the fields. */
-const bodyOf = (action: Action): string =>
+const actionKey = (action: Action): string =>
   JSON.stringify(
     Object.entries({ ...action, atUs: 0 }).toSorted(([one], [other]) => one.localeCompare(other)),
   );

@@ -9,7 +9,7 @@ import type { PageStore } from "../../store.ts";
 import { stepName } from "../lessonLink.ts";
 import type { Cue, Position, StepCue } from "./cue.ts";
 import { isButtonAction, isOnCourse } from "./cue.ts";
-import { lessonStateOf } from "./lessonState.ts";
+import { deriveLessonState } from "./lessonState.ts";
 import type { PlacedLesson, Progress } from "./lessonState.ts";
 import { UNTRIED } from "./referee.ts";
 import type { Attempt } from "./referee.ts";
@@ -86,7 +86,7 @@ export class LessonPlayer {
 
   handle(intent: LessonIntent): void {
     const { position, chosen } = this.#progress;
-    const shown = lessonStateOf(this.#placed, this.#progress);
+    const shown = deriveLessonState(this.#placed, this.#progress);
     const { phase, step, stepCount } = shown;
     if (intent.kind === "hint") return this.#change({ isHintShown: true });
     if (intent.kind === "showCode") return this.#change({ isCodeShown: intent.isShown });
@@ -154,8 +154,9 @@ export class LessonPlayer {
 
   #request(wanted: Position): void {
     const { lesson } = this.#placed;
-    const playsAtOnce = wanted.at === "question" && lesson.steps[wanted.step]?.act === undefined;
-    const position: Position = playsAtOnce ? { at: "action", step: wanted.step } : wanted;
+    const playsImmediately =
+      wanted.at === "question" && lesson.steps[wanted.step]?.act === undefined;
+    const position: Position = playsImmediately ? { at: "action", step: wanted.step } : wanted;
     const ticket = ++lastTicket;
     this.#awaited = { ticket, position };
     this.#parts.playback.send({ type: "jump" });
@@ -268,7 +269,7 @@ export class LessonPlayer {
     const { store } = this.#parts;
     this.#progress = { ...this.#progress, ...part };
     const shown = store.pending().lesson;
-    const lesson = reuse(shown, lessonStateOf(this.#placed, this.#progress));
+    const lesson = reuse(shown, deriveLessonState(this.#placed, this.#progress));
     if (lesson !== shown) store.change({ lesson });
   }
 }

@@ -42,7 +42,7 @@ const ASTRAY: Words = {
 };
 
 /** Derives the UI state of a lesson. */
-export function lessonStateOf(placed: PlacedLesson, progress: Progress): LessonState {
+export function deriveLessonState(placed: PlacedLesson, progress: Progress): LessonState {
   const { name, lesson, classList, place } = placed;
   const { position, cue } = progress;
   const step = position.at === "exercise" ? lesson.steps.length : position.step;

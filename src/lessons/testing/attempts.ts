@@ -9,7 +9,7 @@ import { Prompter } from "../../session/prompter.ts";
 import { defaultOpening } from "../../share/opening.ts";
 import { lessonPlace } from "../lessonPlace.ts";
 import type { Lesson } from "../lesson.ts";
-import { lessonStateOf } from "../play/lessonState.ts";
+import { deriveLessonState } from "../play/lessonState.ts";
 import { Referee, UNTRIED } from "../play/referee.ts";
 import type { Attempt } from "../play/referee.ts";
 import type { RunPoint } from "../play/rehearsal.ts";
@@ -63,7 +63,7 @@ export function menuActions(
   const position = { at: "exercise" } as const;
   const cue = new Prompter(lesson).cue(position);
   const world = cue.before;
-  const shown = lessonStateOf(
+  const shown = deriveLessonState(
     { name, lesson, classList: null, place: lessonPlace(name, null) },
     {
       position,

@@ -4,7 +4,7 @@ import type { Rehearsal, RehearsedStep, TimedWords } from "../play/rehearsal.ts"
 import { attemptScript } from "./attempts.ts";
 
 /** Everything that a lesson says and when, for its author. */
-export function transcriptOf(rehearsal: Rehearsal): string {
+export function formatTranscript(rehearsal: Rehearsal): string {
   const { lesson } = rehearsal;
   const { start, task, goals, hint, code, mistakes } = rehearsal.exercise();
   const { solution, nearMisses } = lesson.exercise;

@@ -108,7 +108,7 @@ function* play(id: number, job: Job): Generator<undefined, void> {
       yield;
     }
   } catch (error) {
-    const message = `The search failed with an error: ${messageOf(error)}`;
+    const message = `The search failed with an error: ${errorMessage(error)}`;
     post({ kind: "update", id, update: aborted("engine", message) });
   }
 }
@@ -125,7 +125,7 @@ function workOnSession(): boolean {
   try {
     return session?.work(() => now() >= endsAtMs) ?? false;
   } catch (error) {
-    failSession(messageOf(error));
+    failSession(errorMessage(error));
     return false;
   }
 }
@@ -135,5 +135,5 @@ function failSession(message: string): void {
   post({ kind: "session", message: { kind: "failure", message, run: null, atUs: 0 } });
 }
 
-const messageOf = (error: unknown): string =>
+const errorMessage = (error: unknown): string =>
   error instanceof Error ? error.message : String(error);

@@ -4,7 +4,7 @@ import type { LessonTitle } from "../../lesson/lesson.ts";
 import { Markup } from "../../lesson/Markup.tsx";
 import { lessonAddress } from "../lessonAddress.ts";
 import { LessonLink } from "../LessonLink.tsx";
-import { lengthOf } from "../summary.ts";
+import { durationText } from "../summary.ts";
 import type { LessonNotes, StepNotes } from "./notes.ts";
 import { Statement } from "./PaperQuestion.tsx";
 import { PaperSheet } from "./PaperSheet.tsx";
@@ -20,7 +20,7 @@ export function NotesSheet({
 }): ReactNode {
   const { name, learningGoals, steps, takeaway, exercise, discussion } = notes;
   return (
-    <PaperSheet lesson={lesson} corner={`Teaching notes · ${lengthOf(lesson)}`}>
+    <PaperSheet lesson={lesson} corner={`Teaching notes · ${durationText(lesson)}`}>
       <section>
         <h3>Learning goals</h3>
         <Bullets items={learningGoals} />

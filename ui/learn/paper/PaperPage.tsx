@@ -2,7 +2,7 @@ import { useEffect, useState } from "react";
 import type { ReactNode } from "react";
 import type { LessonTitle } from "../../lesson/lesson.ts";
 import { usePage } from "../../pageContext.ts";
-import { minutesOf, planOf } from "../classPlan.ts";
+import { totalMinutes, planRows } from "../classPlan.ts";
 import { absoluteUrl, indexAddress } from "../lessonAddress.ts";
 import type { Paper } from "../lessonAddress.ts";
 import { LessonLink } from "../LessonLink.tsx";
@@ -80,7 +80,7 @@ function Schedule({
   lessons: readonly LessonTitle[];
   classList: readonly string[];
 }): ReactNode {
-  const plan = planOf(lessons);
+  const plan = planRows(lessons);
   const hasFormats = plan.some(({ how }) => how !== "");
   return (
     <article className="sheet-of-paper">
@@ -88,7 +88,7 @@ function Schedule({
         <b>Chronik Playground</b>
         <span>Teaching notes</span>
       </p>
-      <h2>A class of {minutesOf(plan)} minutes</h2>
+      <h2>A class of {totalMinutes(plan)} minutes</h2>
       <table className="paper-schedule">
         <thead>
           <tr>
@@ -99,7 +99,7 @@ function Schedule({
         </thead>
         <tbody>
           {plan.map(({ name, title, minutes, how }, at) => {
-            const start = minutesOf(plan.slice(0, at));
+            const start = totalMinutes(plan.slice(0, at));
             return (
               <tr key={name}>
                 <td>{minutes === 0 ? "open-ended" : `${start}–${start + minutes}`}</td>

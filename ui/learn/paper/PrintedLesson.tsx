@@ -39,7 +39,7 @@ export function PrintedLesson(): ReactNode {
       const { lesson, world, showsLessons } = store.getState();
       if (lesson === null || world === null || showsLessons) return;
       // The browser captures the page as soon as this handler returns.
-      flushSync(() => setPages(pagesOf({ lesson, world }, asked.current)));
+      flushSync(() => setPages(pagesToPrint({ lesson, world }, asked.current)));
     };
     const clear = (): void => setPages([]);
     addEventListener("beforeprint", draw);
@@ -63,7 +63,7 @@ export function PrintedLesson(): ReactNode {
   );
 }
 
-function pagesOf(now: Captured, asked: Captured | null): readonly Captured[] {
+function pagesToPrint(now: Captured, asked: Captured | null): readonly Captured[] {
   const { name, step, phase } = now.lesson;
   const isSameStep = asked?.lesson.name === name && asked.lesson.step === step;
   return [
@@ -77,7 +77,7 @@ function QuestionPage({ lesson, world }: Captured): ReactNode {
   if (question === null) return null;
   const answers = question.answers.map((text) => ({ text }));
   return (
-    <PaperSheet lesson={titleOf(lesson)} corner="Question">
+    <PaperSheet lesson={printedTitle(lesson)} corner="Question">
       <PaperQuestion
         asked={{ situation: lesson, question: question.text, answers, scene, world }}
       />
@@ -88,7 +88,7 @@ function QuestionPage({ lesson, world }: Captured): ReactNode {
 function OutcomePage({ lesson, world }: Captured): ReactNode {
   const { question, verdict, takeaway, exercise, scene } = lesson;
   return (
-    <PaperSheet lesson={titleOf(lesson)} corner={exercise === null ? "Answer" : "Exercise"}>
+    <PaperSheet lesson={printedTitle(lesson)} corner={exercise === null ? "Answer" : "Exercise"}>
       {question === null || verdict === null ? null : (
         <h3>
           <Markup
@@ -104,4 +104,5 @@ function OutcomePage({ lesson, world }: Captured): ReactNode {
   );
 }
 
-const titleOf = (lesson: LessonState): SheetTitle => (lesson.title === "" ? FIRST_VISIT : lesson);
+const printedTitle = (lesson: LessonState): SheetTitle =>
+  lesson.title === "" ? FIRST_VISIT : lesson;

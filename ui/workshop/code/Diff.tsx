@@ -1,10 +1,10 @@
 import type { Edit, Region } from "@chronik/core/workshop";
 import { useMemo, useState } from "react";
-import { fileOf, nameOf, regionsOf } from "../workshop.ts";
+import { regionFile, regionName, editedRegions } from "../workshop.ts";
 import { useWorkshop } from "../workshopContext.ts";
 import { diffLines, fold } from "./diffRows.ts";
 import type { DiffLine } from "./diffRows.ts";
-import { indentOf } from "./syntax.ts";
+import { indentWidth } from "./syntax.ts";
 
 interface DiffProps {
   readonly edit: Edit;
@@ -17,7 +17,7 @@ interface DiffProps {
 /** An edit's changes, function by function. */
 export function Diff({ edit, label, bug }: DiffProps) {
   const { sourceOf } = useWorkshop();
-  return regionsOf({ ...bug, ...edit }).map((region) => {
+  return editedRegions({ ...bug, ...edit }).map((region) => {
     const before = bug?.[region] ?? sourceOf(region).text;
     const after = edit[region] ?? sourceOf(region).text;
     const isFix = bug !== undefined;
@@ -43,10 +43,10 @@ function RegionDiff({ region, before, after, label, isFix }: RegionDiffProps) {
     <div
       className={isFix ? "code-diff is-fix" : "code-diff"}
       role="group"
-      aria-label={`Changes to ${nameOf(region)}`}
+      aria-label={`Changes to ${regionName(region)}`}
     >
       <div className="code-file">
-        <code className="cut-short">{fileOf(region)}</code>
+        <code className="cut-short">{regionFile(region)}</code>
         <span className="diff-removed">− {isFix ? "Bug" : "Reference"}</span>
         <span className="diff-added">+ {label}</span>
       </div>
@@ -67,7 +67,7 @@ const SIGNS = { same: "", removed: "−", added: "+" } as const;
 
 function Line({ line: { kind, number, spans } }: { line: DiffLine }) {
   // A wrapped line continues to the right of its own indentation.
-  const hang = `${indentOf(spans[0]?.text ?? "") + 4}ch`;
+  const hang = `${indentWidth(spans[0]?.text ?? "") + 4}ch`;
   return (
     <div className={`diff-line diff-${kind}`}>
       <i aria-hidden="true">{number}</i>

@@ -3,10 +3,10 @@ import { isolateHistory } from "@codemirror/commands";
 import { Compartment, EditorState } from "@codemirror/state";
 import { EditorView } from "@codemirror/view";
 import { useEffect, useEffectEvent, useLayoutEffect, useRef } from "react";
-import { nameOf } from "../workshop.ts";
+import { regionName } from "../workshop.ts";
 import { useWorkshop } from "../workshopContext.ts";
 import { extensionsFor } from "./extensions.ts";
-import { positionOf, setMark } from "./marks.ts";
+import { documentOffset, setMark } from "./marks.ts";
 import type { Mark } from "./marks.ts";
 
 interface EditorProps {
@@ -32,7 +32,7 @@ export function Editor({ region, text, isReadOnly, mark }: EditorProps) {
       extensionsFor(sourceOf(region)),
       readOnly.of([]),
       EditorView.contentAttributes.of({
-        "aria-label": `Code of ${nameOf(region)}`,
+        "aria-label": `Code of ${regionName(region)}`,
         "aria-description": "Press Escape and then Tab to leave the editor.",
       }),
       EditorView.updateListener.of(({ docChanged, state }) => {
@@ -73,7 +73,9 @@ export function focusEditor(at?: { region: Region; line: number; column: number 
   const view = (at === undefined ? undefined : views.get(at.region)) ?? [...views.values()][0];
   if (view === undefined) return;
   const anchor =
-    at === undefined ? view.state.selection.main.head : positionOf(view.state, at.line, at.column);
+    at === undefined
+      ? view.state.selection.main.head
+      : documentOffset(view.state, at.line, at.column);
   view.focus();
   view.dispatch({ selection: { anchor }, scrollIntoView: true });
 }

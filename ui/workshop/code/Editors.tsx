@@ -1,6 +1,6 @@
 import type { JobUpdate, Region } from "@chronik/core/workshop";
 import { useMemo } from "react";
-import { fileOf, isSameEdit, regionsOf } from "../workshop.ts";
+import { regionFile, isSameEdit, editedRegions } from "../workshop.ts";
 import type { Desk } from "../workshop.ts";
 import { useWorkshop } from "../workshopContext.ts";
 import { Editor } from "./Editor.tsx";
@@ -11,14 +11,14 @@ export function Editors({ desk }: { desk: Desk }) {
   const { edit, mode } = desk;
   const attempt = desk.attempts.editor;
   const update = attempt !== undefined && isSameEdit(attempt.edit, edit) ? attempt.update : null;
-  const marked = useMemo(() => markOf(update), [update]);
+  const marked = useMemo(() => markForUpdate(update), [update]);
   return (
     <div className="work-code work-editors">
       <h2 className="hidden-text">Code</h2>
-      {regionsOf(edit).map((region, at) => (
+      {editedRegions(edit).map((region, at) => (
         <div key={region}>
           <div className="code-file">
-            <code className="cut-short">{fileOf(region)}</code>
+            <code className="cut-short">{regionFile(region)}</code>
             {at === 0 ? <Reset desk={desk} /> : null}
           </div>
           <Editor
@@ -45,7 +45,7 @@ function Reset({ desk: { mode, edit, starter, beforeReset } }: { desk: Desk }) {
   );
 }
 
-function markOf(update: JobUpdate | null): (Mark & { readonly region: Region }) | null {
+function markForUpdate(update: JobUpdate | null): (Mark & { readonly region: Region }) | null {
   if (update?.kind === "invalid") return { ...update, kind: "error", text: update.message };
   const difference = update?.kind === "failed" ? update.comparison.difference : null;
   if (difference?.line == null) return null;

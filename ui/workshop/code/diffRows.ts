@@ -1,5 +1,5 @@
 import { diffArrays } from "diff";
-import { classesOf, languageOf } from "./syntax.ts";
+import { highlightClasses, languageForCode } from "./syntax.ts";
 
 export interface DiffSpan {
   readonly text: string;
@@ -19,9 +19,9 @@ export type DiffRow = DiffLine | { readonly kind: "folded"; readonly count: numb
 
 /** Compares two versions of a function, line by line and then word by word. */
 export function diffLines(before: string, after: string, firstLine: number): readonly DiffLine[] {
-  const language = languageOf(before);
-  const old = { classes: classesOf(before, language), offset: 0 };
-  const fresh = { classes: classesOf(after, language), offset: 0 };
+  const language = languageForCode(before);
+  const old = { classes: highlightClasses(before, language), offset: 0 };
+  const fresh = { classes: highlightClasses(after, language), offset: 0 };
   const blocks = diffArrays(before.split("\n"), after.split("\n"));
   let number = firstLine;
   return blocks.flatMap(({ value, added, removed }, at) => {
@@ -46,7 +46,7 @@ export function diffLines(before: string, after: string, firstLine: number): rea
 
 /** For each character of `text`, whether it belongs to a word that `other` lacks. Whitespace is ignored. */
 function changedCharacters(text: string, other: string, isAdded: boolean): readonly boolean[] {
-  const [own, others] = [wordsOf(text), wordsOf(other)];
+  const [own, others] = [tokenize(text), tokenize(other)];
   const [before, after] = isAdded ? [others, own] : [own, others];
   const parts = diffArrays(before, after, { comparator: (one, two) => one[0] === two[0] });
   const changed = Array.from({ length: text.length }, () => false);
@@ -58,7 +58,7 @@ function changedCharacters(text: string, other: string, isAdded: boolean): reado
 }
 
 /** A dotted name, or an operator of several characters, is one word. */
-const wordsOf = (text: string): RegExpExecArray[] => [...text.matchAll(/[\w$#.]+|[<>=!&|]+|\S/g)];
+const tokenize = (text: string): RegExpExecArray[] => [...text.matchAll(/[\w$#.]+|[<>=!&|]+|\S/g)];
 
 function spansOf(
   line: string,

@@ -22,13 +22,13 @@ import {
   lineNumbers,
 } from "@codemirror/view";
 import { marks } from "./marks.ts";
-import { HIGHLIGHTER, indentOf, languageOf } from "./syntax.ts";
+import { HIGHLIGHTER, indentWidth, languageForCode } from "./syntax.ts";
 import { THEME } from "./theme.ts";
 
 /** An editor's behavior for one function. */
 export function extensionsFor({ text, scope }: RegionSource): Extension {
   return [
-    languageOf(text),
+    languageForCode(text),
     syntaxHighlighting(HIGHLIGHTER),
     gutters({ fixed: false }),
     lineNumbers(),
@@ -90,7 +90,7 @@ const hangingIndent = EditorView.decorations.compute(["doc"], ({ doc }) =>
   Decoration.set(
     Array.from({ length: doc.lines }, (_, at) => {
       const { from, text } = doc.line(at + 1);
-      const style = `--hang: ${Math.min(indentOf(text), 16) + 4}ch`;
+      const style = `--hang: ${Math.min(indentWidth(text), 16) + 4}ch`;
       return Decoration.line({ attributes: { style } }).range(from);
     }),
   ),

@@ -22,20 +22,20 @@ export const marks: Extension = StateField.define<DecorationSet>({
   update(shown, { effects, docChanged, state }) {
     const set = effects.findLast((effect) => effect.is(setMark));
     if (set === undefined) return docChanged ? Decoration.none : shown;
-    return Decoration.set(decorationsOf(set.value, state), true);
+    return Decoration.set(markDecorations(set.value, state), true);
   },
   provide: (field) => EditorView.decorations.from(field),
 });
 
 /** The nearest position in the text. */
-export function positionOf({ doc }: EditorState, line: number, column: number): number {
+export function documentOffset({ doc }: EditorState, line: number, column: number): number {
   const { from, to } = doc.line(Math.min(Math.max(Math.trunc(line) || 1, 1), doc.lines));
   return Math.min(from + Math.max(Math.trunc(column) - 1 || 0, 0), to);
 }
 
-function decorationsOf(mark: Mark | null, state: EditorState): Range<Decoration>[] {
+function markDecorations(mark: Mark | null, state: EditorState): Range<Decoration>[] {
   if (mark === null) return [];
-  const at = positionOf(state, mark.line, mark.kind === "error" ? mark.column : 1);
+  const at = documentOffset(state, mark.line, mark.kind === "error" ? mark.column : 1);
   const line = state.doc.lineAt(at);
   const widget = new Label(`mark-${mark.kind}-text`, mark.text);
   const ranges = [

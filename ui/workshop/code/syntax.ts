@@ -5,7 +5,7 @@ import { highlightTree, tagHighlighter, tags } from "@lezer/highlight";
 const METHOD = typescriptLanguage.configure({ top: "SingleClassItem" });
 
 /** A method is not valid on its own, so it is parsed as a member of a class. */
-export const languageOf = (shipped: string): LRLanguage =>
+export const languageForCode = (shipped: string): LRLanguage =>
   /^(?:export|function|const)\b/.test(shipped) ? typescriptLanguage : METHOD;
 
 /** Code is ink: keywords are bold, and comments and types are quiet. */
@@ -15,7 +15,7 @@ export const HIGHLIGHTER = tagHighlighter([
 ]);
 
 /** The highlighter's class for each character of `text`. */
-export function classesOf(text: string, language: LRLanguage): readonly string[] {
+export function highlightClasses(text: string, language: LRLanguage): readonly string[] {
   const classes = Array.from({ length: text.length }, () => "");
   highlightTree(language.parser.parse(text), HIGHLIGHTER, (from, to, name) => {
     classes.fill(name, from, to);
@@ -23,4 +23,4 @@ export function classesOf(text: string, language: LRLanguage): readonly string[]
   return classes;
 }
 
-export const indentOf = (line: string): number => line.length - line.trimStart().length;
+export const indentWidth = (line: string): number => line.length - line.trimStart().length;

@@ -5,7 +5,7 @@ import { Difference } from "../ladder/Difference.tsx";
 import { Ladders } from "../ladder/Ladders.tsx";
 import type { Attempt, Subject } from "../workshop.ts";
 import { useWorkshop } from "../workshopContext.ts";
-import { count, counted, labelOf } from "./messages.ts";
+import { count, counted, subjectLabel } from "./messages.ts";
 
 interface AttemptProps {
   readonly attempt: Attempt;
@@ -51,7 +51,7 @@ export function Counterexample({
     <Guarded key={traceHash} fallback={withoutLadders("This run cannot be drawn.")}>
       <Ladders
         comparison={comparison}
-        label={labelOf(subject)}
+        label={subjectLabel(subject)}
         footer={
           <>
             <span className="small quiet">{origin}</span>
@@ -73,7 +73,7 @@ export function FirstDifference({ attempt: { update }, subject }: AttemptProps) 
   return (
     <div className="work-section">
       <Guarded key={update.traceHash} fallback={null}>
-        <Difference comparison={update.comparison} label={labelOf(subject)} />
+        <Difference comparison={update.comparison} label={subjectLabel(subject)} />
       </Guarded>
     </div>
   );

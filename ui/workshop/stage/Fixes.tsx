@@ -8,7 +8,7 @@ import { useWorkshop } from "../workshopContext.ts";
 import { WorkshopIcon } from "../WorkshopIcon.tsx";
 import { Coverage } from "./Coverage.tsx";
 import { Heading } from "./Heading.tsx";
-import { announcementOf, messageOf } from "./messages.ts";
+import { attemptAnnouncement, attemptMessage } from "./messages.ts";
 
 export type FixSubject = Exclude<Subject, "editor" | "bug">;
 
@@ -49,10 +49,12 @@ export function Fixes({ desk, fixes, onShowRun }: FixesProps) {
                   </button>
                 ) : null}
               </div>
-              {attempt === undefined ? null : <Heading message={messageOf(attempt, subject)} />}
+              {attempt === undefined ? null : (
+                <Heading message={attemptMessage(attempt, subject)} />
+              )}
               {attempt?.counterexample === null ? <Coverage attempt={attempt} /> : null}
               <div className="hidden-text" role="status">
-                {announcementOf(attempt, subject)}
+                {attemptAnnouncement(attempt, subject)}
               </div>
             </div>
             <div className="work-code">

@@ -54,7 +54,7 @@ function ExampleCall({ question, legend, rows, outcomes }: Example) {
 function Row({ name, role, term, first, cells, values }: ExampleRow) {
   return (
     <div className="example-row">
-      <span className="example-node" style={colorsOf(term)} aria-hidden="true">
+      <span className="example-node" style={termStyle(term)} aria-hidden="true">
         {term ?? name}
       </span>
       <p className="workshop-lead">
@@ -66,7 +66,7 @@ function Row({ name, role, term, first, cells, values }: ExampleRow) {
             <span key={at}>
               <i>{first + at}</i>
               {cell === "-" ? null : (
-                <b className={cell.endsWith("?") ? "dashed" : ""} style={colorsOf(parseInt(cell))}>
+                <b className={cell.endsWith("?") ? "dashed" : ""} style={termStyle(parseInt(cell))}>
                   {cell.replace("?", "")}
                 </b>
               )}
@@ -85,7 +85,7 @@ function Row({ name, role, term, first, cells, values }: ExampleRow) {
   );
 }
 
-function colorsOf(term: number | undefined): CSSProperties {
+function termStyle(term: number | undefined): CSSProperties {
   if (term === undefined || Number.isNaN(term)) return {};
   const token = termClass(term);
   return { backgroundColor: `var(--${token})`, color: `var(--${token}-label)` };

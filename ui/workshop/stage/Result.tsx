@@ -10,7 +10,7 @@ import { useWorkshop } from "../workshopContext.ts";
 import { Counterexample, FirstDifference } from "./Counterexample.tsx";
 import { Coverage } from "./Coverage.tsx";
 import { Heading } from "./Heading.tsx";
-import { messageOf } from "./messages.ts";
+import { attemptMessage } from "./messages.ts";
 
 interface ResultProps {
   readonly desk: Desk;
@@ -22,7 +22,7 @@ interface ResultProps {
 
 /** An attempt's verdict, and whatever explains it. */
 export function Result({ desk, attempt, subject, isStacked, aside }: ResultProps) {
-  const message = messageOf(attempt, subject);
+  const message = attemptMessage(attempt, subject);
   const isOutdated = subject === "editor" && !isSameEdit(attempt.edit, desk.edit);
   const outdated = <span className="workshop-outdated">Outdated: the code has changed</span>;
   return (

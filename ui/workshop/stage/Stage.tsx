@@ -1,7 +1,7 @@
 import { Icon } from "../../glyph/Icon.tsx";
 import { usePage } from "../../pageContext.ts";
 import { Prose } from "../Prose.tsx";
-import { subjectOf } from "../workshop.ts";
+import { deskSubject } from "../workshop.ts";
 import type { Desk } from "../workshop.ts";
 import { useWorkshop } from "../workshopContext.ts";
 import { Fixes } from "./Fixes.tsx";
@@ -73,7 +73,7 @@ function Contents({ desk, view, isStacked, onView }: StageProps) {
   }
   // The bug's run stays beside the editor until the user runs their own code.
   const keepsBug = attempts.editor === undefined && attempts.bug?.update?.kind === "failed";
-  const subject = view !== "result" ? view : keepsBug ? "bug" : subjectOf(desk);
+  const subject = view !== "result" ? view : keepsBug ? "bug" : deskSubject(desk);
   const attempt = attempts[subject];
   if (attempt === undefined) return <Introduction task={task} />;
   const offersFixes = mode === "reading" && fixes.length > 0;

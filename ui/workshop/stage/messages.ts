@@ -15,10 +15,10 @@ export const counted = (value: number, noun: string): string =>
   `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
 
 /** Names the code that ran, next to "Reference". */
-export const labelOf = (subject: Subject): string =>
+export const subjectLabel = (subject: Subject): string =>
   subject === "editor" ? "Your code" : subject === "bug" ? "With the bug" : "With this fix";
 
-export function messageOf(attempt: Attempt, subject: Subject): Message {
+export function attemptMessage(attempt: Attempt, subject: Subject): Message {
   const { update, counterexample, isReplay, earlierRuns, curve } = attempt;
   if (update === null || update.kind === "searching") {
     return isReplay ? REPLAYING : SEARCHING;
@@ -114,9 +114,9 @@ function abortedMessage(
 }
 
 /** The text for screen readers, which changes only a few times during a search. */
-export function announcementOf(attempt: Attempt | undefined, subject: Subject): string {
+export function attemptAnnouncement(attempt: Attempt | undefined, subject: Subject): string {
   if (attempt === undefined) return "";
-  const { status, kicker, title, detail } = messageOf(attempt, subject);
+  const { status, kicker, title, detail } = attemptMessage(attempt, subject);
   if (status === "working") return `${kicker}.`;
   if (attempt.update?.kind === "shrinking") return `${kicker}. Shrinking the run.`;
   return `${kicker}. ${title.replace(/\.$/, "")}. ${detail}`;
