@@ -31,6 +31,8 @@ function run(...args: readonly string[]) {
   const { status, stdout, stderr } = spawnSync(process.execPath, [...command, ...args], {
     cwd: ROOT,
     encoding: "utf8",
+    // Without Go, so that nothing is downloaded.
+    env: { ...process.env, PATH: join(folder, "empty") },
   });
   return { status, stdout: stdout.replaceAll(folder, "DIR"), stderr };
 }
@@ -65,7 +67,7 @@ ok      1 of 1 passed  DIR/other.data
     [["missing"], "does not exist. Specify a data file or a directory."],
     [["empty"], "contains no *.txt files. Specify a directory of data files."],
     [["good/comment.txt"], "Nothing was replayed, because these files contain no directives."],
-    [[], "Usage: npm run conformance -- PATH..."],
+    [[], "Install Go, or specify their directory."],
   ])("rejects %j with a clear error", (names, sentence) => {
     const { status, stdout, stderr } = run(...names.map((name) => join(folder, name)));
     expect(stderr).toContain(sentence);

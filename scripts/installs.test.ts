@@ -1,10 +1,10 @@
 /** Installs both tarballs, and the project from git, each into an empty project. */
 import { execFile, spawn } from "node:child_process";
-import { readdirSync, readFileSync, symlinkSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import { chromium } from "@playwright/test";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -41,10 +41,10 @@ describe("installation", () => {
 
   beforeAll(() => {
     source = cloneCheckout();
-    // Not committed, so an install from git still has to install the build tools.
-    symlinkSync(join(root, "node_modules"), join(source.path, "node_modules"), "junction");
-    source.run("npm", ["pack", "--workspace=core", "--include-workspace-root"]);
-    tarballs = readdirSync(source.path).filter((name) => name.endsWith(".tgz"));
+    // Packing the project installs the tools and builds the core.
+    source.run("npm", ["pack"]);
+    source.run("npm", ["pack", "--workspace=core", "--ignore-scripts"]);
+    tarballs = source.tarballs();
 
     registry = createServer(({ url = "" }, response) => {
       requests.push(url);
@@ -62,8 +62,7 @@ describe("installation", () => {
     "the tarballs pass publint and attw",
     () => {
       expect(tarballs).toHaveLength(2);
-      for (const tarball of tarballs) {
-        const path = join(source.path, tarball);
+      for (const path of tarballs) {
         source.run(tool("publint"), ["run", path, "--strict"], root);
         source.run(tool("attw"), [path], root);
       }
@@ -90,10 +89,7 @@ describe("installation", () => {
   });
 
   const tarballOf = (prefix: string): string =>
-    join(
-      source.path,
-      tarballs.find((each) => each.startsWith(prefix))!,
-    );
+    tarballs.find((path) => basename(path).startsWith(prefix))!;
 
   describe.each<[string, (user: UserFolder) => void | Promise<void>]>([
     ["the tarball of the core", (user) => user.install(tarballOf("chronik-core-"))],

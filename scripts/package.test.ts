@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { root, tool } from "./install.mjs";
-import { everythingOf, freePort, RESOLUTIONS, UserFolder } from "./userFolder.ts";
+import { cloneCheckout, everythingOf, freePort, RESOLUTIONS, UserFolder } from "./userFolder.ts";
 
 /** Tests `@chronik/core` as users install it: from its tarball, into an empty project. */
 
-const PACK_TIMEOUT_MS = 300_000;
+const PACK_TIMEOUT_MS = 600_000;
 const EXAMPLE = join("examples", "keyValueStore.ts");
 
 interface Manifest {
@@ -34,8 +34,12 @@ let user: UserFolder;
 
 beforeAll(() => {
   user = new UserFolder();
-  user.run("npm", ["pack", "--workspace=core", `--pack-destination=${user.path}`], root);
-  user.install(...readdirSync(user.path).filter((name) => name.endsWith(".tgz")));
+  // The README's command, in a clone with nothing installed.
+  expect(readFileSync(join(root, "README.md"), "utf8")).toMatch(/^npm pack -w core /m);
+  const clone = cloneCheckout();
+  clone.run("npm", ["pack", "-w", "core"]);
+  user.install(...clone.tarballs());
+  clone.remove();
   for (const { name, source } of examples) user.write(`${name}.ts`, source);
   user.write("everything.ts", everythingOf("@chronik/core"));
 }, PACK_TIMEOUT_MS);
@@ -155,22 +159,3 @@ describe("README examples print the output in their comments", () => {
     );
   });
 });
-
-// The full baselines of earlier releases, which are kept outside the repository.
-const RELEASED = join(root, "../shared/released");
-const released = existsSync(RELEASED) ? readdirSync(RELEASED) : [];
-test.runIf(released.length > 0)(
-  "the installed package matches the API baselines of earlier releases",
-  () => {
-    for (const name of released) {
-      const baseline = join(RELEASED, name, "api.mjs");
-      user.run(process.execPath, [
-        join(root, "scripts/compat/apiBaseline.mjs"),
-        baseline,
-        user.path,
-      ]);
-    }
-  },
-  // A baseline may pack the project.
-  2 * PACK_TIMEOUT_MS,
-);

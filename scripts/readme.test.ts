@@ -1,11 +1,15 @@
-/** Runs each command of the README in a fresh clone of its own, with nothing installed. */
+/**
+ * Runs `npm start` and `npm test`, each in a fresh clone with nothing installed. package.test.ts does the same for the
+ * README's `npm pack`.
+ */
 import { spawn } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { root } from "./install.mjs";
-import { cloneCheckout, freePort, UserFolder } from "./userFolder.ts";
+import { cloneCheckout, freePort } from "./userFolder.ts";
+import type { UserFolder } from "./userFolder.ts";
 
 vi.setConfig({ testTimeout: 600_000 });
 
@@ -35,22 +39,4 @@ test("npm test installs its tools and runs tests", () => {
   expect(README).toMatch(/^npm test /m);
   // One test file is enough, because CI runs the whole suite in a fresh clone.
   expect(clone.run("npm", ["test", "--", "core/base/varint"])).toMatch(/^\d+ passed, 0 failed$/m);
-});
-
-test("npm pack writes a package that runs the README's example", () => {
-  expect(README).toMatch(/^npm pack -w core /m);
-  clone.run("npm", ["pack", "-w", "core"]);
-  const tarball = readdirSync(clone.path).find((name) => name.endsWith(".tgz"))!;
-  const user = new UserFolder();
-  onTestFinished(() => user.remove());
-  user.install(join(clone.path, tarball));
-  user.write("example.js", /^```ts\n([^]*?)^```/m.exec(README)![1]!);
-  expect(user.run(process.execPath, ["example.js"])).toBe("3\nfalse\n");
-});
-
-test("npm pack also packs the whole project", () => {
-  clone.run("npm", ["pack"]);
-  expect(readdirSync(clone.path).filter((name) => name.endsWith(".tgz"))).toEqual([
-    expect.stringMatching(/^chronik-playground-/),
-  ]);
 });

@@ -63,6 +63,8 @@ function summarize() {
     ...(page?.suites.flatMap(failedPageTests) ?? []),
   ];
   const hasFailed = failedSteps.length > 0 || passed === 0;
+  for (const line of unit?.testResults.flatMap(skippedChecks) ?? []) say(line);
+  if (scale === "quick") say("Not run: the long tests. npm run test:full runs them.");
   if (hasFailed) say(`Failed: ${[failedSteps.join(", "), ...failures].join("\n  ")}`);
   say(`${passed} passed, ${hasFailed ? Math.max(failures.length, 1) : 0} failed`);
   process.exitCode = hasFailed ? 1 : 0;
@@ -86,6 +88,13 @@ function failedUnitTests({ name, status, message, assertionResults }) {
   return failed.map(
     ({ fullName, failureMessages }) => `${file} › ${fullName}: ${firstLine(failureMessages[0])}`,
   );
+}
+
+/** See core/base/externalData.contract.ts. */
+function skippedChecks({ assertionResults }) {
+  return assertionResults
+    .filter(({ meta }) => meta?.skipReason !== undefined)
+    .map(({ title, meta }) => `Skipped: ${title}, because ${meta.skipReason}.`);
 }
 
 function failedPageTests({ suites = [], specs }) {

@@ -50,6 +50,12 @@ export class UserFolder {
     this.run("npm", ["install", ...flags, ...packages, ...this.needed()]);
   }
 
+  /** The paths of the tarballs that were packed in this folder. */
+  tarballs(): string[] {
+    const names = readdirSync(this.path).filter((name) => name.endsWith(".tgz"));
+    return names.map((name) => join(this.path, name));
+  }
+
   needed(): string[] {
     const names = Object.keys({ ...dependencies, ...peerDependencies });
     const pathOf = (name: string): string => join(root, "node_modules", name);
@@ -122,7 +128,8 @@ export function everythingOf(name: string): string {
 /** A new git repository with the files of this checkout, including uncommitted changes. */
 export function cloneCheckout(): UserFolder {
   const clone = new UserFolder();
-  const ignored = /(^|[/\\])(node_modules|dist|coverage|test-results|playwright-report|\.git)$/;
+  const ignored =
+    /(^|[/\\])(node_modules|dist|coverage|test-results|playwright-report|\.git|core[/\\]docs)$/;
   cpSync(root, clone.path, {
     recursive: true,
     filter: (path) => !ignored.test(relative(root, path)),

@@ -60,7 +60,8 @@ jobs:
         with:
           node-version: "24"
       - run: npm install --no-save --no-audit --no-fund
-      # The runner's image has Java 17 and Maven.
+      # The runner's image has Go, Java 17 and Maven.
+      - run: npm run conformance
       - run: npm run oracle -- --check
       - if: ${{ !cancelled() }}
         run: |

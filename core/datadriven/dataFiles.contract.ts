@@ -21,15 +21,15 @@ export function testStories(folder: string, replay: Replay): void {
   });
 }
 
-/** Replays data files that belong to another project, and never rewrites them. */
+/** Replays the data files in and below a folder that belongs to another project, and never rewrites them. */
 export function testDataFiles(folder: string, replay: Replay): void {
-  test.each(namesIn(folder))("%s", (name) => {
+  test.each(namesIn(folder, true))("%s", (name) => {
     expect(differencesIn(join(folder, name), replay)).toBe("");
   });
 }
 
-const namesIn = (folder: string): readonly string[] =>
-  readdirSync(folder).filter((name) => name.endsWith(".txt"));
+const namesIn = (folder: string, recursive: boolean = false): readonly string[] =>
+  readdirSync(folder, { recursive, encoding: "utf8" }).filter((name) => name.endsWith(".txt"));
 
 function differencesIn(path: string, replay: Replay): string {
   const outcomes = replay(parsed(path));

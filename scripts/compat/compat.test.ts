@@ -9,12 +9,11 @@ import { nodeId } from "@chronik/core/base";
 import { replay } from "@chronik/core/sim/clients";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { Users } from "../../core/host/broker/security/users.ts";
-import type { OpenRequest } from "../../src/share/openRequest.ts";
-import { openingOf } from "../../src/share/opening.ts";
 import { entryPoints } from "../build/entryPoints.mjs";
 import { readReleases } from "../build/releases.mjs";
 import { root } from "../install.mjs";
 import { startBrokersOn, summaryOf } from "./storedCluster.ts";
+import { openStoredRun } from "./storedRuns.ts";
 
 interface Expected {
   /** Space-separated names by entry point; a member of a class is "Class.member". */
@@ -38,9 +37,7 @@ describe.each(Object.keys(readReleases()))("release %s", (release) => {
   });
 
   test.each(Object.entries(expected.runs))("%s opens and replays", async (file, facts) => {
-    const opening = await openingOf(requestFor(join(directory, "runs", file)));
-    if (!opening.ok) throw new Error(opening.problem.detail);
-    const { run, viewAtUs, origin } = opening.value;
+    const { run, viewAtUs, origin } = await openStoredRun(join(directory, "runs", file));
     expect({ seed: run.seed, actions: run.actions.length }).toEqual(facts);
     // The site opens a run on the page of the release that it names.
     expect(origin?.release).toBe(release);
@@ -76,11 +73,4 @@ function isExported(module: Record<string, unknown>, path: string): boolean {
   const value = module[name] as { readonly prototype?: object } | undefined;
   if (value === undefined || member === undefined) return value !== undefined;
   return member in (value.prototype ?? value);
-}
-
-function requestFor(path: string): OpenRequest {
-  const bytes = readFileSync(path);
-  if (path.endsWith(".jsonl")) return { kind: "openFile", name: path, bytes };
-  const { search, hash } = new URL(bytes.toString().trim());
-  return { kind: "openAddress", search, hash };
 }
