@@ -37,7 +37,7 @@ export default {
     core: {
       entry: [
         ...entryPoints.map(({ source }) => source),
-        "examples/keyValueStore.ts",
+        "examples/{broker,keyValueStore}.ts",
         "host/clusterWorker.ts",
         "host/workshop/gradingProcess.ts",
       ],

@@ -19,8 +19,8 @@ const SLOW_TESTS = [
   "scripts/{bench/bench,stress/explore,stress/fuzz,stress/fuzz/socketFuzz}.test.ts",
   "core/host/cli/{clientCommands,commandFailures}.test.ts",
   "core/host/cli/commands/{broker,demo,dev,runbooks,workshop}.test.ts",
-  "core/host/broker/{compaction,disk/dataDirectory,net/backPressure,security/security}.test.ts",
-  "core/host/broker/disk/directoryLock.test.ts",
+  "core/host/broker/{compaction,dataDirectory,net/backPressure,security/security}.test.ts",
+  "core/host/storage/disk/directoryLock.test.ts",
   // These enumerate crash points or simulate long runs.
   "core/broker/multiraft/{deletedRecords,segmentCrash}.test.ts",
   "core/broker/{consensus/snapshots,segments/compactionCheckpoint}.test.ts",

@@ -13,9 +13,13 @@ export function copyBytes(bytes: Uint8Array, start?: number, end?: number): Uint
 const INITIAL_BYTES = 128;
 const TWO_TO_32 = 2 ** 32;
 
-/** Node.js can allocate memory without clearing it. */
-const nodeBuffer = (globalThis as { Buffer?: { allocUnsafeSlow(sizeBytes: number): Uint8Array } })
-  .Buffer;
+interface NodeBuffer {
+  allocUnsafeSlow(sizeBytes: number): Uint8Array;
+  from(bytes: Uint8Array): Uint8Array;
+}
+
+/** Node.js can allocate memory without clearing it, and keeps a pool for short arrays. */
+const nodeBuffer = (globalThis as { Buffer?: NodeBuffer }).Buffer;
 const UNINITIALIZED_BYTES_MIN = 4_096;
 
 /** An array with arbitrary contents, which the caller must overwrite. Clearing it costs as much as a copy. */
@@ -25,6 +29,11 @@ export function uninitializedBytes(sizeBytes: number): Uint8Array {
   }
   const { buffer, byteOffset } = nodeBuffer.allocUnsafeSlow(sizeBytes);
   return new Uint8Array(buffer, byteOffset, sizeBytes);
+}
+
+/** A copy that may share its `ArrayBuffer` with others, which is faster for a short-lived array. */
+export function pooledCopy(bytes: Uint8Array): Uint8Array {
+  return nodeBuffer?.from(bytes) ?? copyBytes(bytes);
 }
 
 export function sizeOfParts(parts: readonly Uint8Array[]): number {

@@ -16,6 +16,17 @@ export type {
 export { Broker } from "./broker.ts";
 export { DEFAULT_BROKER_CONFIG } from "./config.ts";
 export type { BrokerConfig, BrokerControls } from "./config.ts";
+export { PRODUCTION_BROKER_CONFIG } from "./productionConfig.ts";
+export { BROKER_PROPERTIES, parseBrokerProperties } from "./apis/configs/brokerProperties.ts";
+export type { BrokerPropertiesParsed, BrokerProperty } from "./apis/configs/brokerProperties.ts";
+export {
+  decodePeerMessage,
+  encodePeerMessage,
+  encodePeerMessageParts,
+  PEER_FORMAT,
+} from "./network/peerCodec.ts";
+export type { PeerMessageDecoded } from "./network/peerCodec.ts";
+export { joinFlushed } from "./segments/joinedBatches.ts";
 export type { MetadataRead, ReadFailure, ReadMode } from "./consensus/metadataRead.ts";
 export type {
   BrokerEvent,

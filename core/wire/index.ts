@@ -56,6 +56,16 @@ export type {
 export type { Malformed } from "./frameReader.ts";
 export { FrameSplitter } from "./frameSplitter.ts";
 export type { FramesSplit } from "./frameSplitter.ts";
+export { decodeBeforeLogin, encodeSaslResponse, SaslError, withSaslVersions } from "./sasl.ts";
+export type {
+  SaslAuthenticateRequest,
+  SaslAuthenticateResponse,
+  SaslDecoded,
+  SaslHandshakeRequest,
+  SaslHandshakeResponse,
+  SaslRequest,
+  SaslResponse,
+} from "./sasl.ts";
 export { NO_TOPIC_ID } from "./schema.ts";
 export type { EmptyTopic, WithEmptyTopics } from "./schema.ts";
 export type { AdminCommand, AdminRequest, AdminResponse, AdminResult } from "./admin.ts";

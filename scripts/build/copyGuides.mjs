@@ -35,5 +35,5 @@ function packagedLink(path) {
 
 /** Whether the package contains this file of the repository unchanged. */
 export function isPackaged(path) {
-  return /^core\/((.+\/)?README\.md|examples\/keyValueStore\.ts)$/.test(path);
+  return /^core\/((.+\/)?README\.md|examples\/(broker|keyValueStore)\.ts)$/.test(path);
 }

@@ -13,8 +13,8 @@ import { DAY_MS } from "../../core/broker/testing/cleanedTopic.ts";
 import { responseTo } from "../../core/broker/testing/clusterRequests.ts";
 import { fetchRequest } from "../../core/broker/testing/testCluster.ts";
 import type { TestCluster } from "../../core/broker/testing/testCluster.ts";
-import { DataDirectory } from "../../core/host/broker/disk/dataDirectory.ts";
-import { MarksFile } from "../../core/host/broker/disk/marksFile.ts";
+import { openDirectory } from "../../core/host/broker/brokerOptions.ts";
+import { MarksFile } from "../../core/host/storage/disk/marksFile.ts";
 import { openStorage } from "../../core/host/storage.ts";
 import { startBrokersOn, summaryOf } from "./storedCluster.ts";
 
@@ -132,11 +132,15 @@ test("records without a timestamp expire by the arrival times that 0.3.0 stored"
 
 test("a broker keeps the identity and the disk marks that 0.3.0 stored", async () => {
   const folder = copyOf("data/n1");
-  const claim = { node: nodeId(1), name: "other addresses", isNamed: false, voters: VOTERS };
-  const directory = await DataDirectory.open(folder, claim);
-  await directory.close();
+  const addresses = ["other:1", "other:2", "other:3"];
+  const storage = await openDirectory({ id: 1, addresses, folder, log: () => {} });
+  await storage.close();
   const id = "XgSO22Ej5E1MBDTDH5cb2w";
-  expect(directory.identity).toMatchObject({ diskId: id, clusterId: id, isUpgraded: false });
+  expect(storage.directory.identity).toMatchObject({
+    diskId: id,
+    clusterId: id,
+    isUpgraded: false,
+  });
   const { saved } = await MarksFile.open(folder, (error) => expect.unreachable(error.message));
   expect(saved).toEqual(
     [421, 423, 422].map((sequence, at) => ({ node: at + 1, generation: 0, sequence })),

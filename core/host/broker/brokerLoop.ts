@@ -1,10 +1,9 @@
 import { clearInterval, setImmediate, setInterval } from "node:timers";
 import { Broker } from "../../broker/index.ts";
-import type { BrokerConfig, BrokerInput, BrokerOutput } from "../../broker/index.ts";
-import type { Recovery } from "../../broker/storage/recover.ts";
+import type { BrokerInput, BrokerOutput, Recovery } from "../../broker/index.ts";
 import type { AdminResponse } from "../../wire/index.ts";
+import type { BrokerStorage, LoadedBroker } from "../storage.ts";
 import { nowUs } from "./clock.ts";
-import type { FileDisk } from "./disk/fileDisk.ts";
 import type { ClusterPeers } from "./net/clusterPeers.ts";
 import type { Listener } from "./net/listener.ts";
 import type { PeerLinks } from "./net/peerLinks.ts";
@@ -28,6 +27,7 @@ export interface BrokerObserver {
 interface LoopHost {
   readonly peers: ClusterPeers;
   readonly links: PeerLinks;
+  readonly storage: BrokerStorage;
   readonly observer: BrokerObserver | undefined;
   /** Called after each batch of inputs. */
   stepped(broker: Broker): void;
@@ -35,7 +35,6 @@ interface LoopHost {
 
 interface Running {
   readonly broker: Broker;
-  readonly disk: FileDisk;
   readonly listener: Listener;
   readonly ticks: NodeJS.Timeout;
 }
@@ -62,11 +61,11 @@ export class BrokerLoop {
   }
 
   /** Starts a recovered broker, and runs the inputs that arrived during recovery. */
-  start(config: BrokerConfig, recovery: Recovery, disk: FileDisk, listener: Listener): void {
+  start({ config, recovery }: LoadedBroker, listener: Listener): void {
     this.#startedAtUs = nowUs();
     const broker = new Broker(config, recovery, this.#startedAtUs);
     const ticks = setInterval(() => this.submit({ kind: "tick" }), config.tickUs / 1_000);
-    this.#running = { broker, disk, listener, ticks };
+    this.#running = { broker, listener, ticks };
     this.#dispatch(this.#running, null, this.#startedAtUs);
     const early = this.#inputs.flatMap((input) => this.#host.peers.admitted(input, broker) ?? []);
     this.#inputs = early;
@@ -110,8 +109,8 @@ export class BrokerLoop {
     this.#host.stepped(broker);
   }
 
-  #dispatch({ broker, disk, listener }: Running, input: BrokerInput | null, atUs: number): void {
-    const { links, observer } = this.#host;
+  #dispatch({ broker, listener }: Running, input: BrokerInput | null, atUs: number): void {
+    const { links, storage, observer } = this.#host;
     const outputs = broker.takeOutputs();
     for (const output of outputs) {
       switch (output.kind) {
@@ -132,7 +131,7 @@ export class BrokerLoop {
           else setImmediate(() => listener.resume(output.connection, "broker"));
           break;
         case "disk":
-          disk.submit(output.operation);
+          storage.submit(output.operation);
           break;
         case "adminReply": {
           const { connection, response } = output;

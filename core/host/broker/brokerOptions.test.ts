@@ -5,8 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { defaultOptions } from "../../broker/cleaning/topicCleaning.ts";
 import type { BrokerConfig } from "../../broker/index.ts";
 import { LONG_MAX_DIGITS, OTHER_OPTIONS } from "../../metadata/otherOptions.ts";
-import { brokerConfigOf, claimOf } from "./brokerOptions.ts";
-import { DataDirectory } from "./disk/dataDirectory.ts";
+import { brokerConfigOf, openDirectory } from "./brokerOptions.ts";
 
 const ROOT = new URL("../../../", import.meta.url);
 
@@ -19,10 +18,11 @@ function newFolder(): string {
 /** Opens the directory as a starting broker does. Returns the two defaults that depend on it. */
 async function defaultsIn(folder: string, config: Partial<BrokerConfig> = {}) {
   const options = { id: 1, addresses: ["127.0.0.1:9092"], folder, config, log: () => {} };
-  const directory = await DataDirectory.open(folder, claimOf(options));
+  const storage = await openDirectory(options);
+  const { directory } = storage;
   await directory.save();
-  await directory.close();
-  const broker = brokerConfigOf(options, directory.identity, [], () => undefined);
+  await storage.close();
+  const broker = brokerConfigOf(options, directory.identity, () => undefined);
   return [broker.autoCreateTopics, defaultOptions("t", broker)["message.timestamp.after.max.ms"]];
 }
 

@@ -1,14 +1,13 @@
-import { KAFKA_DEFAULTS } from "../../broker/config.ts";
-import { DEFAULT_BROKER_CONFIG, nodeId } from "../../broker/index.ts";
-import type { BrokerConfig, DiskMark } from "../../broker/index.ts";
-import { SHIPPED_BROKER_CONFIG } from "../../broker/shippedConfig.ts";
-import { NATIVE_CODECS } from "./nativeCodecs.ts";
-import { LONG_MAX_DIGITS } from "../../metadata/otherOptions.ts";
+import { nodeId, PRODUCTION_BROKER_CONFIG } from "../../broker/index.ts";
+import type { BrokerConfig } from "../../broker/index.ts";
+import { NATIVE_CODECS } from "../native.ts";
+import type { HostedBrokerConfig } from "../storage.ts";
+import { BrokerDirectory } from "../storage/brokerDirectory.ts";
+import type { Advice } from "../storage/disk/dataDirectoryError.ts";
 import type { BrokerObserver } from "./brokerLoop.ts";
 import { nowUs } from "./clock.ts";
-import type { Claim } from "./disk/dataDirectory.ts";
-import type { FileSystem } from "./disk/fileDisk.ts";
-import type { Identity } from "./disk/identity.ts";
+import type { FileSystem } from "../storage/disk/fileDisk.ts";
+import type { Identity } from "../storage/disk/identity.ts";
 import type { ConnectionLimits } from "./net/connectionLimits.ts";
 import type { SecurityOptions } from "./security/security.ts";
 
@@ -39,31 +38,43 @@ export interface BrokerOptions {
   readonly files?: FileSystem;
 }
 
-export function claimOf({ id, addresses, cluster = addresses.join() }: BrokerOptions): Claim {
+const ADVICE: Advice = {
+  inUse: "Stop that broker, or choose another directory with --data.",
+  otherBroker: "Check --data and --id.",
+  otherLog: "Check --data, --id and --cluster.",
+  wasStandalone: "Check --data, or omit --cluster and --peers.",
+  wasMember: "Check --data, or list the brokers with --cluster or --peers.",
+};
+
+export function openDirectory(options: BrokerOptions): Promise<BrokerDirectory> {
+  const { id, addresses, cluster = addresses.join(), folder, files } = options;
   const listed = addresses.flatMap((address, at) => (address === "" ? [] : nodeId(at + 1)));
   const voters = addresses.length === 1 ? [] : listed;
-  return { node: nodeId(id), name: cluster, isNamed: cluster !== addresses.join(), voters };
+  return BrokerDirectory.open(folder, {
+    claim: { node: nodeId(id), name: cluster, isNamed: cluster !== addresses.join(), voters },
+    advice: ADVICE,
+    warn: (text) => warnOperator(options, "diskMarksNotSaved", text),
+    files,
+  });
+}
+
+export function warnOperator({ log, warn }: BrokerOptions, event: string, text: string): void {
+  if (warn === undefined) log(text);
+  else warn(event, text);
 }
 
 /** Combines the options with the state stored in the data directory. */
 export function brokerConfigOf(
   { id, addresses, config, advertised = addresses[id - 1] ?? "" }: BrokerOptions,
-  { voters, generation, name, isNamed, clusterId, isUpgraded }: Identity,
-  diskMarks: readonly DiskMark[],
+  { name, isNamed, clusterId, isUpgraded }: Identity,
   peerAddressOf: (peer: number) => string | undefined,
-): BrokerConfig {
+): HostedBrokerConfig {
   const isStandalone = addresses.length === 1;
   return {
-    ...DEFAULT_BROKER_CONFIG,
-    ...SHIPPED_BROKER_CONFIG,
+    ...PRODUCTION_BROKER_CONFIG,
     ...NATIVE_CODECS,
     wallClockOffsetUs: () => Date.now() * 1_000 - nowUs(),
-    ...KAFKA_DEFAULTS,
     ...(isUpgraded ? withOldDefaults(config) : config),
-    id: nodeId(id),
-    peers: isStandalone ? [] : voters,
-    joinGeneration: generation,
-    diskMarks,
     // The stored id is known before the broker has applied its metadata.
     ...((isNamed || clusterId !== "") && { clusterName: isNamed ? name : clusterId }),
     addressOf: (node) => (node === id ? advertised : (peerAddressOf(node) ?? "")),
@@ -75,7 +86,7 @@ export function brokerConfigOf(
 /** An upgrade must not start to create topics or to reject records, unless the operator asks for that. */
 function withOldDefaults(config: Partial<BrokerConfig> = {}): Partial<BrokerConfig> {
   const topicDefaults = {
-    "message.timestamp.after.max.ms": LONG_MAX_DIGITS,
+    "message.timestamp.after.max.ms": String(2n ** 63n - 1n),
     ...config.topicDefaults,
   };
   return { autoCreateTopics: false, ...config, topicDefaults };

@@ -1,7 +1,8 @@
 import { nodeId } from "../../broker/index.ts";
 import type { Broker } from "../../broker/index.ts";
+import { warnOperator } from "./brokerOptions.ts";
 import type { BrokerOptions } from "./brokerOptions.ts";
-import type { DataDirectory } from "./disk/dataDirectory.ts";
+import type { DataDirectory } from "../storage/disk/dataDirectory.ts";
 import { ClusterPeers } from "./net/clusterPeers.ts";
 import { handshakeOf } from "./net/handshake.ts";
 import type { ClusterDescription, Handshake } from "./net/handshake.ts";
@@ -10,7 +11,6 @@ interface MembershipHost {
   /** Stops the broker, applies a change to its data directory, and starts it again within this process. */
   restart(broker: Broker, change: () => Promise<void>): void;
   fail(reason: string): void;
-  warn(event: string, text: string): void;
 }
 
 /** Keeps a data directory's identity consistent with the cluster: adopts a running cluster, and replaces a lost disk. */
@@ -61,7 +61,7 @@ export class Membership {
       const aside = await this.#directory.replaceDisk(generation);
       const kept = aside === null ? "" : ` The old files are in ${aside} and can be deleted.`;
       const text = `The cluster has removed the lost disk. Rejoining with an empty one.${kept}`;
-      this.#host.warn("diskReplaced", text);
+      warnOperator(this.#options, "diskReplaced", text);
     });
   }
 
@@ -72,6 +72,6 @@ export class Membership {
     if (voters.includes(nodeId(id))) return;
     const command = `chronik cluster add-node --id ${id} --addr ${addresses[id - 1]}`;
     const text = `Found cluster ${clusterId}. If this broker is new, run "${command}".`;
-    this.#host.warn("joining", text);
+    warnOperator(this.#options, "joining", text);
   }
 }

@@ -1,25 +1,18 @@
 import { nodeId, observeBroker } from "../../broker/index.ts";
-import type { Broker, DiskMark } from "../../broker/index.ts";
-import { recover } from "../../broker/storage/recover.ts";
+import type { Broker } from "../../broker/index.ts";
+import { enableNativeCode } from "../native.ts";
+import type { BrokerDirectory } from "../storage/brokerDirectory.ts";
 import { BrokerLoop } from "./brokerLoop.ts";
-import { brokerConfigOf, claimOf } from "./brokerOptions.ts";
+import { brokerConfigOf, openDirectory } from "./brokerOptions.ts";
 import type { BrokerOptions } from "./brokerOptions.ts";
 import { nowUs } from "./clock.ts";
 import { handOver } from "./controlledShutdown.ts";
 import { describeHost } from "./describeHost.ts";
-import { DataDirectory } from "./disk/dataDirectory.ts";
-import { DataDirectoryError } from "./disk/dataDirectoryError.ts";
-import { FileDisk } from "./disk/fileDisk.ts";
-import { MarksFile } from "./disk/marksFile.ts";
-import { recoverInSlices } from "./disk/recoverInSlices.ts";
-import { recoveryProblem } from "./disk/recoveryProblem.ts";
 import { Membership } from "./membership.ts";
-import { enableCompiledFields } from "./net/compiledFields.ts";
 import { Listener } from "./net/listener.ts";
 import type { ListenerHost } from "./net/listener.ts";
 import { PeerLinks } from "./net/peerLinks.ts";
 import { Security } from "./security/security.ts";
-import { enableSimdCrc32c } from "./simdCrc32c.ts";
 
 const ADMIN_TIMEOUT_MS = 5_000;
 const RECOVERING = "The broker is reading its data directory.";
@@ -39,11 +32,9 @@ export interface RunningBroker {
 
 /** Runs one broker on real files and sockets. */
 export async function runBroker(options: BrokerOptions): Promise<RunningBroker> {
-  enableSimdCrc32c();
-  enableCompiledFields();
+  enableNativeCode();
   const security = new Security(options.security ?? {});
-  const directory = await DataDirectory.open(options.folder, claimOf(options));
-  const host = new BrokerHost(options, security, directory);
+  const host = new BrokerHost(options, security, await openDirectory(options));
   await host.start();
   return host;
 }
@@ -59,28 +50,25 @@ class BrokerHost implements RunningBroker {
   readonly stopped: Promise<string | null>;
   readonly #options: BrokerOptions;
   readonly #security: Security;
-  readonly #directory: DataDirectory;
+  readonly #storage: BrokerDirectory;
   readonly #membership: Membership;
   readonly #links: PeerLinks;
   readonly #loop: BrokerLoop;
   #end: (reason: string | null) => void = () => {};
   /** Null once it has been called. */
   #becomeReady: (() => void) | null = null;
-  #disk: FileDisk | null = null;
-  #marks: MarksFile | null = null;
   #listener: Listener | null = null;
   /** The restart in progress, which a stop waits for. */
   #restarting: Promise<void> = Promise.resolve();
   #stopping: Promise<void> | null = null;
 
-  constructor(options: BrokerOptions, security: Security, directory: DataDirectory) {
+  constructor(options: BrokerOptions, security: Security, storage: BrokerDirectory) {
     this.#options = options;
     this.#security = security;
-    this.#directory = directory;
-    const membership = new Membership(options, directory, {
+    this.#storage = storage;
+    const membership = new Membership(options, storage.directory, {
       restart: (broker, change) => this.#restart(broker, change),
       fail: (reason) => void this.#stop(reason),
-      warn: (event, text) => this.#warn(event, text),
     });
     this.#membership = membership;
     this.#links = new PeerLinks({
@@ -93,6 +81,7 @@ class BrokerHost implements RunningBroker {
     this.#loop = new BrokerLoop({
       peers: membership.peers,
       links: this.#links,
+      storage,
       observer: options.observer,
       stepped: (broker) => this.#stepped(broker),
     });
@@ -104,10 +93,7 @@ class BrokerHost implements RunningBroker {
     const { id, addresses, limits, listenAt = [addresses[id - 1] ?? ""] } = this.#options;
     try {
       this.#listener = await Listener.open(listenAt, this.#listenerHost(), this.#security, limits);
-      this.#marks = await MarksFile.open(this.#directory.path, ({ message }) =>
-        this.#warn("diskMarksNotSaved", `Cannot save the disk marks: ${message}.`),
-      );
-      await this.#boot(this.#marks.saved);
+      await this.#boot();
     } catch (error) {
       await this.#stop(null);
       throw error;
@@ -158,23 +144,16 @@ class BrokerHost implements RunningBroker {
   }
 
   /** Recovers a broker from the data directory, and starts it. */
-  async #boot(diskMarks: readonly DiskMark[]): Promise<void> {
-    const directory = this.#directory;
-    const { disk, image } = await FileDisk.open(directory.path, this.#options.files);
-    this.#disk = disk;
-    disk.onCompletion = (completion) => this.#loop.submit({ kind: "diskCompletion", completion });
-    const planned = brokerConfigOf(this.#options, directory.identity, diskMarks, (peer) =>
-      this.#membership.peers.addressOf(peer),
+  async #boot(): Promise<void> {
+    const { path, identity } = this.#storage.directory;
+    const { peers } = this.#membership;
+    const config = brokerConfigOf(this.#options, identity, (peer) => peers.addressOf(peer));
+    const loaded = await this.#storage.load(
+      { ...config, host: describeHost(path, this.#security) },
+      (completion) => this.#loop.submit({ kind: "diskCompletion", completion }),
     );
-    const recovery = await recoverInSlices(recover(planned, image));
-    const problem = recoveryProblem(directory.path, planned, recovery);
-    if (problem !== null) throw new DataDirectoryError(problem);
-    this.#options.observer?.recovered?.(recovery, this.#security);
-    await directory.save();
-    const { diskId } = directory;
-    const host = describeHost(directory.path, this.#security);
-    const config = { ...planned, host, ...(diskId !== undefined && { diskId }) };
-    this.#loop.start(config, recovery, disk, this.#listener!);
+    this.#options.observer?.recovered?.(loaded.recovery, this.#security);
+    this.#loop.start(loaded, this.#listener!);
   }
 
   #stepped(broker: Broker): void {
@@ -182,7 +161,7 @@ class BrokerHost implements RunningBroker {
       this.#becomeReady();
       this.#becomeReady = null;
     }
-    this.#marks?.update(broker.diskMarks);
+    this.#storage.saveMarks(broker.diskMarks);
     this.#membership.metadataApplied(broker);
     const { stopped, failedAssertion, nextGeneration } = broker;
     if (failedAssertion !== null) void this.#stop(assertionText(failedAssertion));
@@ -192,34 +171,29 @@ class BrokerHost implements RunningBroker {
 
   #restart({ diskMarks }: Broker, change: () => Promise<void>): void {
     this.#loop.halt();
+    this.#storage.saveMarks(diskMarks);
     const restart = async (): Promise<void> => {
-      await this.#disk?.close();
-      this.#listener?.disconnectClients();
-      this.#loop.discardInputs();
-      await change();
-      await this.#boot(diskMarks);
+      await this.#storage.whileUnloaded(() => {
+        this.#listener?.disconnectClients();
+        this.#loop.discardInputs();
+        return change();
+      });
+      await this.#boot();
     };
     this.#restarting = restart().catch(({ message }: Error) => void this.#stop(message));
   }
 
-  #warn(event: string, text: string): void {
-    const { log, warn = (_, message) => log(message) } = this.#options;
-    warn(event, text);
-  }
-
   #stop(reason: string | null): Promise<void> {
-    this.#stopping ??= this.#close(this.#loop.broker?.diskMarks).then(() => this.#end(reason));
+    this.#stopping ??= this.#close().then(() => this.#end(reason));
     return this.#stopping;
   }
 
-  async #close(diskMarks: readonly DiskMark[] | undefined): Promise<void> {
+  async #close(): Promise<void> {
     this.#loop.halt();
     await this.#restarting;
     this.#loop.halt();
     this.#links.close();
     await this.#listener?.close();
-    await this.#disk?.close();
-    await this.#marks?.close(diskMarks);
-    await this.#directory.close();
+    await this.#storage.close();
   }
 }

@@ -21,8 +21,8 @@ import {
   NEEDS_TLS,
   socketProblem,
 } from "../broker/security/brokerSocket.ts";
-import { decodeSaslResponse, encodeSaslRequest, offersSasl } from "../broker/security/saslApis.ts";
-import { authenticate } from "../broker/security/saslClient.ts";
+import { decodeSaslResponse, encodeSaslRequest, offersSasl } from "../../wire/sasl.ts";
+import { authenticate } from "./saslClient.ts";
 import type { Credentials } from "../broker/security/security.ts";
 import type { Login } from "../broker/security/users.ts";
 import { CommandError } from "../terminal/commandError.ts";

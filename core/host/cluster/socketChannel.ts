@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { FrameSplitter } from "../../wire/index.ts";
 import type { RequestHeader } from "../../wire/index.ts";
-import { decodeBeforeLogin, isSaslRequest, withSaslVersions } from "../broker/security/saslApis.ts";
+import { decodeBeforeLogin, isSaslRequest, withSaslVersions } from "../../wire/sasl.ts";
 import type { Channel, Rejection } from "./channel.ts";
 import type { Login } from "./security/login.ts";
 import type { Security } from "./security/security.ts";

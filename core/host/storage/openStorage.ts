@@ -1,12 +1,15 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { isCount } from "../../raft/wellFormed.ts";
-import { lockDirectory } from "../broker/disk/directoryLock.ts";
-import { createDirectory } from "../broker/disk/directorySync.ts";
-import { FileDisk } from "../broker/disk/fileDisk.ts";
-import { IDENTITY_FILE } from "../broker/disk/identity.ts";
 import { checkFields, checkValue } from "../cluster/arguments.ts";
 import type { Rule } from "../cluster/arguments.ts";
+import { BrokerDirectory } from "./brokerDirectory.ts";
+import type { BrokerStorage, BrokerStorageOptions } from "./brokerStorage.ts";
+import type { Advice } from "./disk/dataDirectoryError.ts";
+import { lockDirectory } from "./disk/directoryLock.ts";
+import { createDirectory } from "./disk/directorySync.ts";
+import { FileDisk } from "./disk/fileDisk.ts";
+import { IDENTITY_FILE } from "./disk/identity.ts";
 import { DiskStorage } from "./diskStorage.ts";
 import type { StorageDisk } from "./diskStorage.ts";
 import type { FileStorage, StorageOptions } from "./fileStorage.ts";
@@ -38,9 +41,38 @@ export async function openStorage(
   }
 }
 
+/**
+ * Opens and locks a broker's data directory, creating it if necessary. Call `load` to start a broker from it.
+ *
+ * Rejects if the directory is in use or belongs to another broker.
+ */
+export async function openBrokerStorage(
+  directory: string,
+  options: BrokerStorageOptions,
+): Promise<BrokerStorage> {
+  checkValue("openBrokerStorage()", "the directory", directory, PATH);
+  checkFields("openBrokerStorage()", options, {
+    required: { id: NODE_ID, initialVoters: NODE_IDS },
+    optional: {},
+  });
+  const { id, initialVoters } = options;
+  const isStandalone = initialVoters.every((voter) => voter === id);
+  const claim = { node: id, name: "", isNamed: false, voters: isStandalone ? [] : initialVoters };
+  const warn = (message: string): void => process.emitWarning(message);
+  return await BrokerDirectory.open(directory, { claim, advice: ADVICE, warn });
+}
+
+const ADVICE: Advice = {
+  inUse: "Close that storage, or choose another directory.",
+  otherBroker: 'Check the directory and "id".',
+  otherLog: 'Check the directory, "id" and "initialVoters".',
+  wasStandalone: 'Check the directory, or list only this broker in "initialVoters".',
+  wasMember: 'Check the directory, or list the brokers in "initialVoters".',
+};
+
 async function openDisk(directory: string): Promise<StorageDisk> {
   await createDirectory(directory);
-  const unlock = await lockDirectory(directory, "Close that storage, or choose another directory.");
+  const unlock = await lockDirectory(directory, ADVICE.inUse);
   try {
     const { disk, image } = await FileDisk.open(directory);
     return {

@@ -4,7 +4,7 @@
  */
 import * as nodeFiles from "node:fs/promises";
 import type { FileHandle } from "node:fs/promises";
-import type { FileSystem } from "../../../core/host/broker/disk/fileDisk.ts";
+import type { FileSystem } from "../../../core/host/storage/disk/fileDisk.ts";
 import { runBroker } from "../../../core/host/broker/runBroker.ts";
 
 /**

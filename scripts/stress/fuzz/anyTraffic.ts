@@ -4,15 +4,16 @@ import { nodeId, term } from "../../../core/base/ids.ts";
 import { ADMIN_HANDSHAKE, handshakeOf } from "../../../core/host/broker/net/handshake.ts";
 import {
   jsonPeerFrame,
-  PEER_HEAD_BYTES,
   PEER_MAGIC,
+  sealJsonPeerFrame,
 } from "../../../core/host/broker/net/peerFrame.ts";
 import {
-  isWholePeerFrame,
-  sealJsonPeerFrame,
+  decodePeerMessage,
+  encodePeerMessage,
+  hasValidChecksum,
+  PEER_HEAD_BYTES,
   sealPeerFrame,
-} from "../../../core/host/broker/net/peerFrame.ts";
-import { decodePeerMessage, encodePeerMessage } from "../../../core/host/broker/net/peerMessage.ts";
+} from "../../../core/broker/network/peerCodec.ts";
 import { message } from "../../../core/raft/message.ts";
 import type { Chance } from "../../../core/sim/chance.ts";
 import { encodeSamples } from "../../../core/wire/testing/goldenFrames.ts";
@@ -31,7 +32,7 @@ const PEER_FRAMES = [
   encodePeerMessage({ kind: "raft", group: 0, generation: 0, toGeneration: 0, message: late }),
   encodePeerMessage({ kind: "response", correlationId: 1, response: RESPONSE_SAMPLES.fetch }),
   encodePeerMessage({ kind: "response", correlationId: 2, response: RESPONSE_SAMPLES.produce }),
-].map(joinBytes);
+];
 const ADMIN_LINES = ["status", "health", "list-nodes", "list-partitions", "describe kept"];
 const ADMIN_FRAMES = ADMIN_LINES.map(jsonPeerFrame);
 
@@ -69,7 +70,7 @@ function sometimes(chance: Chance, frame: Uint8Array): Uint8Array {
 
 function changed(chance: Chance, frame: Uint8Array): Uint8Array {
   const bytes = mutated(chance, frame, pick(chance, PEER_FRAMES), PEER_HEAD_BYTES);
-  const seal = isWholePeerFrame(frame) ? sealPeerFrame : sealJsonPeerFrame;
+  const seal = hasValidChecksum(frame) ? sealPeerFrame : sealJsonPeerFrame;
   return bytes.length < PEER_HEAD_BYTES || chance.below(2) === 0 ? bytes : seal(bytes);
 }
 

@@ -3,7 +3,7 @@ import type { NodeId } from "../../../core/base/ids.ts";
 import { Broker, DEFAULT_BROKER_CONFIG } from "../../../core/broker/index.ts";
 import type { BrokerConfig, BrokerInput, BrokerOutput } from "../../../core/broker/index.ts";
 import { TestEnvironment, TICK_US } from "../../../core/broker/testing/testEnvironment.ts";
-import { NATIVE_CODECS } from "../../../core/host/broker/nativeCodecs.ts";
+import { NATIVE_CODECS } from "../../../core/host/native/nativeCodecs.ts";
 import type { Chance } from "../../../core/sim/chance.ts";
 import type { DiskImage } from "../../../core/wal/disk.ts";
 import { decodeCompressedBatch } from "../../../core/wire/codecs.ts";

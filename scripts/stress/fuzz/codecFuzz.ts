@@ -1,5 +1,5 @@
 import { hasLinkedBlocks } from "../../../core/broker/apis/partitions/recordRules.ts";
-import { NATIVE_CODECS } from "../../../core/host/broker/nativeCodecs.ts";
+import { NATIVE_CODECS } from "../../../core/host/native/nativeCodecs.ts";
 import { splitChance } from "../../../core/sim/chance.ts";
 import { CODECS } from "../../../core/wire/compression/codec.ts";
 import { hex } from "../../../core/wire/testing/hex.ts";

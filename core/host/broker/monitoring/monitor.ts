@@ -1,5 +1,4 @@
-import type { Broker, BrokerInput, BrokerOutput } from "../../../broker/index.ts";
-import type { Recovery } from "../../../broker/storage/recover.ts";
+import type { Broker, BrokerInput, BrokerOutput, Recovery } from "../../../broker/index.ts";
 import type { AdminResponse } from "../../../wire/index.ts";
 import { logChange, logRecovery, logSlowSync } from "../log/brokerLog.ts";
 import { DebugLog } from "../log/debugLog.ts";

@@ -13,7 +13,7 @@ import {
   FrameSplitter,
   peekCorrelationId,
 } from "../../../wire/index.ts";
-import type { FileSystem } from "../disk/fileDisk.ts";
+import type { FileSystem } from "../../storage/disk/fileDisk.ts";
 import { runBroker } from "../runBroker.ts";
 import { testPort } from "../../testing/testPorts.ts";
 

@@ -1,7 +1,7 @@
 import { nodeId } from "../../../base/ids.ts";
 import type { Broker, BrokerInput } from "../../../broker/index.ts";
 import type { ClusterMetadata } from "../../../metadata/index.ts";
-import type { ClusterIdentity } from "../disk/identity.ts";
+import type { ClusterIdentity } from "../../storage/disk/identity.ts";
 import type { ClusterDescription } from "./handshake.ts";
 import { isAddress } from "./peerLinks.ts";
 

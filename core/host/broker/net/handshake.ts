@@ -1,7 +1,7 @@
 import { version } from "../../packageFiles.ts";
-import type { ClusterIdentity } from "../disk/identity.ts";
+import type { ClusterIdentity } from "../../storage/disk/identity.ts";
 import { readJsonPeerFrame } from "./peerFrame.ts";
-import { PEER_FORMAT } from "./peerMessage.ts";
+import { PEER_FORMAT } from "../../../broker/index.ts";
 
 /**
  * The first message from a broker or admin client. Every release must be able to parse every other release's

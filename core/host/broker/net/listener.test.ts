@@ -3,7 +3,6 @@ import { connect } from "node:net";
 import type { Socket } from "node:net";
 import { afterEach, expect, test, vi } from "vitest";
 import { message } from "../../../raft/message.ts";
-import { joinBytes } from "../../../base/bytes.ts";
 import { nodeId, term } from "../../../base/ids.ts";
 import { CONNECTION_LIMITS } from "./connectionLimits.ts";
 import type { ConnectionLimits } from "./connectionLimits.ts";
@@ -11,7 +10,7 @@ import { ADMIN_HANDSHAKE, handshakeOf } from "./handshake.ts";
 import { Listener } from "./listener.ts";
 import type { ListenerHost } from "./listener.ts";
 import { jsonPeerFrame, PEER_MAGIC, readJsonPeerFrame } from "./peerFrame.ts";
-import { encodePeerMessage } from "./peerMessage.ts";
+import { encodePeerMessage } from "../../../broker/network/peerCodec.ts";
 import { Security } from "../security/security.ts";
 import { testPort } from "../../testing/testPorts.ts";
 
@@ -261,10 +260,8 @@ const raft = { kind: "raft", group: 0, generation: 0, toGeneration: 0 } as const
 test("closes a broker's connection after a malformed message", async () => {
   const received: unknown[] = [];
   await listen({ peerMessage: (from, { kind }) => received.push([from, kind]) });
-  const right = joinBytes(encodePeerMessage({ ...raft, message: heartbeat }));
-  const wrong = joinBytes(
-    encodePeerMessage({ ...raft, message: { ...heartbeat, term: term(-3) } }),
-  );
+  const right = encodePeerMessage({ ...raft, message: heartbeat });
+  const wrong = encodePeerMessage({ ...raft, message: { ...heartbeat, term: term(-3) } });
   await allFrom(await open(PEER_MAGIC, jsonPeerFrame(handshake), right, right, wrong, right));
   expect(received).toEqual([
     [2, "raft"],

@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
+import { encodePeerMessageParts } from "../../../broker/index.ts";
 import type { PeerMessage } from "../../../broker/index.ts";
 import type { ClusterDescription, Handshake } from "./handshake.ts";
 import { connectToBroker } from "./peerConnection.ts";
-import { encodePeerMessage } from "./peerMessage.ts";
 import type { Credentials } from "../security/security.ts";
 
 /** The minimum interval between connection attempts. */
@@ -123,7 +123,7 @@ function writeTogether(socket: Socket, message: PeerMessage): void {
     socket.cork();
     process.nextTick(() => socket.uncork());
   }
-  for (const part of encodePeerMessage(message)) socket.write(part);
+  for (const part of encodePeerMessageParts(message)) socket.write(part);
 }
 
 export function isAddress(address: string): boolean {

@@ -1,7 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { RequestHeader } from "../../../wire/index.ts";
-import { decodeBeforeLogin, encodeSaslResponse, SaslError, withSaslVersions } from "./saslApis.ts";
-import type { SaslHandshakeResponse } from "./saslApis.ts";
+import {
+  decodeBeforeLogin,
+  encodeSaslResponse,
+  SaslError,
+  withSaslVersions,
+} from "../../../wire/index.ts";
+import type { SaslHandshakeResponse } from "../../../wire/index.ts";
 import { ScramServer } from "./scram.ts";
 import type { ScramMechanism } from "./scram.ts";
 import type { Users } from "./users.ts";

@@ -1,6 +1,6 @@
+import { WrongValue } from "../../../base/settingValue.ts";
 import { CommandError } from "../../terminal/commandError.ts";
 import { brokerAddresses } from "./hostSettings.ts";
-import { WrongValue } from "./setting.ts";
 
 /** The default for `--at`: the brokers of `chronik demo`. */
 export const ADDRESSES_DEFAULT = "127.0.0.1:9092,127.0.0.1:9093,127.0.0.1:9094";

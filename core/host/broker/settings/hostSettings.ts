@@ -1,3 +1,4 @@
+import { boolean, integer, WrongValue } from "../../../base/settingValue.ts";
 import { CONNECTION_LIMITS } from "../net/connectionLimits.ts";
 import { LOG_FORMATS, LOG_LEVELS } from "../log/eventLog.ts";
 import { CLIENT_CERTIFICATES } from "../security/security.ts";
@@ -8,16 +9,7 @@ import {
   protocol,
   protocolMap,
 } from "./listenerValues.ts";
-import {
-  address,
-  boolean,
-  choice,
-  integer,
-  list,
-  listenAddress,
-  port,
-  WrongValue,
-} from "./setting.ts";
+import { address, choice, list, listenAddress, port } from "./setting.ts";
 import type { Setting } from "./setting.ts";
 
 /** Every broker is a voter, so a larger cluster would only be slower. */

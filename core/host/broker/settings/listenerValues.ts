@@ -1,4 +1,5 @@
-import { list, listenAddress, WrongValue } from "./setting.ts";
+import { WrongValue } from "../../../base/settingValue.ts";
+import { list, listenAddress } from "./setting.ts";
 
 /** An entry of `listeners` or `advertised.listeners`. */
 export interface NamedAddress {

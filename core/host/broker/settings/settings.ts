@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
+import { WrongValue } from "../../../base/settingValue.ts";
+import { BROKER_PROPERTIES, parseBrokerProperties } from "../../../broker/index.ts";
 import type { BrokerConfig } from "../../../broker/index.ts";
 import { CommandError } from "../../terminal/commandError.ts";
 import type { CommandOption, OptionValues } from "../../cli/command.ts";
-import { BROKER_SETTINGS, configOf } from "./brokerSettings.ts";
 import { HOST_SETTINGS } from "./hostSettings.ts";
 import type { HostValues } from "./hostSettings.ts";
 import { checkListeners } from "./listeners.ts";
 import { readProperties } from "./properties.ts";
-import { WrongValue } from "./setting.ts";
 import type { Setting } from "./setting.ts";
 import { warningFor } from "./unsupported.ts";
 
@@ -30,6 +30,11 @@ interface Given {
 type GivenSettings = Map<Setting<unknown>, Given>;
 
 const HOST_ROWS: readonly (readonly [string, Setting<unknown>])[] = Object.entries(HOST_SETTINGS);
+/** The broker parses these values itself. */
+const BROKER_SETTINGS: readonly Setting<string>[] = BROKER_PROPERTIES.map((property) => ({
+  ...property,
+  read: String,
+}));
 const ALL = [...HOST_ROWS.map(([, setting]) => setting), ...BROKER_SETTINGS];
 /** Settings by name and by alias. */
 const BY_NAME = new Map(
@@ -68,8 +73,16 @@ export function readSettings(values: OptionValues): Settings {
   for (const [{ hasNoEffect }, { where }] of given) {
     if (hasNoEffect === true) warnings.push(`${where} has no effect here.`);
   }
-  const config = configOf(BROKER_SETTINGS.flatMap(valuesOf));
-  return { host, config, properties: propertiesOf(given), warnings };
+  const texts = BROKER_SETTINGS.flatMap((setting) =>
+    valuesOf(setting).map((text) => [setting.name, text] as const),
+  );
+  const places = new Map([...given].map(([{ name }, { where }]) => [name, where]));
+  const parsed = parseBrokerProperties(
+    Object.fromEntries(texts),
+    (name) => places.get(name) ?? name,
+  );
+  if (!parsed.ok) throw new CommandError(parsed.message, 2);
+  return { host, config: parsed.config, properties: propertiesOf(given), warnings };
 }
 
 /** The settings that DescribeConfigs reports, which include no secrets. */

@@ -1,5 +1,5 @@
+import { WrongValue } from "../../../base/settingValue.ts";
 import { isIgnorable } from "./kafkaNames.ts";
-import { WrongValue } from "./setting.ts";
 
 interface Unsafe {
   /** Values that match this broker's behavior anyway. Default: only the empty value. */

@@ -1,7 +1,7 @@
 /** A process that locks and unlocks a directory on request. */
 import { Server } from "node:net";
 import type { ListenOptions } from "node:net";
-import { lockDirectory } from "../disk/directoryLock.ts";
+import { lockDirectory } from "../../storage/disk/directoryLock.ts";
 
 export type LockRequest = { readonly lock: string } | "unlock";
 /** "ready", "locked", "unlocked", or the message of an error. */

@@ -2,7 +2,7 @@ import { constants } from "node:fs";
 import * as nodeFiles from "node:fs/promises";
 import type { FileHandle } from "node:fs/promises";
 import { basename, join } from "node:path";
-import type { FileSystem } from "../disk/fileDisk.ts";
+import type { FileSystem } from "../../storage/disk/fileDisk.ts";
 
 /** The part of a file that survives a power failure. */
 interface LossyFile {

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { decodeRequest } from "../../../wire/index.ts";
-import { decodeBeforeLogin } from "../../broker/security/saslApis.ts";
+import { decodeBeforeLogin } from "../../../wire/sasl.ts";
 import { SaslLogin } from "../../broker/security/saslLogin.ts";
 import type { LoginStep } from "../../broker/security/saslLogin.ts";
 import { keysOfPassword, SCRAM_MECHANISMS } from "../../broker/security/scram.ts";

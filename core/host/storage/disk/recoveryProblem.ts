@@ -2,6 +2,7 @@ import { join } from "node:path";
 import type { BrokerConfig } from "../../../broker/index.ts";
 import type { Recovery } from "../../../broker/storage/recover.ts";
 import { segmentFileName } from "../../../wal/segmentHeader.ts";
+import type { Advice } from "./dataDirectoryError.ts";
 import { MARKS_FILE } from "./marksFile.ts";
 
 const MEMBER_FIX =
@@ -14,13 +15,14 @@ export function recoveryProblem(
   folder: string,
   { id, peers, diskMarks = [] }: BrokerConfig,
   recovery: Recovery,
+  advice: Advice,
 ): string | null {
   const isStandalone = peers.length === 0;
   const cannot = `Cannot start from the data directory ${folder}`;
   if (!recovery.ok) {
     const { reason, damage } = recovery;
     if (damage === null || damage.wal?.reason === "otherNodesDisk") {
-      return `${cannot}. ${reason} Check --data, --id and --cluster.`;
+      return `${cannot}. ${reason} ${advice.otherLog}`;
     }
     const isUnreadable = damage.wal !== null && damage.wal.reason !== "segmentMissing";
     const file = isUnreadable ? `: ${segmentFileName(damage.wal.segment)} is corrupt` : "";

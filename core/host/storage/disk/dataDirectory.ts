@@ -4,6 +4,7 @@ import type { NodeId } from "../../../base/ids.ts";
 import { DirectoryImage } from "./directoryImage.ts";
 import { brokerFilesOf } from "./brokerFiles.ts";
 import { DataDirectoryError } from "./dataDirectoryError.ts";
+import type { Advice } from "./dataDirectoryError.ts";
 import { lockDirectory } from "./directoryLock.ts";
 import { createDirectory, syncDirectory } from "./directorySync.ts";
 import { newDiskId, readIdentity, writeIdentity } from "./identity.ts";
@@ -11,7 +12,7 @@ import type { ClusterIdentity, Identity } from "./identity.ts";
 import { loggedIdentity } from "./loggedIdentity.ts";
 import { unlessFull } from "./noSpace.ts";
 
-/** The broker and cluster specified on the command line. */
+/** The broker and cluster that the caller expects the directory to belong to. */
 export type Claim = Pick<Identity, "node" | "name" | "isNamed" | "voters">;
 
 /** A locked data directory and its identity. */
@@ -36,13 +37,13 @@ export class DataDirectory {
   }
 
   /** Creates the directory if it is missing. Throws if it is in use or belongs to another broker or cluster. */
-  static async open(path: string, claim: Claim): Promise<DataDirectory> {
+  static async open(path: string, claim: Claim, advice: Advice): Promise<DataDirectory> {
     await createDirectory(path);
-    const advice = "Stop that broker, or choose another directory with --data.";
-    const unlock = await lockDirectory(path, advice);
+    const unlock = await lockDirectory(path, advice.inUse);
     try {
       const stored = await readIdentity(path);
-      const folder = new DataDirectory(path, await identityOf(path, stored, claim), stored, unlock);
+      const identity = await resolveIdentity(path, stored, claim, advice);
+      const folder = new DataDirectory(path, identity, stored, unlock);
       if (folder.identity.isClearing) await folder.#clear();
       return folder;
     } catch (error) {
@@ -114,7 +115,12 @@ export class DataDirectory {
   }
 }
 
-async function identityOf(path: string, stored: Identity | null, claim: Claim): Promise<Identity> {
+async function resolveIdentity(
+  path: string,
+  stored: Identity | null,
+  claim: Claim,
+  advice: Advice,
+): Promise<Identity> {
   const names = brokerFilesOf(await readdir(path, { withFileTypes: true }));
   const fresh = {
     ...claim,
@@ -130,11 +136,11 @@ async function identityOf(path: string, stored: Identity | null, claim: Claim): 
   // A typo on the first start must not tie the directory to the wrong identity.
   const isUnused = names.length === 0 && stored.clusterId === "" && stored.generation === 0;
   if (isUnused) return { ...fresh, diskId: stored.diskId };
-  checkOwner(path, stored, claim);
+  checkOwner(path, stored, claim, advice);
   return claim.isNamed ? { ...stored, name: claim.name, isNamed: true } : stored;
 }
 
-function checkOwner(path: string, stored: Identity, claim: Claim): void {
+function checkOwner(path: string, stored: Identity, claim: Claim, advice: Advice): void {
   const belongs = `The data directory ${path} belongs to`;
   if (stored.isNamed && claim.isNamed && stored.name !== claim.name) {
     throw new DataDirectoryError(
@@ -143,14 +149,14 @@ function checkOwner(path: string, stored: Identity, claim: Claim): void {
   }
   if (stored.node !== claim.node) {
     throw new DataDirectoryError(
-      `${belongs} broker ${stored.node}, not broker ${claim.node}. Check --data and --id.`,
+      `${belongs} broker ${stored.node}, not broker ${claim.node}. ${advice.otherBroker}`,
     );
   }
   if (isStandalone(stored.voters) !== isStandalone(claim.voters)) {
     throw new DataDirectoryError(
       isStandalone(stored.voters)
-        ? `${belongs} a standalone broker, which cannot join a cluster. Check --data, or omit --cluster and --peers.`
-        : `${belongs} a cluster member. Check --data, or list the brokers with --cluster or --peers.`,
+        ? `${belongs} a standalone broker, which cannot join a cluster. ${advice.wasStandalone}`
+        : `${belongs} a cluster member. ${advice.wasMember}`,
     );
   }
 }

@@ -1,6 +1,6 @@
 import { constants, gunzipSync, gzipSync } from "node:zlib";
 import type { BrokerConfig } from "../../broker/index.ts";
-import { compress, decompress } from "../../wire/codecs.ts";
+import { compress, decodeCompressedBatch, decompress } from "../../wire/codecs.ts";
 import { decompressWith } from "../../wire/compression/codec.ts";
 import type { Codec } from "../../wire/compression/codec.ts";
 import { decompressGzip } from "../../wire/compression/gzip.ts";
@@ -20,8 +20,14 @@ function inflate(bytes: Uint8Array, sizeBytes: number): Uint8Array {
   return new Uint8Array(inflated.buffer, inflated.byteOffset, inflated.length);
 }
 
-/** Node's zlib is several times faster, but a simulated run must replay identically in a browser. */
-export const NATIVE_CODECS: Required<Pick<BrokerConfig, "compress" | "decompress">> = {
+/**
+ * The compression codecs, to spread over a `BrokerConfig`. They use Node's zlib for gzip, which is several times
+ * faster than `/wire/codecs` but may compress to other bytes, so do not use them in a run that must replay.
+ */
+export const NATIVE_CODECS: Required<
+  Pick<BrokerConfig, "compress" | "decompress" | "decodeBatch">
+> = {
+  decodeBatch: decodeCompressedBatch,
   compress: (codec, bytes, level) =>
     codec === GZIP ? ZLIB.compress(bytes, level) : compress(codec, bytes, level),
   decompress: (codec, bytes, bytesMax = DECOMPRESSED_BYTES_MAX) =>

@@ -10,7 +10,7 @@ import { build } from "vite";
 import { afterEach, beforeAll, beforeEach, describe } from "vitest";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { scaled } from "../../../base/testScale.contract.ts";
-import type { LockRequest, LockResponse } from "../testing/lockContender.ts";
+import type { LockRequest, LockResponse } from "../../broker/testing/lockContender.ts";
 import { lockDirectory } from "./directoryLock.ts";
 
 const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
@@ -30,7 +30,7 @@ beforeAll(async () => {
     logLevel: "warn",
     publicDir: false,
     build: {
-      ssr: pathOf("../testing/lockContender.ts"),
+      ssr: pathOf("../../broker/testing/lockContender.ts"),
       outDir,
       emptyOutDir: false,
       rolldownOptions,

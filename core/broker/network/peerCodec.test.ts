@@ -1,16 +1,21 @@
 import { expect, test } from "vitest";
-import { joinBytes } from "../../../base/bytes.ts";
-import { nodeId } from "../../../base/ids.ts";
-import { memberId } from "../../../broker/multiraft/memberId.ts";
-import type { PeerMessage } from "../../../broker/index.ts";
-import { TestCluster, topicRequest } from "../../../broker/testing/testCluster.ts";
-import { splitChance } from "../../../sim/chance.ts";
-import { mutated, pick } from "../../../wire/testing/mutation.ts";
-import { REQUEST_SAMPLES, RESPONSE_SAMPLES } from "../../../wire/testing/samples.ts";
-import { jsonPeerFrame, PEER_HEAD_BYTES, sealPeerFrame } from "./peerFrame.ts";
-import { decodePeerMessage, encodePeerMessage, PEER_FORMAT } from "./peerMessage.ts";
-
-const frameOf = (message: PeerMessage): Uint8Array => joinBytes(encodePeerMessage(message));
+import { joinBytes } from "../../base/bytes.ts";
+import { nodeId } from "../../base/ids.ts";
+import { memberId } from "../multiraft/memberId.ts";
+import type { PeerMessage } from "../index.ts";
+import { TestCluster, topicRequest } from "../testing/testCluster.ts";
+import { splitChance } from "../../sim/chance.ts";
+import { mutated, pick } from "../../wire/testing/mutation.ts";
+import { REQUEST_SAMPLES, RESPONSE_SAMPLES } from "../../wire/testing/samples.ts";
+import { jsonPeerFrame } from "../../host/broker/net/peerFrame.ts";
+import {
+  decodePeerMessage,
+  encodePeerMessage,
+  encodePeerMessageParts,
+  PEER_FORMAT,
+  PEER_HEAD_BYTES,
+  sealPeerFrame,
+} from "./peerCodec.ts";
 
 const nameOf = (message: PeerMessage): string => {
   if (message.kind === "raft") return message.message.type;
@@ -62,7 +67,7 @@ test("round-trips every kind of message that brokers send", () => {
     ]),
   );
   for (const message of SENT.values()) {
-    const decoded = decodePeerMessage(frameOf(message));
+    const decoded = decodePeerMessage(encodePeerMessage(message));
     expect(decoded).toMatchObject({ ok: true, message });
   }
 });
@@ -76,7 +81,7 @@ test("a forwarded request keeps the topic ids added by the forwarding broker", (
   const { produce, deleteTopics, createPartitions, alterPartitionReassignments } = REQUEST_SAMPLES;
   for (const sample of [produce, deleteTopics, createPartitions, alterPartitionReassignments]) {
     const request = { ...sample, seenTopics };
-    const frame = frameOf({ kind: "request", correlationId: 1, generation: 0, request });
+    const frame = encodePeerMessage({ kind: "request", correlationId: 1, generation: 0, request });
     expect(decodePeerMessage(frame)).toMatchObject({ message: { request: { seenTopics } } });
   }
 });
@@ -103,7 +108,7 @@ test.each<PeerMessage>([
   { kind: "response", correlationId: 1, response: { api: "join", errorCode: 0 } },
   { kind: "response", correlationId: 1, response: { api: "join", errorCode: 0, generation: 2 } },
 ])("optional fields are decoded only if they were sent: %#", (message) => {
-  expect(decodePeerMessage(frameOf(message))).toStrictEqual({ ok: true, message });
+  expect(decodePeerMessage(encodePeerMessage(message))).toStrictEqual({ ok: true, message });
 });
 
 test("a snapshot can list members whose disks were replaced", () => {
@@ -112,7 +117,7 @@ test("a snapshot can list members whose disks were replaced", () => {
   const confState = { ...metadata.confState, voters: [memberId(nodeId(3), 2)] };
   const snapshot = { metadata: { ...metadata, confState }, data };
   const message = { ...sent, message: { ...sent.message, snapshot } };
-  expect(decodePeerMessage(frameOf(message))).toMatchObject({ ok: true, message });
+  expect(decodePeerMessage(encodePeerMessage(message))).toMatchObject({ ok: true, message });
 });
 
 test("sends large records without copying them", () => {
@@ -122,7 +127,7 @@ test("sends large records without copying them", () => {
     return { ...sample!, partition, records };
   });
   const response = { ...RESPONSE_SAMPLES.fetch, partitions };
-  const parts = encodePeerMessage({ kind: "response", correlationId: 1, response });
+  const parts = encodePeerMessageParts({ kind: "response", correlationId: 1, response });
   expect(parts.filter((part) => part === long)).toHaveLength(2);
   const decoded = decodePeerMessage(joinBytes(parts));
   expect(decoded).toMatchObject({ ok: true, message: { response: { partitions } } });
@@ -130,7 +135,7 @@ test("sends large records without copying them", () => {
 
 test("an encoded message stays valid while later ones are encoded", () => {
   const messages = [...SENT.values()];
-  const encoded = messages.map(encodePeerMessage);
+  const encoded = messages.map(encodePeerMessageParts);
   const decoded = encoded.map((parts) => decodePeerMessage(joinBytes(parts)));
   expect(decoded).toMatchObject(messages.map((message) => ({ ok: true, message })));
 });
@@ -146,12 +151,12 @@ test("sends snapshot data without copying it", () => {
   if (sent?.kind !== "raft") throw new Error("expected a snapshot message");
   const snapshot = { ...sent.message.snapshot!, data: new Uint8Array(20_000).fill(7) };
   const message = { ...sent, message: { ...sent.message, snapshot } };
-  const parts = encodePeerMessage(message);
+  const parts = encodePeerMessageParts(message);
   expect(parts).toContain(snapshot.data);
   expect(decodePeerMessage(joinBytes(parts))).toMatchObject({ ok: true, message });
 });
 
-const FRAMES = [...SENT.values()].map(frameOf);
+const FRAMES = [...SENT.values()].map(encodePeerMessage);
 
 test("rejects a corrupt message", () => {
   for (const frame of FRAMES) {
@@ -168,7 +173,7 @@ test("rejects a corrupt message", () => {
 
 test("a mutated message with a valid checksum is either decoded or rejected with a reason", () => {
   const chance = splitChance(1, "peerMessage", 0, 0);
-  let refusals = 0;
+  let rejectedCount = 0;
   for (let count = 0; count < 20_000; count++) {
     const changed = mutated(chance, pick(chance, FRAMES), pick(chance, FRAMES), PEER_HEAD_BYTES);
     if (changed.length < PEER_HEAD_BYTES) continue;
@@ -176,9 +181,9 @@ test("a mutated message with a valid checksum is either decoded or rejected with
     if (decoded.ok) {
       encodePeerMessage(decoded.message);
     } else {
-      refusals++;
+      rejectedCount++;
       expect(decoded.reason).toMatch(/^(In|Unknown|Malformed) .+\.$/);
     }
   }
-  expect(refusals).toBeGreaterThan(5_000);
+  expect(rejectedCount).toBeGreaterThan(5_000);
 });

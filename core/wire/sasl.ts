@@ -1,23 +1,10 @@
-import type { Api } from "../../../wire/api.ts";
-import { apiVersions } from "../../../wire/apis/apiVersions.ts";
-import { Protocol } from "../../../wire/protocol.ts";
-import type {
-  ApiVersionsResponse,
-  ClientRequest,
-  ClientResponse,
-  RequestFrameOptions,
-  RequestHeader,
-} from "../../../wire/index.ts";
-import {
-  bytes,
-  int16,
-  int64,
-  list,
-  message,
-  nullable,
-  since,
-  string,
-} from "../../../wire/schema.ts";
+import type { Api } from "./api.ts";
+import type { ClientRequest, ClientResponse } from "./apis.ts";
+import { apiVersions } from "./apis/apiVersions.ts";
+import type { ApiVersionsResponse } from "./apis/apiVersions.ts";
+import { Protocol } from "./protocol.ts";
+import type { RequestFrameOptions, RequestHeader } from "./protocol.ts";
+import { bytes, int16, int64, list, message, nullable, since, string } from "./schema.ts";
 
 /** Kafka's SASL error codes. */
 export const SaslError = {
@@ -27,20 +14,24 @@ export const SaslError = {
   SASL_AUTHENTICATION_FAILED: 58,
 } as const;
 
+/** A client chooses its SASL mechanism, such as "PLAIN". */
 export interface SaslHandshakeRequest {
   readonly api: "saslHandshake";
   readonly mechanism: string;
 }
+/** Accepts or rejects the mechanism, and lists those that the host supports. */
 export interface SaslHandshakeResponse {
   readonly api: "saslHandshake";
   readonly errorCode: number;
   readonly mechanisms: readonly string[];
 }
 
+/** The client's next token, in the format of its mechanism. */
 export interface SaslAuthenticateRequest {
   readonly api: "saslAuthenticate";
   readonly authBytes: Uint8Array;
 }
+/** The host's next token, or a `SaslError` after which it closes the connection. */
 export interface SaslAuthenticateResponse {
   readonly api: "saslAuthenticate";
   readonly errorCode: number;
@@ -72,8 +63,10 @@ const saslAuthenticate: Api<SaslAuthenticateRequest, SaslAuthenticateResponse> =
   }),
 };
 
+/** A request that the host handles itself, because a `Broker` does not authenticate clients. */
 export type SaslRequest = SaslHandshakeRequest | SaslAuthenticateRequest;
-type SaslResponse = SaslHandshakeResponse | SaslAuthenticateResponse;
+/** The response to a `SaslRequest`. */
+export type SaslResponse = SaslHandshakeResponse | SaslAuthenticateResponse;
 export type SaslResponseOf<R extends SaslRequest> = Extract<SaslResponse, Pick<R, "api">>;
 
 /**
@@ -91,11 +84,15 @@ const SASL_VERSIONS = PROTOCOL.versions
  */
 const CLIENT_VERSIONS = { saslHandshake: 1, saslAuthenticate: 0 } as const;
 
+/** The result of `decodeBeforeLogin`. */
 export type SaslDecoded =
   | { readonly kind: "apiVersions"; readonly header: RequestHeader }
   | { readonly kind: "sasl"; readonly header: RequestHeader; readonly request: SaslRequest };
 
-/** Returns null for a request that is not allowed before authentication. */
+/**
+ * Decodes a frame from a client that has not authenticated. Pass an "apiVersions" frame to the broker, and respond
+ * to a "sasl" request yourself. Returns null for a frame that is malformed or not allowed yet.
+ */
 export function decodeBeforeLogin(frame: Uint8Array): SaslDecoded | null {
   const decoded = PROTOCOL.decodeRequest(frame);
   const { header } = decoded;
@@ -111,11 +108,12 @@ export function isSaslRequest(frame: Uint8Array): boolean {
   return frame[4] === 0 && (frame[5] === saslHandshake.key || frame[5] === saslAuthenticate.key);
 }
 
+/** Returns the response frame, including its size prefix. `header` comes from `decodeBeforeLogin`. */
 export function encodeSaslResponse(header: RequestHeader, response: SaslResponse): Uint8Array {
   return PROTOCOL.encodeResponse(header, response as unknown as ClientResponse);
 }
 
-/** Adds the SASL APIs to an ApiVersions response. */
+/** Adds the SASL APIs to the broker's ApiVersions response frame, so that the client can discover them. */
 export function withSaslVersions(header: RequestHeader, frame: Uint8Array): Uint8Array {
   const decoded = PROTOCOL.decodeResponse(frame, "apiVersions", header.apiVersion);
   if (!decoded.ok || decoded.response.errorCode !== SaslError.NONE) return frame;

@@ -9,7 +9,7 @@ import type { DiskUnderTest } from "../../../wal/disk.contract.ts";
 import { appendOfParts } from "../../../wal/disk.ts";
 import type { DiskCompletion } from "../../../wal/disk.ts";
 import { FileDisk } from "./fileDisk.ts";
-import { LossyFiles } from "../testing/lossyFiles.ts";
+import { LossyFiles } from "../../broker/testing/lossyFiles.ts";
 
 const folders = mkdtempSync(join(tmpdir(), "chronik-disk-"));
 const disks: FileDisk[] = [];

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { ApiVersionsResponse } from "../../../wire/index.ts";
-import type { SaslRequest, SaslResponseOf } from "./saslApis.ts";
-import { SaslError } from "./saslApis.ts";
+import type { ApiVersionsResponse } from "../../wire/index.ts";
+import type { SaslRequest, SaslResponseOf } from "../../wire/sasl.ts";
+import { SaslError } from "../../wire/sasl.ts";
 import { authenticate } from "./saslClient.ts";
 
 const offered: ApiVersionsResponse = {

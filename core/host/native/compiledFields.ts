@@ -1,7 +1,7 @@
 import { compileFunction } from "node:vm";
-import { setFieldAccess } from "../../../wire/codec.ts";
-import type { FieldAccess, Placed } from "../../../wire/codec.ts";
-import type { Values } from "../../../wire/schema.ts";
+import { setFieldAccess } from "../../wire/codec.ts";
+import type { FieldAccess, Placed } from "../../wire/codec.ts";
+import type { Values } from "../../wire/schema.ts";
 
 /** Makes the wire codecs use `compileFields`. */
 export function enableCompiledFields(): void {

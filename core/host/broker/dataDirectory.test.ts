@@ -12,12 +12,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Kafka, logLevel } from "kafkajs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { readSegmentHeader } from "../../../wal/segmentHeader.ts";
-import { testPort } from "../../testing/testPorts.ts";
-import { sendAdminRequest } from "../../client/adminClient.ts";
-import { runBroker } from "../runBroker.ts";
-import type { BrokerOptions } from "../brokerOptions.ts";
-import type { RunningBroker } from "../runBroker.ts";
+import { readSegmentHeader } from "../../wal/segmentHeader.ts";
+import { testPort } from "../testing/testPorts.ts";
+import { sendAdminRequest } from "../client/adminClient.ts";
+import { runBroker } from "./runBroker.ts";
+import type { BrokerOptions } from "./brokerOptions.ts";
+import type { RunningBroker } from "./runBroker.ts";
 
 const PORT = testPort("dataFolder");
 const FOUR = [0, 1, 2, 3].map((at) => `127.0.0.1:${PORT + at}`);

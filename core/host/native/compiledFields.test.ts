@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { splitChance } from "../../../sim/chance.ts";
-import { APIS } from "../../../wire/apis.ts";
-import { interpretFields, setFieldAccess } from "../../../wire/codec.ts";
-import { Protocol } from "../../../wire/protocol.ts";
-import { encodeSamples } from "../../../wire/testing/goldenFrames.ts";
-import { mutatedFrame, pick } from "../../../wire/testing/mutation.ts";
+import { splitChance } from "../../sim/chance.ts";
+import { APIS } from "../../wire/apis.ts";
+import { interpretFields, setFieldAccess } from "../../wire/codec.ts";
+import { Protocol } from "../../wire/protocol.ts";
+import { encodeSamples } from "../../wire/testing/goldenFrames.ts";
+import { mutatedFrame, pick } from "../../wire/testing/mutation.ts";
 import { enableCompiledFields } from "./compiledFields.ts";
 
 const MUTATIONS = 8;

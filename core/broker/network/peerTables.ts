@@ -1,20 +1,20 @@
-import type { DiskStamp } from "../../../broker/index.ts";
-import { ENTRY_FIELDS, MESSAGE_FIELDS } from "../../../raft/messageCodec.ts";
-import { alterPartitionReassignments } from "../../../wire/apis/alterPartitionReassignments.ts";
-import { createPartitions } from "../../../wire/apis/createPartitions.ts";
-import { deleteTopics } from "../../../wire/apis/deleteTopics.ts";
-import { createTopics } from "../../../wire/apis/createTopics.ts";
-import { electLeaders } from "../../../wire/apis/electLeaders.ts";
-import { fetch } from "../../../wire/apis/fetch.ts";
-import { produce } from "../../../wire/apis/produce.ts";
-import { describeQuorum } from "../../../wire/apis/tools/describeQuorum.ts";
-import { unregisterBroker } from "../../../wire/apis/tools/unregisterBroker.ts";
-import { addPartitionsToTxn } from "../../../wire/apis/transactions/addPartitionsToTxn.ts";
-import { writeTxnMarkers } from "../../../wire/apis/transactions/writeTxnMarkers.ts";
-import type { BrokerHeartbeatRequest, JoinRequest, JoinResponse } from "../../../wire/index.ts";
-import { bool, int16, int32, int64, list, message } from "../../../wire/schema.ts";
-import { string, struct, uuid } from "../../../wire/schema.ts";
-import type { Field, Layout, Message, Table, Type } from "../../../wire/schema.ts";
+import { ENTRY_FIELDS, MESSAGE_FIELDS } from "../../raft/messageCodec.ts";
+import { alterPartitionReassignments } from "../../wire/apis/alterPartitionReassignments.ts";
+import { createPartitions } from "../../wire/apis/createPartitions.ts";
+import { deleteTopics } from "../../wire/apis/deleteTopics.ts";
+import { createTopics } from "../../wire/apis/createTopics.ts";
+import { electLeaders } from "../../wire/apis/electLeaders.ts";
+import { fetch } from "../../wire/apis/fetch.ts";
+import { produce } from "../../wire/apis/produce.ts";
+import { describeQuorum } from "../../wire/apis/tools/describeQuorum.ts";
+import { unregisterBroker } from "../../wire/apis/tools/unregisterBroker.ts";
+import { addPartitionsToTxn } from "../../wire/apis/transactions/addPartitionsToTxn.ts";
+import { writeTxnMarkers } from "../../wire/apis/transactions/writeTxnMarkers.ts";
+import type { BrokerHeartbeatRequest, JoinRequest, JoinResponse } from "../../wire/index.ts";
+import { bool, int16, int32, int64, list, message } from "../../wire/schema.ts";
+import { string, struct, uuid } from "../../wire/schema.ts";
+import type { Field, Layout, Message, Table, Type } from "../../wire/schema.ts";
+import type { DiskStamp } from "../identity/diskMarks.ts";
 
 /** An inter-broker API: a client API, or one of the three APIs that only brokers use. */
 interface PeerApi {
