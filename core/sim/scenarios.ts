@@ -1,10 +1,6 @@
-import { DEFAULT_RUN_OPTIONS } from "./run/runOptions.ts";
-import type { Action, ActionBody } from "./actions/actions.ts";
-import type { StartProducerAction } from "./actions/clientActions.ts";
 import type { Run } from "./run/run.ts";
-import type { RunOptions } from "./run/runOptions.ts";
-import type { ProducerSettings } from "./client/clientSide.ts";
 import { firstVisit } from "./run/scenario.ts";
+import { scriptedRun } from "./story/scriptedRun.ts";
 
 /** A built-in run, with the texts shown in the scenario list. */
 export interface Scenario {
@@ -27,18 +23,6 @@ export interface Scenario {
   readonly run: (seed: number) => Run;
 }
 
-const TOPICS_AT_US = 2_000_000;
-/** Late enough for all topics to exist, even with high latencies. */
-const PROGRAMS_AT_US = 9_000_000;
-
-const BUSY_TOPICS = [
-  { name: "orders", partitions: 50 },
-  { name: "payments", partitions: 30 },
-  { name: "users", partitions: 20 },
-] as const;
-const PRODUCERS_PER_TOPIC = 3;
-const CONSUMERS_PER_TOPIC = 3;
-
 const THREE_BROKERS: Scenario = {
   name: "three-brokers",
   title: "Three brokers",
@@ -47,12 +31,6 @@ const THREE_BROKERS: Scenario = {
   viewAtUs: null,
   run: firstVisit,
 };
-
-/** Produces one record with acks=all. */
-function paid(partition: number): ActionBody {
-  const record = { topic: "orders", partition, key: "k17", value: "paid" };
-  return { kind: "produce", node: null, ...record, acks: -1 };
-}
 
 /**
  * Shows an isolated former leader with two uncommitted entries, a broker that lost power during a write, and
@@ -67,38 +45,31 @@ const FIVE_IN_TROUBLE: Scenario = {
   seed: 3860,
   viewAtUs: 9_634_000,
   shown: { node: "n1", partition: "orders-1", speed: 1 / 200 },
-  run: (seed) => ({
-    seed,
-    options: options({
-      nodeCount: 5,
-      latencyMinUs: 8_000,
-      latencyMaxUs: 16_000,
-      slowDiskFactor: 2,
-      replicaLagTimeMaxUs: 1_000_000,
-      snapshotTrailingEntries: 4,
+  run: scripted(
+    cluster(
+      "nodeCount=5 latencyMinUs=8ms latencyMaxUs=16ms slowDiskFactor=2",
+      "replicaLagTimeMaxUs=1s snapshotTrailingEntries=4",
       // Chosen so that the torn write hits an entry rather than the header of a new segment.
-      segmentBytes: 16_700,
-    }),
-    actions: [
-      ...at(300_000, topic("orders", 6), topic("users", 1)),
-      // The first leader is paused until n5 is elected.
-      ...at(2_700_000, { kind: "pause", node: 3 }),
-      ...at(3_860_000, { kind: "resume", node: 3 }),
-      ...at(
-        4_010_000,
-        producer(2, "orders", 120, { keyCount: 30, valueBytes: 12, batchRecords: 5 }),
-      ),
-      ...at(5_480_000, { kind: "stopClient", client: 2, crash: false }),
-      ...at(5_900_000, ...[1, 2, 3, 4, 5].map((node): ActionBody => ({ kind: "snapshot", node }))),
-      // The isolated leader appends commands that fence two other brokers. They will never be committed.
-      ...at(6_230_000, { kind: "cut", nodes: [5] }),
-      ...at(6_600_000, { kind: "diskFault", node: 1, fault: "slow", on: true }),
-      ...at(9_036_000, { kind: "tear", node: 4 }),
-      ...at(9_281_000, paid(1)),
-      // Makes n5 send pre-vote requests, which the network partition drops just before the scenario opens.
-      ...at(9_616_000, { kind: "timeOut", node: 5 }),
-    ],
-  }),
+      "segmentBytes=16700",
+    ),
+    at("300ms", "createTopic orders partitionCount=6", "createTopic users"),
+    // The first leader is paused until n5 is elected.
+    at("2700ms", "pause n3"),
+    at("3860ms", "resume n3"),
+    at(
+      "4010ms",
+      "startProducer c2 orders recordsPerSecond=120 keyCount=30 valueBytes=12 batchRecords=5",
+    ),
+    at("5480ms", "stopClient c2"),
+    at("5900ms", "snapshot n1", "snapshot n2", "snapshot n3", "snapshot n4", "snapshot n5"),
+    // The isolated leader appends commands that fence two other brokers. They will never be committed.
+    at("6230ms", "cut n5"),
+    at("6600ms", "diskFault n1 slow on"),
+    at("9036ms", "tear n4"),
+    at("9281ms", "produce orders 1 key=k17 value=paid"),
+    // Makes n5 send pre-vote requests, which the network partition drops just before the scenario opens.
+    at("9616ms", "timeOut n5"),
+  ),
 };
 
 /**
@@ -113,22 +84,15 @@ const LYING_DISK: Scenario = {
   seed: 1042,
   viewAtUs: 6_900_000,
   shown: { node: "n1", partition: "orders-0", speed: 1 / 4 },
-  run: (seed) => ({
-    seed,
-    options: DEFAULT_RUN_OPTIONS,
-    actions: [
-      ...at(TOPICS_AT_US, topic("orders", 3)),
-      ...at(5_000_000, { kind: "diskFault", node: 1, fault: "lyingSync", on: true }),
-      ...at(6_000_000, paid(0)),
-      ...at(6_600_000, { kind: "kill", node: 1 }),
-      ...at(6_900_000, { kind: "restart", node: 1 }),
-    ],
-  }),
+  run: scripted(
+    cluster(),
+    at("2s", "createTopic orders partitionCount=3"),
+    at("5s", "diskFault n1 lyingSync on"),
+    at("6s", "produce orders 0 key=k17 value=paid"),
+    at("6600ms", "kill n1"),
+    at("6900ms", "restart n1"),
+  ),
 };
-
-const RESTARTS_AT_US = 6_000_000;
-const RESTART_EVERY_US = 4_000_000;
-const DOWN_US = 400_000;
 
 /**
  * With the default seed, n2 is the controller. It restarts last, because brokers need a controller to
@@ -139,42 +103,27 @@ const ROLLING_RESTART: Scenario = {
   title: "Rolling restart",
   about: "The brokers restart one at a time, and no client loses a record.",
   seed: 1042,
-  viewAtUs: RESTARTS_AT_US - 100_000,
+  viewAtUs: 5_900_000,
   shown: { node: "n1", partition: "orders-0", speed: 1 / 2 },
-  run: (seed) => ({
-    seed,
-    options: DEFAULT_RUN_OPTIONS,
-    actions: [
-      ...at(TOPICS_AT_US, topic("orders", 3)),
-      ...at(
-        5_000_000,
-        { ...producer(2, "orders", 20, { keyCount: 9, valueBytes: 10 }), idempotent: true },
-        { kind: "startConsumer", client: 3, topic: "orders", group: null },
-      ),
-      ...[1, 3, 2].flatMap((node, turn) => {
-        const downAtUs = RESTARTS_AT_US + turn * RESTART_EVERY_US;
-        return [
-          ...at(downAtUs, { kind: "kill", node }),
-          ...at(downAtUs + DOWN_US, { kind: "restart", node }),
-        ];
-      }),
-    ],
-  }),
+  run: scripted(
+    cluster(),
+    at("2s", "createTopic orders partitionCount=3"),
+    at("5s", "startProducer c2 orders recordsPerSecond=20 idempotent=true keyCount=9"),
+    "startConsumer c3 orders",
+    at("6s", "kill n1", "run 400ms", "restart n1"),
+    at("10s", "kill n3", "run 400ms", "restart n3"),
+    at("14s", "kill n2", "run 400ms", "restart n2"),
+  ),
 };
 
 /** A topic with small segments, a producer, and a consumer that starts later and reads from the beginning. */
 function cleaned(configs: string, keyCount: number): Scenario["run"] {
-  const orders = { ...topic("orders", 1), configs: `segment.bytes=600 ${configs}` } as ActionBody;
-  const settings = { keyCount, valueBytes: 12, batchRecords: 1 };
-  return (seed) => ({
-    seed,
-    options: options({ logRetentionCheckIntervalMs: 500 }),
-    actions: [
-      ...at(TOPICS_AT_US, orders),
-      ...at(4_000_000, producer(2, "orders", 10, settings)),
-      ...at(9_000_000, { kind: "startConsumer", client: 3, topic: "orders", group: null }),
-    ],
-  });
+  return scripted(
+    cluster("logRetentionCheckIntervalMs=500"),
+    at("2s", `createTopic orders configs=(segment.bytes=600 ${configs})`),
+    at("4s", `startProducer c2 orders keyCount=${keyCount} valueBytes=12 batchRecords=1`),
+    at("9s", "startConsumer c3 orders"),
+  );
 }
 
 const SHOWN_ORDERS = { node: "n1", partition: "orders-0", speed: 1 / 2 };
@@ -207,18 +156,12 @@ const SLOW_DISK: Scenario = {
   seed: 1042,
   viewAtUs: 6_000_000,
   shown: SHOWN_ORDERS,
-  run: (seed) => ({
-    seed,
-    options: options({ unwrittenBytesMax: 5_000 }),
-    actions: [
-      ...at(TOPICS_AT_US, topic("orders", 1)),
-      ...at(
-        4_000_000,
-        producer(2, "orders", 100, { keyCount: 0, valueBytes: 200, batchRecords: 10 }),
-      ),
-      ...at(6_000_000, { kind: "diskFault", node: 1, fault: "slow", on: true }),
-    ],
-  }),
+  run: scripted(
+    cluster("unwrittenBytesMax=5000"),
+    at("2s", "createTopic orders"),
+    at("4s", "startProducer c2 orders recordsPerSecond=100 valueBytes=200 batchRecords=10"),
+    at("6s", "diskFault n1 slow on"),
+  ),
 };
 
 /** High latencies keep many messages in flight at a low send rate. */
@@ -228,25 +171,26 @@ const HUNDRED_PARTITIONS: Scenario = {
   about: "Nine brokers with high latency, serving producers and consumers.",
   seed: 1042,
   viewAtUs: null,
-  run: (seed) => ({
-    seed,
-    options: options({
-      nodeCount: 9,
-      latencyMinUs: 220_000,
-      latencyMaxUs: 400_000,
-      clientLatencyMinUs: 220_000,
-      clientLatencyMaxUs: 400_000,
-      clientRequestTimeoutUs: 10_000_000,
-      brokerSessionTimeoutUs: 6_000_000,
-      replicaLagTimeMaxUs: 10_000_000,
-      fetchMaxWaitMs: 10,
-      heartbeatTicks: 1,
-    }),
-    actions: [
-      ...at(300_000, ...BUSY_TOPICS.map(({ name, partitions }) => topic(name, partitions))),
-      ...at(PROGRAMS_AT_US, ...BUSY_TOPICS.flatMap(({ name }, i) => programs(i, name))),
-    ],
-  }),
+  run: scripted(
+    cluster(
+      "nodeCount=9 latencyMinUs=220ms latencyMaxUs=400ms",
+      "clientLatencyMinUs=220ms clientLatencyMaxUs=400ms clientRequestTimeoutUs=10s",
+      "brokerSessionTimeoutUs=6s replicaLagTimeMaxUs=10s fetchMaxWaitMs=10 heartbeatTicks=1",
+    ),
+    at(
+      "300ms",
+      "createTopic orders partitionCount=50",
+      "createTopic payments partitionCount=30",
+      "createTopic users partitionCount=20",
+    ),
+    // Late enough for all topics to exist, even with these latencies.
+    at(
+      "9s",
+      ...busyClients("orders", 2),
+      ...busyClients("payments", 8),
+      ...busyClients("users", 14),
+    ),
+  ),
 };
 
 /** The built-in scenarios. The first one is the default. */
@@ -280,62 +224,35 @@ export const SCENARIOS: readonly Scenario[] = [
 ];
 
 function largerCluster(nodeCount: number, name: string, title: string, about: string): Scenario {
-  const actions = at(TOPICS_AT_US, topic("orders", nodeCount), topic("users", 2));
-  const run = (seed: number): Run => ({ seed, options: options({ nodeCount }), actions });
+  const run = scripted(
+    cluster(`nodeCount=${nodeCount}`),
+    at(
+      "2s",
+      `createTopic orders partitionCount=${nodeCount}`,
+      "createTopic users partitionCount=2",
+    ),
+  );
   return { name, title, about, seed: 1042, viewAtUs: null, run };
 }
 
-function options(changes: Partial<RunOptions>): RunOptions {
-  return { ...DEFAULT_RUN_OPTIONS, ...changes };
+/** Three producers and three consumers of a topic, numbered from `firstClient`. */
+function busyClients(topic: string, firstClient: number): string[] {
+  const settings = "recordsPerSecond=12 keyCount=200 valueBytes=20 batchRecords=5";
+  return [
+    ...[0, 1, 2].map((i) => `startProducer c${firstClient + i} ${topic} ${settings}`),
+    ...[3, 4, 5].map((i) => `startConsumer c${firstClient + i} ${topic}`),
+  ];
 }
 
-function at(atUs: number, ...bodies: readonly ActionBody[]): Action[] {
-  return bodies.map((body) => ({ ...body, atUs }));
+/** A run in the language of scenario files, for any seed. */
+function scripted(...directives: readonly string[]): Scenario["run"] {
+  return (seed) => ({ ...scriptedRun(directives.join("\n")).run, seed });
 }
 
-function topic(name: string, partitionCount: number): ActionBody {
-  return {
-    kind: "createTopic",
-    topic: name,
-    partitionCount,
-    replicationFactor: 3,
-    minInsyncReplicas: 2,
-  };
+function cluster(...options: readonly string[]): string {
+  return ["cluster", ...options].join(" ");
 }
 
-type Settings = Pick<ProducerSettings, "keyCount" | "valueBytes" | "batchRecords">;
-
-/** A producer with acks=all. */
-function producer(
-  client: number,
-  topicName: string,
-  recordsPerSecond: number,
-  settings: Settings,
-): StartProducerAction {
-  return {
-    kind: "startProducer",
-    client,
-    topic: topicName,
-    recordsPerSecond,
-    acks: -1,
-    idempotent: false,
-    ...settings,
-  };
-}
-
-/**
- * The producers and consumers of one topic. Numbers start at 2, because client 1 is the interactive client.
- */
-function programs(at: number, topicName: string): ActionBody[] {
-  const first = 2 + at * (PRODUCERS_PER_TOPIC + CONSUMERS_PER_TOPIC);
-  const bodies: ActionBody[] = [];
-  for (let i = 0; i < PRODUCERS_PER_TOPIC; i++) {
-    const settings = { keyCount: 200, valueBytes: 20, batchRecords: 5 };
-    bodies.push(producer(first + i, topicName, 12, settings));
-  }
-  for (let i = 0; i < CONSUMERS_PER_TOPIC; i++) {
-    const client = first + PRODUCERS_PER_TOPIC + i;
-    bodies.push({ kind: "startConsumer", client, topic: topicName, group: null });
-  }
-  return bodies;
+function at(time: string, ...directives: readonly string[]): string {
+  return [`run until=${time}`, ...directives].join("\n");
 }
