@@ -1,4 +1,4 @@
-import type { Page } from "@playwright/test";
+import type { Locator, Page } from "@playwright/test";
 import { Cluster, expect, test } from "./cluster.ts";
 
 /** Bypasses the fixture's console check, because the browser logs every failed download. */
@@ -8,7 +8,10 @@ async function open(page: Page): Promise<Cluster> {
   return cluster;
 }
 
-test("panels work offline, and a dialog that fails to download shows an error and loads once back online", async ({
+const storyButton = (page: Page): Locator =>
+  page.getByRole("button", { name: "Back to the Story" });
+
+test("panels and dialogs work offline, and a screen that fails to download shows an error and loads once back online", async ({
   page,
 }) => {
   const cluster = await open(page);
@@ -16,26 +19,31 @@ test("panels work offline, and a dialog that fails to download shows an error an
   await cluster.showPanel("Clients");
   await expect(cluster.region("Clients")).toBeVisible();
   await page.getByRole("button", { name: "Share", exact: true }).click();
+  await expect(page.getByRole("dialog", { name: "Share" })).toBeVisible();
+  await page.keyboard.press("Escape");
+
+  await storyButton(page).click();
   const notice = page.getByRole("alert").filter({ hasText: "the server is not responding" });
   await expect(notice).toHaveCount(1);
   await notice.getByRole("button", { name: "Try again" }).click();
   await expect(notice).toHaveCount(1);
 
   await page.context().setOffline(false);
-  await expect(page.getByRole("dialog", { name: "Share" })).toBeVisible();
+  await expect(page.getByRole("button", { name: "Open the Lab" })).toBeVisible();
   await expect(notice).toHaveCount(0);
 });
 
-test("reopening a dialog retries its download", async ({ page }) => {
-  await open(page);
-  const legend = page.getByRole("button", { name: "Legend" });
-  await page.context().setOffline(true);
-  await legend.click();
+test("reopening the lesson index retries its download", async ({ page }) => {
+  await page.route("**/assets/LearnPage-*", (route) => route.abort());
+  await page.goto("/?lesson=half-a-write");
+  const lessons = page.getByRole("button", { name: "Lessons" }).first();
+  await lessons.click();
   await expect(page.getByRole("alert")).toContainText("Could not load");
-  await legend.click();
-  await page.context().setOffline(false);
-  await legend.click();
-  await expect(page.getByRole("dialog", { name: "Legend" })).toBeVisible();
+  await page.goBack();
+  await expect(page.getByRole("alert")).toHaveCount(0);
+  await page.unrouteAll();
+  await lessons.click();
+  await expect(page.getByRole("heading", { name: /^Raft and Kafka/ })).toBeVisible();
 });
 
 test("a worker that fails to download is reported", async ({ page }) => {
@@ -62,7 +70,7 @@ test("after a new release, an open page offers to reload and keeps its run", asy
   const { name } = await cluster.leader();
   await cluster.kill(name);
   await expect.poll(() => page.url()).toContain("#run=");
-  await page.getByRole("button", { name: "Legend" }).click();
+  await storyButton(page).click();
   const notice = page.getByRole("alert");
   await expect(notice).toContainText(
     "A new release is available. Reload to continue. Your run is saved.",
@@ -72,19 +80,25 @@ test("after a new release, an open page offers to reload and keeps its run", asy
   await expect(cluster.node(name)).toHaveAccessibleName(/without power/);
 });
 
-test("only a run that needs the worker's deferred code downloads it, and a failed download is reported", async ({
-  page,
-}) => {
-  await page.context().route("**/assets/_deferred-*", (route) => route.abort());
-  await open(page);
-  await expect(page.getByRole("alert")).toHaveCount(0);
-  const options = { advertisedAddresses: ["a:1", "b:1", "c:1"] };
-  const format = { format: "chronik-run", version: 1, release: "0.2.0" };
-  const header = { ...format, seed: 1, options, viewAtUs: 0 };
-  await page.evaluate((text) => {
-    const dataTransfer = new DataTransfer();
-    dataTransfer.items.add(new File([text], "run.jsonl"));
-    document.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true }));
-  }, JSON.stringify(header));
-  await expect(page.getByRole("alert")).toContainText("The simulation did not start.");
+test("the Lab needs no further download to run a topic that compresses", async ({ page }) => {
+  const cluster = await open(page);
+  await page.context().route("**/assets/**", (route) => route.abort());
+  const header = { format: "chronik-run", version: 1, release: "0.2.0" };
+  const sizes = { partitionCount: 1, replicationFactor: 3, minInsyncReplicas: 2 };
+  const record = { topic: "packed", partition: 0, key: "k", value: "pear", acks: -1, node: null };
+  const lines = [
+    { ...header, seed: 1, options: {}, viewAtUs: 6_000_000 },
+    { atUs: 0, kind: "createTopic", topic: "packed", ...sizes, configs: "compression.type=lz4" },
+    { atUs: 5_000_000, kind: "produce", ...record },
+  ];
+  await page.evaluate(
+    (text) => {
+      const dataTransfer = new DataTransfer();
+      dataTransfer.items.add(new File([text], "run.jsonl"));
+      document.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true }));
+    },
+    lines.map((line) => JSON.stringify(line)).join("\n"),
+  );
+  await expect(cluster.partition("packed-0")).toBeVisible();
+  await expect(page.getByRole("alert").filter({ hasText: "did not start" })).toHaveCount(0);
 });
