@@ -22,7 +22,10 @@ test.each<readonly [ActionBody, string]>([
   [{ kind: "heal" }, "You healed all network partitions."],
   [{ ...link, ...cut }, "You cut the link between n1 and n2."],
   [{ ...link, ...cut, bothWays: false }, "You cut the link from n1 to n2."],
-  [{ ...link, isCut: false, extraLatencyUs: 9 }, "You changed the link between n1 and n2."],
+  [
+    { ...link, isCut: false, extraLatencyUs: 9_000 },
+    "You added 9 ms to the link between n1 and n2.",
+  ],
   [{ ...link, isCut: false, extraLatencyUs: 0 }, "You restored the link between n1 and n2."],
   [{ kind: "holdMessage", message: 7 }, "You held the ack of entry 5 from n2 to n1."],
   [{ kind: "dropMessage", message: 8 }, "You dropped the message."],

@@ -82,7 +82,14 @@ describe("five brokers, two in trouble", () => {
     expect(view.disks["n4"]!.note.text).toMatch(/^A torn tail of \d+ bytes/);
     const died = view.nodes["n4"]!.processSinceUs;
     expect(lost[0]!.endsAtUs).toBe(died);
-    expect(view.run.marks.at(-1)).toEqual({ atUs: died, label: "n4 lost power", tone: "bad" });
+    expect(view.run.marks.at(-1)).toEqual({
+      atUs: died,
+      kind: "powerLoss",
+      subjects: ["n4"],
+      predicate: "lost power",
+      label: "n4 lost power",
+      tone: "bad",
+    });
     expect(view.events.some(({ what }) => plainText(what) === "n4's last write is torn.")).toBe(
       true,
     );
@@ -177,7 +184,7 @@ describe("five brokers, two in trouble", () => {
     expect(what[0]).toEqual({ text: `Entry ${LAST}`, ref: `entry:${LAST}` });
     const sentences = view.events.map((event) => plainText(event.what));
     for (const text of [
-      "n5 is isolated.",
+      "You isolated n5.",
       "n2 is the controller (Raft leader) in term 3.",
       "n4 lost power.",
       "c1 sent a record to n2 for orders-1.",

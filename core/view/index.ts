@@ -4,6 +4,7 @@ export { DEFAULT_TOPIC_CONFIG, TOPIC_OPTIONS } from "../metadata/topicOptions.ts
 export type { OptionValue, TopicOption } from "../metadata/topicOptions.ts";
 export { READY_STAGES, READY_STAGE_TITLES } from "../broker/io.ts";
 export type { ReadyStage } from "../broker/io.ts";
+export { commandLabel } from "../sim/actions/actions.ts";
 export type { ActionBody, ActionOf } from "../sim/actions/actions.ts";
 export type { RunOptions } from "../sim/run/runOptions.ts";
 export type {

@@ -267,7 +267,7 @@ describe("the view of a run", () => {
     const old = stage.leader;
     stage.act({ kind: "cut", nodes: [idOf(old)] });
     expect(stage.view.nodes[old]?.isolated).toBe(true);
-    expect(said(stage.view)).toContain(`${old} is isolated.`);
+    expect(said(stage.view)).toContain(`You isolated ${old}.`);
     expect(stage.view.run.bands.at(-1)?.leader).toBeNull();
     stage.run(6);
     expect(stage.leader).not.toBe(old);

@@ -85,9 +85,9 @@ test("an outage caused by a fault is not attributed to the user", () => {
     inject({ effect: "isolateBroker", durationMs: 300 }),
     { kind: "produce", ...RECORD },
   ]);
-  expect(story).toContain("Fault 1 cut it off");
-  expect(story).toContain("The outage that fault 1 caused has ended.");
-  expect(story).not.toMatch(/You (partitioned|healed)/);
+  expect(story).toMatch(/Fault 1 isolated n\d\./);
+  expect(story).toMatch(/Fault 1 reconnected n\d\./);
+  expect(story).not.toMatch(/You (isolated|reconnected|healed)/);
 });
 
 test("only the first hits of a fault are narrated and marked, but all are counted", () => {

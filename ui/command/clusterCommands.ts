@@ -1,6 +1,6 @@
 import type { NodeView } from "@chronik/core/view";
 import type { PageState } from "../page.ts";
-import { acts, firstReason } from "./command.ts";
+import { acts, firstReason, forAction } from "./command.ts";
 import type { Command } from "./command.ts";
 import { notVoting } from "./processCommands.ts";
 
@@ -15,19 +15,17 @@ export function powerCommands({ world }: PageState): readonly Command[] {
   return [
     {
       id: "powerCut",
-      name: "Power off all nodes",
+      ...forAction({ kind: "powerCut" }),
       words: "kill crash blackout",
       section: "all",
       refusal: firstReason([!nodes.some(runs), "No node is running."]),
-      does: acts({ kind: "powerCut" }),
     },
     {
       id: "powerOn",
-      name: "Power on all nodes",
+      ...forAction({ kind: "powerOn" }),
       words: "restart start",
       section: "all",
       refusal: firstReason([nodes.every(runs), "All nodes are already running."]),
-      does: acts({ kind: "powerOn" }),
     },
   ];
 }
@@ -46,34 +44,30 @@ function adminCommands({ world }: PageState): readonly Command[] {
     {
       ...base,
       id: "healAll",
-      name: "Heal all network partitions",
+      ...forAction({ kind: "heal" }),
       words: "reconnect",
       refusal: firstReason([(world?.cuts.length ?? 0) === 0, "There is no network partition."]),
-      does: acts({ kind: "heal" }),
     },
     {
       ...base,
       id: "addNode",
-      name: "Add a node",
+      ...forAction({ kind: "addNode" }),
       words: "broker join member",
       refusal: cannotGrow,
-      does: acts({ kind: "addNode" }),
     },
     {
       ...base,
       id: "addLearner",
-      name: "Add a learner",
+      ...forAction({ kind: "addLearner" }),
       words: "join member non-voting",
       refusal: cannotGrow,
-      does: acts({ kind: "addLearner" }),
     },
     {
       ...base,
       id: "preVote",
-      name: `Turn pre-vote ${hasPreVote ? "off" : "on"}`,
+      ...forAction({ kind: "setPreVote", on: !hasPreVote }),
       words: "raft election prevote",
       refusal: firstReason(...standalone),
-      does: acts({ kind: "setPreVote", on: !hasPreVote }),
     },
     {
       ...base,

@@ -1,3 +1,4 @@
+import { commandLabel } from "@chronik/core/view";
 import type { ActionBody } from "@chronik/core/view";
 import type { Intent, NewClient } from "../page.ts";
 import type { PlacedPanel } from "../panels.ts";
@@ -58,6 +59,15 @@ export type LayoutEffect = "metrics" | "scorecard" | "share" | "toggleHelp" | "c
 export const does = (intent: Intent): readonly Effect[] => [{ kind: "intent", intent }];
 
 export const acts = (action: ActionBody): readonly Effect[] => does({ kind: "act", action });
+
+/** The label and effect of a command that takes one action. `target` defaults to the action's nodes. */
+export const forAction = (
+  action: ActionBody,
+  target?: string,
+): Pick<Command, "name" | "short" | "does"> => ({
+  ...commandLabel(action, target),
+  does: acts(action),
+});
 
 export const starts = (client: NewClient): readonly Effect[] =>
   does({ kind: "startClient", client });

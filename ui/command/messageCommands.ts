@@ -1,13 +1,10 @@
 import { flightLabel } from "@chronik/core/view";
 import type { FlightView } from "@chronik/core/view";
 import type { PageState } from "../page.ts";
-import { acts, does, firstReason, withoutKey } from "./command.ts";
+import { does, firstReason, forAction, withoutKey } from "./command.ts";
 import type { Command } from "./command.ts";
 
-const DELAYS_US = [
-  [100_000, "100 ms"],
-  [1_000_000, "1 s"],
-] as const;
+const DELAYS_US = [100_000, 1_000_000];
 
 /** Commands for a message in flight. With a null `flight`, all of them are disabled. */
 export function messageCommands(flight: FlightView | null, state: PageState): readonly Command[] {
@@ -15,7 +12,6 @@ export function messageCommands(flight: FlightView | null, state: PageState): re
   const message = flight?.id ?? 0;
   const isHeld = flight?.heldAtUs != null;
   const gone = reasonGone(flight, state.world?.nowUs ?? 0);
-  const hold = isHeld ? "Release" : "Hold";
   const withClient = flight !== null && (isClient(flight.from) || isClient(flight.to));
   const holdRefusal = gone ?? firstReason([flight?.isWaiting === true, WAITING]);
   const base = { words: "message flight", section: "message", refusal: gone };
@@ -23,38 +19,30 @@ export function messageCommands(flight: FlightView | null, state: PageState): re
     {
       ...base,
       id: `hold:${message}`,
-      name: `${hold} ${label}`,
-      short: hold,
+      ...forAction({ kind: isHeld ? "releaseMessage" : "holdMessage", message }, label),
       key: "H",
       refusal: holdRefusal,
-      does: acts({ kind: isHeld ? "releaseMessage" : "holdMessage", message }),
     },
     {
       ...base,
       id: `drop:${message}`,
-      name: `Drop ${label}`,
-      short: "Drop",
+      ...forAction({ kind: "dropMessage", message }, label),
       words: "message lose",
       key: "D",
-      does: acts({ kind: "dropMessage", message }),
     },
-    ...DELAYS_US.map(([byUs, text]): Command => ({
+    ...DELAYS_US.map((byUs): Command => ({
       ...base,
       id: `delay:${message}:${byUs}`,
-      name: `Delay by ${text}: ${label}`,
-      short: `Delay by ${text}`,
+      ...forAction({ kind: "delayMessage", message, byUs }, label),
       refusal: holdRefusal,
-      does: acts({ kind: "delayMessage", message, byUs }),
     })),
     {
       ...base,
       id: `duplicate:${message}`,
-      name: `Duplicate ${label}`,
-      short: "Duplicate",
+      ...forAction({ kind: "duplicateMessage", message }, label),
       words: "message copy twice",
       key: "U",
       refusal: gone ?? firstReason([withClient, "Client connections never duplicate a message."]),
-      does: acts({ kind: "duplicateMessage", message }),
     },
     {
       ...base,

@@ -1,13 +1,7 @@
-import {
-  DISK_FAULTS,
-  DISK_FAULT_TABLE,
-  READY_STAGES,
-  READY_STAGE_TITLES,
-  SAMPLE_RECORD,
-} from "@chronik/core/view";
+import { DISK_FAULTS, DISK_FAULT_TABLE, READY_STAGES, SAMPLE_RECORD } from "@chronik/core/view";
 import type { NodeView } from "@chronik/core/view";
 import type { PageState } from "../page.ts";
-import { acts, does, firstReason, withoutKey } from "./command.ts";
+import { acts, does, firstReason, forAction, withoutKey } from "./command.ts";
 import type { Command, Submenu } from "./command.ts";
 import {
   cutCommands,
@@ -44,14 +38,12 @@ function clockCommands({ name, id, clockPercent }: NodeView): readonly Command[]
   const words = "skew drift speed";
   const rates = PERCENTS.map((percent): Command => ({
     id: `clock:${name}:${percent}`,
-    name: `Set clock rate on ${name} to ${percent}%`,
-    short: `${percent}%`,
+    ...forAction({ kind: "skewClock", node: id, percent }),
     words,
     section: "clock",
     submenu,
     isOn: clockPercent === percent,
     refusal: firstReason([clockPercent === percent, "Already selected."]),
-    does: acts({ kind: "skewClock", node: id, percent }),
   }));
   const other: Command = {
     id: `clock:${name}`,
@@ -72,58 +64,39 @@ function diskCommands(node: NodeView, state: PageState): readonly Command[] {
   const faults = state.world?.diskFaults[name];
   const submenu: Submenu = { name: `Disk on ${name}`, short: "Disk", picks: "any" };
   const switches = DISK_FAULTS.map((fault): Command => {
-    const { title, effect } = DISK_FAULT_TABLE[fault];
     const isOn = faults?.[fault] ?? false;
     return {
       id: `fault:${fault}:${name}`,
-      name: `${title} on ${name}`,
-      short: title,
-      words: effect,
+      ...forAction({ kind: "diskFault", node: id, fault, on: !isOn }),
+      words: DISK_FAULT_TABLE[fault].effect,
       section: "disk",
       submenu,
       isOn,
       refusal: firstReason([faults === undefined, "The disk’s state is not available yet."]),
-      does: acts({ kind: "diskFault", node: id, fault, on: !isOn }),
     };
   });
-  const once = (
-    kind: "tear" | "failSync" | "snapshot",
-    text: string,
-    refusal: string | null,
-    short: string,
-  ): Command => ({
+  const once = (kind: "tear" | "failSync" | "snapshot", refusal: string | null): Command => ({
     id: `${kind}:${name}`,
-    name: text,
-    short,
+    ...forAction({ kind, node: id }),
     words: "disk fault fsync torn power metadata",
     section: "once",
     submenu,
     refusal,
-    does: acts({ kind, node: id }),
   });
   return [
     ...switches,
     once(
       "tear",
-      `Tear the next write on ${name}`,
       firstReason(notRunning(node), [
         faults?.tear ?? false,
         "The next write is already set to tear.",
       ]),
-      "Tear the next write",
     ),
     once(
       "failSync",
-      `Fail the next fsync on ${name}`,
       firstReason([faults?.failSync ?? false, "The next fsync is already set to fail."]),
-      "Fail the next fsync",
     ),
-    once(
-      "snapshot",
-      `Take a snapshot on ${name}`,
-      firstReason(...notActive(node)),
-      "Take a snapshot",
-    ),
+    once("snapshot", firstReason(...notActive(node))),
     ...wholeDiskCommands(node, state).map((command) => ({ ...command, submenu })),
   ];
 }
@@ -157,20 +130,12 @@ export function diskMenuCommands(node: NodeView, state: PageState): readonly Com
 /** Commands that copy or replace all of a node's files. They also work while the node is down. */
 function wholeDiskCommands({ name, id }: NodeView, { world }: PageState): readonly Command[] {
   const hasBackup = world?.writtenLogs[name]?.backupAtUs !== undefined;
-  return (
-    [
-      ["wipeDisk", "Wipe disk"],
-      ["backUpDisk", "Back up disk"],
-      ["restoreDisk", "Restore an old disk"],
-    ] as const
-  ).map(([kind, short]) => ({
+  return (["wipeDisk", "backUpDisk", "restoreDisk"] as const).map((kind) => ({
     id: `${kind}:${name}`,
-    name: `${short} on ${name}`,
-    short,
+    ...forAction({ kind, node: id }),
     words: "fault backup",
     section: "files",
     refusal: firstReason([kind === "restoreDisk" && !hasBackup, "Back up the disk first."]),
-    does: acts({ kind, node: id }),
   }));
 }
 
@@ -179,18 +144,15 @@ export function holdCommands(node: NodeView, state: PageState): readonly Command
   const { name, id } = node;
   const stages = state.world?.readies[name]?.stages ?? [];
   return READY_STAGES.map((stage): Command => {
-    const title = READY_STAGE_TITLES[stage];
     const isOn = stages.find((one) => one.name === stage)?.isHeld ?? false;
     return {
       id: `hold:${stage}:${name}`,
-      name: `Hold ${name} before ${title}`,
-      short: `before ${title}`,
+      ...forAction({ kind: "holdStage", node: id, stage, on: !isOn }),
       words: "ready breakpoint stage release",
       section: "ready",
       submenu: { name: `Ready loop on ${name}`, short: "Ready loop", picks: "any" },
       isOn,
       refusal: firstReason(notVoting(node), ...notActive(node)),
-      does: acts({ kind: "holdStage", node: id, stage, on: !isOn }),
     };
   });
 }
@@ -234,20 +196,17 @@ function memberCommands(node: NodeView, { realBrokers }: PageState): readonly Co
   return [
     {
       id: `repair:${name}`,
-      name: `Repair ${name}`,
-      short: "Repair",
+      ...forAction({ kind: "repair", node: id }),
       words: "corrupt damaged wipe rejoin learner",
       section: "member",
       refusal: firstReason(notVoting(node), [
         !down && !node.isDamaged,
         `${name} is running and its disk is healthy, so there is nothing to repair.`,
       ]),
-      does: acts({ kind: "repair", node: id }),
     },
     {
       id: `removeNode:${name}`,
-      name: `Remove ${name}`,
-      short: "Remove",
+      ...forAction({ kind: "removeNode", node: id }),
       words: "node member leave cluster",
       section: "member",
       refusal: firstReason(
@@ -255,7 +214,6 @@ function memberCommands(node: NodeView, { realBrokers }: PageState): readonly Co
         [node.membership === "outside", `${name} is not a member of the cluster.`],
         [!down, `${name} is running. ${first}`],
       ),
-      does: acts({ kind: "removeNode", node: id }),
     },
   ];
 }

@@ -2,7 +2,7 @@ import { ACKS } from "../form/acks.ts";
 import { SPEEDS, speedText } from "../geometry/speedSteps.ts";
 import type { PageState } from "../page.ts";
 import { formatSeconds } from "../timeText.ts";
-import { acts, does, firstReason } from "./command.ts";
+import { acts, does, firstReason, forAction } from "./command.ts";
 import type { Command, Effect } from "./command.ts";
 import { linkState } from "./linkCommands.ts";
 
@@ -90,7 +90,7 @@ const PHRASES: readonly Phrase[] = [
       if (view === undefined) return null;
       const rate = Number(percent);
       return {
-        name: `Set clock rate on ${view.name} to ${rate}%`,
+        ...forAction({ kind: "skewClock", node: view.id, percent: rate }),
         refusal: firstReason(
           [
             rate < CLOCK_PERCENT_MIN || rate > CLOCK_PERCENT_MAX,
@@ -98,7 +98,6 @@ const PHRASES: readonly Phrase[] = [
           ],
           [rate === view.clockPercent, "The clock already runs at this rate."],
         ),
-        does: acts({ kind: "skewClock", node: view.id, percent: rate }),
       };
     },
   },

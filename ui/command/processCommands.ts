@@ -1,6 +1,6 @@
 import type { NodeView } from "@chronik/core/view";
 import type { PageState } from "../page.ts";
-import { acts, does, firstReason } from "./command.ts";
+import { does, firstReason, forAction } from "./command.ts";
 import type { Command } from "./command.ts";
 
 /** A `firstReason` condition for commands that need a running process. */
@@ -27,62 +27,51 @@ export function processCommands(
   { realBrokers }: Pick<PageState, "realBrokers">,
 ): readonly Command[] {
   const { name, id, isPaused } = node;
-  const pause = isPaused ? "Resume" : "Pause";
   // The page can kill a real process but cannot power off its machine.
   const isReal = realBrokers === "owned";
   const processOnly: readonly Command[] = [
     {
       id: `killProcess:${name}`,
-      name: `Kill process on ${name}`,
-      short: "Kill process",
+      ...forAction({ kind: "killProcess", node: id }),
       words: "kill -9 sigkill crash stop",
       ...(isReal && { key: "K" }),
       section: "process",
       refusal: firstReason(notRunning(node)),
-      does: acts({ kind: "killProcess", node: id }),
     },
     {
       id: `restart:${name}`,
-      name: `Restart ${name}`,
-      short: "Restart",
+      ...forAction({ kind: "restart", node: id }),
       words: "start power on",
       key: "R",
       section: "process",
       refusal: firstReason([node.process === "running", `${name} is already running.`]),
-      does: acts({ kind: "restart", node: id }),
     },
     {
       id: `pause:${name}`,
-      name: `${pause} ${name}`,
-      short: pause,
+      ...forAction({ kind: isPaused ? "resume" : "pause", node: id }),
       words: "process stop the world",
       section: "process",
       refusal: firstReason(notRunning(node)),
-      does: acts({ kind: isPaused ? "resume" : "pause", node: id }),
     },
   ];
   if (isReal) return processOnly;
   return [
     {
       id: `kill:${name}`,
-      name: `Power off ${name}`,
-      short: "Power off",
+      ...forAction({ kind: "kill", node: id }),
       words: "kill crash stop",
       key: "K",
       section: "process",
       refusal: firstReason([node.process !== "running", `${name} is already down.`]),
-      does: acts({ kind: "kill", node: id }),
     },
     ...processOnly,
     {
       id: `timeOut:${name}`,
-      name: `Time out ${name}`,
-      short: "Time out",
+      ...forAction({ kind: "timeOut", node: id }),
       words: "election timer campaign",
       key: "T",
       section: "process",
       refusal: firstReason(notVoting(node), ...notActive(node)),
-      does: acts({ kind: "timeOut", node: id }),
     },
   ];
 }
@@ -105,12 +94,10 @@ export function cutCommands({ name, id }: NodeView, state: PageState): readonly 
   };
   const whole: Command = {
     id: `cut:${name}`,
-    name: cut ? `Reconnect ${name}` : `Isolate ${name}`,
-    short: cut ? "Reconnect" : "Isolate",
+    ...forAction({ kind: cut ? "heal" : "cut", nodes: [id] }),
     words: "partition network heal",
     section: "network",
     refusal: only,
-    does: acts({ kind: cut ? "heal" : "cut", nodes: [id] }),
   };
   return cut ? [{ ...whole, key: "P" }, draft] : [whole, { ...draft, key: "P" }];
 }

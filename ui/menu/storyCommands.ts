@@ -58,21 +58,23 @@ function nodeCommands(
   const isCutOff = world?.cuts.some(({ nodes }) => nodes.includes(name)) ?? false;
   const runs = process === "running";
   const isSlow = world?.diskFaults[name]?.slow ?? false;
-  const words: readonly (readonly [id: string, words: string, isOffered: boolean])[] = [
-    ["repair", `Repair ${name}`, isDamaged],
-    ["restart", hasPower ? `Restart ${name}` : `Power on ${name}`, !runs],
-    ["pause", `Resume ${name}`, isPaused],
-    ["kill", `Power off ${name}`, runs],
-    ["killProcess", `Kill ${name}’s process`, runs && !showsLog(state)],
-    ["timeOut", `Time out ${name}`, runs && node.role !== "leader" && showsLog(state)],
-    ["snapshot", `Take a snapshot on ${name}`, runs && showsLog(state)],
-    ["cut", isCutOff ? `Reconnect ${name}` : `Isolate ${name}`, runs || isCutOff],
+  // A command keeps its usual name unless it has a simpler one here.
+  const offers: readonly (readonly [id: string, isOffered: boolean, name?: string | undefined])[] =
     [
-      "fault:slow",
-      isSlow ? `Restore ${name}’s disk speed` : `Slow down ${name}’s disk`,
-      (runs && !showsLog(state)) || isSlow,
-    ],
-  ];
+      ["repair", isDamaged],
+      ["restart", !runs, hasPower ? undefined : `Power on ${name}`],
+      ["pause", isPaused],
+      ["kill", runs],
+      ["killProcess", runs && !showsLog(state), `Kill ${name}’s process`],
+      ["timeOut", runs && node.role !== "leader" && showsLog(state)],
+      ["snapshot", runs && showsLog(state)],
+      ["cut", runs || isCutOff],
+      [
+        "fault:slow",
+        (runs && !showsLog(state)) || isSlow,
+        isSlow ? `Restore ${name}’s disk speed` : `Slow down ${name}’s disk`,
+      ],
+    ];
   const disk: Command = {
     id: `disk:${name}`,
     name: `Inspect ${name}’s disk`,
@@ -81,12 +83,12 @@ function nodeCommands(
     does: [...does({ kind: "selectNode", node: name }), ...showsPanel("Disk")],
   };
   return [
-    ...words.flatMap(([id, text, isOffered]) => {
+    ...offers.flatMap(([id, isOffered, text]) => {
       const command = isOffered ? all.find((one) => one.id === `${id}:${name}`) : undefined;
-      return command === undefined ? [] : [{ ...inWords(command, text), section: "node" }];
+      return command === undefined ? [] : [{ ...atTopLevel(command, text), section: "node" }];
     }),
     ...possibleCommands(raftStoryCommands(node, all, state), state).map((command) => ({
-      ...inWords(command, command.name),
+      ...atTopLevel(command),
       section: "raft",
     })),
     ...(realBrokers == null ? [disk] : []),
@@ -94,7 +96,7 @@ function nodeCommands(
 }
 
 /** Story mode shows every command at the top level, under its full name. */
-function inWords(command: Command, name: string): Command {
+function atTopLevel(command: Command, name: string = command.name): Command {
   const { short: _, submenu: _submenu, isOn: _isOn, ...rest } = command;
   return { ...rest, name };
 }

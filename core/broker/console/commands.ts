@@ -9,8 +9,10 @@ import { alterableFields } from "./topicConfig.ts";
 /** The fields of an admin command, and its narration on the page. */
 export interface CommandTable<C extends AdminCommand> {
   readonly fields: FieldsOf<C>;
-  /** Describes the user's action in one sentence. Absent for read-only commands. */
+  /** Completes "You ...". Absent for read-only commands. */
   readonly did?: (command: C) => string;
+  /** A shorter label, such as "preferred leader election". */
+  readonly effect?: (command: C) => string;
 }
 
 const NODES_MAX = 999_999_999;
@@ -35,38 +37,40 @@ export const ADMIN_COMMANDS: {
   isrStatus: { fields: { topic: nullable(topic) } },
   addNode: {
     fields: { node, address: text(isAddress, "an address like n4:9092") },
-    did: (command) => `You asked the cluster to add n${command.node}.`,
+    did: (command) => `asked the cluster to add n${command.node}`,
   },
   removeNode: {
     fields: { node },
-    did: (command) => `You asked the cluster to remove n${command.node}.`,
+    did: (command) => `asked the cluster to remove n${command.node}`,
   },
   rebalance: {
     fields: {},
-    did: () => "You asked for a rebalance.",
+    did: () => "asked for a rebalance",
   },
   reassign: {
     fields: { topic, partition, replicas: list(node, "a list of nodes") },
-    did: (command) => `You asked to reassign ${command.topic}-${command.partition}.`,
+    did: (command) => `asked to reassign ${command.topic}-${command.partition}`,
+    effect: (command) => `reassignment to ${command.replicas.map((id) => `n${id}`).join(", ")}`,
   },
   alterIsr: {
     fields: { topic, partition, replicas: list(node, "a list of nodes") },
-    did: (command) => `You asked to change the ISR of ${command.topic}-${command.partition}.`,
+    did: (command) => `asked to change the ISR of ${command.topic}-${command.partition}`,
   },
   electPreferredLeaders: {
     fields: { topic: nullable(topic) },
-    did: () => "You asked to elect preferred leaders.",
+    did: () => "asked to elect preferred leaders",
+    effect: () => "preferred leader election",
   },
   createPartitions: {
     fields: { topic, partitionCount: integer(1, PARTITIONS_MAX) },
-    did: (command) => `You asked for ${command.partitionCount} partitions of ${command.topic}.`,
+    did: (command) => `asked for ${command.partitionCount} partitions of ${command.topic}`,
   },
   alterTopic: {
     fields: { topic, ...alterableFields },
-    did: (command) => `You changed the settings of ${command.topic}.`,
+    did: (command) => `changed the settings of ${command.topic}`,
   },
   deleteTopic: {
     fields: { topic },
-    did: (command) => `You asked to delete the topic ${command.topic}.`,
+    did: (command) => `asked to delete the topic ${command.topic}`,
   },
 };

@@ -1,4 +1,5 @@
 import type { FieldsOf } from "../../base/field.ts";
+import type { RichText, Tone } from "../../base/richText.ts";
 import type { BrokerControls } from "../../broker/config.ts";
 import type { BrokerInput } from "../../broker/index.ts";
 import type { ClientSide } from "../client/clientSide.ts";
@@ -10,8 +11,8 @@ import type { RequestFaults } from "../requests/requestFaults.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 
 /**
- * The definition of an action. Links, run files, scenario files, the trace and undo labels are all derived
- * from it, so a new action needs only one new table.
+ * The definition of an action. Links, run files, scenario files, the trace, the page's texts and reports are
+ * all derived from it, so a new action needs only one new table.
  */
 export interface ActionTable<A extends { readonly kind: string }> {
   /** The fields, in the order in which scenario files write them and the trace hashes them. */
@@ -28,11 +29,59 @@ export interface ActionTable<A extends { readonly kind: string }> {
    */
   readonly isTraced?: boolean;
   /** Returns why the action cannot be taken in the current state, or null if it can. */
-  readonly refusal?: (action: A, world: ActionWorld) => string | null;
+  readonly check?: (action: A, world: ActionWorld) => string | null;
   readonly take: (action: A, world: ActionWorld) => void;
-  /** Describes the action to the user in one sentence. Returns null for a read-only action. */
-  readonly did: (action: A, messageName: MessageName) => string | null;
+  readonly describe: (action: A, target: ActionTarget) => ActionText;
+  /** Labels the page's command for the action. `target` is the name of its nodes or message. */
+  readonly command?: (action: A, target: string) => CommandLabel;
 }
+
+/** The nodes or the message that an action is aimed at. Only the narration knows more than the name. */
+export interface ActionTarget {
+  /** Such as "n2". A report that merges the same action on several nodes passes "n2 and n3". */
+  readonly name: RichText;
+  readonly isController?: boolean;
+  /** Whether the message travels between brokers, instead of on a client's connection. */
+  readonly isBetweenBrokers?: boolean;
+}
+
+/** The words for an action. A step that nobody needs to read about has none. */
+export interface ActionText {
+  /** Completes "You ..." and "The test ...": "powered off n2". Absent for a read-only action. */
+  readonly did?: RichText | string;
+  /** The subject of `did`, if it is not whoever drives the run. */
+  readonly actor?: string;
+  /**
+   * The label on timelines and in the Workshop's schedules: "n2 lost power". Starts with the target only if
+   * that is its subject. Default: "an operator", followed by `did`.
+   */
+  readonly effect?: RichText | string;
+  /** The noun for the fault that the action starts: "power failure". Absent if it starts none. */
+  readonly fault?: string | undefined;
+  /** The explanation in the page's narration. Absent if a later event describes the outcome instead. */
+  readonly note?: string;
+  /** Default: "warn" for a fault, and otherwise "plain". */
+  readonly tone?: Tone;
+  /** Whether the narration gives the action a low importance. */
+  readonly isMinor?: boolean;
+  /** Whether the page's timeline marks the action with its `effect`. */
+  readonly isMarked?: boolean;
+}
+
+export interface CommandLabel {
+  /** The full name: "Power off n1". */
+  readonly name: string;
+  /** The part of `name` that a menu shows if it already names the target: "Power off". */
+  readonly short?: string;
+}
+
+/** A `command` whose name ends with its target: "Pause n1", or "Wipe disk on n1". */
+export const label =
+  (short: string, preposition?: "on") =>
+  (_: unknown, target: string): CommandLabel => ({
+    name: preposition === undefined ? `${short} ${target}` : `${short} ${preposition} ${target}`,
+    short,
+  });
 
 /** Names a message, such as "ack of entry 20 from n1 to n2". Returns "message" if it is no longer known. */
 export type MessageName = (message: number) => string;

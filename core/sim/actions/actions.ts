@@ -1,7 +1,17 @@
+import { assert } from "../../base/assert.ts";
 import { validationError, variantError, integer } from "../../base/field.ts";
 import type { AnyField, FieldTable } from "../../base/field.ts";
+import { nodeList, plainText, say } from "../../base/richText.ts";
+import type { RichText } from "../../base/richText.ts";
 import type { Trace } from "../trace.ts";
-import type { ActionWorld, ActionTable, MessageName } from "./action.ts";
+import type {
+  ActionTable,
+  ActionTarget,
+  ActionText,
+  ActionWorld,
+  CommandLabel,
+  MessageName,
+} from "./action.ts";
 import { clientActions } from "./clientActions.ts";
 import { diskActions } from "./diskActions.ts";
 import { externalClientActions } from "./externalClientActions.ts";
@@ -46,16 +56,16 @@ export function tableOf<A extends ActionBody>(action: A): ActionTable<A> {
 
 /** Returns why the action cannot be taken now, or null if it can. `isValid` skips field validation. */
 export function refusalOf(action: ActionBody, world: ActionWorld, isValid = false): string | null {
-  const { fields, refusal } = tableOf(action);
+  const { fields, check } = tableOf(action);
   const entries = Object.entries(fields as FieldTable).map(
     ([name, field]) => [name, field, (action as Record<string, unknown>)[name]] as const,
   );
   for (const [, field, value] of entries) {
-    const refusal = refusalOfNodes(field, value, world.processes.length);
-    if (refusal !== null) return refusal;
+    const error = unknownNodeError(field, value, world.processes.length);
+    if (error !== null) return error;
   }
-  const refused = refusal?.(action, world) ?? null;
-  if (refused !== null || isValid) return refused;
+  const stateError = check?.(action, world) ?? null;
+  if (stateError !== null || isValid) return stateError;
   for (const [name, field, value] of entries) {
     if (value === undefined && field.isOptional) continue;
     const error = validationError(field, value, name);
@@ -65,26 +75,72 @@ export function refusalOf(action: ActionBody, world: ActionWorld, isValid = fals
 }
 
 /** Checks that all nodes named in a field exist. */
-function refusalOfNodes({ type }: AnyField, value: unknown, nodeCount: number): string | null {
+function unknownNodeError({ type }: AnyField, value: unknown, nodeCount: number): string | null {
   if (value === null || value === undefined) return null;
   if (type.kind === "list") {
     const items = value as readonly unknown[];
-    return items.map((item) => refusalOfNodes(type.item, item, nodeCount)).find(isNotNull) ?? null;
+    return (
+      items.map((item) => unknownNodeError(type.item, item, nodeCount)).find(isNotNull) ?? null
+    );
   }
   if (type.kind !== "integer" || type.prefix !== "n") return null;
   const exists = Number.isInteger(value) && Number(value) >= 1 && Number(value) <= nodeCount;
   return exists ? null : `There is no n${value as number}; the brokers are n1 to n${nodeCount}.`;
 }
 
-const isNotNull = (sentence: string | null): sentence is string => sentence !== null;
+const isNotNull = (error: string | null): error is string => error !== null;
 
 export function takeAction(action: ActionBody, world: ActionWorld): void {
   tableOf(action).take(action, world);
 }
 
+/** An action's words, with the defaults filled in. */
+export interface ActionDescription extends Pick<
+  ActionText,
+  "fault" | "note" | "isMinor" | "isMarked"
+> {
+  /** Such as "You powered off n2." Null for a read-only action. */
+  readonly sentence: RichText | null;
+  readonly effect: RichText;
+  readonly tone: NonNullable<ActionText["tone"]>;
+}
+
+/** `actor` is whoever took the action, such as "The test". */
+export function actionDescription(
+  action: ActionBody,
+  { actor = "You", ...target }: Partial<ActionTarget> & { readonly actor?: string } = {},
+): ActionDescription {
+  const text = tableOf(action).describe(action, { name: targetName(action), ...target });
+  const { did, effect = say`an operator ${did ?? "ran a command"}` } = text;
+  return {
+    ...text,
+    sentence: did === undefined ? null : say`${text.actor ?? actor} ${did}.`,
+    effect: say`${effect}`,
+    tone: text.tone ?? (text.fault === undefined ? "plain" : "warn"),
+  };
+}
+
+function targetName(action: ActionBody): RichText {
+  if ("message" in action) return say`message`;
+  if ("nodes" in action) return nodeList(action.nodes ?? []);
+  return "node" in action && action.node != null ? nodeList([action.node]) : [];
+}
+
 /** Describes the action to the user in one sentence. Returns null for a read-only action. */
 export function describeAction(action: ActionBody, messageName: MessageName): string | null {
-  return tableOf(action).did(action, messageName);
+  const target = "message" in action ? { name: say`${messageName(action.message)}` } : {};
+  const { sentence } = actionDescription(action, target);
+  return sentence && plainText(sentence);
+}
+
+/** The name of the page's command for an action. `target` defaults to the names of the action's nodes. */
+export function commandLabel(
+  action: ActionBody,
+  target: string = plainText(targetName(action)),
+): CommandLabel {
+  const { command } = tableOf(action);
+  assert(command !== undefined, "an action that has a command defines its label");
+  return command(action, target);
 }
 
 /** A run lasts at most one year. */

@@ -10,6 +10,7 @@ import {
 } from "../../base/field.ts";
 import type { Field } from "../../base/field.ts";
 import { nodeId } from "../../base/ids.ts";
+import { partitionNoun, say } from "../../base/richText.ts";
 import { ADMIN_COMMANDS, partition, topic } from "../../broker/console/commands.ts";
 import type { CommandTable } from "../../broker/console/commands.ts";
 import { configFields } from "../../broker/console/topicConfig.ts";
@@ -24,7 +25,8 @@ import type {
 import { mostUpToDateBroker } from "../mostUpToDateBroker.ts";
 import { NODES_MAX } from "../run/runOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
-import type { ActionWorld, ActionTable } from "./action.ts";
+import { label } from "./action.ts";
+import type { ActionTable, ActionText, ActionWorld } from "./action.ts";
 import { acks, groupProtocol, node, program } from "./fields.ts";
 import { mustBeDown, mustVote } from "./nodeActions.ts";
 
@@ -53,18 +55,22 @@ const produce: ActionTable<ProduceOperation> = {
   },
   words: ["topic", "partition"],
   defaults: { acks: -1, node: null },
-  refusal: (action, world) => mustHavePartition(action, world) ?? mustWaitForAll(action),
+  check: (action, world) => mustHavePartition(action, world) ?? mustWaitForAll(action),
   take: (action, { clients }) => clients.invoke(action),
-  did: (action) => `You sent a record to ${action.topic}-${action.partition}.`,
+  describe: (action) => ({
+    did: say`sent a record to ${partitionNoun(action)}`,
+    effect:
+      action.acks === -1 ? "a client sent a record" : `a client wrote with acks=${action.acks}`,
+  }),
 };
 
 const consume: ActionTable<ConsumeOperation> = {
   fields: { topic, partition, node: nullable(node) },
   words: ["topic", "partition"],
   defaults: { node: null },
-  refusal: mustHavePartition,
+  check: mustHavePartition,
   take: (action, { clients }) => clients.invoke(action),
-  did: () => null,
+  describe: () => ({ effect: "a client read" }),
 };
 
 const CONFIGS = /^[a-z\d.]{1,50}=[\w.,:*+-]{0,200}( [a-z\d.]{1,50}=[\w.,:*+-]{0,200}){0,49}$/;
@@ -99,7 +105,7 @@ const createTopic: ActionTable<CreateTopicOperation> = {
     node: optional(node),
   },
   defaults: { partitionCount: 1, replicationFactor: 3, minInsyncReplicas: 2 },
-  refusal: (action, { topics, options }) => {
+  check: (action, { topics, options }) => {
     const { partitionCount, replicationFactor, minInsyncReplicas, configs } = action;
     if (replicationFactor <= NODES_MAX && minInsyncReplicas > replicationFactor) {
       return `min.insync.replicas must be an integer from 1 to the replication factor (${replicationFactor}).`;
@@ -120,17 +126,20 @@ const createTopic: ActionTable<CreateTopicOperation> = {
     if (!topics.has(action.topic)) topics.set(action.topic, action.partitionCount);
     clients.invoke(action);
   },
-  did: (action) => `You asked to create the topic ${action.topic}.`,
+  describe: ({ topic }) => ({
+    did: `asked to create the topic ${topic}`,
+    effect: "a client requested a topic",
+  }),
 };
 
 const deleteTopic: ActionTable<{ readonly kind: "deleteTopic"; readonly topic: string }> = {
   fields: { topic },
-  refusal: (action, world) => mustHaveTopic(action.topic, world),
+  check: (action, world) => mustHaveTopic(action.topic, world),
   take: ({ topic }, { clients, topics }) => {
     topics.delete(topic);
     clients.invoke({ kind: "admin", command: { kind: "deleteTopic", topic } });
   },
-  did: (action) => `You asked to delete the topic ${action.topic}.`,
+  describe: ({ topic }) => describeCommand({ kind: "deleteTopic", topic }),
 };
 
 /**
@@ -139,27 +148,38 @@ const deleteTopic: ActionTable<{ readonly kind: "deleteTopic"; readonly topic: s
  */
 const repair: ActionTable<{ readonly kind: "repair"; readonly node: number }> = {
   fields: { node },
-  refusal: ({ node }, world) => {
+  check: ({ node }, world) => {
     const { clients, processes } = world;
-    const refusal = mustVote(node, world);
-    if (refusal !== null) return refusal;
+    const error = mustVote(node, world);
+    if (error !== null) return error;
     if (clients.repairing.has(node)) return `n${node} is already being repaired.`;
     if (processes[node - 1]?.state !== "running") return null;
     return `n${node} is running and its disk is healthy, so there is nothing to repair.`;
   },
   take: ({ node }, { clients }) =>
     clients.invoke({ kind: "repair", command: { kind: "removeNode", node: nodeId(node) } }),
-  did: (action) => `You started repairing n${action.node}.`,
+  describe: (_, { name }) => ({
+    did: say`started repairing ${name}`,
+    effect: say`repair of ${name} started`,
+    note: "The cluster removes it, its disk is wiped, and it rejoins as a learner.",
+  }),
+  command: label("Repair"),
 };
 
 /** Client 1 asks the cluster to remove a node that is down. */
 const removeNode: ActionTable<{ readonly kind: "removeNode"; readonly node: number }> = {
   fields: { node },
-  refusal: ({ node }, world) =>
+  check: ({ node }, world) =>
     mustVote(node, world) ?? (mustBeDown(node, world) && `n${node} is running. Stop it first.`),
   take: ({ node }, { clients }) =>
     clients.invoke({ kind: "admin", command: { kind: "removeNode", node: nodeId(node) } }),
-  did: (action) => `You asked the cluster to remove n${action.node}.`,
+  describe: (_, { name }) => ({
+    did: say`asked the cluster to remove ${name}`,
+    effect: say`removal of ${name} started`,
+    fault: "removal",
+    note: "The controller removes it from every ISR and from the voters.",
+  }),
+  command: label("Remove"),
 };
 
 /** Client 1 sends an admin command, and retries until a controller has executed it. */
@@ -178,7 +198,7 @@ const admin: ActionTable<AdminAction> = {
     }
     clients.invoke({ kind: "admin", command });
   },
-  did: ({ command }) => didCommand(command),
+  describe: ({ command }) => describeCommand(command),
 };
 
 export interface StartProducerAction extends ProducerSettings {
@@ -203,9 +223,13 @@ const startProducer: ActionTable<StartProducerAction> = {
   },
   words: ["client", "topic"],
   defaults: { acks: -1, recordsPerSecond: 10, idempotent: false, keyCount: 0, valueBytes: 10 },
-  refusal: (action, world) => mustNotRun(action, world) ?? mustWaitForAll(action),
+  check: (action, world) => mustNotRun(action, world) ?? mustWaitForAll(action),
   take: (action, { clients }) => clients.startProducer(action),
-  did: ({ client, topic }) => `You started producer c${client} for ${topic}.`,
+  describe: ({ client, topic, recordsPerSecond, acks, idempotent }) => ({
+    did: `started producer c${client} for ${topic}`,
+    effect: `producer c${client} started`,
+    note: `It sends ${recordsPerSecond} records per second with acks=${acks === -1 ? "all" : acks}${idempotent ? " and is idempotent, so retries create no duplicates" : ""}.`,
+  }),
 };
 
 export interface StartConsumerAction extends ConsumerSettings {
@@ -231,9 +255,16 @@ const startConsumer: ActionTable<StartConsumerAction> = {
   },
   words: ["client", "topic"],
   defaults: { group: null },
-  refusal: (action, world) => mustNotRun(action, world) ?? mustSuitProtocol(action, world),
+  check: (action, world) => mustNotRun(action, world) ?? mustSuitProtocol(action, world),
   take: (action, { clients }) => clients.startConsumer(action),
-  did: ({ client, topic }) => `You started consumer c${client} for ${topic}.`,
+  describe: ({ client, topic, group }) => ({
+    did: `started consumer c${client} for ${topic}`,
+    effect: `consumer c${client} started`,
+    note:
+      group === null
+        ? "It has no group, so it reads every partition from the beginning."
+        : `It shares the partitions with the other members of group ${group}.`,
+  }),
 };
 
 /** Stops a producer or consumer: immediately with `crash`, otherwise after its pending requests finish. */
@@ -246,15 +277,21 @@ export interface StopClientAction {
 const stopClient: ActionTable<StopClientAction> = {
   fields: { client: program, crash: choice({ crash: true, "": false }) },
   words: ["client", "crash"],
-  refusal: ({ client }, { clients }) =>
+  check: ({ client }, { clients }) =>
     clients.isRunning(client) ? null : `c${client} is not running, so there is nothing to stop.`,
   take: ({ client, crash }, { clients }) => clients.stop(client, crash),
-  did: ({ client, crash }) => `You ${crash ? "crashed" : "stopped"} c${client}.`,
+  describe: ({ client, crash }) => ({
+    did: `${crash ? "crashed" : "stopped"} c${client}`,
+    note: crash
+      ? "It stops immediately, without notifying the brokers."
+      : "It finishes its pending work first.",
+    isMinor: true,
+  }),
 };
 
-function didCommand(command: AdminCommand): string | null {
-  const { did } = ADMIN_COMMANDS[command.kind] as CommandTable<AdminCommand>;
-  return did?.(command) ?? null;
+function describeCommand(command: AdminCommand): ActionText {
+  const { did, effect } = ADMIN_COMMANDS[command.kind] as CommandTable<AdminCommand>;
+  return { ...(did && { did: did(command) }), ...(effect && { effect: effect(command) }) };
 }
 
 function mustSuitProtocol(

@@ -1,6 +1,8 @@
 import { integer, oneOf, text, withRule } from "../../base/field.ts";
-import { DISK_FAULTS } from "../disk/diskFaults.ts";
+import { asSentence, say } from "../../base/richText.ts";
+import { DISK_FAULT_TABLE, DISK_FAULTS } from "../disk/diskFaults.ts";
 import type { DiskFault } from "../disk/diskFaults.ts";
+import { label } from "./action.ts";
 import type { ActionTable } from "./action.ts";
 import { node, onOff } from "./fields.ts";
 import { mustRun, processOf } from "./nodeActions.ts";
@@ -20,23 +22,45 @@ const diskFault: ActionTable<DiskFaultAction> = {
   fields: { node, fault: oneOf(DISK_FAULTS), on: onOff },
   words: ["node", "fault", "on"],
   isTraced: true,
-  refusal: ({ node, fault, on }, world) =>
+  check: ({ node, fault, on }, world) =>
     processOf(node, world).disk.faults[fault] === on
       ? `The fault "${fault}" is already ${on ? "on" : "off"} for n${node}'s disk.`
       : null,
   take: ({ node, fault, on }, world) => processOf(node, world).disk.setFault(fault, on),
-  did: (action) => `You changed a fault on n${action.node}'s disk.`,
+  describe: ({ fault, on }, { name }) => {
+    const { title, effect, note } = DISK_FAULT_TABLE[fault];
+    const noun = title.toLowerCase();
+    return on
+      ? {
+          did: say`injected a disk fault on ${name}: ${noun}`,
+          effect: say`${noun} on ${name}`,
+          fault: "disk fault",
+          note: `${asSentence(effect)} ${note}`,
+        }
+      : {
+          did: say`cleared a disk fault on ${name}: ${noun}`,
+          effect: say`${name} recovered from ${noun}`,
+          note: `Until now, ${effect}.`,
+        };
+  },
+  command: (action, node) => label(DISK_FAULT_TABLE[action.fault].title, "on")(action, node),
 };
 
 /** Makes the node's next fsync fail. The bytes that it should have persisted are lost. */
 const failSync: ActionTable<{ readonly kind: "failSync"; readonly node: number }> = {
   fields: { node },
-  refusal: ({ node }, world) =>
+  check: ({ node }, world) =>
     processOf(node, world).disk.faults.failSync
       ? `n${node}'s next fsync is already set to fail.`
       : null,
   take: (action, world) => processOf(action.node, world).disk.failNextSync(),
-  did: (action) => `You injected an fsync failure on n${action.node}.`,
+  describe: (_, { name }) => ({
+    did: say`set the next fsync on ${name} to fail`,
+    effect: say`next fsync on ${name} will fail`,
+    fault: "failed fsync",
+    note: "A node must stop after a failed fsync, because it cannot know what is on its disk.",
+  }),
+  command: label("Fail the next fsync", "on"),
 };
 
 /**
@@ -45,13 +69,19 @@ const failSync: ActionTable<{ readonly kind: "failSync"; readonly node: number }
  */
 const tear: ActionTable<{ readonly kind: "tear"; readonly node: number }> = {
   fields: { node },
-  refusal: ({ node }, world) =>
+  check: ({ node }, world) =>
     mustRun(node, world, "tear") ??
     (processOf(node, world).disk.faults.tear
       ? `n${node}'s next write is already set to be torn.`
       : null),
   take: (action, world) => processOf(action.node, world).disk.tearNextWrite(world.nowUs),
-  did: (action) => `You injected a torn write on n${action.node}.`,
+  describe: (_, { name }) => ({
+    did: say`set the next write on ${name} to tear`,
+    effect: say`next write on ${name} will tear`,
+    fault: "torn write",
+    note: "The power fails during that write, and only part of it reaches the disk.",
+  }),
+  command: label("Tear the next write", "on"),
 };
 
 /** Silent corruption: flips one bit of a file at rest. */
@@ -77,7 +107,7 @@ const flipBit: ActionTable<FlipBitAction> = {
   },
   defaults: { bit: 0 },
   isTraced: true,
-  refusal: ({ node, file: name, byte }, world) => {
+  check: ({ node, file: name, byte }, world) => {
     const file = processOf(node, world).disk.files.find((one) => one.name === name);
     if (file === undefined) return `n${node}'s disk has no file "${name}".`;
     if (file.sizeBytes === 0) return `The file "${name}" is empty, so it has no bit to flip.`;
@@ -86,7 +116,11 @@ const flipBit: ActionTable<FlipBitAction> = {
   },
   take: ({ node, file, byte, bit }, world) =>
     world.flipBit(processOf(node, world), file, byte, bit),
-  did: ({ node, file }) => `You flipped a bit of ${file} on n${node}.`,
+  describe: ({ file }, { name }) => ({
+    did: say`flipped a bit of ${file} on ${name}`,
+    effect: say`bit flipped on ${name}`,
+    fault: "flipped bit",
+  }),
 };
 
 /** Powers off the node and deletes all its files. The node stays down and is not notified of the loss. */
@@ -94,7 +128,12 @@ const wipeDisk: ActionTable<NodeAction<"wipeDisk">> = {
   fields: { node },
   isTraced: true,
   take: (action, world) => world.replaceDisk(processOf(action.node, world), null),
-  did: (action) => `You wiped the disk on n${action.node}.`,
+  describe: (_, { name }) => ({
+    did: say`wiped the disk on ${name}`,
+    effect: say`disk on ${name} wiped`,
+    fault: "wiped disk",
+  }),
+  command: label("Wipe disk", "on"),
 };
 
 /** Copies the node's current files, replacing the previous backup. */
@@ -102,14 +141,19 @@ const backUpDisk: ActionTable<NodeAction<"backUpDisk">> = {
   fields: { node },
   isTraced: true,
   take: (action, world) => processOf(action.node, world).disk.backUp(world.nowUs),
-  did: (action) => `You backed up the disk on n${action.node}.`,
+  describe: (_, { name }) => ({
+    did: say`backed up the disk on ${name}`,
+    effect: say`disk on ${name} backed up`,
+    note: "The backup holds the current files and can be restored later.",
+  }),
+  command: label("Back up disk", "on"),
 };
 
 /** Like `wipeDisk`, but then restores the files from the latest backup. */
 const restoreDisk: ActionTable<NodeAction<"restoreDisk">> = {
   fields: { node },
   isTraced: true,
-  refusal: ({ node }, world) =>
+  check: ({ node }, world) =>
     processOf(node, world).disk.backup === undefined
       ? `n${node}'s disk has no backup to restore. Back it up first.`
       : null,
@@ -117,7 +161,12 @@ const restoreDisk: ActionTable<NodeAction<"restoreDisk">> = {
     const process = processOf(node, world);
     world.replaceDisk(process, process.disk.backup!);
   },
-  did: (action) => `You restored the disk on n${action.node} from a backup.`,
+  describe: (_, { name }) => ({
+    did: say`restored the disk on ${name} from a backup`,
+    effect: say`disk on ${name} rolled back`,
+    fault: "restored disk",
+  }),
+  command: label("Restore an old disk", "on"),
 };
 
 export const diskActions = {

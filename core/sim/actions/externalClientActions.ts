@@ -1,5 +1,6 @@
 import { integer, optional, text } from "../../base/field.ts";
 import { nodeId } from "../../base/ids.ts";
+import { say } from "../../base/richText.ts";
 import { WALL_CLOCK_MAX_MS } from "../run/runOptions.ts";
 import type { ActionTable, ActionWorld } from "./action.ts";
 import { node } from "./fields.ts";
@@ -40,7 +41,7 @@ const connect: ActionTable<ConnectAction> = {
   },
   words: ["socket", "node"],
   isTraced: true,
-  refusal: ({ socket, node }, world) => {
+  check: ({ socket, node }, world) => {
     const { guests } = world.clients;
     if (guests === null) return "External clients require the run option advertisedAddresses.";
     if (guests.isOpen(socket)) return `Socket ${socket} is already open.`;
@@ -48,7 +49,10 @@ const connect: ActionTable<ConnectAction> = {
   },
   take: ({ socket, node, clientId, address }, world) =>
     world.clients.guests?.open(socket, clientId, processOf(node, world), address),
-  did: ({ node, clientId }) => `${clientId === "" ? "A client" : clientId} connected to n${node}.`,
+  describe: ({ clientId }, { name }) => ({
+    actor: clientId || "A client",
+    did: say`connected to ${name}`,
+  }),
 };
 
 export interface SendAction {
@@ -60,9 +64,9 @@ export interface SendAction {
 
 const send: ActionTable<SendAction> = {
   fields: { socket, frame: text(isBase64, "a frame in Base64") },
-  refusal: mustBeOpen,
+  check: mustBeOpen,
   take: ({ socket, frame }, { clients }) => clients.guests?.send(socket, frame),
-  did: () => null,
+  describe: () => ({}),
 };
 
 export interface CloseAction {
@@ -72,9 +76,9 @@ export interface CloseAction {
 
 const close: ActionTable<CloseAction> = {
   fields: { socket },
-  refusal: mustBeOpen,
+  check: mustBeOpen,
   take: ({ socket }, { clients }) => clients.guests?.close(socket),
-  did: () => null,
+  describe: () => ({}),
 };
 
 function mustBeOpen(
@@ -98,7 +102,7 @@ const syncWallClock: ActionTable<SyncWallClockAction> = {
   fields: { toMs: integer(0, WALL_CLOCK_MAX_MS) },
   isTraced: true,
   take: ({ toMs }, world) => world.setWallClock(toMs),
-  did: () => null,
+  describe: () => ({}),
 };
 
 /** Sets the address that the next broker to be added advertises to clients. */
@@ -115,7 +119,7 @@ const advertise: ActionTable<AdvertiseAction> = {
     const next = nodeId(processes.length + 1);
     controls.addedAddresses = new Map(controls.addedAddresses).set(next, address);
   },
-  did: () => null,
+  describe: () => ({}),
 };
 
 export const externalClientActions = {

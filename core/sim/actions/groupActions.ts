@@ -23,7 +23,7 @@ const expireMember: ActionTable<ExpireMemberAction> = {
   fields: { group: groupField, member: nullable(memberField) },
   defaults: { member: null },
   isTraced: true,
-  refusal: ({ group, member }, world) => {
+  check: ({ group, member }, world) => {
     const views = coordinatorsOf(group, world.processes).map(({ view }) => view);
     if (views.some((view) => membersNamed(view, member).length > 0)) return null;
     const known = views.flatMap((view) => membersNamed(view, null).map(({ memberId }) => memberId));
@@ -39,7 +39,13 @@ const expireMember: ActionTable<ExpireMemberAction> = {
       }
     }
   },
-  did: ({ group, member }) => `You expired ${member ?? "all members"} in group ${group}.`,
+  describe: ({ group, member }) => ({
+    did: `expired ${member ?? "all members"} in group ${group}`,
+    effect: `member of ${group} expired`,
+    fault: "expired session",
+    note: "The coordinator removes an expired member as if its heartbeats had stopped, and rejects its commits.",
+    isMarked: true,
+  }),
 };
 
 /** Makes all members of a group rejoin it. */
@@ -51,13 +57,20 @@ export interface RebalanceAction {
 const rebalance: ActionTable<RebalanceAction> = {
   fields: { group: groupField },
   isTraced: true,
-  refusal: ({ group }, world) => mustHaveMembers(group, world),
+  check: ({ group }, world) => mustHaveMembers(group, world),
   take: ({ group }, world) => {
     for (const { process } of coordinatorsOf(group, world.processes)) {
       world.step(process, { kind: "rebalanceGroup", groupId: group });
     }
   },
-  did: ({ group }) => `You started a rebalance of group ${group}.`,
+  describe: ({ group }) => ({
+    did: `started a rebalance of group ${group}`,
+    effect: `rebalance of ${group}`,
+    fault: "rebalance",
+    note: "Each member finds out from its next heartbeat, and must rejoin.",
+    isMinor: true,
+    isMarked: true,
+  }),
 };
 
 export const groupActions = { expireMember, rebalance };

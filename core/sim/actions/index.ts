@@ -10,6 +10,8 @@ export {
 } from "./actions.ts";
 export { readRun, readTrustedRun } from "../run/readRun.ts";
 export type { ReadRunResult, RunHeader, RunValidator } from "../run/readRun.ts";
+export { completeRunOptions, RUN_OPTIONS } from "../run/runOptions.ts";
+export { RUN_HEADER_FIELDS, runOptionsError } from "../run/runSchema.ts";
 export { changedOptions, formatRun, STORED_DEFAULTS } from "../run/runText.ts";
 export type { RunFacts } from "../run/runText.ts";
 export { directiveOf } from "../story/storyAction.ts";

@@ -1,9 +1,11 @@
 import { boolean, integer, optional, withRule } from "../../base/field.ts";
 import type { Field } from "../../base/field.ts";
 import { nodeNames } from "../../base/format.ts";
+import { linkNoun, milliseconds, say } from "../../base/richText.ts";
 import type { LinkChange, LinkFault, NetworkSettings } from "../network/linkFaults.ts";
 import type { Flight } from "../network/network.ts";
-import type { ActionWorld, ActionTable } from "./action.ts";
+import { label } from "./action.ts";
+import type { ActionTable, ActionTarget, ActionText, ActionWorld } from "./action.ts";
 import { latencyUs, node, nodes } from "./fields.ts";
 
 /** Actions on the network and on individual messages. */
@@ -16,7 +18,7 @@ export interface CutAction {
 
 const cut: ActionTable<CutAction> = {
   fields: { nodes },
-  refusal: ({ nodes }, { processes, networkFaults }) => {
+  check: ({ nodes }, { processes, networkFaults }) => {
     if (new Set(nodes).size !== nodes.length)
       return "A network partition cannot list the same node twice.";
     if (nodes.length === 0 || nodes.length === processes.length) {
@@ -28,7 +30,15 @@ const cut: ActionTable<CutAction> = {
     return isUnchanged ? `${namesAre(nodes)} already isolated.` : null;
   },
   take: ({ nodes }, { networkFaults, nowUs }) => networkFaults.cut(nodes, nowUs),
-  did: ({ nodes }) => `You isolated ${nodeNames(nodes)}.`,
+  describe: (_, { name }) => ({
+    did: say`isolated ${name}`,
+    effect: say`${name} isolated`,
+    fault: "cut",
+    note: "No messages between brokers cross the network partition; clients can still reach both sides.",
+    tone: "bad",
+    isMarked: true,
+  }),
+  command: label("Isolate"),
 };
 
 /** Removes these nodes from every network partition. Without `nodes`, heals all network partitions. */
@@ -39,17 +49,24 @@ export interface HealAction {
 
 const heal: ActionTable<HealAction> = {
   fields: { nodes: optional(nodes) },
-  refusal: ({ nodes }, { networkFaults: { cuts } }) => {
+  check: ({ nodes }, { networkFaults: { cuts } }) => {
     if (cuts.length === 0) return "There is no network partition to heal.";
     if (nodes === undefined) return null;
     const isAnyCut = cuts.some((cut) => cut.nodes.some((node) => nodes.includes(node)));
     return isAnyCut ? null : `${namesAre(nodes)} not isolated.`;
   },
   take: ({ nodes }, { networkFaults, nowUs }) => networkFaults.heal(nodes ?? null, nowUs),
-  did: ({ nodes }) =>
-    nodes === undefined
-      ? "You healed all network partitions."
-      : `You reconnected ${nodeNames(nodes)}.`,
+  describe: ({ nodes }, { name }) => ({
+    did: nodes === undefined ? "healed all network partitions" : say`reconnected ${name}`,
+    effect: nodes === undefined ? "network healed" : say`${name} reconnected`,
+    note: "Any node that fell behind now catches up.",
+    tone: "ok",
+    isMarked: true,
+  }),
+  command: (action, nodes) =>
+    action.nodes === undefined
+      ? { name: "Heal all network partitions" }
+      : label("Reconnect")(action, nodes),
 };
 
 const lossPercent: Field<number> = withRule(
@@ -77,27 +94,57 @@ const setLink: ActionTable<SetLinkAction> = {
   words: ["from", "to"],
   defaults: { bothWays: false, isCut: false, lossPercent: 0, extraLatencyUs: 0 },
   isTraced: true,
-  refusal: (action, { networkFaults: { links } }) => {
+  check: (action, { networkFaults: { links } }) => {
     const { from, to, bothWays } = action;
     if (from === to) return `A link needs two different brokers, but both ends are n${from}.`;
-    const isUnchanged = isLike(action, faultOf(links, from, to));
-    if (!isUnchanged || (bothWays && !isLike(action, faultOf(links, to, from)))) return null;
+    const isUnchanged = hasSettings(action, linkFault(links, from, to));
+    if (!isUnchanged || (bothWays && !hasSettings(action, linkFault(links, to, from)))) return null;
     return `The link from n${from} to n${to} already has these settings.`;
   },
   take: (action, { networkFaults, nowUs }) => networkFaults.setLink(action, nowUs),
-  did: ({ from, to, bothWays, isCut, lossPercent, extraLatencyUs }) => {
-    const link = bothWays ? `between n${from} and n${to}` : `from n${from} to n${to}`;
-    if (isCut) return `You cut the link ${link}.`;
-    const isPlain = lossPercent === 0 && extraLatencyUs === 0;
-    return isPlain ? `You restored the link ${link}.` : `You changed the link ${link}.`;
-  },
+  describe: describeLink,
 };
 
-function faultOf(links: readonly LinkFault[], from: number, to: number): LinkFault | null {
+function describeLink(action: SetLinkAction): ActionText {
+  const { from, to, bothWays, isCut, lossPercent, extraLatencyUs } = action;
+  const link = say`the link ${linkNoun(from, to, bothWays)}`;
+  const ends = `n${from} ${bothWays ? "↔" : "→"} n${to}`;
+  const fault = "link fault";
+  if (isCut) {
+    const note = bothWays
+      ? "Both nodes can still reach the others."
+      : "Messages in the other direction still arrive.";
+    return {
+      did: say`cut ${link}`,
+      effect: `${ends} cut`,
+      fault,
+      note,
+      tone: "bad",
+      isMarked: true,
+    };
+  }
+  const extra = milliseconds(extraLatencyUs);
+  if (lossPercent > 0) {
+    const did = say`made ${link} drop ${lossPercent}% of messages`;
+    const note =
+      extraLatencyUs > 0
+        ? `The rest take ${extra} longer.`
+        : "Brokers resend lost messages as needed.";
+    return { did, effect: `${lossPercent}% loss on ${ends}`, fault, note };
+  }
+  if (extraLatencyUs > 0) {
+    const note = "Every round trip over it is slower.";
+    return { did: say`added ${extra} to ${link}`, effect: `${ends} slowed down`, fault, note };
+  }
+  const note = "Any node that fell behind now catches up.";
+  return { did: say`restored ${link}`, effect: `${ends} restored`, note, tone: "ok" };
+}
+
+function linkFault(links: readonly LinkFault[], from: number, to: number): LinkFault | null {
   return links.find((link) => link.from === from && link.to === to) ?? null;
 }
 
-function isLike(action: SetLinkAction, fault: LinkFault | null): boolean {
+function hasSettings(action: SetLinkAction, fault: LinkFault | null): boolean {
   return (
     action.isCut === (fault?.isCut ?? false) &&
     action.lossPercent === (fault?.lossPercent ?? 0) &&
@@ -120,7 +167,7 @@ const setNetwork: ActionTable<SetNetworkAction> = {
   words: [],
   defaults: { lossPercent: 0 },
   isTraced: true,
-  refusal: ({ latencyMinUs, latencyMaxUs, lossPercent }, { networkFaults: { settings } }) => {
+  check: ({ latencyMinUs, latencyMaxUs, lossPercent }, { networkFaults: { settings } }) => {
     if (latencyMinUs > latencyMaxUs) return "The minimum latency must not exceed the maximum.";
     const isSame =
       settings.latencyMinUs === latencyMinUs &&
@@ -129,7 +176,19 @@ const setNetwork: ActionTable<SetNetworkAction> = {
     return isSame ? "The network already has these settings." : null;
   },
   take: (action, { networkFaults, nowUs }) => networkFaults.setNetwork(action, nowUs),
-  did: () => "You changed the network settings.",
+  describe: ({ latencyMinUs, latencyMaxUs, lossPercent }) => {
+    const latency = [...new Set([latencyMinUs, latencyMaxUs])].map(milliseconds).join(" to ");
+    const did = `gave messages between brokers a latency of ${latency}`;
+    const note = "This changes all links; messages in flight keep their latency.";
+    if (lossPercent === 0) return { did, effect: `latency of ${latency}`, note };
+    const effect = `${lossPercent}% message loss`;
+    return {
+      did: `${did} and a loss rate of ${lossPercent}%`,
+      effect,
+      fault: "message loss",
+      note,
+    };
+  },
 };
 
 /** An action on one in-flight message. Messages are numbered from 1 across the whole run. */
@@ -146,37 +205,57 @@ const message: Field<number> = withRule(
 const dropMessage: ActionTable<MessageAction<"dropMessage">> = {
   fields: { message },
   isTraced: true,
-  refusal: (action, { network }) =>
+  check: (action, { network }) =>
     mustBeInFlight(action.message, network, ({ payload }) =>
       payload.kind === "connectionClosed"
         ? "A connection close cannot be dropped, because the other end always detects it."
         : null,
     ),
   take: (action, { networkFaults, nowUs }) => networkFaults.drop(action.message, nowUs),
-  did: (action, nameOf) => `You dropped the ${nameOf(action.message)}.`,
+  describe: (_, { name, isBetweenBrokers }) => ({
+    did: say`dropped the ${name}`,
+    effect: say`${name} dropped`,
+    fault: "dropped message",
+    note: isBetweenBrokers
+      ? "It never arrives; brokers resend lost messages as needed."
+      : "This closes the connection, because TCP cannot skip a message.",
+    tone: "bad",
+  }),
+  command: label("Drop"),
 };
 
 /** Holds a message until it is released. */
 const holdMessage: ActionTable<MessageAction<"holdMessage">> = {
   fields: { message },
   isTraced: true,
-  refusal: ({ message }, { network }) =>
+  check: ({ message }, { network }) =>
     mustMove(message, network, ({ heldAtUs }) =>
       heldAtUs === null ? null : `Message ${message} is already held.`,
     ),
   take: (action, { networkFaults, nowUs }) => networkFaults.hold(action.message, nowUs),
-  did: (action, nameOf) => `You held the ${nameOf(action.message)}.`,
+  describe: (_, { name }) => ({
+    did: say`held the ${name}`,
+    effect: say`${name} held`,
+    fault: "held message",
+    note: "It will not arrive until you release it.",
+  }),
+  command: label("Hold"),
 };
 
 const releaseMessage: ActionTable<MessageAction<"releaseMessage">> = {
   fields: { message },
   isTraced: true,
-  refusal: ({ message }, { network }) =>
+  check: ({ message }, { network }) =>
     mustMove(message, network, ({ heldAtUs }) =>
       heldAtUs === null ? `Message ${message} is not held.` : null,
     ),
   take: (action, { networkFaults, nowUs }) => networkFaults.release(action.message, nowUs),
-  did: (action, nameOf) => `You released the ${nameOf(action.message)}.`,
+  describe: (_, target) => ({
+    did: say`released the ${target.name}`,
+    effect: say`${target.name} released`,
+    note: orderingNote(target),
+  }),
+  command: label("Release"),
 };
 
 /**
@@ -186,14 +265,20 @@ const releaseMessage: ActionTable<MessageAction<"releaseMessage">> = {
 const duplicateMessage: ActionTable<MessageAction<"duplicateMessage">> = {
   fields: { message },
   isTraced: true,
-  refusal: (action, { network }) =>
+  check: (action, { network }) =>
     mustBeInFlight(action.message, network, ({ from, to }) =>
       from.kind === "node" && to.kind === "node"
         ? null
         : "Only messages between brokers can be duplicated. Client connections deliver exactly once.",
     ),
   take: (action, { networkFaults, nowUs }) => networkFaults.duplicate(action.message, nowUs),
-  did: (action, nameOf) => `You duplicated the ${nameOf(action.message)}.`,
+  describe: (_, { name }) => ({
+    did: say`duplicated the ${name}`,
+    effect: say`${name} duplicated`,
+    note: "It will arrive twice, and the duplicate must have no effect.",
+    tone: "warn",
+  }),
+  command: label("Duplicate"),
 };
 
 /** Delays a message by `byUs`. */
@@ -210,33 +295,47 @@ const delayMessage: ActionTable<DelayMessageAction> = {
     ),
   },
   isTraced: true,
-  refusal: (action, { network }) => mustMove(action.message, network, () => null),
+  check: (action, { network }) => mustMove(action.message, network, () => null),
   take: ({ message, byUs }, { networkFaults, nowUs }) => networkFaults.delay(message, byUs, nowUs),
-  did: (action, nameOf) => `You delayed the ${nameOf(action.message)}.`,
+  describe: ({ byUs }, target) => ({
+    did: say`delayed the ${target.name} by ${milliseconds(byUs)}`,
+    effect: say`${target.name} delayed`,
+    fault: "delayed message",
+    note: orderingNote(target),
+  }),
+  command: ({ byUs }, message) => {
+    const short = `Delay by ${byUs % 1_000_000 === 0 ? `${byUs / 1_000_000} s` : milliseconds(byUs)}`;
+    return { name: `${short}: ${message}`, short };
+  },
 };
 
-/** Rejects an action on a message that is not in flight, and otherwise defers to `refusalOf`. */
+const orderingNote = ({ isBetweenBrokers }: ActionTarget): string =>
+  isBetweenBrokers
+    ? "Later messages may overtake it."
+    : "Later messages on the same connection wait behind it.";
+
+/** Rejects an action on a message that is not in flight, and otherwise defers to `check`. */
 function mustBeInFlight(
   message: number,
   network: ActionWorld["network"],
-  refusalOf: (flight: Flight) => string | null,
+  check: (flight: Flight) => string | null,
 ): string | null {
   if (!Number.isInteger(message) || message < 1 || message > network.sentCount) {
     return `There is no message ${message}.`;
   }
   const flight = network.flight(message);
-  return flight === null ? `Message ${message} is no longer in flight.` : refusalOf(flight);
+  return flight === null ? `Message ${message} is no longer in flight.` : check(flight);
 }
 
 function mustMove(
   message: number,
   network: ActionWorld["network"],
-  refusalOf: (flight: Flight) => string | null,
+  check: (flight: Flight) => string | null,
 ): string | null {
   return mustBeInFlight(message, network, (flight) =>
     flight.isWaiting
       ? `Message ${message} is waiting behind an earlier message on its connection.`
-      : refusalOf(flight),
+      : check(flight),
   );
 }
 

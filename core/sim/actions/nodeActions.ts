@@ -1,7 +1,9 @@
 import { integer, oneOf, withRule } from "../../base/field.ts";
+import { longSpan, say } from "../../base/richText.ts";
 import { READY_STAGE_TITLES, READY_STAGES } from "../../broker/io.ts";
 import type { ReadyStage } from "../../broker/io.ts";
 import { NODES_MAX, WALL_CLOCK_MAX_MS } from "../run/runOptions.ts";
+import { label } from "./action.ts";
 import type { ActionWorld, ActionTable } from "./action.ts";
 import { node, onOff } from "./fields.ts";
 import type { NodeProcess } from "../process.ts";
@@ -17,34 +19,55 @@ export interface NodeAction<Kind extends string> {
 /** Powers off the node, which loses its memory and unsynced disk writes. */
 const kill: ActionTable<NodeAction<"kill">> = {
   fields: { node },
-  refusal: (action, world) => mustRun(action.node, world, "kill"),
+  check: (action, world) => mustRun(action.node, world, "kill"),
   take: (action, world) => world.losePower(processOf(action.node, world)),
-  did: (action) => `You powered off n${action.node}.`,
+  describe: (_, { name }) => ({
+    did: say`powered off ${name}`,
+    effect: say`${name} lost power`,
+    fault: "power failure",
+  }),
+  command: label("Power off"),
 };
 
 /** Kills the process, like `kill -9`. The machine stays up and still flushes the page cache. */
 const killProcess: ActionTable<NodeAction<"killProcess">> = {
   fields: { node },
-  refusal: (action, world) => mustRun(action.node, world, "kill"),
+  check: (action, world) => mustRun(action.node, world, "kill"),
   take: (action, world) => world.killProcess(processOf(action.node, world)),
-  did: (action) => `You killed the process on n${action.node}.`,
+  describe: (_, { name }) => ({
+    did: say`killed the process on ${name}`,
+    effect: say`${name} killed`,
+    fault: "kill",
+  }),
+  command: label("Kill process", "on"),
 };
 
 /** Starts a new broker that recovers from the node's disk. */
 const restart: ActionTable<NodeAction<"restart">> = {
   fields: { node },
-  refusal: (action, world) => mustBeDown(action.node, world),
+  check: (action, world) => mustBeDown(action.node, world),
   take: (action, world) => world.restart(processOf(action.node, world)),
-  did: (action) => `You restarted n${action.node}.`,
+  describe: (_, { name }) => ({ did: say`restarted ${name}`, effect: say`${name} restarted` }),
+  command: label("Restart"),
 };
 
 /** Makes the node start an election, as if its election timer had expired. */
 const timeOut: ActionTable<NodeAction<"timeOut">> = {
   fields: { node },
-  refusal: (action, world) =>
+  check: (action, world) =>
     mustVote(action.node, world) ?? mustStep(action.node, world, "time out"),
   take: (action, world) => world.step(processOf(action.node, world), { kind: "timeOut" }),
-  did: (action) => `You timed out n${action.node}.`,
+  describe: (_, { name, isController }) => ({
+    did: say`timed out ${name}`,
+    effect: say`${name} timed out`,
+    fault: "election",
+    note: isController
+      ? "It is already the controller, so nothing happens."
+      : "It now assumes that there is no controller.",
+    tone: "plain",
+    isMinor: true,
+  }),
+  command: label("Time out"),
 };
 
 /**
@@ -54,21 +77,36 @@ const timeOut: ActionTable<NodeAction<"timeOut">> = {
 const pause: ActionTable<NodeAction<"pause">> = {
   fields: { node },
   isTraced: true,
-  refusal: (action, world) =>
+  check: (action, world) =>
     mustRun(action.node, world, "pause") ??
     (isPaused(action.node, world) ? `n${action.node} is already paused.` : null),
   take: (action, world) => processOf(action.node, world).pause(),
-  did: (action) => `You paused n${action.node}.`,
+  describe: (_, { name, isController }) => ({
+    did: say`paused ${name}`,
+    effect: say`${name} paused`,
+    fault: "pause",
+    note: isController
+      ? "It is the controller but sends no heartbeats, and will not notice a new election."
+      : "Its process is frozen: incoming messages queue up, and nothing is sent.",
+    isMarked: true,
+  }),
+  command: label("Pause"),
 };
 
 const resume: ActionTable<NodeAction<"resume">> = {
   fields: { node },
   isTraced: true,
-  refusal: (action, world) =>
+  check: (action, world) =>
     mustRun(action.node, world, "resume") ??
     (isPaused(action.node, world) ? null : `n${action.node} is not paused.`),
   take: (action, world) => world.resume(processOf(action.node, world)),
-  did: (action) => `You resumed n${action.node}.`,
+  describe: (_, { name }) => ({
+    did: say`resumed ${name}`,
+    effect: say`${name} resumed`,
+    note: "It does not know that time has passed, and handles its queued messages first.",
+    isMarked: true,
+  }),
+  command: label("Resume"),
 };
 
 /** Sets the rate of the node's clock, without making it jump. */
@@ -88,12 +126,25 @@ const skewClock: ActionTable<SkewClockAction> = {
     ),
   },
   isTraced: true,
-  refusal: (action, world) =>
+  check: (action, world) =>
     processOf(action.node, world).clock.percent === action.percent
       ? `n${action.node}'s clock already runs at ${action.percent} percent.`
       : null,
   take: ({ node, percent }, world) => processOf(node, world).clock.setPercent(percent, world.nowUs),
-  did: (action) => `You set the clock rate on n${action.node} to ${action.percent}%.`,
+  describe: ({ percent }, { name }) => ({
+    did: say`set the clock rate on ${name} to ${percent}%`,
+    effect: say`clock on ${name} at ${percent}%`,
+    ...(percent === 100
+      ? { note: "The clock keeps the drift that it has accumulated.", tone: "ok" }
+      : {
+          fault: "clock skew",
+          note: `Its timers expire ${percent > 100 ? "sooner" : "later"} than the other nodes expect.`,
+        }),
+  }),
+  command: ({ percent }, node) => ({
+    name: `Set clock rate on ${node} to ${percent}%`,
+    short: `${percent}%`,
+  }),
 };
 
 /** Steps the node's wall clock, as an operator or NTP does. Its monotonic clock is not affected. */
@@ -107,7 +158,7 @@ export interface MoveWallClockAction {
 const moveWallClock: ActionTable<MoveWallClockAction> = {
   fields: { node, byMs: integer(-WALL_CLOCK_MAX_MS, WALL_CLOCK_MAX_MS) },
   isTraced: true,
-  refusal: ({ node, byMs }, world) => {
+  check: ({ node, byMs }, world) => {
     const toMs = processOf(node, world).clock.wallClockMs(world.nowUs) + byMs;
     return toMs < 0 || toMs > WALL_CLOCK_MAX_MS
       ? `Moving n${node}'s wall clock by ${byMs} ms would take it outside the years 1970 to 2199.`
@@ -116,7 +167,12 @@ const moveWallClock: ActionTable<MoveWallClockAction> = {
   take: ({ node, byMs }, world) => {
     processOf(node, world).clock.wallOffsetUs += byMs * 1_000;
   },
-  did: ({ node, byMs }) => `You moved n${node}'s wall clock ${byMs < 0 ? "back" : "forward"}.`,
+  describe: ({ byMs }, { name }) => ({
+    did: say`moved the wall clock on ${name} ${byMs < 0 ? "back" : "forward"} by ${longSpan(Math.abs(byMs))}`,
+    effect: say`wall clock on ${name} moved`,
+    fault: "clock jump",
+    note: "Retention uses this clock; timeouts use a monotonic one, which does not jump.",
+  }),
 };
 
 /** Sets or clears a breakpoint before a stage of the node's Ready loop. A restart clears it. */
@@ -131,30 +187,44 @@ const holdStage: ActionTable<HoldStageAction> = {
   fields: { node, stage: oneOf(READY_STAGES), on: onOff },
   words: ["node", "stage", "on"],
   isTraced: true,
-  refusal: ({ node, stage, on }, world) => {
-    const refusal = mustVote(node, world) ?? mustStep(node, world, "hold");
+  check: ({ node, stage, on }, world) => {
+    const error = mustVote(node, world) ?? mustStep(node, world, "hold");
     const isHeld = processOf(node, world).broker?.heldStages.has(stage) ?? false;
-    if (refusal !== null || isHeld !== on) return refusal;
+    if (error !== null || isHeld !== on) return error;
     return on ? `n${node} is already held at that stage.` : `n${node} is not held at that stage.`;
   },
   take: ({ node, stage, on }, world) =>
     world.step(processOf(node, world), { kind: "holdStage", stage, on }),
-  did: ({ node, stage, on }) =>
-    `You ${on ? "set" : "removed"} a breakpoint on n${node} before ${READY_STAGE_TITLES[stage]}.`,
+  describe: ({ stage, on }, { name }) => ({
+    did: say`${on ? "set" : "removed"} a breakpoint on ${name} before ${READY_STAGE_TITLES[stage]}`,
+    effect: say`Ready loop on ${name} ${on ? "held" : "released"}`,
+    fault: on ? "breakpoint" : undefined,
+    note: on
+      ? "Its next metadata log Ready stops there; topic records are still written."
+      : "Any Ready waiting there continues immediately.",
+  }),
+  command: ({ stage }, node) => {
+    const short = `before ${READY_STAGE_TITLES[stage]}`;
+    return { name: `Hold ${node} ${short}`, short };
+  },
 };
 
 /** Makes the node take a metadata snapshot. */
 const snapshot: ActionTable<NodeAction<"snapshot">> = {
   fields: { node },
-  refusal: (action, world) => mustStep(action.node, world, "snapshot"),
+  check: (action, world) => mustStep(action.node, world, "snapshot"),
   take: (action, world) => world.step(processOf(action.node, world), { kind: "takeSnapshot" }),
-  did: (action) => `You triggered a snapshot on n${action.node}.`,
+  describe: (_, { name }) => ({
+    did: say`triggered a snapshot on ${name}`,
+    effect: say`${name} started a snapshot`,
+  }),
+  command: label("Take a snapshot", "on"),
 };
 
 /** Powers off all nodes simultaneously. */
 const powerCut: ActionTable<{ readonly kind: "powerCut" }> = {
   fields: {},
-  refusal: (_, { processes }) =>
+  check: (_, { processes }) =>
     processes.some(({ state }) => state === "running")
       ? null
       : "No node is running, so there is nothing to power off.",
@@ -163,31 +233,51 @@ const powerCut: ActionTable<{ readonly kind: "powerCut" }> = {
       if (process.state !== "crashed") world.losePower(process);
     }
   },
-  did: () => "You powered off all nodes.",
+  describe: () => ({
+    did: "powered off all nodes",
+    effect: "all nodes lost power",
+    fault: "power failure",
+    note: "Everything in memory and all unsynced writes are lost.",
+    tone: "bad",
+    isMarked: true,
+  }),
+  command: () => ({ name: "Power off all nodes" }),
 };
 
 /** Starts every node that is not running. */
 const powerOn: ActionTable<{ readonly kind: "powerOn" }> = {
   fields: {},
-  refusal: (_, { processes }) =>
+  check: (_, { processes }) =>
     processes.some(({ state }) => state !== "running") ? null : "All nodes are already running.",
   take: (_, world) => {
     for (const process of world.processes) {
       if (process.state !== "running") world.restart(process);
     }
   },
-  did: () => "You powered on all nodes.",
+  describe: () => ({
+    did: "powered on all nodes",
+    effect: "power restored",
+    note: "Each node recovers from its own disk.",
+    tone: "ok",
+    isMarked: true,
+  }),
+  command: () => ({ name: "Power on all nodes" }),
 };
 
 /** Starts a new node with an empty disk, and has client 1 ask the cluster to add it. */
 const addNode: ActionTable<{ readonly kind: "addNode" }> = {
   fields: {},
-  refusal: (_, world) =>
+  check: (_, world) =>
     world.processes.length < NODES_MAX
       ? mustVote(1, world)
       : `The cluster already has the maximum of ${NODES_MAX} nodes.`,
   take: (_, world) => world.addNode(),
-  did: () => "You added a node.",
+  describe: () => ({
+    did: "added a node",
+    effect: "node added",
+    note: "It starts with an empty disk, catches up as a learner, and then becomes a voter.",
+  }),
+  command: () => ({ name: "Add a node" }),
 };
 
 /** The node must exist. */
@@ -210,8 +300,8 @@ export function mustVote(node: number, world: ActionWorld): string | null {
 
 /** Returns why a broker cannot process an input now (down, paused or out of service), or null if it can. */
 export function mustStep(node: number, world: ActionWorld, verb: string): string | null {
-  const refusal = mustRun(node, world, verb);
-  if (refusal !== null) return refusal;
+  const error = mustRun(node, world, verb);
+  if (error !== null) return error;
   if (isPaused(node, world)) return `n${node} is paused. Resume it first.`;
   return processOf(node, world).broker?.outOfService == null
     ? null

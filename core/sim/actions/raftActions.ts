@@ -1,7 +1,9 @@
 import { oneOf } from "../../base/field.ts";
 import { nodeId } from "../../base/ids.ts";
+import { say } from "../../base/richText.ts";
 import { READ_MODES } from "../../broker/consensus/metadataRead.ts";
 import type { ReadMode } from "../../broker/consensus/metadataRead.ts";
+import { label } from "./action.ts";
 import type { ActionTable } from "./action.ts";
 import { node, onOff } from "./fields.ts";
 import { mustStep, mustVote, nodeActions, processOf } from "./nodeActions.ts";
@@ -26,10 +28,17 @@ const readMetadata: ActionTable<ReadMetadataAction> = {
   fields: { node, mode: oneOf(READ_MODES) },
   words: ["node", "mode"],
   isTraced: true,
-  refusal: ({ node }, world) => mustVote(node, world) ?? mustStep(node, world, "read"),
+  check: ({ node }, world) => mustVote(node, world) ?? mustStep(node, world, "read"),
   take: ({ node, mode }, world) =>
     world.step(processOf(node, world), { kind: "readMetadata", mode }),
-  did: ({ node, mode }) => `You read the topics on n${node} ${READ_WORDS[mode]}.`,
+  describe: ({ mode }, { name }) => ({
+    did: say`read the topics on ${name} ${READ_WORDS[mode]}`,
+    effect: say`${name} started a read`,
+  }),
+  command: ({ mode }, node) => ({
+    name: `Read topics on ${node} ${READ_WORDS[mode]}`,
+    short: READ_WORDS[mode],
+  }),
 };
 
 /** Turns pre-vote on or off for all later elections, on every node. */
@@ -41,38 +50,54 @@ export interface SetPreVoteAction {
 const setPreVote: ActionTable<SetPreVoteAction> = {
   fields: { on: onOff },
   isTraced: true,
-  refusal: ({ on }, world) =>
+  check: ({ on }, world) =>
     mustVote(1, world) ??
     (world.controls.preVote === on ? `Pre-vote is already ${on ? "on" : "off"}.` : null),
   take: ({ on }, { controls }) => {
     controls.preVote = on;
   },
-  did: ({ on }) => `You turned pre-vote ${on ? "on" : "off"}.`,
+  describe: ({ on }) => ({
+    did: `turned pre-vote ${on ? "on" : "off"}`,
+    note: on
+      ? "A node increments its term only if a majority would vote for it."
+      : "A node increments its term whenever its election timer expires.",
+  }),
+  command: ({ on }) => ({ name: `Turn pre-vote ${on ? "on" : "off"}` }),
 };
 
 /** Like `addNode`, but the node stays a learner until it is promoted. */
 const addLearner: ActionTable<{ readonly kind: "addLearner" }> = {
   fields: {},
-  refusal: (_, world) => nodeActions.addNode.refusal?.({ kind: "addNode" }, world) ?? null,
+  check: (_, world) => nodeActions.addNode.check?.({ kind: "addNode" }, world) ?? null,
   take: (_, world) => {
     world.controls.heldLearners.add(nodeId(world.processes.length + 1));
     world.addNode();
   },
-  did: () => "You added a learner.",
+  describe: () => ({
+    did: "added a learner",
+    effect: "learner added",
+    note: "It receives the log, but does not count toward a majority until you promote it.",
+  }),
+  command: () => ({ name: "Add a learner" }),
 };
 
 /** Lets the leader make a learner a voter, which it does once the learner has caught up. */
 const promote: ActionTable<NodeAction<"promote">> = {
   fields: { node },
   isTraced: true,
-  refusal: ({ node }, { controls }) =>
+  check: ({ node }, { controls }) =>
     controls.heldLearners.has(nodeId(node))
       ? null
       : `n${node} is not waiting for a promotion. Add a learner first.`,
   take: ({ node }, { controls }) => {
     controls.heldLearners.delete(nodeId(node));
   },
-  did: ({ node }) => `You promoted n${node}.`,
+  describe: (_, { name }) => ({
+    did: say`promoted ${name}`,
+    effect: say`${name} may become a voter`,
+    note: "The leader makes it a voter once it has caught up.",
+  }),
+  command: label("Promote"),
 };
 
 export const raftActions = { readMetadata, setPreVote, addLearner, promote };

@@ -18,7 +18,7 @@ const startTest: ActionTable<StartTestAction> = {
   fields: { isReset: boolean },
   defaults: { isReset: false },
   take: () => {},
-  did: ({ isReset }) => (isReset ? "A test reset the cluster." : "A test started."),
+  describe: ({ isReset }) => ({ actor: "A test", did: isReset ? "reset the cluster" : "started" }),
 };
 
 /** A listener rejected a client before it reached the broker, for example because of a wrong password. */
@@ -40,7 +40,10 @@ const rejectClient: ActionTable<RejectClientAction> = {
     reason: shortText("a reason"),
   },
   take: () => {},
-  did: ({ node, clientId, reason }) => `n${node} rejected ${clientId || "a client"}. ${reason}`,
+  describe: ({ node, clientId, request }) => ({
+    actor: `n${node}`,
+    did: `rejected ${request} from ${clientId || "a client"}`,
+  }),
 };
 
 export const reportActions = { startTest, rejectClient };

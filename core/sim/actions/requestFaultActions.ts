@@ -49,7 +49,7 @@ const fields: FieldsOf<InjectFaultAction> = {
 const injectFault: ActionTable<InjectFaultAction> = {
   fields,
   isTraced: true,
-  refusal: (spec, { processes }) =>
+  check: (spec, { processes }) =>
     spec.effect === "isolateBroker" && processes.length === 1
       ? 'The effect "isolateBroker" needs at least two brokers.'
       : (effectError(spec) ?? matchError(spec)),
@@ -57,7 +57,11 @@ const injectFault: ActionTable<InjectFaultAction> = {
     const spec = Object.entries(action).filter(([name]) => Object.hasOwn(fields, name));
     requestFaults.inject(Object.fromEntries(spec) as unknown as FaultSpec);
   },
-  did: (spec) => `You injected a fault: ${describeFault(spec)}.`,
+  describe: (spec) => ({
+    did: "injected a request fault",
+    note: `It will ${describeFault(spec)}.`,
+    tone: "warn",
+  }),
 };
 
 function effectError({ effect, error, delayMs }: FaultSpec): string | null {
@@ -96,10 +100,14 @@ export interface RemoveFaultAction {
 const removeFault: ActionTable<RemoveFaultAction> = {
   fields: { fault: integer(1, INT32_MAX) },
   isTraced: true,
-  refusal: ({ fault }, { requestFaults }) =>
+  check: ({ fault }, { requestFaults }) =>
     requestFaults.all[fault - 1] === undefined ? `There is no fault ${fault}.` : null,
   take: ({ fault }, { requestFaults }) => requestFaults.remove(fault),
-  did: ({ fault }) => `You removed fault ${fault}.`,
+  describe: ({ fault }) => ({
+    did: `removed fault ${fault}`,
+    note: "It hits no more requests.",
+    isMinor: true,
+  }),
 };
 
 /** Removes all request faults. */
@@ -108,7 +116,11 @@ const clearFaults: ActionTable<{ readonly kind: "clearFaults" }> = {
   take: (_, { requestFaults }) => {
     for (const { id } of requestFaults.all) requestFaults.remove(id);
   },
-  did: () => "You removed all request faults.",
+  describe: () => ({
+    did: "removed all request faults",
+    note: "They hit no more requests.",
+    isMinor: true,
+  }),
 };
 
 /** Breaks the connections of one client, or of all clients. */
@@ -120,7 +132,7 @@ export interface DisconnectAction {
 const disconnect: ActionTable<DisconnectAction> = {
   fields: { clientId: optional(clientId) },
   words: [],
-  refusal: ({ clientId }, { clients: { connections } }) => {
+  check: ({ clientId }, { clients: { connections } }) => {
     if (clientId === undefined || connectionsOf(clientId, connections).length > 0) return null;
     const others = new Set(connectionsOf(undefined, connections).map((one) => `"${one.clientId}"`));
     const known =
@@ -130,8 +142,13 @@ const disconnect: ActionTable<DisconnectAction> = {
   take: ({ clientId }, { clients }) => {
     for (const { id } of connectionsOf(clientId, clients.connections)) clients.disconnect(id);
   },
-  did: ({ clientId }) =>
-    `You disconnected ${clientId === undefined ? "all clients" : clientText(clientId)}.`,
+  describe: ({ clientId }) => ({
+    did: `disconnected ${clientId === undefined ? "all clients" : clientText(clientId)}`,
+    effect: `${clientId ?? "clients"} disconnected`,
+    fault: "disconnect",
+    note: "Pending requests get no response, although the brokers may execute them.",
+    isMarked: true,
+  }),
 };
 
 /** The connections that a "disconnect" action breaks. */

@@ -23,5 +23,5 @@ export const retireTopic: ActionTable<RetireTopicAction> = {
       }
     }
   },
-  did: () => null,
+  describe: () => ({}),
 };

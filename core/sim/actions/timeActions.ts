@@ -1,5 +1,6 @@
 import { integer } from "../../base/field.ts";
 import type { Offset } from "../../base/ids.ts";
+import { longSpan } from "../../base/richText.ts";
 import { clockLeadMs, logId } from "../../broker/cleaning/timeSkips.ts";
 import { wallClockMs } from "../../broker/clock.ts";
 import type { Broker } from "../../broker/index.ts";
@@ -24,7 +25,7 @@ export interface AdvanceTimeAction {
 const advanceTime: ActionTable<AdvanceTimeAction> = {
   fields: { ms },
   isTraced: true,
-  refusal: ({ ms }, world) =>
+  check: ({ ms }, world) =>
     wallClockMs(world) + ms > WALL_CLOCK_MAX_MS
       ? `Advancing the clock by ${ms} ms would take it beyond the year 2199.`
       : null,
@@ -35,7 +36,13 @@ const advanceTime: ActionTable<AdvanceTimeAction> = {
     (controls.timeSkips ??= []).push(skip);
     world.setWallClock(fromMs + ms);
   },
-  did: ({ ms }) => `You advanced the clock by ${ms / 1_000} s.`,
+  describe: ({ ms }) => ({
+    did: `advanced the brokers' wall clocks by ${longSpan(ms)}`,
+    effect: `clocks +${longSpan(ms)}`,
+    note: "Retention and offset expiry use these clocks. The run's own time does not jump.",
+    tone: "warn",
+    isMarked: true,
+  }),
 };
 
 /** Running brokers take precedence, because a crashed one may hold records that it will have to truncate. */
@@ -59,7 +66,7 @@ const cleanLogs: ActionTable<{ readonly kind: "cleanLogs" }> = {
       world.step(process, { kind: "cleanLogs" });
     }
   },
-  did: () => null,
+  describe: () => ({}),
 };
 
 /** Treats a group member as if it had been silent for this much longer. */
@@ -78,7 +85,7 @@ const ageSession: ActionTable<AgeSessionAction> = {
       world.step(process, { kind: "ageSession", groupId: group, memberId, byUs: ms * 1_000 });
     }
   },
-  did: () => null,
+  describe: () => ({}),
 };
 
 export const timeActions = { advanceTime, cleanLogs, ageSession };

@@ -1,5 +1,6 @@
 import { choice, integer, text, withRule } from "../../base/field.ts";
 import type { Field } from "../../base/field.ts";
+import { partitionNoun, say } from "../../base/richText.ts";
 import { partition, topic } from "../../broker/console/commands.ts";
 import type { ProcessorSettings, TransactionalSettings } from "../client/clientSide.ts";
 import type { ActionTable, ActionWorld } from "./action.ts";
@@ -40,11 +41,14 @@ const startTransactionalProducer: ActionTable<StartTransactionalProducerAction> 
   fields: { client: program, ...SETTINGS },
   words: ["client", "transactionalId"],
   defaults: DEFAULTS,
-  refusal: ({ client }, world) =>
+  check: ({ client }, world) =>
     world.clients.isRunning(client) ? `c${client} is already running.` : mustBeCurrent(world),
   take: (action, { clients }) => clients.startTransactional(action),
-  did: (action) =>
-    `You started producer c${action.client} with the transactional id ${action.transactionalId}.`,
+  describe: ({ client, transactionalId }) => ({
+    did: `started producer c${client} with the transactional id ${transactionalId}`,
+    effect: `producer c${client} started`,
+    note: "It gets a new producer epoch, which fences any earlier producer with that id.",
+  }),
 };
 
 export interface StartProcessorAction extends ProcessorSettings {
@@ -55,7 +59,7 @@ const startProcessor: ActionTable<StartProcessorAction> = {
   fields: { client: program, source: topic, topic, ...SETTINGS, groupProtocol },
   words: ["client", "source", "topic"],
   defaults: DEFAULTS,
-  refusal: (action, world) => {
+  check: (action, world) => {
     if (action.source === action.topic)
       return "A processor cannot write to the topic that it reads.";
     const last = { topic: action.topic, partition: (world.topics.get(action.source) ?? 1) - 1 };
@@ -67,8 +71,10 @@ const startProcessor: ActionTable<StartProcessorAction> = {
     );
   },
   take: (action, { clients }) => clients.startTransactional(action),
-  did: ({ client, source, topic }) =>
-    `You started processor c${client} from ${source} to ${topic}.`,
+  describe: ({ client, source, topic }) => ({
+    did: `started processor c${client} from ${source} to ${topic}`,
+    effect: `processor c${client} started`,
+  }),
 };
 
 /** Begins, commits or aborts the transaction of a transactional producer. */
@@ -79,9 +85,13 @@ export interface TransactionAction<Kind extends string> {
 
 const beginTransaction: ActionTable<TransactionAction<"beginTransaction">> = {
   fields: { client: program },
-  refusal: (action, world) => mustAcceptStep(action, world, false),
+  check: (action, world) => mustAcceptStep(action, world, false),
   take: ({ client }, { clients }) => clients.takeStep(client, { kind: "begin" }),
-  did: ({ client }) => `You began a transaction on c${client}.`,
+  describe: ({ client }) => ({
+    did: `began a transaction on c${client}`,
+    effect: `c${client} began a transaction`,
+    note: "The coordinator learns of it with the first record.",
+  }),
 };
 
 export interface ProduceInTransactionAction extends TransactionAction<"produceInTransaction"> {
@@ -94,11 +104,14 @@ export interface ProduceInTransactionAction extends TransactionAction<"produceIn
 const produceInTransaction: ActionTable<ProduceInTransactionAction> = {
   fields: { client: program, topic, partition, key: shortText, value: shortText },
   words: ["client", "topic", "partition"],
-  refusal: (action, world) => mustAcceptStep(action, world) ?? mustHavePartition(action, world),
+  check: (action, world) => mustAcceptStep(action, world) ?? mustHavePartition(action, world),
   take: ({ client, topic, partition, key, value }, { clients }) =>
     clients.takeStep(client, { kind: "produce", topic, partition, key, value }),
-  did: ({ client, topic, partition }) =>
-    `You sent a record to ${topic}-${partition} in the transaction of c${client}.`,
+  describe: (action) => ({
+    did: say`sent a record to ${partitionNoun(action)} in the transaction of c${action.client}`,
+    effect: `c${action.client} sent a record`,
+    note: "Consumers with read_committed get the record only after a commit.",
+  }),
 };
 
 export interface SendOffsetsToTransactionAction extends TransactionAction<"sendOffsetsToTransaction"> {
@@ -117,24 +130,29 @@ const sendOffsetsToTransaction: ActionTable<SendOffsetsToTransactionAction> = {
     offset: integer(0, Number.MAX_SAFE_INTEGER),
   },
   words: ["client", "topic", "partition"],
-  refusal: (action, world) => mustAcceptStep(action, world) ?? mustHavePartition(action, world),
+  check: (action, world) => mustAcceptStep(action, world) ?? mustHavePartition(action, world),
   take: ({ client, group, topic, partition, offset }, { clients }) =>
     clients.takeStep(client, {
       kind: "sendOffsets",
       group,
       offsets: [{ topic, partition, offset }],
     }),
-  did: ({ client, group }) =>
-    `You added an offset of group ${group} to the transaction of c${client}.`,
+  describe: ({ client, group }) => ({
+    did: `added an offset of group ${group} to the transaction of c${client}`,
+  }),
 };
 
 const endTransaction = <Kind extends string>(
   isCommit: boolean,
 ): ActionTable<TransactionAction<Kind>> => ({
   fields: { client: program },
-  refusal: mustAcceptStep,
+  check: mustAcceptStep,
   take: ({ client }, { clients }) => clients.takeStep(client, { kind: "end", isCommit }),
-  did: ({ client }) => `You asked c${client} to ${isCommit ? "commit" : "abort"} its transaction.`,
+  describe: ({ client }) => ({
+    did: `asked c${client} to ${isCommit ? "commit" : "abort"} its transaction`,
+    effect: `c${client} asked to ${isCommit ? "commit" : "abort"}`,
+    note: "The coordinator replicates the outcome, and then sends a marker to each partition.",
+  }),
 });
 
 function mustAcceptStep(

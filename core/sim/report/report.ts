@@ -1,5 +1,5 @@
 import type { Run } from "../run/run.ts";
-import { joinedActs } from "./facts/faults.ts";
+import { mergeSteps } from "./facts/faults.ts";
 import { playRecorded } from "./facts/recordedRun.ts";
 import type { RecordedRun } from "./facts/recordedRun.ts";
 import {
@@ -48,7 +48,7 @@ export function reportOf(run: Run, untilUs: number, sinceUs?: number): RunReport
     groups: groupRows(recorded),
     ...(recorded.openTransactions.length > 0 && { openTransactions: transactionRows(recorded) }),
     rejections: rejectionRows(recorded),
-    faults: joinedActs(recorded.steps.map(({ atUs, text }) => ({ atUs, text }))),
+    faults: mergeSteps(recorded.steps).map(({ atUs, text }) => ({ atUs, text })),
   };
 }
 

@@ -1,6 +1,6 @@
 import { nodeName } from "../../base/format.ts";
 import { NO_NODE } from "../../base/ids.ts";
-import { joinedActs } from "./facts/faults.ts";
+import { mergeSteps } from "./facts/faults.ts";
 import { streamsOf } from "./facts/sentRecords.ts";
 import { lengthOf } from "./findings/gap.ts";
 import type { Gap } from "./findings/gap.ts";
@@ -62,10 +62,8 @@ export function stripOf(
       const { fromUs, toUs } = phase;
       return { fromUs, toUs, text: phaseText(phase) };
     }),
-    faults: joinedActs(
-      run.faults
-        .filter(({ atUs }) => isWithin(span, atUs))
-        .map(({ atUs, label }) => ({ atUs, text: label })),
+    faults: mergeSteps(run.steps.filter(({ atUs }) => isWithin(span, atUs))).flatMap(
+      ({ atUs, fault }) => (fault === null ? [] : { atUs, text: fault.label }),
     ),
   };
 }

@@ -47,7 +47,7 @@ describe("a replaced disk", () => {
       { kind: "restoreDisk", node: 2 },
     );
     expect(sentences.slice(0, 2)).toEqual([
-      "You backed up n2's disk.",
+      "You backed up the disk on n2.",
       "You powered off n2 and restored its backup from 5.000 s.",
     ]);
     expect(nodes["n2"]!.diskChange).toBe("restored");

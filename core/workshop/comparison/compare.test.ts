@@ -74,12 +74,12 @@ describe("a leader that is elected with a stale log", () => {
   it("numbers the actions, and adds rows for the difference and the violation", () => {
     const { rows, forkRow } = comparison();
     expect(rows.filter(({ kind }) => kind === "action").map(({ title }) => title)).toEqual([
-      "n1 is partitioned",
-      "n2 times out",
-      "The partition heals",
-      "n2 crashes",
-      "n1 times out",
-      "n1 times out",
+      "n1 isolated",
+      "n2 timed out",
+      "Network healed",
+      "n2 lost power",
+      "n1 timed out",
+      "n1 timed out",
     ]);
     expect(rows[forkRow]).toMatchObject({ kind: "difference", step: 6 });
     expect(rows.slice(-2).map(({ title }) => title)).toEqual([

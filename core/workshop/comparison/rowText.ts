@@ -12,7 +12,7 @@ import { roleText } from "./outcome.ts";
 import type { Frame, Playback } from "./record.ts";
 import type { RowPlan } from "./rows.ts";
 import type { Side } from "./select.ts";
-import { actionTitle, messageName } from "./titles.ts";
+import { actionTitle, isTitleAbout, messageName } from "./titles.ts";
 
 interface Case {
   readonly focus: Focus;
@@ -54,7 +54,7 @@ export function rowText(
       const played = side.history.playback.actions[step - 1]!;
       const title = actionTitle(played);
       const actor = actorOf(played.action);
-      return { title, detail: detailOf(facts, title.startsWith(`n${actor} `) ? actor : null) };
+      return { title, detail: detailOf(facts, isTitleAbout(played, actor) ? actor : null) };
     }
     case "difference": {
       const { call } = difference!;

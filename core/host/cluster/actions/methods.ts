@@ -1,4 +1,8 @@
 import { ACTIONS } from "../../../sim/actions/actions.ts";
+import { diskActions } from "../../../sim/actions/diskActions.ts";
+import { networkActions } from "../../../sim/actions/networkActions.ts";
+import { nodeActions } from "../../../sim/actions/nodeActions.ts";
+import { raftActions } from "../../../sim/actions/raftActions.ts";
 import type { ActionBody } from "../../../sim/index.ts";
 import type { AdminResult } from "../../../wire/index.ts";
 import { isObject } from "../arguments.ts";
@@ -19,6 +23,9 @@ import { actionWith, readAction } from "./readAction.ts";
 import type { ActionMethods } from "./types.ts";
 
 type Kind = ActionBody["kind"];
+
+/** Each of these actions has a method of the same name. */
+const CLUSTER_ACTIONS = { ...nodeActions, ...diskActions, ...networkActions, ...raftActions };
 
 /** Enough election timeouts for several split votes and the recovery that follows. */
 const ELECTIONS_MAX = 30;
@@ -72,9 +79,12 @@ export function actionMethods(context: ClusterContext): ActionMethods {
     return node;
   }
 
+  const immediateMethods = Object.fromEntries(
+    (Object.keys(CLUSTER_ACTIONS) as Kind[]).map((kind) => [kind, immediate(kind)]),
+  ) as Record<keyof typeof CLUSTER_ACTIONS, ReturnType<typeof immediate>>;
+
   return {
-    kill: immediate("kill"),
-    killProcess: immediate("killProcess"),
+    ...immediateMethods,
     restart: async (broker) => unlessStopped(until(isServing(take("restart", broker)))),
     powerCut: () => immediate("powerCut")(),
     powerOn: async () => {
@@ -82,10 +92,6 @@ export function actionMethods(context: ClusterContext): ActionMethods {
       take("powerOn");
       await unlessStopped(Promise.all(down.map(({ node }) => until(isServing(node)))));
     },
-    pause: immediate("pause"),
-    resume: immediate("resume"),
-    skewClock: immediate("skewClock"),
-    moveWallClock: immediate("moveWallClock"),
     addNode: () => addBroker("addNode"),
     addLearner: () => addBroker("addLearner"),
     promote: async (broker) => {
@@ -109,27 +115,10 @@ export function actionMethods(context: ClusterContext): ActionMethods {
     heal: (...nodes) => immediate("heal")(nodes.length > 0 ? { nodes } : {}),
     loseMessages: (percent) =>
       immediate("setNetwork")({ ...world.network, lossPercent: percent ?? null }),
-    setLink: immediate("setLink"),
-    setNetwork: immediate("setNetwork"),
-    dropMessage: immediate("dropMessage"),
-    holdMessage: immediate("holdMessage"),
-    releaseMessage: immediate("releaseMessage"),
-    duplicateMessage: immediate("duplicateMessage"),
-    delayMessage: immediate("delayMessage"),
 
     slowDisk: (node, on = true) =>
       immediate("diskFault", "slowDisk()")({ node, fault: "slow", on }),
-    diskFault: immediate("diskFault"),
-    failSync: immediate("failSync"),
-    tear: immediate("tear"),
-    flipBit: immediate("flipBit"),
-    wipeDisk: immediate("wipeDisk"),
-    backUpDisk: immediate("backUpDisk"),
-    restoreDisk: immediate("restoreDisk"),
 
-    timeOut: immediate("timeOut"),
-    setPreVote: immediate("setPreVote"),
-    holdStage: immediate("holdStage"),
     snapshot: async (broker) => unlessStopped(until(hasSnapshot(world, take("snapshot", broker)))),
     readMetadata: async (options) => {
       const node = take("readMetadata", options);

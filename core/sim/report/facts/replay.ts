@@ -8,7 +8,7 @@ import type { World } from "../../world.ts";
 import type { WorldEvent } from "../../worldEvent.ts";
 import type { ReportSpan } from "../runReport.ts";
 import { ClientRequests } from "./clientRequests.ts";
-import { stepOf } from "./faults.ts";
+import { actionStep } from "./faults.ts";
 import type { Step } from "./faults.ts";
 import { LeaderNotes } from "./leaderNotes.ts";
 import type { MemberEvent } from "./members.ts";
@@ -89,7 +89,7 @@ export class Replay {
         if (action.kind === "rejectClient" && atUs >= this.#fromUs) {
           this.rejections.rejectedClient(action, atUs);
         }
-        return this.#step(stepOf(action, fault === undefined ? "The test" : `Fault ${fault}`));
+        return this.#step(actionStep(action, fault === undefined ? "The test" : `Fault ${fault}`));
       }
       default:
     }

@@ -1,7 +1,7 @@
 import { nodeName } from "../../../base/format.ts";
 import { ErrorCode, errorName } from "../../../wire/index.ts";
 import type { SentRequest } from "../facts/clientRequests.ts";
-import { joinedActs } from "../facts/faults.ts";
+import { mergeSteps } from "../facts/faults.ts";
 import type { Fault } from "../facts/faults.ts";
 import type { RecordedRun } from "../facts/recordedRun.ts";
 import type { Write } from "../facts/writes.ts";
@@ -51,11 +51,9 @@ export function momentsWith(
   { fromUs, toUs }: ReportSpan,
   others: readonly ReportMoment[],
 ): readonly ReportMoment[] {
-  const acts = steps
-    .filter(({ atUs }) => atUs >= fromUs && atUs <= toUs)
-    .map(({ atUs, text }) => ({ atUs, text }));
+  const during = mergeSteps(steps.filter(({ atUs }) => atUs >= fromUs && atUs <= toUs));
   const room = Math.max(1, MOMENTS_MAX - others.length);
-  const all = [...joinedActs(acts).slice(0, room), ...others];
+  const all = [...during.slice(0, room).map(({ atUs, text }) => ({ atUs, text })), ...others];
   return all.toSorted((a, b) => a.atUs - b.atUs).slice(-MOMENTS_MAX);
 }
 

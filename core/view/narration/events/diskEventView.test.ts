@@ -45,11 +45,13 @@ describe("narration of disk actions", () => {
 
   test("describes one-time faults", () => {
     expect(textOf(done({ kind: "tear", node: 2 }))).toBe(
-      "2 warn: n2's next write will be torn. " +
+      "2 warn: You set the next write on n2 to tear. " +
         "The power fails during that write, and only part of it reaches the disk.",
     );
-    expect(textOf(done({ kind: "failSync", node: 2 }))).toContain("n2's next fsync will fail.");
-    expect(textOf(done({ kind: "repair", node: 2 }))).toContain("the cluster to remove n2");
+    expect(textOf(done({ kind: "failSync", node: 2 }))).toContain("the next fsync on n2 to fail.");
+    expect(textOf(done({ kind: "repair", node: 2 }))).toContain(
+      "repairing n2. The cluster removes it",
+    );
   });
 
   test("skips actions that a later event describes", () => {

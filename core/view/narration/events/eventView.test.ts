@@ -274,13 +274,12 @@ describe("narration of power and network events", () => {
     expect(
       describer.describe(0, { kind: "actionTaken", action: { atUs: 1, kind: "cut", nodes: [2] } }),
     ).toBe(
-      "2 bad: n2 is isolated. " +
-        "You partitioned the network: no messages pass between n2 and the others.",
+      "2 bad: You isolated n2. " +
+        "No messages between brokers cross the network partition; clients can still reach both sides.",
     );
     expect(describer.context.effectiveLeader()).toBeNull();
     expect(describer.describe(0, { kind: "actionTaken", action: { atUs: 2, kind: "heal" } })).toBe(
-      "2 ok: n2 can reach the others again. You healed the network; " +
-        "any node that fell behind now catches up.",
+      "2 ok: You healed all network partitions. Any node that fell behind now catches up.",
     );
     expect(describer.context.effectiveLeader()).toBe(2);
   });
@@ -426,8 +425,8 @@ describe("narration of requests", () => {
       idempotent: true,
     } as const;
     expect(describer.describe(0, { kind: "actionTaken", action: start })).toBe(
-      "2 plain: c2 is sending 10 records per second to orders. " +
-        "It uses acks=all and is idempotent, so retries create no duplicates.",
+      "2 plain: You started producer c2 for orders. " +
+        "It sends 10 records per second with acks=all and is idempotent, so retries create no duplicates.",
     );
     expect(describer.describe(1, appended)).toBeNull();
     const stop = { atUs: 0, kind: "stopClient", client: 2, crash: true } as const;

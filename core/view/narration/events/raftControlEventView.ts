@@ -5,38 +5,9 @@ import { entryNoun, nodeList, nodeNoun, say } from "../richText.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
 
-/** Describes reads of the metadata, and the actions that control pre-vote and learners. */
+/** Describes reads of the metadata. */
 export function raftControlEventView({ node, event }: WorldEvent): EventDraft | null {
-  if (event.kind === "readProgressed") return readProgressed(node, event.read);
-  if (event.kind !== "actionTaken") return null;
-  const { action } = event;
-  switch (action.kind) {
-    case "setPreVote":
-      return draft(
-        2,
-        "plain",
-        say`You turned pre-vote ${action.on ? "on" : "off"}.`,
-        action.on
-          ? say`A node increments its term only if a majority would vote for it.`
-          : say`A node increments its term whenever its election timer expires.`,
-      );
-    case "addLearner":
-      return draft(
-        2,
-        "plain",
-        say`You added a learner.`,
-        say`It receives the log, but does not count toward a majority until you promote it.`,
-      );
-    case "promote":
-      return draft(
-        2,
-        "plain",
-        say`You promoted ${nodeNoun(action.node)}.`,
-        say`The leader makes it a voter once it has caught up.`,
-      );
-    default:
-      return null;
-  }
+  return event.kind === "readProgressed" ? readProgressed(node, event.read) : null;
 }
 
 const FAILURES: Readonly<Record<ReadFailure, string>> = {

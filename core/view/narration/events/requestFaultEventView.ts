@@ -1,25 +1,17 @@
-import type { Action, RequestFaultHit, RequestRecord, WorldEvent } from "../../../sim/index.ts";
-import { clientText, describeFault, describeHit } from "../../../sim/requests/faultText.ts";
+import type { RequestFaultHit, RequestRecord, WorldEvent } from "../../../sim/index.ts";
+import { describeHit } from "../../../sim/requests/faultText.ts";
 import { clientName } from "../../cluster/eventContext.ts";
 import { requestOf } from "../../cluster/requests/lastRequests.ts";
 import type { ServingEvents } from "../../inspector/servingEvents.ts";
 import type { RichText } from "../../model/text.ts";
-import {
-  asSentence,
-  longSpan,
-  nodeList,
-  nodeNoun,
-  partitionNoun,
-  requestNoun,
-  say,
-} from "../richText.ts";
+import { nodeNoun, partitionNoun, requestNoun, say } from "../richText.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
 
 /** A fault without a limit can hit thousands of requests, which would bury every other event. */
 const NARRATED_HITS_MAX = 10;
 
-/** Describes request faults, their hits and consequences, and the test cluster's group and time actions. */
+/** Describes the hits of request faults, and their consequences. */
 export function requestFaultEventView(
   { node, event }: WorldEvent,
   requests: readonly RequestRecord[],
@@ -30,8 +22,6 @@ export function requestFaultEventView(
       return event.hit > NARRATED_HITS_MAX ? null : faultHit(node, event);
     case "requestEnded":
       return storedAgain(requestOf(requests, event.request), requests, served);
-    case "actionTaken":
-      return event.fault === undefined ? taken(event.action) : caused(event.action, event.fault);
     default:
       return null;
   }
@@ -86,84 +76,4 @@ function storedAgain(
     say`${record} was stored twice in ${partitionNoun(facts)}: at offsets ${first} and ${outcome.baseOffset}.`,
     say`The producer is not idempotent, so ${nodeNoun(request.node)} cannot tell its retry from a new record.`,
   );
-}
-
-function taken(action: Action): EventDraft | null {
-  switch (action.kind) {
-    case "injectFault":
-      return draft(
-        2,
-        "warn",
-        say`You injected a request fault.`,
-        say`${asSentence(`it will ${describeFault(action)}`)}`,
-      );
-    case "removeFault":
-      return draft(
-        1,
-        "plain",
-        say`You removed fault ${action.fault}.`,
-        say`It hits no more requests.`,
-      );
-    case "clearFaults":
-      return draft(
-        1,
-        "plain",
-        say`You removed all request faults.`,
-        say`They hit no more requests.`,
-      );
-    case "disconnect": {
-      const whom = action.clientId === undefined ? "all clients" : clientText(action.clientId);
-      return draft(
-        2,
-        "warn",
-        say`You disconnected ${whom}.`,
-        say`Pending requests get no response, although the brokers may execute them.`,
-      );
-    }
-    case "rebalance":
-      return draft(
-        1,
-        "plain",
-        say`You started a rebalance of group ${action.group}.`,
-        say`Each member finds out from its next heartbeat, and must rejoin.`,
-      );
-    case "expireMember":
-      return draft(
-        2,
-        "warn",
-        say`You expired ${action.member ?? "all members"} in group ${action.group}.`,
-        say`The coordinator removes an expired member as if its heartbeats had stopped, and rejects its commits.`,
-      );
-    case "advanceTime":
-      return draft(
-        2,
-        "warn",
-        say`You advanced the brokers' wall clocks by ${longSpan(action.ms)}.`,
-        say`Retention and offset expiry use these clocks. The run's own time does not jump.`,
-      );
-    default:
-      return null;
-  }
-}
-
-/** Power losses, restarts and rebalances are described by their own events. */
-function caused(action: Action, fault: number): EventDraft | null {
-  switch (action.kind) {
-    case "cut":
-      return draft(
-        2,
-        "bad",
-        say`${nodeList(action.nodes)} is isolated.`,
-        say`Fault ${fault} cut it off from the other brokers; clients can still reach it.`,
-      );
-    case "heal":
-      return draft(
-        2,
-        "ok",
-        say`${nodeList(action.nodes ?? [])} can reach the others again.`,
-        say`The outage that fault ${fault} caused has ended.`,
-      );
-    default:
-      return null;
-  }
 }

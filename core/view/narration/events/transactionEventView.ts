@@ -1,7 +1,6 @@
 import type { NodeId } from "../../../base/index.ts";
-import type { Action, WorldEvent } from "../../../sim/index.ts";
-import { clientName } from "../../cluster/eventContext.ts";
-import { count, nodeNoun, partitionNoun, say } from "../richText.ts";
+import type { WorldEvent } from "../../../sim/index.ts";
+import { count, nodeNoun, say } from "../richText.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
 
@@ -62,41 +61,4 @@ function decided(node: NodeId, event: Change): EventDraft {
     say`Transaction ${id} is aborted.`,
     say`${why}, so its producer is fenced. ${next}`,
   );
-}
-
-/** Describes the user's calls to a transactional producer. */
-export function transactionActionView(action: Action): EventDraft | null {
-  switch (action.kind) {
-    case "startTransactionalProducer":
-      return draft(
-        2,
-        "plain",
-        say`${clientName(action.client)} is starting with the transactional id ${action.transactionalId}.`,
-        say`It gets a new producer epoch, which fences any earlier producer with that id.`,
-      );
-    case "beginTransaction":
-      return draft(
-        2,
-        "plain",
-        say`${clientName(action.client)} began a transaction.`,
-        say`The coordinator learns of it with the first record.`,
-      );
-    case "produceInTransaction":
-      return draft(
-        2,
-        "plain",
-        say`${clientName(action.client)} is writing to ${partitionNoun(action)} in its transaction.`,
-        say`Consumers with read_committed get the record only after a commit.`,
-      );
-    case "commitTransaction":
-    case "abortTransaction":
-      return draft(
-        2,
-        "plain",
-        say`You asked ${clientName(action.client)} to ${action.kind === "commitTransaction" ? "commit" : "abort"} its transaction.`,
-        say`The coordinator replicates the outcome, and then sends a marker to each partition.`,
-      );
-    default:
-      return null;
-  }
 }

@@ -1,8 +1,7 @@
-import type { Action } from "../../../sim/actions/actions.ts";
 import type { SimulationEvent, WorldEvent } from "../../../sim/worldEvent.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
-import { asSentence, count, entryNoun, nodeList, nodeNoun, say, termNoun } from "../richText.ts";
+import { asSentence, count, entryNoun, nodeNoun, say, termNoun } from "../richText.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
 import type { RichText } from "../../model/text.ts";
 
@@ -10,8 +9,6 @@ import type { RichText } from "../../model/text.ts";
 export function worldEventView(event: WorldEvent, context: EventContext): EventDraft | null {
   const what = event.event;
   switch (what.kind) {
-    case "actionTaken":
-      return actionTaken(what.action, context);
     case "processKilled":
       return nodeLost(
         event,
@@ -53,39 +50,6 @@ export function worldEventView(event: WorldEvent, context: EventContext): EventD
 }
 
 type Of<Kind> = Extract<WorldEvent["event"], { kind: Kind }>;
-
-function actionTaken(action: Action, context: EventContext): EventDraft | null {
-  if (action.kind === "cut") {
-    const { nodes } = action;
-    return draft(
-      2,
-      "bad",
-      say`${nodeList(nodes)} ${nodes.length === 1 ? "is" : "are"} isolated.`,
-      say`You partitioned the network: no messages pass between ${nodeList(nodes)} and the others.`,
-    );
-  }
-  if (action.kind === "heal") {
-    const nodes = action.nodes ?? context.cuts.flat();
-    if (nodes.length === 0) return null;
-    return draft(
-      2,
-      "ok",
-      say`${nodeList(nodes)} can reach the others again.`,
-      say`You healed the network; any node that fell behind now catches up.`,
-    );
-  }
-  if (action.kind === "timeOut") {
-    return draft(
-      1,
-      "plain",
-      say`You timed out ${nodeNoun(action.node)}.`,
-      context.node(action.node).role === "leader"
-        ? say`It is already the controller, so nothing happens.`
-        : say`It now assumes that there is no controller.`,
-    );
-  }
-  return null;
-}
 
 const PAGE_CACHE_SURVIVES =
   "The machine keeps running, so the process's unsynced writes still reach the disk.";

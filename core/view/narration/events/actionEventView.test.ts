@@ -24,22 +24,22 @@ describe("narration of node faults", () => {
     );
     expect(textOf({ kind: "pause", node: 2 })).toBe(
       "2 warn: You paused n2. " +
-        "It is the controller in term 3 but sends no heartbeats, and will not notice a new election.",
+        "It is the controller but sends no heartbeats, and will not notice a new election.",
     );
     expect(textOf({ kind: "resume", node: 2 })).toBe(
-      "2 plain: n2 resumed. " +
+      "2 plain: You resumed n2. " +
         "It does not know that time has passed, and handles its queued messages first.",
     );
   });
 
   test("describes a clock speed change", () => {
     expect(textOf({ kind: "skewClock", node: 3, percent: 150 })).toBe(
-      "2 warn: n3's clock runs at 150% speed. " +
+      "2 warn: You set the clock rate on n3 to 150%. " +
         "Its timers expire sooner than the other nodes expect.",
     );
     expect(textOf({ kind: "skewClock", node: 3, percent: 50 })).toMatch(/expire later than/);
     expect(textOf({ kind: "skewClock", node: 3, percent: 100 })).toMatch(
-      /^2 ok: n3's clock runs at normal speed again\./,
+      /^2 ok: You set the clock rate on n3 to 100%\. The clock keeps the drift/,
     );
   });
 
@@ -49,7 +49,7 @@ describe("narration of node faults", () => {
         "Its next metadata log Ready stops there; topic records are still written.",
     );
     expect(textOf({ kind: "holdStage", node: 3, stage: "persist", on: false })).toMatch(
-      /^2 plain: You cleared the breakpoint on n3 before Persist\./,
+      /^2 plain: You removed a breakpoint on n3 before Persist\./,
     );
   });
 });
@@ -61,35 +61,33 @@ describe("narration of link faults", () => {
 
   test("describes one-way and two-way link failures", () => {
     expect(set({ isCut: true })).toBe(
-      "2 bad: The link from n1 to n3 is down. You blocked one direction; " +
-        "messages from n3 to n1 still arrive.",
+      "2 bad: You cut the link from n1 to n3. Messages in the other direction still arrive.",
     );
     expect(set({ isCut: true, bothWays: true })).toBe(
-      "2 bad: The link between n1 and n3 is down. You disconnected these two nodes; " +
-        "both can still reach the others.",
+      "2 bad: You cut the link between n1 and n3. Both nodes can still reach the others.",
     );
   });
 
   test("describes message loss and delay", () => {
     expect(set({ lossPercent: 30 })).toBe(
-      "2 warn: The link from n1 to n3 drops 30% of messages. You changed the link; " +
-        "brokers resend lost messages as needed.",
+      "2 warn: You made the link from n1 to n3 drop 30% of messages. " +
+        "Brokers resend lost messages as needed.",
     );
-    expect(set({ lossPercent: 30, extraLatencyUs: 5_000 })).toMatch(/the rest take 5 ms longer\.$/);
+    expect(set({ lossPercent: 30, extraLatencyUs: 5_000 })).toMatch(/The rest take 5 ms longer\.$/);
     expect(set({ extraLatencyUs: 200_000 })).toMatch(
-      /^2 warn: Messages from n1 to n3 take 200 ms longer\./,
+      /^2 warn: You added 200 ms to the link from n1 to n3\./,
     );
-    expect(set({})).toMatch(/^2 ok: The link from n1 to n3 works again\./);
+    expect(set({})).toMatch(/^2 ok: You restored the link from n1 to n3\./);
   });
 
   test("describes a change to all links", () => {
     const network = { kind: "setNetwork", latencyMinUs: 5_000, latencyMaxUs: 9_500 } as const;
     expect(textOf({ ...network, lossPercent: 0 })).toBe(
-      "2 plain: Messages between brokers take 5 ms to 9.5 ms. " +
-        "You changed all links; messages in flight keep their latency.",
+      "2 plain: You gave messages between brokers a latency of 5 ms to 9.5 ms. " +
+        "This changes all links; messages in flight keep their latency.",
     );
     expect(textOf({ ...network, latencyMaxUs: 5_000, lossPercent: 10 })).toMatch(
-      /^2 warn: Messages between brokers take 5 ms, and 10% of them are lost\./,
+      /^2 warn: You gave messages between brokers a latency of 5 ms and a loss rate of 10%\./,
     );
   });
 });
@@ -116,12 +114,12 @@ describe("message faults", () => {
 
   test("are described with the message's label", () => {
     expect(touch("dropMessage")).toBe(
-      "2 bad: You dropped the ack of entry 20 from n1 to n2. n2 never receives it; " +
+      "2 bad: You dropped the ack of entry 20 from n1 to n2. It never arrives; " +
         "brokers resend lost messages as needed.",
     );
     expect(touch("holdMessage")).toBe(
-      "2 warn: You are holding the ack of entry 20 from n1 to n2. " +
-        "n2 will not receive it until you release it.",
+      "2 warn: You held the ack of entry 20 from n1 to n2. " +
+        "It will not arrive until you release it.",
     );
     expect(touch("releaseMessage")).toBe(
       "2 plain: You released the ack of entry 20 from n1 to n2. Later messages may overtake it.",

@@ -1,0 +1,27 @@
+import { actionDescription } from "../../../sim/actions/actions.ts";
+import type { SimulationEvent } from "../../../sim/worldEvent.ts";
+import type { EventContext } from "../../cluster/eventContext.ts";
+import { flightView } from "../../cluster/flightView.ts";
+import { flightLabel } from "../flightLabel.ts";
+import { say } from "../richText.ts";
+import { draft } from "./eventDraft.ts";
+import type { EventDraft } from "./eventDraft.ts";
+
+/** Describes an action in the words of its table. Returns null if a later event describes the outcome. */
+export function actionEventView(
+  { action, message, fault }: Extract<SimulationEvent, { kind: "actionTaken" }>,
+  context: EventContext,
+): EventDraft | null {
+  if ("message" in action && message === undefined) return null;
+  const node = "node" in action ? action.node : null;
+  const { sentence, note, tone, isMinor } = actionDescription(action, {
+    actor: fault === undefined ? "You" : `Fault ${fault}`,
+    isController: node != null && context.node(node).role === "leader",
+    ...(message && {
+      name: [{ text: flightLabel(flightView(message)), ref: `message:${message.id}` }],
+      isBetweenBrokers: message.from.kind === "node" && message.to.kind === "node",
+    }),
+  });
+  if (sentence === null || note === undefined) return null;
+  return draft(isMinor ? 1 : 2, tone, sentence, say`${note}`);
+}
