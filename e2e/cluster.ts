@@ -1,3 +1,9 @@
+/**
+ * A Playwright fixture that drives the playground in a browser. Requires Node.js. Start with {@link test}.
+ *
+ * @module
+ */
+
 import { test as base, expect } from "@playwright/test";
 import type {
   BrowserContext,
@@ -57,6 +63,7 @@ async function listRoutineEvents(context: BrowserContext): Promise<void> {
   });
 }
 
+/** Options for `test.use()`, or for `use` in the Playwright config. */
 export interface ClusterOptions {
   /** The maximum frame rate; null for no limit. Rendering is most of a test's CPU cost. */
   readonly framesPerSecond: number | null;
@@ -65,6 +72,7 @@ export interface ClusterOptions {
 /** The fixtures and options available to tests. */
 type Fixtures = ClusterOptions & { cluster: Cluster };
 
+/** Playwright's `test` with a `cluster` fixture. A test also fails if the page logs an error. */
 export const test: TestType<
   PlaywrightTestArgs & PlaywrightTestOptions & Fixtures,
   PlaywrightWorkerArgs & PlaywrightWorkerOptions

@@ -1,5 +1,6 @@
 /** Signals a violated internal invariant. Never used for expected conditions. */
 export class InvariantError extends Error {
+  /** Identifies the error where `instanceof` fails, such as across threads or bundles. */
   override readonly name = "InvariantError";
 }
 

@@ -73,36 +73,42 @@ export class ByteWriter {
     return this.#size;
   }
 
+  /** Appends an integer from 0 to 255. */
   u8(value: number): void {
     assertInteger(value, 0, 0xff);
     const at = this.#claim(1);
     this.#view.setUint8(at, value);
   }
 
+  /** Appends an integer from -128 to 127. */
   i8(value: number): void {
     assertInteger(value, -0x80, 0x7f);
     const at = this.#claim(1);
     this.#view.setInt8(at, value);
   }
 
+  /** Appends an unsigned integer as two bytes. */
   u16(value: number): void {
     assertInteger(value, 0, 0xffff);
     const at = this.#claim(2);
     this.#view.setUint16(at, value, this.#littleEndian);
   }
 
+  /** Appends a signed integer as two bytes. */
   i16(value: number): void {
     assertInteger(value, -0x8000, 0x7fff);
     const at = this.#claim(2);
     this.#view.setInt16(at, value, this.#littleEndian);
   }
 
+  /** Appends an unsigned integer as four bytes. */
   u32(value: number): void {
     assertInteger(value, 0, 0xffff_ffff);
     const at = this.#claim(4);
     this.#view.setUint32(at, value, this.#littleEndian);
   }
 
+  /** Appends a signed integer as four bytes. */
   i32(value: number): void {
     assertInteger(value, -0x8000_0000, 0x7fff_ffff);
     const at = this.#claim(4);
@@ -117,6 +123,7 @@ export class ByteWriter {
     this.#setI64(this.#claim(8), value);
   }
 
+  /** Appends a copy of the bytes, without a length prefix. */
   bytes(value: Uint8Array): void {
     const at = this.#claim(value.length);
     this.#bytes.set(value, at);
@@ -134,6 +141,7 @@ export class ByteWriter {
     this.#view.setUint32(at, value, this.#littleEndian);
   }
 
+  /** Overwrites eight bytes that were already written, starting at position `at`. */
   patchI64(at: number, value: number): void {
     assert(at + 8 <= this.#size, `patch at ${at} is beyond the ${this.#size} bytes written`);
     this.#setI64(at, value);
@@ -225,36 +233,43 @@ export class ByteReader {
     return this.#failed;
   }
 
+  /** Reads an integer from 0 to 255. */
   u8(): number {
     const at = this.#claim(1);
     return at < 0 ? 0 : this.#view.getUint8(at);
   }
 
+  /** Reads an integer from -128 to 127. */
   i8(): number {
     const at = this.#claim(1);
     return at < 0 ? 0 : this.#view.getInt8(at);
   }
 
+  /** Reads two bytes as an unsigned integer. */
   u16(): number {
     const at = this.#claim(2);
     return at < 0 ? 0 : this.#view.getUint16(at, this.#littleEndian);
   }
 
+  /** Reads two bytes as a signed integer. */
   i16(): number {
     const at = this.#claim(2);
     return at < 0 ? 0 : this.#view.getInt16(at, this.#littleEndian);
   }
 
+  /** Reads four bytes as an unsigned integer. */
   u32(): number {
     const at = this.#claim(4);
     return at < 0 ? 0 : this.#view.getUint32(at, this.#littleEndian);
   }
 
+  /** Reads four bytes as a signed integer. */
   i32(): number {
     const at = this.#claim(4);
     return at < 0 ? 0 : this.#view.getInt32(at, this.#littleEndian);
   }
 
+  /** Reads eight bytes as a signed integer. A value that is not a safe integer returns 0 and sets `failed`. */
   i64(): number {
     const at = this.#claim(8);
     if (at < 0) return 0;

@@ -4,6 +4,7 @@ export type TextDecoderClass = new (
   options?: { fatal?: boolean },
 ) => { decode(bytes: Uint8Array): string };
 
+/** The text of a file in any supported encoding. Check `isCorrupt` before you trust it. */
 export interface DecodedText {
   /** The decoded text, without the byte order mark. */
   readonly text: string;

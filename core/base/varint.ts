@@ -11,6 +11,7 @@ const VARINT_MIN = -(2 ** 52);
 /** Enough for every zigzag-encoded value below 2^53. */
 const VARINT_BYTES_MAX = 8;
 
+/** Appends a signed integer in zigzag encoding. Throws unless it is from -2^52 to 2^52 - 1. */
 export function writeVarint(writer: ByteWriter, value: number): void {
   assert(
     Number.isInteger(value) && value >= VARINT_MIN && value <= VARINT_MAX,

@@ -1,4 +1,9 @@
-/** The admin console: parses commands and formats their results. */
+/**
+ * The admin console: parses commands and formats their results.
+ *
+ * @module
+ */
+
 export { adminText } from "./console/adminText.ts";
 export {
   ADMIN_FLAGS,

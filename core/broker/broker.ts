@@ -50,6 +50,7 @@ const NONE_LED: ReadonlyMap<PartitionKey, LedPartition> = new Map();
  * produces no more outputs.
  */
 export class Broker {
+  /** A copy of the constructor's config, with the topic defaults that are currently in effect. */
   readonly config: BrokerConfig;
   readonly #clock: Clock;
   readonly #out: Outbox;
@@ -166,6 +167,7 @@ export class Broker {
 
   // Read-only accessors for checkers and views. None of them copies state.
 
+  /** The `id` of the config, which the host passes to peers as the `from` of this broker's messages. */
   get id(): NodeId {
     return this.config.id;
   }
@@ -259,6 +261,7 @@ export class Broker {
     return this.#node?.store.saving ?? null;
   }
 
+  /** The Ready of the metadata log that is being processed, or null. */
   get openReady(): OpenReady | null {
     return this.#node?.readyLoop?.openReady ?? null;
   }
@@ -268,10 +271,12 @@ export class Broker {
     return this.#node?.readyLoop?.held ?? NONE_HELD;
   }
 
+  /** The most recently completed Ready of the metadata log, or null. */
   get lastReady(): FinishedReady | null {
     return this.#node?.readyLoop?.lastReady ?? null;
   }
 
+  /** Like `lastReady`, but only among the Readys that had to wait for their write. */
   get lastSyncedReady(): FinishedReady | null {
     return this.#node?.readyLoop?.lastSyncedReady ?? null;
   }
@@ -281,10 +286,12 @@ export class Broker {
     return this.#node?.reads?.last ?? null;
   }
 
+  /** The cluster metadata up to `appliedIndex`, which may lag behind the controller's. */
   get metadata(): ClusterMetadata {
     return this.#node?.context.state.metadata ?? EMPTY_METADATA;
   }
 
+  /** The last entry of the metadata log that this broker has applied. */
   get appliedIndex(): Index {
     return this.#node?.context.state.appliedIndex ?? NO_INDEX;
   }
@@ -294,6 +301,7 @@ export class Broker {
     return this.#node?.context.wal ?? null;
   }
 
+  /** The logs of the partitions that this broker stores, whether it leads them or not. Do not modify them. */
   get replicas(): ReadonlyMap<PartitionKey, ReplicaLog> {
     return this.#node?.partitions.logs ?? NO_REPLICAS;
   }
@@ -303,10 +311,12 @@ export class Broker {
     return this.#node?.partitions.led ?? NONE_LED;
   }
 
+  /** The produce requests that are waiting for their acks. */
   get pendingProduces(): readonly PendingProduce[] {
     return this.#node?.serving.produce.pending ?? [];
   }
 
+  /** The fetch requests that have not been responded to yet. */
   get pendingFetches(): readonly PendingFetch[] {
     return this.#node?.serving.fetch.pending ?? [];
   }

@@ -141,8 +141,9 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
    * The number of bytes at the end of each partition that stay in memory. Older batches are read from disk.
    */
   readonly partitionMemoryBytes: number;
-  /** Defaults for new topics (num.partitions, default.replication.factor). */
+  /** The partition count of a new topic that specifies none (num.partitions). */
   readonly defaultPartitions: number;
+  /** The number of replicas of a new topic that specifies none (default.replication.factor). */
   readonly defaultReplicationFactor: number;
   /** A Metadata request creates any requested topic that does not exist (auto.create.topics.enable). */
   readonly autoCreateTopics: boolean;
@@ -327,11 +328,13 @@ export const KAFKA_DEFAULTS = {
   strictConfigs: true,
 } as const satisfies Partial<BrokerConfig>;
 
+/** Facts about the host's machine, which the broker reports to Kafka's admin tools. */
 export interface BrokerHost {
   /** The absolute path of the data directory. */
   readonly logDir: string;
   /** Null if the file system cannot tell. */
   diskSpace(): { readonly totalBytes: number; readonly usableBytes: number } | null;
+  /** The mechanisms of each user who can log in, by user name, for DescribeUserScramCredentials. */
   scramUsers(): ReadonlyMap<string, readonly ScramCredentialInfo[]>;
 }
 

@@ -317,6 +317,10 @@ export type RoleCause =
   | "leaderFound"
   | "quorumLost";
 
+/**
+ * Why a node rejected a vote request. "leaderStillHeard" means that it heard from a leader within the
+ * election timeout.
+ */
 export type VoteRefusal = "alreadyVoted" | "logNotUpToDate" | "leaderStillHeard" | "staleTerm";
 
 /**

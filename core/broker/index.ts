@@ -1,8 +1,11 @@
 /**
- * The broker: Ready loop, partitions and replicas, controller, client requests and consumer groups. Step it
- * with inputs, execute its outputs in order, and report each disk operation when it completes. The same
- * inputs at the same times produce the same outputs.
+ * A complete Kafka broker as a state machine without I/O. Step a {@link Broker} with inputs, execute its
+ * outputs in order, and report each disk operation when it completes. The same inputs at the same times
+ * produce the same outputs.
+ *
+ * @module
  */
+
 export { index, leaderEpoch, nodeId, offset, term } from "../base/ids.ts";
 export type { Index, LeaderEpoch, NodeId, Offset, Term } from "../base/ids.ts";
 export { observeBroker } from "./observedBroker.ts";

@@ -64,10 +64,13 @@ export const READY_STAGE_TITLES = {
   advance: "Advance",
 } as const;
 
+/** A stage of processing a Ready. The `holdStage` input pauses the loop before it. */
 export type ReadyStage = keyof typeof READY_STAGE_TITLES;
 
+/** The stages of processing a Ready, in the order in which they run. */
 export const READY_STAGES = Object.keys(READY_STAGE_TITLES) as readonly ReadyStage[];
 
+/** Work for the host, from `Broker.takeOutputs`. Execute the outputs in order. */
 export type BrokerOutput =
   | { readonly kind: "send"; readonly to: NodeId; readonly message: PeerMessage }
   /**

@@ -30,6 +30,7 @@ export interface ObservedBroker {
   readonly groups: readonly ObservedGroup[];
 }
 
+/** The state of the metadata log, with only its most recent entries. */
 export interface ObservedRaft {
   readonly status: RaftStatus;
   /** The index of the last persisted entry. */
@@ -37,18 +38,22 @@ export interface ObservedRaft {
   readonly entries: readonly ObservedEntry[];
 }
 
+/** An entry of the metadata log, with its data in Base64. */
 export type ObservedEntry = Omit<Entry, "data" | "context"> & { readonly data: string };
 
+/** The offsets of a replica, without its records. */
 export type ObservedReplica = Pick<
   ReplicaLog,
   "topic" | "partition" | "logStartOffset" | "logEndOffset" | "durableEndOffset" | "highWatermark"
 >;
 
+/** A consumer group as JSON data, with its members' assignments in Base64. */
 export type ObservedGroup = Omit<GroupView, "members" | "offsets"> & {
   readonly members: readonly (Omit<MemberView, "assignment"> & { readonly assignment: string })[];
   readonly offsets: readonly (readonly [PartitionKey, CommittedOffset])[];
 };
 
+/** Copies a broker's state into JSON data. Both times are on the clock that is passed to `Broker.step`. */
 export function observeBroker(broker: Broker, startedAtUs: number, nowUs: number): ObservedBroker {
   const { id, rack = null } = broker.config;
   return {

@@ -1,7 +1,10 @@
 /**
  * Opaque types, exported only so that a host can name them and pass them along. Their members may change in
  * any release.
+ *
+ * @module
  */
+
 export type { Steps } from "../base/steps.ts";
 export type { DiskUser } from "./diskQueue.ts";
 export type { RaftPartitions } from "./multiraft/raftPartitions.ts";

@@ -1,4 +1,10 @@
-/** A test cluster: simulated brokers that real Kafka clients can connect to. */
+/**
+ * A test cluster: simulated brokers that real Kafka clients can connect to. Requires Node.js. Start with
+ * {@link startCluster}.
+ *
+ * @module
+ */
+
 export { startCluster } from "./cluster/startCluster.ts";
 export { exploreFaults } from "./cluster/explore/exploreFaults.ts";
 export type * from "./cluster/explore/exploration.ts";

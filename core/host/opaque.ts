@@ -1,6 +1,9 @@
 /**
  * Opaque types: callers may name them and pass them back to the package, but their structure may change in
  * any release.
+ *
+ * @module
  */
+
 export type { Disposal } from "./cluster/disposal.ts";
 export type { ActionArguments, PageKind } from "./cluster/pageActions.ts";

@@ -1,4 +1,9 @@
-/** `@chronik/core/storage`: a directory as the durable state of a Raft node or of a broker. */
+/**
+ * A Raft `Storage` in a directory, built on the broker's write-ahead log. Requires Node.js.
+ *
+ * @module
+ */
+
 export type { Index, NodeId, Term } from "../base/ids.ts";
 export type {
   BrokerStorage,

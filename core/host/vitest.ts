@@ -1,3 +1,10 @@
+/**
+ * A vitest setup file without exports; list it in `setupFiles`. When a test fails, it saves the runs of the
+ * clusters involved in `failed-runs`, and prints a summary of each.
+ *
+ * @module
+ */
+
 import { AsyncLocalStorage } from "node:async_hooks";
 import { mkdir } from "node:fs/promises";
 import { stripVTControlCharacters } from "node:util";
@@ -6,11 +13,6 @@ import type { TestContext } from "vitest";
 import { runFileName } from "./cluster/runFileName.ts";
 import { onClusterStarted } from "./cluster/startedClusters.ts";
 import type { Cluster } from "./cluster/testCluster.ts";
-
-/**
- * A vitest setup file. When a test fails, it saves the runs of the clusters involved and prints a summary of
- * each.
- */
 
 const FOLDER = "failed-runs";
 /** Summarizing a run replays it, which can be slow. */

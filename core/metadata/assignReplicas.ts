@@ -1,6 +1,7 @@
 import { assert } from "../base/assert.ts";
 import type { NodeId } from "../base/ids.ts";
 
+/** Constraints on where `assignReplicas` places leaders and replicas. */
 export interface AssignmentOptions {
   /** The preferred leader of partition 0. Default: the first node that is not fenced. */
   readonly firstLeader?: NodeId;

@@ -19,6 +19,7 @@ export interface ClusterMetadata {
   readonly dynamicConfigs?: Readonly<Record<string, OtherOptions>>;
 }
 
+/** A broker's membership and registration. The entry remains after the broker is removed. */
 export interface NodeMetadata {
   readonly node: NodeId;
   readonly address: string;
@@ -44,6 +45,7 @@ export interface NodeMetadata {
   readonly isReplacing?: boolean;
 }
 
+/** A topic's identity and configs. Its partitions are in `ClusterMetadata.partitions`. */
 export interface TopicMetadata {
   readonly topic: string;
   /** The topic ID as 32 hex digits. */
@@ -61,6 +63,7 @@ export interface TopicMetadata {
   readonly grownFrom?: number;
 }
 
+/** A partition's replicas, leader and ISR, as committed by the controller. */
 export interface PartitionMetadata {
   readonly topic: string;
   readonly partition: number;
@@ -93,6 +96,7 @@ export interface PartitionMetadata {
 /** "orders-1" for partition 1 of topic "orders", as Kafka prints it. */
 export type PartitionKey = string & { readonly __partitionKey?: never };
 
+/** The key of a partition in `ClusterMetadata.partitions`, such as "orders-0". */
 export function partitionKey(topic: string, partition: number): PartitionKey {
   return `${topic}-${partition}`;
 }
@@ -108,6 +112,7 @@ export function originOf({ replicas, addingReplicas }: PartitionMetadata): reado
   return replicas.filter((replica) => !addingReplicas.includes(replica));
 }
 
+/** Whether a reassignment is still adding or removing replicas. */
 export function isReassigning({ addingReplicas, removingReplicas }: PartitionMetadata): boolean {
   return addingReplicas.length + removingReplicas.length > 0;
 }
@@ -136,6 +141,7 @@ export function isElectingFirstLeader(state: ClusterMetadata, of: PartitionMetad
   return of.group > 0 && of.leaderEpoch === 0 && isMajorityAlive(state, of.replicas);
 }
 
+/** Whether more than half of `nodes` pass `isAlive`. False for an empty list. */
 export function isMajorityAlive(state: ClusterMetadata, nodes: readonly NodeId[]): boolean {
   return 2 * nodes.filter((node) => isAlive(state, node)).length > nodes.length;
 }
@@ -153,6 +159,7 @@ export function isInternalTopic(topic: string): boolean {
 /** An index by topic ID, cached per topics map. Every change creates a new map. */
 const topicsOfIds = new WeakMap<ClusterMetadata["topics"], ReadonlyMap<string, TopicMetadata>>();
 
+/** Finds a topic by its 32 hex digits. The lookup is cached per map, so `topics` must not be modified. */
 export function topicOfId(
   topics: ClusterMetadata["topics"],
   topicId: string,
@@ -195,6 +202,7 @@ export function isTopicId(topicId: string): boolean {
   return /^[0-9a-f]{32}$/.test(topicId);
 }
 
+/** The state before the first command. `applyCommand` never modifies it. */
 export const EMPTY_METADATA: ClusterMetadata = {
   nodes: new Map(),
   topics: new Map(),

@@ -10,6 +10,7 @@ import type { OtherOptions } from "./otherOptionChanges.ts";
 import { configOf, TOPIC_OPTIONS } from "./topicOptions.ts";
 import type { AlterableConfig, OptionValue, TopicConfig, TopicOption } from "./topicOptions.ts";
 
+/** A command, or the `path` of the invalid field with the reason. */
 export type CommandDecoded =
   | { readonly ok: true; readonly command: MetadataCommand }
   | { readonly ok: false; readonly path: string; readonly message: string };

@@ -66,12 +66,14 @@ export interface FenceBroker {
   readonly brokerEpoch: number;
 }
 
+/** Lets a broker lead partitions and join ISRs again, if `brokerEpoch` is still its current epoch. */
 export interface UnfenceBroker {
   readonly kind: "unfenceBroker";
   readonly node: NodeId;
   readonly brokerEpoch: number;
 }
 
+/** Creates a topic. Its partitions get their replicas from later `AssignPartition` commands. */
 export interface CreateTopic {
   readonly kind: "createTopic";
   readonly topic: string;
@@ -98,6 +100,7 @@ export interface CreateTopic {
  */
 export type GroupHash = "absolute";
 
+/** Deletes a topic with its partitions. The `topicId` protects a newer topic of the same name. */
 export interface DeleteTopic {
   readonly kind: "deleteTopic";
   readonly topic: string;
@@ -227,6 +230,10 @@ export interface AllocateProducerIds {
   readonly count: number;
 }
 
+/**
+ * The payload of an entry in the metadata log. Store it with `encodeCommand`, and apply it with
+ * `applyCommand`.
+ */
 export type MetadataCommand =
   | AddNode
   | RemoveNode

@@ -1,4 +1,10 @@
-/** The replicated state machine: commands in, cluster metadata out. */
+/**
+ * The cluster metadata, a replicated state machine that is a pure function of the committed commands. Start
+ * with {@link applyCommand}.
+ *
+ * @module
+ */
+
 export { leaderEpoch, nodeId, offset, partitionEpoch } from "../base/ids.ts";
 export type { LeaderEpoch, NodeId, Offset, PartitionEpoch } from "../base/ids.ts";
 export { applyCommand, withTopicId } from "./applyCommand.ts";

@@ -1,5 +1,8 @@
 import { TOPIC_OPTIONS } from "./topicOptions.ts";
 
+/**
+ * The definition of a Kafka topic config that has no field in `TopicConfig`. Its value is stored as a string.
+ */
 export interface OtherOption {
   readonly name: string;
   readonly type: "boolean" | "int" | "long" | "double" | "string" | "list";

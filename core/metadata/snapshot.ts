@@ -22,6 +22,7 @@ import { Fields, parseJson } from "./jsonFields.ts";
 import type { Problem } from "./jsonFields.ts";
 import { outOfRange } from "./topicOptions.ts";
 
+/** The metadata in a snapshot, or the `path` of the invalid field with the reason. */
 export type MetadataDecoded =
   | { readonly ok: true; readonly metadata: ClusterMetadata }
   | { readonly ok: false; readonly path: string; readonly message: string };

@@ -38,6 +38,7 @@ export interface ChoiceOption extends OptionOf<string> {
   readonly values: readonly [string, ...string[]];
 }
 
+/** The definition of a topic config: its Kafka name, its default and its valid values. */
 export type OptionRow = IntegerOption | BooleanOption | ChoiceOption;
 
 /**
@@ -98,8 +99,10 @@ export type AlterableConfig = Pick<
   Extract<Row, { readonly mayBeAltered: true }>["field"]
 >;
 
+/** The definition of a topic config, with the field of `TopicConfig` that holds its value. */
 export type TopicOption = OptionRow & { readonly field: keyof TopicConfig };
 
+/** The definition of every field of `TopicConfig`, for building forms and validating values. */
 export const TOPIC_OPTIONS: readonly TopicOption[] = ROWS;
 
 /**
@@ -108,6 +111,7 @@ export const TOPIC_OPTIONS: readonly TopicOption[] = ROWS;
  */
 export type ReplicationMode = TopicConfig["replicationMode"];
 
+/** The config of a topic that sets no option. Spread it to build a `TopicConfig`. */
 export const DEFAULT_TOPIC_CONFIG = configOf(({ defaultValue }) => defaultValue);
 
 /** Builds a config from the value that `read` returns for each option. */

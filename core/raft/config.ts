@@ -6,6 +6,7 @@ import { isLocalThread } from "./message.ts";
 import type { Storage } from "./log/storage.ts";
 import type { RaftTrace } from "./trace.ts";
 
+/** How the host reports its writes to a node. {@link RawNode} describes the calls of each mode. */
 export type StorageWrites = "sync" | "async" | "pipelined";
 
 /** Options for a RawNode. */

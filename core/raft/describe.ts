@@ -20,6 +20,7 @@ const ROLE_TEXT: Readonly<Record<Role, string>> = {
   leader: "StateLeader",
 };
 
+/** Returns etcd's name for a role, such as "StateLeader". */
 export const describeRole = (role: Role): string => ROLE_TEXT[role];
 
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -45,11 +46,13 @@ export function quoteBytes(data: Uint8Array): string {
   return `${text}"`;
 }
 
+/** Formats a hard state as etcd does: "Term:2 Vote:1 Commit:5". The vote is omitted if there is none. */
 export function describeHardState(state: HardState): string {
   const vote = state.vote === 0 ? "" : ` Vote:${state.vote}`;
   return `Term:${state.term}${vote} Commit:${state.commit}`;
 }
 
+/** Formats a soft state as etcd does: "Lead:1 State:StateLeader". */
 export function describeSoftState(state: SoftState): string {
   return `Lead:${state.lead} State:${describeRole(state.role)}`;
 }
@@ -58,6 +61,7 @@ export function describeSoftState(state: SoftState): string {
 const describeReadStates = (states: readonly ReadState[]): string =>
   `[${states.map((each) => `{${each.index} [${each.requestContext.join(" ")}]}`).join(" ")}]`;
 
+/** Formats a configuration as etcd does: "Voters:[1 2 3] VotersOutgoing:[] Learners:[] ...". */
 export function describeConfState(state: ConfState): string {
   const list = (ids: readonly NodeId[]): string => `[${ids.join(" ")}]`;
   return (
@@ -67,11 +71,13 @@ export function describeConfState(state: ConfState): string {
   );
 }
 
+/** Formats a snapshot's index, term and configuration as etcd does, without its data. */
 export function describeSnapshot(snapshot: Snapshot): string {
   const { index, term, confState } = snapshot.metadata;
   return `Index:${index} Term:${term} ConfState:${describeConfState(confState)}`;
 }
 
+/** Formats an entry as etcd does: `2/5 EntryNormal "data"` for term 2 and index 5. */
 export function describeEntry(entry: Entry, format: DataFormatter = quoteBytes): string {
   const data = entry.type === "EntryNormal" ? format(entry.data) : describeChanges(entry);
   return `${entry.term}/${entry.index} ${entry.type}${data === "" ? "" : ` ${data}`}`;

@@ -1,3 +1,10 @@
+/**
+ * Raft consensus as a deterministic state machine without I/O or timers, and a codec for its messages. Start
+ * with {@link RawNode}.
+ *
+ * @module
+ */
+
 export { InvariantError } from "../base/assert.ts";
 export { index, NO_NODE, nodeId, term } from "../base/ids.ts";
 export type { Index, NodeId, Term } from "../base/ids.ts";
@@ -17,7 +24,10 @@ export type {
   ConfChangeV1,
   ConfChangeV2,
 } from "./membership/confChange.ts";
-export { assertValidConfig } from "./config.ts";
+export {
+  /** @deprecated `new RawNode(config)` runs the same checks. */
+  assertValidConfig,
+} from "./config.ts";
 export type { RaftConfig, StorageWrites } from "./config.ts";
 export { CheckedRawNode } from "./contract/checkedRawNode.ts";
 export { ContractError } from "./contract/contractError.ts";
@@ -43,7 +53,11 @@ export {
   LOCAL_APPEND_THREAD,
   LOCAL_APPLY_THREAD,
   message,
+
+  /** @deprecated An internal constant. Use `[]`. */
   NO_ENTRIES,
+
+  /** @deprecated An internal constant. Use `[]`. */
   NO_MESSAGES,
 } from "./message.ts";
 export type {

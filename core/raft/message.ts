@@ -38,12 +38,14 @@ export interface ConfState {
   readonly autoLeave: boolean;
 }
 
+/** The index and term of the last entry that a snapshot covers, and the configuration at that entry. */
 export interface SnapshotMetadata {
   readonly confState: ConfState;
   readonly index: Index;
   readonly term: Term;
 }
 
+/** The state machine's state up to `metadata.index`. Raft never reads `data`, whose format is the host's. */
 export interface Snapshot {
   readonly metadata: SnapshotMetadata;
   readonly data: Uint8Array;
@@ -77,6 +79,11 @@ export const MESSAGE_TYPES = [
   "MsgForgetLeader",
 ] as const;
 
+/**
+ * etcd's name for the kind of a message. A transport can deliver messages without reading it.
+ *
+ * @useDeclaredType
+ */
 export type MessageType = (typeof MESSAGE_TYPES)[number];
 
 /**
@@ -114,6 +121,7 @@ export interface Message {
  * LocalApplyThread.
  */
 export const LOCAL_APPEND_THREAD = -1 as NodeId;
+/** With "async" storage writes, the `to` of a message for the host's apply thread. */
 export const LOCAL_APPLY_THREAD = -2 as NodeId;
 
 export const isLocalThread = (id: NodeId): boolean =>

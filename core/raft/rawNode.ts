@@ -1,36 +1,3 @@
-/**
- * RawNode is Raft as a deterministic state machine without I/O, timers or threads. The host calls
- * `tick` at a steady rate, `step` for every received message and `propose` for every command. These
- * calls only change memory. The host collects the resulting work with `ready`, processes it, and reports completion with `advance`:
- *
- *     if (node.hasReady()) {
- *       const ready = node.ready();
- *       send(ready.messages);                            // only a leader has any
- *       store(ready.snapshot, ready.entries, ready.hardState);  // one write; sync if mustSync
- *       send(ready.persistedMessages);                   // only once that write is durable
- *       apply(ready.snapshot, ready.committedEntries);
- *       node.advance(ready);
- *     }
- *
- * Between `ready` and `advance` the node still accepts ticks, messages and proposals, as in etcd; the
- * results are part of the next Ready. At most one Ready is open at a time. The node counts its own
- * vote and its own copy of an entry only after `advance`, when both are durable (Raft thesis,
- * section 3.8).
- *
- * The option `storageWrites` selects two other modes:
- *
- * - "async" (etcd's AsyncStorageWrites). There is no `advance`. `ready.messages` also carries a
- *   MsgStorageAppend and a MsgStorageApply for the host's append thread and apply thread. Each
- *   thread handles its messages in order and then delivers their `responses`: local ones through `step`, the others over the network. All other messages may be sent immediately.
- * - "pipelined" (raft-rs). Write the Ready so that Storage can read it, call `advanceAppendAsync`,
- *   and take the next one. When the write is durable, call `onPersistReady` and send the
- *   `persistedMessages` of all Readys up to that one. `advanceAppend` combines both calls. Call
- *   `advanceApply` when the state machine has caught up.
- *
- * In both modes only stable entries are handed to the host to apply.
- *
- * Expected conditions are return values (`StepResult`). An InvariantError means that a rule above was violated or that the disk lost durable data; the node must not be used afterward.
- */
 import { assert } from "../base/assert.ts";
 import { NO_INDEX, NO_TERM } from "../base/ids.ts";
 import type { Index, NodeId, Term } from "../base/ids.ts";
@@ -63,6 +30,44 @@ import type { StepResult } from "./stepResult.ts";
 import type { StorageError } from "./log/storage.ts";
 import { messageProblem } from "./wellFormed.ts";
 
+/**
+ * Raft as a deterministic state machine without I/O, timers or threads. The host calls
+ * `tick` at a steady rate, `step` for every received message and `propose` for every command. These
+ * calls only change memory. The host collects the resulting work with `ready`, processes it, and
+ * reports completion with `advance`:
+ *
+ * ```ts
+ * if (node.hasReady()) {
+ *   const ready = node.ready();
+ *   send(ready.messages);                            // only a leader has any
+ *   store(ready.snapshot, ready.entries, ready.hardState);  // one write; sync if mustSync
+ *   send(ready.persistedMessages);                   // only once that write is durable
+ *   apply(ready.snapshot, ready.committedEntries);
+ *   node.advance(ready);
+ * }
+ * ```
+ *
+ * Between `ready` and `advance` the node still accepts ticks, messages and proposals, as in etcd; the
+ * results are part of the next Ready. At most one Ready is open at a time. The node counts its own
+ * vote and its own copy of an entry only after `advance`, when both are durable (Raft thesis,
+ * section 3.8).
+ *
+ * The option `storageWrites` selects two other modes:
+ *
+ * - "async" (etcd's AsyncStorageWrites). There is no `advance`. `ready.messages` also carries a
+ *   MsgStorageAppend and a MsgStorageApply for the host's append thread and apply thread. Each
+ *   thread handles its messages in order and then delivers their `responses`:
+ *   local ones through `step`, the others over the network. All other messages may be sent immediately.
+ * - "pipelined" (raft-rs). Write the Ready so that Storage can read it, call `advanceAppendAsync`,
+ *   and take the next one. When the write is durable, call `onPersistReady` and send the
+ *   `persistedMessages` of all Readys up to that one. `advanceAppend` combines both calls. Call
+ *   `advanceApply` when the state machine has caught up.
+ *
+ * In both modes only stable entries are handed to the host to apply.
+ *
+ * Expected conditions are return values (`StepResult`). An InvariantError means that a rule above was
+ * violated or that the disk lost durable data; the node must not be used afterward.
+ */
 export class RawNode {
   readonly #raft: Raft;
   readonly #cycle: ReadyCycle;
@@ -84,15 +89,19 @@ export class RawNode {
 
   // Allocation-free getters, for checkers and views that run after every step.
 
+  /** The `id` of the config, which peers put in the `to` of their messages. */
   get id(): NodeId {
     return this.#raft.id;
   }
+  /** A deposed leader may still report "leader", so use `readIndex` before serving a linearizable read. */
   get role(): Role {
     return this.#raft.role;
   }
+  /** The current term, which may not be durable yet. */
   get term(): Term {
     return this.#raft.term;
   }
+  /** The candidate that this node voted for in the current term; 0 if none. */
   get vote(): NodeId {
     return this.#raft.vote;
   }
@@ -100,15 +109,19 @@ export class RawNode {
   get lead(): NodeId {
     return this.#raft.lead;
   }
+  /** The highest index that this node knows to be committed. */
   get commit(): Index {
     return this.#raft.log.committed;
   }
+  /** The highest index that the host has reported as applied. */
   get applied(): Index {
     return this.#raft.log.applied;
   }
+  /** The lowest index that `entries` can return. Earlier entries were compacted. */
   get firstIndex(): Index {
     return this.#raft.log.firstIndex();
   }
+  /** The index of the last entry, including those that are not stored yet. */
   get lastIndex(): Index {
     return this.#raft.log.lastIndex();
   }
@@ -241,29 +254,38 @@ export class RawNode {
 
   // Options that may be changed at run time, as in raft-rs.
 
-  /** @throws InvariantError if lease-based reads depend on CheckQuorum. */
+  /**
+   * Changes {@link RaftConfig.checkQuorum}.
+   *
+   * @throws InvariantError if lease-based reads depend on CheckQuorum.
+   */
   setCheckQuorum(checkQuorum: boolean): void {
     assert(checkQuorum || this.#raft.readOnlyOption === "safe", LEASE_NEEDS_CHECK_QUORUM);
     this.#raft.checkQuorum = checkQuorum;
   }
 
+  /** Changes {@link RaftConfig.preVote}, from the next election on. */
   setPreVote(preVote: boolean): void {
     this.#raft.preVote = preVote;
   }
 
+  /** Changes {@link RaftConfig.batchAppend}. */
   setBatchAppend(batchAppend: boolean): void {
     this.#raft.batchAppend = batchAppend;
   }
 
+  /** Changes {@link RaftConfig.skipBroadcastCommit}. */
   setSkipBroadcastCommit(skipBroadcastCommit: boolean): void {
     this.#raft.skipBroadcastCommit = skipBroadcastCommit;
   }
 
+  /** Changes {@link RaftConfig.maxCommittedSizePerReadyBytes}, which must be greater than 0. */
   setMaxCommittedSizePerReadyBytes(maxBytes: number): void {
     assert(maxBytes > 0, "max committed size per ready must be greater than 0");
     this.#raft.log.setMaxApplyingBytes(maxBytes);
   }
 
+  /** Changes {@link RaftConfig.priority}, which must be an integer. */
   setPriority(priority: number): void {
     assert(Number.isSafeInteger(priority), "priority must be an integer");
     this.#raft.priority = priority;
@@ -288,6 +310,7 @@ export class RawNode {
     maybeCommitAndBroadcast(this.#raft);
   }
 
+  /** Undoes `assignCommitGroups` for all members. */
   clearCommitGroups(): void {
     for (const member of this.#raft.tracker.members) member.commitGroup = 0;
   }
@@ -452,10 +475,12 @@ export class RawNode {
     this.#cycle.advanceApplyTo(index);
   }
 
+  /** The cheap part of `status`, without the configuration and the followers' progress. */
   basicStatus(): BasicStatus {
     return basicStatusOf(this.#raft);
   }
 
+  /** A copy of the node's state and configuration. On a leader, it includes each follower's progress. */
   status(): RaftStatus {
     return statusOf(this.#raft);
   }

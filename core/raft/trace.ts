@@ -9,9 +9,11 @@ import type { Role } from "./role.ts";
  * lines.
  */
 export interface RaftTrace {
+  /** Called synchronously in the middle of a step, so it must not call the node. */
   event(event: RaftEvent): void;
 }
 
+/** A decision of a node, as data. `describeTrace` turns it into a log line. */
 export type RaftEvent =
   | RoleEvent
   | TermEvent
@@ -137,6 +139,7 @@ export type ReplicationEvent =
   /** The leader received a rejection; the hint is where the logs may match. */
   | At<"rejectionReceived", { from: NodeId; index: Index; hintIndex: Index; hintTerm: Term }>;
 
+/** The index and term of the last entry in the snapshot that an event is about. */
 export interface SnapshotPosition {
   readonly snapshotIndex: Index;
   readonly snapshotTerm: Term;

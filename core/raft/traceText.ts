@@ -9,6 +9,7 @@ import type { VoteRequest, ConfChangeRefusal, RaftEvent, SnapshotPosition } from
  * print no trace need not load it.
  */
 
+/** The severity of an event, as returned by `traceLevel`. */
 export type RaftLogLevel = "debug" | "info" | "warning" | "error";
 
 type EventOf<Kind extends RaftEvent["kind"]> = Extract<RaftEvent, { readonly kind: Kind }>;

@@ -1,4 +1,9 @@
-/** Worlds with compression codecs, and the simulated clients for use outside a world. */
+/**
+ * Worlds with compression codecs, and the simulated clients for use outside a world.
+ *
+ * @module
+ */
+
 export { createWorld, replay } from "./createWorld.ts";
 export { refusalOf, takeAction } from "./actions/actions.ts";
 export { createClients } from "./client/clients.ts";
@@ -7,7 +12,13 @@ export { HistoryLog } from "./client/historyLog.ts";
 export { decodeAssignment } from "./client/consumerProtocol.ts";
 export type { Assignment } from "./client/consumerProtocol.ts";
 export { partitionOfKey } from "./client/partitioner.ts";
-export { valueName } from "./client/records.ts";
+export {
+  /**
+   * @deprecated An internal function. The views of a `Projector` already contain values without their
+   * padding.
+   */
+  valueName,
+} from "./client/records.ts";
 export {
   decodeRecordResponse,
   laterParts,

@@ -99,6 +99,7 @@ export const withShippedConfig = (parts: WorldParts): WorldParts => ({
 /** @deprecated Use `decodeResponse` from `@chronik/core/wire`. */
 export const decodeRecordResponse: typeof decodeResponse = decodeResponse;
 
+/** The network faults that are in effect, as earlier releases exposed them. */
 export type NetworkState = Pick<NetworkFaults, "cuts" | "links" | "settings">;
 
 /** @deprecated Use the methods of `NetworkFaults`. */
@@ -106,6 +107,7 @@ export interface Tampering extends NetworkState {
   take(action: ActionOf<keyof typeof networkActions>, nowUs: number): void;
 }
 
+/** The names that members of `ClientSide` had in earlier releases. */
 export interface DeprecatedClientSide {
   /** @deprecated Use `invoke`, `startProducer`, `startConsumer` or `stop`. */
   take(action: ActionOf<keyof typeof clientActions>): void;

@@ -1,4 +1,9 @@
-/** Summarizes what happened to the clients of a recorded run. */
+/**
+ * Summarizes what happened to the clients of a recorded run.
+ *
+ * @module
+ */
+
 export { reportOf } from "./report/report.ts";
 export { formatReport } from "./report/formatReport.ts";
 export type {

@@ -1,3 +1,9 @@
+/**
+ * The runs that the page offers as scenarios.
+ *
+ * @module
+ */
+
 import type { Run } from "./run/run.ts";
 import { firstVisit } from "./run/scenario.ts";
 import { scriptedRun } from "./story/scriptedRun.ts";

@@ -1,3 +1,9 @@
+/**
+ * Plays scenario files, which alternate directives with their expected output.
+ *
+ * @module
+ */
+
 export { Observer } from "./story/observer.ts";
 export { playStory } from "./story/playStory.ts";
 export type { StoryResult } from "./story/playStory.ts";

@@ -9,6 +9,7 @@ import type { Scene } from "./narration/status/sentence.ts";
 import { NO_DISK_SUGGESTIONS, suggestionView } from "./narration/suggestions/suggestion.ts";
 import type { DiskSuggestions } from "./narration/suggestions/suggestion.ts";
 
+/** The kinds of actions that the user has already taken, which are not suggested again. */
 export type Tried = ReadonlySet<Action["kind"]>;
 
 /** Actions that release 0.1.0 suggested under their own kind instead of "act". */

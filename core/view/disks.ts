@@ -1,2 +1,10 @@
-/** Deprecated entry point: a `Projector` creates its own disk views. */
-export { DiskViews } from "./disk/diskView.ts";
+/**
+ * Deprecated: a `Projector` creates its own disk views.
+ *
+ * @module
+ */
+
+export {
+  /** @deprecated Use `Projector` from `@chronik/core/view`, which creates its own disk views. */
+  DiskViews,
+} from "./disk/diskView.ts";

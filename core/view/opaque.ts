@@ -1,7 +1,10 @@
 /**
  * Opaque types that callers only pass between parts of the package. The names are stable, but their members
  * may change in any release.
+ *
+ * @module
  */
+
 export type { AppliedMetadata } from "./cluster/appliedMetadata.ts";
 export type { BrokerScene } from "./cluster/brokerViews.ts";
 export type { Commands } from "./cluster/commands.ts";

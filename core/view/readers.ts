@@ -54,6 +54,9 @@ export interface ErrorReaders {
   readonly isRetriable: typeof wire.isRetriable;
 }
 
+/** The type of `errorName` in `@chronik/core/wire`. */
 export type ErrorName = typeof wire.errorName;
+/** The type of `decodeResponse` in `@chronik/core/wire`. */
 export type DecodeResponse = typeof wire.decodeResponse;
+/** The type of `decodeAssignment` in `@chronik/core/sim/clients`. */
 export type DecodeAssignment = typeof decodeAssignment;

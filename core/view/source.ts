@@ -28,6 +28,7 @@ export interface WorldSource extends Pick<
   readonly requestFaults?: World["requestFaults"];
 }
 
+/** The members of a simulated process that the views read. */
 export interface ProcessSource extends Pick<
   Process,
   | "node"
@@ -46,6 +47,7 @@ export interface ProcessSource extends Pick<
   readonly remains: BrokerSource | null;
 }
 
+/** The members of a `Broker` that the views read, which an observed remote broker also provides. */
 export interface BrokerSource extends Pick<
   Broker,
   | "metadata"
@@ -75,6 +77,7 @@ export interface BrokerSource extends Pick<
 export type StorageSource = Pick<Storage, "term" | "firstIndex" | "lastIndex"> &
   Partial<Pick<Storage, "initialState">>;
 
+/** The members of a `RawNode` that the views read. */
 export type RaftSource = Pick<
   RawNode,
   | "role"
@@ -90,6 +93,7 @@ export type RaftSource = Pick<
 > &
   Partial<Pick<RawNode, "queuedMessages">>;
 
+/** The members of a `ReplicaLog` that the views read. */
 export type ReplicaSource = Pick<
   ReplicaLog,
   | "topic"

@@ -107,6 +107,7 @@ export interface DiskSyncDirectory {
   readonly id: number;
 }
 
+/** The host's response to the `DiskOperation` with the same `id`. Report completions in submission order. */
 export interface DiskCompletion {
   readonly id: number;
   readonly error: DiskError | null;
@@ -116,6 +117,7 @@ export interface DiskCompletion {
   readonly givesBytes?: boolean;
 }
 
+/** Why a disk operation failed. The `kind` decides whether the node retries or stops. */
 export interface DiskError {
   /**
    * "full": a write ran out of space. A prefix of an append may have been written but not synced; the

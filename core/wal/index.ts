@@ -1,6 +1,10 @@
 /**
- * The write-ahead log and snapshot files: formats, writers and recovery, built on the interface in disk.ts.
+ * The write-ahead log and snapshot files: formats, writers and recovery. The host executes each
+ * {@link DiskOperation}. To store a Raft log in files, use `@chronik/core/storage` instead.
+ *
+ * @module
  */
+
 export { index, leaderEpoch, nodeId, offset, term } from "../base/ids.ts";
 export type { Index, LeaderEpoch, NodeId, Offset, Term } from "../base/ids.ts";
 export type {

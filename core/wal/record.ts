@@ -9,6 +9,7 @@ export type WalRecord =
   | OpenReplicaRecord
   | SnapshotRecord
   | LogStartRecord;
+/** The discriminant of `WalRecord`, which is also stored in each record's header. */
 export type WalRecordKind = WalRecord["kind"];
 
 /** A Raft entry. Replaces all entries of its group at this index and above. */
@@ -23,6 +24,7 @@ export interface EntryRecord {
   readonly context: Uint8Array | null;
   readonly data: Uint8Array;
 }
+/** Raft's `EntryType`, repeated so that the log does not depend on Raft. */
 export type WalEntryType = "EntryNormal" | "EntryConfChange" | "EntryConfChangeV2";
 
 /** Raft's persistent state other than the entries (Raft paper, figure 2). The latest record wins. */

@@ -49,6 +49,7 @@ const KIND_BASE_MASK = 0xf0;
 
 const TWO_TO_32 = 2 ** 32;
 
+/** The fixed-size start of a record. Its payload follows after `RECORD_HEADER_BYTES`. */
 export interface RecordHeader {
   readonly payloadBytes: number;
   /** Null if the kind is unknown to this version. */
@@ -129,6 +130,7 @@ export function readRecordHeader(
   };
 }
 
+/** A decoded record, or the reason why its payload is unreadable. */
 export type RecordRead =
   | { readonly kind: "record"; readonly record: WalRecord }
   /** The file ends within the payload. */

@@ -39,6 +39,7 @@ import type { WalIdentity, WalStart } from "./walStart.ts";
  */
 export type WalRecovery = WalRecovered | WalDamaged;
 
+/** A successful recovery. Pass `start` to a new `WalWriter`. */
 export interface WalRecovered {
   /** "fresh" means that the disk has no log yet. */
   readonly outcome: "fresh" | "recovered";

@@ -16,12 +16,14 @@ const VERSION_1_HEADER_BYTES = 36;
 
 /** The version that is written. Version 1 can still be read. */
 export const FORMAT_VERSION = 2;
+/** The versions of the segment format that can be read. Version 2 adds the `SegmentOwner`. */
 export type FormatVersion = 1 | 2;
 
 /** "CHWL" in little endian. */
 const MAGIC = 0x4c57_4843;
 const VERSION_AT = 4;
 
+/** The start of a segment file, which links it to the previous segment. */
 export interface SegmentHeader {
   readonly version: FormatVersion;
   readonly segment: number;
@@ -34,6 +36,7 @@ export interface SegmentHeader {
   readonly sizeBytes: number;
 }
 
+/** Identifies the disk that a segment was written for, so that a node rejects another node's log. */
 export interface SegmentOwner {
   readonly node: NodeId;
   /** 0 for a node's first disk, incremented for each replacement. */
@@ -42,6 +45,7 @@ export interface SegmentOwner {
 
 const FILE_NAME = /^wal-(\d{20})\.log$/;
 
+/** The name of a segment's file, padded so that the names sort in log order. */
 export function segmentFileName(segment: number): string {
   return `wal-${String(segment).padStart(20, "0")}.log`;
 }
@@ -70,6 +74,7 @@ export function writeSegmentHeader(
   writer.u32(crc32c(writer.peek(), start, writer.size));
 }
 
+/** A decoded header, or the reason why it is unreadable. */
 export type SegmentHeaderRead =
   | { readonly ok: true; readonly header: SegmentHeader }
   | {
@@ -82,6 +87,7 @@ export type SegmentHeaderRead =
       readonly reason: string;
     };
 
+/** Decodes the header at the start of a segment file, in any format version. Never throws. */
 export function readSegmentHeader(bytes: Uint8Array): SegmentHeaderRead {
   const isVersion1 = bytes.length > VERSION_AT && bytes[VERSION_AT] === 1;
   const sizeBytes = isVersion1 ? VERSION_1_HEADER_BYTES : SEGMENT_HEADER_BYTES;

@@ -8,6 +8,7 @@ import {
 } from "./snapshotFile.ts";
 import type { SnapshotFile, SnapshotsFound } from "./snapshotFile.ts";
 
+/** The effect of a disk completion on a `SnapshotStore`. "completed" finishes no snapshot. */
 export type SnapshotProgress =
   | { readonly outcome: "completed" }
   /** The snapshot is durable and is now the latest one. */

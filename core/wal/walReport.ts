@@ -1,6 +1,7 @@
 /* The results of recovery, as data and as text. */
 import { formatCount } from "../base/format.ts";
 
+/** The amount of data that recovery read and truncated, for the host's log. */
 export interface WalReport {
   readonly recordCount: number;
   readonly segmentCount: number;
@@ -24,6 +25,7 @@ export interface WalDamaged {
   readonly sentence: string;
 }
 
+/** Why recovery rejected a log. Unlike a torn final write, none of these can be fixed by truncation. */
 export type WalDamageReason =
   /** A later record proves that this one was durable. */
   | "durableRecordUnreadable"

@@ -10,6 +10,7 @@ import type { SegmentOwner } from "./segmentHeader.ts";
 import type { WalIndex } from "./walIndex.ts";
 import type { WalStart } from "./walStart.ts";
 
+/** The segment size and the callbacks of a `WalWriter`. */
 export interface WalWriterOptions {
   /** A new segment is started when the current one has reached this size. */
   readonly segmentBytesMax: number;
@@ -34,6 +35,7 @@ export interface WalWrite {
   readonly sync: boolean;
 }
 
+/** The effect of a disk completion on a `WalWriter`. Records up to `durableSequence` may be acknowledged. */
 export type WalProgress =
   | { readonly outcome: "completed"; readonly operation: number; readonly durableSequence: number }
   /** No space left. Nothing is written until `retry`. */
@@ -91,6 +93,7 @@ export class WalWriter {
   #inFlight: WalWrite | null = null;
   #failure: string | null = null;
 
+  /** Continues the log from the `start` of `recoverWal`, or starts the one from `freshWal`. */
   constructor(start: WalStart, options: WalWriterOptions) {
     this.#owner = { node: start.node, generation: start.generation };
     this.#options = options;
@@ -124,6 +127,7 @@ export class WalWriter {
     return this.#lastSequence;
   }
 
+  /** The operation that awaits its completion; null while the disk is idle. */
   get inFlight(): WalWrite | null {
     return this.#inFlight;
   }
@@ -183,6 +187,7 @@ export class WalWriter {
     return this.#current.firstSequence;
   }
 
+  /** Finds the record that holds each valid entry of each group. */
   get index(): WalIndex {
     return this.#index;
   }

@@ -7,6 +7,7 @@ export interface AdminRequest {
   readonly command: AdminCommand;
   readonly timeoutMs: number;
 }
+/** The result of an `AdminCommand`. `adminText` formats it for a terminal. */
 export interface AdminResponse {
   readonly api: "admin";
   readonly errorCode: ErrorCode;
@@ -18,6 +19,10 @@ export interface AdminResponse {
   readonly result: AdminResult | null;
 }
 
+/**
+ * A command of Chronik's admin console, which is not part of Kafka's protocol. `parseAdminCommand` creates
+ * one from text.
+ */
 export type AdminCommand =
   | { readonly kind: "clusterStatus" }
   | { readonly kind: "health" }

@@ -104,7 +104,11 @@ const TABLES = {
   consumerGroupDescribe,
 };
 
-/** The name of a Kafka API, as used in the `api` field of its requests and responses. */
+/**
+ * The name of a Kafka API, as used in the `api` field of its requests and responses.
+ *
+ * @useDeclaredType
+ */
 export type ClientApi = keyof typeof TABLES;
 
 export type AskedBy<Table> = Table extends Api<infer Request, infer _> ? Request : never;
@@ -112,8 +116,11 @@ export type AnsweredBy<Table> = Table extends Api<infer _, infer Response> ? Res
 
 /** A request that a Kafka client sends as a frame. */
 export type ClientRequest = { [A in ClientApi]: AskedBy<(typeof TABLES)[A]> }[ClientApi];
+/** The response of any Kafka API. Its `api` field tells which. */
 export type ClientResponse = { [A in ClientApi]: AnsweredBy<(typeof TABLES)[A]> }[ClientApi];
+/** The request type of one API: `RequestOf<"produce">` is `ProduceRequest`. */
 export type RequestOf<A extends ClientApi> = Extract<ClientRequest, { readonly api: A }>;
+/** The response type of one API: `ResponseOf<"produce">` is `ProduceResponse`. */
 export type ResponseOf<A extends ClientApi> = Extract<ClientResponse, { readonly api: A }>;
 
 /** The type annotation checks that each name matches the `api` field of its values. */

@@ -1,3 +1,9 @@
+/**
+ * Compression and decompression of record batches.
+ *
+ * @module
+ */
+
 import { assert } from "../base/assert.ts";
 import { CODECS, decompressWith } from "./compression/codec.ts";
 import type { Decompressed } from "./compression/codec.ts";

@@ -1,3 +1,9 @@
+/**
+ * Lists the fields of a Kafka frame with their byte positions, for tools that display frames.
+ *
+ * @module
+ */
+
 import { utf8Decode } from "../base/utf8.ts";
 import { readUnsignedVarint } from "../base/varint.ts";
 import { APIS } from "./apis.ts";
@@ -24,6 +30,7 @@ export interface FieldDescribed {
   readonly children: readonly FieldDescribed[];
 }
 
+/** The fields of a frame, up to the first one that is malformed. */
 export interface FrameDescribed {
   /** The fields that could be decoded, in wire order. */
   readonly fields: readonly FieldDescribed[];
@@ -31,6 +38,10 @@ export interface FrameDescribed {
   readonly malformed: Malformed | null;
 }
 
+/**
+ * Lists the fields of a complete frame, including its size prefix. For an unknown API or version, lists only
+ * the header.
+ */
 export function describeRequest(frame: Uint8Array): FrameDescribed {
   const walker = new FrameWalker(frame);
   walker.fields(SIZE);
@@ -42,7 +53,7 @@ export function describeRequest(frame: Uint8Array): FrameDescribed {
   return walker.message(api, "request", version, PROTOCOL.isFlexible(api, version));
 }
 
-/** `api` and `version` come from the matching request. */
+/** Lists the fields of a complete frame. `api` and `version` come from the matching request. */
 export function describeResponse(
   frame: Uint8Array,
   api: ClientApi,

@@ -108,6 +108,7 @@ export const ErrorCode = {
   FETCH_SESSION_TOPIC_ID_ERROR: 106,
 } as const;
 
+/** Kafka's name for an error, such as "NOT_LEADER_OR_FOLLOWER". */
 export type ErrorCodeName = keyof typeof ErrorCode;
 export type ErrorCode = (typeof ErrorCode)[ErrorCodeName];
 
@@ -143,10 +144,12 @@ const RETRIABLE: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   ErrorCode.ELECTION_NOT_NEEDED,
 ]);
 
+/** Whether the same request may succeed later, possibly at another broker. */
 export function isRetriable(code: ErrorCode): boolean {
   return RETRIABLE.has(code);
 }
 
+/** Returns Kafka's name for a code, such as "NOT_LEADER_OR_FOLLOWER". An unknown code returns "NONE". */
 export function errorName(code: ErrorCode): ErrorCodeName {
   for (const [name, value] of Object.entries(ErrorCode)) {
     if (value === code) return name as ErrorCodeName;

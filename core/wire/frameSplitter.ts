@@ -6,6 +6,10 @@ const SIZE_BYTES = 4;
 /** One socket read is 64 KiB, so this makes room for a batch of Kafka's default maximum size in one step. */
 const GROWTH = 16;
 
+/**
+ * The frames that a chunk completed, which may be none, or an error after which the connection must be
+ * closed.
+ */
 export type FramesSplit =
   | { readonly ok: true; readonly frames: Uint8Array[] }
   /** `offset` is the stream position of the frame with the invalid size. */
@@ -25,6 +29,7 @@ export class FrameSplitter {
   /** The stream position of the next frame. */
   #offset = 0;
 
+  /** Create one per connection. The default limit is `FRAME_BYTES_MAX`, 100 MiB. */
   constructor(frameBytesMax: number = FRAME_BYTES_MAX) {
     this.frameBytesMax = frameBytesMax;
   }

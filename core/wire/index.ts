@@ -1,4 +1,9 @@
-/** Kafka's wire protocol: requests and responses as values and as frames, record batches, and error codes. */
+/**
+ * Kafka's wire protocol: requests and responses as values and as frames, record batches, and error codes.
+ *
+ * @module
+ */
+
 export { leaderEpoch, nodeId, offset } from "../base/ids.ts";
 export type { LeaderEpoch, NodeId, Offset } from "../base/ids.ts";
 export { ErrorCode, errorName, isRetriable } from "./errorCode.ts";

@@ -54,6 +54,7 @@ export interface BrokerHeartbeatRequest {
   /** The broker is about to stop, so leadership of its partitions must move to other brokers. */
   readonly wantShutDown?: boolean;
 }
+/** The controller's response to a heartbeat. It travels in a peer message, never in a Kafka frame. */
 export interface BrokerHeartbeatResponse {
   readonly api: "brokerHeartbeat";
   readonly errorCode: ErrorCode;
@@ -68,6 +69,7 @@ export interface JoinRequest {
   /** The node cannot use its disk, and needs the controller to remove that disk first. */
   readonly lostDisk?: "empty" | "outdated";
 }
+/** The response to a node that requests to join. It travels in a peer message, never in a Kafka frame. */
 export interface JoinResponse {
   readonly api: "join";
   readonly errorCode: ErrorCode;

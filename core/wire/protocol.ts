@@ -20,6 +20,7 @@ export const REQUEST_HEADER: Table = {
 };
 export const RESPONSE_HEADER: Table = { correlationId: int32 };
 
+/** The supported versions of an API, with inclusive bounds. */
 export interface ApiVersionRange {
   readonly api: ClientApi;
   readonly apiKey: number;
@@ -30,6 +31,7 @@ export interface ApiVersionRange {
 /** Kafka's default for socket.request.max.bytes. */
 export const FRAME_BYTES_MAX = 104_857_600;
 
+/** The start of a request frame. The response must use the same `apiVersion` and `correlationId`. */
 export interface RequestHeader {
   readonly apiKey: number;
   /** Null if the key is unknown. */
@@ -39,6 +41,7 @@ export interface RequestHeader {
   readonly clientId: string | null;
 }
 
+/** A request with its header, or the reason why the frame cannot be decoded. */
 export type RequestDecoded =
   | { readonly ok: true; readonly header: RequestHeader; readonly request: ClientRequest }
   /** The key or version is unsupported, so only the header can be decoded. */
@@ -52,6 +55,7 @@ export interface RequestMalformed extends Malformed {
   readonly header: RequestHeader | null;
 }
 
+/** A response with the `correlationId` of its request, or the reason why the frame cannot be decoded. */
 export type ResponseDecoded<A extends ClientApi> =
   | { readonly ok: true; readonly correlationId: number; readonly response: ResponseOf<A> }
   | ResponseMalformed;
@@ -62,8 +66,11 @@ export interface ResponseMalformed extends Malformed {
 
 /** The header fields that the client chooses. */
 export interface RequestFrameOptions {
+  /** Must be in the API's supported range. Decode the response with the same version. */
   readonly apiVersion: number;
+  /** Any 32-bit integer. The broker copies it into the response. */
   readonly correlationId: number;
+  /** The name under which the broker reports this client, or null. */
   readonly clientId: string | null;
 }
 

@@ -36,6 +36,7 @@ export const TRANSACTIONAL = 0x10;
 export const CONTROL = 0x20;
 export const NO_TIMESTAMP = -1;
 
+/** The first `BATCH_HEADER_BYTES` of a batch in format v2, which are never compressed. */
 export interface BatchHeader {
   readonly baseOffset: Offset;
   /** The size of the whole batch, including the header. */
@@ -54,11 +55,13 @@ export interface BatchHeader {
   readonly recordCount: number;
 }
 
+/** A decoded batch. After compaction, the offsets of its records may have gaps. */
 export interface RecordBatch {
   readonly header: BatchHeader;
   readonly records: readonly BatchRecord[];
 }
 
+/** A decoded record, with its absolute offset and timestamp. A null value is a tombstone. */
 export interface BatchRecord {
   readonly offset: Offset;
   readonly timestampMs: number;
@@ -67,6 +70,7 @@ export interface BatchRecord {
   readonly headers: readonly RecordHeaderField[];
 }
 
+/** A header of a record. Keys may repeat, and their order is kept. */
 export interface RecordHeaderField {
   readonly key: string;
   readonly value: Uint8Array | null;
@@ -97,6 +101,7 @@ export interface MarkerInput extends Marker {
   readonly timestampMs: number;
 }
 
+/** A record for `encodeRecordBatch`. In a compacted topic, a null value deletes the key. */
 export interface RecordInput {
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
@@ -112,8 +117,11 @@ export interface BatchRefused {
   readonly offset: number;
   readonly message: string;
 }
+/** The header of an intact batch, or the reason for rejecting it. */
 export type BatchValidated = { readonly ok: true; readonly header: BatchHeader } | BatchRefused;
+/** A batch with its records, or the reason why the bytes are not a valid batch. */
 export type BatchDecoded = { readonly ok: true; readonly batch: RecordBatch } | BatchRefused;
+/** The batches in a sequence of bytes, still encoded, or the reason why it cannot be split. */
 export type BatchesSplit = { readonly ok: true; readonly batches: Uint8Array[] } | BatchRefused;
 
 /** Encodes one uncompressed batch of at least one record. */

@@ -15,4 +15,5 @@ export type Request =
   | JoinRequest
   | DiskStatusRequest
   | AdminRequest;
+/** The response to any `Request`: Kafka's, and those that only Chronik's brokers and console exchange. */
 export type Response = ClientResponse | BrokerHeartbeatResponse | JoinResponse | AdminResponse;

@@ -1,3 +1,9 @@
+/**
+ * The Workshop's exercises and famous bugs, as data.
+ *
+ * @module
+ */
+
 export type { Counterexample, ProfileName, Search, Verdict } from "../sim/explore/search.ts";
 export { FAMOUS_BUGS } from "./bugs/bugs.ts";
 export type * from "./comparison/comparison.ts";

@@ -10,6 +10,7 @@ export type Job =
   /** Plays a stored run, and compares it with the shipped code. */
   | { readonly kind: "replay"; readonly edit: Edit; readonly run: Run; readonly untilUs: number };
 
+/** The amount of searching that a job has done. */
 export interface Tally {
   readonly runs: number;
   /** The number of distinct patterns of roles and logs reached. */
@@ -23,6 +24,10 @@ export type JobUpdate =
   | ({ readonly kind: "shrinking"; readonly counterexample: Counterexample } & Tally)
   | JobResult;
 
+/**
+ * The outcome of running edited code. "passed" means that the search found no violation, which is not a
+ * proof.
+ */
 export type JobResult =
   | ({ readonly kind: "passed" } & Tally)
   | ({

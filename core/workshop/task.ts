@@ -21,6 +21,7 @@ export interface RegionSource {
   readonly scope: readonly ScopeName[];
 }
 
+/** A name that edited code can use, for the editor's completions. */
 export interface ScopeName {
   /** For example "lastTerm", "this.lastIndex" or "ready.mustSync". */
   readonly name: string;
@@ -30,6 +31,7 @@ export interface ScopeName {
   readonly about?: string;
 }
 
+/** A paper, proposal or bug report that a task is based on. */
 export interface Source {
   readonly title: string;
   readonly url: string;
@@ -37,6 +39,7 @@ export interface Source {
   readonly about?: string;
 }
 
+/** The fields that exercises and famous bugs share. */
 export interface Task {
   /** Part of links, and of the keys of stored drafts. */
   readonly id: string;
@@ -55,6 +58,7 @@ export interface Check extends Omit<Search, "seed"> {
   readonly runs: number;
 }
 
+/** A task in which the user writes one function of the core, and a search tries to break it. */
 export interface Exercise extends Task {
   readonly kind: "exercise";
   readonly region: Region;
@@ -67,6 +71,7 @@ export interface Exercise extends Task {
   readonly check: Check;
 }
 
+/** A known bug, as changes to the shipped code that make a stored run violate an invariant. */
 export interface FamousBug extends Task {
   readonly kind: "bug";
   readonly hunks: readonly Hunk[];
@@ -79,6 +84,7 @@ export interface FamousBug extends Task {
   readonly fixes?: readonly Fix[];
 }
 
+/** A proposed fix for a famous bug. An incorrect one still violates an invariant. */
 export interface Fix {
   readonly title: string;
   readonly about: string;
@@ -92,4 +98,5 @@ export interface DescribedBug extends Task {
   readonly paragraphs: readonly string[];
 }
 
+/** Any entry in the Workshop's list. Its `kind` tells which. */
 export type WorkshopTask = Exercise | FamousBug | DescribedBug;

@@ -2,6 +2,7 @@ import { FAMOUS_BUGS } from "./bugs/bugs.ts";
 import { EXERCISES } from "./exercises/exercises.ts";
 import type { Region, WorkshopTask } from "./task.ts";
 
+/** The exercises followed by the famous bugs. */
 export const TASKS: readonly WorkshopTask[] = [...EXERCISES, ...FAMOUS_BUGS];
 
 /** The regions that a task edits, without duplicates. */

@@ -6,8 +6,15 @@ import type { Index, NodeId } from "../../base/ids.ts";
  */
 export const READ_MODES = ["local", "readIndex", "lease"] as const;
 
+/**
+ * "local" reads what the node has applied, "readIndex" is linearizable, and "lease" relies on the leader's
+ * clock.
+ *
+ * @useDeclaredType
+ */
 export type ReadMode = (typeof READ_MODES)[number];
 
+/** Why a metadata read ended without a result. The read may be retried in every case. */
 export type ReadFailure = "noLeader" | "leaderChanged" | "timedOut";
 
 /** The progress of one read of the topic list. */

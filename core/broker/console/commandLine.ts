@@ -8,6 +8,7 @@ import { parseOption, valuesText } from "../../metadata/optionValue.ts";
 import type { AdminCommand } from "../../wire/index.ts";
 import { ADMIN_COMMANDS, isAddress } from "./commands.ts";
 
+/** An admin command, or a syntax error to show to the user. */
 export type CommandParsed =
   | { readonly ok: true; readonly command: AdminCommand }
   /** `column` is the zero-based position of the error in the line. */

@@ -7,11 +7,13 @@ export interface ConsumerTimingConfig {
   readonly groupConsumerSessionTimeoutMs?: number;
   /** group.consumer.heartbeat.interval.ms. Default: 5 s. */
   readonly groupConsumerHeartbeatIntervalMs?: number;
-  /** The bounds of a group's consumer.session.timeout.ms. Default: 45 s to 60 s. */
+  /** The lower bound of a group's consumer.session.timeout.ms. Default: 45 s. */
   readonly groupConsumerMinSessionTimeoutMs?: number;
+  /** The upper bound of a group's consumer.session.timeout.ms. Default: 60 s. */
   readonly groupConsumerMaxSessionTimeoutMs?: number;
-  /** The bounds of a group's consumer.heartbeat.interval.ms. Default: 5 s to 15 s. */
+  /** The lower bound of a group's consumer.heartbeat.interval.ms. Default: 5 s. */
   readonly groupConsumerMinHeartbeatIntervalMs?: number;
+  /** The upper bound of a group's consumer.heartbeat.interval.ms. Default: 15 s. */
   readonly groupConsumerMaxHeartbeatIntervalMs?: number;
 }
 

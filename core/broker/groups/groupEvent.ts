@@ -68,6 +68,7 @@ export type GroupEvent =
     }
   | { readonly kind: "groupsUnloaded"; readonly partition: number };
 
+/** Why a group of the classic protocol started a rebalance. */
 export type RebalanceReason =
   | "memberJoined"
   | "memberRejoined"

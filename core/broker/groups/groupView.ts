@@ -31,6 +31,7 @@ export interface GroupView {
   readonly offsets: ReadonlyMap<PartitionKey, CommittedOffset>;
 }
 
+/** A live, read-only view of a member of a consumer group. */
 export interface MemberView {
   readonly memberId: string;
   /** The instance id of a static member, which survives restarts (KIP-345). */
@@ -52,12 +53,14 @@ export interface MemberView {
   readonly owned?: readonly OwnedPartition[];
 }
 
+/** A partition that a member of a KIP-848 group holds, and that no other member can get until it is revoked. */
 export interface OwnedPartition {
   readonly topic: string;
   readonly topicId: string;
   readonly partition: number;
 }
 
+/** A group's position in one partition. `committedOffset` is the offset of the next record to read. */
 export interface CommittedOffset extends OffsetValue {
   readonly topic: string;
   readonly partition: number;

@@ -19,6 +19,7 @@ export type OffsetsRecord =
     }
   | { readonly kind: "group"; readonly groupId: string; readonly value: GroupValue | null };
 
+/** A committed offset, as stored in the value of a record of `__consumer_offsets`. */
 export interface OffsetValue {
   readonly committedOffset: number;
   readonly committedLeaderEpoch: number;

@@ -32,8 +32,11 @@ export interface ProposedIsr {
  * broker needs a new epoch, because it no longer knows which ISR changes it proposed.
  */
 export class LedPartition {
+  /** The partition's name, such as "orders-0". */
   readonly key: PartitionKey;
+  /** The leader's own replica. */
   readonly log: ReplicaLog;
+  /** The epoch in which this broker leads. A new epoch gets a new `LedPartition`. */
   readonly leaderEpoch: LeaderEpoch;
   /** The first epoch of this broker's uninterrupted leadership. Its log has not been truncated since. */
   readonly leadsSinceEpoch: LeaderEpoch;
@@ -65,6 +68,7 @@ export class LedPartition {
     this.#updateFollowers(nowUs);
   }
 
+  /** The progress of the other replicas, according to their fetches in this epoch. */
   get followers(): ReadonlyMap<NodeId, FollowerProgress> {
     return this.#followers;
   }
@@ -96,6 +100,7 @@ export class LedPartition {
     if (!isSameReplicas) this.#updateFollowers(nowUs);
   }
 
+  /** Records that an ISR change was sent to the controller. Only the broker calls this. */
   proposed(isr: readonly NodeId[], nowUs: number): void {
     this.#proposals.push({ isr, proposedAtUs: nowUs });
   }
@@ -121,10 +126,12 @@ export class LedPartition {
     this.#minInsyncReplicas = configured;
   }
 
+  /** Whether the ISR is smaller than min.insync.replicas, so that writes with acks=all are rejected. */
   get isUnderMinIsr(): boolean {
     return this.#metadata.isr.length < this.minInsyncReplicas;
   }
 
+  /** The size of the batches above the high watermark. */
   get uncommittedBytes(): number {
     return this.log.bytesBetween(this.log.highWatermark, this.log.logEndOffset);
   }

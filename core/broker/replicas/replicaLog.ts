@@ -116,6 +116,7 @@ export interface EpochEnd {
   readonly endOffset: Offset;
 }
 
+/** The first offset that was written in a leader epoch (KIP-101). */
 export interface EpochStart {
   readonly epoch: LeaderEpoch;
   readonly startOffset: Offset;
@@ -156,10 +157,13 @@ export interface TimedOffset {
  * group that replicates the log.
  */
 export class ReplicaLog {
+  /** The topic's name. A deleted and recreated topic has the same name, but a new log. */
   readonly topic: string;
+  /** The partition's number within the topic, starting at 0. */
   readonly partition: number;
   /** Distinguishes the topic from a recreated one with the same name. */
   readonly topicId: string;
+  /** The partition's name, such as "orders-0". */
   readonly key: PartitionKey;
   /** The number of the Raft group that replicates the log; 0 in "isr" mode. */
   group = 0;
@@ -213,6 +217,7 @@ export class ReplicaLog {
     this.flushed = new FlushedPart(this);
   }
 
+  /** The batches in offset order, whose `bytes` are null if they are only on disk. The array is live. */
   get batches(): readonly StoredBatch[] {
     return this.#batches;
   }
@@ -303,6 +308,7 @@ export class ReplicaLog {
     this.#updateLogStart();
   }
 
+  /** Adds a batch that starts at `logEndOffset`, without writing it to disk. Only the broker calls this. */
   append(batch: StoredBatch): void {
     const { baseOffset, lastOffset, leaderEpoch, sequence } = batch;
     const { lastEpoch } = this;
@@ -475,6 +481,7 @@ export class ReplicaLog {
     return isDeleted ? { epoch, endOffset: this.logStartOffset } : end;
   }
 
+  /** The first offset of each leader epoch in the log, oldest first. */
   epochStarts(): readonly EpochStart[] {
     return this.#epochs;
   }
@@ -530,6 +537,7 @@ export class ReplicaLog {
     return { kind: "onDisk", file: file.file, position, sizeBytes, batches, ...found };
   }
 
+  /** True only for internal topics, which a new coordinator loads in full. */
   get staysInMemory(): boolean {
     return staysInMemory(this.topic);
   }

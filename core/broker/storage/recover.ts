@@ -48,6 +48,7 @@ export interface Recovered {
   readonly snapshots: SnapshotsFound;
 }
 
+/** The state that was read from a disk, which `new Broker` accepts in place of the image. */
 export type Recovery =
   | {
       readonly ok: true;

@@ -28,6 +28,7 @@ const TRAILING_BYTES_MAX = 4_194_304;
  * memory.
  */
 export class WalStorage implements Storage {
+  /** The number of the Raft group, which tags its records in the shared log. */
   readonly group: number;
   readonly #memory: MemoryStorage;
   readonly #wal: WalWriter;
@@ -80,6 +81,7 @@ export class WalStorage implements Storage {
     return this.#memory.term(i);
   }
 
+  /** The index of the last stored entry; firstIndex - 1 if there is none. */
   lastIndex(): Index {
     return this.#memory.lastIndex();
   }

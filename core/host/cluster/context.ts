@@ -15,6 +15,7 @@ export class ClusterStopped extends Error {
   }
 }
 
+/** Limits how long a method waits before it rejects. */
 export interface WaitOptions {
   /** In real milliseconds, which fake timers do not affect. Default: 10,000. */
   readonly timeoutMs?: number;

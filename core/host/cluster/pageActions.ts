@@ -2,6 +2,7 @@ import type { ActionBody, ActionOf } from "../../sim/actions/actions.ts";
 import type { externalClientActions } from "../../sim/actions/externalClientActions.ts";
 
 type ExternalKind = keyof typeof externalClientActions;
+/** The kinds of simulator actions that a test may take; all except those of client sockets. */
 export type PageKind = Exclude<ActionBody["kind"], ExternalKind>;
 type Fields<Kind extends PageKind> = Omit<ActionOf<Kind>, "kind">;
 

@@ -3,6 +3,7 @@ import type { RunReport } from "../../sim/report.ts";
 import { checkFields } from "./arguments.ts";
 import type { ClusterContext } from "./context.ts";
 
+/** Selects the part of the run that a report covers. */
 export interface ReportOptions {
   /**
    * The simulated time at which the report starts, such as the `span.toUs` of an earlier report. Default: the
@@ -16,6 +17,7 @@ export interface ClusterReport extends RunReport {
   readonly text: string;
 }
 
+/** The cluster's methods for explaining a failed test. */
 export interface ReportMethods {
   /**
    * Reports what clients wrote, fetched and committed, which requests were rejected, and the most probable

@@ -3,12 +3,14 @@ import type { ActionBody, Run, World } from "../../sim/index.ts";
 import { formatRun } from "../../sim/run/runText.ts";
 import { checkFields, STRING } from "./arguments.ts";
 
+/** Identifies the state that `save` wrote, so that a replay can be compared with it. */
 export interface SavedRun {
   /** The simulated time of the save. Replaying the run up to this time yields `traceHash`. */
   readonly atUs: number;
   readonly traceHash: string;
 }
 
+/** Selects how the page presents a saved run when it opens the file. */
 export interface SaveOptions {
   /** A one-line caption that the page shows above the cluster. */
   readonly caption?: string;
@@ -19,7 +21,11 @@ export interface SaveOptions {
   readonly at?: ActName;
 }
 
-/** The names of the methods that act on a cluster. */
+/**
+ * The names of the methods that act on a cluster.
+ *
+ * @useDeclaredType
+ */
 export type ActName = ActionBody["kind"] | keyof typeof OTHER_KINDS | "seed" | "reset";
 
 /** Methods whose name differs from their action's kind. */

@@ -5,7 +5,12 @@ import { startCluster as start } from "./testCluster.ts";
 import type { Cluster } from "./testCluster.ts";
 import { startInWorker } from "./worker/workerCluster.ts";
 
-/** Starts a test cluster that any Kafka client on this machine can connect to. */
+/**
+ * Starts a test cluster that any Kafka client on this machine can connect to, at the addresses in `brokers`.
+ * Call `stop` when the test ends, to free its ports.
+ *
+ * Rejects with a `TypeError` or `RangeError` if an option is unknown or invalid.
+ */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   const launch = () => (options.worker === true ? startInWorker(options) : start(options));
   // exploreFaults saves the one run that matters, so the listener does not hear of its clusters.

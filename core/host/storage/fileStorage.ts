@@ -1,6 +1,7 @@
 import type { Index, NodeId } from "../../base/ids.ts";
 import type { ConfState, Ready, Snapshot, Storage, StorageError } from "../../raft/index.ts";
 
+/** The identity of a storage directory, and its limits. Pass the same `id` every time that you open it. */
 export interface StorageOptions {
   /** The node that owns the directory. No other node can open it. */
   readonly id: NodeId;

@@ -29,6 +29,7 @@ export class CheckedRawNode extends RawNode {
   // Not a #private field, which would not exist yet when `super` throws.
   private readonly checker: ContractChecker;
 
+  /** Starts a node as `RawNode` does, but throws a `ContractError` for an invalid config or Storage. */
   constructor(config: RaftConfig, options: ContractOptions = {}) {
     try {
       super(config);
@@ -38,18 +39,22 @@ export class CheckedRawNode extends RawNode {
     this.checker = new ContractChecker(this, config, options);
   }
 
+  /** Call this when you send a message, to check that the state that it depends on is durable. */
   noteSent(message: Message): void {
     this.checker.sent(message);
   }
 
+  /** Call this when the writes of all Readys up to this number are durable. */
   noteDurable(readyNumber: number): void {
     this.checker.durable(readyNumber);
   }
 
+  /** Call this for each entry that the state machine applies, to check the order and durability. */
   noteApplied(entry: Entry): void {
     this.checker.appliedOne(entry);
   }
 
+  /** Runs `work`, and turns an `InvariantError` from Storage into a `ContractError` that names `step`. */
   during<T>(step: string, work: () => T): T {
     return this.checker.run(step, work);
   }

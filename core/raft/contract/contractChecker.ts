@@ -11,6 +11,7 @@ import type { Storage, StorageError } from "../log/storage.ts";
 import { ContractError, explain } from "./contractError.ts";
 import type { ContractRule } from "./contractError.ts";
 
+/** Selects the contract that a `CheckedRawNode` enforces, and how it reports a violation. */
 export interface ContractOptions {
   /**
    * Enforce raft-rs's contract: no calls between `ready` and `advance`, and proposals only on the leader.

@@ -94,6 +94,11 @@ const RULES = {
   internal: "Raft violated one of its own invariants. This is a bug in Raft, not in the host.",
 } as const;
 
+/**
+ * The stable ID of a rule that a host must follow, which a test can compare.
+ *
+ * @useDeclaredType
+ */
 export type ContractRule = keyof typeof RULES;
 
 /** Maps the messages of Raft's own assertions to rules. The first match wins. */
@@ -120,10 +125,12 @@ const RULE_BY_MESSAGE: readonly (readonly [RegExp, ContractRule])[] = [
 
 /** Thrown when a host violates a rule. Unless `onBreach` was given, the node must not be used afterward. */
 export class ContractError extends InvariantError {
+  /** The violated rule. Compare this instead of the message. */
   readonly rule: ContractRule;
   /** The call that detected the violation, such as "advance(Ready 7)". */
   readonly step: string;
 
+  /** Builds the message from the rule's text, the `detail` (which may be empty) and the call in `step`. */
   constructor(rule: ContractRule, step: string, detail: string, cause?: InvariantError) {
     const known = detail === "" ? "" : ` (${detail})`;
     super(`${RULES[rule]}${known} Rule ${rule}, at ${step}.`, { cause });

@@ -60,6 +60,7 @@ export class MemoryStorage implements Storage {
     return at < this.#entries.length ? this.#entries[at]!.term : "unavailable";
   }
 
+  /** The index of the last entry; firstIndex - 1 if there is none. */
   lastIndex(): Index {
     return (this.#offset + this.#entries.length) as Index;
   }
@@ -76,6 +77,7 @@ export class MemoryStorage implements Storage {
     return index < requestIndex ? "snapshotTemporarilyUnavailable" : this.#snapshot;
   }
 
+  /** Stores the `hardState` of a Ready, which `initialState` returns after a restart. */
   setHardState(hardState: HardState): void {
     this.#hardState = hardState;
   }

@@ -15,6 +15,7 @@ export interface Storage {
   entries(lo: Index, hi: Index, maxBytes: number): readonly Entry[] | StorageError;
   /** Returns the term of the entry at `i`, which may be as low as firstIndex() - 1. */
   term(i: Index): Term | StorageError;
+  /** The index of the last stored entry; firstIndex - 1 if there is none. */
   lastIndex(): Index;
   /** Index of the first entry that is not compacted; 1 in a new log. */
   firstIndex(): Index;

@@ -8,6 +8,10 @@ import type { Entry } from "../message.ts";
  * other's log.
  */
 
+/**
+ * One step of a membership change. Adding a learner as a node promotes it, and an update changes nothing in
+ * Raft.
+ */
 export type ConfChangeType =
   | "ConfChangeAddNode"
   | "ConfChangeRemoveNode"
@@ -46,6 +50,7 @@ export interface ConfChangeV2 {
   readonly context: Uint8Array;
 }
 
+/** A membership change in either format. Only `ConfChangeV2` can change several members at once. */
 export type ConfChange = ConfChangeV1 | ConfChangeV2;
 
 /** Describes why and where decoding a membership change failed. */

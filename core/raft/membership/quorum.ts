@@ -13,6 +13,7 @@ export type VoteOf = (id: NodeId) => boolean | undefined;
 /** A voter's commit group (raft-rs), starting at 1; 0 if it has none. */
 export type GroupOf = (id: NodeId) => number;
 
+/** The commit index when entries must be stored in two commit groups (raft-rs). */
 export interface GroupCommit {
   readonly index: Index;
   /** True if voters in two different commit groups have stored the entry. */
@@ -29,6 +30,7 @@ export class MajorityConfig {
   /** Scratch space. The commit index is computed for every acknowledgment, so this must not allocate. */
   readonly #sorted: number[];
 
+  /** Copies the IDs and ignores duplicates. */
   constructor(voters: Iterable<NodeId>) {
     this.voters = [...new Set(voters)].sort((a, b) => a - b);
     this.#sorted = this.voters.map(() => 0);
@@ -81,6 +83,7 @@ export class MajorityConfig {
     return { index: isOneGroup ? quorum.index : stored[n - 1]!.index, acrossGroups: false };
   }
 
+  /** "won" with the votes of a majority, "lost" once that is impossible. An empty configuration always wins. */
   voteResult(voteOf: VoteOf): VoteResult {
     const n = this.voters.length;
     // An empty quorum always wins, so that a JointConfig with one empty half behaves like its other half.
@@ -97,6 +100,7 @@ export class MajorityConfig {
     return granted + missing >= quorum ? "pending" : "lost";
   }
 
+  /** The voters in hexadecimal, as in etcd: "(1 2 3)". */
   toString(): string {
     return `(${this.voters.map((id) => id.toString(16)).join(" ")})`;
   }
@@ -124,17 +128,21 @@ export class MajorityConfig {
  * a membership change `outgoing` is empty and has no effect.
  */
 export class JointConfig {
+  /** The voters that remain after the membership change. */
   readonly incoming: MajorityConfig;
+  /** The voters before the membership change; empty outside of one. */
   readonly outgoing: MajorityConfig;
   /** The voters of both halves, in ascending order. */
   readonly voters: readonly NodeId[];
 
+  /** Pass an empty `outgoing` for a configuration that is not joint. */
   constructor(incoming: Iterable<NodeId>, outgoing: Iterable<NodeId>) {
     this.incoming = new MajorityConfig(incoming);
     this.outgoing = new MajorityConfig(outgoing);
     this.voters = new MajorityConfig([...this.incoming.voters, ...this.outgoing.voters]).voters;
   }
 
+  /** The highest index that both majorities have acknowledged. */
   committedIndex(acked: AckedIndex): Index {
     const incoming = this.incoming.committedIndex(acked);
     if (this.outgoing.voters.length === 0) return incoming;
@@ -142,6 +150,7 @@ export class JointConfig {
     return incoming < outgoing ? incoming : outgoing;
   }
 
+  /** The lower of the two halves' results of `MajorityConfig.groupCommittedIndex`. */
   groupCommittedIndex(acked: AckedIndex, groupOf: GroupOf): GroupCommit {
     const incoming = this.incoming.groupCommittedIndex(acked, groupOf);
     const outgoing = this.outgoing.groupCommittedIndex(acked, groupOf);
@@ -151,6 +160,7 @@ export class JointConfig {
     };
   }
 
+  /** "won" if both halves are won, and "lost" if either is lost. */
   voteResult(voteOf: VoteOf): VoteResult {
     const incoming = this.incoming.voteResult(voteOf);
     const outgoing = this.outgoing.voteResult(voteOf);
@@ -158,6 +168,7 @@ export class JointConfig {
     return incoming === "lost" || outgoing === "lost" ? "lost" : "pending";
   }
 
+  /** Both halves as in etcd: "(1 2 3)&&(1 2)". An empty outgoing half is omitted. */
   toString(): string {
     const incoming = this.incoming.toString();
     return this.outgoing.voters.length > 0 ? `${incoming}&&${this.outgoing}` : incoming;

@@ -35,11 +35,13 @@ export const ACTIONS = {
   ...transactionActions,
 };
 
+/** The definitions of all actions, by kind. */
 export type Tables = typeof ACTIONS;
 /** An action without its timestamp. Nodes are numbered from 1. */
 export type ActionBody = {
   [Kind in keyof Tables]: Tables[Kind] extends ActionTable<infer A> ? A : never;
 }[keyof Tables];
+/** The fields of one kind of action, without its time: `ActionOf<"kill">`. */
 export type ActionOf<Kind extends ActionBody["kind"]> = Extract<
   ActionBody,
   { readonly kind: Kind }
@@ -90,6 +92,7 @@ function unknownNodeError({ type }: AnyField, value: unknown, nodeCount: number)
 
 const isNotNull = (error: string | null): error is string => error !== null;
 
+/** Applies an action without checking or recording it. Use `World.act`, which does both. */
 export function takeAction(action: ActionBody, world: ActionWorld): void {
   tableOf(action).take(action, world);
 }

@@ -55,6 +55,7 @@ const connect: ActionTable<ConnectAction> = {
   }),
 };
 
+/** An external client sends a request on a connection that it has opened. */
 export interface SendAction {
   readonly kind: "send";
   readonly socket: number;
@@ -69,6 +70,7 @@ const send: ActionTable<SendAction> = {
   describe: () => ({}),
 };
 
+/** An external client closes its connection. */
 export interface CloseAction {
   readonly kind: "close";
   readonly socket: number;

@@ -18,6 +18,7 @@ export interface DiskFaultRow {
   readonly chaos: "everywhere" | "oneNode" | "never";
 }
 
+/** The title and the effect of each disk fault. */
 export const DISK_FAULT_TABLE = {
   lostCache: {
     title: "Lost cache",
@@ -63,8 +64,10 @@ export const DISK_FAULT_TABLE = {
   },
 } as const satisfies Readonly<Record<string, DiskFaultRow>>;
 
+/** A fault that the `diskFault` action switches on or off. `DISK_FAULT_TABLE` describes each. */
 export type DiskFault = keyof typeof DISK_FAULT_TABLE;
 
+/** The keys of `DISK_FAULT_TABLE`, in the order in which the page lists them. */
 export const DISK_FAULTS = Object.keys(DISK_FAULT_TABLE) as readonly DiskFault[];
 
 /** The faults currently enabled on a disk. */
@@ -75,6 +78,7 @@ export interface DiskFaults extends Readonly<Record<DiskFault, boolean>> {
   readonly tear: boolean;
 }
 
+/** The state of a healthy disk, with every fault switched off. */
 export const NO_DISK_FAULTS = {
   ...Object.fromEntries(DISK_FAULTS.map((fault) => [fault, false])),
   failSync: false,

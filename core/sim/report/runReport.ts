@@ -49,6 +49,7 @@ export type FindingKind =
   | "writesStalled"
   | "none";
 
+/** One conclusion about a run, in the same form as the report's main one. */
 export type ReportFinding = Pick<RunReport, "kind" | "headline" | "reason">;
 
 /** The records that were written to one topic. */
@@ -74,6 +75,7 @@ export interface ReportTopic {
   readonly text: string;
 }
 
+/** The members of a consumer group, and its progress in each partition. */
 export interface ReportGroup {
   /** The group ID, or the client ID of a consumer without a group. */
   readonly name: string;
@@ -82,6 +84,7 @@ export interface ReportGroup {
   readonly partitions: readonly ReportProgress[];
 }
 
+/** One membership in a group. A consumer that rejoins with a new member id has several. */
 export interface ReportMember {
   readonly memberId: string;
   readonly clientId: string;
@@ -111,6 +114,7 @@ export interface ReportProgress {
   readonly text: string;
 }
 
+/** A transaction that was neither committed nor aborted at the end of the run. */
 export interface ReportTransaction {
   readonly transactionalId: string;
   readonly clientId: string;
@@ -144,11 +148,13 @@ export interface ReportRejection {
   readonly text: string;
 }
 
+/** An entry of a report's timeline, at a simulated time. */
 export interface ReportMoment {
   readonly atUs: number;
   readonly text: string;
 }
 
+/** An interval of simulated time, measured from the start of the run. */
 export interface ReportSpan {
   readonly fromUs: number;
   readonly toUs: number;
@@ -176,6 +182,7 @@ export interface ReportStrip extends ReportSpan {
   readonly faults: readonly ReportMoment[];
 }
 
+/** When one client's writes were acknowledged or lost, in simulated time. */
 export interface ReportClient {
   readonly name: string;
   /** When records were acknowledged. */

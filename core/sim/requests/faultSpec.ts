@@ -4,6 +4,7 @@ import { OWN_CLIENT_ID } from "./exchange.ts";
 import { LAID_OUT_APIS } from "./targets.ts";
 import type { Target } from "./targets.ts";
 
+/** The values that the `effect` of a request fault may have. */
 export const FAULT_EFFECTS = [
   "error",
   "delay",

@@ -12,6 +12,7 @@ export interface ScriptedActions {
   readonly endsAtUs: number;
 }
 
+/** The run that a script describes, and the simulated time at which the script ends. */
 export interface ScriptedRun extends Pick<ScriptedActions, "endsAtUs"> {
   readonly run: Run;
 }

@@ -95,6 +95,7 @@ export interface DiskItemView {
   readonly durableBytes: number;
 }
 
+/** The raw bytes of an item on a disk. `hiddenBytes` counts those that `hex` omits. */
 export interface DiskBytesView {
   /** The first `DISK_BYTES_MAX` bytes, in hex. */
   readonly hex: string;
@@ -105,6 +106,7 @@ export interface DiskBytesView {
 
 export const DISK_BYTES_MAX = 256;
 
+/** A range of bytes in a `DiskBytesView`, with its decoded value. */
 export interface DiskFieldView {
   readonly name: string;
   /** Relative to the start of the item. */

@@ -1,5 +1,6 @@
 import type { RichText, Tone } from "./text.ts";
 
+/** An entry of the event list: a sentence about what happened, and one about why. */
 export interface EventView {
   /** Event ids start at 1 in each run. */
   readonly id: number;
@@ -13,6 +14,7 @@ export interface EventView {
   readonly importance: 1 | 2;
 }
 
+/** The status sentence, which describes the latest important event or the cluster's state. */
 export interface SentenceView {
   /** The id of the described event; 0 if the sentence describes the current state. */
   readonly eventId: number;

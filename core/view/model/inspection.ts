@@ -1,5 +1,6 @@
 import type { RecordView } from "./record.ts";
 
+/** One step of a produced record on one node, at a simulated time. */
 export interface RecordStepView {
   readonly atUs: number;
   readonly node: string;
@@ -7,6 +8,7 @@ export interface RecordStepView {
   readonly text: string;
 }
 
+/** A request that reached a broker, as one row of the inspector's list. */
 export interface ReceivedView {
   /** The id of the `requestReceived` event. */
   readonly id: number;
@@ -40,6 +42,7 @@ export type Inspected =
   | { readonly kind: "request"; readonly id: number }
   | { readonly kind: "flight"; readonly id: number };
 
+/** The details of the request, node or external client that the user is inspecting. */
 export interface InspectionView {
   readonly title: string;
   /** Set if a request fault hit the request: a sentence that describes the hit. */
@@ -51,6 +54,7 @@ export interface InspectionView {
   /** The most recent requests received by the node or sent by the external client, oldest first. */
   readonly received: readonly ReceivedView[];
 }
+/** A Kafka frame as bytes and as fields. `hiddenBytes` counts those that `hex` omits. */
 export interface FrameView {
   /** For example "Produce request, version 9, 142 bytes". */
   readonly title: string;
@@ -64,6 +68,7 @@ export interface FrameView {
   /** Why decoding stopped early; null if the whole frame was decoded. */
   readonly problem: string | null;
 }
+/** A range of bytes in a frame, with its Kafka type and decoded value. */
 export interface FrameFieldView {
   readonly name: string;
   readonly type: string;

@@ -1,5 +1,6 @@
 import type { RecordView } from "./record.ts";
 
+/** A partition's leader, epochs and replicas. */
 export interface PartitionView {
   readonly name: string;
   readonly topic: string;
@@ -37,6 +38,7 @@ export interface PartitionView {
   readonly replicaLogs: readonly ReplicaLogView[];
 }
 
+/** One replica's log as that broker sees it. A follower's high watermark may lag behind the leader's. */
 export interface ReplicaLogView {
   readonly node: string;
   readonly role: "leader" | "inIsr" | "outOfIsr";

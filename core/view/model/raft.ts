@@ -19,6 +19,7 @@ export interface RaftView {
   readonly partitionGroup: PartitionGroupView | null;
 }
 
+/** A vote or pre-vote that a node did not grant, with the reason. */
 export interface RejectionView {
   readonly candidate: string;
   readonly term: number;
@@ -26,6 +27,7 @@ export interface RejectionView {
   readonly reason: VoteRefusal;
 }
 
+/** The progress of a read of the metadata. `index` must be applied before the read is served. */
 export interface MetadataReadView {
   readonly id: number;
   readonly node: string;
@@ -45,6 +47,7 @@ export interface MetadataReadView {
   readonly failure: ReadFailure | "nodeDown" | null;
 }
 
+/** The Raft group of a partition in "raft" mode, with its members by node name. */
 export interface PartitionGroupView {
   readonly partition: string;
   /** Matches `FlightView.group`. */
@@ -58,11 +61,13 @@ export interface MemberView extends ElectionState {
   readonly records: readonly MemberRecordView[];
 }
 
+/** The fields that describe a node's part in an election, in any Raft group. */
 export type ElectionState = Pick<
   NodeView,
   "role" | "term" | "votedFor" | "leader" | "votes" | "timer" | "pausedTimer"
 >;
 
+/** A record in the Raft log of one member of a partition's group. */
 export interface MemberRecordView {
   readonly key: string;
   readonly index: number;

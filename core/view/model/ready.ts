@@ -1,6 +1,7 @@
 import type { ReadyStage } from "../../broker/io.ts";
 import type { FlightKind } from "./network.ts";
 
+/** The position of a stage relative to the one that the Ready loop is at, which is "here". */
 export type StageState = "idle" | "done" | "here" | "next" | "todo";
 
 /** A node's open Ready, or the last one that needed a sync. */
@@ -27,11 +28,13 @@ export interface ReadyView {
   readonly interrupted: Pick<ReadyView, "stages" | "gate"> | null;
 }
 
+/** A node's term, and the name of the candidate that it voted for in that term. */
 export interface VoteView {
   readonly term: number;
   readonly votedFor: string | null;
 }
 
+/** One stage of the Ready loop, with its share of the current Ready. */
 export interface ReadyStageView {
   readonly name: ReadyStage;
   readonly state: StageState;
@@ -42,6 +45,7 @@ export interface ReadyStageView {
   readonly emptyReason: string;
 }
 
+/** One piece of work in a Ready: something to store, send or apply. */
 export interface ReadyItemView {
   readonly id: string;
   readonly kind: "entry" | "hardState" | "snapshot" | "message" | "command";

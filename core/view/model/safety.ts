@@ -1,3 +1,4 @@
+/** The invariants that the simulator checks, and the violation that stopped the run, if any. */
 export interface SafetyView {
   readonly rules: readonly SafetyRuleView[];
   readonly violation: {
@@ -7,6 +8,7 @@ export interface SafetyView {
   } | null;
 }
 
+/** An invariant's title and a one-sentence explanation. */
 export interface SafetyRuleView {
   readonly name: string;
   readonly meaning: string;

@@ -37,6 +37,7 @@ export interface FlatFields {
   readonly partition: number;
 }
 
+/** A suggested action of one kind, with its label and the named fields. */
 export type Flat<Kind, Field extends keyof FlatFields> = Pick<FlatFields, Field> & {
   readonly kind: Kind;
   readonly label: string;
@@ -47,6 +48,7 @@ export interface FlatSuggestionView extends Omit<SuggestionView, "action"> {
   readonly action: SuggestedAction | FlatAction;
 }
 
+/** A suggested action, in the form that earlier releases used. */
 export type FlatAction =
   | Flat<"kill" | "restart" | "timeOut" | "cut" | "heal" | "tear" | "snapshot" | "repair", "node">
   | Flat<"powerCut" | "powerOn", never>

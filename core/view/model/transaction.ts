@@ -9,6 +9,7 @@ export interface TransactionView {
   readonly states: readonly TransactionStateView[];
 }
 
+/** One state of a transaction, as a record at `offset` in the coordinator's log. */
 export interface TransactionStateView {
   readonly offset: number;
   readonly state: TransactionState;
@@ -40,6 +41,7 @@ export interface TransactionalProducerView {
   readonly rejection: { readonly error: string; readonly key: string | null } | null;
 }
 
+/** The recent transactions, as their coordinators and their producers see them. */
 export interface TransactionsView {
   /** The ids that have changed recently. */
   readonly ids: readonly TransactionView[];

@@ -61,10 +61,13 @@ export interface WorldView extends BrokerPartView {
   readonly runDetails: readonly RunDetailView[];
 }
 
+/** How long a message or disk write stays in the view after it has ended. */
 export const LANES_WINDOW_US = 2_000_000;
 
+/** The number of most recent events that a view keeps. */
 export const EVENTS_MAX = 200;
 
+/** The state of the metadata group in a few numbers. */
 export interface SummaryView {
   /** The highest term of any live node. */
   readonly term: number;

@@ -30,12 +30,14 @@ export interface WrittenItemView {
   readonly byte: number;
 }
 
+/** How a node crashed. A "kill" keeps the page cache, whereas a "power" failure may lose it. */
 export interface CrashView {
   readonly cause: "kill" | "power";
   /** Whether an fsync had reported success for data that was still in the page cache. */
   readonly hadLied: boolean;
 }
 
+/** A write that was torn by a crash or corrupted on the disk. */
 export interface DamageView {
   /** "truncated" is a torn write after recovery. */
   readonly kind: "torn" | "truncated" | "corrupt";

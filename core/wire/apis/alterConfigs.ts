@@ -13,10 +13,12 @@ export interface AlterConfigsRequest {
   /** Validate the request without applying it. */
   readonly validateOnly: boolean;
 }
+/** One outcome per resource; there is no top-level error. */
 export interface AlterConfigsResponse {
   readonly api: "alterConfigs";
   readonly responses: readonly AlterConfigsResourceResponse[];
 }
+/** The outcome for one resource, whose configs are changed all together or not at all. */
 export interface AlterConfigsResourceResponse {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;

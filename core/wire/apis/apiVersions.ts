@@ -3,6 +3,7 @@ import type { ErrorCode } from "../errorCode.ts";
 import { bool, int16, int32, int64, list, message, since, string, struct } from "../schema.ts";
 import { nullable, optional, tagged, withDefault } from "../schema.ts";
 
+/** Requests the versions that the broker supports. A client usually sends it first on each connection. */
 export interface ApiVersionsRequest {
   readonly api: "apiVersions";
   readonly clientSoftwareName: string;
@@ -11,6 +12,7 @@ export interface ApiVersionsRequest {
   readonly clusterId?: string | null;
   readonly nodeId?: number;
 }
+/** The inclusive range of versions of each API, and the cluster's features (KIP-584). */
 export interface ApiVersionsResponse {
   readonly api: "apiVersions";
   readonly errorCode: ErrorCode;

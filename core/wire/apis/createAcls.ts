@@ -3,10 +3,12 @@ import type { ErrorCode } from "../errorCode.ts";
 import { int16, int32, int8, list, message, nullable, since, string, struct } from "../schema.ts";
 import { withDefault } from "../schema.ts";
 
+/** Decoded only so that it can be rejected, because ACLs are not supported. */
 export interface CreateAclsRequest {
   readonly api: "createAcls";
   readonly creations: readonly { readonly resourceName: string; readonly principal: string }[];
 }
+/** This broker reports SECURITY_DISABLED for every creation. */
 export interface CreateAclsResponse {
   readonly api: "createAcls";
   /** One result per creation, in request order. */

@@ -3,6 +3,7 @@ import type { Api } from "../api.ts";
 import type { ErrorCode } from "../errorCode.ts";
 import { bool, int16, int32, list, message, nullable, string, struct } from "../schema.ts";
 
+/** Adds partitions to existing topics. A partition count can never be lowered. */
 export interface CreatePartitionsRequest {
   readonly api: "createPartitions";
   readonly topics: readonly {
@@ -16,6 +17,7 @@ export interface CreatePartitionsRequest {
   /** Validate the request without applying it. */
   readonly validateOnly: boolean;
 }
+/** One outcome per topic; there is no top-level error. */
 export interface CreatePartitionsResponse {
   readonly api: "createPartitions";
   readonly topics: readonly {

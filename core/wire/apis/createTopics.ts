@@ -4,6 +4,7 @@ import type { ErrorCode } from "../errorCode.ts";
 import { bool, int16, int32, int8, list, message, nullable, nullAsEmpty } from "../schema.ts";
 import { optional, since, string, struct, tagged, uuid, withDefault } from "../schema.ts";
 
+/** Creates topics, each of which succeeds or fails separately. */
 export interface CreateTopicsRequest {
   readonly api: "createTopics";
   readonly topics: readonly CreatableTopic[];
@@ -11,6 +12,7 @@ export interface CreateTopicsRequest {
   /** Validate the request without applying it. */
   readonly validateOnly: boolean;
 }
+/** A topic to create. Give either the two counts or `assignments`. */
 export interface CreatableTopic {
   readonly topic: string;
   /** -1 for the broker's default, or for the number of `assignments`. */
@@ -23,6 +25,7 @@ export interface CreatableTopic {
   }[];
   readonly configs: readonly { readonly name: string; readonly value: string | null }[];
 }
+/** One outcome per topic, with the values that the broker chose for its defaults. */
 export interface CreateTopicsResponse {
   readonly api: "createTopics";
   readonly topics: readonly {

@@ -4,11 +4,13 @@ import { int16, int32, int8, list, message, nullable, since, string, struct } fr
 import { withDefault } from "../schema.ts";
 import { aclFilter } from "./describeAcls.ts";
 
+/** Decoded only so that it can be rejected, because ACLs are not supported. */
 export interface DeleteAclsRequest {
   readonly api: "deleteAcls";
   /** The filters' fields are not decoded, because ACLs are not supported. */
   readonly filters: readonly object[];
 }
+/** This broker reports SECURITY_DISABLED for every filter. */
 export interface DeleteAclsResponse {
   readonly api: "deleteAcls";
   /** One result per filter, in request order. */

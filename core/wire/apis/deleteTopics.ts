@@ -3,12 +3,14 @@ import type { ErrorCode } from "../errorCode.ts";
 import { flat, int16, int32, list, message, nullable, since, string, struct } from "../schema.ts";
 import { until, uuid } from "../schema.ts";
 
+/** Deletes topics with all their records. */
 export interface DeleteTopicsRequest {
   readonly api: "deleteTopics";
   /** Identified by name or, from version 6 on, by id. */
   readonly topics: readonly { readonly topic: string | null; readonly topicId: string }[];
   readonly timeoutMs: number;
 }
+/** One outcome per topic; there is no top-level error. */
 export interface DeleteTopicsResponse {
   readonly api: "deleteTopics";
   readonly topics: readonly {

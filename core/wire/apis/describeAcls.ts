@@ -7,6 +7,7 @@ import { withDefault } from "../schema.ts";
 export interface DescribeAclsRequest {
   readonly api: "describeAcls";
 }
+/** This broker always reports SECURITY_DISABLED, because ACLs are not supported. */
 export interface DescribeAclsResponse {
   readonly api: "describeAcls";
   readonly errorCode: ErrorCode;

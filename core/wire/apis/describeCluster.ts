@@ -6,6 +6,7 @@ import { optional, string, struct, withDefault } from "../schema.ts";
 import type { NodeEndpoint } from "./leader.ts";
 import { OPERATIONS_NOT_ASKED } from "./metadata.ts";
 
+/** Lists the cluster's brokers, without the topics that a Metadata request returns (KIP-700). */
 export interface DescribeClusterRequest {
   readonly api: "describeCluster";
   /** 1 for brokers, 2 for controllers (KIP-919). */
@@ -15,6 +16,7 @@ export interface DescribeClusterRequest {
   /** Default: false. */
   readonly includeFencedBrokers?: boolean;
 }
+/** The cluster's id and broker addresses. `controllerId` is -1 if the controller is unknown. */
 export interface DescribeClusterResponse {
   readonly api: "describeCluster";
   readonly errorCode: ErrorCode;

@@ -28,6 +28,7 @@ export type ConfigSource = (typeof ConfigSource)[keyof typeof ConfigSource];
 export const ConfigType = { BOOLEAN: 1, STRING: 2, INT: 3, LONG: 5, DOUBLE: 6, LIST: 7 } as const;
 export type ConfigType = (typeof ConfigType)[keyof typeof ConfigType];
 
+/** Reads the configs of resources such as topics and brokers. `resourceType` is a `ConfigResourceType`. */
 export interface DescribeConfigsRequest {
   readonly api: "describeConfigs";
   readonly resources: readonly {
@@ -39,10 +40,12 @@ export interface DescribeConfigsRequest {
   readonly includeSynonyms: boolean;
   readonly includeDocumentation: boolean;
 }
+/** One result per requested resource; there is no top-level error. */
 export interface DescribeConfigsResponse {
   readonly api: "describeConfigs";
   readonly results: readonly DescribeConfigsResult[];
 }
+/** The configs of one resource, or the error that kept them from being read. */
 export interface DescribeConfigsResult {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;
@@ -50,6 +53,7 @@ export interface DescribeConfigsResult {
   readonly resourceName: string;
   readonly configs: readonly DescribedConfig[];
 }
+/** A config's effective value, and where that value comes from. */
 export interface DescribedConfig {
   readonly name: string;
   readonly value: string | null;

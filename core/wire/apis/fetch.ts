@@ -17,6 +17,10 @@ import {
 } from "../schema.ts";
 import { withDefault } from "../schema.ts";
 
+/**
+ * Reads records from their leader, which waits up to `maxWaitMs` for `minBytes`. Consumers and followers both
+ * send it.
+ */
 export interface FetchRequest {
   readonly api: "fetch";
   /** -1 for a consumer. Other negative ids also count as consumers. */
@@ -45,6 +49,7 @@ export interface FetchRequest {
    */
   readonly isPartial?: boolean;
 }
+/** The offset at which to read one partition, and the most bytes to return from it. */
 export interface FetchPartition {
   /** Empty when `topicId` is given instead (from version 13). */
   readonly topic: string;
@@ -59,6 +64,7 @@ export interface FetchPartition {
   readonly lastFetchedEpoch: LeaderEpoch | -1;
   readonly maxBytes: number;
 }
+/** The fetched batches. Check both the top-level error and that of each partition. */
 export interface FetchResponse {
   readonly api: "fetch";
   /** The top-level error. */
@@ -69,6 +75,7 @@ export interface FetchResponse {
   readonly partitions: readonly FetchPartitionResponse[];
   readonly nodeEndpoints: readonly NodeEndpoint[];
 }
+/** One partition's record batches and offsets. The first batch may start before the requested offset. */
 export interface FetchPartitionResponse {
   readonly topic: string;
   readonly topicId: string;

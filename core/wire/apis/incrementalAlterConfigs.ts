@@ -21,6 +21,7 @@ export interface IncrementalAlterConfigsRequest {
   /** Validate the request without applying it. */
   readonly validateOnly: boolean;
 }
+/** One outcome per resource; there is no top-level error. */
 export interface IncrementalAlterConfigsResponse {
   readonly api: "incrementalAlterConfigs";
   readonly responses: readonly AlterConfigsResourceResponse[];

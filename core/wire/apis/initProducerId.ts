@@ -2,6 +2,10 @@ import type { Api } from "../api.ts";
 import type { ErrorCode } from "../errorCode.ts";
 import { int16, int32, int64, message, nullable, since, string, withDefault } from "../schema.ts";
 
+/**
+ * Requests an id for an idempotent producer. With a `transactionalId`, it also fences earlier producers with
+ * that id.
+ */
 export interface InitProducerIdRequest {
   readonly api: "initProducerId";
   readonly transactionalId: string | null;
@@ -10,6 +14,7 @@ export interface InitProducerIdRequest {
   readonly producerId: number;
   readonly producerEpoch: number;
 }
+/** The id and epoch for the producer's batches, whose sequence numbers then start at 0. */
 export interface InitProducerIdResponse {
   readonly api: "initProducerId";
   readonly errorCode: ErrorCode;

@@ -1,10 +1,12 @@
 import type { LeaderEpoch, NodeId } from "../../base/ids.ts";
 import { int32, nullable, optional, string, struct, withDefault } from "../schema.ts";
 
+/** The leader with which to retry, which saves the client a Metadata request (KIP-951). */
 export interface CurrentLeader {
   readonly leaderId: NodeId;
   readonly leaderEpoch: LeaderEpoch;
 }
+/** The address that a broker advertises to clients. */
 export interface NodeEndpoint {
   readonly nodeId: NodeId;
   readonly host: string;

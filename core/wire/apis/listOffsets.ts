@@ -4,6 +4,7 @@ import type { ErrorCode } from "../errorCode.ts";
 import { grouped, int16, int32, int64, int8, message, since, string } from "../schema.ts";
 import { optional, withDefault } from "../schema.ts";
 
+/** Finds the start or end of partitions, or an offset by timestamp. Send it to their leader. */
 export interface ListOffsetsRequest {
   readonly api: "listOffsets";
   /** -1 for a consumer. Other ids also see uncommitted records, and -2 may query a follower. */
@@ -12,6 +13,7 @@ export interface ListOffsetsRequest {
   readonly isolationLevel?: number;
   readonly partitions: readonly ListOffsetsPartition[];
 }
+/** The partition and the timestamp to look up. */
 export interface ListOffsetsPartition {
   readonly topic: string;
   readonly partition: number;
@@ -22,10 +24,12 @@ export interface ListOffsetsPartition {
    */
   readonly timestampMs: number;
 }
+/** One offset per requested partition; there is no top-level error. */
 export interface ListOffsetsResponse {
   readonly api: "listOffsets";
   readonly partitions: readonly ListOffsetsPartitionResponse[];
 }
+/** The first offset at or after the requested timestamp; -1 if there is none. */
 export interface ListOffsetsPartitionResponse {
   readonly topic: string;
   readonly partition: number;

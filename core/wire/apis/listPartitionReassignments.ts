@@ -3,12 +3,14 @@ import type { Api } from "../api.ts";
 import type { ErrorCode } from "../errorCode.ts";
 import { grouped, int16, int32, list, message, nullable, string } from "../schema.ts";
 
+/** Lists the partitions whose replicas are being moved (KIP-455). */
 export interface ListPartitionReassignmentsRequest {
   readonly api: "listPartitionReassignments";
   readonly timeoutMs: number;
   /** Null requests all reassignments in progress. */
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[] | null;
 }
+/** Omits the partitions that have no reassignment in progress. */
 export interface ListPartitionReassignmentsResponse {
   readonly api: "listPartitionReassignments";
   readonly errorCode: ErrorCode;

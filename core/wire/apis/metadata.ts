@@ -5,6 +5,7 @@ import type { NodeEndpoint } from "./leader.ts";
 import { bool, int16, int32, list, message, nullable, optional, since, string } from "../schema.ts";
 import { struct, until, uuid, withDefault } from "../schema.ts";
 
+/** Requests the brokers' addresses and the leaders of topics. Any broker can respond. */
 export interface MetadataRequest {
   readonly api: "metadata";
   /** Null requests all topics. */
@@ -15,6 +16,7 @@ export interface MetadataRequest {
   /** Default: false. */
   readonly includeTopicAuthorizedOperations?: boolean;
 }
+/** Tells a client which broker to connect to for each partition. `controllerId` is -1 if it is unknown. */
 export interface MetadataResponse {
   readonly api: "metadata";
   readonly brokers: readonly NodeEndpoint[];
@@ -24,6 +26,7 @@ export interface MetadataResponse {
   /** The authorized operations, as a bit set (KIP-430). Default: `OPERATIONS_NOT_ASKED`. */
   readonly clusterAuthorizedOperations?: number;
 }
+/** A topic's partitions, or an error such as UNKNOWN_TOPIC_OR_PARTITION. */
 export interface MetadataTopic {
   readonly errorCode: ErrorCode;
   readonly topic: string | null;
@@ -33,6 +36,7 @@ export interface MetadataTopic {
   /** See `clusterAuthorizedOperations`. */
   readonly topicAuthorizedOperations?: number;
 }
+/** A partition's leader and replicas according to the responding broker, which may be out of date. */
 export interface MetadataPartition {
   readonly errorCode: ErrorCode;
   readonly partition: number;

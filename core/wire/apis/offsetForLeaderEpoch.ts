@@ -11,6 +11,7 @@ export interface OffsetForLeaderEpochRequest extends WithEmptyTopics {
   readonly replicaId: NodeId | -1 | -2;
   readonly partitions: readonly OffsetForLeaderEpochPartition[];
 }
+/** One partition of the request. A `currentLeaderEpoch` of -1 skips the check of the leader's epoch. */
 export interface OffsetForLeaderEpochPartition {
   readonly topic: string;
   readonly partition: number;
@@ -22,6 +23,7 @@ export interface OffsetForLeaderEpochResponse extends WithEmptyTopics {
   readonly api: "offsetForLeaderEpoch";
   readonly partitions: readonly OffsetForLeaderEpochPartitionResponse[];
 }
+/** Where an epoch ends in the leader's log. A reader beyond `endOffset` has diverged from it. */
 export interface OffsetForLeaderEpochPartitionResponse {
   readonly topic: string;
   readonly errorCode: ErrorCode;

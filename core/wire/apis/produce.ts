@@ -5,6 +5,7 @@ import type { CurrentLeader, NodeEndpoint } from "./leader.ts";
 import { bytes, grouped, int16, int32, int64, list, message, nullable, since } from "../schema.ts";
 import { optional, string, struct, tagged, until, uuid, withDefault } from "../schema.ts";
 
+/** Appends one batch to each partition. Send it to their leader. */
 export interface ProduceRequest {
   readonly api: "produce";
   readonly transactionalId: string | null;
@@ -15,6 +16,7 @@ export interface ProduceRequest {
   readonly timeoutMs: number;
   readonly partitions: readonly ProducePartition[];
 }
+/** The batch for one partition. Build it with `encodeRecordBatch`. */
 export interface ProducePartition {
   /** Empty when `topicId` is given instead (from version 13). */
   readonly topic: string;
@@ -23,12 +25,14 @@ export interface ProducePartition {
   /** One record batch, format v2. */
   readonly records: Uint8Array | null;
 }
+/** One outcome per partition; there is no top-level error. With acks=0, no response is sent. */
 export interface ProduceResponse {
   readonly api: "produce";
   readonly partitions: readonly ProducePartitionResponse[];
   /** The addresses of the leaders in `currentLeader` (KIP-951). */
   readonly nodeEndpoints: readonly NodeEndpoint[];
 }
+/** The outcome for one partition. After a timeout, the batch may still have been stored. */
 export interface ProducePartitionResponse {
   /** Empty when `topicId` is given instead (from version 13). */
   readonly topic: string;
@@ -46,6 +50,7 @@ export interface ProducePartitionResponse {
   /** The current leader according to this broker (KIP-951), or null. */
   readonly currentLeader: CurrentLeader | null;
 }
+/** An invalid record, identified by its zero-based position in the batch. */
 export interface RecordError {
   readonly batchIndex: number;
   readonly errorMessage: string | null;

@@ -5,6 +5,7 @@ import { compressSnappy, decompressSnappy } from "./snappy.ts";
 import { decompressZstd } from "./zstdDecoder.ts";
 import { compressZstd } from "./zstdEncoder.ts";
 
+/** The uncompressed bytes, or an error. `isTooLarge` means that the output would exceed the caller's limit. */
 export type Decompressed =
   | { readonly ok: true; readonly bytes: Uint8Array }
   | { readonly ok: false; readonly message: string; readonly isTooLarge?: true };

@@ -23,6 +23,7 @@ const PROTOCOL_AWARE_RECOVERY: Source = {
   url: "https://www.usenix.org/conference/fast18/presentation/alagappan",
 };
 
+/** The functions that a user can write, in the order in which the Workshop lists them. */
 export const EXERCISES: readonly Exercise[] = [
   {
     ...RAFT,

@@ -1,6 +1,7 @@
 import type { ClusterOptions } from "../clusterOptions.ts";
 import type { FaultOptions } from "../faults/methods.ts";
 
+/** Limits the time and the faults of `exploreFaults`, and selects how it reports a finding. */
 export interface ExploreOptions {
   /**
    * No new schedule starts after this time. The runs in progress and those that confirm a failure still
@@ -28,6 +29,7 @@ export interface ExploreOptions {
   readonly onProgress?: (progress: ExploreProgress) => void;
 }
 
+/** The state of a search after each schedule. `tried` and `planned` count schedules. */
 export interface ExploreProgress {
   readonly latest: TriedSchedule;
   readonly tried: number;
@@ -47,6 +49,7 @@ export interface Exploration {
   readonly elapsedMs: number;
 }
 
+/** The faults of one run of the test, and how that run ended. */
 export interface TriedSchedule {
   /** The arguments of the `injectFault` calls that followed `startCluster`. */
   readonly faults: readonly FaultOptions[];

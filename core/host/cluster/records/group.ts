@@ -8,6 +8,7 @@ import { awaitMarkers } from "./markers.ts";
 import { listOffset } from "./reader.ts";
 import { findTopic, offsetsPartitionOf, toCoordinator } from "./routes.ts";
 
+/** A consumer group's state, members and lag at the time of the call. */
 export interface GroupDescription {
   /**
    * Kafka's name for the state. A group that does not exist is "Dead". A group of KIP-848 is
@@ -21,6 +22,7 @@ export interface GroupDescription {
   readonly lag: number;
 }
 
+/** A consumer in a group. The coordinator chooses `memberId`, and the client chooses `clientId`. */
 export interface GroupMember {
   readonly memberId: string;
   readonly clientId: string;
@@ -30,11 +32,13 @@ export interface GroupMember {
   readonly assignments: readonly TopicPartition[];
 }
 
+/** Identifies a partition. A topic's partitions are numbered from 0. */
 export interface TopicPartition {
   readonly topic: string;
   readonly partition: number;
 }
 
+/** How far a group has read in one partition. */
 export interface GroupOffset extends TopicPartition {
   /** The committed offset, which is that of the next record to read. Null if there is none. */
   readonly offset: number | null;

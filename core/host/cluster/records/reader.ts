@@ -17,6 +17,7 @@ export type Bytes = typeof globalThis extends { Buffer: { alloc(size: number): i
   ? B
   : Uint8Array;
 
+/** A Node.js buffer encoding, with which keys, values and headers are decoded to strings. */
 export type Encoding =
   | "utf8"
   | "utf-8"
@@ -41,6 +42,7 @@ export interface TopicRecord<Data = Bytes> {
   readonly headers: Record<string, Data | null | (Data | null)[]>;
 }
 
+/** Selects the records to read from a topic, and how to decode them. */
 export interface ReadOptions {
   /** Default: all partitions. */
   readonly partition?: number;

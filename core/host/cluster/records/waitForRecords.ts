@@ -11,6 +11,7 @@ import { readPartition, selectPartitions } from "./reader.ts";
 import type { AnyRecord, Bytes, ReadOptions, TopicRecord } from "./reader.ts";
 import { findTopic, metadataOf, noTopic, toLeader } from "./routes.ts";
 
+/** Selects the records that `waitForRecords` waits for. It rejects if too few arrive in time. */
 export interface WaitForRecordsOptions<Data = Bytes> extends ReadOptions {
   /** The number of matching records to wait for. Default: 1. */
   readonly count?: number;

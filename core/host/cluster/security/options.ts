@@ -16,6 +16,7 @@ export interface TlsOptions {
   readonly ca?: string | Uint8Array;
 }
 
+/** The authentication and encryption that clients must use. By default, they need neither. */
 export interface SecurityOptions {
   /**
    * Requires every client to log in as one of these users. Default: no login is required, and a PLAIN login

@@ -4,15 +4,18 @@ import { bool, int16, int32, int8, list, message, nullable, since, string } from
 import { struct, uuid, withDefault } from "../../schema.ts";
 import type { TopicPartitions } from "./consumerGroupHeartbeat.ts";
 
+/** Describes groups of the consumer protocol (KIP-848). Send it to their coordinator. */
 export interface ConsumerGroupDescribeRequest {
   readonly api: "consumerGroupDescribe";
   readonly groups: readonly string[];
   readonly includeAuthorizedOperations: boolean;
 }
+/** One entry per requested group, each with its own error code. */
 export interface ConsumerGroupDescribeResponse {
   readonly api: "consumerGroupDescribe";
   readonly groups: readonly DescribedConsumerGroup[];
 }
+/** A KIP-848 group. `assignmentEpoch` is the group epoch for which the target assignment was computed. */
 export interface DescribedConsumerGroup {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;
@@ -24,6 +27,7 @@ export interface DescribedConsumerGroup {
   readonly members: readonly DescribedConsumer[];
   readonly authorizedOperations: number;
 }
+/** A member of a KIP-848 group. Its `assignment` converges to `targetAssignment` as it reconciles. */
 export interface DescribedConsumer {
   readonly memberId: string;
   readonly instanceId: string | null;
@@ -38,6 +42,7 @@ export interface DescribedConsumer {
   /** 0 for the classic protocol, 1 for the consumer protocol, and -1 before version 1. */
   readonly memberType: number;
 }
+/** A member's partitions, with both the name and the id of each topic. */
 export interface DescribedAssignment {
   readonly topicPartitions: readonly (TopicPartitions & { readonly topic: string })[];
 }

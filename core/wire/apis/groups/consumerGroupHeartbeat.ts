@@ -21,10 +21,12 @@ export interface ConsumerGroupHeartbeatRequest {
   /** The partitions that the member owns. */
   readonly topicPartitions: readonly TopicPartitions[] | null;
 }
+/** Partition numbers within one topic, which is identified by 32 hex digits. */
 export interface TopicPartitions {
   readonly topicId: string;
   readonly partitions: readonly number[];
 }
+/** The epoch and interval for the member's next heartbeat, and its partitions if they changed. */
 export interface ConsumerGroupHeartbeatResponse {
   readonly api: "consumerGroupHeartbeat";
   readonly errorCode: ErrorCode;

@@ -3,10 +3,12 @@ import type { ErrorCode } from "../../errorCode.ts";
 import { int16, int32, list, message, nullable, optional, since } from "../../schema.ts";
 import { string, struct } from "../../schema.ts";
 
+/** Deletes groups without members, and their committed offsets. Send it to their coordinator. */
 export interface DeleteGroupsRequest {
   readonly api: "deleteGroups";
   readonly groups: readonly string[];
 }
+/** One outcome per group. A group that still has members gets NON_EMPTY_GROUP. */
 export interface DeleteGroupsResponse {
   readonly api: "deleteGroups";
   readonly groups: readonly {

@@ -4,16 +4,19 @@ import { bool, bytes, int16, int32, list, message, nullable, since, string } fro
 import { optional, struct, withDefault } from "../../schema.ts";
 import { OPERATIONS_NOT_ASKED } from "../metadata.ts";
 
+/** Describes groups of the classic protocol. Send it to their coordinator. */
 export interface DescribeGroupsRequest {
   readonly api: "describeGroups";
   readonly groups: readonly string[];
   /** Default: false. */
   readonly includeAuthorizedOperations?: boolean;
 }
+/** One entry per requested group, each with its own error code. */
 export interface DescribeGroupsResponse {
   readonly api: "describeGroups";
   readonly groups: readonly DescribedGroup[];
 }
+/** A group's state and members. Subscriptions and assignments are in the clients' own encoding. */
 export interface DescribedGroup {
   readonly errorCode: ErrorCode;
   readonly errorMessage?: string | null;

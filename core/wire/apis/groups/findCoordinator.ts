@@ -7,6 +7,7 @@ import { struct, until } from "../../schema.ts";
 /** The type of a key: a group id, a transactional id or a share partition key. */
 export const CoordinatorType = { GROUP: 0, TRANSACTION: 1, SHARE: 2 } as const;
 
+/** Finds the broker that coordinates each group id or transactional id. Any broker can respond. */
 export interface FindCoordinatorRequest {
   readonly api: "findCoordinator";
   /** A `CoordinatorType`. */
@@ -14,6 +15,7 @@ export interface FindCoordinatorRequest {
   /** Exactly one key before version 4. */
   readonly keys: readonly string[];
 }
+/** One address per key. Retry after COORDINATOR_NOT_AVAILABLE. */
 export interface FindCoordinatorResponse {
   readonly api: "findCoordinator";
   readonly coordinators: readonly {

@@ -2,6 +2,7 @@ import type { Api } from "../../api.ts";
 import type { ErrorCode } from "../../errorCode.ts";
 import { int16, int32, message, nullable, since, string } from "../../schema.ts";
 
+/** Renews the session of a member of a classic group. Send it well within the session timeout. */
 export interface HeartbeatRequest {
   readonly api: "heartbeat";
   readonly groupId: string;
@@ -9,6 +10,7 @@ export interface HeartbeatRequest {
   readonly memberId: string;
   readonly groupInstanceId: string | null;
 }
+/** REBALANCE_IN_PROGRESS means that the member must join again. */
 export interface HeartbeatResponse {
   readonly api: "heartbeat";
   readonly errorCode: ErrorCode;

@@ -3,6 +3,7 @@ import type { ErrorCode } from "../../errorCode.ts";
 import { bool, bytes, int16, int32, list, message, nullable, since, string } from "../../schema.ts";
 import { struct, withDefault } from "../../schema.ts";
 
+/** Joins a classic group; a new member sends an empty `memberId`. The response waits for the other members. */
 export interface JoinGroupRequest {
   readonly api: "joinGroup";
   readonly groupId: string;
@@ -15,6 +16,7 @@ export interface JoinGroupRequest {
   readonly protocols: readonly { readonly name: string; readonly metadata: Uint8Array }[];
   readonly reason: string | null;
 }
+/** The new generation, after which every member sends a SyncGroup. Only the `leader` receives `members`. */
 export interface JoinGroupResponse {
   readonly api: "joinGroup";
   readonly errorCode: ErrorCode;

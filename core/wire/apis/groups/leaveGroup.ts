@@ -2,6 +2,7 @@ import type { Api } from "../../api.ts";
 import { ErrorCode } from "../../errorCode.ts";
 import { int16, int32, list, message, nullable, since, string, struct } from "../../schema.ts";
 
+/** Removes members from a classic group, so that it rebalances without waiting for their sessions to expire. */
 export interface LeaveGroupRequest {
   readonly api: "leaveGroup";
   readonly groupId: string;
@@ -12,6 +13,7 @@ export interface LeaveGroupRequest {
     readonly reason: string | null;
   }[];
 }
+/** The top-level error is the group's. From version 3 on, each member also has its own. */
 export interface LeaveGroupResponse {
   readonly api: "leaveGroup";
   readonly errorCode: ErrorCode;

@@ -2,12 +2,14 @@ import type { Api } from "../../api.ts";
 import type { ErrorCode } from "../../errorCode.ts";
 import { int16, int32, list, message, since, string, struct } from "../../schema.ts";
 
+/** Lists the groups that one broker coordinates. Send it to every broker to find all groups. */
 export interface ListGroupsRequest {
   readonly api: "listGroups";
   /** The group states to list; empty lists all. */
   readonly statesFilter: readonly string[];
   readonly typesFilter: readonly string[];
 }
+/** The broker's groups that match both filters. */
 export interface ListGroupsResponse {
   readonly api: "listGroups";
   readonly errorCode: ErrorCode;

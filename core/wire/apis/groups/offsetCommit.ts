@@ -15,6 +15,7 @@ export interface OffsetCommitRequest extends WithEmptyTopics {
   readonly retentionTimeMs?: number;
   readonly partitions: readonly OffsetCommitPartition[];
 }
+/** The position to commit in one partition: the offset of the next record to read, not of the last one read. */
 export interface OffsetCommitPartition {
   readonly topic: string;
   /** From version 10 on, identifies the topic instead of `topic`. */

@@ -15,6 +15,7 @@ import { optional, string, struct, withDefault } from "../../schema.ts";
 import type { WithEmptyTopics } from "../../schema.ts";
 import { TOPIC_NAME_OR_ID } from "./offsetCommit.ts";
 
+/** Reads the committed offsets of groups. Send it to their coordinator. */
 export interface OffsetFetchRequest {
   readonly api: "offsetFetch";
   /** Exactly one group before version 8. */
@@ -37,6 +38,7 @@ export interface OffsetFetchGroup extends WithEmptyTopics {
       }[]
     | null;
 }
+/** One entry per requested group, each with its own error code. */
 export interface OffsetFetchResponse {
   readonly api: "offsetFetch";
   readonly groups: readonly OffsetFetchGroupResponse[];
@@ -46,6 +48,7 @@ export interface OffsetFetchGroupResponse extends WithEmptyTopics {
   readonly errorCode: ErrorCode;
   readonly partitions: readonly OffsetFetchPartitionResponse[];
 }
+/** The offset at which the group resumes in one partition. */
 export interface OffsetFetchPartitionResponse {
   readonly topic: string;
   readonly topicId?: string;

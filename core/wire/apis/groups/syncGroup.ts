@@ -12,6 +12,7 @@ import {
   struct,
 } from "../../schema.ts";
 
+/** Follows a JoinGroup. The response waits until the group leader has sent the assignments. */
 export interface SyncGroupRequest {
   readonly api: "syncGroup";
   readonly groupId: string;
@@ -23,6 +24,7 @@ export interface SyncGroupRequest {
   /** Empty unless the sender is the group leader. */
   readonly assignments: readonly { readonly memberId: string; readonly assignment: Uint8Array }[];
 }
+/** The member's own assignment, in the encoding that the group leader used. */
 export interface SyncGroupResponse {
   readonly api: "syncGroup";
   readonly errorCode: ErrorCode;

@@ -2,6 +2,7 @@ import type { Api } from "../../api.ts";
 import type { ErrorCode } from "../../errorCode.ts";
 import { grouped, int16, int32, list, message, string, struct } from "../../schema.ts";
 
+/** Moves replicas between a broker's directories. This broker has only one, and accepts no other path. */
 export interface AlterReplicaLogDirsRequest {
   readonly api: "alterReplicaLogDirs";
   readonly dirs: readonly {
@@ -9,6 +10,7 @@ export interface AlterReplicaLogDirsRequest {
     readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
   }[];
 }
+/** One outcome per partition. An unknown path gets LOG_DIR_NOT_FOUND. */
 export interface AlterReplicaLogDirsResponse {
   readonly api: "alterReplicaLogDirs";
   readonly partitions: readonly {

@@ -3,11 +3,13 @@ import type { ErrorCode } from "../../errorCode.ts";
 import { bool, grouped, int16, int32, int64, list, message, nullable } from "../../schema.ts";
 import { since, string, struct, withDefault } from "../../schema.ts";
 
+/** Requests the sizes of the replicas on the broker that receives it. */
 export interface DescribeLogDirsRequest {
   readonly api: "describeLogDirs";
   /** Null requests all replicas on the broker. */
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[] | null;
 }
+/** One result per data directory, of which this broker has one. */
 export interface DescribeLogDirsResponse {
   readonly api: "describeLogDirs";
   readonly errorCode: ErrorCode;

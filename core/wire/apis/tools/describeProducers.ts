@@ -18,6 +18,7 @@ export interface DescribeProducersResponse extends WithEmptyTopics {
     readonly activeProducers: readonly ActiveProducer[];
   }[];
 }
+/** The state that a partition keeps to deduplicate the batches of one producer. */
 export interface ActiveProducer {
   readonly producerId: number;
   readonly producerEpoch: number;

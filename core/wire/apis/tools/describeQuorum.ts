@@ -36,6 +36,7 @@ export interface DescribeQuorumResponse extends WithEmptyTopics {
     }[];
   }[];
 }
+/** A replica's progress in the metadata log, according to the leader. */
 export interface QuorumReplica {
   readonly replicaId: NodeId;
   readonly replicaDirectoryId: string;

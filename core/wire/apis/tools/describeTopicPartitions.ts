@@ -4,6 +4,7 @@ import { optional, string, struct, uuid, withDefault } from "../../schema.ts";
 import { OPERATIONS_NOT_ASKED } from "../metadata.ts";
 import type { MetadataTopic } from "../metadata.ts";
 
+/** Requests topic metadata in pages (KIP-966). Pass a null `cursor` for the first page. */
 export interface DescribeTopicPartitionsRequest {
   readonly api: "describeTopicPartitions";
   /** An empty list requests all topics. */
@@ -11,6 +12,7 @@ export interface DescribeTopicPartitionsRequest {
   readonly responsePartitionLimit: number;
   readonly cursor: PartitionCursor | null;
 }
+/** One page of partitions. Pass `nextCursor` as the `cursor` of the next request. */
 export interface DescribeTopicPartitionsResponse {
   readonly api: "describeTopicPartitions";
   readonly topics: readonly MetadataTopic[];

@@ -12,11 +12,13 @@ import {
   struct,
 } from "../../schema.ts";
 
+/** Lists the SCRAM mechanisms with which users can log in (KIP-554). */
 export interface DescribeUserScramCredentialsRequest {
   readonly api: "describeUserScramCredentials";
   /** An empty list requests all users. */
   readonly users: readonly { readonly name: string }[];
 }
+/** One result per user, without salts or keys. */
 export interface DescribeUserScramCredentialsResponse {
   readonly api: "describeUserScramCredentials";
   readonly errorCode: ErrorCode;
@@ -28,6 +30,7 @@ export interface DescribeUserScramCredentialsResponse {
     readonly credentialInfos: readonly ScramCredentialInfo[];
   }[];
 }
+/** The public part of a user's SCRAM credential. */
 export interface ScramCredentialInfo {
   /** 1 for SCRAM-SHA-256, 2 for SCRAM-SHA-512. */
   readonly mechanism: number;

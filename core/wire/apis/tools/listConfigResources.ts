@@ -12,11 +12,13 @@ import {
   withDefault,
 } from "../../schema.ts";
 
+/** Lists the resources that have configs, filtered by `ConfigResourceType`. */
 export interface ListConfigResourcesRequest {
   readonly api: "listConfigResources";
   /** An empty list requests all types; in version 0, only client metrics. */
   readonly resourceTypes: readonly number[];
 }
+/** The names and types to pass to a DescribeConfigs request. */
 export interface ListConfigResourcesResponse {
   readonly api: "listConfigResources";
   readonly errorCode: ErrorCode;

@@ -3,10 +3,12 @@ import type { Api } from "../../api.ts";
 import type { ErrorCode } from "../../errorCode.ts";
 import { int16, int32, message, nullable, string } from "../../schema.ts";
 
+/** Removes a broker from the cluster (KIP-631). */
 export interface UnregisterBrokerRequest {
   readonly api: "unregisterBroker";
   readonly brokerId: NodeId;
 }
+/** `errorMessage` explains why the broker was not removed, and is null on success. */
 export interface UnregisterBrokerResponse {
   readonly api: "unregisterBroker";
   readonly errorCode: ErrorCode;

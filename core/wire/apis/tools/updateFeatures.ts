@@ -3,6 +3,7 @@ import type { ErrorCode } from "../../errorCode.ts";
 import { bool, int16, int32, int8, list, message, nullable, since } from "../../schema.ts";
 import { string, struct, until, withDefault } from "../../schema.ts";
 
+/** Changes the levels of features (KIP-584). This broker accepts only an update that changes nothing. */
 export interface UpdateFeaturesRequest {
   readonly api: "updateFeatures";
   readonly featureUpdates: readonly {
@@ -12,6 +13,7 @@ export interface UpdateFeaturesRequest {
     readonly upgradeType: number;
   }[];
 }
+/** One invalid update fails the whole request with INVALID_UPDATE_VERSION. */
 export interface UpdateFeaturesResponse {
   readonly api: "updateFeatures";
   readonly errorCode: ErrorCode;

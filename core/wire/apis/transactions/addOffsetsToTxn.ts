@@ -2,6 +2,7 @@ import type { Api } from "../../api.ts";
 import type { ErrorCode } from "../../errorCode.ts";
 import { int16, int32, int64, message, optional, string } from "../../schema.ts";
 
+/** Adds a group's offsets to a transaction. Send it to the transaction coordinator before TxnOffsetCommit. */
 export interface AddOffsetsToTxnRequest {
   readonly api: "addOffsetsToTxn";
   readonly transactionalId: string;
@@ -9,6 +10,7 @@ export interface AddOffsetsToTxnRequest {
   readonly producerEpoch?: number;
   readonly groupId: string;
 }
+/** Retry after CONCURRENT_TRANSACTIONS, which means that the previous transaction is still ending. */
 export interface AddOffsetsToTxnResponse {
   readonly api: "addOffsetsToTxn";
   readonly errorCode: ErrorCode;

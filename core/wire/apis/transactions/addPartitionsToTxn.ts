@@ -12,10 +12,12 @@ export interface AddPartitionsToTxnRequest {
   readonly partitions: readonly TransactionPartition[];
   readonly transactions?: readonly AddedPartitions[];
 }
+/** A partition that a transaction writes to, and that gets a marker when the transaction ends. */
 export interface TransactionPartition {
   readonly topic: string;
   readonly partition: number;
 }
+/** One transaction's partitions in the batched form of the request, which brokers send from version 4 on. */
 export interface AddedPartitions {
   readonly transactionalId: string;
   readonly producerId: number;
@@ -24,6 +26,7 @@ export interface AddedPartitions {
   readonly verifyOnly: boolean;
   readonly partitions: readonly TransactionPartition[];
 }
+/** One outcome per partition. Only one of the two lists is used, depending on the version. */
 export interface AddPartitionsToTxnResponse {
   readonly api: "addPartitionsToTxn";
   /** Up to version 3. */
@@ -34,6 +37,7 @@ export interface AddPartitionsToTxnResponse {
     readonly partitions: readonly TransactionPartitionResult[];
   }[];
 }
+/** The outcome of adding one partition to a transaction, or of writing its marker. */
 export interface TransactionPartitionResult extends TransactionPartition {
   readonly errorCode: ErrorCode;
 }

@@ -4,10 +4,12 @@ import { int16, int32, int64, list, message, optional, string, struct } from "..
 import { PARTITIONS } from "./addPartitionsToTxn.ts";
 import type { TransactionPartition } from "./addPartitionsToTxn.ts";
 
+/** Requests the state of transactional ids (KIP-664). Send it to their coordinator. */
 export interface DescribeTransactionsRequest {
   readonly api: "describeTransactions";
   readonly transactionalIds: readonly string[];
 }
+/** One entry per requested id. Check its `errorCode` before you read the optional fields. */
 export interface DescribeTransactionsResponse {
   readonly api: "describeTransactions";
   readonly transactionStates: readonly {

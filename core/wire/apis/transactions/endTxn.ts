@@ -12,6 +12,7 @@ import {
   withDefault,
 } from "../../schema.ts";
 
+/** Commits or aborts the producer's open transaction. Send it to the transaction coordinator. */
 export interface EndTxnRequest {
   readonly api: "endTxn";
   readonly transactionalId: string;
@@ -20,6 +21,7 @@ export interface EndTxnRequest {
   /** False aborts the transaction. */
   readonly committed: boolean;
 }
+/** Success means that the outcome is decided. Consumers see it once the markers have been written. */
 export interface EndTxnResponse {
   readonly api: "endTxn";
   readonly errorCode: ErrorCode;

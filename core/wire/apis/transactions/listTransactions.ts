@@ -13,6 +13,7 @@ import {
 } from "../../schema.ts";
 import { optional, withDefault } from "../../schema.ts";
 
+/** Lists the transactional ids that one broker coordinates (KIP-664). An empty filter matches all. */
 export interface ListTransactionsRequest {
   readonly api: "listTransactions";
   readonly stateFilters: readonly string[];
@@ -21,6 +22,7 @@ export interface ListTransactionsRequest {
   readonly durationFilter?: number;
   readonly transactionalIdPattern?: string | null;
 }
+/** The matching ids, and the names in `stateFilters` that are not transaction states. */
 export interface ListTransactionsResponse {
   readonly api: "listTransactions";
   readonly errorCode: ErrorCode;

@@ -8,6 +8,7 @@ export interface WriteTxnMarkersRequest {
   readonly api: "writeTxnMarkers";
   readonly markers: readonly TxnMarker[];
 }
+/** The outcome of a transaction, which each listed partition appends as a control batch. */
 export interface TxnMarker {
   readonly producerId: number;
   readonly producerEpoch: number;
@@ -18,6 +19,7 @@ export interface TxnMarker {
   /** 2 if the transaction has its own epoch (KIP-890), so that the marker's epoch is one higher. */
   readonly transactionVersion: number;
 }
+/** One outcome per producer and partition; there is no top-level error. */
 export interface WriteTxnMarkersResponse {
   readonly api: "writeTxnMarkers";
   readonly markers: readonly {
