@@ -7,6 +7,8 @@ import { slowExpect } from "./slowExpect.ts";
 /**
  * The input method for a command. Every command works with each method and has the same name in all of them,
  * such as "Power off n2".
+ *
+ * @inline
  */
 export type Way = "palette" | "mouse" | "keyboard" | "touch";
 
