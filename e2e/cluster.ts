@@ -69,7 +69,11 @@ export interface ClusterOptions {
   readonly framesPerSecond: number | null;
 }
 
-/** The fixtures and options available to tests. */
+/**
+ * The fixtures and options available to tests.
+ *
+ * @inline
+ */
 type Fixtures = ClusterOptions & { cluster: Cluster };
 
 /** Playwright's `test` with a `cluster` fixture. A test also fails if the page logs an error. */

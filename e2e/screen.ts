@@ -5,7 +5,11 @@ import { attributesOf, FOR_PLAYBACK, FOR_REQUEST } from "./fixture/waiting.ts";
 import { isPaused, timeBar, whenPresent } from "./fixture/waiting.ts";
 import { slowExpect } from "./slowExpect.ts";
 
-/** The accessible names of the page's regions. */
+/**
+ * The accessible names of the page's regions.
+ *
+ * @inline
+ */
 export type Region =
   | "Admin"
   | "Actions"
@@ -207,6 +211,11 @@ function labelsOf(locator: Locator): Promise<string[]> {
   return attributesOf(locator, "aria-label");
 }
 
+/**
+ * A node that considers itself the controller.
+ *
+ * @inline
+ */
 interface Leader {
   readonly name: string;
   readonly term: number;

@@ -3,6 +3,7 @@ import { formatCount, formatSeconds, nodeName } from "./format.ts";
 /** Text whose segments may refer to objects. */
 export type RichText = readonly { readonly text: string; readonly ref: string | null }[];
 
+/** Whether a text reports something neutral, good, worrying or bad. The page chooses its color by this. */
 export type Tone = "plain" | "ok" | "warn" | "bad";
 
 /** A word or phrase that names an object. `ref` is the object's highlight id. */

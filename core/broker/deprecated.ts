@@ -8,7 +8,10 @@ import { Serving } from "./serving.ts";
 import type { ServingParts } from "./serving.ts";
 import { RecoveredReplicas } from "./storage/recoveredReplicas.ts";
 
-/** The result of `serve`: `Serving` with the member names of release 0.1.0. */
+/**
+ * @deprecated The result of `serve`, with the member names of release 0.1.0. Use `Broker`, which serves
+ * clients itself.
+ */
 export class CompatibleServing extends Serving {
   /** @deprecated Use `runConnections`. */
   goOn(): boolean {

@@ -1,4 +1,9 @@
-/** `@chronik/core/native`: faster replacements for portable code, which work only in Node.js. */
+/**
+ * Faster replacements for portable code, which work only in Node.js.
+ *
+ * @module
+ */
+
 import { enableCompiledFields } from "./native/compiledFields.ts";
 import { enableSimdCrc32c } from "./native/simdCrc32c.ts";
 

@@ -1,3 +1,9 @@
+/**
+ * Turns a simulated cluster into the plain data that the page renders. Start with {@link Projector}.
+ *
+ * @module
+ */
+
 export { DISK_FAULTS, DISK_FAULT_TABLE } from "../sim/disk/diskFaults.ts";
 export type { DiskFault, DiskFaults } from "../sim/disk/diskFaults.ts";
 export { DEFAULT_TOPIC_CONFIG, TOPIC_OPTIONS } from "../metadata/topicOptions.ts";
@@ -18,8 +24,14 @@ export type {
 } from "../sim/report/runReport.ts";
 export type { AdminCommand } from "../wire/index.ts";
 export type * from "./model/clients.ts";
-export { backPressureEventView } from "./narration/events/backPressureEventView.ts";
-export { cleaningEventView } from "./narration/events/cleaningEventView.ts";
+export {
+  /** @deprecated An internal function. A `Projector` describes these events itself. */
+  backPressureEventView,
+} from "./narration/events/backPressureEventView.ts";
+export {
+  /** @deprecated An internal function. A `Projector` describes these events itself. */
+  cleaningEventView,
+} from "./narration/events/cleaningEventView.ts";
 export { flightLabel } from "./narration/flightLabel.ts";
 export { EVENTS_MAX, LANES_WINDOW_US } from "./model/world.ts";
 export type {

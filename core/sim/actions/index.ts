@@ -1,4 +1,9 @@
-/** The definitions of all actions, for use without a world. */
+/**
+ * The definitions of all actions, for use without a world.
+ *
+ * @module
+ */
+
 export type { MessageName } from "./action.ts";
 export {
   ACTIONS,

@@ -55,18 +55,25 @@ export interface DescribeConfigsResult {
 }
 /** A config's effective value, and where that value comes from. */
 export interface DescribedConfig {
+  /** Kafka's name for the config, such as "retention.ms". */
   readonly name: string;
+  /** The effective value as text, whatever its type; null if there is none. */
   readonly value: string | null;
+  /** True if the config cannot be changed while the broker runs. */
   readonly readOnly: boolean;
   /** Only in version 0, which has no `configSource`. */
   readonly isDefault: boolean;
+  /** The level at which the effective value is set; -1 in version 0. */
   readonly configSource: ConfigSource | -1;
+  /** The values at every level, in order of precedence. Empty unless `includeSynonyms` was set. */
   readonly synonyms: readonly {
     readonly name: string;
     readonly value: string | null;
     readonly source: ConfigSource;
   }[];
+  /** How to parse `value`; 0 if the version has no such field. */
   readonly configType: ConfigType | 0;
+  /** Null unless `includeDocumentation` was set. */
   readonly documentation: string | null;
 }
 
