@@ -7,20 +7,19 @@ export type {
   SendAction,
   SyncWallClockAction,
 } from "./actions/externalClientActions.ts";
-export type { ClientHost } from "./client/clientHost.ts";
+export type { ClientHost, Program } from "./client/clientSide.ts";
 export type {
   ClientProbe,
   ConsumerProbe,
   GuestProbe,
   PersonProbe,
   ProducerProbe,
-  Program,
 } from "./client/clientProbe.ts";
 export type { CreateProgram } from "./client/clients.ts";
-export type { Reply } from "./client/connection.ts";
-export type { Attempt, Requests } from "./client/requests.ts";
+export type { Reply } from "./client/history.ts";
+export type { Attempt, NetworkClient as Requests } from "./client/networkClient.ts";
 export type { WorldParts } from "./deprecated.ts";
-export type { Rule, Violation, Waiver } from "./checkers/checker.ts";
+export type { Rule, Violation, ViolationSite, Waiver } from "./checkers/checker.ts";
 export type { Loss } from "./checkers/partition/partitionHistory.ts";
 export type { DiskWrite } from "./disk/disk.ts";
 export { DISK_FAULTS, DISK_FAULT_TABLE, NO_DISK_FAULTS } from "./disk/diskFaults.ts";
@@ -76,7 +75,7 @@ export { firstActionAtUs } from "./run/run.ts";
 export type { Action, ActionBody, ActionOf } from "./actions/actions.ts";
 export type { ActionResult, Run } from "./run/run.ts";
 export type { RunOptions } from "./run/runOptions.ts";
-export type { Recording } from "./run/script.ts";
+export type { Recording } from "./run/run.ts";
 export { firstVisit, threeBrokers } from "./run/scenario.ts";
 export { World } from "./world.ts";
 export type { WorldHooks } from "./world.ts";

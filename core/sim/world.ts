@@ -36,11 +36,9 @@ import { RequestFaults } from "./requests/requestFaults.ts";
 import type { RequestFaultsHost } from "./requests/requestFaults.ts";
 import { brokerSettings, clusterNameOf } from "./run/brokerSettings.ts";
 import type { Codecs } from "./run/brokerSettings.ts";
-import type { ActionResult, Run } from "./run/run.ts";
+import type { ActionResult, Recording, Run } from "./run/run.ts";
 import type { RunOptions } from "./run/runOptions.ts";
 import { Scheduler } from "./scheduler.ts";
-import { Script } from "./run/script.ts";
-import type { Recording } from "./run/script.ts";
 import { createNetworkFaults } from "./network/networkFaults.ts";
 import type { FaultyNetworkHost, NetworkFaults } from "./network/networkFaults.ts";
 import { SilentNodes } from "./silentNodes.ts";
@@ -103,13 +101,24 @@ export class World {
   readonly #trace = new Trace();
   /** The partition count of every topic whose creation was requested. */
   readonly #topics = new Map<string, number>();
-  readonly #script: Script;
+  readonly #start: Run;
+  /** The actions of the run, except those that have moved to `WorldHooks.recording`. */
+  readonly #script: Action[];
+  /** The position in `#script` of the next action to take. */
+  #scriptAt = 0;
+  /** A cache, which `act` clears. */
+  #run: Run | null;
   #eventCount = 0;
 
   /** `parts` is deprecated. If given, its members replace the world's own components. */
   constructor(run: Run, hooks: WorldHooks = {}, parts: WorldParts | null = null) {
     this.options = run.options;
-    this.#script = new Script(run, hooks.recording);
+    const isSorted = run.actions.every(
+      ({ atUs }, at) => Number.isSafeInteger(atUs) && atUs >= (run.actions[at - 1]?.atUs ?? 0),
+    );
+    assert(isSorted, "actions must be sorted by time");
+    this.#start = this.#run = run;
+    this.#script = [...run.actions];
     this.#hooks = hooks;
     this.#silentNodes = new SilentNodes(run.options.silentPowerOff ?? false);
     this.#history = new HistoryLog(hooks.keepHistory ?? true);
@@ -170,7 +179,10 @@ export class World {
 
   /** The run, including any actions that a replay has not reached yet. */
   get run(): Run {
-    return this.#script.run;
+    return (this.#run ??= {
+      ...this.#start,
+      actions: [...(this.#hooks.recording?.list() ?? []), ...this.#script],
+    });
   }
 
   get nowUs(): number {
@@ -209,7 +221,8 @@ export class World {
   /** The time of the next event or action. Null if there is none, or if the world has halted. */
   nextEventAtUs(): number | null {
     if (this.violation !== null) return null;
-    const nextAtUs = Math.min(this.#scheduler.nextAtUs() ?? Infinity, this.#script.nextAtUs);
+    const actionAtUs = this.#script[this.#scriptAt]?.atUs ?? Infinity;
+    const nextAtUs = Math.min(this.#scheduler.nextAtUs() ?? Infinity, actionAtUs);
     return nextAtUs === Infinity ? null : nextAtUs;
   }
 
@@ -246,7 +259,8 @@ export class World {
     const action: Action = { ...body, atUs: this.nowUs };
     const message = this.#actions.refusalOf(action, this.#actionWorld, isValid);
     if (message !== null) return { ok: false, message };
-    this.#script.insert(action);
+    this.#script.splice(this.#scriptAt, Infinity, action);
+    this.#run = null;
     this.#takeDueActions(action);
     return { ok: true };
   }
@@ -482,8 +496,10 @@ export class World {
   /** `accepted` is an action that has already been validated. */
   #takeDueActions(accepted?: Action): void {
     while (this.violation === null) {
-      const action = this.#script.take(this.nowUs);
-      if (action === null) return;
+      const action = this.#script[this.#scriptAt];
+      if (action === undefined || action.atUs > this.nowUs) return;
+      if (this.#hooks.recording === undefined) this.#scriptAt++;
+      else this.#hooks.recording.add(this.#script.shift()!);
       const refusal =
         action === accepted ? null : this.#actions.refusalOf(action, this.#actionWorld);
       if (refusal !== null) {

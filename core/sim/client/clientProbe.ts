@@ -1,5 +1,4 @@
 import type { ErrorCode } from "../../wire/index.ts";
-import type { TransactionStep } from "./transactionStep.ts";
 
 /** A read-only view of a client, for display and checks. */
 export type ClientProbe = PersonProbe | ProducerProbe | ConsumerProbe | GuestProbe;
@@ -65,16 +64,4 @@ export interface GuestProbe {
   readonly socketCount: number;
   readonly requestCount: number;
   readonly answerCount: number;
-}
-
-/** A simulated producer or consumer, which runs until it is stopped. */
-export interface Program {
-  readonly probe: ClientProbe;
-  /** True once the client has stopped and closed its connections. */
-  readonly isOver: boolean;
-  /** The number that a producer will assign to its next record. */
-  readonly nextNumber?: number;
-  stop(isCrash: boolean): void;
-  /** Only a transactional producer has steps. */
-  take?(step: TransactionStep): void;
 }

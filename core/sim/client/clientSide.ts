@@ -9,9 +9,9 @@ import type {
   ProduceResponse,
 } from "../../wire/index.ts";
 import type { ClientProbe, GuestProbe } from "./clientProbe.ts";
+import type { CommittedOffset, InputRecord } from "./history.ts";
 import type { HistoryLog } from "./historyLog.ts";
 import type { IsolationLevel } from "./isolation.ts";
-import type { TransactionStep } from "./transactionStep.ts";
 import type { ClientPayload } from "../network/network.ts";
 import type { Process } from "../process.ts";
 import type { ClientConnection } from "../requests/exchange.ts";
@@ -138,6 +138,31 @@ export interface ClientWorld {
   wipeAndJoin(node: NodeId, generation: number): boolean;
 }
 
+/** The interface through which one client accesses the world. */
+export interface ClientHost extends Pick<
+  ClientWorld,
+  "nowUs" | "wallOffsetUs" | "requestSent" | "requestEnded" | "operationEnded" | "wipeAndJoin"
+> {
+  /** Creates a connection to the node and returns its number. No traffic occurs until the first `send`. */
+  connect(node: NodeId): number;
+  send(payload: ClientPayload): void;
+  isSilent(node: NodeId): boolean;
+  /** Calls `wake` after `afterUs`. `wake` returns whether it had any effect. */
+  startTimer(afterUs: number, wake: () => boolean): void;
+}
+
+/** A simulated producer or consumer, which runs until it is stopped. */
+export interface Program {
+  readonly probe: ClientProbe;
+  /** True once the client has stopped and closed its connections. */
+  readonly isOver: boolean;
+  /** The number that a producer will assign to its next record. */
+  readonly nextNumber?: number;
+  stop(isCrash: boolean): void;
+  /** Only a transactional producer has steps. */
+  take?(step: TransactionStep): void;
+}
+
 /** An operation of the interactive client. */
 export type ClientOperation =
   | ProduceOperation
@@ -245,3 +270,34 @@ export interface ProcessorSettings
   readonly source: string;
   readonly topic: string;
 }
+
+/** Lets the group coordinator reject the offsets of a consumer that has lost its partitions (KIP-447). */
+interface Membership {
+  readonly generationId: number;
+  readonly memberId: string;
+}
+
+/** A call to a transactional producer. */
+export type TransactionStep =
+  | { readonly kind: "begin" }
+  | {
+      readonly kind: "produce";
+      readonly topic: string;
+      readonly partition: number;
+      readonly key: string;
+      readonly value: string;
+      /** The record from which this one was derived. */
+      readonly input?: InputRecord;
+    }
+  | {
+      readonly kind: "sendOffsets";
+      readonly group: string;
+      readonly offsets: readonly Pick<CommittedOffset, "topic" | "partition" | "offset">[];
+      readonly membership?: Membership;
+    }
+  | {
+      readonly kind: "end";
+      /** A transaction in which a step has failed is aborted instead. */
+      readonly isCommit: boolean;
+      readonly onEnd?: (isCommitted: boolean) => void;
+    };

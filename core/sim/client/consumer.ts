@@ -3,21 +3,19 @@ import type { LeaderEpoch, NodeId } from "../../base/ids.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import { ErrorCode, NO_TOPIC_ID } from "../../wire/index.ts";
 import type { ClientRequest, ClientResponse, FetchPartitionResponse } from "../../wire/index.ts";
-import type { AssignmentChange, ReadRecord, RequestFacts, Seek } from "./history.ts";
+import type { AssignmentChange, ReadRecord, Reply, RequestFacts, Seek } from "./history.ts";
 import type { HistoryLog } from "./historyLog.ts";
 import type { RunOptions } from "../run/runOptions.ts";
-import type { ConsumerSettings } from "./clientSide.ts";
-import type { ClientHost } from "./clientHost.ts";
-import type { ConsumerProbe, Program } from "./clientProbe.ts";
-import type { Reply } from "./connection.ts";
+import type { ClientHost, ConsumerSettings, Program } from "./clientSide.ts";
+import type { ConsumerProbe } from "./clientProbe.ts";
 import { GroupMember } from "./groupMember.ts";
 import type { Member, MemberListener } from "./groupMember.ts";
 import { IncrementalMember } from "./incrementalMember.ts";
 import { ISOLATION_LEVELS } from "./isolation.ts";
 import { isInvalidMetadata, MetadataCache } from "./metadataCache.ts";
 import { readBatches, valueName } from "./records.ts";
-import { UNRECORDED } from "./requests.ts";
-import type { Requests } from "./requests.ts";
+import { UNRECORDED } from "./networkClient.ts";
+import type { NetworkClient } from "./networkClient.ts";
 
 /** The consumer's state for one assigned partition. */
 interface Position {
@@ -59,7 +57,7 @@ export class Consumer implements Program {
   readonly #options: RunOptions;
   readonly #host: ClientHost;
   readonly #history: HistoryLog;
-  readonly #requests: Requests;
+  readonly #network: NetworkClient;
   readonly #metadata: MetadataCache;
   readonly #member: Member | null;
   readonly #sink: RecordSink | null;
@@ -80,7 +78,7 @@ export class Consumer implements Program {
     options: RunOptions,
     host: ClientHost,
     history: HistoryLog,
-    requests: Requests,
+    network: NetworkClient,
     sink: RecordSink | null = null,
   ) {
     const { group, topic } = settings;
@@ -88,9 +86,9 @@ export class Consumer implements Program {
     this.#options = options;
     this.#host = host;
     this.#history = history;
-    this.#requests = requests;
+    this.#network = network;
     this.#sink = sink;
-    this.#metadata = new MetadataCache(options, host, requests);
+    this.#metadata = new MetadataCache(options, host, network);
     this.#metadata.want([topic]);
     const listener: MemberListener = {
       assigned: (partitions) => this.#assigned(partitions),
@@ -101,7 +99,7 @@ export class Consumer implements Program {
     this.#member =
       group === null
         ? null
-        : new Membership(group, topic, options, host, requests, this.#metadata, listener);
+        : new Membership(group, topic, options, host, network, this.#metadata, listener);
     if (group === null) this.#assignAll();
     else if (sink === null) this.#scheduleAutoCommit();
     this.#scheduleRefresh();
@@ -156,7 +154,7 @@ export class Consumer implements Program {
     this.#state = "over";
     this.#member?.end();
     this.#positions = new Map();
-    this.#requests.closeAll();
+    this.#network.closeAll();
     this.#recordAssignment(isCrash ? "crashed" : "stopped");
   }
 
@@ -294,7 +292,7 @@ export class Consumer implements Program {
       ...(rack === undefined ? {} : { rackId: rack }),
     };
     this.#fetching.add(node);
-    this.#requests.send(node, request, UNRECORDED, (reply) => {
+    this.#network.send(node, request, UNRECORDED, (reply) => {
       this.#fetching.delete(node);
       const answers =
         reply.kind === "answered" && reply.response.api === "fetch" ? reply.response : null;
@@ -399,7 +397,7 @@ export class Consumer implements Program {
         timestampMs: EARLIEST,
       })),
     };
-    this.#requests.send(node, request, { kind: "listOffsets" }, (reply) => {
+    this.#network.send(node, request, { kind: "listOffsets" }, (reply) => {
       const answers =
         reply.kind === "answered" && reply.response.api === "listOffsets"
           ? reply.response.partitions
@@ -550,7 +548,7 @@ export class Consumer implements Program {
   ): void {
     const coordinator = this.#member?.coordinator ?? null;
     if (coordinator === null) return onReply(null);
-    this.#requests.send(coordinator, request, facts, (reply) => {
+    this.#network.send(coordinator, request, facts, (reply) => {
       if (reply.kind === "unanswered") this.#member?.markCoordinatorUnknown();
       onReply(reply);
     });

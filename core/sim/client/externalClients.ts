@@ -10,10 +10,10 @@ import type { GuestProbe } from "./clientProbe.ts";
 interface Socket {
   readonly id: number;
   readonly connection: number;
-  readonly guest: Guest;
+  readonly owner: ExternalClient;
 }
 
-interface Guest {
+interface ExternalClient {
   readonly client: number;
   readonly clientId: string;
   socketCount: number;
@@ -24,26 +24,26 @@ interface Guest {
 /** The external clients of a world. Sockets with the same client ID belong to one client. */
 export class ExternalClients implements Guests {
   readonly #world: GuestsWorld;
-  readonly #answered: (answer: SocketAnswer) => void;
+  readonly #onSocketAnswer: (answer: SocketAnswer) => void;
   readonly #decode: typeof decodeBase64;
-  readonly #guests = new Map<string, Guest>();
+  readonly #clients = new Map<string, ExternalClient>();
   readonly #sockets = new Map<number, Socket>();
   readonly #byConnection = new Map<number, Socket>();
 
   constructor(
     world: GuestsWorld,
-    answered: (answer: SocketAnswer) => void = () => {},
+    onSocketAnswer: (answer: SocketAnswer) => void = () => {},
     decode: typeof decodeBase64 = decodeBase64,
   ) {
     this.#world = world;
-    this.#answered = answered;
+    this.#onSocketAnswer = onSocketAnswer;
     this.#decode = decode;
   }
 
   get probes(): readonly GuestProbe[] {
-    return [...this.#guests.values()]
+    return [...this.#clients.values()]
       .filter(({ socketCount }) => socketCount > 0)
-      .map((guest) => ({ kind: "guest", ...guest }));
+      .map((owner) => ({ kind: "guest", ...owner }));
   }
 
   isOpen(socket: number): boolean {
@@ -56,37 +56,37 @@ export class ExternalClients implements Guests {
     by: Pick<Process, "node" | "incarnation">,
     address?: string,
   ): void {
-    const guest = this.#guestOf(clientId);
-    guest.socketCount++;
+    const owner = this.#findOrAdd(clientId);
+    owner.socketCount++;
     const connection = this.#world.connect(
-      guest.client,
+      owner.client,
       by.node,
       by.incarnation,
       clientId,
       address,
     );
-    const socket = { id, connection, guest };
+    const socket = { id, connection, owner };
     this.#sockets.set(id, socket);
     this.#byConnection.set(connection, socket);
   }
 
   send(socket: number, frame: string): void {
-    const { connection, guest } = this.#socketOf(socket);
-    guest.requestCount++;
-    this.#world.send(payloadOf(guest.client, connection, this.#decode(frame)));
+    const { connection, owner } = this.#socketOf(socket);
+    owner.requestCount++;
+    this.#world.send(toPayload(owner.client, connection, this.#decode(frame)));
   }
 
   close(socket: number): void {
-    const { connection, guest } = this.#socketOf(socket);
+    const { connection, owner } = this.#socketOf(socket);
     this.#forget(connection);
-    this.#world.send({ kind: "connectionClosed", client: guest.client, connection });
+    this.#world.send({ kind: "connectionClosed", client: owner.client, connection });
   }
 
   receive(connection: number, frame: Uint8Array): void {
     const socket = this.#byConnection.get(connection);
     if (socket === undefined) return;
-    socket.guest.answerCount++;
-    this.#answered({ kind: "frame", socket: socket.id, frame });
+    socket.owner.answerCount++;
+    this.#onSocketAnswer({ kind: "frame", socket: socket.id, frame });
   }
 
   ended(connection: number, reason?: string): void {
@@ -94,22 +94,22 @@ export class ExternalClients implements Guests {
     if (socket === undefined) return;
     this.#forget(connection);
     const closed = { kind: "closed", socket: socket.id } as const;
-    this.#answered(
+    this.#onSocketAnswer(
       reason === undefined
         ? { ...closed, reason: "The broker has stopped." }
         : { ...closed, reason, isReported: true },
     );
   }
 
-  #guestOf(clientId: string): Guest {
-    let guest = this.#guests.get(clientId);
-    if (guest === undefined) {
+  #findOrAdd(clientId: string): ExternalClient {
+    let owner = this.#clients.get(clientId);
+    if (owner === undefined) {
       // Numbers up to `CLIENTS_MAX` are reserved for simulated clients.
-      const client = CLIENTS_MAX + 1 + this.#guests.size;
-      guest = { client, clientId, socketCount: 0, requestCount: 0, answerCount: 0 };
-      this.#guests.set(clientId, guest);
+      const client = CLIENTS_MAX + 1 + this.#clients.size;
+      owner = { client, clientId, socketCount: 0, requestCount: 0, answerCount: 0 };
+      this.#clients.set(clientId, owner);
     }
-    return guest;
+    return owner;
   }
 
   #socketOf(id: number): Socket {
@@ -121,14 +121,14 @@ export class ExternalClients implements Guests {
   #forget(connection: number): void {
     const socket = this.#byConnection.get(connection);
     if (socket === undefined) return;
-    socket.guest.socketCount--;
+    socket.owner.socketCount--;
     this.#byConnection.delete(connection);
     this.#sockets.delete(socket.id);
   }
 }
 
 /** Undecodable frames are still delivered, so that the broker closes the connection and reports why. */
-function payloadOf(client: number, connection: number, frame: Uint8Array): ClientPayload {
+function toPayload(client: number, connection: number, frame: Uint8Array): ClientPayload {
   const decoded = requestIn(frame);
   return decoded === null
     ? { kind: "unreadableFrame", client, connection, frame }

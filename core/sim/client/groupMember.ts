@@ -6,11 +6,10 @@ import type {
   JoinGroupResponse,
   RequestOf,
 } from "../../wire/index.ts";
-import type { GroupApi, RequestFacts } from "./history.ts";
+import type { GroupApi, Reply, RequestFacts } from "./history.ts";
 import { consumerSessionTimeoutMs } from "../run/brokerSettings.ts";
 import type { RunOptions } from "../run/runOptions.ts";
-import type { ClientHost } from "./clientHost.ts";
-import type { Reply } from "./connection.ts";
+import type { ClientHost } from "./clientSide.ts";
 import {
   assignRanges,
   decodeAssignment,
@@ -19,8 +18,8 @@ import {
   encodeSubscription,
 } from "./consumerProtocol.ts";
 import type { MetadataCache } from "./metadataCache.ts";
-import type { Requests } from "./requests.ts";
-import { UNRECORDED } from "./requests.ts";
+import type { NetworkClient } from "./networkClient.ts";
+import { UNRECORDED } from "./networkClient.ts";
 
 /** Called by a member when partitions are assigned or revoked (Kafka: ConsumerRebalanceListener). */
 export interface MemberListener {
@@ -61,7 +60,7 @@ export class GroupMember {
   readonly #options: RunOptions;
   readonly #sessionTimeoutMs: number;
   readonly #host: ClientHost;
-  readonly #requests: Requests;
+  readonly #network: NetworkClient;
   readonly #metadata: MetadataCache;
   readonly #listener: MemberListener;
   #state: "finding" | "joining" | "stable" | "over" = "finding";
@@ -78,7 +77,7 @@ export class GroupMember {
     topic: string,
     options: RunOptions,
     host: ClientHost,
-    requests: Requests,
+    network: NetworkClient,
     metadata: MetadataCache,
     listener: MemberListener,
   ) {
@@ -87,7 +86,7 @@ export class GroupMember {
     this.#options = options;
     this.#sessionTimeoutMs = consumerSessionTimeoutMs(options);
     this.#host = host;
-    this.#requests = requests;
+    this.#network = network;
     this.#metadata = metadata;
     this.#listener = listener;
     this.#findCoordinator();
@@ -170,7 +169,7 @@ export class GroupMember {
       if (this.#state === "stable") this.#scheduleHeartbeat();
       else this.#join();
     };
-    this.#requests.send(this.#metadata.nextNode(), request, facts, onReply);
+    this.#network.send(this.#metadata.nextNode(), request, facts, onReply);
   }
 
   #join(): void {
@@ -350,6 +349,6 @@ export class GroupMember {
     timeoutUs?: number,
   ): void {
     if (this.#coordinator === null) return this.#retryLater(() => this.#findCoordinator());
-    this.#requests.send(this.#coordinator, request, facts, onReply, undefined, timeoutUs);
+    this.#network.send(this.#coordinator, request, facts, onReply, undefined, timeoutUs);
   }
 }

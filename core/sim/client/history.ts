@@ -79,6 +79,12 @@ export type TransactionApi = Extract<
   "initProducerId" | "addPartitionsToTxn" | "addOffsetsToTxn" | "txnOffsetCommit" | "endTxn"
 >;
 
+/** The outcome of a request. "sent" is for acks=0, which has no response. */
+export type Reply<R> =
+  | { readonly kind: "answered"; readonly response: R }
+  | { readonly kind: "sent" }
+  | { readonly kind: "unanswered"; readonly reason: Unanswered };
+
 export type RequestOutcome =
   | { readonly kind: "waiting" }
   /** acks=0: there is no response. */

@@ -1,7 +1,10 @@
 import { assert } from "../../base/assert.ts";
-import type { NodeId } from "../../base/ids.ts";
+import { NO_NODE, offset } from "../../base/ids.ts";
+import type { NodeId, Offset } from "../../base/ids.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
+import { ErrorCode } from "../../wire/index.ts";
+import type { AdminResponse, ClientResponse } from "../../wire/index.ts";
 import type {
   AcknowledgedRecord,
   AssignmentChange,
@@ -9,6 +12,7 @@ import type {
   History,
   OperationRecord,
   ReadRun,
+  Reply,
   RequestFacts,
   RequestFrames,
   RequestOutcome,
@@ -19,6 +23,7 @@ import type {
   TransactionRecord,
   UnacknowledgedRecord,
 } from "./history.ts";
+import { readBatches } from "./records.ts";
 
 /**
  * Exceeds the number of requests that the view shows. When the list reaches twice this length, the older half
@@ -164,4 +169,92 @@ export class HistoryLog implements History {
       list.splice(0, list.length - OTHERS_KEPT);
     }
   }
+}
+
+type Answered = Extract<RequestOutcome, { kind: "answered" }>;
+
+export function summarizeReply(reply: Reply<ClientResponse>, facts: RequestFacts): RequestOutcome {
+  return reply.kind === "answered" ? summarizeResponse(reply.response, facts) : reply;
+}
+
+export function summarizeAdminReply(reply: Reply<AdminResponse>): RequestOutcome {
+  if (reply.kind !== "answered") return reply;
+  const { errorCode, errorMessage, controllerId: leaderHint, result } = reply.response;
+  return withDefaults({ errorCode, errorMessage, leaderHint, result });
+}
+
+/**
+ * Summarizes a response for the history. If it has several partitions, the first failed one is used, or the
+ * first one if none failed.
+ */
+function summarizeResponse(response: ClientResponse, facts: RequestFacts): Answered {
+  switch (response.api) {
+    case "produce": {
+      const result = firstFailed(response.partitions);
+      if (result === undefined) return withDefaults({});
+      const { errorCode, errorMessage, baseOffset, currentLeader } = result;
+      const leaderHint = currentLeader?.leaderId ?? NO_NODE;
+      return withDefaults({ errorCode, errorMessage, baseOffset, leaderHint });
+    }
+    case "fetch": {
+      const result = response.partitions[0];
+      if (result === undefined) return withDefaults({ errorCode: response.errorCode });
+      const { errorCode, highWatermark, currentLeader } = result;
+      const leaderHint = currentLeader?.leaderId ?? NO_NODE;
+      const from: Offset = facts.kind === "fetch" ? facts.fetchOffset : offset(0);
+      return withDefaults({
+        errorCode,
+        highWatermark,
+        leaderHint,
+        records: readBatches(result, from).records,
+      });
+    }
+    case "createTopics": {
+      const { errorCode, errorMessage } = firstFailed(response.topics) ?? {};
+      return withDefaults({
+        errorCode: errorCode ?? ErrorCode.NONE,
+        errorMessage: errorMessage ?? null,
+      });
+    }
+    case "metadata":
+      return withDefaults({
+        leaderHint: response.controllerId === -1 ? NO_NODE : response.controllerId,
+      });
+    case "findCoordinator":
+      return withDefaults({
+        errorCode: firstFailed(response.coordinators)?.errorCode ?? ErrorCode.NONE,
+      });
+    case "offsetFetch":
+      return withDefaults({ errorCode: firstFailed(response.groups)?.errorCode ?? ErrorCode.NONE });
+    case "offsetCommit":
+    case "txnOffsetCommit":
+    case "addPartitionsToTxn":
+    case "listOffsets":
+      return withDefaults({
+        errorCode: firstFailed(response.partitions)?.errorCode ?? ErrorCode.NONE,
+      });
+    default:
+      return withDefaults("errorCode" in response ? { errorCode: response.errorCode } : {});
+  }
+}
+
+/** Returns the first failed element, or the first element if none failed. */
+function firstFailed<All extends readonly { readonly errorCode: ErrorCode }[]>(
+  all: All,
+): All[number] | undefined {
+  return all.find(({ errorCode }) => errorCode !== ErrorCode.NONE) ?? all[0];
+}
+
+function withDefaults(facts: Partial<Answered>): Answered {
+  return {
+    kind: "answered",
+    errorCode: ErrorCode.NONE,
+    errorMessage: null,
+    baseOffset: -1,
+    leaderHint: NO_NODE,
+    highWatermark: -1,
+    records: [],
+    result: null,
+    ...facts,
+  };
 }

@@ -2,12 +2,12 @@ import type { NodeId } from "../../base/ids.ts";
 import { CoordinatorType, ErrorCode } from "../../wire/index.ts";
 import type { ClientRequest, ResponseOf } from "../../wire/index.ts";
 import type { RunOptions } from "../run/runOptions.ts";
-import type { ClientHost } from "./clientHost.ts";
+import type { ClientHost } from "./clientSide.ts";
 import { isFatal } from "./groupMember.ts";
 import type { Member, MemberListener } from "./groupMember.ts";
 import type { MetadataCache } from "./metadataCache.ts";
-import { UNRECORDED } from "./requests.ts";
-import type { Requests } from "./requests.ts";
+import { UNRECORDED } from "./networkClient.ts";
+import type { NetworkClient } from "./networkClient.ts";
 
 type Assignment = NonNullable<
   ResponseOf<"consumerGroupHeartbeat">["assignment"]
@@ -27,7 +27,7 @@ export class IncrementalMember implements Member {
   readonly #topic: string;
   readonly #options: RunOptions;
   readonly #host: ClientHost;
-  readonly #requests: Requests;
+  readonly #network: NetworkClient;
   readonly #metadata: MetadataCache;
   readonly #listener: MemberListener;
   #coordinator: NodeId | null = null;
@@ -50,16 +50,16 @@ export class IncrementalMember implements Member {
     topic: string,
     options: RunOptions,
     host: ClientHost,
-    requests: Requests,
+    network: NetworkClient,
     metadata: MetadataCache,
     listener: MemberListener,
   ) {
-    this.memberId = `c${requests.client}-${host.nowUs}`;
+    this.memberId = `c${network.client}-${host.nowUs}`;
     this.#group = group;
     this.#topic = topic;
     this.#options = options;
     this.#host = host;
-    this.#requests = requests;
+    this.#network = network;
     this.#metadata = metadata;
     this.#listener = listener;
     this.#heartbeat();
@@ -83,7 +83,7 @@ export class IncrementalMember implements Member {
   leave(then: () => void): void {
     this.end();
     if (this.#coordinator === null) return then();
-    this.#requests.send(this.#coordinator, this.#request(LEAVING), UNRECORDED, () => then());
+    this.#network.send(this.#coordinator, this.#request(LEAVING), UNRECORDED, () => then());
   }
 
   end(): void {
@@ -114,7 +114,7 @@ export class IncrementalMember implements Member {
       node === null
         ? { api: "findCoordinator", keyType: CoordinatorType.GROUP, keys: [this.#group] }
         : this.#request(this.#epoch);
-    this.#requests.send(node ?? this.#metadata.nextNode(), request, UNRECORDED, (reply) => {
+    this.#network.send(node ?? this.#metadata.nextNode(), request, UNRECORDED, (reply) => {
       this.#isInFlight = false;
       if (this.#isOver) return;
       const response = reply.kind === "answered" ? reply.response : null;

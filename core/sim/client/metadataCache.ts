@@ -5,8 +5,8 @@ import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import { ErrorCode, NO_TOPIC_ID } from "../../wire/index.ts";
 import type { CurrentLeader, MetadataResponse } from "../../wire/index.ts";
 import type { RunOptions } from "../run/runOptions.ts";
-import type { ClientHost } from "./clientHost.ts";
-import type { Attempt, Requests } from "./requests.ts";
+import type { ClientHost } from "./clientSide.ts";
+import type { Attempt, NetworkClient } from "./networkClient.ts";
 
 interface KnownLeader {
   readonly node: NodeId;
@@ -39,7 +39,7 @@ export function isInvalidMetadata(errorCode: ErrorCode): boolean {
 export class MetadataCache {
   readonly #options: RunOptions;
   readonly #host: ClientHost;
-  readonly #requests: Requests;
+  readonly #network: NetworkClient;
   readonly #leaders = new Map<PartitionKey, KnownLeader>();
   readonly #partitionCounts = new Map<string, number>();
   readonly #topicIds = new Map<string, string>();
@@ -54,10 +54,10 @@ export class MetadataCache {
   #isRefreshing = false;
   #mayRefreshAtUs = 0;
 
-  constructor(options: RunOptions, host: ClientHost, requests: Requests) {
+  constructor(options: RunOptions, host: ClientHost, network: NetworkClient) {
     this.#options = options;
     this.#host = host;
-    this.#requests = requests;
+    this.#network = network;
     this.#brokers = Array.from({ length: options.nodeCount }, (_, i) => nodeId(i + 1));
   }
 
@@ -170,7 +170,7 @@ export class MetadataCache {
     const request = { api: "metadata", topics, allowAutoTopicCreation } as const;
     const node = this.nextNode();
     this.#mayRefreshAtUs = this.#host.nowUs + this.#options.clientRetryBackoffUs;
-    const onReply: Parameters<Requests["send"]>[3] = (reply) => {
+    const onReply: Parameters<NetworkClient["send"]>[3] = (reply) => {
       this.#isRefreshing = false;
       const isAnswer = reply.kind === "answered" && reply.response.api === "metadata";
       if (isAnswer && reply.response.api === "metadata") this.#learn(reply.response);
@@ -179,7 +179,7 @@ export class MetadataCache {
       this.#onRefreshed = [];
       for (const callback of callbacks) callback(isAnswer);
     };
-    this.#requests.send(node, request, { kind: "metadata" }, onReply, part);
+    this.#network.send(node, request, { kind: "metadata" }, onReply, part);
   }
 
   #learn({ brokers, controllerId, topics }: MetadataResponse): void {

@@ -1,9 +1,7 @@
 import { assert } from "../../base/assert.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
-import { utf8Encode } from "../../base/utf8.ts";
 import { wallClockMs } from "../../broker/clock.ts";
-import { encodeRecordBatch } from "../../wire/index.ts";
 
 /** Records of one partition that are sent together. */
 export interface Batch {
@@ -188,20 +186,4 @@ export class PartitionAccumulator {
     assert(at >= 0, "the batch was in flight");
     this.inFlight.splice(at, 1);
   }
-}
-
-export function encodedBatch(batch: Batch, producerId: number): Uint8Array {
-  const { records, timestampMs, producerEpoch, baseSequence } = batch;
-  return encodeRecordBatch({
-    baseOffset: 0,
-    leaderEpoch: -1,
-    firstTimestampMs: timestampMs,
-    producerId,
-    producerEpoch,
-    baseSequence,
-    records: records.map(({ key, value }) => ({
-      key: key === null ? null : utf8Encode(key),
-      value: utf8Encode(value),
-    })),
-  });
 }

@@ -4,7 +4,7 @@ import { ErrorCode, NO_TOPIC_ID } from "../../wire/index.ts";
 import type { ClientResponse, CurrentLeader } from "../../wire/index.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import { Producer } from "./producer.ts";
-import { Requests } from "./requests.ts";
+import { NetworkClient } from "./networkClient.ts";
 import { FakeCluster } from "./testing/fakeCluster.ts";
 
 const errorCode = ErrorCode.NONE;
@@ -59,7 +59,12 @@ const movedToN2 = (epoch: number): ClientResponse =>
 
 function startIdempotent() {
   const cluster: FakeCluster = new FakeCluster(() => requests);
-  const requests: Requests = new Requests(2, DEFAULT_RUN_OPTIONS, cluster, cluster.history);
+  const requests: NetworkClient = new NetworkClient(
+    2,
+    DEFAULT_RUN_OPTIONS,
+    cluster,
+    cluster.history,
+  );
   const settings = {
     client: 2,
     topic: "orders",

@@ -2,20 +2,19 @@ import { assert } from "../../base/assert.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { utf8Encode } from "../../base/utf8.ts";
 import { ErrorCode, isRetriable } from "../../wire/index.ts";
-import type { ClientRequest, ProducePartitionResponse } from "../../wire/index.ts";
+import type { ProducePartitionResponse } from "../../wire/index.ts";
 import type { RequestFacts } from "./history.ts";
 import type { HistoryLog } from "./historyLog.ts";
 import type { RunOptions } from "../run/runOptions.ts";
-import type { ProducerSettings } from "./clientSide.ts";
-import type { ClientHost } from "./clientHost.ts";
-import type { ProducerProbe, Program } from "./clientProbe.ts";
+import type { ClientHost, ProducerSettings, Program } from "./clientSide.ts";
+import type { ProducerProbe } from "./clientProbe.ts";
 import { isInvalidMetadata, MetadataCache } from "./metadataCache.ts";
 import { partitionOfKey } from "./partitioner.ts";
-import { encodedBatch, PartitionAccumulator } from "./partitionAccumulator.ts";
+import { PartitionAccumulator } from "./partitionAccumulator.ts";
 import type { Batch } from "./partitionAccumulator.ts";
 import { generatedValue, valueName } from "./records.ts";
-import { INIT_PRODUCER_ID } from "./requests.ts";
-import type { Requests } from "./requests.ts";
+import { INIT_PRODUCER_ID, produceRequest } from "./networkClient.ts";
+import type { NetworkClient } from "./networkClient.ts";
 
 /** Kafka: max.in.flight.requests.per.connection. */
 const IN_FLIGHT_MAX = 5;
@@ -46,7 +45,7 @@ export class Producer implements Program {
   readonly #options: RunOptions;
   readonly #host: ClientHost;
   readonly #history: HistoryLog;
-  readonly #requests: Requests;
+  readonly #network: NetworkClient;
   readonly #metadata: MetadataCache;
   readonly #accumulators: PartitionAccumulator[] = [];
   readonly #inFlight = new Map<NodeId, number>();
@@ -75,14 +74,14 @@ export class Producer implements Program {
     options: RunOptions,
     host: ClientHost,
     history: HistoryLog,
-    requests: Requests,
+    network: NetworkClient,
   ) {
     this.#settings = settings;
     this.#options = options;
     this.#host = host;
     this.#history = history;
-    this.#requests = requests;
-    this.#metadata = new MetadataCache(options, host, requests);
+    this.#network = network;
+    this.#metadata = new MetadataCache(options, host, network);
     this.#nextNumber = firstNumber;
     this.#dueSinceUs = host.nowUs;
     this.#refresh();
@@ -132,7 +131,7 @@ export class Producer implements Program {
       for (const batch of [...accumulator.inFlight, ...accumulator.queue])
         this.#fail(accumulator, batch);
     }
-    this.#requests.closeAll();
+    this.#network.closeAll();
   }
 
   #endIfEmpty(): void {
@@ -259,19 +258,10 @@ export class Producer implements Program {
       assert(batch !== undefined, "a batch that was sent is in flight");
       return { accumulator, batch };
     });
-    const request: ClientRequest = {
-      api: "produce",
-      transactionalId: null,
-      acks,
-      timeoutMs: this.#options.produceTimeoutMs,
-      partitions: sent.map(({ batch }) => ({
-        topic,
-        partition: batch.partition,
-        records: encodedBatch(batch, this.#producerId),
-      })),
-    };
+    const batches = sent.map(({ batch }) => ({ ...batch, producerId: this.#producerId }));
+    const request = produceRequest(this.#settings, batches, this.#options);
     this.#inFlight.set(node, (this.#inFlight.get(node) ?? 0) + 1);
-    this.#requests.send(node, request, factsOf(topic, acks, sent), (reply) => {
+    this.#network.send(node, request, requestFacts(topic, acks, sent), (reply) => {
       this.#inFlight.set(node, (this.#inFlight.get(node) ?? 1) - 1);
       if (this.#hasEnded) return;
       if (reply.kind === "sent") {
@@ -281,7 +271,7 @@ export class Producer implements Program {
           const of = (each: ProducePartitionResponse): boolean =>
             each.partition === accumulator.partition;
           if (!this.#hasEnded)
-            this.#answered(accumulator, batch, reply.response.partitions.find(of));
+            this.#handleResult(accumulator, batch, reply.response.partitions.find(of));
         }
       } else {
         this.#metadata.forgetNode(node);
@@ -297,16 +287,16 @@ export class Producer implements Program {
     });
   }
 
-  #answered(
+  #handleResult(
     accumulator: PartitionAccumulator,
     batch: Batch,
-    answer: ProducePartitionResponse | undefined,
+    result: ProducePartitionResponse | undefined,
   ): void {
-    const errorCode = answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
+    const errorCode = result?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
     switch (errorCode) {
       case ErrorCode.NONE:
       case ErrorCode.DUPLICATE_SEQUENCE_NUMBER:
-        return this.#acknowledge(accumulator, batch, answer?.baseOffset ?? -1);
+        return this.#acknowledge(accumulator, batch, result?.baseOffset ?? -1);
       case ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER:
       case ErrorCode.UNKNOWN_PRODUCER_ID:
         this.#retryCount++;
@@ -319,7 +309,7 @@ export class Producer implements Program {
     if (!isRetriable(errorCode)) return this.#fail(accumulator, batch);
     if (AFTER_APPEND.has(errorCode)) batch.mayBeInLog = true;
     const { topic } = this.#settings;
-    if (this.#metadata.learnLeader(topic, accumulator.partition, answer?.currentLeader ?? null)) {
+    if (this.#metadata.learnLeader(topic, accumulator.partition, result?.currentLeader ?? null)) {
       // KIP-951: the new leader is known, so the retry needs no backoff.
       this.#retryCount++;
       return accumulator.retry(batch, 0);
@@ -385,13 +375,13 @@ export class Producer implements Program {
     if (this.#isAwaitingProducerId) return;
     this.#isAwaitingProducerId = true;
     const facts: RequestFacts = { kind: "initProducerId" };
-    this.#requests.send(this.#metadata.nextNode(), INIT_PRODUCER_ID, facts, (reply) => {
+    this.#network.send(this.#metadata.nextNode(), INIT_PRODUCER_ID, facts, (reply) => {
       if (this.#state === "over") return;
-      const isAnswer = reply.kind === "answered" && reply.response.api === "initProducerId";
-      if (isAnswer && reply.response.api === "initProducerId" && reply.response.errorCode === 0) {
+      const response = reply.kind === "answered" ? reply.response : null;
+      if (response?.api === "initProducerId" && response.errorCode === ErrorCode.NONE) {
         this.#isAwaitingProducerId = false;
-        this.#producerId = reply.response.producerId;
-        this.#producerEpoch = reply.response.producerEpoch;
+        this.#producerId = response.producerId;
+        this.#producerEpoch = response.producerEpoch;
         return this.#drain();
       }
       this.#host.startTimer(this.#options.clientRetryBackoffUs, () => {
@@ -422,7 +412,7 @@ export class Producer implements Program {
   }
 }
 
-function factsOf(
+function requestFacts(
   topic: string,
   acks: 0 | 1 | -1,
   sent: readonly { readonly batch: Batch }[],

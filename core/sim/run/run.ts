@@ -13,6 +13,17 @@ export interface Run {
   readonly actions: readonly Action[];
 }
 
+/** Stores the actions of a long run more compactly than an array does. */
+export interface Recording {
+  add(action: Action): void;
+  /**
+   * Returns all actions in order.
+   *
+   * @throws Error if there are too many.
+   */
+  list(): readonly Action[];
+}
+
 /** Whether an action was taken, and if not, why it was rejected. */
 export type ActionResult = { readonly ok: true } | { readonly ok: false; readonly message: string };
 

@@ -21,6 +21,10 @@ export const ALIASES: readonly Alias[] = [
       if (!this.#firstBatches.has(key)) this.#firstBatches.set(key, header);
     }`,
   ],
+  [
+    "core/sim/client/transactions/transactionalProducer.ts#TransactionalProducer",
+    "get #requests(): NetworkClient { return this.#network; }",
+  ],
 ];
 
 /** The absolute path of the file that gets an alias. */

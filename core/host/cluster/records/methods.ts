@@ -1,7 +1,7 @@
 import { boolean, integer } from "../../../base/field.ts";
 import { partition, topic as TOPIC } from "../../../broker/console/commands.ts";
 import { memberIds } from "../../../metadata/index.ts";
-import { configsOf } from "../../../sim/client/operations.ts";
+import { configsOf } from "../../../sim/client/interactiveClient.ts";
 import { ANY, brokerId, checkFields, checkValue, FUNCTION, isObject } from "../arguments.ts";
 import { TIMEOUT_MS } from "../arguments.ts";
 import type { BrokerId, Rule, Rules } from "../arguments.ts";

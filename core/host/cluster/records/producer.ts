@@ -3,7 +3,7 @@ import { otherOptionOf } from "../../../broker/topicDefaults.ts";
 import { partitionKey } from "../../../metadata/index.ts";
 import type { TopicMetadata } from "../../../metadata/index.ts";
 import { partitionOfKey } from "../../../sim/client/partitioner.ts";
-import { INIT_PRODUCER_ID } from "../../../sim/client/requests.ts";
+import { INIT_PRODUCER_ID } from "../../../sim/client/networkClient.ts";
 import type { World } from "../../../sim/index.ts";
 import { mostUpToDateBroker } from "../../../sim/mostUpToDateBroker.ts";
 import { BATCH_HEADER_BYTES, encodeRecordBatch, ErrorCode } from "../../../wire/index.ts";

@@ -7,7 +7,7 @@ import { Shard } from "../../../broker/groups/shard.ts";
 import { decodeResponse, encodeRequest, ErrorCode } from "../../../wire/index.ts";
 import type { ClientRequest } from "../../../wire/index.ts";
 import type { ActionBody } from "../../actions/actions.ts";
-import { Requests } from "../../client/requests.ts";
+import { NetworkClient } from "../../client/networkClient.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../run/runOptions.ts";
 import { World } from "../../world.ts";
 import { COORDINATORS_MATCH_LOGS, OFFSETS_KEPT } from "../rules.ts";
@@ -224,7 +224,7 @@ test.each([
   [2, /c3 committed offset 2 of orders-0 for group g, but the high watermark is 1/],
 ])("a simulated consumer that has read nothing must not commit offset %i", (offset, text) => {
   const cluster = new Cluster();
-  distort(Requests.prototype, "send", ([node, request, ...rest]) => {
+  distort(NetworkClient.prototype, "send", ([node, request, ...rest]) => {
     if (request.api !== "offsetCommit") return [node, request, ...rest];
     const partitions = request.partitions.map((one) => ({ ...one, committedOffset: offset }));
     return [node, { ...request, partitions }, ...rest];

@@ -11,7 +11,7 @@ import type {
 import type { Unanswered } from "../history.ts";
 import { HistoryLog } from "../historyLog.ts";
 import type { ClientFrame, ClientPayload } from "../../network/network.ts";
-import type { ClientHost } from "../clientHost.ts";
+import type { ClientHost } from "../clientSide.ts";
 
 /** A request that the client has sent, to which the test may respond. */
 export interface Sent {

@@ -1,13 +1,11 @@
 import { partitionKey } from "../../../metadata/clusterMetadata.ts";
 import type { RunOptions } from "../../run/runOptions.ts";
-import type { ClientHost } from "../clientHost.ts";
-import type { ConsumerProbe, Program } from "../clientProbe.ts";
-import type { ProcessorSettings } from "../clientSide.ts";
+import type { ClientHost, ProcessorSettings, Program } from "../clientSide.ts";
+import type { ConsumerProbe } from "../clientProbe.ts";
 import { Consumer } from "../consumer.ts";
 import type { RecordSink } from "../consumer.ts";
 import type { ReadRecord } from "../history.ts";
-import type { HistoryLog } from "../historyLog.ts";
-import type { Requests } from "../requests.ts";
+import type { ClientParts } from "../networkClient.ts";
 import { TransactionalProducer } from "./transactionalProducer.ts";
 
 const RECORDS_PER_TRANSACTION = 100;
@@ -30,10 +28,7 @@ export class Processor implements Program, RecordSink {
   /** Called once the transaction in progress has ended. */
   readonly #waiting: (() => void)[] = [];
 
-  constructor(
-    settings: ProcessorSettings,
-    ...shared: [RunOptions, ClientHost, HistoryLog, Requests]
-  ) {
+  constructor(settings: ProcessorSettings, ...shared: ClientParts) {
     const { client, source, topic, groupProtocol = "classic" } = settings;
     this.#settings = settings;
     this.#group = `${source}-to-${topic}`;

@@ -2,10 +2,10 @@ import type { NodeId } from "../../../base/ids.ts";
 import { CoordinatorType, ErrorCode, isRetriable } from "../../../wire/index.ts";
 import type { ClientRequest, ClientResponse, ProduceRequest } from "../../../wire/index.ts";
 import type { RunOptions } from "../../run/runOptions.ts";
-import type { ClientHost } from "../clientHost.ts";
+import type { ClientHost } from "../clientSide.ts";
 import type { RequestFacts, TransactionApi } from "../history.ts";
 import { isInvalidMetadata, MetadataCache } from "../metadataCache.ts";
-import type { Requests } from "../requests.ts";
+import type { NetworkClient } from "../networkClient.ts";
 
 export type CoordinatorRequest = Extract<ClientRequest, { api: TransactionApi }>;
 
@@ -17,17 +17,22 @@ export class RetryingSender {
   readonly #transactionalId: string;
   readonly #options: RunOptions;
   readonly #host: ClientHost;
-  readonly #requests: Requests;
+  readonly #network: NetworkClient;
   readonly #metadata: MetadataCache;
   /** By key type and key. */
   readonly #coordinators = new Map<string, NodeId>();
 
-  constructor(transactionalId: string, options: RunOptions, host: ClientHost, requests: Requests) {
+  constructor(
+    transactionalId: string,
+    options: RunOptions,
+    host: ClientHost,
+    network: NetworkClient,
+  ) {
     this.#transactionalId = transactionalId;
     this.#options = options;
     this.#host = host;
-    this.#requests = requests;
-    this.#metadata = new MetadataCache(options, host, requests);
+    this.#network = network;
+    this.#metadata = new MetadataCache(options, host, network);
   }
 
   /** Has no deadline, because a producer that gave up would not know the state of its transaction. */
@@ -49,7 +54,7 @@ export class RetryingSender {
       api: sent.api,
       transactionalId: this.#transactionalId,
     } as const;
-    this.#requests.send(node ?? this.#metadata.nextNode(), sent, facts, (reply) => {
+    this.#network.send(node ?? this.#metadata.nextNode(), sent, facts, (reply) => {
       if (reply.kind !== "answered") {
         if (sent === request && reply.kind === "unanswered" && reply.reason === "timedOut")
           this.onTimeout(request);
@@ -82,7 +87,7 @@ export class RetryingSender {
     const again = (): void => this.toLeader(request, facts, then, deadlineUs);
     const leader = this.#metadata.leaderOf(topic, partition);
     if (leader === undefined) return this.#metadata.refresh(topic, again);
-    this.#requests.send(leader.node, request, facts, (reply) => {
+    this.#network.send(leader.node, request, facts, (reply) => {
       if (reply.kind === "answered" && reply.response.api === "produce") {
         const { errorCode, baseOffset } = reply.response.partitions[0]!;
         if (errorCode === ErrorCode.NONE) return then(baseOffset);

@@ -5,13 +5,11 @@ import type { PartitionKey } from "../../../metadata/clusterMetadata.ts";
 import { encodeRecordBatch, ErrorCode } from "../../../wire/index.ts";
 import type { ClientResponse } from "../../../wire/index.ts";
 import type { RunOptions } from "../../run/runOptions.ts";
-import type { ClientHost } from "../clientHost.ts";
-import type { ProducerProbe, Program } from "../clientProbe.ts";
-import type { TransactionalSettings } from "../clientSide.ts";
+import type { ClientHost, Program, TransactionalSettings, TransactionStep } from "../clientSide.ts";
+import type { ProducerProbe } from "../clientProbe.ts";
 import type { AcknowledgedRecord, CommittedOffset, TransactionRecord } from "../history.ts";
 import type { HistoryLog } from "../historyLog.ts";
-import type { Requests } from "../requests.ts";
-import type { TransactionStep } from "../transactionStep.ts";
+import type { NetworkClient } from "../networkClient.ts";
 import { RetryingSender } from "./retryingSender.ts";
 import type { CoordinatorRequest } from "./retryingSender.ts";
 
@@ -47,7 +45,7 @@ export class TransactionalProducer implements Program {
   readonly #options: RunOptions;
   readonly #host: ClientHost;
   readonly #history: HistoryLog;
-  readonly #requests: Requests;
+  readonly #network: NetworkClient;
   readonly #sender: RetryingSender;
   readonly #isOlder: boolean;
   readonly #steps: TransactionStep[] = [];
@@ -71,16 +69,16 @@ export class TransactionalProducer implements Program {
     options: RunOptions,
     host: ClientHost,
     history: HistoryLog,
-    requests: Requests,
+    network: NetworkClient,
   ) {
     this.#settings = settings;
     this.#options = options;
     this.#host = host;
     this.#history = history;
-    this.#requests = requests;
+    this.#network = network;
     this.#isOlder = settings.transactionVersion === 1;
-    if (this.#isOlder) requests.maxVersions = OLDER_VERSIONS;
-    this.#sender = new RetryingSender(settings.transactionalId, options, host, requests);
+    if (this.#isOlder) network.maxVersions = OLDER_VERSIONS;
+    this.#sender = new RetryingSender(settings.transactionalId, options, host, network);
     this.#sender.onTimeout = ({ api }) => {
       if (api === "endTxn" || api === "txnOffsetCommit") this.#isExposed = true;
     };
@@ -129,7 +127,7 @@ export class TransactionalProducer implements Program {
     this.#transaction = null;
     this.#steps.length = 0;
     this.#isBusy = this.#isInTransaction = false;
-    this.#requests.closeAll();
+    this.#network.closeAll();
   }
 
   #failFatally(): void {

@@ -1,9 +1,8 @@
 import { NO_NODE, nodeId, offset } from "../../base/ids.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
-import { utf8Encode } from "../../base/utf8.ts";
 import { wallClockMs } from "../../broker/clock.ts";
 import { partitionKey, TOPIC_OPTIONS } from "../../metadata/index.ts";
-import { encodeRecordBatch, ErrorCode, isRetriable, NO_TOPIC_ID } from "../../wire/index.ts";
+import { ErrorCode, isRetriable, NO_TOPIC_ID } from "../../wire/index.ts";
 import type {
   AdminResponse,
   ClientRequest,
@@ -13,22 +12,21 @@ import type {
   FetchResponse,
   ProduceResponse,
 } from "../../wire/index.ts";
-import type { RequestFacts } from "./history.ts";
+import type { Reply, RequestFacts } from "./history.ts";
 import type { HistoryLog } from "./historyLog.ts";
 import type {
   AdminOperation,
+  ClientHost,
   ClientOperation,
   ConsumeOperation,
   CreateTopicOperation,
   ProduceOperation,
 } from "./clientSide.ts";
 import type { RunOptions } from "../run/runOptions.ts";
-import type { ClientHost } from "./clientHost.ts";
-import type { Reply } from "./connection.ts";
 import { isInvalidMetadata, MetadataCache } from "./metadataCache.ts";
-import { INIT_PRODUCER_ID } from "./requests.ts";
+import { INIT_PRODUCER_ID, produceRequest } from "./networkClient.ts";
 import { readBatches } from "./records.ts";
-import type { Requests } from "./requests.ts";
+import type { NetworkClient } from "./networkClient.ts";
 
 /** An operation that targets a partition's leader. */
 type PartitionOperation = ProduceOperation | ConsumeOperation;
@@ -69,40 +67,38 @@ const FETCH_BYTES_MAX = 1_048_576;
  * An attempt whose response was lost may have taken effect, so a retry can duplicate a record unless the
  * record is idempotent.
  */
-export class Operations {
+export class InteractiveClient {
+  /** The nodes with a repair in progress. */
+  readonly repairing: Set<number> = new Set();
   readonly #client: number;
   readonly #options: RunOptions;
   readonly #host: ClientHost;
   readonly #history: HistoryLog;
-  readonly #requests: Requests;
+  readonly #network: NetworkClient;
   readonly #metadata: MetadataCache;
-  readonly #repairing = new Set<number>();
   #identity: Identity | null = null;
 
-  constructor(options: RunOptions, host: ClientHost, history: HistoryLog, requests: Requests) {
-    this.#client = requests.client;
+  constructor(options: RunOptions, host: ClientHost, history: HistoryLog, network: NetworkClient) {
+    this.#client = network.client;
     this.#options = options;
     this.#host = host;
     this.#history = history;
-    this.#requests = requests;
-    this.#metadata = new MetadataCache(options, host, requests);
+    this.#network = network;
+    this.#metadata = new MetadataCache(options, host, network);
   }
 
-  /** The nodes with a repair in progress. */
-  get repairing(): ReadonlySet<number> {
-    return this.#repairing;
-  }
-
-  start(invocation: ClientOperation): void {
+  invoke(invocation: ClientOperation): void {
     const { nowUs } = this.#host;
     const { clientCreateTimeoutUs, clientDeliveryTimeoutUs } = this.#options;
-    const lastsUs = targetsPartition(invocation) ? clientDeliveryTimeoutUs : clientCreateTimeoutUs;
-    if (invocation.kind === "repair") this.#repairing.add(repairedNode(invocation));
+    const timeoutUs = targetsPartition(invocation)
+      ? clientDeliveryTimeoutUs
+      : clientCreateTimeoutUs;
+    if (invocation.kind === "repair") this.repairing.add(repairedNode(invocation));
     const record = invocation.kind === "produce" ? invocation : undefined;
     this.#attempt({
       id: this.#history.startOperation(this.#client, invocation.kind, nowUs, record),
       invocation,
-      deadlineUs: nowUs + lastsUs,
+      deadlineUs: nowUs + timeoutUs,
       attempt: 0,
       metadataAttempt: 0,
       fetchOffset: offset(0),
@@ -165,20 +161,13 @@ export class Operations {
       operation.stamp = nextStamp(this.#identity, partitionKey(topic, partition));
     }
     const { stamp } = operation;
-    const records = encodeRecordBatch({
+    const batch = {
       ...stamp,
-      baseOffset: 0,
-      leaderEpoch: -1,
-      firstTimestampMs: wallClockMs(this.#host),
-      records: [{ key: utf8Encode(key), value: utf8Encode(value) }],
-    });
-    const request: ClientRequest = {
-      api: "produce",
-      transactionalId: null,
-      acks,
-      timeoutMs: this.#options.produceTimeoutMs,
-      partitions: [{ topic, partition, records }],
+      partition,
+      records: [{ key, value }],
+      timestampMs: wallClockMs(this.#host),
     };
+    const request = produceRequest(invocation, [batch], this.#options);
     const counts = {
       recordCount: 1,
       partitionCount: 1,
@@ -192,14 +181,14 @@ export class Operations {
         return this.#end(operation, "done");
       }
       if (reply.kind !== "answered" || reply.response.api !== "produce") return;
-      this.#produced(operation, invocation, node, reply.response);
+      this.#handleProduceResponse(operation, invocation, node, reply.response);
     });
   }
 
   #initProducerId(operation: Operation, node: NodeId): void {
     const part = { operation: operation.id, attempt: ++operation.metadataAttempt };
     const onReply = (reply: Reply<ClientResponse>): void => {
-      if (reply.kind !== "answered") return this.#unanswered(operation, node);
+      if (reply.kind !== "answered") return this.#handleNoResponse(operation, node);
       const { response } = reply;
       if (response.api !== "initProducerId" || response.errorCode !== ErrorCode.NONE) {
         return this.#retryLater(operation);
@@ -208,27 +197,27 @@ export class Operations {
       this.#identity ??= { producerId, producerEpoch, sequences: new Map() };
       this.#attempt(operation);
     };
-    this.#requests.send(node, INIT_PRODUCER_ID, { kind: "initProducerId" }, onReply, part);
+    this.#network.send(node, INIT_PRODUCER_ID, { kind: "initProducerId" }, onReply, part);
   }
 
-  #produced(
+  #handleProduceResponse(
     operation: Operation,
     invocation: ProduceOperation,
     node: NodeId,
     response: ProduceResponse,
   ): void {
-    const answer = response.partitions[0];
-    const errorCode = answer?.errorCode ?? ErrorCode.INVALID_REQUEST;
+    const result = response.partitions[0];
+    const errorCode = result?.errorCode ?? ErrorCode.INVALID_REQUEST;
     // The record overtook an earlier one that is still being retried.
     if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && invocation.node === null) {
       return this.#retryLater(operation);
     }
-    if (answer === undefined || errorCode !== ErrorCode.NONE) {
-      return this.#partitionRefused(operation, invocation, node, errorCode, answer);
+    if (result === undefined || errorCode !== ErrorCode.NONE) {
+      return this.#handlePartitionError(operation, invocation, node, errorCode, result);
     }
     const { topic, partition, key, value, acks, idempotent = false } = invocation;
     if (acks !== 0) {
-      const { baseOffset } = answer;
+      const { baseOffset } = result;
       const details = { offset: baseOffset, acks, idempotent, atUs: this.#host.nowUs };
       this.#history.acknowledge({ client: this.#client, topic, partition, key, value, ...details });
     }
@@ -255,39 +244,39 @@ export class Operations {
     const facts: RequestFacts = { kind: "fetch", topic, partition, fetchOffset };
     this.#send(operation, node, request, facts, (reply) => {
       if (reply.kind !== "answered" || reply.response.api !== "fetch") return;
-      this.#fetched(operation, invocation, node, reply.response);
+      this.#handleFetchResponse(operation, invocation, node, reply.response);
     });
   }
 
-  #fetched(
+  #handleFetchResponse(
     operation: Operation,
     invocation: ConsumeOperation,
     node: NodeId,
     response: FetchResponse,
   ): void {
-    const answer = response.partitions[0];
-    const errorCode = answer?.errorCode ?? response.errorCode;
-    if (answer === undefined || errorCode !== ErrorCode.NONE) {
-      return this.#partitionRefused(operation, invocation, node, errorCode, answer);
+    const result = response.partitions[0];
+    const errorCode = result?.errorCode ?? response.errorCode;
+    if (result === undefined || errorCode !== ErrorCode.NONE) {
+      return this.#handlePartitionError(operation, invocation, node, errorCode, result);
     }
     const { fetchOffset } = operation;
-    operation.fetchOffset = offset(readBatches(answer, fetchOffset).nextOffset);
+    operation.fetchOffset = offset(readBatches(result, fetchOffset).nextOffset);
     const isMore =
-      operation.fetchOffset > fetchOffset && operation.fetchOffset < answer.highWatermark;
+      operation.fetchOffset > fetchOffset && operation.fetchOffset < result.highWatermark;
     if (isMore) this.#attempt(operation);
     else this.#end(operation, "done");
   }
 
-  #partitionRefused(
+  #handlePartitionError(
     operation: Operation,
     { node: only, topic, partition }: PartitionOperation,
     sentTo: NodeId,
     errorCode: ErrorCode,
-    answer: Partial<Pick<ProduceResponse["partitions"][number], "currentLeader">> | undefined,
+    result: Partial<Pick<ProduceResponse["partitions"][number], "currentLeader">> | undefined,
   ): void {
     if (errorCode === ErrorCode.UNKNOWN_TOPIC_ID) this.#metadata.forgetTopic(topic);
     if (only !== null || !isRetriable(errorCode)) return this.#end(operation, "gaveUp");
-    const isHinted = this.#metadata.learnLeader(topic, partition, answer?.currentLeader ?? null);
+    const isHinted = this.#metadata.learnLeader(topic, partition, result?.currentLeader ?? null);
     if (!isHinted && isInvalidMetadata(errorCode)) this.#metadata.forgetLeader(topic, partition);
     if (!isHinted && errorCode === ErrorCode.REQUEST_TIMED_OUT) this.#metadata.forgetNode(sentTo);
     this.#retryLater(operation);
@@ -312,30 +301,30 @@ export class Operations {
     const facts: RequestFacts = { kind: "createTopics", topic, partitionCount, replicationFactor };
     this.#send(operation, node, request, facts, (reply) => {
       if (reply.kind !== "answered" || reply.response.api !== "createTopics") return;
-      this.#created(operation, reply.response);
+      this.#handleCreateResponse(operation, reply.response);
     });
   }
 
-  #created(operation: Operation, response: CreateTopicsResponse): void {
+  #handleCreateResponse(operation: Operation, response: CreateTopicsResponse): void {
     const errorCode = response.topics[0]?.errorCode ?? ErrorCode.INVALID_REQUEST;
     // If a response was lost, an earlier attempt of this operation may have created the topic.
     const isOurs = errorCode === ErrorCode.TOPIC_ALREADY_EXISTS && operation.attempt > 1;
     if (errorCode === ErrorCode.NONE || isOurs) return this.#end(operation, "done");
-    if (!mayTryAgain(errorCode)) return this.#end(operation, "gaveUp");
+    if (!isControllerError(errorCode)) return this.#end(operation, "gaveUp");
     if (errorCode === ErrorCode.NOT_CONTROLLER) this.#metadata.forgetController();
     this.#retryLater(operation);
   }
 
   #command(operation: Operation, invocation: AdminOperation, node: NodeId): void {
     const part = { operation: operation.id, attempt: ++operation.attempt };
-    this.#requests.sendAdmin(node, invocation.command, part, (reply) => {
+    this.#network.sendAdmin(node, invocation.command, part, (reply) => {
       if (reply.kind === "answered")
-        this.#commandAnswered(operation, invocation, node, reply.response);
-      else this.#unanswered(operation, node);
+        this.#handleAdminResponse(operation, invocation, node, reply.response);
+      else this.#handleNoResponse(operation, node);
     });
   }
 
-  #commandAnswered(
+  #handleAdminResponse(
     operation: Operation,
     invocation: AdminOperation,
     sentTo: NodeId,
@@ -352,7 +341,7 @@ export class Operations {
       );
       return this.#end(operation, joins ? "done" : "gaveUp");
     }
-    if (!mayTryAgain(errorCode)) return this.#end(operation, "gaveUp");
+    if (!isControllerError(errorCode)) return this.#end(operation, "gaveUp");
     if (errorCode !== ErrorCode.NOT_CONTROLLER) return this.#retryLater(operation);
     const isElsewhere = controllerId !== NO_NODE && controllerId !== sentTo;
     if (isElsewhere) {
@@ -364,7 +353,7 @@ export class Operations {
   }
 
   /**
-   * Calls `onAnswer` only if the request gets a response or needs none. Otherwise the operation is retried or
+   * Calls `onResponse` only if the request gets a response or needs none. Otherwise the operation is retried or
    * fails.
    */
   #send(
@@ -372,17 +361,17 @@ export class Operations {
     node: NodeId,
     request: ClientRequest,
     facts: RequestFacts,
-    onAnswer: (reply: Reply<ClientResponse>) => void,
+    onResponse: (reply: Reply<ClientResponse>) => void,
   ): void {
     const part = { operation: operation.id, attempt: ++operation.attempt };
     const onReply = (reply: Reply<ClientResponse>): void => {
-      if (reply.kind === "unanswered") this.#unanswered(operation, node);
-      else onAnswer(reply);
+      if (reply.kind === "unanswered") this.#handleNoResponse(operation, node);
+      else onResponse(reply);
     };
-    this.#requests.send(node, request, facts, onReply, part);
+    this.#network.send(node, request, facts, onReply, part);
   }
 
-  #unanswered(operation: Operation, node: NodeId): void {
+  #handleNoResponse(operation: Operation, node: NodeId): void {
     const { invocation } = operation;
     this.#metadata.forgetNode(node);
     if (targetsPartition(invocation) && invocation.node !== null) this.#end(operation, "gaveUp");
@@ -401,7 +390,7 @@ export class Operations {
   }
 
   #end({ id, invocation, stamp }: Operation, state: "done" | "gaveUp"): void {
-    if (invocation.kind === "repair") this.#repairing.delete(repairedNode(invocation));
+    if (invocation.kind === "repair") this.repairing.delete(repairedNode(invocation));
     if (invocation.kind === "produce" && state === "gaveUp") {
       const { topic, partition, value, idempotent = false } = invocation;
       const record = { client: this.#client, topic, partition, value, atUs: this.#host.nowUs };
@@ -443,6 +432,6 @@ function repairedNode({ command }: AdminOperation): number {
 }
 
 /** Whether the error can be caused by a missing or slow controller. */
-function mayTryAgain(errorCode: ErrorCode): boolean {
+function isControllerError(errorCode: ErrorCode): boolean {
   return errorCode === ErrorCode.NOT_CONTROLLER || errorCode === ErrorCode.REQUEST_TIMED_OUT;
 }

@@ -4,8 +4,8 @@ import { encodeRecordBatch, ErrorCode } from "../../wire/index.ts";
 import type { AdminResponse, ClientResponse } from "../../wire/index.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import type { ClientOperation } from "./clientSide.ts";
-import { Operations } from "./operations.ts";
-import { Requests } from "./requests.ts";
+import { InteractiveClient } from "./interactiveClient.ts";
+import { NetworkClient } from "./networkClient.ts";
 import { FakeCluster } from "./testing/fakeCluster.ts";
 
 const TOPIC_ID = "0123456789abcdef0123456789abcdef";
@@ -34,13 +34,13 @@ const REPAIR: ClientOperation = {
 function setUp(options = DEFAULT_RUN_OPTIONS) {
   const cluster: FakeCluster = new FakeCluster(() => requests);
   const { history } = cluster;
-  const requests: Requests = new Requests(1, options, cluster, history);
-  const operations = new Operations(options, cluster, history, requests);
-  const start = (operation: ClientOperation): void => operations.start(operation);
+  const requests: NetworkClient = new NetworkClient(1, options, cluster, history);
+  const client = new InteractiveClient(options, cluster, history, requests);
+  const start = (operation: ClientOperation): void => client.invoke(operation);
   const operation = (id = 1) => history.operations[id - 1]!.state;
   const next = () => cluster.next();
   const answer = (...args: Parameters<FakeCluster["answer"]>): void => cluster.answer(...args);
-  return { cluster, history, operations, start, operation, next, answer };
+  return { cluster, history, client, start, operation, next, answer };
 }
 
 function produced(errorCode: ErrorCode, leader = 0, epoch = 1): ClientResponse {
@@ -323,7 +323,7 @@ describe("createTopic", () => {
 
 describe("repair", () => {
   test("wipes the node's disk only after the controller has removed the node", () => {
-    const { cluster, operations, start, history, next, answer, operation } = setUp();
+    const { cluster, client, start, history, next, answer, operation } = setUp();
     start(REPAIR);
     answer(next(), metadata(0));
     const first = next();
@@ -332,17 +332,17 @@ describe("repair", () => {
     const second = next();
     expect(second.node).toBe(3);
     expect(cluster.joined).toEqual([]);
-    expect([...operations.repairing]).toEqual([2]);
+    expect([...client.repairing]).toEqual([2]);
     answer(second, removed(ErrorCode.NONE, 3, 7));
     expect(cluster.joined).toEqual([{ node: 2, generation: 7 }]);
     expect(operation()).toBe("done");
-    expect([...operations.repairing]).toEqual([]);
+    expect([...client.repairing]).toEqual([]);
     expect(history.requests.map(({ facts }) => facts.kind)).toEqual(["metadata", "admin", "admin"]);
     expect(history.operations[0]!.kind).toBe("repair");
   });
 
   test("sends metadata requests to each node in turn until the deadline", () => {
-    const { cluster, operations, start, next, answer, operation } = setUp();
+    const { cluster, client, start, next, answer, operation } = setUp();
     start(REPAIR);
     const nodes = new Set<number>();
     while (operation() === "running") {
@@ -355,7 +355,7 @@ describe("repair", () => {
     expect(nodes).toEqual(new Set([1, 2, 3]));
     expect(operation()).toBe("gaveUp");
     expect(cluster.joined).toEqual([]);
-    expect([...operations.repairing]).toEqual([]);
+    expect([...client.repairing]).toEqual([]);
   });
 
   test("fails on a non-retriable error, or if the node has restarted in the meantime", () => {
