@@ -4,12 +4,14 @@
  * @module
  */
 
+export type { Index, NodeId } from "../base/ids.ts";
 export { DISK_FAULTS, DISK_FAULT_TABLE } from "../sim/disk/diskFaults.ts";
 export type { DiskFault, DiskFaults } from "../sim/disk/diskFaults.ts";
 export { DEFAULT_TOPIC_CONFIG, TOPIC_OPTIONS } from "../metadata/topicOptions.ts";
 export type { OptionValue, TopicOption } from "../metadata/topicOptions.ts";
 export { READY_STAGES, READY_STAGE_TITLES } from "../broker/io.ts";
 export type { ReadyStage } from "../broker/io.ts";
+export type { CommandLabel } from "../sim/actions/action.ts";
 export { commandLabel } from "../sim/actions/actions.ts";
 export type { ActionBody, ActionOf } from "../sim/actions/actions.ts";
 export type { RunOptions } from "../sim/run/runOptions.ts";

@@ -4,6 +4,7 @@
  * @module
  */
 
+export type { Field, FieldWithDefault } from "../../base/field.ts";
 export type { MessageName } from "./action.ts";
 export {
   ACTIONS,
