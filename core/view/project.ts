@@ -345,10 +345,7 @@ export class Projector {
   }
 
   #writeView(write: DiskWrite): WriteView {
-    return cached(this.#writes, write, () => {
-      const { label, term } = this.#writeLabels.of(write);
-      return writeView(write, label, term);
-    });
+    return cached(this.#writes, write, () => writeView(write, this.#writeLabels.of(write)));
   }
 }
 

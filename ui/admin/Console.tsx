@@ -93,7 +93,7 @@ function AdminResponse({ response }: { response: AdminAnswerView }) {
       <p>
         <b>{response.command}</b> <span className="quiet">{failed ? "" : outcome}</span>{" "}
         <span className={failed ? "tone-bad" : ""}>
-          {response.text === "no response yet" ? "" : response.text}
+          {response.state === "waiting" ? "" : response.text}
         </span>
       </p>
       {response.facts.length === 0 ? null : (

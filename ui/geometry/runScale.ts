@@ -62,8 +62,11 @@ export function placeBands(
 const MARK_MIN = 3;
 
 /** If two marks are too close, keeps the fault's mark, or else the later mark. */
-export function placeMarks(marks: readonly RunMarkView[], scale: RunScale): readonly RunMarkView[] {
-  const placed: RunMarkView[] = [];
+export function placeMarks<Mark extends Pick<RunMarkView, "atUs" | "tone">>(
+  marks: readonly Mark[],
+  scale: RunScale,
+): readonly Mark[] {
+  const placed: Mark[] = [];
   for (const mark of marks) {
     const last = placed.at(-1);
     if (last === undefined || scale.x(mark.atUs) - scale.x(last.atUs) >= MARK_MIN) {

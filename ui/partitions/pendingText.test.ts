@@ -8,14 +8,16 @@ describe("a pending request", () => {
     partition: "orders-1",
     acks: "all",
     what: "offsets 41 to 43",
+    isRange: true,
     deadlineUs: 9_000_000,
     waitsFor: ["n4"],
+    awaitedNodes: ["n4"],
   } as const;
 
   test("lists the replicas that have not confirmed the records", () => {
     expect(reasonText(pending, null)).toBe("waiting for n4 to confirm them");
     const waitsFor = ["its own disk", "n1", "n4"];
-    expect(waitText({ ...pending, what: "offset 41", waitsFor })).toBe(
+    expect(waitText({ ...pending, what: "offset 41", isRange: false, waitsFor })).toBe(
       "offset 41 waiting for its own disk, n1 and n4 to confirm it",
     );
   });
@@ -35,10 +37,10 @@ describe("a pending request", () => {
 
   test("describes the remaining step once all replicas have confirmed", () => {
     const confirmed = { ...pending, waitsFor: [] };
-    expect(waitText({ ...confirmed, what: "offset 41" })).toBe(
+    expect(waitText({ ...confirmed, what: "offset 41", isRange: false })).toBe(
       "offset 41 waiting for the high watermark to pass it",
     );
-    expect(waitText({ ...confirmed, acks: "1", what: "offset 41" })).toBe(
+    expect(waitText({ ...confirmed, acks: "1", what: "offset 41", isRange: false })).toBe(
       "offset 41 ready to be acknowledged",
     );
   });

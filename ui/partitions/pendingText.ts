@@ -1,3 +1,4 @@
+import { formatList } from "@chronik/core/base";
 import type { PartitionView, PendingView, RequestView } from "@chronik/core/view";
 import type { PageState } from "../page.ts";
 
@@ -16,26 +17,23 @@ export function waitText(pending: PendingView, proposal: Proposal | null = null)
 
 /** If all lagging replicas are about to leave the ISR, the request waits for the entry that removes them. */
 export function reasonText(
-  { what, acks, waitsFor }: PendingView,
+  { isRange, acks, waitsFor, awaitedNodes }: PendingView,
   proposal: Proposal | null,
 ): string {
-  const it = what.startsWith("offsets") ? "them" : "it";
+  const it = isRange ? "them" : "it";
   if (waitsFor.length === 0) {
     return acks === "all"
       ? `waiting for the high watermark to pass ${it}`
       : "ready to be acknowledged";
   }
   const { proposedIsr, proposedInEntry } = proposal ?? NOTHING_PROPOSED;
-  const isLeaving = (who: string): boolean => /^n\d/.test(who) && !proposedIsr!.includes(who);
-  const who = joined(waitsFor);
+  const isLeaving = (who: string): boolean =>
+    awaitedNodes.includes(who) && !proposedIsr!.includes(who);
+  const who = formatList(waitsFor);
   return proposedIsr !== null && proposedInEntry !== null && waitsFor.every(isLeaving)
     ? `waiting for entry ${proposedInEntry} (ISR without ${who})`
     : `waiting for ${who} to confirm ${it}`;
 }
-
-/** For example "its own disk, n1 and n3". */
-const joined = (all: readonly string[]): string =>
-  all.length < 2 ? all.join("") : `${all.slice(0, -1).join(", ")} and ${all.at(-1)}`;
 
 type Proposal = Pick<PartitionView, "proposedIsr" | "proposedInEntry">;
 const NOTHING_PROPOSED: Proposal = { proposedIsr: null, proposedInEntry: null };

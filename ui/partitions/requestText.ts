@@ -22,10 +22,10 @@ export function requestName({ kind, target, to }: RequestView): string {
 
 /** For example "offset 41" or "NOT_LEADER_OR_FOLLOWER (6): n2 is the partition leader"; null while pending. */
 export function responseText(request: RequestView): string | null {
-  const { fault, state, errorName, errorCode } = request;
+  const { fault, state, isErrorInjected, errorCode } = request;
   if (fault === undefined) return outcomeText(request);
   if (state === "waiting" || state === "unanswered") return fault;
-  if (errorName !== null && fault.endsWith(errorName)) return `${fault} (${errorCode})`;
+  if (isErrorInjected) return `${fault} (${errorCode})`;
   return `${outcomeText(request)} (${fault})`;
 }
 

@@ -218,6 +218,7 @@ interface LabelProps {
 
 /** Hidden from screen readers, which use the node's own label. */
 function Label({ name, place, ring, isShort, leads, strip }: LabelProps) {
+  const verb = useView((page) => labelOf(name, leads, strip, page)?.verb ?? "");
   const state = useView((page) => labelOf(name, leads, strip, page)?.state ?? "");
   const detail = useView((page) => labelOf(name, leads, strip, page)?.detail ?? "");
   if (place === undefined) return null;
@@ -230,7 +231,7 @@ function Label({ name, place, ring, isShort, leads, strip }: LabelProps) {
     >
       <div className="line">
         <span>
-          <b>{name}</b> {isShort ? state.replace(/^(?:has|is|was) (?:the |a )?/, "") : state}
+          <b>{name}</b> {isShort ? state : `${verb} ${state}`.trim()}
         </span>
       </div>
       {isShort ? null : <div className="line micro quiet">{detail}</div>}
@@ -247,13 +248,14 @@ function labelOf(
   const node = world?.nodes[name];
   if (world === null || node === undefined) return null;
   if (node.process !== "running" || strip === null) return nodeWords(node, world);
-  if (!leads) return { state: "is a follower", detail: trouble(node, world) };
+  if (!leads) return { verb: "is a", state: "follower", detail: trouble(node, world) };
   const lead = strip.leads.findLast(({ fromUs }) => fromUs <= world.nowUs);
   // The start time is unknown if the leadership began before the strip.
   const isKnown = lead !== undefined && lead.node === name && lead.fromUs > strip.fromUs;
   const since = isKnown ? ` since ${formatSeconds(lead.fromUs)}` : "";
   return {
-    state: "is the partition leader",
+    verb: "is the",
+    state: "partition leader",
     detail: trouble(node, world) ?? `of ${strip.led}${since}`,
   };
 }

@@ -191,7 +191,8 @@ function Led({ strip, x, y, width }: LedProps) {
   );
 }
 
-type TextSpan = Strip["phases"][number];
+/** `shortText` replaces a text that does not fit. */
+type TextSpan = Strip["phases"][number] & { readonly shortText?: string };
 
 /** The labeled spans of the leader row: the leaders, or the phases of a gap if there is one. */
 function stripSpans({ leads, phases, toUs }: Strip): readonly TextSpan[] {
@@ -202,7 +203,7 @@ function stripSpans({ leads, phases, toUs }: Strip): readonly TextSpan[] {
   const after = { fromUs: last.toUs, toUs, text: "" };
   return [
     ...before.map((lead) => ({ ...lead, toUs: Math.min(lead.toUs, first.fromUs) })),
-    ...phases,
+    ...phases.map((one) => ({ ...one, shortText: formatSeconds(one.toUs - one.fromUs) })),
     ...(after.fromUs < toUs ? [after] : []),
   ];
 }
@@ -215,10 +216,14 @@ interface SpanTextProps {
   readonly isFirst: boolean;
 }
 
-/** Shows the full text if it fits, or else only the duration. */
-function SpanText({ span: { fromUs, toUs, text }, x, y, isFirst }: SpanTextProps) {
+function SpanText({
+  span: { fromUs, toUs, text, shortText = text },
+  x,
+  y,
+  isFirst,
+}: SpanTextProps) {
   const [from, to] = [x(fromUs), x(toUs)];
-  const fitting = [text, text.replace(/^.*: /, "")].find((one) => textWidth(one) < to - from - 4);
+  const fitting = [text, shortText].find((one) => textWidth(one) < to - from - 4);
   if (fitting === undefined) return null;
   return (
     <text

@@ -35,8 +35,8 @@ function worldWith(changes: Record<string, Partial<NodeView>>, more: Partial<Nod
 }
 
 function wordsOf(name: string, world: NodesWorld): string {
-  const { state, detail } = nodeWords(world.nodes[name]!, world);
-  return `${state} / ${detail ?? "nothing"}`;
+  const { verb, state, detail } = nodeWords(world.nodes[name]!, world);
+  return `${`${verb} ${state}`.trim()} / ${detail ?? "nothing"}`;
 }
 
 test("shows votes after an election, and switches to terms once a node has restarted", () => {

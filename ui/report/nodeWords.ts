@@ -4,7 +4,9 @@ import { formatSeconds } from "../timeText.ts";
 
 /** The text next to a node. */
 export interface NodeWords {
-  /** Follows the node's name: "is the leader". Can be empty. */
+  /** The words between the node's name and its state, such as "is the". A short label omits them. */
+  readonly verb: string;
+  /** For example "leader". Can be empty. */
   readonly state: string;
   /** The second line, such as "since 1.188 s". Null if there is nothing to add. */
   readonly detail: string | null;
@@ -16,39 +18,49 @@ export type NodesWorld = Pick<WorldView, "nodes" | "summary" | "cuts" | "run">;
 export function nodeWords(node: NodeView, world: NodesWorld): NodeWords {
   const since = sinceText(node.processSinceUs);
   if (node.process === "crashed") {
-    return { state: node.hasPower ? "was killed" : "is powered off", detail: since };
+    return node.hasPower
+      ? { verb: "was", state: "killed", detail: since }
+      : { verb: "is", state: "powered off", detail: since };
   }
-  if (node.process === "stopped") return { state: "has stopped", detail: stopReason(node) };
-  if (node.isOutOfService) return { state: "is out of service", detail: "disk not trusted" };
-  const { state, detail } = roleWords(node, world);
-  return { state, detail: trouble(node, world) ?? detail };
+  if (node.process === "stopped")
+    return { verb: "has", state: "stopped", detail: stopReason(node) };
+  if (node.isOutOfService)
+    return { verb: "is", state: "out of service", detail: "disk not trusted" };
+  const words = roleWords(node, world);
+  return { ...words, detail: trouble(node, world) ?? words.detail };
 }
 
 function roleWords(node: NodeView, world: NodesWorld): NodeWords {
   const { role, term } = node;
-  if (node.membership === "standalone") return { state: "is standalone", detail: "" };
-  if (node.membership !== "voter") return { state: "is joining", detail: "cannot vote yet" };
+  if (node.membership === "standalone") return { verb: "is", state: "standalone", detail: "" };
+  if (node.membership !== "voter")
+    return { verb: "is", state: "joining", detail: "cannot vote yet" };
   if (role === "candidate" || role === "preCandidate") {
     const granted = Object.values(node.votes).filter((vote) => vote === "granted").length;
-    return { state: "is a candidate", detail: `has ${granted}, needs ${node.votesNeeded}` };
+    return {
+      verb: "is a",
+      state: "candidate",
+      detail: `has ${granted}, needs ${node.votesNeeded}`,
+    };
   }
   const ledSinceUs = electedAtUs(world);
   if (role === "leader") {
     return {
-      state: "is the leader",
+      verb: "is the",
+      state: "leader",
       detail: ledSinceUs === null ? `term ${term}` : sinceText(ledSinceUs),
     };
   }
   const leader = leaderOf(node, world);
   if (leader === null && node.processSinceUs > 0) {
-    if (term < world.summary.term) return { state: "is back", detail: `in term ${term}` };
-    return { state: "is back", detail: null };
+    if (term < world.summary.term) return { verb: "is", state: "back", detail: `in term ${term}` };
+    return { verb: "is", state: "back", detail: null };
   }
-  if (!canHear(world.nodes[leader ?? ""])) return { state: "", detail: null };
+  if (!canHear(world.nodes[leader ?? ""])) return { verb: "", state: "", detail: null };
   const isElecting = world.nodes[leader ?? ""]?.role === "candidate";
   return (ledSinceUs !== null || isElecting) && node.votedFor === leader
-    ? { state: "", detail: `voted for ${leader}` }
-    : { state: "is a follower", detail: `term ${term}` };
+    ? { verb: "", state: "", detail: `voted for ${leader}` }
+    : { verb: "is a", state: "follower", detail: `term ${term}` };
 }
 
 /** The node's leader, or the candidate that it just voted for. */

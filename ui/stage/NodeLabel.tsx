@@ -10,7 +10,6 @@ import { useView } from "../pageContext.ts";
 import { selectPartition } from "../partitions/selectPartition.ts";
 import { setText } from "../setText.ts";
 import { formatSeconds } from "../timeText.ts";
-import { workText } from "../workText.ts";
 import { labelPosition } from "./labelPosition.ts";
 import { stateWord, stopReason } from "./nodeSentence.ts";
 
@@ -51,6 +50,7 @@ export function NodeLabel({ name, place, ring }: NodeLabelProps) {
   const tone = detailTone(node);
   const isShort = ring.compact || (ring.crowded && tone === "quiet");
   const word = labelWord(node, ring);
+  const isFollower = isPlainFollower(node) && !(ring.compact && node.isolated);
   const isRoomy = !ring.compact && !ring.crowded;
   const hasRoleLine = isRoomy && leadsPartition;
   // A label inside the ring has room for two lines.
@@ -66,8 +66,8 @@ export function NodeLabel({ name, place, ring }: NodeLabelProps) {
     >
       <div className="line">
         <NodePill node={name} />
-        {ring.crowded && (ring.compact || word === "follower") && tone === "quiet" ? null : (
-          <span>{isRoomy && word === "follower" ? "Raft follower" : word}</span>
+        {ring.crowded && (ring.compact || isFollower) && tone === "quiet" ? null : (
+          <span>{isRoomy && isFollower ? "Raft follower" : word}</span>
         )}
         {node.rack === null ? null : (
           <span className="micro quiet">{ring.compact ? node.rack : `rack ${node.rack}`}</span>
@@ -94,6 +94,13 @@ export function NodeLabel({ name, place, ring }: NodeLabelProps) {
   );
 }
 
+/** Whether the node's only state is that of a voting follower. */
+function isPlainFollower(node: NodeView): boolean {
+  const { process, isPaused, isOutOfService, membership, role } = node;
+  const isServing = process === "running" && !isPaused && !isOutOfService;
+  return isServing && membership === "voter" && role === "follower";
+}
+
 function labelWord(node: NodeView, { compact }: RingLayout): string {
   // With room for only one line, show the most important state.
   if (compact) return node.isolated ? "isolated" : stateWord(node);
@@ -103,7 +110,7 @@ function labelWord(node: NodeView, { compact }: RingLayout): string {
 
 /** The write in progress and its percentage. */
 function Writing({ write, isBrief }: { write: WriteView; isBrief: boolean }) {
-  const { startedAtUs, endsAtUs, label } = write;
+  const { startedAtUs, endsAtUs, activity, entry } = write;
   const percent = useRef<HTMLSpanElement>(null);
   useReadout((nowUs) => {
     const done = Math.floor(spanProgress(startedAtUs, endsAtUs, nowUs) * 100);
@@ -121,7 +128,9 @@ function Writing({ write, isBrief }: { write: WriteView; isBrief: boolean }) {
   return (
     <>
       <div className="line micro quiet">
-        <span className="cut-short">{workText(label).replace("entry ", "")},</span>{" "}
+        <span className="cut-short">
+          {entry === undefined ? activity : `writing ${entry.label}`},
+        </span>{" "}
         <span ref={percent} />
       </div>
       <div className="line bar-line">{bar}</div>

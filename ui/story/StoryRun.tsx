@@ -13,7 +13,7 @@ const PLAIN: RunStyle = {
 /** A test's clients care about partition leaders, so marks for the metadata leader are hidden. */
 const TEST_STYLE: RunStyle = {
   ...PLAIN,
-  marksOf: (marks) => plainMarks(marks).filter(({ label }) => !label.endsWith(" elected")),
+  marksOf: (marks) => plainMarks(marks).filter(({ kind }) => kind !== "election"),
 };
 
 /** The time bar with simplified labels. */

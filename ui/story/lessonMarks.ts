@@ -2,6 +2,7 @@ import type { RunMarkView, WorldView } from "@chronik/core/view";
 import type { RunScale } from "../geometry/runScale.ts";
 import { textWidth } from "../scene/marks/textWidth.ts";
 import type { SceneKind } from "../scene/scene.ts";
+import { plainMark, reworded } from "./runMarks.ts";
 
 type Details = WorldView["runDetails"];
 
@@ -17,7 +18,7 @@ const SUBJECTS: Record<SceneKind, readonly ("main" | Details[number]["subject"])
 };
 const TEXT_SIZE = 13;
 const LABEL_GAP = 16;
-/** Marks with the same verb are merged if they are closer than this, in pixels. */
+/** Marks with the same predicate are merged if they are closer than this, in pixels. */
 const MERGED_WITHIN = 40;
 
 /** Whether the scene is about Raft. In the others, "elected" must mean the partition leader. */
@@ -29,10 +30,9 @@ export function marksFor(
   marks: readonly RunMarkView[],
   details: Details,
 ): readonly (readonly RunMarkView[])[] {
-  // Only an election's mark has the tone "ok".
   const elections = (isAboutRaft(scene) ? marks : [])
-    .filter(({ tone }) => tone === "ok")
-    .map((mark) => ({ ...mark, label: mark.label.replace(/ .*/, " elected") }));
+    .filter(({ kind }) => kind === "election")
+    .map(plainMark);
   const faults = marks.filter(({ tone }) => tone === "bad" || tone === "warn");
   const recoveries = marks.filter(({ tone }) => tone === "plain");
   return SUBJECTS[scene].flatMap((wanted): readonly (readonly RunMarkView[])[] =>
@@ -50,10 +50,14 @@ export function fsyncMarks(
   return writes
     .filter((write) => write.node === node && write.sync)
     .flatMap(({ startedAtUs, endsAtUs, lost }): readonly RunMarkView[] => {
-      const start: RunMarkView = { atUs: startedAtUs, label: "fsync started", tone: "plain" };
+      const start = fsyncMark(startedAtUs, "fsync started");
       const hasReturned = !lost && endsAtUs <= nowUs;
-      return hasReturned ? [start, { ...start, atUs: endsAtUs, label: "fsync returned" }] : [start];
+      return hasReturned ? [start, fsyncMark(endsAtUs, "fsync returned")] : [start];
     });
+}
+
+function fsyncMark(atUs: number, label: string): RunMarkView {
+  return { atUs, kind: "other", subjects: [], predicate: label, label, tone: "plain" };
 }
 
 export interface PlacedMark extends RunMarkView {
@@ -91,20 +95,14 @@ function merged(marks: readonly RunMarkView[], scale: RunScale): readonly RunMar
   const result: RunMarkView[] = [];
   for (const mark of marks) {
     const last = result.at(-1);
-    const [subjects, verb] = partsOf(last?.label ?? "");
-    const [subject, sameVerb] = partsOf(mark.label);
-    const isClose = last !== undefined && scale.x(mark.atUs) - scale.x(last.atUs) < MERGED_WITHIN;
-    const all = [...new Set([...subjects, ...subject])];
-    if (isClose && verb === sameVerb && all.length <= 5) {
-      result[result.length - 1] = { ...mark, label: `${all.join(", ")} ${verb}` };
+    const { atUs, predicate } = mark;
+    const isClose = last !== undefined && scale.x(atUs) - scale.x(last.atUs) < MERGED_WITHIN;
+    const subjects = [...new Set([...(last?.subjects ?? []), ...mark.subjects])];
+    if (isClose && last.predicate === predicate && subjects.length <= 5) {
+      result[result.length - 1] = reworded(mark, subjects, predicate);
     } else result.push(mark);
   }
   return result;
-}
-
-function partsOf(label: string): readonly [subjects: readonly string[], verb: string] {
-  const [, subjects = "", verb = label] = /^((?:\S+, )*\S+) (.*)$/.exec(label) ?? [];
-  return [subjects.split(", "), verb];
 }
 
 const SPANS_MS = [50, 100, 200, 500, 1e3, 2e3, 3e3, 5e3, 7.5e3, 10e3, 15e3, 20e3, 30e3, 60e3];

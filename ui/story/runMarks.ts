@@ -1,21 +1,32 @@
+import { formatList } from "@chronik/core/base";
 import type { RunMarkView } from "@chronik/core/view";
 
-const LOST_POWER = / lost power$/;
+const PLAIN_PREDICATES: Partial<Record<RunMarkView["kind"], string>> = {
+  election: "elected",
+  restart: "is back",
+};
+
+export function reworded(
+  mark: RunMarkView,
+  subjects: readonly string[],
+  predicate: string,
+): RunMarkView {
+  return { ...mark, subjects, predicate, label: `${subjects.join(", ")} ${predicate}`.trim() };
+}
+
+export const plainMark = (mark: RunMarkView): RunMarkView =>
+  reworded(mark, mark.subjects, PLAIN_PREDICATES[mark.kind] ?? mark.predicate);
 
 /** Simplifies the time bar's labels and merges simultaneous power losses. */
 export function plainMarks(marks: readonly RunMarkView[]): readonly RunMarkView[] {
   const plain: RunMarkView[] = [];
   for (const mark of marks) {
     const last = plain.at(-1);
-    const isSame =
-      last?.atUs === mark.atUs && LOST_POWER.test(last.label) && LOST_POWER.test(mark.label);
-    if (isSame) {
-      const names = `${last.label.replace(LOST_POWER, "").replace(" and ", ", ")} and`;
-      plain[plain.length - 1] = { ...mark, label: `${names} ${mark.label}` };
-    } else plain.push({ ...mark, label: plainLabel(mark.label) });
+    if (last?.atUs === mark.atUs && last.kind === "powerLoss" && mark.kind === "powerLoss") {
+      const subjects = [...last.subjects, ...mark.subjects];
+      const label = `${formatList(subjects)} ${mark.predicate}`;
+      plain[plain.length - 1] = { ...mark, subjects, label };
+    } else plain.push(plainMark(mark));
   }
   return plain;
 }
-
-const plainLabel = (label: string): string =>
-  label.replace(/ elected controller$/, " elected").replace(/ restarted$/, " is back");

@@ -10,7 +10,6 @@ import { useReadout } from "../hooks/useMotion.ts";
 import { isScrubbing } from "../isScrubbing.ts";
 import type { PageState } from "../page.ts";
 import { setText } from "../setText.ts";
-import { workText } from "../workText.ts";
 import { useList } from "../hooks/useList.ts";
 
 const NO_WRITES: readonly WriteView[] = [];
@@ -128,14 +127,13 @@ function writesInProgress({ world }: PageState): readonly WriteView[] {
  * The brush id of a single-entry write, such as "entry:20", so that the write and the entry highlight
  * together.
  */
-export function writesEntry({ label }: WriteView): string | null {
-  const index = /^entry (\d+)/.exec(label)?.[1];
-  return index === undefined ? null : `entry:${index}`;
+export function writesEntry({ entry }: WriteView): string | null {
+  return entry === undefined ? null : `entry:${entry.index}`;
 }
 
 /** Relabels "entry 20" as "write 20", since the box represents the disk write. */
-function shortLabel({ label }: WriteView): string {
-  return label.replace(/^entry /, "write ");
+function shortLabel({ label, entry }: WriteView): string {
+  return entry === undefined ? label : `write ${entry.label}`;
 }
 
 function boxOf(write: WriteView, rows: LaneRows, scale: LaneScale) {
@@ -169,7 +167,7 @@ const Write = memo(function Write({ write, inProgress, rows, scale }: WriteProps
   const hatched = inProgress || write.lost;
   const fits = hasRoom(write, rows, scale);
   const named = { "data-ref": writesEntry(write) ?? `write:${write.id}` };
-  const title = `${write.node}: ${workText(write.label)}${write.lost ? ", interrupted" : ""}`;
+  const title = `${write.node}: ${write.activity}${write.lost ? ", interrupted" : ""}`;
   const hue = fillOf(write.term, hatched);
   // The common case: no label and no cross.
   if (!fits && !write.lost) {

@@ -135,7 +135,9 @@ export class BrokerViews {
   requests(records: readonly RequestRecord[]): readonly RequestView[] {
     return this.#requests.of(records).map((view) => {
       const hit = this.served.hitOn(requestOf(records, view.id)?.frames?.request)?.hit;
-      return hit === undefined ? view : { ...view, fault: hitLabel(hit) };
+      if (hit === undefined) return view;
+      const isErrorInjected = hit.spec.effect === "error" && hit.spec.error === view.errorName;
+      return { ...view, fault: hitLabel(hit), isErrorInjected };
     });
   }
 

@@ -10,7 +10,7 @@ export function flightView(
   describePayload: DescribePayload = payloadFacts,
 ): FlightView {
   const { payload, from, to } = flight;
-  const { kind, answer, refused, term, title, caption, topic, batch } =
+  const { kind, answer, refused, term, title, caption, lastIndex, api, baseOffset, topic, batch } =
     payload.kind === "raft" ? groupFacts(payload.group, payload.message) : describePayload(payload);
   return {
     id: flight.id,
@@ -32,9 +32,19 @@ export function flightView(
     title,
     caption,
     ...(kind === "append" && payload.kind === "raft" && { logIndex: payload.message.index }),
+    ...(lastIndex !== undefined && { lastIndex }),
+    ...(kind === "client" && api !== undefined && { api }),
+    ...(baseOffset !== undefined && { baseOffset }),
     ...(topic !== undefined && { topic }),
     ...(batch !== undefined && { batch }),
   };
+}
+
+/** Names a message without its details, such as "vote request". */
+export function messageNoun({ payload }: Flight): string {
+  const { noun, title } =
+    payload.kind === "raft" ? raftFacts(payload.message) : payloadFacts(payload);
+  return noun ?? title;
 }
 
 /** The entries of a partition's Raft group are record batches, apart from a new leader's empty one. */
@@ -45,20 +55,25 @@ function groupFacts(group: number, message: Message): MessageFacts {
 }
 
 export function raftFacts(message: Message): MessageFacts {
-  const { type, term, index, reject } = message;
+  const { type, term, index, reject, entries } = message;
   const facts = (
     kind: FlightKind,
     answer: boolean,
-    title: string,
+    noun: string,
     caption: string,
-  ): MessageFacts => ({ kind, answer, refused: reject, term, title, caption });
+    detail = "",
+    lastIndex?: number,
+  ): MessageFacts => {
+    const title = detail === "" ? noun : `${noun} ${detail}`;
+    return { kind, answer, refused: reject, term, noun, title, caption, lastIndex };
+  };
   switch (type) {
     case "MsgVote":
-      return facts("vote", false, `vote request for term ${term}`, `term ${term}`);
+      return facts("vote", false, "vote request", `term ${term}`, `for term ${term}`);
     case "MsgVoteResp":
       return facts("vote", true, reject ? "vote rejection" : "vote", reject ? "no" : "yes");
     case "MsgPreVote":
-      return facts("preVote", false, `pre-vote request for term ${term}`, `term ${term}?`);
+      return facts("preVote", false, "pre-vote request", `term ${term}?`, `for term ${term}`);
     case "MsgPreVoteResp":
       return facts(
         "preVote",
@@ -66,12 +81,17 @@ export function raftFacts(message: Message): MessageFacts {
         reject ? "pre-vote rejection" : "pre-vote",
         reject ? "no" : "yes",
       );
-    case "MsgApp":
-      return facts("append", false, entriesTitle(message), entriesCaption(message));
+    case "MsgApp": {
+      const [first, last] = [entries[0]?.index, entries.at(-1)?.index];
+      if (last === undefined)
+        return facts("append", false, "empty append", "", `after entry ${index}`);
+      const detail = first === last ? `of entry ${first}` : `of entries ${first} to ${last}`;
+      return facts("append", false, "append", entriesCaption(message), detail, last);
+    }
     case "MsgAppResp":
       return reject
-        ? facts("append", true, `rejection of entries after ${index}`, `not ${index}`)
-        : facts("append", true, `ack of entry ${index}`, `ack ${index}`);
+        ? facts("append", true, "rejection", `not ${index}`, `of entries after ${index}`)
+        : facts("append", true, "ack", `ack ${index}`, `of entry ${index}`, index);
     case "MsgSnap":
       return facts("snapshot", false, "snapshot", "snapshot");
     case "MsgHeartbeat":
@@ -87,13 +107,6 @@ export function raftFacts(message: Message): MessageFacts {
     default:
       return facts("heartbeat", false, type, "");
   }
-}
-
-function entriesTitle({ entries, index }: Message): string {
-  const first = entries[0]?.index;
-  const last = entries.at(-1)?.index;
-  if (first === undefined || last === undefined) return `empty append after entry ${index}`;
-  return first === last ? `append of entry ${first}` : `append of entries ${first} to ${last}`;
 }
 
 function entriesCaption({ entries }: Message): string {

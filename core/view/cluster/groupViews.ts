@@ -102,7 +102,7 @@ function groupView(
   };
 }
 
-const STATES: Readonly<Record<Group["state"], string>> = {
+const STATES: Readonly<Record<Group["state"], GroupView["state"]>> = {
   empty: "empty",
   preparingRebalance: "preparing rebalance",
   completingRebalance: "completing rebalance",
@@ -159,10 +159,11 @@ function clientView(client: Running): ClientView {
   const transactional = client.kind === "producer" ? client.transactional : undefined;
   const what = transactional ? `producer ${transactional.transactionalId}` : `${kind} of ${topic}`;
   const view = { ...common, what, topic, state, isStopping: state === "stopping" };
-  if (client.kind === "producer") return view;
+  if (client.kind === "producer") return { ...view, acknowledgedCount: client.acknowledgedCount };
   const { group, groupProtocol, isolationLevel } = client;
   return {
     ...view,
+    assignedCount: client.assigned.length,
     ...(group !== null && { group }),
     ...(groupProtocol && { groupProtocol }),
     ...(isolationLevel && { isolationLevel }),

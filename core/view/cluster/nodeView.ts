@@ -1,3 +1,4 @@
+import type { WriteLabel } from "../disk/writeLabels.ts";
 import type { NodeId } from "../../base/ids.ts";
 import type { NodeMetadata } from "../../metadata/index.ts";
 import type { RaftStatus } from "../../raft/index.ts";
@@ -143,8 +144,7 @@ export function cutViews(world: WorldSource): readonly CutView[] {
   return world.cuts.map((cut) => ({ nodes: cut.nodes.map(nodeName), sinceUs: cut.sinceUs }));
 }
 
-/** `label` describes the contents of the write, and `term` determines its color. */
-export function writeView(write: DiskWrite, label: string, term: number): WriteView {
+export function writeView(write: DiskWrite, contents: WriteLabel): WriteView {
   return {
     id: `${nodeName(write.node)}:${write.number}`,
     node: nodeName(write.node),
@@ -152,8 +152,7 @@ export function writeView(write: DiskWrite, label: string, term: number): WriteV
     endsAtUs: write.lostAtUs ?? write.endsAtUs,
     bytes: write.sizeBytes,
     sync: write.sync,
-    label,
-    term,
+    ...contents,
     lost: write.lostAtUs !== null,
   };
 }

@@ -3,18 +3,20 @@ import type { RunDetailView } from "../model/run.ts";
 import type { Tone } from "../model/text.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { EventContext, PartitionContext } from "./eventContext.ts";
+import { runMark } from "./runMark.ts";
 
 /** A run that goes beyond this is no lesson, and should not pay for details that nobody sees. */
 const DETAILS_MAX = 120;
 const PARTITIONS_MAX = 8;
 
-type Detail = Omit<RunDetailView, "atUs">;
+type Detail = Pick<RunDetailView, "subject" | "subjects" | "predicate" | "tone">;
 
-const detail = (subject: Detail["subject"], label: string, tone: Tone = "plain"): Detail => ({
-  subject,
-  label,
-  tone,
-});
+const detail = (
+  subject: Detail["subject"],
+  subjects: readonly string[],
+  predicate: string,
+  tone: Tone = "plain",
+): Detail => ({ subject, subjects, predicate, tone });
 
 /** Collects the protocol steps that a lesson's timeline names. */
 export class RunDetails {
@@ -31,8 +33,10 @@ export class RunDetails {
     const found =
       event.event.kind === "commandApplied"
         ? this.#partitionChange(context)
-        : detailOf(event, context);
-    return found === null ? details : [...details, { atUs: event.atUs, ...found }];
+        : eventDetail(event, context);
+    if (found === null) return details;
+    const { subject, subjects, predicate, tone } = found;
+    return [...details, { ...runMark(event.atUs, tone, subjects, predicate), subject }];
   }
 
   #partitionChange({ partitions }: EventContext): Detail | null {
@@ -45,54 +49,52 @@ export class RunDetails {
       const joined = isr.filter((node) => !before.isr.includes(node));
       const theIsr = partitions.size > 1 ? `the ISR of ${name}` : "the ISR";
       if (leader === 0 && before.leader !== 0)
-        change = detail("partition", `${name} offline`, "bad");
+        change = detail("partition", [name], "offline", "bad");
       else if (leader !== before.leader)
-        change = detail("partition", `${nodeName(leader)} elected`);
-      else if (left.length > 0) change ??= detail("partition", `${names(left)} left ${theIsr}`);
+        change = detail("partition", [nodeName(leader)], "elected");
+      else if (left.length > 0)
+        change ??= detail("partition", left.map(nodeName), `left ${theIsr}`);
       else if (joined.length > 0)
-        change ??= detail("partition", `${names(joined)} joined ${theIsr}`);
+        change ??= detail("partition", joined.map(nodeName), `joined ${theIsr}`);
     }
     return change;
   }
 }
 
-const names = (nodes: readonly number[]): string => nodes.map(nodeName).join(", ");
-
-function detailOf({ node, event }: WorldEvent, context: EventContext): Detail | null {
+function eventDetail({ node, event }: WorldEvent, context: EventContext): Detail | null {
   switch (event.kind) {
     case "roleChanged":
-      if (event.from === "leader") return detail("election", `${nodeName(node)} stepped down`);
+      if (event.from === "leader") return detail("election", [nodeName(node)], "stepped down");
       return event.from === "follower" && event.to !== "follower"
-        ? detail("election", `${nodeName(node)} timed out`)
+        ? detail("election", [nodeName(node)], "timed out")
         : null;
     case "committed":
       return context.node(node).role === "leader"
-        ? detail("log", `entry ${event.to} committed`)
+        ? detail("log", [], `entry ${event.to} committed`)
         : null;
     case "logTruncated":
-      return detail("log", `${nodeName(node)} truncated`, "bad");
+      return detail("log", [nodeName(node)], "truncated", "bad");
     case "snapshotTaken":
-      return detail("log", `${nodeName(node)} took a snapshot`);
+      return detail("log", [nodeName(node)], "took a snapshot");
     case "snapshotInstalled":
-      return detail("log", `${nodeName(node)} installed a snapshot`);
+      return detail("log", [nodeName(node)], "installed a snapshot");
     case "actionTaken":
       return event.action.kind === "produce"
-        ? detail("record", `${event.action.key || "record"} sent`)
+        ? detail("record", [event.action.key || "record"], "sent")
         : null;
     case "produceAnswered":
       return event.errorCode === 0 && event.acks !== 0
-        ? detail("record", `offset ${event.baseOffset} acknowledged`)
+        ? detail("record", [], `offset ${event.baseOffset} acknowledged`)
         : null;
     case "transactionChanged":
-      return detail(
-        "transaction",
-        event.cause === "load" ? `${nodeName(node)} took over` : event.state,
-      );
+      return event.cause === "load"
+        ? detail("transaction", [nodeName(node)], "took over")
+        : detail("transaction", [], event.state);
     case "groupRebalanceBegan":
     case "groupEpochBumped":
-      return detail("group", `${event.groupId} rebalancing`);
+      return detail("group", [event.groupId], "rebalancing");
     case "replicaTruncated":
-      return detail("partition", `${nodeName(node)} truncated`, "bad");
+      return detail("partition", [nodeName(node)], "truncated", "bad");
     default:
       return null;
   }

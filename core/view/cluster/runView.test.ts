@@ -44,9 +44,9 @@ test("a leader's timeline band lasts from its election until it loses power", ()
     { fromUs: 1_000, toUs: 5_000, term: 1, leader: "n2" },
     { fromUs: 5_000, toUs: null, term: 1, leader: null },
   ]);
-  expect(marks).toEqual([
-    { atUs: 1_000, label: "n2 elected controller", tone: "ok" },
-    { atUs: 5_000, label: "n2 lost power", tone: "bad" },
+  expect(marks).toMatchObject([
+    { atUs: 1_000, kind: "election", subjects: ["n2"], label: "n2 elected controller", tone: "ok" },
+    { atUs: 5_000, kind: "powerLoss", subjects: ["n2"], label: "n2 lost power", tone: "bad" },
   ]);
 });
 

@@ -6,6 +6,7 @@ import type { EventView } from "../model/event.ts";
 import type { RunDetailView, RunMarkView, RunView, TermBandView } from "../model/run.ts";
 import { effectLabel } from "./requests/faultViews.ts";
 import { RunDetails } from "./runDetails.ts";
+import { runMark } from "./runMark.ts";
 import type { Tone } from "../model/text.ts";
 
 const EMPTY_RUN: RunView = {
@@ -25,7 +26,7 @@ export class RunFold {
   /** `context` must already include `event`. `described` is the event's view, if it has one. */
   observe(event: WorldEvent, context: EventContext, described: EventView | null): void {
     const bands = withBand(this.view.bands, event.atUs, context);
-    const mark = markOf(event, context, described);
+    const mark = eventMark(event, context, described);
     this.details = this.#details.with(this.details, event, context);
     if (bands === this.view.bands && mark === null) return;
     const marks = mark === null ? this.view.marks : [...this.view.marks, mark];
@@ -50,41 +51,42 @@ function withBand(
   return [...before, { fromUs: before.length === 0 ? 0 : atUs, toUs: null, term, leader }];
 }
 
-function markOf(
+function eventMark(
   event: WorldEvent,
   context: EventContext,
   described: EventView | null,
 ): RunMarkView | null {
   const what = event.event;
-  const mark = (label: string, tone: Tone): RunMarkView => ({ atUs: event.atUs, label, tone });
-  const name = nodeName(event.node);
+  const fault = (label: string): RunMarkView => runMark(event.atUs, "bad", [], label);
+  const ofNode = (tone: Tone, predicate: string, kind?: RunMarkView["kind"]): RunMarkView =>
+    runMark(event.atUs, tone, [nodeName(event.node)], predicate, kind);
   const isOneOfAll = context.isOneOfAll(event.atUs);
   const { diskChange } = context.node(event.node);
   switch (what.kind) {
     case "processKilled":
-      return mark(`${name} was killed`, "bad");
+      return ofNode("bad", "was killed");
     case "powerLost":
-      return isOneOfAll || diskChange ? null : mark(`${name} lost power`, "bad");
+      return isOneOfAll || diskChange ? null : ofNode("bad", "lost power", "powerLoss");
     case "diskReplaced":
-      return mark(`${name} ${diskChange}`, "bad");
+      return ofNode("bad", `${diskChange}`);
     case "processStarted":
-      return what.incarnation === 1 || isOneOfAll ? null : mark(`${name} restarted`, "plain");
+      return what.incarnation === 1 || isOneOfAll ? null : ofNode("plain", "restarted", "restart");
     case "stopped":
-      return mark(`${name} stopped`, "bad");
+      return ofNode("bad", "stopped");
     case "roleChanged":
-      return what.to === "leader" ? mark(`${name} elected controller`, "ok") : null;
+      return what.to === "leader" ? ofNode("ok", "elected controller", "election") : null;
     case "ruleBroken":
-      return mark("invariant violated", "bad");
+      return fault("invariant violated");
     case "replicaTruncated":
-      return what.committedCount === 0 ? null : mark(lostText(what.committedCount), "bad");
+      return what.committedCount === 0 ? null : fault(lostText(what.committedCount));
     case "partitionLeaderChanged":
     case "produceAnswered":
-      return described?.drama === "loss" ? mark("record lost", "bad") : null;
+      return described?.drama === "loss" ? fault("record lost") : null;
     case "commandApplied":
-      return described?.drama === "loss" ? mark("unclean election", "bad") : null;
+      return described?.drama === "loss" ? fault("unclean election") : null;
     case "requestFaultHit":
       if (described === null) return null;
-      return mark(what.spec.effect === "error" ? "error injected" : effectLabel(what.spec), "bad");
+      return fault(what.spec.effect === "error" ? "error injected" : effectLabel(what.spec));
     case "actionTaken":
       // A hit has its own mark, at the same time.
       if (what.fault !== undefined && what.action.kind !== "heal") return null;
@@ -97,30 +99,29 @@ function markOf(
 const lostText = (records: number): string => `${count(records, "record", "records")} lost`;
 
 function actionMark(atUs: number, action: Action): RunMarkView | null {
-  const mark = (label: string, tone: Tone): RunMarkView => ({ atUs, label, tone });
   switch (action.kind) {
     case "cut":
-      return mark(`${action.nodes.map(nodeName).join(", ")} isolated`, "bad");
+      return runMark(atUs, "bad", action.nodes.map(nodeName), "isolated");
     case "heal":
-      return mark("network healed", "plain");
+      return runMark(atUs, "plain", [], "network healed");
     case "setLink":
-      return action.isCut ? mark(linkText(action), "bad") : null;
+      return action.isCut ? runMark(atUs, "bad", [], linkText(action)) : null;
     case "powerCut":
-      return mark("power off", "bad");
+      return runMark(atUs, "bad", [], "power off");
     case "powerOn":
-      return mark("power on", "plain");
+      return runMark(atUs, "plain", [], "power on");
     case "pause":
-      return mark(`${nodeName(action.node)} paused`, "warn");
+      return runMark(atUs, "warn", [nodeName(action.node)], "paused");
     case "resume":
-      return mark(`${nodeName(action.node)} resumed`, "plain");
+      return runMark(atUs, "plain", [nodeName(action.node)], "resumed");
     case "disconnect":
-      return mark(`${action.clientId ?? "clients"} disconnected`, "warn");
+      return runMark(atUs, "warn", [action.clientId ?? "clients"], "disconnected");
     case "rebalance":
-      return mark(`${action.group} rebalanced`, "warn");
+      return runMark(atUs, "warn", [action.group], "rebalanced");
     case "expireMember":
-      return mark(`${action.group} member expired`, "warn");
+      return runMark(atUs, "warn", [action.group], "member expired");
     case "advanceTime":
-      return mark(`clocks +${longSpan(action.ms)}`, "warn");
+      return runMark(atUs, "warn", [], `clocks +${longSpan(action.ms)}`);
     default:
       return null;
   }

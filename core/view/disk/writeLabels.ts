@@ -6,12 +6,15 @@ import { count } from "../narration/richText.ts";
 import { partitionName } from "../cluster/eventContext.ts";
 import type { EventContext } from "../cluster/eventContext.ts";
 import { cached } from "../memo.ts";
+import type { WriteView } from "../model/node.ts";
 
 /** A write's contents, inferred from the preceding events. */
-export interface WriteLabel {
-  readonly label: string;
-  readonly term: number;
-}
+export type WriteLabel = Pick<WriteView, "label" | "activity" | "entry" | "term">;
+
+type Words = Omit<WriteLabel, "term">;
+
+const writing = (label: string): Words => ({ label, activity: `writing ${label}` });
+const doing = (activity: string): Words => ({ label: activity, activity });
 
 /** The first and last entry index in a write; 0 if it has no entries. */
 export interface WrittenEntries {
@@ -30,7 +33,7 @@ interface PendingWrite {
 }
 
 const NO_ENTRIES: WrittenEntries = { firstIndex: 0, lastIndex: 0, term: 0 };
-const LOG: WriteLabel = { label: "log", term: 0 };
+const LOG: WriteLabel = { ...writing("log"), term: 0 };
 const HISTORY_MAX = 24;
 /** More labels than any view needs: nine busy nodes start a few hundred writes per second. */
 const LABELS_MAX = 2_048;
@@ -46,7 +49,7 @@ export class WriteLabels {
   /** Each node's last log index. The entries of its next Ready start after it. */
   readonly #lastIndex = new Map<number, number>();
   /** Oldest first. */
-  readonly #labels = new Map<string, WriteLabel & { readonly atUs: number }>();
+  readonly #labels = new Map<string, { readonly label: WriteLabel; readonly atUs: number }>();
   /** The start time of each node's in-flight sync. */
   readonly #startedAtUs = new Map<number, number>();
   readonly #syncHistoryUs = new Map<number, readonly number[]>();
@@ -95,32 +98,32 @@ export class WriteLabels {
 
   of({ node, number, startedAtUs, operation }: DiskWrite): WriteLabel {
     if (operation.kind === "append" && segmentOfFileName(operation.file) !== null) {
-      return this.#labels.get(`${node}:${startedAtUs}`) ?? LOG;
+      return this.#labels.get(`${node}:${startedAtUs}`)?.label ?? LOG;
     }
     const key = `${node}#${number}`;
     const known = this.#labels.get(key);
-    if (known !== undefined) return known;
-    const label = { label: this.#otherLabel(operation), term: this.#terms.get(node) ?? 0 };
+    if (known !== undefined) return known.label;
+    const label = { ...this.#otherLabel(operation), term: this.#terms.get(node) ?? 0 };
     this.#keep(key, label, startedAtUs);
     return label;
   }
 
   /** Labels an operation other than a log append. */
-  #otherLabel(operation: DiskOperation): string {
-    if (operation.kind === "syncDirectory") return "directory entries";
+  #otherLabel(operation: DiskOperation): Words {
+    if (operation.kind === "syncDirectory") return writing("directory entries");
     const segment = segmentOfFileName(operation.file);
     const replica = REPLICA_SEGMENT.exec(operation.file)?.[1];
     const other = replica === undefined ? "snapshot" : `segment of ${replica}`;
     const file = segment === null ? other : `segment ${segment}`;
     switch (operation.kind) {
       case "create":
-        return `creating ${file}`;
+        return doing(`creating ${file}`);
       case "truncate":
-        return "removing a torn record";
+        return doing("removing a torn record");
       case "remove":
-        return `removing ${file}`;
+        return doing(`removing ${file}`);
       default:
-        return file;
+        return writing(file);
     }
   }
 
@@ -152,7 +155,7 @@ export class WriteLabels {
     const pending = this.#pendingWriteOf(node);
     const { term } = context.node(node);
     this.#written.set(node, { ...pending, term });
-    this.#keep(`${node}:${atUs}`, { label: labelOf(pending), term }, atUs);
+    this.#keep(`${node}:${atUs}`, { ...appendLabel(pending), term }, atUs);
     this.#pendingWrites.delete(node);
   }
 
@@ -160,8 +163,8 @@ export class WriteLabels {
     return cached(this.#pendingWrites, node, emptyWrite);
   }
 
-  #keep(key: string, { label, term }: WriteLabel, atUs: number): void {
-    this.#labels.set(key, { label, term, atUs });
+  #keep(key: string, label: WriteLabel, atUs: number): void {
+    this.#labels.set(key, { label, atUs });
     for (const [oldest, { atUs: startedAtUs }] of this.#labels) {
       if (this.#labels.size <= LABELS_MAX && startedAtUs >= atUs - LABEL_US) return;
       this.#labels.delete(oldest);
@@ -194,15 +197,14 @@ function addRecords(
 const REPLICA_SEGMENT = /^(.+-\d+)(?:\.g\d+)?\.[0-9a-f]{8}\.\d{20}\.log$/;
 
 /** Returns "entry 20", "term and vote", "3 records of orders-1", or a combination. */
-function labelOf({ firstIndex, lastIndex, hardState, records }: PendingWrite): string {
-  const parts: string[] = [];
-  if (firstIndex > 0) {
-    const isOne = firstIndex === lastIndex;
-    parts.push(isOne ? `entry ${firstIndex}` : `entries ${firstIndex} to ${lastIndex}`);
-  }
-  if (hardState) parts.push("term and vote");
+function appendLabel({ firstIndex, lastIndex, hardState, records }: PendingWrite): Words {
+  const others = hardState ? ["term and vote"] : [];
   for (const [place, number] of records) {
-    parts.push(`${count(number, "record", "records")} of ${place}`);
+    others.push(`${count(number, "record", "records")} of ${place}`);
   }
-  return parts.length === 0 ? "commit index" : parts.join(", ");
+  if (firstIndex === 0) return writing(others.join(", ") || "commit index");
+  const after = (entries: string): string => [entries, ...others].join(", ");
+  if (firstIndex !== lastIndex) return writing(after(`entries ${firstIndex} to ${lastIndex}`));
+  const entry = { index: firstIndex, label: after(`${firstIndex}`) };
+  return { ...writing(`entry ${entry.label}`), entry };
 }

@@ -43,10 +43,14 @@ export interface PendingView {
   readonly acks: "1" | "all";
   /** "offset 41" or "offsets 41 to 43"; "the record" until an offset is assigned. */
   readonly what: string;
+  /** Whether `what` names several offsets. */
+  readonly isRange: boolean;
   /** When the request times out with REQUEST_TIMED_OUT. */
   readonly deadlineUs: number;
   /** The replicas that have yet to confirm the record, such as "its own disk" or "n3". */
   readonly waitsFor: readonly string[];
+  /** The nodes among `waitsFor`. */
+  readonly awaitedNodes: readonly string[];
 }
 
 export interface LookupView {
@@ -86,8 +90,13 @@ export interface GroupView {
   /** Absent for the classic protocol. With KIP-848, `generation` is the group epoch. */
   readonly protocol?: "consumer";
   readonly coordinator: string;
-  /** "empty", "preparing rebalance", "completing rebalance", "reconciling" (KIP-848) or "stable". */
-  readonly state: string;
+  /** Only a group of KIP-848 is "reconciling". */
+  readonly state:
+    | "empty"
+    | "preparing rebalance"
+    | "completing rebalance"
+    | "reconciling"
+    | "stable";
   readonly generation: number;
   readonly members: readonly GroupMemberView[];
   readonly offsets: readonly GroupOffsetView[];
@@ -122,6 +131,10 @@ export interface ClientView {
   readonly state: string;
   readonly isStopping: boolean;
   readonly facts: readonly ClientFactView[];
+  /** The number of a producer's records that were acknowledged. */
+  readonly acknowledgedCount?: number;
+  /** The number of partitions that are assigned to a consumer. */
+  readonly assignedCount?: number;
   /** A consumer's settings. Each is absent if it was not set. */
   readonly group?: string;
   readonly groupProtocol?: "classic" | "consumer";

@@ -1,4 +1,5 @@
 import type { VoteRefusal } from "../../broker/event.ts";
+import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Tone } from "./text.ts";
 
 /** The columns of the log panel. The window follows the end of the log. */
@@ -73,6 +74,11 @@ export interface LogCellView {
   readonly index: number;
   readonly term: number;
   readonly state: "memory" | "disk" | "committed";
+  /** Absent if the entry is not known. A "noOp" is a new leader's empty entry. */
+  readonly kind?: MetadataCommand["kind"] | "noOp" | "membership";
+  /** The topic, resource or node that the command is about. */
+  readonly subject?: string;
+  /** The command in one word, such as "topic". */
   readonly command: string;
   /** The command and its subject, such as "create orders". */
   readonly label?: string;

@@ -1,3 +1,5 @@
+import type { Request } from "../../wire/index.ts";
+
 /** One side of a network partition. */
 export interface CutView {
   readonly nodes: readonly string[];
@@ -62,6 +64,12 @@ export interface FlightView {
   readonly caption: string;
   /** The prevLogIndex of an AppendEntries request, or the index that a response acknowledges or rejects. */
   readonly logIndex?: number;
+  /** The last entry that an AppendEntries request carries, or that a response acknowledges. */
+  readonly lastIndex?: number;
+  /** The Kafka API of a message whose kind is "client". */
+  readonly api?: Request["api"];
+  /** The offset that a successful produce response reports. */
+  readonly baseOffset?: number;
   /** The first topic of a produce request or response. */
   readonly topic?: string;
   /** The first record batch in the message. A number that the message does not state is -1. */

@@ -17,6 +17,8 @@ export interface SentRecordView {
   readonly attemptAtUs: number;
   /** The result of the latest failed attempt: Kafka's error name, or "no response". */
   readonly error: string | null;
+  /** Whether `error` is a Kafka error name. */
+  readonly isRejected: boolean;
   readonly offset: number | null;
   /** The time from the first attempt to the acknowledgment. */
   readonly tookUs: number | null;

@@ -22,6 +22,8 @@ export interface RequestView {
   readonly text: string;
   /** Set if a request fault hit the request: "fault 1: response dropped". */
   readonly fault?: string;
+  /** Whether that fault returned the error, so that `fault` names it. */
+  readonly isErrorInjected?: boolean;
   /** The leader named in the response. */
   readonly leaderHint: string | null;
   /** The records returned by a fetch. */

@@ -17,6 +17,12 @@ export interface TermBandView {
 
 export interface RunMarkView {
   readonly atUs: number;
+  /** The marks that a time bar selects or rewords. An "election" is one of the metadata group. */
+  readonly kind: "election" | "powerLoss" | "restart" | "other";
+  /** The nodes, clients, groups or records that the label starts with, such as "n1". May be empty. */
+  readonly subjects: readonly string[];
+  /** The rest of the label, such as "lost power". */
+  readonly predicate: string;
   readonly label: string;
   readonly tone: Tone;
 }

@@ -10,6 +10,7 @@ import {
   plainText,
   say,
 } from "./richText.ts";
+import type { LogCellView } from "../model/log.ts";
 import type { RichText } from "../model/text.ts";
 import { NO_NODE } from "../../base/ids.ts";
 
@@ -20,14 +21,22 @@ export function entryWord({ type }: Pick<Entry, "type">, command: MetadataComman
   return command === null ? "no-op" : WORDS[command.kind];
 }
 
-/** Returns a command's verb and subject, such as "create orders" or "fence n2". */
-export function entryLabel(entry: Pick<Entry, "type">, command: MetadataCommand | null): string {
+/** Returns an entry's kind and subject, and a label such as "create orders" or "fence n2". */
+export function entryFacts(
+  entry: Pick<Entry, "type">,
+  command: MetadataCommand | null,
+): Pick<LogCellView, "kind" | "subject" | "command" | "label"> {
   const word = entryWord(entry, command);
-  if (command === null || entry.type !== "EntryNormal") return word;
-  if (command.kind === "createTopic") return `create ${command.topic}`;
-  if ("topic" in command) return `${word} ${command.topic}`;
-  if ("resource" in command) return `${word} ${command.resource.trim()}`;
-  return `${word} ${nodeName(command.node)}`;
+  if (entry.type !== "EntryNormal") return { kind: "membership", command: word, label: word };
+  if (command === null) return { kind: "noOp", command: word, label: word };
+  const subject = commandSubject(command);
+  const label = `${command.kind === "createTopic" ? "create" : word} ${subject}`;
+  return { kind: command.kind, subject, command: word, label };
+}
+
+function commandSubject(command: MetadataCommand): string {
+  if ("topic" in command) return command.topic;
+  return "resource" in command ? command.resource.trim() : nodeName(command.node);
 }
 
 /** Describes an entry's contents, without a trailing period. */

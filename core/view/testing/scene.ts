@@ -222,6 +222,7 @@ export const ack = (from: string, changes: Partial<FlightView> = {}): FlightView
   term: 3,
   title: "ack of entry 20",
   caption: "ack 20",
+  lastIndex: 20,
   ...changes,
 });
 

@@ -157,6 +157,6 @@ function settingsOf(
   }
   if (roundTripUs === null) return [];
   const roundTrip = `Round trip ${tenths(roundTripUs)}`;
-  const range = `${tenths(timeoutMinUs).replace(" s", "")}–${tenths(timeoutMaxUs)}`;
+  const range = `${tenths(timeoutMinUs, "")}–${tenths(timeoutMaxUs)}`;
   return [`${roundTrip}, timeouts ${range}`, roundTrip];
 }

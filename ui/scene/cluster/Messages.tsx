@@ -55,12 +55,11 @@ export function Messages({ members, group, ends, isOnlyNamed }: MessagesProps): 
   const named = namedFlights(
     (world?.flights ?? []).filter((one) => isOfGroup(one, group) && isListening(one)),
   );
-  const recordIn = ({ kind, answer, from, caption }: FlightView): string => {
+  const recordIn = ({ kind, answer, from, lastIndex }: FlightView): string => {
     if (answer) return "";
     if (kind === "produce") return world?.sent.at(-1)?.key ?? "";
-    const last = kind === "append" ? Number(/\d+$/.exec(caption)?.[0]) : null;
     const sender = members.find(({ name }) => name === from);
-    return sender?.records.find(({ index }) => index === last)?.key ?? "";
+    return sender?.records.find(({ index }) => index === lastIndex)?.key ?? "";
   };
   return (
     <g aria-hidden="true" data-moving>

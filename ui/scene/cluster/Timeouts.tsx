@@ -152,7 +152,7 @@ function Remaining({ timer, x, width, height }: RemainingProps): ReactNode {
   useReadout((nowUs) => {
     const leftUs = Math.min(wholeUs, Math.max(0, timer.expiresAtUs - nowUs));
     bar.current?.setAttribute("width", ((width * leftUs) / wholeUs).toFixed(0));
-    setText(span.current, `${tenths(leftUs).replace(" s", "")} of ${tenths(wholeUs)}`);
+    setText(span.current, `${tenths(leftUs, "")} of ${tenths(wholeUs)}`);
   });
   return (
     <>

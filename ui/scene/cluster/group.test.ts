@@ -97,7 +97,7 @@ test("says that a leader stepped down only while it is a follower", () => {
 });
 
 test("counts the copies of a removal until it is committed", () => {
-  const cells = [{ index: 9, term: 1, state: "disk", command: "remove", label: "remove n3" }];
+  const cells = [{ index: 9, term: 1, state: "disk", kind: "removeNode", subject: "n3" }];
   const logs = (commit: number) => ({ n1: { commit, cells } }) as unknown as WorldView["logs"];
   expect(removalOf(group(), logs(8))).toEqual({ node: "n3", holders: ["n1"] });
   expect(removalOf(group(), logs(9))).toBeNull();

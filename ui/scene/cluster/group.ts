@@ -138,8 +138,8 @@ export function removalOf(members: readonly Member[], logs: WorldView["logs"]): 
   const entry = members
     .filter(isUp)
     .flatMap(cellsOf)
-    .find(({ command, index }) => command === "remove" && index > commit);
-  const node = members.find(({ name }) => entry?.label === `remove ${name}`);
+    .find(({ kind, index }) => kind === "removeNode" && index > commit);
+  const node = members.find(({ name }) => name === entry?.subject);
   if (entry === undefined || node === undefined) return null;
   const isCopy = ({ index, term, state }: LogCellView): boolean =>
     index === entry.index && term === entry.term && state !== "memory";
@@ -148,4 +148,4 @@ export function removalOf(members: readonly Member[], logs: WorldView["logs"]): 
 }
 
 /** A duration with one decimal, which is the resolution of an election timer. */
-export const tenths = (us: number): string => `${(us / 1_000_000).toFixed(1)} s`;
+export const tenths = (us: number, unit = " s"): string => `${(us / 1_000_000).toFixed(1)}${unit}`;

@@ -10,12 +10,12 @@ export function isOfGroup(flight: FlightView, group: number | undefined): boolea
 }
 
 /** The name of a request; "" for a response, which is drawn as a hollow arrowhead. */
-export function requestName({ kind, answer, caption }: FlightView): string {
+export function requestName({ kind, answer, lastIndex }: FlightView): string {
   if (answer) return "";
   if (kind === "vote") return "RequestVote";
   if (kind === "preVote") return "PreVote";
   if (kind === "snapshot") return "InstallSnapshot";
-  return caption === "" ? "heartbeat" : "AppendEntries";
+  return lastIndex === undefined ? "heartbeat" : "AppendEntries";
 }
 
 /**

@@ -39,6 +39,14 @@ export interface Call {
   readonly tone: Tone;
 }
 
+/** The outcome of a failure. */
+interface Verdict {
+  readonly tone: "ok" | "warn" | "bad";
+  readonly text: string;
+  /** The text for all replicas, if it differs. */
+  readonly sharedText?: string;
+}
+
 /** Everything that one row of the Disk scene draws. */
 export interface DiskRow {
   readonly node: NodeView;
@@ -49,7 +57,7 @@ export interface DiskRow {
   readonly disk: readonly Token[];
   readonly write: Call;
   readonly sync: Call;
-  readonly verdict: { readonly tone: "ok" | "warn" | "bad"; readonly text: string } | null;
+  readonly verdict: Verdict | null;
   readonly damage: DamageView | null;
   /** The name of the damaged item, such as "record b". */
   readonly damaged: string | null;
@@ -111,9 +119,7 @@ export function acknowledgedLabel(sent: readonly SentRecordView[], partition: st
 export function sharedCaption(rows: readonly DiskRow[]): Pick<DiskRow, "wipe" | "verdict"> {
   const [first] = rows;
   const wipe = rows.every((row) => row.wipe === first?.wipe) ? (first?.wipe ?? null) : null;
-  const outcomes = new Set(
-    rows.map(({ node, verdict }) => verdict?.text.replace(node.name, "Every replica")),
-  );
+  const outcomes = new Set(rows.map(({ verdict }) => verdict?.sharedText ?? verdict?.text));
   const [text] = outcomes;
   const isShared = outcomes.size === 1 && text !== undefined && first?.verdict != null;
   return { wipe, verdict: isShared ? { ...first.verdict, text } : null };
@@ -219,22 +225,24 @@ function verdictOf(
   cached: readonly WrittenItemView[],
 ): DiskRow["verdict"] {
   const { items, crash, damage } = path;
-  if (node.isDamaged && node.process === "stopped")
-    return { tone: "bad", text: `${node.name} refuses to start` };
+  const ofNode = (tone: Verdict["tone"], predicate: string): Verdict => ({
+    tone,
+    text: `${node.name} ${predicate}`,
+    sharedText: `Every replica ${predicate}`,
+  });
+  if (node.isDamaged && node.process === "stopped") return ofNode("bad", "refuses to start");
   if (damage?.kind === "corrupt") return { tone: "warn", text: "The log is corrupt" };
   if (damage?.kind === "torn") return { tone: "bad", text: "The write is torn" };
   if (damage?.kind === "truncated")
     return { tone: "ok", text: "Recovery truncated the torn write" };
   const lost = items.filter(({ state }) => state === "lost");
-  if (lost.length > 0)
-    return { tone: "bad", text: `${node.name} ${crash ? "loses" : "lost"} ${listed(lost)}` };
+  if (lost.length > 0) return ofNode("bad", `${crash ? "loses" : "lost"} ${listed(lost)}`);
   if (cached.some(({ state }) => state === "lied"))
     return { tone: "warn", text: "Reported as synced, but not on disk" };
   if (crash === null) return null;
-  return {
-    tone: "ok",
-    text: cached.length === 0 ? "Nothing was unsynced" : `${node.name} keeps ${listed(cached)}`,
-  };
+  return cached.length === 0
+    ? { tone: "ok", text: "Nothing was unsynced" }
+    : ofNode("ok", `keeps ${listed(cached)}`);
 }
 
 function listed([first, ...others]: readonly Item[]): string {

@@ -1,3 +1,4 @@
+import type { LogCellView } from "@chronik/core/view";
 import type { ReactNode } from "react";
 import { Cell } from "../marks/Cell.tsx";
 import { firstFitting, textWidth } from "../marks/textWidth.ts";
@@ -39,7 +40,7 @@ export function RowCells({ row, picture, layout }: RowCellsProps): ReactNode {
             }
             showsCommand={
               picture.showsCommands ||
-              (piece.label === "no-op" && piece.first === picture.focus.index + 1)
+              (piece.entry?.kind === "noOp" && piece.first === picture.focus.index + 1)
             }
           />
         </g>
@@ -101,11 +102,12 @@ function Snapshot({
 }
 
 /** The words for a command, from the longest to the shortest. */
-function commandNames(label: string): string[] {
-  const [verb = "", subject = ""] = label.split(" ");
-  if (verb === "assign") return ["assign replicas", "replicas"];
-  if (verb === "broker") return [`register ${subject}`, "register"];
-  return [label, verb === "create" ? subject : verb];
+function commandNames(entry: LogCellView | undefined): string[] {
+  if (entry?.label === undefined) return [];
+  const { kind, subject = "", command, label } = entry;
+  if (kind === "assignPartition") return ["assign replicas", "replicas"];
+  if (kind === "registerBroker") return [`register ${subject}`, "register"];
+  return [label, kind === "createTopic" ? subject : command];
 }
 
 interface EntryProps {
@@ -117,13 +119,13 @@ interface EntryProps {
 
 function Entry({ piece, layout, height, showsCommand }: EntryProps): ReactNode {
   const { small, large } = useSceneBox();
-  const { first, last, look, term, isMixed, label } = piece;
+  const { first, last, look, term, isMixed, entry } = piece;
   const span = spanOf(layout, first, last);
   const number = isMixed ? "…" : term === 0 ? "" : String(term);
   const marks = [first === last && `entry:${first}`, term > 0 && !isMixed && `term:${term}`];
   const isPale = look === "pale";
   const room = span.width - (look === "unsynced" ? 18 : 6);
-  const note = showsCommand && !isPale ? firstFitting(commandNames(label), room, small) : "";
+  const note = showsCommand && !isPale ? firstFitting(commandNames(entry), room, small) : "";
   const size = Math.min(
     2.1 * small,
     note === "" ? height * 0.55 : Math.max(small, height - 1.2 * small - 20),
@@ -151,11 +153,10 @@ function Lost({
   showsCommand,
 }: Omit<EntryProps, "piece"> & { readonly entry: LostEntry }): ReactNode {
   const { small, text } = useSceneBox();
-  const { index, term, label } = entry;
+  const { index, term } = entry;
   const span = spanOf(layout, index, index);
   const texts = term === null ? ["lost"] : [`was term ${term}`, `was ${term}`, String(term)];
-  const names =
-    showsCommand && label !== undefined ? commandNames(label).map((name) => `was ${name}`) : [];
+  const names = showsCommand ? commandNames(entry.entry).map((name) => `was ${name}`) : [];
   const size = names.length === 0 && height > 2 * text && span.width > 7 * text ? text : small;
   return (
     <g className="mark-appears">

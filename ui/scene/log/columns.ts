@@ -1,4 +1,4 @@
-import type { LogRowView } from "@chronik/core/view";
+import type { LogCellView, LogRowView } from "@chronik/core/view";
 import { entryAt, focusOf, lostEntries } from "./facts.ts";
 import type { LogInput } from "./facts.ts";
 
@@ -19,7 +19,8 @@ export interface Piece {
   readonly term: number;
   /** Whether earlier entries of the range may be from earlier terms. */
   readonly isMixed: boolean;
-  readonly label: string;
+  /** The last entry, if the view has it. */
+  readonly entry?: LogCellView | undefined;
 }
 
 /** The number of entries in full color if the spec selects none. */
@@ -74,6 +75,6 @@ export function piecesOf(log: LogRowView, columns: readonly Column[]): Piece[] {
     const term = entry?.term ?? bound;
     const isMixed = term > 1 && entryAt(log, first)?.term !== term;
     const look = column.isContext ? "pale" : entry?.state === "memory" ? "unsynced" : "solid";
-    return [{ first, last, look, term, isMixed, label: entry?.label ?? "" }];
+    return [{ first, last, look, term, isMixed, entry }];
   });
 }

@@ -17,7 +17,7 @@ export interface Member {
 export interface LostEntry {
   readonly index: number;
   readonly term: number | null;
-  readonly label?: string | undefined;
+  readonly entry?: LogCellView;
 }
 
 const DEFAULT_DETAILS: readonly LogDetail[] = ["commit", "copies", "messages"];
@@ -100,9 +100,10 @@ export function lostEntries(input: LogInput, log: LogRowView): LostEntry[] {
     for (let index = first; index <= truncation.toIndex; index++)
       lost.set(index, { index, term: null });
   }
-  for (const { index, term, label } of input.before?.logs[log.node]?.cells ?? []) {
+  for (const entry of input.before?.logs[log.node]?.cells ?? []) {
+    const { index, term } = entry;
     if (index >= firstIndex && entryAt(log, index)?.term !== term)
-      lost.set(index, { index, term, label });
+      lost.set(index, { index, term, entry });
   }
   return [...lost.values()]
     .filter(({ index }) => index > log.snapshotIndex)

@@ -223,8 +223,8 @@ function callouts(input: LogInput, columns: readonly Column[]): Callout[] {
   const entries = logs
     .flatMap(({ cells }) => cells)
     .filter(
-      ({ index, command }) =>
-        index === focus.index || (command === "no-op" && index > focus.index && index <= last),
+      ({ index, kind }) =>
+        index === focus.index || (kind === "noOp" && index > focus.index && index <= last),
     );
   const distinct = new Map(entries.map((entry) => [`${entry.index} ${entry.term}`, entry]));
   const all = [...distinct.values()].map(({ index, term }): Callout => {
@@ -232,7 +232,7 @@ function callouts(input: LogInput, columns: readonly Column[]): Callout[] {
     const stored = holders.filter(({ persistedIndex }) => persistedIndex >= index).length;
     const isFocus = index === focus.index && term === focus.term;
     const author = world.log.leaders?.[term];
-    const isNoOp = entries.every((entry) => entry.index !== index || entry.command === "no-op");
+    const isNoOp = entries.every((entry) => entry.index !== index || entry.kind === "noOp");
     const name = isNoOp ? "no-op" : `entry ${index}`;
     const lines = [
       `on ${stored} of ${voterCount(world)} ${stored < holders.length ? "disks" : "nodes"}`,

@@ -89,7 +89,7 @@ describe("the picture", () => {
     const history = { truncation: { atUs: 150, fromIndex: 5, toIndex: 5 } };
     const world = worldOf([["11112", { history }], ["11111"], ["11112", { commit: 5 }]]);
     const picture = pictureOf(world, { entry }, { before: diverged });
-    expect(picture.rows[0]?.lost).toEqual([entry]);
+    expect(picture.rows[0]?.lost).toMatchObject([entry]);
     expect(notesOf(picture)[0]).toBe("n1’s entry 5, overwritten");
     expect(picture.commit).toMatchObject({ label: "n3’s commit index 5", was: 1 });
   });

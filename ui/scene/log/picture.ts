@@ -79,7 +79,7 @@ export function logPicture(given: LogInput, columnsMax: number): LogPicture {
     ({ lastIndex }) => lastIndex < focus.index,
   );
   const awaited: Piece[] = isAwaited
-    ? [{ first: focus.index, last: focus.index, look: "empty", term: 0, isMixed: false, label: "" }]
+    ? [{ first: focus.index, last: focus.index, look: "empty", term: 0, isMixed: false }]
     : [];
   const rows = sidesOf(input.world).flatMap((members, side) =>
     members.map(({ node, log }): Row => {
@@ -182,7 +182,8 @@ function requestOf(request: RequestView, world: WorldView): Request {
   if (state === "waiting") {
     // A topic's first entry is not enough, which would otherwise look like a missing response.
     const second = leaderLog(world)?.cells.findLast(
-      ({ label, state: stage }) => label === `assign ${target}` && stage !== "committed",
+      (cell) =>
+        cell.kind === "assignPartition" && cell.subject === target && cell.state !== "committed",
     );
     return {
       ...sent,

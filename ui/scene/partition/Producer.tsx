@@ -77,8 +77,8 @@ function List({ producer: { records, running }, area }: RecordsProps): ReactNode
   const width = Math.max(height, ...shown.map((record) => chipWidth(record, height, small)));
   const indent = width + 0.5 * em;
   // A detail goes under its fate, unless it needs the whole width.
-  const detailPlace = ({ texts }: Phrase) => {
-    const style = { isCode: isErrorName(texts[0] ?? "") };
+  const detailPlace = ({ texts, isCode }: Phrase) => {
+    const style = { isCode };
     return textWidth(firstFitting(texts, area.width, small, style), small, style) <=
       area.width - indent
       ? { x: indent, y: height / 2 + 1.15 * em, width: area.width - indent }
@@ -170,11 +170,8 @@ function lossSummary(lost: readonly SentPicture[], sentCount: number): Phrase {
   return phrase("bad", `lost: ${each}`, `lost: ${settings}`, ...count);
 }
 
-const isErrorName = (text: string): boolean => /^[A-Z_]+$/.test(text);
-
-/** Error names are set in the code font. */
 function Detail({ detail, ...place }: { detail: Phrase; x: number; y: number; width: number }) {
-  return <Fitted phrase={detail} {...place} isSmall isCode={isErrorName(detail.texts[0] ?? "")} />;
+  return <Fitted phrase={detail} {...place} isSmall isCode={detail.isCode} />;
 }
 
 /** The arrow from the producer to a node. From a column, it bends at `bendX` to pass the list of records. */

@@ -1,9 +1,10 @@
+import { formatList } from "@chronik/core/base";
 import type { DecisionView, ReadView, WorldView } from "@chronik/core/view";
 import { conditionOf } from "../marks/condition.ts";
 import type { Condition } from "../marks/condition.ts";
 import { counterpartPicture } from "./counterpartPicture.ts";
 import type { CounterpartPicture } from "./counterpartPicture.ts";
-import { lacks, listText, phrase, recordPicture } from "./picture.ts";
+import { lacks, phrase, recordPicture } from "./picture.ts";
 import type { CellPicture, Focus, Phrase } from "./picture.ts";
 import { producerPicture } from "./producerPicture.ts";
 import type { ProducerPicture } from "./producerPicture.ts";
@@ -156,7 +157,7 @@ function decisionWords(decision: DecisionView | null): Phrase {
         decision.added.length > 0
           ? ["added", decision.added, "to"]
           : ["removed", decision.removed, "from"];
-      const did = `${verb} ${listText(nodes)}`;
+      const did = `${verb} ${formatList(nodes)}`;
       return phrase("quiet", `${did} ${where} the ISR`, `${did} ${where} ISR`, did, "changed ISR");
     }
   }
@@ -201,7 +202,7 @@ function isrRemark({ world, partition, focus }: Subject): Phrase {
     .filter(({ role, logEndOffset }) => role === "inIsr" && logEndOffset <= highWatermark)
     .map(({ node }) => node);
   if (!isHeld || !hasFault || lagging.length === 0) return phrase("quiet", ...was);
-  const waits = `waits for ${listText(lagging)}`;
+  const waits = `waits for ${formatList(lagging)}`;
   return phrase("warn", `the high watermark ${waits}`, `watermark ${waits}`, waits);
 }
 
@@ -258,7 +259,7 @@ function heldBack({ position }: ReadView, { partition, focus }: Subject): Phrase
   const held = leader?.records.filter(({ offset }) => offset >= highWatermark) ?? [];
   if (position !== highWatermark || held.length === 0 || focus.hides("high-watermark")) return null;
   const keys = held.map(({ key }) => key);
-  const named = keys.includes("") ? [] : [`cannot read ${listText(keys)} yet`];
+  const named = keys.includes("") ? [] : [`cannot read ${formatList(keys)} yet`];
   return phrase("warn", ...named, "cannot read further yet", "blocked");
 }
 

@@ -34,6 +34,8 @@ export function focusOf(
 export interface Phrase {
   readonly texts: readonly string[];
   readonly tone: Tone;
+  /** Set for an error name, which a producer sets in the code font. */
+  readonly isCode?: boolean;
 }
 
 export const phrase = (tone: Tone, ...texts: string[]): Phrase => ({ texts, tone });
@@ -53,6 +55,8 @@ export interface CellPicture extends RecordPicture {
   readonly note: string;
   /** Set for a duplicate, or for a record that no other replica has. */
   readonly isSuspect?: boolean;
+  /** Set for a removed record that its producer considers written. */
+  readonly isLost?: boolean;
   /** Set for a transaction's COMMIT or ABORT marker. */
   readonly isMarker?: boolean;
 }
@@ -83,10 +87,4 @@ export function lacks(
 ): boolean {
   const logged = records.find(({ offset }) => offset === record.offset);
   return logged === undefined ? record.offset >= logEndOffset : !isSameRecord(logged, record);
-}
-
-/** Returns "n1", "n1 and n2" or "n1, n2 and n3". */
-export function listText(names: readonly string[]): string {
-  const last = names.at(-1) ?? "";
-  return names.length < 2 ? last : `${names.slice(0, -1).join(", ")} and ${last}`;
 }

@@ -1,7 +1,8 @@
+import { formatList } from "@chronik/core/base";
 import type { SentRecordView, WorldView } from "@chronik/core/view";
 import { spanText } from "../../timeText.ts";
 import { nextRecord } from "./nextRecord.ts";
-import { isSameRecord, lacks, listText, phrase, recordPicture } from "./picture.ts";
+import { isSameRecord, lacks, phrase, recordPicture } from "./picture.ts";
 import type { Focus, Phrase, RecordPicture } from "./picture.ts";
 
 export interface ProducerPicture {
@@ -111,7 +112,7 @@ function fateOf(record: SentRecordView, isLost: boolean, where: string): Phrase 
         return phrase("warn", attempts > 1 ? `retry ${attempts - 1}` : "will retry");
       return phrase("warn", "waiting for an ack", "no ack yet");
     case "failed":
-      return phrase("bad", error === null || error === "no response" ? "timed out" : "rejected");
+      return phrase("bad", record.isRejected ? "rejected" : "timed out");
     case "sent":
       return isLost
         ? phrase("bad", "sent, but lost", "lost")
@@ -125,7 +126,8 @@ function fateOf(record: SentRecordView, isLost: boolean, where: string): Phrase 
 
 function detailOf(record: SentRecordView, { world, focus, namesAcks }: Context): Phrase | null {
   const { state, error, acks, tookUs, sequence, attempts } = record;
-  if (error !== null && (state === "waiting" || state === "failed")) return phrase("bad", error);
+  if (error !== null && (state === "waiting" || state === "failed"))
+    return { ...phrase("bad", error), isCode: record.isRejected };
   const copies = copiesOf(record, world);
   const facts = [
     copies > 1 && `written ${copies === 2 ? "twice" : `${copies} times`}`,
@@ -153,14 +155,12 @@ export function copiesOf(record: SentRecordView, { partitions, sent }: WorldView
 /** Names the followers that the partition leader is waiting for. */
 function awaited({ partition, to }: SentRecordView, world: WorldView): string | false {
   const pending = world.pending.findLast((one) => one.partition === partition && one.node === to);
-  const followers = pending?.waitsFor.filter((name) => name in world.nodes) ?? [];
-  return followers.length > 0 && `${listText(followers)} must confirm`;
+  const followers = pending?.awaitedNodes ?? [];
+  return followers.length > 0 && `${formatList(followers)} must confirm`;
 }
 
 export function runningText({ clients }: WorldView, topic: string | undefined): string | null {
   const producers = clients.filter((one) => one.kind === "producer" && one.topic === topic);
-  const count = producers
-    .flatMap(({ facts }) => facts)
-    .reduce((sum, { what, number }) => sum + (what === "acknowledged" ? number : 0), 0);
+  const count = producers.reduce((sum, { acknowledgedCount = 0 }) => sum + acknowledgedCount, 0);
   return producers.length === 0 ? null : `${count} acknowledged`;
 }

@@ -232,15 +232,15 @@ function removedRecords(log: ReplicaLogView, { partition, detail, focus }: Subje
 }
 
 function removedCell(record: RecordView, { world, focus }: Subject): CellPicture {
-  const isLost = world.sent.some((sent) => sent.isLost && isSameRecord(record, sent));
+  const isLost =
+    !focus.hides("lost") && world.sent.some((sent) => sent.isLost && isSameRecord(record, sent));
   const epoch = focus.shows("epochs") ? `epoch ${record.leaderEpoch}` : "";
-  const note = isLost && !focus.hides("lost") ? "lost" : epoch;
-  return { ...recordCell(record, focus, note), look: "lost" };
+  return { ...recordCell(record, focus, isLost ? "lost" : epoch), look: "lost", isLost };
 }
 
 /** For cells that are too low for a second line. */
 function withNoteInLabel(cell: CellPicture): CellPicture {
-  const noted = cell.note === "lost" ? [`${cell.labels[0]} lost`] : [];
+  const noted = cell.isLost ? [`${cell.labels[0]} lost`] : [];
   return { ...cell, labels: [...noted, ...cell.labels], note: "" };
 }
 

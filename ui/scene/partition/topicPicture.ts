@@ -126,10 +126,12 @@ function reorderingOf(
   return phrase("warn", `${overtook}, which was sent first`, overtook, "out of order");
 }
 
-function statusOf({ state, facts, topic }: ClientView, partitions: readonly string[]): Phrase {
+function statusOf(
+  { state, assignedCount: count = 0 }: ClientView,
+  partitions: readonly string[],
+): Phrase {
   if (state === "failed") return phrase("bad", "failed");
   if (state !== "stable") return phrase("warn", state === "stopping" ? "leaving" : "rebalancing");
-  const count = facts.filter(({ what }) => what.startsWith(`${topic}-`)).length;
   if (count === 0) return phrase("bad", "idle: no partition", "idle");
   const total = `${count} ${count === 1 ? "partition" : "partitions"}`;
   return count === partitions.length

@@ -8,7 +8,7 @@ import type { PlacedChip } from "./placeChips.ts";
 
 /** Entries and votes are cells, and messages are pills. */
 export function ChipMark({ chip }: { readonly chip: PlacedChip }): ReactNode {
-  const { texts, note, color, look, rect } = chip;
+  const { texts, note, shortNote = "", color, look, rect } = chip;
   const { small, text: normal, large } = useSceneBox();
   const isCell = color === "ink" || typeof color === "number";
   const mark = chip.mark === "" ? undefined : chip.mark;
@@ -20,7 +20,7 @@ export function ChipMark({ chip }: { readonly chip: PlacedChip }): ReactNode {
   if (isCell) {
     return <Cell {...rect} {...{ look, text, note, mark }} hue={color} textSize={size} />;
   }
-  const second = rect.height < 2.6 * small ? "" : firstFitting(shortened(note), room, small);
+  const second = rect.height < 2.6 * small ? "" : firstFitting([note, shortNote], room, small);
   const hue = color === "preVote" ? "vote" : color === "heartbeat" ? "append" : color;
   const paint = color === "refusal" ? "var(--status-bad)" : `var(--message-${hue})`;
   const [x, y] = [rect.width / 2, rect.height / 2];
@@ -42,8 +42,3 @@ export function ChipMark({ chip }: { readonly chip: PlacedChip }): ReactNode {
     </g>
   );
 }
-
-const shortened = (note: string): readonly string[] => [
-  note,
-  note.replace(/ (to|for|after) .*/, ""),
-];

@@ -18,7 +18,7 @@ import { askingNodes, peersOf } from "./peers.ts";
 import { placeChips } from "./placeChips.ts";
 import { readyLayout, rightOf } from "./readyLayout.ts";
 import type { Rect } from "./readyLayout.ts";
-import { isDenial, readyPicture } from "./readyPicture.ts";
+import { isDenial, isLeading, readyPicture } from "./readyPicture.ts";
 import type { ReadyPicture } from "./readyPicture.ts";
 import type { ReadySpec } from "./spec.ts";
 import { Steps } from "./Steps.tsx";
@@ -110,7 +110,9 @@ function Title({ node, picture, rect }: TitleProps): ReactNode {
   const room = rightOf(rect) - left - textWidth(status, text, { isStrong: true }) - small;
   const roles = picture.role.map((role) => `${start}, ${role}`);
   const whole = firstFitting(roles, room, size) || start;
-  const isCommit = status.startsWith("commit");
+  // The shortest wording of a role leaves out the term.
+  const showsTerm = node.membership !== "standalone" && roles.slice(0, -1).includes(whole);
+  const showsCommit = status !== "" && isLeading(node);
   return (
     <>
       <Actionable
@@ -125,7 +127,7 @@ function Title({ node, picture, rect }: TitleProps): ReactNode {
           y={y}
           size={size}
           tone="quiet"
-          mark={whole.includes("term") ? `term:${node.term}` : undefined}
+          mark={showsTerm ? `term:${node.term}` : undefined}
         >
           Inside{" "}
           <Span tone="ink" isStrong>
@@ -139,7 +141,7 @@ function Title({ node, picture, rect }: TitleProps): ReactNode {
         y={y}
         anchor="end"
         tone={node.process === "running" ? "ink" : "bad"}
-        mark={isCommit ? "commit-index" : undefined}
+        mark={showsCommit ? "commit-index" : undefined}
         isStrong
       >
         {status}

@@ -7,12 +7,14 @@ export interface Chip {
   /** From the longest to the shortest. */
   readonly texts: readonly string[];
   readonly note: string;
+  /** For a message whose note does not fit. */
+  readonly shortNote?: string;
   /** A term colors an entry. A message has the color of its kind. */
   readonly color: number | "ink" | "refusal" | FlightKind;
   readonly mark: string;
 }
 
-type Entry = Pick<ReadyItemView, "index" | "term"> & Partial<Pick<ReadyItemView, "kind">>;
+type Entry = Pick<ReadyItemView, "index" | "term"> & { readonly kind?: string };
 type Flight = NonNullable<ReadyItemView["flight"]>;
 
 const LISTED_MAX = 3;

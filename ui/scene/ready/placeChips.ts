@@ -52,18 +52,20 @@ function partChips(
   const isMessage = name === "messages" || name === "persistedMessages";
   const prefix = name === "entries" || name === "hardState" ? "" : `${name}:`;
   const isGuarded = name === "persistedMessages" && fsync !== "needless";
-  const states = {
-    pending: "",
-    staged: fsync === "running" ? "waits for the fsync" : "not sent yet",
-    done: isGuarded ? "sent after the fsync" : "sent",
-    lost: "never sent",
-  };
+  const [state, shortState = state] = (
+    {
+      pending: [""],
+      staged: fsync === "running" ? ["waits for the fsync", "waits"] : ["not sent yet"],
+      done: isGuarded ? ["sent after the fsync", "sent"] : ["sent"],
+      lost: ["never sent"],
+    } as const
+  )[progress];
   const moving = (rect: Rect): PlacedChip[] =>
     stacked(chips, rect, em).map((chip) => ({
       ...chip,
       key: prefix + chip.key,
       look: LOOKS[progress],
-      note: isMessage ? `${states[progress]} ${chip.note}`.trim() : chip.note,
+      ...(isMessage && { note: `${state} ${chip.note}`.trim(), shortNote: shortState }),
     }));
   const outlines = stacked(chips, slot, em).map((chip): PlacedChip => ({
     ...chip,

@@ -151,12 +151,16 @@ function roleOf(node: NodeView, leader: LeaderName): readonly string[] {
   return [`${phrase} in term ${node.term}`, `${role}, term ${node.term}`, role];
 }
 
+/** Whether the node is a leader without a fault, whose status is its commit index. */
+export const isLeading = (node: NodeView): boolean =>
+  node.role === "leader" && conditionText(node) === null && !node.isolated;
+
 function statusOf(node: NodeView, { stages }: ReadyView): readonly string[] {
   const condition = conditionText(node) ?? (node.isolated ? "isolated" : null);
   if (condition !== null) return [condition];
   const held = stages.find(({ isHeld, state }) => isHeld && state === "here");
   const hold = held === undefined ? [] : [`held before ${READY_STAGE_TITLES[held.name]}`];
-  if (node.role !== "leader") return held === undefined ? [] : [...hold, "held"];
+  if (!isLeading(node)) return held === undefined ? [] : [...hold, "held"];
   const commit = `commit index ${node.commit}`;
   return [[commit, ...hold].join(", "), commit, `commit ${node.commit}`];
 }

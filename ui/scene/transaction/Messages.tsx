@@ -39,13 +39,13 @@ export function Messages(figure: Figure): ReactNode {
 }
 
 function routeOf(flight: FlightView, world: WorldView, { picture, layout }: Figure): Route | null {
-  const { from, to, title, caption, batch, topic = picture.topic } = flight;
+  const { from, to, api, answer, caption, batch, topic = picture.topic } = flight;
   const coordinator: Point = [layout.coordinatorX, centerOf(layout.coordinator)[1]];
   const area = layout.clients.get(from) ?? layout.clients.get(to);
   const client: Point | undefined = area && [area.x + area.height, centerOf(area)[1]];
-  if (title.startsWith("EndTxn") && client)
+  if (api === "endTxn" && !answer && client)
     return { text: caption, look: "ack", from: client, to: coordinator };
-  const isMarker = title.startsWith("WriteTxnMarkers") && from === picture.coordinator.node?.name;
+  const isMarker = api === "writeTxnMarkers" && !answer && from === picture.coordinator.node?.name;
   const at = picture.rows.findIndex(({ name, leader, stableOffset, endOffset }) =>
     isMarker
       ? leader?.name === to && stableOffset < endOffset

@@ -44,6 +44,7 @@ function sentRecordView(
   const { key, value, acks } = record;
   const partition = partitionName(record.topic, record.partition);
   const last = requests.at(-1);
+  const failed = requests.findLast((request) => errorOf(request) !== null);
   const done = acks === 0 ? "sent" : "acknowledged";
   const state = ({ running: "waiting", done, gaveUp: "failed" } as const)[operation.state];
   const isAcknowledged = state === "acknowledged";
@@ -59,7 +60,8 @@ function sentRecordView(
     attempts: requests.length,
     to: last === undefined ? null : nodeName(last.node),
     attemptAtUs: last?.sentAtUs ?? startedAtUs,
-    error: requests.map(errorOf).findLast((error) => error !== null) ?? null,
+    error: failed === undefined ? null : errorOf(failed),
+    isRejected: failed?.outcome.kind === "answered",
     offset,
     tookUs: isAcknowledged && endedAtUs !== null ? endedAtUs - startedAtUs : null,
     sequence: last?.facts.kind === "produce" ? (last.facts.sequence ?? null) : null,

@@ -24,59 +24,61 @@ function pendingView(
   { acks, deadlineUs }: PendingProduce,
   one: PendingProducePartition,
 ): PendingView {
-  const what = whatOf(one);
+  const { key, baseOffset, waits } = one;
+  const lastOffset = waits.kind === "replicas" ? waits.lastOffset : null;
+  const what = lastOffset === null ? "the record" : offsetRange(baseOffset, lastOffset);
+  const { nodes = [], other } = awaited(broker, acks, one);
+  const awaitedNodes = nodes.map(nodeName);
   return {
-    id: `${node}:${one.key}:${what}:${deadlineUs}`,
+    id: `${node}:${key}:${what}:${deadlineUs}`,
     node,
-    partition: one.key,
+    partition: key,
     acks: acks === 1 ? "1" : "all",
     what,
+    isRange: lastOffset !== null && lastOffset !== baseOffset,
     deadlineUs,
-    waitsFor: waitsFor(broker, acks, one),
+    waitsFor: other === undefined ? awaitedNodes : [other, ...awaitedNodes],
+    awaitedNodes,
   };
 }
 
-function whatOf({ baseOffset, waits }: PendingProducePartition): string {
-  return waits.kind === "replicas" ? offsetRange(baseOffset, waits.lastOffset) : "the record";
+/** The nodes that a request waits for, and a name for anything else. */
+interface Awaited {
+  readonly nodes?: readonly number[];
+  readonly other?: string;
 }
 
-function waitsFor(
+function awaited(
   broker: BrokerSource,
   acks: 1 | -1,
   { key, waits }: PendingProducePartition,
-): string[] {
+): Awaited {
   switch (waits.kind) {
     case "nothing":
-      return [];
+      return {};
     case "coordinator":
-      return ["the transaction coordinator"];
+      return { other: "the transaction coordinator" };
     case "group":
-      return ["a majority of its Raft group"];
+      return { other: "a majority of its Raft group" };
     case "leader":
-      return [nodeName(waits.leader)];
+      return { nodes: [waits.leader] };
     case "replicas":
-      return replicasLacking(broker, acks, key, waits.lastOffset);
+      return laggingReplicas(broker, acks, key, waits.lastOffset);
   }
 }
 
-const OWN_DISK = "its own disk";
-
 /** acks=1 waits for the leader's disk; acks=all also waits for every lagging replica in the maximal ISR. */
-function replicasLacking(
+function laggingReplicas(
   broker: BrokerSource,
   acks: 1 | -1,
   key: string,
   lastOffset: number,
-): string[] {
+): Awaited {
   const led = broker.led.get(key);
-  if (led === undefined) return [];
-  const lacking: string[] = [];
-  if (led.log.durableEndOffset <= lastOffset) lacking.push(OWN_DISK);
-  if (acks === 1) return lacking;
-  for (const [follower, { logEndOffset }] of led.followers) {
-    if (logEndOffset <= lastOffset && led.isInMaximalIsr(follower)) {
-      lacking.push(nodeName(follower));
-    }
+  if (led === undefined) return {};
+  const nodes: number[] = [];
+  for (const [follower, { logEndOffset }] of acks === 1 ? [] : led.followers) {
+    if (logEndOffset <= lastOffset && led.isInMaximalIsr(follower)) nodes.push(follower);
   }
-  return lacking;
+  return led.log.durableEndOffset <= lastOffset ? { nodes, other: "its own disk" } : { nodes };
 }

@@ -9,14 +9,18 @@ import type { TopicPartition } from "../../narration/richText.ts";
 import { partitionName } from "../eventContext.ts";
 
 /** A message's description, shared by every panel that shows it. */
-export interface MessageFacts extends Pick<FlightView, "topic" | "batch"> {
+export interface MessageFacts extends Pick<FlightView, "api" | "baseOffset" | "topic" | "batch"> {
   readonly kind: FlightKind;
   readonly answer: boolean;
   readonly refused: boolean;
   readonly term: number;
   /** For example "ack of entry 20", without sender and receiver. */
   readonly title: string;
+  /** The title without its details, such as "ack". Defaults to the title. */
+  readonly noun?: string;
   readonly caption: string;
+  /** See `FlightView.lastIndex`. */
+  readonly lastIndex?: number | undefined;
 }
 
 type Topics = ClusterMetadata["topics"];
@@ -66,9 +70,11 @@ function requestFacts(request: Request, topics?: Topics): MessageFacts {
   const [title, caption] = requestText(request, topics);
   const facts = {
     kind: kindOf(request.api),
+    api: request.api,
     answer: false,
     refused: false,
     term: 0,
+    noun: apiNoun(request.api),
     title,
     caption,
   };
@@ -85,15 +91,16 @@ function requestFacts(request: Request, topics?: Topics): MessageFacts {
 function responseFacts(response: Response, topics?: Topics): MessageFacts {
   const code = errorCodeOf(response);
   const first = response.api === "produce" ? response.partitions[0] : undefined;
-  const result = code === 0 ? responseText(response) : `"${errorName(code)}"`;
+  const caption = code === 0 ? resultCaption(response) : errorName(code);
   return {
     kind: kindOf(response.api),
+    api: response.api,
     answer: true,
     refused: code !== 0,
     term: 0,
-    title: result === "" ? `response to ${nounOf(response.api)}` : `response ${result}`,
-    // Only a quoted result is short enough for a caption.
-    caption: result.startsWith('"') ? result.replaceAll('"', "") : "",
+    title: `response ${caption === "" ? responseDetail(response) : `"${caption}"`}`,
+    caption,
+    ...(first !== undefined && code === 0 && { baseOffset: first.baseOffset }),
     ...(first !== undefined && { topic: topicOf(first, topics) }),
     ...fetchedBatch(response),
   };
@@ -127,22 +134,22 @@ export function requestText(
       return [`request to create topic ${names}`, "create topic"];
     }
     case "endTxn":
-      return [nounOf(request.api), request.committed ? "commit" : "abort"];
+      return [apiNoun(request.api), request.committed ? "commit" : "abort"];
     case "writeTxnMarkers":
-      return [nounOf(request.api), request.markers[0]?.committed ? "COMMIT" : "ABORT"];
+      return [apiNoun(request.api), request.markers[0]?.committed ? "COMMIT" : "ABORT"];
     case "admin": {
       const words = adminWords(request.command.kind);
       return [`admin command "${words}"`, words];
     }
     default: {
       const group = "groupId" in request ? ` for group ${request.groupId}` : "";
-      return [`${nounOf(request.api)}${group}`, CAPTIONS[request.api] ?? ""];
+      return [`${apiNoun(request.api)}${group}`, CAPTIONS[request.api] ?? ""];
     }
   }
 }
 
 /** Returns the Kafka protocol name, such as "LeaveGroup request". `admin` and `join` are Chronik's own. */
-function nounOf(api: Request["api"]): string {
+function apiNoun(api: Request["api"]): string {
   if (api === "admin") return "admin command";
   if (api === "join") return "join request";
   return `${api.charAt(0).toUpperCase()}${api.slice(1)} request`;
@@ -161,24 +168,27 @@ export function adminWords(kind: string): string {
   return kind.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 }
 
-/** Describes a successful response. Returns "" for routine ones. */
-function responseText(response: Response): string {
+/** Completes the title of a response that has no caption. */
+function responseDetail(response: Response): string {
+  if (response.api !== "fetch") return `to ${apiNoun(response.api)}`;
+  const bytes = response.partitions.reduce((sum, { records }) => sum + records.length, 0);
+  return bytes === 0 ? "without records" : `with ${bytes} B of records`;
+}
+
+/** The result of a successful response. Returns "" for routine ones. */
+function resultCaption(response: Response): string {
   switch (response.api) {
     case "produce":
-      return `"offset ${response.partitions[0]?.baseOffset ?? -1}"`;
-    case "fetch": {
-      const bytes = response.partitions.reduce((sum, { records }) => sum + records.length, 0);
-      return bytes === 0 ? "without records" : `with ${bytes} B of records`;
-    }
+      return `offset ${response.partitions[0]?.baseOffset ?? -1}`;
     case "createTopics":
-      return '"created"';
+      return "created";
     case "initProducerId":
-      return `"producer id ${response.producerId}"`;
+      return `producer id ${response.producerId}`;
     case "joinGroup":
-      return `"generation ${response.generationId}"`;
+      return `generation ${response.generationId}`;
     case "findCoordinator": {
       const node = response.coordinators[0]?.nodeId ?? -1;
-      return node > 0 ? `"${nodeName(node)} coordinates"` : "";
+      return node > 0 ? `${nodeName(node)} coordinates` : "";
     }
     default:
       return "";

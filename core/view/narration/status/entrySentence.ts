@@ -57,15 +57,15 @@ function onEnoughDisks(
   const leader = scene.summary.leader ?? "";
   if (unacknowledged.length === 0) return null;
   const acks = scene.flights.filter(
-    ({ kind, answer, refused, from, to, lostAtUs, arrivesAtUs, heldAtUs, caption }) =>
-      kind === "append" &&
+    ({ answer, refused, lastIndex, from, to, lostAtUs, arrivesAtUs, heldAtUs }) =>
       answer &&
       !refused &&
+      lastIndex !== undefined &&
+      lastIndex >= quorum.index &&
       unacknowledged.includes(from) &&
       to === leader &&
       lostAtUs === null &&
-      (heldAtUs !== null || arrivesAtUs > scene.nowUs) &&
-      Number(caption.split(" ").at(-1)) >= quorum.index,
+      (heldAtUs !== null || arrivesAtUs > scene.nowUs),
   );
   const held = acks.find(({ heldAtUs }) => heldAtUs !== null);
   const moving = acks.find(({ heldAtUs }) => heldAtUs === null);

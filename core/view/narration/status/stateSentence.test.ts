@@ -399,7 +399,7 @@ describe("the sentence about work in progress", () => {
   });
 
   test("reports a rebalancing group", () => {
-    const group = (state: string): GroupView => ({
+    const group = (state: GroupView["state"]): GroupView => ({
       name: "blue",
       coordinator: "n3",
       state,

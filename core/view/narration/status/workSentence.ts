@@ -17,19 +17,18 @@ export function catchingUp(scene: Scene): Sentences | null {
 }
 
 export function rebalancing({ groups }: Scene): Sentences | null {
-  const group = groups.find(({ state }) => state === PREPARING || state === COMPLETING);
+  const group = groups.find(
+    ({ state }) => state === "preparing rebalance" || state === "completing rebalance",
+  );
   if (group === undefined) return null;
   return {
     what: say`Group ${group.name} is rebalancing.`,
     why:
-      group.state === PREPARING
+      group.state === "preparing rebalance"
         ? say`The coordinator, ${nameNoun(group.coordinator)}, is waiting for the members to join.`
         : say`All members have joined; the group leader is assigning the partitions.`,
   };
 }
-
-const PREPARING = "preparing rebalance";
-const COMPLETING = "completing rebalance";
 
 export function moving({ partitions }: Scene): Sentences | null {
   const partition = Object.values(partitions).find(
