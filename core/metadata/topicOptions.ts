@@ -82,8 +82,10 @@ const ROWS = [
   },
 ] as const satisfies readonly OptionRow[];
 
+/** One of the definitions from which `TopicConfig` is derived. */
 export type Row = (typeof ROWS)[number];
 
+/** The type of the values that a topic option accepts. */
 export type ValueOf<Option extends OptionRow> = Option extends ChoiceOption
   ? Option["values"][number]
   : Option["defaultValue"] extends boolean

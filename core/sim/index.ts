@@ -1,3 +1,10 @@
+/**
+ * The deterministic simulator: brokers, network, disks, clocks, actions and invariants. Create a
+ * {@link World} with `createWorld` from `@chronik/core/sim/clients`.
+ *
+ * @module
+ */
+
 export { leaderEpoch, nodeId, offset } from "../base/ids.ts";
 export type { LeaderEpoch, NodeId, Offset } from "../base/ids.ts";
 export type {

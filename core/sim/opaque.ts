@@ -1,7 +1,10 @@
 /**
  * Opaque types that a host only passes between modules of this package. Their members may change in any
  * release.
+ *
+ * @module
  */
+
 export type { ActionTable, ActionWorld } from "./actions/action.ts";
 export type { BrokerRules } from "./checkers/brokerRules.ts";
 export type { ClientSide, ClientWorld, Guests, GuestsWorld } from "./client/clientSide.ts";

@@ -9,6 +9,7 @@ export interface PersonProbe {
   readonly client: number;
 }
 
+/** The current state of a simulated producer, for views and invariants. */
 export interface ProducerProbe {
   readonly kind: "producer";
   readonly client: number;
@@ -34,6 +35,7 @@ export interface ProducerProbe {
   };
 }
 
+/** The current state of a simulated consumer, for views and invariants. */
 export interface ConsumerProbe {
   readonly kind: "consumer";
   readonly client: number;

@@ -69,11 +69,13 @@ export type RequestFacts =
     }
   | { readonly kind: "metadata" | "initProducerId" | "listOffsets" };
 
+/** The requests to a group's coordinator that the client history records. */
 export type GroupApi = Extract<
   ClientApi,
   "findCoordinator" | "joinGroup" | "syncGroup" | "leaveGroup" | "offsetCommit" | "offsetFetch"
 >;
 
+/** The requests of a transactional producer that the client history records. */
 export type TransactionApi = Extract<
   ClientApi,
   "initProducerId" | "addPartitionsToTxn" | "addOffsetsToTxn" | "txnOffsetCommit" | "endTxn"
@@ -85,6 +87,7 @@ export type Reply<R> =
   | { readonly kind: "sent" }
   | { readonly kind: "unanswered"; readonly reason: Unanswered };
 
+/** The result of a request as its client saw it, which may differ from what the broker did. */
 export type RequestOutcome =
   | { readonly kind: "waiting" }
   /** acks=0: there is no response. */
@@ -134,6 +137,7 @@ export interface OperationRecord {
   readonly record?: SentRecord;
 }
 
+/** A record that a simulated client tried to produce. An `acks` of -1 means "all". */
 export interface SentRecord {
   readonly topic: string;
   readonly partition: number;
@@ -246,6 +250,7 @@ export interface TransactionRecord {
   outcome: "open" | "committed" | "aborted" | "unknown";
 }
 
+/** A batch that a simulated producer sent within a transaction. */
 export interface TransactionBatch {
   /** The partition, such as "orders-0". */
   readonly key: string;
@@ -254,6 +259,7 @@ export interface TransactionBatch {
   readonly inputs: readonly InputRecord[];
 }
 
+/** The position of a record that a processor has read. */
 export interface InputRecord {
   /** The partition, such as "orders-0". */
   readonly key: string;

@@ -36,6 +36,7 @@ export interface BrokerPartView {
   readonly inspection: InspectionView | null;
 }
 
+/** A produce request that a leader holds until its acks are satisfied. */
 export interface PendingView {
   readonly id: string;
   readonly node: string;
@@ -53,6 +54,7 @@ export interface PendingView {
   readonly awaitedNodes: readonly string[];
 }
 
+/** How a broker determined the leader of a partition for one request. */
 export interface LookupView {
   /** The id of the lookup event. */
   readonly id: number;
@@ -65,12 +67,14 @@ export interface LookupView {
   /** The result, such as "forwarded to n2, the leader". */
   readonly outcome: string;
 }
+/** One source that a leader lookup may consult, and whether it decided the result. */
 export interface LookupStepView {
   readonly source: "raftGroup" | "metadata" | "standalone";
   readonly state: "decided" | "knewNothing" | "notAsked";
   readonly text: string;
 }
 
+/** A record that its producer considers written, but that the partition does not have. */
 export interface LossView {
   readonly id: string;
   readonly partition: string;
@@ -83,8 +87,10 @@ export interface LossView {
   readonly text: string;
 }
 
+/** The partitions that a group member reads from a given time on. */
 export type AssignmentView = AssignmentChange;
 
+/** A consumer group as its coordinator sees it. */
 export interface GroupView {
   readonly name: string;
   /** Absent for the classic protocol. With KIP-848, `generation` is the group epoch. */
@@ -101,6 +107,7 @@ export interface GroupView {
   readonly members: readonly GroupMemberView[];
   readonly offsets: readonly GroupOffsetView[];
 }
+/** A member of a group. `isLeader` marks the one that computes the assignment in the classic protocol. */
 export interface GroupMemberView {
   readonly id: string;
   readonly clientId?: string;
@@ -110,6 +117,7 @@ export interface GroupMemberView {
   /** Partition names such as "orders-0"; null if the assignment is missing or cannot be decoded. */
   readonly assignment: readonly string[] | null;
 }
+/** A group's position in one partition. `committed` is the offset of the next record to read. */
 export interface GroupOffsetView {
   readonly partition: string;
   readonly committed: number;
@@ -119,6 +127,7 @@ export interface GroupOffsetView {
   readonly lag: number;
 }
 
+/** A simulated producer or consumer, or an external client, whose kind is "guest". */
 export interface ClientView {
   readonly name: string;
   readonly id: number;
@@ -147,6 +156,7 @@ export interface ClientFactView {
   readonly number: number;
 }
 
+/** A command of the admin console, with its result as a table once it has one. */
 export interface AdminAnswerView {
   /** The request id. */
   readonly id: number;
@@ -180,6 +190,7 @@ export interface WrittenSizesView {
   readonly stepUs: number;
 }
 
+/** A snapshot of the metadata log, without its data. */
 export interface SnapshotView {
   /** The index of the last entry in the snapshot. */
   readonly index: number;

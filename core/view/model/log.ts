@@ -11,12 +11,14 @@ export interface LogHeadView {
   readonly leaders?: Readonly<Record<number, string>>;
 }
 
+/** The heading of one index of the metadata log, shared by the rows of all nodes. */
 export interface LogColumnView {
   readonly index: number;
   /** A one-word heading, such as "no-op", "assign", "topic" or "isr". */
   readonly word: string;
 }
 
+/** One node's copy of the metadata log, with its commit, applied and persisted indexes. */
 export interface LogRowView {
   readonly node: string;
   readonly cells: readonly LogCellView[];
@@ -70,6 +72,7 @@ export interface LogHistoryView {
   };
 }
 
+/** One entry in one node's log. Its `state` is the furthest that it has got on that node. */
 export interface LogCellView {
   readonly index: number;
   readonly term: number;
@@ -86,6 +89,7 @@ export interface LogCellView {
   readonly bytes: number;
 }
 
+/** The leader's record of one node's log: the last index known to match, and the next one to send. */
 export interface ProgressView {
   readonly match: number;
   readonly next: number;

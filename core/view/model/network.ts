@@ -24,6 +24,7 @@ export interface NetworkView {
   readonly lossPercent: number;
 }
 
+/** The category by which a message is drawn. A request and its response have the same kind. */
 export type FlightKind =
   | "vote"
   | "preVote"
@@ -34,6 +35,7 @@ export type FlightKind =
   | "fetch"
   | "client";
 
+/** A message on the network. Interpolate between its two times to animate it. */
 export interface FlightView {
   readonly id: number;
   readonly kind: FlightKind;

@@ -1,7 +1,10 @@
+/** A node's role in a Raft group. A "preCandidate" is running a pre-vote. */
 export type RoleView = "follower" | "preCandidate" | "candidate" | "leader";
 
+/** How a node's disk was replaced while it was down: by an empty one, or by an older copy. */
 export type DiskChange = "wiped" | "restored";
 
+/** A broker's process, disk and role in the metadata group. */
 export interface NodeView {
   readonly name: string;
   readonly id: number;
@@ -62,12 +65,14 @@ export interface NodeView {
   readonly clockPercent: number;
 }
 
+/** The election timer of a paused node, which does not run down until the node resumes. */
 export interface PausedTimerView {
   readonly leftUs: number;
   /** The maximum timeout, as in `TimerView`. */
   readonly longestUs: number;
 }
 
+/** A running election timer, in simulated time. */
 export interface TimerView {
   readonly startedAtUs: number;
   readonly expiresAtUs: number;
@@ -75,6 +80,7 @@ export interface TimerView {
   readonly longestUs: number;
 }
 
+/** A disk operation that is in flight or has recently ended. */
 export interface WriteView {
   readonly id: string;
   readonly node: string;

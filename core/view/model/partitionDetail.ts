@@ -45,6 +45,7 @@ export interface PartitionDetailView {
   readonly reads: readonly ReadView[];
 }
 
+/** A change that the controller has made to a partition's leader or ISR. */
 export type DecisionView =
   | { readonly kind: "elected"; readonly leader: string; readonly isUnclean: boolean }
   | { readonly kind: "offline" }
@@ -71,6 +72,7 @@ export interface ReadView {
   readonly records: readonly ReadRecordView[];
 }
 
+/** A record that a consumer received, at the simulated time `atUs`. */
 export interface ReadRecordView {
   readonly offset: number;
   readonly key: string;

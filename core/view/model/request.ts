@@ -30,6 +30,7 @@ export interface RequestView {
   readonly records: readonly RecordView[];
 }
 
+/** The category of a client request. All coordinator requests are "group" or "transaction". */
 export type RequestKind =
   | "produce"
   | "fetch"

@@ -6,6 +6,7 @@ export interface RunView {
   readonly marks: readonly RunMarkView[];
 }
 
+/** An interval of the run in which the metadata group had one term and leader. */
 export interface TermBandView {
   readonly fromUs: number;
   /** Null for the current band. */
@@ -15,6 +16,7 @@ export interface TermBandView {
   readonly leader: string | null;
 }
 
+/** A notable event on the run's time bar. */
 export interface RunMarkView {
   readonly atUs: number;
   /** The marks that a time bar selects or rewords. An "election" is one of the metadata group. */
@@ -27,6 +29,7 @@ export interface RunMarkView {
   readonly tone: Tone;
 }
 
+/** A finer mark for the start of a run, which a lesson can select by its `subject`. */
 export interface RunDetailView extends RunMarkView {
   readonly subject: "election" | "log" | "record" | "partition" | "transaction" | "group";
 }
