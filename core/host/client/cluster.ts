@@ -139,14 +139,14 @@ export async function withRetries<T>(
     try {
       return await act();
     } catch (error) {
-      if (!mayPass(error)) throw error;
+      if (!isTransient(error)) throw error;
       if (performance.now() > untilMs) throw new CommandError(`${error.message}.`);
       await pause(RETRY_MS);
     }
   }
 }
 
-export function mayPass(error: unknown): error is Retriable | ConnectionLost {
+export function isTransient(error: unknown): error is Retriable | ConnectionLost {
   return error instanceof Retriable || error instanceof ConnectionLost;
 }
 

@@ -8,7 +8,7 @@ import {
 } from "../../sim/client/consumerProtocol.ts";
 import type { JoinGroupResponse } from "../../wire/index.ts";
 import { CommandError } from "../terminal/commandError.ts";
-import { mayPass, withRetries, brokerError, Retriable } from "./cluster.ts";
+import { isTransient, withRetries, brokerError, Retriable } from "./cluster.ts";
 import type { Cluster } from "./cluster.ts";
 
 const SESSION_TIMEOUT_MS = 10_000;
@@ -77,7 +77,7 @@ export class GroupMember {
       for (const errorCode of await this.#sendCommit(positions)) this.#expect(errorCode);
       positions.clear();
     } catch (error) {
-      if (!mayPass(error)) throw error;
+      if (!isTransient(error)) throw error;
       this.#mustJoin = true;
     }
   }

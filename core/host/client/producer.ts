@@ -1,202 +1,204 @@
-import {
-  BATCH_HEADER_BYTES,
-  encodeRecordBatch,
-  ErrorCode,
-  FRAME_BYTES_MAX,
-} from "../../wire/index.ts";
-import type { MetadataTopic, RecordInput } from "../../wire/index.ts";
 import { partitionOfKey } from "../../sim/client/partitioner.ts";
-import { CommandError } from "../terminal/commandError.ts";
-import { leaderOf, withRetries, brokerError } from "./cluster.ts";
-import type { Cluster } from "./cluster.ts";
-import { topicConfigs } from "./topicConfigs.ts";
+import { BATCH_HEADER_BYTES, encodeRecordBatch, FRAME_BYTES_MAX } from "../../wire/index.ts";
+import type { RecordInput } from "../../wire/index.ts";
 
-const TIMEOUT_MS = 10_000;
-/** How long to wait for the brokers to auto-create a topic. */
-const CREATION_MS = 3_000;
-/** The size limit of a batch, unless it has only one record. */
-const BATCH_BYTES = 262_144;
-/** The maximum size of a record apart from its key and value. */
-const RECORD_OVERHEAD_BYTES = 32;
+/** The size limit of a batch with more than one record. */
+const BATCH_BYTES_MAX = 262_144;
 /** The largest batch that fits into a request, with room for the other fields. */
-const MESSAGE_BYTES_MAX = FRAME_BYTES_MAX - 1_024;
+export const MESSAGE_BYTES_MAX: number = FRAME_BYTES_MAX - 1_024;
+/** Upper bounds on the encoding of a record and of a header, apart from their data. */
+const RECORD_OVERHEAD_BYTES = 40;
+const HEADER_OVERHEAD_BYTES = 10;
+const NO_HEADERS: readonly never[] = [];
 
+/** A record to write. */
+export interface Outgoing extends Pick<RecordInput, "key" | "value" | "headers"> {
+  /** Default: chosen by the key. */
+  readonly partition?: number | undefined;
+  /** Default: the transport's time. */
+  readonly timestampMs?: number | undefined;
+}
+
+/** The id and epoch of an idempotent producer. */
+export interface Identity {
+  readonly producerId: number;
+  readonly producerEpoch: number;
+}
+
+/** Carries a producer's requests to the brokers, and retries them through leader changes. */
+export interface Transport {
+  /** The wall-clock time. */
+  nowMs(): number;
+  initProducerId(): Promise<Identity>;
+  /** Resolves once the partition can take a batch. `hasWaited` means that earlier writes to it have succeeded. */
+  ready?(partition: number, hasWaited: boolean): Promise<unknown>;
+  /** Resolves to the offset of the first record, or to -1 with acks=0. */
+  produce(partition: number, batch: Uint8Array): Promise<number>;
+  /** Whether this failure of `produce` allows the batch to be sent again as the start of a new sequence. */
+  isSequenceGap?(error: unknown): boolean;
+}
+
+/** A batch that a broker has stored. */
 export interface Acknowledged {
   readonly partition: number;
   /** The first record's offset; -1 with acks=0. */
   readonly baseOffset: number;
-  readonly count: number;
-  readonly records: readonly RecordInput[];
+  readonly records: readonly Outgoing[];
 }
 
-export interface ProducerOptions {
-  readonly topic: string;
-  readonly acks: 0 | 1 | -1;
-  /** If undefined, records are partitioned by key, or round-robin if they have none. */
-  readonly partition: number | undefined;
-  readonly onAcknowledged: (acknowledged: Acknowledged) => void;
+export interface WriteOptions {
+  readonly isIdempotent: boolean;
+  /** Whether the records without a key all go to the next partition, instead of to each in turn. */
+  readonly isSticky: boolean;
+  /** The size limit of a batch, unless it has only one record. */
+  readonly batchBytesMax: number;
+  readonly onAcknowledged: (batch: Acknowledged) => void;
 }
 
-/** One partition's pending records and sequence number. */
-interface PartitionBuffer {
-  records: RecordInput[];
-  bytes: number;
-  /** The next batch's base sequence, which the broker uses to detect duplicates (KIP-98). */
-  sequence: number;
+/** The producer's state for one partition. */
+interface PartitionState {
+  readonly partition: number;
+  /** Resolves when all earlier writes have ended, to whether the last one succeeded. */
+  tail: Promise<boolean>;
+  /** Null at first, and after a failure has left the next sequence number unknown. */
+  sequence: (Identity & { baseSequence: number }) | null;
 }
-
-/** The idempotent producer's id and epoch; null unless acks=all. */
-type Identity = { readonly producerId: number; readonly producerEpoch: number } | null;
 
 /**
- * Sends records to one topic, in order within each partition. With acks=all, retries create no duplicates.
+ * Writes records to one topic in batches, in the order of the calls within each partition. The batches of an
+ * idempotent write are numbered, so that the transport's retries create no duplicates (KIP-98).
  */
 export class Producer {
-  readonly #cluster: Cluster;
-  readonly #options: ProducerOptions;
-  readonly #buffers: readonly PartitionBuffer[];
-  readonly #identity: Identity;
-  /** The largest batch that the topic accepts (max.message.bytes). */
-  readonly messageBytesMax: number;
-  /** Null before the first lookup and after a failure. */
-  #metadata: MetadataTopic | null = null;
-  /** Selects the partition for records without a key, until the batch is full. */
-  #sticky = 0;
+  readonly #partitions: PartitionState[] = [];
+  /** The id with which a sequence starts. Null once a partition has given it up, since it cannot reuse it. */
+  #identity: Identity | null;
+  #keylessCount = 0;
 
-  private constructor(
-    cluster: Cluster,
-    options: ProducerOptions,
-    partitionCount: number,
-    identity: Identity,
-    messageBytesMax: number,
-  ) {
-    this.messageBytesMax = messageBytesMax;
-    this.#cluster = cluster;
-    this.#options = options;
-    this.#buffers = Array.from({ length: partitionCount }, () => newBuffer());
+  constructor(identity: Identity | null = null) {
     this.#identity = identity;
   }
 
-  static async start(cluster: Cluster, options: ProducerOptions): Promise<Producer> {
-    const { topic, partition, acks } = options;
-    const { partitions } = await withRetries(() => cluster.topic(topic, true), CREATION_MS);
-    if (partition !== undefined && partition >= partitions.length) {
-      throw new CommandError(
-        `Partition ${partition} does not exist: ${topic} has partitions 0 to ${partitions.length - 1}.`,
-        2,
-      );
+  /** Settles once every partition has stored its records or failed. */
+  async write(
+    transport: Transport,
+    partitionCount: number,
+    records: readonly Outgoing[],
+    options: WriteOptions,
+  ): Promise<void> {
+    const byPartition = new Map<number, Outgoing[]>();
+    for (const record of records) {
+      const partition = record.partition ?? this.#choosePartition(record, partitionCount, options);
+      if (!byPartition.has(partition)) byPartition.set(partition, []);
+      byPartition.get(partition)!.push(record);
     }
-    const identity = acks === -1 ? await withRetries(() => identify(cluster)) : null;
-    const bytesMax = await messageBytesMaxOf(cluster, topic);
-    return new Producer(cluster, options, partitions.length, identity, bytesMax);
+    if (options.isSticky) this.#keylessCount++;
+    const writes = Array.from(byPartition, (entry) => this.#enqueue(transport, ...entry, options));
+    await Promise.allSettled(writes);
+    await Promise.all(writes);
   }
 
-  /** Whether the topic accepts a batch with only this record. */
-  fits(record: RecordInput): boolean {
-    if (BATCH_HEADER_BYTES + sizeOf(record) <= this.messageBytesMax) return true;
-    const batch = { baseOffset: 0, leaderEpoch: -1, firstTimestampMs: 0, records: [record] };
-    return encodeRecordBatch(batch).length <= this.messageBytesMax;
+  #choosePartition({ key }: Outgoing, count: number, { isSticky }: WriteOptions): number {
+    if (key !== null) return partitionOfKey(key, count);
+    return (isSticky ? this.#keylessCount : this.#keylessCount++) % count;
   }
 
-  /** Buffers a record, first sending the partition's batch if it is full. */
-  async add(record: RecordInput): Promise<void> {
-    const at = this.#options.partition ?? this.#partitionOf(record.key);
-    const buffer = this.#buffers[at]!;
-    const bytes = sizeOf(record);
-    const bytesMax = Math.min(BATCH_BYTES, this.messageBytesMax) - BATCH_HEADER_BYTES;
-    if (buffer.records.length > 0 && buffer.bytes + bytes > bytesMax) {
-      await this.#send(at, buffer);
-      if (record.key === null) this.#sticky++;
-      return await this.add(record);
-    }
-    buffer.records.push(record);
-    buffer.bytes += bytes;
-  }
-
-  /** Resolves when all buffered records are acknowledged. */
-  async flush(): Promise<void> {
-    const sent = this.#buffers.flatMap((buffer, at) =>
-      buffer.records.length === 0 ? [] : [this.#send(at, buffer)],
-    );
-    const failed = (await Promise.allSettled(sent)).find(({ status }) => status === "rejected");
-    if (failed?.status === "rejected") throw failed.reason;
-    this.#sticky++;
-  }
-
-  #partitionOf(key: Uint8Array | null): number {
-    const { length } = this.#buffers;
-    return key === null ? this.#sticky % length : partitionOfKey(key, length);
-  }
-
-  async #send(partition: number, buffer: PartitionBuffer): Promise<void> {
-    const { records, sequence: baseSequence } = buffer;
-    buffer.records = [];
-    buffer.bytes = 0;
-    buffer.sequence += records.length;
-    const batch = encodeRecordBatch({
-      baseOffset: 0,
-      leaderEpoch: -1,
-      firstTimestampMs: Date.now(),
-      ...(this.#identity !== null && { ...this.#identity, baseSequence }),
-      records,
+  #enqueue(
+    transport: Transport,
+    partition: number,
+    all: readonly Outgoing[],
+    { isIdempotent, batchBytesMax, onAcknowledged }: WriteOptions,
+  ): Promise<void> {
+    const state = (this.#partitions[partition] ??= {
+      partition,
+      tail: Promise.resolve(false),
+      sequence: null,
     });
-    const baseOffset = await withRetries(async () => {
-      try {
-        return await this.#produce(partition, batch);
-      } catch (error) {
-        this.#metadata = null;
-        throw error;
+    const written = state.tail.then(async (hasWaited) => {
+      for (const records of splitIntoBatches(all, Math.min(batchBytesMax, BATCH_BYTES_MAX))) {
+        await transport.ready?.(partition, hasWaited);
+        const baseOffset = await (isIdempotent
+          ? this.#sendInSequence(transport, state, records)
+          : transport.produce(partition, encodeBatch(records, transport.nowMs(), null)));
+        onAcknowledged({ partition, baseOffset, records });
       }
     });
-    this.#options.onAcknowledged({ partition, baseOffset, count: records.length, records });
+    state.tail = written.then(
+      () => true,
+      () => false,
+    );
+    return written;
   }
 
-  /** Returns the offset of the first record. */
-  async #produce(partition: number, records: Uint8Array): Promise<number> {
-    const { topic, acks } = this.#options;
-    this.#metadata ??= await this.#cluster.topic(topic, true);
-    const leader = leaderOf(this.#metadata, this.#metadata.partitions[partition]!);
-    const partitions = [{ topic, partition, records }];
-    const request = { api: "produce", transactionalId: null, acks, timeoutMs: TIMEOUT_MS } as const;
-    if (acks === 0) {
-      await (await this.#cluster.connectionTo(leader)).sendOneWay({ ...request, partitions });
-      return -1;
+  async #sendInSequence(
+    transport: Transport,
+    state: PartitionState,
+    records: readonly Outgoing[],
+  ): Promise<number> {
+    const sequence = (state.sequence ??= {
+      ...(this.#identity ??= await transport.initProducerId()),
+      baseSequence: 0,
+    });
+    try {
+      const batch = encodeBatch(records, transport.nowMs(), sequence);
+      const baseOffset = await transport.produce(state.partition, batch);
+      sequence.baseSequence += records.length;
+      return baseOffset;
+    } catch (error) {
+      state.sequence = this.#identity = null;
+      if (sequence.baseSequence === 0 || transport.isSequenceGap?.(error) !== true) throw error;
+      return await this.#sendInSequence(transport, state, records);
     }
-    const response = await this.#cluster.send(leader, { ...request, partitions });
-    const { errorCode, errorMessage, baseOffset } = response.partitions[0]!;
-    const isStored =
-      errorCode === ErrorCode.NONE || errorCode === ErrorCode.DUPLICATE_SEQUENCE_NUMBER;
-    if (!isStored) throw brokerError(errorCode, `${topic}-${partition}`, errorMessage);
-    return baseOffset;
   }
 }
 
-const newBuffer = (): PartitionBuffer => ({ records: [], bytes: 0, sequence: 0 });
+/** The size of a batch with only this record, if that exceeds `bytesMax`; otherwise null. */
+export function oversizedBytes(record: Outgoing, bytesMax: number): number | null {
+  if (BATCH_HEADER_BYTES + estimateBytes(record) <= bytesMax) return null;
+  const { length } = encodeBatch([record], 0, null);
+  return length > bytesMax ? length : null;
+}
+
+function* splitIntoBatches(
+  records: readonly Outgoing[],
+  bytesMax: number,
+): Generator<readonly Outgoing[]> {
+  let batch: Outgoing[] = [];
+  let bytes = BATCH_HEADER_BYTES;
+  for (const record of records) {
+    const size = estimateBytes(record);
+    if (batch.length > 0 && bytes + size > bytesMax) {
+      yield batch;
+      batch = [];
+      bytes = BATCH_HEADER_BYTES;
+    }
+    batch.push(record);
+    bytes += size;
+  }
+  yield batch;
+}
 
 /** An upper bound on the encoded size. */
-const sizeOf = ({ key, value }: RecordInput): number =>
-  (key?.length ?? 0) + (value?.length ?? 0) + RECORD_OVERHEAD_BYTES;
-
-async function messageBytesMaxOf(cluster: Cluster, topic: string): Promise<number> {
-  try {
-    const configs = await withRetries(() => topicConfigs(cluster, topic), CREATION_MS);
-    const limit = configs.find(({ name }) => name === "max.message.bytes")?.value;
-    return Math.min(Number(limit ?? MESSAGE_BYTES_MAX), MESSAGE_BYTES_MAX);
-  } catch (error) {
-    if (!(error instanceof CommandError)) throw error;
-    // A Kafka user may be allowed to write to a topic but not to describe it. The broker still enforces its limit.
-    return MESSAGE_BYTES_MAX;
+function estimateBytes({ key, value, headers = NO_HEADERS }: Outgoing): number {
+  let bytes = RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
+  for (const header of headers) {
+    bytes += HEADER_OVERHEAD_BYTES + Buffer.byteLength(header.key) + (header.value?.length ?? 0);
   }
+  return bytes;
 }
 
-async function identify(cluster: Cluster) {
-  const { errorCode, producerId, producerEpoch } = await cluster.requestAny({
-    api: "initProducerId",
-    transactionalId: null,
-    transactionTimeoutMs: TIMEOUT_MS,
-    producerId: -1,
-    producerEpoch: -1,
+function encodeBatch(
+  records: readonly Outgoing[],
+  nowMs: number,
+  sequence: PartitionState["sequence"],
+): Uint8Array {
+  const firstTimestampMs = records[0]!.timestampMs ?? nowMs;
+  return encodeRecordBatch({
+    ...sequence,
+    baseOffset: 0,
+    leaderEpoch: -1,
+    firstTimestampMs,
+    records: records.map(({ key, value, headers = NO_HEADERS, timestampMs = nowMs }) => {
+      return { key, value, headers, timestampDeltaMs: timestampMs - firstTimestampMs };
+    }),
   });
-  if (errorCode !== ErrorCode.NONE) throw brokerError(errorCode, "Cannot get a producer id");
-  return { producerId, producerEpoch };
 }

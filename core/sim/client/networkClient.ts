@@ -16,6 +16,7 @@ import type {
   ClientApi,
   ClientRequest,
   ClientResponse,
+  RequestOf,
 } from "../../wire/index.ts";
 import { hasResponse } from "../network/network.ts";
 import type { RunOptions } from "../run/runOptions.ts";
@@ -27,7 +28,7 @@ import { chooseVersions, firstVersion } from "./versions.ts";
 import type { MaxVersions, Versions } from "./versions.ts";
 
 /** Requests a new producer ID. */
-export const INIT_PRODUCER_ID: ClientRequest = {
+export const INIT_PRODUCER_ID: RequestOf<"initProducerId"> = {
   api: "initProducerId",
   transactionalId: null,
   transactionTimeoutMs: 60_000,

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Cluster } from "../../../core/host/client/cluster.ts";
 import { createTopics } from "../../../core/host/client/createTopics.ts";
-import { Producer } from "../../../core/host/client/producer.ts";
+import { openTopicWriter } from "../../../core/host/client/topicWriter.ts";
 import type { BrokerCluster } from "./brokerCluster.ts";
 
 const TOPIC = "orders";
@@ -30,28 +30,21 @@ export async function measureBrokerMemory(
     replicationFactor: brokers.addresses.length,
     configs: CONFIGS,
   });
-  let acknowledged = 0;
-  const producer = await Producer.start(cluster, {
-    topic: TOPIC,
-    acks: -1,
-    partition: undefined,
-    onAcknowledged: ({ count }) => (acknowledged += count),
-  });
+  const writer = await openTopicWriter(cluster, TOPIC, -1);
   const value = new Uint8Array(RECORD_BYTES).fill(0x78);
   const total = minutes * 60 * RECORDS_PER_SECOND;
   const startedMs = performance.now();
   for (let sent = 0, sample = 1; sent < total;) {
     await sleep(PAUSE_MS);
     const passed = (performance.now() - startedMs) / 1_000;
-    for (const due = Math.min(total, passed * RECORDS_PER_SECOND); sent < due; sent++) {
-      await producer.add({ key: null, value });
-    }
-    await producer.flush();
+    const due = Math.min(total, Math.ceil(passed * RECORDS_PER_SECOND));
+    await writer.write(Array.from({ length: due - sent }, () => ({ key: null, value })));
+    sent = due;
     if (sent < (sample * total) / MEMORY_SAMPLES) continue;
     sample++;
     const after = (passed / 60).toFixed(1);
     console.log(
-      `after ${after} minutes, ${acknowledged.toLocaleString("en")} records: ${residentMegabytes(brokers)}`,
+      `after ${after} minutes, ${sent.toLocaleString("en")} records: ${residentMegabytes(brokers)}`,
     );
   }
   cluster.close();

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { Cluster, mayPass } from "../../../core/host/client/cluster.ts";
+import { Cluster, isTransient } from "../../../core/host/client/cluster.ts";
 
 const POLL_MS = 100;
 const TIMEOUT_MS = 120_000;
@@ -28,7 +28,7 @@ async function problemAt(address: string): Promise<string | null> {
     }
     return topics.length === 0 ? `${address} reports no topics` : null;
   } catch (error) {
-    if (!mayPass(error)) throw error;
+    if (!isTransient(error)) throw error;
     return `${address} did not respond: ${error.message}`;
   } finally {
     cluster.close();

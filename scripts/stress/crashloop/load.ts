@@ -1,7 +1,8 @@
 import { Cluster, pause } from "../../../core/host/client/cluster.ts";
 import { Consumer, EARLIEST } from "../../../core/host/client/consumer.ts";
 import { createTopics } from "../../../core/host/client/createTopics.ts";
-import { Producer } from "../../../core/host/client/producer.ts";
+import { openTopicWriter } from "../../../core/host/client/topicWriter.ts";
+import type { TopicWriter } from "../../../core/host/client/topicWriter.ts";
 import type { ReplicationMode } from "../../../core/metadata/topicOptions.ts";
 
 const TOPIC = "orders";
@@ -65,19 +66,17 @@ export class Load {
   }
 
   async #produce(number: number): Promise<void> {
-    const options = { topic: TOPIC, acks: -1, onAcknowledged: () => {} } as const;
-    let producer: Producer | null = null;
+    let writer: TopicWriter | null = null;
     for (let count = 0; !this.#state.isStopping; count++) {
       const value = `${number}-${count}`.padEnd(count % LONG_EVERY === 0 ? LONG_BYTES : 0, ".");
       const bytes = encoder.encode(value);
       try {
-        producer ??= await Producer.start(this.#cluster, { ...options, partition: undefined });
-        await producer.add({ key: bytes, value: bytes });
-        await producer.flush();
+        writer ??= await openTopicWriter(this.#cluster, TOPIC, -1);
+        await writer.write([{ key: bytes, value: bytes }]);
         this.#acknowledged.add(value);
       } catch {
         // The record may or may not have been written, so this producer cannot continue.
-        producer = null;
+        writer = null;
         await pause(RETRY_MS);
       }
     }

@@ -1,7 +1,6 @@
 import { once } from "node:events";
 import { createReadStream, fstatSync } from "node:fs";
 import type { Readable } from "node:stream";
-import type { RecordInput } from "../../../wire/index.ts";
 import { readsPasswordFromStdin, CREDENTIAL_OPTIONS } from "../credentialOptions.ts";
 import { CommandError } from "../../terminal/commandError.ts";
 import type { Command, OptionValues } from "../command.ts";
@@ -9,8 +8,10 @@ import { linesOf, LineTooLong } from "../lines.ts";
 import { AT, readCount, withCluster } from "../clientOptions.ts";
 import { print } from "../print.ts";
 import { Progress } from "../produceProgress.ts";
-import { Producer } from "../../client/producer.ts";
-import type { Acknowledged } from "../../client/producer.ts";
+import { oversizedBytes } from "../../client/producer.ts";
+import type { Acknowledged, Outgoing } from "../../client/producer.ts";
+import { openTopicWriter } from "../../client/topicWriter.ts";
+import type { TopicWriter } from "../../client/topicWriter.ts";
 
 const ACKS = { "0": 0, "1": 1, all: -1, "-1": -1 } as const;
 
@@ -49,22 +50,24 @@ export const produce: Command = {
     const partition = readCount(values, "partition", 0);
     const input = await inputOf(values);
     const progress = new Progress();
-    const onAcknowledged = (stored: Acknowledged): void => {
-      progress.acknowledged(stored.records);
-      if (values["json"] === true) printOffsets(stored);
-    };
     await withCluster(values, async (cluster) => {
-      const producer = await Producer.start(cluster, { topic, acks, partition, onAcknowledged });
+      const writer = await openTopicWriter(cluster, topic, acks);
+      if (partition !== undefined && partition >= writer.partitionCount) {
+        throw new CommandError(
+          `Partition ${partition} does not exist: ${topic} has partitions 0 to ${writer.partitionCount - 1}.`,
+          2,
+        );
+      }
       // Ctrl+C ends the input, and the lines that were read are still sent.
       const end = (): void => void input.destroy();
       process.once("SIGINT", end);
       try {
-        await sendLines(input, values, producer, progress);
+        await sendLines(input, values, recordReader(values, partition), writer, progress);
       } catch (error) {
         // Ctrl+C is a normal way to end terminal or piped input, but with a file it means that some lines
         // were not sent.
         if (isInterrupt(error) && values["file"] === undefined && !fstatSync(0).isFile()) return;
-        throw new CommandError(`${reasonOf(error, producer)} ${progress.summary()}`);
+        throw new CommandError(`${reasonOf(error, writer)} ${progress.summary()}`);
       } finally {
         process.off("SIGINT", end);
       }
@@ -75,27 +78,26 @@ export const produce: Command = {
 async function sendLines(
   input: Readable,
   values: OptionValues,
-  producer: Producer,
+  toRecord: (line: Uint8Array) => Outgoing,
+  writer: TopicWriter,
   progress: Progress,
 ): Promise<void> {
-  const toRecord = recordReader(values);
-  const bytesMax = producer.messageBytesMax;
+  const bytesMax = writer.messageBytesMax;
   for await (const lines of linesOf(input, { bytesMax, isRaw: values["raw"] === true })) {
-    for (const line of lines) {
-      const record = toRecord(line);
-      if (!producer.fits(record)) {
-        await producer.flush();
-        throw new LineTooLong(progress.lineCount + 1, bytesMax);
-      }
-      progress.read(record);
-      await producer.add(record);
-    }
-    await producer.flush();
+    const records = lines.map((line) => toRecord(line));
+    const tooLong = records.findIndex((record) => oversizedBytes(record, bytesMax) !== null);
+    if (tooLong !== -1) records.length = tooLong;
+    for (const record of records) progress.read(record);
+    await writer.write(records, (stored) => {
+      progress.acknowledged(stored.records);
+      if (values["json"] === true) printOffsets(stored);
+    });
+    if (tooLong !== -1) throw new LineTooLong(progress.lineCount + 1, bytesMax);
   }
 }
 
 /** Describes an expected failure, and rethrows anything else. */
-function reasonOf(error: unknown, { messageBytesMax }: Producer): string {
+function reasonOf(error: unknown, { messageBytesMax }: TopicWriter): string {
   if (error instanceof LineTooLong) {
     const limit = `max.message.bytes, ${messageBytesMax} bytes including the batch header`;
     return `Line ${error.line} exceeds the record size limit (${limit}).`;
@@ -122,19 +124,26 @@ async function inputOf(values: OptionValues): Promise<Readable> {
   return input;
 }
 
-function printOffsets({ partition, baseOffset, count }: Acknowledged): void {
-  for (let at = 0; at < count; at++) {
+function printOffsets({ partition, baseOffset, records }: Acknowledged): void {
+  for (let at = 0; at < records.length; at++) {
     print(JSON.stringify({ partition, offset: baseOffset === -1 ? null : baseOffset + at }));
   }
 }
 
-function recordReader(values: OptionValues): (line: Uint8Array) => RecordInput {
+function recordReader(
+  values: OptionValues,
+  partition: number | undefined,
+): (line: Uint8Array) => Outgoing {
   const { "key-separator": separator } = values;
-  if (typeof separator !== "string") return (value) => ({ key: null, value });
+  if (typeof separator !== "string") return (value) => ({ key: null, value, partition });
   return (line) => {
     const at = Buffer.from(line.buffer, line.byteOffset, line.length).indexOf(separator);
-    if (at === -1) return { key: null, value: line };
-    return { key: line.subarray(0, at), value: line.subarray(at + Buffer.byteLength(separator)) };
+    if (at === -1) return { key: null, value: line, partition };
+    return {
+      key: line.subarray(0, at),
+      value: line.subarray(at + Buffer.byteLength(separator)),
+      partition,
+    };
   };
 }
 

@@ -53,10 +53,10 @@ export class Call {
         const value = probe(world);
         settle = () => value;
       } catch (error) {
-        const mayPass = this.#mayPass(error);
-        if (mayPass && this.remainingMs > 0) return error.message;
+        const isTransient = this.#isTransient(error);
+        if (isTransient && this.remainingMs > 0) return error.message;
         settle = () => {
-          throw mayPass ? new TimedOut(this.timeoutMs, error.message) : error;
+          throw isTransient ? new TimedOut(this.timeoutMs, error.message) : error;
         };
       }
       return null;
@@ -65,7 +65,7 @@ export class Call {
     return settle();
   }
 
-  #mayPass(error: unknown): error is NotYet | Outage {
+  #isTransient(error: unknown): error is NotYet | Outage {
     if (!(error instanceof Outage)) return error instanceof NotYet;
     const { requestFaults } = this.context.world;
     return this.#outlastsOutage || requestFaults.some(({ restarts }) => restarts.size > 0);

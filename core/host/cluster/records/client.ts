@@ -38,7 +38,7 @@ export class Rejected extends Failure {
 }
 
 /** A request got no response, so it may have taken effect. */
-export class Unanswered extends Failure {}
+export class NoResponse extends Failure {}
 
 export interface Exchange<A extends ClientApi> {
   readonly route: Route;
@@ -52,7 +52,7 @@ export interface Exchange<A extends ClientApi> {
   /** An error that means that an earlier attempt has succeeded. */
   readonly doneOnRetry?: ErrorCode;
   /** Default: after a lost response or a retriable error. */
-  readonly mayRetry?: (error: Rejected | Unanswered) => boolean;
+  readonly mayRetry?: (error: Rejected | NoResponse) => boolean;
 }
 
 /** The cluster's own Kafka client. Its requests are actions of the run, so they replay. */
@@ -72,8 +72,8 @@ export class Client {
     for (let attempt = 0; ; attempt++) {
       const { id: node } = await call.until(route);
       const response = await this.#attempt(call, node, exchange);
-      let error: Rejected | Unanswered;
-      if (response instanceof Unanswered) {
+      let error: Rejected | NoResponse;
+      if (response instanceof NoResponse) {
         error = response;
       } else {
         const failed = results(response).find(
@@ -104,7 +104,7 @@ export class Client {
       subject: "the records",
     } as const;
     const response = await this.#attempt(call, node, next, request);
-    if (response instanceof Unanswered) throw response;
+    if (response instanceof NoResponse) throw response;
   }
 
   /** Gives up on the broker as soon as the route leads to another. */
@@ -113,33 +113,33 @@ export class Client {
     node: number,
     exchange: Pick<Exchange<A>, "route" | "request" | "subject" | "apiVersion">,
     before?: ClientRequest,
-  ): Promise<ResponseOf<A> | Unanswered> {
-    const { route, request, subject, apiVersion = versionOf(request.api) } = exchange;
+  ): Promise<ResponseOf<A> | NoResponse> {
+    const { route, request, subject, apiVersion = newestVersion(request.api) } = exchange;
     const silence = `n${node} did not respond to ${subject}.`;
     let connection: InProcessConnection;
     try {
       connection = this.#connect(node);
       if (before !== undefined) connection.send(this.#encode(before));
     } catch (error) {
-      return unanswered(silence, error);
+      return noResponse(silence, error);
     }
     let isOver = false;
     const abandoned = call.until((world) => {
       if (!isOver && route(world).id === node) throw new NotYet(silence);
-      return new Unanswered(silence);
+      return new NoResponse(silence);
     });
-    const answered = connection
+    const responded = connection
       .request(this.#encode(request, apiVersion))
-      .catch((error: unknown) => unanswered(silence, error));
-    let frame: Uint8Array | Unanswered | undefined;
+      .catch((error: unknown) => noResponse(silence, error));
+    let frame: Uint8Array | NoResponse | undefined;
     try {
-      frame = await Promise.race([answered, abandoned]);
+      frame = await Promise.race([responded, abandoned]);
     } finally {
       isOver = true;
-      if (frame === undefined || frame instanceof Unanswered) connection.close();
+      if (frame === undefined || frame instanceof NoResponse) connection.close();
       else this.#idle.get(node)!.push(connection);
     }
-    if (frame instanceof Unanswered) return frame;
+    if (frame instanceof NoResponse) return frame;
     const decoded = decodeResponse<A>(frame, request.api, apiVersion);
     assert(decoded.ok, "a broker's response must be well-formed");
     return decoded.response;
@@ -151,7 +151,7 @@ export class Client {
     return idle.pop() ?? this.#context.gateway.connect(node, OWN_CLIENT_ID);
   }
 
-  #encode(request: ClientRequest, apiVersion = versionOf(request.api)): Uint8Array {
+  #encode(request: ClientRequest, apiVersion = newestVersion(request.api)): Uint8Array {
     const header = { correlationId: ++this.#correlationId, clientId: OWN_CLIENT_ID };
     return encodeRequest(request, { ...header, apiVersion });
   }
@@ -161,14 +161,14 @@ export function isRejectedWith(error: unknown, errorCode: ErrorCode): boolean {
   return error instanceof Rejected && error.errorCode === errorCode;
 }
 
-function isTransient(error: Rejected | Unanswered): boolean {
+function isTransient(error: Rejected | NoResponse): boolean {
   return !(error instanceof Rejected) || isRetriable(error.errorCode);
 }
 
-function unanswered(silence: string, cause: unknown): Unanswered {
-  return new Unanswered(`${silence} ${cause instanceof Error ? cause.message : String(cause)}`);
+function noResponse(silence: string, cause: unknown): NoResponse {
+  return new NoResponse(`${silence} ${cause instanceof Error ? cause.message : String(cause)}`);
 }
 
-function versionOf(name: ClientApi): number {
+function newestVersion(name: ClientApi): number {
   return API_VERSIONS.find(({ api }) => api === name)!.maxVersion;
 }

@@ -12,8 +12,6 @@ import { describeGroup } from "./group.ts";
 import type { GroupDescription } from "./group.ts";
 import { readRecord, readRecords } from "./newRecord.ts";
 import type { NewRecord, RecordData } from "./newRecord.ts";
-import { Producer } from "./producer.ts";
-import type { RecordPosition } from "./producer.ts";
 import { readTopic } from "./reader.ts";
 import type { Bytes, Encoding, ReadOptions, TopicRecord } from "./reader.ts";
 import { Reset } from "./reset.ts";
@@ -23,6 +21,8 @@ import type { TopicOptions } from "./topicOptions.ts";
 import { createTopic, deleteTopic } from "./topics.ts";
 import { waitForRecords } from "./waitForRecords.ts";
 import type { WaitForRecordsOptions } from "./waitForRecords.ts";
+import { Writer } from "./writer.ts";
+import type { RecordPosition } from "./writer.ts";
 
 export type { GroupDescription, GroupMember, GroupOffset, TopicPartition } from "./group.ts";
 export type { NewRecord, ReadOptions, RecordData, RecordPosition, TopicRecord };
@@ -140,7 +140,7 @@ const GROUP_ID: Rule = {
 
 export function recordMethods(context: ClusterContext): RecordMethods {
   const client = new Client(context);
-  const producer = new Producer(client);
+  const writer = new Writer(client);
   const reset = new Reset(context, client);
   const callFor = (where: string, options: WaitOptions): Call => {
     checkFields(where, options, { optional: WAIT });
@@ -185,7 +185,7 @@ export function recordMethods(context: ClusterContext): RecordMethods {
       }
       const delivery = { acks, isIdempotent, node: nodeOf(where, options.node) };
       const call = new Call(context, { timeoutMs });
-      return (await producer.write(call, topic, [record], delivery))[0];
+      return (await writer.write(call, topic, [record], delivery))[0];
     },
 
     async seed(
@@ -197,7 +197,7 @@ export function recordMethods(context: ClusterContext): RecordMethods {
       checkValue(where, "the topic", topic, TOPIC);
       const outgoing = readRecords(where, records);
       const delivery = { acks: -1, isIdempotent: true, node: null } as const;
-      return await producer.write(callFor(where, options), topic, outgoing, delivery);
+      return await writer.write(callFor(where, options), topic, outgoing, delivery);
     },
 
     async records(where, topic: string, options: ReadOptions & WaitOptions = {}) {
@@ -231,7 +231,7 @@ export function recordMethods(context: ClusterContext): RecordMethods {
 
     async reset(where, options: WaitOptions = {}) {
       await reset.run(callFor(where, options));
-      producer.reset();
+      writer.reset();
     },
   };
   return Object.fromEntries(
