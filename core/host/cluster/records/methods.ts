@@ -29,18 +29,22 @@ export type { NewRecord, ReadOptions, RecordData, RecordPosition, TopicRecord };
 export type { IsolationLevel } from "../../../sim/client/isolation.ts";
 export type { Bytes, Encoding, WaitForRecordsOptions };
 
+/** The settings of a new topic, and how to send the request. */
 export interface CreateTopicOptions extends TopicOptions, WaitOptions {
   /** Send one request to this broker, instead of finding the controller and retrying. */
   readonly node?: BrokerId;
 }
 
+/** A new topic, with the values that were chosen for the omitted options. */
 export interface CreatedTopic {
   readonly topic: string;
   readonly partitions: number;
   readonly replicationFactor: number;
 }
 
+/** A record for `produce`, with its destination and how to send it. */
 export interface ProduceOptions extends NewRecord, WaitOptions {
+  /** The name of the topic to write to. */
   readonly topic: string;
   /** Default: "all", which is the same as -1. */
   readonly acks?: 0 | 1 | -1 | "all";
@@ -53,7 +57,9 @@ export interface ProduceOptions extends NewRecord, WaitOptions {
   readonly node?: BrokerId | null;
 }
 
+/** Selects the records that `consume` reads. It joins no group and commits no offsets. */
 export interface ConsumeOptions extends ReadOptions, WaitOptions {
+  /** The name of the topic to read. */
   readonly topic: string;
   /** Fetch from this broker, instead of finding the leader and retrying. */
   readonly node?: BrokerId | null;
