@@ -56,6 +56,8 @@ export default {
     "oxlint",
     "oxlint-tsgolint",
     "publint",
+    // Listed in scripts/reference/package.json.
+    "typedoc",
   ],
   ignoreBinaries: ["apt-get", "go", "java", "mvn", "openssl"],
 };

@@ -18,7 +18,7 @@ const steps = [
   ["lint, layers, cycles", tool("oxlint"), ["--type-aware", "--deny-warnings"]],
   ["format", tool("oxfmt"), ["--check", "."]],
   ["unused code", tool("knip"), ["--no-progress"]],
-  ["exported types", process.execPath, ["--import", "tsx", "scripts/exportedTypes.ts"]],
+  ["API reference", process.execPath, ["scripts/reference.mjs", "--check"]],
   ["project rules", process.execPath, [join(root, "scripts", "tidy.mjs")]],
 ];
 let failed = 0;

@@ -16,12 +16,13 @@ export function checkNode() {
   fail(`Node.js ${process.version} is too old. Install Node.js ${NODE_MIN.join(".")} or newer.`);
 }
 
-/** Installs the packages in package-lock.json unless node_modules is up to date. */
-export function ensurePackages() {
-  if (existsSync(STAMP) && readFileSync(STAMP, "utf8") === lockHash()) return;
+/** Installs the packages in a folder's package-lock.json unless its node_modules is up to date. */
+export function ensurePackages(folder = root) {
+  const stamp = join(folder, STAMP);
+  if (existsSync(stamp) && readFileSync(stamp, "utf8") === lockHash(folder)) return;
   say("Installing npm packages ...");
-  installPackages(root);
-  notePackages();
+  installPackages(folder);
+  notePackages(folder);
 }
 
 /**
@@ -30,19 +31,20 @@ export function ensurePackages() {
  */
 export function installPackages(folder) {
   const flags = ["--no-save", "--no-audit", "--no-fund", "--loglevel=error"];
-  run("npm", ["install", ...flags], {}, folder);
+  // An outer npm command, such as `npm pack --dry-run`, passes its flags on in the environment.
+  run("npm", ["install", ...flags, "--no-dry-run", "--no-global"], {}, folder);
 }
 
 /** Marks node_modules as up to date with package-lock.json. */
-export function notePackages() {
-  writeFileSync(STAMP, lockHash());
+export function notePackages(folder = root) {
+  writeFileSync(join(folder, STAMP), lockHash(folder));
 }
 
-const STAMP = join(root, "node_modules", ".chronik-lock-sha256");
+const STAMP = join("node_modules", ".chronik-lock-sha256");
 
-function lockHash() {
+function lockHash(folder) {
   return createHash("sha256")
-    .update(readFileSync(join(root, "package-lock.json")))
+    .update(readFileSync(join(folder, "package-lock.json")))
     .digest("hex");
 }
 

@@ -136,6 +136,7 @@ describe("the service worker", () => {
     expect(ask(SCOPE, "navigate", "POST")).toBeNull();
     expect(ask(`${SCOPE}v/0.1.0/?seed=7`, "navigate")).toBeNull();
     expect(ask(`${SCOPE}v/0.1.0/assets/page-1.js`)).toBeNull();
+    expect(ask(`${SCOPE}api/index.html`, "navigate")).toBeNull();
   });
 });
 

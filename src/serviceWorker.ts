@@ -41,6 +41,8 @@ const MATCH_OPTIONS = { ignoreVary: true };
 /** How long the network may take before the cached page is shown. */
 const NETWORK_TIMEOUT_MS = 3_000;
 const SANDBOX_PAGE = "workshop.html";
+/** Earlier releases and the API reference, whose pages must not fall back to this one. */
+const UNCACHED_FOLDERS = ["v/", "api/"];
 
 scope.addEventListener("install", (event) => {
   event.waitUntil(install());
@@ -57,7 +59,7 @@ scope.addEventListener("activate", (event) => {
 scope.addEventListener("fetch", (event) => {
   const { request } = event;
   const isOurs = request.method === "GET" && request.url.startsWith(scope.registration.scope);
-  if (!isOurs || request.url.startsWith(scopedUrl("v/"))) return;
+  if (!isOurs || UNCACHED_FOLDERS.some((name) => request.url.startsWith(scopedUrl(name)))) return;
   event.respondWith(request.mode === "navigate" ? page(request) : file(request));
 });
 

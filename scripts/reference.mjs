@@ -1,0 +1,18 @@
+/** `npm run reference`: builds the API reference into `dist/api`. */
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { checkNode, ensurePackages, root, say } from "./install.mjs";
+import { readOptions } from "./options.mjs";
+import { buildReference } from "./reference/reference.mjs";
+
+const USAGE = `Usage: npm run reference [-- --check]
+Builds the API reference of @chronik/core into dist/api.
+
+  --check  only report missing comments and types that are not exported`;
+
+const { values } = readOptions(USAGE, { options: { check: { type: "boolean" } } });
+checkNode();
+ensurePackages();
+const out = values.check ? undefined : join(root, "dist", "api");
+await buildReference({ out });
+if (out !== undefined) say(`The API reference is at ${pathToFileURL(join(out, "index.html"))}`);

@@ -1,0 +1,98 @@
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, join, relative, sep } from "node:path";
+import { Application, Comment, CommentTag, Converter, ReflectionKind, UnknownType } from "typedoc";
+import ts from "typescript";
+import { root } from "../install.mjs";
+import { findMissingReexports, findUndocumented } from "./rules.mjs";
+
+const { exports } = JSON.parse(readFileSync(join(root, "core", "package.json"), "utf8"));
+const OPAQUE = "This type is opaque: pass it along, but do not rely on its members.";
+
+/**
+ * Validates the declarations in `dist`, and writes the pages to `out` if it is given. Returns false after
+ * printing any problem.
+ */
+export async function runTypeDoc(dist, out) {
+  const modules = Object.entries(exports).map(([path, { types }]) => ({
+    name: path.slice("./".length),
+    file: join(dist, types.slice("./dist/".length)),
+  }));
+  const opaqueLists = [...new Set(modules.map(({ file }) => join(dirname(file), "opaque.d.ts")))];
+  const files = [...modules.map(({ file }) => file), ...opaqueLists.filter(existsSync)];
+
+  const app = await Application.bootstrap(createOptions(files), []);
+  app.options.setCompilerOptions(files, { skipLibCheck: true, strict: true, types: ["node"] }, []);
+  // Links are resolved by name, so the modules must have theirs by then.
+  app.converter.on(Converter.EVENT_RESOLVE_BEGIN, (context) => {
+    for (const [at, { name }] of modules.entries()) {
+      context.project.children[at].name = name;
+      markDeprecatedExports(context, context.project.children[at]);
+    }
+  });
+  const project = await app.convert();
+  if (project === undefined) return false;
+
+  for (const list of project.children.slice(modules.length)) hideOpaqueMembers(project, list);
+  for (const type of project.getReflectionsByKind(ReflectionKind.ClassOrInterface)) {
+    if (type.isDeprecated()) removeMembers(project, type);
+  }
+
+  app.validate(project);
+  for (const problem of [...findUndocumented(project), ...findMissingReexports(project)]) {
+    app.logger.error(problem);
+  }
+  const isValid = () => !app.logger.hasErrors() && !app.logger.hasWarnings();
+  if (out !== undefined && isValid()) await app.generateDocs(project, out);
+  return isValid();
+}
+
+function createOptions(files) {
+  return {
+    // These are globs, in which a backslash or a bracket of the project's path would be special.
+    entryPoints: files.map((file) => relative(".", file).replaceAll(sep, "/")),
+    sortEntryPoints: false,
+    name: "@chronik/core",
+    readme: join(root, "scripts", "reference", "index.md"),
+    logLevel: "Warn",
+    // The project's own compiler checks the types.
+    skipErrorChecking: true,
+    excludeExternals: true,
+    excludeProtected: true,
+    // The repository has no public URL to link to.
+    disableSources: true,
+    useFirstParagraphOfCommentAsSummary: true,
+    validation: { notExported: true, invalidLink: true },
+  };
+}
+
+/** Editors read a `@deprecated` tag on a name in an export list, but TypeDoc does not. */
+function markDeprecatedExports(context, module) {
+  for (const [name, { declarations }] of context.getSymbolFromReflection(module).exports ?? []) {
+    const tag = declarations.filter(ts.isExportSpecifier).map(ts.getJSDocDeprecatedTag).at(0);
+    if (tag === undefined) continue;
+    const exported = module.getChildByName([name]);
+    exported.comment ??= new Comment();
+    exported.comment.blockTags.push(
+      new CommentTag("@deprecated", [{ kind: "text", text: tag.comment }]),
+    );
+  }
+}
+
+/** `list` is a layer's `opaque.ts`, which was converted only to find the types that it names. */
+function hideOpaqueMembers(project, list) {
+  for (const reference of list.children) {
+    const type = reference.getTargetReflectionDeep();
+    removeMembers(project, type);
+    if (type.kindOf(ReflectionKind.TypeAlias)) type.type = new UnknownType("…");
+    if (type.hasComment()) type.comment.summary.push({ kind: "text", text: `\n\n${OPAQUE}` });
+  }
+  project.removeReflection(list);
+}
+
+function removeMembers(project, type) {
+  const members = [];
+  type.traverse((member) => void members.push(member));
+  for (const member of members) project.removeReflection(member);
+  type.extendedTypes = undefined;
+  type.implementedTypes = undefined;
+}
