@@ -130,15 +130,25 @@ describe("missing records", () => {
     );
   });
 
+  test("does not blame a commit for a failed send that matches no input", () => {
+    const { run, billing } = withOrders();
+    billing.commit(3);
+    run.inject(FAIL_SEND);
+    billing.send("invoices", "summary");
+    const { kind, headline } = run.report();
+    expect([kind, headline]).toEqual([
+      "sendNotRetried",
+      "1 invoice was never stored: the send failed, and biller had not sent it again when the run ended.",
+    ]);
+  });
+
   test("names committed records whose output was never sent", () => {
     const { run, billing } = withOrders();
     billing.commit(3);
     billing.send("invoices", "invoice 1");
     billing.leave();
     const { headline, reason } = run.report();
-    expect(headline).toBe(
-      "Group billing committed 2 orders before processing them, and no invoice followed.",
-    );
+    expect(headline).toBe("Group billing committed 2 orders without writing any invoice for them.");
     expect(reason).toMatch(/^No record in invoices matches offsets 1 to 2 of orders-0\./);
   });
 
@@ -222,6 +232,40 @@ describe("repeated and reordered records", () => {
     const { headline, reason } = run.report();
     expect(headline).toBe("Group billing fetched 1 order twice, and wrote 1 invoice again.");
     expect(reason).toMatch(/^The commit of offset 3 failed with REBALANCE_IN_PROGRESS /);
+  });
+
+  test("names a commit of the last processed offset instead of the next one", () => {
+    const { run, billing } = withOrders();
+    for (const offset of [0, 1, 2]) {
+      billing.send("invoices", `invoice ${offset + 1}`);
+      billing.commit(offset);
+    }
+    billing.join("billing").fetch(2);
+    billing.send("invoices", "invoice 3");
+    expect(run.report()).toMatchObject({
+      headline: "Group billing fetched 1 order twice, and wrote 1 invoice again.",
+      reason:
+        "It committed offset 2 after it had written the invoice for that offset, but a committed offset is the next one to read. The group rebalanced. The group then fetched offset 2 of orders-0 again.",
+    });
+  });
+
+  test("names no cause if the run does not show whether the committed offset was processed", () => {
+    const { run, billing } = withOrders();
+    billing.commit(2);
+    billing.join("billing").fetch(2);
+    expect(run.report().reason).toBe(
+      "It had fetched offsets 0 to 2, and committed offset 2 as the next one to read. The group rebalanced. The group then fetched offset 2 of orders-0 again.",
+    );
+  });
+
+  test("does not blame another client's failed write for a redelivery", () => {
+    const { run, shop, billing } = withOrders();
+    run.inject(FAIL_SEND);
+    shop.send("orders", "order-4", "order-4");
+    billing.fetch(0);
+    expect(run.report().reason).toBe(
+      "There was no commit or rebalance in between. The group then fetched offsets 0 to 2 of orders-0 again.",
+    );
   });
 
   test("names a rebalance before the first commit", () => {

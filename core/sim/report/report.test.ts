@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { encodeRecordBatch, encodeRequest, offset } from "../../wire/index.ts";
 import type { RecordBatchInput } from "../../wire/index.ts";
 import type { Action, ActionBody } from "../actions/actions.ts";
+import { INVARIANT_IDS } from "../checkers/invariantIds.ts";
 import { mostUpToDateBroker } from "../mostUpToDateBroker.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import type { Run } from "../run/run.ts";
@@ -147,6 +148,32 @@ test("the report shows data loss when only an isolated leader had the records", 
     /^n\d acknowledged them without replication \(acks=1\), and n\d took over without them\.$/,
   );
   expect(moments.map(({ text }) => text)).toContain(`n${leader} acknowledges the first of them.`);
+});
+
+test("the report does not blame replication for a loss with acks=all", () => {
+  const lies = [1, 2, 3].map((node) =>
+    fault({ kind: "diskFault", node, fault: "lyingSync", on: true }, READY_US - 1),
+  );
+  const run = runWith([
+    ...lies,
+    ...before,
+    fault({ kind: "powerCut" }),
+    fault({ kind: "powerOn" }, FAULT_US + 1),
+  ]);
+  const unchecked = { ...run, options: { ...run.options, skippedInvariants: INVARIANT_IDS } };
+  const { kind, reason } = reportOf(unchecked, END_US);
+  expect(kind).toBe("acknowledgedRecordsLost");
+  expect(reason).toBe(
+    `n${leader} acknowledged them (acks=all), but they are no longer in the log.`,
+  );
+});
+
+test("the report does not claim a response from a leader that lost power", () => {
+  const pause = fault({ kind: "pause", node: others[0]! });
+  const more = writes({ node: leader, fromUs: FAULT_US, toUs: FAULT_US + 1 });
+  const kill = fault({ kind: "kill", node: leader }, FAULT_US + 1_000_000);
+  const { reason } = reportOf(runWith([...before, pause, ...more, kill]), FAULT_US + 2_000_000);
+  expect(reason).toMatch(/^n\d did not respond for 1\.000 s\./);
 });
 
 test("the report counts a record with a reused sequence number as lost", () => {

@@ -9,7 +9,7 @@ export interface RunReport {
   readonly moments: readonly ReportMoment[];
   /** The time that best illustrates the finding. */
   readonly atUs: number;
-  /** The fault that caused the finding, such as "power failure". Null if no fault was injected. */
+  /** The last fault before the finding, such as "power failure". Null if no fault was injected. */
   readonly start: ReportMoment | null;
   /** The affected client. Null if no client wrote anything. */
   readonly client: string | null;

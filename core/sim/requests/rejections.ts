@@ -18,6 +18,8 @@ export interface Rejection {
   readonly error: ErrorCodeName | null;
   /** The error with its cause and fix, if they are known. Ends with a period. */
   readonly reason: string;
+  /** The part of `reason` that gives the cause and fix. Absent if they are not known. */
+  readonly cause?: string;
   /** The number of the fault that injected the error, or null. */
   readonly fault: number | null;
   /** All of the above in one line. A client that repeats the request gets the same text. */
@@ -41,7 +43,8 @@ export function rejectionsOf(exchange: Exchange, options: RunOptions): readonly 
   const { request, response, metadata, reason, outcome } = exchange;
   if (reason !== null) {
     const fault = exchange.injectedError === null ? null : exchange.fault;
-    return [rejection(exchange, {}, null, whyClosed(exchange, reason), fault)];
+    const cause = whyClosed(exchange, reason);
+    return [{ ...rejection(exchange, {}, null, cause, fault), cause }];
   }
   if (outcome !== "error" || request === null || response === null) return [];
   return errorsOf(request, response, metadata.topics).flatMap((error) => {
@@ -52,8 +55,9 @@ export function rejectionsOf(exchange: Exchange, options: RunOptions): readonly 
       return rejection(exchange, target, name, `${name}, injected by fault ${fault}.`, fault);
     }
     if (isRoutine(exchange, error, options)) return [];
-    const cause = causeOf(exchange, error, options);
-    return rejection(exchange, target, name, cause ? `${name}. ${cause}` : `${name}.`, null);
+    const cause = errorCause(exchange, error, options);
+    if (!cause) return rejection(exchange, target, name, `${name}.`, null);
+    return { ...rejection(exchange, target, name, `${name}. ${cause}`, null), cause };
   });
 }
 
@@ -105,7 +109,7 @@ function isRoutine(
   }
 }
 
-function causeOf(exchange: Exchange, error: TargetError, options: RunOptions): string | null {
+function errorCause(exchange: Exchange, error: TargetError, options: RunOptions): string | null {
   const { errorCode, errorMessage, target } = error;
   if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && target.topic !== undefined) {
     return whyUnknown(exchange, target.topic, target.partition, options);

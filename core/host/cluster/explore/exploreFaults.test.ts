@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { compileFunction } from "node:vm";
@@ -62,16 +62,16 @@ describe("a finding", () => {
     const error = (await exploreFaults(onDuplicate(fail), PATIENT).catch(
       (e: unknown) => e,
     )) as Error;
-    const [title, cause, , report, , code, , command] = error.message.split("\n\n");
+    const [title, , report, , code, , command] = error.message.split("\n\n");
     expect(title).toBe(
-      "The test fails if the response to the 1st Produce request for orders from client shop is lost.",
+      "The test fails if the response to the 1st Produce request for orders from client shop is lost. It fails with: The order was written twice.",
     );
-    expect(cause).toBe("  The order was written twice.");
     expect(report).toContain("written twice");
     expect(code).toBe(
       '  await cluster.injectFault({ api: "Produce", clientId: "shop", topic: "orders", onCall: 1, effect: "dropResponse" });',
     );
-    expect(existsSync(/--open "(.*)"/.exec(command!)![1]!)).toBe(true);
+    const [header] = readFileSync(/--open "(.*)"/.exec(command!)![1]!, "utf8").split("\n");
+    expect(JSON.parse(header!)).toMatchObject({ caption: title });
     expect(error.cause).toEqual(new Error("The order was written twice."));
   });
 
@@ -143,7 +143,7 @@ describe("a finding", () => {
     };
     const options = { ...PATIENT, cluster: ORDERS, filter: isFirstBurst };
     await expect(exploreFaults(test, options)).rejects.toThrow(
-      /up to 5 after it fail with NOT_LEADER_OR_FOLLOWER\.\n\n {2}The order is missing/,
+      /up to 5 after it fail with NOT_LEADER_OR_FOLLOWER\. It fails with: The order is missing/,
     );
   });
 });

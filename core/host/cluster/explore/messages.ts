@@ -5,16 +5,27 @@ import type { Exploration, Finding, TriedSchedule } from "./exploration.ts";
 import type { Schedule } from "./schedules.ts";
 
 const ERROR_LINES_MAX = 20;
+const SUMMARY_LENGTH_MAX = 160;
 const INCONCLUSIVE_LISTED = 3;
 
 type Totals = Pick<Exploration, "tried" | "planned" | "elapsedMs">;
 
+/** One line with the faults and the expectation that the test then misses. */
+export function findingHeadline({ faults, error }: Pick<Finding, "faults" | "error">): string {
+  const line = errorText(error).replaceAll(/\s+/g, " ");
+  const summary =
+    line.length > SUMMARY_LENGTH_MAX ? `${line.slice(0, SUMMARY_LENGTH_MAX)}...` : line;
+  return `The test fails if ${describeSchedule(faults)}. It fails with: ${summary}`;
+}
+
 export function findingText(finding: Finding, { tried, elapsedMs }: Totals): string {
-  const { faults, error, report, code, file } = finding;
+  const { error, report, code, file } = finding;
+  const text = errorText(error);
+  const isInHeadline = text.length <= SUMMARY_LENGTH_MAX && !text.includes("\n");
   return [
-    `The test fails if ${describeSchedule(faults)}.`,
-    indented(errorText(error)),
-    "The cluster's report:",
+    findingHeadline(finding),
+    ...(isInHeadline ? [] : [indented(text)]),
+    "The cluster's report, which may include side effects of the fault:",
     indented(report),
     "To reproduce the failure, add this to the test, right after its cluster has started:",
     indented(code),
@@ -35,11 +46,11 @@ export function coverageText(totals: Totals, untried: readonly Schedule[]): stri
   const list = (label: string, schedules: readonly Schedule[], advice = ""): void => {
     if (schedules.length > 0) lines.push(`  ${label}: ${tally(schedules)}.${advice}`);
   };
-  const faultsOf = (outcome: TriedSchedule["outcome"]): Schedule[] =>
+  const schedulesWith = (outcome: TriedSchedule["outcome"]): Schedule[] =>
     having(outcome).map(({ faults }) => faults);
-  list("Passed", faultsOf("passed"));
-  list("The client gave up, and its error reached the test", faultsOf("gaveUp"));
-  list("Never hit a request", faultsOf("notReached"));
+  list("Passed", schedulesWith("passed"));
+  list("The client gave up, and its error reached the test", schedulesWith("gaveUp"));
+  list("Never hit a request", schedulesWith("notReached"));
   list("Not tried", untried, ' Raise "budgetMs" or "concurrency" to try more.');
   const inconclusive = having("inconclusive");
   for (const { faults, reason = "" } of inconclusive.slice(0, INCONCLUSIVE_LISTED)) {
@@ -55,13 +66,13 @@ export function coverageText(totals: Totals, untried: readonly Schedule[]): stri
 function tally(schedules: readonly Schedule[]): string {
   const counts = new Map<string, number>();
   for (const [fault, second] of schedules) {
-    const noun = second === undefined ? nounOf(fault!) : "pair";
+    const noun = second === undefined ? faultNoun(fault!) : "pair";
     counts.set(noun, (counts.get(noun) ?? 0) + 1);
   }
   return Array.from(counts, ([noun, count]) => formatCount(count, noun)).join(", ");
 }
 
-function nounOf({ effect, times }: FaultOptions): string {
+function faultNoun({ effect, times }: FaultOptions): string {
   if (effect === "error") return times === undefined ? "single error" : "repeated error";
   if (effect === "dropResponse") return "lost response";
   if (effect === "killBroker") return "killed broker";

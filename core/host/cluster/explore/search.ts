@@ -13,6 +13,7 @@ import {
   coverageText,
   describeSchedule,
   errorText,
+  findingHeadline,
   findingText,
   seconds,
 } from "./messages.ts";
@@ -161,7 +162,7 @@ class Search {
     const repeated = excuse === null ? await this.#repeat(failed) : null;
     if (repeated !== null) {
       this.#record(failed, "failed");
-      return this.#findingOf(repeated);
+      return this.#saveFinding(repeated);
     }
     if (excuse !== null) this.#postponeSimilar(failed);
     const flaky = failed.hits.some((count) => count > 0)
@@ -196,14 +197,15 @@ class Search {
     return null;
   }
 
-  async #findingOf({ faults, failure, cluster, output }: TestRun): Promise<Finding> {
+  async #saveFinding({ faults, failure, cluster, output }: TestRun): Promise<Finding> {
     const { directory = "failed-runs" } = this.#options;
     const code = codeFor(faults);
     const hash = createHash("sha256").update(this.#test.source).update(code).digest("hex");
     const file = join(directory, `explore-${hash.slice(0, 8)}.jsonl`);
     await mkdir(directory, { recursive: true });
-    await cluster!.save(file, { caption: `The test failed: ${describeSchedule(faults)}` });
-    return { faults, error: failure!.error, report: await summarizeRun(file), file, code, output };
+    const { error } = failure!;
+    await cluster!.save(file, { caption: findingHeadline({ faults, error }) });
+    return { faults, error, report: await summarizeRun(file), file, code, output };
   }
 
   #run(faults: Schedule, isQuiet = true): Promise<TestRun> {

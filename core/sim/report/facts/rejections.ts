@@ -10,8 +10,8 @@ import type { ReportRejection } from "../runReport.ts";
 /** The requests of one client that were rejected for the same reason. */
 export interface Rejection extends ReportRejection {
   readonly target: Target;
-  /** The error, with its cause and fix if they are known. */
-  readonly reason: string;
+  /** The cause of the error and its fix, if they are known. */
+  readonly cause?: string;
   count: number;
   /** Whether the client's last request of this kind succeeded. */
   isOvercome: boolean;
@@ -44,8 +44,8 @@ export class Rejections {
   /** Records a client that a listener turned away. */
   rejectedClient({ clientId, request, reason }: ActionOf<"rejectClient">, atUs: number): void {
     const text = `Rejected ${request} from ${clientText(clientId)}: ${reason}`;
-    const cause = { error: null, reason, isInjected: false };
-    this.#add({ atUs, clientId, api: request, target: {}, ...cause, text });
+    const outcome = { error: null, cause: reason, isInjected: false };
+    this.#add({ atUs, clientId, api: request, target: {}, ...outcome, text });
   }
 
   #add(rejection: Omit<Rejection, "count" | "isOvercome">): void {

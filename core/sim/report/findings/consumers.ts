@@ -1,8 +1,9 @@
 import { formatOffsets, formatSeconds } from "../../../base/format.ts";
 import { DEPARTURES } from "../facts/members.ts";
 import { offsetAt } from "../facts/partitionLogs.ts";
-import { readerName } from "../facts/progress.ts";
+import { offsetsOf, readerName } from "../facts/progress.ts";
 import type { Progress, Repeat, Skip } from "../facts/progress.ts";
+import type { Commit } from "../facts/readings.ts";
 import type { RecordedRun } from "../facts/recordedRun.ts";
 import { isAcknowledged } from "../facts/writes.ts";
 import { difference, includes, sizeOf, union } from "../offsetRanges.ts";
@@ -26,7 +27,7 @@ const countIn = (run: RecordedRun, like: Progress, of: (one: Progress) => Offset
       .flatMap(of),
   );
 
-/** A group fetched records twice. One whose outputs were then repeated is the most likely cause. */
+/** A group fetched records twice. One whose outputs were then repeated is reported first. */
 export function redelivery(run: RecordedRun): Finding | null {
   const repeating = run.progress.filter(({ repeats }) => repeats.length > 0);
   const progress = repeating.find((one) => repeatedOutputs(one, run).length > 0) ?? repeating[0];
@@ -35,7 +36,7 @@ export function redelivery(run: RecordedRun): Finding | null {
   const repeat = progress.repeats[0]!;
   const outputs = repeatedOutputs(progress, run);
   const count = countIn(run, progress, repeatedIn);
-  const cause = causeOf(repeat, progress, run);
+  const cause = redeliveryCause(repeat, progress, run);
   const reader = readerName(progress);
   const offsets = `${formatOffsets(repeat.offsets)} of ${log.key}`;
   const effect =
@@ -45,11 +46,7 @@ export function redelivery(run: RecordedRun): Finding | null {
   const text = {
     kind: "recordsFetchedTwice",
     headline: `${reader} fetched ${recordsText(count, log.topic)} twice${effect}.`,
-    reason: sentences(
-      cause.text,
-      `The group then fetched ${offsets} again.`,
-      outputs.length > 0 && "The handler is not idempotent: it repeated its output.",
-    ),
+    reason: `${cause.text} The group then fetched ${offsets} again.`,
   } as const;
   const moments = [
     { atUs: repeat.first.request.endedAtUs, text: `${reader} fetches ${offsets}.` },
@@ -83,38 +80,75 @@ interface Cause {
   readonly moments: readonly ReportMoment[];
 }
 
-function causeOf({ first, again }: Repeat, progress: Progress, run: RecordedRun): Cause {
+/** The commits and group changes between the two fetches that bear on the second one. */
+function redeliveryCause({ first, again }: Repeat, progress: Progress, run: RecordedRun): Cause {
   const [fromUs, toUs] = [first.request.endedAtUs, again.request.sentAtUs];
   const isBetween = (atUs: number): boolean => atUs >= fromUs && atUs <= toUs;
   const between = progress.commits.filter(({ request }) => isBetween(request.sentAtUs));
   const covering = between.filter(({ offset }) => offset > again.fromOffset);
   const stored = covering.findLast(({ isStored }) => isStored);
+  const last = between.findLast(({ isStored }) => isStored);
+  const resumed = last?.offset === again.fromOffset ? last : undefined;
+  const tooLow = resumed && tooLowText(resumed, progress, run);
   const change = changeIn(progress.name, first.request.sentAtUs, toUs, run);
   const moments = change === undefined ? [] : [{ ...change, text: `${change.text}.` }];
   if (stored !== undefined && stored.errorCode !== null) {
-    const back = between.findLast(({ isStored }) => isStored)!;
     const text =
-      back === stored
+      last === stored
         ? `It had committed offset ${stored.offset}, but did not resume there.`
-        : `It committed offset ${stored.offset}, and then the lower offset ${back.offset}.`;
+        : `It committed offset ${stored.offset}, and then the lower offset ${last!.offset}.`;
     return { text: sentences(change && `${change.text}.`, text), moments };
   }
   const failed = covering.at(-1);
   if (failed !== undefined) {
     const text = `The commit of offset ${failed.offset} ${failureText(failed)}.`;
-    return { text, moments: [...moments, { atUs: failed.request.sentAtUs, text }] };
+    return {
+      text: sentences(tooLow, text),
+      moments: [...moments, { atUs: failed.request.sentAtUs, text }],
+    };
+  }
+  if (resumed !== undefined) {
+    const fetched = formatOffsets(offsetsOf(first));
+    const text =
+      tooLow ??
+      `It had fetched ${fetched}, and committed offset ${resumed.offset} as the next one to read.`;
+    const commit = {
+      atUs: resumed.request.sentAtUs,
+      text: `${readerName(progress)} commits offset ${resumed.offset}.`,
+    };
+    return { text: sentences(text, change && `${change.text}.`), moments: [commit, ...moments] };
   }
   if (change !== undefined) {
     const hasCommitted = progress.commits.some(({ request }) => request.sentAtUs <= toUs);
     const what = hasCommitted ? "these offsets were committed" : "any offset was committed";
     return { text: `${change.text} before ${what}.`, moments };
   }
-  const send = run.writes.find((write) => isBetween(write.sentAtUs) && !isAcknowledged(write));
-  const text =
-    send === undefined
-      ? "There was no commit or rebalance in between, so the consumer rewound its own position, as it does after a handler error or a seek."
-      : `A write to ${send.topic} ${failureText(send)} before the offsets were committed.`;
+  const send = run.writes.find(
+    (write) =>
+      write.client === first.request.client && isBetween(write.sentAtUs) && !isAcknowledged(write),
+  );
+  const text = sentences(
+    send && `A write to ${send.topic} ${failureText(send)}.`,
+    last === undefined
+      ? "There was no commit or rebalance in between."
+      : `It had committed offset ${last.offset}, but did not resume there.`,
+  );
   return { text, moments: [] };
+}
+
+/** Describes a commit of an offset whose own output was already acknowledged. Undefined for any other. */
+function tooLowText(
+  { offset, request }: Commit,
+  progress: Progress,
+  { inputs }: RecordedRun,
+): string | undefined {
+  const output = inputs
+    .find((input) => input.progress === progress && input.offset === offset)
+    ?.outputs.flatMap(({ attempts }) => attempts)
+    .find((write) => isAcknowledged(write) && write.endedAtUs <= request.sentAtUs);
+  if (output === undefined) return undefined;
+  const { one, where } = topicWords(output.topic);
+  return `It committed offset ${offset} after it had written the ${one}${where} for that offset, but a committed offset is the next one to read.`;
 }
 
 /** The first departure or rebalance of a group in this interval, as a sentence without its period. */
@@ -193,7 +227,7 @@ function originText({ before, after }: Skip, { commits, isGroup, log }: Progress
   if (last?.offset === fromOffset) {
     return `It ${verb} at offset ${fromOffset}, which was committed for ${log.key} although the group had not fetched that far.`;
   }
-  if (!isFromLatest) return `It moved to offset ${fromOffset} of ${log.key}, as a seek does.`;
+  if (!isFromLatest) return `It moved to offset ${fromOffset} of ${log.key}.`;
   const end = `${verb} at the end of ${log.key}`;
   if (!isGroup) return `It ${end}.`;
   return last === undefined
@@ -216,7 +250,7 @@ export function unconfirmedCommit(run: RecordedRun): Finding | null {
       const text = {
         kind: "commitUnconfirmed",
         headline: `${reader} committed offset ${offset} of ${log.key}, but never learned that it had.`,
-        reason: `The commit was stored, but ${failureText(commit)}. ${change.text}. If the consumer commits before it processes records, those before offset ${offset} may never have been processed.`,
+        reason: `The commit was stored, but ${failureText(commit)}. ${change.text}.`,
       } as const;
       const sent = { atUs: request.sentAtUs, text: `${reader} commits offset ${offset}.` };
       return findingOf(run, text, [sent, { ...change, text: `${change.text}.` }]);

@@ -11,7 +11,7 @@ import type { ReportFinding, ReportMoment, ReportSpan, RunReport } from "../runR
 export interface Finding extends ReportFinding, Pick<RunReport, "moments" | "atUs"> {
   /** The writes that the timeline shows. Null selects the busiest producer. */
   readonly about: Pick<Write, "client" | "topic" | "key"> | null;
-  /** The fault that caused the finding. */
+  /** The last fault before the finding, which need not be its cause. */
   readonly fault: Fault | null;
   /** The interval of the finding, or null for the whole run. */
   readonly span: ReportSpan | null;

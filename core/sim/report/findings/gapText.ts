@@ -4,6 +4,7 @@ import { lengthOf } from "./gap.ts";
 import type { Gap, Phase } from "./gap.ts";
 import { NO_NODE } from "../../../base/ids.ts";
 import type { RecordedRun } from "../facts/recordedRun.ts";
+import { isAcknowledged } from "../facts/writes.ts";
 import type { Write } from "../facts/writes.ts";
 import type { ReportMoment } from "../runReport.ts";
 import { partitionName, topicWords } from "../topicWords.ts";
@@ -42,7 +43,7 @@ function eventsOf(gap: Gap, run: RecordedRun): readonly ReportMoment[] {
   for (const { atUs, key: other, nodes } of run.isrShrinks) {
     // An ISR change matters only if the client was waiting for the leader.
     const phase = phases.find(({ fromUs, toUs }) => atUs > fromUs && atUs <= toUs);
-    if (other !== key || phase?.kind !== "waiting") continue;
+    if (other !== key || phase?.kind !== "waiting" || !awaitsFollowers(phase, gap, run)) continue;
     turns.push({
       atUs,
       text: `The ISR shrinks, and ${nodeName(phase.leader)} stops waiting for ${nodeNames(nodes)}.`,
@@ -71,7 +72,7 @@ function gapReason(gap: Gap, run: RecordedRun): string {
   // A topic that does not exist never has a leader, so its gap has no phases.
   const [first] = phases;
   if (first === undefined) {
-    return refusalText(run.writes.filter(({ key }) => key === gap.key)) ?? "No broker responded.";
+    return rejectionText(run.writes.filter(({ key }) => key === gap.key)) ?? "No broker responded.";
   }
   return phases.map((phase, at) => reasonOf(phase, gap, run, phases[at - 1])).join(" ");
 }
@@ -117,27 +118,38 @@ function reasonOf(phase: Phase, gap: Gap, run: RecordedRun, before: Phase | unde
 /** Explains a slow or failed response. */
 function responseReason(phase: Phase, gap: Gap, run: RecordedRun): string {
   const leader = nodeName(phase.leader);
-  const refused = refusalText(requestsDuring(phase, gap, run));
-  if (refused !== null) return refused;
-  const unanswered = requestsDuring(phase, gap, run).find(
+  const pending = requestsDuring(phase, gap, run);
+  const rejected = rejectionText(pending);
+  if (rejected !== null) return rejected;
+  const failed = pending.find(
     ({ request }) => request.faultEffect !== null && request.closedBy !== null,
   );
-  if (unanswered !== undefined) return `The Produce request ${failureText(unanswered)}.`;
+  if (failed !== undefined) return `The Produce request ${failureText(failed)}.`;
+  const isReplicating = awaitsFollowers(phase, gap, run);
   const shrink = run.isrShrinks.find(
     ({ key, atUs }) => key === gap.key && atUs > phase.fromUs && atUs <= phase.toUs,
   );
-  if (shrink !== undefined) {
+  if (isReplicating && shrink !== undefined) {
     const waited = formatSeconds(shrink.atUs - phase.fromUs);
     return `${leader} waited ${waited} for ${nodeNames(shrink.nodes)} before the ISR shrank.`;
   }
   if (!gap.isOpen || phase.toUs < gap.toUs) {
-    return `${leader} responded after ${formatSeconds(lengthOf(phase))}.`;
+    const took = formatSeconds(lengthOf(phase));
+    return pending.some((write) => isAcknowledged(write) && write.endedAtUs <= phase.toUs)
+      ? `${leader} responded after ${took}.`
+      : `${leader} did not respond for ${took}.`;
   }
   const missing = run.missing.get(gap.key) ?? [];
-  return missing.length > 0
+  return isReplicating && missing.length > 0
     ? `${leader} has the ${topicWords(gap.topic).one}, but is still waiting for ${nodeNames(missing)}.`
     : `${leader} did not respond.`;
 }
+
+/** A leader waits for its followers only for a write with acks=all that it has appended. */
+const awaitsFollowers = (phase: Phase, gap: Gap, run: RecordedRun): boolean =>
+  requestsDuring(phase, gap, run).some(
+    ({ node, acks, batch }) => node === phase.leader && acks === -1 && batch !== null,
+  );
 
 /** The client's pending writes to the gap's partition during this phase, on any node. */
 const requestsDuring = (
@@ -154,14 +166,14 @@ const requestsDuring = (
   );
 
 /** For example: "n1 rejected 3 writes: NOT_ENOUGH_REPLICAS." Returns null if no write was rejected. */
-export function refusalText(writes: readonly Write[]): string | null {
-  const refused = writes.filter(
+export function rejectionText(writes: readonly Write[]): string | null {
+  const rejected = writes.filter(
     ({ errorCode }) => errorCode !== null && errorCode !== ErrorCode.NONE,
   );
-  if (refused.length === 0) return null;
-  const count = refused.length === 1 ? "1 write" : `${refused.length} writes`;
-  const nodes = new Set(refused.map(({ node }) => node));
-  const errors = new Set(refused.map(({ errorCode }) => errorName(errorCode!)));
+  if (rejected.length === 0) return null;
+  const count = rejected.length === 1 ? "1 write" : `${rejected.length} writes`;
+  const nodes = new Set(rejected.map(({ node }) => node));
+  const errors = new Set(rejected.map(({ errorCode }) => errorName(errorCode!)));
   return `${nodeNames([...nodes])} rejected ${count}: ${[...errors].join(", ")}.`;
 }
 

@@ -28,11 +28,18 @@ export function lostRecords(run: RecordedRun): Finding | null {
   const current = leads.findLast(({ fromUs }) => fromUs <= first.batch!.atUs);
   const next =
     current?.node === first.node ? leads.find(({ fromUs }) => fromUs > current.fromUs) : current;
-  const leader = next === undefined ? "the next partition leader" : nodeName(next.node);
   if (next !== undefined) {
     const led = partitionName(first, run.leads.keys());
-    moments.push({ atUs: next.fromUs, text: `${leader} becomes the partition leader of ${led}.` });
+    moments.push({
+      atUs: next.fromUs,
+      text: `${nodeName(next.node)} becomes the partition leader of ${led}.`,
+    });
   }
-  const reason = `${node} acknowledged ${them} without replication (acks=${acks === -1 ? "all" : acks}), and ${leader} took over without ${them}.`;
+  // With acks=all, or after further changes of leader, the run does not show where the records were lost.
+  const isTakeover =
+    acks !== -1 && next !== undefined && next.node !== first.node && next === leads.at(-1);
+  const reason = isTakeover
+    ? `${node} acknowledged ${them} without replication (acks=${acks}), and ${nodeName(next.node)} took over without ${them}.`
+    : `${node} acknowledged ${them} (acks=${acks === -1 ? "all" : acks}), but ${count === 1 ? "it is" : "they are"} no longer in the log.`;
   return findingOf(run, { kind, headline, reason }, moments, first);
 }

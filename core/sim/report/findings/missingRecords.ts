@@ -48,26 +48,29 @@ export function abandonedSend(run: RecordedRun): Finding | null {
     },
   ];
   const source = sources.get(first);
-  const early = source === undefined ? commitOfAll(run, first) : commitOf(source, write.sentAtUs);
-  if (early !== undefined) {
+  const early = source && commitOf(source, write.sentAtUs);
+  if (source !== undefined && early !== undefined) {
     const { progress, commit } = early;
     const { one, where } = topicWords(topic);
     const text = {
       kind: "committedBeforeOutput",
       headline: `${readerName(progress)} committed before processing, and ${recordsWere(count, topic)} never written.`,
       reason: sentences(
-        `It committed offset ${commit.offset} of ${progress.log.key} before it sent the ${one}${where}${source === undefined ? "" : ` for offset ${source.offset}`}.`,
+        `It committed offset ${commit.offset} of ${progress.log.key} before it sent the ${one}${where} for offset ${source.offset}.`,
         failure,
       ),
     } as const;
     return findingOf(run, text, [commitMoment(early), ...moments], write);
   }
   const later = source && commitOf(source, Infinity);
+  const earlier = source === undefined ? commitOfAll(run, first) : undefined;
   const text = {
     kind: "sendNotRetried",
-    headline: `${recordsWere(count, topic)} never stored: the send failed, and ${client} ${attempts.length > 1 ? "gave up" : `never sent ${itOrThem(count)} again`}.`,
+    headline: `${recordsWere(count, topic)} never stored: the send failed, and ${client} ${outcomeText(first, count, run)}.`,
     reason: sentences(
       failure,
+      earlier &&
+        `${readerName(earlier.progress)} had committed all that it had fetched before that send.`,
       later &&
         `${readerName(later.progress)} committed offset ${later.commit.offset} of ${later.progress.log.key} anyway, so the input is not delivered again.`,
     ),
@@ -102,6 +105,18 @@ function failedSendText({ client, attempts }: SentRecord): string {
   return attempts.length === 1
     ? `The Produce request ${failureText(last)}.`
     : `All ${attempts.length} attempts failed; the last one ${failureText(last)}.`;
+}
+
+/** A client that has been silent for less time may only be backing off. */
+const BACKOFF_MAX_US = 1_000_000;
+
+function outcomeText(failed: SentRecord, count: number, run: RecordedRun): string {
+  const them = itOrThem(count);
+  const silentUs = run.endUs - failed.attempts.at(-1)!.endedAtUs;
+  if (silentUs < BACKOFF_MAX_US && laterRecords(failed, run).length === 0) {
+    return `had not sent ${them} again when the run ended`;
+  }
+  return failed.attempts.length > 1 ? "gave up" : `never sent ${them} again`;
 }
 
 function afterwardsText(failed: SentRecord, run: RecordedRun): string {
@@ -171,9 +186,7 @@ export function missingOutput(run: RecordedRun): Finding | null {
     const them = itOrThem(missing.length);
     const text = {
       kind: isEarly ? "committedBeforeOutput" : "outputMissing",
-      headline: isEarly
-        ? `${readerName(progress)} committed ${inputText} before processing ${them}, and no ${one}${where} followed.`
-        : `${readerName(progress)} committed ${inputText} without writing any ${one}${where} for ${them}.`,
+      headline: `${readerName(progress)} committed ${inputText} without writing any ${one}${where} for ${them}.`,
       reason: sentences(
         `No record in ${sample.topic} matches ${formatOffsets(offsets)} of ${log.key}.`,
         isEarly

@@ -11,7 +11,7 @@ import type { RunReport } from "../runReport.ts";
 import { recordsWere, topicWords } from "../topicWords.ts";
 import { findingOf } from "./finding.ts";
 import type { Finding } from "./finding.ts";
-import { refusalText } from "./gapText.ts";
+import { rejectionText } from "./gapText.ts";
 
 type Text = Pick<RunReport, "headline" | "reason">;
 
@@ -68,7 +68,7 @@ function idleText({ requests }: RecordedRun): Text {
   const headline = "No client wrote anything.";
   if (requests.length === 0) return { headline, reason: "No client sent a request." };
   if (requests.every(({ body }) => body.api === "apiVersions")) {
-    const reason = `${requests[0]!.client} only asked which APIs the brokers support. A client stops there if one that it needs is missing, such as SaslHandshake on a cluster without the sasl option.`;
+    const reason = `${requests[0]!.client} only asked which APIs the brokers support.`;
     return { headline, reason };
   }
   return { headline, reason: "Clients only read records or requested metadata." };
@@ -79,15 +79,15 @@ function writtenText(run: RecordedRun, { client, topic }: Write): Text {
   const { one, many, where } = topicWords(topic);
   const writes = run.writes.filter((write) => write.topic === topic);
   const saved = writes.filter(isAcknowledged);
-  const refused = refusalText(writes);
+  const rejected = rejectionText(writes);
   if (saved.length === 0) {
     return {
       headline: `No ${one}${where} was acknowledged.`,
-      reason: refused ?? `${client} had received no response when the run ended.`,
+      reason: rejected ?? `${client} had received no response when the run ended.`,
     };
   }
   const count = recordCountOf(saved);
-  const what = `${refused === null && count > 1 ? "All " : ""}${recordsWere(count, topic)}`;
+  const what = `${rejected === null && count > 1 ? "All " : ""}${recordsWere(count, topic)}`;
   if (saved.every(({ acks }) => acks === 0)) {
     const reason = `${client} did not request acknowledgments (acks=0).`;
     return { headline: `${what} sent.`, reason };
@@ -103,7 +103,7 @@ function writtenText(run: RecordedRun, { client, topic }: Write): Text {
       reason: `${what} acknowledged. The last fetch response with ${many} arrived at ${formatSeconds(lastAtUs)}.`,
     };
   }
-  return { headline: `${what} acknowledged.`, reason: refused ?? slowestText(saved) };
+  return { headline: `${what} acknowledged.`, reason: rejected ?? slowestText(saved) };
 }
 
 function slowestText(saved: readonly Write[]): string {

@@ -78,8 +78,7 @@ export function lastingRejection(run: RecordedRun): Finding | null {
     kind: "requestsRejected",
     headline: `The cluster rejected ${requests} from ${clientId || "a client"}${error === null ? "" : ` with ${error}`}.`,
     reason: sentences(
-      !isInjected && rejection.reason.replace(`${error}.`, "").trim(),
-      isInjected && "An injected fault caused this.",
+      isInjected ? "An injected fault caused this." : rejection.cause,
       `No later ${api} request of this client succeeded.`,
     ),
   } as const;

@@ -24,7 +24,8 @@ export function duplicateWrite(run: RecordedRun): Finding | null {
     headline: `${recordsWere(count, topic)} written ${isMany ? "more than once" : "twice"}.`,
     reason: sentences(
       `${nodeName(write.node)} stored ${it}${outcome}, so ${client} sent ${it} again${write.sequence === null ? "" : " as a new batch"}.`,
-      write.sequence === null && "An idempotent producer would have prevented this.",
+      write.sequence === null &&
+        "The producer is not idempotent, so the broker cannot recognize a retry.",
       write.key === again.write.key &&
         `The ${count === 1 ? "" : "first "}copies are at offsets ${offset} and ${again.offset} of ${write.key}.`,
     ),
