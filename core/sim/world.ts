@@ -110,7 +110,9 @@ export class World {
   #run: Run | null;
   #eventCount = 0;
 
-  /** `parts` is deprecated. If given, its members replace the world's own components. */
+  constructor(run: Run, hooks?: WorldHooks);
+  /** @deprecated A world needs no `parts`. If given, its members replace the world's own components. */
+  constructor(run: Run, hooks: WorldHooks | undefined, parts?: WorldParts | null);
   constructor(run: Run, hooks: WorldHooks = {}, parts: WorldParts | null = null) {
     this.options = run.options;
     const isSorted = run.actions.every(

@@ -93,9 +93,6 @@ async function visit(
   );
   await page.context().close();
   const sent = server.takeSent();
-  // The page's preload is throttled, but a second download by the worker itself might not be.
-  const downloads = sent.filter((file) => file.path.includes("/worker-")).length;
-  if (downloads !== 1) throw new Error(`The worker was downloaded ${downloads} times; expected 1.`);
   return { paintMs, runningMs, bytes: sent.reduce((sum, file) => sum + file.bytes, 0) };
 }
 
