@@ -1,7 +1,10 @@
 import { spawn } from "node:child_process";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import type { ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { CompressionTypes, Kafka, logLevel, Partitioners } from "kafkajs";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { root, tool } from "./install.mjs";
 import { cloneCheckout, everythingOf, freePort, RESOLUTIONS, UserFolder } from "./userFolder.ts";
@@ -9,7 +12,7 @@ import { cloneCheckout, everythingOf, freePort, RESOLUTIONS, UserFolder } from "
 /** Tests `@chronik/core` as users install it: from its tarball, into an empty project. */
 
 const PACK_TIMEOUT_MS = 600_000;
-const EXAMPLE = join("examples", "keyValueStore.ts");
+const EXAMPLES = ["broker.ts", "keyValueStore.ts"].map((name) => join("examples", name));
 
 interface Manifest {
   readonly exports: Readonly<Record<string, { readonly types: string; readonly default: string }>>;
@@ -53,29 +56,121 @@ test("the package contains every entry point and no tests", () => {
   }
   const files = readdirSync(installed, { recursive: true, encoding: "utf8" });
   expect(files.filter((file) => /\.(test|contract)\.|testing|golden/.test(file))).toEqual([]);
-  expect(files.filter((file) => /(?<!\.d)\.ts$/.test(file))).toEqual([EXAMPLE]);
+  expect(files.filter((file) => /(?<!\.d)\.ts$/.test(file)).toSorted()).toEqual(EXAMPLES);
+});
+
+test("the README lists every entry point", () => {
+  const readme = readFileSync(join(root, "core/README.md"), "utf8");
+  const names = Object.keys(manifest.exports).map((path) => `\`${path.slice(1)}\``);
+  const cells = readme.match(/^\|[^|]*/gm)!.join();
+  expect(names.filter((name) => !cells.includes(name))).toEqual([]);
 });
 
 test("the links in the package's documentation work", () => {
   expect(user.brokenLinks("@chronik/core")).toEqual([]);
 });
 
-test("a copy of the key-value store runs against the installed package", async () => {
-  user.write(
-    "store.mts",
-    readFileSync(join(user.path, "node_modules/@chronik/core", EXAMPLE), "utf8"),
+/** Copies an example from the installed package into the project, and returns its text. */
+function copyExample(name: string): string {
+  const text = readFileSync(
+    join(user.path, "node_modules/@chronik/core/examples", `${name}.ts`),
+    "utf8",
   );
-  const [raftPort, httpPort] = [await freePort(), await freePort()];
+  user.write(`${name}.mts`, text);
+  return text;
+}
+
+function startExample(name: string, ...args: readonly (string | number)[]): ChildProcess {
   const tsx = pathToFileURL(join(root, "node_modules/tsx/dist/loader.mjs")).href;
-  const args = ["--import", tsx, "store.mts", "1", "data", `${raftPort}`, `${httpPort}`];
-  const store = spawn(process.execPath, args, {
+  const child = spawn(process.execPath, ["--import", tsx, `${name}.mts`, ...args.map(String)], {
     cwd: user.path,
     stdio: ["ignore", "ignore", "inherit"],
   });
-  onTestFinished(() => void store.kill());
+  onTestFinished(() => kill(child));
+  return child;
+}
+
+async function kill(child: ChildProcess): Promise<void> {
+  if (child.kill("SIGKILL")) await once(child, "exit");
+}
+
+test("a copy of the key-value store runs against the installed package", async () => {
+  copyExample("keyValueStore");
+  const [raftPort, httpPort] = [await freePort(), await freePort()];
+  startExample("keyValueStore", 1, "data", raftPort, httpPort);
   const put = () => fetch(`http://127.0.0.1:${httpPort}/color`, { method: "PUT", body: "blue" });
   await expect.poll(async () => (await put()).text(), { timeout: 30_000 }).toBe("blue");
 });
+
+test(
+  "three copies of the example broker keep every acknowledged record",
+  { timeout: 300_000 },
+  async () => {
+    expect(copyExample("broker").trimEnd().split("\n").length).toBeLessThanOrEqual(150);
+    const ids = [1, 2, 3];
+    const ports = await Promise.all([...ids, ...ids].map(freePort));
+    const [clientPorts, peerPorts] = [ports.slice(0, 3), ports.slice(3)];
+    const start = (id: number) =>
+      startExample("broker", id, `n${id}`, clientPorts.join(), peerPorts.join());
+    const brokers = clientPorts.map((port) => `127.0.0.1:${port}`);
+    const retry = { retries: 200, maxRetryTime: 300 };
+    const kafka = new Kafka({ brokers, retry, logLevel: logLevel.NOTHING });
+    const topic = "orders";
+    const wait = { timeout: 90_000, interval: 200 };
+
+    const admin = kafka.admin();
+    onTestFinished(() => admin.disconnect());
+    const partition = async () =>
+      (await admin.fetchTopicMetadata({ topics: [topic] })).topics[0]!.partitions[0]!;
+    const acknowledged: string[] = [];
+    async function produce(compression: CompressionTypes): Promise<void> {
+      const producer = kafka.producer({
+        idempotent: true,
+        retry,
+        createPartitioner: Partitioners.DefaultPartitioner,
+      });
+      await producer.connect();
+      const values = Array.from({ length: 50 }, (_, at) => `order ${acknowledged.length + at}`);
+      await producer.send({
+        topic,
+        acks: -1,
+        compression,
+        messages: values.map((value) => ({ value })),
+      });
+      acknowledged.push(...values);
+      await producer.disconnect();
+    }
+
+    let running = ids.map(start);
+    await expect.poll(async () => (await admin.describeCluster()).brokers, wait).toHaveLength(3);
+    const configEntries = [{ name: "min.insync.replicas", value: "2" }];
+    await admin.createTopics({
+      topics: [{ topic, numPartitions: 1, replicationFactor: 3, configEntries }],
+    });
+    await produce(CompressionTypes.None);
+
+    const { leader } = await partition();
+    await kill(running[leader - 1]!);
+    await expect.poll(async () => (await partition()).isr, wait).not.toContain(leader);
+    await produce(CompressionTypes.GZIP);
+
+    // The old leader also loses its disk, so it must rejoin with a new one.
+    await Promise.all(running.map(kill));
+    rmSync(join(user.path, `n${leader}`), { recursive: true });
+    running = ids.map(start);
+    await expect.poll(async () => (await partition()).isr, wait).toHaveLength(3);
+
+    const consumed: string[] = [];
+    const consumer = kafka.consumer({ groupId: "billing", maxWaitTimeInMs: 100 });
+    onTestFinished(() => consumer.disconnect());
+    await consumer.subscribe({ topic, fromBeginning: true });
+    await consumer.run({
+      eachMessage: async ({ message }) => void consumed.push(`${message.value}`),
+    });
+    await expect.poll(() => consumed, wait).toEqual(acknowledged);
+    expect(running.map(({ exitCode }) => exitCode)).toEqual([null, null, null]);
+  },
+);
 
 test("each entry point can be imported and required", () => user.importAll("@chronik/core"));
 
