@@ -1,6 +1,33 @@
 import { DEFAULT_BROKER_CONFIG, KAFKA_DEFAULTS } from "./config.ts";
 import type { BrokerConfig } from "./config.ts";
-import { SHIPPED_TUNING } from "./shippedTuning.ts";
+import { joinFlushed } from "./segments/joinedBatches.ts";
+import { joinedSegmentIndexes } from "./segments/segmentIndexes.ts";
+
+const MIB = 1_024 * 1_024;
+
+/** The limits and optimizations of `chronik broker`. Half of all chaos runs use them too. */
+export const SHIPPED_TUNING = {
+  // Followers may learn of a new leader before that broker knows it is the leader, and clients are blocked
+  // while followers back off.
+  fetchBackoffUs: 10_000,
+  followAtOnce: true,
+  // Large enough for a producer's in-flight data, because a follower that never reaches the log end leaves
+  // the ISR.
+  fetchMaxBytes: 8 * MIB,
+  syncTogether: true,
+  announceSyncs: true,
+  partialFetches: true,
+  logRetentionCheckIntervalMs: 300_000,
+  queuedRequestBytesMax: 8 * MIB,
+  unwrittenBytesMax: 32 * MIB,
+  uncommittedBytesMax: 128 * MIB,
+  // Room for the records that are still unwritten when the disk fills up, and then for metadata.
+  reservedDiskBytesMax: 64 * MIB,
+  // Rely on the operating system's page cache, which shares the available memory among all partitions.
+  partitionMemoryBytes: 0,
+  joinBatches: joinFlushed,
+  segmentIndexes: joinedSegmentIndexes,
+} as const satisfies Partial<BrokerConfig>;
 
 /**
  * The configuration of `chronik broker`, and the starting point for any broker with real clients. Unlike

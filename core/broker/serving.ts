@@ -41,7 +41,7 @@ import { SegmentFlusher } from "./segments/segmentFlusher.ts";
 import { SegmentReader } from "./segments/segmentReader.ts";
 import type { RaftStore } from "./storage/raftStore.ts";
 import type { Transaction } from "./transactions/transaction.ts";
-import type { Verifier } from "./transactions/verifier.ts";
+import type { Verifier } from "./apis/servingContext.ts";
 
 /** The components that `Serving` depends on. */
 export interface ServingParts {

@@ -1,3 +1,4 @@
+import { required } from "../base/assert.ts";
 import type { NodeId } from "../base/ids.ts";
 import {
   isMember,
@@ -63,7 +64,7 @@ export function createPartitions(
   command: CreatePartitions,
 ): CommandApplied {
   const { topic, partitionCount, assignment: added } = command;
-  const current = state.topics.get(topic)!;
+  const current = required(state.topics.get(topic), "a topic must exist before it gets partitions");
   const { partitionCount: firstNew } = current;
   const replicationFactor = replicationFactorOf(state, current);
   if (!isCountFrom(firstNew + 1, partitionCount)) {
@@ -81,7 +82,7 @@ export function createPartitions(
 
 export function alterTopic(state: ClusterMetadata, command: AlterTopic): CommandApplied {
   const { topic } = command;
-  const current = state.topics.get(topic)!;
+  const current = required(state.topics.get(topic), "a topic must exist before it is altered");
   const problem = configProblem(command);
   if (problem !== null) return noOp(state, problem);
   const requested: Partial<TopicConfig> = command;

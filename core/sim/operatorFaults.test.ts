@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { nodeId } from "../base/ids.ts";
-import { SHIPPED_BROKER_CONFIG } from "../broker/shippedConfig.ts";
+import { SHIPPED_BROKER_CONFIG } from "../broker/testing/shippedConfig.ts";
 import type { ActionBody } from "./actions/actions.ts";
 import { scriptedActions } from "./actions/index.ts";
 import { DEFAULT_RUN_OPTIONS } from "./run/runOptions.ts";

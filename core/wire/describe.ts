@@ -145,7 +145,10 @@ class FrameWalker {
       if (layout.tag !== null) continue;
       const { type } = layout;
       if (typeof type === "object" && type.kind === "flat") this.#addTable(into, type.fields);
-      else this.#add(into, nameOf(key), `.${nameOf(key)}`, () => this.#part(nameOf(key), layout));
+      else
+        this.#add(into, fieldName(key), `.${fieldName(key)}`, () =>
+          this.#part(fieldName(key), layout),
+        );
     }
   }
 
@@ -164,7 +167,7 @@ class FrameWalker {
       const tag = readUnsignedVarint(reader);
       const sizeBytes = readUnsignedVarint(reader);
       const known = this.#carried(table).find(([, layout]) => layout.tag === tag);
-      const name = known === undefined ? "unknown" : nameOf(known[0]);
+      const name = known === undefined ? "unknown" : fieldName(known[0]);
       this.#add(children, `${name} (tag ${tag})`, `.${name}`, () => {
         if (known !== undefined) return this.#part(name, known[1]);
         reader.skip(sizeBytes);
@@ -271,7 +274,7 @@ function leaf(type: string, value: string): Part {
   return { type, value, children: [] };
 }
 
-function nameOf(key: string): string {
+function fieldName(key: string): string {
   return key.startsWith("_") ? key.slice(1) : key;
 }
 

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { nodeId, offset } from "@chronik/core/base";
 import { RawNode } from "@chronik/core/raft";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { SHIPPED_BROKER_CONFIG } from "../../core/broker/shippedConfig.ts";
+import { SHIPPED_BROKER_CONFIG } from "../../core/broker/testing/shippedConfig.ts";
 import { DAY_MS } from "../../core/broker/testing/cleanedTopic.ts";
 import { responseTo } from "../../core/broker/testing/clusterRequests.ts";
 import { fetchRequest } from "../../core/broker/testing/testCluster.ts";

@@ -7,10 +7,10 @@ import { ConfigOperation, ConfigResourceType } from "../../wire/index.ts";
 import type { AlterConfigsRequest, IncrementalAlterConfigsRequest } from "../../wire/index.ts";
 import type { BrokerConfig } from "../config.ts";
 import type { BeginChange } from "../console/changes.ts";
-import { refused } from "../controller/change.ts";
+import { rejected } from "../controller/change.ts";
 import type { Change } from "../controller/change.ts";
-import { quoted } from "../controller/refusal.ts";
-import type { TopicRefused } from "../controller/refusal.ts";
+import { quoted } from "../quoted.ts";
+import type { TopicRejection } from "../controller/rejection.ts";
 import { invalidConfig, readTopicConfigs } from "../controller/topicConfigs.ts";
 import type { Origin } from "../outbox.ts";
 import { optionConflict, topicDefaultsOf } from "../topicDefaults.ts";
@@ -63,7 +63,7 @@ export function alterConfigs(
   const begins = resources.map((resource): BeginChange => {
     return (metadata) => {
       const change = changeOf({ ...resource, ...shared }, metadata);
-      if ("errorCode" in change) return () => refused(change.errorCode, change.errorMessage);
+      if ("errorCode" in change) return () => rejected(change.errorCode, change.errorMessage);
       return validateOnly ? validated(change) : change;
     };
   });
@@ -80,7 +80,7 @@ export function alterConfigs(
   });
 }
 
-function changeOf(alteration: Alteration, metadata: ClusterMetadata): Change | TopicRefused {
+function changeOf(alteration: Alteration, metadata: ClusterMetadata): Change | TopicRejection {
   const { resourceType, resourceName, configs, broker } = alteration;
   if (new Set(configs.map(({ name }) => name)).size < configs.length) {
     return invalidRequest("The request contains a duplicate config key.");
@@ -99,17 +99,19 @@ function changeOf(alteration: Alteration, metadata: ClusterMetadata): Change | T
   }
   const before = dynamicConfigsOf(metadata, "group", resourceName);
   const after = readAll(alteration, before, (name, text) => readGroupConfig(broker, name, text));
-  return isRefusal(after) ? after : configureResource("group", resourceName, before, after.configs);
+  return isRejection(after)
+    ? after
+    : configureResource("group", resourceName, before, after.configs);
 }
 
-function topicChange(alteration: Alteration, metadata: ClusterMetadata): Change | TopicRefused {
+function topicChange(alteration: Alteration, metadata: ClusterMetadata): Change | TopicRejection {
   const { resourceName: name, configs, broker, isStrict } = alteration;
   const topic = metadata.topics.get(name);
   const after = applied(alteration, topic === undefined ? new Map() : ownConfigs(topic, broker));
-  if (isRefusal(after)) return after;
+  if (isRejection(after)) return after;
   const requested = Array.from(after, ([name, value]) => ({ name, value }));
   const wanted = readTopicConfigs(requested, broker, isStrict, topic);
-  if (isRefusal(wanted)) return wanted;
+  if (isRejection(wanted)) return wanted;
   // Kafka validates the configs before it looks for the topic.
   if (topic === undefined) return noSuchTopic(name);
   const named = configs.map((one) => one.name);
@@ -121,13 +123,13 @@ function topicChange(alteration: Alteration, metadata: ClusterMetadata): Change 
   return configureTopic(metadata, topic, wanted, alteration.isIncremental ? named : null);
 }
 
-function brokerChange(alteration: Alteration, metadata: ClusterMetadata): Change | TopicRefused {
+function brokerChange(alteration: Alteration, metadata: ClusterMetadata): Change | TopicRejection {
   const { resourceName, configs, broker, isIncremental, isStrict } = alteration;
   const before = dynamicConfigsOf(metadata, "broker", resourceName);
   const after = readAll(alteration, before, (name, text) =>
     readBrokerConfig(resourceName, name, text),
   );
-  if (isRefusal(after)) return after;
+  if (isRejection(after)) return after;
   const isNamed = configs.some(({ name }) => name === MIN_ISR);
   const isReset =
     !(MIN_ISR in after.configs) && (isNamed || (!isIncremental && resourceName === ""));
@@ -143,10 +145,10 @@ function brokerChange(alteration: Alteration, metadata: ClusterMetadata): Change
 function readAll(
   alteration: Alteration,
   before: OtherOptions,
-  read: (name: string, text: string) => string | TopicRefused,
-): { readonly configs: OtherOptions } | TopicRefused {
+  read: (name: string, text: string) => string | TopicRejection,
+): { readonly configs: OtherOptions } | TopicRejection {
   const after = applied(alteration, new Map(Object.entries(before)));
-  if (isRefusal(after)) return after;
+  if (isRejection(after)) return after;
   const configs: Record<string, string> = {};
   for (const [name, text] of after) {
     const value = read(name, text);
@@ -157,7 +159,7 @@ function readAll(
 }
 
 /** Returns the configs that the resource would have after the request, without validating them. */
-function applied(alteration: Alteration, before: Configs): Configs | TopicRefused {
+function applied(alteration: Alteration, before: Configs): Configs | TopicRejection {
   const after = new Map(alteration.isIncremental ? before : []);
   for (const config of alteration.configs) {
     const { name } = config;
@@ -186,6 +188,6 @@ function operationOf(config: Alteration["configs"][number]): number {
   return "configOperation" in config ? config.configOperation : SET;
 }
 
-function isRefusal(result: object): result is TopicRefused {
+function isRejection(result: object): result is TopicRejection {
   return "errorCode" in result;
 }

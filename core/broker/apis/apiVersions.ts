@@ -15,7 +15,7 @@ export function apiVersionsResponse(
   origin: Origin,
 ): ApiVersionsResponse {
   const { api } = request;
-  const errorCode = errorOf(context, request, clientOf(origin).apiVersion);
+  const errorCode = findRequestError(context, request, clientOf(origin).apiVersion);
   if (errorCode !== ErrorCode.NONE) return { api, errorCode, apiKeys: [] };
   const apiKeys = ALL_API_VERSIONS.map(({ apiKey, minVersion, maxVersion }) => ({
     apiKey,
@@ -32,7 +32,11 @@ export function apiVersionsResponse(
   };
 }
 
-function errorOf(context: BrokerContext, request: ApiVersionsRequest, version: number): ErrorCode {
+function findRequestError(
+  context: BrokerContext,
+  request: ApiVersionsRequest,
+  version: number,
+): ErrorCode {
   const { clientSoftwareName, clientSoftwareVersion, clusterId = null, nodeId = -1 } = request;
   const isNamed = SOFTWARE.test(clientSoftwareName) && SOFTWARE.test(clientSoftwareVersion);
   if ((version >= 3 && !isNamed) || (clusterId === null) !== (nodeId === -1)) {

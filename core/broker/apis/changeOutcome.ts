@@ -1,7 +1,7 @@
 import { required } from "../../base/assert.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { BeginChange, ChangeOptions, Changes } from "../console/changes.ts";
-import { done, refused } from "../controller/change.ts";
+import { done, rejected } from "../controller/change.ts";
 import type { Change, ChangeEnd } from "../controller/change.ts";
 import { repeatedName } from "../controller/repeated.ts";
 
@@ -35,7 +35,7 @@ export function rejectDuplicates(
   return begins.map((begin, at) => {
     const name = required(names[at], "Every change must have a name.");
     if (counts.get(name) === 1) return begin;
-    return () => () => refused(ErrorCode.INVALID_REQUEST, repeatedName(name));
+    return () => () => rejected(ErrorCode.INVALID_REQUEST, repeatedName(name));
   });
 }
 
@@ -73,6 +73,6 @@ export function withOutcomes<Item>(
 export function validated(change: Change): Change {
   return (metadata) => {
     const step = change(metadata);
-    return step.kind === "refused" ? step : done([]);
+    return step.kind === "rejected" ? step : done([]);
   };
 }

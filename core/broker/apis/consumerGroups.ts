@@ -1,6 +1,7 @@
 import { ErrorCode } from "../../wire/index.ts";
 import type { DescribedConsumerGroup, RequestOf, ResponseOf } from "../../wire/index.ts";
-import { describeConsumerGroup, heartbeatConsumer, notFound } from "../groups/consumer/index.ts";
+import { describeConsumerGroup } from "../groups/consumer/describe.ts";
+import { heartbeatConsumer, notFound } from "../groups/consumer/heartbeat.ts";
 import type { Origin } from "../outbox.ts";
 import type { GroupApiContext } from "./apiContext.ts";
 import { GROUP_OPERATIONS } from "./cluster/allowedOperations.ts";

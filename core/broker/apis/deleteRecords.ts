@@ -8,7 +8,7 @@ import type { DeleteRecordsPartition, DeleteRecordsRequest } from "../../wire/in
 import type { BeginChange } from "../console/changes.ts";
 import { noPartition } from "../console/partitionChanges.ts";
 import { whileTopicExists } from "../console/topicChanges.ts";
-import { done, proposing, refused } from "../controller/change.ts";
+import { done, proposing, rejected } from "../controller/change.ts";
 import type { Change } from "../controller/change.ts";
 import type { Origin } from "../outbox.ts";
 import { isInternalTopic } from "../replicas/internalTopic.ts";
@@ -34,7 +34,7 @@ export function deleteRecords(
   const begins = requested.map((one): BeginChange => {
     return (metadata) => {
       const start = newStart(context, one);
-      if (typeof start !== "number") return () => refused(start.errorCode, "");
+      if (typeof start !== "number") return () => rejected(start.errorCode, "");
       return whileTopicExists(
         metadata,
         one.topic,
@@ -76,7 +76,7 @@ function startAt(before: ClusterMetadata, topic: string, partition: number, to: 
     if ((of.logStartOffset ?? 0) >= to) return done([{ name: "log start", value: to }]);
     const { leaderEpoch } = first;
     if (of.leaderEpoch !== leaderEpoch) {
-      return refused(ErrorCode.NOT_LEADER_OR_FOLLOWER, `The leader epoch of ${key} has changed.`);
+      return rejected(ErrorCode.NOT_LEADER_OR_FOLLOWER, `The leader epoch of ${key} has changed.`);
     }
     const shape = { topic, partition, leaderEpoch, logStartOffset: to };
     const command = { kind: "deleteRecords", ...shape } as const;

@@ -2,7 +2,7 @@ import { dynamicConfigsOf } from "../../metadata/dynamicConfigs.ts";
 import { ConfigResourceType, ConfigSource, ErrorCode } from "../../wire/index.ts";
 import type { DescribeConfigsRequest, DescribedConfig } from "../../wire/index.ts";
 import type { BrokerConfig } from "../config.ts";
-import type { TopicRefused } from "../controller/refusal.ts";
+import type { TopicRejection } from "../controller/rejection.ts";
 import type { Origin } from "../outbox.ts";
 import type { ApiContext } from "./apiContext.ts";
 import { configLayers, described } from "./configs/configLayers.ts";
@@ -30,7 +30,7 @@ export function describeConfigs(
   const types: readonly number[] = Object.values(ConfigResourceType);
   const unknown = resources.find(({ resourceType }) => !types.includes(resourceType));
 
-  const describe = (resource: Resource): readonly DescribedConfig[] | TopicRefused => {
+  const describe = (resource: Resource): readonly DescribedConfig[] | TopicRejection => {
     // As in Kafka, an unknown resource type fails the whole request.
     if (unknown !== undefined)
       return invalidRequest(`Unknown resource type ${unknown.resourceType}.`);

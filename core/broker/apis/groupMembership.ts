@@ -12,7 +12,7 @@ import {
   joinClassicMember,
   removeMembers,
   syncClassicMember,
-} from "../groups/consumer/index.ts";
+} from "../groups/consumer/classicMembers.ts";
 import type { Group } from "../groups/group.ts";
 import type { GroupCoordinator } from "../groups/groupCoordinator.ts";
 import { joinMember } from "../groups/groupJoin.ts";

@@ -73,7 +73,7 @@ export class InternalLog implements CoordinatorTopic {
       isComplete: isHighWatermarkKnown && log.highWatermark >= log.logEndOffset,
       // Computed lazily, because the batches are needed only to load a shard.
       get batches() {
-        return log.batches.map(bytesOf);
+        return log.batches.map(heldBytes);
       },
     };
   }
@@ -82,9 +82,9 @@ export class InternalLog implements CoordinatorTopic {
     const { partitions, wal } = this.#context;
     const led = partitions.led.get(partitionKey(this.#name, partition));
     const header = readBatchHeader(batch);
-    if (led === undefined || header === null) return refused(ErrorCode.NOT_COORDINATOR);
-    if (wal.isFull || wal.isOnReserve) return refused(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-    if (led.isUnderMinIsr) return refused(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    if (led === undefined || header === null) return rejected(ErrorCode.NOT_COORDINATOR);
+    if (wal.isFull || wal.isOnReserve) return rejected(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    if (led.isUnderMinIsr) return rejected(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     const { leaderEpoch } = led;
     const { lastOffset } = appendAsLeader(this.#context, led, header, batch);
     return { ok: true, leaderEpoch, lastOffset };
@@ -96,11 +96,11 @@ export class InternalLog implements CoordinatorTopic {
   }
 }
 
-function refused(errorCode: ErrorCode): Appended {
+function rejected(errorCode: ErrorCode): Appended {
   return { ok: false, errorCode };
 }
 
-function bytesOf({ bytes }: { readonly bytes: Uint8Array | null }): Uint8Array {
+function heldBytes({ bytes }: { readonly bytes: Uint8Array | null }): Uint8Array {
   assert(bytes !== null, "the log of an internal topic must stay in memory");
   return bytes;
 }

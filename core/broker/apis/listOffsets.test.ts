@@ -2,7 +2,7 @@ import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { crc32c } from "../../base/crc32c.ts";
 import { BATCH_HEADER_BYTES, encodeRecordBatch, ErrorCode } from "../../wire/index.ts";
-import { SHIPPED_BROKER_CONFIG } from "../shippedConfig.ts";
+import { SHIPPED_BROKER_CONFIG } from "../testing/shippedConfig.ts";
 import { responseTo, booted } from "../testing/clusterRequests.ts";
 import { TestCluster } from "../testing/testCluster.ts";
 

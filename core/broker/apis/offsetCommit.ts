@@ -1,7 +1,7 @@
 import { LONG_MAX } from "../../wire/int64.ts";
 import { ErrorCode, NO_TOPIC_ID } from "../../wire/index.ts";
 import type { OffsetCommitRequest, TxnOffsetCommitRequest } from "../../wire/index.ts";
-import { checkConsumerCommit } from "../groups/consumer/index.ts";
+import { checkConsumerCommit } from "../groups/consumer/offsetFencing.ts";
 import type { Sender } from "../groups/group.ts";
 import type { GroupCoordinator } from "../groups/groupCoordinator.ts";
 import type { CommittedOffset } from "../groups/groupView.ts";

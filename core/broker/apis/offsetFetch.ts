@@ -6,7 +6,7 @@ import type {
   OffsetFetchGroupResponse,
   OffsetFetchRequest,
 } from "../../wire/index.ts";
-import { checkConsumerFetch } from "../groups/consumer/index.ts";
+import { checkConsumerFetch } from "../groups/consumer/offsetFencing.ts";
 import type { GroupCoordinator } from "../groups/groupCoordinator.ts";
 import type { CommittedOffset } from "../groups/groupView.ts";
 import { isStale } from "../groups/offsetExpiry.ts";
@@ -50,7 +50,7 @@ function fetch(
   const shard = coordinator.shardOf(groupId);
   if (typeof shard === "number") {
     if (apiVersion >= GROUP_ERROR_VERSION) return { groupId, errorCode: shard, partitions: [] };
-    const partitions = (requested ?? []).map((one) => resultOf(one, NOT_COMMITTED, shard));
+    const partitions = (requested ?? []).map((one) => partitionResponse(one, NOT_COMMITTED, shard));
     return { groupId, errorCode: shard, partitions, emptyTopics };
   }
   const group = shard.groups.get(groupId);
@@ -62,10 +62,14 @@ function fetch(
   const read = (place: Place): Result => {
     const key = partitionKey(place.topic, place.partition);
     if (requireStable && store?.isUnstable(key)) {
-      return resultOf(place, NOT_COMMITTED, ErrorCode.UNSTABLE_OFFSET_COMMIT);
+      return partitionResponse(place, NOT_COMMITTED, ErrorCode.UNSTABLE_OFFSET_COMMIT);
     }
     const offset = store?.committed.get(key);
-    return resultOf(place, offset && isCurrent(offset) ? offset : NOT_COMMITTED, errorCode);
+    return partitionResponse(
+      place,
+      offset && isCurrent(offset) ? offset : NOT_COMMITTED,
+      errorCode,
+    );
   };
   if (requested === null) {
     const all = byTopic([...(store?.committed.values() ?? [])].filter(isCurrent));
@@ -75,13 +79,14 @@ function fetch(
   const unknown: Result[] = [];
   for (const one of requested) {
     const topic = nameOf(coordinator.topic, one, apiVersion >= TOPIC_ID_VERSION);
-    if (topic === null) unknown.push(resultOf(one, NOT_COMMITTED, ErrorCode.UNKNOWN_TOPIC_ID));
+    if (topic === null)
+      unknown.push(partitionResponse(one, NOT_COMMITTED, ErrorCode.UNKNOWN_TOPIC_ID));
     else known.push(read({ ...one, topic }));
   }
   return { groupId, errorCode, partitions: [...known, ...unknown], emptyTopics };
 }
 
-function resultOf(
+function partitionResponse(
   { topic, topicId, partition }: Place,
   { committedOffset, committedLeaderEpoch, metadata }: typeof NOT_COMMITTED,
   errorCode: ErrorCode,

@@ -17,12 +17,12 @@ export function offsetForLeaderEpochResponse(
 ): OffsetForLeaderEpochResponse {
   return {
     api: "offsetForLeaderEpoch",
-    partitions: partitions.map((requested) => endOf(context, requested)),
+    partitions: partitions.map((requested) => findEpochEnd(context, requested)),
     emptyTopics,
   };
 }
 
-function endOf(
+function findEpochEnd(
   context: ServingContext,
   { topic, partition, currentLeaderEpoch, leaderEpoch }: OffsetForLeaderEpochPartition,
 ): OffsetForLeaderEpochPartitionResponse {

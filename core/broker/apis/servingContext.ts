@@ -1,6 +1,6 @@
+import type { AddedPartitions, ErrorCode } from "../../wire/index.ts";
 import type { PartitionsContext } from "../context.ts";
 import type { RaftPartitions } from "../multiraft/raftPartitions.ts";
-import type { Verifier } from "../transactions/verifier.ts";
 import type { LeadershipSources } from "./partitions/leadership.ts";
 
 /** The context of the components that serve partitions to clients. */
@@ -9,4 +9,10 @@ export interface ServingContext extends PartitionsContext {
   /** A live view, never a snapshot. */
   readonly leadershipSources: LeadershipSources;
   readonly verifier: Verifier;
+}
+
+/** Asks a transaction's coordinator whether a partition may accept its records (KIP-890). */
+export interface Verifier {
+  /** `done` runs once, after this call has returned, with one error code for each partition. */
+  verify(request: AddedPartitions, done: (errorCodes: readonly ErrorCode[]) => void): void;
 }

@@ -10,7 +10,7 @@ export type RaftStimulus =
   | { readonly kind: "tick" | "timeOut" | "propose" | "advance" }
   | { readonly kind: "message"; readonly message: Message };
 
-interface Refusal {
+interface VoteRejection {
   readonly term: Term;
   readonly reason: VoteRefusal;
 }
@@ -34,7 +34,7 @@ export class RaftObserver {
   /** True if this node ignores candidates because it recently heard from a leader (Raft thesis, 4.2.3). */
   #hasLease = false;
   /** The reason for rejecting each candidate, kept until a later Ready sends the response. */
-  readonly #rejections = new Map<NodeId, Refusal>();
+  readonly #rejections = new Map<NodeId, VoteRejection>();
 
   constructor(raft: RawNode, out: Outbox, electionTicks: number, checkQuorum: boolean) {
     this.#raft = raft;
@@ -150,9 +150,9 @@ export class RaftObserver {
       this.#out.event({ kind: "voteGranted", candidate, term: message.term, preVote });
       return;
     }
-    const refusal = this.#rejections.get(candidate);
-    if (refusal === undefined) return;
-    const { term, reason } = refusal;
+    const rejection = this.#rejections.get(candidate);
+    if (rejection === undefined) return;
+    const { term, reason } = rejection;
     this.#out.event({ kind: "voteRefused", candidate, term, preVote, reason });
   }
 }

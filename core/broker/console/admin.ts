@@ -2,7 +2,7 @@ import type { ClusterMetadata } from "../../metadata/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { AdminCommand, AdminRequest, AdminResult } from "../../wire/index.ts";
 import type { BrokerContext } from "../context.ts";
-import { refused } from "../controller/change.ts";
+import { rejected } from "../controller/change.ts";
 import type { Change, ChangeStep } from "../controller/change.ts";
 import type { ControllerContext } from "../controller/controller.ts";
 import type { Members } from "../controller/members.ts";
@@ -57,9 +57,9 @@ export class Admin {
       case "electPreferredLeaders":
         return electPreferredLeaders(metadata, command.topic);
       case "addNode":
-        return this.#members?.addition(command.node, command.address) ?? refuseStandalone;
+        return this.#members?.addition(command.node, command.address) ?? rejectStandalone;
       case "removeNode":
-        return this.#members?.removal(command.node) ?? refuseStandalone;
+        return this.#members?.removal(command.node) ?? rejectStandalone;
     }
   }
 
@@ -73,7 +73,7 @@ export class Admin {
 
   #respondTo(origin: Origin, step: ChangeStep): void {
     if (step.kind === "done") this.#respond(origin, ErrorCode.NONE, null, step.result);
-    else if (step.kind === "refused") this.#respond(origin, step.errorCode, step.message, null);
+    else if (step.kind === "rejected") this.#respond(origin, step.errorCode, step.message, null);
   }
 
   #respond(
@@ -88,5 +88,5 @@ export class Admin {
   }
 }
 
-const refuseStandalone: Change = () =>
-  refused(ErrorCode.INVALID_REQUEST, "A standalone node cannot add or remove members.");
+const rejectStandalone: Change = () =>
+  rejected(ErrorCode.INVALID_REQUEST, "A standalone node cannot add or remove members.");

@@ -19,7 +19,7 @@ function transcript(known: KnownCluster, line: string): string {
   const step = readCluster(known, parsed.command);
   return step.kind === "done"
     ? adminText(step.result)
-    : step.kind === "refused"
+    : step.kind === "rejected"
       ? step.message
       : "";
 }

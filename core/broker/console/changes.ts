@@ -1,7 +1,7 @@
 import type { ClusterMetadata } from "../../metadata/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import { Proposer } from "../consensus/proposer.ts";
-import { refused } from "../controller/change.ts";
+import { rejected } from "../controller/change.ts";
 import type { Change, ChangeEnd } from "../controller/change.ts";
 import type { Controller, ControllerContext } from "../controller/controller.ts";
 
@@ -63,7 +63,7 @@ export class Changes {
   #endOf(pending: PendingChange): ChangeEnd | null {
     const { metadataLog, config, clock, state, out } = this.#context;
     if (!pending.onAnyBroker && metadataLog.leader !== config.id) {
-      return refused(ErrorCode.NOT_CONTROLLER, "This broker is not the controller.");
+      return rejected(ErrorCode.NOT_CONTROLLER, "This broker is not the controller.");
     }
     let obstacle = "The controller is not ready yet.";
     if (pending.onAnyBroker || this.#controller.isActive) {
@@ -79,6 +79,8 @@ export class Changes {
       }
       ({ obstacle } = step);
     }
-    return clock.nowUs < pending.deadlineUs ? null : refused(ErrorCode.REQUEST_TIMED_OUT, obstacle);
+    return clock.nowUs < pending.deadlineUs
+      ? null
+      : rejected(ErrorCode.REQUEST_TIMED_OUT, obstacle);
   }
 }

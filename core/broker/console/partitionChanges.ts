@@ -15,7 +15,7 @@ import {
 } from "../../metadata/index.ts";
 import type { ClusterMetadata, PartitionKey, PartitionMetadata } from "../../metadata/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
-import { done, proposing, refused, waiting } from "../controller/change.ts";
+import { done, proposing, rejected, waiting } from "../controller/change.ts";
 import type { Change, ChangeStep, Proposal } from "../controller/change.ts";
 import { forcedLeader, preferredLeader, seenEpochs, smallerIsr } from "../controller/elector.ts";
 import { replicasProblem } from "../controller/manualReplicas.ts";
@@ -37,19 +37,19 @@ export function reassign(
   const key = partitionKey(topic, partition);
   if (of.group !== 0) {
     const message = `${key} is replicated by a Raft group and cannot be reassigned.`;
-    return () => refused(ErrorCode.INVALID_REQUEST, message);
+    return () => rejected(ErrorCode.INVALID_REQUEST, message);
   }
   const problem = replicasProblem(before, key, replicas);
-  if (problem !== null) return () => refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem);
+  if (problem !== null) return () => rejected(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem);
   const factor = targetOf(of).length;
   if (!mayChangeFactor && replicas.length !== factor) {
     const message = `The request does not allow the replication factor of ${key} to change from ${factor} to ${replicas.length}.`;
-    return () => refused(ErrorCode.INVALID_REPLICATION_FACTOR, message);
+    return () => rejected(ErrorCode.INVALID_REPLICATION_FACTOR, message);
   }
   // Replicas added by an earlier move are removed immediately unless the new target includes them.
   if (!keepsMinIsr(before, of, replicasDuringMove(of, replicas))) {
     const message = `${key} would have fewer in-sync replicas than min.insync.replicas.`;
-    return () => refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
+    return () => rejected(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
   }
   return whileTopicExists(before, topic, moveAll(before, [{ of, replicas }]));
 }
@@ -64,12 +64,12 @@ export function cancelReassignment(
   if (of === undefined) return () => noPartition(topic, partition);
   const key = partitionKey(topic, partition);
   if (!isReassigning(of)) {
-    return () => refused(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, `${key} is not being reassigned.`);
+    return () => rejected(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, `${key} is not being reassigned.`);
   }
   const replicas = originOf(of);
   if (!replicas.some((node) => of.isr.includes(node))) {
     const message = `Canceling would lose records, because no original replica of ${key} is in sync.`;
-    return () => refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
+    return () => rejected(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
   }
   return whileTopicExists(before, topic, moveAll(before, [{ of, replicas }]));
 }
@@ -114,7 +114,7 @@ export function alterIsr(
   const first = partitionOf(before, topic, partition);
   if (first === undefined) return () => noPartition(topic, partition);
   const problem = isrProblem(before, first, replicas);
-  if (problem !== null) return () => refused(ErrorCode.INVALID_REQUEST, problem);
+  if (problem !== null) return () => rejected(ErrorCode.INVALID_REQUEST, problem);
   const isr = first.isr.filter((node) => replicas.includes(node));
   const command = smallerIsr(before, first, isr);
   return whileTopicExists(before, topic, (metadata) => {
@@ -185,7 +185,7 @@ export function electLeader(
   const key = partitionKey(topic, partition);
   const stepOf = type === "preferred" ? preferredStep : uncleanStep;
   if (stepOf(before, first).kind === "done") {
-    return () => refused(ErrorCode.ELECTION_NOT_NEEDED, `n${first.leader} already leads ${key}.`);
+    return () => rejected(ErrorCode.ELECTION_NOT_NEEDED, `n${first.leader} already leads ${key}.`);
   }
   return whileTopicExists(before, topic, (metadata) =>
     stepOf(metadata, keptPartition(metadata, key)),
@@ -206,7 +206,7 @@ function preferredStep(metadata: ClusterMetadata, of: PartitionMetadata): Change
       of.group === 0
         ? `n${preferred}, the preferred leader of ${key}, is not in sync or not alive.`
         : `${key} is replicated by a Raft group, which elects its own leader.`;
-    return refused(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, message);
+    return rejected(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, message);
   }
   return proposing(`n${preferred} does not lead ${key} yet.`, key, command, of);
 }
@@ -219,7 +219,7 @@ function uncleanStep(metadata: ClusterMetadata, of: PartitionMetadata): ChangeSt
   const command = forcedLeader(metadata, of);
   if (command !== null) return proposing(`${key} has no leader yet.`, key, command, of);
   const message = `Too few replicas of ${key} are alive to elect a leader.`;
-  return refused(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, message);
+  return rejected(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, message);
 }
 
 /** The key "a--1" belongs to partition 1 of topic "a-", not to partition -1 of topic "a". */
@@ -233,5 +233,5 @@ function partitionOf(
 
 export function noPartition(topic: string, partition: number) {
   const message = `Partition ${partition} of topic ${topic} does not exist.`;
-  return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message);
+  return rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message);
 }

@@ -19,7 +19,7 @@ import type { ConfState } from "../../raft/index.ts";
 import { otherEntries } from "../../metadata/otherOptions.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { AdminCommand, AdminResponse, AdminResult } from "../../wire/index.ts";
-import { done, refused } from "../controller/change.ts";
+import { done, rejected } from "../controller/change.ts";
 import type { ChangeStep } from "../controller/change.ts";
 import { nodeNameOrNone, nodeNames } from "./names.ts";
 
@@ -70,7 +70,7 @@ export function readCluster(known: KnownCluster, command: ReadCommand): ChangeSt
   if (known.behind === undefined) return read(known, command);
   if ("topic" in command) {
     const message = `Broker ${known.behind} has not caught up with a controller since it started. Query another broker, or start a majority of the brokers.`;
-    return refused(ErrorCode.BROKER_NOT_AVAILABLE, message);
+    return rejected(ErrorCode.BROKER_NOT_AVAILABLE, message);
   }
   const step = read(known, command);
   if (step.kind !== "done") return step;
@@ -82,7 +82,7 @@ function read(known: KnownCluster, command: ReadCommand): ChangeStep {
   const { metadata } = known;
   if ("topic" in command && command.topic !== null && !metadata.topics.has(command.topic)) {
     const message = `Topic ${command.topic} does not exist.`;
-    return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message);
+    return rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message);
   }
   switch (command.kind) {
     case "clusterStatus":
@@ -145,8 +145,8 @@ function health({ metadata, controller, confState, behind }: KnownCluster): Chan
       if (!metadata.partitions.has(key)) rows.push(["no replicas yet", key]);
     }
   }
-  const refusesWrites = rows.some(([what]) => /^(no controller|offline|under min)/.test(what));
-  const verdict = rows.length === 0 ? "healthy" : refusesWrites ? "critical" : "degraded";
+  const rejectsWrites = rows.some(([what]) => /^(no controller|offline|under min)/.test(what));
+  const verdict = rows.length === 0 ? "healthy" : rejectsWrites ? "critical" : "degraded";
   return done([{ name: "health", value: verdict }], ["problem", "where"], rows);
 }
 
@@ -208,7 +208,7 @@ function partitionInfo(metadata: ClusterMetadata, topic: string, partition: numb
   const of = metadata.partitions.get(partitionKey(topic, partition));
   if (of === undefined) {
     const message = `Partition ${partition} of topic ${topic} does not exist.`;
-    return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message);
+    return rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message);
   }
   const { leader, leaderEpoch, partitionEpoch, isr, group, addingReplicas, removingReplicas } = of;
   const facts = [

@@ -20,7 +20,7 @@ import { areOptionsSet } from "../../metadata/otherOptionChanges.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import { PARTITIONS_MAX, replicationFactorProblem } from "../controller/creatableTopic.ts";
 import { firstReplicasProblem } from "../controller/manualReplicas.ts";
-import { done, proposing, refused, waiting } from "../controller/change.ts";
+import { done, proposing, rejected, waiting } from "../controller/change.ts";
 import type { Change } from "../controller/change.ts";
 import { isInternalTopic, OFFSETS_TOPIC } from "../replicas/internalTopic.ts";
 import { configFacts } from "./reads.ts";
@@ -36,7 +36,7 @@ export const DELETION_DISABLED =
   "Topic deletion is disabled. Restart the brokers with delete.topic.enable=true.";
 
 export function deleteTopic(before: ClusterMetadata, topic: string, isEnabled = true): Change {
-  if (!isEnabled) return () => refused(ErrorCode.TOPIC_DELETION_DISABLED, DELETION_DISABLED);
+  if (!isEnabled) return () => rejected(ErrorCode.TOPIC_DELETION_DISABLED, DELETION_DISABLED);
   const known = before.topics.get(topic);
   if (known === undefined) return () => noTopic(topic);
   if (isInternalTopic(topic)) return () => rejectInternalTopicChange(topic);
@@ -72,12 +72,12 @@ export function createPartitions(
   if (isInternalTopic(topic)) return () => rejectInternalTopicChange(topic);
   if (!Number.isSafeInteger(partitionCount) || partitionCount <= first.partitionCount) {
     const message = `Topic ${topic} already has ${first.partitionCount} partitions. The new count must be higher, got ${partitionCount}.`;
-    return () => refused(ErrorCode.INVALID_PARTITIONS, message);
+    return () => rejected(ErrorCode.INVALID_PARTITIONS, message);
   }
   const problem = assignment && assignmentProblem(before, first, partitionCount, assignment);
-  if (problem !== null) return () => refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem);
+  if (problem !== null) return () => rejected(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem);
   const shortage = replicationFactorProblem(before, replicationFactorOf(before, first));
-  if (shortage !== null) return () => refused(ErrorCode.INVALID_REPLICATION_FACTOR, shortage);
+  if (shortage !== null) return () => rejected(ErrorCode.INVALID_REPLICATION_FACTOR, shortage);
   if (partitionCount > PARTITIONS_MAX) return rejectTooManyPartitions;
   const { topicId } = first;
   const chosen = assignment === null ? {} : { assignment };
@@ -135,7 +135,7 @@ export function alterTopic(before: ClusterMetadata, topic: string, requested: Al
   if (first === undefined) return () => noTopic(topic);
   const { otherOptions, ...options } = requested;
   const problem = alterationProblem(topic, options);
-  if (problem !== null) return () => refused(ErrorCode.INVALID_CONFIG, problem);
+  if (problem !== null) return () => rejected(ErrorCode.INVALID_CONFIG, problem);
   const { topicId } = first;
   return whileTopicExists(before, topic, (metadata) => {
     const known = required(
@@ -173,7 +173,7 @@ function alterationProblem(
 
 export function rejectTooManyPartitions() {
   const message = `The limit is ${PARTITIONS_MAX} partitions per topic and per request.`;
-  return refused(ErrorCode.POLICY_VIOLATION, message);
+  return rejected(ErrorCode.POLICY_VIOLATION, message);
 }
 
 /** The partition count determines which partition stores each group or transactional id, so it must never change. */
@@ -183,9 +183,9 @@ function rejectInternalTopicChange(topic: string) {
       ? "groups would lose their committed offsets"
       : "open transactions would never end";
   const message = `Topic ${topic} cannot be deleted or resized: ${loss}.`;
-  return refused(ErrorCode.INVALID_REQUEST, message);
+  return rejected(ErrorCode.INVALID_REQUEST, message);
 }
 
 export function noTopic(topic: string) {
-  return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${topic} does not exist.`);
+  return rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${topic} does not exist.`);
 }

@@ -9,7 +9,7 @@ export type Change = (metadata: ClusterMetadata) => ChangeStep;
 
 export type ChangeStep =
   | { readonly kind: "done"; readonly result: AdminResult }
-  | { readonly kind: "refused"; readonly errorCode: ErrorCode; readonly message: string }
+  | { readonly kind: "rejected"; readonly errorCode: ErrorCode; readonly message: string }
   | {
       readonly kind: "waiting";
       /** Why the change has to wait. This becomes the error message if the request times out. */
@@ -40,8 +40,8 @@ export function done(
   return { kind: "done", result: { columns, rows, facts } };
 }
 
-export function refused(errorCode: ErrorCode, message: string): ChangeEnd {
-  return { kind: "refused", errorCode, message };
+export function rejected(errorCode: ErrorCode, message: string): ChangeEnd {
+  return { kind: "rejected", errorCode, message };
 }
 
 export function waiting(obstacle: string, proposals = NO_PROPOSALS): ChangeStep {

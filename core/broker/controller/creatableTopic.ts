@@ -9,11 +9,11 @@ import { isInternalTopic, OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../replicas/
 import { defaultTopicConfig } from "../topicDefaults.ts";
 import { TRANSACTION_DEFAULTS } from "../transactions/transactionConfig.ts";
 import { firstReplicasProblem } from "./manualReplicas.ts";
-import { quoted } from "./refusal.ts";
-import type { TopicRefused } from "./refusal.ts";
+import { quoted } from "../quoted.ts";
+import type { TopicRejection } from "./rejection.ts";
 import { readTopicConfigs } from "./topicConfigs.ts";
 
-export type { TopicRefused };
+export type { TopicRejection };
 
 /**
  * The maximum number of partitions in a topic, and that one request may create. Each partition takes its own
@@ -62,7 +62,7 @@ export function readCreatableTopic(
   metadata: ClusterMetadata,
   broker: BrokerConfig,
   isStrict = false,
-): TopicSpec | TopicRefused {
+): TopicSpec | TopicRejection {
   const { topic } = requested;
   const problem = nameProblem(topic, metadata);
   if (problem !== null) return problem;
@@ -87,7 +87,7 @@ export function readCreatableTopic(
 }
 
 /** Why no topic can be created with this name; null if one can. */
-export function nameProblem(topic: string, { topics }: ClusterMetadata): TopicRefused | null {
+export function nameProblem(topic: string, { topics }: ClusterMetadata): TopicRejection | null {
   if (topic === METADATA_TOPIC) {
     return rejection("INVALID_REQUEST", `The name ${topic} is reserved for the metadata log.`);
   }
@@ -115,7 +115,7 @@ export function requestedPartitionCount(
   return partitionCount === -1 ? defaultPartitionCount(topic, broker) : Math.max(0, partitionCount);
 }
 
-export function alreadyExists(topic: string): TopicRefused {
+export function alreadyExists(topic: string): TopicRejection {
   return rejection("TOPIC_ALREADY_EXISTS", `Topic ${topic} already exists.`);
 }
 
@@ -125,7 +125,7 @@ function counts(
   requested: CreatableTopic,
   metadata: ClusterMetadata,
   defaults: TopicSpec,
-): Shape | TopicRefused {
+): Shape | TopicRejection {
   const { partitionCount: count, replicationFactor: factor } = requested;
   const partitionCount = count === -1 ? defaults.partitionCount : count;
   const replicationFactor = factor === -1 ? defaults.replicationFactor : factor;
@@ -146,7 +146,7 @@ export function replicationFactorProblem(metadata: ClusterMetadata, factor: numb
 }
 
 /** Validates a manual replica assignment, which cannot be combined with explicit counts. */
-function manual(requested: CreatableTopic, metadata: ClusterMetadata): Shape | TopicRefused {
+function manual(requested: CreatableTopic, metadata: ClusterMetadata): Shape | TopicRejection {
   if (requested.partitionCount !== -1 || requested.replicationFactor !== -1) {
     const message =
       "The partition count and replication factor must be -1 when replicas are assigned manually.";
@@ -175,6 +175,6 @@ function sorted(assignments: CreatableTopic["assignments"]): CreatableTopic["ass
   return assignments.toSorted((a, b) => a.partition - b.partition);
 }
 
-function rejection(name: keyof typeof ErrorCode, errorMessage: string): TopicRefused {
+function rejection(name: keyof typeof ErrorCode, errorMessage: string): TopicRejection {
   return { errorCode: ErrorCode[name], errorMessage };
 }

@@ -9,7 +9,7 @@ import { Proposer } from "../consensus/proposer.ts";
 import type { ReadyLoop } from "../consensus/readyLoop.ts";
 import type { BrokerContext } from "../context.ts";
 import type { Origin } from "../outbox.ts";
-import { done, proposing, refused, waiting } from "./change.ts";
+import { done, proposing, rejected, waiting } from "./change.ts";
 import type { Change } from "./change.ts";
 import type { Controller } from "./controller.ts";
 
@@ -132,7 +132,7 @@ export class Members {
     return (metadata) => {
       const known = metadata.nodes.get(node);
       if (known === undefined) {
-        return refused(ErrorCode.INVALID_REQUEST, `Node ${node} does not exist.`);
+        return rejected(ErrorCode.INVALID_REQUEST, `Node ${node} does not exist.`);
       }
       if (known.state === "removed") {
         if (this.#roleOf(node) !== "none") return waiting(`Node ${node} is still a voter.`);

@@ -1,4 +1,4 @@
-import { quoted } from "./refusal.ts";
+import { quoted } from "../quoted.ts";
 
 /** Separates the items of a request that are named once from the others, which are returned once each. */
 export function splitRepeated<Item>(

@@ -7,8 +7,8 @@ import { ErrorCode } from "../../wire/index.ts";
 import type { CreatableTopic } from "../../wire/index.ts";
 import type { BrokerConfig } from "../config.ts";
 import { defaultTopicConfig, optionConflict } from "../topicDefaults.ts";
-import { quoted } from "./refusal.ts";
-import type { TopicRefused } from "./refusal.ts";
+import { quoted } from "../quoted.ts";
+import type { TopicRejection } from "./rejection.ts";
 
 export type Configured = Pick<TopicMetadata, "config" | "otherOptions">;
 
@@ -27,8 +27,8 @@ export function readTopicConfig(
   name: string,
   text: string | null,
   isStrict = false,
-): TopicConfigRead | TopicRefused {
-  const invalid = (expected: string): TopicRefused =>
+): TopicConfigRead | TopicRejection {
+  const invalid = (expected: string): TopicRejection =>
     invalidConfig(
       `Invalid value ${quoted(`${text}`)} for topic config ${name}. Expected ${expected}.`,
     );
@@ -62,7 +62,7 @@ export function readTopicConfigs(
   broker: BrokerConfig,
   isStrict: boolean,
   current?: Configured,
-): Configured | TopicRefused {
+): Configured | TopicRejection {
   const defaults = defaultTopicConfig(broker);
   let config: TopicConfig = defaults;
   const others: Record<string, string | null> = {};
@@ -86,6 +86,6 @@ export function readTopicConfigs(
   return isNew ? invalidConfig(conflict) : configured;
 }
 
-export function invalidConfig(errorMessage: string): TopicRefused {
+export function invalidConfig(errorMessage: string): TopicRejection {
   return { errorCode: ErrorCode.INVALID_CONFIG, errorMessage };
 }

@@ -15,7 +15,7 @@ import {
   readCreatableTopic,
   requestedPartitionCount,
 } from "./creatableTopic.ts";
-import type { TopicRefused, TopicSpec } from "./creatableTopic.ts";
+import type { TopicRejection, TopicSpec } from "./creatableTopic.ts";
 import { repeatedName, splitRepeated } from "./repeated.ts";
 
 /** A CreateTopics request that waits until all of its partitions have leaders. */
@@ -45,7 +45,7 @@ interface ProposedTopic {
 /** A topic that was created or validated, or the reason why it was not. */
 export type TopicResult =
   | { readonly spec: TopicSpec; readonly topicId: string }
-  | (TopicRefused & { readonly topic: string });
+  | (TopicRejection & { readonly topic: string });
 
 /** Creates topics through the metadata log. The controller then assigns their replicas. */
 export class Topics {
@@ -115,7 +115,7 @@ export class Topics {
       const result =
         topic.proposed === null
           ? this.#createTopic(topic, state.metadata, pending)
-          : resultOf(topic.proposed, state.metadata, this.#context.config);
+          : creationResult(topic.proposed, state.metadata, this.#context.config);
       if (result !== null) return result;
     }
     if (clock.nowUs < pending.deadlineUs) return null;
@@ -177,7 +177,7 @@ export class Topics {
 }
 
 /** Returns the result once every partition has a leader, and null until then. */
-function resultOf(
+function creationResult(
   topic: ProposedTopic,
   metadata: ClusterMetadata,
   { strictConfigs }: BrokerConfig,
@@ -213,7 +213,7 @@ function obstacle(topic: ProposedTopic | null, { topics }: ClusterMetadata): str
 function refused(
   { topic }: { readonly topic: string },
   errorCode: ErrorCode,
-  errorMessage: TopicRefused["errorMessage"],
+  errorMessage: TopicRejection["errorMessage"],
 ): TopicResult {
   return { topic, errorCode, errorMessage };
 }

@@ -1,7 +1,8 @@
 import { decodeRecordBatch } from "../../wire/index.ts";
 import { isTransactional, readMarker } from "../../wire/recordBatch.ts";
-import { loadConsumerGroup, replayConsumerRecord } from "./consumer/index.ts";
-import type { StoredGroup } from "./consumer/index.ts";
+import { loadConsumerGroup } from "./consumer/consumerGroup.ts";
+import { replayConsumerRecord } from "./consumer/records.ts";
+import type { StoredGroup } from "./consumer/records.ts";
 import { Group } from "./group.ts";
 import { decodeOffsetsRecord } from "./offsetsRecord.ts";
 import type { GroupValue, OffsetsRecord } from "./offsetsRecord.ts";

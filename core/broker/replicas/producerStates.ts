@@ -133,7 +133,7 @@ export class ProducerStates {
     if (state === undefined) return guard === EPOCH_GUARD && baseSequence > 0 ? OUT_OF_ORDER : NEXT;
     const batches = producerEpoch === state.epoch ? state.batches : NO_BATCHES;
     for (const kept of batches) {
-      if (kept.baseSequence !== baseSequence || countOf(kept) !== recordCount) continue;
+      if (kept.baseSequence !== baseSequence || originalRecordCount(kept) !== recordCount) continue;
       return { kind: "duplicate", baseOffset: kept.baseOffset, lastOffset: kept.lastOffset };
     }
     const errorCode = this.checkEpoch(batch);
@@ -297,10 +297,10 @@ function refused(errorCode: ErrorCode): SequenceCheck {
 
 /** Sequence numbers wrap around after 2^31 - 1. */
 function sequenceAfter(batch: SequencedBatch): number {
-  return (batch.baseSequence + countOf(batch)) % SEQUENCE_END;
+  return (batch.baseSequence + originalRecordCount(batch)) % SEQUENCE_END;
 }
 
 /** The batch's original record count, before any compaction. */
-function countOf({ baseOffset, lastOffset }: SequencedBatch): number {
+function originalRecordCount({ baseOffset, lastOffset }: SequencedBatch): number {
   return lastOffset + 1 - baseOffset;
 }

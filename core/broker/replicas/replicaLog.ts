@@ -530,7 +530,7 @@ export class ReplicaLog {
       this.#entry(past - 1).lastOffset + 1,
     );
     const found = aborted.length > 0 && { aborted };
-    if (file === null) return { kind: "bytes", bytes: bytesOf(batches), ...found };
+    if (file === null) return { kind: "bytes", bytes: joinHeldBatches(batches), ...found };
     const sizeBytes = this.#positionOf(past) - start;
     const position =
       file.headerBytes + this.bytesBetween(file.baseOffset, this.#entry(first).baseOffset);
@@ -661,7 +661,7 @@ function startsBefore(entry: StoredBatch, from: Offset, end: Offset): boolean {
 }
 
 /** The bytes of batches that are in memory. A single one is not copied. */
-function bytesOf(batches: readonly StoredBatch[]): Uint8Array {
+function joinHeldBatches(batches: readonly StoredBatch[]): Uint8Array {
   const parts = batches.map(({ bytes }) =>
     required(bytes, "unflushed batches must stay in memory"),
   );

@@ -127,8 +127,8 @@ function* readFile(
   const log = (found.log ??= header);
   const before = found.batches.at(-1);
   // An earlier compacted segment already covers these offsets.
-  if (baseOffset < endOf(before) && !isFirstFile(file)) return null;
-  const expected = before === undefined && isFirstFile(file) ? baseOffset : endOf(before);
+  if (baseOffset < offsetAfter(before) && !isFirstFile(file)) return null;
+  const expected = before === undefined && isFirstFile(file) ? baseOffset : offsetAfter(before);
   const mistake = misplaced(header, log, owner);
   if (mistake !== null) return mistake;
   if (baseOffset !== expected) {
@@ -142,7 +142,13 @@ function* readFile(
   });
   if (batches.length > 0) {
     const { sizeBytes } = source;
-    const read = { file, baseOffset, endOffset: endOf(batches.at(-1)), headerBytes, sizeBytes };
+    const read = {
+      file,
+      baseOffset,
+      endOffset: offsetAfter(batches.at(-1)),
+      headerBytes,
+      sizeBytes,
+    };
     found.files.push(read);
     for (const batch of batches) found.batches.push(batch);
     if (newIndex !== undefined) found.newIndexes.set(read, newIndex);
@@ -152,7 +158,7 @@ function* readFile(
 
 /** Names the file that should continue the readable segments. */
 export function missingFile({ log, group, names, files, batches }: StoredSegments): string {
-  const end = endOf(batches.at(-1));
+  const end = offsetAfter(batches.at(-1));
   assert(log !== null, "an unreadable first header must be reported instead of a missing file");
   const next = partitionFileName({ ...log, group }, end);
   const last = files.at(-1)?.file;
@@ -176,6 +182,6 @@ function misplaced(
   return null;
 }
 
-function endOf(last: StoredBatch | undefined): Offset {
+function offsetAfter(last: StoredBatch | undefined): Offset {
   return offset((last?.lastOffset ?? -1) + 1);
 }

@@ -3,7 +3,7 @@ import { nodeId } from "../../base/ids.ts";
 import { Broker, DEFAULT_BROKER_CONFIG } from "../index.ts";
 import type { BrokerConfig } from "../index.ts";
 import { prefixOfFileName, readPartitionSegmentHeader } from "../segments/segmentFile.ts";
-import { SHIPPED_BROKER_CONFIG } from "../shippedConfig.ts";
+import { SHIPPED_BROKER_CONFIG } from "../testing/shippedConfig.ts";
 import { booted } from "../testing/clusterRequests.ts";
 import { batchOf } from "../testing/testCluster.ts";
 

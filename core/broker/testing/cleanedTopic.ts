@@ -6,7 +6,7 @@ import type { BrokerConfig } from "../config.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
 import { openBatches } from "../segments/sealedBatches.ts";
 import { readPartitionSegmentHeader } from "../segments/segmentFile.ts";
-import { SHIPPED_BROKER_CONFIG } from "../shippedConfig.ts";
+import { SHIPPED_BROKER_CONFIG } from "./shippedConfig.ts";
 import { responseTo } from "./clusterRequests.ts";
 import { fetchResult, produceResult, TestCluster } from "./testCluster.ts";
 

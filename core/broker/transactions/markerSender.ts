@@ -26,7 +26,8 @@ interface Attempt {
   readonly to: NodeId;
   readonly partitions: Map<Markers, TransactionPartition[]>;
   readonly leaderEpochs: OrderedMarkers["leaderEpochs"][number][];
-  isFailed: boolean;
+  /** Whether it got a response or timed out. Markers that are still missing are retried on the next tick. */
+  hasEnded: boolean;
 }
 
 interface MarkerSenderParts {
@@ -72,7 +73,7 @@ export class MarkerSender {
       this.#due.add(markers);
       for (const [one, attempt] of markers.missing) {
         const leader = partitions.get(partitionKey(one.topic, one.partition))?.leader;
-        if (attempt?.isFailed || attempt?.to !== leader) markers.missing.set(one, null);
+        if (attempt?.hasEnded || attempt?.to !== leader) markers.missing.set(one, null);
       }
     }
   }
@@ -103,7 +104,7 @@ export class MarkerSender {
         to,
         partitions: new Map(),
         leaderEpochs: [],
-        isFailed: false,
+        hasEnded: false,
       };
       attempts.set(to, attempt);
       const partitions = attempt.partitions.get(markers) ?? [];
@@ -145,7 +146,7 @@ export class MarkerSender {
   }
 
   #responded(attempt: Attempt, response: WriteTxnMarkersResponse | null): void {
-    attempt.isFailed = true;
+    attempt.hasEnded = true;
     for (const [at, [markers, partitions]] of [...attempt.partitions].entries()) {
       const results = response?.markers[at]?.partitions ?? [];
       // A newer coordinator has written to the partition, and it finishes the transaction.

@@ -193,13 +193,13 @@ export class TransactionShard {
       entry.deadlineUs = this.#parts.clock.nowUs + timeoutMs * 1_000;
     entry.latest = latest;
     this.#entries.set(transactionalId, entry);
-    this.#bytes += bytesOf(transactionalId);
+    this.#bytes += entrySizeBytes(transactionalId);
     return entry;
   }
 
   #remove(transactionalId: string): Entry | null {
     const entry = this.#entries.get(transactionalId) ?? null;
-    if (this.#entries.delete(transactionalId)) this.#bytes -= bytesOf(transactionalId);
+    if (this.#entries.delete(transactionalId)) this.#bytes -= entrySizeBytes(transactionalId);
     return entry;
   }
 }
@@ -208,6 +208,6 @@ function isIdle(transaction: Transaction): boolean {
   return transaction.state !== "Ongoing" && !isEnding(transaction);
 }
 
-function bytesOf(transactionalId: string): number {
+function entrySizeBytes(transactionalId: string): number {
   return ENTRY_BYTES + 2 * transactionalId.length;
 }

@@ -6,7 +6,7 @@ import { batchOf, produceResult } from "../../broker/testing/testCluster.ts";
 import type { TestCluster, TestRequest } from "../../broker/testing/testCluster.ts";
 import { partitionKey } from "../../metadata/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
-import { SHIPPED_BROKER_CONFIG } from "../../broker/shippedConfig.ts";
+import { SHIPPED_BROKER_CONFIG } from "../../broker/testing/shippedConfig.ts";
 import { handOver } from "./controlledShutdown.ts";
 
 const RETRY_US = 20_000;

@@ -1,5 +1,7 @@
+import { statfsSync } from "node:fs";
+import * as paths from "node:path";
 import { nodeId, observeBroker } from "../../broker/index.ts";
-import type { Broker } from "../../broker/index.ts";
+import type { Broker, BrokerHost } from "../../broker/index.ts";
 import { enableNativeCode } from "../native.ts";
 import type { BrokerDirectory } from "../storage/brokerDirectory.ts";
 import { BrokerLoop } from "./brokerLoop.ts";
@@ -7,7 +9,6 @@ import { brokerConfigOf, openDirectory } from "./brokerOptions.ts";
 import type { BrokerOptions } from "./brokerOptions.ts";
 import { nowUs } from "./clock.ts";
 import { handOver } from "./controlledShutdown.ts";
-import { describeHost } from "./describeHost.ts";
 import { Membership } from "./membership.ts";
 import { Listener } from "./net/listener.ts";
 import type { ListenerHost } from "./net/listener.ts";
@@ -34,7 +35,7 @@ export interface RunningBroker {
 export async function runBroker(options: BrokerOptions): Promise<RunningBroker> {
   enableNativeCode();
   const security = new Security(options.security ?? {});
-  const host = new BrokerHost(options, security, await openDirectory(options));
+  const host = new BrokerProcess(options, security, await openDirectory(options));
   await host.start();
   return host;
 }
@@ -45,7 +46,7 @@ function assertionText({ message, stack = message }: Error): string {
 }
 
 /** Owns a broker's files and sockets, from startup to shutdown. */
-class BrokerHost implements RunningBroker {
+class BrokerProcess implements RunningBroker {
   readonly ready: Promise<void>;
   readonly stopped: Promise<string | null>;
   readonly #options: BrokerOptions;
@@ -196,4 +197,20 @@ class BrokerHost implements RunningBroker {
     await this.#listener?.close();
     await this.#storage.close();
   }
+}
+
+/** The details that Kafka's tools request about the data directory and the users. */
+function describeHost(folder: string, security: Security): BrokerHost {
+  return {
+    logDir: paths.resolve(folder),
+    diskSpace: () => {
+      try {
+        const { bsize, blocks, bavail } = statfsSync(folder);
+        return { totalBytes: blocks * bsize, usableBytes: bavail * bsize };
+      } catch {
+        return null;
+      }
+    },
+    scramUsers: () => security.scramUsers,
+  };
 }

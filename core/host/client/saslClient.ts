@@ -23,8 +23,10 @@ export async function authenticate(
     return `the broker supports ${mechanisms.join()}, but not ${MECHANISM}`;
   /** Returns null if the broker rejects the token. */
   const exchange = async (text: string): Promise<string | null> => {
-    const answer = await send({ api: "saslAuthenticate", authBytes: Buffer.from(text) });
-    return answer.errorCode === SaslError.NONE ? Buffer.from(answer.authBytes).toString() : null;
+    const response = await send({ api: "saslAuthenticate", authBytes: Buffer.from(text) });
+    return response.errorCode === SaslError.NONE
+      ? Buffer.from(response.authBytes).toString()
+      : null;
   };
   const wrong =
     login.user === BROKERS
@@ -33,7 +35,7 @@ export async function authenticate(
   const scram = scramClientOf(login);
   const challenge = await exchange(scram.first);
   if (challenge === null) return wrong;
-  const proof = await scram.answer(challenge);
+  const proof = await scram.respond(challenge);
   if (proof === null) return "the broker's SCRAM challenge is malformed or too weak";
   const signature = await exchange(proof);
   if (signature === null) return wrong;

@@ -8,7 +8,7 @@ import {
 } from "../../broker/groups/groupTimeouts.ts";
 import type { BrokerConfig } from "../../broker/index.ts";
 import { segmentIndexes } from "../../broker/segments/segmentIndexes.ts";
-import { SHIPPED_TUNING } from "../../broker/shippedTuning.ts";
+import { SHIPPED_TUNING } from "../../broker/productionConfig.ts";
 import { compress, decodeCompressedBatch, decompress } from "../../wire/codecs.ts";
 import type { Run } from "./run.ts";
 import { DEFAULT_RUN_OPTIONS } from "./runOptions.ts";

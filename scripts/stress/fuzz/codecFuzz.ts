@@ -1,4 +1,4 @@
-import { hasLinkedBlocks } from "../../../core/broker/apis/partitions/recordRules.ts";
+import { hasLinkedBlocks } from "../../../core/broker/apis/partitions/producedBatch.ts";
 import { NATIVE_CODECS } from "../../../core/host/native/nativeCodecs.ts";
 import { splitChance } from "../../../core/sim/chance.ts";
 import { CODECS } from "../../../core/wire/compression/codec.ts";

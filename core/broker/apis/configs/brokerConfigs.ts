@@ -414,7 +414,7 @@ function topicDefaultOptions(topicOption: TopicOption | OtherOption): TopicDefau
 
 /** Returns the option's value as text, or null if it is not set. */
 export function valueIn(config: Defaults, option: BrokerOption): string | null {
-  if ("valueIn" in option) return textOf(option.valueIn(config));
+  if ("valueIn" in option) return formatValue(option.valueIn(config));
   const { factor = 1 } = option;
   if ("topicOption" in option) {
     const text = topicDefaultIn(config, option.topicOption);
@@ -426,10 +426,10 @@ export function valueIn(config: Defaults, option: BrokerOption): string | null {
   }
   const value = (config[option.field] as ConfigValue | undefined) ?? option.defaultValue;
   // -1 means no limit, in any unit.
-  return textOf(typeof value === "number" && value > 0 ? value / factor : value);
+  return formatValue(typeof value === "number" && value > 0 ? value / factor : value);
 }
 
-const textOf = (value: ConfigValue | undefined): string | null =>
+const formatValue = (value: ConfigValue | undefined): string | null =>
   value === undefined ? null : String(value);
 
 function topicDefaultIn(

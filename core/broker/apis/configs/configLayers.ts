@@ -27,7 +27,7 @@ export function configLayers(config: BrokerConfig, metadata: ClusterMetadata): C
   const defaults: Record<string, string> = {};
   for (const option of BROKER_OPTIONS) {
     const { name } = option;
-    const names = namesOf(name);
+    const names = findSpellings(name);
     const [value, byDefault] = [valueIn(config, option), valueIn(installed, option)];
     const isDynamic = names.some((one) => (ofBroker[one] ?? ofCluster[one]) !== undefined);
     // Unlike the setting log.segment.bytes, the field `segmentBytesMax` does not change the default of topics.
@@ -53,8 +53,8 @@ export function configLayers(config: BrokerConfig, metadata: ClusterMetadata): C
 }
 
 /** All values of a broker config and of its other spellings, in order of precedence. */
-export function valuesOf(layers: ConfigLayers, brokerOption: string): Synonym[] {
-  const names = namesOf(brokerOption);
+export function findSynonyms(layers: ConfigLayers, brokerOption: string): Synonym[] {
+  const names = findSpellings(brokerOption);
   return layers.flatMap(([source, values]) =>
     names.flatMap((name) => {
       const value = values[name];
@@ -65,13 +65,13 @@ export function valuesOf(layers: ConfigLayers, brokerOption: string): Synonym[] 
 
 /** Like Kafka, starts the list at the first value of the config itself, so it is empty if there is none. */
 export function synonymsOf(layers: ConfigLayers, brokerOption: string): Synonym[] {
-  const all = valuesOf(layers, brokerOption);
+  const all = findSynonyms(layers, brokerOption);
   const first = all.findIndex(({ name }) => name === brokerOption);
   return first === -1 ? [] : all.slice(first);
 }
 
 /** The spellings of a broker config, such as log.roll.ms and log.roll.hours. */
-function namesOf(brokerOption: string): readonly string[] {
+function findSpellings(brokerOption: string): readonly string[] {
   const all = Object.values(BROKER_SYNONYMS);
   return all.find((names) => names?.includes(brokerOption)) ?? [brokerOption];
 }

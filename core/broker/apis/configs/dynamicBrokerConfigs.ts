@@ -2,8 +2,8 @@ import { OTHER_OPTIONS, readOtherOption } from "../../../metadata/index.ts";
 import { storedOnly } from "../../../metadata/otherOptions.ts";
 import { ConfigSource, ConfigType, ErrorCode } from "../../../wire/index.ts";
 import type { DescribedConfig } from "../../../wire/index.ts";
-import { quoted } from "../../controller/refusal.ts";
-import type { TopicRefused } from "../../controller/refusal.ts";
+import { quoted } from "../../quoted.ts";
+import type { TopicRejection } from "../../controller/rejection.ts";
 import { BROKER_OPTIONS } from "./brokerConfigs.ts";
 import { topicOptionOf } from "../../brokerSynonyms.ts";
 import { described, synonymsOf } from "./configLayers.ts";
@@ -22,7 +22,7 @@ export function readBrokerConfig(
   broker: string,
   name: string,
   text: string,
-): string | TopicRefused {
+): string | TopicRejection {
   const refusal = (errorMessage: string) => ({
     errorCode: ErrorCode.INVALID_REQUEST,
     errorMessage,

@@ -8,8 +8,8 @@ import {
 } from "../../../metadata/otherOptions.ts";
 import { ConfigSource } from "../../../wire/index.ts";
 import type { DescribedConfig } from "../../../wire/index.ts";
-import { quoted } from "../../controller/refusal.ts";
-import type { TopicRefused } from "../../controller/refusal.ts";
+import { quoted } from "../../quoted.ts";
+import type { TopicRejection } from "../../controller/rejection.ts";
 import {
   HEARTBEAT_INTERVAL_CONFIG,
   SESSION_TIMEOUT_CONFIG,
@@ -40,7 +40,7 @@ export function readGroupConfig(
   config: ConsumerTimingConfig,
   name: string,
   text: string,
-): string | TopicRefused {
+): string | TopicRejection {
   const option = groupOptions(config).find((one) => one.name === name);
   if (option === undefined) {
     const reason = "Share groups and Streams groups are not supported.";

@@ -1,8 +1,8 @@
 import type { NodeId } from "../../../base/ids.ts";
 import { isTopicName } from "../../../metadata/index.ts";
 import { ConfigResourceType, ErrorCode } from "../../../wire/index.ts";
-import { quoted } from "../../controller/refusal.ts";
-import type { TopicRefused } from "../../controller/refusal.ts";
+import { quoted } from "../../quoted.ts";
+import type { TopicRejection } from "../../controller/rejection.ts";
 
 export interface ConfigResource {
   readonly resourceType: number;
@@ -13,7 +13,7 @@ export interface ConfigResource {
 export function resourceProblem(
   { resourceType, resourceName: name }: ConfigResource,
   id: NodeId,
-): TopicRefused | null {
+): TopicRejection | null {
   switch (resourceType) {
     case ConfigResourceType.TOPIC: {
       const errorMessage = `${quoted(name)} is not a valid topic name.`;
@@ -38,11 +38,11 @@ export function resourceProblem(
   }
 }
 
-export function noSuchTopic(topic: string): TopicRefused {
+export function noSuchTopic(topic: string): TopicRejection {
   const errorMessage = `Topic ${topic} does not exist.`;
   return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage };
 }
 
-export function invalidRequest(errorMessage: string): TopicRefused {
+export function invalidRequest(errorMessage: string): TopicRejection {
   return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage };
 }

@@ -14,7 +14,7 @@ import type { BrokerConfig } from "../../config.ts";
 import type { Configured } from "../../controller/topicConfigs.ts";
 import { defaultTopicConfig } from "../../topicDefaults.ts";
 import { BROKER_SYNONYMS } from "../../brokerSynonyms.ts";
-import { configLayers, described, synonymsOf, valuesOf } from "./configLayers.ts";
+import { configLayers, described, synonymsOf, findSynonyms } from "./configLayers.ts";
 import type { ConfigLayers } from "./configLayers.ts";
 import { configTypeOf } from "./configType.ts";
 
@@ -88,7 +88,7 @@ export function createdTopicConfigs(
 ): DescribedConfig[] {
   const layers = configLayers(broker, metadata);
   return describeTopicConfigs(topic, broker, layers, isStrict).map((config) => {
-    const inherited = valuesOf(layers, BROKER_SYNONYMS[config.name]?.[0] ?? "")[0]?.source;
+    const inherited = findSynonyms(layers, BROKER_SYNONYMS[config.name]?.[0] ?? "")[0]?.source;
     const isOwn = config.configSource === ConfigSource.TOPIC;
     return isOwn || inherited === undefined ? config : { ...config, configSource: inherited };
   });

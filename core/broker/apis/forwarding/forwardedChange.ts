@@ -1,7 +1,7 @@
 import { ErrorCode } from "../../../wire/index.ts";
 import type { Forwarded } from "../../../wire/interBroker.ts";
 import type { BeginChange } from "../../console/changes.ts";
-import { refused } from "../../controller/change.ts";
+import { rejected } from "../../controller/change.ts";
 import { isForOtherTopic } from "./seenTopics.ts";
 
 /**
@@ -16,6 +16,6 @@ export function unlessRecreated(
   return (metadata) => {
     if (!isForOtherTopic(metadata, request, topic)) return begin(metadata);
     const message = `Topic ${topic} was recreated while the request was being forwarded. Retry the request.`;
-    return () => refused(ErrorCode.NOT_CONTROLLER, message);
+    return () => rejected(ErrorCode.NOT_CONTROLLER, message);
   };
 }

@@ -3,7 +3,7 @@ import { ErrorCode } from "../../../wire/index.ts";
 import type { PartitionsContext } from "../../context.ts";
 import type { ProducerStates } from "../../replicas/producerStates.ts";
 import { TRANSACTION_DEFAULTS } from "../../transactions/transactionConfig.ts";
-import type { Rejection } from "./recordRules.ts";
+import type { Rejection } from "./producedBatch.ts";
 
 /** A partition with a smaller share of the limit stays usable when another one has exhausted it. */
 const SHARE_MIN = 0.01;
@@ -17,10 +17,10 @@ export function producerLimitRejection(
   if (producerId < 0) return null;
   const { producersMax = TRANSACTION_DEFAULTS.producersMax } = config;
   const known = logs.get(key)?.producers;
-  if (known === undefined || countOf(known) < SHARE_MIN * producersMax) return null;
+  if (known === undefined || countProducers(known) < SHARE_MIN * producersMax) return null;
   if (known.states.has(producerId) || known.firstBatches.has(producerId)) return null;
   let count = 0;
-  for (const { producers } of logs.values()) count += countOf(producers);
+  for (const { producers } of logs.values()) count += countProducers(producers);
   if (count < producersMax) return null;
   return {
     errorCode: ErrorCode.POLICY_VIOLATION,
@@ -28,6 +28,6 @@ export function producerLimitRejection(
   };
 }
 
-function countOf({ states, firstBatches }: ProducerStates): number {
+function countProducers({ states, firstBatches }: ProducerStates): number {
   return states.size + firstBatches.size;
 }

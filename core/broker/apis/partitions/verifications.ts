@@ -9,7 +9,7 @@ import type { ReplicaLog } from "../../replicas/replicaLog.ts";
 import type { ServingContext } from "../servingContext.ts";
 import { ledLogFor } from "./ledLog.ts";
 import { producerLimitRejection } from "./producerLimit.ts";
-import type { Rejection } from "./recordRules.ts";
+import type { Rejection } from "./producedBatch.ts";
 
 /** A transactional batch for a partition that this broker leads. */
 export interface UnverifiedBatch {

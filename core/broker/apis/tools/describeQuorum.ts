@@ -50,9 +50,9 @@ export class DescribeQuorum {
   response(request: RequestOf<"describeQuorum">): ClientResponse {
     const { config, state, metadataLog } = this.#context;
     const { api, partitions, emptyTopics } = request;
-    const [asked] = partitions;
+    const [requested] = partitions;
     const isOne = partitions.length === 1 && emptyTopics === undefined;
-    if (!isOne || asked?.topic !== METADATA_TOPIC || asked.partition !== 0) {
+    if (!isOne || requested?.topic !== METADATA_TOPIC || requested.partition !== 0) {
       return errorResponse(request, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     }
     if (metadataLog.leader !== config.id) {
@@ -85,7 +85,7 @@ export class DescribeQuorum {
         listeners: [{ name: "CONTROLLER", host, port: port >= 0 && port <= 0xffff ? port : 0 }],
       };
     });
-    return { api, ...success, partitions: [{ ...asked, ...success, ...quorum }], nodes };
+    return { api, ...success, partitions: [{ ...requested, ...success, ...quorum }], nodes };
   }
 
   #contactWith(id: NodeId): Contact {

@@ -1,7 +1,7 @@
 import { ErrorCode } from "../../../wire/index.ts";
 import type { RequestOf } from "../../../wire/index.ts";
 import type { BeginChange } from "../../console/changes.ts";
-import { refused } from "../../controller/change.ts";
+import { rejected } from "../../controller/change.ts";
 import type { Origin } from "../../outbox.ts";
 import type { ApiContext } from "../apiContext.ts";
 import { DEFAULT_TIMEOUT_MS } from "../forwarding/controllerForwarding.ts";
@@ -15,11 +15,11 @@ export function unregisterBroker(
   const begin: BeginChange = ({ nodes }) => {
     if ((nodes.get(brokerId)?.state ?? "removed") === "removed") {
       return () =>
-        refused(ErrorCode.BROKER_ID_NOT_REGISTERED, `Broker ${brokerId} is not registered.`);
+        rejected(ErrorCode.BROKER_ID_NOT_REGISTERED, `Broker ${brokerId} is not registered.`);
     }
     if (members === null) {
       return () =>
-        refused(ErrorCode.INVALID_REQUEST, "A standalone broker cannot be unregistered.");
+        rejected(ErrorCode.INVALID_REQUEST, "A standalone broker cannot be unregistered.");
     }
     const removal = members.removal(brokerId);
     return (metadata) => {
@@ -27,7 +27,7 @@ export function unregisterBroker(
       if (step.kind !== "waiting" || step.proposals.length > 0) return step;
       // Clients retry after a timeout, so the operator would not see the obstacle.
       const isRemoved = metadata.nodes.get(brokerId)?.state === "removed";
-      return isRemoved ? step : refused(ErrorCode.INVALID_REQUEST, step.obstacle);
+      return isRemoved ? step : rejected(ErrorCode.INVALID_REQUEST, step.obstacle);
     };
   };
   changes.start(begin, { timeoutMs: DEFAULT_TIMEOUT_MS }, (end) => {

@@ -27,7 +27,7 @@ export function alterPartitionReassignments(
         replicas === null
           ? cancelReassignment(metadata, topic, partition)
           : reassign(metadata, topic, partition, replicas, allowReplicationFactorChange);
-      if (started.has(key) || change(metadata).kind === "refused") return validated(change);
+      if (started.has(key) || change(metadata).kind === "rejected") return validated(change);
       started.add(key);
       return untilSettled(key, change);
     });

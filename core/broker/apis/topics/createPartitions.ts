@@ -27,7 +27,7 @@ export function createPartitions(
     return unlessRecreated(request, topic, (metadata) => {
       const assignment = assignments?.map(({ brokerIds }) => brokerIds) ?? null;
       const change = addPartitions(metadata, topic, count, assignment);
-      if (change(metadata).kind === "refused") return change;
+      if (change(metadata).kind === "rejected") return change;
       const known = required(metadata.topics.get(topic), "A topic that can grow must exist.");
       addedCount += count - known.partitionCount;
       if (addedCount > PARTITIONS_MAX) return rejectTooManyPartitions;

@@ -5,7 +5,7 @@ import type { DeleteTopicsRequest } from "../../../wire/index.ts";
 import type { Forwarded } from "../../../wire/interBroker.ts";
 import type { BeginChange } from "../../console/changes.ts";
 import { deleteTopic, DELETION_DISABLED } from "../../console/topicChanges.ts";
-import { refused } from "../../controller/change.ts";
+import { rejected } from "../../controller/change.ts";
 import type { Change } from "../../controller/change.ts";
 import { repeatedName, splitRepeated } from "../../controller/repeated.ts";
 import type { Origin } from "../../outbox.ts";
@@ -42,7 +42,7 @@ export function deleteTopics(
   const ambiguous = targets.filter(isAmbiguous);
   const { single, repeated } = splitRepeated(
     targets.filter((one) => !isAmbiguous(one)),
-    keyOf,
+    targetKey,
   );
   const rejected = [
     ...ambiguous.map((one) => invalid(one, "Specify either a topic name or a topic id.")),
@@ -72,7 +72,7 @@ function deletion(metadata: ClusterMetadata, target: Target, ids: ReadonlySet<st
   if (topic === null) {
     const known = topicOfId(metadata.topics, topicId);
     if (known === undefined) {
-      return () => refused(ErrorCode.UNKNOWN_TOPIC_ID, `Unknown topic id ${topicId}.`);
+      return () => rejected(ErrorCode.UNKNOWN_TOPIC_ID, `Unknown topic id ${topicId}.`);
     }
     target.topic = known.topic;
     return deleteTopic(metadata, known.topic);
@@ -80,13 +80,13 @@ function deletion(metadata: ClusterMetadata, target: Target, ids: ReadonlySet<st
   target.topicId = metadata.topics.get(topic)?.topicId ?? NO_TOPIC_ID;
   if (target.topicId === NO_TOPIC_ID || !ids.has(target.topicId))
     return deleteTopic(metadata, topic);
-  return () => refused(ErrorCode.INVALID_REQUEST, repeatedName(topic));
+  return () => rejected(ErrorCode.INVALID_REQUEST, repeatedName(topic));
 }
 
 function isAmbiguous({ topic, topicId }: Target): boolean {
   return (topic === null) === (topicId === NO_TOPIC_ID);
 }
 
-function keyOf({ topic, topicId }: Target): string {
+function targetKey({ topic, topicId }: Target): string {
   return `${topicId} ${topic}`;
 }

@@ -4,7 +4,7 @@ import { encodeRecordBatch, ErrorCode } from "../../../wire/index.ts";
 import type { ClientRequest, ResponseOf } from "../../../wire/index.ts";
 import type { BrokerConfig, PeerMessage } from "../../index.ts";
 import { TRANSACTIONS_TOPIC } from "../../replicas/internalTopic.ts";
-import { SHIPPED_TUNING } from "../../shippedTuning.ts";
+import { SHIPPED_TUNING } from "../../productionConfig.ts";
 import { fetchRequest, TestCluster } from "../../testing/testCluster.ts";
 
 const PARTITIONS = [0, 1, 2];

@@ -11,7 +11,7 @@ import { BrokerCalls } from "../../transactions/brokerCalls.ts";
 import { MarkerSender } from "../../transactions/markerSender.ts";
 import { TransactionCoordinator } from "../../transactions/transactionCoordinator.ts";
 import type { TransactionEvent } from "../../transactions/transactionEvent.ts";
-import type { Verifier } from "../../transactions/verifier.ts";
+import type { Verifier } from "../servingContext.ts";
 import type { InitProducerId } from "../initProducerId.ts";
 import { InternalLog } from "../internalLog.ts";
 import { lookUpLeadership } from "../partitions/leadership.ts";

@@ -5,7 +5,7 @@ import type { ClientRequest, ResponseOf } from "../../../wire/index.ts";
 import { commit } from "../../groups/testing/groupRequests.ts";
 import type { BrokerConfig } from "../../index.ts";
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../replicas/internalTopic.ts";
-import { SHIPPED_TUNING } from "../../shippedTuning.ts";
+import { SHIPPED_TUNING } from "../../productionConfig.ts";
 import { TestCluster } from "../../testing/testCluster.ts";
 
 const GROUP = 0;

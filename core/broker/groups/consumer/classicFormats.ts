@@ -46,7 +46,7 @@ export const ASSIGNMENT: Versioned<{
 }> = new Versioned(message({ topics: PARTITIONS, userData: nullable(bytes) }), false);
 
 /** Omits the partitions that do not exist. */
-export function idsOf(topics: OffsetsTopic, named: NamedPartitions): PartitionId[] {
+export function toPartitionIds(topics: OffsetsTopic, named: NamedPartitions): PartitionId[] {
   return named.flatMap(({ topic, partitions }) =>
     partitions.flatMap((partition) => {
       const topicId = topics.topicIdOf(topic, partition);

@@ -8,7 +8,7 @@ import { MEMBER_ID_REQUIRED_VERSION } from "../groupJoin.ts";
 import { copyOf, hostOf } from "../groupMembers.ts";
 import { joinGroupError, syncGroupError } from "../groupResponses.ts";
 import { isStorable } from "../offsetsRecord.ts";
-import { idsOf, SUBSCRIPTION } from "./classicFormats.ts";
+import { toPartitionIds, SUBSCRIPTION } from "./classicFormats.ts";
 import type { ConsumerGroup } from "./consumerGroup.ts";
 import { allSupport } from "./downgrade.ts";
 import { NEVER_US, sortedNames } from "./member.ts";
@@ -62,7 +62,7 @@ export function joinClassicMember(
     assignor: metadata.assignor,
     classic: { sessionTimeoutMs, protocols: copyOf(protocols) },
   };
-  group.update(member, updated, idsOf(context.topic, subscription.owned));
+  group.update(member, updated, toPartitionIds(context.topic, subscription.owned));
   group.renewSession(member);
   member.rebalanceDeadlineUs = NEVER_US;
   group.startRebalanceTimeout(member);

@@ -3,7 +3,7 @@ import type { Group } from "../group.ts";
 import type { Member } from "../groupMembers.ts";
 import { OffsetStore } from "../offsetStore.ts";
 import { CONSUMER_PROTOCOL } from "../subscriptions.ts";
-import { ASSIGNMENT, idsOf, SUBSCRIPTION } from "./classicFormats.ts";
+import { ASSIGNMENT, toPartitionIds, SUBSCRIPTION } from "./classicFormats.ts";
 import { ConsumerGroup } from "./consumerGroup.ts";
 import type { GroupHost } from "./consumerGroup.ts";
 import { newMember, sortedNames } from "./member.ts";
@@ -55,7 +55,7 @@ function convert(
   }
   if (assignment.userData?.length) return "the data of its custom assignor would be lost";
   // A faulty group leader may have assigned a partition twice.
-  const target = [...new Set(idsOf(context.topic, assignment.topics))].filter(
+  const target = [...new Set(toPartitionIds(context.topic, assignment.topics))].filter(
     (one) => !taken.has(one),
   );
   for (const one of target) taken.add(one);

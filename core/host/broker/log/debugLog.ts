@@ -45,8 +45,8 @@ export class DebugLog {
       const message = `Persisted ${entryCount} Raft entries, up to index ${lastIndex}.`;
       this.#log.write("debug", "entriesPersisted", message, { entryCount, lastIndex });
     }
-    if (hardState !== null && textOf(hardState) !== textOf(before.hardState ?? {})) {
-      const message = `Persisted HardState ${textOf(hardState)}`;
+    if (hardState !== null && formatFields(hardState) !== formatFields(before.hardState ?? {})) {
+      const message = `Persisted HardState ${formatFields(hardState)}`;
       this.#log.write("debug", "hardStatePersisted", message, { ...hardState });
     }
   }
@@ -58,16 +58,16 @@ export class DebugLog {
       const { kind: name, ...command } = event.command;
       const effect = event.noOpReason === null ? "" : ` without effect (${event.noOpReason})`;
       const applied = `Applied ${capitalized(name)} at index ${event.index}${effect}`;
-      this.#log.write("debug", kind, `${applied}: ${textOf(command)}`, fields);
+      this.#log.write("debug", kind, `${applied}: ${formatFields(command)}`, fields);
     } else if (LOGGED.has(kind)) {
-      this.#log.write("debug", kind, `${capitalized(kind)}: ${textOf(fields)}`, fields);
+      this.#log.write("debug", kind, `${capitalized(kind)}: ${formatFields(fields)}`, fields);
     }
   }
 }
 
 const capitalized = (name: string): string => `${name.charAt(0).toUpperCase()}${name.slice(1)}`;
 
-function textOf(fields: object): string {
+function formatFields(fields: object): string {
   const entries = Object.entries(fields);
   return entries.map(([name, value]) => `${name}=${JSON.stringify(value)}`).join(" ");
 }

@@ -51,7 +51,7 @@ export class RequestMeter {
         type: "histogram",
         help: "Time from receiving a client request to sending its response, by request type.",
         samples: Array.from(this.#histograms, ([apiKey, histogram]) =>
-          histogram.samples({ request: nameOf(apiKey) }),
+          histogram.samples({ request: apiLabel(apiKey) }),
         ).flat(),
       },
       gauge("chronik_connections", "Open client connections.", this.#pending.size),
@@ -95,7 +95,7 @@ export class RequestMeter {
 }
 
 /** The name used in Kafka's metrics: "ListOffsets". */
-function nameOf(apiKey: number): string {
+function apiLabel(apiKey: number): string {
   const name = apiOfKey(apiKey) ?? "unknown";
   return `${name.charAt(0).toUpperCase()}${name.slice(1)}`;
 }

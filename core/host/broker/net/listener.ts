@@ -12,7 +12,6 @@ import { CONNECTION_LIMITS } from "./connectionLimits.ts";
 import type { ConnectionLimits } from "./connectionLimits.ts";
 import { OBSERVE } from "./handshake.ts";
 import type { HandshakeReceiver } from "./handshake.ts";
-import { rateLimitedLog } from "./rateLimitedLog.ts";
 import { jsonPeerFrame, PEER_MAGIC, readJsonPeerFrame } from "./peerFrame.ts";
 import { hostAndPort } from "./peerLinks.ts";
 import { InboundHandshake } from "./inboundHandshake.ts";
@@ -283,7 +282,7 @@ export class Listener {
       return false;
     }
     this.#clients.get(id)?.send(step.frame);
-    if (step.outcome === "refused") this.disconnect(id, "SASL authentication failed.");
+    if (step.outcome === "rejected") this.disconnect(id, "SASL authentication failed.");
     return step.outcome === "authenticated";
   }
 
@@ -372,4 +371,23 @@ export class Listener {
     const timer = setTimeout(() => socket.destroy(), this.#limits.firstFrameMs);
     socket.on("close", () => clearTimeout(timer));
   }
+}
+
+const LOG_LINES_MAX = 20;
+const LOG_SPAN_MS = 10_000;
+
+/** Logs at most 20 lines in ten seconds and counts the rest, because anyone who can connect can trigger them. */
+function rateLimitedLog(log: (text: string) => void): (text: string) => void {
+  let sinceMs = 0;
+  let count = 0;
+  return (text) => {
+    const nowMs = performance.now();
+    if (nowMs >= sinceMs + LOG_SPAN_MS) {
+      if (count > LOG_LINES_MAX)
+        log(`Suppressed ${count - LOG_LINES_MAX} more connection log lines.`);
+      sinceMs = nowMs;
+      count = 0;
+    }
+    if (++count <= LOG_LINES_MAX) log(text);
+  };
 }

@@ -48,8 +48,8 @@ export function connectToBroker(
     if (hasProved || serverToken === "")
       return reject("Mutual authentication failed: the broker does not have the same users.");
     hasProved = true;
-    void scram.answer(serverToken).then((answer) => {
-      const proof: Proof = { scram: answer ?? "" };
+    void scram.respond(serverToken).then((token) => {
+      const proof: Proof = { scram: token ?? "" };
       socket.write(jsonPeerFrame(proof));
     });
   };

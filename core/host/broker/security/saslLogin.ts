@@ -18,7 +18,7 @@ export type LoginStep =
   | { readonly kind: "reply"; readonly frame: Uint8Array; readonly outcome: Outcome }
   | { readonly kind: "close"; readonly reason: string };
 
-type Outcome = "open" | "authenticated" | "refused";
+type Outcome = "open" | "authenticated" | "rejected";
 
 interface SaslResult {
   readonly outcome: Outcome;
@@ -54,11 +54,11 @@ export class SaslLogin {
 
   async take(frame: Uint8Array): Promise<LoginStep> {
     if (this.#sendsBareTokens) {
-      const answer = await this.#authenticate(frame.subarray(SIZE_BYTES));
-      if (answer === null) return { kind: "close", reason: FAILED };
-      const reply = Buffer.concat([new Uint8Array(SIZE_BYTES), Buffer.from(answer.text)]);
+      const response = await this.#authenticate(frame.subarray(SIZE_BYTES));
+      if (response === null) return { kind: "close", reason: FAILED };
+      const reply = Buffer.concat([new Uint8Array(SIZE_BYTES), Buffer.from(response.text)]);
       reply.writeInt32BE(reply.length - SIZE_BYTES);
-      return { kind: "reply", frame: reply, outcome: answer.outcome };
+      return { kind: "reply", frame: reply, outcome: response.outcome };
     }
     const decoded = decodeBeforeLogin(frame);
     if (decoded === null) {
@@ -75,12 +75,12 @@ export class SaslLogin {
       this.#sendsBareTokens = header.apiVersion === 0 && this.#mechanism !== null;
       return { kind: "reply", frame: reply, outcome: "open" };
     }
-    const answer = await this.#authenticate(request.authBytes);
-    const { outcome, text } = answer ?? { outcome: "refused", text: "" };
+    const response = await this.#authenticate(request.authBytes);
+    const { outcome, text } = response ?? { outcome: "rejected", text: "" };
     const reply = encodeSaslResponse(header, {
       api: "saslAuthenticate",
-      errorCode: answer === null ? SaslError.SASL_AUTHENTICATION_FAILED : SaslError.NONE,
-      errorMessage: answer === null ? FAILED : null,
+      errorCode: response === null ? SaslError.SASL_AUTHENTICATION_FAILED : SaslError.NONE,
+      errorMessage: response === null ? FAILED : null,
       authBytes: Buffer.from(text),
     });
     return { kind: "reply", frame: reply, outcome };
@@ -104,10 +104,10 @@ export class SaslLogin {
 
   /** Returns null on failure, after a delay. */
   async #authenticate(bytes: Uint8Array): Promise<SaslResult | null> {
-    const answer = await this.#respondTo(new TextDecoder().decode(bytes));
+    const response = await this.#respondTo(new TextDecoder().decode(bytes));
     const { failureDelayMs } = this.#settings;
-    if (answer === null && failureDelayMs > 0) await sleep(failureDelayMs);
-    return answer;
+    if (response === null && failureDelayMs > 0) await sleep(failureDelayMs);
+    return response;
   }
 
   async #respondTo(text: string): Promise<SaslResult | null> {

@@ -42,9 +42,9 @@ test("the client ignores optional extensions, and rejects mandatory ones", async
   const server = new ScramServer("SCRAM-SHA-256", () => keys);
   const client = new ScramClient("SCRAM-SHA-256", "alice", "secret", 1);
   const challenge = server.challenge(client.first)!;
-  expect(await client.answer(`m=must,${challenge}`)).toBeNull();
-  expect(await client.answer(`${challenge},x=may`)).toMatch(/,p=/);
-  const signature = server.check((await client.answer(challenge))!);
+  expect(await client.respond(`m=must,${challenge}`)).toBeNull();
+  expect(await client.respond(`${challenge},x=may`)).toMatch(/,p=/);
+  const signature = server.check((await client.respond(challenge))!);
   expect(client.verifyServer(`${signature},x=may`)).toBe(true);
   expect(client.verifyServer("v=AAAA,x=may")).toBe(false);
 });

@@ -95,9 +95,9 @@ export class ScramServer {
     this.#keys = this.#keysOf(this.#user);
     this.#nonce = clientNonce + randomBytes(NONCE_BYTES).toString("base64url");
     const { salt, iterations } = this.#keys;
-    const answer = `r=${this.#nonce},s=${salt},i=${iterations}`;
-    this.#firstMessages = `${bare},${answer}`;
-    return answer;
+    const challenge = `r=${this.#nonce},s=${salt},i=${iterations}`;
+    this.#firstMessages = `${bare},${challenge}`;
+    return challenge;
   }
 
   /** Verifies the client-final message, and returns the server's signature. */
@@ -142,7 +142,7 @@ export class ScramClient {
   }
 
   /** Returns null if the challenge is malformed or has too few iterations. */
-  async answer(challenge: string): Promise<string | null> {
+  async respond(challenge: string): Promise<string | null> {
     const [, nonce, salt, count] = SERVER_FIRST.exec(challenge) ?? [];
     if (nonce?.startsWith(this.#nonce) !== true || salt === undefined) return null;
     if (Number(count) < this.#iterationsMin) return null;

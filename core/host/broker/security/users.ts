@@ -39,7 +39,7 @@ export class Users {
   /** @throws SecurityFileError */
   constructor(path: string) {
     this.#path = path;
-    this.#version = versionOf(path);
+    this.#version = fileFingerprint(path);
     this.#file = readUsersFile(path);
     // A random secret needs only one iteration.
     const salt = randomBytes(SALT_BYTES);
@@ -80,10 +80,15 @@ export class Users {
     if (user === BROKERS && mechanism === "SCRAM-SHA-256") return this.#brokerKeys;
     const { users, brokers } = this.#file;
     if (Object.hasOwn(users, user)) return users[user]![mechanism];
-    const made = (what: string): string =>
+    const derive = (what: string): string =>
       createHmac("sha256", brokers).update(`${what} ${mechanism} ${user}`).digest("base64");
-    const salt = Buffer.from(made("salt"), "base64").subarray(0, SALT_BYTES).toString("base64");
-    return { salt, iterations: ITERATIONS, storedKey: made("stored"), serverKey: made("server") };
+    const salt = Buffer.from(derive("salt"), "base64").subarray(0, SALT_BYTES).toString("base64");
+    return {
+      salt,
+      iterations: ITERATIONS,
+      storedKey: derive("stored"),
+      serverKey: derive("server"),
+    };
   }
 
   isPassword(user: string, password: string): Promise<boolean> {
@@ -92,7 +97,7 @@ export class Users {
 
   /** An unusable file counts as having no users, because the change may have been meant to remove some. */
   refresh(): void {
-    const version = versionOf(this.#path);
+    const version = fileFingerprint(this.#path);
     if (version !== null && version === this.#version) return;
     try {
       this.#file = { ...this.#file, users: readUsersFile(this.#path).users };
@@ -108,7 +113,7 @@ export class Users {
 }
 
 /** Changes with the content, owner or mode of a file, even if its modification time is preserved. */
-function versionOf(path: string): string | null {
+function fileFingerprint(path: string): string | null {
   try {
     const { ino, size, mtimeMs, ctimeMs } = statSync(path);
     return [ino, size, mtimeMs, ctimeMs].join();

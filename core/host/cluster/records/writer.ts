@@ -1,4 +1,4 @@
-import { recordRules } from "../../../broker/apis/partitions/recordRules.ts";
+import { recordRules } from "../../../broker/apis/partitions/producedBatch.ts";
 import { otherOptionOf } from "../../../broker/topicDefaults.ts";
 import { partitionKey } from "../../../metadata/index.ts";
 import type { TopicMetadata } from "../../../metadata/index.ts";

@@ -73,7 +73,7 @@ export class Login {
       const isKnown = this.#mechanisms.includes(request.mechanism);
       return isKnown ? step : rejected("SaslHandshake", this.#whyUnsupported(request.mechanism));
     }
-    if (step.kind === "pass" || (step.kind === "reply" && step.outcome !== "refused")) return step;
+    if (step.kind === "pass" || (step.kind === "reply" && step.outcome !== "rejected")) return step;
     if (this.#mechanism !== null) return rejected("SaslAuthenticate", this.#whyRefused());
     this.#clientId = decodeRequest(frame).header?.clientId ?? this.#clientId;
     return rejected(

@@ -40,7 +40,7 @@ export async function lockDirectory(folder: string, advice: string): Promise<() 
   };
   const inUse = async (): Promise<DataDirectoryError> => {
     await sleep(NAMING_MS);
-    const user = nameOf(await holderOf(path));
+    const user = describeHolder(await holderOf(path));
     return new DataDirectoryError(`The data directory ${folder} is in use by ${user}. ${advice}`);
   };
   try {
@@ -64,7 +64,7 @@ export async function lockDirectory(folder: string, advice: string): Promise<() 
       if (isLegacy(previous) && (await isTouched(path))) throw await inUse();
       if (!isGone(previous, scope)) {
         throw new DataDirectoryError(
-          `The data directory ${folder} may be in use by ${nameOf(previous)}, ${obstacle}. ` +
+          `The data directory ${folder} may be in use by ${describeHolder(previous)}, ${obstacle}. ` +
             `If that process has stopped, delete ${path} and start again.`,
         );
       }
@@ -114,6 +114,6 @@ async function holderOf(path: string): Promise<Holder | null> {
   }
 }
 
-function nameOf(holder: Holder | null): string {
+function describeHolder(holder: Holder | null): string {
   return holder === null ? "another process" : `process ${holder.pid} on ${holder.host}`;
 }

@@ -19,7 +19,7 @@ export async function syncDirectory(folder: string, files: Files = nodeFiles): P
 export async function createDirectory(folder: string, files: Files = nodeFiles): Promise<void> {
   const first = await files.mkdir(resolve(folder), { recursive: true });
   if (first === undefined) return;
-  for (let made = resolve(folder); made.length >= first.length; made = dirname(made)) {
-    await syncDirectory(dirname(made), files);
+  for (let created = resolve(folder); created.length >= first.length; created = dirname(created)) {
+    await syncDirectory(dirname(created), files);
   }
 }

@@ -1,4 +1,4 @@
-import { constants } from "node:fs";
+import { constants, readFileSync } from "node:fs";
 import * as nodeFiles from "node:fs/promises";
 import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
@@ -16,7 +16,6 @@ import { isBrokerFile } from "./brokerFiles.ts";
 import { createDirectory, syncDirectory } from "./directorySync.ts";
 import { isNoSpace } from "./noSpace.ts";
 import { DirectoryImage } from "./directoryImage.ts";
-import { openFilesLimit } from "./openFilesLimit.ts";
 
 /** The file system operations that `FileDisk` uses. */
 export type FileSystem = Pick<typeof nodeFiles, "mkdir" | "open" | "readdir" | "rename" | "rm">;
@@ -36,6 +35,7 @@ interface OpenFile {
 const SYNCED_WRITES =
   process.platform === "linux" ? constants.O_RDWR | constants.O_DSYNC : undefined;
 
+const LIMIT_ASSUMED = 2_048;
 /**
  * Each partition writes to two files, each of which may be open twice. Most descriptors are left for
  * connections.
@@ -103,7 +103,7 @@ export class FileDisk {
       const bytes = await this.#perform(operation);
       return { id, error: null, bytes, ...(bytes !== null && { givesBytes: true }) };
     } catch (error) {
-      return { id, error: errorOf(kind, error), bytes: null };
+      return { id, error: toDiskError(kind, error), bytes: null };
     }
   }
 
@@ -251,9 +251,19 @@ async function readRange(
 }
 
 /** A failed fsync is fatal even if the disk is full, because the unsynced data may be lost. */
-function errorOf(operation: DiskOperation["kind"], error: unknown): DiskError {
+function toDiskError(operation: DiskOperation["kind"], error: unknown): DiskError {
   const { syscall } = Object(error) as Partial<NodeJS.ErrnoException>;
   const isFull = isNoSpace(error) && syscall !== "fdatasync" && syscall !== "fsync";
   const reason = error instanceof Error ? error.message : String(error);
   return { kind: isFull ? "full" : "failed", message: `${operation} failed: ${reason}` };
+}
+
+/** The process's file descriptor limit, or an assumed one if /proc is not available. */
+function openFilesLimit(): number {
+  try {
+    const limits = readFileSync("/proc/self/limits", "utf8");
+    return Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? LIMIT_ASSUMED);
+  } catch {
+    return LIMIT_ASSUMED;
+  }
 }

@@ -1,8 +1,7 @@
 import type { ErrorCode } from "../../wire/errorCode.ts";
 
-export { quoted } from "../quoted.ts";
-
-export interface TopicRefused {
+/** Why a request about a topic or its configs is invalid. */
+export interface TopicRejection {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string;
 }
