@@ -12,7 +12,7 @@ export type { OptionValue, TopicOption } from "../metadata/topicOptions.ts";
 export { READY_STAGES, READY_STAGE_TITLES } from "../broker/io.ts";
 export type { ReadyStage } from "../broker/io.ts";
 export type { CommandLabel } from "../sim/actions/action.ts";
-export { commandLabel } from "../sim/actions/actions.ts";
+export { commandLabel, fieldError } from "../sim/actions/actions.ts";
 export type { ActionBody, ActionOf } from "../sim/actions/actions.ts";
 export type { RunOptions } from "../sim/run/runOptions.ts";
 export type {

@@ -120,6 +120,6 @@ test("group and clock actions are narrated and marked", () => {
   expect(story).toContain("You expired c2 in group readers.");
   expect(story).toContain("You advanced the brokers' wall clocks by 7 days.");
   expect(marks).toEqual(
-    expect.arrayContaining(["readers rebalanced", "readers member expired", "clocks +7 days"]),
+    expect.arrayContaining(["rebalance of readers", "member of readers expired", "clocks +7 days"]),
   );
 });

@@ -73,9 +73,10 @@ describe("typed phrases", () => {
       readPhrase(text, pageWith())?.refusal;
     expect(refusal("go to 9")).toBe("The run currently ends at 2.000 s.");
     expect(refusal("speed 99")).toBe("Speed must be between 1/1000 and 10×.");
-    expect(refusal("clock n1 5")).toContain("between 10% and 1000%");
+    expect(refusal("clock n1 5")).toContain("between 10 and 1000 percent");
     expect(refusal("clock n1 100")).toBe("The clock already runs at this rate.");
-    expect(refusal("lose 101 % on n1 n2")).toContain("at most 100%");
+    expect(refusal("lose 101 % on n1 n2")).toContain("from 0 to 100 percent");
+    expect(refusal("delay 10001 ms on n1 n2")).toContain("between 0 and 10 seconds");
     expect(refusal("cut off n1 n2 n3")).toBe(
       "A network partition needs at least one broker on each side.",
     );

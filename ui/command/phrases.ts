@@ -1,3 +1,4 @@
+import { fieldError } from "@chronik/core/view";
 import { ACKS } from "../form/acks.ts";
 import { SPEEDS, speedText } from "../geometry/speedSteps.ts";
 import type { PageState } from "../page.ts";
@@ -23,10 +24,6 @@ interface PhraseCommand {
   readonly does: readonly Effect[];
   readonly refusal?: string | null;
 }
-
-const CLOCK_PERCENT_MIN = 10;
-const CLOCK_PERCENT_MAX = 1_000;
-const LATENCY_MAX_MS = 60_000;
 
 const PHRASES: readonly Phrase[] = [
   {
@@ -88,16 +85,15 @@ const PHRASES: readonly Phrase[] = [
     read: ({ node = "", percent = "" }, { world }) => {
       const view = world?.nodes[node.toLowerCase()];
       if (view === undefined) return null;
-      const rate = Number(percent);
+      const action = { kind: "skewClock", node: view.id, percent: Number(percent) } as const;
       return {
-        ...forAction({ kind: "skewClock", node: view.id, percent: rate }),
-        refusal: firstReason(
-          [
-            rate < CLOCK_PERCENT_MIN || rate > CLOCK_PERCENT_MAX,
-            `The clock rate must be between ${CLOCK_PERCENT_MIN}% and ${CLOCK_PERCENT_MAX}%.`,
-          ],
-          [rate === view.clockPercent, "The clock already runs at this rate."],
-        ),
+        ...forAction(action),
+        refusal:
+          fieldError(action) ??
+          firstReason([
+            action.percent === view.clockPercent,
+            "The clock already runs at this rate.",
+          ]),
       };
     },
   },
@@ -121,10 +117,7 @@ const PHRASES: readonly Phrase[] = [
     pattern: /^lose (?<percent>\d+) ?% (?:on|from) (?:link )?(?<from>n\d) (?:to )?(?<to>n\d)$/i,
     read: ({ percent, from = "", to = "" }, state) => {
       const lossPercent = Number(percent);
-      return readLink(from, to, state, { lossPercent }, `Lose ${lossPercent}% on link`, [
-        lossPercent > 100,
-        "Message loss can be at most 100%.",
-      ]);
+      return readLink(from, to, state, { lossPercent }, `Lose ${lossPercent}% on link`);
     },
   },
   {
@@ -135,10 +128,7 @@ const PHRASES: readonly Phrase[] = [
     read: ({ ms, from = "", to = "" }, state) => {
       const latencyMs = Number(ms);
       const change = { extraLatencyUs: latencyMs * 1_000 };
-      return readLink(from, to, state, change, `Add ${latencyMs} ms on link`, [
-        latencyMs > LATENCY_MAX_MS,
-        `Added latency can be at most ${LATENCY_MAX_MS} ms.`,
-      ]);
+      return readLink(from, to, state, change, `Add ${latencyMs} ms on link`);
     },
   },
   {
@@ -240,24 +230,20 @@ function readLink(
   state: PageState,
   change: { readonly lossPercent: number } | { readonly extraLatencyUs: number },
   what: string,
-  obstacle: readonly [boolean, string],
 ): PhraseCommand | null {
   const [one, other] = [from.toLowerCase(), to.toLowerCase()];
   const a = state.world?.nodes[one]?.id;
   const b = state.world?.nodes[other]?.id;
   if (a === undefined || b === undefined || a === b) return null;
   const { isCut, lossPercent, extraLatencyUs } = { ...linkState(one, other, state), ...change };
-  return {
-    name: `${what} ${one} to ${other}`,
-    refusal: firstReason(obstacle),
-    does: acts({
-      kind: "setLink",
-      from: a,
-      to: b,
-      bothWays: false,
-      isCut,
-      lossPercent,
-      extraLatencyUs,
-    }),
-  };
+  const action = {
+    kind: "setLink",
+    from: a,
+    to: b,
+    bothWays: false,
+    isCut,
+    lossPercent,
+    extraLatencyUs,
+  } as const;
+  return { name: `${what} ${one} to ${other}`, refusal: fieldError(action), does: acts(action) };
 }

@@ -59,22 +59,25 @@ export function tableOf<A extends ActionBody>(action: A): ActionTable<A> {
 /** Returns why the action cannot be taken now, or null if it can. `isValid` skips field validation. */
 export function refusalOf(action: ActionBody, world: ActionWorld, isValid = false): string | null {
   const { fields, check } = tableOf(action);
-  const entries = Object.entries(fields as FieldTable).map(
-    ([name, field]) => [name, field, (action as Record<string, unknown>)[name]] as const,
-  );
-  for (const [, field, value] of entries) {
-    const error = unknownNodeError(field, value, world.processes.length);
+  for (const [name, field] of Object.entries(fields as FieldTable)) {
+    const error = unknownNodeError(field, fieldValue(action, name), world.processes.length);
     if (error !== null) return error;
   }
-  const stateError = check?.(action, world) ?? null;
-  if (stateError !== null || isValid) return stateError;
-  for (const [name, field, value] of entries) {
+  return check?.(action, world) ?? (isValid ? null : fieldError(action));
+}
+
+/** Returns a sentence about the first field whose value is invalid in any world, or null. */
+export function fieldError(action: ActionBody): string | null {
+  for (const [name, field] of Object.entries(tableOf(action).fields as FieldTable)) {
+    const value = fieldValue(action, name);
     if (value === undefined && field.isOptional) continue;
     const error = validationError(field, value, name);
     if (error !== null) return field.rule?.(value) ?? `${error}.`;
   }
   return null;
 }
+
+const fieldValue = (action: ActionBody, name: string): unknown => action[name as keyof ActionBody];
 
 /** Checks that all nodes named in a field exist. */
 function unknownNodeError({ type }: AnyField, value: unknown, nodeCount: number): string | null {
@@ -174,7 +177,7 @@ export function traceAction(action: Action, trace: Trace): void {
   // Adjacent booleans share a word.
   let flags: number | null = null;
   for (const [name, { type }] of Object.entries(fields as FieldTable)) {
-    const value = (action as Readonly<Record<string, unknown>>)[name];
+    const value = fieldValue(action, name);
     if (typeof value === "boolean") {
       flags = (flags ?? 0) * 2 + Number(value);
       continue;

@@ -135,5 +135,9 @@ test("powering off all nodes produces a single timeline mark", () => {
     [3_000, 1, { kind: "processStarted", incarnation: 2 }],
     [4_000, 1, powerLost],
   );
-  expect(marks.map(({ label }) => label)).toEqual(["power off", "power on", "n1 lost power"]);
+  expect(marks.map(({ label }) => label)).toEqual([
+    "all nodes lost power",
+    "power restored",
+    "n1 lost power",
+  ]);
 });

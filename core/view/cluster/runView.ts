@@ -1,6 +1,7 @@
+import { actionDescription } from "../../sim/actions/actions.ts";
 import type { Action } from "../../sim/index.ts";
 import type { WorldEvent } from "../../sim/worldEvent.ts";
-import { count, longSpan, nodeName } from "../narration/richText.ts";
+import { count, nodeName, plainText } from "../narration/richText.ts";
 import type { EventContext } from "./eventContext.ts";
 import type { EventView } from "../model/event.ts";
 import type { RunDetailView, RunMarkView, RunView, TermBandView } from "../model/run.ts";
@@ -99,33 +100,15 @@ function eventMark(
 const lostText = (records: number): string => `${count(records, "record", "records")} lost`;
 
 function actionMark(atUs: number, action: Action): RunMarkView | null {
-  switch (action.kind) {
-    case "cut":
-      return runMark(atUs, "bad", action.nodes.map(nodeName), "isolated");
-    case "heal":
-      return runMark(atUs, "plain", [], "network healed");
-    case "setLink":
-      return action.isCut ? runMark(atUs, "bad", [], linkText(action)) : null;
-    case "powerCut":
-      return runMark(atUs, "bad", [], "power off");
-    case "powerOn":
-      return runMark(atUs, "plain", [], "power on");
-    case "pause":
-      return runMark(atUs, "warn", [nodeName(action.node)], "paused");
-    case "resume":
-      return runMark(atUs, "plain", [nodeName(action.node)], "resumed");
-    case "disconnect":
-      return runMark(atUs, "warn", [action.clientId ?? "clients"], "disconnected");
-    case "rebalance":
-      return runMark(atUs, "warn", [action.group], "rebalanced");
-    case "expireMember":
-      return runMark(atUs, "warn", [action.group], "member expired");
-    case "advanceTime":
-      return runMark(atUs, "warn", [], `clocks +${longSpan(action.ms)}`);
-    default:
-      return null;
-  }
+  const { effect, tone, isMarked } = actionDescription(action);
+  if (!isMarked) return null;
+  // An effect that starts with its nodes has them as its subjects.
+  const predicateAt =
+    effect[0]?.ref === null ? 0 : effect.findLastIndex(({ ref }) => ref !== null) + 1;
+  const subjects = effect
+    .slice(0, predicateAt)
+    .flatMap(({ text, ref }) => (ref === null ? [] : text));
+  const predicate = plainText(effect.slice(predicateAt)).trimStart();
+  // The time bar keeps its only green for elections.
+  return runMark(atUs, tone === "ok" ? "plain" : tone, subjects, predicate);
 }
-
-const linkText = ({ from, to, bothWays }: Extract<Action, { kind: "setLink" }>): string =>
-  `${nodeName(from)} ${bothWays ? "↔" : "→"} ${nodeName(to)} cut`;

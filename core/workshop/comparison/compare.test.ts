@@ -198,7 +198,7 @@ describe("an exception", () => {
   it("marks a rejected action as skipped", () => {
     throwInVotes();
     const { reference } = compared(runOf([1, { kind: "restart", node: 1 }]));
-    expect(reference.remarks[0]).toBe("Skipped: n1 is already running");
+    expect(reference.remarks[0]).toBe("Skipped: n1 is already running.");
   });
 
   it("folds the earliest of many actions into one row, and clips long texts", () => {

@@ -118,14 +118,14 @@ function factsIn(row: number, { history, rowOf }: Side, focus: Focus): readonly 
 export function remarkOf({ kind, step }: RowPlan, { history }: Side, edited: Playback): string {
   if (kind !== "action") return "";
   const played = history.playback.actions[step - 1];
-  if (played === undefined) return "This run has already ended";
+  if (played === undefined) return "This run has already ended.";
   if (played.refusal !== null) {
     return "message" in played.action
-      ? "Skipped: no such message in flight"
-      : `Skipped: ${played.refusal.replace(/(?:, so .*|\.)$/, "")}`;
+      ? "Skipped: no such message in flight."
+      : `Skipped: ${played.refusal}`;
   }
   const title = actionTitle(played);
-  return title === actionTitle(edited.actions[step - 1]!) ? "" : `Here, ${title}`;
+  return title === actionTitle(edited.actions[step - 1]!) ? "" : `Here: ${title}.`;
 }
 
 export function storyOf({ kind }: RowPlan, row: number, side: Side, focus: Focus): string {

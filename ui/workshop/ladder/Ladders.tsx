@@ -163,7 +163,7 @@ function Story({
         <li key={at}>
           {[
             `${kind === "action" ? `Step ${step}, ` : ""}${title}.`,
-            ladder.remarks[at] && `${ladder.remarks[at]}.`,
+            ladder.remarks[at],
             ladder.story[at],
           ]
             .filter(Boolean)
