@@ -4,7 +4,7 @@ import type { WorldEvent } from "../worldEvent.ts";
 import type { Driver } from "./driver.ts";
 
 /** The counter that an event increments. By default it is named after the event's kind. */
-export function counterOf({ event }: WorldEvent): string {
+export function counterName({ event }: WorldEvent): string {
   switch (event.kind) {
     case "actionTaken":
       return event.action.kind;

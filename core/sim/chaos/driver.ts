@@ -2,15 +2,19 @@ import type { NodeId } from "../../base/ids.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../metadata/clusterMetadata.ts";
 import { EMPTY_METADATA } from "../../metadata/clusterMetadata.ts";
 import type { ReplicationMode } from "../../metadata/topicOptions.ts";
+import { API_VERSIONS } from "../../wire/index.ts";
+import type { ClientRequest } from "../../wire/index.ts";
 import type { ActionBody } from "../actions/actions.ts";
-import { splitChance } from "../chance.ts";
-import type { Chance } from "../chance.ts";
+import { splitChance, weighted } from "../chance.ts";
+import type { Weights } from "../chance.ts";
 import { createWorld } from "../createWorld.ts";
+import { Actor, isLeader } from "../faults/actor.ts";
+import type { MessageActionKind, Move } from "../faults/actor.ts";
 import { mostUpToDateBroker } from "../mostUpToDateBroker.ts";
+import type { Flight } from "../network/network.ts";
 import type { Process } from "../process.ts";
 import type { Run } from "../run/run.ts";
-import type { World, WorldHooks } from "../world.ts";
-import { ExternalClient } from "./externalClient.ts";
+import type { WorldHooks } from "../world.ts";
 
 /** A kind of chaos run: its cluster, workload, faults and final checks. */
 export interface Profile {
@@ -38,14 +42,15 @@ export interface Setup {
 /** A sequence of actions that undoes its own faults. It yields the milliseconds to wait between steps. */
 export type Episode = Generator<number, void>;
 
+/** Moves with their relative frequencies. */
+export type Moves = Weights<Move<Driver>>;
+
+export const SECOND_US = 1_000_000;
 const POLL_MS = 50;
 const SHORT_PAUSE_MAX_US = 60_000;
 
 /** Drives one world through a chaos run. All choices derive from the seed, and `world.run` replays them. */
-export class Driver {
-  readonly world: World;
-  readonly chance: Chance;
-  readonly externalClient: ExternalClient;
+export class Driver extends Actor {
   readonly modes: readonly ReplicationMode[];
   readonly topicConfigs: Setup["topicConfigs"];
   readonly counts: Record<string, number> = {};
@@ -55,14 +60,11 @@ export class Driver {
   /** The node whose disk was corrupted most recently. */
   corruptedNode: NodeId | null = null;
   #waiting: { readonly episode: Episode; atUs: number }[] = [];
+  readonly #sockets: string[] = [];
+  #sentCount = 0;
 
   constructor({ run, modes, topicConfigs }: Setup, hooks: WorldHooks) {
-    this.world = createWorld(run, {
-      ...hooks,
-      onSocketAnswer: (answer) => this.externalClient.receive(answer),
-    });
-    this.chance = splitChance(run.seed, "episodes", 0, 0);
-    this.externalClient = new ExternalClient(this.world);
+    super(createWorld(run, hooks), splitChance(run.seed, "episodes", 0, 0));
     this.modes = modes;
     this.topicConfigs = topicConfigs;
   }
@@ -74,7 +76,7 @@ export class Driver {
 
   /** The nodes that consider themselves the leader of the metadata group. */
   get leaders(): readonly Process[] {
-    return this.world.processes.filter(({ broker }) => broker?.raft?.role === "leader");
+    return this.world.processes.filter(isLeader);
   }
 
   /**
@@ -95,7 +97,7 @@ export class Driver {
     const { world } = this;
     while (world.nowUs < untilUs && world.violation === null) {
       step();
-      world.runUntil(Math.min(world.nowUs + 1_000_000, untilUs));
+      world.runUntil(Math.min(world.nowUs + SECOND_US, untilUs));
     }
   }
 
@@ -130,27 +132,29 @@ export class Driver {
     return true;
   }
 
-  /** The world ignores an action that is invalid at this time. */
-  act(body: ActionBody): void {
-    this.world.act(body);
+  act(body: ActionBody): boolean {
+    return this.world.act(body).ok;
+  }
+
+  actOn(kind: MessageActionKind, { id }: Flight): boolean {
+    return this.act({ kind, message: id });
+  }
+
+  /** Makes one of the moves at any node. */
+  inject(moves: Moves): void {
+    weighted(this.chance, moves)(this, this.anyNode());
+  }
+
+  /** Uses one socket per broker and API, so that a slow admin request does not delay produce requests. */
+  request(node: NodeId, request: ClientRequest): void {
+    const name = `${node} ${this.world.processes[node - 1]!.incarnation} ${request.api}`;
+    const socket = this.#sockets.indexOf(name) + 1 || this.#sockets.push(name);
+    const apiVersion = API_VERSIONS.find(({ api }) => api === request.api)!.maxVersion;
+    this.send(socket, node, request, { apiVersion, correlationId: ++this.#sentCount });
   }
 
   count(name: string, by = 1): void {
     this.counts[name] = (this.counts[name] ?? 0) + by;
-  }
-
-  oneIn(count: number): boolean {
-    return this.chance.below(count) === 0;
-  }
-
-  pick<const T>(from: readonly [T, ...T[]]): T;
-  pick<T>(from: readonly T[]): T | undefined;
-  pick<T>(from: readonly T[]): T | undefined {
-    return from[this.chance.below(Math.max(1, from.length))];
-  }
-
-  anyNode(): NodeId {
-    return this.pick(this.world.processes)!.node;
   }
 
   anyPartition(): PartitionMetadata | undefined {

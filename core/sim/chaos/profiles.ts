@@ -1,14 +1,14 @@
 import type { ReplicationMode } from "../../metadata/topicOptions.ts";
 import { splitChance } from "../chance.ts";
 import { differingReplicas, wronglyGone } from "../checkers/keptRecords.ts";
+import * as moves from "../faults/moves.ts";
 import type { Run } from "../run/run.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import { threeBrokers } from "../run/scenario.ts";
-import { Driver } from "./driver.ts";
-import type { Profile, Setup } from "./driver.ts";
-import { clearFaults, inject, restartOrRepair } from "./faults.ts";
-import type { FaultWeights } from "./faults.ts";
+import { Driver, SECOND_US } from "./driver.ts";
+import type { Moves, Profile, Setup } from "./driver.ts";
+import * as faults from "./faults.ts";
 import {
   downNode,
   historyAnomaly,
@@ -17,22 +17,20 @@ import {
   unhealthyCluster,
   unreadableRecord,
 } from "./finalChecks.ts";
-import { startClients, stopProducers } from "./workload.ts";
+import * as workload from "./workload.ts";
 
-const SECOND_US = 1_000_000;
-
-const NODE_FAULTS: FaultWeights = {
-  produce: 46,
-  consume: 4,
-  kill: 13,
-  restart: 17,
-  isolate: 7,
-  heal: 7,
-  timeOut: 6,
-};
+const NODE_FAULTS: Moves = [
+  [workload.produce, 46],
+  [workload.consume, 4],
+  [moves.plain("kill"), 13],
+  [faults.undo("restart"), 17],
+  [faults.oftenAtController(moves.isolate), 7],
+  [moves.everywhere("heal"), 7],
+  [moves.plain("timeOut"), 6],
+];
 
 function injectNodeFaults(driver: Driver, untilUs: number): void {
-  driver.repeat(untilUs, 1_500_000, () => inject(driver, NODE_FAULTS));
+  driver.repeat(untilUs, 1_500_000, () => driver.inject(NODE_FAULTS));
 }
 
 /** Generates a run of three brokers with random crashes, network partitions and requests. */
@@ -49,7 +47,7 @@ export const nodes: Profile = {
     const termsWithLeader = new Set<number>();
     driver.repeat(60 * SECOND_US, 1_500_000, () => {
       for (const { broker } of driver.leaders) termsWithLeader.add(broker!.raft!.term);
-      inject(driver, NODE_FAULTS);
+      driver.inject(NODE_FAULTS);
     });
     if (termsWithLeader.size > 1) driver.count("runsWithLeaderChange");
   },
@@ -62,8 +60,7 @@ export const healing: Profile = {
   play(driver) {
     const { world } = driver;
     injectNodeFaults(driver, 30 * SECOND_US);
-    clearFaults(driver);
-    driver.act({ kind: "powerOn" });
+    faults.endFaults(driver);
     // Early faults can make the client give up on creating the topic.
     if (world.history.operations[0]!.state === "gaveUp") driver.act(world.run.actions[0]!);
     world.runUntil(45 * SECOND_US);
@@ -87,24 +84,23 @@ export const power: Profile = {
   moreThan: { acknowledged: 10 },
 };
 
-const DISK_FAULTS: FaultWeights = {
-  produce: 70,
-  createTopic: 3,
-  kill: 4,
-  killInDiskOperation: 6,
-  restart: 30,
-  powerCut: 2,
-  powerOn: 2,
-  isolate: 4,
-  heal: 6,
-  timeOut: 4,
-  anyDiskFault: 14,
-  failSync: 4,
-  tear: 5,
-  snapshot: 3,
-  flipBit: 4,
-  repair: 8,
-};
+const DISK_FAULTS: Moves = [
+  [workload.addTopic, 3],
+  [moves.plain("kill"), 4],
+  [faults.killInDiskOperation, 6],
+  [faults.undo("restart"), 30],
+  [moves.everywhere("powerCut"), 2],
+  [moves.everywhere("powerOn"), 2],
+  [faults.oftenAtController(moves.isolate), 4],
+  [moves.everywhere("heal"), 6],
+  [moves.plain("timeOut"), 4],
+  [faults.anyDiskFault, 14],
+  [moves.plain("failSync"), 4],
+  [moves.plain("tear"), 5],
+  [moves.plain("snapshot"), 3],
+  [faults.corruptOneDisk, 4],
+  [faults.repair, 8],
+];
 
 export const disks: Profile = {
   description: "torn writes, lost caches, failed syncs, full disks and flipped bits",
@@ -117,10 +113,12 @@ export const disks: Profile = {
   play(driver) {
     // Some runs produce no records, because records keep old log segments from being removed.
     const isQuiet = driver.world.run.seed % 4 === 0;
-    const faults = isQuiet ? { ...DISK_FAULTS, produce: 0, idle: 70 } : DISK_FAULTS;
-    driver.repeat(18 * SECOND_US, SECOND_US, () => inject(driver, faults));
-    clearFaults(driver);
-    driver.everySecond(30 * SECOND_US, () => restartOrRepair(driver));
+    const all: Moves = [[isQuiet ? workload.idle : workload.produce, 70], ...DISK_FAULTS];
+    driver.repeat(18 * SECOND_US, SECOND_US, () => driver.inject(all));
+    driver.everySecond(30 * SECOND_US, () => {
+      faults.endFaults(driver);
+      faults.repair(driver);
+    });
   },
   // A partition whose only in-sync replica is corrupt cannot recover.
   warn: (driver) => downNode(driver) ?? unhealthyCluster(driver),
@@ -155,34 +153,38 @@ const CLIENT_OPTIONS: RunOptions = {
   producerDeliveryTimeoutUs: 7_000_000,
   preferredLeaderCheckUs: 3_000_000,
 };
-const CLIENT_FAULTS: FaultWeights = {
-  startClient: 12,
-  stopClient: 6,
-  createTopic: 2,
-  reassign: 4,
-  rebalance: 1,
-  electPreferredLeaders: 2,
-  kill: 10,
-  restart: 22,
-  powerCut: 1,
-  isolate: 8,
-  heal: 9,
-  timeOut: 5,
-  diskFault: 10,
-  failSync: 2,
-  tear: 4,
-  snapshot: 3,
-};
-const NETWORK_FAULTS: FaultWeights = {
-  pause: 8,
-  resume: 12,
-  skewClock: 5,
-  holdStage: 12,
-  setLink: 14,
-  setNetwork: 3,
-  disturbMessages: 50,
-  addNode: 1,
-};
+const CLIENT_FAULTS: Moves = [
+  [workload.startAnyClient, 12],
+  [workload.stopAnyClient, 6],
+  [workload.addTopic, 2],
+  [workload.reassign, 4],
+  [workload.rebalance, 1],
+  [moves.electPreferredLeaders, 2],
+  [moves.plain("kill"), 10],
+  [faults.undo("restart"), 22],
+  [moves.everywhere("powerCut"), 1],
+  [faults.oftenAtController(moves.isolate), 8],
+  [moves.everywhere("heal"), 9],
+  [moves.plain("timeOut"), 5],
+  [faults.mildDiskFault, 10],
+  [moves.plain("failSync"), 2],
+  [moves.plain("tear"), 4],
+  [moves.plain("snapshot"), 3],
+];
+const NETWORK_FAULTS: Moves = [
+  [faults.oftenAtController(moves.plain("pause")), 8],
+  [faults.undo("resume"), 12],
+  [moves.skewClock, 5],
+  [moves.holdStage, 11],
+  [faults.undo("holdStage"), 2],
+  [moves.cutLink, 3],
+  [moves.lossyLink, 3],
+  [moves.slowLink, 3],
+  [faults.undo("setLink"), 1],
+  [moves.setNetwork, 3],
+  [faults.disturbMessages, 50],
+  [moves.add("addNode"), 1],
+];
 
 export function clientSetup(
   seed: number,
@@ -194,18 +196,17 @@ export function clientSetup(
 }
 
 /** Runs 12 s with faults, 8 s for the cluster to recover, and 10 s for the consumers to catch up. */
-function playWithClients(driver: Driver, extraFaults?: FaultWeights): void {
-  startClients(driver);
+function playWithClients(driver: Driver, extraFaults?: Moves): void {
+  workload.startClients(driver);
   driver.repeat(12 * SECOND_US, 900_000, () => {
-    inject(driver, CLIENT_FAULTS);
+    driver.inject(CLIENT_FAULTS);
     if (extraFaults === undefined) return;
-    for (let left = driver.chance.between(1, 4); left > 0; left--) inject(driver, extraFaults);
+    for (let left = driver.chance.between(1, 4); left > 0; left--) driver.inject(extraFaults);
   });
-  clearFaults(driver);
-  const powerOn = (): void => driver.act({ kind: "powerOn" });
-  driver.everySecond(20 * SECOND_US, powerOn);
-  stopProducers(driver);
-  driver.everySecond(30 * SECOND_US, powerOn);
+  // A pending torn write or failed fsync may stop a node after the other faults have ended.
+  driver.everySecond(20 * SECOND_US, () => faults.endFaults(driver));
+  workload.stopProducers(driver);
+  driver.everySecond(30 * SECOND_US, () => faults.endFaults(driver));
 }
 
 export const checkClients = (driver: Driver): string | null =>

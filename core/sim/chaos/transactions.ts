@@ -4,15 +4,16 @@ import { logsOf, maySkip } from "../checkers/historyCheck.ts";
 import { differingReplicas, wronglyGone } from "../checkers/keptRecords.ts";
 import { storedBatches } from "../checkers/storedBatches.ts";
 import { SESSION_TIMING } from "../explore/profiles/partitionMoves.ts";
+import { messageType } from "../explore/step.ts";
+import * as moves from "../faults/moves.ts";
 import type { Flight } from "../network/network.ts";
-import { payloadName } from "../network/payloadName.ts";
-import type { Driver, Episode, Profile } from "./driver.ts";
-import { clearFaults, inject } from "./faults.ts";
-import type { FaultWeights } from "./faults.ts";
+import { SECOND_US } from "./driver.ts";
+import type { Driver, Episode, Moves, Profile } from "./driver.ts";
+import * as faults from "./faults.ts";
 import { downNode, laggingClient } from "./finalChecks.ts";
 import { checkClients, cleaning, clientSetup } from "./profiles.ts";
+import * as workload from "./workload.ts";
 
-const SECOND_US = 1_000_000;
 const FAULTS_UNTIL_US = 10 * SECOND_US;
 /** Producers write to both inputs, and processors copy the first one to the output. */
 const [INPUT, OTHER, OUTPUT] = ["orders", "payments", "invoices"] as const;
@@ -20,24 +21,27 @@ const PARTITION_COUNT = 2;
 const PRODUCERS = [2, 3, 4] as const;
 const PROCESSORS = [5, 6] as const;
 
-const FAULTS: FaultWeights = {
-  idle: 30,
-  reassign: 4,
-  electPreferredLeaders: 2,
-  kill: 8,
-  killInDiskOperation: 2,
-  restart: 30,
-  powerCut: 1,
-  powerOn: 6,
-  isolate: 6,
-  heal: 14,
-  pause: 4,
-  resume: 12,
-  tear: 2,
-  snapshot: 2,
-  setLink: 4,
-  disturbMessages: 12,
-};
+const FAULTS: Moves = [
+  [workload.idle, 30],
+  [workload.reassign, 4],
+  [moves.electPreferredLeaders, 2],
+  [moves.plain("kill"), 8],
+  [faults.killInDiskOperation, 2],
+  [faults.undo("restart"), 30],
+  [moves.everywhere("powerCut"), 1],
+  [moves.everywhere("powerOn"), 6],
+  [faults.oftenAtController(moves.isolate), 6],
+  [moves.everywhere("heal"), 14],
+  [faults.oftenAtController(moves.plain("pause")), 4],
+  [faults.undo("resume"), 12],
+  [moves.plain("tear"), 2],
+  [moves.plain("snapshot"), 2],
+  [moves.cutLink, 1],
+  [moves.lossyLink, 1],
+  [moves.slowLink, 1],
+  [faults.undo("setLink"), 1],
+  [faults.disturbMessages, 12],
+];
 const DELAYED_REQUESTS = [
   "produce",
   "addPartitionsToTxn",
@@ -129,17 +133,16 @@ function* injectFaults(driver: Driver): Episode {
   const { world } = driver;
   yield 800;
   while (world.nowUs < FAULTS_UNTIL_US) {
-    inject(driver, FAULTS);
+    driver.inject(FAULTS);
     yield driver.chance.between(1, 600);
   }
-  clearFaults(driver);
   driver.act({ kind: "stopClient", client: 9, crash: false });
   const isDone = (): boolean =>
     world.isSettled &&
     (hangingTransaction(driver) ?? laggingClient(driver) ?? downNode(driver)) === null;
   // The last inputs need a transaction of their own, and a crashed processor's session must expire first.
   for (let second = 0, doneCount = 0; second < 20 && doneCount < 4; second++) {
-    driver.act({ kind: "powerOn" });
+    faults.endFaults(driver);
     yield 1_000;
     doneCount = isDone() ? doneCount + 1 : 0;
   }
@@ -158,7 +161,7 @@ function* produce(driver: Driver, client: number): Episode {
         kind: "startTransactionalProducer",
         client,
         transactionalId,
-        ...settingsOf(driver),
+        ...anySettings(driver),
       });
     } else if (probe.state === "failed" || driver.oneIn(80)) {
       driver.act({ kind: "stopClient", client, crash: true });
@@ -172,8 +175,10 @@ function* produce(driver: Driver, client: number): Episode {
 function takeStep(driver: Driver, client: number, isInTransaction: boolean): void {
   const { chance } = driver;
   if (!isInTransaction) driver.act({ kind: "beginTransaction", client });
-  else if (driver.oneIn(2))
-    return driver.act({ kind: driver.oneIn(3) ? "abortTransaction" : "commitTransaction", client });
+  else if (driver.oneIn(2)) {
+    driver.act({ kind: driver.oneIn(3) ? "abortTransaction" : "commitTransaction", client });
+    return;
+  }
   for (let left = chance.between(1, 3); left > 0; left--) {
     const place = { topic: driver.pick([INPUT, OTHER]), partition: chance.below(PARTITION_COUNT) };
     const record = { key: `k${chance.below(4)}`, value: `v${++driver.recordCount}` };
@@ -199,7 +204,7 @@ function* supervise(driver: Driver, client: number): Episode {
       client,
       ...topics,
       transactionalId,
-      ...settingsOf(driver),
+      ...anySettings(driver),
     });
     yield driver.chance.between(200, 1_500);
     if (driver.world.nowUs > FAULTS_UNTIL_US || !driver.oneIn(8)) continue;
@@ -207,7 +212,7 @@ function* supervise(driver: Driver, client: number): Episode {
   }
 }
 
-function settingsOf(driver: Driver) {
+function anySettings(driver: Driver) {
   return { transactionVersion: driver.pick([1, 2]), timeoutMs: driver.pick([800, 3_000, 3_000]) };
 }
 
@@ -220,7 +225,7 @@ function* delayRequests(driver: Driver): Episode {
   ) {
     const name = driver.pick(DELAYED_REQUESTS);
     const find = (): Flight | undefined =>
-      world.flights().find(({ payload }) => payloadName(payload, "Response") === name);
+      world.flights().find((flight) => messageType(flight) === name);
     for (let left = 200; left > 0 && find() === undefined; left--) yield 4;
     const message = find()?.id;
     if (message !== undefined)
@@ -242,13 +247,13 @@ function hangingTransaction({ world }: Driver): string | null {
 function unprocessedInput({ world }: Driver): string | null {
   if (world.waivers.length > 0) return null;
   const logs = logsOf(world.processes, (log, node) => storedBatches(log, world.disk(node)));
-  const valuesOf = (topic: string, partition: number): string[] =>
+  const storedValues = (topic: string, partition: number): string[] =>
     [...(logs.get(partitionKey(topic, partition))?.values() ?? [])].flatMap((record) =>
       record.value === null || maySkip(record) ? [] : record.value.split(".")[0]!.toUpperCase(),
     );
   for (let partition = 0; partition < PARTITION_COUNT; partition++) {
-    const outputs = new Set(valuesOf(OUTPUT, partition));
-    const missing = valuesOf(INPUT, partition).find((value) => !outputs.has(value));
+    const outputs = new Set(storedValues(OUTPUT, partition));
+    const missing = storedValues(INPUT, partition).find((value) => !outputs.has(value));
     if (missing !== undefined) return `${partitionKey(OUTPUT, partition)} lacks ${missing}`;
   }
   return null;

@@ -1,5 +1,6 @@
-import type { NodeId } from "../../base/ids.ts";
+/** The requests of chaos runs. */
 import type { ReplicationMode } from "../../metadata/topicOptions.ts";
+import type { Move } from "../faults/actor.ts";
 import { rackNames } from "../run/racks.ts";
 import type { Driver } from "./driver.ts";
 
@@ -11,36 +12,47 @@ const CLIENT_LAST = 9;
 /** Each initial topic has a consumer without a group. Their client numbers count down from this value. */
 const LONE_CONSUMER_LAST = 20;
 
-/** The rows of the fault table that are client requests. `produce` and `consume` use the topic "orders". */
-export const WORKLOAD = {
-  idle() {},
-  produce(driver) {
-    const number = ++driver.recordCount;
-    driver.act({
-      kind: "produce",
-      node: driver.chance.below(5) < 3 ? null : driver.anyNode(),
-      topic: "orders",
-      partition: driver.chance.below(3),
-      key: `k${number % 7}`,
-      value: `v${number}`,
-      acks: driver.pick([-1, -1, -1, 1, 0]),
-    });
-  },
-  consume: (driver) =>
-    driver.act({ kind: "consume", topic: "orders", partition: driver.chance.below(3), node: null }),
-  createTopic(driver) {
-    if (driver.topicCount < TOPICS_MAX) createTopic(driver, driver.pick(driver.modes)!);
-  },
-  reassign,
-  rebalance: (driver) => driver.act({ kind: "admin", command: { kind: "rebalance" } }),
-  electPreferredLeaders: (driver) =>
-    driver.act({ kind: "admin", command: { kind: "electPreferredLeaders", topic: null } }),
-  startClient: (driver) => startClient(driver, driver.chance.between(CLIENT_FIRST, CLIENT_LAST)),
-  stopClient(driver) {
-    const client = driver.chance.between(CLIENT_FIRST, CLIENT_LAST);
-    driver.act({ kind: "stopClient", client, crash: driver.oneIn(2) });
-  },
-} satisfies Record<string, (driver: Driver) => void>;
+export const idle: Move = () => {};
+
+export const produce: Move<Driver> = (driver, { node }) => {
+  const number = ++driver.recordCount;
+  driver.act({
+    kind: "produce",
+    node: driver.chance.below(5) < 3 ? null : node,
+    topic: "orders",
+    partition: driver.chance.below(3),
+    key: `k${number % 7}`,
+    value: `v${number}`,
+    acks: driver.pick([-1, -1, -1, 1, 0]),
+  });
+};
+
+export const consume: Move = (actor) =>
+  actor.act({ kind: "consume", topic: "orders", partition: actor.chance.below(3), node: null });
+
+export const addTopic: Move<Driver> = (driver) => {
+  if (driver.topicCount < TOPICS_MAX) createTopic(driver, driver.pick(driver.modes)!);
+};
+
+export const rebalance: Move = (actor) =>
+  actor.act({ kind: "admin", command: { kind: "rebalance" } });
+
+export const reassign: Move<Driver> = (driver) => {
+  const target = driver.anyPartition();
+  if (target === undefined || target.group > 0) return;
+  const { topic, partition } = target;
+  // Fewer than two replicas would not meet min.insync.replicas.
+  const replicas = driver.someNodes(driver.chance.between(2, 4));
+  driver.act({ kind: "admin", command: { kind: "reassign", topic, partition, replicas } });
+};
+
+export const startAnyClient: Move<Driver> = (driver) =>
+  startClient(driver, driver.chance.between(CLIENT_FIRST, CLIENT_LAST));
+
+export const stopAnyClient: Move = (actor) => {
+  const client = actor.chance.between(CLIENT_FIRST, CLIENT_LAST);
+  actor.act({ kind: "stopClient", client, crash: actor.oneIn(2) });
+};
 
 /** Creates a topic and a consumer for each replication mode, and starts four random clients. */
 export function startClients(driver: Driver): void {
@@ -102,18 +114,4 @@ function startConsumer(driver: Driver, client: number, topic: string, group: str
   const racks = rackNames(driver.world.options.rackCount);
   const rack = racks[client % racks.length];
   driver.act({ kind: "startConsumer", client, topic, group, ...(rack !== undefined && { rack }) });
-}
-
-function reassign(driver: Driver): void {
-  const target = driver.anyPartition();
-  if (target === undefined || target.group > 0) return;
-  const nodes = driver.world.processes.map(({ node }) => node);
-  const replicas: NodeId[] = [];
-  // Fewer than two replicas would not meet min.insync.replicas.
-  const count = Math.min(driver.chance.between(2, 4), nodes.length);
-  while (replicas.length < count) {
-    replicas.push(driver.pick(nodes.filter((each) => !replicas.includes(each)))!);
-  }
-  const { topic, partition } = target;
-  driver.act({ kind: "admin", command: { kind: "reassign", topic, partition, replicas } });
 }

@@ -1,13 +1,23 @@
 import { weighted } from "../chance.ts";
 import type { Chance, Weights } from "../chance.ts";
+import { Actor } from "../faults/actor.ts";
+import type { Move as ActorMove, MessageActionKind, PlainAction } from "../faults/actor.ts";
+import { isHeld, remediesOf } from "../faults/remedies.ts";
+import type { Remedy } from "../faults/remedies.ts";
+import type { Flight } from "../network/network.ts";
 import type { Process } from "../process.ts";
+import type { RunOptions } from "../run/runOptions.ts";
 import type { World } from "../world.ts";
 import type { Player } from "./player.ts";
-import { isHeld, onMessage } from "./step.ts";
-import type { Patience, StepAction, Trigger } from "./step.ts";
+import { onMessage } from "./step.ts";
+import type { Patience, Trigger } from "./step.ts";
 
-/** The part of a profile from which steps are made. */
-export interface Vocabulary {
+/** The options, moves and situations with which the explorer exercises one subsystem. */
+export interface Profile {
+  /** Each run draws one choice from every row. The first run of a search takes the first choices. */
+  readonly options: readonly (readonly Partial<RunOptions>[])[];
+  /** Brings a new cluster into the state from which faults start. Injects no faults. */
+  readonly setup: (director: Director) => void;
   /** Plays one term or epoch: chooses a leader, lets it get some way, and ends it. */
   readonly round: (director: Director) => void;
   /** The work that a healthy cluster must complete. */
@@ -17,32 +27,36 @@ export interface Vocabulary {
   readonly triggers: Readonly<Record<string, Trigger>>;
   /** The types of the messages that are worth delaying. Each must also name a trigger (see `sendTriggers`). */
   readonly messages: readonly string[];
+  /** A coarse pattern of the cluster's state. A run that reaches a new one is continued by later runs. */
+  readonly situation: (world: World) => string;
+  /** Named situations, which show what a search has and has not covered. */
+  readonly milestones: Readonly<Record<string, (world: World) => boolean>>;
 }
 
-/** Takes the actions of one request or fault, at the given node if it needs one. */
-export type Move = (director: Director, at: Process) => void;
+/** A move that may also wait. */
+export type Move = ActorMove<Director>;
+
+/** Lets the timeouts of elections, sessions and requests expire. */
+export const linger: Move = (director) => director.calm("election");
 
 /**
- * Makes the random choices of one run. Each run uses only some of the profile's requests, faults and
+ * Plays the moves of one run as steps. Each run uses only some of the profile's requests, faults and
  * triggers, with weights of its own (swarm testing), so that rare combinations get runs to themselves.
  */
-export class Director {
+export class Director extends Actor {
   readonly player: Player;
-  readonly world: World;
-  readonly chance: Chance;
-  readonly profile: Vocabulary;
-  /** Called after each wait, when the run has reached a moment that may be worth returning to. */
-  onMoment: (() => void) | null = null;
+  readonly profile: Profile;
+  /** Called after each wait, when the run has reached a state that may be worth returning to. */
+  afterWait: (() => void) | null = null;
   readonly #requests: Weights<Move>;
   readonly #faults: Weights<Move>;
   readonly #triggers: Weights<string>;
   /** After each wait, one held message is released with a probability of one in this many. */
   readonly #releaseOdds: number;
 
-  constructor(player: Player, chance: Chance, profile: Vocabulary) {
+  constructor(player: Player, chance: Chance, profile: Profile) {
+    super(player.world, chance);
     this.player = player;
-    this.world = player.world;
-    this.chance = chance;
     this.profile = profile;
     this.#requests = this.#swarm(profile.requests);
     this.#faults = this.#swarm(profile.faults);
@@ -54,8 +68,21 @@ export class Director {
     this.#releaseOdds = this.pick([2, 4, 8, 16]);
   }
 
-  act(action: StepAction): boolean {
+  act(action: PlainAction): boolean {
     return this.player.act(action);
+  }
+
+  actOn(kind: MessageActionKind, flight: Flight): boolean {
+    return this.player.act(onMessage(kind, flight, this.world));
+  }
+
+  /** Omits held messages, which the waits release, and disk faults that only decide what a crash loses. */
+  remedies(): Remedy<PlainAction>[] {
+    return [...remediesOf(this.world)].filter(
+      (remedy): remedy is Remedy<PlainAction> =>
+        !("message" in remedy.action) &&
+        (remedy.action.kind !== "diskFault" || ["slow", "full"].includes(remedy.action.fault)),
+    );
   }
 
   calm(patience?: Patience): void {
@@ -94,40 +121,10 @@ export class Director {
     weighted(this.chance, this.#faults)(this, at);
   }
 
-  oneIn(n: number): boolean {
-    return this.chance.below(n) === 0;
-  }
-
-  pick<Item>(items: readonly [Item, ...Item[]]): Item;
-  pick<Item>(items: readonly Item[]): Item | undefined;
-  pick<Item>(items: readonly Item[]): Item | undefined {
-    return items.length === 0 ? undefined : items[this.chance.below(items.length)];
-  }
-
-  anyNode(): Process {
-    return this.pick(this.world.processes)!;
-  }
-
-  /** Any node other than this one, unless it is the only one. */
-  otherThan(process: Process): Process {
-    return this.pick(this.world.processes.filter((other) => other !== process)) ?? process;
-  }
-
-  /** Includes a deposed leader that still believes that it leads. */
-  anyLeader(): Process | undefined {
-    return this.pick(this.world.processes.filter(isLeader));
-  }
-
-  oftenTheLeader(): Process {
-    return (this.oneIn(3) ? undefined : this.anyLeader()) ?? this.anyNode();
-  }
-
   #waited(): void {
-    this.onMoment?.();
+    this.afterWait?.();
     const held = this.pick(this.world.flights().filter(isHeld));
-    if (held !== undefined && this.oneIn(this.#releaseOdds)) {
-      this.act(onMessage("releaseMessage", held, this.world));
-    }
+    if (held !== undefined && this.oneIn(this.#releaseOdds)) this.actOn("releaseMessage", held);
   }
 
   #swarm<Choice>(weights: Weights<Choice>): Weights<Choice> {
@@ -136,8 +133,4 @@ export class Director {
       .filter(([, weight]) => weight > 0);
     return drawn.length > 0 ? drawn : weights;
   }
-}
-
-export function isLeader({ state, broker }: Process): boolean {
-  return state === "running" && broker?.raft?.role === "leader";
 }

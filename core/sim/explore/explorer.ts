@@ -3,9 +3,9 @@ import type { Chance, Weights } from "../chance.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import { Director } from "./director.ts";
+import type { Profile } from "./director.ts";
 import { play } from "./player.ts";
 import type { Played, Player, Start } from "./player.ts";
-import type { Profile } from "./profile.ts";
 import { profileOf } from "./profiles/profiles.ts";
 import type { Finding, Search } from "./search.ts";
 import type { Step } from "./step.ts";
@@ -91,22 +91,22 @@ export class Explorer {
     const prefix = strategy === continuation ? this.#drawPrefix(chance) : undefined;
     const start = prefix ?? {
       seed: chance.below(1_000_000),
-      options: this.#optionsOf((row) => (isFirst ? 0 : chance.below(row.length))),
+      options: this.#drawOptions((row) => (isFirst ? 0 : chance.below(row.length))),
     };
     return play(start, profile.triggers, (player) => {
       const director = new Director(player, chance, profile);
       if (prefix !== undefined) player.repeat(prefix.steps);
       else profile.setup(director);
       if (this.#unreached.size > 0) player.onChange = () => this.#noteMilestones(player);
-      director.onMoment = () => this.#noteSituation(start, player);
+      director.afterWait = () => this.#noteSituation(start, player);
       strategy(director);
       if (strategy === withoutFaults) return;
-      director.onMoment = null;
+      director.afterWait = null;
       weighted(chance, ENDINGS)(director);
     });
   }
 
-  #optionsOf(choose: (row: readonly unknown[]) => number): RunOptions {
+  #drawOptions(choose: (row: readonly unknown[]) => number): RunOptions {
     const drawn = this.#profile.options.map((row) => row[choose(row)]);
     const base = { ...DEFAULT_RUN_OPTIONS, checkProgress: true };
     return Object.assign(base, ...drawn, this.#search.options) as RunOptions;

@@ -21,15 +21,9 @@ export function judge(
 
 export function verdictOf({ violation, rules }: World): Verdict | null {
   if (violation === null) return null;
-  const { rule, text, atUs, isLiveness, isAnomaly } = violation;
-  const meaning = rules.find(({ name }) => name === rule)?.meaning ?? "";
-  return {
-    kind: isAnomaly ? "anomaly" : isLiveness ? "liveness" : "safety",
-    rule,
-    meaning,
-    text,
-    atUs,
-  };
+  const { isLiveness, isAnomaly, ...facts } = violation;
+  const meaning = rules.find(({ name }) => name === violation.rule)?.meaning ?? "";
+  return { kind: isAnomaly ? "anomaly" : isLiveness ? "liveness" : "safety", meaning, ...facts };
 }
 
 /** `world` is null if its constructor threw. */

@@ -5,7 +5,7 @@ import type { RunOptions } from "../run/runOptions.ts";
 import { World } from "../world.ts";
 import { verdictOf, verdictOfError } from "./judge.ts";
 import type { Verdict } from "./search.ts";
-import { actionOf, NOW } from "./step.ts";
+import { resolveAction, NOW } from "./step.ts";
 import type { Patience, Step, StepAction, Trigger, Wait } from "./step.ts";
 
 /** A run without its actions. */
@@ -73,7 +73,7 @@ export class Player {
   /** Returns false if the action does not apply now. */
   act(action: StepAction): boolean {
     const { world, steps } = this;
-    const body = actionOf(action, world);
+    const body = resolveAction(action, world);
     if (body === null) return false;
     // Record first, because taking the action may throw.
     const open = steps.at(-1)?.action === null ? steps.pop() : undefined;

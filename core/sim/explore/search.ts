@@ -1,3 +1,4 @@
+import type { ViolationSite } from "../checkers/checker.ts";
 import type { Run } from "../run/run.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import type { Step } from "./step.ts";
@@ -25,7 +26,7 @@ export interface Search {
 }
 
 /** Why a run failed. */
-export interface Verdict {
+export interface Verdict extends ViolationSite {
   /** An "anomaly" is an outcome that Kafka's older transaction protocol allows. */
   readonly kind: "safety" | "liveness" | "anomaly" | "exception";
   /** The invariant's name, or the name of the error that was thrown. */

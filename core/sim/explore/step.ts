@@ -1,4 +1,6 @@
 import type { ActionBody } from "../actions/actions.ts";
+import type { MessageActionKind, PlainAction } from "../faults/actor.ts";
+import { isHeld } from "../faults/remedies.ts";
 import type { Flight } from "../network/network.ts";
 import type { Process } from "../process.ts";
 import type { World } from "../world.ts";
@@ -36,15 +38,15 @@ export type Patience = "roundTrip" | "heartbeat" | "election";
 export const NOW: Wait = { kind: "time", us: 0 };
 
 /** An action, with any message named by its description, because message numbers shift. */
-export type StepAction = Exclude<ActionBody, { message: number }> | MessageStepAction;
+export type StepAction = PlainAction | MessageStepAction;
 
 export interface MessageStepAction {
-  readonly kind: "dropMessage" | "holdMessage" | "releaseMessage" | "duplicateMessage";
+  readonly kind: MessageActionKind;
   readonly message: MessageName;
 }
 
 export interface MessageName {
-  /** See `typeOf`. */
+  /** See `messageType`. */
   readonly type: string;
   /** For example "n1" or "c1". */
   readonly from: string;
@@ -54,25 +56,23 @@ export interface MessageName {
 }
 
 /** For example "MsgApp", "fetch" or "fetchResponse". */
-export function typeOf({ payload }: Flight): string {
+export function messageType({ payload }: Flight): string {
   return payloadName(payload, "Response");
 }
 
-export const isHeld = (flight: Flight): boolean => flight.heldAtUs !== null && !flight.isWaiting;
-
 /** Describes an action on a message that is in flight. */
 export function onMessage(
-  kind: MessageStepAction["kind"],
+  kind: MessageActionKind,
   flight: Flight,
   world: World,
 ): MessageStepAction {
-  const name = { type: typeOf(flight), from: flight.from.name, to: flight.to.name };
+  const name = { type: messageType(flight), from: flight.from.name, to: flight.to.name };
   const position = similarFlights(kind, name, world).indexOf(flight);
   return { kind, message: { ...name, position } };
 }
 
 /** Returns null if no message fits the description. */
-export function actionOf(action: StepAction, world: World): ActionBody | null {
+export function resolveAction(action: StepAction, world: World): ActionBody | null {
   if (!("message" in action)) return action;
   const flights = similarFlights(action.kind, action.message, world);
   const flight = flights[action.message.position] ?? flights.at(-1);
@@ -81,13 +81,15 @@ export function actionOf(action: StepAction, world: World): ActionBody | null {
 
 /** Newest first. */
 function similarFlights(
-  kind: MessageStepAction["kind"],
+  kind: MessageActionKind,
   { type, from, to }: Omit<MessageName, "position">,
   world: World,
 ): Flight[] {
   return world
     .flights()
     .filter((flight) => flight.from.name === from && flight.to.name === to)
-    .filter((flight) => typeOf(flight) === type && isHeld(flight) === (kind === "releaseMessage"))
+    .filter(
+      (flight) => messageType(flight) === type && isHeld(flight) === (kind === "releaseMessage"),
+    )
     .reverse();
 }

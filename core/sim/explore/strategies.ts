@@ -1,8 +1,8 @@
 /** The scripts of the portfolio. Each plays the part of a run that follows the setup. */
+import { isHeld } from "../faults/remedies.ts";
 import type { Director } from "./director.ts";
 import { electionUs } from "./player.ts";
-import { remediesOf } from "./remedies.ts";
-import { isHeld, onMessage, typeOf } from "./step.ts";
+import { messageType } from "./step.ts";
 
 export type Strategy = (director: Director) => void;
 
@@ -35,16 +35,18 @@ export function lateMessages(director: Director): void {
   const types = [director.pick(profile.messages)!, director.pick(profile.messages)!];
   const isRepeated = director.oneIn(3);
   let left = chance.between(1, 4);
-  const remember = director.onMoment;
+  const remember = director.afterWait;
   const holdOne = (): void => {
-    const flights = world.flights().filter((each) => !isHeld(each) && types.includes(typeOf(each)));
+    const flights = world
+      .flights()
+      .filter((each) => !isHeld(each) && types.includes(messageType(each)));
     const flight = left > 0 ? director.pick(flights) : undefined;
     if (flight === undefined) return;
     left--;
-    if (isRepeated) director.act(onMessage("duplicateMessage", flight, world));
-    director.act(onMessage("holdMessage", flight, world));
+    if (isRepeated) director.actOn("duplicateMessage", flight);
+    director.actOn("holdMessage", flight);
   };
-  director.onMoment = () => {
+  director.afterWait = () => {
     remember?.();
     if (director.oneIn(2)) holdOne();
   };
@@ -67,9 +69,9 @@ export function continuation(director: Director): void {
 export function recover(director: Director): void {
   const { world, player } = director;
   if (director.oneIn(4)) director.act({ kind: "powerCut" });
-  for (const { action } of remediesOf(world)) director.act(action);
+  for (const { action } of director.remedies()) director.act(action);
   for (const flight of world.flights().filter(isHeld)) {
-    director.act(onMessage("releaseMessage", flight, world));
+    director.actOn("releaseMessage", flight);
   }
   if (director.oneIn(2)) {
     if (director.anyLeader() === undefined) {
@@ -89,7 +91,7 @@ export function recover(director: Director): void {
 export function endure(director: Director): void {
   const { world, player } = director;
   const { node } = director.anyNode();
-  for (const { action } of remediesOf(world)) director.act(action);
+  for (const { action } of director.remedies()) director.act(action);
   director.calm();
   director.act(director.oneIn(2) ? { kind: "kill", node } : { kind: "cut", nodes: [node] });
   director.request(director.anyLeader());
@@ -114,7 +116,7 @@ function react(director: Director): void {
 
 /** Ends a fault, starts an election or sends a request. */
 function stir(director: Director): void {
-  const remedies = remediesOf(director.world);
+  const remedies = director.remedies();
   const remedy = director.oneIn(remedies.length + 1) ? undefined : director.pick(remedies);
   if (remedy !== undefined) director.act(remedy.action);
   if (remedy !== undefined && director.oneIn(2)) return;

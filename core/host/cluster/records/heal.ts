@@ -1,26 +1,21 @@
+import type { NodeId } from "../../../base/ids.ts";
 import { isAlive, isMember, memberIds } from "../../../metadata/index.ts";
-import { DISK_FAULTS } from "../../../sim/disk/diskFaults.ts";
-import type { Process, World } from "../../../sim/index.ts";
-import type { NetworkSettings } from "../../../sim/network/linkFaults.ts";
+import { remediesOf } from "../../../sim/faults/remedies.ts";
+import type { World } from "../../../sim/index.ts";
 import type { ClusterContext } from "../context.ts";
 import { NotYet } from "./call.ts";
 import type { Call } from "./call.ts";
 import { toController } from "./routes.ts";
 
-/** Clock differences up to this size are rounding. */
-const CLOCK_ERROR_MS = 1;
-
 /** Undoes every fault on requests, in the network, on disks and on brokers, and stops the simulated clients. */
-export async function undoFaults(call: Call, network: NetworkSettings): Promise<void> {
+export async function undoFaults(call: Call): Promise<void> {
   const { context } = call;
   const { world } = context;
   for (const { kind, client } of world.clients) {
     if (kind !== "producer" && kind !== "consumer") continue;
     context.act({ kind: "stopClient", client, crash: true });
   }
-  if (world.requestFaults.length > 0) context.act({ kind: "clearFaults" });
-  healNetwork(context, network);
-  for (const process of world.processes) healBroker(context, process);
+  applyRemedies(context);
   for (const process of world.processes) {
     const { node } = process;
     const isArmed = (): boolean => world.disk(node).faults.failSync || world.disk(node).faults.tear;
@@ -31,7 +26,7 @@ export async function undoFaults(call: Call, network: NetworkSettings): Promise<
       if (process.state !== "running" || process.broker?.snapshotSaving === null) return;
       throw new NotYet(`n${node} is writing a snapshot.`);
     });
-    healBroker(context, process);
+    applyRemedies(context, node);
   }
   const { metadata } = await call.until(toController);
   for (const { node, state } of world.processes) {
@@ -61,34 +56,11 @@ export function checkHealthy(world: World): void {
   }
 }
 
-function healNetwork(context: ClusterContext, network: NetworkSettings): void {
-  const { world } = context;
-  if (world.cuts.length > 0) context.act({ kind: "heal" });
-  for (const { from, to } of world.links.slice()) {
-    const healthy = { bothWays: false, isCut: false, lossPercent: 0, extraLatencyUs: 0 };
-    context.act({ kind: "setLink", from, to, ...healthy });
-  }
-  const settings = ["latencyMinUs", "latencyMaxUs", "lossPercent"] as const;
-  if (settings.some((name) => world.network[name] !== network[name])) {
-    context.act({ kind: "setNetwork", ...network });
-  }
-  for (const { id, heldAtUs, isWaiting } of world.flights()) {
-    if (heldAtUs !== null && !isWaiting) context.act({ kind: "releaseMessage", message: id });
-  }
-}
-
-function healBroker(context: ClusterContext, process: Process): void {
-  const { world } = context;
-  const { node, clock } = process;
-  for (const fault of DISK_FAULTS) {
-    if (world.disk(node).faults[fault]) context.act({ kind: "diskFault", node, fault, on: false });
-  }
-  if (clock.percent !== 100) context.act({ kind: "skewClock", node, percent: 100 });
-  const byMs = world.wallClockMs - clock.wallClockMs(world.nowUs);
-  if (Math.abs(byMs) > CLOCK_ERROR_MS) context.act({ kind: "moveWallClock", node, byMs });
-  if (process.state !== "running") context.act({ kind: "restart", node });
-  if (process.isPaused) context.act({ kind: "resume", node });
-  for (const stage of Array.from(process.broker?.heldStages ?? [])) {
-    context.act({ kind: "holdStage", node, stage, on: false });
+/** Applies the remedies of one node, or all of them. */
+function applyRemedies(context: ClusterContext, only?: NodeId): void {
+  for (const { node, action } of remediesOf(context.world)) {
+    if (only !== undefined && node !== only) continue;
+    // A restart shows whether the disk is still corrupt, and a repair must wait for a controller.
+    context.act(action.kind === "repair" ? { kind: "restart", node: action.node } : action);
   }
 }

@@ -9,7 +9,6 @@ import type { TopicMetadata } from "../../../metadata/index.ts";
 import { otherEntries } from "../../../metadata/otherOptions.ts";
 import { decodeSubscription } from "../../../sim/client/consumerProtocol.ts";
 import type { World } from "../../../sim/index.ts";
-import type { NetworkSettings } from "../../../sim/network/linkFaults.ts";
 import { ConfigResourceType, ErrorCode } from "../../../wire/index.ts";
 import type { CreatableTopic } from "../../../wire/index.ts";
 import type { ClusterContext } from "../context.ts";
@@ -40,20 +39,18 @@ const GROUP_CHANGED: ReadonlySet<ErrorCode> = new Set([
 export class Reset {
   readonly #client: Client;
   readonly #topics: ReadonlyMap<string, TopicMetadata>;
-  readonly #network: NetworkSettings;
   #startCount: number;
 
   /** Call this at startup, since it remembers the current topics. */
   constructor({ world }: ClusterContext, client: Client) {
     this.#client = client;
     this.#topics = metadataOf(world).topics;
-    this.#network = world.network;
     this.#startCount = startCountOf(world);
   }
 
   async run(call: Call): Promise<void> {
     call.context.act({ kind: "startTest", isReset: true });
-    await undoFaults(call, this.#network);
+    await undoFaults(call);
     await call.until((world) => {
       checkHealthy(world);
       // After a quick restart, the metadata still describes the broker's previous incarnation as healthy.

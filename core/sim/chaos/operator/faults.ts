@@ -1,50 +1,35 @@
-import type { NodeId } from "../../../base/ids.ts";
-import type { DiskFault } from "../../disk/diskFaults.ts";
-import { HEALTHY_LINK } from "../../network/linkFaults.ts";
+import type { ActionBody } from "../../actions/actions.ts";
+import type { Move } from "../../faults/actor.ts";
+import { diskFault, plain } from "../../faults/moves.ts";
+import { remediesOf } from "../../faults/remedies.ts";
+import type { Driver, Episode } from "../driver.ts";
 import { DAY_MS } from "./records.ts";
-import type { Episode, Driver } from "../driver.ts";
 
 const FAULT_MS_MAX = 1_500;
 
-export function* crash(driver: Driver): Episode {
-  const node = driver.anyNode();
-  driver.act({ kind: driver.pick(["kill", "killProcess"]), node });
-  yield driver.chance.below(FAULT_MS_MAX);
-  driver.act({ kind: "restart", node });
-}
+/** Makes the move at any node, and later ends the faults that it has added, but not those of other episodes. */
+export const briefly = (move: Move, minMs = 0, maxMs = FAULT_MS_MAX) =>
+  function* (driver: Driver): Episode {
+    const remedies = (): ActionBody[] => Array.from(remediesOf(driver.world), (one) => one.action);
+    const earlier = new Set(remedies().map((action) => JSON.stringify(action)));
+    move(driver, driver.anyNode());
+    const added = remedies().filter((action) => !earlier.has(JSON.stringify(action)));
+    yield driver.chance.between(minMs, maxMs);
+    for (const action of added) driver.act(action);
+  };
 
-export function* cutPower(driver: Driver): Episode {
-  driver.act({ kind: "powerCut" });
-  yield driver.chance.below(100);
-  driver.act({ kind: "powerOn" });
-}
-
-export function* isolate(driver: Driver): Episode {
-  driver.act({ kind: "cut", nodes: [driver.anyNode()] });
-  yield driver.chance.below(FAULT_MS_MAX);
-  driver.act({ kind: "heal" });
-}
-
-export function* slowLink(driver: Driver, from: NodeId, to: NodeId): Episode {
-  const extraLatencyUs = driver.chance.between(300_000, 1_000_000);
-  driver.act({ kind: "setLink", from, to, ...HEALTHY_LINK, extraLatencyUs });
-  yield driver.chance.between(600, FAULT_MS_MAX);
-  driver.act({ kind: "setLink", from, to, ...HEALTHY_LINK });
-}
+export const crash: Move = (actor, at) => plain(actor.pick(["kill", "killProcess"]))(actor, at);
 
 /** Makes one disk slow or full, or all of them full. */
-export function* strainDisks(driver: Driver): Episode {
-  const fault = driver.pick<DiskFault>(["slow", "full"]);
-  const isAll = fault === "full" && driver.oneIn(2);
-  const nodes = isAll ? driver.world.processes.map(({ node }) => node) : [driver.anyNode()];
-  for (const node of nodes) driver.act({ kind: "diskFault", node, fault, on: true });
-  yield driver.chance.below(FAULT_MS_MAX);
-  for (const node of nodes) driver.act({ kind: "diskFault", node, fault, on: false });
-}
+export const strainDisks: Move = (actor, at) => {
+  const fault = actor.pick(["slow", "full"]);
+  const isAll = fault === "full" && actor.oneIn(2);
+  for (const process of isAll ? actor.world.processes : [at]) diskFault(fault)(actor, process);
+};
 
-/** Moves a wall clock and later corrects it. The broker may restart in between. */
+/** Moves a wall clock and later moves it back. The broker may restart in between. */
 export function* moveWallClock(driver: Driver): Episode {
-  const node = driver.anyNode();
+  const { node } = driver.anyNode();
   const byMs = driver.pick([-1, 1]) * driver.pick([1_000, 5_000, 8 * DAY_MS]);
   driver.act({ kind: "moveWallClock", node, byMs });
   if (driver.oneIn(2)) {

@@ -14,7 +14,7 @@ const TIMEOUT_MS = 8_000;
  * cluster first, because no cluster survives the loss of a partition's only in-sync replica.
  */
 export function* loseDisk(driver: Driver): Episode {
-  const node = driver.anyNode();
+  const { node } = driver.anyNode();
   const isRollback = driver.oneIn(2);
   if (isRollback && !(yield* backUp(driver, node))) return;
   if (!(yield* driver.until(() => isHealthy(driver), TIMEOUT_MS))) return;

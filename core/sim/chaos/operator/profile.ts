@@ -1,11 +1,12 @@
 import { splitChance, weighted } from "../../chance.ts";
 import { differingReplicas } from "../../checkers/keptRecords.ts";
 import type { Weights } from "../../chance.ts";
+import { everywhere, isolate } from "../../faults/moves.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../run/runOptions.ts";
 import type { RunOptions } from "../../run/runOptions.ts";
 import { settleDisks } from "../../checkers/storedBatches.ts";
 import type { World } from "../../world.ts";
-import { crash, cutPower, isolate, moveWallClock, strainDisks } from "./faults.ts";
+import { briefly, crash, moveWallClock, strainDisks } from "./faults.ts";
 import { loseDisk } from "./lostDisk.ts";
 import { DAY_MS, deleteRecords, produce } from "./records.ts";
 import { notCaughtUp, notExpired, notRecovered } from "./recovery.ts";
@@ -37,10 +38,10 @@ const EPISODES: Weights<(driver: Driver) => Episode> = [
   [recoverUncleanly, 2],
   [deleteRecords, 2],
   [moveWallClock, 2],
-  [crash, 3],
-  [cutPower, 1],
-  [isolate, 1],
-  [strainDisks, 2],
+  [briefly(crash), 3],
+  [briefly(everywhere("powerCut"), 0, 100), 1],
+  [briefly(isolate), 1],
+  [briefly(strainDisks), 2],
 ];
 const EPISODE_COUNT = 5;
 /** Episodes start within this time. */
@@ -77,7 +78,7 @@ export const operator: Profile = {
 };
 
 function* prepare(driver: Driver): Episode {
-  driver.act({ kind: "timeOut", node: driver.anyNode() });
+  driver.act({ kind: "timeOut", node: driver.anyNode().node });
   yield* driver.until(() => notRecovered(driver) === null, RECOVERY_MS);
   const [first, second] = TOPICS;
   driver.start(createTopic(driver, second));

@@ -29,19 +29,19 @@ export function* produce(driver: Driver, isActive: () => boolean): Episode {
     const target = driver.anyPartition();
     if (target !== undefined && target.leader !== NO_NODE) {
       const { topic, partition, leader } = target;
-      driver.externalClient.send(leader, {
+      driver.request(leader, {
         api: "produce",
         transactionalId: null,
         acks: driver.oneIn(5) ? 1 : -1,
         timeoutMs: 1_000,
-        partitions: [{ topic, partition, records: batchOf(driver, stamp, number) }],
+        partitions: [{ topic, partition, records: anyBatch(driver, stamp, number) }],
       });
     }
     yield driver.chance.between(10, 150);
   }
 }
 
-function batchOf(driver: Driver, stamp: Stamp, number: number): Uint8Array {
+function anyBatch(driver: Driver, stamp: Stamp, number: number): Uint8Array {
   const { chance, world } = driver;
   const nowMs = (world.options.wallClockStartMs ?? 0) + Math.floor(world.nowUs / 1_000);
   const distanceMs = driver.pick([2_000, 2 * DAY_MS, 10 * DAY_MS]);
@@ -70,5 +70,5 @@ export function* deleteRecords(driver: Driver): Episode {
   const { topic, partition, leader } = target;
   const offset = driver.oneIn(2) ? -1 : driver.chance.below(30);
   const partitions = [{ topic, partition, offset }];
-  driver.externalClient.send(leader, { api: "deleteRecords", partitions, timeoutMs: 1_000 });
+  driver.request(leader, { api: "deleteRecords", partitions, timeoutMs: 1_000 });
 }

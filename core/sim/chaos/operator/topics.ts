@@ -2,7 +2,8 @@ import { NO_NODE } from "../../../base/ids.ts";
 import { partitionKey } from "../../../metadata/clusterMetadata.ts";
 import type { PartitionMetadata } from "../../../metadata/clusterMetadata.ts";
 import { ConfigOperation, ConfigResourceType } from "../../../wire/index.ts";
-import { slowLink } from "./faults.ts";
+import { HEALTHY_LINK } from "../../network/linkFaults.ts";
+import { briefly } from "./faults.ts";
 import type { Episode, Driver } from "../driver.ts";
 
 export const TOPICS = ["a", "b"] as const;
@@ -60,13 +61,10 @@ export function* recreateTopic(driver: Driver): Episode {
   const controller = driver.leaders[0]?.node;
   const follower = driver.pick(replicas.filter((node) => node !== leader && node !== controller));
   if (controller !== undefined && !driver.oneIn(5)) {
-    driver.start(
-      slowLink(
-        driver,
-        controller,
-        driver.oneIn(4) ? driver.anyNode() : (follower ?? driver.anyNode()),
-      ),
-    );
+    const to = (driver.oneIn(4) ? undefined : follower) ?? driver.anyNode().node;
+    const extraLatencyUs = driver.chance.between(300_000, 1_000_000);
+    const link = { ...HEALTHY_LINK, from: controller, to, extraLatencyUs };
+    driver.start(briefly(() => driver.act({ kind: "setLink", ...link }), 600)(driver));
   }
   driver.act({ kind: "admin", command: { kind: "deleteTopic", topic } });
   yield* driver.until(() => driver.metadata.topics.get(topic)?.topicId !== topicId, 1_500);
@@ -127,7 +125,7 @@ function setOption(driver: Driver, topic: string, name: string, value: string): 
   const node = driver.pick(driver.world.processes.filter(({ state }) => state === "running"))?.node;
   if (node === undefined) return;
   const configs = [{ name, configOperation: ConfigOperation.SET, value }];
-  driver.externalClient.send(node, {
+  driver.request(node, {
     api: "incrementalAlterConfigs",
     resources: [{ resourceType: ConfigResourceType.TOPIC, resourceName: topic, configs }],
     validateOnly: false,

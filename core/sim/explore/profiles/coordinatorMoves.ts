@@ -1,16 +1,20 @@
 /** The options, moves and triggers that the profiles of the two coordinators share. */
+import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
+import { partitionKey } from "../../../metadata/index.ts";
 import type { PartitionKey } from "../../../metadata/index.ts";
+import { isHeld } from "../../faults/remedies.ts";
 import type { Flight } from "../../network/network.ts";
 import type { Process } from "../../process.ts";
 import type { World } from "../../world.ts";
-import type { Director, Move } from "../director.ts";
-import type { Profile } from "../profile.ts";
-import { isHeld, onMessage, typeOf } from "../step.ts";
+import type { Director, Move, Profile } from "../director.ts";
+import { messageType } from "../step.ts";
 import type { Patience, Trigger } from "../step.ts";
 import { CONFIGS, nodeCounts } from "./options.ts";
 import { SESSION_TIMING, TOPIC } from "./partitionMoves.ts";
 
 export const OUTPUT = "invoices";
+export const OFFSETS_KEY = partitionKey(OFFSETS_TOPIC, 0);
+export const TRANSACTIONS_KEY = partitionKey(TRANSACTIONS_TOPIC, 0);
 /** The timeout of requests, of group sessions and of some transactions. */
 const SHORT_TIMEOUT_MS = 600;
 /** Long enough for that timeout to expire, and for a client or coordinator to react. */
@@ -63,7 +67,7 @@ export function createTopic(director: Director, topic: string, partitionCount: n
   });
 }
 
-export function settingsOf(director: Director) {
+export function anyTransactionSettings(director: Director) {
   return {
     transactionVersion: director.pick<1 | 2>([1, 2]),
     timeoutMs: director.pick([SHORT_TIMEOUT_MS, 2_000, 2_000]),
@@ -85,7 +89,7 @@ export function startProcessor(director: Director, client: number): void {
     groupProtocol: anyGroupProtocol(director),
     topic: OUTPUT,
     transactionalId: `billing-${client}`,
-    ...settingsOf(director),
+    ...anyTransactionSettings(director),
   });
 }
 
@@ -105,17 +109,17 @@ export function approachTriggers(types: readonly string[]): Record<string, Trigg
   const approaching =
     (type: string): Trigger =>
     ({ node }, world) =>
-      world.flights().findLast((one) => typeOf(one) === type && one.to.name === `n${node}`)?.id ??
-      0;
+      world.flights().findLast((one) => messageType(one) === type && one.to.name === `n${node}`)
+        ?.id ?? 0;
   return Object.fromEntries(types.map((type) => [type, approaching(type)]));
 }
 
 /** Holds the next message of this type. The director's waits may release it, whereas the player's do not. */
 export function holdNext(director: Director, type: string, patience: Patience): Flight | undefined {
   const { world } = director;
-  const find = () => world.flights().findLast((one) => typeOf(one) === type && !isHeld(one));
+  const find = () => world.flights().findLast((one) => messageType(one) === type && !isHeld(one));
   if (find() === undefined) director.until([type], patience);
   const flight = find();
-  if (flight !== undefined) director.act(onMessage("holdMessage", flight, world));
+  if (flight !== undefined) director.actOn("holdMessage", flight);
   return flight;
 }

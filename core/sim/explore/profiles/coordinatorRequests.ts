@@ -2,23 +2,17 @@
  * Requests for both coordinators in any order, from clients that follow no protocol. Each request takes its ids and
  * epochs from the coordinator's state, so that it usually applies, and omits optional fields at random.
  */
-import { encodeBase64 } from "../../../base/base64.ts";
 import { ASSIGNMENT, SUBSCRIPTION } from "../../../broker/groups/consumer/classicFormats.ts";
 import { partitionId, toTopics } from "../../../broker/groups/consumer/member.ts";
 import type { GroupView, MemberView } from "../../../broker/index.ts";
-import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
-import { partitionKey } from "../../../metadata/index.ts";
-import { encodeRequest } from "../../../wire/index.ts";
+import type { PartitionKey } from "../../../metadata/index.ts";
 import type { ClientRequest } from "../../../wire/index.ts";
 import type { World } from "../../world.ts";
 import type { Director, Move } from "../director.ts";
-import { leadersOf, OUTPUT } from "./coordinatorMoves.ts";
+import { leadersOf, OFFSETS_KEY, OUTPUT, TRANSACTIONS_KEY } from "./coordinatorMoves.ts";
 import { TOPIC } from "./partitionMoves.ts";
 
 export const GROUP = "billing";
-export const OFFSETS_KEY = partitionKey(OFFSETS_TOPIC, 0);
-export const TRANSACTIONS_KEY = partitionKey(TRANSACTIONS_TOPIC, 0);
-const CLIENT_ID = "explorer";
 const INSTANCE_IDS = ["a", "b"] as const;
 const TRANSACTIONAL_IDS = ["x", "x", "y"] as const;
 const SUBSCRIPTIONS = [[TOPIC], [TOPIC], [TOPIC], [OUTPUT], [TOPIC, OUTPUT], []] as const;
@@ -33,15 +27,13 @@ export const transactionsOf = (world: World) =>
 /** Each request has its own connection, so that a pending join delays no other request. */
 function send(
   director: Director,
-  to: typeof OFFSETS_KEY,
+  to: PartitionKey,
   versions: readonly [number, ...number[]],
   request: ClientRequest,
 ): void {
   const { node } = director.pick(leadersOf(director.world, to)) ?? director.anyNode();
   const socket = director.player.steps.length + 1;
-  const header = { apiVersion: director.pick(versions), correlationId: 1, clientId: CLIENT_ID };
-  if (!director.act({ kind: "connect", socket, node, clientId: CLIENT_ID })) return;
-  director.act({ kind: "send", socket, frame: encodeBase64(encodeRequest(request, header)) });
+  director.send(socket, node, request, { apiVersion: director.pick(versions), correlationId: 1 });
 }
 
 function sometimes<Value>(director: Director, value: Value): Value | null {

@@ -1,6 +1,6 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
-import type { Director, Move } from "../director.ts";
-import type { Profile } from "../profile.ts";
+import { diskFault, isolate, plain, reboot, rebootAll } from "../../faults/moves.ts";
+import type { Director, Move, Profile } from "../director.ts";
 import {
   approachTriggers,
   atLeaderOf,
@@ -9,12 +9,13 @@ import {
   createTopic,
   EXPIRY_US,
   hasTopic,
+  OFFSETS_KEY,
   OUTPUT,
+  TRANSACTIONS_KEY,
 } from "./coordinatorMoves.ts";
 import * as requests from "./coordinatorRequests.ts";
-import { GROUP, groupOf, OFFSETS_KEY, transactionsOf } from "./coordinatorRequests.ts";
+import { GROUP, groupOf, transactionsOf } from "./coordinatorRequests.ts";
 import { endFaults } from "./isr.ts";
-import { diskFault, isolate, plain, reboot, rebootAll } from "./moves.ts";
 import { TOPIC } from "./partitionMoves.ts";
 import { electLeader } from "./raft.ts";
 import { RAFT_TRIGGERS } from "./triggers.ts";
@@ -23,7 +24,7 @@ const MESSAGES = ["consumerGroupHeartbeat", "offsetCommit", "endTxn", "writeTxnM
 const DAY_MS = 86_400_000;
 
 const atGroupCoordinator = atLeaderOf(OFFSETS_KEY);
-const atTransactionCoordinator = atLeaderOf(requests.TRANSACTIONS_KEY);
+const atTransactionCoordinator = atLeaderOf(TRANSACTIONS_KEY);
 
 const growTopic: Move = (director) => {
   const partitionCount = director.chance.between(3, 4);

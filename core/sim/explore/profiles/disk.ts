@@ -1,23 +1,22 @@
 import {
-  RECORD_HEADER_BYTES,
-  SEGMENT_HEADER_BYTES,
-  segmentOfFileName,
-} from "../../../wal/index.ts";
-import type { DiskFile } from "../../disk/diskFaults.ts";
+  createTopic,
+  diskFault,
+  flipBit,
+  isolate,
+  plain,
+  reboot,
+  rebootAll,
+} from "../../faults/moves.ts";
 import type { Process } from "../../process.ts";
 import type { World } from "../../world.ts";
-import type { Director, Move } from "../director.ts";
-import type { Profile } from "../profile.ts";
-import { remediesOf } from "../remedies.ts";
-import { createTopic, diskFault, isolate, linger, plain, reboot, rebootAll } from "./moves.ts";
+import { linger } from "../director.ts";
+import type { Director, Move, Profile } from "../director.ts";
 import { CONFIGS, ELECTION_RULES, nodeCounts, TIMING } from "./options.ts";
+import { TOPIC } from "./partitionMoves.ts";
 import { electLeader } from "./raft.ts";
 import { diskStarts, RAFT_TRIGGERS, sendTriggers } from "./triggers.ts";
 
-const TOPIC = "orders";
 const MESSAGES = ["MsgVoteResp", "MsgAppResp"];
-/** The payload length follows the kind, which is the first byte of a record. */
-const LENGTH_AT = 1;
 const SECTOR_BYTES = 512;
 
 /** A long value spans several sectors. */
@@ -36,21 +35,10 @@ function produceBytes(director: Director, length: number): void {
   });
 }
 
-/** Corrupts a durable byte, and restarts the node so that it has to notice. */
-const flipBit: Move = (director, process) => {
-  const { world, chance } = director;
-  const { node } = process;
-  // No cluster survives the loss of every copy, so one disk at most is corrupted.
-  if (world.run.actions.some((action) => action.kind === "flipBit"))
-    return reboot(director, process);
-  director.act({ kind: "kill", node });
-  const files = world.disk(node).files.filter(({ durableBytes }) => durableBytes > 0);
-  const file = director.oneIn(2) ? director.pick(files) : files.findLast(isLog);
-  if (file !== undefined) {
-    const byte = Math.min(byteToFlip(director, file), file.durableBytes - 1);
-    director.act({ kind: "flipBit", node, file: file.name, byte, bit: chance.below(8) });
-  }
-  director.act({ kind: "restart", node });
+/** No cluster survives the loss of every replica, so one disk at most is corrupted. */
+const flipBitOnce: Move = (director, at) => {
+  const hasFlipped = director.world.run.actions.some(({ kind }) => kind === "flipBit");
+  (hasFlipped ? reboot : flipBit)(director, at);
 };
 
 /** The write-ahead log, snapshot files and partition segments under crashes and disk faults. */
@@ -92,7 +80,7 @@ export const DISK: Profile = {
     [plain("killProcess"), 2],
     [plain("tear"), 5],
     [plain("failSync"), 3],
-    [flipBit, 4],
+    [flipBitOnce, 4],
     [diskFault("full"), 3],
     [diskFault("slow"), 1],
     [plain("timeOut"), 1],
@@ -162,7 +150,7 @@ function crashRound(director: Director): void {
     }
     director.fault(victim);
     if (victim.state === "running" && victim.sinceUs < world.nowUs) director.calm();
-    for (const remedy of remediesOf(world)) director.act(remedy.action);
+    for (const remedy of director.remedies()) director.act(remedy.action);
   } while (director.oneIn(3));
   director.calm();
 }
@@ -184,31 +172,8 @@ function corruptionRound(director: Director): void {
   if (director.oneIn(3)) plain("timeOut")(director, director.anyNode());
   else director.request();
   const writer = director.until(["synced"], "heartbeat");
-  if (writer !== null) flipBit(director, writer);
+  if (writer !== null) flipBitOnce(director, writer);
   director.calm();
-}
-
-const isLog = ({ name }: DiskFile): boolean => segmentOfFileName(name) !== null;
-
-/** Any byte, or one in the places where corruption most resembles a torn write. */
-function byteToFlip(director: Director, file: DiskFile): number {
-  const { chance } = director;
-  const starts = isLog(file) ? recordStarts(file) : [];
-  const start = director.oneIn(2) ? starts.at(-1) : director.pick(starts);
-  if (start === undefined || director.oneIn(4)) return chance.below(file.durableBytes);
-  if (director.oneIn(2)) return start + LENGTH_AT + chance.below(4);
-  return chance.between(start, (starts[starts.indexOf(start) + 1] ?? file.durableBytes) - 1);
-}
-
-function recordStarts({ bytes, durableBytes }: DiskFile): number[] {
-  const view = new DataView(bytes.buffer, bytes.byteOffset);
-  const starts: number[] = [];
-  let at = SEGMENT_HEADER_BYTES;
-  while (at + RECORD_HEADER_BYTES <= durableBytes) {
-    starts.push(at);
-    at += RECORD_HEADER_BYTES + view.getUint32(at + LENGTH_AT, true);
-  }
-  return starts;
 }
 
 function diskSituation({ node, state, incarnation, broker }: Process, world: World): string {

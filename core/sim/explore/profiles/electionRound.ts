@@ -1,10 +1,9 @@
 import { weighted } from "../../chance.ts";
+import { isLeader } from "../../faults/actor.ts";
+import { diskFault } from "../../faults/moves.ts";
+import { isHeld } from "../../faults/remedies.ts";
 import type { Process } from "../../process.ts";
-import { isLeader } from "../director.ts";
 import type { Director } from "../director.ts";
-import { remediesOf } from "../remedies.ts";
-import { isHeld, onMessage } from "../step.ts";
-import { diskFault } from "./moves.ts";
 
 /** One term of the metadata group: who stands, who is left out, how far the leader gets, and how it ends. */
 export function electionRound(director: Director): void {
@@ -42,7 +41,7 @@ function absentees(director: Director, candidate: Process, previous?: Process): 
 
 /** Brings back all other nodes, and isolates those of the absent nodes that have no fault yet. */
 function leaveOut(director: Director, absent: readonly number[]): void {
-  const remedies = remediesOf(director.world);
+  const remedies = director.remedies();
   const nodes = absent.filter((node) => !remedies.some((remedy) => remedy.node === node));
   for (const { node, action } of remedies) if (!absent.includes(node)) director.act(action);
   if (nodes.length > 0) director.act({ kind: "cut", nodes });
@@ -112,11 +111,11 @@ function echo(director: Director): void {
   const append = world
     .flights()
     .find(({ payload }) => payload.kind === "raft" && payload.message.entries.length > 0);
-  if (append === undefined || !director.act(onMessage("duplicateMessage", append, world))) return;
+  if (append === undefined || !director.actOn("duplicateMessage", append)) return;
   const copy = world.flights().at(-1)!;
-  director.act(onMessage("holdMessage", copy, world));
+  director.actOn("holdMessage", copy);
   director.until(["appended"], "roundTrip", [copy.to.id]);
-  if (isHeld(copy)) director.act(onMessage("releaseMessage", copy, world));
+  if (isHeld(copy)) director.actOn("releaseMessage", copy);
 }
 
 function end(director: Director, leader: Process): void {

@@ -1,30 +1,27 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
-import { partitionKey } from "../../../metadata/index.ts";
+import { cutLink, disturb, isolate, plain, reboot, rebootAll } from "../../faults/moves.ts";
 import type { World } from "../../world.ts";
-import type { Director, Move } from "../director.ts";
-import type { Profile } from "../profile.ts";
-import { onMessage } from "../step.ts";
+import type { Director, Move, Profile } from "../director.ts";
 import {
   anyGroupProtocol,
   approachTriggers,
-  COMPACTION,
   atLeaderOf,
+  COMPACTION,
   COORDINATOR_OPTIONS,
   createTopic,
   EXPIRY_US,
   hasTopic,
   holdNext,
   leadersOf,
+  OFFSETS_KEY,
   OUTPUT,
   startProcessor,
 } from "./coordinatorMoves.ts";
 import { endFaults } from "./isr.ts";
-import { cutLink, disturb, isolate, plain, reboot, rebootAll } from "./moves.ts";
 import { TOPIC } from "./partitionMoves.ts";
 import { electLeader } from "./raft.ts";
 import { RAFT_TRIGGERS } from "./triggers.ts";
 
-const OFFSETS_KEY = partitionKey(OFFSETS_TOPIC, 0);
 const PARTITIONS = [0, 1] as const;
 const MEMBERS = [2, 3, 4] as const;
 const HEARTBEAT = "consumerGroupHeartbeat";
@@ -78,7 +75,7 @@ function slowMemberRound(director: Director): void {
   player.calm();
   if (director.oneIn(3)) atCoordinator(reboot)(director, director.anyNode());
   player.wait({ kind: "time", us: director.chance.below(EXPIRY_US) });
-  director.act(onMessage("releaseMessage", flight, world));
+  director.actOn("releaseMessage", flight);
   director.calm("heartbeat");
 }
 

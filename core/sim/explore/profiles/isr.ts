@@ -1,21 +1,28 @@
 import { NO_NODE } from "../../../base/ids.ts";
 import type { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
 import { weighted } from "../../chance.ts";
+import { isLeader } from "../../faults/actor.ts";
+import {
+  cutLink,
+  diskFault,
+  disturb,
+  electPreferredLeaders,
+  isolate,
+  plain,
+  reboot,
+  rebootAll,
+} from "../../faults/moves.ts";
+import { HEALTHY_LINK } from "../../network/linkFaults.ts";
 import type { Process } from "../../process.ts";
 import type { World } from "../../world.ts";
-import { HEALTHY_LINK } from "../../network/linkFaults.ts";
-import { isLeader } from "../director.ts";
-import type { Director, Move } from "../director.ts";
+import { linger } from "../director.ts";
+import type { Director, Move, Profile } from "../director.ts";
 import { electionUs } from "../player.ts";
-import type { Profile } from "../profile.ts";
-import { remediesOf } from "../remedies.ts";
 import { IDLE_TIMEOUTS } from "../strategies.ts";
-import { cutLink, diskFault, disturb, isolate, linger, plain, reboot, rebootAll } from "./moves.ts";
 import { CONFIGS, nodeCounts } from "./options.ts";
 import {
   anyPartitionLeader,
   consume,
-  electPreferredLeader,
   handOver,
   KEY,
   leadsPartition,
@@ -86,7 +93,7 @@ export const ISR: Profile = {
     [starve, 3],
     [diskFault("slow"), 1],
     [reassign, 3],
-    [electPreferredLeader, 1],
+    [electPreferredLeaders, 1],
     [disturb("dropMessage"), 3],
     [disturb("holdMessage"), 2],
     [disturb("duplicateMessage"), 1],
@@ -213,7 +220,7 @@ function snapshotRound(director: Director): void {
 
 /** Ends each fault with a probability of one in `odds`. */
 export function endFaults(director: Director, odds: number): void {
-  for (const { action } of remediesOf(director.world)) {
+  for (const { action } of director.remedies()) {
     if (director.oneIn(odds)) director.act(action);
   }
 }

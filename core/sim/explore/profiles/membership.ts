@@ -1,19 +1,10 @@
 import type { RawNode } from "../../../raft/index.ts";
-import type { Director, Move } from "../director.ts";
-import type { Profile } from "../profile.ts";
+import { add, createTopic, plain } from "../../faults/moves.ts";
+import type { Director, Move, Profile } from "../director.ts";
 import { electionRound } from "./electionRound.ts";
-import { createTopic, plain } from "./moves.ts";
 import { CONFIGS, ELECTION_RULES, MESSAGE_SIZES, nodeCounts, TIMING } from "./options.ts";
 import { anyPair, electLeader, RAFT, raftSituation, raftsOf } from "./raft.ts";
 import { ofRaft } from "./triggers.ts";
-
-const NODES_MAX = 6;
-
-const add =
-  (kind: "addNode" | "addLearner"): Move =>
-  (director) => {
-    if (director.world.processes.length < NODES_MAX) director.act({ kind });
-  };
 
 const promote: Move = (director) => {
   for (const { node } of director.world.processes) director.act({ kind: "promote", node });

@@ -1,5 +1,5 @@
 /** Rows for `Profile.options`. A choice that is listed twice is drawn twice as often. */
-import type { Profile } from "../profile.ts";
+import type { Profile } from "../director.ts";
 
 type Row = Profile["options"][number];
 

@@ -2,10 +2,10 @@
 import type { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
 import { partitionKey } from "../../../metadata/index.ts";
 import type { PartitionMetadata } from "../../../metadata/index.ts";
+import { electPreferredLeaders } from "../../faults/moves.ts";
 import type { Process } from "../../process.ts";
 import type { World } from "../../world.ts";
-import type { Director, Move } from "../director.ts";
-import type { Profile } from "../profile.ts";
+import type { Director, Move, Profile } from "../director.ts";
 import type { Trigger } from "../step.ts";
 import { TIMING } from "./options.ts";
 
@@ -83,20 +83,13 @@ export const produceAt: Move = (director, { node }) =>
 export const consume: Move = (director) =>
   director.act({ kind: "consume", ...PARTITION, node: anyTarget(director) });
 
-export const electPreferredLeader: Move = (director) =>
-  director.act({ kind: "admin", command: { kind: "electPreferredLeaders", topic: null } });
-
 /** Moves the partition to two or three random nodes, and then often to its new preferred leader. */
 export const reassign: Move = (director, at) => {
-  const nodes = director.world.processes.map(({ node }) => node);
-  const count = Math.min(director.pick([2, 3, 3]), nodes.length);
-  const replicas = Array.from({ length: count }, () =>
-    nodes.splice(director.chance.below(nodes.length), 1),
-  ).flat();
+  const replicas = director.someNodes(director.pick([2, 3, 3]));
   director.act({ kind: "admin", command: { kind: "reassign", ...PARTITION, replicas } });
   if (director.oneIn(2)) return;
   director.calm();
-  electPreferredLeader(director, at);
+  electPreferredLeaders(director, at);
 };
 
 /** Removes all replicas but this one from the ISR. */
@@ -109,7 +102,7 @@ export const handOver: Move = (director, at) => {
   const replicas = [at.node, ...others];
   director.act({ kind: "admin", command: { kind: "reassign", ...PARTITION, replicas } });
   director.calm();
-  electPreferredLeader(director, at);
+  electPreferredLeaders(director, at);
   director.until(["leadsPartition"], "heartbeat", [at.node]);
 };
 

@@ -1,4 +1,4 @@
-import type { Profile } from "../profile.ts";
+import type { Profile } from "../director.ts";
 import type { ProfileName } from "../search.ts";
 import { COORDINATORS } from "./coordinators.ts";
 import { DISK } from "./disk.ts";

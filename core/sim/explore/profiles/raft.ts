@@ -1,9 +1,5 @@
 import type { RawNode } from "../../../raft/index.ts";
-import type { World } from "../../world.ts";
-import { isLeader } from "../director.ts";
-import type { Director } from "../director.ts";
-import type { Profile } from "../profile.ts";
-import { electionRound } from "./electionRound.ts";
+import { isLeader } from "../../faults/actor.ts";
 import {
   createTopic,
   cutLink,
@@ -11,11 +7,14 @@ import {
   disturb,
   holdStage,
   isolate,
-  linger,
   plain,
   reboot,
   rebootAll,
-} from "./moves.ts";
+} from "../../faults/moves.ts";
+import type { World } from "../../world.ts";
+import { linger } from "../director.ts";
+import type { Director, Profile } from "../director.ts";
+import { electionRound } from "./electionRound.ts";
 import { CONFIGS, ELECTION_RULES, MESSAGE_SIZES, nodeCounts, TIMING } from "./options.ts";
 import { RAFT_TRIGGERS, sendTriggers } from "./triggers.ts";
 

@@ -1,10 +1,9 @@
 import type { MetadataRead, ReadMode } from "../../../broker/consensus/metadataRead.ts";
+import { createTopic } from "../../faults/moves.ts";
 import type { Process } from "../../process.ts";
 import type { World } from "../../world.ts";
-import type { Director, Move } from "../director.ts";
-import type { Profile } from "../profile.ts";
+import type { Director, Move, Profile } from "../director.ts";
 import { electionRound } from "./electionRound.ts";
-import { createTopic } from "./moves.ts";
 import { anyPair, RAFT, raftSituation } from "./raft.ts";
 import { sendTriggers } from "./triggers.ts";
 

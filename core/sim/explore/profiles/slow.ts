@@ -1,11 +1,10 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
+import { diskFault, disturb, isolate, plain, reboot } from "../../faults/moves.ts";
 import { HEALTHY_LINK } from "../../network/linkFaults.ts";
 import type { World } from "../../world.ts";
-import type { Director, Move } from "../director.ts";
-import type { Profile } from "../profile.ts";
+import type { Director, Move, Profile } from "../director.ts";
 import { approachTriggers, createTopic } from "./coordinatorMoves.ts";
 import { endFaults, ISR } from "./isr.ts";
-import { diskFault, disturb, isolate, plain, reboot } from "./moves.ts";
 import { CONFIGS, nodeCounts } from "./options.ts";
 import { produce, TOPIC } from "./partitionMoves.ts";
 import { electLeader } from "./raft.ts";

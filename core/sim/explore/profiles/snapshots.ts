@@ -1,13 +1,12 @@
 import type { Snapshot } from "../../../raft/index.ts";
+import { createTopic, diskFault, isolate, plain, reboot } from "../../faults/moves.ts";
+import { isHeld } from "../../faults/remedies.ts";
 import type { Flight } from "../../network/network.ts";
 import type { Process } from "../../process.ts";
 import type { World } from "../../world.ts";
-import type { Director } from "../director.ts";
-import type { Profile } from "../profile.ts";
-import { remediesOf } from "../remedies.ts";
-import { isHeld, onMessage, typeOf } from "../step.ts";
+import type { Director, Profile } from "../director.ts";
+import { messageType } from "../step.ts";
 import { electionRound } from "./electionRound.ts";
-import { createTopic, diskFault, isolate, plain, reboot } from "./moves.ts";
 import { anyPair, electLeader, RAFT, raftSituation } from "./raft.ts";
 import { diskStarts, sendTriggers } from "./triggers.ts";
 
@@ -84,12 +83,12 @@ function catchUpRound(director: Director): void {
   director.calm();
   if (director.oneIn(2)) plain("snapshot")(director, leader);
   director.calm();
-  for (const { action } of remediesOf(world)) director.act(action);
+  for (const { action } of director.remedies()) director.act(action);
   director.until(["MsgSnap"], "heartbeat");
-  const flight = world.flights().findLast((each) => typeOf(each) === "MsgSnap");
+  const flight = world.flights().findLast((each) => messageType(each) === "MsgSnap");
   if (flight !== undefined && director.oneIn(3)) {
-    if (director.oneIn(2)) director.act(onMessage("duplicateMessage", flight, world));
-    director.act(onMessage("holdMessage", flight, world));
+    if (director.oneIn(2)) director.actOn("duplicateMessage", flight);
+    director.actOn("holdMessage", flight);
     if (director.oneIn(3)) return overlapSnapshots(director, leader, follower, flight);
   }
   if (director.oneIn(2)) grow();
@@ -112,11 +111,13 @@ function overlapSnapshots(
   for (let left = RESEND_WAITS_MAX; left > 0; left--) {
     if (director.until(["MsgSnap"], "election") !== null) break;
   }
-  const newer = world.flights().findLast((each) => typeOf(each) === "MsgSnap" && !isHeld(each));
-  if (newer !== undefined) director.act(onMessage("holdMessage", newer, world));
+  const newer = world
+    .flights()
+    .findLast((each) => messageType(each) === "MsgSnap" && !isHeld(each));
+  if (newer !== undefined) director.actOn("holdMessage", newer);
   for (const flight of [held, newer]) {
     if (flight === undefined || !isHeld(flight)) continue;
-    director.act(onMessage("releaseMessage", flight, world));
+    director.actOn("releaseMessage", flight);
     director.until(["installing"], "roundTrip", [follower.node]);
   }
   director.act({ kind: "diskFault", node: follower.node, fault: "slow", on: false });

@@ -1,10 +1,10 @@
 import type { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
 import type { ActionOf } from "../../actions/actions.ts";
+import { isolate, plain, reboot } from "../../faults/moves.ts";
 import type { World } from "../../world.ts";
-import type { Director, Move } from "../director.ts";
-import type { Profile } from "../profile.ts";
+import { linger } from "../director.ts";
+import type { Director, Move, Profile } from "../director.ts";
 import { ISR } from "./isr.ts";
-import { isolate, linger, plain, reboot } from "./moves.ts";
 import { CONFIGS, nodeCounts } from "./options.ts";
 import {
   anyPartitionLeader,

@@ -1,13 +1,12 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
 import type { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
-import { partitionKey } from "../../../metadata/index.ts";
 import { weighted } from "../../chance.ts";
+import { isolate, plain, reboot, rebootAll } from "../../faults/moves.ts";
 import type { Process } from "../../process.ts";
 import type { World } from "../../world.ts";
-import type { Director, Move } from "../director.ts";
-import type { Profile } from "../profile.ts";
-import { onMessage } from "../step.ts";
+import type { Director, Move, Profile } from "../director.ts";
 import {
+  anyTransactionSettings,
   approachTriggers,
   atLeaderOf,
   COORDINATOR_OPTIONS,
@@ -17,11 +16,10 @@ import {
   holdNext,
   leadersOf,
   OUTPUT,
-  settingsOf,
   startProcessor,
+  TRANSACTIONS_KEY,
 } from "./coordinatorMoves.ts";
 import { endFaults, ISR } from "./isr.ts";
-import { isolate, plain, reboot, rebootAll } from "./moves.ts";
 import {
   anyPartitionLeader,
   handOver,
@@ -33,7 +31,6 @@ import {
 } from "./partitionMoves.ts";
 import { electLeader } from "./raft.ts";
 
-const STATE_KEY = partitionKey(TRANSACTIONS_TOPIC, 0);
 /** Both use the same transactional id, so each fences the other. */
 const PRODUCERS = [2, 3] as const;
 const PROCESSORS = [4, 5] as const;
@@ -48,7 +45,7 @@ const MESSAGES = [
   "writeTxnMarkersResponse",
 ];
 
-const atCoordinator = atLeaderOf(STATE_KEY);
+const atCoordinator = atLeaderOf(TRANSACTIONS_KEY);
 
 /** Starts a producer, unless it is running and has not been fenced. */
 function startProducer(director: Director, client: number): void {
@@ -59,7 +56,7 @@ function startProducer(director: Director, client: number): void {
     kind: "startTransactionalProducer",
     client,
     transactionalId: NEIGHBORS.includes(client) ? `shop-${client}` : "shop",
-    ...settingsOf(director),
+    ...anyTransactionSettings(director),
   });
 }
 
@@ -145,7 +142,7 @@ function newLeaderRound(director: Director): void {
       shrinkIsr(director, leader);
       player.until(["partitionChanged"], "roundTrip", [leader.node]);
     }
-    if (marker !== undefined) director.act(onMessage("releaseMessage", marker, world));
+    if (marker !== undefined) director.actOn("releaseMessage", marker);
   } else {
     director.until(["recordAppended"], "heartbeat", [leader.node]);
     isolate(director, leader);
@@ -172,7 +169,7 @@ function lateRequestRound(director: Director): void {
   const isLast = director.oneIn(2);
   if (!isLast) write(director);
   director.player.calm(director.oneIn(3) ? "election" : "heartbeat");
-  director.act(onMessage("releaseMessage", flight, world));
+  director.actOn("releaseMessage", flight);
   director.calm();
   if (isLast) director.player.wait({ kind: "settled" });
   else transact(director);
@@ -222,7 +219,8 @@ function lagRound(director: Director): void {
   director.calm("election");
 }
 
-const stateLogOf = ({ broker }: Process): ReplicaLog | undefined => broker?.replicas.get(STATE_KEY);
+const stateLogOf = ({ broker }: Process): ReplicaLog | undefined =>
+  broker?.replicas.get(TRANSACTIONS_KEY);
 
 const isUnstable = (process: Process): boolean => {
   const log = logOf(process);
@@ -287,7 +285,7 @@ export const TRANSACTIONS: Profile = {
   situation: (world) =>
     [
       outcomesOf(world).slice(-2),
-      leadersOf(world, STATE_KEY).length,
+      leadersOf(world, TRANSACTIONS_KEY).length,
       world.processes.filter(isUnstable).length,
       partitionSituation(world),
     ].join(),
@@ -296,7 +294,7 @@ export const TRANSACTIONS: Profile = {
     "an aborted transaction": (world) => outcomesOf(world).includes("aborted"),
     "a fenced producer": ({ clients }) =>
       clients.some((one) => one.kind === "producer" && one.state === "failed"),
-    "two transaction coordinators": (world) => leadersOf(world, STATE_KEY).length > 1,
+    "two transaction coordinators": (world) => leadersOf(world, TRANSACTIONS_KEY).length > 1,
     "offsets committed by a processor": ({ history }) => history.commits.length > 0,
     "a late request that ends the next transaction": ({ waivers }) => waivers.length > 0,
   },

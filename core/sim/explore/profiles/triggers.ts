@@ -1,7 +1,7 @@
 import { NO_NODE } from "../../../base/ids.ts";
 import type { RawNode } from "../../../raft/index.ts";
 import type { DiskOperation } from "../../../wal/disk.ts";
-import { typeOf } from "../step.ts";
+import { messageType } from "../step.ts";
 import type { Trigger } from "../step.ts";
 
 /** Reads a node's member of the metadata group. */
@@ -31,7 +31,8 @@ export function sendTriggers(types: readonly string[]): Record<string, Trigger> 
       world
         .flights()
         .findLast(
-          (each) => each.from.kind === "node" && each.from.id === node && typeOf(each) === type,
+          (each) =>
+            each.from.kind === "node" && each.from.id === node && messageType(each) === type,
         )?.id ?? 0;
   return Object.fromEntries(types.map((type) => [type, sending(type)]));
 }
