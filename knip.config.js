@@ -12,7 +12,7 @@ export default {
         "scripts/{,build/,compat/}*.mjs",
         "scripts/{,stress/}*.ts",
         "scripts/compat/recordWorkshopNames.ts",
-        "scripts/stress/explore/worker.ts",
+        "scripts/stress/jobs/worker.ts",
         "scripts/oracle/cases/**/*.ts",
       ],
       project: [

@@ -33,7 +33,31 @@ export function parseMinutes(text: string, usage: string): number {
 
 /** Parses the value of `--port`, the first of six ports, and exits if it is invalid. */
 export function parsePort(text: string, usage: string): number {
-  const port = Number(text);
-  if (Number.isInteger(port) && port >= 1 && port <= 65_530) return port;
-  return refuse(`Invalid --port "${text}": expected a number from 1 to 65530.`, usage);
+  return parseInteger("port", text, 1, 65_530, usage);
+}
+
+/** Parses the value of an integer option, and exits if it is invalid. */
+export function parseInteger(
+  option: string,
+  text: string,
+  min: number,
+  max: number,
+  usage: string,
+): number {
+  const value = Number(text);
+  if (Number.isInteger(value) && value >= min && value <= max && text.trim() !== "") return value;
+  return refuse(`Invalid --${option} "${text}": expected an integer from ${min} to ${max}.`, usage);
+}
+
+/** Parses a value that must be one of the choices, and exits if it is not. */
+export function parseChoice<const Choice extends string>(
+  option: string,
+  text: string,
+  choices: readonly Choice[],
+  usage: string,
+): Choice {
+  return (
+    choices.find((choice) => choice === text) ??
+    refuse(`Unknown --${option} "${text}": expected one of ${choices.join(", ")}.`, usage)
+  );
 }

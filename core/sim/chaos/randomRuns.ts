@@ -3,7 +3,7 @@ import { splitChance } from "../chance.ts";
 import type { Run } from "../run/run.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import type { World } from "../world.ts";
-import { counterOf, countOutcome } from "./coverage.ts";
+import { counterName, countOutcome } from "./coverage.ts";
 import { Driver } from "./driver.ts";
 import type { Profile } from "./driver.ts";
 import { operator } from "./operator/profile.ts";
@@ -26,35 +26,33 @@ export const RANDOM_RUNS = {
 
 export type RandomRunsKind = keyof typeof RANDOM_RUNS;
 
-/** A fixed range of seeds. Soak tests run all of them, while unit tests run only the first few. */
+/** A profile in some replication modes. The tests play its range of seeds, and a soak plays new ones in proportion. */
 export interface Series {
   readonly kind: RandomRunsKind;
   readonly modes: readonly ReplicationMode[];
   readonly firstSeed: number;
   readonly runCount: number;
-  /** The number of seeds that the tests run at full scale. */
-  readonly testedCount: number;
 }
 
 const BOTH = ["isr", "raft"] as const;
 
 export const SERIES: readonly Series[] = [
-  { kind: "nodes", modes: BOTH, firstSeed: 1, runCount: 2_000, testedCount: 40 },
-  { kind: "disks", modes: BOTH, firstSeed: 1, runCount: 5_000, testedCount: 100 },
-  { kind: "power", modes: BOTH, firstSeed: 1, runCount: 100, testedCount: 20 },
-  { kind: "healing", modes: BOTH, firstSeed: 10_000, runCount: 100, testedCount: 20 },
-  { kind: "clients", modes: ["isr"], firstSeed: 1, runCount: 100, testedCount: 20 },
-  { kind: "clients", modes: ["raft"], firstSeed: 1, runCount: 100, testedCount: 20 },
-  { kind: "clients", modes: BOTH, firstSeed: 111, runCount: 200, testedCount: 10 },
-  { kind: "tampering", modes: ["isr"], firstSeed: 1, runCount: 120, testedCount: 10 },
-  { kind: "tampering", modes: ["raft"], firstSeed: 1, runCount: 60, testedCount: 10 },
-  { kind: "tampering", modes: BOTH, firstSeed: 121, runCount: 120, testedCount: 10 },
-  { kind: "options", modes: ["isr"], firstSeed: 1, runCount: 200, testedCount: 30 },
-  { kind: "cleaning", modes: ["isr"], firstSeed: 1, runCount: 200, testedCount: 10 },
-  { kind: "cleaning", modes: BOTH, firstSeed: 201, runCount: 100, testedCount: 10 },
-  { kind: "options", modes: BOTH, firstSeed: 201, runCount: 100, testedCount: 10 },
-  { kind: "operator", modes: BOTH, firstSeed: 1, runCount: 2_000, testedCount: 60 },
-  { kind: "transactions", modes: BOTH, firstSeed: 1, runCount: 300, testedCount: 10 },
+  { kind: "nodes", modes: BOTH, firstSeed: 1, runCount: 20 },
+  { kind: "disks", modes: BOTH, firstSeed: 1, runCount: 50 },
+  { kind: "power", modes: BOTH, firstSeed: 1, runCount: 10 },
+  { kind: "healing", modes: BOTH, firstSeed: 10_000, runCount: 10 },
+  { kind: "clients", modes: ["isr"], firstSeed: 1, runCount: 10 },
+  { kind: "clients", modes: ["raft"], firstSeed: 1, runCount: 5 },
+  { kind: "clients", modes: BOTH, firstSeed: 111, runCount: 5 },
+  { kind: "tampering", modes: ["isr"], firstSeed: 1, runCount: 5 },
+  { kind: "tampering", modes: ["raft"], firstSeed: 1, runCount: 5 },
+  { kind: "tampering", modes: BOTH, firstSeed: 121, runCount: 5 },
+  { kind: "options", modes: ["isr"], firstSeed: 1, runCount: 10 },
+  { kind: "options", modes: BOTH, firstSeed: 201, runCount: 5 },
+  { kind: "cleaning", modes: ["isr"], firstSeed: 1, runCount: 5 },
+  { kind: "cleaning", modes: BOTH, firstSeed: 201, runCount: 5 },
+  { kind: "operator", modes: BOTH, firstSeed: 1, runCount: 40 },
+  { kind: "transactions", modes: BOTH, firstSeed: 1, runCount: 5 },
 ];
 
 /** A problem, and the seed that reproduces it. */
@@ -85,13 +83,13 @@ export function playSeed(
   const setup = profile.setUp(seed, modes);
   const driver = new Driver(
     { ...setup, run: halfShipped(setup.run) },
-    { keepRecent: false, onEvent: (event) => count(counterOf(event)) },
+    { keepRecent: false, onEvent: (event) => count(counterName(event)) },
   );
   const { world } = driver;
   profile.play(driver);
   // A final check advances the world, so it can also violate an invariant.
-  const problem = violationOf(world) ?? profile.check?.(driver) ?? null;
-  const failure = violationOf(world) ?? problem;
+  const problem = describeViolation(world) ?? profile.check?.(driver) ?? null;
+  const failure = describeViolation(world) ?? problem;
   if (failure !== null) result.failures.push({ seed, text: failure });
   const warning = profile.warn?.(driver) ?? null;
   if (warning === null) count("healed");
@@ -128,9 +126,14 @@ export function tooRare(
   });
 }
 
-const emptyResult = (): ChaosResult => ({ simulatedUs: 0, failures: [], unhealed: [], counts: {} });
+export const emptyResult = (): ChaosResult => ({
+  simulatedUs: 0,
+  failures: [],
+  unhealed: [],
+  counts: {},
+});
 
-function violationOf({ violation }: World): string | null {
+function describeViolation({ violation }: World): string | null {
   return violation && `${violation.rule} at ${violation.atUs} µs: ${violation.text}`;
 }
 

@@ -2,10 +2,11 @@ import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { build } from "vite";
 import type { Plugin, Rolldown } from "vite";
-import type { Job, JobResult, WorkerMessage } from "./worker.ts";
+import type { ChaosJob, Outcome, SearchJob } from "./job.ts";
+import type { WorkerMessage } from "./worker.ts";
 
-/** A run takes milliseconds, so a worker that is silent for this long is in an endless loop. */
-const SILENCE_MAX_MS = 60_000;
+/** A search's run takes milliseconds and a chaos run seconds, so a longer silence means an endless loop. */
+const SILENCE_MAX_SECONDS = { search: 60, chaos: 600 };
 
 /** Bundles the worker, because tsx's helper for function names makes the simulator much slower. */
 export async function bundleWorker(plugins: Plugin[] = []): Promise<string> {
@@ -25,8 +26,8 @@ export async function bundleWorker(plugins: Plugin[] = []): Promise<string> {
   return output[0].code;
 }
 
-/** A thread that plays one search at a time, and stays warm between them. */
-export class Searcher {
+/** A thread that plays one job at a time, and stays warm between them. */
+export class Thread {
   readonly #worker: Worker;
 
   constructor(code: string) {
@@ -34,15 +35,13 @@ export class Searcher {
   }
 
   /** Rejects if the thread hangs or crashes. */
-  run(job: Job, onRun: () => void): Promise<JobResult> {
+  run(job: ChaosJob | SearchJob, onRun: () => void): Promise<Outcome> {
     const worker = this.#worker;
+    const seconds = SILENCE_MAX_SECONDS[job.kind];
     const timer = setTimeout(() => {
-      worker.emit(
-        "error",
-        new Error(`A run did not end within ${SILENCE_MAX_MS / 1_000} seconds.`),
-      );
-    }, SILENCE_MAX_MS);
-    return new Promise<JobResult>((resolve, reject) => {
+      worker.emit("error", new Error(`A run did not end within ${seconds} seconds.`));
+    }, seconds * 1_000);
+    return new Promise<Outcome>((resolve, reject) => {
       worker.on("error", reject).on("message", (message: WorkerMessage) => {
         timer.refresh();
         if (message === "played") onRun();

@@ -1,0 +1,16 @@
+/** `npm run chaos`, `npm run explore` and `npm run soak`, which differ only in their plan of jobs. */
+import { chaosPlan, explorePlan, soakPlan } from "./jobs/plans.ts";
+import { Report } from "./jobs/report.ts";
+import { runJobs } from "./jobs/scheduler.ts";
+
+const PLANS = { chaos: chaosPlan, explore: explorePlan, soak: soakPlan };
+
+const [name = "", ...args] = process.argv.slice(2);
+if (!Object.hasOwn(PLANS, name)) {
+  console.error(`Unknown command "${name}". Use one of ${Object.keys(PLANS).join(", ")}.`);
+  process.exit(1);
+}
+const plan = PLANS[name as keyof typeof PLANS](args);
+const report = new Report(plan.out);
+await runJobs(plan, report);
+process.exitCode = report.finish() ? 0 : 1;
