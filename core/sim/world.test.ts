@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { scaled } from "../base/testScale.contract.ts";
 import { nodeId } from "../base/ids.ts";
 import { partitionKey } from "../metadata/clusterMetadata.ts";
 import { decodeRequest, ErrorCode } from "../wire/index.ts";
@@ -60,7 +61,7 @@ function lastRequest(world: World): RequestRecord {
 
 describe("the scenario", { timeout: 60_000 }, () => {
   test("elects one leader and creates its topic on every node within 4 s, for every seed", () => {
-    for (let seed = 0; seed < 60; seed++) {
+    for (let seed = 0; seed < scaled(60); seed++) {
       const world = ready(seed);
       expect(leaders(world), `seed ${seed}`).toHaveLength(1);
       for (const { broker } of world.processes) {

@@ -12,7 +12,7 @@ it("lists only existing cases in the table of differences", () => {
 
 describe.each(["isr", "raft"])("the core with replication.mode=%s responds like Kafka", (mode) => {
   const isRaft = mode === "raft";
-  for (const each of isRaft ? sampled(cases.filter(appliesToRaft)) : cases) {
+  for (const each of isRaft ? sampled(cases.filter(appliesToRaft)) : sampled(cases, 5)) {
     it(each.id, async () => {
       const problem = expectations.check(each.id, await runOnCore(each, isRaft), isRaft);
       if (problem !== null) expect.fail(problem);

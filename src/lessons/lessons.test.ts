@@ -1,7 +1,7 @@
 import { Witness } from "@chronik/core/sim/stories";
 import { scriptedActions } from "@chronik/core/sim/actions";
 import { describe, expect, test } from "vitest";
-import { IS_FULL_SCALE } from "../../core/base/testScale.contract.ts";
+import { IS_FULL_SCALE, sampled } from "../../core/base/testScale.contract.ts";
 import { FIRST_VISIT } from "../../ui/learn/firstVisit.ts";
 import { withoutMarkup } from "../../ui/lesson/spans.ts";
 import type { Words } from "./lesson.ts";
@@ -44,10 +44,16 @@ const lessons = await Promise.all(
   ),
 );
 
+/** The lessons whose exercises and claims are also tried with wrong actions, each in a simulation of its own. */
+const challenged = CHOSEN ?? sampled(lessons).map(([name]) => name);
+
 describe.each(lessons)("%s", (name, lesson) => {
+  const isChallenged = challenged.includes(name);
   const rehearsal = new Rehearsal(lesson);
   const played = () => lesson.steps.map((step, at) => ({ step, ...rehearsal.step(at) }));
   const tried = (script: string) => attemptScript(lesson, rehearsal.exercise().start, script);
+  let solved: ReturnType<typeof tried> | undefined;
+  const solve = () => (solved ??= tried(lesson.exercise.solution));
 
   test("plays to the end, with every action accepted and every check true", () => {
     if (CHOSEN !== undefined) console.log(`# ${name}\n${formatTranscript(rehearsal)}`);
@@ -80,7 +86,7 @@ describe.each(lessons)("%s", (name, lesson) => {
   });
 
   // A claim that holds in every run proves nothing.
-  test("has claims that fail if the button's actions are not taken", () => {
+  test.runIf(isChallenged)("has claims that fail if the button's actions are not taken", () => {
     for (const { step, start, end, answers, question } of played()) {
       if (step.act === undefined) continue;
       const correct = step.answers.filter((_, at) => answers[at]?.isCorrect);
@@ -100,7 +106,7 @@ describe.each(lessons)("%s", (name, lesson) => {
   test("has an exercise that its solution solves", () => {
     const { solution, goals } = lesson.exercise;
     const { run, atUs } = rehearsal.exercise().start;
-    const { reachedAtUs, ending } = tried(solution);
+    const { reachedAtUs, ending } = solve();
     expect(reachedAtUs, "goals reached").toHaveLength(goals.length);
     expect(ending?.kind).toBe("solved");
     const actions = [...run.actions, ...scriptedActions(solution, atUs).actions];
@@ -118,7 +124,7 @@ describe.each(lessons)("%s", (name, lesson) => {
     },
   );
 
-  test("has an exercise that neither waiting nor a near miss solves", () => {
+  test.runIf(isChallenged)("has an exercise that neither waiting nor a near miss solves", () => {
     const { nearMisses } = lesson.exercise;
     expect(new Set(["", ...nearMisses]).size, "distinct near misses").toBe(nearMisses.length + 1);
     expect(["", ...nearMisses].filter((script) => tried(script).ending?.kind === "solved")).toEqual(
@@ -143,7 +149,7 @@ describe.each(lessons)("%s", (name, lesson) => {
   test("fills in every placeholder, and stays within the text budget", () => {
     const { takeaway, exercise } = lesson;
     const { task, goals, hint, code } = rehearsal.exercise();
-    const { ending } = tried(exercise.solution);
+    const { ending } = solve();
     const texts: readonly Text[] = [
       ...played().flatMap(
         ({ earlier, situation, narration, result, question, answers, button }): Text[] => [

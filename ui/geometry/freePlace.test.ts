@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { sampled } from "../../core/base/testScale.contract.ts";
 import { crosses, freePlace } from "./freePlace.ts";
 import type { Lane } from "./freePlace.ts";
 import { nodeBox, overlap, ringLayout } from "./ringLayout.ts";
@@ -13,7 +14,7 @@ test.each([
 ])(
   "the box avoids nodes, and also the leader's messages if there is room, in a %i x %i area",
   (width, height) => {
-    for (const count of [3, 4, 5, 6, 7, 8, 9]) {
+    for (const count of sampled([3, 4, 5, 6, 7, 8, 9], 2)) {
       const ring = ringLayout(width, height, count);
       for (const leader of ring.places) {
         const lanes = ring.places

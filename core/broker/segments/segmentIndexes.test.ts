@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { sampled } from "../../base/testScale.contract.ts";
 import { joinBytes } from "../../base/bytes.ts";
 import { nodeId, offset } from "../../base/ids.ts";
 import { finish } from "../../base/steps.ts";
@@ -137,7 +138,7 @@ describe.each([
     const segment = segmentOf(small);
     const index = indexes.encode(HEADER, small);
     const expected = knownOf(readWhole(segment));
-    for (let at = 0; at < index.length; at++) {
+    for (const at of sampled(index.keys())) {
       const flipped = index.slice();
       flipped[at]! ^= 1 << (at % 8);
       for (const damaged of [flipped, index.subarray(0, at)]) {

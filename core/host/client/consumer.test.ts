@@ -1,5 +1,6 @@
 import { gzipSync } from "node:zlib";
 import { expect, test, vi } from "vitest";
+import { scaled } from "../../base/testScale.contract.ts";
 import { crc32c } from "../../base/index.ts";
 import { BATCH_HEADER_BYTES, encodeRecordBatch, ErrorCode } from "../../wire/index.ts";
 import type { FetchRequest } from "../../wire/index.ts";
@@ -83,8 +84,8 @@ async function consumerOf(...batches: readonly Buffer[]): Promise<Consumer> {
 }
 
 test.each([
-  [1, 70_000_000],
-  [600_000, 0],
+  [1, scaled(70_000_000)],
+  [scaled(600_000), 0],
 ])("reads a compressed batch of %i records of %i bytes", async (count, valueBytes) => {
   const [read] = await (await consumerOf(batchOf(0, count, valueBytes, gzipped))).poll();
   expect([read?.records.length, read?.records[0]?.value?.length]).toEqual([count, valueBytes]);

@@ -5,6 +5,7 @@ import type { Socket } from "node:net";
 import { Kafka, logLevel } from "kafkajs";
 import type { Producer } from "kafkajs";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { scaled } from "../../base/testScale.contract.ts";
 import { encodeRequest, NO_TOPIC_ID, offset } from "../../wire/index.ts";
 import { startCluster } from "../cluster.ts";
 import type { Cluster } from "../cluster.ts";
@@ -118,7 +119,7 @@ test("accepts a frame that arrives byte by byte", async () => {
   socket.destroy();
 });
 
-test("10,000 connections with partial frames do not affect other clients", async () => {
+test("thousands of connections with partial frames do not affect other clients", async () => {
   const port = cluster.brokers[0]!.split(":")[1]!;
   // Use another process, because of the per-process limit on open files.
   const crowd = spawn(process.execPath, ["-e", CROWD, port], {
@@ -132,14 +133,15 @@ test("10,000 connections with partial frames do not affect other clients", async
   expect(newLogText()).toBe("");
 });
 
+const CROWD_SIZE = scaled(10_000);
 const CROWD = `
   let begun = 0;
   let open = 0;
   const next = () => {
-    if (begun++ >= 10_000) return;
+    if (begun++ >= ${CROWD_SIZE}) return;
     const socket = require("node:net").connect(process.argv[1], "127.0.0.1", () => {
       socket.write(Buffer.of(0, 0, 1));
-      if (++open === 10_000) console.log("connected");
+      if (++open === ${CROWD_SIZE}) console.log("connected");
       next();
     });
   };

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { scaled } from "../../base/testScale.contract.ts";
 import { index, nodeId, term } from "../../base/ids.ts";
 import { confStateOf } from "../log/memoryStorage.ts";
 import { AppliedStates } from "./appliedStates.ts";
@@ -19,8 +20,8 @@ test("a state is the concatenation of all commands since the latest snapshot", (
   expect([states.latest.index, states.positionOf(3)]).toEqual([2, -1]);
 });
 
-test("replays 20,000 proposals without copying the log or the state for each one", () => {
-  const proposals = Array.from({ length: 20_000 }, (_, at) => `propose 1 v${at}`);
+test("replays thousands of proposals without copying the log or the state for each one", () => {
+  const proposals = Array.from({ length: scaled(20_000) }, (_, at) => `propose 1 v${at}`);
   const directives = [
     "log-level none",
     "add-nodes 3 voters=(1,2,3) index=2",

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { sampled } from "../../base/testScale.contract.ts";
 import { nodeId } from "../../base/ids.ts";
 import { DISK_FAULTS } from "./diskFaults.ts";
 import type { DiskFile } from "./diskFaults.ts";
@@ -422,7 +423,7 @@ describe("a run with every disk fault", () => {
   };
 
   test("replays to the same trace, and produces a different trace with another seed", () => {
-    for (const seed of [1, 2, 3]) {
+    for (const seed of sampled([1, 2, 3])) {
       const first = replay(run(seed), END_US);
       const taken = first.run.actions.length;
       expect(taken).toBe(run(seed).actions.length);

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { scaled } from "../../base/testScale.contract.ts";
+import { IS_FULL_SCALE, scaled } from "../../base/testScale.contract.ts";
 import { RaftLog } from "../../raft/log/log.ts";
 import { changedOptions } from "../run/runText.ts";
 import { Explorer, judge, PROFILE_NAMES, shrink } from "./index.ts";
@@ -28,7 +28,7 @@ function voteByLogLength(): void {
 
 describe("on the shipped code", () => {
   test.each(PROFILE_NAMES)("the %s profile finds no violation", (profile) => {
-    expect(find({ profile, seed: 1 }, scaled(50))?.verdict).toBeUndefined();
+    expect(find({ profile, seed: 1 }, IS_FULL_SCALE ? 50 : 2)?.verdict).toBeUndefined();
   });
 
   test("rejects an unknown profile", () => {
@@ -39,20 +39,23 @@ describe("on the shipped code", () => {
 });
 
 describe("on faulty code", () => {
-  test("finds and shrinks a vote by log length, in a run that the shipped code passes", () => {
-    voteByLogLength();
-    const finding = find({ profile: "raft", seed: 1 }, 1_000)!;
-    const repeated = play(finding.run, RAFT.triggers, (player) => player.repeat(finding.steps));
-    expect(repeated.run).toEqual(finding.run);
-    expect(repeated.verdict).toEqual(finding.verdict);
+  test.runIf(IS_FULL_SCALE)(
+    "finds and shrinks a vote by log length, in a run that the shipped code passes",
+    () => {
+      voteByLogLength();
+      const finding = find({ profile: "raft", seed: 1 }, 1_000)!;
+      const repeated = play(finding.run, RAFT.triggers, (player) => player.repeat(finding.steps));
+      expect(repeated.run).toEqual(finding.run);
+      expect(repeated.verdict).toEqual(finding.verdict);
 
-    const { run, verdict } = shortest(finding);
-    expect(verdict.rule).toBe(finding.verdict.rule);
-    expect(run.actions.length).toBeLessThan(Math.min(13, finding.run.actions.length));
-    expect(judge(run, verdict.atUs).verdict).toEqual(verdict);
-    vi.restoreAllMocks();
-    expect(judge(run, verdict.atUs).verdict).toBeNull();
-  });
+      const { run, verdict } = shortest(finding);
+      expect(verdict.rule).toBe(finding.verdict.rule);
+      expect(run.actions.length).toBeLessThan(Math.min(13, finding.run.actions.length));
+      expect(judge(run, verdict.atUs).verdict).toEqual(verdict);
+      vi.restoreAllMocks();
+      expect(judge(run, verdict.atUs).verdict).toBeNull();
+    },
+  );
 
   test("repeats a search exactly", () => {
     vi.spyOn(RaftLog.prototype, "isUpToDate").mockReturnValue(true);

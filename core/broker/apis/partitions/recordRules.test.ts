@@ -1,5 +1,6 @@
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
+import { IS_FULL_SCALE, scaled } from "../../../base/testScale.contract.ts";
 import { joinBytes } from "../../../base/bytes.ts";
 import { utf8Encode } from "../../../base/utf8.ts";
 import { compress, decodeCompressedBatch } from "../../../wire/codecs.ts";
@@ -239,8 +240,10 @@ test("a compressed batch is stored only if a consumer can decompress it", () => 
     errorCode: ErrorCode.MESSAGE_TOO_LARGE,
     errorMessage: expect.stringContaining("expands to more than 67108864 bytes"),
   });
-  topic.send(holding(20));
-  expect(topic.stored.map(({ records }) => records[0]!.value!.length)).toEqual([20 * 2 ** 20]);
+  topic.send(holding(scaled(20)));
+  expect(topic.stored.map(({ records }) => records[0]!.value!.length)).toEqual([
+    scaled(20) * 2 ** 20,
+  ]);
 });
 
 test("lz4 blocks that are linked are rejected, as in Kafka, but remain readable", () => {
@@ -256,7 +259,7 @@ test("lz4 blocks that are linked are rejected, as in Kafka, but remain readable"
   expect(decodeCompressedBatch(bytes).ok).toBe(true);
 });
 
-test("a compressed batch with more than a million headers is rejected", () => {
+test.runIf(IS_FULL_SCALE)("a compressed batch with more than a million headers is rejected", () => {
   const headers = Array.from({ length: 2 ** 20 }, () => ({ key: "", value: null }));
   const batch = gzipped(batchAt([1], { records: [{ key: null, value: null, headers }] }));
   expect(new Topic({}).send(batch).errorCode).toBe(ErrorCode.MESSAGE_TOO_LARGE);
