@@ -1,3 +1,4 @@
+import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer } from "vitest/node";
 import type { TestSpecification } from "vitest/node";
@@ -9,7 +10,7 @@ const SLOW_TESTS = [
   // These pack the project or start processes.
   "scripts/{conformance,installs,package,readme,replay}.test.ts",
   "core/examples/keyValueStore.test.ts",
-  "scripts/build/{deferredModules,releases}.test.ts",
+  "scripts/build/releases.test.ts",
   "scripts/build/workshop/{editedFile,solutions}.test.ts",
   "scripts/bench/mutants/mutants.test.ts",
   "scripts/services/*.test.ts",
@@ -24,13 +25,14 @@ const SLOW_TESTS = [
   // These enumerate crash points or simulate long runs.
   "core/broker/multiraft/{deletedRecords,segmentCrash}.test.ts",
   "core/broker/{consensus/snapshots,segments/compactionCheckpoint}.test.ts",
-  "core/sim/{client/programs,disk/lostDisk,explore/slow}.test.ts",
+  "core/sim/{client/programs,disk/lostDisk,explore/slow,growing}.test.ts",
   "core/view/project.test.ts",
   "src/session/time.test.ts",
 ];
 
 /** Vitest starts large files first. These small ones run for minutes, and would end with the other cores idle. */
-const LONG_TESTS = /(chaos\/randomRuns|workshop\/solutions|multiraft\/segmentCrash)\.test\.ts$/;
+const LONG_TESTS =
+  /(sockets|baselines|installs|readme|randomRuns|solutions|multiraft\/segmentCrash)\.test\.ts$/;
 
 class LongTestsFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -54,8 +56,8 @@ export default defineConfig({
     isolate: false,
     sequence: { sequencer: LongTestsFirst },
     setupFiles: ["scripts/testSetup.ts"],
-    // The default leaves half of a small machine idle, and no unit test measures time.
-    maxWorkers: "100%",
+    // No unit test measures time, and the longest ones mostly wait for other processes' timeouts.
+    maxWorkers: availableParallelism() + (IS_FULL_SCALE ? 1 : 0),
     environment: "node",
     // Property and chaos tests are slow on slow machines, so the timeout only catches hangs.
     testTimeout: 120_000,

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { IS_FULL_SCALE } from "../../base/testScale.contract.ts";
 import { ErrorCode, NO_TOPIC_ID } from "../../wire/index.ts";
 import type { BrokerConfig } from "../config.ts";
 import { responseTo } from "../testing/clusterRequests.ts";
@@ -136,7 +137,7 @@ test("compaction frees space on a full disk", () => {
 });
 
 test("an emptied log keeps its end offset despite a power failure at any point", () => {
-  for (let failsAt = 0, hasFailed = true; hasFailed; failsAt++) {
+  for (let failsAt = 0, hasFailed = true; hasFailed; failsAt += IS_FULL_SCALE ? 1 : 10) {
     const cluster = filled(1, "isr", { partitionFlushBytes: 30_000 });
     const { logEndOffset } = cluster.logOf();
     let count = 0;

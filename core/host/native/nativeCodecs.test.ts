@@ -2,6 +2,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
+import { sampled } from "../../base/testScale.contract.ts";
 import { joinBytes } from "../../base/bytes.ts";
 import { compress, decompress } from "../../wire/codecs.ts";
 import { DECOMPRESSED_BYTES_MAX, GZIP, LZ4, ZSTD } from "../../wire/recordBatch.ts";
@@ -57,12 +58,15 @@ describe.each([
   ["portable", decompress],
   ["native", NATIVE_CODECS.decompress],
 ])("the %s decoder", (_, decode) => {
-  test.each(OVERSIZED)("rejects %s beyond the limit before it allocates", (_name, codec, bytes) => {
-    const sizeBytes = allocatedBytes(() => {
-      expect(decode(codec, bytes, LIMIT_BYTES)).toMatchObject({ ok: false, isTooLarge: true });
-    });
-    expect(sizeBytes).toBeLessThan(LIMIT_BYTES / 3);
-  });
+  test.each(sampled(OVERSIZED))(
+    "rejects %s beyond the limit before it allocates",
+    (_name, codec, bytes) => {
+      const sizeBytes = allocatedBytes(() => {
+        expect(decode(codec, bytes, LIMIT_BYTES)).toMatchObject({ ok: false, isTooLarge: true });
+      });
+      expect(sizeBytes).toBeLessThan(LIMIT_BYTES / 3);
+    },
+  );
 
   test("allocates only for the size in a gzip trailer that is too low", () => {
     const bytes = withTrailerSize(gzip, 100);

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { IS_FULL_SCALE, scaled } from "../../base/testScale.contract.ts";
+import { IS_FULL_SCALE } from "../../base/testScale.contract.ts";
 import { RaftLog } from "../../raft/log/log.ts";
 import { changedOptions } from "../run/runText.ts";
 import { Explorer, judge, PROFILE_NAMES, shrink } from "./index.ts";
