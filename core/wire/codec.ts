@@ -1,5 +1,5 @@
 import { assert } from "../base/assert.ts";
-import { NO_BYTES } from "../base/bytes.ts";
+import { equalBytes, NO_BYTES } from "../base/bytes.ts";
 import type { ByteWriter } from "../base/bytes.ts";
 import { utf8Decode, utf8Encode } from "../base/utf8.ts";
 import { readUnsignedVarint, writeUnsignedVarint } from "../base/varint.ts";
@@ -390,7 +390,7 @@ function stringCodec(isCompact: boolean, isNullable: boolean, defaultValue: Valu
       const encoded = reader.bytes(length);
       const text = utf8Decode(encoded);
       // Invalid UTF-8 would re-encode to different bytes, possibly too many for a protocol string.
-      if (text.includes("\ufffd") && !isSame(utf8Encode(text), encoded)) {
+      if (text.includes("\ufffd") && !equalBytes(utf8Encode(text), encoded)) {
         reader.reject("the string is not valid UTF-8");
       }
       return text;
@@ -403,10 +403,6 @@ function stringCodec(isCompact: boolean, isNullable: boolean, defaultValue: Valu
       writer.bytes(encoded);
     },
   };
-}
-
-function isSame(a: Uint8Array, b: Uint8Array): boolean {
-  return a.length === b.length && a.every((byte, at) => byte === b[at]);
 }
 
 /** Decodes to a view of the frame, not a copy. */

@@ -1,3 +1,4 @@
+import { equalBytes } from "../../../base/bytes.ts";
 import { expect } from "vitest";
 import { assert } from "../../../base/assert.ts";
 import { nodeId, offset } from "../../../base/ids.ts";
@@ -453,9 +454,5 @@ function before(batches: readonly Uint8Array[], end: Offset): readonly Uint8Arra
 }
 
 function isSame(some: readonly Uint8Array[], others: readonly Uint8Array[]): boolean {
-  if (some.length !== others.length) return false;
-  return some.every((bytes, at) => {
-    const other = others[at]!;
-    return bytes.length === other.length && bytes.every((byte, index) => byte === other[index]);
-  });
+  return some.length === others.length && some.every((bytes, at) => equalBytes(bytes, others[at]!));
 }

@@ -1,4 +1,5 @@
 import { assert } from "../../../base/assert.ts";
+import { equalBytes } from "../../../base/bytes.ts";
 import { index, NO_TERM } from "../../../base/ids.ts";
 import type { Index, NodeId, Term } from "../../../base/ids.ts";
 import type { Entry } from "../../../raft/message.ts";
@@ -162,10 +163,10 @@ export class RaftWatch implements RaftStep {
 /** Whether two entries are identical, byte for byte. */
 export function isSameEntry(a: Entry, b: Entry): boolean {
   if (a === b) return true;
-  return a.term === b.term && a.index === b.index && a.type === b.type && isSameData(a, b);
-}
-
-function isSameData(a: Entry, b: Entry): boolean {
-  if (a.data === b.data) return true;
-  return a.data.length === b.data.length && a.data.every((byte, i) => byte === b.data[i]);
+  return (
+    a.term === b.term &&
+    a.index === b.index &&
+    a.type === b.type &&
+    (a.data === b.data || equalBytes(a.data, b.data))
+  );
 }
