@@ -1,6 +1,7 @@
 import { createActor, waitFor } from "xstate";
 import type { Run } from "@chronik/core/sim";
-import { RELEASE } from "@chronik/core/sim";
+import { DEFAULT_RUN_OPTIONS, RELEASE } from "@chronik/core/sim";
+import { RUN_OPTIONS, runOptionsError } from "@chronik/core/sim/actions";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";
 import type { LookedAt, WorldView } from "@chronik/core/view";
 import type { ComparisonState, PageState, ProblemState, ShareKind } from "../ui/page.ts";
@@ -54,6 +55,11 @@ export class App implements PagePort {
   readonly deferredStores: PagePort["deferredStores"];
   readonly dispatch: PagePort["dispatch"];
   readonly scenarios = SCENARIOS;
+  readonly runOptions: PagePort["runOptions"] = {
+    fields: RUN_OPTIONS,
+    defaults: DEFAULT_RUN_OPTIONS,
+    check: runOptionsError,
+  };
   readonly chapters = CHAPTERS;
   readonly writeNotes = writeNotes;
   readonly watchScorecard = watchScorecard;

@@ -1,4 +1,5 @@
-import type { ActionBody } from "@chronik/core/view";
+import type { AnyField } from "@chronik/core/base";
+import type { ActionBody, RunOptions } from "@chronik/core/view";
 import { createContext, useContext } from "react";
 import { useStore } from "zustand";
 import type { StoreApi } from "zustand";
@@ -24,6 +25,13 @@ export interface PagePort {
   };
   readonly dispatch: (intent: Intent) => void;
   readonly scenarios: readonly ScenarioTitle[];
+  /** The simulator's rules for run options, from which forms take their defaults and limits. */
+  readonly runOptions: {
+    readonly fields: Readonly<Record<keyof RunOptions, AnyField>>;
+    readonly defaults: RunOptions;
+    /** Returns an error message without a final period, or null if the options are valid. */
+    readonly check: (options: Partial<RunOptions>) => string | null;
+  };
   readonly chapters: readonly ChapterState[];
   readonly writeNotes: WriteNotes;
   readonly watchScorecard: WatchScorecard;

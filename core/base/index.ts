@@ -7,6 +7,7 @@ export { crc32c } from "./crc32c.ts";
 export { decodeText } from "./decodeText.ts";
 export type { DecodedText, TextDecoderClass } from "./decodeText.ts";
 export { editDistance } from "./editDistance.ts";
+export { custom as customField, recordError } from "./field.ts";
 export type {
   AnyField,
   Choice,
@@ -14,9 +15,11 @@ export type {
   FieldsOf,
   FieldTable,
   FieldType,
+  FieldWithDefault,
   RecordTable,
+  TableValues,
 } from "./field.ts";
-export { formatOffsets, formatSeconds, nodeName } from "./format.ts";
+export { formatList, formatOffsets, formatSeconds, nodeName } from "./format.ts";
 export {
   index,
   leaderEpoch,

@@ -12,7 +12,7 @@ interface DiffLine {
 /** A unified diff of the expected and actual transcript of a failed directive. */
 export function describeDifference(path: string, { directive, result }: Outcome): string {
   const head = `${path}:${directive.line}: ${describeDirective(directive)}\n`;
-  if (result.kind === "refused") return `${head}  ${result.why}\n`;
+  if (result.kind === "rejected") return `${head}  ${result.reason}\n`;
   return `${head}--- expected\n+++ actual\n${unifiedDiff(directive.expected, result.text)}`;
 }
 
@@ -26,7 +26,7 @@ function describeDirective({ command, args }: Directive): string {
 
 /** The hunks of a unified diff; empty if the texts are equal. */
 export function unifiedDiff(expected: string, actual: string): string {
-  const lines = diffLines(linesOf(expected), linesOf(actual));
+  const lines = diffLines(splitLines(expected), splitLines(actual));
   const isNear = lines.map((_, i) =>
     lines.slice(Math.max(0, i - CONTEXT_LINES), i + CONTEXT_LINES + 1).some((l) => l.mark !== " "),
   );
@@ -59,7 +59,7 @@ function hunkHead(expectedLine: number, actualLine: number, hunk: readonly DiffL
   );
 }
 
-const linesOf = (text: string): readonly string[] =>
+const splitLines = (text: string): readonly string[] =>
   text === "" ? [] : text.replace(/\n$/, "").split("\n");
 
 /** A minimal line diff, by longest common subsequence. */

@@ -11,7 +11,7 @@ export interface Outcome {
   /** The output, or the reason the directive was rejected. A rejected directive never passes. */
   readonly result:
     | { readonly kind: "transcript"; readonly text: string }
-    | { readonly kind: "refused"; readonly why: string };
+    | { readonly kind: "rejected"; readonly reason: string };
   readonly passed: boolean;
 }
 
@@ -23,7 +23,7 @@ export function replayWith(
   const directives = parts.flatMap((part) => (part.kind === "directive" ? part.directive : []));
   const handle = handlerFor(directives);
   return directives.map((directive) => {
-    const result = resultOf(() => handle(directive));
+    const result = runDirective(() => handle(directive));
     const passed = result.kind === "transcript" && isSameText(result.text, directive.expected);
     return { directive, result, passed };
   });
@@ -42,16 +42,16 @@ const withoutTrailingWhitespace = (text: string): string =>
     .map((line) => line.trimEnd())
     .join("\n");
 
-function resultOf(handle: () => string): Outcome["result"] {
+function runDirective(handle: () => string): Outcome["result"] {
   try {
     const text = handle();
     return { kind: "transcript", text: text === "" || text.endsWith("\n") ? text : `${text}\n` };
   } catch (error) {
-    if (error instanceof DirectiveError) return { kind: "refused", why: error.message };
+    if (error instanceof DirectiveError) return { kind: "rejected", reason: error.message };
     if (error instanceof InvariantError) {
       return { kind: "transcript", text: `panic: ${error.message}\n` };
     }
     // Any other error is a bug. Report it and continue with the remaining directives.
-    return { kind: "refused", why: `unexpected ${String(error)}` };
+    return { kind: "rejected", reason: `unexpected ${String(error)}` };
   }
 }

@@ -7,7 +7,7 @@ import type { SessionPort } from "../session/port.ts";
 import type { BranchFrame, Command, Frame, Growth } from "../session/protocol.ts";
 import { readAutoSlow } from "../settings.ts";
 import type { Parsed } from "../share/parsed.ts";
-import { refuse } from "../share/parsed.ts";
+import { reject } from "../share/parsed.ts";
 import { ObservedCluster } from "./observedCluster.ts";
 import type { ObservedClusterHost } from "./observedCluster.ts";
 import { BEHIND_MAX_US, followsPresent } from "./present.ts";
@@ -76,7 +76,7 @@ export class LiveRun implements SessionPort {
     const request = { method: "POST", headers, body: "", signal: connection.signal };
     const response = await fetch("cluster/run", request).catch(() => null);
     if (response?.status === 409) {
-      return refuse(
+      return reject(
         "This cluster can no longer be watched.",
         await response.text(),
         "Restart it and open the page sooner.",
@@ -198,7 +198,7 @@ export class LiveRun implements SessionPort {
   }
 }
 
-const NOT_ATTACHED = refuse(
+const NOT_ATTACHED = reject(
   "No cluster is running at this URL.",
   "It has stopped, or was restarted with a different URL.",
   "Open the URL that it printed most recently.",

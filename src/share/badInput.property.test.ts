@@ -1,19 +1,18 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Action } from "@chronik/core/sim";
-import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
 import { scaled } from "../../core/base/testScale.contract.ts";
 import { captionOf } from "../../ui/share/caption.ts";
 import type { Opening } from "./openRequest.ts";
 import { LINK_BYTES_MAX, LINK_LENGTH_MAX } from "./limits.ts";
-import { sharedRun } from "./arbitraryRun.ts";
+import { sharedRun } from "./testing/arbitraryRun.ts";
 import { decodeBase64Url, encodeBase64Url } from "./base64Url.ts";
 import { deflate, inflate } from "./deflate.ts";
 import { formatLink } from "./link.ts";
 import { openingOf } from "./opening.ts";
 import type { Parsed } from "./parsed.ts";
 import { formatRunFile, parseRunFile } from "./runFile.ts";
-import { changedOptions } from "@chronik/core/sim/actions";
+import { changedOptions, completeRunOptions } from "@chronik/core/sim/actions";
 import { HERE } from "./origin.ts";
 import type { SharedRun } from "./sharedRun.ts";
 
@@ -134,16 +133,16 @@ test("no link is decompressed beyond the size limit", async () => {
   const bomb = await deflate("[".repeat(12_000_000));
   expect(bomb.length).toBeLessThan(LINK_LENGTH_MAX);
   expect(await inflate(Uint8Array.from(bomb), LINK_BYTES_MAX)).toEqual({ kind: "tooLarge" });
-  expectRefused(await open(`#run=2.${encodeBase64Url(bomb)}`));
+  expectRejected(await open(`#run=2.${encodeBase64Url(bomb)}`));
   // The deepest nesting that fits in a link must not overflow the stack.
   const deep = await encoded("[".repeat(500_000) + "]".repeat(500_000), true);
-  expectRefused(await open(`#run=2.${deep.slice(2)}`));
+  expectRejected(await open(`#run=2.${deep.slice(2)}`));
 });
 
 async function expectExactLink(link: string): Promise<void> {
   const opened = await open(link);
   if (!opened.ok) {
-    expectRefused(opened);
+    expectRejected(opened);
     return;
   }
   const [, hash = ""] = link.split(/#(.*)/s);
@@ -160,7 +159,7 @@ async function expectExactLink(link: string): Promise<void> {
 async function expectExactFile(text: string): Promise<void> {
   const opened = await parseRunFile("run.jsonl", text);
   if (!opened.ok) {
-    expectRefused(opened);
+    expectRejected(opened);
     return;
   }
   const [head, ...actions] = valuesIn(text);
@@ -190,7 +189,7 @@ function valuesIn(text: string): readonly unknown[] {
 }
 
 /** An error has a title and a short explanation. It never quotes the whole input, which may be long. */
-function expectRefused(parsed: Parsed<unknown>): void {
+function expectRejected(parsed: Parsed<unknown>): void {
   if (parsed.ok) throw new Error("Expected the input to be rejected.");
   const { title, detail } = parsed.problem;
   expect(title).toMatch(/^[A-Z].*\.$/s);
@@ -214,7 +213,7 @@ interface RunText {
 
 const expectedRun = ({ seed, options, actions }: RunText) => ({
   seed,
-  options: { ...DEFAULT_RUN_OPTIONS, ...options },
+  options: completeRunOptions(options),
   actions,
 });
 

@@ -1,12 +1,12 @@
 import type { Action, Run } from "@chronik/core/sim";
-import { changedOptions, STORED_DEFAULTS } from "@chronik/core/sim/actions";
+import { changedOptions, completeRunOptions, STORED_DEFAULTS } from "@chronik/core/sim/actions";
 import { withCaption } from "../../ui/share/caption.ts";
 import { LINK_ACTIONS_MAX, LINK_BYTES_MAX, LINK_LENGTH_MAX } from "./limits.ts";
 import { decodeBase64Url, encodeBase64Url } from "./base64Url.ts";
 import { deflate, inflate } from "./deflate.ts";
-import { formatOrigin } from "./originText.ts";
+import { formatOrigin } from "./origin.ts";
 import type { Parsed } from "./parsed.ts";
-import { parseJson, refuse } from "./parsed.ts";
+import { parseJson, reject } from "./parsed.ts";
 import { checkLinkText } from "./runSchema.ts";
 import type { Checked, LinkText } from "./runSchema.ts";
 import { nextActionError, withoutBlocking } from "./sharedRun.ts";
@@ -30,7 +30,7 @@ export async function formatLink(shared: SharedRun): Promise<Parsed<string>> {
     v: 1,
     seed,
     options: changedOptions(options, STORED_DEFAULTS),
-    actions: [...actions],
+    actions,
     at: viewAtUs,
   };
   const text = JSON.stringify(link);
@@ -47,7 +47,7 @@ export async function formatLink(shared: SharedRun): Promise<Parsed<string>> {
 }
 
 /** Returns null if the hash contains no run. */
-export function runTextOf(hash: string): string | null {
+export function findRunText(hash: string): string | null {
   return hash.startsWith(HASH) ? hash.slice(HASH.length) : null;
 }
 
@@ -56,24 +56,28 @@ export async function parseRunText(
   encoded: string,
   advice?: string,
 ): Promise<Parsed<{ readonly run: Run; readonly viewAtUs: number }>> {
-  const refuseText = (reason: string): Parsed<never> => refuseLink(reason, advice);
+  const rejectText = (reason: string): Parsed<never> => rejectLink(reason, advice);
   if (encoded.length > LINK_LENGTH_MAX) {
-    return refuseText(`It is ${encoded.length} characters long; the limit is ${LINK_LENGTH_MAX}.`);
+    return rejectText(`It is ${encoded.length} characters long; the limit is ${LINK_LENGTH_MAX}.`);
   }
-  const json = await jsonOf(encoded);
+  const json = await decodeJson(encoded);
   if (json === "tooLarge")
-    return refuseText(`It decompresses to more than ${LINK_BYTES_MAX} bytes.`);
+    return rejectText(`It decompresses to more than ${LINK_BYTES_MAX} bytes.`);
   const data = json === "damaged" ? undefined : parseJson(json.text);
-  if (data === undefined) return refuseText("It is corrupt or truncated.");
+  if (data === undefined) return rejectText("It is corrupt or truncated.");
   const checked = checkLinkText(data);
-  if (!checked.ok) return refuseText(`${checked.error}.`);
+  if (!checked.ok) return rejectText(`${checked.error}.`);
   const { seed, options, at } = checked.value;
   if (checked.value.actions.length > LINK_ACTIONS_MAX) {
-    return refuseText(`It has more than ${LINK_ACTIONS_MAX} actions.`);
+    return rejectText(`It has more than ${LINK_ACTIONS_MAX} actions.`);
   }
   const actions = await withoutBlocking(checkActions(checked.value.actions));
-  if (!actions.ok) return refuseText(`${actions.error}.`);
-  const run = { seed, options: { ...STORED_DEFAULTS, ...options }, actions: actions.value };
+  if (!actions.ok) return rejectText(`${actions.error}.`);
+  const run = {
+    seed,
+    options: completeRunOptions(options, STORED_DEFAULTS),
+    actions: actions.value,
+  };
   return { ok: true, value: { run, viewAtUs: at } };
 }
 
@@ -90,14 +94,14 @@ function* checkActions(
   return { ok: true, value: actions };
 }
 
-export function refuseLink(
+export function rejectLink(
   reason: string,
   advice = "Copy the whole link again, or continue with the current run.",
 ): Parsed<never> {
-  return refuse("This link cannot be opened.", reason, advice);
+  return reject("This link cannot be opened.", reason, advice);
 }
 
-async function jsonOf(
+async function decodeJson(
   encoded: string,
 ): Promise<{ readonly text: string } | "damaged" | "tooLarge"> {
   const isDeflated = encoded.startsWith(DEFLATED);
@@ -115,7 +119,7 @@ async function jsonOf(
 }
 
 function tooLong(reason: string): Parsed<never> {
-  return refuse(
+  return reject(
     "This run is too long for a link.",
     reason,
     `A link can hold ${LINK_ACTIONS_MAX} actions and ${LINK_LENGTH_MAX} characters. Save it as a file instead.`,

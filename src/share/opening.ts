@@ -1,20 +1,19 @@
 import type { Action, Run } from "@chronik/core/sim";
-import { DEFAULT_RUN_OPTIONS, firstVisit } from "@chronik/core/sim";
+import { firstVisit } from "@chronik/core/sim";
+import { completeRunOptions, runOptionsError } from "@chronik/core/sim/actions";
 import type { Scenario } from "@chronik/core/sim/scenarios";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";
 import { captionOf } from "../../ui/share/caption.ts";
 import type { OpenRequest, Opening } from "./openRequest.ts";
 import { createOpening, parseSeed, SEED_DEFAULT } from "./openRequest.ts";
 import { copiedAddress } from "./copiedAddress.ts";
-import { formatLink, parseRunText, refuseLink, runTextOf } from "./link.ts";
-import { parseOrigin } from "./originText.ts";
-import { adviceOnLater } from "./otherRelease.ts";
+import { formatLink, parseRunText, rejectLink, findRunText } from "./link.ts";
+import { newerReleaseAdvice } from "./otherRelease.ts";
 import type { Parsed } from "./parsed.ts";
-import { refuse, shorten } from "./parsed.ts";
+import { reject, shorten } from "./parsed.ts";
 import { parsePresentation } from "./presentation.ts";
 import { readRunFile } from "./runFile.ts";
-import { checkOptions } from "./runSchema.ts";
-import { HERE } from "./origin.ts";
+import { HERE, parseOrigin } from "./origin.ts";
 import type { SharedRun } from "./sharedRun.ts";
 
 type OpenRequestOf<Kind extends OpenRequest["kind"]> = Extract<
@@ -44,13 +43,13 @@ async function openAddress(request: OpenRequestOf<"openAddress">): Promise<Parse
   const query = new URLSearchParams(search);
   const presentation = parsePresentation(query);
   if (!presentation.ok) {
-    return refuse(
+    return reject(
       "This URL has an invalid parameter.",
       `${presentation.error}.`,
       "Correct or remove it.",
     );
   }
-  const opened = await openQuery(query, runTextOf(hash));
+  const opened = await openQuery(query, findRunText(hash));
   if (!opened.ok) return opened;
   const seed = `seed=${opened.value.run.seed}`;
   const missing = query.has("seed") ? "" : `${search === "" ? "?" : "&"}${seed}`;
@@ -69,12 +68,12 @@ async function openQuery(query: URLSearchParams, runText: string | null): Promis
   if (runText === null || !opened.ok) return opened;
 
   const origin = parseOrigin(query.get("release"));
-  if (!origin.ok) return refuseLink(`${origin.error}.`);
-  const linked = await parseRunText(runText, adviceOnLater(origin.value));
+  if (!origin.ok) return rejectLink(`${origin.error}.`);
+  const linked = await parseRunText(runText, newerReleaseAdvice(origin.value));
   if (!linked.ok) return linked;
   const { run } = linked.value;
   if (seed !== null && seed.value !== run.seed) {
-    return refuseLink(
+    return rejectLink(
       `The URL has seed ${seed.value}, but its run has seed ${run.seed}.`,
       "Copy the whole link again, or open one of the two seeds from the top bar.",
     );
@@ -85,9 +84,9 @@ async function openQuery(query: URLSearchParams, runText: string | null): Promis
 
 /** An empty name selects the default scenario. */
 function openScenario(name: string, requestedSeed: number | null): Parsed<Opening> {
-  const scenario = name === "" ? SCENARIOS[0] : scenarioOf(name);
+  const scenario = name === "" ? SCENARIOS[0] : findScenario(name);
   if (scenario === undefined) {
-    return refuse(
+    return reject(
       `There is no scenario "${shorten(name)}".`,
       `Available scenarios: ${SCENARIOS.map((each) => each.name).join(", ")}.`,
       "Choose one from the top bar.",
@@ -118,16 +117,17 @@ function withSilentPowerOff(run: Run): Run {
 
 /** Opens the default scenario with custom cluster options. */
 async function openOptions({ seed, options }: OpenRequestOf<"openRun">): Promise<Parsed<Opening>> {
-  const checked = checkOptions(options);
-  if (!checked.ok) {
-    return refuse("This cluster cannot be opened.", `${checked.error}.`, "Choose other values.");
+  const error = runOptionsError(options);
+  if (error !== null) {
+    return reject("This cluster cannot be opened.", `${error}.`, "Choose other values.");
   }
   const visit = firstVisit(seed);
-  const { nodeCount } = { ...DEFAULT_RUN_OPTIONS, ...checked.value };
+  const complete = completeRunOptions(options);
+  const { nodeCount } = complete;
   const actions = visit.actions.map((action) => withReplicasFor(nodeCount, action));
-  const run = { ...visit, actions, options: { ...DEFAULT_RUN_OPTIONS, ...checked.value } };
+  const run = { ...visit, actions, options: complete };
   const title = `${nodeCount} ${nodeCount === 1 ? "broker" : "brokers"}, custom settings`;
-  const address = await addressOf({ run, viewAtUs: 0, origin: HERE, scenario: "", caption: "" });
+  const address = await formatUrl({ run, viewAtUs: 0, origin: HERE, scenario: "", caption: "" });
   return { ok: true, value: createOpening({ run, viewAtUs: null, title, address }) };
 }
 
@@ -146,17 +146,17 @@ async function openFile({ name, bytes }: OpenRequestOf<"openFile">): Promise<Par
 
 /** Opens a shared run. Only the name and title are taken from its scenario. */
 async function sharedOpening(shared: SharedRun, title: string): Promise<Parsed<Opening>> {
-  const known = scenarioOf(shared.scenario);
+  const known = findScenario(shared.scenario);
   const named = { scenario: known?.name ?? "", title: known?.title ?? title };
-  const address = await addressOf(shared);
+  const address = await formatUrl(shared);
   return { ok: true, value: createOpening({ ...shared, ...named, address }) };
 }
 
 /** Encodes the whole run if it fits in a link, and otherwise only its seed. */
-async function addressOf(shared: SharedRun): Promise<string> {
+async function formatUrl(shared: SharedRun): Promise<string> {
   const link = await formatLink(shared);
   return link.ok ? link.value : `?seed=${shared.run.seed}`;
 }
 
-const scenarioOf = (name: string): Scenario | undefined =>
+const findScenario = (name: string): Scenario | undefined =>
   SCENARIOS.find((scenario) => scenario.name === name);

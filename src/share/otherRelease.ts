@@ -2,13 +2,14 @@ import { RELEASE } from "@chronik/core/sim";
 import type { ProblemState } from "../../ui/page.ts";
 import type { Opening } from "./openRequest.ts";
 import type { Frame } from "../session/protocol.ts";
-import { checkOrigin } from "./runSchema.ts";
+import { parseOrigin } from "./origin.ts";
 
 /** Returns advice if an unreadable link or file comes from a later release. */
-export function adviceOnLater(head: unknown): string | undefined {
+export function newerReleaseAdvice(head: unknown): string | undefined {
   const { release } = Object(head) as { readonly release?: unknown };
-  if (!checkOrigin({ release }).ok || !isLater(String(release))) return undefined;
-  return `Release ${String(release)} created it, but this is release ${RELEASE}. Open it in the newer release.`;
+  if (typeof release !== "string" || !parseOrigin(release).ok || !isLater(release))
+    return undefined;
+  return `Release ${release} created it, but this is release ${RELEASE}. Open it in the newer release.`;
 }
 
 /** A warning if the run's trace differs from the sender's; null if it matches or cannot be compared. */

@@ -5,7 +5,7 @@ export type Parsed<Value> =
   | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly problem: ProblemState };
 
-export function refuse(title: string, reason: string, advice: string): Parsed<never> {
+export function reject(title: string, reason: string, advice: string): Parsed<never> {
   return { ok: false, problem: { title, detail: `${reason} ${advice}` } };
 }
 

@@ -21,9 +21,9 @@ export function parsePresentation(query: URLSearchParams): Checked<Presentation>
   const panels = query.get("panels");
   const theme = query.get("theme");
   const speed = query.get("speed");
-  const isEmbedded = switchOf(query.get("embed"));
+  const isEmbedded = parseSwitch(query.get("embed"));
   if (isEmbedded === null) return invalid("embed must be 1");
-  const isPaused = switchOf(query.get("paused"));
+  const isPaused = parseSwitch(query.get("paused"));
   if (isPaused === null) return invalid("paused must be 1");
   const chosen = panels?.split(",") ?? PANELS_DEFAULT;
   if (!chosen.every(isPanel))
@@ -44,7 +44,7 @@ export function parsePresentation(query: URLSearchParams): Checked<Presentation>
 }
 
 /** Returns null unless the value is 1 or absent. */
-function switchOf(text: string | null): boolean | null {
+function parseSwitch(text: string | null): boolean | null {
   if (text === null) return false;
   return text === "1" ? true : null;
 }

@@ -1,12 +1,13 @@
+import { FIRST_RELEASE } from "@chronik/core/sim";
 import { formatRun, readRun } from "@chronik/core/sim/actions";
 import { captionOf } from "../../ui/share/caption.ts";
 import { RUN_FILE_LENGTH_MAX } from "../../ui/share/runFile.ts";
 import { FILE_ACTIONS_MAX } from "./limits.ts";
 import { decodeFile } from "./fileText.ts";
-import { adviceOnLater } from "./otherRelease.ts";
+import { newerReleaseAdvice } from "./otherRelease.ts";
 import type { Parsed } from "./parsed.ts";
-import { refuse, shorten } from "./parsed.ts";
-import { checkFileHead } from "./runSchema.ts";
+import { reject, shorten } from "./parsed.ts";
+import { checkFileHeader } from "./runSchema.ts";
 import { nextActionError, withoutBlocking } from "./sharedRun.ts";
 import type { SharedRun } from "./sharedRun.ts";
 
@@ -30,32 +31,33 @@ export const runFileName = (seed: number): string => `chronik-${seed}.jsonl`;
 
 /** Decodes and parses a run file in any supported encoding. */
 export async function readRunFile(name: string, bytes: Uint8Array): Promise<Parsed<SharedRun>> {
-  if (bytes.length > RUN_FILE_LENGTH_MAX) return refuseFile(name, "It is larger than 64 MiB.");
+  if (bytes.length > RUN_FILE_LENGTH_MAX) return rejectFile(name, "It is larger than 64 MiB.");
   const decoded = decodeFile(bytes);
-  return decoded.ok ? parseRunFile(name, decoded.text) : refuseFile(name, decoded.reason);
+  return decoded.ok ? parseRunFile(name, decoded.text) : rejectFile(name, decoded.reason);
 }
 
 /** Parses and validates a run file, reporting the first invalid line. */
 export async function parseRunFile(name: string, text: string): Promise<Parsed<SharedRun>> {
   const read = await withoutBlocking(
     readRun(text, {
-      header: checkFileHead,
+      header: checkFileHeader,
       action: (value, earlier) =>
         earlier.length < FILE_ACTIONS_MAX
           ? nextActionError(value, earlier, "")
           : `the file has more than ${FILE_ACTIONS_MAX} actions`,
     }),
   );
-  if (!read.ok) return refuseFile(name, read.error, adviceOnLater(read.header));
-  const { viewAtUs, scenario = "", caption = "", release, traceHash } = read.header;
+  if (!read.ok) return rejectFile(name, read.error, newerReleaseAdvice(read.header));
+  const { viewAtUs, scenario = "", caption = "" } = read.header;
+  const { release = FIRST_RELEASE, traceHash = "" } = read.header;
   const shared = { run: read.run, viewAtUs, origin: { release, traceHash }, scenario };
   return { ok: true, value: { ...shared, caption: captionOf(caption) } };
 }
 
-function refuseFile(
+function rejectFile(
   name: string,
   reason: string,
   advice = "Choose a run file saved by Chronik, or continue with the current run.",
 ): Parsed<never> {
-  return refuse(`The file "${shorten(name)}" cannot be opened.`, reason, advice);
+  return reject(`The file "${shorten(name)}" cannot be opened.`, reason, advice);
 }

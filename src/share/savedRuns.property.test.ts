@@ -4,8 +4,8 @@ import type { Run } from "@chronik/core/sim";
 import { threeBrokers } from "@chronik/core/sim";
 import { createWorld } from "@chronik/core/sim/clients";
 import { scaled } from "../../core/base/testScale.contract.ts";
-import { actionBody } from "./arbitraryRun.ts";
-import { formatLink, parseRunText, runTextOf } from "./link.ts";
+import { actionBody } from "./testing/arbitraryRun.ts";
+import { formatLink, parseRunText, findRunText } from "./link.ts";
 import { formatRunFile, parseRunFile } from "./runFile.ts";
 import { HERE } from "./origin.ts";
 
@@ -21,7 +21,7 @@ async function expectSaved(run: Run, viewAtUs: number): Promise<void> {
   });
   const link = await formatLink(shared);
   if (!link.ok) throw new Error(link.problem.detail);
-  const text = runTextOf(link.value.slice(link.value.indexOf("#"))) ?? "";
+  const text = findRunText(link.value.slice(link.value.indexOf("#"))) ?? "";
   expect(await parseRunText(text)).toEqual({ ok: true, value: { run, viewAtUs } });
 }
 

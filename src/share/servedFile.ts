@@ -1,10 +1,10 @@
 import type { OpenRequest } from "./openRequest.ts";
 import type { Parsed } from "./parsed.ts";
-import { refuse } from "./parsed.ts";
+import { reject } from "./parsed.ts";
 
 /** Downloads the run file named by a query such as "?file=runs/failed.jsonl". */
 export async function servedFile(search: string): Promise<Parsed<OpenRequest>> {
-  const file = urlOf(new URLSearchParams(search).get("file") ?? "");
+  const file = parseUrl(new URLSearchParams(search).get("file") ?? "");
   // The content security policy forbids other origins too.
   if (file?.origin !== location.origin) return NOT_FOUND;
   const response = await fetch(file.href).catch(() => null);
@@ -14,7 +14,7 @@ export async function servedFile(search: string): Promise<Parsed<OpenRequest>> {
   return { ok: true, value: { kind: "openFile", name, bytes } };
 }
 
-function urlOf(path: string): URL | null {
+function parseUrl(path: string): URL | null {
   try {
     return new URL(path, location.href);
   } catch {
@@ -22,7 +22,7 @@ function urlOf(path: string): URL | null {
   }
 }
 
-const NOT_FOUND = refuse(
+const NOT_FOUND = reject(
   "There is no such run file.",
   "The URL names a file that is not on this page’s server.",
   "Correct the URL, or drop a run file on the page.",

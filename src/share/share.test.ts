@@ -3,10 +3,9 @@ import { RELEASE, threeBrokers } from "@chronik/core/sim";
 import { RUN_FILE_LENGTH_MAX } from "../../ui/share/runFile.ts";
 import { FILE_ACTIONS_MAX } from "./limits.ts";
 import { openPage } from "../session/sessionPage.ts";
-import { embedCode } from "./embed.ts";
 import { playwrightScenario } from "./playwright.ts";
 import { parseRunFile, readRunFile } from "./runFile.ts";
-import { share } from "./share.ts";
+import { embedCode, share } from "./share.ts";
 import type { Moment } from "./sharedRun.ts";
 
 const run = threeBrokers(7);
@@ -111,7 +110,7 @@ describe("a run file", () => {
     ["[]", "The file is empty."],
     ["7", "Line 1: the header is not an object"],
     [head.replace('"seed":7', '"sead":7'), "Line 1: seed is missing"],
-    [head.replace("{", '{"by":"me",'), "Line 1: by is not a known field"],
+    [head.replace("{", '{"by":"me",'), "Line 1: by is not a field of the header"],
     ["{}", "Line 1: format is missing"],
     [head.replace("{", '{"release":"new",'), "Line 1: release is not a version such as 0.2.0"],
     [head.replace("{", '{"traceHash":7,'), "Line 1: traceHash is not 16 hex digits"],
@@ -122,7 +121,7 @@ describe("a run file", () => {
     [head.replace('"seed":7', '"seed":"7"'), "seed is a string; write the number without quotes"],
     ["[", "Line 1: the JSON is invalid or incomplete"],
     [`[${head},{"atUs":1`, "Line 1: the JSON is invalid or incomplete"],
-    [`[${head}]{}`, "Line 1: invalid JSON near {}"],
+    [`[${head}]{}`, "Line 1: the JSON is invalid or incomplete"],
     [
       head.replace('"options":{}', '"options":{"nodeCount":99}'),
       "Line 1: options.nodeCount is not",
@@ -134,7 +133,7 @@ describe("a run file", () => {
     ],
     [`${head}\n{"atUs":1,"kind":"kill","node":12}`, "Line 2: node is not a whole number"],
     [`${head}\n\n{"atUs":1,"kind":"kill","node":12}`, "Line 3: node is not a whole number"],
-    [`${head}\n{"atUs":5,000,"kind":"powerOn"}`, "Line 2: invalid JSON near 000,"],
+    [`${head}\n{"atUs":5,000,"kind":"powerOn"}`, "Line 2: the JSON is invalid or incomplete ("],
     [
       `${head}\n{"atUs":2\n{"atUs":3,"kind":"powerOn"}`,
       "Line 2: the JSON is invalid or incomplete",

@@ -2,12 +2,11 @@ import { formatSeconds } from "@chronik/core/base";
 import type { ShareKind } from "../../ui/page.ts";
 import { withCaption } from "../../ui/share/caption.ts";
 import { download } from "../../ui/share/download.ts";
-import { embedCode } from "./embed.ts";
 import { formatLink } from "./link.ts";
 import { playwrightScenario } from "./playwright.ts";
 import { formatRunFile, runFileName } from "./runFile.ts";
 import type { Moment, SharedRun } from "./sharedRun.ts";
-import { storyOf } from "./story.ts";
+import { formatScenarioFile } from "./story.ts";
 import { toast } from "../notices.ts";
 import type { Toast } from "../notices.ts";
 
@@ -47,7 +46,7 @@ export async function share(
       return copyOrSave(code, "Embed code", `chronik-${seed}.html`);
     }
     case "story": {
-      const story = storyOf(moment);
+      const story = formatScenarioFile(moment);
       if (!story.ok) return toast(story.problem.title, story.problem.detail);
       return copyOrSave(story.value, "Scenario file", `chronik${seed}.story.txt`);
     }
@@ -108,3 +107,17 @@ async function copied(text: string): Promise<boolean> {
     return false;
   }
 }
+
+/** The HTML that embeds a run in another page. `query` is the result of `formatLink`. */
+export function embedCode(page: string, query: string, title: string): string {
+  const [search = "", hash = ""] = query.split("#");
+  const url = `${page}${search}&embed=1&panels=cluster,time#${hash}`;
+  return `<iframe src="${escapeHtml(url)}" title="${escapeHtml(title)}" width="800" height="560" loading="lazy" allow="clipboard-write"></iframe>\n`;
+}
+
+const escapeHtml = (text: string): string =>
+  text
+    .replaceAll("&", "&amp;")
+    .replaceAll('"', "&quot;")
+    .replaceAll("<", "&lt;")
+    .replaceAll(">", "&gt;");

@@ -3,15 +3,15 @@ import { describe, expect, test } from "vitest";
 import { scaled } from "../../core/base/testScale.contract.ts";
 import { parsedText } from "../../core/datadriven/dataFile.ts";
 import { actionOf } from "../../core/sim/story/storyAction.ts";
-import { replayStory } from "../../core/sim/story/replayStory.ts";
+import { replayStory } from "../../core/sim/story/playStory.ts";
 import type { Run } from "@chronik/core/sim";
 import { threeBrokers } from "@chronik/core/sim";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";
 import { openPage } from "../session/sessionPage.ts";
 import { directiveOf } from "@chronik/core/sim/actions";
-import { actionBody } from "./arbitraryRun.ts";
+import { actionBody } from "./testing/arbitraryRun.ts";
 import { HERE } from "./origin.ts";
-import { storyOf } from "./story.ts";
+import { formatScenarioFile } from "./story.ts";
 
 const WITH_TRAFFIC: Run = {
   ...threeBrokers(11),
@@ -66,7 +66,7 @@ describe("an exported scenario file", () => {
   test.each(runs)("%s replays as copied, and all its claims pass", (_, run, viewAtUs) => {
     const { world } = openPage(run, viewAtUs);
     const shared = { run, viewAtUs, origin: HERE, scenario: "", caption: "" };
-    const story = storyOf({ shared, world, title: "A run" });
+    const story = formatScenarioFile({ shared, world, title: "A run" });
     if (!story.ok) throw new Error(story.problem.detail);
     const outcomes = replayStory(parsedText(story.value, "story"));
     const failed = outcomes.filter(({ passed }) => !passed);
@@ -84,7 +84,7 @@ describe("an exported scenario file", () => {
       scenario: "",
       caption: "",
     };
-    const story = storyOf({ shared, world, title: "A run" });
+    const story = formatScenarioFile({ shared, world, title: "A run" });
     expect(story.ok ? "" : story.problem.detail).toContain("Action 1");
   });
 });

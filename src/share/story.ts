@@ -2,7 +2,7 @@ import { formatSeconds } from "@chronik/core/base";
 import type { NodeView, PartitionView, WorldView } from "@chronik/core/view";
 import { directiveOf } from "@chronik/core/sim/actions";
 import type { Parsed } from "./parsed.ts";
-import { refuse } from "./parsed.ts";
+import { reject } from "./parsed.ts";
 import { changedOptions } from "@chronik/core/sim/actions";
 import type { Moment } from "./sharedRun.ts";
 
@@ -10,7 +10,7 @@ import type { Moment } from "./sharedRun.ts";
  * Formats a run as a replayable scenario file (see `core/stories`): its timed actions, followed by claims
  * about the displayed state.
  */
-export function storyOf({ shared, world, title }: Moment): Parsed<string> {
+export function formatScenarioFile({ shared, world, title }: Moment): Parsed<string> {
   const { seed, options, actions } = shared.run;
   const settings = Object.entries(changedOptions(options)).map(([key, value]) => {
     if (Array.isArray(value)) return ` ${key}=(${value.join(", ")})`;
@@ -27,7 +27,7 @@ export function storyOf({ shared, world, title }: Moment): Parsed<string> {
     if (atUs > shared.viewAtUs) break;
     const directive = directiveOf(body);
     if (directive === null) {
-      return refuse(
+      return reject(
         "This run cannot be exported as a scenario file.",
         `Action ${at + 1} contains text with line breaks, or with both commas and spaces.`,
         "Save it as a run file instead.",

@@ -2,8 +2,8 @@ import type { Edit } from "@chronik/core/workshop";
 import { decodeBase64Url, encodeBase64Url } from "../share/base64Url.ts";
 import { deflate, inflate } from "../share/deflate.ts";
 import { LINK_LENGTH_MAX } from "../share/limits.ts";
-import { refuseLink } from "../share/link.ts";
-import { parseJson, refuse, shorten } from "../share/parsed.ts";
+import { rejectLink } from "../share/link.ts";
+import { parseJson, reject, shorten } from "../share/parsed.ts";
 import type { Parsed } from "../share/parsed.ts";
 import { formatEdit, parseEdit } from "./edits.ts";
 
@@ -19,7 +19,7 @@ export async function formatEditLink(edit: Edit): Promise<Parsed<string>> {
   if (bytes <= CODE_BYTES_MAX && encoded.length <= LINK_LENGTH_MAX) {
     return { ok: true, value: `${HASH}${encoded}` };
   }
-  return refuse(
+  return reject(
     "This code is too long for a link.",
     `It has ${bytes} bytes, or ${encoded.length} characters when compressed; the limits are ${CODE_BYTES_MAX} and ${LINK_LENGTH_MAX}.`,
     "Shorten it, or send it as a file.",
@@ -30,26 +30,30 @@ export async function formatEditLink(edit: Edit): Promise<Parsed<string>> {
 export async function parseEditLink(hash: string, starter: Edit): Promise<Parsed<Edit>> {
   const encoded = hash.startsWith(HASH) ? hash.slice(HASH.length) : "";
   if (encoded.length > LINK_LENGTH_MAX) {
-    return reject(`It is ${encoded.length} characters long; the limit is ${LINK_LENGTH_MAX}.`);
+    return rejectEditLink(
+      `It is ${encoded.length} characters long; the limit is ${LINK_LENGTH_MAX}.`,
+    );
   }
   // Chat and email programs often include the punctuation that follows a link.
   const bytes = decodeBase64Url(encoded.replace(/[.,;:!?)\]]{1,4}$/, ""));
   const json = bytes === null ? null : await inflate(bytes, CODE_BYTES_MAX);
   if (json?.kind === "tooLarge") {
-    return reject(`It decompresses to more than ${CODE_BYTES_MAX} bytes.`);
+    return rejectEditLink(`It decompresses to more than ${CODE_BYTES_MAX} bytes.`);
   }
   const parsed = parseEdit(json?.kind === "text" ? parseJson(json.text) : undefined, starter);
   switch (parsed.kind) {
     case "edit":
       return { ok: true, value: parsed.edit };
     case "damaged":
-      return reject("It is corrupt or truncated.", "Copy the whole link again.");
+      return rejectEditLink("It is corrupt or truncated.", "Copy the whole link again.");
     case "newer":
-      return reject("It was created by a newer release.", "Reload the page to update it.");
+      return rejectEditLink("It was created by a newer release.", "Reload the page to update it.");
     case "foreign":
-      return reject(`It replaces “${shorten(parsed.name)}”, which is not part of this task.`);
+      return rejectEditLink(
+        `It replaces “${shorten(parsed.name)}”, which is not part of this task.`,
+      );
   }
 }
 
-const reject = (reason: string, advice = "Ask the sender for a new link."): Parsed<never> =>
-  refuseLink(reason, advice);
+const rejectEditLink = (reason: string, advice = "Ask the sender for a new link."): Parsed<never> =>
+  rejectLink(reason, advice);

@@ -2,8 +2,8 @@ import type { RunOptions } from "@chronik/core/view";
 import { useState } from "react";
 import { FieldForm } from "../form/FieldForm.tsx";
 import { CheckField } from "../form/fields.tsx";
-import { NumberField } from "../form/NumberField.tsx";
 import { usePage } from "../pageContext.ts";
+import { OptionField } from "./OptionField.tsx";
 
 type Switched = Pick<RunOptions, "rackAwareReplicaSelector" | "forwardProduce" | "standalone">;
 
@@ -32,10 +32,6 @@ const SWITCHES: readonly Switch[] = [
   },
 ];
 
-const RACKS_MAX = 9;
-const FLUSH_BYTES_DEFAULT = 1_048_576;
-const FLUSH_BYTES_MAX = 16_777_216;
-
 interface BrokerOptionsProps {
   readonly options: Partial<RunOptions>;
   readonly seed: number;
@@ -43,14 +39,12 @@ interface BrokerOptionsProps {
 
 /** Broker startup options. Changing them starts a new run. */
 export function BrokerOptions({ options, seed }: BrokerOptionsProps) {
-  const { dispatch } = usePage();
-  const [rackCount, setRackCount] = useState(options.rackCount ?? 0);
-  const [partitionFlushBytes, setFlushBytes] = useState(
-    options.partitionFlushBytes ?? FLUSH_BYTES_DEFAULT,
-  );
+  const { dispatch, runOptions } = usePage();
+  const current = { ...runOptions.defaults, ...options };
+  const [rackCount, setRackCount] = useState(current.rackCount);
+  const [partitionFlushBytes, setFlushBytes] = useState(current.partitionFlushBytes);
   const [switched, setSwitched] = useState<Partial<Switched>>({});
-  const standalone =
-    switched.standalone ?? (options.standalone === true && options.nodeCount === 1);
+  const standalone = switched.standalone ?? (current.standalone && current.nodeCount === 1);
   const wanted = {
     ...options,
     ...switched,
@@ -66,18 +60,11 @@ export function BrokerOptions({ options, seed }: BrokerOptionsProps) {
       title="Starts a new run with the same seed"
       onSend={() => dispatch({ kind: "openRun", seed, options: wanted })}
     >
-      <NumberField
-        label="racks"
-        value={rackCount}
-        min={0}
-        max={RACKS_MAX}
-        onChange={setRackCount}
-      />
-      <NumberField
+      <OptionField label="racks" name="rackCount" value={rackCount} onChange={setRackCount} />
+      <OptionField
         label="flush to a segment at (bytes)"
+        name="partitionFlushBytes"
         value={partitionFlushBytes}
-        min={1}
-        max={FLUSH_BYTES_MAX}
         onChange={setFlushBytes}
       />
       {SWITCHES.map(({ field, label, title }) => (

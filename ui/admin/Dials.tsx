@@ -1,11 +1,12 @@
-import type { NetworkView } from "@chronik/core/view";
+import type { NetworkView, RunOptions } from "@chronik/core/view";
 import { useState } from "react";
 import { DIALS_FIRST } from "../focusTargets.ts";
 import { FieldForm } from "../form/FieldForm.tsx";
 import { NumberField } from "../form/NumberField.tsx";
 import { BrokerOptions } from "./BrokerOptions.tsx";
 import { useAct, usePage, useView } from "../pageContext.ts";
-import { DEFAULT_TIMING, timingVerdict } from "./timing.ts";
+import { OptionField } from "./OptionField.tsx";
+import { timingVerdict } from "./timing.ts";
 import type { Timing } from "./timing.ts";
 
 const LATENCY_MAX_MS = 10_000;
@@ -16,9 +17,10 @@ export function Dials() {
   const network = useView((state) => state.world?.network ?? null);
   const options = useView((state) => state.scenario.options);
   const seed = useView((state) => state.scenario.seed);
+  const { defaults } = usePage().runOptions;
   if (network === null) return null;
   const { latencyMinUs, latencyMaxUs } = network;
-  const timing = { ...DEFAULT_TIMING, ...options, latencyMinUs, latencyMaxUs };
+  const timing = { ...defaults, ...options, latencyMinUs, latencyMaxUs };
   return (
     <>
       <h2>Network (applies immediately)</h2>
@@ -79,37 +81,34 @@ interface Dial {
   readonly field: keyof Timing;
   /** The number of stored units per unit shown in the input. */
   readonly unit: number;
-  readonly min: number;
-  readonly max: number;
 }
 
 const DIALS: readonly Dial[] = [
-  { label: "nodes", field: "nodeCount", unit: 1, min: 1, max: 9 },
-  { label: "tick (ms)", field: "tickUs", unit: 1_000, min: 10, max: 1_000 },
-  { label: "election ticks", field: "electionTicks", unit: 1, min: 3, max: 100 },
-  { label: "heartbeat ticks", field: "heartbeatTicks", unit: 1, min: 1, max: 50 },
-  { label: "min fsync (ms)", field: "syncMinUs", unit: 1_000, min: 1, max: 10_000 },
-  { label: "max fsync (ms)", field: "syncMaxUs", unit: 1_000, min: 1, max: 10_000 },
-  { label: "entries per snapshot", field: "snapshotEntries", unit: 1, min: 0, max: 10_000 },
+  { label: "nodes", field: "nodeCount", unit: 1 },
+  { label: "tick (ms)", field: "tickUs", unit: 1_000 },
+  { label: "election ticks", field: "electionTicks", unit: 1 },
+  { label: "heartbeat ticks", field: "heartbeatTicks", unit: 1 },
+  { label: "min fsync (ms)", field: "syncMinUs", unit: 1_000 },
+  { label: "max fsync (ms)", field: "syncMaxUs", unit: 1_000 },
+  { label: "entries per snapshot", field: "snapshotEntries", unit: 1 },
 ];
 
 /** Timers are fixed when a cluster starts, so changing them starts a new run. */
-function TimerForm({ timing, seed }: { timing: Timing; seed: number }) {
-  const { dispatch } = usePage();
-  const options = useView((state) => state.scenario.options);
+function TimerForm({ timing, seed }: { timing: RunOptions; seed: number }) {
+  const { dispatch, runOptions } = usePage();
   const [wanted, setWanted] = useState(timing);
   const { tone, text } = timingVerdict(wanted);
-  const refusal = contradiction(wanted);
+  const error = runOptions.check(wanted);
   return (
     <FieldForm
       label="Timers"
       send="Restart with these timers"
-      disabled={refusal !== null}
-      title={refusal ?? "Starts a new run with the same seed"}
-      onSend={() => dispatch({ kind: "openRun", seed, options: { ...options, ...wanted } })}
+      disabled={error !== null}
+      title={error ?? "Starts a new run with the same seed"}
+      onSend={() => dispatch({ kind: "openRun", seed, options: wanted })}
       below={
         <p className="small wide" role="status" aria-label="Verdict">
-          <span className={`tone-${tone}`}>{refusal ?? text}</span>{" "}
+          <span className={`tone-${tone}`}>{error === null ? text : `${error}.`}</span>{" "}
           {wanted.snapshotEntries === 0 ? "Snapshots are off, so the logs keep growing. " : null}
           <span className="quiet">
             Broadcast time ≪ election timeout ≪ time between failures (Raft paper, §5.6).
@@ -117,23 +116,16 @@ function TimerForm({ timing, seed }: { timing: Timing; seed: number }) {
         </p>
       }
     >
-      {DIALS.map(({ label, field, unit, min, max }) => (
-        <NumberField
+      {DIALS.map(({ label, field, unit }) => (
+        <OptionField
           key={field}
           label={label}
-          value={Math.round(wanted[field] / unit)}
-          min={min}
-          max={max}
-          onChange={(value) => setWanted({ ...wanted, [field]: value * unit })}
+          name={field}
+          unit={unit}
+          value={wanted[field]}
+          onChange={(value) => setWanted({ ...wanted, [field]: value })}
         />
       ))}
     </FieldForm>
   );
-}
-
-/** Returns the reason why these timers are inconsistent, or null. */
-function contradiction({ heartbeatTicks, electionTicks, syncMinUs, syncMaxUs }: Timing) {
-  if (heartbeatTicks >= electionTicks)
-    return "The heartbeat interval must be shorter than the election timeout.";
-  return syncMinUs > syncMaxUs ? "The minimum fsync time must not exceed the maximum." : null;
 }

@@ -14,19 +14,6 @@ export type Timing = Pick<
   | "snapshotEntries"
 >;
 
-/** The simulation's defaults. */
-export const DEFAULT_TIMING: Timing = {
-  nodeCount: 3,
-  tickUs: 100_000,
-  electionTicks: 10,
-  heartbeatTicks: 2,
-  latencyMinUs: 25_000,
-  latencyMaxUs: 60_000,
-  syncMinUs: 8_000,
-  syncMaxUs: 24_000,
-  snapshotEntries: 1_000,
-};
-
 export interface Verdict {
   readonly tone: "ok" | "warn" | "bad";
   readonly text: string;

@@ -1,49 +1,37 @@
 /** Validates arguments at run time, because vitest and tsx run tests without checking their types. */
 import { inspect } from "node:util";
 import { editDistance } from "../../base/editDistance.ts";
-import { validationError } from "../../base/field.ts";
-import type { AnyField } from "../../base/field.ts";
-
-/** The values that an argument accepts: a field of `base/field.ts`, or a predicate. */
-export type Rule =
-  | AnyField
-  | {
-      /** A description with its article, such as "a string". */
-      readonly noun: string;
-      readonly accepts: (value: unknown) => boolean;
-    };
-
-export type Rules = Readonly<Record<string, Rule>>;
+import { custom, validationError } from "../../base/field.ts";
+import type { AnyField, FieldTable } from "../../base/field.ts";
 
 /** A broker: its id, such as 2, or its name, such as "n2". */
 export type BrokerId = number | `n${number}`;
 
-export const STRING: Rule = { noun: "a string", accepts: (value) => typeof value === "string" };
-export const FUNCTION: Rule = {
-  noun: "a function",
-  accepts: (value) => typeof value === "function",
-};
-export const OBJECT: Rule = { noun: "an object", accepts: isObject };
+export const STRING: AnyField = custom((value) => typeof value === "string", "a string");
+export const FUNCTION: AnyField = custom((value) => typeof value === "function", "a function");
+export const OBJECT: AnyField = custom(isObject, "an object");
 /** For a value that is validated elsewhere. */
-export const ANY: Rule = { noun: "a value", accepts: () => true };
-export const BROKER: Rule = { noun: 'a broker, such as 2 or "n2"', accepts: isBrokerId };
-export const TIMEOUT_MS: Rule = {
-  noun: "a number of milliseconds, 0 or more",
-  accepts: (value) => typeof value === "number" && value >= 0,
-};
+export const ANY: AnyField = custom(() => true, "a value");
+export const BROKER: AnyField = custom(isBrokerId, 'a broker, such as 2 or "n2"');
+export const TIMEOUT_MS: AnyField = custom(
+  (value) => typeof value === "number" && value >= 0,
+  "a number of milliseconds, 0 or more",
+);
 
 /**
  * Checks one value. `where` names the call, such as "produce()".
  *
  * @throws TypeError
  */
-export function checkValue(where: string, name: string, value: unknown, rule: Rule): void {
-  const isValid =
-    "accepts" in rule ? rule.accepts(value) : validationError(rule, value, name) === null;
-  if (isValid) return;
+export function checkValue(where: string, name: string, value: unknown, field: AnyField): void {
+  if (validationError(field, value, name) === null) return;
+  const { type, noun, rule } = field;
+  if (type.kind === "list" && Array.isArray(value)) {
+    for (const [at, item] of value.entries()) checkValue(where, `${name}[${at}]`, item, type.item);
+  }
   // A text's noun, such as "a topic name", does not say which texts are valid.
-  const detail = "type" in rule && rule.type.kind === "text" ? (rule.rule?.(value) ?? "") : "";
-  const message = `${where}: ${name} must be ${rule.noun}, not ${show(value)}. ${detail}`;
+  const detail = type.kind === "text" ? (rule?.(value) ?? "") : "";
+  const message = `${where}: ${name} must be ${noun}, not ${show(value)}. ${detail}`;
   throw new TypeError(message.trimEnd());
 }
 
@@ -56,16 +44,19 @@ export function checkValue(where: string, name: string, value: unknown, rule: Ru
 export function checkFields(
   where: string,
   fields: unknown,
-  { required = {}, optional = {} }: { readonly required?: Rules; readonly optional?: Rules },
+  {
+    required = {},
+    optional = {},
+  }: { readonly required?: FieldTable; readonly optional?: FieldTable },
 ): void {
   if (!isObject(fields)) throw new TypeError(`${where}: expected an object, not ${show(fields)}.`);
   for (const [name, value] of Object.entries(fields)) {
-    const rules = Object.hasOwn(required, name) ? required : optional;
-    if (!Object.hasOwn(rules, name)) {
+    const table = Object.hasOwn(required, name) ? required : optional;
+    if (!Object.hasOwn(table, name)) {
       const known = [...Object.keys(required), ...Object.keys(optional)];
       throw new TypeError(`${where}: unknown option "${name}". ${suggest(name, known)}`);
     }
-    if (value !== undefined) checkValue(where, name, value, rules[name]!);
+    if (value !== undefined) checkValue(where, name, value, table[name]!);
   }
   for (const [name, { noun }] of Object.entries(required)) {
     if (fields[name] === undefined) {

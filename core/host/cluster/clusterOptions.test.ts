@@ -66,7 +66,11 @@ test.each<[unknown, string]>([
   [{ topics: [{ topic: "orders" }] }, "topics[0] must be a string"],
   [{ topics: "orders" }, "topics must be an array of names"],
   [{ run: { tickMs: 5 } }, 'option run: unknown option "tickMs". Did you mean "tickUs"?'],
-  [{ run: { tickUs: "5" } }, 'tickUs must be a whole number, 0 or more, not "5".'],
+  [{ run: { tickUs: "5" } }, "tickUs must be a whole number from 1 to"],
+  [
+    { topics: { orders: { partitions: 101 } } },
+    "partitions must be a whole number from 1 to 100, not 101.",
+  ],
   [{ worker: true, onLogg: () => {} }, 'Did you mean "onLog"?'],
   [{ cleanLogs: "false" }, 'cleanLogs must be true or false, not "false".'],
   [{ brokers: ["localhost:9092"] }, "The number of brokers must be from 1 to 9, not ["],

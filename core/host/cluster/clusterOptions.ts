@@ -1,9 +1,15 @@
-import { boolean, integer } from "../../base/field.ts";
+import { boolean, custom, integer } from "../../base/field.ts";
+import type { AnyField, FieldTable } from "../../base/field.ts";
 import { OFFSETS_TOPIC } from "../../broker/replicas/internalTopic.ts";
 import type { ActionBody } from "../../sim/index.ts";
-import { DEFAULT_RUN_OPTIONS, NODES_MAX } from "../../sim/run/runOptions.ts";
+import {
+  completeRunOptions,
+  DEFAULT_RUN_OPTIONS,
+  NODES_MAX,
+  RUN_OPTIONS,
+} from "../../sim/run/runOptions.ts";
 import type { RunOptions } from "../../sim/run/runOptions.ts";
-import { KNOWN_OPTIONS } from "../../sim/story/storyArguments.ts";
+import { runOptionsError } from "../../sim/run/runSchema.ts";
 import {
   ANY,
   checkFields,
@@ -14,7 +20,6 @@ import {
   show,
   STRING,
 } from "./arguments.ts";
-import type { Rule, Rules } from "./arguments.ts";
 import type { LogLine } from "./log.ts";
 import { realTimeMs } from "./realTimers.ts";
 import { createTopicAction, TOPIC_OPTION_RULES } from "./records/topicOptions.ts";
@@ -94,7 +99,7 @@ const FOR_TESTS: Partial<RunOptions> = {
 export function runOptionsOf(options: ClusterOptions, ports: readonly number[]): RunOptions {
   const { brokers = 3, likeProduction = false, run = {} } = options;
   const { autoCreateTopics = true, cleanLogs = true, defaultPartitions } = options;
-  return {
+  const defaults = {
     ...DEFAULT_RUN_OPTIONS,
     ...(likeProduction ? {} : FOR_TESTS),
     wallClockStartMs: realTimeMs(),
@@ -103,18 +108,19 @@ export function runOptionsOf(options: ClusterOptions, ports: readonly number[]):
     ...(defaultPartitions !== undefined && { defaultPartitions }),
     ...(cleanLogs && { logRetentionCheckIntervalMs: CLEANING_INTERVAL_MS }),
     ...groupRunOptions(options.groups, likeProduction),
-    ...Object.fromEntries(Object.entries<unknown>(run).filter(([, value]) => value !== undefined)),
     nodeCount: brokers,
     advertisedAddresses: ports.map((port) => `127.0.0.1:${port}`),
   };
+  const given = Object.entries<unknown>(run).filter(([, value]) => value !== undefined);
+  return completeRunOptions(Object.fromEntries(given), defaults);
 }
 
-const OPTION_RULES: Rules = {
+const OPTION_FIELDS: FieldTable = {
   brokers: ANY,
-  topics: {
-    noun: "an array of names, or an object with each topic's options",
-    accepts: (value) => Array.isArray(value) || isObject(value),
-  },
+  topics: custom(
+    (value) => Array.isArray(value) || isObject(value),
+    "an array of names, or an object with each topic's options",
+  ),
   autoCreateTopics: boolean,
   defaultPartitions: TOPIC_OPTION_RULES["partitions"]!,
   cleanLogs: boolean,
@@ -127,29 +133,16 @@ const OPTION_RULES: Rules = {
   firstPort: integer(0, PORT_MAX),
   worker: boolean,
   onLog: FUNCTION,
-} satisfies Record<keyof ClusterOptions, Rule>;
+} satisfies Record<keyof ClusterOptions, AnyField>;
 
-const COUNT: Rule = {
-  noun: "a whole number, 0 or more",
-  accepts: (value) => Number.isSafeInteger(value) && Number(value) >= 0,
-};
-const { nodeCount: _, ...RUN_SAMPLES } = KNOWN_OPTIONS;
-const RUN_RULES: Rules = {
-  ...Object.fromEntries(
-    Object.entries(RUN_SAMPLES).map(([name, sample]) => [
-      name,
-      typeof sample === "boolean" ? boolean : COUNT,
-    ]),
-  ),
-  keepDiskMarks: boolean,
-  skippedInvariants: { noun: "an array of names", accepts: Array.isArray },
-};
+/** The cluster sets the other two itself. */
+const { nodeCount: _, advertisedAddresses: __, ...RUN_FIELDS } = RUN_OPTIONS;
 
 /** @throws TypeError or RangeError */
 export function checkOptions(options: ClusterOptions): void {
-  checkFields(WHERE, options, { optional: OPTION_RULES });
+  checkFields(WHERE, options, { optional: OPTION_FIELDS });
   const { brokers = 3, seed = 1, firstPort = 0, run = {} } = options;
-  checkFields(`${WHERE} option run`, run, { optional: RUN_RULES });
+  checkFields(`${WHERE} option run`, run, { optional: RUN_FIELDS });
   checkSecurityOptions(options);
   if (!Number.isInteger(brokers) || brokers < 1 || brokers > NODES_MAX) {
     throw new RangeError(
@@ -164,6 +157,8 @@ export function checkOptions(options: ClusterOptions): void {
   if (firstPort + brokers - 1 > PORT_MAX) {
     throw new RangeError(`${brokers} brokers do not fit in the ports ${firstPort} to ${PORT_MAX}.`);
   }
+  const conflict = runOptionsError(runOptionsOf(options, []));
+  if (conflict !== null) throw new RangeError(`${WHERE} option run: ${conflict}.`);
 }
 
 /** The actions that create the initial topics. */

@@ -1,8 +1,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { custom } from "../../base/field.ts";
+import type { AnyField } from "../../base/field.ts";
 import { isCount } from "../../raft/wellFormed.ts";
 import { checkFields, checkValue } from "../cluster/arguments.ts";
-import type { Rule } from "../cluster/arguments.ts";
 import { BrokerDirectory } from "./brokerDirectory.ts";
 import type { BrokerStorage, BrokerStorageOptions } from "./brokerStorage.ts";
 import type { Advice } from "./disk/dataDirectoryError.ts";
@@ -91,27 +92,25 @@ async function openDisk(directory: string): Promise<StorageDisk> {
   }
 }
 
-const PATH: Rule = {
-  noun: "a path",
-  accepts: (value) => typeof value === "string" && value !== "",
-};
+const PATH: AnyField = custom((value) => typeof value === "string" && value !== "", "a path");
 
 /** A segment header has 32 bits for its node. */
 const isNodeId = (value: unknown): boolean =>
   typeof value === "number" && value >>> 0 === value && value > 0;
 
-const NODE_ID: Rule = { noun: "an integer from 1 to 2^32 - 1", accepts: isNodeId };
+const NODE_ID: AnyField = custom(isNodeId, "an integer from 1 to 2^32 - 1");
 
-const NODE_IDS: Rule = {
-  noun: "a non-empty array of distinct node IDs",
-  accepts: (ids) =>
+const NODE_IDS: AnyField = custom(
+  (ids) =>
     Array.isArray(ids) &&
     ids.length > 0 &&
     new Set(ids).size === ids.length &&
     [...ids].every(isNodeId),
-};
+  "a non-empty array of distinct node IDs",
+);
 
-const integerFrom = (min: number): Rule => ({
-  noun: `an integer, ${min} or more`,
-  accepts: (value) => typeof value === "number" && isCount(value) && value >= min,
-});
+const integerFrom = (min: number): AnyField =>
+  custom(
+    (value) => typeof value === "number" && isCount(value) && value >= min,
+    `an integer, ${min} or more`,
+  );

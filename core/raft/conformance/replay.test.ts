@@ -13,7 +13,7 @@ function outcomesOf(text: string): readonly Outcome[] {
 /** Returns each directive's output, or the reason it was rejected. */
 const printed = (...directives: readonly string[]): readonly string[] =>
   outcomesOf(directives.map((d) => `${d}\n----\n\n`).join("")).map(({ result }) =>
-    result.kind === "transcript" ? result.text : `rejected: ${result.why}`,
+    result.kind === "transcript" ? result.text : `rejected: ${result.reason}`,
   );
 
 const last = (...directives: readonly string[]): string | undefined =>
@@ -53,7 +53,9 @@ describe("the type of a file", () => {
 
   test("an invalid directive fails regardless of the expected transcript", () => {
     const [outcome] = outcomesOf("campaign 7\n----\nthere is no node 7: the group has 0 nodes\n");
-    expect(outcome).toMatchObject({ result: { why: "there is no node 7: the group has 0 nodes" } });
+    expect(outcome).toMatchObject({
+      result: { reason: "there is no node 7: the group has 0 nodes" },
+    });
     expect(outcome!.passed).toBe(false);
   });
 });

@@ -203,7 +203,8 @@ export class Network {
   send(from: Endpoint, to: Endpoint, payload: Payload, nowUs: number): Flight {
     const link = this.link(from, to);
     const latencyUs = link.chance.between(link.latencyMinUs, link.latencyMaxUs);
-    const arrivesAtUs = Math.max(nowUs + latencyUs, link.lastArrivalUs + 1);
+    // A flight of 1 µs would have no midpoint, at which a cut or a loss drops it.
+    const arrivesAtUs = Math.max(nowUs + Math.max(latencyUs, 2), link.lastArrivalUs + 1);
     link.lastArrivalUs = arrivesAtUs;
     return this.sendTimed({ from, to, payload, sentAtUs: nowUs, arrivesAtUs, isDuplicate: false });
   }

@@ -1,199 +1,16 @@
-import type { GroupTimeouts } from "../../broker/groups/groupTimeouts.ts";
-
-/**
- * All times are integers, and each name ends with its unit. Values are drawn uniformly between a minimum and
- * a maximum.
- */
-export interface RunOptions extends GroupTimeouts {
-  /** The initial number of brokers, from 1 to 9. All are voters in the metadata group. Default 3. */
-  readonly nodeCount: number;
-  /** Runs a single node without Raft. Ignored if there are several nodes. Default false. */
-  readonly standalone: boolean;
-  /** The period of every node's clock tick. Default 100 ms. */
-  readonly tickUs: number;
-  /** The minimum number of ticks without a leader before an election starts. Default 10. */
-  readonly electionTicks: number;
-  /** The number of ticks between a leader's heartbeats. Default 2. */
-  readonly heartbeatTicks: number;
-  /** One-way latency between brokers. Defaults 25 ms and 60 ms. At least 2 µs. */
-  readonly latencyMinUs: number;
-  readonly latencyMaxUs: number;
-  /** Duration of a write to the disk's cache. Defaults 50 µs and 200 µs. */
-  readonly writeMinUs: number;
-  readonly writeMaxUs: number;
-  /** Duration of an fsync. Defaults 8 ms and 24 ms. */
-  readonly syncMinUs: number;
-  readonly syncMaxUs: number;
-  /**
-   * If true, a random prefix of the unsynced bytes survives a power failure, which may tear a record. If
-   * false, all unsynced bytes are lost. Default true.
-   */
-  readonly tornTails: boolean;
-  /** One-way latency between a client and a broker. Defaults 5 ms and 15 ms. At least 2 µs. */
-  readonly clientLatencyMinUs: number;
-  readonly clientLatencyMaxUs: number;
-  /** How long a client waits for a response. Default 3.5 s. */
-  readonly clientRequestTimeoutUs: number;
-  /** How long a client waits before it retries. Default 250 ms. */
-  readonly clientRetryBackoffUs: number;
-  /** How long a client keeps retrying a `produce` or `consume` action. Default 5 s. */
-  readonly clientDeliveryTimeoutUs: number;
-  /** How long a client keeps retrying a `createTopic` action. Default 10 s. */
-  readonly clientCreateTimeoutUs: number;
-  /** The timeout in a produce request: how long the broker may wait for its replicas. Default 3 s. */
-  readonly produceTimeoutMs: number;
-  /** A replica that has not caught up for this long leaves the ISR. Default 2 s. */
-  readonly replicaLagTimeMaxUs: number;
-  /** The interval between a broker's heartbeats to the controller. Default 300 ms. */
-  readonly brokerHeartbeatIntervalUs: number;
-  /** A broker that sends no heartbeat for this long loses its partition leaderships. Default 1.5 s. */
-  readonly brokerSessionTimeoutUs: number;
-  /** How long a leader holds a follower's fetch when there are no new records. Default 500 ms. */
-  readonly fetchMaxWaitMs: number;
-  /** The size at which a log segment is rolled. Default 16 KiB. */
-  readonly segmentBytes: number;
-  /** The number of applied entries between metadata snapshots, or 0 to disable them. Default 1000. */
-  readonly snapshotEntries: number;
-  /** The number of entries kept in memory after a snapshot, for slightly lagging followers. Default 100. */
-  readonly snapshotTrailingEntries: number;
-  /** The factor by which the "slow" fault slows a disk down. Default 20. */
-  readonly slowDiskFactor: number;
-  /** The interval between preferred leader elections, or 0 to disable them. Default 300 s, as in Kafka. */
-  readonly preferredLeaderCheckUs: number;
-  /**
-   * The number of committed bytes at which a partition is flushed from the write-ahead log to its segments.
-   * Default 1 MiB.
-   */
-  readonly partitionFlushBytes: number;
-  /** The number of recent bytes that each partition keeps in memory. Default 4 MiB. */
-  readonly partitionMemoryBytes: number;
-  /** Creates a missing topic when a client requests it. Default false. */
-  readonly autoCreateTopics: boolean;
-  /** The partition count of a topic that is created on first use. Default 1. */
-  readonly defaultPartitions?: number;
-  /** The number of racks (A, B, ...), to which nodes are assigned round-robin. Default 0. */
-  readonly rackCount: number;
-  /** Consumers read from a replica in their own rack instead of from the leader. Default false. */
-  readonly rackAwareReplicaSelector: boolean;
-  /** Brokers forward produce requests to the leader instead of rejecting them. Default false. */
-  readonly forwardProduce: boolean;
-  /**
-   * See `BrokerConfig`. False gives the behavior before KIP-966, where NOT_ENOUGH_REPLICAS_AFTER_APPEND can
-   * occur.
-   */
-  readonly minIsrHoldsHighWatermark: boolean;
-  /** How long the first rebalance of a group waits for more members. Default 3 s. */
-  readonly groupInitialRebalanceDelayMs: number;
-  /**
-   * The session timeout that simulated consumers ask for. A value below 6 s also lowers the default of
-   * `groupMinSessionTimeoutMs`. Outside the brokers' limits, a consumer fails with INVALID_SESSION_TIMEOUT.
-   * Default 6 s, or the closest value within those limits.
-   */
-  readonly groupSessionTimeoutMs: number;
-  /** How often a member of a KIP-848 group sends a heartbeat. Default 5 s, as in Kafka. */
-  readonly groupConsumerHeartbeatIntervalMs?: number;
-  /** Such a member is removed after this long without a heartbeat. Default 45 s, as in Kafka. */
-  readonly groupConsumerSessionTimeoutMs?: number;
-  /** The interval at which coordinators abort the transactions that have timed out. Default 10 s, as in Kafka. */
-  readonly transactionAbortIntervalMs?: number;
-  /** Whether leaders verify the partitions of older transactional producers (KIP-890). Default true. */
-  readonly transactionPartitionVerification?: boolean;
-  /** How long a producer keeps retrying a record. Default 30 s. */
-  readonly producerDeliveryTimeoutUs: number;
-  /** The interval between a group member's offset commits. Default 1 s. */
-  readonly consumerCommitIntervalUs: number;
-  /**
-   * The age at which producers and consumers refresh their metadata to discover new partitions. Default 300
-   * s, as in Kafka.
-   */
-  readonly metadataMaxAgeUs: number;
-  /**
-   * Clients use only non-flexible request versions, which have no leader hints (KIP-951) and no topic IDs.
-   * Default false, in which case they use the highest versions that both sides support.
-   */
-  readonly classicClients: boolean;
-  /**
-   * How long a follower backs off after a rejected fetch, for example for a new partition. Default 200 ms.
-   */
-  readonly fetchBackoffUs?: number;
-  /** How long a follower waits for a response before it fetches again. Default 1.2 s. */
-  readonly fetchTimeoutUs?: number;
-  /**
-   * The interval at which brokers apply retention and compaction. By default they never do, and topics keep
-   * all records.
-   */
-  readonly logRetentionCheckIntervalMs?: number;
-  /**
-   * Brokers keep an index for each partition segment, so that they can start without reading the segment.
-   * Default false.
-   */
-  readonly indexSegments?: boolean;
-  /**
-   * A follower fetches a new partition immediately, instead of after its pending fetch has returned. Default
-   * false.
-   */
-  readonly followAtOnce?: boolean;
-  /** See `BrokerConfig.strictConfigs`. */
-  readonly strictConfigs?: boolean;
-  /**
-   * Followers write records in parallel with the leader, as in `chronik broker`. Default false, in which case
-   * they wait for the leader's write.
-   */
-  readonly syncTogether?: boolean;
-  /** Nodes hold a pre-vote before they start an election. Default true. */
-  readonly preVote?: boolean;
-  /**
-   * A leader steps down when it loses its majority, and its followers ignore vote requests while they hear
-   * from it. Default true.
-   */
-  readonly checkQuorum?: boolean;
-  /**
-   * Checks no invariant but State Machine Safety. Otherwise, a run that is about to violate it halts at a
-   * weaker invariant first. Default false.
-   */
-  readonly onlyStateMachineSafety?: boolean;
-  /**
-   * The names of invariants that are not checked, so that a run can continue from a broken contract to the harm
-   * it does. Default none.
-   */
-  readonly skippedInvariants?: readonly string[];
-  /**
-   * Also checks liveness and cost. Their deadlines run only while a majority is up and connected, and no other
-   * fault is active. Default false.
-   */
-  readonly checkProgress?: boolean;
-  /** Raft's contract checker stops a broker whose Ready loop takes a step out of order. Default true. */
-  readonly contractChecker?: boolean;
-  /** A Raft leader sends one entry per append, as Figure 8 of the Raft paper requires. Default false. */
-  readonly oneEntryPerMessage?: boolean;
-  /** Disk marks keep a broker out of service if its log has lost synced records. Default true. */
-  readonly keepDiskMarks?: boolean;
-  /**
-   * A powered-off node is silent towards simulated clients, whose requests then time out. Default false, in
-   * which case it resets and refuses connections, like a node whose process was killed.
-   */
-  readonly silentPowerOff?: boolean;
-  /** Followers omit idle partitions from most fetches, as in `chronik broker`. Default false. */
-  readonly partialFetches?: boolean;
-  /**
-   * Backpressure limits, above which a broker stops reading from clients (see `BrokerConfig`). Unlimited by
-   * default.
-   */
-  readonly queuedRequestBytesMax?: number;
-  readonly unwrittenBytesMax?: number;
-  /**
-   * Brokers run with the configuration of `chronik broker` (`SHIPPED_BROKER_CONFIG`). Options that differ from
-   * their defaults take precedence. Default false.
-   */
-  readonly shippedConfig?: boolean;
-  /** The wall-clock time at the start of the run, in milliseconds since the Unix epoch. Default 0. */
-  readonly wallClockStartMs?: number;
-  /**
-   * The addresses of n1, n2, ... that brokers advertise to clients (`advertised.listeners`). They are stored
-   * in the replicated metadata, and are required for external clients. Default "n1:9092", "n2:9092", ...
-   */
-  readonly advertisedAddresses?: readonly string[];
-}
+import {
+  array,
+  atLeast,
+  boolean,
+  defaultValues,
+  integer,
+  optional,
+  text,
+  withDefault,
+} from "../../base/field.ts";
+import type { Field, TableValues } from "../../base/field.ts";
+import { PARTITIONS_MAX } from "../../broker/controller/creatableTopic.ts";
+import { findInvariantId, INVARIANT_NOUN } from "../checkers/invariantIds.ts";
 
 /** The maximum number of nodes in a cluster, including removed ones. */
 export const NODES_MAX = 9;
@@ -203,46 +20,250 @@ export const CLIENTS_MAX = 20;
 /** The maximum wall-clock time, in the year 2200. It is still a safe integer in microseconds. */
 export const WALL_CLOCK_MAX_MS = 7_258_118_400_000;
 
-export const DEFAULT_RUN_OPTIONS: RunOptions = {
-  nodeCount: 3,
-  standalone: false,
-  tickUs: 100_000,
-  electionTicks: 10,
-  heartbeatTicks: 2,
-  latencyMinUs: 25_000,
-  latencyMaxUs: 60_000,
-  writeMinUs: 50,
-  writeMaxUs: 200,
-  syncMinUs: 8_000,
-  syncMaxUs: 24_000,
-  tornTails: true,
-  clientLatencyMinUs: 5_000,
-  clientLatencyMaxUs: 15_000,
-  clientRequestTimeoutUs: 3_500_000,
-  clientRetryBackoffUs: 250_000,
-  clientDeliveryTimeoutUs: 5_000_000,
-  clientCreateTimeoutUs: 10_000_000,
-  produceTimeoutMs: 3_000,
-  replicaLagTimeMaxUs: 2_000_000,
-  brokerHeartbeatIntervalUs: 300_000,
-  brokerSessionTimeoutUs: 1_500_000,
-  fetchMaxWaitMs: 500,
-  segmentBytes: 16_384,
-  snapshotEntries: 1_000,
-  snapshotTrailingEntries: 100,
-  slowDiskFactor: 20,
-  preferredLeaderCheckUs: 300_000_000,
-  partitionFlushBytes: 1_048_576,
-  partitionMemoryBytes: 4_194_304,
-  autoCreateTopics: false,
-  rackCount: 0,
-  rackAwareReplicaSelector: false,
-  forwardProduce: false,
-  minIsrHoldsHighWatermark: true,
-  groupInitialRebalanceDelayMs: 3_000,
-  groupSessionTimeoutMs: 6_000,
-  producerDeliveryTimeoutUs: 30_000_000,
-  consumerCommitIntervalUs: 1_000_000,
-  metadataMaxAgeUs: 300_000_000,
-  classicClients: false,
+/** The scheduler needs a time in the future that is still a safe integer. */
+const timerUs: Field<number> = integer(1, 2 ** 52);
+/** The duration of one message or disk operation: at most a day. */
+const ioUs: Field<number> = integer(1, 86_400_000_000);
+/** A timeout that the Kafka protocol sends as a 32-bit integer. */
+const wireMs = (min: number): Field<number> => integer(min, 2 ** 31 - 1);
+const invariant: Field<string> = text((id) => findInvariantId(id) !== undefined, INVARIANT_NOUN);
+const address: Field<string> = text(
+  (value) => /^([\w.-]{1,253}|\[[\da-f:.]{2,45}\]):\d{1,5}$/i.test(value),
+  "a host:port address",
+);
+
+/**
+ * The valid values and the default of every run option, for the page, links, run files, scenario files and the
+ * test cluster. A range includes every value that the simulator can run. An option that has the name of a
+ * `BrokerConfig` field is passed to the brokers.
+ */
+export const RUN_OPTIONS = {
+  /** The initial number of brokers, from 1 to 9. All are voters in the metadata group. Default 3. */
+  nodeCount: withDefault(integer(1, NODES_MAX), 3),
+  /** Runs a single node without Raft. Ignored if there are several nodes. Default false. */
+  standalone: withDefault(boolean, false),
+  /** The period of every node's clock tick. Default 100 ms. */
+  tickUs: withDefault(timerUs, 100_000),
+  /** The minimum number of ticks without a leader before an election starts. Default 10. */
+  electionTicks: withDefault(atLeast(2), 10),
+  /** The number of ticks between a leader's heartbeats. Default 2. */
+  heartbeatTicks: withDefault(atLeast(1), 2),
+  /** The minimum one-way latency between brokers. Default 25 ms. */
+  latencyMinUs: withDefault(ioUs, 25_000),
+  /** The maximum one-way latency between brokers. Default 60 ms. */
+  latencyMaxUs: withDefault(ioUs, 60_000),
+  /** The minimum duration of a write to the disk's cache. Default 50 µs. */
+  writeMinUs: withDefault(ioUs, 50),
+  /** The maximum duration of a write to the disk's cache. Default 200 µs. */
+  writeMaxUs: withDefault(ioUs, 200),
+  /** The minimum duration of an fsync. Default 8 ms. */
+  syncMinUs: withDefault(ioUs, 8_000),
+  /** The maximum duration of an fsync. Default 24 ms. */
+  syncMaxUs: withDefault(ioUs, 24_000),
+  /**
+   * If true, a random prefix of the unsynced bytes survives a power failure, which may tear a record. If
+   * false, all unsynced bytes are lost. Default true.
+   */
+  tornTails: withDefault(boolean, true),
+  /** The minimum one-way latency between a client and a broker. Default 5 ms. */
+  clientLatencyMinUs: withDefault(ioUs, 5_000),
+  /** The maximum one-way latency between a client and a broker. Default 15 ms. */
+  clientLatencyMaxUs: withDefault(ioUs, 15_000),
+  /** How long a client waits for a response. Default 3.5 s. */
+  clientRequestTimeoutUs: withDefault(timerUs, 3_500_000),
+  /** How long a client waits before it retries. Default 250 ms. */
+  clientRetryBackoffUs: withDefault(timerUs, 250_000),
+  /** How long a client keeps retrying a `produce` or `consume` action. Default 5 s. */
+  clientDeliveryTimeoutUs: withDefault(atLeast(0), 5_000_000),
+  /** How long a client keeps retrying a `createTopic` action. Default 10 s. */
+  clientCreateTimeoutUs: withDefault(atLeast(0), 10_000_000),
+  /** The timeout in a produce request: how long the broker may wait for its replicas. Default 3 s. */
+  produceTimeoutMs: withDefault(wireMs(0), 3_000),
+  /** A replica that has not caught up for this long leaves the ISR. Default 2 s. */
+  replicaLagTimeMaxUs: withDefault(atLeast(0), 2_000_000),
+  /** The interval between a broker's heartbeats to the controller. Default 300 ms. */
+  brokerHeartbeatIntervalUs: withDefault(atLeast(0), 300_000),
+  /** A broker that sends no heartbeat for this long loses its partition leaderships. Default 1.5 s. */
+  brokerSessionTimeoutUs: withDefault(atLeast(0), 1_500_000),
+  /** How long a leader holds a follower's fetch when there are no new records. Default 500 ms. */
+  fetchMaxWaitMs: withDefault(atLeast(0), 500),
+  /** The size at which a log segment is rolled. Default 16 KiB. */
+  segmentBytes: withDefault(atLeast(0), 16_384),
+  /** The number of applied entries between metadata snapshots, or 0 to disable them. Default 1000. */
+  snapshotEntries: withDefault(atLeast(0), 1_000),
+  /** The number of entries kept in memory after a snapshot, for slightly lagging followers. Default 100. */
+  snapshotTrailingEntries: withDefault(atLeast(0), 100),
+  /** The factor by which the "slow" fault slows a disk down. Default 20. */
+  slowDiskFactor: withDefault(atLeast(1), 20),
+  /** The interval between preferred leader elections, or 0 to disable them. Default 300 s, as in Kafka. */
+  preferredLeaderCheckUs: withDefault(atLeast(0), 300_000_000),
+  /**
+   * The number of committed bytes at which a partition is flushed from the write-ahead log to its segments.
+   * Default 1 MiB.
+   */
+  partitionFlushBytes: withDefault(atLeast(0), 1_048_576),
+  /** The number of recent bytes that each partition keeps in memory. Default 4 MiB. */
+  partitionMemoryBytes: withDefault(atLeast(0), 4_194_304),
+  /** Creates a missing topic when a client requests it. Default false. */
+  autoCreateTopics: withDefault(boolean, false),
+  /** The partition count of a topic that is created on first use. Default 1. */
+  defaultPartitions: optional(integer(1, PARTITIONS_MAX)),
+  /** The number of racks (A, B, ...), to which nodes are assigned round-robin. Default 0. */
+  rackCount: withDefault(atLeast(0), 0),
+  /** Consumers read from a replica in their own rack instead of from the leader. Default false. */
+  rackAwareReplicaSelector: withDefault(boolean, false),
+  /** Brokers forward produce requests to the leader instead of rejecting them. Default false. */
+  forwardProduce: withDefault(boolean, false),
+  /**
+   * See `BrokerConfig`. False gives the behavior before KIP-966, where NOT_ENOUGH_REPLICAS_AFTER_APPEND can
+   * occur.
+   */
+  minIsrHoldsHighWatermark: withDefault(boolean, true),
+  /** How long the first rebalance of a group waits for more members. Default 3 s. */
+  groupInitialRebalanceDelayMs: withDefault(atLeast(0), 3_000),
+  /**
+   * The session timeout that simulated consumers ask for. A value below 6 s also lowers the default of
+   * `groupMinSessionTimeoutMs`. Outside the brokers' limits, a consumer fails with INVALID_SESSION_TIMEOUT.
+   * Default 6 s, or the closest value within those limits.
+   */
+  groupSessionTimeoutMs: withDefault(wireMs(1), 6_000),
+  /** The shortest session timeout that a member may ask for (group.min.session.timeout.ms). Default 6 s. */
+  groupMinSessionTimeoutMs: optional(atLeast(0)),
+  /** The longest session timeout that a member may ask for (group.max.session.timeout.ms). Default 30 min. */
+  groupMaxSessionTimeoutMs: optional(atLeast(1)),
+  /** The session timeout of every member, whatever it asks for. Default what it asks for. */
+  groupForcedSessionTimeoutMs: optional(wireMs(1)),
+  /** The rebalance timeout of every member, whatever it asks for. Default what it asks for. */
+  groupForcedRebalanceTimeoutMs: optional(wireMs(0)),
+  /** How often a member of a KIP-848 group sends a heartbeat. Default 5 s, as in Kafka. */
+  groupConsumerHeartbeatIntervalMs: optional(wireMs(1)),
+  /** Such a member is removed after this long without a heartbeat. Default 45 s, as in Kafka. */
+  groupConsumerSessionTimeoutMs: optional(atLeast(1)),
+  /** The interval at which coordinators abort the transactions that have timed out. Default 10 s, as in Kafka. */
+  transactionAbortIntervalMs: optional(atLeast(0)),
+  /** Whether leaders verify the partitions of older transactional producers (KIP-890). Default true. */
+  transactionPartitionVerification: optional(boolean),
+  /** How long a producer keeps retrying a record. Default 30 s. */
+  producerDeliveryTimeoutUs: withDefault(atLeast(0), 30_000_000),
+  /** The interval between a group member's offset commits. Default 1 s. */
+  consumerCommitIntervalUs: withDefault(timerUs, 1_000_000),
+  /**
+   * The age at which producers and consumers refresh their metadata to discover new partitions. Default 300
+   * s, as in Kafka.
+   */
+  metadataMaxAgeUs: withDefault(timerUs, 300_000_000),
+  /**
+   * Clients use only non-flexible request versions, which have no leader hints (KIP-951) and no topic IDs.
+   * Default false, in which case they use the highest versions that both sides support.
+   */
+  classicClients: withDefault(boolean, false),
+  /**
+   * How long a follower backs off after a rejected fetch, for example for a new partition. Default 200 ms.
+   */
+  fetchBackoffUs: optional(atLeast(0)),
+  /** How long a follower waits for a response before it fetches again. Default 1.2 s. */
+  fetchTimeoutUs: optional(atLeast(0)),
+  /**
+   * The interval at which brokers apply retention and compaction. By default they never do, and topics keep
+   * all records.
+   */
+  logRetentionCheckIntervalMs: optional(atLeast(0)),
+  /**
+   * Brokers keep an index for each partition segment, so that they can start without reading the segment.
+   * Default false.
+   */
+  indexSegments: optional(boolean),
+  /**
+   * A follower fetches a new partition immediately, instead of after its pending fetch has returned. Default
+   * false.
+   */
+  followAtOnce: optional(boolean),
+  /** See `BrokerConfig.strictConfigs`. */
+  strictConfigs: optional(boolean),
+  /**
+   * Followers write records in parallel with the leader, as in `chronik broker`. Default false, in which case
+   * they wait for the leader's write.
+   */
+  syncTogether: optional(boolean),
+  /** Nodes hold a pre-vote before they start an election. Default true. */
+  preVote: optional(boolean),
+  /**
+   * A leader steps down when it loses its majority, and its followers ignore vote requests while they hear
+   * from it. Default true.
+   */
+  checkQuorum: optional(boolean),
+  /**
+   * Checks no invariant but State Machine Safety. Otherwise, a run that is about to violate it halts at a
+   * weaker invariant first. Default false.
+   */
+  onlyStateMachineSafety: optional(boolean),
+  /**
+   * The ids of invariants that are not checked (see `World.rules`), so that a run can continue from a broken
+   * contract to the harm it does. Default none.
+   */
+  skippedInvariants: optional(array(invariant, "a list of invariant ids")),
+  /**
+   * Also checks liveness and cost. Their deadlines run only while a majority is up and connected, and no other
+   * fault is active. Default false.
+   */
+  checkProgress: optional(boolean),
+  /** Raft's contract checker stops a broker whose Ready loop takes a step out of order. Default true. */
+  contractChecker: optional(boolean),
+  /** A Raft leader sends one entry per append, as Figure 8 of the Raft paper requires. Default false. */
+  oneEntryPerMessage: optional(boolean),
+  /** Disk marks keep a broker out of service if its log has lost synced records. Default true. */
+  keepDiskMarks: optional(boolean),
+  /**
+   * A powered-off node is silent towards simulated clients, whose requests then time out. Default false, in
+   * which case it resets and refuses connections, like a node whose process was killed.
+   */
+  silentPowerOff: optional(boolean),
+  /** Followers omit idle partitions from most fetches, as in `chronik broker`. Default false. */
+  partialFetches: optional(boolean),
+  /** A broker stops reading from clients while their queued requests exceed this size. Unlimited by default. */
+  queuedRequestBytesMax: optional(atLeast(0)),
+  /** A broker stops reading from producers while its unwritten data exceeds this size. Unlimited by default. */
+  unwrittenBytesMax: optional(atLeast(0)),
+  /**
+   * Brokers run with the configuration of `chronik broker` (`SHIPPED_BROKER_CONFIG`). Options that differ from
+   * their defaults take precedence. Default false.
+   */
+  shippedConfig: optional(boolean),
+  /** The wall-clock time at the start of the run, in milliseconds since the Unix epoch. Default 0. */
+  wallClockStartMs: optional(integer(0, WALL_CLOCK_MAX_MS)),
+  /**
+   * The addresses of n1, n2, ... that brokers advertise to clients (`advertised.listeners`). They are stored
+   * in the replicated metadata, and are required for external clients. Default "n1:9092", "n2:9092", ...
+   */
+  advertisedAddresses: optional(array(address, "a list of addresses")),
 };
+
+/**
+ * The options of a run. All times are integers, and each name ends with its unit. Values are drawn uniformly
+ * between a minimum and a maximum.
+ */
+export interface RunOptions extends TableValues<typeof RUN_OPTIONS> {}
+
+/** The default of every option that `RunOptions` requires. */
+export const DEFAULT_RUN_OPTIONS: RunOptions = defaultValues(RUN_OPTIONS);
+
+/** The options that are a minimum and its maximum. */
+export const OPTION_RANGES = [
+  ["latencyMinUs", "latencyMaxUs"],
+  ["writeMinUs", "writeMaxUs"],
+  ["syncMinUs", "syncMaxUs"],
+  ["clientLatencyMinUs", "clientLatencyMaxUs"],
+] as const;
+
+/** Fills in the omitted options. If only one end of a range is given, the other end moves as far as it must. */
+export function completeRunOptions(
+  given: Partial<RunOptions>,
+  defaults: RunOptions = DEFAULT_RUN_OPTIONS,
+): RunOptions {
+  const options = { ...defaults, ...given };
+  for (const [min, max] of OPTION_RANGES) {
+    if (given[max] === undefined) options[max] = Math.max(options[min], options[max]);
+    if (given[min] === undefined) options[min] = Math.min(options[min], options[max]);
+  }
+  return options;
+}

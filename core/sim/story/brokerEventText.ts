@@ -6,7 +6,7 @@ import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import { errorName } from "../../wire/index.ts";
 import type { WorldEvent } from "../worldEvent.ts";
 import { names } from "./eventText.ts";
-import { rangeOf } from "./logText.ts";
+import { formatRange } from "./logText.ts";
 import { messageText } from "./messageText.ts";
 
 type EventOf<Kind extends BrokerEvent["kind"]> = Extract<BrokerEvent, { kind: Kind }>;
@@ -37,12 +37,12 @@ export function brokerEventText({ event }: WorldEvent): string | null {
         : `applies ${event.command.kind} as a no-op: ${event.noOpReason}`;
     case "recordsAppended": {
       const { baseOffset, lastOffset, asLeader } = event;
-      return `${keyOf(event)}: appends offset ${rangeOf(baseOffset, lastOffset)} as ${roleText(asLeader)}`;
+      return `${keyOf(event)}: appends offset ${formatRange(baseOffset, lastOffset)} as ${roleText(asLeader)}`;
     }
     case "highWatermarkAdvanced":
       return `${keyOf(event)}: high watermark ${event.from} -> ${event.to} as ${roleText(event.asLeader)}`;
     case "batchesFlushed":
-      return `${keyOf(event)}: flushes offset ${rangeOf(event.fromOffset, event.toOffset - 1)} to ${event.file}`;
+      return `${keyOf(event)}: flushes offset ${formatRange(event.fromOffset, event.toOffset - 1)} to ${event.file}`;
     case "replicaRemoved":
       return `${keyOf(event)}: removes its replica`;
     case "recordsExpired":
@@ -52,7 +52,7 @@ export function brokerEventText({ event }: WorldEvent): string | null {
     case "segmentsDeleted":
       return `${keyOf(event)}: deletes its segments up to offset ${event.toOffset - 1}`;
     case "segmentsCompacted":
-      return `${keyOf(event)}: compacts offsets ${rangeOf(event.fromOffset, event.toOffset - 1)} from ${event.recordsBefore} to ${event.recordsAfter} records`;
+      return `${keyOf(event)}: compacts offsets ${formatRange(event.fromOffset, event.toOffset - 1)} from ${event.recordsBefore} to ${event.recordsAfter} records`;
     case "produceDecided":
       return `${keyOf(event)}: completes a produce request: ${errorName(event.errorCode)}`;
     case "duplicateFound": {

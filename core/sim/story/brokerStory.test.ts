@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { parsedText } from "../../datadriven/dataFile.ts";
 import { testStories } from "../../datadriven/dataFiles.contract.ts";
 import type { Outcome } from "../../datadriven/replay.ts";
-import { replayStory } from "./replayStory.ts";
+import { replayStory } from "./playStory.ts";
 
 const STORIES = fileURLToPath(new URL("../../stories/broker/", import.meta.url));
 
@@ -58,6 +58,6 @@ describe("an assertion", () => {
     ["claim c2 acknowledgedCount=1", "c2 is not running"],
     ["run event=replicaTruncated node=n1", "no replicaTruncated event occurred on n1 within 10 s"],
   ])("fails when its condition is false: %s", (directive, why) => {
-    expect(resultOf(directive)).toEqual({ kind: "refused", why });
+    expect(resultOf(directive)).toEqual({ kind: "rejected", reason: why });
   });
 });

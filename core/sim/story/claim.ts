@@ -12,7 +12,7 @@ import { names } from "./eventText.ts";
 import { disksWithCommitted, leaderOf, nodeFacts } from "./nodeFacts.ts";
 import { hashFacts, lastValues, recordFact } from "./recordFacts.ts";
 import { nameOf, recordsOf } from "./recordsText.ts";
-import { nodeOf } from "./storyArguments.ts";
+import { parseNode } from "./storyArguments.ts";
 import type { Tally } from "./tally.ts";
 import { transactionFacts } from "./transactionFacts.ts";
 
@@ -215,7 +215,7 @@ function partitionFacts(world: World, key: string): Facts {
 }
 
 function replicaFacts({ processes }: World, key: string, node: string): Facts {
-  const process = processes.find((each) => each.node === nodeOf(node));
+  const process = processes.find((each) => each.node === parseNode(node));
   const log = (process?.broker ?? process?.remains)?.replicas.get(key);
   return (name) => {
     if (name === "state") return log === undefined ? "none" : "held";

@@ -6,7 +6,7 @@ import type { WalRecord } from "../../wal/index.ts";
 import { DISK_FAULTS } from "../disk/diskFaults.ts";
 import type { DiskFile, DiskFaults, DiskProbe } from "../disk/diskFaults.ts";
 import { hardStateText } from "./eventText.ts";
-import { rangeOf } from "./logText.ts";
+import { formatRange } from "./logText.ts";
 
 /** Lists a disk's files, how much of each is durable, and the last `recordCount` log records. */
 export function diskText(node: NodeId, disk: DiskProbe, recordCount: number): string {
@@ -49,7 +49,7 @@ function recordText(record: WalRecord): string {
       return hardStateText(record);
     case "produce": {
       const { topic, partition, baseOffset, lastOffset } = record;
-      return `${partitionKey(topic, partition)} offset ${rangeOf(baseOffset, lastOffset)}`;
+      return `${partitionKey(topic, partition)} offset ${formatRange(baseOffset, lastOffset)}`;
     }
     case "truncateReplica":
       return `${partitionKey(record.topic, record.partition)} truncated to offset ${record.toOffset}`;

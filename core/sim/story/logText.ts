@@ -51,11 +51,13 @@ function rangeText(first: Index, last: Index, termAt: (i: Index) => number | str
   for (let from = first; from <= last;) {
     let to = from;
     while (to < last && termAt(index(to + 1)) === termAt(from)) to = index(to + 1);
-    runs.push(`${rangeOf(from, to)} of term ${termAt(from)}`);
+    runs.push(`${formatRange(from, to)} of term ${termAt(from)}`);
     from = index(to + 1);
   }
-  return runs.length === 1 ? `log ${runs[0]}` : `log ${rangeOf(first, last)} (${runs.join(", ")})`;
+  return runs.length === 1
+    ? `log ${runs[0]}`
+    : `log ${formatRange(first, last)} (${runs.join(", ")})`;
 }
 
-export const rangeOf = (from: number, to: number): string =>
+export const formatRange = (from: number, to: number): string =>
   from === to ? `${from}` : `${from}..${to}`;

@@ -1,3 +1,4 @@
+import { equalBytes } from "../../base/bytes.ts";
 import { nodeName } from "../../base/format.ts";
 import { assert } from "../../base/assert.ts";
 import { index } from "../../base/ids.ts";
@@ -8,7 +9,7 @@ import type { Entry, HardState } from "../../raft/message.ts";
 import { isSameEntry } from "../checkers/raft/raftStep.ts";
 import type { World } from "../world.ts";
 import { hardStateText } from "./eventText.ts";
-import { rangeOf } from "./logText.ts";
+import { formatRange } from "./logText.ts";
 
 /** A node's durable state. For a crashed node, this is what a restart would recover. */
 interface Stored {
@@ -22,7 +23,7 @@ interface Stored {
 export type Mark = readonly Stored[];
 
 /** The durable state of all nodes whose disks are readable. */
-export function markOf({ processes }: World): Mark {
+export function createMark({ processes }: World): Mark {
   return processes.flatMap(({ node, broker, remains }) => {
     const { storage, replicas } = broker ?? remains ?? {};
     if (storage === undefined || storage === null || replicas === undefined) return [];
@@ -76,15 +77,17 @@ function entriesText(then: Stored, now: Stored): string {
   });
   const parts: string[] = [];
   if (now.firstIndex > then.firstIndex) {
-    parts.push(`${rangeOf(then.firstIndex, Math.min(now.firstIndex - 1, lastThen))} in a snapshot`);
+    parts.push(
+      `${formatRange(then.firstIndex, Math.min(now.firstIndex - 1, lastThen))} in a snapshot`,
+    );
   }
   const from = Math.max(then.firstIndex, now.firstIndex);
   const to = Math.min(lastThen, lastNow);
   if (other !== undefined) parts.push(`entry ${other.index} differs`);
   else if (to >= from)
-    parts.push(`${to > from ? "entries" : "entry"} ${rangeOf(from, to)} as before`);
-  if (lastNow < lastThen) parts.push(`${rangeOf(lastNow + 1, lastThen)} gone`);
-  if (lastNow > lastThen) parts.push(`${rangeOf(lastThen + 1, lastNow)} new`);
+    parts.push(`${to > from ? "entries" : "entry"} ${formatRange(from, to)} as before`);
+  if (lastNow < lastThen) parts.push(`${formatRange(lastNow + 1, lastThen)} gone`);
+  if (lastNow > lastThen) parts.push(`${formatRange(lastThen + 1, lastNow)} new`);
   return parts.join(", ");
 }
 
@@ -94,13 +97,11 @@ function batchesText(then: readonly StoredBatch[], now: readonly StoredBatch[]):
   const kept = same < 0 ? endOf(then) : then[same]!.baseOffset;
   const parts = [`to offset ${kept} as before`];
   if (kept < endOf(then)) parts.push(`later records are missing or differ`);
-  if (endOf(now) > endOf(then)) parts.push(`${rangeOf(endOf(then), endOf(now) - 1)} new`);
+  if (endOf(now) > endOf(then)) parts.push(`${formatRange(endOf(then), endOf(now) - 1)} new`);
   return parts.join(", ");
 }
 
 function isSameBatch(a: StoredBatch, b: StoredBatch): boolean {
   if (a.sizeBytes !== b.sizeBytes || a.maxTimestampMs !== b.maxTimestampMs) return false;
-  const { bytes } = b;
-  if (a.bytes === null || bytes === null) return true;
-  return a.bytes.every((byte, i) => byte === bytes[i]);
+  return a.bytes === null || b.bytes === null || equalBytes(a.bytes, b.bytes);
 }

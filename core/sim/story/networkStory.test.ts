@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { parsedText } from "../../datadriven/dataFile.ts";
 import { testStories } from "../../datadriven/dataFiles.contract.ts";
-import { replayStory } from "./replayStory.ts";
+import { replayStory } from "./playStory.ts";
 
 const STORIES = fileURLToPath(new URL("../../stories/network/", import.meta.url));
 
@@ -13,7 +13,7 @@ describe("a message directive", () => {
   const why = (directive: string): string => {
     const text = `cluster\n----\n\nrun 1s\n----\n\n${directive}\n----\n`;
     const { result } = replayStory(parsedText(text, "story")).at(-1)!;
-    return result.kind === "refused" ? result.why : `printed ${result.text}`;
+    return result.kind === "rejected" ? result.reason : `printed ${result.text}`;
   };
 
   test.each([

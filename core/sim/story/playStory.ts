@@ -1,6 +1,7 @@
 import type { Part } from "../../datadriven/dataFile.ts";
 import { parsedText } from "../../datadriven/dataFile.ts";
 import { replayWith } from "../../datadriven/replay.ts";
+import type { Outcome } from "../../datadriven/replay.ts";
 import type { Run } from "../run/run.ts";
 import { StoryWorld } from "./storyWorld.ts";
 
@@ -11,6 +12,12 @@ export interface StoryResult {
   readonly claimCount: number;
   /** The first directive whose output differs from the expected output, or null if all match. */
   readonly difference: { readonly directive: string; readonly found: string } | null;
+}
+
+/** Replays a scenario file in a new world. */
+export function replayStory(parts: readonly Part[]): readonly Outcome[] {
+  const story = new StoryWorld();
+  return replayWith(parts, () => (d) => story.handle(d));
 }
 
 /** Plays a scenario file. Throws if the text cannot be parsed. */
@@ -30,13 +37,14 @@ export function playStory(text: string): StoryResult {
       failed === undefined
         ? null
         : {
-            directive: headOf(parts, failed.directive.line),
-            found: failed.result.kind === "refused" ? failed.result.why : failed.result.text.trim(),
+            directive: directiveHead(parts, failed.directive.line),
+            found:
+              failed.result.kind === "rejected" ? failed.result.reason : failed.result.text.trim(),
           },
   };
 }
 
-function headOf(parts: readonly Part[], line: number): string {
+function directiveHead(parts: readonly Part[], line: number): string {
   for (const part of parts) {
     if (part.kind === "directive" && part.directive.line === line) return part.head;
   }

@@ -5,7 +5,7 @@ import { decodeCompressedBatch } from "../../wire/codecs.ts";
 import { readMarker } from "../../wire/recordBatch.ts";
 import { textOf, valueName } from "../client/records.ts";
 import type { World } from "../world.ts";
-import { rangeOf } from "./logText.ts";
+import { formatRange } from "./logText.ts";
 
 /** A record in a replica, with its name in transcripts. */
 interface HeldRecord {
@@ -36,7 +36,7 @@ function epochsText(log: ReplicaLog): string {
   }
   if (epochs.size === 0) return "empty";
   const parts = [...epochs].map(([epoch, records]) => {
-    const at = rangeOf(records[0]!.offset, records.at(-1)!.offset);
+    const at = formatRange(records[0]!.offset, records.at(-1)!.offset);
     return `epoch ${epoch}, offset ${at}: ${namesText(records.map(({ name }) => name))}`;
   });
   return parts.join("; ");

@@ -4,7 +4,7 @@ import type { Directive } from "../../datadriven/dataFile.ts";
 import type { Action } from "../actions/actions.ts";
 import type { Run } from "../run/run.ts";
 import { actionOf } from "./storyAction.ts";
-import { clusterOf, durationUs } from "./storyArguments.ts";
+import { parseCluster, durationUs } from "./storyArguments.ts";
 
 /** The actions of a script, and the time at which it ends. */
 export interface ScriptedActions {
@@ -28,28 +28,28 @@ export interface ScriptedRun extends Pick<ScriptedActions, "endsAtUs"> {
  * @throws DirectiveError if a line is not a valid directive.
  */
 export function scriptedRun(script: string): ScriptedRun {
-  const [first, ...rest] = linesOf(script);
+  const [first, ...rest] = parseLines(script);
   if (first?.command !== "cluster")
     throw new DirectiveError("a script must start with a cluster directive");
-  const { actions, endsAtUs } = actionsOf(rest, 0);
-  return { run: { ...clusterOf(first), actions }, endsAtUs };
+  const { actions, endsAtUs } = parseActions(rest, 0);
+  return { run: { ...parseCluster(first), actions }, endsAtUs };
 }
 
 /** Like `scriptedRun`, but for a cluster that is already running, starting at `fromUs`. */
 export const scriptedActions = (script: string, fromUs: number): ScriptedActions =>
-  actionsOf(linesOf(script), fromUs);
+  parseActions(parseLines(script), fromUs);
 
-function actionsOf(lines: readonly Directive[], fromUs: number): ScriptedActions {
+function parseActions(lines: readonly Directive[], fromUs: number): ScriptedActions {
   const actions: Action[] = [];
   let nowUs = fromUs;
   for (const line of lines) {
-    if (line.command === "run") nowUs = endOf(line, nowUs);
+    if (line.command === "run") nowUs = parseEndUs(line, nowUs);
     else actions.push({ ...actionOf(line), atUs: nowUs });
   }
   return { actions, endsAtUs: nowUs };
 }
 
-function linesOf(script: string): readonly Directive[] {
+function parseLines(script: string): readonly Directive[] {
   const lines = script.split("\n").map((line) => line.trim());
   return lines.flatMap((text, at) => {
     if (text === "") return [];
@@ -59,7 +59,7 @@ function linesOf(script: string): readonly Directive[] {
   });
 }
 
-function endOf(d: Directive, nowUs: number): number {
+function parseEndUs(d: Directive, nowUs: number): number {
   const until = valueOf(d, "until");
   const endUs = until === undefined ? nowUs + durationUs(bareKeys(d)[0] ?? "") : durationUs(until);
   if (endUs >= nowUs) return endUs;

@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { parsedText } from "../../datadriven/dataFile.ts";
 import { testStories } from "../../datadriven/dataFiles.contract.ts";
-import { replayStory } from "./replayStory.ts";
+import { replayStory } from "./playStory.ts";
 
 const STORIES = fileURLToPath(new URL("../../stories/disk/", import.meta.url));
 
@@ -12,7 +12,7 @@ describe("an invalid directive is rejected", () => {
   const why = (directive: string): string => {
     const outcomes = replayStory(parsedText(`cluster\n----\n\n${directive}\n----\n`, "story"));
     const result = outcomes.at(-1)!.result;
-    return result.kind === "refused" ? result.why : `printed ${result.text}`;
+    return result.kind === "rejected" ? result.reason : `printed ${result.text}`;
   };
 
   test.each([
@@ -38,8 +38,8 @@ describe("an invalid directive is rejected", () => {
   test("when it is a query that precedes the cluster directive", () => {
     const [outcome] = replayStory(parsedText("log\n----\n", "story"));
     expect(outcome!.result).toEqual({
-      kind: "refused",
-      why: "a scenario file must start with a cluster directive",
+      kind: "rejected",
+      reason: "a scenario file must start with a cluster directive",
     });
   });
 });

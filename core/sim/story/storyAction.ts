@@ -21,7 +21,7 @@ import type { ActionBody } from "../actions/actions.ts";
 export function actionOf(d: Directive): ActionBody {
   const { command: kind } = d;
   if (!isActionKind(kind)) throw new DirectiveError(`unknown action ${kind}`);
-  const { fields, words, defaults } = textTableOf({ kind } as ActionBody);
+  const { fields, words, defaults } = textTable({ kind } as ActionBody);
   const named = Object.keys(fields).filter((name) => !words.includes(name));
   assertKnownKeys(d, new Set(named));
   const rest = [...bareKeys(d)];
@@ -31,7 +31,7 @@ export function actionOf(d: Directive): ActionBody {
     throw new DirectiveError(`unexpected argument for ${kind}: ${rest.join(" ")}`);
   for (const name of named) {
     const text = valueOf(d, name);
-    if (text !== undefined) action[name] = valueOfText(fields[name]!, text, name);
+    if (text !== undefined) action[name] = parseValue(fields[name]!, text, name);
   }
   const missing = Object.keys(fields).find(
     (name) => !Object.hasOwn(action, name) && !fields[name]!.isOptional,
@@ -42,12 +42,12 @@ export function actionOf(d: Directive): ActionBody {
 
 /** Null if no directive can express the action, for example a record with a line break. */
 export function directiveOf(action: ActionBody): string | null {
-  const { fields, words, defaults } = textTableOf(action);
+  const { fields, words, defaults } = textTable(action);
   const values = action as unknown as Readonly<Record<string, unknown>>;
   const parts: (string | null)[] = [action.kind];
   for (const name of words) {
     if (values[name] === undefined) continue;
-    const text = textOfValue(fields[name]!, values[name]);
+    const text = formatValue(fields[name]!, values[name]);
     // A positional word cannot be quoted.
     parts.push(fields[name]!.type.kind === "text" && /[\s=#(),\\]/.test(text) ? null : text);
   }
@@ -55,7 +55,7 @@ export function directiveOf(action: ActionBody): string | null {
     const value = values[name];
     const isWritten = value !== undefined && value !== null && value !== defaults[name];
     if (!isWritten || words.includes(name)) continue;
-    const text = argumentText(textOfValue(field, value));
+    const text = argumentText(formatValue(field, value));
     parts.push(text === null ? null : `${name}=${text}`);
   }
   return parts.includes(null) ? null : parts.filter((part) => part !== "").join(" ");
@@ -67,7 +67,7 @@ interface TextTable {
   readonly defaults: Readonly<Record<string, unknown>>;
 }
 
-function textTableOf(action: ActionBody): TextTable {
+function textTable(action: ActionBody): TextTable {
   const { fields, words, defaults = {} } = tableOf(action);
   return { fields, words: words ?? Object.keys(fields).slice(0, 1), defaults };
 }
@@ -85,15 +85,16 @@ function readWords(
     if (taken.length === 0 && field.isOptional) return;
     action[name] =
       type.kind === "list"
-        ? taken.map((word) => valueOfText(type.item, word, name))
-        : commandOf(taken.join(" "));
+        ? taken.map((word) => parseValue(type.item, word, name))
+        : parseCommand(taken.join(" "));
     return;
   }
   const isLeftOut = rest.length === 0 && type.kind === "choice" && Object.hasOwn(type.words, "");
-  if (rest.length > 0 || isLeftOut) action[name] = valueOfText(field, rest.shift() ?? "", name);
+  if (rest.length > 0 || isLeftOut) action[name] = parseValue(field, rest.shift() ?? "", name);
 }
 
-function valueOfText({ type }: AnyField, text: string, name: string): unknown {
+/** Parses the text form of a value, without checking its range. */
+export function parseValue({ type }: AnyField, text: string, name: string): unknown {
   switch (type.kind) {
     case "integer": {
       if (type.min < 0 && /^-\d+$/.test(text)) return -wholeNumber(text.slice(1), name);
@@ -114,23 +115,24 @@ function valueOfText({ type }: AnyField, text: string, name: string): unknown {
   }
 }
 
-function textOfValue({ type }: AnyField, value: unknown): string {
+function formatValue({ type }: AnyField, value: unknown): string {
   switch (type.kind) {
     case "integer":
       return `${type.prefix}${value as number}`;
     case "choice":
       return Object.keys(type.words).find((word) => type.words[word] === value) ?? "";
     case "list":
-      return (value as readonly unknown[]).map((item) => textOfValue(type.item, item)).join(" ");
+      return (value as readonly unknown[]).map((item) => formatValue(type.item, item)).join(" ");
     case "variant":
       return formatAdminCommand(value as AdminCommand);
     case "text":
+    case "custom":
       return value as string;
   }
 }
 
 /** Parses an admin command. */
-function commandOf(line: string): AdminCommand {
+function parseCommand(line: string): AdminCommand {
   const parsed = parseAdminCommand(line);
   if (parsed.ok) return parsed.command;
   throw new DirectiveError(parsed.message);

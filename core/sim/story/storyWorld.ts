@@ -25,17 +25,17 @@ import { clientsText, metadataText } from "./clusterText.ts";
 import { diskText, placeOnDisk } from "./diskText.ts";
 import { eventText } from "./eventText.ts";
 import { logText } from "./logText.ts";
-import { compareMarks, markOf } from "./mark.ts";
+import { compareMarks, createMark } from "./mark.ts";
 import { messagesText, messageText, runToMessage, stepUntil } from "./messageText.ts";
 import type { Mark } from "./mark.ts";
 import { acknowledgedText, membersText, partitionsText } from "./partitionText.ts";
 import { actionOf } from "./storyAction.ts";
 import { recordsText } from "./recordsText.ts";
 import {
-  clusterOf,
+  parseCluster,
   durationUs,
-  nodeOf,
-  nodesOf,
+  parseNode,
+  parseNodes,
   numberOr,
   oneOf,
   onlyNode,
@@ -141,17 +141,17 @@ export class StoryWorld {
       case "rules":
         return rulesText(world);
       case "mark":
-        this.#mark = markOf(world);
+        this.#mark = createMark(world);
         return "ok";
       case "same-as-before":
-        return compareMarks(this.#mark, markOf(world));
+        return compareMarks(this.#mark, createMark(world));
       default:
         throw new DirectiveError(`unknown directive ${d.command}`);
     }
   }
 
   #createWorld(d: Directive): string {
-    const { seed, options } = clusterOf(d);
+    const { seed, options } = parseCluster(d);
     this.#events = [];
     this.#reportedRequests = 0;
     this.#tally = new Tally();
@@ -184,7 +184,7 @@ export class StoryWorld {
 
   #runToEvent(world: World, d: Directive): void {
     const kind = requiredValueOf(d, "event");
-    const node = nodeOf(requiredValueOf(d, "node"));
+    const node = parseNode(requiredValueOf(d, "node"));
     const counted = `${nodeName(node)} ${kind}`;
     const before = this.#tally.events.get(counted);
     const hasOccurred = (): boolean => this.#tally.events.get(counted) !== before;
@@ -208,7 +208,7 @@ export class StoryWorld {
   #flipBit(d: Directive): string {
     assertKnownKeys(d, NO_KEYS);
     const [node, place] = bareKeys(d);
-    const id = nodeOf(node ?? "");
+    const id = parseNode(node ?? "");
     const where = oneOf(place, FLIP_PLACES, "the location");
     const found = placeOnDisk(this.#started().disk(id), where);
     if (found === null)
@@ -221,7 +221,7 @@ export class StoryWorld {
 
   #reportEvents(d: Directive): string {
     assertKnownKeys(d, new Set(["only"]));
-    const nodes = nodesOf(d);
+    const nodes = parseNodes(d);
     const kinds = valuesOf(d, "only");
     const reported = this.#events.filter(
       ({ event, isDetail }) =>
@@ -269,7 +269,7 @@ export class StoryWorld {
 /** Runs until the node's disk starts an operation of the given kind with at least `bytes` bytes. */
 function runToOperation(world: World, d: Directive): void {
   const kind = requiredValueOf(d, "operation");
-  const node = nodeOf(requiredValueOf(d, "node"));
+  const node = parseNode(requiredValueOf(d, "node"));
   const bytesMin = numberOr(d, "bytes", 0);
   const isInFlight = (): boolean => {
     const write = world.writes(node).at(-1);

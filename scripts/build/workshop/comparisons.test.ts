@@ -2,8 +2,8 @@ import * as v from "valibot";
 import { expect, test } from "vitest";
 import { scaled } from "../../../core/base/testScale.contract.ts";
 import { PROFILE_NAMES, profileOf } from "../../../core/sim/explore/profiles/profiles.ts";
+import { runOptionsError } from "../../../core/sim/run/runSchema.ts";
 import { editOf, regionsOf } from "../../../core/workshop/index.ts";
-import { checkOptions } from "../../../src/share/runSchema.ts";
 import { comparisonSchema } from "../../../src/workshop/sandbox/comparisonSchema.ts";
 import { loadEngine } from "./loadEngine.ts";
 import { sourcesOf } from "./regionSources.ts";
@@ -16,8 +16,8 @@ const sources = sourcesOf(PLAYABLE_BUGS.flatMap(regionsOf));
 test.each(PROFILE_NAMES)("the page accepts every option of the %s profile", (name) => {
   const results = profileOf(name)
     .options.flat()
-    .map((options) => checkOptions(options));
-  expect(results.filter(({ ok }) => !ok)).toEqual([]);
+    .map((options) => runOptionsError(options));
+  expect(results.filter((error) => error !== null)).toEqual([]);
 });
 
 async function replay(id: string) {

@@ -1,11 +1,9 @@
 import * as v from "valibot";
 import type { Action, Run } from "@chronik/core/sim";
-import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
-import { actionError } from "@chronik/core/sim/actions";
+import { actionError, completeRunOptions, runOptionsError } from "@chronik/core/sim/actions";
 import type { RunView } from "@chronik/core/view";
 import type { JobUpdate, Region } from "@chronik/core/workshop";
 import type { FrameMessage } from "../../session/protocol.ts";
-import { checkOptions } from "../../share/runSchema.ts";
 import { comparisonSchema } from "./comparisonSchema.ts";
 import type { Reply } from "./protocol.ts";
 
@@ -22,8 +20,8 @@ const traceHash = v.pipe(v.string(), v.regex(/^[0-9a-f]{0,16}$/));
 const run: v.GenericSchema<unknown, Run> = v.object({
   seed: count,
   options: v.pipe(
-    v.custom<Partial<Run["options"]>>((options) => checkOptions(options).ok),
-    v.transform((options) => ({ ...DEFAULT_RUN_OPTIONS, ...options })),
+    v.custom<Partial<Run["options"]>>((options) => runOptionsError(options) === null),
+    v.transform((options) => completeRunOptions(options)),
   ),
   actions: v.array(v.custom<Action>((action) => actionError(action, "") === null)),
 });

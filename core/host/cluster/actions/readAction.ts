@@ -3,7 +3,6 @@ import type { AnyField, FieldTable } from "../../../base/field.ts";
 import { ACTIONS, isActionKind, tableOf } from "../../../sim/actions/actions.ts";
 import type { ActionBody } from "../../../sim/actions/actions.ts";
 import { ANY, BROKER, brokerId, checkFields, isObject, show, suggest } from "../arguments.ts";
-import type { Rule } from "../arguments.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -33,8 +32,8 @@ function readFields(
   given: unknown,
   defaults: Fields = {},
 ): Fields {
-  const required: Record<string, Rule> = {};
-  const optional: Record<string, Rule> = {};
+  const required: Record<string, AnyField> = {};
+  const optional: Record<string, AnyField> = {};
   for (const [name, field] of Object.entries(table)) {
     const rules = field.isOptional || name in defaults ? optional : required;
     rules[name] = { ...ANY, noun: isBroker(field) ? BROKER.noun : field.noun };

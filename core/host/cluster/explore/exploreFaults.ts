@@ -1,6 +1,6 @@
-import { boolean, integer } from "../../../base/field.ts";
+import { boolean, custom, integer } from "../../../base/field.ts";
+import type { FieldTable } from "../../../base/field.ts";
 import { checkFields, checkValue, FUNCTION, OBJECT, STRING, TIMEOUT_MS } from "../arguments.ts";
-import type { Rules } from "../arguments.ts";
 import type { ClusterOptions } from "../clusterOptions.ts";
 import { startCluster } from "../startCluster.ts";
 import type { Cluster } from "../testCluster.ts";
@@ -9,17 +9,17 @@ import { currentInterceptor } from "./interception.ts";
 
 const WHERE = "exploreFaults()";
 
-const OPTIONS: Rules = {
+const OPTIONS: FieldTable = {
   budgetMs: TIMEOUT_MS,
   hangMs: TIMEOUT_MS,
   concurrency: integer(1, 64),
   filter: FUNCTION,
   cluster: OBJECT,
-  signal: {
-    noun: "an AbortSignal",
+  signal: custom(
     // Test environments have several AbortSignal classes.
-    accepts: (value) => typeof (value as AbortSignal | null)?.throwIfAborted === "function",
-  },
+    (value) => typeof (value as AbortSignal | null)?.throwIfAborted === "function",
+    "an AbortSignal",
+  ),
   throwOnFinding: boolean,
   directory: STRING,
   onProgress: FUNCTION,

@@ -1,3 +1,5 @@
+import { custom } from "../../../base/field.ts";
+import type { FieldTable } from "../../../base/field.ts";
 import { FAULT_ERRORS, matchError } from "../../../sim/actions/requestFaultActions.ts";
 import { ACTIONS } from "../../../sim/actions/actions.ts";
 import { FAULT_APIS, FAULT_EFFECTS } from "../../../sim/index.ts";
@@ -10,7 +12,7 @@ import type {
 import { API_VERSIONS, apiName, ErrorCode } from "../../../wire/index.ts";
 import type { ApiName } from "../../../wire/index.ts";
 import { ANY, BROKER, brokerId, checkFields, show, STRING, suggest } from "../arguments.ts";
-import type { BrokerId, Rules } from "../arguments.ts";
+import type { BrokerId } from "../arguments.ts";
 
 /** Selects requests. A request must match every field that is present. */
 export interface RequestFilter {
@@ -57,23 +59,23 @@ export type FaultOptions = FaultFields &
 
 const { topic, partition, group, clientId, delayMs, durationMs, onCall } =
   ACTIONS.injectFault.fields;
-const FILTER_RULES: Rules = { api: STRING, topic, partition, group, clientId, node: BROKER };
-const FAULT_RULES: Rules = {
-  ...FILTER_RULES,
+const FILTER_FIELDS: FieldTable = { api: STRING, topic, partition, group, clientId, node: BROKER };
+const FAULT_FIELDS: FieldTable = {
+  ...FILTER_FIELDS,
   error: ANY,
   delayMs,
   durationMs,
   onCall,
-  times: {
-    noun: "a whole number from 1, or Infinity",
-    accepts: (value) => value === Infinity || (Number.isInteger(value) && Number(value) >= 1),
-  },
+  times: custom(
+    (value) => value === Infinity || (Number.isInteger(value) && Number(value) >= 1),
+    "a whole number from 1, or Infinity",
+  ),
 };
 
 /** @throws TypeError for an invalid filter, or one that no request can match. */
 export function matchOf(filter: RequestFilter): RequestMatch {
   const where = "requests()";
-  checkFields(where, filter, { optional: FILTER_RULES });
+  checkFields(where, filter, { optional: FILTER_FIELDS });
   const apis = API_VERSIONS.map(({ api }) => apiName(api));
   if (filter.api !== undefined) checkName(where, "API", filter.api, apis);
   const match = withBrokerId(where, filter);
@@ -85,7 +87,7 @@ export function matchOf(filter: RequestFilter): RequestMatch {
 /** @throws TypeError for an invalid option. The action checks how the options fit together. */
 export function injectFaultAction(options: FaultOptions): InjectFaultAction {
   const where = "injectFault()";
-  checkFields(where, options, { required: { effect: STRING }, optional: FAULT_RULES });
+  checkFields(where, options, { required: { effect: STRING }, optional: FAULT_FIELDS });
   checkName(where, "effect", options.effect, FAULT_EFFECTS);
   if (options.api !== undefined) checkName(where, "API", options.api, FAULT_APIS);
   const { error, times, ...rest } = withBrokerId(where, options);

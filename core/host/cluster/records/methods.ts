@@ -1,10 +1,11 @@
-import { boolean, integer } from "../../../base/field.ts";
+import { boolean, custom, integer } from "../../../base/field.ts";
+import type { AnyField, FieldTable } from "../../../base/field.ts";
 import { partition, topic as TOPIC } from "../../../broker/console/commands.ts";
 import { memberIds } from "../../../metadata/index.ts";
 import { configsOf } from "../../../sim/client/interactiveClient.ts";
 import { ANY, brokerId, checkFields, checkValue, FUNCTION, isObject } from "../arguments.ts";
 import { TIMEOUT_MS } from "../arguments.ts";
-import type { BrokerId, Rule, Rules } from "../arguments.ts";
+import type { BrokerId } from "../arguments.ts";
 import type { ClusterContext, WaitOptions } from "../context.ts";
 import { Call, Failure } from "./call.ts";
 import { Client } from "./client.ts";
@@ -120,29 +121,28 @@ export interface RecordMethods {
   reset(options?: WaitOptions): Promise<void>;
 }
 
-const WAIT: Rules = { timeoutMs: TIMEOUT_MS };
-const READ: Rules = {
+const WAIT: FieldTable = { timeoutMs: TIMEOUT_MS };
+const READ: FieldTable = {
   partition,
   fromOffset: integer(0, Number.MAX_SAFE_INTEGER),
-  encoding: {
-    noun: 'an encoding, such as "utf8"',
-    accepts: (value) => typeof value === "string" && Buffer.isEncoding(value),
-  },
-  isolationLevel: {
-    noun: '"read_committed" or "read_uncommitted"',
-    accepts: (value) => value === "read_committed" || value === "read_uncommitted",
-  },
+  encoding: custom(
+    (value) => typeof value === "string" && Buffer.isEncoding(value),
+    'an encoding, such as "utf8"',
+  ),
+  isolationLevel: custom(
+    (value) => value === "read_committed" || value === "read_uncommitted",
+    '"read_committed" or "read_uncommitted"',
+  ),
   ...WAIT,
 };
-const ACKS: Rule = {
-  noun: '0, 1, -1 or "all"',
-  accepts: (value) => value === 0 || value === 1 || value === -1 || value === "all",
-};
-const GROUP_ID: Rule = {
-  noun: "a group id",
-  accepts: (value) =>
-    typeof value === "string" && value !== "" && Buffer.byteLength(value) < 2 ** 15,
-};
+const ACKS: AnyField = custom(
+  (value) => value === 0 || value === 1 || value === -1 || value === "all",
+  '0, 1, -1 or "all"',
+);
+const GROUP_ID: AnyField = custom(
+  (value) => typeof value === "string" && value !== "" && Buffer.byteLength(value) < 2 ** 15,
+  "a group id",
+);
 
 export function recordMethods(context: ClusterContext): RecordMethods {
   const client = new Client(context);
@@ -265,7 +265,7 @@ function withTopic<Options extends object>(
   where: string,
   first: unknown,
   second: Options,
-  optional: Rules,
+  optional: FieldTable,
 ): Options & { readonly topic: string } {
   checkFields(where, second, { optional });
   const fields = { ...(isObject(first) ? first : { topic: first }), ...second };

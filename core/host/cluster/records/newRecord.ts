@@ -1,8 +1,9 @@
 import { isDate, isMap, isUint8Array } from "node:util/types";
+import { custom } from "../../../base/field.ts";
+import type { AnyField, FieldTable } from "../../../base/field.ts";
 import { partition } from "../../../broker/console/commands.ts";
 import type { RecordHeaderField } from "../../../wire/recordBatch.ts";
 import { checkFields, checkValue, isObject } from "../arguments.ts";
-import type { Rule, Rules } from "../arguments.ts";
 
 /** A key or value. Strings are encoded as UTF-8. */
 export type RecordData = string | Uint8Array | null;
@@ -39,24 +40,21 @@ const TIMESTAMP_MAX = 2 ** 52 - 1;
 const isData = (value: unknown): value is RecordData =>
   typeof value === "string" || value === null || isUint8Array(value);
 
-const DATA: Rule = { noun: "a string, a Buffer or null", accepts: isData };
+const DATA: AnyField = custom(isData, "a string, a Buffer or null");
 
-const REQUIRED: Rules = { value: DATA };
-const OPTIONAL: Rules = {
+const REQUIRED: FieldTable = { value: DATA };
+const OPTIONAL: FieldTable = {
   key: DATA,
-  headers: {
-    noun: "an object, a Map or an array of [name, value] pairs",
-    accepts: (value) =>
+  headers: custom(
+    (value) =>
       isObject(value) || ((isMap(value) || Array.isArray(value)) && [...value].every(isHeader)),
-  },
+    "an object, a Map or an array of [name, value] pairs",
+  ),
   partition,
-  timestamp: {
-    noun: "a Date or whole milliseconds since 1970",
-    accepts: (value) => {
-      const ms = isDate(value) ? value.getTime() : value;
-      return typeof ms === "number" && Number.isInteger(ms) && ms >= 0 && ms <= TIMESTAMP_MAX;
-    },
-  },
+  timestamp: custom((value) => {
+    const ms = isDate(value) ? value.getTime() : value;
+    return typeof ms === "number" && Number.isInteger(ms) && ms >= 0 && ms <= TIMESTAMP_MAX;
+  }, "a Date or whole milliseconds since 1970"),
 };
 
 /**
@@ -67,7 +65,7 @@ const OPTIONAL: Rules = {
 export function readRecord(
   where: string,
   record: NewRecord,
-  others?: { readonly required: Rules; readonly optional: Rules },
+  others?: { readonly required: FieldTable; readonly optional: FieldTable },
 ): Outgoing {
   checkFields(where, record, {
     required: others === undefined ? REQUIRED : { ...others.required, ...REQUIRED },
@@ -88,7 +86,7 @@ export function readRecords(
   where: string,
   records: readonly (NewRecord | RecordData)[],
 ): Outgoing[] {
-  checkValue(where, "the records", records, { noun: "an array", accepts: Array.isArray });
+  checkValue(where, "the records", records, custom(Array.isArray, "an array"));
   return Array.from(records, (record, at) =>
     readRecord(`${where} record ${at}`, isData(record) ? { value: record } : record),
   );

@@ -1,3 +1,5 @@
+import { custom } from "../../../base/field.ts";
+import type { FieldTable } from "../../../base/field.ts";
 import { configFields } from "../../../broker/console/topicConfig.ts";
 import { readTopicConfig } from "../../../broker/controller/topicConfigs.ts";
 import { isTopicName, OTHER_OPTIONS, TOPIC_OPTIONS } from "../../../metadata/index.ts";
@@ -5,7 +7,6 @@ import type { OptionValue } from "../../../metadata/index.ts";
 import type { ActionOf } from "../../../sim/actions/actions.ts";
 import { clientActions } from "../../../sim/actions/clientActions.ts";
 import { checkFields, isObject, show, suggest } from "../arguments.ts";
-import type { Rules } from "../arguments.ts";
 
 export interface TopicOptions {
   /** The number of partitions, 1 to 100. Default: the cluster's `defaultPartitions`, which is 1. */
@@ -29,15 +30,15 @@ export interface TopicOptions {
 
 const { fields } = clientActions.createTopic;
 
-export const TOPIC_OPTION_RULES: Rules = {
+export const TOPIC_OPTION_RULES: FieldTable = {
   partitions: fields.partitionCount,
   replicationFactor: fields.replicationFactor,
   ...configFields,
   minInsyncReplicas: fields.minInsyncReplicas,
-  configs: {
-    noun: 'an object, such as { "retention.ms": 500 }',
-    accepts: (value) => isObject(value) || typeof value === "string",
-  },
+  configs: custom(
+    (value) => isObject(value) || typeof value === "string",
+    'an object, such as { "retention.ms": 500 }',
+  ),
   partitionCount: fields.partitionCount,
 };
 

@@ -1,8 +1,8 @@
-import { integer } from "../../../base/field.ts";
 import {
   SESSION_TIMEOUT_MAX_MS,
   SESSION_TIMEOUT_MIN_MS,
 } from "../../../broker/groups/groupTimeouts.ts";
+import { RUN_OPTIONS } from "../../../sim/run/runOptions.ts";
 import type { RunOptions } from "../../../sim/run/runOptions.ts";
 import { checkFields } from "../arguments.ts";
 
@@ -34,8 +34,6 @@ export interface TimeOptions {
 }
 
 const WHERE = "startCluster() option groups";
-/** The longest timeout in the Kafka protocol. */
-const TIMEOUT_MAX_MS = 2 ** 31 - 1;
 
 /** Converts the `groups` option to run options. @throws TypeError, RangeError */
 export function groupRunOptions(
@@ -44,11 +42,11 @@ export function groupRunOptions(
 ): Partial<RunOptions> {
   checkFields(WHERE, groups, {
     optional: {
-      minSessionTimeoutMs: integer(1, TIMEOUT_MAX_MS),
-      maxSessionTimeoutMs: integer(100, TIMEOUT_MAX_MS),
-      initialRebalanceDelayMs: integer(0, 60_000),
-      sessionTimeoutMs: integer(100, TIMEOUT_MAX_MS),
-      rebalanceTimeoutMs: integer(1, TIMEOUT_MAX_MS),
+      minSessionTimeoutMs: RUN_OPTIONS.groupMinSessionTimeoutMs,
+      maxSessionTimeoutMs: RUN_OPTIONS.groupMaxSessionTimeoutMs,
+      initialRebalanceDelayMs: RUN_OPTIONS.groupInitialRebalanceDelayMs,
+      sessionTimeoutMs: RUN_OPTIONS.groupForcedSessionTimeoutMs,
+      rebalanceTimeoutMs: RUN_OPTIONS.groupForcedRebalanceTimeoutMs,
     },
   });
   const { minSessionTimeoutMs = likeProduction ? undefined : 1, maxSessionTimeoutMs } = groups;

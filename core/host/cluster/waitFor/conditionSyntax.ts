@@ -1,3 +1,4 @@
+import { custom } from "../../../base/field.ts";
 import { bareKeys, DirectiveError } from "../../../datadriven/arguments.ts";
 import { parseCommandLine } from "../../../datadriven/dataFile.ts";
 import type { Directive } from "../../../datadriven/dataFile.ts";
@@ -24,10 +25,10 @@ import { GROUP_STATES, groupFact } from "./groupFacts.ts";
  */
 export type Condition = string | ((world: World) => boolean);
 
-const CONDITION = {
-  noun: 'a string such as "orders-0 leader=n2", or a function',
-  accepts: (value: unknown) => typeof value === "string" || typeof value === "function",
-};
+const CONDITION = custom(
+  (value: unknown) => typeof value === "string" || typeof value === "function",
+  'a string such as "orders-0 leader=n2", or a function',
+);
 
 const BROKER_SETS = ["isr", "voters", "learners"];
 /** The facts whose values are brokers. */

@@ -38,6 +38,8 @@ function anyValue({ type, isNullable }: AnyField): fc.Arbitrary<unknown> {
         return fc.oneof(
           ...Object.entries(type.tables).map(([kind, { fields }]) => anyRecord(kind, fields)),
         );
+      case "custom":
+        return fc.anything().filter(type.accepts);
     }
   };
   return isNullable ? fc.option(value()) : value();

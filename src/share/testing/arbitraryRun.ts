@@ -2,9 +2,9 @@ import * as fc from "fast-check";
 import type { Action, ActionBody, Run } from "@chronik/core/sim";
 import { DEFAULT_RUN_OPTIONS, FIRST_RELEASE, NODES_MAX, RELEASE } from "@chronik/core/sim";
 import { ACTIONS, TIME_MAX_US } from "@chronik/core/sim/actions";
-import { captionOf } from "../../ui/share/caption.ts";
+import { captionOf } from "../../../ui/share/caption.ts";
 import { anyRecord } from "./arbitraryRecord.ts";
-import type { SharedRun } from "./sharedRun.ts";
+import type { SharedRun } from "../sharedRun.ts";
 
 const CAPTION_PIECES = [
   ...Array.from("aZ3 +%&=#?;<>\"'`\\/.,!)]”»\u{A0}é日💥👩‍🏫"),
