@@ -36,13 +36,17 @@ test("the page enables exactly the commands that the world accepts", () => {
         for (const pick of picks) {
           const commands = actingCommands(walk.state());
           const [refused, offered] = [
-            commands.filter(({ id, refusal }) => refusal !== null && !STRICTER.test(id)),
-            commands.filter(({ refusal }) => refusal === null),
+            commands.filter(
+              ({ id, disabledReason }) => disabledReason !== null && !STRICTER.test(id),
+            ),
+            commands.filter(({ disabledReason }) => disabledReason === null),
           ];
           const doneAnyway = refused.filter((command) =>
             walk.perform(command).join().startsWith("done"),
           );
-          expect(doneAnyway.map(({ name, refusal }) => `${name}: ${refusal}`)).toEqual([]);
+          expect(
+            doneAnyway.map(({ name, disabledReason }) => `${name}: ${disabledReason}`),
+          ).toEqual([]);
           const command = pickOne(offered, pick);
           if (command === undefined) continue;
           const refusals = walk.perform(command).filter((result) => result !== "done");

@@ -38,7 +38,7 @@ export function keyCommand(
   if (state.workshop !== null && key !== "Ctrl+K") return null;
   if (state.world === null && !EARLY.has(key)) return null;
   const commands = [...draftCommands(state), ...keyCommands(state)].filter(
-    (command) => command.refusal === null && (singleKeys || !isSingleKey(command)),
+    (command) => command.disabledReason === null && (singleKeys || !isSingleKey(command)),
   );
   const find = (name: string): Command | null =>
     commands.find((command) => command.key === name) ?? null;

@@ -2,7 +2,7 @@ import type { Actor } from "xstate";
 import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
 import type { ActionBody } from "@chronik/core/sim";
 import type { Inspected, LookedAt, WorldView } from "@chronik/core/view";
-import { isOfProcess, ONLY_WATCHED, refusalOfReal } from "../../ui/command/realBrokers.ts";
+import { isProcessAction, ONLY_WATCHED, unsupportedReason } from "../../ui/command/realBrokers.ts";
 import type { PageState, ProduceByKey } from "../../ui/page.ts";
 import type { Opening } from "../share/openRequest.ts";
 import { createOpening } from "../share/openRequest.ts";
@@ -175,12 +175,12 @@ export class ObservedCluster implements SessionPort {
   }
 
   #act(action: ActionBody | ProduceByKey): void {
-    const refusal = refusalOfReal(action.kind, this.#realBrokers);
+    const refusal = unsupportedReason(action.kind, this.#realBrokers);
     if (refusal !== null) return this.#notify(refusal);
     if (this.#hasEnded) return this.#notifyEnded();
     const isPast = !this.#follows() && this.#endUs() - this.#nowUs > BEHIND_MAX_US;
     if (isPast) return this.#notify("You are viewing the past. Press Live to make changes.");
-    if (isOfProcess(action)) void this.#actOnProcess(action);
+    if (isProcessAction(action)) void this.#actOnProcess(action);
     else this.#worker.postMessage({ kind: "actOnBrokers", action }, []);
   }
 

@@ -1,7 +1,7 @@
 import type { TransactionalProducerView } from "@chronik/core/view";
 import { useState } from "react";
 import { isInternal } from "../command/partitionCommands.ts";
-import { stepRefusal } from "../command/transactionCommands.ts";
+import { stepDisabledReason } from "../command/transactionCommands.ts";
 import { useAct, useView } from "../pageContext.ts";
 import { nextRecord } from "../scene/partition/nextRecord.ts";
 
@@ -24,7 +24,7 @@ function Transaction({ producer }: { producer: TransactionalProducerView }) {
   );
   const logged = ids.find(({ id }) => id === transactionalId);
   const record = nextRecord(sent);
-  const refusal = stepRefusal(producer);
+  const disabledReason = stepDisabledReason(producer);
   const send = (): void => {
     if (target === undefined) return;
     act({
@@ -49,7 +49,7 @@ function Transaction({ producer }: { producer: TransactionalProducerView }) {
       <div className="fields">
         <Step
           label="Begin"
-          refusal={stepRefusal(producer, true)}
+          disabledReason={stepDisabledReason(producer, true)}
           onClick={() => act({ kind: "beginTransaction", client })}
         />
         <label className="field">
@@ -62,17 +62,17 @@ function Transaction({ producer }: { producer: TransactionalProducerView }) {
         </label>
         <Step
           label={`Send ${record.key}`}
-          refusal={target === undefined ? "Create a topic first." : refusal}
+          disabledReason={target === undefined ? "Create a topic first." : disabledReason}
           onClick={send}
         />
         <Step
           label="Commit"
-          refusal={refusal}
+          disabledReason={disabledReason}
           onClick={() => act({ kind: "commitTransaction", client })}
         />
         <Step
           label="Abort"
-          refusal={refusal}
+          disabledReason={disabledReason}
           onClick={() => act({ kind: "abortTransaction", client })}
         />
       </div>
@@ -82,19 +82,19 @@ function Transaction({ producer }: { producer: TransactionalProducerView }) {
 
 function Step({
   label,
-  refusal,
+  disabledReason,
   onClick,
 }: {
   label: string;
-  refusal: string | null;
+  disabledReason: string | null;
   onClick: () => void;
 }) {
   return (
     <button
       type="button"
       className="button"
-      disabled={refusal !== null}
-      title={refusal ?? undefined}
+      disabled={disabledReason !== null}
+      title={disabledReason ?? undefined}
       onClick={onClick}
     >
       {label}

@@ -13,7 +13,7 @@ export function clientCommands(name: string, { world }: PageState): readonly Com
     id: "showClients",
     name: "Show clients",
     section: "view",
-    refusal: null,
+    disabledReason: null,
     does: showsPanel("Clients"),
   };
   if (world === null || client === undefined) return name === "c1" ? [show] : [];
@@ -26,7 +26,7 @@ export function clientCommands(name: string, { world }: PageState): readonly Com
       short: "Show requests",
       words: "inspect bytes wire frame",
       section: "view",
-      refusal: null,
+      disabledReason: null,
       does: does({ kind: "inspect", what: { kind: "guest", clientId } }),
     };
     return [requests, show];
@@ -39,14 +39,14 @@ export function clientCommands(name: string, { world }: PageState): readonly Com
       ...base,
       id: `stop:${name}`,
       name: `Stop ${name}`,
-      refusal: firstReason([client.isStopping, "The client is already stopping."]),
+      disabledReason: firstReason([client.isStopping, "The client is already stopping."]),
       does: acts({ kind: "stopClient", client: id, crash: false }),
     },
     {
       ...base,
       id: `crash:${name}`,
       name: `Crash ${name}`,
-      refusal: null,
+      disabledReason: null,
       does: acts({ kind: "stopClient", client: id, crash: true }),
     },
     show,
@@ -59,7 +59,7 @@ function groupCommands({ topic, group }: ClientView): readonly Command[] {
     id: `join:${group}:${groupProtocol}`,
     name: `Add a ${groupProtocol === "classic" ? "classic" : "KIP-848"} consumer to ${group}`,
     section: "programs",
-    refusal: null,
+    disabledReason: null,
     does: starts({ kind: "startConsumer", topic, group, groupProtocol }),
   }));
 }
@@ -74,7 +74,7 @@ export function requestCommands(id: number, { world }: PageState): readonly Comm
       short: "Show bytes",
       words: "inspect wire frame",
       section: "view",
-      refusal: null,
+      disabledReason: null,
       does: does({ kind: "inspect", what: { kind: "request", id } }),
     },
     {
@@ -82,7 +82,7 @@ export function requestCommands(id: number, { world }: PageState): readonly Comm
       name: `Go to when request ${id} was sent`,
       words: "time",
       section: "moments",
-      refusal: null,
+      disabledReason: null,
       does: does({ kind: "seek", atUs: request.sentAtUs }),
     },
   ];

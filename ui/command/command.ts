@@ -22,7 +22,7 @@ export interface Command {
   /** In the format of `pressedKey`: "K", "Shift+B", "Space". */
   readonly key?: string;
   /** Why the command is disabled, in one sentence; null if it is enabled. */
-  readonly refusal: string | null;
+  readonly disabledReason: string | null;
   /** The checked state; absent unless the command is a toggle or one of several options. */
   readonly isOn?: boolean;
   /** Menus draw a separator between sections. */
@@ -88,4 +88,20 @@ export const isSingleKey = ({ key }: Command): boolean =>
 export function withoutKey(command: Command): Command {
   const { key: _, ...rest } = command;
   return rest;
+}
+
+/**
+ * Whether two command lists would render identically. If so, their effects differ at most in numeric values.
+ */
+export function areSameCommands(some: readonly Command[], others: readonly Command[]): boolean {
+  return some.length === others.length && some.every((command, at) => isSame(command, others[at]));
+}
+
+function isSame(one: Command, other: Command | undefined): boolean {
+  return (
+    one.id === other?.id &&
+    one.name === other.name &&
+    one.disabledReason === other.disabledReason &&
+    one.isOn === other.isOn
+  );
 }

@@ -192,7 +192,7 @@ describe("partition commands", () => {
     const own = { ...partition!, name: "__groups-0", topic: "__groups" };
     const state = pageWith({ world: { partitions: { "__groups-0": own } } });
     const refused = partitionCommands("__groups-0", state).filter(
-      ({ refusal }) => refusal !== null,
+      ({ disabledReason }) => disabledReason !== null,
     );
     expect(refused.map(({ id }) => id)).toEqual([
       "minIsr:__groups:1",
@@ -214,7 +214,7 @@ function byId(commands: readonly Command[], id: string): Command {
 }
 
 const reason = (state: ReturnType<typeof pageWith>, id: string): string | null =>
-  byId(allCommands(state), id).refusal;
+  byId(allCommands(state), id).disabledReason;
 
 const intentOf = (effect: Command["does"][number]): unknown =>
   effect.kind === "intent" ? effect.intent : effect;

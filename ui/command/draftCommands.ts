@@ -12,7 +12,7 @@ export function draftCommands({ cutDraft, world }: PageState): readonly Command[
     name: "Cancel",
     key: "Escape",
     section: "draft",
-    refusal: null,
+    disabledReason: null,
     does: does({ kind: "cutDraft", nodes: null }),
   };
   return [
@@ -21,7 +21,7 @@ export function draftCommands({ cutDraft, world }: PageState): readonly Command[
       name: cutDraft.length === 0 ? "Isolate" : `Isolate ${cutDraft.join(", ")}`,
       key: "Enter",
       section: "draft",
-      refusal: firstReason([
+      disabledReason: firstReason([
         ids.length === 0 || ids.length >= nodeNames.length,
         "A network partition needs at least one broker on each side.",
       ]),
@@ -37,7 +37,7 @@ export function draftCommands({ cutDraft, world }: PageState): readonly Command[
         key: `${at + 1}`,
         section: "draft",
         isOn,
-        refusal: null,
+        disabledReason: null,
         does: does({ kind: "cutDraft", nodes: toggled(cutDraft, name) }),
       };
     }),

@@ -6,7 +6,7 @@ import type { PageState } from "../page.ts";
 import { does } from "./command.ts";
 import type { Command } from "./command.ts";
 
-const BASE = { section: "lesson", refusal: null };
+const BASE = { section: "lesson", disabledReason: null };
 
 const says = (intent: LessonIntent) => does({ kind: "lesson", intent });
 

@@ -31,7 +31,7 @@ export function linkCommands(from: string, to: string, state: PageState): readon
       short: "Cut links",
       words: "both ways partition",
       section: "cut",
-      refusal: firstReason([isBoth(({ isCut }) => isCut), "Both links are already cut."]),
+      disabledReason: firstReason([isBoth(({ isCut }) => isCut), "Both links are already cut."]),
       does: both({ isCut: true }),
     },
     {
@@ -39,7 +39,10 @@ export function linkCommands(from: string, to: string, state: PageState): readon
       name: `Heal links ${between}`,
       short: "Heal links",
       section: "cut",
-      refusal: firstReason([isBoth(({ isCut }) => !isCut), "Neither link is cut individually."]),
+      disabledReason: firstReason([
+        isBoth(({ isCut }) => !isCut),
+        "Neither link is cut individually.",
+      ]),
       does: both({ isCut: false }),
     },
     ...LOSSES.map((lossPercent): Command => {
@@ -52,7 +55,7 @@ export function linkCommands(from: string, to: string, state: PageState): readon
         section: "loss",
         submenu: loss,
         isOn,
-        refusal: firstReason([isOn, "Already selected."]),
+        disabledReason: firstReason([isOn, "Already selected."]),
         does: both({ lossPercent }),
       };
     }),
@@ -67,7 +70,7 @@ export function linkCommands(from: string, to: string, state: PageState): readon
         section: "latency",
         submenu: latency,
         isOn,
-        refusal: firstReason([isOn, "Already selected."]),
+        disabledReason: firstReason([isOn, "Already selected."]),
         does: both({ extraLatencyUs }),
       };
     }),
@@ -77,7 +80,10 @@ export function linkCommands(from: string, to: string, state: PageState): readon
       short: "Clear links",
       words: "reset loss latency",
       section: "clear",
-      refusal: firstReason([isBoth((link) => same(link, PLAIN)), "These links have no faults."]),
+      disabledReason: firstReason([
+        isBoth((link) => same(link, PLAIN)),
+        "These links have no faults.",
+      ]),
       does: both(PLAIN),
     },
   ];
@@ -89,7 +95,7 @@ function cutOneWay(from: string, to: string, a: number, b: number, link: LinkSta
     name: `Cut link ${from} to ${to}`,
     words: "one way asymmetric partition",
     section: "cut",
-    refusal: firstReason([link.isCut, "The link is already cut."]),
+    disabledReason: firstReason([link.isCut, "The link is already cut."]),
     does: setLink(a, b, { ...link, isCut: true }, false),
   };
 }

@@ -13,15 +13,15 @@ export function messageCommands(flight: FlightView | null, state: PageState): re
   const isHeld = flight?.heldAtUs != null;
   const gone = reasonGone(flight, state.world?.nowUs ?? 0);
   const withClient = flight !== null && (isClient(flight.from) || isClient(flight.to));
-  const holdRefusal = gone ?? firstReason([flight?.isWaiting === true, WAITING]);
-  const base = { words: "message flight", section: "message", refusal: gone };
+  const cannotHold = gone ?? firstReason([flight?.isWaiting === true, WAITING]);
+  const base = { words: "message flight", section: "message", disabledReason: gone };
   const commands: readonly Command[] = [
     {
       ...base,
       id: `hold:${message}`,
       ...forAction({ kind: isHeld ? "releaseMessage" : "holdMessage", message }, label),
       key: "H",
-      refusal: holdRefusal,
+      disabledReason: cannotHold,
     },
     {
       ...base,
@@ -34,7 +34,7 @@ export function messageCommands(flight: FlightView | null, state: PageState): re
       ...base,
       id: `delay:${message}:${byUs}`,
       ...forAction({ kind: "delayMessage", message, byUs }, label),
-      refusal: holdRefusal,
+      disabledReason: cannotHold,
     })),
     {
       ...base,
@@ -42,7 +42,8 @@ export function messageCommands(flight: FlightView | null, state: PageState): re
       ...forAction({ kind: "duplicateMessage", message }, label),
       words: "message copy twice",
       key: "U",
-      refusal: gone ?? firstReason([withClient, "Client connections never duplicate a message."]),
+      disabledReason:
+        gone ?? firstReason([withClient, "Client connections never duplicate a message."]),
     },
     {
       ...base,
@@ -51,7 +52,7 @@ export function messageCommands(flight: FlightView | null, state: PageState): re
       short: "Show bytes",
       words: "inspect wire frame",
       section: "view",
-      refusal: firstReason(
+      disabledReason: firstReason(
         [flight === null, NO_MESSAGE],
         [!withClient, "Bytes are recorded only for client requests and responses."],
       ),

@@ -1,5 +1,5 @@
 import { DISK_FAULTS, DISK_FAULT_TABLE, READY_STAGES, SAMPLE_RECORD } from "@chronik/core/view";
-import type { NodeView } from "@chronik/core/view";
+import type { MetadataReadView, NodeView } from "@chronik/core/view";
 import type { PageState } from "../page.ts";
 import { acts, does, firstReason, forAction, withoutKey } from "./command.ts";
 import type { Command, Submenu } from "./command.ts";
@@ -10,7 +10,6 @@ import {
   notVoting,
   processCommands,
 } from "./processCommands.ts";
-import { promoteCommands, readCommands } from "./raftCommands.ts";
 
 /** Commands for a node; empty if the node does not exist. */
 export function nodeCommands(name: string, state: PageState): readonly Command[] {
@@ -43,7 +42,7 @@ function clockCommands({ name, id, clockPercent }: NodeView): readonly Command[]
     section: "clock",
     submenu,
     isOn: clockPercent === percent,
-    refusal: firstReason([clockPercent === percent, "Already selected."]),
+    disabledReason: firstReason([clockPercent === percent, "Already selected."]),
   }));
   const other: Command = {
     id: `clock:${name}`,
@@ -53,7 +52,7 @@ function clockCommands({ name, id, clockPercent }: NodeView): readonly Command[]
     section: "clock",
     submenu,
     isOn: PERCENTS.every((percent) => percent !== clockPercent),
-    refusal: null,
+    disabledReason: null,
     does: [{ kind: "palette", text: `clock rate on ${name} to ` }],
   };
   return [...rates, other];
@@ -72,16 +71,19 @@ function diskCommands(node: NodeView, state: PageState): readonly Command[] {
       section: "disk",
       submenu,
       isOn,
-      refusal: firstReason([faults === undefined, "The disk’s state is not available yet."]),
+      disabledReason: firstReason([faults === undefined, "The disk’s state is not available yet."]),
     };
   });
-  const once = (kind: "tear" | "failSync" | "snapshot", refusal: string | null): Command => ({
+  const once = (
+    kind: "tear" | "failSync" | "snapshot",
+    disabledReason: string | null,
+  ): Command => ({
     id: `${kind}:${name}`,
     ...forAction({ kind, node: id }),
     words: "disk fault fsync torn power metadata",
     section: "once",
     submenu,
-    refusal,
+    disabledReason,
   });
   return [
     ...switches,
@@ -117,7 +119,7 @@ export function diskMenuCommands(node: NodeView, state: PageState): readonly Com
     name: `${short} on ${node.name}`,
     short,
     section: "once",
-    refusal: null,
+    disabledReason: null,
     does: acts({ kind: "flipBit", node: node.id, file: newest.file, byte: newest.byte, bit: 0 }),
   };
   return all.toSpliced(
@@ -135,7 +137,7 @@ function wholeDiskCommands({ name, id }: NodeView, { world }: PageState): readon
     ...forAction({ kind, node: id }),
     words: "fault backup",
     section: "files",
-    refusal: firstReason([kind === "restoreDisk" && !hasBackup, "Back up the disk first."]),
+    disabledReason: firstReason([kind === "restoreDisk" && !hasBackup, "Back up the disk first."]),
   }));
 }
 
@@ -152,7 +154,7 @@ export function holdCommands(node: NodeView, state: PageState): readonly Command
       section: "ready",
       submenu: { name: `Ready loop on ${name}`, short: "Ready loop", picks: "any" },
       isOn,
-      refusal: firstReason(notVoting(node), ...notActive(node)),
+      disabledReason: firstReason(notVoting(node), ...notActive(node)),
     };
   });
 }
@@ -184,7 +186,7 @@ function linkMenus(name: string, { world }: PageState): readonly Command[] {
     short: `to ${other}`,
     section: "network",
     submenu: { name: `Links from ${name}`, short: "Links", picks: "any" },
-    refusal: null,
+    disabledReason: null,
     does: [{ kind: "menu", ref: `link:${name}>${other}` }],
   }));
 }
@@ -199,7 +201,7 @@ function memberCommands(node: NodeView, { realBrokers }: PageState): readonly Co
       ...forAction({ kind: "repair", node: id }),
       words: "corrupt damaged wipe rejoin learner",
       section: "member",
-      refusal: firstReason(notVoting(node), [
+      disabledReason: firstReason(notVoting(node), [
         !down && !node.isDamaged,
         `${name} is running and its disk is healthy, so there is nothing to repair.`,
       ]),
@@ -209,7 +211,7 @@ function memberCommands(node: NodeView, { realBrokers }: PageState): readonly Co
       ...forAction({ kind: "removeNode", node: id }),
       words: "node member leave cluster",
       section: "member",
-      refusal: firstReason(
+      disabledReason: firstReason(
         notVoting(node),
         [node.membership === "outside", `${name} is not a member of the cluster.`],
         [!down, `${name} is running. ${first}`],
@@ -225,7 +227,7 @@ function showReceived({ name, id }: NodeView): Command {
     short: "Show requests",
     words: "log ApiVersions Metadata Fetch Produce clients",
     section: "view",
-    refusal: null,
+    disabledReason: null,
     does: does({ kind: "inspect", what: { kind: "node", id } }),
   };
 }
@@ -240,7 +242,7 @@ function sendTo({ name, id }: NodeView, state: PageState): Command {
     short: `Send a record to ${to}`,
     words: "produce write",
     section: "member",
-    refusal: firstReason([partition === undefined, "There is no topic yet."]),
+    disabledReason: firstReason([partition === undefined, "There is no topic yet."]),
     does:
       partition === undefined
         ? []
@@ -252,4 +254,34 @@ function sendTo({ name, id }: NodeView, state: PageState): Command {
             ...SAMPLE_RECORD,
           }),
   };
+}
+
+const READ_MODES: readonly MetadataReadView["mode"][] = ["local", "readIndex", "lease"];
+
+/** Reads of the topic list from a node's replica of the metadata. */
+function readCommands(node: NodeView): readonly Command[] {
+  const { name, id } = node;
+  const submenu: Submenu = { name: `Read topics on ${name}`, short: "Read topics", picks: "any" };
+  return READ_MODES.map((mode) => ({
+    id: `readMetadata:${mode}:${name}`,
+    ...forAction({ kind: "readMetadata", node: id, mode }),
+    words: "metadata stale linearizable raft",
+    section: "member",
+    submenu,
+    disabledReason: firstReason(notVoting(node), ...notActive(node)),
+  }));
+}
+
+/** Empty unless the node is waiting for its promotion. */
+function promoteCommands({ name, id }: NodeView, { world }: PageState): readonly Command[] {
+  if (!world?.raft.heldLearners.includes(name)) return [];
+  return [
+    {
+      id: `promote:${name}`,
+      ...forAction({ kind: "promote", node: id }),
+      words: "learner voter member",
+      section: "member",
+      disabledReason: null,
+    },
+  ];
 }

@@ -102,7 +102,7 @@ export function selectCommands({ world, selectedNode }: PageState): readonly Com
     key: `${at + 1}`,
     section: "select",
     isOn: node === selectedNode,
-    refusal: null,
+    disabledReason: null,
     does: does({ kind: "selectNode", node }),
   }));
 }

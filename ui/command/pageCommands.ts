@@ -24,7 +24,7 @@ export function pageCommands({ theme, density, workshop }: PageState): readonly 
       name,
       words,
       section: "share",
-      refusal: null,
+      disabledReason: null,
       does: does({ kind: "share", what }),
     })),
     ...THEMES.map(([choice, name]): Command => ({
@@ -33,7 +33,7 @@ export function pageCommands({ theme, density, workshop }: PageState): readonly 
       words: "colors mode",
       section: "theme",
       isOn: theme === choice,
-      refusal: null,
+      disabledReason: null,
       does: does({ kind: "setTheme", theme: choice }),
     })),
   ];
@@ -46,12 +46,12 @@ export function scenarioCommands(scenarios: readonly ScenarioTitle[]): readonly 
     name: `Open scenario ${name}`,
     words: `${title} ${about}`,
     section: "scenario",
-    refusal: null,
+    disabledReason: null,
     does: does({ kind: "openScenario", name }),
   }));
 }
 
-const base = { section: "page", refusal: null };
+const base = { section: "page", disabledReason: null };
 
 const OTHERS: readonly Command[] = [
   {

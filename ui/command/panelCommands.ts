@@ -14,7 +14,7 @@ export const PANEL_COMMANDS: readonly Command[] = PANEL_ROWS.flatMap(([title, { 
           words: command.words,
           ...(key === undefined ? {} : { key }),
           section: "page",
-          refusal: null,
+          disabledReason: null,
           does: showsPanel(title, command.focus),
         },
       ],
@@ -25,7 +25,7 @@ export const SCENE_COMMANDS: readonly Command[] = SCENE_KINDS.map((scene) => ({
   name: `Show the ${SCENE_TITLES[scene]} scene`,
   words: "stage view",
   section: "scene",
-  refusal: null,
+  disabledReason: null,
   does: [{ kind: "scene", scene }],
 }));
 

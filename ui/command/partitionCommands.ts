@@ -18,7 +18,7 @@ export function partitionCommands(name: string, state: PageState): readonly Comm
 }
 
 function recordCommands({ name, topic, partition }: PartitionView): readonly Command[] {
-  const base = { section: "records", refusal: null };
+  const base = { section: "records", disabledReason: null };
   return [
     {
       ...base,
@@ -60,7 +60,7 @@ function reassignCommand(partition: PartitionView, { world }: PageState): Comman
     name: `Reassign ${name} to ${rotated.join(", ")}`,
     words: "replicas rotate leader admin",
     section: "replicas",
-    refusal: firstReason(
+    disabledReason: firstReason(
       [replicas.length < 2, "The partition has only one replica."],
       [ids.length < rotated.length, "One replica is on a node that has left the cluster."],
       [partition.mode === "raft", "A Raft group elects its own leader."],
@@ -84,7 +84,7 @@ export function topicCommands(topic: string, { world }: PageState): readonly Com
   const [first] = partitions;
   if (first === undefined) return [];
   const internal = firstReason([isInternal(topic), INTERNAL]);
-  const base = { section: "topic", refusal: internal };
+  const base = { section: "topic", disabledReason: internal };
   const full = firstReason([
     partitions.length >= PARTITIONS_MAX,
     `A topic can have at most ${PARTITIONS_MAX} partitions.`,
@@ -95,16 +95,19 @@ export function topicCommands(topic: string, { world }: PageState): readonly Com
       id: `electPreferred:${topic}`,
       name: `Elect preferred leaders for ${topic}`,
       short: "Elect preferred leaders",
-      refusal: null,
+      disabledReason: null,
       does: acts({ kind: "admin", command: { kind: "electPreferredLeaders", topic } }),
     },
-    ...settingCommands(first).map((one) => ({ ...one, refusal: internal ?? one.refusal })),
+    ...settingCommands(first).map((one) => ({
+      ...one,
+      disabledReason: internal ?? one.disabledReason,
+    })),
     {
       ...base,
       id: `addPartition:${topic}`,
       name: `Add a partition to ${topic}`,
       short: "Add a partition",
-      refusal: internal ?? full,
+      disabledReason: internal ?? full,
       does: acts({
         kind: "admin",
         command: { kind: "createPartitions", topic, partitionCount: partitions.length + 1 },
@@ -140,7 +143,7 @@ function settingCommands(partition: PartitionView): readonly Command[] {
       name: `Min ISR ${at + 1} for ${topic}`,
       short: `Min ISR ${at + 1}`,
       isOn,
-      refusal: firstReason(
+      disabledReason: firstReason(
         [partition.mode === "raft", "A Raft group uses a majority instead."],
         [isOn, "Already selected."],
       ),
@@ -153,14 +156,14 @@ function settingCommands(partition: PartitionView): readonly Command[] {
     name: `Unclean elections for ${topic}`,
     short: "Unclean elections",
     isOn: uncleanElection,
-    refusal: firstReason([partition.mode === "raft", "A Raft group elects its own leader."]),
+    disabledReason: firstReason([partition.mode === "raft", "A Raft group elects its own leader."]),
     does: alter(minInsyncReplicas, !uncleanElection),
   };
   return [...mins, unclean];
 }
 
 function programCommands(topic: string): readonly Command[] {
-  const base = { section: "programs", refusal: firstReason([isInternal(topic), INTERNAL]) };
+  const base = { section: "programs", disabledReason: firstReason([isInternal(topic), INTERNAL]) };
   return [
     {
       ...base,

@@ -41,7 +41,7 @@ describe("typed phrases", () => {
   ])("%s", (text, name, intent) => {
     const command = readPhrase(`  ${text} `, pageWith());
     expect(command?.name).toBe(name);
-    expect(command?.refusal).toBeNull();
+    expect(command?.disabledReason).toBeNull();
     expect(command?.does).toEqual([{ kind: "intent", intent }]);
   });
 
@@ -69,19 +69,19 @@ describe("typed phrases", () => {
   });
 
   test("for an impossible command are disabled with a reason", () => {
-    const refusal = (text: string): string | null | undefined =>
-      readPhrase(text, pageWith())?.refusal;
-    expect(refusal("go to 9")).toBe("The run currently ends at 2.000 s.");
-    expect(refusal("speed 99")).toBe("Speed must be between 1/1000 and 10×.");
-    expect(refusal("clock n1 5")).toContain("between 10 and 1000 percent");
-    expect(refusal("clock n1 100")).toBe("The clock already runs at this rate.");
-    expect(refusal("lose 101 % on n1 n2")).toContain("from 0 to 100 percent");
-    expect(refusal("delay 10001 ms on n1 n2")).toContain("between 0 and 10 seconds");
-    expect(refusal("cut off n1 n2 n3")).toBe(
+    const disabledReason = (text: string): string | null | undefined =>
+      readPhrase(text, pageWith())?.disabledReason;
+    expect(disabledReason("go to 9")).toBe("The run currently ends at 2.000 s.");
+    expect(disabledReason("speed 99")).toBe("Speed must be between 1/1000 and 10×.");
+    expect(disabledReason("clock n1 5")).toContain("between 10 and 1000 percent");
+    expect(disabledReason("clock n1 100")).toBe("The clock already runs at this rate.");
+    expect(disabledReason("lose 101 % on n1 n2")).toContain("from 0 to 100 percent");
+    expect(disabledReason("delay 10001 ms on n1 n2")).toContain("between 0 and 10 seconds");
+    expect(disabledReason("cut off n1 n2 n3")).toBe(
       "A network partition needs at least one broker on each side.",
     );
-    expect(refusal("send a=b to none-0")).toBe("There is no partition none-0.");
-    expect(refusal("send a=b to orders-0 at n9")).toBe("There is no node n9.");
+    expect(disabledReason("send a=b to none-0")).toBe("There is no partition none-0.");
+    expect(disabledReason("send a=b to orders-0 at n9")).toBe("There is no node n9.");
   });
 
   test("do not match text that names an unknown object", () => {

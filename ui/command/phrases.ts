@@ -22,7 +22,7 @@ type Groups = Readonly<Record<string, string | undefined>>;
 interface PhraseCommand {
   readonly name: string;
   readonly does: readonly Effect[];
-  readonly refusal?: string | null;
+  readonly disabledReason?: string | null;
 }
 
 const PHRASES: readonly Phrase[] = [
@@ -34,7 +34,7 @@ const PHRASES: readonly Phrase[] = [
       const atUs = Math.round(Number(seconds) * 1e6);
       return {
         name: `Go to ${formatSeconds(atUs)}`,
-        refusal: firstReason([
+        disabledReason: firstReason([
           atUs > playback.endUs,
           `The run currently ends at ${formatSeconds(playback.endUs)}.`,
         ]),
@@ -69,7 +69,7 @@ const PHRASES: readonly Phrase[] = [
       const [min = speed, max = speed] = [SPEEDS[0], SPEEDS.at(-1)];
       return {
         name: `Speed ${speedText(speed)}`,
-        refusal: firstReason([
+        disabledReason: firstReason([
           !(speed >= min && speed <= max),
           `Speed must be between ${speedText(min)} and ${speedText(max)}.`,
         ]),
@@ -88,7 +88,7 @@ const PHRASES: readonly Phrase[] = [
       const action = { kind: "skewClock", node: view.id, percent: Number(percent) } as const;
       return {
         ...forAction(action),
-        refusal:
+        disabledReason:
           fieldError(action) ??
           firstReason([
             action.percent === view.clockPercent,
@@ -141,7 +141,7 @@ const PHRASES: readonly Phrase[] = [
       if (ids.length < wanted.length) return null;
       return {
         name: `Isolate ${wanted.join(", ")}`,
-        refusal: firstReason([
+        disabledReason: firstReason([
           ids.length >= (world?.nodeNames.length ?? 0),
           "A network partition needs at least one broker on each side.",
         ]),
@@ -158,7 +158,7 @@ export function readPhrase(text: string, state: PageState): Command | null {
     const groups = pattern.exec(plain)?.groups;
     const command = groups === undefined ? null : read(groups, state);
     if (command === null) continue;
-    return { id: `typed:${command.name}`, section: "phrase", refusal: null, ...command };
+    return { id: `typed:${command.name}`, section: "phrase", disabledReason: null, ...command };
   }
   return null;
 }
@@ -169,7 +169,7 @@ export const PHRASE_COMMANDS: readonly Command[] = PHRASES.map(({ form, words })
   name: form,
   words,
   section: "phrase",
-  refusal: null,
+  disabledReason: null,
   does: [{ kind: "palette", text: form.slice(0, form.indexOf("…")) }],
 }));
 
@@ -202,7 +202,7 @@ function readProduce(groups: Groups, { world }: PageState): PhraseCommand {
   const at = world?.nodes[node?.toLowerCase() ?? ""];
   return {
     name: `Send ${key} = ${value} to ${name}${node === undefined ? "" : ` via ${node}`}${idempotent === undefined ? "" : " idempotently"}`,
-    refusal: firstReason(
+    disabledReason: firstReason(
       [world?.partitions[name] === undefined, `There is no partition ${name}.`],
       [node !== undefined && at === undefined, `There is no node ${node}.`],
       [
@@ -245,5 +245,9 @@ function readLink(
     lossPercent,
     extraLatencyUs,
   } as const;
-  return { name: `${what} ${one} to ${other}`, refusal: fieldError(action), does: acts(action) };
+  return {
+    name: `${what} ${one} to ${other}`,
+    disabledReason: fieldError(action),
+    does: acts(action),
+  };
 }

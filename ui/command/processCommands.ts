@@ -36,7 +36,7 @@ export function processCommands(
       words: "kill -9 sigkill crash stop",
       ...(isReal && { key: "K" }),
       section: "process",
-      refusal: firstReason(notRunning(node)),
+      disabledReason: firstReason(notRunning(node)),
     },
     {
       id: `restart:${name}`,
@@ -44,14 +44,14 @@ export function processCommands(
       words: "start power on",
       key: "R",
       section: "process",
-      refusal: firstReason([node.process === "running", `${name} is already running.`]),
+      disabledReason: firstReason([node.process === "running", `${name} is already running.`]),
     },
     {
       id: `pause:${name}`,
       ...forAction({ kind: isPaused ? "resume" : "pause", node: id }),
       words: "process stop the world",
       section: "process",
-      refusal: firstReason(notRunning(node)),
+      disabledReason: firstReason(notRunning(node)),
     },
   ];
   if (isReal) return processOnly;
@@ -62,7 +62,7 @@ export function processCommands(
       words: "kill crash stop",
       key: "K",
       section: "process",
-      refusal: firstReason([node.process !== "running", `${name} is already down.`]),
+      disabledReason: firstReason([node.process !== "running", `${name} is already down.`]),
     },
     ...processOnly,
     {
@@ -71,7 +71,7 @@ export function processCommands(
       words: "election timer campaign",
       key: "T",
       section: "process",
-      refusal: firstReason(notVoting(node), ...notActive(node)),
+      disabledReason: firstReason(notVoting(node), ...notActive(node)),
     },
   ];
 }
@@ -89,7 +89,7 @@ export function cutCommands({ name, id }: NodeView, state: PageState): readonly 
     short: "Isolate a group",
     words: "partition network group",
     section: "network",
-    refusal: only,
+    disabledReason: only,
     does: does({ kind: "cutDraft", nodes: [name] }),
   };
   const whole: Command = {
@@ -97,7 +97,7 @@ export function cutCommands({ name, id }: NodeView, state: PageState): readonly 
     ...forAction({ kind: cut ? "heal" : "cut", nodes: [id] }),
     words: "partition network heal",
     section: "network",
-    refusal: only,
+    disabledReason: only,
   };
   return cut ? [{ ...whole, key: "P" }, draft] : [whole, { ...draft, key: "P" }];
 }

@@ -23,7 +23,7 @@ const PROCESS_ACTIONS: ReadonlySet<ActionBody["kind"]> = new Set([
   "resume",
 ]);
 
-export const isOfProcess = ({ kind }: Pick<ActionBody, "kind">): boolean =>
+export const isProcessAction = ({ kind }: Pick<ActionBody, "kind">): boolean =>
   PROCESS_ACTIONS.has(kind);
 
 export const ONLY_WATCHED = "These brokers can only be watched.";
@@ -33,7 +33,7 @@ const ONLY_PROCESSES =
   "These brokers are real: the page can kill, restart and pause them, but cannot control their disks or network.";
 
 /** Why an action is not supported on real brokers; null if it is. */
-export function refusalOfReal(
+export function unsupportedReason(
   kind: ActionBody["kind"],
   realBrokers: NonNullable<PageState["realBrokers"]>,
 ): string | null {
@@ -53,7 +53,7 @@ export function possibleCommands(
     ({ does }) =>
       // These effects open clock and link commands.
       does.every(({ kind }) => kind !== "palette" && kind !== "menu") &&
-      refusalOf(does, realBrokers) === null,
+      firstUnsupportedReason(does, realBrokers) === null,
   );
 }
 
@@ -64,23 +64,24 @@ export function explainedCommands(
 ): readonly Command[] {
   if (realBrokers == null) return commands;
   return commands.map((command) => {
-    const refusal = refusalOf(command.does, realBrokers) ?? command.refusal;
-    return refusal === command.refusal ? command : { ...command, refusal };
+    const disabledReason =
+      firstUnsupportedReason(command.does, realBrokers) ?? command.disabledReason;
+    return disabledReason === command.disabledReason ? command : { ...command, disabledReason };
   });
 }
 
-function refusalOf(
+function firstUnsupportedReason(
   effects: readonly Effect[],
   realBrokers: NonNullable<PageState["realBrokers"]>,
 ): string | null {
   for (const effect of effects) {
-    const refusal = refusalOfEffect(effect, realBrokers);
-    if (refusal !== null) return refusal;
+    const disabledReason = effectUnsupportedReason(effect, realBrokers);
+    if (disabledReason !== null) return disabledReason;
   }
   return null;
 }
 
-function refusalOfEffect(
+function effectUnsupportedReason(
   effect: Effect,
   realBrokers: NonNullable<PageState["realBrokers"]>,
 ): string | null {
@@ -88,7 +89,7 @@ function refusalOfEffect(
   const { intent } = effect;
   switch (intent.kind) {
     case "act":
-      return refusalOfReal(intent.action.kind, realBrokers);
+      return unsupportedReason(intent.action.kind, realBrokers);
     case "startClient":
     case "command":
       return realBrokers === "watched" ? ONLY_WATCHED : null;

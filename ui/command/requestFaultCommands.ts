@@ -18,7 +18,7 @@ const COMMON: readonly Omit<ActionOf<"injectFault">, "kind">[] = [
   { api: "OffsetCommit", effect: "rebalance" },
 ];
 
-const base = { section: "requestFaults", words: "inject request fault", refusal: null };
+const base = { section: "requestFaults", words: "inject request fault", disabledReason: null };
 
 const INJECTIONS: readonly Command[] = COMMON.map((spec) => ({
   ...base,
@@ -39,7 +39,7 @@ export function requestFaultCommands(state: PageState): readonly Command[] {
         id: `lostAcknowledgment:${idempotent}`,
         name: `Lose an acknowledgment ${idempotent ? "with" : "without"} idempotence`,
         words: "duplicate retry fault",
-        refusal: firstReason([effects.length === 0, "There is no topic yet."]),
+        disabledReason: firstReason([effects.length === 0, "There is no topic yet."]),
         does: effects,
       };
     }),
@@ -92,7 +92,7 @@ function groupCommands(
   const common = {
     section: "group",
     words: "consumer session timeout",
-    refusal: firstReason([
+    disabledReason: firstReason([
       world?.nodes[coordinator]?.isPaused === true,
       `The coordinator, ${coordinator}, is paused.`,
     ]),

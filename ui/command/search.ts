@@ -5,11 +5,11 @@ import type { Command } from "./command.ts";
  * of a word in the command. Ties keep their order.
  */
 export function searchCommands(commands: readonly Command[], text: string): readonly Command[] {
-  const wanted = wordsOf(text);
+  const wanted = splitWords(text);
   if (wanted.length === 0) return commands;
   return commands
     .flatMap((command) => {
-      const rank = rankOf(command, wanted);
+      const rank = matchRank(command, wanted);
       return rank === null ? [] : [{ command, rank }];
     })
     .sort((a, b) => a.rank - b.rank)
@@ -17,8 +17,8 @@ export function searchCommands(commands: readonly Command[], text: string): read
 }
 
 /** Lower is better; null if any word does not match. */
-function rankOf({ name, words = "" }: Command, wanted: readonly string[]): number | null {
-  const [names, others] = [wordsOf(name), wordsOf(words)];
+function matchRank({ name, words = "" }: Command, wanted: readonly string[]): number | null {
+  const [names, others] = [splitWords(name), splitWords(words)];
   let sum = 0;
   for (const word of wanted) {
     const rank = Math.min(wordRank(names, word), wordRank(others, word) + OTHER_WORD);
@@ -50,5 +50,5 @@ function hasInOrder(word: string, letters: string): boolean {
   return true;
 }
 
-const wordsOf = (text: string): readonly string[] =>
+const splitWords = (text: string): readonly string[] =>
   text.toLowerCase().match(/[\p{L}\p{N}._-]+|%/gu) ?? [];

@@ -17,10 +17,10 @@ export function timeCommands(state: PageState): readonly Command[] {
 
 function playCommands(state: PageState): readonly Command[] {
   const { mode, speed, autoSlow } = state.playback;
-  const refusal = playRefusal(state);
-  const runs = refusal === null && (mode === "live" || mode === "replaying");
+  const disabledReason = playRefusal(state);
+  const runs = disabledReason === null && (mode === "live" || mode === "replaying");
   const step = speedStep(speed);
-  const base = { section: "play", refusal: null };
+  const base = { section: "play", disabledReason: null };
   return [
     {
       ...base,
@@ -28,7 +28,7 @@ function playCommands(state: PageState): readonly Command[] {
       name: runs ? "Pause time" : "Play",
       words: "stop start run",
       key: "Space",
-      refusal,
+      disabledReason,
       does: does(playIntent(mode)),
     },
     {
@@ -45,7 +45,7 @@ function playCommands(state: PageState): readonly Command[] {
       name: "Slower",
       words: "speed",
       key: "[",
-      refusal: firstReason([step === 0, "Already at the lowest speed."]),
+      disabledReason: firstReason([step === 0, "Already at the lowest speed."]),
       does: does({ kind: "setSpeed", speed: speedAtStep(step - 1) }),
     },
     {
@@ -54,7 +54,7 @@ function playCommands(state: PageState): readonly Command[] {
       name: "Faster",
       words: "speed",
       key: "]",
-      refusal: firstReason([step === SPEEDS.length - 1, "Already at the highest speed."]),
+      disabledReason: firstReason([step === SPEEDS.length - 1, "Already at the highest speed."]),
       does: does({ kind: "setSpeed", speed: speedAtStep(step + 1) }),
     },
     {
@@ -73,7 +73,7 @@ const UNIT_WORDS = { event: "event", ready: "Ready", tick: "tick" };
 
 function stepCommands({ playback, selectedNode }: PageState): readonly Command[] {
   const { stepBy } = playback;
-  const base = { section: "step", refusal: null, words: "step to" };
+  const base = { section: "step", disabledReason: null, words: "step to" };
   return [
     ...stepTo("next", "Next", stepBy, "."),
     ...stepTo("previous", "Previous", stepBy, ","),
@@ -115,7 +115,7 @@ function stepTo(
       words: "step to",
       key,
       section: "step",
-      refusal: null,
+      disabledReason: null,
       does: does({ kind: `${kind}Event` }),
     },
   ];
@@ -123,7 +123,7 @@ function stepTo(
 
 /** Commands that step to a node's next and previous Ready. */
 export function readySteps(node: string, selectedNode: string): readonly Command[] {
-  const base = { section: "step", refusal: null, words: "step to batch" };
+  const base = { section: "step", disabledReason: null, words: "step to batch" };
   const steps: readonly Command[] = [
     {
       ...base,
@@ -159,7 +159,7 @@ function goCommands({ playback, world }: PageState): readonly Command[] {
       id: "back",
       name: "Back 10 ms",
       key: "ArrowLeft",
-      refusal: atStart,
+      disabledReason: atStart,
       does: to(nowUs + BACK_US),
     },
     {
@@ -167,18 +167,32 @@ function goCommands({ playback, world }: PageState): readonly Command[] {
       id: "on",
       name: "Forward 10 ms",
       key: "ArrowRight",
-      refusal: atEnd,
+      disabledReason: atEnd,
       does: to(nowUs + ON_US),
     },
-    { ...base, id: "start", name: "Go to the start", key: "Home", refusal: atStart, does: to(0) },
-    { ...base, id: "end", name: "Go to the end", key: "End", refusal: atEnd, does: to(endUs) },
+    {
+      ...base,
+      id: "start",
+      name: "Go to the start",
+      key: "Home",
+      disabledReason: atStart,
+      does: to(0),
+    },
+    {
+      ...base,
+      id: "end",
+      name: "Go to the end",
+      key: "End",
+      disabledReason: atEnd,
+      does: to(endUs),
+    },
   ];
 }
 
 /** Commands for the whole run and its branches. */
 export function branchCommands(state: PageState): readonly Command[] {
   const { playback, branch, comparison } = state;
-  const base = { section: "branch", refusal: null };
+  const base = { section: "branch", disabledReason: null };
   return [
     {
       ...base,
@@ -194,7 +208,7 @@ export function branchCommands(state: PageState): readonly Command[] {
       name: "Fork the run here",
       words: "branch",
       key: "F",
-      refusal: firstReason([
+      disabledReason: firstReason([
         !playback.inPast,
         "This is the end of the run, so an action here simply continues it.",
       ]),
@@ -221,7 +235,7 @@ export function branchCommands(state: PageState): readonly Command[] {
       ...base,
       id: "compareNothing",
       name: "Stop comparing",
-      refusal: firstReason([comparison === null, "No branch is being compared."]),
+      disabledReason: firstReason([comparison === null, "No branch is being compared."]),
       does: does({ kind: "compare", branch: null }),
     },
     {
@@ -229,7 +243,7 @@ export function branchCommands(state: PageState): readonly Command[] {
       id: "cancelSeek",
       name: "Stop the replay",
       words: "cancel",
-      refusal: firstReason([playback.seeking == null, "No replay is in progress."]),
+      disabledReason: firstReason([playback.seeking == null, "No replay is in progress."]),
       does: does({ kind: "cancelSeek" }),
     },
   ];
@@ -267,7 +281,7 @@ function eventCommand({ id, atUs, what }: EventView): Command {
     name: `Go to ${formatSeconds(atUs)}: ${text}`,
     words: "event find",
     section: "moments",
-    refusal: null,
+    disabledReason: null,
     does: does({ kind: "seek", atUs }),
   };
 }

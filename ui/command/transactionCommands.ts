@@ -14,7 +14,7 @@ export const transactionalProducer = (transactionalId: string): NewClient => ({
 });
 
 /** Why the producer cannot take a step inside a transaction, or begin one; null if it can. */
-export function stepRefusal(
+export function stepDisabledReason(
   { name, state, isInTransaction }: TransactionalProducerView,
   isBegin = false,
 ): string | null {
@@ -39,7 +39,7 @@ export function transactionCommands(name: string, world: WorldView): readonly Co
     name: `${short} on ${name}`,
     short,
     section: "transaction",
-    refusal: stepRefusal(producer, id === "begin"),
+    disabledReason: stepDisabledReason(producer, id === "begin"),
     does,
   });
   const drawn = Object.values(world.partitions).filter(
@@ -60,7 +60,7 @@ export function transactionCommands(name: string, world: WorldView): readonly Co
       id: `transactional:${id}`,
       name: `Start a producer as ${id}`,
       section: "programs",
-      refusal: null,
+      disabledReason: null,
       does: starts(transactionalProducer(id)),
     })),
   ];

@@ -1,5 +1,5 @@
 import type { RequestFaultView } from "@chronik/core/view";
-import { refusalOfReal } from "../command/realBrokers.ts";
+import { unsupportedReason } from "../command/realBrokers.ts";
 import { lostAcknowledgment } from "../command/requestFaultCommands.ts";
 import { useAct, usePage, useView } from "../pageContext.ts";
 import type { PanelProps } from "../panels.ts";
@@ -10,20 +10,20 @@ const NO_FAULTS: readonly RequestFaultView[] = [];
 
 /** Injects faults into client requests, and lists them with their hits. */
 export function FaultsPanel({ head, show }: PanelProps & { show: (panel: "Partitions") => void }) {
-  const refusal = useView(({ realBrokers }) =>
-    realBrokers == null ? null : refusalOfReal("injectFault", realBrokers),
+  const disabledReason = useView(({ realBrokers }) =>
+    realBrokers == null ? null : unsupportedReason("injectFault", realBrokers),
   );
   return (
     <section className="partitions cluster request-faults" aria-label="Faults">
       <div className="panel-head">{head}</div>
-      {refusal === null ? (
+      {disabledReason === null ? (
         <>
           <Demonstration onStart={() => show("Partitions")} />
           <FaultForm />
           <FaultList />
         </>
       ) : (
-        <p className="small quiet">{refusal}</p>
+        <p className="small quiet">{disabledReason}</p>
       )}
     </section>
   );

@@ -21,8 +21,8 @@ export function CutBar({ onPerform }: { onPerform: (command: Command) => void })
           type="button"
           className="button"
           aria-keyshortcuts={command.key}
-          title={command.refusal ?? command.name}
-          disabled={command.refusal !== null}
+          title={command.disabledReason ?? command.name}
+          disabled={command.disabledReason !== null}
           onClick={() => onPerform(command)}
         >
           {command.name} <kbd>{command.key === "Escape" ? "Esc" : command.key}</kbd>

@@ -36,7 +36,7 @@ export function Interaction({ onLayout, onShow }: InteractionProps) {
   // A menu that is opened from a menu appears in the same place.
   const menuAt = overlay?.kind === "menu" ? overlay.at : new DOMRectReadOnly();
   const perform: Perform = (command) => {
-    if (command.refusal !== null) return;
+    if (command.disabledReason !== null) return;
     for (const effect of command.does) {
       if (effect.kind === "intent") {
         // Only the Lab has the Request panel.

@@ -9,7 +9,7 @@ import type { MenuEntry } from "./menuEntries.ts";
 import { MenuItem } from "./MenuItem.tsx";
 import { usePlaced } from "./usePlaced.ts";
 import { objectCommands } from "../command/objectCommands.ts";
-import { areSameCommands } from "../command/sameCommands.ts";
+import { areSameCommands } from "../command/command.ts";
 import type { PageState } from "../page.ts";
 import { useView } from "../pageContext.ts";
 import { storyCommands } from "./storyCommands.ts";
@@ -70,7 +70,7 @@ function OpenMenu({ own, of, at, onPerform, onClose }: OpenMenuProps) {
       return;
     }
     const { command } = entry;
-    if (command.refusal !== null) return;
+    if (command.disabledReason !== null) return;
     // The menu stays open after a checkbox is toggled, so that the user can toggle others.
     if (command.submenu?.picks !== "any" || command.isOn === undefined) onClose();
     onPerform(command);

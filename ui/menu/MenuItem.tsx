@@ -26,9 +26,9 @@ export function MenuItem({ entry, onChoose }: { entry: MenuEntry; onChoose: () =
       </>
     );
   }
-  const { name, key, refusal, isOn, submenu } = entry.command;
+  const { name, key, disabledReason, isOn, submenu } = entry.command;
   // A selected option needs no explanation.
-  const reason = isOn === true ? null : refusal;
+  const reason = isOn === true ? null : disabledReason;
   return (
     <>
       {rule}
@@ -37,7 +37,7 @@ export function MenuItem({ entry, onChoose }: { entry: MenuEntry; onChoose: () =
         role={ariaRole(isOn, submenu?.picks)}
         aria-label={name}
         {...(isOn === undefined ? {} : { "aria-checked": isOn })}
-        {...(refusal === null ? {} : { "aria-disabled": true, title: refusal })}
+        {...(disabledReason === null ? {} : { "aria-disabled": true, title: disabledReason })}
         {...(key === undefined ? {} : { "aria-keyshortcuts": key })}
       >
         <span>

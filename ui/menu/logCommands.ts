@@ -14,7 +14,7 @@ export function createTopicCommand({ name, id }: NodeView, world: WorldView): Co
     id: `createTopic:${name}`,
     name: `Create a topic via ${name}`,
     section: "records",
-    refusal: null,
+    disabledReason: null,
     does: acts({
       kind: "createTopic",
       topic,

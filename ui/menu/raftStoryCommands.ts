@@ -45,7 +45,7 @@ function timeoutsCommand({ name, id, clockPercent }: NodeView): Command {
     id: `timeouts:${name}`,
     name: `${isSlow ? "Restore" : "Quadruple"} ${name}’s timeouts`,
     section: "node",
-    refusal: null,
+    disabledReason: null,
     does: acts({ kind: "skewClock", node: id, percent: isSlow ? 100 : SLOW_PERCENT }),
   };
 }

@@ -26,7 +26,7 @@ export function clientRecordCommands(state: PageState): readonly Command[] {
     id: `send:${name}:idempotent`,
     name: `Send ${key} with idempotence`,
     section: "records",
-    refusal: null,
+    disabledReason: null,
     does: acts({ ...record, acks: -1, idempotent: true }),
   };
   return [
@@ -35,14 +35,14 @@ export function clientRecordCommands(state: PageState): readonly Command[] {
       id: `send:${name}:${words}`,
       name: `Send ${key} with acks=${words}`,
       section: "records",
-      refusal: null,
+      disabledReason: null,
       does: acts({ ...record, acks }),
     })),
     {
       id: `read:${name}`,
       name: `Read ${name}`,
       section: "reads",
-      refusal: null,
+      disabledReason: null,
       does: acts({ kind: "consume", node: null, topic, partition }),
     },
   ];
@@ -57,7 +57,7 @@ export function replicaRecordCommands(
   if (drawn === undefined || others.length > 0 || !drawn.replicas.includes(name)) return [];
   const place = { node: id, topic: drawn.topic, partition: drawn.partition };
   const record = nextRecord(state.world?.sent ?? []);
-  const base = { section: "records", refusal: null };
+  const base = { section: "records", disabledReason: null };
   return [
     {
       ...base,
@@ -87,7 +87,7 @@ function sendByKey(topic: string, value: string): readonly Command[] {
     id: `sendKey:${topic}:${key}`,
     name: `Send a record with key ${key}`,
     section: "records",
-    refusal: null,
+    disabledReason: null,
     does: does({
       kind: "act",
       action: { kind: "produce", node: null, topic, partition: null, key, value, acks: -1 },

@@ -23,7 +23,7 @@ export function storyCommands(ref: string, state: PageState): ObjectCommands | n
     id: "more",
     name: "More…",
     section: "more",
-    refusal: null,
+    disabledReason: null,
     does: [{ kind: "menu", ref, isFull: true }],
   };
   if (isDisk)
@@ -79,7 +79,7 @@ function nodeCommands(
     id: `disk:${name}`,
     name: `Inspect ${name}’s disk`,
     section: "node",
-    refusal: null,
+    disabledReason: null,
     does: [...does({ kind: "selectNode", node: name }), ...showsPanel("Disk")],
   };
   return [

@@ -73,14 +73,14 @@ function Group({ group: { title, rows } }: { group: KeyGroup }) {
     <section aria-label={title}>
       <h2>{title}</h2>
       <dl className="key-list">
-        {rows.map(({ keys, meaning, refusal }) => (
+        {rows.map(({ keys, meaning, disabledReason }) => (
           <div key={`${keys.join()} ${meaning}`}>
             <dt>
               {keys.map((key) => (
                 <kbd key={key}>{key}</kbd>
               ))}
             </dt>
-            <dd className={refusal === null ? "" : "quiet"} title={refusal ?? ""}>
+            <dd className={disabledReason === null ? "" : "quiet"} title={disabledReason ?? ""}>
               {meaning}
             </dd>
           </div>

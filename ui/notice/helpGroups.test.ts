@@ -18,7 +18,7 @@ test("help shows the digits in one row and splits key combinations", () => {
 
 test("help explains why a shortcut is disabled", () => {
   const rows = helpGroups(pageWith()).flatMap((group) => group.rows);
-  expect(rows.find(({ meaning }) => meaning === "Restart n2")?.refusal).toBe(
+  expect(rows.find(({ meaning }) => meaning === "Restart n2")?.disabledReason).toBe(
     "n2 is already running.",
   );
 });

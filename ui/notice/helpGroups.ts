@@ -17,7 +17,7 @@ interface KeyRow {
   readonly keys: readonly string[];
   readonly meaning: string;
   /** Why the shortcut is disabled. */
-  readonly refusal: string | null;
+  readonly disabledReason: string | null;
 }
 
 /** All shortcuts, derived from the commands. */
@@ -37,15 +37,15 @@ export function helpGroups(state: PageState): readonly KeyGroup[] {
 }
 
 function shortcutRows(commands: readonly Command[]): readonly KeyRow[] {
-  return commands.flatMap(({ key, name, refusal }) =>
-    key === undefined ? [] : [{ keys: key.split("+").map(keyText), meaning: name, refusal }],
+  return commands.flatMap(({ key, name, disabledReason }) =>
+    key === undefined ? [] : [{ keys: key.split("+").map(keyText), meaning: name, disabledReason }],
   );
 }
 
 /** The digit keys share one row. */
 function selectRow(commands: readonly Command[]): readonly KeyRow[] {
   const keys = [commands[0]?.key, commands.at(-1)?.key].flatMap((key) => key ?? []);
-  return [{ keys: [keys.join(" … ")], meaning: "Select a node", refusal: null }];
+  return [{ keys: [keys.join(" … ")], meaning: "Select a node", disabledReason: null }];
 }
 
 function keyText(key: string): string {
@@ -67,4 +67,4 @@ const OBJECT_ROWS: readonly KeyRow[] = [
   ["Enter", "Open the focused object’s menu"],
   ["right-click", "Open an object’s menu (or long-press)"],
   ["drag", "Drag across links to cut them"],
-].map(([keys = "", meaning = ""]) => ({ keys: [keys], meaning, refusal: null }));
+].map(([keys = "", meaning = ""]) => ({ keys: [keys], meaning, disabledReason: null }));

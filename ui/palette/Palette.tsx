@@ -5,7 +5,7 @@ import { useOverlayPopover } from "../gesture/useOverlayPopover.ts";
 import { Icon } from "../glyph/Icon.tsx";
 import { usePage, useView } from "../pageContext.ts";
 import { recentIds, remember } from "./recent.ts";
-import { areSameCommands } from "../command/sameCommands.ts";
+import { areSameCommands } from "../command/command.ts";
 import type { PageState, ScenarioTitle } from "../page.ts";
 import { inOrderOf, paletteOptions } from "./paletteOptions.ts";
 
@@ -34,7 +34,7 @@ export function Palette({ text: first, onPerform, onClose }: PaletteProps) {
   }, [list, active]);
 
   const choose = (command: Command | undefined): void => {
-    if (command === undefined || command.refusal !== null) return;
+    if (command === undefined || command.disabledReason !== null) return;
     if (command.section !== "phrase") remember(command.id);
     onClose();
     onPerform(command);
@@ -96,19 +96,19 @@ interface OptionProps {
 }
 
 function Option({ id, command, isActive, onChoose }: OptionProps) {
-  const { name, key, refusal, isOn } = command;
+  const { name, key, disabledReason, isOn } = command;
   return (
     <li
       id={id}
       role="option"
       aria-selected={isActive}
       aria-label={name}
-      {...(refusal === null ? {} : { "aria-disabled": true, title: refusal })}
+      {...(disabledReason === null ? {} : { "aria-disabled": true, title: disabledReason })}
       onClick={onChoose}
     >
       <span>
         {isOn === true ? <Icon name="check" /> : null} {name}
-        {refusal === null ? null : <span className="micro reason">{refusal}</span>}
+        {disabledReason === null ? null : <span className="micro reason">{disabledReason}</span>}
       </span>
       {key === undefined ? null : <kbd>{key}</kbd>}
     </li>

@@ -24,7 +24,7 @@ test("a typed phrase is listed once, before the search results", () => {
 test("a disabled command is listed with its reason", () => {
   const [first] = paletteOptions("restart n1", pageWith(), [], []);
   expect(first?.name).toBe("Restart n1");
-  expect(first?.refusal).toBe("n1 is already running.");
+  expect(first?.disabledReason).toBe("n1 is already running.");
 });
 
 test("disabled commands come last", () => {
@@ -33,10 +33,14 @@ test("disabled commands come last", () => {
     cuts.indexOf("Cut links between n1 and n2"),
   );
   for (const text of ["", "cut", "n1", "clock"]) {
-    const refusals = paletteOptions(text, pageWith(), ["healAll"], []).map((one) => one.refusal);
-    const possible = refusals.filter((refusal) => refusal === null).length;
+    const refusals = paletteOptions(text, pageWith(), ["healAll"], []).map(
+      (one) => one.disabledReason,
+    );
+    const possible = refusals.filter((disabledReason) => disabledReason === null).length;
     expect(possible).toBeGreaterThan(0);
-    expect(refusals.slice(0, possible).every((refusal) => refusal === null)).toBe(true);
+    expect(refusals.slice(0, possible).every((disabledReason) => disabledReason === null)).toBe(
+      true,
+    );
   }
 });
 
@@ -44,17 +48,17 @@ test("commands that real brokers do not support are disabled and come last", () 
   const state = pageWith({ page: { realBrokers: "owned" } });
   const found = paletteOptions("n1", state, [], []);
   const ofName = (name: string) => found.find((one) => one.name === name);
-  expect(found[0]?.refusal).toBeNull();
-  expect(ofName("Cut link n1 to n2")?.refusal).toMatch(/^These brokers are real/);
-  expect(paletteOptions("clock of n1 at 50 %", state, [], [])[0]?.refusal).toMatch(/real/);
-  expect(paletteOptions("go to 0 s", state, [], [])[0]?.refusal).toBeNull();
+  expect(found[0]?.disabledReason).toBeNull();
+  expect(ofName("Cut link n1 to n2")?.disabledReason).toMatch(/^These brokers are real/);
+  expect(paletteOptions("clock of n1 at 50 %", state, [], [])[0]?.disabledReason).toMatch(/real/);
+  expect(paletteOptions("go to 0 s", state, [], [])[0]?.disabledReason).toBeNull();
 });
 
 test("a typed phrase stays first even if disabled, so Enter cannot run another command", () => {
   const [first] = paletteOptions("clock of n1 at 100 %", pageWith(), [], []);
   expect(first).toMatchObject({
     name: "Set clock rate on n1 to 100%",
-    refusal: "The clock already runs at this rate.",
+    disabledReason: "The clock already runs at this rate.",
   });
 });
 
@@ -67,7 +71,7 @@ test("finds a scenario by name or description", () => {
 test("commands keep their positions when they become enabled or disabled", () => {
   const before = paletteOptions("n1", pageWith(), [], []);
   const refused = before.map((command, at) =>
-    at === 0 ? { ...command, refusal: "No." } : command,
+    at === 0 ? { ...command, disabledReason: "No." } : command,
   );
   const [first, ...rest] = refused;
   const now = inOrderOf(before, [...rest, first!]);

@@ -60,8 +60,8 @@ function offered(
   state: PageState,
 ): readonly Command[] {
   const explained = explainedCommands(found, state);
-  const possible = explained.filter(({ refusal }) => refusal === null);
-  const impossible = explained.filter(({ refusal }) => refusal !== null);
+  const possible = explained.filter(({ disabledReason }) => disabledReason === null);
+  const impossible = explained.filter(({ disabledReason }) => disabledReason !== null);
   const all = [...explainedCommands(typed, state), ...possible, ...impossible];
   return distinct(all).slice(0, OPTIONS_MAX);
 }

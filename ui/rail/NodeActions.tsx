@@ -46,7 +46,9 @@ function railCommands(state: PageState): readonly Command[] {
   if (node === undefined) return [];
   const process = processCommands(node, state);
   if (state.realBrokers) {
-    return state.realBrokers === "owned" ? process.filter(({ refusal }) => refusal === null) : [];
+    return state.realBrokers === "owned"
+      ? process.filter(({ disabledReason }) => disabledReason === null)
+      : [];
   }
   const power = node.process === "running" ? "kill" : "restart";
   return [...process, ...cutCommands(node, state)].filter(({ id }) =>
@@ -63,15 +65,15 @@ function situation({ world, selectedNode }: PageState): string {
 
 function Action({ command }: { command: Command }) {
   const { dispatch } = usePage();
-  const { name, short, key, refusal, does } = command;
+  const { name, short, key, disabledReason, does } = command;
   return (
     <button
       type="button"
       className="button spread"
       aria-label={name}
-      title={refusal ?? name}
+      title={disabledReason ?? name}
       {...(key === undefined ? {} : { "aria-keyshortcuts": key })}
-      disabled={refusal !== null}
+      disabled={disabledReason !== null}
       onClick={() => {
         for (const effect of does) if (effect.kind === "intent") dispatch(effect.intent);
       }}

@@ -12,7 +12,7 @@ import type {
   DiskLabel,
   DiskProbe,
 } from "./diskFaults.ts";
-import { contentsOf, copyContents, DiskFiles, SECTOR_BYTES, randomSectors } from "./diskFiles.ts";
+import { readContents, copyContents, DiskFiles, SECTOR_BYTES, randomSectors } from "./diskFiles.ts";
 import type { ByteRange, FileImage } from "./diskFiles.ts";
 import { Recent } from "../recent.ts";
 import type { RunOptions } from "../run/runOptions.ts";
@@ -384,7 +384,7 @@ export class Disk implements DiskProbe {
       case "read": {
         const { position, sizeBytes } = operation;
         const to = Math.min(position + sizeBytes, file.sizeBytes);
-        return done(operation, contentsOf(file, position, Math.max(position, to)));
+        return done(operation, readContents(file, position, Math.max(position, to)));
       }
     }
   }

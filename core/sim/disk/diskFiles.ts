@@ -100,17 +100,17 @@ export class DiskFiles {
     if (sizeBytes < file.durableBytes) {
       const cutBytes = file.durableBytes - sizeBytes;
       const truncated = new Uint8Array(cutBytes + file.truncated.length);
-      truncated.set(contentsOf(file, sizeBytes, file.durableBytes));
+      truncated.set(readContents(file, sizeBytes, file.durableBytes));
       truncated.set(file.truncated, cutBytes);
       file.truncated = truncated;
       file.durableBytes = sizeBytes;
     }
     file.reportedBytes = Math.min(file.reportedBytes, sizeBytes);
-    this.#replace(file, contentsOf(file, 0, sizeBytes));
+    this.#replace(file, readContents(file, 0, sizeBytes));
   }
 
   flipBit(file: FileImage, byte: number, bit: number): void {
-    const bytes = contentsOf(file);
+    const bytes = readContents(file);
     bytes[byte]! ^= 1 << bit;
     this.#replace(file, bytes);
   }
@@ -131,7 +131,7 @@ export class DiskFiles {
    * ATC '20).
    */
   failSync(file: FileImage): void {
-    this.#replace(file, contentsOf(file, 0, file.reportedBytes));
+    this.#replace(file, readContents(file, 0, file.reportedBytes));
   }
 
   syncAll(): void {
@@ -184,7 +184,7 @@ export class DiskFiles {
   /** A copy of all files. */
   image(): DiskImage {
     const image = new Map<string, Uint8Array>();
-    for (const [name, file] of this.#names) image.set(name, contentsOf(file));
+    for (const [name, file] of this.#names) image.set(name, readContents(file));
     return image;
   }
 
@@ -192,7 +192,7 @@ export class DiskFiles {
     const files = [...this.#names].map(([name, file]) => ({
       name,
       get bytes() {
-        return contentsOf(file);
+        return readContents(file);
       },
       sizeBytes: file.sizeBytes,
       durableBytes: file.reportedBytes,
@@ -212,7 +212,7 @@ export class DiskFiles {
   /** Reduces a file to its surviving bytes. Gaps between them read as zeros. */
   #rebuild(file: FileImage, kept: readonly ByteRange[]): void {
     const { durableBytes, truncated } = file;
-    const before = contentsOf(file);
+    const before = readContents(file);
     const bytes = new Uint8Array(Math.max(durableBytes + truncated.length, kept.at(-1)?.to ?? 0));
     bytes.set(before.subarray(0, durableBytes));
     bytes.set(truncated, durableBytes);
@@ -230,7 +230,7 @@ export class DiskFiles {
 }
 
 /** Copies a byte range of a file. */
-export function contentsOf(file: FileImage, from = 0, to = file.sizeBytes): Uint8Array {
+export function readContents(file: FileImage, from = 0, to = file.sizeBytes): Uint8Array {
   const bytes = new Uint8Array(to - from);
   copyContents(file, from, to, bytes, 0);
   return bytes;

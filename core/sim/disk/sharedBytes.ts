@@ -16,7 +16,7 @@ export class SharedBytes {
 
   /** Returns an existing equal array if there is one, and otherwise registers this one. */
   share(bytes: Uint8Array): Uint8Array {
-    const key = keyOf(bytes);
+    const key = sampleHash(bytes);
     const known = this.#latest.get(key) ?? this.#before.get(key);
     if (known !== undefined && areEqual(known, bytes)) return known;
     if (this.#latestBytes > LATEST_BYTES) {
@@ -42,8 +42,8 @@ export interface Sharing {
  * A cheap hash that samples only a few words, because each read is a cache miss. The first sample is a record
  * batch's CRC.
  */
-function keyOf(bytes: Uint8Array): number {
-  const view = viewOf(bytes);
+function sampleHash(bytes: Uint8Array): number {
+  const view = dataView(bytes);
   const stepBytes = Math.max(256, bytes.length >> 6);
   let key = 0;
   for (let at = 17; at + 4 <= bytes.length; at += stepBytes) {
@@ -56,12 +56,12 @@ function areEqual(one: Uint8Array, other: Uint8Array): boolean {
   let at = one.length;
   if (at !== other.length) return false;
   if (one.buffer === other.buffer && one.byteOffset === other.byteOffset) return true;
-  const [words, others] = [viewOf(one), viewOf(other)];
+  const [words, others] = [dataView(one), dataView(other)];
   while (at > 3 && words.getInt32(at - 4) === others.getInt32(at - 4)) at -= 4;
   while (at > 0 && one[at - 1] === other[at - 1]) at--;
   return at === 0;
 }
 
-function viewOf({ buffer, byteOffset, length }: Uint8Array): DataView {
+function dataView({ buffer, byteOffset, length }: Uint8Array): DataView {
   return new DataView(buffer, byteOffset, length);
 }

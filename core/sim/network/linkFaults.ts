@@ -73,7 +73,7 @@ export class LinkFaults {
 
   constructor(network: Network, seed: number, { latencyMinUs, latencyMaxUs }: RunOptions) {
     this.#network = network;
-    this.#directions = directionsOf(network, seed);
+    this.#directions = createDirections(network, seed);
     this.#settings = { latencyMinUs, latencyMaxUs, lossPercent: 0 };
   }
 
@@ -145,7 +145,7 @@ export class LinkFaults {
 }
 
 /** Includes nodes that may be added later, because network partitions apply to them too. */
-function directionsOf(network: Network, seed: number): readonly Direction[] {
+function createDirections(network: Network, seed: number): readonly Direction[] {
   const nodes = Array.from({ length: NODES_MAX }, (_, i) => nodeId(i + 1));
   return nodes.flatMap((from) =>
     nodes.flatMap((to): Direction[] => {

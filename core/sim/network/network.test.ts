@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { fractionOf } from "./network.ts";
+import { coveredFraction } from "./network.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import { testNetwork } from "../testing/testNetwork.ts";
 
@@ -35,9 +35,9 @@ describe("Network", () => {
   test("moves a message at constant speed", () => {
     const { n1, n2, send } = testNetwork();
     const flight = send(n1, n2);
-    expect(fractionOf(flight, 0)).toBe(0);
-    expect(fractionOf(flight, flight.arrivesAtUs / 4)).toBe(0.25);
-    expect(fractionOf(flight, flight.arrivesAtUs)).toBe(1);
+    expect(coveredFraction(flight, 0)).toBe(0);
+    expect(coveredFraction(flight, flight.arrivesAtUs / 4)).toBe(0.25);
+    expect(coveredFraction(flight, flight.arrivesAtUs)).toBe(1);
   });
 
   test("drops a message when it reaches a node that is down", () => {

@@ -248,7 +248,7 @@ export class Network {
   /** Schedules an event at the flight's midpoint if the message will be lost there. */
   scheduleLoss(flight: MovingFlight, nowUs: number): void {
     if (!flight.link.isCut && !flight.willBeLost) return;
-    const middleUs = middleOf(flight);
+    const middleUs = halfwayAtUs(flight);
     if (flight.heldAtUs === null && middleUs > nowUs) {
       this.#schedule(middleUs, { kind: "middle", flight });
     }
@@ -257,7 +257,8 @@ export class Network {
   /** Drops the flight if it is at its midpoint and due to be lost. Returns the reason, or null. */
   passMiddle(flight: MovingFlight, nowUs: number): "cut" | "loss" | null {
     const { link, willBeLost, heldAtUs } = flight;
-    if (heldAtUs !== null || middleOf(flight) !== nowUs || !this.#inFlight.has(flight)) return null;
+    if (heldAtUs !== null || halfwayAtUs(flight) !== nowUs || !this.#inFlight.has(flight))
+      return null;
     if (!link.isCut && !willBeLost) return null;
     this.lose(flight, nowUs);
     return link.isCut ? "cut" : "loss";
@@ -306,7 +307,7 @@ export class Network {
     const options = this.#options;
     const isClient = from.kind === "client" || to.kind === "client";
     return {
-      chance: splitChance(this.#seed, "network", streamOf(from), streamOf(to)),
+      chance: splitChance(this.#seed, "network", randomStream(from), randomStream(to)),
       latencyMinUs: isClient ? options.clientLatencyMinUs : options.latencyMinUs,
       latencyMaxUs: isClient ? options.clientLatencyMaxUs : options.latencyMaxUs,
       isCut: false,
@@ -317,7 +318,7 @@ export class Network {
 }
 
 /** The fraction of its path (0 to 1) that the flight has covered. `nowUs` must not precede `movesFromUs`. */
-export function fractionOf(flight: Flight, nowUs: number): number {
+export function coveredFraction(flight: Flight, nowUs: number): number {
   const { movesFromUs, movesFromFraction, arrivesAtUs, heldAtUs } = flight;
   const passed = ((heldAtUs ?? nowUs) - movesFromUs) / (arrivesAtUs - movesFromUs);
   return movesFromFraction + (1 - movesFromFraction) * passed;
@@ -327,12 +328,12 @@ export function fractionOf(flight: Flight, nowUs: number): number {
  * The time at which the flight reaches its midpoint. At most `movesFromUs` if it had already passed that
  * point.
  */
-function middleOf({ movesFromUs, movesFromFraction, arrivesAtUs }: Flight): number {
+function halfwayAtUs({ movesFromUs, movesFromFraction, arrivesAtUs }: Flight): number {
   const share = (0.5 - movesFromFraction) / (1 - movesFromFraction);
   return Math.floor(movesFromUs + share * (arrivesAtUs - movesFromUs));
 }
 
-function streamOf(endpoint: Endpoint): number {
+function randomStream(endpoint: Endpoint): number {
   return endpoint.kind === "node" ? endpoint.id : -endpoint.id;
 }
 

@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { scaled } from "../../base/testScale.contract.ts";
 import type { Flight } from "./network.ts";
-import { fractionOf } from "./network.ts";
+import { coveredFraction } from "./network.ts";
 import type { ActionBody } from "../actions/actions.ts";
 import { testNetwork } from "../testing/testNetwork.ts";
 
@@ -22,14 +22,14 @@ describe("a message between brokers", () => {
     const flight = send(n1, n2);
     const { arrivesAtUs } = flight;
     runUntil(10_000);
-    const fraction = fractionOf(flight, 10_000);
+    const fraction = coveredFraction(flight, 10_000);
     act(hold(flight));
     runUntil(5_000_000);
     expect(log).toEqual([]);
     expect(flight.heldAtUs).toBe(10_000);
-    expect(fractionOf(flight, 5_000_000)).toBe(fraction);
+    expect(coveredFraction(flight, 5_000_000)).toBe(fraction);
     act(release(flight));
-    expect(fractionOf(flight, 5_000_000)).toBe(fraction);
+    expect(coveredFraction(flight, 5_000_000)).toBe(fraction);
     expect(flight).toMatchObject({ sentAtUs: 0, heldAtUs: null, movesFromUs: 5_000_000 });
     runUntil(6_000_000);
     expect(log).toEqual([
@@ -65,9 +65,9 @@ describe("a message between brokers", () => {
     const flight = send(n1, n2);
     const { arrivesAtUs } = flight;
     runUntil(10_000);
-    const fraction = fractionOf(flight, 10_000);
+    const fraction = coveredFraction(flight, 10_000);
     act(delay(flight, 500_000));
-    expect(fractionOf(flight, 10_000)).toBe(fraction);
+    expect(coveredFraction(flight, 10_000)).toBe(fraction);
     const second = send(n1, n2);
     runUntil(1_000_000);
     expect(log.map(({ id }) => id)).toEqual([second.id, flight.id]);
@@ -131,7 +131,7 @@ describe("a message between brokers", () => {
     expect(held).toMatchObject({ lostAtUs: 12_000, heldAtUs: null });
     // The view shows the lost message for the rest of its latency.
     expect(held.arrivesAtUs).toBeGreaterThan(12_000);
-    expect(fractionOf(held, 12_000)).toBe(0);
+    expect(coveredFraction(held, 12_000)).toBe(0);
     expect(network.inFlight.size).toBe(0);
     runUntil(1_000_000);
     expect(log).toEqual([
@@ -171,7 +171,7 @@ describe("on a client's connection", () => {
     runUntil(1_000_000);
     expect(log).toEqual([]);
     expect(second).toMatchObject({ isWaiting: true, heldAtUs: second.arrivesAtUs });
-    expect(fractionOf(second, 1_000_000)).toBe(1);
+    expect(coveredFraction(second, 1_000_000)).toBe(1);
     act(release(first));
     runUntil(2_000_000);
     expect(log.map(({ id }) => id)).toEqual([first.id, second.id, third.id]);

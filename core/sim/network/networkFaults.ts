@@ -3,7 +3,7 @@ import { splitChance } from "../chance.ts";
 import type { Chance } from "../chance.ts";
 import { LinkFaults } from "./linkFaults.ts";
 import type { Cut, LinkChange, LinkFault, NetworkSettings } from "./linkFaults.ts";
-import { fractionOf } from "./network.ts";
+import { coveredFraction } from "./network.ts";
 import type { ClientPayload, DeliveryOrder, Flight, MovingFlight, Network } from "./network.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 
@@ -105,7 +105,7 @@ class InjectedNetworkFaults implements NetworkFaults, DeliveryOrder {
   delay(message: number, byUs: number, nowUs: number): void {
     const flight = this.#flight(message);
     if (flight.heldAtUs === null) {
-      flight.movesFromFraction = fractionOf(flight, nowUs);
+      flight.movesFromFraction = coveredFraction(flight, nowUs);
       flight.movesFromUs = nowUs;
       flight.arrivesAtUs += byUs;
       this.#world.network.scheduleArrival(flight, nowUs);
@@ -122,7 +122,7 @@ class InjectedNetworkFaults implements NetworkFaults, DeliveryOrder {
   #resume(flight: MovingFlight, nowUs: number): void {
     assert(flight.heldAtUs !== null, "a message must be held or waiting to be resumed");
     const restUs = Math.max(1, flight.arrivesAtUs - flight.heldAtUs);
-    flight.movesFromFraction = fractionOf(flight, nowUs);
+    flight.movesFromFraction = coveredFraction(flight, nowUs);
     flight.movesFromUs = nowUs;
     flight.arrivesAtUs = nowUs + restUs;
     flight.heldAtUs = null;

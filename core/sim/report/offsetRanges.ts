@@ -32,7 +32,7 @@ export function difference(all: Offsets, removed: Offsets): Offsets {
   return intersection(all, holes);
 }
 
-export const sizeOf = (offsets: Offsets): number =>
+export const countOffsets = (offsets: Offsets): number =>
   offsets.reduce((sum, { first, last }) => sum + last - first + 1, 0);
 
 export const includes = (offsets: Offsets, offset: number): boolean =>

@@ -9,7 +9,7 @@ import {
   unconfirmedCommit,
   unfetchedRecords,
 } from "./findings/consumers.ts";
-import { findingOf } from "./findings/finding.ts";
+import { createFinding } from "./findings/finding.ts";
 import type { Finding } from "./findings/finding.ts";
 import { longestGap } from "./findings/gap.ts";
 import type { Gap } from "./findings/gap.ts";
@@ -22,7 +22,7 @@ import { duplicateWrite, reordering } from "./findings/retries.ts";
 import { longTransaction, recentTransaction } from "./findings/transactions.ts";
 import { groupRows, rejectionRows, topicRows, transactionRows } from "./rows.ts";
 import type { RunReport } from "./runReport.ts";
-import { stripOf } from "./strip.ts";
+import { createStrip } from "./strip.ts";
 import { lastTestSpan } from "./testSpan.ts";
 
 /**
@@ -34,14 +34,14 @@ export function reportOf(run: Run, untilUs: number, sinceUs?: number): RunReport
     sinceUs === undefined ? lastTestSpan(run, untilUs) : { fromUs: sinceUs, toUs: untilUs };
   const recorded = playRecorded(run, wanted);
   const gap = longestGap(recorded);
-  const [main = quietFinding(recorded), ...others] = findingsOf(recorded, gap);
+  const [main = quietFinding(recorded), ...others] = collectFindings(recorded, gap);
   const { about: chosen, fault, span, ...finding } = main;
   const about = chosen ?? mostWritten(recorded.writes);
   return {
     ...finding,
     start: fault === null ? null : { atUs: fault.atUs, text: fault.name },
     client: about?.client ?? null,
-    strip: about === null ? null : stripOf(recorded, about, about === gap ? gap : null, span),
+    strip: about === null ? null : createStrip(recorded, about, about === gap ? gap : null, span),
     span: { fromUs: recorded.startUs, toUs: recorded.endUs },
     otherFindings: others.map(({ kind, headline, reason }) => ({ kind, headline, reason })),
     topics: topicRows(recorded),
@@ -56,7 +56,7 @@ export function reportOf(run: Run, untilUs: number, sinceUs?: number): RunReport
  * The findings, most probable cause first. Missing records fail almost any test, whereas a correct service
  * tolerates redelivery and a pause.
  */
-function findingsOf(run: RecordedRun, gap: Gap | null): readonly Finding[] {
+function collectFindings(run: RecordedRun, gap: Gap | null): readonly Finding[] {
   const stall = gap === null ? null : gapFinding(run, gap);
   return [
     violationFinding(run),
@@ -84,7 +84,7 @@ function violationFinding(run: RecordedRun): Finding | null {
   if (run.violation === null) return null;
   const { rule, text, atUs } = run.violation;
   const headline = "The cluster violated an invariant.";
-  return findingOf(run, { kind: "invariantViolated", headline, reason: `${rule}: ${text}` }, [
+  return createFinding(run, { kind: "invariantViolated", headline, reason: `${rule}: ${text}` }, [
     { atUs, text: "The invariant is violated." },
   ]);
 }

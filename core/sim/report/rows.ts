@@ -1,14 +1,14 @@
 import { formatCount, formatList, formatOffsets, formatSeconds } from "../../base/format.ts";
 import { DEPARTURES } from "./facts/members.ts";
 import type { Member } from "./facts/members.ts";
-import { endOffsetOf, hiddenOffsets, offsetAt } from "./facts/partitionLogs.ts";
+import { logEndOffset, hiddenOffsets, offsetAt } from "./facts/partitionLogs.ts";
 import type { Progress } from "./facts/progress.ts";
 import type { RecordedRun } from "./facts/recordedRun.ts";
 import { hasFailed } from "./facts/sentRecords.ts";
-import { recordCountOf } from "./facts/writes.ts";
+import { countRecords } from "./facts/writes.ts";
 import { repeatedIn, skippedIn } from "./findings/consumers.ts";
 import { groupBy } from "./groupBy.ts";
-import { difference, intersection, offsetsBetween, sizeOf, union } from "./offsetRanges.ts";
+import { difference, intersection, offsetsBetween, countOffsets, union } from "./offsetRanges.ts";
 import type {
   ReportGroup,
   ReportMember,
@@ -27,12 +27,12 @@ export function topicRows(run: RecordedRun): readonly ReportTopic[] {
     const readers = run.progress.filter(({ log }) => log.topic === topic);
     let [stored, unfetched, aborted] = [0, 0, 0];
     for (const log of logs) {
-      const appended = offsetsBetween(offsetAt(log, run.startUs), endOffsetOf(log));
+      const appended = offsetsBetween(offsetAt(log, run.startUs), logEndOffset(log));
       const hidden = hiddenOffsets(log);
       const fetched = readers.flatMap((one) => (one.log === log ? one.fetched : []));
-      stored += sizeOf(difference(appended, hidden));
-      aborted += sizeOf(intersection(appended, hiddenOffsets(log, "aborted")));
-      unfetched += sizeOf(difference(appended, union([...hidden, ...fetched])));
+      stored += countOffsets(difference(appended, hidden));
+      aborted += countOffsets(intersection(appended, hiddenOffsets(log, "aborted")));
+      unfetched += countOffsets(difference(appended, union([...hidden, ...fetched])));
     }
     if (stored + sent.length + readers.length === 0) continue;
     const row = {
@@ -41,7 +41,7 @@ export function topicRows(run: RecordedRun): readonly ReportTopic[] {
       producers: [...new Set(sent.map(({ client }) => client))],
       stored,
       duplicates: sent.reduce((sum, { copies }) => sum + Math.max(0, copies.length - 1), 0),
-      lost: recordCountOf(run.lost.filter((write) => write.topic === topic)),
+      lost: countRecords(run.lost.filter((write) => write.topic === topic)),
       failed: sent.filter(hasFailed).length,
       unfetched,
       ...(aborted > 0 && { aborted }),
@@ -66,9 +66,9 @@ function topicText(row: Omit<ReportTopic, "text">): string {
 }
 
 export function groupRows({ progress, members }: RecordedRun): readonly ReportGroup[] {
-  const namesOf = (isGroup: boolean): readonly string[] =>
+  const readerNames = (isGroup: boolean): readonly string[] =>
     progress.filter((one) => one.isGroup === isGroup).map(({ name }) => name);
-  const rowOf = (name: string, isGroup: boolean): ReportGroup => ({
+  const groupRow = (name: string, isGroup: boolean): ReportGroup => ({
     name,
     isGroup,
     members: members.filter(({ group }) => isGroup && group === name).map(memberRow),
@@ -77,10 +77,10 @@ export function groupRows({ progress, members }: RecordedRun): readonly ReportGr
       .map(progressRow)
       .toSorted((a, b) => +(a.topic > b.topic) - +(a.topic < b.topic) || a.partition - b.partition),
   });
-  const groups = new Set([...members.map(({ group }) => group), ...namesOf(true)]);
+  const groups = new Set([...members.map(({ group }) => group), ...readerNames(true)]);
   return [
-    ...Array.from(groups, (name) => rowOf(name, true)),
-    ...Array.from(new Set(namesOf(false)), (name) => rowOf(name, false)),
+    ...Array.from(groups, (name) => groupRow(name, true)),
+    ...Array.from(new Set(readerNames(false)), (name) => groupRow(name, false)),
   ];
 }
 
@@ -94,7 +94,7 @@ function progressRow(progress: Progress): ReportProgress {
   const { log, fetches, fetched, committed, isGroup } = progress;
   const [fetchedTwice, skipped] = [repeatedIn(progress), skippedIn(progress)];
   const startOffset = fetches[0]?.fromOffset ?? null;
-  const endOffset = endOffsetOf(log);
+  const endOffset = logEndOffset(log);
   const text = phrase(
     startOffset !== null && `started at offset ${startOffset}`,
     `fetched ${formatOffsets(fetched)}`,

@@ -1,8 +1,8 @@
 import { nodeName } from "../../base/format.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import { mergeSteps } from "./facts/faults.ts";
-import { streamsOf } from "./facts/sentRecords.ts";
-import { lengthOf } from "./findings/gap.ts";
+import { groupByStream } from "./facts/sentRecords.ts";
+import { durationUs } from "./findings/gap.ts";
 import type { Gap } from "./findings/gap.ts";
 import { mainPhases, phaseText } from "./findings/gapText.ts";
 import { isAcknowledged } from "./facts/writes.ts";
@@ -21,21 +21,21 @@ const CLIENTS_MAX = 3;
 const LINES_MAX = 1_000;
 
 /** Builds the timeline for the client and partition of `about`, centered on the interval `middle`. */
-export function stripOf(
+export function createStrip(
   run: RecordedRun,
   about: Pick<Write, "client" | "topic" | "key">,
   gap: Gap | null,
   middle: ReportSpan | null,
 ): ReportStrip {
   const writes = run.writes.filter(({ topic }) => topic === about.topic);
-  const whole = spanOf(writes, run.endUs);
+  const whole = writesSpan(writes, run.endUs);
   const span = middle === null ? whole : spanAround(middle, whole.fromUs, run.endUs);
   const isOther = (write: Write | undefined): number => Number(write?.client !== about.client);
-  const streams = streamsOf(writes).toSorted(([a], [b]) => isOther(a) - isOther(b));
+  const streams = groupByStream(writes).toSorted(([a], [b]) => isOther(a) - isOther(b));
   const { one, many, where } = topicWords(about.topic);
   const clients = streams
     .slice(0, CLIENTS_MAX)
-    .map((stream) => clientOf(stream, span, gap, run.lost));
+    .map((stream) => clientRow(stream, span, gap, run.lost));
   const drawn = clients.reduce((sum, { savedAtUs }) => sum + savedAtUs.length, 0);
   const shown = streams
     .slice(0, CLIENTS_MAX)
@@ -56,7 +56,7 @@ export function stripOf(
         fromUs: Math.max(span.fromUs, fromUs),
         toUs: Math.min(span.toUs, leads[at + 1]?.fromUs ?? span.toUs),
       };
-      return node === NO_NODE || lengthOf(lead) <= 0 ? [] : [{ ...lead, node: nodeName(node) }];
+      return node === NO_NODE || durationUs(lead) <= 0 ? [] : [{ ...lead, node: nodeName(node) }];
     }),
     phases: (gap === null ? [] : mainPhases(gap)).map((phase) => {
       const { fromUs, toUs } = phase;
@@ -75,14 +75,14 @@ const isDrawn = (write: Write, span: ReportSpan): boolean =>
   isAcknowledged(write) && isWithin(span, write.endedAtUs);
 
 function spanAround(middle: ReportSpan, beginUs: number, endUs: number): ReportSpan {
-  const length = lengthOf(middle);
+  const length = durationUs(middle);
   return {
     fromUs: Math.min(middle.fromUs, Math.max(beginUs, Math.round(middle.fromUs - BEFORE * length))),
     toUs: Math.min(endUs, Math.round(middle.toUs + AFTER * length)),
   };
 }
 
-function spanOf(writes: readonly Write[], endUs: number): ReportSpan {
+function writesSpan(writes: readonly Write[], endUs: number): ReportSpan {
   const fromUs = writes[0]?.sentAtUs ?? 0;
   const toUs = writes.reduce(
     (last, { endedAtUs }) => Math.max(last, Math.min(endUs, endedAtUs)),
@@ -92,7 +92,7 @@ function spanOf(writes: readonly Write[], endUs: number): ReportSpan {
   return { fromUs: Math.max(0, fromUs - margin), toUs: Math.min(endUs, toUs + margin) };
 }
 
-function clientOf(
+function clientRow(
   writes: readonly Write[],
   span: ReportSpan,
   gap: Gap | null,
@@ -102,8 +102,8 @@ function clientOf(
   const isHeldUp = gap !== null && gap.client === name;
   return {
     name,
-    savedAtUs: linesOf(writes, span),
-    lostAtUs: linesOf(
+    savedAtUs: acknowledgmentTimes(writes, span),
+    lostAtUs: acknowledgmentTimes(
       lost.filter(({ client, topic }) => client === name && topic === writes[0]?.topic),
       span,
     ),
@@ -112,11 +112,11 @@ function clientOf(
 }
 
 /** The acknowledgment times, thinned to at most `LINES_MAX`. */
-function linesOf(writes: readonly Write[], span: ReportSpan): readonly number[] {
+function acknowledgmentTimes(writes: readonly Write[], span: ReportSpan): readonly number[] {
   const cells = new Map<number, number>();
   for (const write of writes) {
     if (!isDrawn(write, span)) continue;
-    const cell = Math.floor(((write.endedAtUs - span.fromUs) / lengthOf(span)) * LINES_MAX);
+    const cell = Math.floor(((write.endedAtUs - span.fromUs) / durationUs(span)) * LINES_MAX);
     if (!cells.has(cell)) cells.set(cell, write.endedAtUs);
   }
   return [...cells.values()];

@@ -11,7 +11,7 @@ import {
 import type { ClientRequest, ClientResponse } from "../../wire/index.ts";
 import { encodeSamples } from "../../wire/testing/goldenFrames.ts";
 import { REQUEST_SAMPLES, RESPONSE_SAMPLES } from "../../wire/testing/samples.ts";
-import { failureOf } from "./failure.ts";
+import { failTargets } from "./failure.ts";
 import { errorsOf, LAYOUTS, targetsOf } from "./targets.ts";
 
 const { topics } = EMPTY_METADATA;
@@ -25,7 +25,7 @@ describe("an injected error", () => {
       if (!decoded.ok) throw new Error("The sample is not a request.");
       const { header, request } = decoded;
       const name = `${request.api} v${header.apiVersion}`;
-      const failure = failureOf(request, {}, CODE, topics)!;
+      const failure = failTargets(request, {}, CODE, topics)!;
       const served = { ...RESPONSE_SAMPLES.metadata, topics: [] };
       const response = failure.rest === null ? failure.response : failure.complete(served);
       const received = decodeResponse(
@@ -45,8 +45,8 @@ describe("an injected error", () => {
   });
 
   /** Executes the rest of the request on a broker that always succeeds. */
-  function outcomeOf(request: ClientRequest, match: Parameters<typeof failureOf>[1]) {
-    const failure = failureOf(request, match, CODE, topics)!;
+  function outcomeOf(request: ClientRequest, match: Parameters<typeof failTargets>[1]) {
+    const failure = failTargets(request, match, CODE, topics)!;
     const response: ClientResponse =
       failure.rest === null
         ? failure.response
@@ -98,6 +98,6 @@ describe("an injected error", () => {
   });
 
   test("passes over a Metadata request that has no topic to carry it", () => {
-    expect(failureOf({ ...REQUEST_SAMPLES.metadata, topics: [] }, {}, CODE, topics)).toBeNull();
+    expect(failTargets({ ...REQUEST_SAMPLES.metadata, topics: [] }, {}, CODE, topics)).toBeNull();
   });
 });

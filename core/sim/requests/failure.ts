@@ -7,7 +7,7 @@ import type {
   RequestOf,
 } from "../../wire/index.ts";
 import { matchesTarget } from "./faultSpec.ts";
-import { itemsOf, LAYOUTS, targetOf } from "./targets.ts";
+import { listItems, LAYOUTS, itemTarget } from "./targets.ts";
 import type { Item, Target, Topics } from "./targets.ts";
 
 const MESSAGE = "This error was injected by a fault.";
@@ -23,13 +23,13 @@ export type Failure =
     };
 
 /** Fails the targets of a request that match. Returns null if the response has no field for the error. */
-export function failureOf(
+export function failTargets(
   request: ClientRequest,
   match: Target,
   errorCode: ErrorCode,
   topics: Topics,
 ): Failure | null {
-  const isFailed = (item: Item): boolean => matchesTarget(match, targetOf(item, request, topics));
+  const isFailed = (item: Item): boolean => matchesTarget(match, itemTarget(item, request, topics));
   const isByPartition = match.topic !== undefined || match.partition !== undefined;
   if (request.api === "metadata") return failTopics(request, isFailed, errorCode, topics);
   if (request.api === "offsetFetch" && isByPartition)
@@ -38,7 +38,7 @@ export function failureOf(
   const { request: list, response: results } = LAYOUTS[request.api];
   const whole = errorResponse(request, errorCode, MESSAGE);
   if (list === undefined || results === undefined) return { rest: null, response: whole };
-  const items = itemsOf(request, list);
+  const items = listItems(request, list);
   if (items.length === 0 && "transactions" in request) return { rest: null, response: whole };
   const failed = items.map(isFailed);
   if (!failed.includes(true)) return null;
@@ -51,8 +51,8 @@ export function failureOf(
     rest: rest.api === "fetch" ? { ...rest, maxWaitMs: 0, sessionEpoch: -1 } : rest,
     complete: (response) => {
       // Clients expect the partitions of a topic to be adjacent, as they were in the request.
-      const served = [...itemsOf(response, results)];
-      const merged = itemsOf(whole, results).flatMap((error, at) =>
+      const served = [...listItems(response, results)];
+      const merged = listItems(whole, results).flatMap((error, at) =>
         failed[at] ? [error] : served.splice(0, 1),
       );
       return { ...response, [results]: [...merged, ...served] };
@@ -95,7 +95,7 @@ function failOffsets(
       const groups = served.groups.map((result, at) => {
         const group = rest.groups[at]?.groupId ?? result.groupId;
         const partitions = result.partitions.map((one) =>
-          matchesTarget(match, { ...targetOf(one, rest, topics), group })
+          matchesTarget(match, { ...itemTarget(one, rest, topics), group })
             ? { ...one, ...nothing }
             : one,
         );

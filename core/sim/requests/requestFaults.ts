@@ -5,7 +5,7 @@ import { hasResponse } from "../network/network.ts";
 import type { NetworkFaults } from "../network/networkFaults.ts";
 import type { Process } from "../process.ts";
 import type { Exchange } from "./exchange.ts";
-import { failureOf } from "./failure.ts";
+import { failTargets } from "./failure.ts";
 import type { Failure } from "./failure.ts";
 import { affectsBroker, hitsMax, matchesRequest, matchesTarget } from "./faultSpec.ts";
 import type { FaultSpec, RequestFault, RequestFaultHit } from "./faultSpec.ts";
@@ -99,7 +99,7 @@ export class RequestFaults {
       if (!matchesRequest(spec, exchange)) continue;
       if (++fault.calls < (spec.onCall ?? 1) || due !== null) continue;
       if (spec.error !== undefined) {
-        const failure = failureOf(request, spec, ErrorCode[spec.error], exchange.metadata.topics);
+        const failure = failTargets(request, spec, ErrorCode[spec.error], exchange.metadata.topics);
         if (failure !== null) due = { fault, failure };
       } else if (this.#hasEffect(spec, exchange, request)) {
         due = { fault, failure: null };

@@ -119,13 +119,13 @@ interface Fields {
 /** A string is a group id. */
 export type Item = Fields | string;
 
-export function itemsOf(message: object, list: string | undefined): readonly Item[] {
+export function listItems(message: object, list: string | undefined): readonly Item[] {
   if (list === undefined) return [];
   return (message as Readonly<Record<string, readonly Item[] | null>>)[list] ?? [];
 }
 
 /** `topics` resolves topic ids. An unknown id is used as the name. */
-export function targetOf(item: Item, request: ClientRequest, topics: Topics): Target {
+export function itemTarget(item: Item, request: ClientRequest, topics: Topics): Target {
   if (request.api === "findCoordinator" && request.keyType !== CoordinatorType.GROUP) return {};
   if (typeof item === "string") return { group: item };
   const { topicId = NO_TOPIC_ID, partition } = item;
@@ -147,13 +147,13 @@ export function targetsOf(request: ClientRequest, topics: Topics): readonly Targ
   if (request.api === "offsetFetch") {
     return request.groups.flatMap(({ groupId: group, partitions }): Target[] =>
       partitions?.length
-        ? partitions.map((one) => ({ ...targetOf(one, request, topics), group }))
+        ? partitions.map((one) => ({ ...itemTarget(one, request, topics), group }))
         : [{ group }],
     );
   }
-  const items = itemsOf(request, LAYOUTS[request.api].request);
+  const items = listItems(request, LAYOUTS[request.api].request);
   if (items.length === 0 && "groupId" in request) return [{ group: request.groupId }];
-  return items.map((item) => targetOf(item, request, topics));
+  return items.map((item) => itemTarget(item, request, topics));
 }
 
 /** An error in a response. */
@@ -171,7 +171,7 @@ export function errorsOf(
 ): readonly TargetError[] {
   const errors: TargetError[] = [];
   const add = ({ errorCode, errorMessage = null }: Fields, item: Fields): void => {
-    errors.push({ errorCode: errorCode!, errorMessage, target: targetOf(item, request, topics) });
+    errors.push({ errorCode: errorCode!, errorMessage, target: itemTarget(item, request, topics) });
   };
   if ("errorCode" in response && response.errorCode !== ErrorCode.NONE) {
     add(
@@ -180,9 +180,9 @@ export function errorsOf(
     );
     return errors;
   }
-  const items = itemsOf(response, LAYOUTS[response.api].response) as readonly Fields[];
+  const items = listItems(response, LAYOUTS[response.api].response) as readonly Fields[];
   // Between brokers, the results are nested in their transactions.
-  const nested = itemsOf(
+  const nested = listItems(
     response,
     response.api === "writeTxnMarkers" ? "markers" : "transactions",
   ) as readonly Fields[];
@@ -192,10 +192,10 @@ export function errorsOf(
     if (item.errorCode) {
       // Early versions of these responses do not repeat the group id.
       const isUnnamed = item.key === "" || item.groupId === "";
-      add(item, isUnnamed ? firstGroupOf(request, topics) : item);
+      add(item, isUnnamed ? firstGroupField(request, topics) : item);
     } else if (response.api === "offsetFetch") {
       for (const one of item.partitions ?? []) {
-        const group = item.groupId ? { groupId: item.groupId } : firstGroupOf(request, topics);
+        const group = item.groupId ? { groupId: item.groupId } : firstGroupField(request, topics);
         if (one.errorCode) add(one, { ...one, ...group });
       }
     }
@@ -203,7 +203,7 @@ export function errorsOf(
   return errors;
 }
 
-function firstGroupOf(request: ClientRequest, topics: Topics): Fields {
+function firstGroupField(request: ClientRequest, topics: Topics): Fields {
   return { groupId: targetsOf(request, topics)[0]?.group ?? "" };
 }
 

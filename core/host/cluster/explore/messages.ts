@@ -1,11 +1,12 @@
 import { inspect, stripVTControlCharacters } from "node:util";
 import { formatCount } from "../../../base/format.ts";
 import type { FaultOptions } from "../faults/methods.ts";
-import type { Exploration, Finding, TriedSchedule } from "./exploration.ts";
+import type { Exploration, ExploreProgress, Finding, TriedSchedule } from "./exploration.ts";
 import type { Schedule } from "./schedules.ts";
 
 const ERROR_LINES_MAX = 20;
 const SUMMARY_LENGTH_MAX = 160;
+const PROGRESS_INTERVAL_MS = 5_000;
 const INCONCLUSIVE_LISTED = 3;
 
 type Totals = Pick<Exploration, "tried" | "planned" | "elapsedMs">;
@@ -131,6 +132,23 @@ export function errorText(error: unknown): string {
   return lines.length > ERROR_LINES_MAX
     ? [...lines.slice(0, ERROR_LINES_MAX), "..."].join("\n")
     : lines.join("\n");
+}
+
+/** Prints whole lines to standard error, because test runners buffer or decorate the console. */
+export class ProgressPrinter {
+  #printedAtMs = 0;
+
+  print(text: string): void {
+    process.stderr.write(`${text}\n`);
+  }
+
+  update({ latest, tried, planned, elapsedMs }: ExploreProgress): void {
+    if (latest.outcome === "failed" || elapsedMs - this.#printedAtMs < PROGRESS_INTERVAL_MS) return;
+    this.#printedAtMs = elapsedMs;
+    this.print(
+      `exploreFaults: ${tried} of ${planned} schedules in ${seconds(elapsedMs)} (${describeSchedule(latest.faults)}).`,
+    );
+  }
 }
 
 export function seconds(ms: number): string {

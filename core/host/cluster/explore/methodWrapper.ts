@@ -7,11 +7,11 @@ export class MethodWrapper {
   readonly #names = new Map<object, Set<string>>();
 
   /** Does nothing if the method already is one of these wrappers. */
-  wrap(target: object, name: string, wrapperOf: (original: Method) => Method): void {
+  wrap(target: object, name: string, createWrapper: (original: Method) => Method): void {
     this.#names.set(target, (this.#names.get(target) ?? new Set()).add(name));
     const original = Reflect.get(target, name) as Method;
     if (this.#replaced.has(original)) return;
-    const wrapper = wrapperOf(original);
+    const wrapper = createWrapper(original);
     this.#replaced.set(wrapper, Object.getOwnPropertyDescriptor(target, name));
     Reflect.set(target, name, wrapper);
   }

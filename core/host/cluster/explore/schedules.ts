@@ -108,14 +108,14 @@ export function planSchedules(
   baseline: Baseline,
   filter: (fault: FaultOptions) => boolean = () => true,
 ): Schedule[] {
-  const singles = streamsOf(baseline)
+  const singles = requestStreams(baseline)
     .flatMap((stream) => candidatesFor(stream, baseline))
     .filter(({ faults }) => faults.every((fault) => filter(fault)))
     .sort(byCost);
-  return [...singles, ...pairsOf(singles)].sort(byCost).map(({ faults }) => faults);
+  return [...singles, ...pairUp(singles)].sort(byCost).map(({ faults }) => faults);
 }
 
-function streamsOf({ runs }: Baseline): Stream[] {
+function requestStreams({ runs }: Baseline): Stream[] {
   // Tests often generate names, so a fault matches only on those that both runs used.
   const [first, second] = runs.map((requests) => new Set(requests.flatMap(namesIn)));
   const isStable = (name: string | undefined): name is string =>
@@ -154,7 +154,7 @@ function namesIn({ clientId, topics, groups }: ClusterRequest): string[] {
 function candidatesFor({ match, target, count }: Stream, baseline: Baseline): Candidate[] {
   const calls = spreadOut(count).slice(0, target.isPolled === true ? POLLS_MAX : undefined);
   return Object.entries(target.costs).flatMap(([kind, cost]) => {
-    const effect = effectOf(kind as Kind, target, baseline);
+    const effect = faultEffect(kind as Kind, target, baseline);
     if (effect === null) return [];
     return calls.map((onCall, rank) => ({
       faults: [{ ...match, onCall, ...effect }],
@@ -164,7 +164,7 @@ function candidatesFor({ match, target, count }: Stream, baseline: Baseline): Ca
 }
 
 /** Returns null if the kind of fault does not apply to this test. */
-function effectOf(
+function faultEffect(
   kind: Kind,
   { error }: Target,
   { runs, brokerCount, failoverMs: durationMs }: Baseline,
@@ -202,7 +202,7 @@ function spreadOut(count: number): number[] {
   return [...order];
 }
 
-function pairsOf(singles: readonly Candidate[]): Candidate[] {
+function pairUp(singles: readonly Candidate[]): Candidate[] {
   // A fault that repeats would hide the requests that the other one is waiting for.
   const paired = singles
     .filter(({ faults }) => faults[0]!.times === undefined)
@@ -211,7 +211,7 @@ function pairsOf(singles: readonly Candidate[]): Candidate[] {
   return paired.flatMap((one, at) =>
     paired
       .slice(at + 1)
-      .filter((other) => pointOf(one) !== pointOf(other))
+      .filter((other) => targetRequestKey(one) !== targetRequestKey(other))
       .map((other) => ({
         faults: [...one.faults, ...other.faults],
         cost: startCost + one.cost * other.cost,
@@ -220,7 +220,7 @@ function pairsOf(singles: readonly Candidate[]): Candidate[] {
 }
 
 /** Identifies the request that a single fault hits. A request takes only one fault. */
-function pointOf({ faults }: Candidate): string {
+function targetRequestKey({ faults }: Candidate): string {
   const { api, clientId, topic, onCall } = faults[0]!;
   return JSON.stringify([api, clientId, topic, onCall]);
 }

@@ -15,9 +15,9 @@ import {
   errorText,
   findingHeadline,
   findingText,
+  ProgressPrinter,
   seconds,
 } from "./messages.ts";
-import { ProgressPrinter } from "./progressPrinter.ts";
 import { areAlike, planSchedules } from "./schedules.ts";
 import type { Schedule } from "./schedules.ts";
 import { SpinError } from "./spinDetector.ts";

@@ -63,14 +63,14 @@ export class ClientRequests {
   }
 
   /** Records a response or a disconnect from a broker. */
-  answered(answer: SocketAnswer, atUs: number): void {
-    if (answer.kind === "closed") return this.#closed(answer.socket, "broker", atUs);
-    const waiting = this.#sockets.get(answer.socket)?.waiting ?? [];
-    const id = peekCorrelationId(answer.frame);
+  responded(reply: SocketAnswer, atUs: number): void {
+    if (reply.kind === "closed") return this.#closed(reply.socket, "broker", atUs);
+    const waiting = this.#sockets.get(reply.socket)?.waiting ?? [];
+    const id = peekCorrelationId(reply.frame);
     const at = waiting.findIndex(({ header }) => header.correlationId === id);
     if (at < 0) return;
     const request = waiting.splice(at, 1)[0]!;
-    const decoded = decodeResponse(answer.frame, request.body.api, request.header.apiVersion);
+    const decoded = decodeResponse(reply.frame, request.body.api, request.header.apiVersion);
     request.endedAtUs = atUs;
     if (decoded.ok) request.response = decoded.response;
   }
@@ -145,7 +145,7 @@ export const isRequest = <Api extends ClientApi>(
   api: Api,
 ): request is SentRequest & SentRequest<Api> => request.body.api === api;
 
-export const requestsOf = <Api extends ClientApi>(
+export const filterRequests = <Api extends ClientApi>(
   requests: readonly SentRequest[],
   api: Api,
 ): readonly SentRequest<Api>[] => requests.filter((request) => isRequest(request, api));

@@ -34,7 +34,7 @@ export class LeaderNotes {
   /** Must be called after every step of the world. Returns whether a leader may have changed. */
   look({ processes, nowUs }: Pick<World, "processes" | "nowUs">): boolean {
     // Leadership changes only when a node applies metadata, starts, stops or pauses.
-    const seen = processes.map(stateOf).join();
+    const seen = processes.map(processSignature).join();
     if (seen === this.#seen) return false;
     this.#seen = seen;
     const known = mostUpToDateBroker(processes)?.metadata.partitions ?? [];
@@ -53,7 +53,7 @@ export class LeaderNotes {
   }
 }
 
-const stateOf = ({ state, isPaused, incarnation, broker }: Process): string =>
+const processSignature = ({ state, isPaused, incarnation, broker }: Process): string =>
   `${state} ${isPaused} ${incarnation} ${broker?.appliedIndex}`;
 
 /** The leader with the highest epoch. An isolated former leader may not know that it has been replaced. */

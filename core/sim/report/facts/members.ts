@@ -26,7 +26,7 @@ export interface Member {
 }
 
 /** The members of all groups, in the order in which they joined. */
-export function membersOf(
+export function collectMembers(
   requests: readonly SentRequest[],
   events: readonly MemberEvent[],
   logs: PartitionLogs,

@@ -1,9 +1,9 @@
 import { utf8Decode } from "../../../base/utf8.ts";
 import type { BatchRecord } from "../../../wire/index.ts";
 import { groupBy } from "../groupBy.ts";
-import { includes, intersection, offsetsBetween, sizeOf } from "../offsetRanges.ts";
+import { includes, intersection, offsetsBetween, countOffsets } from "../offsetRanges.ts";
 import type { Progress } from "./progress.ts";
-import { contentOf, recordsIn } from "./recordContent.ts";
+import { recordContent, recordsIn } from "./recordContent.ts";
 import type { SentRecord } from "./sentRecords.ts";
 
 /** A record that a group fetched, and the records that were evidently written in response to it. */
@@ -25,17 +25,20 @@ const SCANNED_BYTES = 512;
  * Matches the records that clients wrote to the fetched records that caused them. An output belongs to an
  * input in another topic if it was sent later and shares an identifier that no other input has.
  */
-export function inputsOf(all: readonly Progress[], sent: readonly SentRecord[]): readonly Input[] {
+export function matchOutputs(
+  all: readonly Progress[],
+  sent: readonly SentRecord[],
+): readonly Input[] {
   const groups = groupBy(
     all.filter(({ isGroup }) => isGroup),
     ({ name }) => name,
   );
   return [...groups.values()].flatMap((group) => {
-    if (sizeOf(group.flatMap(({ fetched }) => fetched)) > INPUTS_MAX) return [];
+    if (countOffsets(group.flatMap(({ fetched }) => fetched)) > INPUTS_MAX) return [];
     const fetched = group.flatMap(fetchedRecords);
     const owners = new Map<string, Input[]>();
     for (const { input, record } of fetched) {
-      for (const word of wordsOf(record)) {
+      for (const word of recordWords(record)) {
         const known = owners.get(word);
         if (known === undefined) owners.set(word, [input]);
         // A word that different records share identifies none of them.
@@ -45,7 +48,7 @@ export function inputsOf(all: readonly Progress[], sent: readonly SentRecord[]):
     }
     const topics = new Set(group.map(({ log }) => log.topic));
     for (const output of fetched.length === 0 ? [] : sent) {
-      if (!topics.has(output.topic)) sourceOf(output, owners)?.outputs.push(output);
+      if (!topics.has(output.topic)) findSource(output, owners)?.outputs.push(output);
     }
     return fetched.map(({ input }) => input);
   });
@@ -63,16 +66,16 @@ function fetchedRecords(progress: Progress): { input: Input; record: BatchRecord
       const { request } = deliveries.find(
         (one) => one.fromOffset <= offset && offset < one.toOffset,
       )!;
-      const content = contentOf(record);
+      const content = recordContent(record);
       const input = { progress, offset, content, fetchedAtUs: request.endedAtUs, outputs: [] };
       return { input, record };
     });
 }
 
 /** The longest shared word decides. Identical inputs take one output each, in order. */
-function sourceOf(output: SentRecord, owners: ReadonlyMap<string, Input[]>): Input | undefined {
+function findSource(output: SentRecord, owners: ReadonlyMap<string, Input[]>): Input | undefined {
   const { sentAtUs } = output.attempts[0]!;
-  for (const word of wordsOf(output.record).toSorted((a, b) => b.length - a.length)) {
+  for (const word of recordWords(output.record).toSorted((a, b) => b.length - a.length)) {
     const inputs = owners.get(word)?.filter(({ fetchedAtUs }) => fetchedAtUs <= sentAtUs) ?? [];
     if (inputs.length > 0) return inputs.find(({ outputs }) => outputs.length === 0) ?? inputs[0];
   }
@@ -80,7 +83,7 @@ function sourceOf(output: SentRecord, owners: ReadonlyMap<string, Input[]>): Inp
 }
 
 /** The distinct words of a record's key and value, such as "order-17", "order" and "17". */
-function wordsOf({ key, value }: BatchRecord): string[] {
+function recordWords({ key, value }: BatchRecord): string[] {
   const text = [key, value]
     .map((bytes) => (bytes === null ? "" : utf8Decode(bytes.subarray(0, SCANNED_BYTES))))
     .join(" ");

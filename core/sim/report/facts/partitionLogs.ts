@@ -44,11 +44,11 @@ export interface PartitionLog {
   leaderEpoch: number;
 }
 
-export const endOffsetOf = ({ kept }: PartitionLog): number => (kept.at(-1)?.lastOffset ?? -1) + 1;
+export const logEndOffset = ({ kept }: PartitionLog): number => (kept.at(-1)?.lastOffset ?? -1) + 1;
 
 /** The offset of the first record that was appended at or after `atUs`. */
 export const offsetAt = (log: PartitionLog, atUs: number): number =>
-  log.kept.find((batch) => batch.atUs >= atUs)?.baseOffset ?? endOffsetOf(log);
+  log.kept.find((batch) => batch.atUs >= atUs)?.baseOffset ?? logEndOffset(log);
 
 /** The offsets that hold markers or aborted records, or only the given kind. */
 export const hiddenOffsets = ({ kept }: PartitionLog, kind?: AppendedBatch["hiddenAs"]): Offsets =>
@@ -124,7 +124,7 @@ export class PartitionLogs {
     const stored = replica?.batches[positionIn(replica.batches, baseOffset)];
     if (replica === undefined || stored === undefined) return;
     const log = this.#open(topic, partition, replica.topicId, atUs);
-    if (isCommitted && baseOffset < endOffsetOf(log)) return;
+    if (isCommitted && baseOffset < logEndOffset(log)) return;
     const isKept = isCommitted || stored.leaderEpoch >= log.leaderEpoch;
     const batch = { baseOffset, lastOffset, node, atUs, bytes: stored.bytes, isKept };
     log.appended.push(batch);

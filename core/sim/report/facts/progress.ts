@@ -1,6 +1,6 @@
 import { difference, intersection, offsetsBetween, union } from "../offsetRanges.ts";
 import type { Offsets } from "../offsetRanges.ts";
-import { endOffsetOf, hiddenOffsets, offsetAt } from "./partitionLogs.ts";
+import { logEndOffset, hiddenOffsets, offsetAt } from "./partitionLogs.ts";
 import type { Fetch, Reading } from "./readings.ts";
 
 /** A reading within the time span of a report. Its commits include earlier ones. */
@@ -31,16 +31,19 @@ export interface Skip {
   readonly after: Fetch;
 }
 
-export const offsetsOf = ({ fromOffset, toOffset }: Fetch): Offsets =>
+export const fetchedOffsets = ({ fromOffset, toOffset }: Fetch): Offsets =>
   offsetsBetween(fromOffset, toOffset);
 
-export function progressOf(reading: Reading, sinceUs: number): Progress {
+export function progressSince(reading: Reading, sinceUs: number): Progress {
   const { log, isGroup, commits } = reading;
   const isInSpan = ({ request }: Fetch): boolean => request.endedAtUs >= sinceUs;
   const fetches = reading.fetches.filter(isInSpan);
-  const appended = offsetsBetween(offsetAt(log, sinceUs), endOffsetOf(log));
+  const appended = offsetsBetween(offsetAt(log, sinceUs), logEndOffset(log));
   const hidden = hiddenOffsets(log);
-  const unfetched = difference(appended, union([...hidden, ...reading.fetches.flatMap(offsetsOf)]));
+  const unfetched = difference(
+    appended,
+    union([...hidden, ...reading.fetches.flatMap(fetchedOffsets)]),
+  );
   const repeats: Repeat[] = [];
   const skips: Skip[] = [];
   let seen: Offsets = [];
@@ -53,7 +56,7 @@ export function progressOf(reading: Reading, sinceUs: number): Progress {
     position = Math.max(position, fetch.toOffset);
     if (!isInSpan(fetch) || fetch.toOffset === fetch.fromOffset) continue;
     // Consumers without a group cannot be told apart, and each of them may read the whole log.
-    const offsets = isGroup ? difference(intersection(offsetsOf(fetch), seen), hidden) : [];
+    const offsets = isGroup ? difference(intersection(fetchedOffsets(fetch), seen), hidden) : [];
     if (offsets.length > 0) {
       const { first: offset } = offsets[0]!;
       const first = reading.fetches.findLast(
@@ -61,7 +64,7 @@ export function progressOf(reading: Reading, sinceUs: number): Progress {
       )!;
       repeats.push({ offsets, first, again: fetch });
     }
-    seen = union([...seen, ...offsetsOf(fetch)]);
+    seen = union([...seen, ...fetchedOffsets(fetch)]);
   }
   const committed = commits.findLast(({ isStored }) => isStored)?.offset ?? null;
   return {

@@ -44,7 +44,7 @@ export interface Commit {
 /** The ListOffsets timestamp that requests the end of the log. */
 const LATEST = -1;
 
-export function readingsOf(
+export function collectReadings(
   requests: readonly SentRequest[],
   members: readonly Member[],
   logs: PartitionLogs,
@@ -116,7 +116,7 @@ class Readings {
       this.#open(group ?? client, group !== undefined, log).fetches.push({
         request,
         fromOffset,
-        toOffset: Math.max(fromOffset, endOf(result?.records)),
+        toOffset: Math.max(fromOffset, batchesEndOffset(result?.records)),
         logStartOffset: result?.logStartOffset ?? 0,
         isFromLatest: this.#latest.get(`${client} ${log.topic} ${log.partition}`) === fromOffset,
       });
@@ -178,7 +178,7 @@ const isSame = (
   one.partition === log.partition && (one.topic === log.topic || one.topicId === log.topicId);
 
 /** The offset after the last batch, or 0 if there is none. */
-function endOf(records: Uint8Array | undefined): number {
+function batchesEndOffset(records: Uint8Array | undefined): number {
   const split = records === undefined ? null : splitBatches(records);
   const last = split?.ok === true ? split.batches.at(-1) : undefined;
   return last === undefined ? 0 : (readBatchHeader(last)?.lastOffset ?? -1) + 1;

@@ -8,7 +8,8 @@ export function recordsIn(batch: Uint8Array | null): readonly BatchRecord[] {
 }
 
 /** Identifies a record by its key and value only, because a client may assign a new timestamp when it retries. */
-export const contentOf = ({ key, value }: BatchRecord): string => `${hashOf(key)}/${hashOf(value)}`;
+export const recordContent = ({ key, value }: BatchRecord): string =>
+  `${hashOf(key)}/${hashOf(value)}`;
 
 /** Two 32-bit hashes, because one would collide among the records of a large run. */
 function hashOf(bytes: Uint8Array | null): string {

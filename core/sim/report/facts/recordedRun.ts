@@ -5,25 +5,25 @@ import { OWN_CLIENT_ID } from "../../requests/exchange.ts";
 import type { Run } from "../../run/run.ts";
 import type { World } from "../../world.ts";
 import type { ReportSpan } from "../runReport.ts";
-import { requestsOf } from "./clientRequests.ts";
+import { filterRequests } from "./clientRequests.ts";
 import type { SentRequest } from "./clientRequests.ts";
 import type { Fault, Step } from "./faults.ts";
 import type { IsrShrink, Lead, LeaderNotes } from "./leaderNotes.ts";
-import { membersOf } from "./members.ts";
+import { collectMembers } from "./members.ts";
 import type { Member, MemberEvent } from "./members.ts";
-import { inputsOf } from "./outputs.ts";
+import { matchOutputs } from "./outputs.ts";
 import type { Input } from "./outputs.ts";
 import type { PartitionLog } from "./partitionLogs.ts";
-import { progressOf } from "./progress.ts";
+import { progressSince } from "./progress.ts";
 import type { Progress } from "./progress.ts";
-import { readingsOf } from "./readings.ts";
+import { collectReadings } from "./readings.ts";
 import type { Rejection } from "./rejections.ts";
 import { Replay } from "./replay.ts";
-import { sentRecordsOf } from "./sentRecords.ts";
+import { collectSentRecords } from "./sentRecords.ts";
 import type { SentRecord } from "./sentRecords.ts";
-import { openTransactionsOf } from "./transactions.ts";
+import { findOpenTransactions } from "./transactions.ts";
 import type { OpenTransaction } from "./transactions.ts";
-import { isAcknowledged, writesOf } from "./writes.ts";
+import { isAcknowledged, collectWrites } from "./writes.ts";
 import type { Write } from "./writes.ts";
 
 /** The facts that a report is built from. They cover its time span, and leave out the cluster's own client. */
@@ -65,13 +65,13 @@ export function playRecorded(run: Run, span: ReportSpan): RecordedRun {
   const { world, logs, leaders, memberEvents, transactionChanges, steps } = replay;
   const { all } = replay.requests;
   const requests = all.filter((one) => one.sentAtUs >= startUs && one.client !== OWN_CLIENT_ID);
-  const writes = writesOf(requests, logs);
-  const sent = sentRecordsOf(writes);
-  const members = membersOf(all, memberEvents, logs);
+  const writes = collectWrites(requests, logs);
+  const sent = collectSentRecords(writes);
+  const members = collectMembers(all, memberEvents, logs);
   const present = members.filter(({ left }) => left === null || left.atUs >= startUs);
-  const progress = readingsOf(all, members, logs, transactionChanges)
+  const progress = collectReadings(all, members, logs, transactionChanges)
     .filter(({ log }) => log.deletedAtUs > startUs)
-    .map((reading) => progressOf(reading, startUs))
+    .map((reading) => progressSince(reading, startUs))
     .filter((one) => isActive(one, present, startUs));
   return {
     startUs,
@@ -87,11 +87,11 @@ export function playRecorded(run: Run, span: ReportSpan): RecordedRun {
     members: present,
     memberEvents,
     progress,
-    inputs: inputsOf(progress, sent),
-    openTransactions: openTransactionsOf(transactionChanges, all),
+    inputs: matchOutputs(progress, sent),
+    openTransactions: findOpenTransactions(transactionChanges, all),
     leads: leaders.leads,
     isrShrinks: leaders.isrShrinks,
-    missing: missingOf(world, leaders),
+    missing: unavailableIsrMembers(world, leaders),
     steps,
     faults: steps.flatMap(({ atUs, fault }) => (fault === null ? [] : { atUs, ...fault })),
     violation: world.violation,
@@ -122,13 +122,16 @@ function autoCreatedTopics(
   if (!options.autoCreateTopics) return new Set();
   const topics = new Set(logs.map(({ topic }) => topic));
   for (const action of actions) if (action.kind === "createTopic") topics.delete(action.topic);
-  for (const { body } of requestsOf(requests, "createTopics")) {
+  for (const { body } of filterRequests(requests, "createTopics")) {
     for (const { topic } of body.topics) topics.delete(topic);
   }
   return topics;
 }
 
-function missingOf({ processes }: World, { isr }: LeaderNotes): Map<PartitionKey, NodeId[]> {
+function unavailableIsrMembers(
+  { processes }: World,
+  { isr }: LeaderNotes,
+): Map<PartitionKey, NodeId[]> {
   const isAway = (node: NodeId): boolean => {
     const process = processes[node - 1];
     return process?.state !== "running" || process.isPaused;

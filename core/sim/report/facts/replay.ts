@@ -37,7 +37,7 @@ export class Replay {
     this.rejections = new Rejections(run.options);
     this.world = createWorld(run, {
       onEvent: (event) => this.#observe(event),
-      onSocketAnswer: (answer) => this.requests.answered(answer, this.world.nowUs),
+      onSocketAnswer: (reply) => this.requests.responded(reply, this.world.nowUs),
       keepRecent: false,
       keepHistory: false,
     });

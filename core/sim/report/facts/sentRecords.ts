@@ -19,7 +19,7 @@ export interface SentRecord {
 const TIMEOUT_MIN_US = 50_000;
 
 /** Groups writes by client and topic. */
-export const streamsOf = (writes: readonly Write[]): readonly (readonly Write[])[] => [
+export const groupByStream = (writes: readonly Write[]): readonly (readonly Write[])[] => [
   ...groupBy(writes, ({ topic, client }) => `${topic} ${client}`).values(),
 ];
 
@@ -27,9 +27,9 @@ export const streamsOf = (writes: readonly Write[]): readonly (readonly Write[])
  * The records in the order in which they were first sent. A record counts as a retry if the same client has
  * sent the same key and value before without an acknowledgment.
  */
-export function sentRecordsOf(writes: readonly Write[]): readonly SentRecord[] {
+export function collectSentRecords(writes: readonly Write[]): readonly SentRecord[] {
   const firstSent = new Map<Write, SentRecord[]>(writes.map((write) => [write, []]));
-  for (const stream of streamsOf(writes)) {
+  for (const stream of groupByStream(writes)) {
     const [sample] = stream[0]!.contents;
     const isVaried = stream.some(({ contents }) => contents.some((one) => one !== sample));
     const unconfirmed = new Map<string, SentRecord[]>();

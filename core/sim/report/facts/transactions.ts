@@ -15,7 +15,7 @@ export interface OpenTransaction {
   readonly partitions: readonly string[];
 }
 
-export function openTransactionsOf(
+export function findOpenTransactions(
   changes: readonly TransactionChange[],
   requests: readonly SentRequest[],
 ): readonly OpenTransaction[] {

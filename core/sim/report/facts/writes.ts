@@ -4,10 +4,10 @@ import type { PartitionKey } from "../../../metadata/clusterMetadata.ts";
 import { ErrorCode, readBatchHeader } from "../../../wire/index.ts";
 import type { BatchRecord } from "../../../wire/index.ts";
 import { groupBy } from "../groupBy.ts";
-import { requestsOf } from "./clientRequests.ts";
+import { filterRequests } from "./clientRequests.ts";
 import type { SentRequest } from "./clientRequests.ts";
 import type { AppendedBatch, PartitionLog, PartitionLogs } from "./partitionLogs.ts";
-import { contentOf, recordsIn } from "./recordContent.ts";
+import { recordContent, recordsIn } from "./recordContent.ts";
 
 /** The records that one produce request sends to one partition. */
 export interface Write {
@@ -22,7 +22,7 @@ export interface Write {
   readonly node: NodeId;
   readonly acks: number;
   readonly records: readonly BatchRecord[];
-  /** The `contentOf` each record. */
+  /** The `recordContent` each record. */
   readonly contents: readonly string[];
   /** The producer ID and first sequence number, or null if the producer is not idempotent. */
   readonly sequence: string | null;
@@ -39,12 +39,15 @@ export interface Write {
 
 export const isAcknowledged = ({ errorCode }: Write): boolean => errorCode === ErrorCode.NONE;
 
-export const recordCountOf = (writes: readonly Write[]): number =>
+export const countRecords = (writes: readonly Write[]): number =>
   writes.reduce((sum, { records }) => sum + records.length, 0);
 
 /** The writes in the order in which they were sent. */
-export function writesOf(requests: readonly SentRequest[], logs: PartitionLogs): readonly Write[] {
-  const writes = requestsOf(requests, "produce").flatMap((request) => writesIn(request, logs));
+export function collectWrites(
+  requests: readonly SentRequest[],
+  logs: PartitionLogs,
+): readonly Write[] {
+  const writes = filterRequests(requests, "produce").flatMap((request) => writesIn(request, logs));
   for (const [log, ofLog] of groupBy(writes, (write) => write.log)) {
     if (log !== undefined) findBatches(ofLog, log);
   }
@@ -70,8 +73,8 @@ function writesIn(request: SentRequest<"produce">, logs: PartitionLogs): Write[]
       node,
       acks: body.acks,
       records,
-      contents: records.map(contentOf),
-      sequence: sequenceOf(bytes),
+      contents: records.map(recordContent),
+      sequence: sequenceKey(bytes),
       sentAtUs,
       endedAtUs,
       errorCode: body.acks === 0 ? ErrorCode.NONE : (result?.errorCode ?? null),
@@ -81,7 +84,7 @@ function writesIn(request: SentRequest<"produce">, logs: PartitionLogs): Write[]
   });
 }
 
-function sequenceOf(batch: Uint8Array | null): string | null {
+function sequenceKey(batch: Uint8Array | null): string | null {
   const header = batch === null ? null : readBatchHeader(batch);
   if (header === null || header.producerId < 0) return null;
   return `${header.producerId} ${header.producerEpoch} ${header.baseSequence}`;
@@ -94,7 +97,7 @@ function findBatches(writes: readonly Write[], log: PartitionLog): void {
   const unanswered = groupBy(byOffset.get(-1) ?? [], ({ contents }) => contents.join());
   for (const batch of log.appended) {
     if (batch.atUs < sinceUs) continue;
-    const content = recordsIn(batch.bytes).map(contentOf).join();
+    const content = recordsIn(batch.bytes).map(recordContent).join();
     const named = (byOffset.get(batch.baseOffset) ?? []).filter(
       ({ contents, endedAtUs }) => endedAtUs >= batch.atUs && contents.join() === content,
     );

@@ -1,16 +1,16 @@
 import { formatOffsets, formatSeconds } from "../../../base/format.ts";
 import { DEPARTURES } from "../facts/members.ts";
 import { offsetAt } from "../facts/partitionLogs.ts";
-import { offsetsOf, readerName } from "../facts/progress.ts";
+import { fetchedOffsets, readerName } from "../facts/progress.ts";
 import type { Progress, Repeat, Skip } from "../facts/progress.ts";
 import type { Commit } from "../facts/readings.ts";
 import type { RecordedRun } from "../facts/recordedRun.ts";
 import { isAcknowledged } from "../facts/writes.ts";
-import { difference, includes, sizeOf, union } from "../offsetRanges.ts";
+import { difference, includes, countOffsets, union } from "../offsetRanges.ts";
 import type { Offsets } from "../offsetRanges.ts";
 import type { ReportMoment } from "../runReport.ts";
 import { itOrThem, recordsText, topicWords } from "../topicWords.ts";
-import { failureText, findingOf, sentences } from "./finding.ts";
+import { failureText, createFinding, sentences } from "./finding.ts";
 import type { Finding } from "./finding.ts";
 
 export const repeatedIn = ({ repeats }: Progress): Offsets =>
@@ -21,7 +21,7 @@ export const skippedIn = ({ skips }: Progress): Offsets =>
 
 /** Counts records in all partitions of the same reader and topic. */
 const countIn = (run: RecordedRun, like: Progress, of: (one: Progress) => Offsets): number =>
-  sizeOf(
+  countOffsets(
     run.progress
       .filter((one) => one.name === like.name && one.log.topic === like.log.topic)
       .flatMap(of),
@@ -53,10 +53,10 @@ export function redelivery(run: RecordedRun): Finding | null {
     ...cause.moments,
     {
       atUs: repeat.again.request.endedAtUs,
-      text: `It fetches ${itOrThem(sizeOf(repeat.offsets))} again.`,
+      text: `It fetches ${itOrThem(countOffsets(repeat.offsets))} again.`,
     },
   ];
-  return findingOf(run, text, moments, outputs[0]);
+  return createFinding(run, text, moments, outputs[0]);
 }
 
 /** For each input that was fetched twice, the write that stored its output a second time. */
@@ -108,7 +108,7 @@ function redeliveryCause({ first, again }: Repeat, progress: Progress, run: Reco
     };
   }
   if (resumed !== undefined) {
-    const fetched = formatOffsets(offsetsOf(first));
+    const fetched = formatOffsets(fetchedOffsets(first));
     const text =
       tooLow ??
       `It had fetched ${fetched}, and committed offset ${resumed.offset} as the next one to read.`;
@@ -192,7 +192,7 @@ function skipFinding(run: RecordedRun, isWanted: (skip: Skip) => boolean): Findi
   const count = countIn(run, progress, skippedIn);
   const origin = originText(skip, progress);
   if (before === undefined) {
-    const isAlone = count === sizeOf(offsets);
+    const isAlone = count === countOffsets(offsets);
     const { one, where } = topicWords(log.topic);
     const records = count === 1 ? `the ${one}${where}` : `the ${recordsText(count, log.topic)}`;
     const headline = isAlone
@@ -202,7 +202,7 @@ function skipFinding(run: RecordedRun, isWanted: (skip: Skip) => boolean): Findi
       after.isFromLatest &&
       "To read earlier records, start from the earliest offset (auto.offset.reset=earliest, or fromBeginning in kafkajs).";
     const reason = sentences(origin, advice);
-    return findingOf(run, { kind: "recordsSkipped", headline, reason }, [fetch]);
+    return createFinding(run, { kind: "recordsSkipped", headline, reason }, [fetch]);
   }
   const change = changeIn(name, before.request.sentAtUs, atUs, run);
   const text = {
@@ -214,7 +214,11 @@ function skipFinding(run: RecordedRun, isWanted: (skip: Skip) => boolean): Findi
       `It never fetched ${formatOffsets(offsets)} of ${log.key}.`,
     ),
   } as const;
-  return findingOf(run, text, change ? [{ ...change, text: `${change.text}.` }, fetch] : [fetch]);
+  return createFinding(
+    run,
+    text,
+    change ? [{ ...change, text: `${change.text}.` }, fetch] : [fetch],
+  );
 }
 
 function originText({ before, after }: Skip, { commits, isGroup, log }: Progress): string {
@@ -253,7 +257,7 @@ export function unconfirmedCommit(run: RecordedRun): Finding | null {
         reason: `The commit was stored, but ${failureText(commit)}. ${change.text}.`,
       } as const;
       const sent = { atUs: request.sentAtUs, text: `${reader} commits offset ${offset}.` };
-      return findingOf(run, text, [sent, { ...change, text: `${change.text}.` }]);
+      return createFinding(run, text, [sent, { ...change, text: `${change.text}.` }]);
     }
   }
   return null;
@@ -289,5 +293,5 @@ export function unfetchedRecords(run: RecordedRun): Finding | null {
     ),
   } as const;
   const stop = last?.left && { atUs: last.left.atUs, text: "The group has no members left." };
-  return findingOf(run, text, stop ? [stop] : []);
+  return createFinding(run, text, stop ? [stop] : []);
 }

@@ -18,7 +18,7 @@ export interface Finding extends ReportFinding, Pick<RunReport, "moments" | "atU
 }
 
 /** Builds a finding from its key events. It is best seen at the last of them. */
-export function findingOf(
+export function createFinding(
   run: RecordedRun,
   text: ReportFinding,
   events: readonly ReportMoment[],
@@ -65,7 +65,7 @@ export function failureText(attempt: {
   const { request, errorCode } = attempt;
   const node = nodeName(request.node);
   const injected = request.faultEffect === null ? "" : " (an injected fault)";
-  if (errorCode === ErrorCode.NONE) return `was answered late${injected}`;
+  if (errorCode === ErrorCode.NONE) return `got its response late${injected}`;
   if (errorCode !== null) return `failed with ${errorName(errorCode)}${injected}`;
   if (request.faultEffect === "dropResponse") return `lost its response${injected}`;
   if (request.faultEffect === "killBroker") return `was cut off when ${node} lost power${injected}`;

@@ -3,7 +3,7 @@ import type { NodeId } from "../../../base/ids.ts";
 import type { PartitionKey } from "../../../metadata/clusterMetadata.ts";
 import type { Fault } from "../facts/faults.ts";
 import type { RecordedRun } from "../facts/recordedRun.ts";
-import { streamsOf } from "../facts/sentRecords.ts";
+import { groupByStream } from "../facts/sentRecords.ts";
 import { isAcknowledged } from "../facts/writes.ts";
 import type { Write } from "../facts/writes.ts";
 
@@ -44,41 +44,43 @@ const SLOW_FACTOR = 5;
 /** The longest gap in a run, or null if no client was stalled. */
 export function longestGap(run: RecordedRun): Gap | null {
   let longest: Gap | null = null;
-  for (const writes of streamsOf(run.writes)) {
-    for (const gap of gapsOf(writes, run)) {
-      if (longest === null || lengthOf(gap) > lengthOf(longest)) longest = gap;
+  for (const writes of groupByStream(run.writes)) {
+    for (const gap of findGaps(writes, run)) {
+      if (longest === null || durationUs(gap) > durationUs(longest)) longest = gap;
     }
   }
   return longest;
 }
 
-export const lengthOf = ({ fromUs, toUs }: Span): number => toUs - fromUs;
+export const durationUs = ({ fromUs, toUs }: Span): number => toUs - fromUs;
 
-function* gapsOf(writes: readonly Write[], run: RecordedRun): Generator<Gap> {
-  const saved = writes.filter(isAcknowledged).sort((a, b) => a.endedAtUs - b.endedAtUs);
-  const slowUs = Math.max(SLOW_US, SLOW_FACTOR * medianUs(saved));
+function* findGaps(writes: readonly Write[], run: RecordedRun): Generator<Gap> {
+  const acknowledged = writes.filter(isAcknowledged).sort((a, b) => a.endedAtUs - b.endedAtUs);
+  const slowUs = Math.max(SLOW_US, SLOW_FACTOR * medianUs(acknowledged));
   const keys = [...new Set(writes.map(({ key }) => key))];
   const stream = {
     run,
     writes,
     keys,
-    unsaved: writes.filter((write) => !isAcknowledged(write)),
+    unacknowledged: writes.filter((write) => !isAcknowledged(write)),
     leaderChangesUs: keys.flatMap((key) => run.leads.get(key)?.map(({ fromUs }) => fromUs) ?? []),
     slowUs,
   };
   let lastUs = writes[0]?.sentAtUs ?? run.endUs;
-  for (const next of [...saved, null]) {
+  for (const next of [...acknowledged, null]) {
     const span = { fromUs: lastUs, toUs: next?.endedAtUs ?? run.endUs };
     lastUs = span.toUs;
-    if (lengthOf(span) <= slowUs) continue;
+    if (durationUs(span) <= slowUs) continue;
     const gap = gapIn(span, next, stream);
-    if (gap !== null && lengthOf(gap) > slowUs) yield gap;
+    if (gap !== null && durationUs(gap) > slowUs) yield gap;
   }
 }
 
 /** The median response time. */
-function medianUs(saved: readonly Write[]): number {
-  const took = saved.map(({ sentAtUs, endedAtUs }) => endedAtUs - sentAtUs).sort((a, b) => a - b);
+function medianUs(acknowledged: readonly Write[]): number {
+  const took = acknowledged
+    .map(({ sentAtUs, endedAtUs }) => endedAtUs - sentAtUs)
+    .sort((a, b) => a - b);
   return took[took.length >>> 1] ?? 0;
 }
 
@@ -86,7 +88,7 @@ function medianUs(saved: readonly Write[]): number {
 interface Stream {
   readonly run: RecordedRun;
   readonly writes: readonly Write[];
-  readonly unsaved: readonly Write[];
+  readonly unacknowledged: readonly Write[];
   /** The partitions written to, and the times of their leader changes. */
   readonly keys: readonly PartitionKey[];
   readonly leaderChangesUs: readonly number[];
@@ -98,9 +100,9 @@ interface Stream {
  * to write.
  */
 function gapIn(span: Span, next: Write | null, stream: Stream): Gap | null {
-  const { run, writes, unsaved, leaderChangesUs, slowUs } = stream;
+  const { run, writes, unacknowledged, leaderChangesUs, slowUs } = stream;
   const { toUs } = span;
-  const held = unsaved.filter((one) => one.sentAtUs < toUs && one.endedAtUs > span.fromUs);
+  const held = unacknowledged.filter((one) => one.sentAtUs < toUs && one.endedAtUs > span.fromUs);
   if (next !== null && toUs - next.sentAtUs > slowUs) held.push(next);
   // A connection attempt to a powered-off node is not recorded, so infer it from a leader change.
   const hasLeaderChanged =
@@ -116,7 +118,7 @@ function gapIn(span: Span, next: Write | null, stream: Stream): Gap | null {
   const begunUs = during - heldUs <= slowUs ? during : Math.min(during, heldUs);
   const gap = { fromUs: begunUs < toUs ? Math.max(span.fromUs, begunUs) : span.fromUs, toUs };
   const key = heldUpBy(held, gap, next, stream);
-  const phases = phasesOf(gap, key, stream);
+  const phases = splitIntoPhases(gap, key, stream);
   const { client, topic } = writes[0]!;
   return { client, topic, key, phases, ...gap, fault, isOpen: next === null };
 }
@@ -137,15 +139,19 @@ function heldUpBy(
   if (longest !== undefined) return longest.key;
   const isNext = (key: PartitionKey): number => Number(key === next?.key);
   const [worst] = stream.keys
-    .map((key) => ({ key, us: leaderlessUs(phasesOf(gap, key, stream)) }))
+    .map((key) => ({ key, us: leaderlessUs(splitIntoPhases(gap, key, stream)) }))
     .toSorted((a, b) => b.us - a.us || isNext(b.key) - isNext(a.key));
   return worst!.key;
 }
 
 const leaderlessUs = (phases: readonly Phase[]): number =>
-  phases.reduce((sum, phase) => sum + (phase.kind === "leaderless" ? lengthOf(phase) : 0), 0);
+  phases.reduce((sum, phase) => sum + (phase.kind === "leaderless" ? durationUs(phase) : 0), 0);
 
-function phasesOf({ fromUs, toUs }: Span, key: PartitionKey, { run, writes }: Stream): Phase[] {
+function splitIntoPhases(
+  { fromUs, toUs }: Span,
+  key: PartitionKey,
+  { run, writes }: Stream,
+): Phase[] {
   const asked = writes.filter((write) => write.key === key && write.sentAtUs < toUs);
   return (run.leads.get(key) ?? []).flatMap(({ node: leader, fromUs: ledUs }, at, leads) => {
     const from = Math.max(fromUs, ledUs);
@@ -165,6 +171,6 @@ function phasesOf({ fromUs, toUs }: Span, key: PartitionKey, { run, writes }: St
       toUs: askedUs,
     };
     const after: Phase = { kind: "waiting", leader, fromUs: askedUs, toUs: to };
-    return [before, after].filter((phase) => lengthOf(phase) > 0);
+    return [before, after].filter((phase) => durationUs(phase) > 0);
   });
 }

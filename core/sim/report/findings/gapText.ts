@@ -1,6 +1,6 @@
 import { formatSeconds, nodeName, nodeNames } from "../../../base/format.ts";
 import { ErrorCode, errorName } from "../../../wire/index.ts";
-import { lengthOf } from "./gap.ts";
+import { durationUs } from "./gap.ts";
 import type { Gap, Phase } from "./gap.ts";
 import { NO_NODE } from "../../../base/ids.ts";
 import type { RecordedRun } from "../facts/recordedRun.ts";
@@ -18,7 +18,7 @@ export function gapFinding(run: RecordedRun, gap: Gap): Finding {
     kind: "writesStalled",
     headline: gapHeadline(gap),
     reason: gapReason(gap, run),
-    moments: momentsWith(run, span, eventsOf(gap, run)),
+    moments: momentsWith(run, span, gapMoments(gap, run)),
     // Pick a time at which the response that ends the gap is still in flight.
     atUs: isOpen ? toUs : toUs - Math.ceil(run.responseUs / 2),
     about: gap,
@@ -28,7 +28,7 @@ export function gapFinding(run: RecordedRun, gap: Gap): Finding {
 }
 
 /** The leader changes, client requests and ISR changes within a gap. */
-function eventsOf(gap: Gap, run: RecordedRun): readonly ReportMoment[] {
+function gapMoments(gap: Gap, run: RecordedRun): readonly ReportMoment[] {
   const { key, client, phases } = gap;
   const led = partitionName(gap, run.leads.keys());
   const turns: ReportMoment[] = [];
@@ -57,7 +57,7 @@ function gapHeadline(gap: Gap): string {
   const { one, where } = topicWords(gap.topic);
   const when = gap.isOpen
     ? `after ${formatSeconds(gap.fromUs)}`
-    : `for ${formatSeconds(lengthOf(gap))}`;
+    : `for ${formatSeconds(durationUs(gap))}`;
   return `No ${one}${where} was acknowledged ${when}.`;
 }
 
@@ -74,16 +74,16 @@ function gapReason(gap: Gap, run: RecordedRun): string {
   if (first === undefined) {
     return rejectionText(run.writes.filter(({ key }) => key === gap.key)) ?? "No broker responded.";
   }
-  return phases.map((phase, at) => reasonOf(phase, gap, run, phases[at - 1])).join(" ");
+  return phases.map((phase, at) => phaseReason(phase, gap, run, phases[at - 1])).join(" ");
 }
 
 export const mainPhases = (gap: Gap): readonly Phase[] =>
-  gap.phases.filter((phase) => lengthOf(phase) >= SHARE_MIN * lengthOf(gap));
+  gap.phases.filter((phase) => durationUs(phase) >= SHARE_MIN * durationUs(gap));
 
-function reasonOf(phase: Phase, gap: Gap, run: RecordedRun, before: Phase | undefined): string {
+function phaseReason(phase: Phase, gap: Gap, run: RecordedRun, before: Phase | undefined): string {
   const { client } = gap;
   const leader = nodeName(phase.leader);
-  const took = formatSeconds(lengthOf(phase));
+  const took = formatSeconds(durationUs(phase));
   const isLast = gap.isOpen && phase.toUs === gap.toUs;
   switch (phase.kind) {
     case "leaderless": {
@@ -134,7 +134,7 @@ function responseReason(phase: Phase, gap: Gap, run: RecordedRun): string {
     return `${leader} waited ${waited} for ${nodeNames(shrink.nodes)} before the ISR shrank.`;
   }
   if (!gap.isOpen || phase.toUs < gap.toUs) {
-    const took = formatSeconds(lengthOf(phase));
+    const took = formatSeconds(durationUs(phase));
     return pending.some((write) => isAcknowledged(write) && write.endedAtUs <= phase.toUs)
       ? `${leader} responded after ${took}.`
       : `${leader} did not respond for ${took}.`;
@@ -180,7 +180,7 @@ export function rejectionText(writes: readonly Write[]): string | null {
 /** A short label, such as "no request to leader n2: 0.544 s". */
 export function phaseText(phase: Phase): string {
   const leader = nodeName(phase.leader);
-  const took = formatSeconds(lengthOf(phase));
+  const took = formatSeconds(durationUs(phase));
   switch (phase.kind) {
     case "leaderless":
       return `no leader: ${took}`;

@@ -1,9 +1,9 @@
 import { nodeName } from "../../../base/format.ts";
 import { NO_NODE } from "../../../base/ids.ts";
 import type { RecordedRun } from "../facts/recordedRun.ts";
-import { recordCountOf } from "../facts/writes.ts";
+import { countRecords } from "../facts/writes.ts";
 import { itOrThem, partitionName, recordsWere, topicWords } from "../topicWords.ts";
-import { findingOf } from "./finding.ts";
+import { createFinding } from "./finding.ts";
 import type { Finding } from "./finding.ts";
 
 /** Records were acknowledged, but are not in the log. */
@@ -12,7 +12,7 @@ export function lostRecords(run: RecordedRun): Finding | null {
   if (first === undefined) return null;
   const { client, topic, key, acks, endedAtUs } = first;
   const node = nodeName(first.node);
-  const count = recordCountOf(run.lost.filter((write) => write.topic === topic));
+  const count = countRecords(run.lost.filter((write) => write.topic === topic));
   const them = itOrThem(count);
   const kind = "acknowledgedRecordsLost";
   const headline = `${recordsWere(count, topic, "acknowledged ")} lost.`;
@@ -21,7 +21,7 @@ export function lostRecords(run: RecordedRun): Finding | null {
   ];
   if (first.batch === null) {
     const reason = `${client} sent two ${topicWords(topic).many} with the same sequence number, so ${node} discarded the second as a duplicate.`;
-    return findingOf(run, { kind, headline, reason }, moments, first);
+    return createFinding(run, { kind, headline, reason }, moments, first);
   }
   // An isolated leader may acknowledge records after it has been replaced.
   const leads = (run.leads.get(key) ?? []).filter((lead) => lead.node !== NO_NODE);
@@ -41,5 +41,5 @@ export function lostRecords(run: RecordedRun): Finding | null {
   const reason = isTakeover
     ? `${node} acknowledged ${them} without replication (acks=${acks}), and ${nodeName(next.node)} took over without ${them}.`
     : `${node} acknowledged ${them} (acks=${acks === -1 ? "all" : acks}), but ${count === 1 ? "it is" : "they are"} no longer in the log.`;
-  return findingOf(run, { kind, headline, reason }, moments, first);
+  return createFinding(run, { kind, headline, reason }, moments, first);
 }

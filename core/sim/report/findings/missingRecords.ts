@@ -12,7 +12,7 @@ import { groupBy } from "../groupBy.ts";
 import { union } from "../offsetRanges.ts";
 import type { ReportMoment } from "../runReport.ts";
 import { itOrThem, recordsText, recordsWere, topicWords } from "../topicWords.ts";
-import { failureText, findingOf, sentences } from "./finding.ts";
+import { failureText, createFinding, sentences } from "./finding.ts";
 import type { Finding } from "./finding.ts";
 
 /** A write with acks=0 has reached its broker after this time. */
@@ -48,7 +48,7 @@ export function abandonedSend(run: RecordedRun): Finding | null {
     },
   ];
   const source = sources.get(first);
-  const early = source && commitOf(source, write.sentAtUs);
+  const early = source && coveringCommit(source, write.sentAtUs);
   if (source !== undefined && early !== undefined) {
     const { progress, commit } = early;
     const { one, where } = topicWords(topic);
@@ -60,10 +60,10 @@ export function abandonedSend(run: RecordedRun): Finding | null {
         failure,
       ),
     } as const;
-    return findingOf(run, text, [commitMoment(early), ...moments], write);
+    return createFinding(run, text, [commitMoment(early), ...moments], write);
   }
-  const later = source && commitOf(source, Infinity);
-  const earlier = source === undefined ? commitOfAll(run, first) : undefined;
+  const later = source && coveringCommit(source, Infinity);
+  const earlier = source === undefined ? commitCoveringAll(run, first) : undefined;
   const text = {
     kind: "sendNotRetried",
     headline: `${recordsWere(count, topic)} never stored: the send failed, and ${client} ${outcomeText(first, count, run)}.`,
@@ -75,7 +75,7 @@ export function abandonedSend(run: RecordedRun): Finding | null {
         `${readerName(later.progress)} committed offset ${later.commit.offset} of ${later.progress.log.key} anyway, so the input is not delivered again.`,
     ),
   } as const;
-  return findingOf(run, text, later ? [...moments, commitMoment(later)] : moments, write);
+  return createFinding(run, text, later ? [...moments, commitMoment(later)] : moments, write);
 }
 
 /** A client may still be waiting for a response or for a leader, unless it has moved on to other records. */
@@ -133,7 +133,7 @@ interface GroupCommit {
 }
 
 /** The first stored commit that covers this input, if it was sent before `beforeUs`. */
-function commitOf(input: Input, beforeUs: number): GroupCommit | undefined {
+function coveringCommit(input: Input, beforeUs: number): GroupCommit | undefined {
   const { progress, offset, fetchedAtUs } = input;
   const commit = progress.commits.find(
     (one) => one.isStored && one.offset > offset && one.request.sentAtUs >= fetchedAtUs,
@@ -145,7 +145,10 @@ function commitOf(input: Input, beforeUs: number): GroupCommit | undefined {
  * For an output with no known input: the commit by which its producer had covered all that it had fetched. A
  * client that began to write before it fetched anything is not responding to those records.
  */
-function commitOfAll({ inputs, sent }: RecordedRun, output: SentRecord): GroupCommit | undefined {
+function commitCoveringAll(
+  { inputs, sent }: RecordedRun,
+  output: SentRecord,
+): GroupCommit | undefined {
   const { client, topic, attempts } = output;
   const { sentAtUs } = attempts[0]!;
   const fetched = inputs.filter(
@@ -156,7 +159,7 @@ function commitOfAll({ inputs, sent }: RecordedRun, output: SentRecord): GroupCo
   );
   const began = sent.find((one) => one.client === client && one.topic === topic)!.attempts[0]!;
   const isSource = fetched.some(({ fetchedAtUs }) => fetchedAtUs <= began.sentAtUs);
-  const commits = fetched.map((input) => commitOf(input, sentAtUs));
+  const commits = fetched.map((input) => coveringCommit(input, sentAtUs));
   return isSource && commits.every(Boolean) ? commits.at(-1) : undefined;
 }
 
@@ -168,14 +171,18 @@ const commitMoment = ({ progress, commit }: GroupCommit): ReportMoment => ({
 /** A group wrote an output for most of the records that it committed, but not for all. */
 export function missingOutput(run: RecordedRun): Finding | null {
   for (const [progress, inputs] of groupBy(run.inputs, (input) => input.progress)) {
-    const answered = inputs.filter(({ outputs }) => outputs.length > 0);
-    const missing = inputs.filter((one) => one.outputs.length === 0 && commitOf(one, Infinity));
+    const matched = inputs.filter(({ outputs }) => outputs.length > 0);
+    const missing = inputs.filter(
+      (one) => one.outputs.length === 0 && coveringCommit(one, Infinity),
+    );
     const [first] = missing;
-    const sample = answered[0]?.outputs[0];
+    const sample = matched[0]?.outputs[0];
     if (first === undefined || sample === undefined || !isFullyMatched(sample, run)) continue;
-    const committed = commitOf(first, Infinity)!;
+    const committed = coveringCommit(first, Infinity)!;
     const { commit } = committed;
-    const isEarly = answered.every((one) => commitOf(one, one.outputs[0]!.attempts[0]!.sentAtUs));
+    const isEarly = matched.every((one) =>
+      coveringCommit(one, one.outputs[0]!.attempts[0]!.sentAtUs),
+    );
     const isUnconfirmed = commit.errorCode === null && commit.request.endedAtUs !== Infinity;
     // Without a disturbance, a service that commits after its outputs has filtered these records on purpose.
     if (!isEarly && !isUnconfirmed && run.faults.length === 0) continue;
@@ -200,7 +207,7 @@ export function missingOutput(run: RecordedRun): Finding | null {
       atUs: first.fetchedAtUs,
       text: `${readerName(progress)} fetches offset ${first.offset} of ${log.key}.`,
     };
-    return findingOf(run, text, [fetched, commitMoment(committed)], sample.attempts[0]);
+    return createFinding(run, text, [fetched, commitMoment(committed)], sample.attempts[0]);
   }
   return null;
 }

@@ -1,15 +1,15 @@
 import { formatCount, formatList, formatOffsets, formatSeconds } from "../../../base/format.ts";
 import { DEPARTURES } from "../facts/members.ts";
-import { offsetsOf, readerName } from "../facts/progress.ts";
+import { fetchedOffsets, readerName } from "../facts/progress.ts";
 import type { Progress } from "../facts/progress.ts";
 import type { RecordedRun } from "../facts/recordedRun.ts";
-import { streamsOf } from "../facts/sentRecords.ts";
-import { isAcknowledged, recordCountOf } from "../facts/writes.ts";
+import { groupByStream } from "../facts/sentRecords.ts";
+import { isAcknowledged, countRecords } from "../facts/writes.ts";
 import type { Write } from "../facts/writes.ts";
-import { intersection, offsetsBetween, sizeOf } from "../offsetRanges.ts";
+import { intersection, offsetsBetween, countOffsets } from "../offsetRanges.ts";
 import type { RunReport } from "../runReport.ts";
 import { recordsWere, topicWords } from "../topicWords.ts";
-import { findingOf } from "./finding.ts";
+import { createFinding } from "./finding.ts";
 import type { Finding } from "./finding.ts";
 import { rejectionText } from "./gapText.ts";
 
@@ -17,7 +17,7 @@ type Text = Pick<RunReport, "headline" | "reason">;
 
 /** The first write for the client and topic combination with the most writes. */
 export function mostWritten(writes: readonly Write[]): Write | null {
-  const [most] = streamsOf(writes).toSorted((a, b) => b.length - a.length);
+  const [most] = groupByStream(writes).toSorted((a, b) => b.length - a.length);
   return most?.[0] ?? null;
 }
 
@@ -28,7 +28,7 @@ export function quietFinding(run: RecordedRun): Finding {
   const group = groupText(run);
   const reason = about === null ? "No records were skipped or fetched twice." : written.headline;
   const text = group === null ? written : { headline: group, reason };
-  return findingOf(run, { kind: "none", ...text }, []);
+  return createFinding(run, { kind: "none", ...text }, []);
 }
 
 /** Describes one group, preferably one that has not committed all that it fetched. */
@@ -54,8 +54,8 @@ function progressText(used: readonly Progress[]): readonly string[] {
   if (used.length === 1) {
     return [`fetched ${formatOffsets(only.fetched)}`, `committed ${only.committed ?? "nothing"}`];
   }
-  const count = sizeOf(used.flatMap(({ fetched }) => fetched));
-  const committed = sizeOf(
+  const count = countOffsets(used.flatMap(({ fetched }) => fetched));
+  const committed = countOffsets(
     used.flatMap((one) => intersection(one.fetched, offsetsBetween(0, one.committed ?? 0))),
   );
   return [
@@ -78,36 +78,36 @@ function idleText({ requests }: RecordedRun): Text {
 function writtenText(run: RecordedRun, { client, topic }: Write): Text {
   const { one, many, where } = topicWords(topic);
   const writes = run.writes.filter((write) => write.topic === topic);
-  const saved = writes.filter(isAcknowledged);
+  const acknowledged = writes.filter(isAcknowledged);
   const rejected = rejectionText(writes);
-  if (saved.length === 0) {
+  if (acknowledged.length === 0) {
     return {
       headline: `No ${one}${where} was acknowledged.`,
       reason: rejected ?? `${client} had received no response when the run ended.`,
     };
   }
-  const count = recordCountOf(saved);
+  const count = countRecords(acknowledged);
   const what = `${rejected === null && count > 1 ? "All " : ""}${recordsWere(count, topic)}`;
-  if (saved.every(({ acks }) => acks === 0)) {
+  if (acknowledged.every(({ acks }) => acks === 0)) {
     const reason = `${client} did not request acknowledgments (acks=0).`;
     return { headline: `${what} sent.`, reason };
   }
   const readers = run.progress.filter(({ log, isGroup }) => log.topic === topic && !isGroup);
-  const readCount = sizeOf(readers.flatMap(({ fetched }) => fetched));
+  const readCount = countOffsets(readers.flatMap(({ fetched }) => fetched));
   if (readCount > 0 && readCount < count) {
     const lastAtUs = readers
-      .flatMap(({ fetches }) => fetches.filter((fetch) => offsetsOf(fetch).length > 0))
+      .flatMap(({ fetches }) => fetches.filter((fetch) => fetchedOffsets(fetch).length > 0))
       .reduce((last, { request }) => Math.max(last, request.endedAtUs), 0);
     return {
       headline: `${readCount} of ${count} ${many}${where} were read.`,
       reason: `${what} acknowledged. The last fetch response with ${many} arrived at ${formatSeconds(lastAtUs)}.`,
     };
   }
-  return { headline: `${what} acknowledged.`, reason: rejected ?? slowestText(saved) };
+  return { headline: `${what} acknowledged.`, reason: rejected ?? slowestText(acknowledged) };
 }
 
-function slowestText(saved: readonly Write[]): string {
-  const slowestUs = saved.reduce((most, { sentAtUs, endedAtUs }) => {
+function slowestText(acknowledged: readonly Write[]): string {
+  const slowestUs = acknowledged.reduce((most, { sentAtUs, endedAtUs }) => {
     return Math.max(most, endedAtUs - sentAtUs);
   }, 0);
   return `Every response arrived within ${formatSeconds(Math.ceil(slowestUs / 1000) * 1000)}.`;

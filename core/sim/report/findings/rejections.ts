@@ -1,10 +1,10 @@
 import { formatCount } from "../../../base/format.ts";
 import { editDistance } from "../../../base/editDistance.ts";
-import { offsetAt, endOffsetOf } from "../facts/partitionLogs.ts";
+import { offsetAt, logEndOffset } from "../facts/partitionLogs.ts";
 import type { RecordedRun } from "../facts/recordedRun.ts";
 import type { Rejection } from "../facts/rejections.ts";
-import { recordCountOf } from "../facts/writes.ts";
-import { findingOf, sentences } from "./finding.ts";
+import { countRecords } from "../facts/writes.ts";
+import { createFinding, sentences } from "./finding.ts";
 import type { Finding } from "./finding.ts";
 
 /** A client used a topic that never existed. */
@@ -22,7 +22,7 @@ export function unknownTopic(run: RecordedRun): Finding | null {
         similar && `The topic ${similar} has a similar name.`,
       ),
     } as const;
-    return findingOf(run, text, [{ atUs, text: rejection.text }]);
+    return createFinding(run, text, [{ atUs, text: rejection.text }]);
   }
   return null;
 }
@@ -39,17 +39,17 @@ export function misspelledTopic(run: RecordedRun): Finding | null {
     const writes = run.writes.filter((write) => write.topic === topic);
     const fetch = run.progress.find(({ log }) => log.topic === topic)?.fetches[0];
     const logs = run.logs.filter((log) => log.topic === topic);
-    const isEmpty = logs.every((log) => offsetAt(log, run.startUs) === endOffsetOf(log));
+    const isEmpty = logs.every((log) => offsetAt(log, run.startUs) === logEndOffset(log));
     const use =
       writes[0] !== undefined && fetch === undefined
-        ? `${writes[0].client} wrote ${formatCount(recordCountOf(writes), "record")} to the topic ${topic}, which nobody read`
+        ? `${writes[0].client} wrote ${formatCount(countRecords(writes), "record")} to the topic ${topic}, which nobody read`
         : fetch &&
           isEmpty &&
           `${fetch.request.client} read the topic ${topic}, to which nobody wrote`;
     if (similar === undefined || !use) continue;
     const reason = `The topic did not exist, and was created on first use. The topic ${similar} has a similar name.`;
     const created = { atUs: logs[0]!.createdAtUs, text: `The topic ${topic} is created.` };
-    return findingOf(run, { kind: "unknownTopic", headline: `${use}.`, reason }, [created]);
+    return createFinding(run, { kind: "unknownTopic", headline: `${use}.`, reason }, [created]);
   }
   return null;
 }
@@ -82,7 +82,7 @@ export function lastingRejection(run: RecordedRun): Finding | null {
       `No later ${api} request of this client succeeded.`,
     ),
   } as const;
-  return findingOf(run, text, [{ atUs, text: rejection.text }]);
+  return createFinding(run, text, [{ atUs, text: rejection.text }]);
 }
 
 const isLasting = ({ api, error, isOvercome }: Rejection): boolean =>

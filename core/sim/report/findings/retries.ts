@@ -4,7 +4,7 @@ import type { SentRecord } from "../facts/sentRecords.ts";
 import type { Write } from "../facts/writes.ts";
 import { groupBy } from "../groupBy.ts";
 import { itOrThem, recordsText, recordsWere, topicWords } from "../topicWords.ts";
-import { failureText, findingOf, sentences } from "./finding.ts";
+import { failureText, createFinding, sentences } from "./finding.ts";
 import type { Finding } from "./finding.ts";
 
 /** A retry stored a record that was already in the log. */
@@ -30,7 +30,7 @@ export function duplicateWrite(run: RecordedRun): Finding | null {
         `The ${count === 1 ? "" : "first "}copies are at offsets ${offset} and ${again.offset} of ${write.key}.`,
     ),
   } as const;
-  return findingOf(run, text, retryMoments(write, again.write), write);
+  return createFinding(run, text, retryMoments(write, again.write), write);
 }
 
 /** A handler that ran again sent the second copy, which no producer setting prevents. */
@@ -62,15 +62,15 @@ export function reordering(run: RecordedRun): Finding | null {
   return null;
 }
 
-const offsetOf = ({ copies }: SentRecord): number => copies[0]!.offset;
+const firstCopyOffset = ({ copies }: SentRecord): number => copies[0]!.offset;
 
 /** The records that are stored after one that was sent later. */
 function overtakenIn(records: readonly SentRecord[]): readonly SentRecord[] {
   const overtaken: SentRecord[] = [];
   let lowest = Infinity;
   for (const sent of records.toReversed()) {
-    if (offsetOf(sent) > lowest) overtaken.push(sent);
-    else lowest = offsetOf(sent);
+    if (firstCopyOffset(sent) > lowest) overtaken.push(sent);
+    else lowest = firstCopyOffset(sent);
   }
   return overtaken.toReversed();
 }
@@ -78,7 +78,7 @@ function overtakenIn(records: readonly SentRecord[]): readonly SentRecord[] {
 function reorderFinding(run: RecordedRun, late: SentRecord, all: readonly SentRecord[]): Finding {
   const { client, topic, attempts, copies } = late;
   const [failed, { write, offset }] = [attempts[0]!, copies[0]!];
-  const ahead = all.slice(all.indexOf(late)).filter((sent) => offsetOf(sent) < offset);
+  const ahead = all.slice(all.indexOf(late)).filter((sent) => firstCopyOffset(sent) < offset);
   const key = late.record.key?.join();
   const isSameKey = key !== undefined && ahead.every(({ record }) => record.key?.join() === key);
   const { one, many, where } = topicWords(topic);
@@ -96,5 +96,5 @@ function reorderFinding(run: RecordedRun, late: SentRecord, all: readonly SentRe
     atUs: ahead[0]!.copies[0]!.write.batch!.atUs,
     text: `${recordsText(1, topic, "later ")} is stored first.`,
   };
-  return findingOf(run, text, [...retryMoments(failed, write), overtaking], failed);
+  return createFinding(run, text, [...retryMoments(failed, write), overtaking], failed);
 }

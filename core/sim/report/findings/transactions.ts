@@ -1,7 +1,7 @@
 import { formatList, formatSeconds } from "../../../base/format.ts";
 import { isInternalTopic } from "../../../metadata/clusterMetadata.ts";
 import type { RecordedRun } from "../facts/recordedRun.ts";
-import { findingOf, sentences } from "./finding.ts";
+import { createFinding, sentences } from "./finding.ts";
 import type { Finding } from "./finding.ts";
 
 /** A busy producer nearly always has a transaction open, but rarely for this long. */
@@ -33,5 +33,5 @@ function transactionFinding(
       written.length < partitions.length && "Its offsets are not committed.",
     ),
   } as const;
-  return findingOf(run, text, [{ atUs: startedAtUs, text: "The transaction begins." }]);
+  return createFinding(run, text, [{ atUs: startedAtUs, text: "The transaction begins." }]);
 }
