@@ -88,8 +88,8 @@ export function menuActions(
     ...clients.map((client) => `client:${client}`),
   ];
   const commands = refs.flatMap((ref) => storyCommands(ref, state)?.commands ?? []);
-  const items = commands.map(({ name: label, refusal, does }) => {
-    const actions = (refusal === null ? does : []).flatMap((effect) => {
+  const items = commands.map(({ name: label, disabledReason, does }) => {
+    const actions = (disabledReason === null ? does : []).flatMap((effect) => {
       if (effect.kind !== "intent") return [];
       const { intent } = effect;
       if (intent.kind === "startClient") return startAction(intent.client, state) ?? [];
