@@ -9,7 +9,7 @@ import type { Recovered } from "./narration/diskNote.ts";
 import { factualEvent, factualSentence } from "./narration/facts.ts";
 import type { Narration } from "./narration/facts.ts";
 import type { Inspected, InspectionView } from "./model/inspection.ts";
-import type { BatchReader, ClusterReaders } from "./readers.ts";
+import type { ClusterReaders } from "./readers.ts";
 import { BrokerViews } from "./cluster/brokerViews.ts";
 import { DiskViews } from "./disk/diskView.ts";
 import { eventView } from "./narration/events/eventView.ts";
@@ -52,16 +52,12 @@ import { WritePaths } from "./disk/writePaths.ts";
  *     projector.project(world);
  */
 export class Projector {
-  /** The view does not load the compression codecs, so it uses those that its inspector was given. */
-  readonly #reader: BatchReader = {
-    decodeRecordBatch: (bytes) => this.#inspector.decodeBatch(bytes),
-  };
   readonly #commands = new Commands();
   readonly #brokers: BrokerViews;
   readonly #writeLabels = new WriteLabels();
-  readonly #writePaths = new WritePaths(this.#reader);
+  readonly #writePaths = new WritePaths();
   #written: string | null | undefined;
-  #disks = new DiskViews(this.#reader);
+  #disks = new DiskViews();
   #isDiskSelected: (node: string) => boolean = () => true;
   #cutAt: number | null = null;
   #inspector = new Inspector();
@@ -71,7 +67,7 @@ export class Projector {
   /** The result of each node's most recent recovery. */
   readonly #recovered = new Map<number, Recovered>();
   readonly #run = new RunFold();
-  readonly #raft = new RaftFold(this.#reader);
+  readonly #raft = new RaftFold();
   readonly #flights = new FlightViews();
   /** Cached by identity: an interrupted write is replaced by a new object. */
   readonly #writes = new WeakMap<DiskWrite, WriteView>();
@@ -95,7 +91,7 @@ export class Projector {
     brokers: BrokerViews | null = null,
   ) {
     this.#view = first !== null && "nowUs" in first ? first : previous;
-    this.#brokers = brokers ?? new BrokerViews(this.#reader);
+    this.#brokers = brokers ?? new BrokerViews();
   }
 
   readonly onEvent = (event: WorldEvent): void => {
@@ -115,7 +111,7 @@ export class Projector {
     this.#brokers.lookAt(partition, drawn);
   }
 
-  /** Replaces the default inspector. Use `new Inspector(codecs)` to show the records of compressed batches. */
+  /** @deprecated The default inspector also shows the records of compressed batches. */
   showInspector(inspector: Inspector): void {
     this.#inspector = inspector;
   }

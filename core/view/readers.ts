@@ -6,7 +6,7 @@ import type { describeRequest, describeResponse } from "../wire/describe.ts";
 import type * as wire from "../wire/index.ts";
 import type { cleaningEventView } from "./narration/events/cleaningEventView.ts";
 
-/** The decoder for the record batches that a view shows. */
+/** @deprecated The view decodes batches of every codec by itself. */
 export interface BatchReader {
   readonly decodeRecordBatch: typeof wire.decodeRecordBatch;
 }
@@ -40,7 +40,7 @@ export interface ClientReaders {
   readonly describeOptional?: typeof cleaningEventView;
 }
 
-/** The decoders of an `Inspector`. Only `decodeCompressedBatch` is still used; the others are imported. */
+/** @deprecated The view imports these functions. Only `decodeCompressedBatch` is still used if given. */
 export interface FrameReaders {
   readonly describeRequest: typeof describeRequest;
   readonly describeResponse: typeof describeResponse;

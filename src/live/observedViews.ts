@@ -1,12 +1,12 @@
 import type { ObservedBroker } from "@chronik/core/broker";
 import type { ActionBody, WorldEvent } from "@chronik/core/sim";
 import { describeAction } from "@chronik/core/sim/actions";
+import { Projector } from "@chronik/core/view";
 import type { Inspected, LookedAt, WorldView } from "@chronik/core/view";
 import type { ProduceByKey } from "../../ui/page.ts";
 import { choosePartition } from "../session/choosePartition.ts";
 import { diff } from "../session/patch.ts";
 import type { WorldPatch } from "../session/patch.ts";
-import { createProjector } from "../session/simulation.ts";
 import type { ProxyEndpoint } from "./brokerProxy.ts";
 import { ObservedWorld } from "./observedWorld.ts";
 
@@ -36,7 +36,7 @@ const actionSentence = (action: ActionBody): string | null =>
 
 /** Turns the states of running brokers into views, each encoded as a patch to the previous one. */
 export class ObservedViews {
-  readonly #projector = createProjector(null);
+  readonly #projector = new Projector();
   #world: ObservedWorld | null = null;
   #sent: Partial<WorldView> | null = null;
 

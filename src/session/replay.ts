@@ -1,8 +1,9 @@
-import type { Action, ActionBody, ActionResult, Run, World } from "@chronik/core/sim";
-import type { Inspected, LookedAt, Narration, Projector, WorldView } from "@chronik/core/view";
+import { World } from "@chronik/core/sim";
+import type { Action, ActionBody, ActionResult, Run, WorldEvent } from "@chronik/core/sim";
+import { Projector } from "@chronik/core/view";
+import type { Inspected, LookedAt, Narration, WorldView } from "@chronik/core/view";
 import type { Picture } from "./keyframes.ts";
 import type { StepUnit } from "./protocol.ts";
-import { createProjector, createWorld } from "./simulation.ts";
 
 /** The amount of simulated time between two checks of the wall clock. */
 const CHUNK_US = 20_000;
@@ -31,12 +32,13 @@ export class Replay {
 
   /** `shown` is the page's current view; equal parts of this world's views keep their identity. */
   constructor(run: Run, shown: WorldView | null, narration: Narration = "explained") {
-    this.#projector = createProjector(shown);
+    this.#projector = new Projector(shown);
     this.#projector.narrate(narration);
-    this.#world = createWorld({ ...run, actions: [] }, (event) => {
+    const onEvent = (event: WorldEvent): void => {
       this.#eventCount = event.id;
       this.#projector.onEvent(event);
-    });
+    };
+    this.#world = new World({ ...run, actions: [] }, { onEvent, keepHistory: false });
   }
 
   inspect(what: Inspected | null): void {

@@ -1,7 +1,8 @@
-import type { Run, World, WorldEvent } from "@chronik/core/sim";
+import { World } from "@chronik/core/sim";
+import type { Run, WorldEvent } from "@chronik/core/sim";
+import { Projector } from "@chronik/core/view";
 import type { EventView, FlightView, WriteView } from "@chronik/core/view";
 import { EVENTS_MAX } from "@chronik/core/view";
-import { createProjector, createWorld } from "../session/simulation.ts";
 import { RoleSpans } from "./roleSpans.ts";
 import type { RoleSpan } from "./roleSpans.ts";
 
@@ -42,14 +43,14 @@ const UNREAD_MAX = EVENTS_MAX / 2;
 export function* record(run: Run, fromUs: number, toUs: number): Generator<Progress, Recording> {
   const nodeOfEvent = new Map<number, string>();
   const roleSpans = new RoleSpans();
-  const projector = createProjector(null);
+  const projector = new Projector();
   projector.lookAt({ disk: null, partition: null });
   const onEvent = (event: WorldEvent): void => {
     nodeOfEvent.set(event.id, event.node === 0 ? "" : `n${event.node}`);
     roleSpans.observe(event);
     projector.onEvent(event);
   };
-  const world = createWorld(run, onEvent);
+  const world = new World(run, { onEvent, keepHistory: false });
   const events: RecordedEvent[] = [];
   const flights = new Map<number, FlightView>();
   const writes = new Map<string, WriteView>();

@@ -65,10 +65,10 @@ export class BrokerViews {
   readonly #lastCommands = new LastRequests(ADMIN_ANSWERS_MAX, commandOf);
   readonly #answers = new WeakMap<RequestRecord, AdminAnswerView>();
   readonly #assignments = new Memo<readonly AssignmentView[]>();
-  /** Created on first use, because the page loads its code on demand. */
+  /** Null until the run has a transaction. */
   #transactions: TransactionViews | null = null;
 
-  /** `clientReaders` is deprecated. */
+  /** Both arguments are deprecated. */
   constructor(readers?: BatchReader, clientReaders?: ClientReaders) {
     const records = new RecordReader(readers?.decodeRecordBatch);
     this.#partitions = new PartitionViews(records);

@@ -6,7 +6,6 @@ import type { MemberRecordView, MemberView, PartitionGroupView } from "../model/
 import { nodeName } from "../narration/richText.ts";
 import type { WorldSource } from "../source.ts";
 import { electionState } from "./nodeView.ts";
-import type { BatchReader } from "../readers.ts";
 import { RecordReader } from "./recordReader.ts";
 
 const ENTRIES_MAX = 12;
@@ -14,11 +13,7 @@ const RECORDS_MAX = 4;
 
 /** Builds the view of one partition's Raft group, since a view of every group would slow down large runs. */
 export class PartitionGroups {
-  readonly #records: RecordReader;
-
-  constructor(reader?: BatchReader) {
-    this.#records = new RecordReader(reader?.decodeRecordBatch);
-  }
+  readonly #records = new RecordReader();
 
   view(
     world: Pick<WorldSource, "options" | "processes">,

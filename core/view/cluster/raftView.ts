@@ -5,7 +5,6 @@ import type { RaftView, MetadataReadView, RejectionView } from "../model/raft.ts
 import { nodeName } from "../narration/richText.ts";
 import { isSameList } from "../reuse.ts";
 import type { WorldSource } from "../source.ts";
-import type { BatchReader } from "../readers.ts";
 import { PartitionGroups } from "./partitionGroupView.ts";
 
 const READS_MAX = 6;
@@ -18,7 +17,7 @@ interface Applied {
 
 /** Builds `RaftView` from the events so far. */
 export class RaftFold {
-  readonly #groups: PartitionGroups;
+  readonly #groups = new PartitionGroups();
   #preVote: boolean | null = null;
   #nodeCount = 0;
   #heldLearners: readonly string[] = [];
@@ -30,10 +29,6 @@ export class RaftFold {
     string,
     { readonly view: MetadataReadView; readonly applied: Applied }
   >();
-
-  constructor(reader?: BatchReader) {
-    this.#groups = new PartitionGroups(reader);
-  }
 
   observe({ id, atUs, node, event }: WorldEvent): void {
     switch (event.kind) {

@@ -1,5 +1,5 @@
-import { decodeRecordBatch } from "../../wire/index.ts";
-import type { BatchRecord } from "../../wire/index.ts";
+import { decodeCompressedBatch } from "../../wire/codecs.ts";
+import type { BatchRecord, decodeRecordBatch } from "../../wire/index.ts";
 import { isControl } from "../../wire/recordBatch.ts";
 import { utf8Decode } from "../../base/index.ts";
 import type { RecordView } from "../model/record.ts";
@@ -19,7 +19,7 @@ export class RecordReader {
   #known = new Map<Uint8Array, Read>();
   #older: ReadonlyMap<Uint8Array, Read> = new Map();
 
-  constructor(decode = decodeRecordBatch) {
+  constructor(decode: typeof decodeRecordBatch = decodeCompressedBatch) {
     this.#decode = decode;
   }
 

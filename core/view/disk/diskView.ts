@@ -56,6 +56,7 @@ export class DiskViews {
   readonly #contents = new Memos<number, Contents>();
   readonly #cut = new Memo<DiskCutView | null>();
 
+  /** `readers` is deprecated. */
   constructor(readers?: BatchReader) {
     this.#batches = new RecordReader(readers?.decodeRecordBatch);
   }

@@ -7,7 +7,6 @@ import {
   RECORD_HEADER_BYTES,
   segmentOfFileName,
 } from "../../wal/index.ts";
-import type { BatchReader } from "../readers.ts";
 import { RecordReader } from "../cluster/recordReader.ts";
 import { cached } from "../memo.ts";
 import type { DamageView, WritePathView, WrittenItemView } from "../model/writePath.ts";
@@ -38,17 +37,13 @@ interface Corruption {
 
 /** Builds each node's `WritePathView` for one log. */
 export class WritePaths {
-  readonly #batches: RecordReader;
+  readonly #batches = new RecordReader();
   readonly #flips = new Map<number, readonly Flip[]>();
   #log = "";
   /** Keyed by node, then by file name. */
   #readers = new Map<number, ReadonlyMap<string, LoggedItems>>();
   #aftermaths = new WeakMap<DiskCrash, Aftermath>();
   #corruptions = new WeakMap<FoundUnreadable, Corruption>();
-
-  constructor(reader?: BatchReader) {
-    this.#batches = new RecordReader(reader?.decodeRecordBatch);
-  }
 
   observe({ node, event }: WorldEvent): void {
     if (event.kind === "bitFlipped")

@@ -1,8 +1,10 @@
 import type { Flight, RequestRecord } from "../../sim/index.ts";
 import { describeHit } from "../../sim/requests/faultText.ts";
+import { decodeCompressedBatch } from "../../wire/codecs.ts";
 import { describeRequest, describeResponse } from "../../wire/describe.ts";
 import type { FieldDescribed, FrameDescribed } from "../../wire/describe.ts";
-import { decodeRecordBatch, splitBatches } from "../../wire/index.ts";
+import { splitBatches } from "../../wire/index.ts";
+import type { decodeRecordBatch } from "../../wire/index.ts";
 import { FRAME_BYTES_SHOWN_MAX } from "../model/inspection.ts";
 import type { FrameFieldView, FrameView, Inspected, InspectionView } from "../model/inspection.ts";
 import { requestOf } from "../cluster/requests/lastRequests.ts";
@@ -32,9 +34,9 @@ export class Inspector {
   /** The inspected message, kept here because the world may already have discarded it. */
   #flight: Flight | null = null;
 
-  /** Pass `@chronik/core/wire/codecs` to show the records of compressed batches too. */
+  /** `codecs` is deprecated. */
   constructor(codecs: Partial<FrameReaders> = {}) {
-    this.decodeBatch = codecs.decodeCompressedBatch ?? decodeRecordBatch;
+    this.decodeBatch = codecs.decodeCompressedBatch ?? decodeCompressedBatch;
   }
 
   /** Returns null for inter-broker messages, which the simulator does not encode. */

@@ -1,11 +1,11 @@
-import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
 import { expect, test } from "vitest";
-import { createProjector, createWorld } from "./simulation.ts";
+import { DEFAULT_RUN_OPTIONS, World } from "../../sim/index.ts";
+import { Projector } from "../project.ts";
 
 test("the view shows the records of a topic that compresses", () => {
-  const projector = createProjector(null);
+  const projector = new Projector();
   const options = { ...DEFAULT_RUN_OPTIONS, nodeCount: 1 };
-  const world = createWorld({ seed: 1, options, actions: [] }, projector.onEvent);
+  const world = new World({ seed: 1, options, actions: [] }, { onEvent: projector.onEvent });
   const topic = "orders";
   const sizes = { partitionCount: 1, replicationFactor: 1, minInsyncReplicas: 1 };
   world.act({ kind: "createTopic", topic, ...sizes, configs: "compression.type=lz4" });
