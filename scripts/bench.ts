@@ -1,8 +1,8 @@
 /** `npm run bench`: benchmarks the core and compares it with other implementations. */
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { cpus } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import type { Sample } from "./bench/measure.ts";
 import { buildPeers, measurePeer } from "./bench/peers.ts";
 import { selfTimes } from "./bench/profile.ts";
@@ -10,7 +10,7 @@ import type { CpuProfile } from "./bench/profile.ts";
 import { resultOf, tableOf } from "./bench/report.ts";
 import type { Suite, Workload } from "./bench/suite.ts";
 import { suites } from "./bench/suites.ts";
-import { callerFolder } from "./callerFolder.ts";
+import { outputFolder } from "./callerFolder.ts";
 import { readOptions } from "./options.mjs";
 import { showProgress } from "./stress/showProgress.ts";
 
@@ -80,7 +80,7 @@ const { compile } = await import("./bench/processes.ts");
 const program = await compile(new URL("./bench/measure.ts", import.meta.url));
 process.on("exit", () => program.remove());
 if (values.profile === undefined) measureAll();
-else profileAll(resolve(callerFolder("bench"), values.profile));
+else profileAll(outputFolder("bench", values.profile));
 
 function measureAll(): void {
   const samples = new Map<Job, Sample[]>(jobs.map((job) => [job, []]));
@@ -122,7 +122,6 @@ function measureAll(): void {
 }
 
 function profileAll(folder: string): void {
-  mkdirSync(folder, { recursive: true });
   for (const job of jobs) {
     const path = join(folder, `${job.suite.name}-${job.workload.name}.cpuprofile`);
     runOne(job, path);

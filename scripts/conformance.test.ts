@@ -64,7 +64,7 @@ ok      1 of 1 passed  DIR/other.data
   });
 
   test.each([
-    [["missing"], "does not exist. Specify a data file or a directory."],
+    [["missing"], "missing: it does not exist. Check the path."],
     [["empty"], "contains no *.txt files. Specify a directory of data files."],
     [["good/comment.txt"], "Nothing was replayed, because these files contain no directives."],
     [[], "Install Go, or specify their directory."],

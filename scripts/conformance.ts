@@ -10,7 +10,7 @@ import { parseDataFile } from "../core/datadriven/dataFile.ts";
 import { describeDifference } from "../core/datadriven/difference.ts";
 import { replay } from "../core/raft/conformance/replay.ts";
 import { decodeFile } from "../src/share/fileText.ts";
-import { callerFolder } from "./callerFolder.ts";
+import { callerFolder, exitOnFileError } from "./callerFolder.ts";
 
 /** The release of etcd's Raft whose transcripts we match. */
 const ETCD_MODULE = "go.etcd.io/raft/v3@v3.7.0";
@@ -50,21 +50,23 @@ function downloadEtcd(): string {
 /** Expands a file or directory argument to data files. */
 function filesOf(arg: string): readonly string[] {
   const path = resolve(callerFolder("conformance"), arg);
-  const found = statSync(path, { throwIfNoEntry: false });
-  if (found === undefined) fail(`${arg} does not exist. Specify a data file or a directory.`);
-  if (!found.isDirectory()) return [path];
-  const files = readdirSync(path, { recursive: true, encoding: "utf8" })
-    .filter((name) => name.endsWith(".txt"))
-    .map((name) => join(path, name))
-    .filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile() === true)
-    .sort();
+  const files = exitOnFileError("read", path, () => findDataFiles(path));
   if (files.length === 0)
     fail(`${arg} contains no *.txt files. Specify a directory of data files.`);
   return files;
 }
 
+function findDataFiles(path: string): readonly string[] {
+  if (!statSync(path).isDirectory()) return [path];
+  return readdirSync(path, { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith(".txt"))
+    .map((name) => join(path, name))
+    .filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile() === true)
+    .sort();
+}
+
 function replayFile(path: string): void {
-  const decoded = decodeFile(readFileSync(path));
+  const decoded = decodeFile(exitOnFileError("read", path, () => readFileSync(path)));
   const parts = decoded.ok ? parseDataFile(decoded.text) : { error: decoded.reason, line: 1 };
   if ("error" in parts) {
     failed++;

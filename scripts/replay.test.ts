@@ -68,7 +68,7 @@ describe("npm run replay", () => {
       '"https://example.org/" is neither an existing file nor a link to a run.',
     ],
     ["https://example.org/?seed=7#run=", "This link cannot be opened."],
-    ["runs", "runs is a directory. Specify a run file."],
+    ["runs", "Cannot read runs: it is a directory. Specify a file."],
     ["empty.jsonl", 'The file "empty.jsonl" cannot be opened. The file is empty.'],
     ["huge.jsonl", "It is larger than 64 MiB."],
     ["empty.jsonl/run", '"empty.jsonl/run" is neither an existing file'],

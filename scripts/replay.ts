@@ -2,10 +2,11 @@
  * `npm run replay -- LINK | FILE`: replays a link or a run file in Node.js and prints its trace hash, which
  * the page shows next to the seed. Warns if the run had a different hash when it was shared.
  */
-import { createReadStream, existsSync, statSync } from "node:fs";
+import { createReadStream, existsSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { replay } from "@chronik/core/sim/clients";
+import { describeFileError } from "../core/host/terminal/fileError.ts";
 import { printable } from "../core/host/terminal/printable.ts";
 import { openingOf } from "../src/share/opening.ts";
 import { otherCourse } from "../src/share/otherRelease.ts";
@@ -43,10 +44,9 @@ async function fileToOpen(name: string) {
   const path = resolve(callerFolder("replay"), name);
   // Unlike statSync, this does not throw for a link that is too long to be a path.
   if (!existsSync(path)) return null;
-  if (statSync(path).isDirectory()) fail(`${name} is a directory. Specify a run file.`);
   // One byte beyond the limit is enough to reject the file.
   const bytes = await buffer(createReadStream(path, { end: RUN_FILE_LENGTH_MAX })).catch(
-    ({ message }: Error) => fail(`Cannot read ${name}: ${message}.`),
+    (error: unknown) => fail(describeFileError("read", name, error)),
   );
   return { kind: "openFile", name: basename(path), bytes } as const;
 }
@@ -54,7 +54,9 @@ async function fileToOpen(name: string) {
 function linkToOpen(link: string) {
   const [asked = ""] = /[?#].*/s.exec(link) ?? [];
   if (!/(?:seed|scenario|run)(?:=|%3D)/i.test(asked)) {
-    fail(`"${link}" is neither an existing file nor a link to a run.`);
+    fail(
+      `"${link}" is neither an existing file nor a link to a run. Check the path, or copy the whole link.`,
+    );
   }
   const { search, hash } = new URL(asked, "http://localhost/");
   return { kind: "openAddress", search, hash } as const;

@@ -1,5 +1,5 @@
 /** `npm run screenshots`: captures the main states of the page, for the README and for review. */
-import { copyFileSync, existsSync, mkdirSync } from "node:fs";
+import { copyFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { checkNode, ensureChromium, ensurePackages, root, run, say, tool } from "./install.mjs";
 import { readOptions } from "./options.mjs";
@@ -171,9 +171,12 @@ const { values: flags } = readOptions(USAGE, {
 });
 checkNode();
 ensurePackages();
+// Not imported statically, because a fresh clone installs tsx first.
+const { tsImport } = await import("tsx/esm/api");
+const { outputFolder } = await tsImport("./callerFolder.ts", import.meta.url);
+const out = outputFolder("screenshots", flags.out);
 const executablePath = ensureChromium();
 if (!flags["no-build"]) run(tool("vite"), ["build", "--logLevel", "warn"]);
-mkdirSync(flags.out, { recursive: true });
 
 const { preview } = await import("vite");
 const { chromium } = await import("@playwright/test");
@@ -189,9 +192,9 @@ for (const { look, ...options } of LOOKS) {
 }
 await browser.close();
 await server.close();
-const shown = join(flags.out, "light-05-five-in-trouble.png");
+const shown = join(out, "light-05-five-in-trouble.png");
 if (existsSync(shown)) copyFileSync(shown, join(root, "docs", "screenshot.png"));
-say(`Screenshots are in ${flags.out}`);
+say(`Screenshots are in ${out}`);
 
 /** Captures a state in a new browser context, and prints any console errors. */
 async function shoot(name, { address, bring }, options) {
@@ -211,7 +214,7 @@ async function shoot(name, { address, bring }, options) {
   } catch (error) {
     say(`Could not reach the state ${name}: ${error.message.split("\n")[0]}`);
   }
-  await page.screenshot({ path: join(flags.out, `${name}.png`) });
+  await page.screenshot({ path: join(out, `${name}.png`) });
   await context.close();
 }
 

@@ -85,3 +85,12 @@ export function readPort(text: string, option = "--port"): number {
   if (port >= 1 && port <= 65_535) return port;
   throw new CommandError(`${option} must be a number from 1 to 65535, not "${text}".`, 2);
 }
+
+/** Explains a failure to listen on the port that `option` selects. Returns any other error unchanged. */
+export function toPortError(error: unknown, option: string): unknown {
+  const { code, port } = Object(error) as { readonly code?: string; readonly port?: number };
+  const fix = `Choose another with ${option} N.`;
+  if (code === "EADDRINUSE") return new CommandError(`Port ${port} is already in use. ${fix}`);
+  if (code === "EACCES") return new CommandError(`No permission to listen on port ${port}. ${fix}`);
+  return error;
+}

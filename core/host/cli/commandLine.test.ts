@@ -40,9 +40,10 @@ test.each([
 });
 
 test.each([
-  [["third"], 'Unknown command "third".'],
-  [["toString"], 'Unknown command "toString".'],
-  [["\u001b[2J\r"], 'Unknown command "\\u001b[2J\\u000d".'],
+  [["third"], 'Unknown command "third". Expected one of: first, second.'],
+  [["secnd"], 'Unknown command "secnd". Did you mean "second"?'],
+  [["toString"], 'Unknown command "toString". Expected one of: first, second.'],
+  [["\u001b[2J\r"], 'Unknown command "\\u001b[2J\\u000d". Expected one of: first, second.'],
   [["--prot", "80"], "Unknown option '--prot'\n(Did you mean --port?)"],
   [["second", "--port", "80"], "Unknown option '--port'"],
   [["second", "--port", "80", "--help"], "Unknown option '--port'"],
@@ -62,7 +63,12 @@ test("a runtime failure exits with code 1 and prints no hint", async () => {
 });
 
 test.each([
-  ["a system error", async () => void readFileSync("no-such-file"), 1, /^chronik: ENOENT.*\.$/],
+  [
+    "a system error",
+    async () => void readFileSync("no-such-file"),
+    1,
+    /no-such-file: it does not exist/,
+  ],
   ["a failed write to stdout", failWrite("ENOSPC"), 1, /Cannot write to standard output: ENOSPC/],
   ["a closed pipe", failWrite("EPIPE"), 0, /^$/],
 ])("%s is reported without a stack trace", async (_, act, code, message) => {
@@ -82,6 +88,15 @@ test("--help lists the commands and each command's options", async () => {
   expect(out).toMatch(/^ {2}second +does second$/m);
   expect(out).toMatch(/^ {2}--port <N> +a port$/m);
   expect((await run("second", "--help")).out).not.toContain("--port");
+});
+
+test("the broker's help lists the aliases of its flags", async () => {
+  const out = vi.spyOn(console, "log").mockReturnValue();
+  await runCommandLine(["broker", "--help"], COMMANDS);
+  const help = out.mock.calls.join().replace(/\s+/g, " ");
+  vi.restoreAllMocks();
+  expect(help).toContain("; also --id --data-dir");
+  expect(help).toContain("; also --data --cluster");
 });
 
 test("--version prints the package version", async () => {

@@ -1,6 +1,8 @@
 import { setImmediate } from "node:timers/promises";
+import { suggest } from "../cluster/arguments.ts";
 import { version } from "../packageFiles.ts";
 import { CommandError } from "../terminal/commandError.ts";
+import { describeFileError, isSystemError } from "../terminal/fileError.ts";
 import { printable } from "../terminal/printable.ts";
 import { createParser, readArguments } from "./command.ts";
 import type { Command } from "./command.ts";
@@ -29,13 +31,19 @@ export async function runCommandLine(args: readonly string[], commands: Commands
     if (stdoutError !== null) throw outputError(stdoutError);
     return 0;
   } catch (thrown) {
-    const isSystemError = thrown instanceof Error && "syscall" in thrown;
-    const error = isSystemError ? new CommandError(`${thrown.message}.`) : thrown;
+    const error = isSystemError(thrown) ? toCommandError(thrown) : thrown;
     if (!(error instanceof CommandError)) throw error;
     const hint = error.exitCode === 2 ? '\nRun "chronik --help" for usage.' : "";
     console.error(`chronik: ${printable(error.message)}${hint}`);
     return error.exitCode;
   }
+}
+
+function toCommandError(error: NodeJS.ErrnoException): CommandError {
+  const { path, message } = error;
+  return new CommandError(
+    path === undefined ? `${message}.` : describeFileError("use", path, error),
+  );
 }
 
 function recordStdoutError(error: Error): void {
@@ -46,7 +54,9 @@ async function dispatch(args: readonly string[], commands: Commands): Promise<vo
   const isNamed = /^[^-]/.test(args[0] ?? "");
   const [name = ""] = isNamed ? args : Object.keys(commands);
   const found = Object.hasOwn(commands, name) ? commands[name] : undefined;
-  if (found === undefined) throw new CommandError(`Unknown command "${name}".`, 2);
+  if (found === undefined) {
+    throw new CommandError(`Unknown command "${name}". ${suggest(name, Object.keys(commands))}`, 2);
+  }
   const command = { ...found, options: { ...found.options, ...GENERAL } };
   const { values, words } = readArguments(args.slice(isNamed ? 1 : 0), command);
   if (values["help"] === true) {

@@ -2,6 +2,7 @@ import { readFile, stat } from "node:fs/promises";
 import { decodeText } from "../../base/decodeText.ts";
 import { EXERCISES } from "../../workshop/index.ts";
 import type { Counterexample, Exercise, JobResult } from "../../workshop/index.ts";
+import { withFileErrors } from "../terminal/fileError.ts";
 import { runIsolated } from "./runIsolated.ts";
 
 export interface Grading {
@@ -35,7 +36,7 @@ const CAUSES = { hang: "timeout", memory: "memory", stopped: "error", engine: "e
 export async function grade(file: string, grading: Grading): Promise<Grade> {
   let { exercise } = grading;
   try {
-    const text = await readSolution(file);
+    const text = await withFileErrors("read", file, () => readSolution(file));
     exercise ??= exerciseOf(text);
     const { runs, ...search } = exercise.check;
     const result = await runIsolated({
@@ -58,7 +59,8 @@ export const functionName = ({ region }: Exercise): string => /[\w$]+$/.exec(reg
 
 async function readSolution(file: string): Promise<string> {
   const stats = await stat(file);
-  if (!stats.isFile()) throw new Error("Not a regular file.");
+  if (!stats.isFile())
+    throw new Error(`${file} is not a regular file. Specify the files of the solutions.`);
   if (stats.size > FILE_BYTES_MAX) {
     throw new Error(`The file has ${stats.size} bytes, but the limit is ${FILE_BYTES_MAX}.`);
   }

@@ -6,6 +6,7 @@ import type { Exercise } from "../../workshop/index.ts";
 import type { OptionValues } from "../cli/command.ts";
 import { print, table } from "../cli/print.ts";
 import { CommandError } from "../terminal/commandError.ts";
+import { withFileErrors } from "../terminal/fileError.ts";
 import { printable } from "../terminal/printable.ts";
 import { functionName, grade } from "./grade.ts";
 import type { Grade, Grading } from "./grade.ts";
@@ -24,7 +25,9 @@ export async function check(files: readonly string[], values: OptionValues): Pro
     runs: readInteger(values, "runs", 1, 10_000),
     engine: await engineScript(),
   };
-  if (typeof save === "string") await mkdir(save, { recursive: true });
+  if (typeof save === "string") {
+    await withFileErrors("create", save, () => mkdir(save, { recursive: true }));
+  }
   const grades = await gradeAll(files, grading);
 
   const reports = [];

@@ -1,17 +1,9 @@
 /** `npm run bench -- broker`: see `USAGE`. */
-import {
-  closeSync,
-  fdatasyncSync,
-  mkdirSync,
-  openSync,
-  rmSync,
-  statSync,
-  writeSync,
-} from "node:fs";
+import { closeSync, fdatasyncSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join } from "node:path";
 import { median } from "d3-array";
-import { callerFolder } from "../../callerFolder.ts";
+import { existingFolder, outputFolder } from "../../callerFolder.ts";
 import { readOptions, refuse } from "../../options.mjs";
 import { KafkaCluster } from "../../oracle/kafka/kafkaCluster.ts";
 import { showProgress } from "../../stress/showProgress.ts";
@@ -152,10 +144,7 @@ function readArguments(args: readonly string[]) {
       USAGE,
     );
   }
-  const disk = resolve(callerFolder("bench"), values.disk);
-  if (statSync(disk, { throwIfNoEntry: false })?.isDirectory() !== true) {
-    refuse(`--disk must be an existing directory, got "${values.disk}".`, USAGE);
-  }
+  const disk = existingFolder("bench", values.disk);
   const chosen = positionals.length === 0 ? names : positionals;
   const plan: Plan = {
     workloads: WORKLOADS.filter(({ name }) => chosen.includes(name)),
@@ -220,7 +209,6 @@ function syncMs(folder: string): number {
 /** Node.js options that make each broker write a CPU profile on exit. */
 function profileOptions(folder: string | undefined): readonly string[] {
   if (folder === undefined) return [];
-  const path = resolve(callerFolder("bench"), folder);
-  mkdirSync(path, { recursive: true });
+  const path = outputFolder("bench", folder);
   return ["--cpu-prof", `--cpu-prof-dir=${path}`];
 }

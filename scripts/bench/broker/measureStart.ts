@@ -2,14 +2,15 @@
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { callerFolder } from "../../callerFolder.ts";
+import { existingFolder } from "../../callerFolder.ts";
 import { readOptions } from "../../options.mjs";
 import { inService } from "./inService.ts";
 import { machine } from "../machine.ts";
 import { compile } from "../processes.ts";
 import { storePartitions } from "./storedPartitions.ts";
+import { BROKER_HEAP_FLAGS } from "../../../core/host/cli/heapFlags.ts";
 
 const PORT_DEFAULT = "28210";
 const GIGABYTE = 1_000_000_000;
@@ -42,7 +43,7 @@ export async function measureStart(args: readonly string[]): Promise<void> {
       gigabytes: { type: "string", default: "10" },
     },
   });
-  const disk = resolve(callerFolder("bench"), values.disk);
+  const disk = existingFolder("bench", values.disk);
   const folder = mkdtempSync(join(disk, "chronik-bench-data-"));
   const port = Number(values.port);
   const { path, remove } = await compile(new URL("./brokerProcess.ts", import.meta.url));
@@ -65,7 +66,7 @@ async function startOnce(program: string, folder: string, port: number): Promise
   const options = ["--cluster", `127.0.0.1:${port}`, "--id", "1", "--data", folder];
   const broker = spawn(
     process.execPath,
-    [program, "broker", ...options, "--metrics-port", `${port + 1}`],
+    [...BROKER_HEAP_FLAGS, program, "broker", ...options, "--metrics-port", `${port + 1}`],
     { stdio: ["ignore", "pipe", "inherit"] },
   );
   try {

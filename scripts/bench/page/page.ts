@@ -2,7 +2,7 @@
  * `npm run bench -- page`: measures the built page against its budgets, served locally to headless Chromium
  * without a GPU.
  */
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Browser } from "@playwright/test";
 import { median } from "d3-array";
@@ -37,6 +37,7 @@ import { tableOfFigures } from "./pageTable.ts";
 import type { Figure } from "./pageTable.ts";
 import { measureCounterexamples } from "./pageWorkshop.ts";
 import { watchStealTime } from "../stealTime.ts";
+import { existingFolder } from "../../callerFolder.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const SECOND_US = 1_000_000;
@@ -95,7 +96,8 @@ export async function measurePage(args: readonly string[]): Promise<void> {
     refuse(`--events must be a positive integer; received "${values.events}".`, USAGE);
   }
   const names = positionals.length === 0 ? Object.keys(PARTS) : positionals;
-  const folder = values.dist === undefined ? await buildPage() : resolve(values.dist);
+  const folder =
+    values.dist === undefined ? await buildPage() : existingFolder("bench", values.dist);
   const server = await servePage(folder);
   const browser = await launchBrowser();
   const pace = { what: "reference workload", unit: "ms" };

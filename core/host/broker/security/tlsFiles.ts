@@ -3,6 +3,7 @@ import { readFileSync, unwatchFile, watchFile } from "node:fs";
 import { createSecureContext } from "node:tls";
 import type { SecureContextOptions } from "node:tls";
 import { decodeText } from "../../../base/decodeText.ts";
+import { describeFileError } from "../../terminal/fileError.ts";
 import { SecurityFileError } from "./securityFileError.ts";
 
 /** Paths of the PEM files that a broker or command needs for TLS. */
@@ -120,6 +121,6 @@ function readText(path: string): string {
       .filter((line) => line !== "")
       .join("\n");
   } catch (error) {
-    throw new SecurityFileError(`Cannot read ${path}: ${(error as Error).message}.`);
+    throw new SecurityFileError(describeFileError("read", path, error));
   }
 }

@@ -15,6 +15,7 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 import { decodeText } from "../../../base/decodeText.ts";
+import { describeFileError, isSystemError } from "../../terminal/fileError.ts";
 import { SCRAM_MECHANISMS } from "./scram.ts";
 import type { ScramKeys, ScramMechanism } from "./scram.ts";
 import { SecurityFileError } from "./securityFileError.ts";
@@ -43,12 +44,12 @@ export function readUsersFile(path: string, whenMissing?: UsersFile): UsersFile 
   try {
     text = decodeText(readFileSync(path), TextDecoder).text;
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
+    const { code } = error as NodeJS.ErrnoException;
     if (code === "ENOENT" && whenMissing !== undefined) return whenMissing;
     throw new SecurityFileError(
       code === "ENOENT"
         ? `The users file ${path} does not exist. Create it with "chronik users add NAME --users ${path}".`
-        : `Cannot read the users file ${path}: ${message}.`,
+        : describeFileError("read the users file", path, error),
     );
   }
   const invalid = (reason: string): SecurityFileError =>
@@ -107,10 +108,8 @@ export function updateUsersFile(path: string, update: () => UsersFile): void {
     }
     syncDirectory(dirname(target));
   } catch (error) {
-    if (!(error instanceof Error && "syscall" in error)) throw error;
-    const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
-    const reason = isMissing ? `the directory ${dirname(path)} does not exist` : error.message;
-    throw new SecurityFileError(`Cannot write the users file ${path}: ${reason}.`);
+    if (!isSystemError(error)) throw error;
+    throw new SecurityFileError(describeFileError("write the users file", path, error));
   }
 }
 

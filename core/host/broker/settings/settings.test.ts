@@ -212,7 +212,7 @@ describe("a properties file", () => {
   });
 
   test("is rejected if it does not exist", () => {
-    expect(() => readSettings({ config: join(folder, "none") })).toThrow("--config: ENOENT");
+    expect(() => readSettings({ config: join(folder, "none") })).toThrow("none: it does not exist");
   });
 });
 

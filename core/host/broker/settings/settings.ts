@@ -3,6 +3,7 @@ import { WrongValue } from "../../../base/settingValue.ts";
 import { BROKER_PROPERTIES, parseBrokerProperties } from "../../../broker/index.ts";
 import type { BrokerConfig } from "../../../broker/index.ts";
 import { CommandError } from "../../terminal/commandError.ts";
+import { describeFileError } from "../../terminal/fileError.ts";
 import type { CommandOption, OptionValues } from "../../cli/command.ts";
 import { HOST_SETTINGS } from "./hostSettings.ts";
 import type { HostValues } from "./hostSettings.ts";
@@ -45,8 +46,12 @@ const BY_NAME = new Map(
 export const SETTING_OPTIONS: Readonly<Record<string, CommandOption>> = Object.fromEntries(
   ALL.flatMap((setting) => {
     const { name, flags = [], value, meaning, hasNoEffect = false } = setting;
-    const summary = `${meaning.charAt(0).toLowerCase()}${meaning.slice(1)}`;
     const [shown, ...others] = [...flags, name];
+    // Names with dots are Kafka's, which the help would list for almost every flag.
+    const aliases = others
+      .filter((other) => !other.includes("."))
+      .map((other) => `; also --${other}`);
+    const summary = `${meaning.charAt(0).toLowerCase()}${meaning.slice(1)}${aliases.join("")}`;
     return [
       [shown, { value, summary, ...(hasNoEffect && { isAlias: true }) }] as const,
       ...others.map((other) => [other, { value, summary, isAlias: true }] as const),
@@ -183,6 +188,6 @@ function readFile(path: string): Uint8Array {
   try {
     return readFileSync(path);
   } catch (error) {
-    throw new CommandError(`--config: ${(error as Error).message}.`, 2);
+    throw new CommandError(describeFileError("read the config file", path, error), 2);
   }
 }

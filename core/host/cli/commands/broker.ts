@@ -1,6 +1,5 @@
 import { CommandError } from "../../terminal/commandError.ts";
 import type { Command } from "../command.ts";
-import { tuneHeapGrowth } from "../heapGrowth.ts";
 import { CONNECTION_LIMITS } from "../../broker/net/connectionLimits.ts";
 import { EventLog } from "../../broker/log/eventLog.ts";
 import { serveMetrics } from "../../broker/metrics/metricsServer.ts";
@@ -12,6 +11,11 @@ import { networkOf } from "../../broker/settings/network.ts";
 import { readSettings, SETTING_OPTIONS } from "../../broker/settings/settings.ts";
 
 const REPLICAS_DEFAULT = 3;
+const LISTEN_PROBLEMS: Readonly<Record<string, string>> = {
+  EADDRINUSE: "is already in use.",
+  EADDRNOTAVAIL: "does not belong to this machine. Check --cluster and --listeners.",
+  EACCES: "needs a permission that this user lacks. Choose a port above 1023.",
+};
 
 export const broker: Command = {
   summary: "Run a Kafka broker that stores its data on disk",
@@ -33,7 +37,6 @@ export const broker: Command = {
     "chronik broker --config server.properties --num.partitions 6",
   ],
   async run(values) {
-    tuneHeapGrowth();
     const { host, config, properties, warnings } = readSettings(values);
     const network = networkOf(host);
     const { id, addresses, listenAt, advertised } = network;
@@ -120,9 +123,12 @@ async function withCommandErrors<T>(started: Promise<T>): Promise<T> {
   try {
     return await started;
   } catch (error) {
-    if (!(error instanceof Error && "code" in error)) throw error;
-    if (error.code !== "EADDRINUSE") throw new CommandError(error.message);
+    // `runCommandLine` words the errors of files.
+    if (!(error instanceof Error && "code" in error) || "path" in error) throw error;
     const { address, port } = error as { readonly address?: string; readonly port?: number };
-    throw new CommandError(`Address ${address}:${port} is already in use.`);
+    const problem = LISTEN_PROBLEMS[String(error.code)];
+    throw new CommandError(
+      problem === undefined ? error.message : `Address ${address}:${port} ${problem}`,
+    );
   }
 }

@@ -1,10 +1,13 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { CommandError } from "../../terminal/commandError.ts";
-import { readPort } from "../command.ts";
+import { withFileErrors } from "../../terminal/fileError.ts";
+import { readPort, toPortError } from "../command.ts";
 import type { Command } from "../command.ts";
 import { NOT_BUILT, pageFolder } from "../../packageFiles.ts";
 import { BrokerProcesses } from "../brokerProcesses.ts";
+import { BROKER_HEAP_FLAGS } from "../heapFlags.ts";
+import { createDirectory } from "../../storage/disk/directorySync.ts";
 import { NO_CREDENTIALS } from "../../broker/security/security.ts";
 import { serveWatch } from "../../web/serveWatch.ts";
 import type { ServedWatch } from "../../web/serveWatch.ts";
@@ -35,12 +38,15 @@ export const demo: Command = {
     const ids = Array.from({ length: BROKERS }, (_, at) => at + 1);
     const addresses = ids.map((id) => `127.0.0.1:${first + id - 1}`);
     const [, program = ""] = process.argv;
-    const broker = [...process.execArgv, program, "broker", "--cluster", addresses.join()];
+    const node = [...BROKER_HEAP_FLAGS, ...process.execArgv];
+    const broker = [...node, program, "broker", "--cluster", addresses.join()];
     const processes = new BrokerProcesses(
       ids.map((id) => [...broker, "--id", `${id}`, "--data", join(String(data), `n${id}`)]),
       console.log,
     );
     const chosen = pagePort === undefined ? null : readPort(String(pagePort), "--page-port");
+    // Otherwise each broker would report the same error.
+    await withFileErrors("create", String(data), () => createDirectory(String(data)));
     const page = await servePage(addresses, processes, chosen);
     const ready = processes.start();
     for (const signal of ["SIGINT", "SIGTERM"] as const) {
@@ -73,8 +79,8 @@ async function servePage(
   const watched = { addresses, credentials: NO_CREDENTIALS, mayChange: true, processes };
   try {
     return await serveWatch(watched, folder, chosen ?? PAGE_PORT_DEFAULT);
-  } catch {
+  } catch (error) {
     if (chosen === null) return await serveWatch(watched, folder, 0);
-    throw new CommandError(`Port ${chosen} is already in use. Choose another with --page-port N.`);
+    throw toPortError(error, "--page-port");
   }
 }

@@ -1,4 +1,6 @@
+import { accessSync, constants, statSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
+import { dirname, sep } from "node:path";
 import { createInterface } from "node:readline";
 import { setFlagsFromString } from "node:v8";
 import { formatSeconds } from "../../../base/format.ts";
@@ -7,9 +9,9 @@ import type { LogLine } from "../../cluster/log.ts";
 import { startCluster } from "../../cluster/testCluster.ts";
 import type { Cluster } from "../../cluster/testCluster.ts";
 import { CommandError } from "../../terminal/commandError.ts";
-import { readPort } from "../command.ts";
+import { describeFileError, isSystemError, withFileErrors } from "../../terminal/fileError.ts";
+import { readPort, toPortError } from "../command.ts";
 import type { Command, OptionValues } from "../command.ts";
-import { isNewNode } from "../isNewNode.ts";
 import { runLine } from "./devInput.ts";
 
 const PORT_DEFAULT = "9092";
@@ -24,7 +26,8 @@ const PAGE_PORT = 4174;
 const SMALL_HEAP = [
   "--semi-space-growth-factor=1",
   "--heap-growing-percent=150",
-  ...(isNewNode ? ["--memory-saver-mode"] : []),
+  // Older Node.js versions print an error for this flag.
+  ...(Number.parseInt(process.versions.node, 10) >= 24 ? ["--memory-saver-mode"] : []),
 ];
 
 /** A test cluster for clients in any language. Reads commands from stdin: "kill n2", "cut n1", "heal". */
@@ -71,9 +74,12 @@ export const dev: Command = {
     if (caFile !== undefined && values["tls"] === undefined) {
       throw new CommandError("--save-ca requires --tls.", 2);
     }
+    for (const file of [save, caFile]) {
+      if (typeof file === "string") await withFileErrors("write", file, () => checkWritable(file));
+    }
     for (const flag of SMALL_HEAP) setFlagsFromString(flag);
     const port = pagePort === undefined ? null : readPort(String(pagePort), "--page-port");
-    const cluster = await start(optionsOf(values));
+    const cluster = await start(readClusterOptions(values));
     try {
       if (typeof caFile === "string") await writeFile(caFile, cluster.ca!);
       const page = await watchMessage(cluster, port);
@@ -91,23 +97,32 @@ export const dev: Command = {
   },
 };
 
-function optionsOf(values: OptionValues): ClusterOptions {
+/** The run is saved on exit, when it would be too late to choose another path. */
+function checkWritable(file: string): void {
+  const stats = statSync(file, { throwIfNoEntry: false });
+  accessSync(stats === undefined ? dirname(file) + sep : file, constants.W_OK);
+  if (stats?.isDirectory() === true || file.endsWith(sep)) {
+    throw new CommandError(describeFileError("write", file, { code: "EISDIR" }));
+  }
+}
+
+function readClusterOptions(values: OptionValues): ClusterOptions {
   const { brokers = BROKERS_DEFAULT, port = PORT_DEFAULT, seed = "1", sasl } = values;
   const { "default-partitions": defaultPartitions } = values;
-  const topics = pairsOf(values["topics"], ":").map(([name, count]) => {
-    return [name, count === undefined ? {} : { partitions: numberOf(count) }] as const;
+  const topics = splitPairs(values["topics"], ":").map(([name, count]) => {
+    return [name, count === undefined ? {} : { partitions: toNumber(count) }] as const;
   });
-  const groups = pairsOf(values["groups"], "=").map(([name, ms = ""]) => [name, numberOf(ms)]);
-  const users = pairsOf(sasl, ":").map(([name, password]) => {
+  const groups = splitPairs(values["groups"], "=").map(([name, ms = ""]) => [name, toNumber(ms)]);
+  const users = splitPairs(sasl, ":").map(([name, password]) => {
     if (password !== undefined) return [name, password] as const;
     throw new CommandError("--sasl takes USER:PASSWORD pairs, whose passwords have no commas.", 2);
   });
   return {
-    brokers: numberOf(brokers),
-    seed: numberOf(seed),
+    brokers: toNumber(brokers),
+    seed: toNumber(seed),
     firstPort: readPort(String(port)),
     topics: Object.fromEntries(topics),
-    ...(defaultPartitions !== undefined && { defaultPartitions: numberOf(defaultPartitions) }),
+    ...(defaultPartitions !== undefined && { defaultPartitions: toNumber(defaultPartitions) }),
     autoCreateTopics: values["no-auto-create-topics"] === undefined,
     cleanLogs: values["no-clean-logs"] === undefined,
     groups: Object.fromEntries(groups) as Readonly<Record<string, number>>,
@@ -119,7 +134,7 @@ function optionsOf(values: OptionValues): ClusterOptions {
 }
 
 /** Splits "a:1,b" into names and optional values. */
-function pairsOf(list: OptionValues[string], separator: string): [string, string?][] {
+function splitPairs(list: OptionValues[string], separator: string): [string, string?][] {
   const items = String(list ?? "").split(",");
   return items
     .filter((item) => item !== "")
@@ -130,7 +145,7 @@ function pairsOf(list: OptionValues[string], separator: string): [string, string
 }
 
 /** Other text is passed on unchanged, so that the cluster's error quotes it. */
-function numberOf(text: string | true): number {
+function toNumber(text: string | true): number {
   return (text === "" || Number.isNaN(Number(text)) ? text : Number(text)) as number;
 }
 
@@ -139,9 +154,7 @@ async function start(options: ClusterOptions): Promise<Cluster> {
     return await startCluster(options);
   } catch (error) {
     if (!(error instanceof Error)) throw error;
-    if (isPortInUse(error)) {
-      throw new CommandError(`Port ${error.port} is already in use. Choose another with --port N.`);
-    }
+    if (isSystemError(error)) throw toPortError(error, "--port");
     const isUsage = error instanceof RangeError || error instanceof TypeError;
     throw new CommandError(error.message.replace(/^startCluster\(\):? /, ""), isUsage ? 2 : 1);
   }
@@ -153,8 +166,8 @@ async function watchMessage(cluster: Cluster, port: number | null): Promise<stri
     const watched = cluster.watch(port ?? PAGE_PORT);
     return `Watch it at ${await (port === null ? watched.catch(() => cluster.watch()) : watched)}`;
   } catch (error) {
-    if (!isPortInUse(error)) return messageOf(error);
-    throw new CommandError(`Port ${port} is already in use. Choose another with --page-port N.`);
+    if (port === null || !isSystemError(error)) return errorMessage(error);
+    throw toPortError(error, "--page-port");
   }
 }
 
@@ -165,7 +178,7 @@ async function serveInput(cluster: Cluster): Promise<void> {
   lines.on("line", (line) => {
     if (line.trim() === "") return;
     queue = queue.then(async () =>
-      console.log(await runLine(cluster, line.trim()).catch(messageOf)),
+      console.log(await runLine(cluster, line.trim()).catch(errorMessage)),
     );
   });
   await new Promise<void>((resolve) => {
@@ -174,11 +187,7 @@ async function serveInput(cluster: Cluster): Promise<void> {
   lines.close();
 }
 
-function isPortInUse(error: unknown): error is Error & { readonly port: number } {
-  return error instanceof Error && "code" in error && error.code === "EADDRINUSE";
-}
-
-function messageOf(error: unknown): string {
+function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 

@@ -3,6 +3,7 @@ import { createReadStream, fstatSync } from "node:fs";
 import type { Readable } from "node:stream";
 import { readsPasswordFromStdin, CREDENTIAL_OPTIONS } from "../credentialOptions.ts";
 import { CommandError } from "../../terminal/commandError.ts";
+import { describeFileError, isSystemError, withFileErrors } from "../../terminal/fileError.ts";
 import type { Command, OptionValues } from "../command.ts";
 import { linesOf, LineTooLong } from "../lines.ts";
 import { AT, readCount, withCluster } from "../clientOptions.ts";
@@ -104,8 +105,7 @@ function reasonOf(error: unknown, { messageBytesMax }: TopicWriter): string {
   }
   if (error instanceof CommandError) return error.message;
   if (isInterrupt(error)) return "Interrupted.";
-  if (error instanceof Error && "syscall" in error)
-    return `Cannot read the input: ${error.message}.`;
+  if (isSystemError(error)) return describeFileError("read", "the input", error);
   throw error;
 }
 
@@ -119,9 +119,16 @@ async function inputOf(values: OptionValues): Promise<Readable> {
       2,
     );
   }
-  const input = createReadStream(values["file"]);
-  await once(input, "open");
-  return input;
+  return await openInput(values["file"]);
+}
+
+/** A directory can be opened like a file, and would fail only after the command has connected. */
+async function openInput(file: string): Promise<Readable> {
+  const input = createReadStream(file);
+  const [fd] = (await withFileErrors("read", file, () => once(input, "open"))) as [number];
+  if (!fstatSync(fd).isDirectory()) return input;
+  input.destroy();
+  throw new CommandError(describeFileError("read", file, { code: "EISDIR" }));
 }
 
 function printOffsets({ partition, baseOffset, records }: Acknowledged): void {

@@ -1,5 +1,5 @@
 import { CommandError } from "../../terminal/commandError.ts";
-import { readPort } from "../command.ts";
+import { readPort, toPortError } from "../command.ts";
 import type { Command } from "../command.ts";
 import { NOT_BUILT, pageFolder } from "../../packageFiles.ts";
 import { CREDENTIAL_OPTIONS, credentialsOf } from "../credentialOptions.ts";
@@ -27,10 +27,9 @@ export const watch: Command = {
     if (folder === null) throw new CommandError(NOT_BUILT);
     const mayChange = allows === true;
     const watched = { addresses, credentials: await credentialsOf(values), mayChange };
-    const page = await serveWatch(watched, folder, port).catch(() => null);
-    if (page === null) {
-      throw new CommandError(`Port ${port} is already in use. Choose another with --port N.`);
-    }
+    const page = await serveWatch(watched, folder, port).catch((error: unknown) => {
+      throw toPortError(error, "--port");
+    });
     console.log(`Watch the brokers at ${page.address}`);
     if (mayChange) console.log("Anyone with this URL can change the cluster.");
     console.log("Press Ctrl+C to stop.");

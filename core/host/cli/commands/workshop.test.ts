@@ -44,7 +44,10 @@ describe("chronik workshop", () => {
       "--json",
     );
     const [missing, ...grades] = JSON.parse(out);
-    expect(missing).toMatchObject({ result: "error", message: expect.stringContaining("ENOENT") });
+    expect(missing).toMatchObject({
+      result: "error",
+      message: expect.stringContaining("does not exist"),
+    });
     expect(grades).toMatchObject(
       cases.map(([, result, message]) => ({ result, message: expect.stringMatching(message) })),
     );

@@ -1,0 +1,72 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, afterEach, expect, test, vi } from "vitest";
+import { describeFileError } from "../terminal/fileError.ts";
+import { runCommandLine } from "./commandLine.ts";
+import { COMMANDS } from "./commands.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "chronik-paths-"));
+const file = join(folder, "package.json");
+writeFileSync(file, '{ "name": "orders" }\n');
+const [missing, orphan] = [join(folder, "none"), join(folder, "none", "file")];
+
+afterEach(() => void vi.restoreAllMocks());
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Runs a command line that must fail, and returns the first line of its error. */
+async function fail(command: string, path: string): Promise<string> {
+  const printed = vi.spyOn(console, "error").mockReturnValue().mockClear();
+  vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  expect(await runCommandLine([...command.split(" "), path], COMMANDS)).not.toBe(0);
+  return printed.mock.calls.join().split("\n")[0]!;
+}
+
+test.each([
+  "--open",
+  "broker --config",
+  "broker --tls",
+  "produce orders --file",
+  "topics list --tls",
+  "topics list --tls-ca",
+])("chronik %s explains why it cannot read a file", async (command) => {
+  expect(await fail(command, missing)).toContain(`${missing}: it does not exist. Check the path.`);
+  expect(await fail(command, folder)).toContain(`${folder}: it is a directory. Specify a file.`);
+  expect(await fail(command, join(file, "x"))).toContain("a file where a directory is needed");
+});
+
+test.each(["users list --users", "topics list --users", "broker --users"])(
+  "chronik %s explains why it cannot read the users file",
+  async (command) => {
+    expect(await fail(command, missing)).toContain('Create it with "chronik users add');
+    expect(await fail(command, folder)).toContain("it is a directory. Specify a file.");
+    expect(await fail(command, file)).toContain(`The users file ${file} is invalid`);
+  },
+);
+
+test.each(["dev --save", "dev --tls --save-ca"])(
+  "chronik %s rejects a path that it cannot write before it starts",
+  async (command) => {
+    expect(await fail(command, orphan)).toContain(`the directory ${missing} does not exist.`);
+    expect(await fail(command, folder)).toContain("it is a directory. Specify a file.");
+    expect(await fail(command, join(file, "x"))).toContain("a file where a directory is needed");
+  },
+);
+
+test.each(["broker --port 27392 --data", "demo --data"])(
+  "chronik %s requires a directory",
+  async (command) => {
+    expect(await fail(command, file)).toContain(`${file}: it is a file. Specify a directory.`);
+  },
+);
+
+test("chronik --open rejects a file that is not a run", async () => {
+  expect(await fail("--open", file)).toContain(`chronik: ${file} is not a run file.`);
+});
+
+test.each([
+  [{ code: "EACCES" }, "permission is denied. Check its permissions, or choose another path."],
+  [{ code: "EOTHER", message: "Out of luck" }, "Out of luck."],
+])("the error %j is worded without its code", (error, problem) => {
+  expect(describeFileError("read", "a.txt", error)).toBe(`Cannot read a.txt: ${problem}`);
+});
