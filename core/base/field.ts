@@ -24,6 +24,7 @@ export type FieldType =
   /** A value that has no text form, such as a callback. */
   | { readonly kind: "custom"; readonly accepts: (value: unknown) => boolean };
 
+/** A value that a field with a fixed list of values may have. */
 export type Choice = string | number | boolean;
 
 /** A field with values of type `V`. The type parameter exists for the compiler only. */
@@ -41,6 +42,7 @@ export interface Field<in out V> {
 /** A field with values of any type. */
 export type AnyField = Omit<Field<never>, "holds">;
 
+/** The fields of a record by name, from which its validation is derived. */
 export type FieldTable = Readonly<Record<string, AnyField>>;
 
 /** Describes one kind of record. Subtypes may add properties besides `fields`. */

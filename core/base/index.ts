@@ -1,7 +1,17 @@
-/** Utilities shared by all layers: assertions, branded IDs, bytes, checksums and text. */
+/**
+ * Utilities shared by all layers: assertions, branded IDs, bytes, checksums and text.
+ *
+ * @module
+ */
+
 export { assert, InvariantError, unreachable } from "./assert.ts";
 export { decodeBase64, encodeBase64 } from "./base64.ts";
-export { ByteReader, ByteWriter, NO_BYTES } from "./bytes.ts";
+export {
+  ByteReader,
+  ByteWriter,
+  /** @deprecated An internal constant. Use `new Uint8Array(0)`. */
+  NO_BYTES,
+} from "./bytes.ts";
 export type { Endian } from "./bytes.ts";
 export { crc32c } from "./crc32c.ts";
 export { decodeText } from "./decodeText.ts";

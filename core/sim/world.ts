@@ -46,6 +46,7 @@ import { timed } from "./timed.ts";
 import { Trace } from "./trace.ts";
 import type { WorldEvent } from "./worldEvent.ts";
 
+/** Selects what a world reports and keeps. Pass it to `createWorld` or `replay`. */
 export interface WorldHooks {
   /** Receives every event as it happens. If absent, brokers emit no events. */
   readonly onEvent?: (event: WorldEvent) => void;

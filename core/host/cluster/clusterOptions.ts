@@ -29,6 +29,7 @@ import type { SecurityOptions } from "./security/options.ts";
 import { groupRunOptions } from "./time/options.ts";
 import type { TimeOptions } from "./time/options.ts";
 
+/** The options of `startCluster`, all of which are optional. An unknown or invalid option is an error. */
 export interface ClusterOptions extends SecurityOptions, TimeOptions {
   /** The number of brokers, 1 to 9. Default: 3. */
   readonly brokers?: number;

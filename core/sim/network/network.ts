@@ -58,6 +58,7 @@ export type ClientPayload =
       readonly reason?: string;
     };
 
+/** A request on its way from a client to a broker. */
 export interface ClientFrame {
   readonly kind: "clientFrame";
   readonly client: number;

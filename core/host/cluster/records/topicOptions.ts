@@ -8,6 +8,7 @@ import type { ActionOf } from "../../../sim/actions/actions.ts";
 import { clientActions } from "../../../sim/actions/clientActions.ts";
 import { checkFields, isObject, show, suggest } from "../arguments.ts";
 
+/** The settings of a new topic, for `createTopic` and the `topics` option of `startCluster`. */
 export interface TopicOptions {
   /** The number of partitions, 1 to 100. Default: the cluster's `defaultPartitions`, which is 1. */
   readonly partitions?: number;

@@ -6,6 +6,7 @@ import { RUN_OPTIONS } from "../../../sim/run/runOptions.ts";
 import type { RunOptions } from "../../../sim/run/runOptions.ts";
 import { checkFields } from "../arguments.ts";
 
+/** The group coordinator's timeouts. Shorten them so that a test need not wait for a rebalance. */
 export interface GroupOptions {
   /**
    * The shortest session timeout that a consumer may ask for (group.min.session.timeout.ms). Default: 1, or
@@ -28,6 +29,7 @@ export interface GroupOptions {
   readonly rebalanceTimeoutMs?: number;
 }
 
+/** The options of `startCluster` that change timeouts. */
 export interface TimeOptions {
   /** The timeouts of consumer groups. */
   readonly groups?: GroupOptions;
