@@ -54,6 +54,9 @@ test("the lying-disk scenario violates an invariant, which halts the simulation"
     rule: "Acknowledged records are kept",
     atUs: viewAtUs,
     text: "n1 acknowledged offset 0 of orders-0, but n1, its leader in epoch 0, has nothing there.",
+    nodes: [1],
+    partition: "orders-0",
+    position: 0,
   });
   expect(world.nowUs).toBe(viewAtUs);
 });

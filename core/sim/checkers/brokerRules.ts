@@ -251,8 +251,8 @@ export class BrokerRules {
         topic && this.#partitions.get(partitionKey(topic.topic, requested.partition))?.history;
       if (history === undefined || history.topicId !== topic?.topicId) continue;
       this.#offsets?.fetched(request, history.key, returned.records);
-      const text = fetchProblem(by, history, requested.fetchOffset, returned);
-      if (text !== null) return { rule: READS_COMMITTED, text };
+      const evidence = fetchProblem(by, history, requested.fetchOffset, returned);
+      if (evidence !== null) return { rule: READS_COMMITTED, ...evidence };
       if (request.isolationLevel !== 1 || !history.hasTransactions) continue;
       const breach = this.#transactions.fetched(by, history, requested.fetchOffset, returned);
       if (breach !== null) return breach;
@@ -268,9 +268,9 @@ export class BrokerRules {
   ): Breach | null {
     const { history, acknowledgedKept } = rules;
     const watch = this.#live.get(by)?.kept.get(history.key)?.replica;
-    const text = acknowledgedKept.acknowledge(by, watch, baseOffset, records);
-    if (text === null) return this.#checkPartition(rules);
-    if (history.isClean) return { rule: AcknowledgedKept.rule, text };
+    const evidence = acknowledgedKept.acknowledge(by, watch, baseOffset, records);
+    if (evidence === null) return this.#checkPartition(rules);
+    if (history.isClean) return { rule: AcknowledgedKept.rule, ...evidence };
     // A deposed leader acknowledged the record after the unclean election, so it is lost.
     const lost = watch?.log.batches.find((batch) => batch.baseOffset === baseOffset);
     if (lost !== undefined) this.#recordLoss(history.loss(baseOffset, lost.recordCount));
@@ -295,7 +295,7 @@ export class BrokerRules {
         known = undefined;
       }
       const text = this.#leaderInSync.check(id, known?.history.metadata ?? null, partition);
-      if (text !== null) breach ??= { rule, text };
+      if (text !== null) breach ??= { rule, text, nodes: [id], partition: key };
       // A single step may apply both an election and the command that disables unclean elections.
       const allowsUnclean =
         partition.forcedEpoch !== known?.history.metadata.forcedEpoch ||
@@ -368,7 +368,8 @@ export class BrokerRules {
   #check({ rules, replica, member, policy }: WatchedReplica, live: LiveBroker): Breach | null {
     if (rules.history.isOver) return null;
     const breach = member === null ? null : (rules.raft?.check(member) ?? null);
-    if (breach !== null) return breach;
+    // An index in a partition's Raft log is not an offset.
+    if (breach !== null) return { ...breach, partition: rules.history.key, position: undefined };
     const hasChanged = replica.refresh();
     return (
       (hasChanged ? rules.check(replica) : null) ??
@@ -397,8 +398,8 @@ export class BrokerRules {
     if (live === undefined) return null;
     const kept = live.kept.get(rules.history.key);
     const replica = kept?.rules === rules ? kept.replica : null;
-    const text = rules.acknowledgedKept.check(node, replica, live.machine.isDiskLost);
-    return text === null ? null : { rule: AcknowledgedKept.rule, text };
+    const evidence = rules.acknowledgedKept.check(node, replica, live.machine.isDiskLost);
+    return evidence && { rule: AcknowledgedKept.rule, ...evidence };
   }
 }
 

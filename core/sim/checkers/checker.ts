@@ -3,8 +3,26 @@ import type { RaftStep } from "./raft/raftStep.ts";
 import type { ReplicaStep } from "./partition/replicaWatch.ts";
 import type { StoredState } from "./raft/storageProbe.ts";
 
+/** The place of a violation in the cluster. Each field is absent if the violation has no such place. */
+export interface ViolationSite {
+  /** The IDs of the nodes whose states conflict. */
+  readonly nodes?: readonly number[] | undefined;
+  /** The partition, such as "orders-0". */
+  readonly partition?: string | undefined;
+  /** The offset in `partition` or, without a partition, the index in the metadata log. */
+  readonly position?: number | undefined;
+  /** The term, if the violation is about an election or a vote. */
+  readonly term?: number | undefined;
+}
+
+/** A checker's finding. */
+export interface Evidence extends ViolationSite {
+  /** A one-sentence description of the conflicting states. */
+  readonly text: string;
+}
+
 /** A violation of an invariant. The simulation stops, but the run can still be inspected. */
-export interface Violation {
+export interface Violation extends ViolationSite {
   /** The invariant's name, as listed in `Checkers.rules`. */
   readonly rule: string;
   readonly atUs: number;
@@ -39,7 +57,7 @@ export interface Invariant extends Rule {
 export type RuleFilter = (rule: Rule) => boolean;
 
 /** Reports a violated invariant, with one sentence that states the facts. */
-export type Report = (rule: Rule, text: string) => void;
+export type Report = (rule: Rule, text: string, site: ViolationSite) => void;
 
 /** An invariant that is no longer enforced for a partition, or for the whole cluster. */
 export interface Waiver {
@@ -52,41 +70,40 @@ export interface Waiver {
 }
 
 /** A violated invariant and a description of the violation. */
-export interface Breach extends Pick<Violation, "isAnomaly"> {
+export interface Breach extends Evidence, Pick<Violation, "isAnomaly"> {
   readonly rule: Rule;
-  readonly text: string;
 }
 
 /** Checks an invariant about one Raft group's logs, such as those in Figure 3 of the Raft paper. */
 export interface RaftChecker {
   readonly rule: Rule;
-  /** Checks the changes made by one step of one node. Returns a message if the invariant is violated. */
-  check(step: RaftStep): string | null;
+  /** Checks the changes made by one step of one node. Returns null if the invariant holds. */
+  check(step: RaftStep): Evidence | null;
 }
 
 /** Checks an invariant about the durable state of one group's members. */
 export interface StorageChecker {
   readonly rule: Rule;
-  /** Checks a node's durable state after a step. Returns a message if the invariant is violated. */
-  check(stored: StoredState): string | null;
+  /** Checks a node's durable state after a step. Returns null if the invariant holds. */
+  check(stored: StoredState): Evidence | null;
 }
 
 /** Checks an invariant about one partition's replicas. */
 export interface ReplicaChecker {
   readonly rule: Rule;
-  /** Checks the changes made by one step of one node. Returns a message if the invariant is violated. */
-  check(step: ReplicaStep): string | null;
+  /** Checks the changes made by one step of one node. Returns null if the invariant holds. */
+  check(step: ReplicaStep): Evidence | null;
 }
 
 /** Returns the first violation that any of these checkers finds. */
 export function firstBreach<Step>(
-  checkers: readonly { readonly rule: Rule; check(step: Step): string | null }[],
+  checkers: readonly { readonly rule: Rule; check(step: Step): Evidence | null }[],
   step: Step,
   isChecked: RuleFilter,
 ): Breach | null {
   for (const checker of checkers) {
-    const text = checker.check(step);
-    if (text !== null && isChecked(checker.rule)) return { rule: checker.rule, text };
+    const evidence = checker.check(step);
+    if (evidence !== null && isChecked(checker.rule)) return { rule: checker.rule, ...evidence };
   }
   return null;
 }

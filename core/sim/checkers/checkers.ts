@@ -11,7 +11,7 @@ import type { NodeProcess } from "../process.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import type { BrokerProbe } from "./brokerProbe.ts";
 import type { BrokerRules } from "./brokerRules.ts";
-import type { Breach, Rule, RuleFilter, Violation, Waiver } from "./checker.ts";
+import type { Breach, Report, Rule, RuleFilter, Violation, Waiver } from "./checker.ts";
 import { CoordinatorState } from "./coordinatorState.ts";
 import { Disks } from "./disks.ts";
 import type { DiskHarm } from "./disks.ts";
@@ -20,7 +20,13 @@ import type { InvariantId } from "./invariantIds.ts";
 import type { Loss } from "./partition/partitionHistory.ts";
 import { Cost } from "./progress/cost.ts";
 import { ProtocolRules } from "./protocol/protocolRules.ts";
-import { COORDINATOR_RULES, PROGRESS_RULES, PROTOCOL_RULES, TRANSACTION_RULES } from "./rules.ts";
+import {
+  COORDINATOR_RULES,
+  HEALTHY_BROKER_RUNS,
+  PROGRESS_RULES,
+  PROTOCOL_RULES,
+  TRANSACTION_RULES,
+} from "./rules.ts";
 import { MemberWatch, RaftGroupRules } from "./raft/raftGroupRules.ts";
 import type { RaftProbe } from "./raft/raftStep.ts";
 
@@ -32,8 +38,9 @@ export class Checkers {
   readonly #members = new Map<NodeId, MemberWatch | null>();
   readonly #disks = new Disks();
   readonly #coordinators = new CoordinatorState();
+  readonly #report: Report = (rule, text, site) => this.found({ rule, text, ...site }, this.#nowUs);
   /** Nodes report their disks' events and their inputs directly to these checkers. */
-  readonly protocol = new ProtocolRules((rule, text) => this.found({ rule, text }, this.#nowUs));
+  readonly protocol = new ProtocolRules(this.#report);
   /** Null without `checkProgress`. */
   readonly #cost: Cost | null;
   readonly rules: readonly Rule[];
@@ -49,12 +56,10 @@ export class Checkers {
     this.#metadataRules = new RaftGroupRules("metadata", this.#isChecked);
     this.#brokerRules = brokerRules;
     brokerRules.isChecked = this.#isChecked;
-    this.#cost = checkProgress
-      ? new Cost((rule, text) => this.found({ rule, text }, this.#nowUs))
-      : null;
+    this.#cost = checkProgress ? new Cost(this.#report) : null;
     const safety = [
       ...this.#metadataRules.rules,
-      this.#disks.rule,
+      HEALTHY_BROKER_RUNS,
       ...brokerRules.rules,
       ...PROTOCOL_RULES,
       ...TRANSACTION_RULES,
@@ -177,9 +182,16 @@ export class Checkers {
     if (breach === null || this.#violation !== null || !this.#isChecked(breach.rule)) return;
     const {
       rule: { name, isLiveness },
+      nodes,
       ...facts
     } = breach;
-    this.#violation = { rule: name, atUs, ...facts, ...(isLiveness && { isLiveness }) };
+    this.#violation = {
+      rule: name,
+      atUs,
+      ...facts,
+      ...(nodes && { nodes: [...new Set(nodes)] }),
+      ...(isLiveness && { isLiveness }),
+    };
   }
 }
 

@@ -51,7 +51,8 @@ export class CoordinatorState {
       this.#audited.set(log, { logEndOffset, frameCount: this.#frameCount });
       this.#creditBytes -= log.bytesBetween(logStartOffset, logEndOffset);
       if (mismatch === null) continue;
-      return { rule: COORDINATORS_MATCH_LOGS, text: describe(nodeName(broker.id), key, mismatch) };
+      const text = describe(nodeName(broker.id), key, mismatch);
+      return { rule: COORDINATORS_MATCH_LOGS, text, nodes: [broker.id], partition: key };
     }
     return null;
   }

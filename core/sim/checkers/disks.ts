@@ -1,6 +1,7 @@
 import { nodeName } from "../../base/format.ts";
 import type { NodeId } from "../../base/ids.ts";
-import type { Breach, Invariant } from "./checker.ts";
+import type { Breach } from "./checker.ts";
+import { HEALTHY_BROKER_RUNS } from "./rules.ts";
 
 /**
  * "failed": an operation returned an error. "corrupted": a bit flipped. "lied": a sync falsely reported
@@ -19,11 +20,6 @@ interface DiskState {
  * regardless of the reason it reports.
  */
 export class Disks {
-  readonly rule: Invariant = {
-    id: "healthy-broker-runs",
-    name: "A broker with a healthy disk never stops",
-    meaning: "A broker stops itself only if its disk has failed, is corrupt or was lost.",
-  };
   readonly #disks = new Map<NodeId, DiskState>();
   /** False once any disk may have lost synced bytes unnoticed, even if it has been replaced since. */
   areSound = true;
@@ -53,7 +49,8 @@ export class Disks {
   stopped(node: NodeId, reason: string): Breach | null {
     if (this.#diskOf(node).harms.size > 0) return null;
     return {
-      rule: this.rule,
+      rule: HEALTHY_BROKER_RUNS,
+      nodes: [node],
       text: `${nodeName(node)} stopped although its disk is healthy: ${factOf(reason)}`,
     };
   }

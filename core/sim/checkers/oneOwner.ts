@@ -21,7 +21,12 @@ interface Claim {
   /** The partitions that it has reported and not released, as "TOPIC_ID PARTITION". */
   owned: ReadonlySet<string>;
   /** Set when a coordinator gives one of them to another member, which it may do only after removing this one. */
-  lost?: { readonly by: NodeId; readonly text: string; readonly arrivalCount: number };
+  lost?: {
+    readonly by: NodeId;
+    readonly key: string;
+    readonly to: string;
+    readonly arrivalCount: number;
+  };
 }
 
 /**
@@ -72,7 +77,9 @@ export class OneOwner {
     if (lost?.by === by && this.#arrivals.get(request)! > lost.arrivalCount)
       return {
         rule: ONE_OWNER,
-        text: `${lost.text}, although ${memberId} had not released it and is still a member.`,
+        text: `${nodeName(by)} assigned ${lost.key} to ${lost.to} in group ${groupId}, although ${memberId} had not released it and is still a member.`,
+        nodes: [by],
+        partition: lost.key,
       };
     // A deposed coordinator may respond from an earlier state of the group.
     if (!isAccepted || memberEpoch < claim.epoch) return null;
@@ -94,8 +101,8 @@ export class OneOwner {
             !other.owned.has(`${topicId} ${partition}`)
           )
             continue;
-          const text = `${nodeName(by)} assigned ${partitionKey(topic!, partition)} to ${memberId} in group ${groupId}`;
-          other.lost ??= { by, text, arrivalCount: this.#arrivalCount };
+          const key = partitionKey(topic!, partition);
+          other.lost ??= { by, key, to: memberId, arrivalCount: this.#arrivalCount };
         }
       }
     }

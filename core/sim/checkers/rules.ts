@@ -12,6 +12,11 @@ const liveness = (id: InvariantId, name: string, meaning: string): Invariant => 
   isLiveness: true,
 });
 
+export const HEALTHY_BROKER_RUNS: Invariant = {
+  id: "healthy-broker-runs",
+  name: "A broker with a healthy disk never stops",
+  meaning: "A broker stops itself only if its disk has failed, is corrupt or was lost.",
+};
 export const PERSIST_FIRST = safety(
   "persist-first",
   "Persist before responding",

@@ -3,6 +3,7 @@ import { ReplicaLog } from "../../broker/replicas/replicaLog.ts";
 import { RaftLog } from "../../raft/log/log.ts";
 import type { Action, ActionBody } from "../../sim/actions/actions.ts";
 import { judge } from "../../sim/explore/index.ts";
+import type { Verdict } from "../../sim/explore/search.ts";
 import type { Run } from "../../sim/run/run.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../sim/run/runOptions.ts";
 import { compare } from "./compare.ts";
@@ -28,8 +29,12 @@ function runOf(...actions: readonly (readonly [atMs: number, body: ActionBody])[
 }
 
 /** Plays the run with the mocks that are in place, and again without them. */
-function compared(run: Run, difference: FirstDifference | null = null): Comparison {
-  const verdict = judge(run, 4_000_000).verdict!;
+function compared(
+  run: Run,
+  difference: FirstDifference | null = null,
+  words: Partial<Pick<Verdict, "text" | "meaning">> = {},
+): Comparison {
+  const verdict = { ...judge(run, 4_000_000).verdict!, ...words };
   const edited = record(run, verdict.atUs);
   vi.restoreAllMocks();
   const reference = record(run, verdict.atUs + REFERENCE_EXTRA_US);
@@ -111,6 +116,13 @@ describe("a leader that is elected with a stale log", () => {
     for (const { from, to } of [...edited.arrows, ...reference.arrows]) {
       expect(to.row - from.row || to.y - from.y).toBeGreaterThan(0);
     }
+  });
+
+  it("is drawn the same however the verdict is worded", () => {
+    const difference = staleVote();
+    acceptAnyLog();
+    const words = { text: "n3 lacks entry 9.", meaning: "" };
+    expect(compared(STALE_CANDIDATE, difference, words)).toEqual(comparison());
   });
 
   it("contrasts the outcomes, and outlines only the edited run", () => {

@@ -90,6 +90,7 @@ export function compare(
     difference: difference && clipDifference(difference),
     context,
     partition: focus.subject,
+    showsStableOffset: focus.isAboutTransactions,
     lanes: focus.subject === null ? nodes : [...nodes, "client"],
     steps: edited.actions.length,
     rows: rows.plans.map(({ kind, step }, row): ScheduleRow => ({

@@ -23,6 +23,8 @@ export interface Comparison {
   readonly context: DifferenceContext | null;
   /** The partition that the ladders show, such as "orders-0"; null for the metadata log's Raft group. */
   readonly partition: string | null;
+  /** Whether the ladders show the last stable offset instead of the high watermark. */
+  readonly showsStableOffset: boolean;
   /** The node names, followed by "client" if the ladders show a partition. */
   readonly lanes: readonly string[];
   /** The number of actions. */
@@ -120,6 +122,8 @@ export interface LadderMark extends LadderPlace {
   readonly glyph: LadderGlyph;
   /** A few words beside the glyph, or below it in the last row. */
   readonly note: string;
+  /** The bare numbers of a note, for a crowded lane. Absent if they would be unclear on their own. */
+  readonly shortNote?: string;
   /** Whether the mark is part of the violation. */
   readonly isFaulty: boolean;
 }

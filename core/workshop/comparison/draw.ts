@@ -62,6 +62,13 @@ export function draw(side: Side, selection: Selection, grid: Grid, notes: Annota
   return new Pen(side, selection, grid, notes).draw();
 }
 
+type Note = Pick<LadderMark, "note" | "shortNote">;
+
+const numbered = (word: string, numbers: string): Note => ({
+  note: `${word} ${numbers}`,
+  shortNote: numbers,
+});
+
 interface Lane {
   readonly at: number;
   /** The state that the node glyphs and the cells so far have shown. */
@@ -141,7 +148,8 @@ class Pen {
     const ackY = hasCommitted && acker?.row === row ? acker.y + FAR_DROP : 0;
     const minY = Math.max(ackY, ...incoming.map(lowest));
     const firstMark = this.#marks.length;
-    const put = (glyph: LadderGlyph, note = ""): void => this.#put(lane, row, minY, glyph, note);
+    const put = (glyph: LadderGlyph, note: Note = { note: "" }): void =>
+      this.#put(lane, row, minY, glyph, note);
     const { after } = moment;
     const { hatch } = lane;
     if (hatch !== null && !isUnsynced(after)) {
@@ -162,7 +170,7 @@ class Pen {
     putTags(true);
     if (isCall && isCallFirst) put(result);
     if (this.#showsNode(moment, lane)) {
-      put(nodeGlyph(after), this.#nodeNote(moment));
+      put(nodeGlyph(after), { note: this.#nodeNote(moment) });
       this.#endLine(lane, lane.place);
       lane.line = lineOf(after, lane.place);
       lane.node = after;
@@ -236,7 +244,7 @@ class Pen {
     );
   }
 
-  #cellsOf(moment: Moment, lane: Lane): { glyph: LadderGlyph; note: string } | null {
+  #cellsOf(moment: Moment, lane: Lane): { glyph: LadderGlyph; note: Note } | null {
     const { focus } = this.#grid;
     const { position, subject } = focus;
     const { before, after } = moment;
@@ -259,7 +267,7 @@ class Pen {
         state: "removed",
       }));
       const verb = isAlive(before) ? "truncates" : "loses";
-      return { glyph: { kind: "cells", cells }, note: `${verb} ${spanText(removed)}` };
+      return { glyph: { kind: "cells", cells }, note: numbered(verb, spanText(removed)) };
     }
     const range = isCommitShown && removed.length === 0 ? committed : added;
     // Whether a write is on disk is shown by the hatched spans, and only where it matters.
@@ -270,14 +278,15 @@ class Pen {
     const [one, many] = subject === null ? ["entry", "entries"] : ["offset", "offsets"];
     const note =
       removed.length > 0
-        ? `replaces ${spanText(removed)}`
+        ? numbered("replaces", spanText(removed))
         : range !== committed
-          ? `${range.length > 1 ? many : one} ${spanText(range)}`
+          ? numbered(range.length > 1 ? many : one, spanText(range))
           : subject === null
-            ? `commits ${spanText(range)}`
+            ? numbered("commits", spanText(range))
             : focus.isAboutTransactions
-              ? `LSO ${after.stableEnd}`
-              : `HW ${after.committed + 1}`;
+              ? numbered("LSO", `${after.stableEnd}`)
+              : { note: `HW ${after.committed + 1}` };
+    const marker = removed.length === 0 ? markerAt(after, added.at(-1) ?? -1) : null;
     const isUniform = cells.every(({ term }) => term === cells[0]!.term);
     return {
       glyph: {
@@ -286,22 +295,15 @@ class Pen {
           ? [cells.find((cell) => cell.position === position) ?? cells.at(-1)!]
           : cells,
       },
-      note: (removed.length === 0 ? markerAt(after, added.at(-1) ?? -1) : null) ?? note,
+      note: marker === null ? note : { note: marker, shortNote: "marker" },
     };
   }
 
-  #put(
-    lane: Lane,
-    row: number,
-    minY: number,
-    glyph: LadderGlyph,
-    note: string,
-    isFaulty = false,
-  ): void {
+  #put(lane: Lane, row: number, minY: number, glyph: LadderGlyph, note: Note): void {
     const half = glyph.kind === "node" ? 12 : glyph.kind === "synced" ? 4 : 10;
     const hasCrown = glyph.kind === "node" && glyph.role === "leader" && glyph.condition === "up";
     this.#advance(lane, row, minY, half + (hasCrown ? 8 : 0), half);
-    this.#marks.push({ ...lane.place, glyph, note, isFaulty });
+    this.#marks.push({ ...lane.place, glyph, ...note, isFaulty: false });
   }
 
   /** Moves down a lane to the next free place with room `above` and `below`. */

@@ -15,8 +15,12 @@ export interface Fact {
   /** The entries or offsets that follow the verb. */
   readonly range?: readonly number[];
   readonly rest: string;
+  /** The entry or offset that `rest` ends with, if a later fact can refer to it as "it". */
+  readonly position?: number;
   /** A label for the ladder, if the fact shows in neither the node's glyph nor its log. */
   readonly tag?: string;
+  /** Set if the words refer to the node's own state, so that they cannot be shared with another node. */
+  readonly isOwn?: boolean;
 }
 
 /** The kinds of facts, from the most to the least telling. */
@@ -32,6 +36,7 @@ const KINDS = [
   "commit",
   "disk",
   "snapshot",
+  "install",
   "members",
   "recover",
   "append",
@@ -57,6 +62,8 @@ const deed = (kind: FactKind, verb: string, rest: string, tag?: string): Deed =>
   rest,
   ...(tag !== undefined && { tag }),
 });
+
+const own = (one: Deed): Deed => ({ ...one, isOwn: true });
 
 export const termWord = (subject: Subject): string => (subject === null ? "term" : "epoch");
 
@@ -90,18 +97,18 @@ function sentDeed(message: Message): Deed[] {
     return [deed("transaction", "reject", "the EndTxn request", "rejects")];
   }
   if (!isEarly(message)) return [];
-  if (kind !== "vote") return [deed("early", "send", `its ${title} before fsync`)];
+  if (kind !== "vote") return [own(deed("early", "send", `its ${title} before fsync`))];
   return answer
     ? [deed("early", "send", `${nodeName(message.to)} a vote that is not on disk`)]
-    : [deed("earlyRequest", "request", "votes before its own is on disk")];
+    : [own(deed("earlyRequest", "request", "votes before its own is on disk"))];
 }
 
 function clientDeeds({ cause, hasTimedOut }: Moment): Deed[] {
   if (hasTimedOut) return [deed("read", "time", "out", "times out")];
   if (cause === null || cause.isRoutine || cause.view.kind === "client") return [];
-  const { batch, caption } = cause.view;
+  const { batch, baseOffset } = cause.view;
   if (batch === undefined) {
-    return [deed("vote", "get", `an ack for ${caption}`, caption.replace("offset", "ack"))];
+    return [deed("vote", "get", `an ack for offset ${baseOffset}`, `ack ${baseOffset}`)];
   }
   return [deed("read", "read", `from offset ${batch.offset}`, `reads ${batch.offset}`)];
 }
@@ -109,7 +116,7 @@ function clientDeeds({ cause, hasTimedOut }: Moment): Deed[] {
 function endDeeds({ before, after, events }: Moment): Deed[] {
   const hasStarted = events.some(({ kind }) => kind === "processStarted");
   if (after.condition === "stopped" && (hasStarted || before.condition !== "stopped")) {
-    return [hasStarted ? deed("stop", "refuse", "to start") : deed("stop", "stop", "itself")];
+    return [hasStarted ? deed("stop", "refuse", "to start") : own(deed("stop", "stop", "itself"))];
   }
   if (events.some(({ kind }) => kind === "writeTorn")) {
     return [deed("disk", "lose", "power during a write")];
@@ -125,7 +132,7 @@ function recoveryDeeds({ before, after, events }: Moment, subject: Subject): Dee
   const { removed } = logChange(before, after);
   const deeds: Deed[] = [];
   const cutBytes = events.find((event) => event.kind === "recovered")?.cutBytes ?? 0;
-  if (cutBytes > 0) deeds.push(deed("disk", "cut", `${cutBytes} B off its WAL`));
+  if (cutBytes > 0) deeds.push(own(deed("disk", "cut", `${cutBytes} B off its WAL`)));
   if (removed.length > 0) deeds.push({ ...deed("forget", "lose", ""), range: removed });
   if (subject !== null) {
     const isBehind = after.committed < lastOf(after);
@@ -136,7 +143,10 @@ function recoveryDeeds({ before, after, events }: Moment, subject: Subject): Dee
   const vote = after.vote === 0 ? "no vote" : `its vote for ${nodeName(after.vote)}`;
   const kept = lastOf(after) > 0 ? `entries up to ${lastOf(after)}` : `term ${after.term}`;
   return hasForgotten
-    ? [deed("forget", "recover", `term ${after.term} and ${vote}`), ...deeds]
+    ? [
+        { ...deed("forget", "recover", `term ${after.term} and ${vote}`), isOwn: after.vote !== 0 },
+        ...deeds,
+      ]
     : [...deeds, deed("recover", "recover", kept)];
 }
 
@@ -166,7 +176,7 @@ function roleDeeds({ node, before, after }: Moment, subject: Subject): Deed[] {
   if (before.members.length === 0 || before.members.join() === after.members.join()) return deeds;
   if (subject === null) {
     const voters = `voters ${after.members.join(" ")}`;
-    deeds.push(deed("members", "change", `its voters to ${nodeNames(after.members)}`, voters));
+    deeds.push(own(deed("members", "change", `its voters to ${nodeNames(after.members)}`, voters)));
   } else if (after.role === "leader") {
     deeds.push(deed("members", "see", `an ISR of ${nodeNames(after.members)}`, `ISR ${list}`));
   }
@@ -186,15 +196,16 @@ function logDeeds({ before, after, cause }: Moment, subject: Subject): Deed[] {
   } else if (isLeader && marker !== null) {
     deeds.push(deed("transaction", "write", `the ${marker}`));
   } else if (isLeader && opensTransaction) {
-    deeds.push(deed("transaction", "open", `a transaction at offset ${added[0]}`));
+    const position = added[0]!;
+    deeds.push({ ...deed("transaction", "open", `a transaction at offset ${position}`), position });
   } else if (added.length > 0) {
     const payload = cause?.flight.payload;
     const append = subject === null && payload?.kind === "raft" ? payload.message : null;
     const isBeyond =
       append?.type === "MsgApp" && added.at(-1)! > append.index + append.entries.length;
-    const isOwn = isLeader || isBeyond || cause?.view.kind === "produce";
+    const isAuthor = isLeader || isBeyond || cause?.view.kind === "produce";
     deeds.push({
-      ...(isOwn ? deed("append", "append", "") : deed("copy", "receive", "")),
+      ...(isAuthor ? deed("append", "append", "") : deed("copy", "receive", "")),
       range: added,
     });
   }
@@ -202,9 +213,9 @@ function logDeeds({ before, after, cause }: Moment, subject: Subject): Deed[] {
   const kind = isLeader ? "commit" : "routine";
   if (after.transactions.some(Boolean)) {
     const [verb, word] = after.stableEnd > before.stableEnd ? ["raise", "to"] : ["keep", "at"];
-    deeds.push(deed(kind, verb, `its LSO ${word} ${after.stableEnd}`));
+    deeds.push(own(deed(kind, verb, `its LSO ${word} ${after.stableEnd}`)));
   } else if (subject !== null) {
-    deeds.push(deed(kind, "raise", `its high watermark to ${after.committed + 1}`));
+    deeds.push(own(deed(kind, "raise", `its high watermark to ${after.committed + 1}`)));
   } else if (committed.length > 0) {
     deeds.push({ ...deed(kind, "commit", ""), range: committed });
   }
@@ -221,7 +232,7 @@ function eventDeed(event: Moment["events"][number], subject: Subject): Deed | nu
       return deed("disk", "run", "out of disk space", "disk full");
     case "diskWiped":
     case "diskReplaced":
-      return deed("disk", "lose", "its disk", "disk lost");
+      return own(deed("disk", "lose", "its disk", "disk lost"));
     default:
       return subject === null ? raftEventDeed(event) : partitionEventDeed(event, subject);
   }
@@ -246,10 +257,10 @@ function raftEventDeed(event: Moment["events"][number]): Deed | null {
           );
     case "snapshotTaken":
     case "snapshotInstalled": {
-      const verb = event.kind === "snapshotTaken" ? "take" : "install";
+      const isTaken = event.kind === "snapshotTaken";
       return deed(
-        "snapshot",
-        verb,
+        isTaken ? "snapshot" : "install",
+        isTaken ? "take" : "install",
         `a snapshot at entry ${event.index}`,
         `snapshot ${event.index}`,
       );
@@ -327,40 +338,47 @@ export function summaryOf(
 ): string {
   const merged = mergeRepeats(facts);
   const isSameDeed = (a: Fact, b: Fact): boolean =>
-    predicateOf(a, subject) === predicateOf(b, subject) &&
-    a.kind !== "append" &&
-    !/\bits/.test(a.rest);
+    predicateOf(a, subject) === predicateOf(b, subject) && a.kind !== "append" && !a.isOwn;
   const distinct = merged.filter(
     (fact) => merged.find((one) => isSameDeed(one, fact) || one === fact) === fact,
   );
   const chosen = distinct.toSorted(byImportance).slice(0, limit);
-  const sentences: { who: string; predicates: string[] }[] = [];
+  const sentences: { who: string; ending: string; first: Fact; second?: Fact }[] = [];
   for (const fact of distinct.filter((one) => chosen.includes(one))) {
     const nodes = merged
       .filter((one) => one === fact || isSameDeed(one, fact))
       .map(({ node }) => node);
     const unique = [...new Set(nodes)].sort((a, b) => a - b);
     const who = unique.length > 1 ? nodeNames(unique) : whoOf(fact.node);
-    const predicate = predicateOf(fact, subject, unique.length > 1 ? "" : "s");
     const last = sentences.at(-1);
-    if (last?.who === who && last.predicates.length < 2) last.predicates.push(predicate);
-    else sentences.push({ who, predicates: [predicate] });
+    if (last?.who === who && last.second === undefined) last.second = fact;
+    else sentences.push({ who, ending: unique.length > 1 ? "" : "s", first: fact });
   }
   return sentences
-    .map(({ who, predicates }, at) => {
-      const text = predicates
-        .join(" and ")
-        .replace(/ ((?:entry|offset) \d+)( and \w+) \1$/, " $1$2 it");
+    .map(({ who, ending, first, second }, at) => {
+      const more = (fact: Fact): string =>
+        isSamePosition(first, fact)
+          ? `${fact.verb}${ending} it`
+          : predicateOf(fact, subject, ending);
+      const text = `${predicateOf(first, subject, ending)}${second ? ` and ${more(second)}` : ""}`;
       const isImplied = at === 0 && actor !== null && who === nodeName(actor);
       return isImplied ? `${text.charAt(0).toUpperCase()}${text.slice(1)}.` : `${who} ${text}.`;
     })
     .join(" ");
 }
 
+/** Whether both facts are about the same single entry or record. */
+function isSamePosition({ range, position = -1 }: Fact, next: Fact): boolean {
+  return next.range !== undefined && new Set([...(range ?? [position]), ...next.range]).size === 1;
+}
+
 /** Keeps a node's last fact of each kind, extended by the ranges of the earlier ones. */
 function mergeRepeats(facts: readonly Fact[]): readonly Fact[] {
   const merged = new Map<string, Fact>();
   const elections = new Map<number, number>();
+  const drop = (node: number, kind: FactKind): void => {
+    for (const [key, one] of merged) if (one.node === node && one.kind === kind) merged.delete(key);
+  };
   for (const fact of facts) {
     const key = `${fact.node} ${fact.kind} ${fact.verb}`;
     const earlier = merged.get(key)?.range ?? [];
@@ -368,11 +386,11 @@ function mergeRepeats(facts: readonly Fact[]): readonly Fact[] {
     merged.delete(key);
     merged.set(key, range ? { ...fact, range: [Math.min(...range), Math.max(...range)] } : fact);
     if (fact.kind === "win") {
-      merged.delete(`${fact.node} campaign request`);
-      merged.delete(`${fact.node} earlyRequest request`);
+      drop(fact.node, "campaign");
+      drop(fact.node, "earlyRequest");
       elections.delete(fact.node);
     }
-    if (fact.kind === "earlyRequest") merged.delete(`${fact.node} campaign request`);
+    if (fact.kind === "earlyRequest") drop(fact.node, "campaign");
     if (fact.kind !== "campaign") continue;
     const count = (elections.get(fact.node) ?? 0) + 1;
     elections.set(fact.node, count);

@@ -1,7 +1,8 @@
-import { TRANSACTION_RULES } from "../../sim/checkers/rules.ts";
+import type { ViolationSite } from "../../sim/checkers/checker.ts";
+import { HEALTHY_BROKER_RUNS, PERSIST_FIRST, TRANSACTION_RULES } from "../../sim/checkers/rules.ts";
 import type { Verdict } from "../../sim/explore/search.ts";
 import type { FirstDifference } from "./comparison.ts";
-import { logChange } from "./member.ts";
+import { lastOf, logChange } from "./member.ts";
 import type { LogChange, Member, Subject } from "./member.ts";
 import type { Playback } from "./record.ts";
 
@@ -18,33 +19,35 @@ export interface Focus {
   readonly isAboutDisk: boolean;
   /** Whether the outcome of a record's transaction matters more than its replication. */
   readonly isAboutTransactions: boolean;
-  /** The nodes whose state the verdict describes, which excludes the n1 of "voted for n1". */
+  /** The nodes whose states conflict. */
   readonly nodes: readonly number[];
 }
 
 const PARTITION_CODE = /^core\/(?:metadata|broker\/(?:replicas|controller|apis|segments))\//;
 const LOG_CODE = /^core\/(?:wal|broker\/storage|raft\/(?:log|replication|membership))/;
 const RAFT_CODE = /^core\/(?:raft|broker\/consensus)\//;
+const SNAPSHOT_CODE = /^core\/broker\/consensus\/snapshots\b/;
+const READY_LOOP_CODE = /^core\/broker\/consensus\/readyLoop\b/;
 
-/** These name the entry that a read missed, or the duplicate, after the one that is in order. */
-const ABOUT_THE_LATER_POSITION = ["Reads are linearizable", "Each sequence once"];
-
-/** A verdict is a sentence, so its nodes, partition and position are read from its text. */
+/** Where the verdict leaves the subject open, the edited code suggests one. */
 export function focusOf(
   verdict: Verdict,
   difference: FirstDifference | null,
   { frames }: Playback,
 ): Focus {
-  const { kind, text } = verdict;
+  const { kind, rule, partition, term, nodes = [] } = verdict;
   const region = difference?.region ?? "";
-  const partitions = [...frames.at(-1)!.members.keys()].filter((key) => key !== null);
-  const named = partitions.find((key) => text.includes(key));
+  const { members } = frames.at(-1)!;
+  const partitions = [...members.keys()].filter((key) => key !== null);
+  const named = partitions.find((key) => key === partition);
+  const isAboutRaft = partition === undefined && (term ?? verdict.position) !== undefined;
   const isRaftStalled = kind === "liveness" && RAFT_CODE.test(region);
-  const suspected = PARTITION_CODE.test(region) && !/\b(?:term|entry)\b/.test(text);
+  const suspected = PARTITION_CODE.test(region) && !isAboutRaft;
   const subject = isRaftStalled ? null : (named ?? (suspected ? partitions[0] : null) ?? null);
-  const position = kind === "exception" ? null : positionIn(verdict, subject);
+  const stopped = rule === HEALTHY_BROKER_RUNS.name && members.get(null)?.[nodes[0]! - 1];
+  const position = positionIn(subject, stopped ? stopSite(stopped, region) : verdict);
   const isAboutVotes =
-    subject === null && position === null && kind === "safety" && /\bterm \d/.test(text);
+    subject === null && position === null && kind === "safety" && term !== undefined;
   const isAboutLog = position !== null || (!isAboutVotes && LOG_CODE.test(region));
   const raftFloor = isAboutLog ? (position ?? 0) : Infinity;
   return {
@@ -52,28 +55,22 @@ export function focusOf(
     position,
     floor: subject === null ? raftFloor : Math.max(0, (position ?? 0) - 2),
     isAboutVotes,
-    isAboutTransactions: TRANSACTION_RULES.some(({ name }) => name === verdict.rule),
-    isAboutDisk: verdict.rule === "Persist before responding",
-    nodes: [
-      ...new Set(
-        [...text.matchAll(/(?<!\b(?:for|to|from) )\bn([1-9])\b/g)].map((match) => Number(match[1])),
-      ),
-    ],
+    isAboutTransactions: TRANSACTION_RULES.some(({ name }) => name === rule),
+    isAboutDisk: rule === PERSIST_FIRST.name,
+    nodes,
   };
 }
 
-function positionIn({ rule, text }: Verdict, subject: Subject): number | null {
-  const pattern =
-    subject === null
-      ? /\b(?:entry|entries|index) ([1-9]\d{0,8})\b/gi
-      : /\b(?:offsets?|high watermark) (\d{1,9})\b/gi;
-  const named = [...text.matchAll(pattern)].map((match) => Number(match[1]));
-  if (named.length === 0) return null;
-  // Two logs differ at the end of the longer one, and two high watermarks at the lower one.
-  if (text.includes("ends with") || ABOUT_THE_LATER_POSITION.includes(rule))
-    return Math.max(...named);
-  if (subject !== null) return Math.min(...named);
-  return text.includes("the previous entry") ? Math.max(1, named[0]! - 1) : named[0]!;
+/** A broker that stops itself reports no position, so this is the one that the edited code was handling. */
+function stopSite(member: Member, region: string): ViolationSite {
+  if (SNAPSHOT_CODE.test(region)) return { position: member.first - 1 };
+  return READY_LOOP_CODE.test(region) ? { position: lastOf(member) } : {};
+}
+
+/** Null unless the site is a position in the drawn log. Edited code can leave anything in a numeric field. */
+function positionIn(subject: Subject, { partition, position = -1 }: ViolationSite): number | null {
+  const isValid = Number.isSafeInteger(position) && position >= (subject === null ? 1 : 0);
+  return isValid && subject === (partition ?? null) ? position : null;
 }
 
 /** The part of a change that is worth drawing. After the named entry, only the start of a new term is. */

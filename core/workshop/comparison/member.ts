@@ -145,7 +145,7 @@ export const transactionAt = ({ transactions, first }: Member, position: number)
 
 export function markerAt(member: Member, position: number): TransactionPart {
   const part = transactionAt(member, position);
-  return part?.endsWith("marker") ? part : null;
+  return part === "commit marker" || part === "abort marker" ? part : null;
 }
 
 /** Edited code can leave anything in a numeric field. */

@@ -1,4 +1,5 @@
 import { nodeName } from "../../base/format.ts";
+import { ASSIGNMENTS_VALID, LOGS_BOUNDED, WRITES_ACKNOWLEDGED } from "../../sim/checkers/rules.ts";
 import type { Verdict } from "../../sim/explore/search.ts";
 import type { DifferenceContext, LogExcerpt } from "./comparison.ts";
 import { byImportance, factText, factsOf, negationOf, rangeText, termWord } from "./facts.ts";
@@ -107,16 +108,16 @@ function leadersOf({ moments }: History, term: number): string {
 
 /** Describes a run by what the invariant counts or lists, if anything. */
 function tallyOf({ moments, final }: History, { rule }: Verdict, subject: Subject): string {
-  const count = (verb: string, noun: string): string => {
+  const count = (kind: Fact["kind"], noun: string): string => {
     const { length } = moments
       .flatMap((one) => factsOf(one, subject))
-      .filter((fact) => fact.verb === verb);
+      .filter((fact) => fact.kind === kind);
     return `${length || "no"} ${noun}${length === 1 ? "" : "s"}`;
   };
-  if (rule === "Snapshots keep the log short") return count("take", "snapshot");
-  if (rule === "Writes are acknowledged") return count("acknowledge", "ack");
+  if (rule === LOGS_BOUNDED.name) return count("snapshot", "snapshot");
+  if (rule === WRITES_ACKNOWLEDGED.name) return count("acknowledge", "ack");
   const leader = final.find((member) => member.role === "leader" && isAlive(member));
-  const isAboutIsr = rule === "Assignments and elections are valid" && subject !== null;
+  const isAboutIsr = rule === ASSIGNMENTS_VALID.name && subject !== null;
   return isAboutIsr && leader ? `ISR ${leader.members.map(nodeName).join(", ")}` : "";
 }
 
@@ -187,7 +188,7 @@ export function contextOf(
     return `${negationOf(omitted, subject)}${isPutOff ? " yet" : ""}`;
   };
   const isWaiting = reference.call !== null && isUnsynced(reference.call.after);
-  const waits = isWaiting && own.some(({ kind }) => kind.startsWith("early"));
+  const waits = isWaiting && own.some(({ kind }) => kind === "early" || kind === "earlyRequest");
   return {
     step: edited.history.playback.frames[call.frame]!.step,
     logs: excerptsOf(call, subject),

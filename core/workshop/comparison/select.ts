@@ -122,7 +122,7 @@ class Selector implements Selection {
       (one) =>
         one.sender.node === sender.node &&
         one.to === to &&
-        /vote/i.test(one.view.kind) &&
+        (one.view.kind === "vote" || one.view.kind === "preVote") &&
         one.view.answer,
     );
     if (response === undefined) return;

@@ -1,7 +1,6 @@
 import type { Invariant } from "../../sim/checkers/checker.ts";
-import { Disks } from "../../sim/checkers/disks.ts";
 import { HardStateKept } from "../../sim/checkers/raft/hardStateKept.ts";
-import { EARLY_RULES } from "../../sim/checkers/rules.ts";
+import { EARLY_RULES, HEALTHY_BROKER_RUNS } from "../../sim/checkers/rules.ts";
 import { Explorer } from "../../sim/explore/index.ts";
 import type { Finding, Search } from "../../sim/explore/index.ts";
 import type { JobUpdate, Tally } from "../job.ts";
@@ -31,7 +30,7 @@ export function* findCounterexample(search: Search, runs: number): Generator<Job
   const harm = yield* explore({ ...search, options }, HARM_RUNS_MAX, first.tally);
   const verdict = harm.finding?.verdict;
   // A broker that stops on one of its own assertions explains less than the cause does.
-  return verdict?.kind === "safety" && verdict.rule !== new Disks().rule.name ? harm : first;
+  return verdict?.kind === "safety" && verdict.rule !== HEALTHY_BROKER_RUNS.name ? harm : first;
 }
 
 function* explore(search: Search, runs: number, before: Tally): Generator<JobUpdate, Outcome> {

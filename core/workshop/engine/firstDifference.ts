@@ -19,7 +19,7 @@ export function firstDifference(
     pairs.push([call, other]);
   }
   // A call that throws explains the verdict better than any earlier difference.
-  const throwing = pairs.filter(([call]) => call.result.startsWith("throws "));
+  const throwing = pairs.filter(([call]) => call.hasThrown);
   // Two correct functions can reach the same result by different statements, so the statements of a function
   // with a result count only if nothing else differs.
   return (

@@ -24,6 +24,7 @@ export interface Call {
   /** The public fields of `this` and of the arguments after the call, by path. */
   readonly state: Map<string, string>;
   result: string;
+  hasThrown?: boolean;
   /** The line that returned. */
   line: number | null;
 }
@@ -55,8 +56,10 @@ export function recordCalls(edit: Edit, run: Run, untilUs: number): readonly Cal
         if (call !== null) endCall(call, result, this, args);
         return result;
       } catch (error) {
-        if (call !== null)
+        if (call !== null) {
           call.result = `throws ${error instanceof Error ? error.name : "a value"}`;
+          call.hasThrown = true;
+        }
         throw error;
       } finally {
         current = caller;

@@ -65,7 +65,16 @@ const span = v.object({
 const ladder = v.object({
   outcome: text,
   isViolated: v.boolean(),
-  marks: list(v.object({ ...place.entries, glyph, note: text, isFaulty: v.boolean() }), ITEMS_MAX),
+  marks: list(
+    v.object({
+      ...place.entries,
+      glyph,
+      note: text,
+      shortNote: v.exactOptional(text),
+      isFaulty: v.boolean(),
+    }),
+    ITEMS_MAX,
+  ),
   arrows: list(arrow, ITEMS_MAX),
   spans: list(span, ITEMS_MAX),
   remarks: list(text, ROWS_MAX),
@@ -103,6 +112,7 @@ export const comparisonSchema: v.GenericSchema<unknown, Comparison> = v.object({
   difference: v.nullable(difference),
   context: v.nullable(context),
   partition: v.nullable(text),
+  showsStableOffset: v.boolean(),
   lanes: v.pipe(list(text, LANES_MAX), v.minLength(1)),
   steps: count,
   rows: v.pipe(list(row, ROWS_MAX), v.minLength(1)),

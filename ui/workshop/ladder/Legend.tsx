@@ -9,10 +9,9 @@ type Item = readonly [name: string, mark: ReactNode];
 
 /** Explains the marks that this comparison uses. */
 export function Legend({ comparison }: { comparison: Comparison }): ReactNode {
-  const { edited, reference, partition } = comparison;
+  const { edited, reference, partition, showsStableOffset } = comparison;
   const isReplica = partition !== null;
   const glyphs = [...edited.marks, ...reference.marks].map(({ glyph }) => glyph);
-  const hasStableOffset = edited.marks.some(({ note }) => note.startsWith("LSO"));
   const spans = new Set([...edited.spans, ...reference.spans].map(({ kind }) => kind));
   const items = new Map<string, ReactNode>([
     ...glyphs.flatMap((glyph) => nodeItems(glyph, isReplica)),
@@ -33,7 +32,7 @@ export function Legend({ comparison }: { comparison: Comparison }): ReactNode {
       ))}
       {isReplica ? (
         <li>
-          {hasStableOffset ? "LSO: last stable offset" : "HW: high watermark"} of {partition}
+          {showsStableOffset ? "LSO: last stable offset" : "HW: high watermark"} of {partition}
         </li>
       ) : null}
     </ul>

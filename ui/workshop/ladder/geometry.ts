@@ -162,16 +162,11 @@ export function noteShapes(
     Array.from({ length: 17 }, (_, at) => square(between(from, to, at / 16), 1)),
   );
   return ladder.marks.flatMap((mark): NoteShape[] => {
-    const { note, glyph, row, isFaulty } = mark;
+    const { note, shortNote, glyph, row, isFaulty } = mark;
     if (note === "" || row === stateRow) return [];
     const { x, y } = frame.pointOf(mark);
     const halved = wrapped(note, textWidth(note, NOTE_SIZE) * 0.75, NOTE_SIZE);
-    // A cell's note still makes sense as a bare number.
-    const variants = [
-      [note],
-      halved,
-      ...(glyph.kind === "cells" && !note.startsWith("HW") ? [[note.split(" ").at(-1)!]] : []),
-    ];
+    const variants = [[note], halved, ...(shortNote === undefined ? [] : [[shortNote]])];
     const options = variants.flatMap((lines, variant) =>
       [-1, 1].map((side) => {
         const halfWidth = Math.max(...lines.map((line) => textWidth(line, NOTE_SIZE))) / 2;

@@ -1,3 +1,4 @@
+import type { Evidence } from "../checker.ts";
 import { partitionKey } from "../../../metadata/clusterMetadata.ts";
 import type { PartitionKey } from "../../../metadata/clusterMetadata.ts";
 import { readBatchHeader, splitBatches } from "../../../wire/index.ts";
@@ -28,7 +29,7 @@ export class ConsumedOffsets {
     this.#ends.set(`${client} ${key}`, Math.max(end, this.#ends.get(`${client} ${key}`) ?? 0));
   }
 
-  commitProblem(client: number, { groupId, partitions }: Commit): string | null {
+  commitProblem(client: number, { groupId, partitions }: Commit): Evidence | null {
     for (const { topic, partition, committedOffset } of partitions) {
       const key = partitionKey(topic, partition);
       const history = this.#partitions.historyOf(key);
@@ -36,11 +37,13 @@ export class ConsumedOffsets {
       if (history === undefined || this.#partitions.wasDeleted(key)) continue;
       const commit = `c${client} committed offset ${committedOffset} of ${key} for group ${groupId}`;
       const highWatermark = (history.committed.at(-1)?.lastOffset ?? -1) + 1;
+      const site = { partition: key, position: committedOffset };
       if (committedOffset > highWatermark)
-        return `${commit}, but the high watermark is ${highWatermark}.`;
+        return { text: `${commit}, but the high watermark is ${highWatermark}.`, ...site };
       // A consumer skips deleted records.
       const end = Math.max(this.#ends.get(`${client} ${key}`) ?? 0, history.deletableTo);
-      if (committedOffset > end) return `${commit}, but it has not read offset ${end}.`;
+      if (committedOffset > end)
+        return { text: `${commit}, but it has not read offset ${end}.`, ...site };
     }
     return null;
   }

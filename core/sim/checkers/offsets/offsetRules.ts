@@ -8,7 +8,7 @@ import { ErrorCode } from "../../../wire/errorCode.ts";
 import type { ClientRequest, ClientResponse, RequestOf, ResponseOf } from "../../../wire/index.ts";
 import { CLIENTS_MAX } from "../../run/runOptions.ts";
 import type { BrokerProbe } from "../brokerProbe.ts";
-import type { Breach } from "../checker.ts";
+import type { Breach, Evidence } from "../checker.ts";
 import { positionIn } from "../partition/committedBatches.ts";
 import type { PartitionHistory } from "../partition/partitionHistory.ts";
 import type { ReplicaStep } from "../partition/replicaWatch.ts";
@@ -102,7 +102,8 @@ export class OffsetRules {
     });
     const unsent = records.find((one) => one.value !== null && !this.#sent.sourceOf(one));
     if (unsent === undefined) return null;
-    return breachOf(`${history.key} has ${offsetText(unsent)}, but no client committed it.`);
+    const text = `${history.key} has ${offsetText(unsent)}, but no client committed it.`;
+    return { rule: OFFSETS_KEPT, text, partition: history.key, position: unsent.position };
   }
 
   responded(broker: BrokerProbe, request: ClientRequest, response: ClientResponse): Breach | null {
@@ -143,7 +144,7 @@ export class OffsetRules {
     { batchCount }: Arrival,
     { groupId, partitions }: Commit,
     results: ResponseOf<"offsetCommit" | "txnOffsetCommit">["partitions"],
-  ): string | null {
+  ): Evidence | null {
     const requested = withTopicNames<Commit["partitions"][number]>(topics, partitions);
     for (const result of withTopicNames<(typeof results)[number]>(topics, results)) {
       const { topic, partition, errorCode } = result;
@@ -155,7 +156,9 @@ export class OffsetRules {
         .of(groupId, topic, partition)
         .logged.findLast(({ value }) => value !== null && offsets.includes(value.committedOffset));
       if (logged !== undefined && logged.loggedAt >= batchCount) continue;
-      return `${nodeName(id)} acknowledged offset ${offsets.at(-1)} of ${partitionKey(topic, partition)} for group ${groupId}, but ${OFFSETS_TOPIC} has not committed it.`;
+      const key = partitionKey(topic, partition);
+      const text = `${nodeName(id)} acknowledged offset ${offsets.at(-1)} of ${key} for group ${groupId}, but ${OFFSETS_TOPIC} has not committed it.`;
+      return { text, nodes: [id], partition: key };
     }
     return null;
   }
@@ -165,7 +168,7 @@ export class OffsetRules {
     arrival: Arrival,
     request: RequestOf<"offsetFetch">,
     response: ResponseOf<"offsetFetch">,
-  ): string | null {
+  ): Evidence | null {
     const { topics } = broker.metadata;
     for (const [at, { groupId, partitions: requested }] of request.groups.entries()) {
       const group = response.groups[at];
@@ -184,7 +187,9 @@ export class OffsetRules {
           (isStable ? this.#stabilityProblem(broker, arrival, history) : null);
         if (reason === null) continue;
         const value = committedOffset === NO_OFFSET ? "no offset" : `offset ${committedOffset}`;
-        return `${nodeName(broker.id)} returned ${value} of ${partitionKey(topic, partition)} for group ${groupId}, but ${reason}.`;
+        const key = partitionKey(topic, partition);
+        const text = `${nodeName(broker.id)} returned ${value} of ${key} for group ${groupId}, but ${reason}.`;
+        return { text, nodes: [broker.id], partition: key };
       }
     }
     return null;
@@ -251,6 +256,6 @@ function offsetText({ groupId, topic, partition, value }: LoggedOffset): string 
   return `offset ${value?.committedOffset} of ${partitionKey(topic, partition)} for group ${groupId}`;
 }
 
-function breachOf(text: string | null): Breach | null {
-  return text === null ? null : { rule: OFFSETS_KEPT, text };
+function breachOf(evidence: Evidence | null): Breach | null {
+  return evidence && { rule: OFFSETS_KEPT, ...evidence };
 }

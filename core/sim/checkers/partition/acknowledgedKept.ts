@@ -1,7 +1,7 @@
 import { nodeName } from "../../../base/format.ts";
 import { NO_NODE } from "../../../base/ids.ts";
 import type { LeaderEpoch, NodeId } from "../../../base/ids.ts";
-import type { Invariant } from "../checker.ts";
+import type { Evidence, Invariant } from "../checker.ts";
 import { isSentBatch } from "./committedBatches.ts";
 import type { PartitionHistory } from "./partitionHistory.ts";
 import type { ReplicaWatch } from "./replicaWatch.ts";
@@ -40,13 +40,14 @@ export class AcknowledgedKept {
     watch: ReplicaWatch | undefined,
     baseOffset: number,
     sent: Uint8Array,
-  ): string | null {
+  ): Evidence | null {
     const { key, committed } = this.#history;
     const batch = committed[this.#history.positionFrom(baseOffset)];
     if (batch?.batch.baseOffset !== baseOffset || !isSentBatch(batch, sent)) {
       const hasBatch = batch?.batch.baseOffset === baseOffset;
       const instead = hasBatch ? "a different record" : "nothing";
-      return `${nodeName(by)} acknowledged offset ${baseOffset} of ${key}, but ${instead} is committed there.`;
+      const text = `${nodeName(by)} acknowledged offset ${baseOffset} of ${key}, but ${instead} is committed there.`;
+      return { text, nodes: [by], partition: key, position: baseOffset };
     }
     batch.acknowledgedBy = by;
     const { lastOffset, leaderEpoch } = batch.batch;
@@ -58,7 +59,7 @@ export class AcknowledgedKept {
   }
 
   /** Checks a running node. `watch` is null if the node has no replica of the partition. */
-  check(node: NodeId, watch: ReplicaWatch | null, isDiskLost: boolean): string | null {
+  check(node: NodeId, watch: ReplicaWatch | null, isDiskLost: boolean): Evidence | null {
     const { metadata, committed, isClean, deletableTo } = this.#history;
     // Records before the log start offset were deleted on purpose.
     const { logStartOffset: logStart = 0 } = metadata;
@@ -73,11 +74,15 @@ export class AcknowledgedKept {
     const { acknowledgedBy: by, batch } = lacking.find((one) => one.acknowledgedBy !== NO_NODE)!;
     const { baseOffset } = batch;
     const hasBatch = watch?.log.batches.some((batch) => batch.lastOffset >= baseOffset) === true;
-    return (
-      `${nodeName(by)} acknowledged offset ${baseOffset} of ${this.#history.key}, but ` +
-      `${nodeName(node)}, ${this.#roleOf(node, watch)}, has ${hasBatch ? "a different record" : "nothing"} ` +
-      "there."
-    );
+    return {
+      text:
+        `${nodeName(by)} acknowledged offset ${baseOffset} of ${this.#history.key}, but ` +
+        `${nodeName(node)}, ${this.#roleOf(node, watch)}, has ${hasBatch ? "a different record" : "nothing"} ` +
+        "there.",
+      nodes: [by, node],
+      partition: this.#history.key,
+      position: baseOffset,
+    };
   }
 
   #mustHold(node: NodeId, watch: ReplicaWatch | null): boolean {

@@ -1,6 +1,6 @@
 import { nodeName } from "../../../base/format.ts";
 import type { BatchProbe } from "../brokerProbe.ts";
-import type { Invariant } from "../checker.ts";
+import type { Evidence, Invariant } from "../checker.ts";
 import { isCompacted, positionIn } from "./committedBatches.ts";
 import type { BatchSummary, CommittedRecords } from "./committedRecords.ts";
 import type { ReplicaStep, ReplicaWatch } from "./replicaWatch.ts";
@@ -54,7 +54,7 @@ export class CompactionObeyed {
     if (end > agreedTo) this.#compactableTo = Math.max(this.#compactableTo, end);
   }
 
-  check(replica: ReplicaWatch): string | null {
+  check(replica: ReplicaWatch): Evidence | null {
     if (replica.history.isLossOpen || !replica.wasRewritten()) return null;
     const { node, history, log } = replica;
     const agreedTo = replica.agree();
@@ -66,10 +66,14 @@ export class CompactionObeyed {
       this.#checked.add(batch);
       const problem = this.#problemOf(batch);
       if (problem === null) continue;
-      return (
-        `${nodeName(node)} has compacted offsets ${baseOffset} to ${lastOffset} of ${history.key} ` +
-        `to a record count of ${recordCount}, but ${problem}.`
-      );
+      return {
+        text:
+          `${nodeName(node)} has compacted offsets ${baseOffset} to ${lastOffset} of ${history.key} ` +
+          `to a record count of ${recordCount}, but ${problem}.`,
+        nodes: [node],
+        partition: history.key,
+        position: baseOffset,
+      };
     }
     return null;
   }

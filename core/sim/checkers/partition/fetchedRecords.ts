@@ -1,3 +1,4 @@
+import type { Evidence } from "../checker.ts";
 import { nodeName } from "../../../base/format.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import { readBatchHeader } from "../../../wire/index.ts";
@@ -14,7 +15,7 @@ export function fetchProblem(
   history: PartitionHistory,
   fetchOffset: number,
   { records, highWatermark }: FetchPartitionResponse,
-): string | null {
+): Evidence | null {
   const { key, committed, wasCompacted } = history;
   const view = new DataView(records.buffer, records.byteOffset, records.byteLength);
   let next = fetchOffset;
@@ -36,8 +37,10 @@ export function fetchProblem(
     else if (!isSame && history.isClean) problem = "that record is not committed";
     else if (baseOffset > next || lastOffset < next)
       problem = `the consumer's next offset is ${next}`;
-    if (problem !== null)
-      return `${nodeName(by)} returned offset ${lastOffset} of ${key} to a consumer, but ${problem}.`;
+    if (problem !== null) {
+      const text = `${nodeName(by)} returned offset ${lastOffset} of ${key} to a consumer, but ${problem}.`;
+      return { text, nodes: [by], partition: key, position: lastOffset };
+    }
     next = lastOffset + 1;
   }
   return null;

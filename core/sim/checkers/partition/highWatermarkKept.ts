@@ -1,7 +1,7 @@
 import { nodeName } from "../../../base/format.ts";
 import { NO_NODE, offset } from "../../../base/ids.ts";
 import type { LeaderEpoch, NodeId } from "../../../base/ids.ts";
-import type { Invariant, ReplicaChecker } from "../checker.ts";
+import type { Evidence, Invariant, ReplicaChecker } from "../checker.ts";
 import type { ReplicaStep } from "./replicaWatch.ts";
 
 /**
@@ -20,7 +20,7 @@ export class HighWatermarkKept implements ReplicaChecker {
   #exposedIn: LeaderEpoch | -1 = -1;
   #exposedBy: NodeId = NO_NODE;
 
-  check({ node, history, log, leadingEpoch, isServing }: ReplicaStep): string | null {
+  check({ node, history, log, leadingEpoch, isServing }: ReplicaStep): Evidence | null {
     if (!isServing || leadingEpoch === -1 || !history.isClean) return null;
     const { highWatermark } = log;
     if (highWatermark >= this.#exposed) {
@@ -30,10 +30,14 @@ export class HighWatermarkKept implements ReplicaChecker {
       return null;
     }
     if (leadingEpoch < this.#exposedIn) return null;
-    return (
-      `${nodeName(node)}, leader of ${history.key} in epoch ${leadingEpoch}, has high watermark ` +
-      `${highWatermark}, but ${nodeName(this.#exposedBy)} had exposed ${this.#exposed} in epoch ` +
-      `${this.#exposedIn}.`
-    );
+    return {
+      text:
+        `${nodeName(node)}, leader of ${history.key} in epoch ${leadingEpoch}, has high watermark ` +
+        `${highWatermark}, but ${nodeName(this.#exposedBy)} had exposed ${this.#exposed} in epoch ` +
+        `${this.#exposedIn}.`,
+      nodes: [node, this.#exposedBy],
+      partition: history.key,
+      position: highWatermark,
+    };
   }
 }

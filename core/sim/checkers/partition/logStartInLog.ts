@@ -1,5 +1,5 @@
 import { nodeName } from "../../../base/format.ts";
-import type { Invariant, ReplicaChecker } from "../checker.ts";
+import type { Evidence, Invariant, ReplicaChecker } from "../checker.ts";
 import type { ReplicaStep } from "./replicaWatch.ts";
 
 /**
@@ -14,15 +14,19 @@ export class LogStartInLog implements ReplicaChecker {
   };
   readonly rule = LogStartInLog.rule;
 
-  check({ node, history, log, leadingEpoch, isServing }: ReplicaStep): string | null {
+  check({ node, history, log, leadingEpoch, isServing }: ReplicaStep): Evidence | null {
     const { leaderEpoch, group, logStartOffset = 0 } = history.metadata;
     // A new Raft leader applies the entries from earlier terms before it serves clients.
     if (leadingEpoch < leaderEpoch || (group > 0 && !isServing)) return null;
     const start = Math.max(logStartOffset, log.logStartOffset);
     if (start <= log.logEndOffset) return null;
-    return (
-      `${history.key} starts at offset ${start}, but ${nodeName(node)}, its leader in ` +
-      `epoch ${leadingEpoch}, has log end offset ${log.logEndOffset}.`
-    );
+    return {
+      text:
+        `${history.key} starts at offset ${start}, but ${nodeName(node)}, its leader in ` +
+        `epoch ${leadingEpoch}, has log end offset ${log.logEndOffset}.`,
+      nodes: [node],
+      partition: history.key,
+      position: log.logEndOffset,
+    };
   }
 }

@@ -1,6 +1,6 @@
 import { nodeName } from "../../../base/format.ts";
 import type { LeaderEpoch, NodeId } from "../../../base/ids.ts";
-import type { Invariant, ReplicaChecker } from "../checker.ts";
+import type { Evidence, Invariant, ReplicaChecker } from "../checker.ts";
 import type { ReplicaStep } from "./replicaWatch.ts";
 
 /**
@@ -16,15 +16,19 @@ export class OneLeaderPerEpoch implements ReplicaChecker {
   readonly rule = OneLeaderPerEpoch.rule;
   readonly #leaders = new Map<LeaderEpoch, NodeId>();
 
-  check({ node, history, log, leadingEpoch, newFrom }: ReplicaStep): string | null {
+  check({ node, history, log, leadingEpoch, newFrom }: ReplicaStep): Evidence | null {
     const last = newFrom < log.batches.length ? log.batches.at(-1) : undefined;
     if (last === undefined || leadingEpoch === -1 || last.leaderEpoch !== leadingEpoch) return null;
     const leader = this.#leaders.get(leadingEpoch);
     if (leader === undefined) this.#leaders.set(leadingEpoch, node);
     if (leader === undefined || leader === node) return null;
-    return (
-      `${nodeName(leader)} and ${nodeName(node)} both appended to ${history.key} as its leader in ` +
-      `epoch ${leadingEpoch} (${nodeName(node)} at offset ${last.baseOffset}).`
-    );
+    return {
+      text:
+        `${nodeName(leader)} and ${nodeName(node)} both appended to ${history.key} as its leader in ` +
+        `epoch ${leadingEpoch} (${nodeName(node)} at offset ${last.baseOffset}).`,
+      nodes: [leader, node],
+      partition: history.key,
+      position: last.baseOffset,
+    };
   }
 }

@@ -78,13 +78,13 @@ export class PartitionRules {
     if (policy.cleans) {
       this.#records.catchUp(replica.log);
       // Check first, so that a rewritten batch cannot be used to justify its own rewrite.
-      const text = this.#compaction.check(replica);
-      if (text !== null) return { rule: CompactionObeyed.rule, text };
+      const evidence = this.#compaction.check(replica);
+      if (evidence !== null) return { rule: CompactionObeyed.rule, ...evidence };
       this.#compaction.allow(replica, policy);
     }
     this.#retention.allow(replica, policy, requestedTo);
-    const text = this.#retention.check(replica);
-    return text === null ? null : { rule: RetentionObeyed.rule, text };
+    const evidence = this.#retention.check(replica);
+    return evidence && { rule: RetentionObeyed.rule, ...evidence };
   }
 
   /**

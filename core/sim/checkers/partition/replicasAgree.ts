@@ -1,5 +1,5 @@
 import { nodeName } from "../../../base/format.ts";
-import type { Invariant, ReplicaChecker } from "../checker.ts";
+import type { Evidence, Invariant, ReplicaChecker } from "../checker.ts";
 import { positionIn } from "./committedBatches.ts";
 import type { ReplicaStep } from "./replicaWatch.ts";
 
@@ -16,7 +16,7 @@ export class ReplicasAgree implements ReplicaChecker {
   };
   readonly rule = ReplicasAgree.rule;
 
-  check(step: ReplicaStep): string | null {
+  check(step: ReplicaStep): Evidence | null {
     const { node, history, log, agreedTo } = step;
     const belowTo = Math.min(log.highWatermark, log.logEndOffset);
     if (agreedTo >= belowTo || !history.isAuthoritative(step.leadingEpoch)) return null;
@@ -26,10 +26,14 @@ export class ReplicasAgree implements ReplicaChecker {
       return null;
     }
     const held = log.batches[positionIn(log.batches, agreedTo)]!;
-    return (
-      `Offset ${committed.batch.baseOffset} of ${history.key} was committed on ${nodeName(committed.node)} ` +
-      `in epoch ${committed.batch.leaderEpoch}, but ${nodeName(node)} has a different batch from epoch ` +
-      `${held.leaderEpoch} there, below its high watermark of ${log.highWatermark}.`
-    );
+    return {
+      text:
+        `Offset ${committed.batch.baseOffset} of ${history.key} was committed on ${nodeName(committed.node)} ` +
+        `in epoch ${committed.batch.leaderEpoch}, but ${nodeName(node)} has a different batch from epoch ` +
+        `${held.leaderEpoch} there, below its high watermark of ${log.highWatermark}.`,
+      nodes: [committed.node, node],
+      partition: history.key,
+      position: committed.batch.baseOffset,
+    };
   }
 }

@@ -1,5 +1,5 @@
 import { nodeName } from "../../../base/format.ts";
-import type { Invariant } from "../checker.ts";
+import type { Evidence, Invariant } from "../checker.ts";
 import type { CommittedRecords } from "./committedRecords.ts";
 import type { ReplicaStep } from "./replicaWatch.ts";
 import type { TopicPolicy } from "./topicPolicy.ts";
@@ -48,15 +48,19 @@ export class RetentionObeyed {
   }
 
   /** Checks the log start offset in both the metadata and the replica. */
-  check({ node, history, log, leadingEpoch }: ReplicaStep): string | null {
+  check({ node, history, log, leadingEpoch }: ReplicaStep): Evidence | null {
     const { key, metadata } = history;
     const isReference = history.isAuthoritative(leadingEpoch);
     const start = Math.max(log.logStartOffset, metadata.logStartOffset ?? 0);
     if (!isReference || start <= history.deletableTo) return null;
     const source = start > log.logStartOffset ? "in the metadata" : `on ${nodeName(node)}`;
-    return (
-      `${key} starts at offset ${start} ${source}, but the record at offset ${history.deletableTo} ` +
-      "has not expired, and no client asked to delete it."
-    );
+    return {
+      text:
+        `${key} starts at offset ${start} ${source}, but the record at offset ${history.deletableTo} ` +
+        "has not expired, and no client asked to delete it.",
+      nodes: [node],
+      partition: key,
+      position: history.deletableTo,
+    };
   }
 }

@@ -1,6 +1,6 @@
 import { nodeName } from "../../../base/format.ts";
 import type { ReplicaProbe, SequenceProbe } from "../brokerProbe.ts";
-import type { Invariant, ReplicaChecker } from "../checker.ts";
+import type { Evidence, Invariant, ReplicaChecker } from "../checker.ts";
 import { isSequenced, spanOf } from "./committedBatches.ts";
 import type { ReplicaStep } from "./replicaWatch.ts";
 
@@ -20,7 +20,7 @@ export class SequencesOnce implements ReplicaChecker {
   readonly rule = SequencesOnce.rule;
   readonly #producers = new WeakMap<ReplicaProbe, Map<number, SequenceProbe>>();
 
-  check({ node, history, log, newFrom }: ReplicaStep): string | null {
+  check({ node, history, log, newFrom }: ReplicaStep): Evidence | null {
     if (newFrom === 0) this.#producers.delete(log);
     for (let at = newFrom; at < log.batches.length; at++) {
       const entry = log.batches[at]!;
@@ -30,7 +30,8 @@ export class SequencesOnce implements ReplicaChecker {
         const producers = this.#producersOf(log);
         const last = producers.get(producerId);
         if (last !== undefined && !isLater(batch, last)) {
-          return `${nodeName(node)}'s log of ${history.key} has ${nameOf(last)}, followed by ${nameOf(batch)}.`;
+          const text = `${nodeName(node)}'s log of ${history.key} has ${describeBatch(last)}, followed by ${describeBatch(batch)}.`;
+          return { text, nodes: [node], partition: history.key, position: baseOffset };
         }
         // Store a copy, so that the batch's bytes can be garbage collected.
         producers.set(producerId, {
@@ -62,7 +63,12 @@ function isLater({ producerEpoch, baseSequence }: SequenceProbe, last: SequenceP
   return ahead < SEQUENCES_HALF;
 }
 
-function nameOf({ producerId, producerEpoch, baseSequence, baseOffset }: SequenceProbe): string {
+function describeBatch({
+  producerId,
+  producerEpoch,
+  baseSequence,
+  baseOffset,
+}: SequenceProbe): string {
   return (
     `sequence ${baseSequence} of producer ${producerId} (epoch ${producerEpoch}) at offset ` +
     `${baseOffset}`

@@ -24,7 +24,7 @@ export class Cost {
     const own = counts?.broker === broker ? counts : new SnapshotCounts(broker);
     if (own !== counts) this.#snapshots.set(broker.id, own);
     const storm = own.stepped(input);
-    if (storm !== null) this.#report(LOGS_BOUNDED, storm);
+    if (storm !== null) this.#report(LOGS_BOUNDED, storm.text, storm);
   }
 
   /** Only a follower sends proposals, and a follower is not the controller. */
@@ -38,7 +38,7 @@ export class Cost {
         const decoded = type === "EntryNormal" ? decodeCommand(data) : null;
         if (!decoded?.ok || !this.#isControllers(decoded.command, node)) continue;
         const text = `${nodeName(node)} proposed ${decoded.command.kind}, although it is not the controller.`;
-        this.#report(NO_NEEDLESS_WORK, text);
+        this.#report(NO_NEEDLESS_WORK, text, { nodes: [node] });
       }
     }
   }

@@ -7,7 +7,7 @@ import { isMember, memberIds, partitionKey } from "../../../metadata/index.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../../metadata/index.ts";
 import type { RawNode } from "../../../raft/index.ts";
 import type { ActionWorld } from "../../actions/action.ts";
-import type { Breach } from "../checker.ts";
+import type { Breach, ViolationSite } from "../checker.ts";
 import { isQuorum } from "../raft/quorum.ts";
 import type { Core } from "./core.ts";
 import { ENTRIES_APPLIED, LEADER_ELECTED, LOGS_BOUNDED, PARTITIONS_RECOVER } from "../rules.ts";
@@ -30,11 +30,14 @@ const SEGMENTS_MAX = 10;
 /** A WAL segment is created, written, and synced in its directory. */
 const WRITES_PER_SEGMENT = 3;
 
+/** Names the Raft group of a partition, or the metadata group. */
+export const groupName = (partition: string | undefined): string => partition ?? "the metadata log";
+
 /** The work that the connected majority of brokers has yet to do. */
 export class Debts {
   readonly all: Debt[] = [];
-  /** The term of each Raft group whose members all follow one leader, by the group's name. */
-  readonly terms = new Map<string, number>();
+  /** The term of each Raft group whose members all follow one leader, by partition. */
+  readonly terms = new Map<string | undefined, number>();
   /** The controller; null until the metadata log has a leader. */
   readonly controller: Broker | null;
   readonly #core: readonly Broker[];
@@ -48,7 +51,7 @@ export class Debts {
     const members = core.flatMap((state) =>
       state.raft === null ? [] : { raft: state.raft, state },
     );
-    const leader = members.length === 0 ? null : this.#addGroup("the metadata log", members);
+    const leader = members.length === 0 ? null : this.#addGroup(members);
     this.controller = core.find(({ raft }) => raft === leader) ?? null;
     if (this.controller === null) return;
     const { metadata } = this.controller;
@@ -60,13 +63,16 @@ export class Debts {
         isMember(metadata, node) &&
         metadata.nodes.get(node)!.generation === broker!.generation
       )
-        this.#add(`${nodeName(node)} has been out of service with a healthy disk`);
+        this.#add(`${nodeName(node)} has been out of service with a healthy disk`, {
+          nodes: [node],
+        });
     }
     for (const broker of core) this.#addBroker(broker, metadata, world.controls.heldLearners);
     for (const { topic, replicationFactor, assignment } of metadata.topics.values()) {
       const key = partitionKey(topic, 0);
       const isPossible = assignment === null && memberIds(metadata).length >= replicationFactor;
-      if (isPossible && !metadata.partitions.has(key)) this.#add(`${key} has had no replicas`);
+      if (isPossible && !metadata.partitions.has(key))
+        this.#add(`${key} has had no replicas`, { partition: key });
     }
     for (const [key, partition] of metadata.partitions) {
       const replicas = core.filter(
@@ -96,7 +102,8 @@ export class Debts {
   }
 
   /** Returns the group's leader, if it has one. */
-  #addGroup(name: string, members: readonly Member[]): RawNode | null {
+  #addGroup(members: readonly Member[], partition?: string): RawNode | null {
+    const name = groupName(partition);
     const listed = new Set<NodeId>();
     for (const { raft } of members) for (const id of raft.status().confState.voters) listed.add(id);
     const leaders = members.filter(({ raft }) => raft.role === "leader").map(({ raft }) => raft);
@@ -105,34 +112,49 @@ export class Debts {
       const voters = members.filter(({ raft }) => listed.has(raft.id));
       const term = Math.max(...(voters.length > 0 ? voters : members).map(({ raft }) => raft.term));
       const text = `No node has become leader of ${name}`;
-      this.all.push({ rule: LEADER_ELECTED, text: `${text} or started a term after ${term}` });
-      this.all.push({ rule: LEADER_ELECTED, text, isSlow: true });
+      this.all.push({
+        rule: LEADER_ELECTED,
+        text: `${text} or started a term after ${term}`,
+        partition,
+        term,
+      });
+      this.all.push({ rule: LEADER_ELECTED, text, partition, isSlow: true });
       return null;
     }
     const { progress, leadTransferee } = leader.status();
     if (leadTransferee !== NO_NODE) {
       const text = `${nodeName(nodeOfMember(leader.id))} has been transferring its leadership of ${name}, and dropping proposals,`;
-      this.all.push({ rule: ENTRIES_APPLIED, text });
+      this.all.push({ rule: ENTRIES_APPLIED, text, nodes: [nodeOfMember(leader.id)], partition });
     }
-    const { nodes } = this.#core.find(({ id }) => id === nodeOfMember(leader.id))!.metadata;
+    const { metadata } = this.#core.find(({ id }) => id === nodeOfMember(leader.id))!;
     let isStable = true;
     for (const { raft, state } of members) {
       const node = nodeOfMember(raft.id);
-      if (!progress.some(({ id }) => id === raft.id) || nodes.get(node)?.state === "removed")
+      if (
+        !progress.some(({ id }) => id === raft.id) ||
+        metadata.nodes.get(node)?.state === "removed"
+      )
         continue;
       const who = `${nodeName(nodeOfMember(leader.id))}, the leader of ${name} in term ${leader.term}`;
       if (raft.lead !== leader.id || raft.term !== leader.term) {
         isStable = false;
-        this.all.push({ rule: LEADER_ELECTED, text: `${nodeName(node)} has not followed ${who},` });
+        const text = `${nodeName(node)} has not followed ${who},`;
+        const nodes = [node, nodeOfMember(leader.id)];
+        this.all.push({ rule: LEADER_ELECTED, text, nodes, partition, term: leader.term });
       } else if (state.appliedIndex < leader.lastIndex) {
         const at = state.appliedIndex + 1;
         const verb = raft === leader && leader.commit < at ? "committed" : "applied";
         const text = `${nodeName(node)} has not ${verb} entry ${at} of ${name} in term ${leader.term}`;
-        const debt = { rule: ENTRIES_APPLIED, text, graceUs: this.#rollingUs(node) };
+        const site = {
+          nodes: [node],
+          partition,
+          position: partition === undefined ? at : undefined,
+        };
+        const debt = { rule: ENTRIES_APPLIED, text, ...site, graceUs: this.#rollingUs(node) };
         this.all[raft === leader ? "unshift" : "push"](debt);
       }
     }
-    if (isStable) this.terms.set(name, leader.term);
+    if (isStable) this.terms.set(partition, leader.term);
     return leader;
   }
 
@@ -146,12 +168,17 @@ export class Debts {
   #addSnapshots({ id, config, appliedIndex, lastSnapshot, raft, replicas, wal }: Broker): void {
     if (config.snapshotEntries === 0) return;
     const at = lastSnapshot?.index ?? 0;
-    const add = (text: string): void =>
-      void this.all.push({ rule: LOGS_BOUNDED, text: `${nodeName(id)} ${text}` });
-    if (appliedIndex - at > config.snapshotEntries)
-      add(`has not taken the snapshot that was due at entry ${at + config.snapshotEntries}`);
+    const add = (text: string, position?: number): void =>
+      void this.all.push({
+        rule: LOGS_BOUNDED,
+        text: `${nodeName(id)} ${text}`,
+        nodes: [id],
+        position,
+      });
+    const due = at + config.snapshotEntries;
+    if (appliedIndex > due) add(`has not taken the snapshot that was due at entry ${due}`, due);
     if (raft !== null && at - raft.firstIndex > config.snapshotTrailingEntries)
-      add(`has kept entry ${raft.firstIndex}, which its snapshot covers,`);
+      add(`has kept entry ${raft.firstIndex}, which its snapshot covers,`, raft.firstIndex);
     // Partitions keep WAL segments until they are flushed.
     if (replicas.size === 0 && appliedIndex > at && wal!.segments.length > SEGMENTS_MAX)
       add(`has kept more than ${SEGMENTS_MAX} WAL segments`);
@@ -163,15 +190,15 @@ export class Debts {
     held: ReadonlySet<NodeId>,
   ): void {
     const known = nodes.get(id);
-    const name = nodeName(id);
+    const add = (text: string): void => this.#add(`${nodeName(id)} ${text}`, { nodes: [id] });
     if (known === undefined) {
-      if (config.peers.includes(id)) this.#add(`${name} has not been added to the metadata`);
+      if (config.peers.includes(id)) add(`has not been added to the metadata`);
     } else if (known.generation !== generation || held.has(id)) {
       // The node runs on a removed disk, or must remain a learner.
     } else if (known.state !== "member") {
-      if (generation > 0 || known.state === "joining") this.#add(`${name} has not become a member`);
+      if (generation > 0 || known.state === "joining") add(`has not become a member`);
     } else if (known.isFenced || known.brokerEpoch === 0) {
-      this.#add(`${name} has been running, but ${known.isFenced ? "fenced" : "unregistered"},`);
+      add(`has been running, but ${known.isFenced ? "fenced" : "unregistered"},`);
     }
   }
 
@@ -185,26 +212,30 @@ export class Debts {
       const live = `${nodeName(candidate.id)} is up and in its ISR`;
       return this.#add(
         `Although ${live}, ${key} has had no working leader in epoch ${leaderEpoch}`,
+        { nodes: [candidate.id], partition: key },
       );
     }
     const { logEndOffset, highWatermark } = led.log;
+    const add = (id: NodeId, text: string): void =>
+      this.#add(`${nodeName(id)}${text}`, { nodes: [id], partition: key });
     for (const id of isr) {
       if (!replicas.some((replica) => replica.id === id))
-        this.#add(`${nodeName(id)} has been unreachable, but in the ISR of ${key},`);
+        add(id, ` has been unreachable, but in the ISR of ${key},`);
     }
     for (const { id, replicas: logs } of replicas) {
       const { logEndOffset: end = 0, highWatermark: known = 0 } = logs.get(key) ?? {};
       if (end !== logEndOffset)
-        this.#add(`${nodeName(id)}'s log of ${key} has ended at ${end}, unlike its leader's,`);
-      else if (!isr.includes(id)) this.#add(`${nodeName(id)} has not rejoined the ISR of ${key}`);
+        add(id, `'s log of ${key} has ended at ${end}, unlike its leader's,`);
+      else if (!isr.includes(id)) add(id, ` has not rejoined the ISR of ${key}`);
       else if (known < highWatermark)
-        this.#add(
-          `${nodeName(id)}'s high watermark of ${key} has stayed at ${known}, below its leader's,`,
-        );
+        add(id, `'s high watermark of ${key} has stayed at ${known}, below its leader's,`);
     }
     const minIsr = leader.metadata.topics.get(partition.topic)?.config.minInsyncReplicas ?? 0;
     if (highWatermark < logEndOffset && isr.length >= Math.min(minIsr, partition.replicas.length))
-      this.#add(`Offset ${highWatermark} of ${key} has not been committed`);
+      this.#add(`Offset ${highWatermark} of ${key} has not been committed`, {
+        partition: key,
+        position: highWatermark,
+      });
   }
 
   #addRaftPartition(key: string, partition: PartitionMetadata, replicas: readonly Broker[]): void {
@@ -212,7 +243,11 @@ export class Debts {
     for (const { id, raftPartitions } of replicas) {
       const member = raftPartitions?.groups.get(key);
       if (member?.group === partition.group) members.push(member);
-      else return this.#add(`${nodeName(id)} has not started its replica of ${key}`);
+      else
+        return this.#add(`${nodeName(id)} has not started its replica of ${key}`, {
+          nodes: [id],
+          partition: key,
+        });
     }
     const configs = members
       .map(({ raft }) => raft.status().confState)
@@ -220,19 +255,22 @@ export class Debts {
     const isTimely = (id: NodeId): boolean =>
       members.some(({ raft }) => raft.id === id) && !this.#slow.has(nodeOfMember(id));
     if (configs.length === 0 || !configs.every((config) => isQuorum(config, isTimely))) return;
-    const leader = this.#addGroup(key, members);
+    const leader = this.#addGroup(members, key);
     if (leader === null) return;
     if (partition.leader !== nodeOfMember(leader.id))
-      this.#add(`The metadata has not named the leader of ${key} in term ${leader.term}`);
+      this.#add(`The metadata has not named the leader of ${key} in term ${leader.term}`, {
+        partition: key,
+      });
     for (const { raft } of members) {
       if (!leader.status().confState.voters.includes(raft.id))
         this.#add(
           `${nodeName(nodeOfMember(raft.id))} has not become a voter of ${key} in term ${leader.term}`,
+          { nodes: [nodeOfMember(raft.id)], partition: key },
         );
     }
   }
 
-  #add(text: string): void {
-    this.all.push({ rule: PARTITIONS_RECOVER, text });
+  #add(text: string, site: ViolationSite): void {
+    this.all.push({ rule: PARTITIONS_RECOVER, text, ...site });
   }
 }

@@ -13,7 +13,7 @@ import { NO_NEEDLESS_WORK, READS_SERVED, WRITES_ACKNOWLEDGED } from "../rules.ts
 import { coordinatorDebts } from "./coordinatorDebts.ts";
 import { toleratedCoreOf } from "./core.ts";
 import type { Core } from "./core.ts";
-import { Debts } from "./debts.ts";
+import { Debts, groupName } from "./debts.ts";
 import type { Debt } from "./debts.ts";
 
 /** Split votes make an election last for five deadlines less than once in a billion times. */
@@ -34,7 +34,7 @@ interface Calm {
   activeAtUs: number;
   causedAtUs: number;
   /** The term in which each group had a stable leader. */
-  readonly terms: Map<string, number>;
+  readonly terms: Debts["terms"];
   /** The end of the metadata log once nothing more was to be proposed. */
   quietIndex: number | null;
 }
@@ -156,12 +156,12 @@ export class Progress {
     const { nowUs } = this.#world;
     const before = calm.debts;
     calm.debts = new Map();
-    for (const { rule, text, isSlow, graceUs = 0 } of all) {
+    for (const { rule, text, isSlow, graceUs = 0, ...site } of all) {
       const sinceUs = before.get(text) ?? nowUs;
       calm.debts.set(text, sinceUs);
       calm.owedAtUs = nowUs;
       if (nowUs - sinceUs >= graceUs + deadlineUs * (isSlow ? SLOW_FACTOR : 1))
-        return { rule, text: `${text} for ${formatSeconds(nowUs - sinceUs)}.` };
+        return { rule, text: `${text} for ${formatSeconds(nowUs - sinceUs)}.`, ...site };
     }
     return null;
   }
@@ -172,12 +172,12 @@ export class Progress {
     // An admin command may move leadership.
     if (this.#hasOperation()) calm.activeAtUs = nowUs;
     if (nowUs - calm.activeAtUs < graceUs) return null;
-    for (const [name, term] of terms) {
-      const stable = calm.terms.get(name) ?? term;
-      calm.terms.set(name, stable);
+    for (const [partition, term] of terms) {
+      const stable = calm.terms.get(partition) ?? term;
+      calm.terms.set(partition, stable);
       if (term === stable) continue;
-      const text = `Without any fault, ${name} went from a stable leader in term ${stable} to term ${term}.`;
-      return { rule: NO_NEEDLESS_WORK, text };
+      const text = `Without any fault, ${groupName(partition)} went from a stable leader in term ${stable} to term ${term}.`;
+      return { rule: NO_NEEDLESS_WORK, text, partition, term };
     }
     if (controller === null) return null;
     const { appliedIndex, config } = controller;
@@ -244,7 +244,7 @@ export class Progress {
     if (state !== "running" || !isSame) this.#write = null;
     if (state !== "gaveUp" || !isSame) return null;
     const text = `A record for ${write.key} was never acknowledged, although all brokers were up and in sync.`;
-    return { rule: WRITES_ACKNOWLEDGED, text };
+    return { rule: WRITES_ACKNOWLEDGED, text, partition: write.key };
   }
 
   /** Null unless the cluster is healthy and this node is a voter. */
@@ -261,7 +261,7 @@ export class Progress {
     if (all.length > 0) this.#reader = null;
     if (this.#reader?.lastRead?.failure !== "timedOut") return null;
     const text = `A read on ${nodeName(this.#reader.id)} timed out, although all brokers were up and in sync.`;
-    return { rule: READS_SERVED, text };
+    return { rule: READS_SERVED, text, nodes: [this.#reader.id] };
   }
 
   #stateOf({ operation }: Write): string | undefined {

@@ -1,3 +1,4 @@
+import type { Evidence } from "../checker.ts";
 import { nodeName } from "../../../base/format.ts";
 import type { Broker, BrokerInput } from "../../../broker/index.ts";
 import type { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
@@ -34,8 +35,8 @@ export class SnapshotCounts {
     if (operation.kind === "rename" && operation.to.endsWith(".log")) this.#renamedSegments++;
   }
 
-  /** Returns a message if the step started a snapshot that has no cause. */
-  stepped(input: BrokerInput): string | null {
+  /** Checks that a snapshot that the step started has a cause. */
+  stepped(input: BrokerInput): Evidence | null {
     if (input.kind === "takeSnapshot") this.#countOf(METADATA_GROUP).excused++;
     if (input.kind === "peerMessage" && input.message.kind === "raft") {
       const { group, message } = input.message;
@@ -47,7 +48,7 @@ export class SnapshotCounts {
     return this.#check(saving);
   }
 
-  #check({ group, index }: SnapshotFile): string | null {
+  #check({ group, index }: SnapshotFile): Evidence | null {
     const { id, config, metadata, wal, isDiskFull, replicas } = this.broker;
     const log = [...replicas.values()].find((one) => group > 0 && one.group === group);
     // The partition was deleted in the same step.
@@ -65,7 +66,8 @@ export class SnapshotCounts {
     if (log !== undefined) allowed += this.#renamedSegments;
     if (count.taken <= allowed + applied / (config.snapshotEntries || Infinity)) return null;
     const of = log === undefined ? "" : ` of ${log.key}`;
-    return `${nodeName(id)} took ${count.taken} snapshots${of} within ${applied + 1} entries, although one is due every ${config.snapshotEntries}.`;
+    const text = `${nodeName(id)} took ${count.taken} snapshots${of} within ${applied + 1} entries, although one is due every ${config.snapshotEntries}.`;
+    return { text, nodes: [id], partition: log?.key };
   }
 
   /** A partition's snapshot releases the segments of deleted records, and the WAL of a broker that is short of space. */

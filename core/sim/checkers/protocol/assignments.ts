@@ -2,7 +2,7 @@ import { nodeName, nodeNames } from "../../../base/format.ts";
 import { NO_NODE } from "../../../base/ids.ts";
 import { isSameTopic } from "../../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../../metadata/clusterMetadata.ts";
-import type { Report } from "../checker.ts";
+import type { Evidence, Report } from "../checker.ts";
 import { ASSIGNMENTS_VALID } from "../rules.ts";
 
 /** Checks the partitions that differ between two committed states of the metadata. */
@@ -26,22 +26,28 @@ export function checkAssignments(
     const problem =
       replicaProblem(partition, after) ??
       (isNext && !mayBeUnclean ? electionProblem(was, partition) : null);
-    if (problem !== null) report(ASSIGNMENTS_VALID, `${key} ${problem}.`);
+    if (problem !== null)
+      report(ASSIGNMENTS_VALID, `${key} ${problem.text}.`, {
+        nodes: problem.nodes,
+        partition: key,
+      });
   }
 }
 
 function replicaProblem(
   { replicas }: PartitionMetadata,
   { nodes }: ClusterMetadata,
-): string | null {
+): Evidence | null {
   const twice = replicas.find((replica, at) => replicas.indexOf(replica) < at);
-  if (twice !== undefined) return `lists ${nodeName(twice)} twice among its replicas`;
+  if (twice !== undefined)
+    return { text: `lists ${nodeName(twice)} twice among its replicas`, nodes: [twice] };
   const unknown = replicas.find((replica) => !nodes.has(replica));
   if (unknown === undefined) return null;
-  return `has a replica on ${nodeName(unknown)}, which is not a broker of the cluster`;
+  const text = `has a replica on ${nodeName(unknown)}, which is not a broker of the cluster`;
+  return { text, nodes: [unknown] };
 }
 
-function electionProblem(was: PartitionMetadata, is: PartitionMetadata): string | null {
+function electionProblem(was: PartitionMetadata, is: PartitionMetadata): Evidence | null {
   const { leader, leaderEpoch, group, isr } = is;
   if (group > 0 || leader === NO_NODE || leaderEpoch === was.leaderEpoch) return null;
   const added =
@@ -50,5 +56,6 @@ function electionProblem(was: PartitionMetadata, is: PartitionMetadata): string 
       : isr.find((id) => !was.isr.includes(id));
   if (added === undefined) return null;
   const role = added === leader ? "as its leader" : "in its ISR";
-  return `started leader epoch ${leaderEpoch} with ${nodeName(added)} ${role}, but its ISR was ${nodeNames(was.isr)}`;
+  const text = `started leader epoch ${leaderEpoch} with ${nodeName(added)} ${role}, but its ISR was ${nodeNames(was.isr)}`;
+  return { text, nodes: [added, ...was.isr] };
 }

@@ -6,7 +6,7 @@ import { partitionKey, withTopicNames } from "../../../metadata/clusterMetadata.
 import type { ClusterMetadata, PartitionKey } from "../../../metadata/clusterMetadata.ts";
 import { ErrorCode } from "../../../wire/errorCode.ts";
 import type { FetchRequest, FetchResponse, ProduceResponse } from "../../../wire/index.ts";
-import type { Report, Rule } from "../checker.ts";
+import type { Report, Rule, ViolationSite } from "../checker.ts";
 import { EPOCHS_FENCED, FAILED_SYNC_STOPS, PERSIST_FIRST, RECOVERY_COMPLETE } from "../rules.ts";
 import { PartitionLeader } from "./partitionLeader.ts";
 import { RaftMember } from "./raftMember.ts";
@@ -49,7 +49,7 @@ export class BrokerWatch {
       // A follower that starts over at the leader's log start offset records that in a segment file.
       if (log.group > 0 || end === 0 || log.logEndOffset === end) continue;
       const text = `recovered ${log.key} up to offset ${log.logEndOffset}, but the log that it had synced ends at ${end}`;
-      this.#fail(RECOVERY_COMPLETE, text);
+      this.#fail(RECOVERY_COMPLETE, text, { partition: log.key, position: log.logEndOffset });
     }
   }
 
@@ -83,7 +83,7 @@ export class BrokerWatch {
     const missing = this.#synced.missingSnapshot;
     if (missing === null) return;
     const text = `recorded a snapshot up to entry ${missing.index} in its log before the snapshot's file was durable`;
-    this.#fail(PERSIST_FIRST, text);
+    this.#fail(PERSIST_FIRST, text, missing.group === 0 ? { position: missing.index } : {});
   }
 
   /** A follower's fetch acknowledges all records before its offset. */
@@ -114,7 +114,7 @@ export class BrokerWatch {
     const end = this.#synced.endOf(log);
     if (offset < end || log.batches.at(-1)?.recordCount === 0) return;
     const text = `acknowledged offset ${offset} of ${key} to ${to}, but the log on its disk ends before offset ${end}`;
-    this.#fail(PERSIST_FIRST, text);
+    this.#fail(PERSIST_FIRST, text, { partition: key, position: end });
   }
 
   #noteFenced(correlationId: number, { partitions }: FetchResponse): void {
@@ -136,7 +136,7 @@ export class BrokerWatch {
       if (log.logEndOffset === end) continue;
       const current = this.broker.metadata.partitions.get(log.key)?.leaderEpoch;
       const text = `changed its log of ${log.key} in leader epoch ${current} after a fetch from epoch ${epoch}`;
-      this.#fail(EPOCHS_FENCED, text);
+      this.#fail(EPOCHS_FENCED, text, { partition: log.key });
     }
     this.#fenced = [];
   }
@@ -184,7 +184,8 @@ export class BrokerWatch {
     return member;
   }
 
-  #fail(rule: Rule, text: string): void {
-    this.#report(rule, `${nodeName(this.broker.id)} ${text}.`);
+  #fail(rule: Rule, text: string, site: ViolationSite = {}): void {
+    const { id } = this.broker;
+    this.#report(rule, `${nodeName(id)} ${text}.`, { nodes: [id], ...site });
   }
 }

@@ -44,6 +44,7 @@ export class LinearizableReads {
     this.#report(
       READS_LINEARIZABLE,
       `${nodeName(broker.id)} served a read from its state at index ${read.appliedIndex}, but another node had applied entry ${floor} before the read started.`,
+      { nodes: [broker.id], position: floor },
     );
   }
 }

@@ -4,7 +4,7 @@ import type { Broker } from "../../../broker/index.ts";
 import type { LedPartition } from "../../../broker/replicas/ledPartition.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../../metadata/clusterMetadata.ts";
 import type { FetchPartition } from "../../../wire/index.ts";
-import type { Report } from "../checker.ts";
+import type { Report, ViolationSite } from "../checker.ts";
 import { isSequenced } from "../partition/committedBatches.ts";
 import { SequencesOnce } from "../partition/sequencesOnce.ts";
 import { HIGH_WATERMARK_WAITS, PERSIST_FIRST } from "../rules.ts";
@@ -85,9 +85,12 @@ export class PartitionLeader {
       replica !== id && (this.#fetched.get(replica) ?? 0) < highWatermark;
     const behind = metadata.isr.find(isBehind) ?? (isSame ? latest.isr.find(isBehind) : undefined);
     if (behind !== undefined) {
-      const fetched = `has confirmed only the records before offset ${this.#fetched.get(behind) ?? 0}`;
+      const position = this.#fetched.get(behind) ?? 0;
+      const fetched = `has confirmed only the records before offset ${position}`;
       this.#fail(
         `has high watermark ${highWatermark}, but ${nodeName(behind)} is in the ISR and ${fetched}`,
+        HIGH_WATERMARK_WAITS,
+        { nodes: [id, behind], position },
       );
     } else if (hasRisen && highWatermark > synced.endOf(log)) {
       const disk = `the log on its disk ends at ${synced.endOf(log)}`;
@@ -122,11 +125,10 @@ export class PartitionLeader {
     );
   }
 
-  #fail(text: string, rule = HIGH_WATERMARK_WAITS): void {
+  #fail(text: string, rule = HIGH_WATERMARK_WAITS, site: ViolationSite = {}): void {
     const { key, leaderEpoch } = this.led;
-    this.#report(
-      rule,
-      `${nodeName(this.#broker.id)}, leader of ${key} in epoch ${leaderEpoch}, ${text}.`,
-    );
+    const { id } = this.#broker;
+    const sentence = `${nodeName(id)}, leader of ${key} in epoch ${leaderEpoch}, ${text}.`;
+    this.#report(rule, sentence, { nodes: [id], partition: key, ...site });
   }
 }

@@ -37,8 +37,9 @@ export class ProtocolRules {
     const synced = this.#synced.get(node) ?? new SyncedLog(disk);
     this.#synced.set(node, synced);
     synced.catchUp();
-    const report: Report = (rule, text) => {
-      if (!this.#unreadable.has(synced) || !DISK_RULES.includes(rule)) this.#report(rule, text);
+    const report: Report = (rule, text, site) => {
+      if (!this.#unreadable.has(synced) || !DISK_RULES.includes(rule))
+        this.#report(rule, text, site);
     };
     const watch = new BrokerWatch(broker, synced, (group) => this.#historyOf(group), report);
     this.#watches.set(node, watch);

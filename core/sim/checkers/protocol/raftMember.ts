@@ -4,7 +4,7 @@ import type { Index, NodeId } from "../../../base/ids.ts";
 import { nodeOfMember } from "../../../broker/multiraft/memberId.ts";
 import { asV2, decodeConfChange, describeConfState } from "../../../raft/index.ts";
 import type { ConfState, Entry, Message, RawNode } from "../../../raft/index.ts";
-import type { Report, Rule } from "../checker.ts";
+import type { Report, Rule, ViolationSite } from "../checker.ts";
 import { isQuorum } from "../raft/quorum.ts";
 import type { SnapshotProbe, StorageProbe } from "../raft/storageProbe.ts";
 import {
@@ -87,18 +87,18 @@ export class RaftMember {
     const { term = 0, vote = 0 } = storage.initialState().hardState ?? {};
     if (term < synced.term || (term === synced.term && vote !== synced.vote)) {
       const text = `recovered ${describeVote(term, vote)}, but had synced ${describeVote(synced.term, synced.vote)}`;
-      this.#report(RECOVERY_COMPLETE, text);
+      this.#report(RECOVERY_COMPLETE, text, { term });
     }
     const last = storage.lastIndex();
     if (last !== synced.lastIndex && (last < synced.lastIndex || !this.#isBootstrap(last))) {
       const text = `recovered a log that ends at index ${last}, but the log that it had synced ends at ${synced.lastIndex}`;
-      return this.#report(RECOVERY_COMPLETE, text);
+      return this.#report(RECOVERY_COMPLETE, text, { position: last });
     }
     for (let i = synced.snapshotIndex + 1; i <= synced.lastIndex; i++) {
       const found = raft.termAt(index(i));
       if (found === synced.termAt(i) || i <= snapshot.index) continue;
       const text = `recovered entry ${i} with term ${found}, but had synced it with term ${synced.termAt(i)}`;
-      return this.#report(RECOVERY_COMPLETE, text);
+      return this.#report(RECOVERY_COMPLETE, text, { position: i });
     }
   }
 
@@ -122,7 +122,8 @@ export class RaftMember {
     const isLeader = raft.role === "leader";
     const before = this.#config;
     if (term !== this.#term) {
-      if (term < this.#term) this.#report(ONE_VOTE, `went from term ${this.#term} back to ${term}`);
+      if (term < this.#term)
+        this.#report(ONE_VOTE, `went from term ${this.#term} back to ${term}`, { term });
       this.#votes.clear();
       this.#acknowledged.clear();
       this.#isLeader = false;
@@ -153,12 +154,15 @@ export class RaftMember {
     }
     if (term > synced.term && (term > 1 || key === null)) {
       const text = `sent ${nodeName(to)} a message in term ${term}, but its disk has term ${synced.term}`;
-      this.#report(PERSIST_FIRST, text);
+      this.#report(PERSIST_FIRST, text, { term });
     }
     const isCurrent = type === "MsgVote" && raft.role === "candidate" && raft.term === term;
     if (isCurrent && (message.index !== raft.lastIndex || message.logTerm !== this.#lastTerm)) {
       const text = `requested a vote with entry ${message.index} of term ${message.logTerm} as its last, but ${this.#ownEnd}`;
-      this.#report(ELECTION_RESTRICTION, text);
+      this.#report(ELECTION_RESTRICTION, text, {
+        term,
+        position: Math.max(message.index, raft.lastIndex),
+      });
     }
   }
 
@@ -172,11 +176,14 @@ export class RaftMember {
     const earlier = history.votes.get(ballot) ?? candidate;
     history.votes.set(ballot, earlier);
     if (earlier !== candidate)
-      this.#report(ONE_VOTE, `${what}, but had voted for ${nodeName(earlier)} in that term`);
+      this.#report(ONE_VOTE, `${what}, but had voted for ${nodeName(earlier)} in that term`, {
+        term,
+      });
     if (synced.term < term || (synced.term === term && nodeOfMember(synced.vote) !== candidate))
       this.#report(
         PERSIST_FIRST,
         `${what}, but its disk has ${describeVote(synced.term, synced.vote)}`,
+        { term },
       );
   }
 
@@ -185,7 +192,7 @@ export class RaftMember {
     { index: at, term }: Message,
     leader: RawNode | undefined,
   ): void {
-    const { synced, raft } = this.#parts;
+    const { synced, raft, node } = this.#parts;
     const stored = synced.termAt(at);
     const own = raft.term === term ? raft.termAt(at) : "unknown";
     const leaders =
@@ -201,7 +208,8 @@ export class RaftMember {
       const other = typeof leaders === "number" ? `one of term ${leaders}` : "none";
       problem = `it has an entry of term ${stored} there, and ${nodeName(to)} has ${other}`;
     } else return;
-    this.#report(rule, `acknowledged entry ${at} to ${nodeName(to)}, but ${problem}`);
+    const site = { position: at, ...(rule === LOGS_FOLLOW_LEADER && { nodes: [node, to] }) };
+    this.#report(rule, `acknowledged entry ${at} to ${nodeName(to)}, but ${problem}`, site);
   }
 
   #checkVote({ from, term, index: lastIndex, logTerm }: Message): void {
@@ -209,7 +217,10 @@ export class RaftMember {
     if (raft.term !== term || nodeOfMember(raft.vote) !== nodeOfMember(from)) return;
     if ((logTerm - this.#lastTerm || lastIndex - raft.lastIndex) >= 0) return;
     const text = `voted for ${nodeName(nodeOfMember(from))}, whose log ends with entry ${lastIndex} of term ${logTerm}, but ${this.#ownEnd}`;
-    this.#report(ELECTION_RESTRICTION, text);
+    this.#report(ELECTION_RESTRICTION, text, {
+      term,
+      position: Math.max(lastIndex, raft.lastIndex),
+    });
   }
 
   /** A candidate that keeps its old term is rejected forever, even if it has the only up-to-date log. */
@@ -218,7 +229,7 @@ export class RaftMember {
     // Responses from nodes that have left or been replaced are ignored.
     if (raft.term >= term || key !== null || history.changes.length > 1) return;
     const text = `stayed in term ${raft.term} after ${nodeName(from)} had rejected it with term ${term}`;
-    this.#report(LEADER_ELECTED, text);
+    this.#report(LEADER_ELECTED, text, { term });
   }
 
   #checkElection(): void {
@@ -228,12 +239,12 @@ export class RaftMember {
     const assumed = progress.find(({ id, match }) => id !== raft.id && match > 0);
     if (assumed !== undefined) {
       const text = `started term ${raft.term} with match index ${assumed.match} for ${nodeName(nodeOfMember(assumed.id))}, which has acknowledged nothing in that term`;
-      this.#report(COMMIT_QUORUM, text);
+      this.#report(COMMIT_QUORUM, text, { position: assumed.match });
     }
     this.#votes.add(raft.id);
     if (isQuorum(this.#config, (id) => this.#votes.has(id))) return;
     const text = `became leader of term ${raft.term} with the votes of ${this.#share((id) => this.#votes.has(id))}`;
-    this.#report(ELECTION_QUORUM, text);
+    this.#report(ELECTION_QUORUM, text, { term: raft.term });
   }
 
   /** `before` also counts, because the step may have applied a membership change after it committed. */
@@ -245,10 +256,10 @@ export class RaftMember {
     const entryTerm = raft.termAt(commit);
     if (!isQuorum(before, stores) && !isQuorum(this.#config, stores)) {
       const text = `committed entry ${commit}, which it knows to be on the disks of ${this.#share(stores)}`;
-      this.#report(COMMIT_QUORUM, text);
+      this.#report(COMMIT_QUORUM, text, { position: commit });
     } else if (entryTerm !== term && !before.voters.every(stores)) {
       const text = `committed entry ${commit} of term ${entryTerm} by counting replicas, as the leader of term ${term}`;
-      this.#report(COMMIT_QUORUM, text);
+      this.#report(COMMIT_QUORUM, text, { position: commit });
     }
   }
 
@@ -256,7 +267,7 @@ export class RaftMember {
     const { raft, synced, history } = this.#parts;
     if (applied > synced.lastIndex && !this.#isBootstrap(applied)) {
       const text = `applied entry ${applied}, but the log on its disk ends at ${synced.lastIndex}`;
-      this.#report(PERSIST_FIRST, text);
+      this.#report(PERSIST_FIRST, text, { position: applied });
     }
     const from = Math.max(this.#applied + 1, raft.firstIndex);
     const entries =
@@ -312,7 +323,14 @@ export class RaftMember {
     history.configs.set(change, first);
     if (first.text === text) return;
     const other = `${nodeName(first.node)} had ${first.text}`;
-    this.#report(MEMBERSHIP_SAFE, `${verb} the configuration ${text} at index ${at}, but ${other}`);
+    this.#report(
+      MEMBERSHIP_SAFE,
+      `${verb} the configuration ${text} at index ${at}, but ${other}`,
+      {
+        nodes: [node, first.node],
+        position: at,
+      },
+    );
   }
 
   /** A partition's first entries are the same on all its members, so they need not be durable. */
@@ -334,9 +352,12 @@ export class RaftMember {
     return `${some.length} of ${voters.length} voters${some.length > 0 ? ` (${nodeNames(some)})` : ""}`;
   }
 
-  #report(rule: Rule, text: string): void {
+  #report(rule: Rule, text: string, site: ViolationSite = {}): void {
     const { key, node, report } = this.#parts;
-    report(rule, `${key === null ? "" : `In ${key}, `}${nodeName(node)} ${text}.`);
+    const sentence = `${key === null ? "" : `In ${key}, `}${nodeName(node)} ${text}.`;
+    // An index in a partition's Raft log is not an offset.
+    const place = key === null ? site : { ...site, partition: key, position: undefined };
+    report(rule, sentence, { nodes: [node], ...place });
   }
 }
 

@@ -71,7 +71,7 @@ export class ReadQuorum {
       voter === id || (this.#heardAsOfUs.get(voter) ?? -Infinity) >= sinceUs;
     const configs = [this.#pending!.config, raft!.status().confState];
     if (configs.some((config) => isQuorum(config, hasAnswered))) return;
-    this.#report(READ_QUORUM, `${nodeName(id)} ${text}.`);
+    this.#report(READ_QUORUM, `${nodeName(id)} ${text}.`, { nodes: [id] });
   }
 }
 

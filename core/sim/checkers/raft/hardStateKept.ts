@@ -2,7 +2,7 @@ import { nodeName } from "../../../base/format.ts";
 import { NO_NODE } from "../../../base/ids.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import type { HardState } from "../../../raft/message.ts";
-import type { Invariant, StorageChecker } from "../checker.ts";
+import type { Evidence, Invariant, StorageChecker } from "../checker.ts";
 import type { StoredState } from "./storageProbe.ts";
 
 /** A node's durable state at the last check. */
@@ -26,7 +26,7 @@ export class HardStateKept implements StorageChecker {
   };
   readonly #stored = new Map<NodeId, StoredHardState>();
 
-  check({ id, generation, isDiskLost, storage }: StoredState): string | null {
+  check({ id, generation, isDiskLost, storage }: StoredState): Evidence | null {
     const { hardState } = storage.initialState();
     const before = this.#stored.get(id);
     if (before?.generation === generation && before.hardState === hardState) return null;
@@ -34,17 +34,22 @@ export class HardStateKept implements StorageChecker {
     const lost = before === undefined ? null : lostState(before, now);
     const forgotten = isDiskLost ? (before?.forgotten ?? lost) : null;
     this.#stored.set(id, forgotten === null ? now : { ...now, forgotten });
-    if (lost !== null && forgotten === null) return `${nodeName(id)} ${lost}`;
+    if (lost !== null && forgotten === null)
+      return { text: `${nodeName(id)} ${lost}`, nodes: [id], term: before?.hardState?.term };
     if (forgotten !== null && lost === null && hasVoted(before?.hardState ?? null, hardState)) {
       const { vote, term } = hardState;
-      return `${nodeName(id)} ${forgotten} With that disk, it then voted for ${nodeName(vote)} in term ${term}.`;
+      const text = `${nodeName(id)} ${forgotten} With that disk, it then voted for ${nodeName(vote)} in term ${term}.`;
+      return { text, nodes: [id], term };
     }
     const last = storage.lastIndex();
     if (hardState === null || hardState.commit <= last) return null;
-    return (
-      `${nodeName(id)} persisted commit index ${hardState.commit}, but its log ends ` +
-      `at ${last}.`
-    );
+    return {
+      text:
+        `${nodeName(id)} persisted commit index ${hardState.commit}, but its log ends ` +
+        `at ${last}.`,
+      nodes: [id],
+      position: hardState.commit,
+    };
   }
 }
 

@@ -1,5 +1,5 @@
 import { nodeName } from "../../../base/format.ts";
-import type { Invariant, RaftChecker } from "../checker.ts";
+import type { Evidence, Invariant, RaftChecker } from "../checker.ts";
 import type { RaftStep } from "./raftStep.ts";
 
 /** Raft paper, Figure 3: within one term, a leader's log only grows. */
@@ -10,14 +10,17 @@ export class LeaderAppendOnly implements RaftChecker {
     meaning: "A leader only appends to its log; it never overwrites or deletes entries.",
   };
 
-  check(step: RaftStep): string | null {
+  check(step: RaftStep): Evidence | null {
     const lost = step.removed[0];
     if (!step.stayedLeader || lost === undefined) return null;
     const now = step.entryAt(lost.index);
     const instead = now === undefined ? "nothing" : `an entry of term ${now.term}`;
-    return (
-      `${nodeName(step.node)}, the leader of term ${step.term}, had entry ${lost.index} of term ` +
-      `${lost.term} but now has ${instead} there.`
-    );
+    return {
+      text:
+        `${nodeName(step.node)}, the leader of term ${step.term}, had entry ${lost.index} of term ` +
+        `${lost.term} but now has ${instead} there.`,
+      nodes: [step.node],
+      position: lost.index,
+    };
   }
 }

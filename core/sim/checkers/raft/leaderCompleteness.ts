@@ -2,7 +2,7 @@ import { nodeName } from "../../../base/format.ts";
 import { index } from "../../../base/ids.ts";
 import type { NodeId, Term } from "../../../base/ids.ts";
 import type { Entry } from "../../../raft/message.ts";
-import type { Invariant, RaftChecker } from "../checker.ts";
+import type { Evidence, Invariant, RaftChecker } from "../checker.ts";
 import { isSameEntry } from "./raftStep.ts";
 import type { RaftStep } from "./raftStep.ts";
 
@@ -27,21 +27,24 @@ export class LeaderCompleteness implements RaftChecker {
   /** Indexed by log index minus 1. A leader commits an entry before any follower does, so none is missed. */
   readonly #commitments: Commitment[] = [];
 
-  check(step: RaftStep): string | null {
-    const text = step.becameLeader ? this.#checkLeader(step) : null;
+  check(step: RaftStep): Evidence | null {
+    const evidence = step.becameLeader ? this.#checkLeader(step) : null;
     this.#note(step);
-    return text;
+    return evidence;
   }
 
-  #checkLeader(leader: RaftStep): string | null {
+  #checkLeader(leader: RaftStep): Evidence | null {
     const { firstIndex } = leader;
     for (let i = Math.max(firstIndex - 1, 1); i <= this.#commitments.length; i++) {
       const { entry, node, term } = this.#commitments[i - 1]!;
       if (term >= leader.term || holds(leader, entry)) continue;
-      return (
-        `${nodeName(leader.node)} became leader of term ${leader.term} without entry ${entry.index} of term ` +
-        `${entry.term}, which ${nodeName(node)} committed in term ${term}.`
-      );
+      return {
+        text:
+          `${nodeName(leader.node)} became leader of term ${leader.term} without entry ${entry.index} of term ` +
+          `${entry.term}, which ${nodeName(node)} committed in term ${term}.`,
+        nodes: [leader.node, node],
+        position: entry.index,
+      };
     }
     return null;
   }

@@ -1,8 +1,8 @@
-import { nodeName } from "../../../base/format.ts";
+import { nodeName, nodeNames } from "../../../base/format.ts";
 import { index } from "../../../base/ids.ts";
 import type { NodeId, Term } from "../../../base/ids.ts";
 import type { Entry } from "../../../raft/message.ts";
-import type { Invariant, RaftChecker } from "../checker.ts";
+import type { Evidence, Invariant, RaftChecker } from "../checker.ts";
 import { isSameEntry } from "./raftStep.ts";
 import type { RaftStep } from "./raftStep.ts";
 
@@ -29,16 +29,16 @@ export class LogMatching implements RaftChecker {
   /** The entries observed at each log index, one per term. */
   readonly #sightings: Sighting[][] = [];
 
-  check(step: RaftStep): string | null {
+  check(step: RaftStep): Evidence | null {
     for (const entry of step.added) {
       const termBefore = step.termAt(index(entry.index - 1));
-      const text = this.#see({ entry, termBefore, node: step.node });
-      if (text !== null) return text;
+      const evidence = this.#see({ entry, termBefore, node: step.node });
+      if (evidence !== null) return evidence;
     }
     return null;
   }
 
-  #see(sighting: Sighting): string | null {
+  #see(sighting: Sighting): Evidence | null {
     const { entry, termBefore, node } = sighting;
     const atIndex = (this.#sightings[entry.index] ??= []);
     const first = atIndex.find((other) => other.entry.term === entry.term);
@@ -46,15 +46,22 @@ export class LogMatching implements RaftChecker {
       atIndex.push(sighting);
       return null;
     }
-    const nodes = `${nodeName(first.node)} and ${nodeName(node)}`;
+    const nodes = [first.node, node];
     if (!isSameEntry(first.entry, entry)) {
-      return `${nodes} have different entries at index ${entry.index} with term ${entry.term}.`;
+      return {
+        text: `${nodeNames(nodes)} have different entries at index ${entry.index} with term ${entry.term}.`,
+        nodes,
+        position: entry.index,
+      };
     }
     if (first.termBefore === termBefore) return null;
-    return (
-      `${nodes} agree on entry ${entry.index} of term ${entry.term}, but the previous entry has ` +
-      `term ${first.termBefore} on ${nodeName(first.node)} and term ${termBefore} on ` +
-      `${nodeName(node)}.`
-    );
+    return {
+      text:
+        `${nodeNames(nodes)} agree on entry ${entry.index} of term ${entry.term}, but the previous entry has ` +
+        `term ${first.termBefore} on ${nodeName(first.node)} and term ${termBefore} on ` +
+        `${nodeName(node)}.`,
+      nodes,
+      position: Math.max(1, entry.index - 1),
+    };
   }
 }

@@ -29,7 +29,7 @@ function lastVerdict(checker: RaftChecker, ...states: State[]): string | null {
       termAt: (i) => log[i - 1]?.term ?? term(0),
       entries: (lo, hi) => log.slice(lo - 1, hi - 1),
     });
-    verdict = checker.check(watch);
+    verdict = checker.check(watch)?.text ?? null;
   }
   return verdict;
 }

@@ -2,7 +2,7 @@ import { nodeName } from "../../../base/format.ts";
 import { index } from "../../../base/ids.ts";
 import type { Term } from "../../../base/ids.ts";
 import type { Entry } from "../../../raft/message.ts";
-import type { RaftChecker } from "../checker.ts";
+import type { Evidence, RaftChecker } from "../checker.ts";
 import { COMMIT_QUORUM, LOGS_FOLLOW_LEADER, MEMBERSHIP_SAFE } from "../rules.ts";
 import type { RaftStep } from "./raftStep.ts";
 
@@ -17,15 +17,17 @@ export class LogsFollowLeader implements RaftChecker {
   /** The last index that the leader of each term has created. */
   readonly #ends = new Map<Term, number>();
 
-  check(step: RaftStep): string | null {
+  check(step: RaftStep): Evidence | null {
     const { node, role, term, added, removed } = step;
     if (role === "leader") this.#ends.set(term, step.lastIndex);
     const lost = removed[0];
     if (lost !== undefined) {
       const what = `${nodeName(node)} removed entry ${lost.index} of term ${lost.term}`;
-      if (lost.index <= step.previousCommit) return `${what}, which it had committed.`;
+      const site = { nodes: [node], position: lost.index };
+      if (lost.index <= step.previousCommit)
+        return { text: `${what}, which it had committed.`, ...site };
       if (added.length === 0 && !step.isReplaced)
-        return `${what}, although nothing conflicted with it.`;
+        return { text: `${what}, although nothing conflicted with it.`, ...site };
     }
     let at = step.lastIndex - added.length;
     for (const entry of added) {
@@ -35,8 +37,9 @@ export class LogsFollowLeader implements RaftChecker {
       else if (entry.term < before) problem = ` after an entry of term ${before}`;
       else if (entry.index > (this.#ends.get(entry.term) ?? 0) && !isBootstrap(entry))
         problem = ", which no leader of that term has created";
-      if (problem !== null)
-        return `${nodeName(node)} appended entry ${entry.index} of term ${entry.term}${problem}.`;
+      if (problem === null) continue;
+      const text = `${nodeName(node)} appended entry ${entry.index} of term ${entry.term}${problem}.`;
+      return { text, nodes: [node], position: entry.index };
     }
     return null;
   }
@@ -48,7 +51,7 @@ export class CommitBounds implements RaftChecker {
   /** The highest commit index of any leader. */
   #committed = 0;
 
-  check(step: RaftStep): string | null {
+  check(step: RaftStep): Evidence | null {
     const { node, commit, previousCommit, applied, lastIndex } = step;
     if (step.role === "leader") this.#committed = Math.max(this.#committed, commit);
     let problem: string;
@@ -60,7 +63,8 @@ export class CommitBounds implements RaftChecker {
       this.#committed = commit;
       return null;
     } else problem = `no leader has committed beyond ${this.#committed}`;
-    return `${nodeName(node)} has commit index ${commit}, but ${problem}.`;
+    const text = `${nodeName(node)} has commit index ${commit}, but ${problem}.`;
+    return { text, nodes: [node], position: commit };
   }
 }
 
@@ -71,7 +75,7 @@ export class CommitBounds implements RaftChecker {
 export class OneChangeAtATime implements RaftChecker {
   readonly rule = MEMBERSHIP_SAFE;
 
-  check(step: RaftStep): string | null {
+  check(step: RaftStep): Evidence | null {
     if (!step.stayedLeader) return null;
     for (const change of step.added) {
       if (change.type === "EntryNormal") continue;
@@ -80,7 +84,8 @@ export class OneChangeAtATime implements RaftChecker {
         const isChange = entry !== undefined && entry.type !== "EntryNormal";
         if (!isChange && (i <= step.commit || entry?.term === step.term)) continue;
         const pending = isChange ? "applied the change" : "committed an earlier leader's entry";
-        return `${nodeName(step.node)} appended a membership change at index ${change.index} before it had ${pending} at index ${i}.`;
+        const text = `${nodeName(step.node)} appended a membership change at index ${change.index} before it had ${pending} at index ${i}.`;
+        return { text, nodes: [step.node], position: change.index };
       }
     }
     return null;

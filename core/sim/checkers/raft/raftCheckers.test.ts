@@ -62,7 +62,7 @@ function watchedBy(checker: RaftChecker) {
   const see = (node: number, state: State): string | null => {
     if (!watches.has(node)) restart(node);
     const watch = watches.get(node)!;
-    return watch.refresh(probe(state)) ? checker.check(watch) : null;
+    return watch.refresh(probe(state)) ? (checker.check(watch)?.text ?? null) : null;
   };
   return { see, restart };
 }
@@ -296,6 +296,10 @@ describe("State Machine Safety", () => {
     expect(checker.checkState(nodeId(1), index(4), 77)).toBeNull();
     expect(checker.checkState(nodeId(2), index(4), 77)).toBeNull();
     expect(checker.checkState(nodeId(3), index(5), 78)).toBeNull();
-    expect(checker.checkState(nodeId(2), index(5), 77)).toContain("n3 and n2");
+    expect(checker.checkState(nodeId(2), index(5), 77)).toEqual({
+      text: expect.stringContaining("n3 and n2"),
+      nodes: [3, 2],
+      position: 5,
+    });
   });
 });

@@ -102,7 +102,11 @@ export class RaftGroupRules {
     const breach = firstBreach(this.#raftCheckers, step, this.#isChecked);
     if (breach !== null || step.applied === step.previousApplied) return breach;
     const { rule } = this.#stateMachineSafety;
-    const text = this.#stateMachineSafety.checkState(step.node, state.appliedIndex, hashState());
-    return text === null || !this.#isChecked(rule) ? null : { rule, text };
+    const evidence = this.#stateMachineSafety.checkState(
+      step.node,
+      state.appliedIndex,
+      hashState(),
+    );
+    return evidence === null || !this.#isChecked(rule) ? null : { rule, ...evidence };
   }
 }

@@ -1,6 +1,6 @@
 import { nodeName } from "../../../base/format.ts";
 import type { Index, NodeId, Term } from "../../../base/ids.ts";
-import type { Invariant, StorageChecker } from "../checker.ts";
+import type { Evidence, Invariant, StorageChecker } from "../checker.ts";
 import type { SnapshotProbe, StoredState } from "./storageProbe.ts";
 
 /** A node's durable state at the last check. */
@@ -28,7 +28,7 @@ export class SnapshotSafety implements StorageChecker {
     this.#termAppliedAt = termAppliedAt;
   }
 
-  check({ id, storage }: StoredState): string | null {
+  check({ id, storage }: StoredState): Evidence | null {
     const snapshot = storage.snapshot();
     const firstIndex = storage.firstIndex();
     const before = this.#stored.get(id);
@@ -36,10 +36,13 @@ export class SnapshotSafety implements StorageChecker {
     this.#stored.set(id, { snapshot, firstIndex });
     const { index, term } = snapshot.metadata;
     if (firstIndex > index + 1) {
-      return (
-        `${nodeName(id)}'s log starts at entry ${firstIndex}, but its snapshot ends at ` +
-        `${index}, so the entries in between are missing.`
-      );
+      return {
+        text:
+          `${nodeName(id)}'s log starts at entry ${firstIndex}, but its snapshot ends at ` +
+          `${index}, so the entries in between are missing.`,
+        nodes: [id],
+        position: firstIndex,
+      };
     }
     if (index === 0) return null;
     const applied = this.#termAppliedAt(index);
@@ -48,6 +51,7 @@ export class SnapshotSafety implements StorageChecker {
       applied === null
         ? "no node has applied that index"
         : `the entry applied at that index has term ${applied}`;
-    return `${nodeName(id)}'s snapshot ends at entry ${index} of term ${term}, but ${instead}.`;
+    const text = `${nodeName(id)}'s snapshot ends at entry ${index} of term ${term}, but ${instead}.`;
+    return { text, nodes: [id], position: index };
   }
 }

@@ -1,8 +1,8 @@
-import { nodeName } from "../../../base/format.ts";
+import { nodeName, nodeNames } from "../../../base/format.ts";
 import { index } from "../../../base/ids.ts";
 import type { Index, NodeId, Term } from "../../../base/ids.ts";
 import type { Entry } from "../../../raft/message.ts";
-import type { Invariant, RaftChecker } from "../checker.ts";
+import type { Evidence, Invariant, RaftChecker } from "../checker.ts";
 import { isSameEntry } from "./raftStep.ts";
 import type { RaftStep } from "./raftStep.ts";
 
@@ -38,17 +38,18 @@ export class StateMachineSafety implements RaftChecker {
     this.#stateName = stateName;
   }
 
-  check(step: RaftStep): string | null {
+  check(step: RaftStep): Evidence | null {
     const lost = step.removed[0];
     if (lost !== undefined && lost.index <= step.previousApplied) {
       const { index: at, term } = lost;
-      return `${nodeName(step.node)} applied entry ${at} of term ${term} and then replaced it.`;
+      const text = `${nodeName(step.node)} applied entry ${at} of term ${term} and then replaced it.`;
+      return { text, nodes: [step.node], position: at };
     }
     // The entries in an installed snapshot were not applied on this node; `checkState` compares the resulting
     // state.
     for (let i = Math.max(step.previousApplied + 1, step.firstIndex); i <= step.applied; i++) {
-      const text = this.#apply(step, index(i));
-      if (text !== null) return text;
+      const evidence = this.#apply(step, index(i));
+      if (evidence !== null) return evidence;
     }
     return null;
   }
@@ -68,26 +69,31 @@ export class StateMachineSafety implements RaftChecker {
   }
 
   /** Checks the state of a node that has applied all entries up to `at` or installed a snapshot of them. */
-  checkState(node: NodeId, at: Index, hash: number): string | null {
+  checkState(node: NodeId, at: Index, hash: number): Evidence | null {
     const first = this.#states[at];
     if (first === undefined) this.#states[at] = { hash, node };
     if (first === undefined || first.hash === hash) return null;
     if (first.node === node) {
-      return `${nodeName(node)} applied the entries up to index ${at} again, but now has different ${this.#stateName}.`;
+      const text = `${nodeName(node)} applied the entries up to index ${at} again, but now has different ${this.#stateName}.`;
+      return { text, nodes: [node], position: at };
     }
-    const nodes = `${nodeName(first.node)} and ${nodeName(node)}`;
-    return `${nodes} applied the same entries up to index ${at} but have different ${this.#stateName}.`;
+    const nodes = [first.node, node];
+    const text = `${nodeNames(nodes)} applied the same entries up to index ${at} but have different ${this.#stateName}.`;
+    return { text, nodes, position: at };
   }
 
-  #apply(step: RaftStep, at: Index): string | null {
+  #apply(step: RaftStep, at: Index): Evidence | null {
     const entry = step.entryAt(at);
-    if (entry === undefined)
-      return `${nodeName(step.node)} applied entry ${at}, which is not in its log.`;
+    if (entry === undefined) {
+      const text = `${nodeName(step.node)} applied entry ${at}, which is not in its log.`;
+      return { text, nodes: [step.node], position: at };
+    }
     const first = this.#applications[at];
     if (first === undefined) this.#applications[at] = { entry, node: step.node };
     if (first === undefined || isSameEntry(first.entry, entry)) return null;
     const was = `an entry of term ${first.entry.term}`;
     const is = first.entry.term === entry.term ? "a different one" : `one of term ${entry.term}`;
-    return `At index ${at}, ${nodeName(first.node)} applied ${was}, but ${nodeName(step.node)} applied ${is}.`;
+    const text = `At index ${at}, ${nodeName(first.node)} applied ${was}, but ${nodeName(step.node)} applied ${is}.`;
+    return { text, nodes: [first.node, step.node], position: at };
   }
 }

@@ -40,7 +40,7 @@ describe("Terms and votes are kept", () => {
     expect(checker.check(stored({ hardState: null }))).toBeNull();
     expect(checker.check(stored({ hardState: [3, 0, 0] }))).toBeNull();
     expect(checker.check(stored({ node: 2, hardState: [1, 0, 0] }))).toBeNull();
-    expect(checker.check(stored({ hardState: [2, 0, 0] }))).toBe(
+    expect(checker.check(stored({ hardState: [2, 0, 0] }))?.text).toBe(
       "n1 had persisted term 3, but now has term 2.",
     );
   });
@@ -51,7 +51,7 @@ describe("Terms and votes are kept", () => {
     checker.check(stored({ hardState: [3, 2, 0] }));
     expect(checker.check(lost({ hardState: [2, 2, 0] }))).toBeNull();
     expect(checker.check(lost({ hardState: [4, 0, 0] }))).toBeNull();
-    expect(checker.check(lost({ hardState: [4, 3, 0] }))).toBe(
+    expect(checker.check(lost({ hardState: [4, 3, 0] }))?.text).toBe(
       "n1 had persisted term 3, but now has term 2. With that disk, it then voted for n3 in term 4.",
     );
     expect(checker.check(stored({ generation: 2, hardState: [5, 3, 0] }))).toBeNull();
@@ -60,7 +60,7 @@ describe("Terms and votes are kept", () => {
   test("a missing hard state is a violation", () => {
     const checker = new HardStateKept();
     checker.check(stored({ hardState: [3, 0, 0] }));
-    expect(checker.check(stored({ hardState: null }))).toBe(
+    expect(checker.check(stored({ hardState: null }))?.text).toBe(
       "n1 had persisted term 3, but now has no hard state.",
     );
   });
@@ -70,7 +70,7 @@ describe("Terms and votes are kept", () => {
     checker.check(stored({ hardState: [1, 0, 0] }));
     expect(checker.check(stored({ hardState: null }))).toBeNull();
     checker.check(stored({ hardState: [1, 2, 0] }));
-    expect(checker.check(stored({ hardState: null }))).toBe(
+    expect(checker.check(stored({ hardState: null }))?.text).toBe(
       "n1 had persisted term 1, but now has no hard state.",
     );
   });
@@ -81,10 +81,10 @@ describe("Terms and votes are kept", () => {
     expect(checker.check(stored({ hardState: [3, 2, 0] }))).toBeNull();
     expect(checker.check(stored({ hardState: [4, 0, 0] }))).toBeNull();
     expect(checker.check(stored({ hardState: [4, 1, 0] }))).toBeNull();
-    expect(checker.check(stored({ hardState: [4, 2, 0] }))).toBe(
+    expect(checker.check(stored({ hardState: [4, 2, 0] }))?.text).toBe(
       "n1 had voted for n1 in term 4, but now has voted for n2.",
     );
-    expect(checker.check(stored({ hardState: [4, 0, 0] }))).toContain(
+    expect(checker.check(stored({ hardState: [4, 0, 0] }))?.text).toContain(
       "for n2 in term 4, but now has no vote",
     );
   });
@@ -93,13 +93,13 @@ describe("Terms and votes are kept", () => {
     const checker = new HardStateKept();
     expect(checker.check(stored({ hardState: [3, 1, 7], last: 9 }))).toBeNull();
     expect(checker.check(stored({ hardState: [3, 1, 5], last: 5 }))).toBeNull();
-    expect(checker.check(stored({ hardState: [3, 1, 6], last: 5 }))).toBe(
+    expect(checker.check(stored({ hardState: [3, 1, 6], last: 5 }))?.text).toBe(
       "n1 persisted commit index 6, but its log ends at 5.",
     );
   });
 
   test("the first persisted state is also checked", () => {
-    const text = new HardStateKept().check(stored({ hardState: [3, 1, 6], last: 5 }));
+    const text = new HardStateKept().check(stored({ hardState: [3, 1, 6], last: 5 }))?.text;
     expect(text).toContain("commit index 6");
   });
 
@@ -108,7 +108,7 @@ describe("Terms and votes are kept", () => {
     checker.check(stored({ hardState: [3, 1, 0] }));
     expect(checker.check(stored({ generation: 2, hardState: null }))).toBeNull();
     expect(checker.check(stored({ generation: 2, hardState: [1, 2, 0] }))).toBeNull();
-    expect(checker.check(stored({ generation: 1, hardState: [3, 1, 0] }))).toBe(
+    expect(checker.check(stored({ generation: 1, hardState: [3, 1, 0] }))?.text).toBe(
       "n1 went from disk generation 2 back to 1.",
     );
   });
@@ -127,13 +127,13 @@ describe("Snapshots hold what was applied", () => {
   });
 
   test("a snapshot whose term differs from the applied entry's is a violation", () => {
-    expect(checkerOf().check(stored({ last: 3, snapshot: [2, 2] }))).toBe(
+    expect(checkerOf().check(stored({ last: 3, snapshot: [2, 2] }))?.text).toBe(
       "n1's snapshot ends at entry 2 of term 2, but the entry applied at that index has term 1.",
     );
   });
 
   test("a snapshot that ends at an unapplied entry is a violation", () => {
-    expect(checkerOf().check(stored({ last: 4, snapshot: [4, 2] }))).toBe(
+    expect(checkerOf().check(stored({ last: 4, snapshot: [4, 2] }))?.text).toBe(
       "n1's snapshot ends at entry 4 of term 2, but no node has applied that index.",
     );
   });
@@ -141,11 +141,11 @@ describe("Snapshots hold what was applied", () => {
   test("a gap between the snapshot and the log is a violation", () => {
     const checker = checkerOf();
     expect(checker.check(stored({ first: 3, last: 3, snapshot: [2, 1] }))).toBeNull();
-    expect(checker.check(stored({ first: 4, last: 5, snapshot: [2, 1] }))).toBe(
+    expect(checker.check(stored({ first: 4, last: 5, snapshot: [2, 1] }))?.text).toBe(
       "n1's log starts at entry 4, but its snapshot ends at 2, so the entries in between are " +
         "missing.",
     );
-    expect(checkerOf().check(stored({ first: 2, last: 2 }))).toContain("starts at entry 2");
+    expect(checkerOf().check(stored({ first: 2, last: 2 }))?.text).toContain("starts at entry 2");
   });
 
   test("compacting the log beyond the snapshot is a violation", () => {
@@ -153,6 +153,6 @@ describe("Snapshots hold what was applied", () => {
     const { id, generation, storage } = stored({ last: 3, snapshot: [1, 1] });
     expect(checker.check({ id, generation, storage })).toBeNull();
     const cut = { ...storage, firstIndex: () => index(3) };
-    expect(checker.check({ id, generation, storage: cut })).toContain("starts at entry 3");
+    expect(checker.check({ id, generation, storage: cut })?.text).toContain("starts at entry 3");
   });
 });

@@ -1,3 +1,4 @@
+import type { Evidence } from "../checker.ts";
 import type { TransactionRecord } from "../../client/history.ts";
 import type { LoggedTransaction } from "../partition/committedBatches.ts";
 
@@ -8,8 +9,7 @@ export interface Part {
 }
 
 /** A problem, and the transaction as its producer saw it, if that is a simulated one. */
-export interface TransactionProblem {
-  readonly text: string;
+export interface TransactionProblem extends Evidence {
   readonly sent?: TransactionRecord;
 }
 
@@ -35,16 +35,16 @@ export class Atomicity {
     this.#senders.delete(part.logged);
     for (const sent of senders) {
       if (outcome === "committed" && !sent.isCommitRequested)
-        return { sent, text: `${partText(part)}, but c${sent.client} never asked to commit it.` };
+        return { sent, ...conflict(part, `c${sent.client} never asked to commit it`) };
       const first = this.#firstParts.get(sent) ?? part;
       this.#firstParts.set(sent, first);
-      if (first.logged.outcome !== outcome) return { sent, text: tornText(first, part) };
+      if (first.logged.outcome !== outcome) return { sent, ...torn(first, part) };
       if (outcome === "aborted") this.#committing.add(sent);
     }
     if (markerEpoch === producerEpoch) return null;
     const first = this.#lastOfEpoch.get(`${producerId} ${producerEpoch}`) ?? part;
     this.#lastOfEpoch.set(`${producerId} ${producerEpoch}`, first);
-    return first.logged.outcome === outcome ? null : { text: tornText(first, part) };
+    return first.logged.outcome === outcome ? null : torn(first, part);
   }
 
   /** A producer may learn of its commit before or after the markers are written. */
@@ -53,17 +53,22 @@ export class Atomicity {
       if (sent.outcome === "open") continue;
       this.#committing.delete(sent);
       if (sent.outcome !== "committed") continue;
-      const part = partText(this.#firstParts.get(sent)!);
-      return { sent, text: `${part}, but c${sent.client} was told that it had committed.` };
+      const part = this.#firstParts.get(sent)!;
+      return { sent, ...conflict(part, `c${sent.client} was told that it had committed`) };
     }
     return null;
   }
 }
 
-function partText({ key, logged: { producerId, firstOffset, outcome } }: Part): string {
-  return `The transaction of producer ${producerId} at offset ${firstOffset} of ${key} was ${outcome}`;
+function conflict({ key, logged }: Part, objection: string): Evidence {
+  const { producerId, firstOffset, outcome } = logged;
+  const text = `The transaction of producer ${producerId} at offset ${firstOffset} of ${key} was ${outcome}, but ${objection}.`;
+  return { text, partition: key, position: firstOffset };
 }
 
-function tornText(first: Part, { key, logged }: Part): string {
-  return `${partText(first)}, but its part at offset ${logged.firstOffset} of ${key} was ${logged.outcome}.`;
+function torn(first: Part, { key, logged }: Part): Evidence {
+  return conflict(
+    first,
+    `its part at offset ${logged.firstOffset} of ${key} was ${logged.outcome}`,
+  );
 }

@@ -1,3 +1,4 @@
+import type { Evidence } from "../checker.ts";
 import type { InputRecord } from "../../client/history.ts";
 import type { CommittedBatch } from "../partition/committedBatches.ts";
 import type { PartitionHistory } from "../partition/partitionHistory.ts";
@@ -20,8 +21,8 @@ export class ExactlyOnce {
   }
 
   /** Called after each marker. */
-  check(historyOf: (key: string) => PartitionHistory | undefined): string | null {
-    let problem: string | null = null;
+  check(historyOf: (key: string) => PartitionHistory | undefined): Evidence | null {
+    let problem: Evidence | null = null;
     while ((this.#outputs[0]?.batch.transaction!.outcome ?? "open") !== "open") {
       const { batch, inputs } = this.#outputs.shift()!;
       if (batch.transaction!.outcome === "aborted") continue;
@@ -32,8 +33,10 @@ export class ExactlyOnce {
         this.#processedTo.set(source, offset + 1);
         const skipped = firstVisible(source, expected, offset);
         if (offset >= expected && skipped === null) continue;
-        const output = `Offset ${batch.batch.baseOffset + at} of ${this.#key} is the output for offset ${offset} of ${key}`;
-        problem ??= `${output}, but ${skipped === null ? "that input was already processed" : `offset ${skipped} has no output`}.`;
+        const position = batch.batch.baseOffset + at;
+        const output = `Offset ${position} of ${this.#key} is the output for offset ${offset} of ${key}`;
+        const text = `${output}, but ${skipped === null ? "that input was already processed" : `offset ${skipped} has no output`}.`;
+        problem ??= { text, partition: this.#key, position };
       }
     }
     return problem;

@@ -28,7 +28,7 @@ export function checkCommittedRead(
     if (isRead === (outcome === "committed") && outcome !== "open") continue;
     const effect = outcome === "committed" ? "hid" : "returned";
     const text = `${nodeName(by)} ${effect} offset ${lastOffset} of ${history.key} in a read_committed fetch, but the transaction of that record is ${outcome}.`;
-    return { rule: ISOLATED, text };
+    return { rule: ISOLATED, text, nodes: [by], partition: history.key, position: lastOffset };
   }
   return null;
 }
@@ -42,12 +42,17 @@ export function checkStableOffset({ node, history, log, isServing }: ReplicaStep
   // A replica may never have seen the start of a transaction whose first records were deleted.
   if (lastStableOffset === expected || expected < logStartOffset) return null;
   const state = `${nodeName(node)} has last stable offset ${lastStableOffset} in ${history.key}`;
+  const site = {
+    nodes: [node],
+    partition: history.key,
+    position: Math.min(lastStableOffset, expected),
+  };
   if (lastStableOffset < expected) {
     const text = `${state}, but every transaction before offset ${expected} has ended below its high watermark.`;
-    return { rule: STABLE_OFFSET_ADVANCES, text };
+    return { rule: STABLE_OFFSET_ADVANCES, text, ...site };
   }
   // A follower that catches up from a compacted log may not get a transaction's first records.
   if (history.wasCompacted && !isServing) return null;
   const text = `${state}, but the transaction at offset ${expected} has no marker below its high watermark of ${highWatermark}.`;
-  return { rule: ISOLATED, text };
+  return { rule: ISOLATED, text, ...site };
 }

@@ -119,6 +119,8 @@ export class TransactionRules {
       [...(isOver ? [] : openTransactions.values())].map(({ producerId, firstOffset }) => ({
         rule: { ...STABLE_OFFSET_ADVANCES, isLiveness: true },
         text: `The transaction of producer ${producerId} at offset ${firstOffset} of ${key} has stayed open`,
+        partition: key,
+        position: firstOffset,
         graceUs: ((this.#timeoutsMs.get(producerId) ?? Infinity) + abortIntervalMs) * 1_000,
       })),
     );
@@ -142,7 +144,7 @@ export class TransactionRules {
     const epoch = Math.max(this.#epochs.get(producerId) ?? 0, epochs.get(producerId) ?? 0);
     if (producerEpoch >= epoch) return null;
     const text = `Producer ${producerId} wrote offset ${baseOffset} of ${key} in epoch ${producerEpoch}, after epoch ${epoch} had fenced it.`;
-    return { rule: FENCED, text };
+    return { rule: FENCED, text, partition: key, position: baseOffset };
   }
 
   #checkMarker(
@@ -151,23 +153,23 @@ export class TransactionRules {
     { exactlyOnce }: Watch,
   ): Breach | null {
     const torn = this.#atomicity.ended({ key, logged: transaction! }, batch.producerEpoch);
-    const text = exactlyOnce.check((input) => this.#cluster.historyOf(input));
+    const evidence = exactlyOnce.check((input) => this.#cluster.historyOf(input));
     const breach = this.#atomicityBreach(torn);
-    if (breach !== null || text === null) return breach;
+    if (breach !== null || evidence === null) return breach;
     const exposed = this.#cluster.sentTransactions.find(
       (one) => one.isExposed && one.batches.some((each) => each.key === key),
     );
     return exposed === undefined
-      ? { rule: EXACTLY_ONCE, text }
-      : this.#noteAnomaly({ rule: EXACTLY_ONCE, text }, exposed);
+      ? { rule: EXACTLY_ONCE, ...evidence }
+      : this.#noteAnomaly({ rule: EXACTLY_ONCE, ...evidence }, exposed);
   }
 
   #atomicityBreach(problem: TransactionProblem | null): Breach | null {
     if (problem === null) return null;
-    const { sent, text } = problem;
+    const { sent, ...evidence } = problem;
     return sent?.isExposed
-      ? this.#noteAnomaly({ rule: ATOMIC, text }, sent)
-      : { rule: ATOMIC, text };
+      ? this.#noteAnomaly({ rule: ATOMIC, ...evidence }, sent)
+      : { rule: ATOMIC, ...evidence };
   }
 
   /**
