@@ -1,6 +1,6 @@
 import type { ReplicationMode } from "../../metadata/topicOptions.ts";
 import { splitChance } from "../chance.ts";
-import { differingReplicas, wronglyGone } from "../checkers/keptRecords.ts";
+import { differingReplicas, findLostAcknowledgedRecord } from "../checkers/keptRecords.ts";
 import * as moves from "../faults/moves.ts";
 import type { Run } from "../run/run.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
@@ -308,6 +308,8 @@ export const cleaning: Profile = {
     return { ...clientSetup(seed, modes, more), topicConfigs };
   },
   check: (driver) =>
-    checkClients(driver) ?? wronglyGone(driver.world) ?? differingReplicas(driver.world),
+    checkClients(driver) ??
+    findLostAcknowledgedRecord(driver.world) ??
+    differingReplicas(driver.world),
   moreThan: { acknowledgedAll: 400, read: 1_000, leaderships: 50, recordsExpired: 30 },
 };

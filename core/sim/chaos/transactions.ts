@@ -1,7 +1,7 @@
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import { splitChance } from "../chance.ts";
 import { logsOf, maySkip } from "../checkers/historyCheck.ts";
-import { differingReplicas, wronglyGone } from "../checkers/keptRecords.ts";
+import { differingReplicas, findLostAcknowledgedRecord } from "../checkers/keptRecords.ts";
 import { storedBatches } from "../checkers/storedBatches.ts";
 import { SESSION_TIMING } from "../explore/profiles/partitionMoves.ts";
 import { messageType } from "../explore/step.ts";
@@ -104,7 +104,7 @@ export const transactions: Profile = {
   },
   check: (driver) =>
     checkClients(driver) ??
-    wronglyGone(driver.world) ??
+    findLostAcknowledgedRecord(driver.world) ??
     differingReplicas(driver.world) ??
     hangingTransaction(driver) ??
     unprocessedInput(driver),

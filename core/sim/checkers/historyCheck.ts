@@ -5,7 +5,7 @@ import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import { decodeCompressedBatch } from "../../wire/codecs.ts";
 import type { RecordBatch } from "../../wire/index.ts";
 import { mostUpToDateBroker } from "../mostUpToDateBroker.ts";
-import { textOf, valueName } from "../client/records.ts";
+import { isMissing, textOf, valueName } from "../client/records.ts";
 import type {
   AcknowledgedRecord,
   CommittedOffset,
@@ -15,7 +15,7 @@ import type {
   StaleRead,
 } from "../client/history.ts";
 import type { ReplicaLog } from "../../broker/index.ts";
-import { committedData } from "./committedData.ts";
+import { CommittedData } from "./committedData.ts";
 import { policyOf } from "./partition/topicPolicy.ts";
 import type { Process } from "../process.ts";
 
@@ -151,30 +151,19 @@ function recordsOf(
       records.set(offset, { offset, key: "", value: null, ...gone });
     }
   }
-  const visible = new Set(committedData(readable));
-  const superseded = supersededOffsets(compacts ? [...visible] : []);
-  for (const batch of readable) {
-    const hidden = visible.has(batch) ? {} : ({ isHidden: true } as const);
-    for (const { offset, key, value } of batch.records) {
-      if (offset < logStartOffset) continue;
-      const record = { offset, key: textOf(key), value: valueName(textOf(value)), ...hidden };
-      records.set(offset, superseded.has(offset) ? { ...record, isSuperseded: true } : record);
-    }
+  const committed = new CommittedData(readable);
+  for (const { offset, key, value } of readable.flatMap((batch) => batch.records)) {
+    if (offset < logStartOffset) continue;
+    const visible = committed.byOffset.get(offset);
+    records.set(offset, {
+      offset,
+      key: textOf(key),
+      value: visible?.value ?? valueName(textOf(value)),
+      ...(visible === undefined && { isHidden: true }),
+      ...(visible && compacts && committed.isSuperseded(visible) && { isSuperseded: true }),
+    });
   }
   return records;
-}
-
-/** The offsets of the records that are followed by a record with the same key. */
-function supersededOffsets(batches: readonly RecordBatch[]): ReadonlySet<number> {
-  const superseded = new Set<number>();
-  const latest = new Map<string, number>();
-  for (const { offset, key } of batches.flatMap(({ records }) => records)) {
-    if (key === null) continue;
-    const previous = latest.get(textOf(key));
-    if (previous !== undefined) superseded.add(previous);
-    latest.set(textOf(key), offset);
-  }
-  return superseded;
 }
 
 /** Whether a correct consumer may never receive this record. */
@@ -190,11 +179,9 @@ export function lostRecords({ acknowledged }: History, logs: Logs): readonly Ack
     if (log === undefined) return false;
     if (offset < 0)
       return ![...log.values()].some((held) => held.isGone === true || held.value === value);
-    const held = log.get(offset);
-    if (held !== undefined) return held.value !== null && held.value !== value;
     // Any records before the start of the log have been deleted.
     const [first = 0] = log.keys();
-    return offset >= first;
+    return offset >= first && isMissing(value, log.get(offset));
   });
 }
 
@@ -241,9 +228,7 @@ function unsafeReads(reads: readonly ReadRun[], logs: Logs): UnsafeRead[] {
     if (log === undefined) return [];
     return values.flatMap((value, at) => {
       const offset = firstOffset + at;
-      const held = log.get(offset);
-      const isPresent = held !== undefined && (held.value === null || held.value === value);
-      return isPresent ? [] : [{ client, key, offset, value, atUs }];
+      return isMissing(value, log.get(offset)) ? [{ client, key, offset, value, atUs }] : [];
     });
   });
 }

@@ -3,27 +3,17 @@ import type { ReplicaLog } from "../../broker/index.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { PartitionMetadata } from "../../metadata/clusterMetadata.ts";
 import { policyOf } from "./partition/topicPolicy.ts";
-import { textOf, valueName } from "../client/records.ts";
+import { isMissing } from "../client/records.ts";
 import { mostUpToDateBroker } from "../mostUpToDateBroker.ts";
-import { committedData } from "./committedData.ts";
+import { CommittedData } from "./committedData.ts";
 import { storedBatches } from "./storedBatches.ts";
 import type { World } from "../world.ts";
-
-interface KeptRecord {
-  readonly offset: number;
-  /** Null if the record has no key, in which case nothing supersedes it. */
-  readonly key: string | null;
-  /** Null for a tombstone. */
-  readonly value: string | null;
-}
 
 /** An in-sync replica with all of its records, including those that are only on disk. */
 interface Replica {
   readonly node: NodeId;
   readonly log: ReplicaLog;
-  readonly records: readonly KeptRecord[];
-  /** The latest record of each key. */
-  readonly latest: ReadonlyMap<string | null, KeptRecord>;
+  readonly data: CommittedData;
 }
 
 /**
@@ -31,7 +21,7 @@ interface Replica {
  * there is none. A record may be missing only if it is before the log start offset, or if it is superseded in
  * a compacted topic.
  */
-export function wronglyGone(world: World): string | null {
+export function findLostAcknowledgedRecord(world: World): string | null {
   const broker = mostUpToDateBroker(world.processes);
   if (broker === null) return null;
   const { metadata, config } = broker;
@@ -40,12 +30,13 @@ export function wronglyGone(world: World): string | null {
     const acknowledged = world.history.acknowledged.filter(
       (record) => record.acks === -1 && partitionKey(record.topic, record.partition) === key,
     );
-    for (const { node, log, records, latest } of replicasOf(world, partition)) {
-      const values = new Map(records.map(({ offset, value }) => [offset, value]));
-      const lost = acknowledged.find(({ offset, key, value }) => {
-        const isReplaced = compacts && key !== null && (latest.get(key)?.offset ?? -1) > offset;
-        return offset >= log.logStartOffset && values.get(offset) !== value && !isReplaced;
-      });
+    for (const { node, log, data } of readReplicas(world, partition)) {
+      const lost = acknowledged.find(
+        (record) =>
+          record.offset >= log.logStartOffset &&
+          isMissing(record.value, data.byOffset.get(record.offset)) &&
+          !(compacts && data.isSuperseded(record)),
+      );
       if (lost !== undefined)
         return `n${node} has lost ${lost.value} at offset ${lost.offset} of ${key}`;
     }
@@ -56,16 +47,16 @@ export function wronglyGone(world: World): string | null {
 /** Describes a key whose latest value differs between two replicas that have committed the whole log; null if there is none. */
 export function differingReplicas(world: World): string | null {
   for (const [name, partition] of mostUpToDateBroker(world.processes)?.metadata.partitions ?? []) {
-    const all = replicasOf(world, partition);
+    const all = readReplicas(world, partition);
     const end = Math.max(...all.map(({ log }) => log.logEndOffset));
     const replicas = all.filter(({ log }) => log.highWatermark === end);
     const start = Math.max(...replicas.map(({ log }) => log.logStartOffset));
-    const valueOn = ({ latest }: Replica, key: string): string => {
-      const { value = null, offset = -1 } = latest.get(key) ?? {};
-      return value === null || offset < start ? "no value" : `${value} at offset ${offset}`;
+    const valueOn = ({ data }: Replica, key: string): string => {
+      const latest = data.latest.get(key);
+      const isGone = latest === undefined || latest.isTombstone || latest.offset < start;
+      return isGone ? "no value" : `${latest.value} at offset ${latest.offset}`;
     };
-    for (const key of new Set(replicas.flatMap(({ latest }) => [...latest.keys()]))) {
-      if (key === null) continue;
+    for (const key of new Set(replicas.flatMap(({ data }) => [...data.latest.keys()]))) {
       const first = replicas[0]!;
       const other = replicas.find((replica) => valueOn(replica, key) !== valueOn(first, key));
       if (other === undefined) continue;
@@ -75,20 +66,13 @@ export function differingReplicas(world: World): string | null {
   return null;
 }
 
-function replicasOf(
+function readReplicas(
   world: World,
   { topic, partition, isr }: PartitionMetadata,
 ): readonly Replica[] {
   return isr.flatMap((node) => {
     const log = world.processes[node - 1]?.broker?.replicas.get(partitionKey(topic, partition));
     if (log === undefined) return [];
-    const records = committedData(storedBatches(log, world.disk(node)))
-      .flatMap((batch) => batch.records)
-      .map(({ offset, key, value }) => ({
-        offset,
-        key: key && textOf(key),
-        value: value && valueName(textOf(value)),
-      }));
-    return { node, log, records, latest: new Map(records.map((record) => [record.key, record])) };
+    return { node, log, data: new CommittedData(storedBatches(log, world.disk(node))) };
   });
 }

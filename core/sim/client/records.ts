@@ -66,3 +66,14 @@ export function valueName(value: string): string {
   const end = value.indexOf(PADDING);
   return end > 0 && /^c\d+-\d+$/.test(value.slice(0, end)) ? value.slice(0, end) : value;
 }
+
+/**
+ * Whether a log lacks a record that a client wrote or read at an offset. `held` is the log's record at that
+ * offset. Its value is null if it cannot be compared, for example because retention has deleted it.
+ */
+export function isMissing(
+  value: string,
+  held: { readonly value: string | null } | undefined,
+): boolean {
+  return held === undefined || (held.value !== null && held.value !== value);
+}

@@ -1,4 +1,4 @@
-import { valueName } from "../../sim/client/records.ts";
+import { isMissing, valueName } from "../../sim/client/records.ts";
 import type { AcknowledgedRecord, UnacknowledgedRecord } from "../../sim/client/history.ts";
 import type { LossView } from "../model/clients.ts";
 import type { RecordReader } from "./recordReader.ts";
@@ -70,7 +70,7 @@ export class Losses {
     const isHere = (one: TopicPartition): boolean =>
       one.topic === topic && one.partition === partition.partition;
     for (const record of world.history.acknowledged.filter(isHere)) {
-      if (this.#isKept(log, record)) continue;
+      if (!isMissing(record.value, this.#recordAt(log, record.offset))) continue;
       const fact = `offset ${record.offset}, acknowledged at ${seconds(record.atUs)}`;
       this.#add(name, record, record.acks === 1 ? "1" : "all", `${fact}; ${missing}`);
     }
@@ -114,15 +114,14 @@ export class Losses {
     return againAtUs;
   }
 
-  #isKept(log: ReplicaSource, { offset, value }: AcknowledgedRecord): boolean {
-    // The offset is unknown, or the record has since been deleted.
-    if (offset < log.logStartOffset) return true;
+  /** Decodes only one batch, because the page may have a log of hours. */
+  #recordAt(log: ReplicaSource, offset: number): { readonly value: string | null } | undefined {
     const batch = log.batches.find(({ lastOffset }) => lastOffset >= offset);
-    if (batch === undefined) return false;
-    if (batch.bytes === null) return true;
-    return this.#records
-      .recordsOf(batch.bytes, true)
-      .some((record) => record.offset === offset && valueName(record.value) === value);
+    // The offset is unknown, or the record has since been deleted or moved to a segment file.
+    if (offset < log.logStartOffset || batch?.bytes === null) return { value: null };
+    const record =
+      batch && this.#records.recordsOf(batch.bytes, true).find((one) => one.offset === offset);
+    return record && { value: valueName(record.value) };
   }
 
   #add(partition: string, record: SentRecord, acks: LossView["acks"], text: string): void {
