@@ -28,6 +28,7 @@ import { createNetworkFaults } from "./network/networkFaults.ts";
 import type { FaultyNetworkHost, NetworkFaults } from "./network/networkFaults.ts";
 import type { Process } from "./process.ts";
 import { brokerSettings } from "./run/brokerSettings.ts";
+import type { Run } from "./run/run.ts";
 import { DEFAULT_RUN_OPTIONS } from "./run/runOptions.ts";
 import type { RunOptions } from "./run/runOptions.ts";
 import type { Trace } from "./trace.ts";
@@ -95,6 +96,11 @@ export const withShippedConfig = (parts: WorldParts): WorldParts => ({
   ...parts,
   shippedConfigOf: (options) => brokerSettings(options),
 });
+
+/** @deprecated Every world has the codecs, so there is no need to pass them. */
+export function needsCodecs({ options }: Pick<Run, "options">): boolean {
+  return options.advertisedAddresses !== undefined;
+}
 
 /** @deprecated Use `decodeResponse` from `@chronik/core/wire`. */
 export const decodeRecordResponse: typeof decodeResponse = decodeResponse;

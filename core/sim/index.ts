@@ -25,6 +25,7 @@ export type {
 export type { CreateProgram } from "./client/clients.ts";
 export type { Reply } from "./client/history.ts";
 export type { Attempt, NetworkClient as Requests } from "./client/networkClient.ts";
+export { needsCodecs } from "./deprecated.ts";
 export type { WorldParts } from "./deprecated.ts";
 export type { Rule, Violation, ViolationSite, Waiver } from "./checkers/checker.ts";
 export type { Loss } from "./checkers/partition/partitionHistory.ts";
@@ -76,7 +77,6 @@ export {
   NODES_MAX,
   WALL_CLOCK_MAX_MS,
 } from "./run/runOptions.ts";
-export { needsCodecs } from "./run/brokerSettings.ts";
 export type { Codecs } from "./run/brokerSettings.ts";
 export { firstActionAtUs } from "./run/run.ts";
 export type { Action, ActionBody, ActionOf } from "./actions/actions.ts";

@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Action } from "@chronik/core/sim";
 import { scaled } from "../../core/base/testScale.contract.ts";
-import { captionOf } from "../../ui/share/caption.ts";
+import { normalizeCaption } from "../../ui/share/caption.ts";
 import type { Opening } from "./openRequest.ts";
 import { LINK_BYTES_MAX, LINK_LENGTH_MAX } from "./limits.ts";
 import { sharedRun } from "./testing/arbitraryRun.ts";
@@ -168,7 +168,13 @@ async function expectExactFile(text: string): Promise<void> {
   const { scenario = "", caption = "", viewAtUs } = sent;
   const { release = "0.1.0", traceHash = "" } = sent;
   const origin = { release, traceHash };
-  expect(opened.value).toEqual({ run, viewAtUs, origin, scenario, caption: captionOf(caption) });
+  expect(opened.value).toEqual({
+    run,
+    viewAtUs,
+    origin,
+    scenario,
+    caption: normalizeCaption(caption),
+  });
 }
 
 /** Every value is an object, so this tries each boundary between a } and a {. */

@@ -3,7 +3,7 @@ import { firstVisit } from "@chronik/core/sim";
 import { completeRunOptions, runOptionsError } from "@chronik/core/sim/actions";
 import type { Scenario } from "@chronik/core/sim/scenarios";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";
-import { captionOf } from "../../ui/share/caption.ts";
+import { normalizeCaption } from "../../ui/share/caption.ts";
 import type { OpenRequest, Opening } from "./openRequest.ts";
 import { createOpening, parseSeed, SEED_DEFAULT } from "./openRequest.ts";
 import { copiedAddress } from "./copiedAddress.ts";
@@ -54,7 +54,7 @@ async function openAddress(request: OpenRequestOf<"openAddress">): Promise<Parse
   const seed = `seed=${opened.value.run.seed}`;
   const missing = query.has("seed") ? "" : `${search === "" ? "?" : "&"}${seed}`;
   const address = `${search}${missing}${hash}`;
-  const caption = captionOf(query.get("caption") ?? "");
+  const caption = normalizeCaption(query.get("caption") ?? "");
   const shown = { caption, address, presentation: presentation.value };
   return { ok: true, value: { ...opened.value, ...shown } };
 }

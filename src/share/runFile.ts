@@ -1,6 +1,6 @@
 import { FIRST_RELEASE } from "@chronik/core/sim";
 import { formatRun, readRun } from "@chronik/core/sim/actions";
-import { captionOf } from "../../ui/share/caption.ts";
+import { normalizeCaption } from "../../ui/share/caption.ts";
 import { RUN_FILE_LENGTH_MAX } from "../../ui/share/runFile.ts";
 import { FILE_ACTIONS_MAX } from "./limits.ts";
 import { decodeFile } from "./fileText.ts";
@@ -17,7 +17,7 @@ import type { SharedRun } from "./sharedRun.ts";
  */
 export function formatRunFile({ run, viewAtUs, origin, ...named }: SharedRun): string {
   const { scenario } = named;
-  const caption = captionOf(named.caption);
+  const caption = normalizeCaption(named.caption);
   return formatRun(run, {
     release: origin.release,
     ...(scenario === "" ? {} : { scenario }),
@@ -51,7 +51,7 @@ export async function parseRunFile(name: string, text: string): Promise<Parsed<S
   const { viewAtUs, scenario = "", caption = "" } = read.header;
   const { release = FIRST_RELEASE, traceHash = "" } = read.header;
   const shared = { run: read.run, viewAtUs, origin: { release, traceHash }, scenario };
-  return { ok: true, value: { ...shared, caption: captionOf(caption) } };
+  return { ok: true, value: { ...shared, caption: normalizeCaption(caption) } };
 }
 
 function rejectFile(

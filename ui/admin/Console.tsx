@@ -53,7 +53,7 @@ export function Console() {
         role="log"
         aria-label="Console output"
         data-request={response?.id}
-        data-state={refusal === null ? stateOf(response) : "invalid"}
+        data-state={refusal === null ? commandState(response) : "invalid"}
       >
         {refusal === null ? null : <p className="tone-bad">{refusal}</p>}
         {refusal === null && response !== null ? <AdminResponse response={response} /> : null}
@@ -63,7 +63,7 @@ export function Console() {
 }
 
 /** For the Playwright fixture, which waits until the client has stopped retrying. */
-function stateOf(response: AdminAnswerView | null): "pending" | "done" | "failed" {
+function commandState(response: AdminAnswerView | null): "pending" | "done" | "failed" {
   if (response?.state === "ok") return "done";
   return response?.isRejected === true ? "failed" : "pending";
 }

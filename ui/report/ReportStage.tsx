@@ -117,10 +117,10 @@ function leaderOf(strip: ReportStrip | null, { world }: PageState): string | nul
 /** Shows client traffic and votes only. */
 const WORDING: FlightWording = {
   shown: (flights) => flights.filter((flight) => involvesClient(flight) || flight.kind === "vote"),
-  Words: ({ flight }) => <MessageWords flight={flight} words={wordsOf(flight)} />,
+  Words: ({ flight }) => <MessageWords flight={flight} words={flightText(flight)} />,
 };
 
-function wordsOf({ kind, answer, refused }: FlightView): string {
+function flightText({ kind, answer, refused }: FlightView): string {
   if (kind === "vote") return answer ? (refused ? "no" : "yes") : "vote for me?";
   if (kind === "produce") return answer ? (refused ? "error" : "ack") : "produce";
   return "";

@@ -2,7 +2,7 @@
 export const CAPTION_LENGTH_MAX = 200;
 
 /** Normalizes a caption to one line and truncates it to the maximum length. */
-export function captionOf(text: string): string {
+export function normalizeCaption(text: string): string {
   const line = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}]+/gu;
   return text.trim().slice(0, CAPTION_LENGTH_MAX).replace(line, " ").trim();
 }
@@ -12,7 +12,7 @@ export function captionOf(text: string): string {
  * application percent-encodes the #.
  */
 export function withCaption(search: string, text: string): string {
-  const caption = captionOf(text);
+  const caption = normalizeCaption(text);
   const others = search.slice(1).split("&");
   const parts = others.filter((part) => !part.startsWith("caption="));
   if (caption !== "") parts.unshift(new URLSearchParams({ caption }).toString());

@@ -24,11 +24,6 @@ export interface Codecs {
 
 const CODECS: Codecs = { compress, decodeCompressedBatch, decompress };
 
-/** @deprecated Every world has the codecs, so there is no need to pass them. */
-export function needsCodecs({ options }: Pick<Run, "options">): boolean {
-  return options.advertisedAddresses !== undefined;
-}
-
 /** The broker settings that a run implies, apart from options that are passed through by name. */
 export function brokerSettings(
   options: RunOptions,

@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import type { Action, ActionBody, Run } from "@chronik/core/sim";
 import { DEFAULT_RUN_OPTIONS, FIRST_RELEASE, NODES_MAX, RELEASE } from "@chronik/core/sim";
 import { ACTIONS, TIME_MAX_US } from "@chronik/core/sim/actions";
-import { captionOf } from "../../../ui/share/caption.ts";
+import { normalizeCaption } from "../../../ui/share/caption.ts";
 import { anyRecord } from "./arbitraryRecord.ts";
 import type { SharedRun } from "../sharedRun.ts";
 
@@ -57,7 +57,7 @@ const caption: fc.Arbitrary<string> = fc
       .array(fc.constantFrom(...CAPTION_PIECES), { maxLength: 12 })
       .map((pieces) => pieces.join("")),
   )
-  .map(captionOf);
+  .map(normalizeCaption);
 
 export const sharedRun: fc.Arbitrary<SharedRun> = fc.record({
   run,
