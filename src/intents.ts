@@ -3,7 +3,7 @@ import { parseAdminCommand } from "@chronik/core/broker/admin";
 import type { ActionBody } from "@chronik/core/sim";
 import { CLIENTS_MAX } from "@chronik/core/sim";
 import type { AdminCommand } from "@chronik/core/view";
-import { playRefusal } from "../ui/time/playRefusal.ts";
+import { playDisabledReason } from "../ui/time/playButton.ts";
 import type { Intent, NewClient, PageState, ShareKind } from "../ui/page.ts";
 import type { CourseIntent } from "./course.ts";
 import type { EditedRequest } from "./load.ts";
@@ -55,7 +55,7 @@ function dispatch(intent: Intent, parts: IntentParts): void {
     }
 
     case "play": {
-      const refusal = playRefusal(store.pending());
+      const refusal = playDisabledReason(store.pending());
       if (refusal === null) return playback.send({ type: "play" });
       return parts.showToast(toast("The simulation has stopped.", refusal));
     }

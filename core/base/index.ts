@@ -29,6 +29,7 @@ export type {
   RecordTable,
   TableValues,
 } from "./field.ts";
+export { capitalize } from "./richText.ts";
 export { formatList, formatOffsets, formatSeconds, nodeName } from "./format.ts";
 export {
   index,

@@ -26,7 +26,6 @@ import { RequestTracer } from "./inspector/requestTracer.ts";
 import { reuse } from "./reuse.ts";
 import { nodeName } from "./narration/richText.ts";
 import { RunFold } from "./cluster/runView.ts";
-import { safetyView } from "./cluster/safetyView.ts";
 import { sentenceView } from "./narration/status/sentence.ts";
 import type { Scene } from "./narration/status/sentence.ts";
 import type { ProcessSource, WorldSource } from "./source.ts";
@@ -41,6 +40,7 @@ import type { ReadyStageView } from "./model/ready.ts";
 import type { LookedAt, WorldView } from "./model/world.ts";
 import { WriteLabels } from "./disk/writeLabels.ts";
 import { WritePaths } from "./disk/writePaths.ts";
+import type { SafetyView } from "./model/safety.ts";
 
 /**
  * Derives the view of one world, and must receive every event of that world from the start. A new world
@@ -366,4 +366,21 @@ function byName<Value>(
   return Object.fromEntries(
     processes.map((process, at) => [nodeName(process.node), valueOf(process, at)]),
   );
+}
+
+function safetyView(world: WorldSource): SafetyView {
+  const { violation, waivers = [] } = world;
+  return {
+    rules: world.rules.map(({ name, meaning }) => {
+      const own = waivers.filter(({ rule }) => rule === name);
+      if (own.length === 0) return { name, meaning };
+      const { cause } = own[0]!;
+      const waivedFor = own.map(({ partition }) => partition);
+      return { name, meaning, waivedFor, ...(cause !== undefined && { waivedBy: cause }) };
+    }),
+    violation:
+      violation === null
+        ? null
+        : { rule: violation.rule, atUs: violation.atUs, text: violation.text },
+  };
 }

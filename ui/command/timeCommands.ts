@@ -1,8 +1,7 @@
 import type { EventView } from "@chronik/core/view";
 import { speedAtStep, SPEEDS, speedStep } from "../geometry/speedSteps.ts";
 import type { PageState, StepUnit } from "../page.ts";
-import { playIntent } from "../time/playIntent.ts";
-import { playRefusal } from "../time/playRefusal.ts";
+import { playDisabledReason, playIntent } from "../time/playButton.ts";
 import { formatSeconds } from "../timeText.ts";
 import { does, firstReason, withoutKey } from "./command.ts";
 import type { Command, Submenu } from "./command.ts";
@@ -17,7 +16,7 @@ export function timeCommands(state: PageState): readonly Command[] {
 
 function playCommands(state: PageState): readonly Command[] {
   const { mode, speed, autoSlow } = state.playback;
-  const disabledReason = playRefusal(state);
+  const disabledReason = playDisabledReason(state);
   const runs = disabledReason === null && (mode === "live" || mode === "replaying");
   const step = speedStep(speed);
   const base = { section: "play", disabledReason: null };

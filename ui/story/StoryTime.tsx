@@ -1,20 +1,20 @@
 import { Icon } from "../glyph/Icon.tsx";
 import { usePage, useView } from "../pageContext.ts";
 import { Clock } from "../time/Clock.tsx";
-import { playIntent } from "../time/playIntent.ts";
-import { playRefusal } from "../time/playRefusal.ts";
+import { playDisabledReason, playIntent } from "../time/playButton.ts";
 import { LessonRun } from "./LessonRun.tsx";
 import { StoryRun } from "./StoryRun.tsx";
-import { speedWords } from "./speedWords.ts";
+import { speedText } from "../geometry/speedSteps.ts";
+import type { PageState } from "../page.ts";
 
 /** Story mode's time controls: play, the clock and the time bar. */
 export function StoryTime() {
   const { dispatch } = usePage();
   const mode = useView((state) => state.playback.mode);
-  const refusal = useView(playRefusal);
+  const disabledReason = useView(playDisabledReason);
   const speed = useView(speedWords);
   const hasLesson = useView(({ lesson }) => lesson !== null);
-  const runs = refusal === null && (mode === "live" || mode === "replaying");
+  const runs = disabledReason === null && (mode === "live" || mode === "replaying");
   return (
     <section className="time" aria-label="Time">
       <div className="story-clock">
@@ -23,8 +23,8 @@ export function StoryTime() {
           className="button icon-only"
           aria-label={runs ? "Pause" : "Play"}
           aria-keyshortcuts="Space"
-          disabled={refusal !== null}
-          title={refusal ?? `${runs ? "Pause" : "Play"}  Space`}
+          disabled={disabledReason !== null}
+          title={disabledReason ?? `${runs ? "Pause" : "Play"}  Space`}
           onClick={() => dispatch(playIntent(mode))}
         >
           <Icon name={runs ? "pause" : "play"} />
@@ -32,9 +32,20 @@ export function StoryTime() {
         <div className="clock">
           <Clock />
         </div>
-        <span className="hint">{refusal === null ? speed : "ended: invariant violated"}</span>
+        <span className="hint">
+          {disabledReason === null ? speed : "ended: invariant violated"}
+        </span>
       </div>
       {hasLesson ? <LessonRun /> : <StoryRun />}
     </section>
   );
+}
+
+/** Describes the playback state: "slow motion, 1/5 speed". */
+function speedWords({ playback, lesson }: Pick<PageState, "playback" | "lesson">): string {
+  const { mode, speed } = playback;
+  if (mode === "scrubbing") return "scrubbing";
+  if (mode === "paused") return lesson?.phase === "predict" ? "make a prediction" : "paused";
+  if (speed === 1) return "real time";
+  return speed < 1 ? `slow motion, ${speedText(speed)}\u{a0}speed` : `${speedText(speed)} speed`;
 }

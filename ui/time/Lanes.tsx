@@ -6,18 +6,19 @@ import { NodeTag } from "../glyph/NodeTag.tsx";
 import { useMotion, useReadout } from "../hooks/useMotion.ts";
 import { useView } from "../pageContext.ts";
 import { setText } from "../setText.ts";
-import { formatSeconds } from "../timeText.ts";
+import { formatSeconds, spanText } from "../timeText.ts";
 import { useTrack } from "../track.ts";
 import { useSize } from "../hooks/useSize.ts";
 import { isTooDense } from "./drawnFlights.ts";
 import { LaneBrush } from "./LaneBrush.tsx";
-import { LaneClient } from "./LaneClient.tsx";
 import { FreshFlights, ScheduledFlights, SettledFlights } from "./LaneFlights.tsx";
 import { LaneLines } from "./LaneLines.tsx";
 import { LaneTicks } from "./LaneTicks.tsx";
 import { PlayheadFlights } from "./PlayheadFlights.tsx";
 import { FreshWrites, ScheduledWrites, SettledWrites } from "./LaneWrites.tsx";
 import { useLaneAxis } from "./useLaneAxis.ts";
+import type { RequestView } from "@chronik/core/view";
+import type { PageState } from "../page.ts";
 
 const NO_NODES: readonly string[] = [];
 const LEFT = 56;
@@ -166,4 +167,37 @@ interface LaneNamesProps {
   readonly names: readonly string[];
   readonly rows: LaneRows;
   readonly height: number;
+}
+
+interface LaneClientProps {
+  readonly rows: LaneRows;
+  readonly leftUs: (nowUs: number) => number;
+}
+
+/** Shows the pending request once its message has scrolled out of view. */
+function LaneClient({ rows, leftUs }: LaneClientProps) {
+  const request = useView(waitingRequest);
+  return request === null ? null : <Waiting request={request} rows={rows} leftUs={leftUs} />;
+}
+
+function waitingRequest({ world }: PageState): RequestView | null {
+  return world?.requests.find(({ state }) => state === "waiting") ?? null;
+}
+
+function Waiting({ request, rows, leftUs }: LaneClientProps & { request: RequestView }) {
+  const group = useRef<SVGGElement>(null);
+  const text = useRef<SVGTextElement>(null);
+  const { kind, id, sentAtUs } = request;
+  const what = kind === "produce" ? "Produce request" : "Request";
+  useReadout((nowUs) => {
+    group.current?.classList.toggle("hidden-label", leftUs(nowUs) <= sentAtUs);
+    const waited = spanText(Math.max(0, nowUs - sentAtUs));
+    setText(text.current, `${what} sent at ${formatSeconds(sentAtUs)}, pending for ${waited}`);
+  });
+  return (
+    <g ref={group} data-ref={`request:${id}`}>
+      <rect className="fill-panel" x="8" y={rows.clientY - 8} width="304" height="16" />
+      <text ref={text} className="t-mi fill-client" x="14" y={rows.clientY} />
+    </g>
+  );
 }

@@ -16,7 +16,7 @@ export function RunBranches({ scale }: { scale: RunScale }) {
   const name = useView((state) => state.branch.name);
   const others = useView((state) => state.branch.others);
   const placed = placeBranches(
-    others.map((other) => ({ forkedAtUs: other.forkedAtUs, label: textOf(other) })),
+    others.map((other) => ({ forkedAtUs: other.forkedAtUs, label: branchTitle(other) })),
     scale,
   );
   const hidden = others.filter((_, index) => placed.every((one) => one.index !== index));
@@ -55,10 +55,10 @@ function OneBranch({ branch, place }: { branch: Branch; place: PlacedBranch }) {
         type="button"
         className="cut-short"
         aria-label={`Switch to branch ${branch.name}`}
-        title={`Switch to ${textOf(branch)}, forked at ${formatSeconds(branch.forkedAtUs)}`}
+        title={`Switch to ${branchTitle(branch)}, forked at ${formatSeconds(branch.forkedAtUs)}`}
         onClick={() => dispatch({ kind: "switchBranch", name: branch.name })}
       >
-        {textOf(branch)}
+        {branchTitle(branch)}
       </button>
       <button
         type="button"
@@ -85,13 +85,13 @@ function HiddenBranches({ branches }: { branches: readonly Branch[] }) {
       <option value="">{branches.length} more</option>
       {branches.map((branch) => (
         <option key={branch.name} value={branch.name}>
-          {textOf(branch)}
+          {branchTitle(branch)}
         </option>
       ))}
     </select>
   );
 }
 
-function textOf({ name, label }: Branch): string {
+function branchTitle({ name, label }: Branch): string {
   return label === "" ? `Branch ${name}` : label;
 }

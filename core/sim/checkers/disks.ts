@@ -51,7 +51,7 @@ export class Disks {
     return {
       rule: HEALTHY_BROKER_RUNS,
       nodes: [node],
-      text: `${nodeName(node)} stopped although its disk is healthy: ${factOf(reason)}`,
+      text: `${nodeName(node)} stopped although its disk is healthy: ${withoutAdvice(reason)}`,
     };
   }
 
@@ -66,7 +66,7 @@ export class Disks {
 const BLAMING_RULES = /^(?:internal|log-lost|committed-conflict|storage-contradicts-itself)$/;
 
 /** Reduces the message of a `ContractError` to what happened, without its diagnosis and advice. */
-function factOf(reason: string): string {
+function withoutAdvice(reason: string): string {
   const match = /^([^:.]*).*?(?: \((.*)\))? Rule ([a-z-]+), at (.*)\.$/s.exec(reason);
   if (match === null) return reason;
   const [, fact = "", detail, rule = "", step] = match;

@@ -40,7 +40,7 @@ import type { SuggestionView } from "../model/suggestion.ts";
 import { cached, Memo } from "../memo.ts";
 import { TransactionViews } from "./transactionViews.ts";
 
-const ADMIN_ANSWERS_MAX = 12;
+const ADMIN_RESPONSES_MAX = 12;
 
 /** The inputs that `BrokerViews.view` takes from the rest of the projection. */
 export interface BrokerScene {
@@ -62,8 +62,8 @@ export class BrokerViews {
   readonly #clients = new ClientViews();
   readonly #commits = new RecentCommits();
   readonly #lookups = new WeakMap<Lookup, LookupView>();
-  readonly #lastCommands = new LastRequests(ADMIN_ANSWERS_MAX, commandOf);
-  readonly #answers = new WeakMap<RequestRecord, AdminAnswerView>();
+  readonly #lastCommands = new LastRequests(ADMIN_RESPONSES_MAX, commandOf);
+  readonly #adminResponses = new WeakMap<RequestRecord, AdminAnswerView>();
   readonly #assignments = new Memo<readonly AssignmentView[]>();
   /** Null until the run has a transaction. */
   #transactions: TransactionViews | null = null;
@@ -165,16 +165,16 @@ export class BrokerViews {
       requestFaults: requestFaultViews(world.requestFaults ?? [], this.served),
       adminAnswers: this.#lastCommands
         .of(history.requests)
-        .flatMap((one) => this.#adminAnswer(one, history) ?? []),
+        .flatMap((one) => this.#adminResponse(one, history) ?? []),
       ...this.#writtenLogs.of(world),
     };
   }
 
-  #adminAnswer(
+  #adminResponse(
     request: RequestRecord,
     { operations }: WorldSource["history"],
   ): AdminAnswerView | null {
-    const known = this.#answers.get(request);
+    const known = this.#adminResponses.get(request);
     if (known !== undefined) return known;
     const { facts, outcome } = request;
     if (facts.kind !== "admin") return null;
@@ -192,7 +192,7 @@ export class BrokerViews {
       rows: result?.rows ?? [],
       facts: result?.facts ?? [],
     };
-    this.#answers.set(request, view);
+    this.#adminResponses.set(request, view);
     return view;
   }
 }

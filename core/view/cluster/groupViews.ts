@@ -151,7 +151,7 @@ type Running = Exclude<WorldSource["clients"][number], { kind: "person" }>;
 
 function clientView(client: Running): ClientView {
   const { client: id, kind } = client;
-  const common = { name: clientName(id), id, kind, facts: factsOf(client) };
+  const common = { name: clientName(id), id, kind, facts: clientFacts(client) };
   if (client.kind === "guest") {
     return { ...common, what: client.clientId, topic: "", state: "connected", isStopping: false };
   }
@@ -170,7 +170,7 @@ function clientView(client: Running): ClientView {
   };
 }
 
-function factsOf(client: Running): readonly ClientFactView[] {
+function clientFacts(client: Running): readonly ClientFactView[] {
   if (client.kind === "guest") {
     const { requestCount, answerCount } = client;
     return [

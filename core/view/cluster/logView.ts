@@ -128,7 +128,7 @@ export function logRowView(
   const isRunning = log.process.state === "running";
   const stranded = isRunning ? strandedIndexes(log, leader) : NO_INDEXES;
   const tornIndex = isRunning ? null : firstLost(log, tornEntries);
-  const { note, tone } = noteOf(log, leader, stranded, tornIndex, hasDiskLied);
+  const { note, tone } = logNote(log, leader, stranded, tornIndex, hasDiskLied);
   return {
     node: nodeName(log.process.node),
     cells: log.entries.map((entry) => known.of(entry, cellState(entry, log))),
@@ -181,7 +181,7 @@ export class LogCells {
 
 const NO_INDEXES: readonly number[] = [];
 
-function noteOf(
+function logNote(
   log: NodeLog,
   leader: NodeLog | null,
   stranded: readonly number[],

@@ -51,7 +51,7 @@ export function readyView(
     stages:
       broker === null || shown === null
         ? idleStages(process)
-        : stages.of(stagesFrom(shown, broker), () => stagesOf(shown, broker, commands)),
+        : stages.of(stageDependencies(shown, broker), () => stageViews(shown, broker, commands)),
     gate: shown === null ? null : gateView(shown, writes, process),
     syncHistoryUs,
     waitingEntries: broker === null ? 0 : waitingEntries(broker, open),
@@ -76,7 +76,7 @@ function interruptedView(
   const { interruptedReady: open, remains } = process;
   if (open == null || remains === null) return null;
   return {
-    stages: stages.of([open, remains], () => stagesOf(open, remains, commands)),
+    stages: stages.of([open, remains], () => stageViews(open, remains, commands)),
     gate: gateView(open, writes, process),
   };
 }
@@ -96,21 +96,21 @@ function idleStages({ state, broker }: ProcessSource): ReadyStageView[] {
 }
 
 /** Returns the index of the current stage, or the stage count if the Ready is finished. */
-function positionOf(shown: Shown): number {
+function currentStage(shown: Shown): number {
   if (!("stage" in shown)) return READY_STAGES.length;
   const { stage, isDurable } = shown;
   // Until the write is durable, the Ready is shown at "persist".
   return READY_STAGES.indexOf(stage === "sendAfter" && !isDurable ? "persist" : stage);
 }
 
-function stateOf(position: number, at: number): StageState {
+function stageState(position: number, at: number): StageState {
   if (at < position) return "done";
   if (at === position) return "here";
   return at === position + 1 ? "next" : "todo";
 }
 
 /** Lists the dependencies of the stage views. Each step replaces the Ready with a new object. */
-function stagesFrom(shown: Shown, broker: BrokerSource): readonly unknown[] {
+function stageDependencies(shown: Shown, broker: BrokerSource): readonly unknown[] {
   const { raft, heldStages } = broker;
   const areOnDisk = shown.ready.entries.map((entry) => isOnDisk(entry, broker));
   return [shown, heldStages, raft?.role, raft?.commit, ...areOnDisk];
@@ -119,10 +119,10 @@ function stagesFrom(shown: Shown, broker: BrokerSource): readonly unknown[] {
 const isOnDisk = ({ index, term }: Entry, { storage }: BrokerSource): boolean =>
   storage?.term(index) === term;
 
-function stagesOf(shown: Shown, broker: BrokerSource, commands: Commands): ReadyStageView[] {
+function stageViews(shown: Shown, broker: BrokerSource, commands: Commands): ReadyStageView[] {
   const { ready } = shown;
   const { entries, hardState, messages, persistedMessages, committedEntries } = ready;
-  const position = positionOf(shown);
+  const position = currentStage(shown);
   const isOpen = position < READY_STAGES.length;
   const isPast = (name: ReadyStage): boolean => READY_STAGES.indexOf(name) < position;
   const stage = (
@@ -131,7 +131,7 @@ function stagesOf(shown: Shown, broker: BrokerSource, commands: Commands): Ready
     emptyReason: string,
   ): ReadyStageView => ({
     name,
-    state: stateOf(position, READY_STAGES.indexOf(name)),
+    state: stageState(position, READY_STAGES.indexOf(name)),
     isHeld: broker.heldStages.has(name),
     items,
     emptyReason,

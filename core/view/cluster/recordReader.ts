@@ -57,8 +57,8 @@ export function recordsOfBatch(
   return records.map((record) => ({
     offset: record.offset,
     leaderEpoch: header.leaderEpoch,
-    key: isMarker ? "" : textOf(record.key),
-    value: isMarker ? markerText(record) : textOf(record.value),
+    key: isMarker ? "" : decodeText(record.key),
+    value: isMarker ? markerText(record) : decodeText(record.value),
     durable,
   }));
 }
@@ -66,4 +66,4 @@ export function recordsOfBatch(
 /** A marker's key ends with its type, which is 1 for a commit. */
 const markerText = ({ key }: BatchRecord): string => (key?.at(-1) === 1 ? "COMMIT" : "ABORT");
 
-const textOf = (bytes: Uint8Array | null): string => (bytes === null ? "" : utf8Decode(bytes));
+const decodeText = (bytes: Uint8Array | null): string => (bytes === null ? "" : utf8Decode(bytes));

@@ -108,7 +108,7 @@ function producerView(
   const request = history.requests.findLast(
     (one) => one.client === client && one.sentAtUs >= sinceUs,
   );
-  const state = stateOf(probe, request, history);
+  const state = producerState(probe, request, history);
   const rejection = request === undefined ? null : rejectionOf(request);
   return {
     name: clientName(client),
@@ -121,7 +121,7 @@ function producerView(
   };
 }
 
-function stateOf(
+function producerState(
   { client, state, producerEpoch, transactional }: ProducerProbe,
   request: RequestRecord | undefined,
   { transactions = [] }: History,

@@ -57,7 +57,7 @@ export function diskItem(found: Found, place: FoundIn, isTorn: boolean): DiskIte
     case "header": {
       const { segment, firstSequence } = found.header;
       const text = `segment ${segment}, first record ${firstSequence}`;
-      const facts: Facts = { ...factsOf(found, place), kind: "segmentHeader", text };
+      const facts: Facts = { ...itemFacts(found, place), kind: "segmentHeader", text };
       return new DiskItem(facts, { ...bytes, fields: segmentHeaderFields(own, found.header) });
     }
     case "record": {
@@ -72,7 +72,7 @@ export function diskItem(found: Found, place: FoundIn, isTorn: boolean): DiskIte
 function recordFacts(found: FoundRecord, place: FoundIn): Facts {
   const { header, record } = found;
   const facts = {
-    ...factsOf(found, place),
+    ...itemFacts(found, place),
     kind: record.kind,
     sequence: header.sequence,
     text: recordText(record, header.group),
@@ -85,10 +85,10 @@ function recordFacts(found: FoundRecord, place: FoundIn): Facts {
 
 function unreadableFacts(found: FoundUnreadable, place: FoundIn, isTorn: boolean): Facts {
   const { sequence, reason } = found;
-  return { ...factsOf(found, place), kind: isTorn ? "torn" : "damaged", sequence, text: reason };
+  return { ...itemFacts(found, place), kind: isTorn ? "torn" : "damaged", sequence, text: reason };
 }
 
-function factsOf({ position, end }: Found, { node, segment, file }: FoundIn): Facts {
+function itemFacts({ position, end }: Found, { node, segment, file }: FoundIn): Facts {
   return {
     id: `${node}:${segment}:${position}`,
     kind: "torn",

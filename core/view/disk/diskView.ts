@@ -75,7 +75,7 @@ export class DiskViews {
   ): { readonly disk: DiskView; readonly bytes: Contents["bytes"] } {
     const { files, faults } = world.disk(process.node);
     const make = (): Contents => this.#read(process.node, files);
-    const { contents, bytes } = this.#contents.at(process.node).of(factsOf(files), make);
+    const { contents, bytes } = this.#contents.at(process.node).of(fileDependencies(files), make);
     const view = {
       ...contents,
       node: nodeName(process.node),
@@ -90,7 +90,7 @@ export class DiskViews {
   }
 
   #cutOf(node: NodeId, files: readonly DiskFile[], atByte: number): DiskCutView | null {
-    const from = [node, atByte, ...factsOf(files)];
+    const from = [node, atByte, ...fileDependencies(files)];
     return this.#cut.of(from, () => diskCut(files, node, atByte));
   }
 
@@ -191,7 +191,7 @@ function shown(item: DiskItem, file: DiskFile, bytes: Record<string, DiskBytesVi
 }
 
 /** Lists the view's dependencies. A file's bytes cannot change unless its size or version does. */
-function factsOf(files: readonly DiskFile[]): readonly unknown[] {
+function fileDependencies(files: readonly DiskFile[]): readonly unknown[] {
   const facts: unknown[] = [];
   for (const { name, version, sizeBytes, durableBytes, liedBytes, isNameDurable } of files) {
     facts.push(name, version, sizeBytes, durableBytes, liedBytes, isNameDurable);

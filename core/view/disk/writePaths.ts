@@ -84,7 +84,7 @@ export class WritePaths {
       for (const one of logged) {
         items = items.filter(({ at }) => at < one.from);
         if (one.item === null) continue;
-        const itemState = one === corrupt ? "damaged" : stateOf(one, file);
+        const itemState = one === corrupt ? "damaged" : durability(one, file);
         items = [...items, { ...one.item, state: itemState, wasUnsynced: false }];
       }
     }
@@ -127,7 +127,7 @@ export class WritePaths {
       if (after !== null && tail !== null) torn = damageOf("torn", after, tail, before.bytes);
       const readableBytes = tail?.position ?? after?.sizeBytes ?? 0;
       for (const one of this.#decode(before).all) {
-        if (one.item === null || stateOf(one, before) === "durable") continue;
+        if (one.item === null || durability(one, before) === "durable") continue;
         const loss = one.position === tail?.position ? "damaged" : "lost";
         const state = one.end <= readableBytes ? "durable" : loss;
         items.push({ ...one.item, state, wasUnsynced: true });
@@ -153,7 +153,10 @@ export class WritePaths {
 
 const isSegment = ({ name }: DiskFile): boolean => segmentOfFileName(name) !== null;
 
-function stateOf({ end }: Logged, { durableBytes, liedBytes }: DiskFile): WrittenItemView["state"] {
+function durability(
+  { end }: Logged,
+  { durableBytes, liedBytes }: DiskFile,
+): WrittenItemView["state"] {
   if (end <= durableBytes - liedBytes) return "durable";
   return end <= durableBytes ? "lied" : "cache";
 }

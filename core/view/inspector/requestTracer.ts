@@ -1,3 +1,4 @@
+import { capitalize } from "../../base/richText.ts";
 import { errorName, isRetriable } from "../../wire/index.ts";
 import type { Inspected, InspectionView, ReceivedView } from "../model/inspection.ts";
 import type { ErrorReaders } from "../readers.ts";
@@ -52,7 +53,7 @@ export class RequestTracer {
       answeredAtUs: answer?.atUs ?? null,
       from: clientId ?? "",
       to: nodeName(node),
-      api: `${api.charAt(0).toUpperCase()}${api.slice(1)}`,
+      api: capitalize(api),
       apiVersion,
       text: requestText(request, metadata.topics)[0],
       errorName: errorCode === 0 ? null : errorName(errorCode),

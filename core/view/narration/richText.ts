@@ -1,5 +1,5 @@
 import { formatSeconds, nodeName } from "../../base/format.ts";
-import { nodeList, nodeNoun, say } from "../../base/richText.ts";
+import { nodeList, nodeNoun, say, capitalize } from "../../base/richText.ts";
 import type { Noun, RichText } from "../../base/richText.ts";
 
 export * from "../../base/richText.ts";
@@ -17,7 +17,7 @@ export const requestNoun = (request: number, text: string): Noun => ({
 });
 /** Capitalizes a noun for the start of a sentence. */
 export const atStart = (noun: Noun): Noun => ({
-  text: noun.text.charAt(0).toUpperCase() + noun.text.slice(1),
+  text: capitalize(noun.text),
   ref: noun.ref,
 });
 

@@ -1,3 +1,4 @@
+import { capitalize } from "../../base/richText.ts";
 import { nodeName, nodeNames } from "../../base/format.ts";
 import { payloadName } from "../../sim/network/payloadName.ts";
 import { errorName, isRetriable } from "../../wire/index.ts";
@@ -23,7 +24,7 @@ export interface Fact {
   readonly isOwn?: boolean;
 }
 
-/** The kinds of facts, from the most to the least telling. */
+/** The kinds of facts, from the most to the least important. */
 const KINDS = [
   "stop",
   "forget",
@@ -54,16 +55,16 @@ type FactKind = (typeof KINDS)[number];
 export const byImportance = (a: Fact, b: Fact): number =>
   KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind);
 
-type Deed = Omit<Fact, "node">;
+type Clause = Omit<Fact, "node">;
 
-const deed = (kind: FactKind, verb: string, rest: string, tag?: string): Deed => ({
+const clause = (kind: FactKind, verb: string, rest: string, tag?: string): Clause => ({
   kind,
   verb,
   rest,
   ...(tag !== undefined && { tag }),
 });
 
-const own = (one: Deed): Deed => ({ ...one, isOwn: true });
+const own = (one: Clause): Clause => ({ ...one, isOwn: true });
 
 export const termWord = (subject: Subject): string => (subject === null ? "term" : "epoch");
 
@@ -77,179 +78,189 @@ export function rangeText(range: readonly number[], subject: Subject): string {
 
 export function factsOf(moment: Moment, subject: Subject): readonly Fact[] {
   const { node, before, after } = moment;
-  if (node === CLIENT) return clientDeeds(moment).map((one) => ({ ...one, node }));
+  if (node === CLIENT) return clientClauses(moment).map((one) => ({ ...one, node }));
   const changes = !isAlive(after)
-    ? endDeeds(moment)
+    ? endClauses(moment)
     : isAlive(before)
-      ? [...roleDeeds(moment, subject), ...logDeeds(moment, subject)]
-      : recoveryDeeds(moment, subject);
-  const events = moment.events.flatMap((event) => eventDeed(event, subject) ?? []);
-  const sent = moment.sent.flatMap(sentDeed).slice(0, 1);
+      ? [...roleClauses(moment, subject), ...logClauses(moment, subject)]
+      : recoveryClauses(moment, subject);
+  const events = moment.events.flatMap((event) => eventClause(event, subject) ?? []);
+  const sent = moment.sent.flatMap(sentClause).slice(0, 1);
   return [...changes, ...events, ...sent].map((one) => ({ ...one, node }));
 }
 
-function sentDeed(message: Message): Deed[] {
+function sentClause(message: Message): Clause[] {
   const { kind, answer, refused, title, batch } = message.view;
   if (message.to === CLIENT && kind === "fetch" && batch !== undefined) {
-    return [deed("read", "return", `offset ${batch.offset} to a consumer`)];
+    return [clause("read", "return", `offset ${batch.offset} to a consumer`)];
   }
   if (refused && payloadName(message.flight.payload, "") === "endTxn") {
-    return [deed("transaction", "reject", "the EndTxn request", "rejects")];
+    return [clause("transaction", "reject", "the EndTxn request", "rejects")];
   }
   if (!isEarly(message)) return [];
-  if (kind !== "vote") return [own(deed("early", "send", `its ${title} before fsync`))];
+  if (kind !== "vote") return [own(clause("early", "send", `its ${title} before fsync`))];
   return answer
-    ? [deed("early", "send", `${nodeName(message.to)} a vote that is not on disk`)]
-    : [own(deed("earlyRequest", "request", "votes before its own is on disk"))];
+    ? [clause("early", "send", `${nodeName(message.to)} a vote that is not on disk`)]
+    : [own(clause("earlyRequest", "request", "votes before its own is on disk"))];
 }
 
-function clientDeeds({ cause, hasTimedOut }: Moment): Deed[] {
-  if (hasTimedOut) return [deed("read", "time", "out", "times out")];
+function clientClauses({ cause, hasTimedOut }: Moment): Clause[] {
+  if (hasTimedOut) return [clause("read", "time", "out", "times out")];
   if (cause === null || cause.isRoutine || cause.view.kind === "client") return [];
   const { batch, baseOffset } = cause.view;
   if (batch === undefined) {
-    return [deed("vote", "get", `an ack for offset ${baseOffset}`, `ack ${baseOffset}`)];
+    return [clause("vote", "get", `an ack for offset ${baseOffset}`, `ack ${baseOffset}`)];
   }
-  return [deed("read", "read", `from offset ${batch.offset}`, `reads ${batch.offset}`)];
+  return [clause("read", "read", `from offset ${batch.offset}`, `reads ${batch.offset}`)];
 }
 
-function endDeeds({ before, after, events }: Moment): Deed[] {
+function endClauses({ before, after, events }: Moment): Clause[] {
   const hasStarted = events.some(({ kind }) => kind === "processStarted");
   if (after.condition === "stopped" && (hasStarted || before.condition !== "stopped")) {
-    return [hasStarted ? deed("stop", "refuse", "to start") : own(deed("stop", "stop", "itself"))];
+    return [
+      hasStarted ? clause("stop", "refuse", "to start") : own(clause("stop", "stop", "itself")),
+    ];
   }
   if (events.some(({ kind }) => kind === "writeTorn")) {
-    return [deed("disk", "lose", "power during a write")];
+    return [clause("disk", "lose", "power during a write")];
   }
   const loss = events.find((event) => event.kind === "powerLost");
   if (loss === undefined || loss.lostBytes === 0) return [];
   return [
-    deed("disk", "lose", loss.keptBytes > 0 ? "part of an unsynced write" : "unsynced writes"),
+    clause("disk", "lose", loss.keptBytes > 0 ? "part of an unsynced write" : "unsynced writes"),
   ];
 }
 
-function recoveryDeeds({ before, after, events }: Moment, subject: Subject): Deed[] {
+function recoveryClauses({ before, after, events }: Moment, subject: Subject): Clause[] {
   const { removed } = logChange(before, after);
-  const deeds: Deed[] = [];
+  const clauses: Clause[] = [];
   const cutBytes = events.find((event) => event.kind === "recovered")?.cutBytes ?? 0;
-  if (cutBytes > 0) deeds.push(own(deed("disk", "cut", `${cutBytes} B off its WAL`)));
-  if (removed.length > 0) deeds.push({ ...deed("forget", "lose", ""), range: removed });
+  if (cutBytes > 0) clauses.push(own(clause("disk", "cut", `${cutBytes} B off its WAL`)));
+  if (removed.length > 0) clauses.push({ ...clause("forget", "lose", ""), range: removed });
   if (subject !== null) {
     const isBehind = after.committed < lastOf(after);
-    const watermark = deed("recover", "recover", `a high watermark of ${after.committed + 1}`);
-    return isBehind ? [...deeds, watermark] : deeds;
+    const watermark = clause("recover", "recover", `a high watermark of ${after.committed + 1}`);
+    return isBehind ? [...clauses, watermark] : clauses;
   }
   const hasForgotten = after.term < before.term || after.vote !== before.vote;
   const vote = after.vote === 0 ? "no vote" : `its vote for ${nodeName(after.vote)}`;
   const kept = lastOf(after) > 0 ? `entries up to ${lastOf(after)}` : `term ${after.term}`;
   return hasForgotten
     ? [
-        { ...deed("forget", "recover", `term ${after.term} and ${vote}`), isOwn: after.vote !== 0 },
-        ...deeds,
+        {
+          ...clause("forget", "recover", `term ${after.term} and ${vote}`),
+          isOwn: after.vote !== 0,
+        },
+        ...clauses,
       ]
-    : [...deeds, deed("recover", "recover", kept)];
+    : [...clauses, clause("recover", "recover", kept)];
 }
 
-function roleDeeds({ node, before, after }: Moment, subject: Subject): Deed[] {
+function roleClauses({ node, before, after }: Moment, subject: Subject): Clause[] {
   const term = `${termWord(subject)} ${after.term}`;
   const isNew = before.role !== after.role || before.term !== after.term;
-  const deeds: Deed[] = [];
+  const clauses: Clause[] = [];
   if (isNew && after.role === "leader") {
-    deeds.push(deed("win", subject === null ? "win" : "lead", term));
+    clauses.push(clause("win", subject === null ? "win" : "lead", term));
   } else if (isNew && after.role === "candidate") {
-    deeds.push(deed("campaign", "request", `votes for ${term}`));
+    clauses.push(clause("campaign", "request", `votes for ${term}`));
   } else if (isNew && after.role === "preCandidate") {
-    deeds.push(deed("campaign", "request", "pre-votes"));
+    clauses.push(clause("campaign", "request", "pre-votes"));
   } else if (isNew && before.role === "leader") {
-    deeds.push(deed("stepDown", "step", "down"));
+    clauses.push(clause("stepDown", "step", "down"));
   } else if (before.term !== after.term && before.role !== null) {
-    deeds.push(deed("routine", "move", `to ${term}`));
+    clauses.push(clause("routine", "move", `to ${term}`));
   }
   if (
     after.vote !== 0 &&
     after.vote !== node &&
     (before.term !== after.term || before.vote !== after.vote)
   ) {
-    deeds.push(deed("vote", "vote", `for ${nodeName(after.vote)}`));
+    clauses.push(clause("vote", "vote", `for ${nodeName(after.vote)}`));
   }
   const list = after.members.map(nodeName).join(" ");
-  if (before.members.length === 0 || before.members.join() === after.members.join()) return deeds;
+  if (before.members.length === 0 || before.members.join() === after.members.join()) return clauses;
   if (subject === null) {
     const voters = `voters ${after.members.join(" ")}`;
-    deeds.push(own(deed("members", "change", `its voters to ${nodeNames(after.members)}`, voters)));
+    clauses.push(
+      own(clause("members", "change", `its voters to ${nodeNames(after.members)}`, voters)),
+    );
   } else if (after.role === "leader") {
-    deeds.push(deed("members", "see", `an ISR of ${nodeNames(after.members)}`, `ISR ${list}`));
+    clauses.push(clause("members", "see", `an ISR of ${nodeNames(after.members)}`, `ISR ${list}`));
   }
-  return deeds;
+  return clauses;
 }
 
-function logDeeds({ before, after, cause }: Moment, subject: Subject): Deed[] {
+function logClauses({ before, after, cause }: Moment, subject: Subject): Clause[] {
   const { removed, added, committed } = logChange(before, after);
   const isLeader = after.role === "leader";
   const opensTransaction =
     transactionAt(after, added[0] ?? -1) === "open" && !before.transactions.includes("open");
   const marker = markerAt(after, added.at(-1) ?? -1);
-  const deeds: Deed[] = [];
+  const clauses: Clause[] = [];
   if (removed.length > 0) {
     const verb = added.length > 0 ? "overwrite" : "truncate";
-    deeds.push({ ...deed("remove", verb, ""), range: removed });
+    clauses.push({ ...clause("remove", verb, ""), range: removed });
   } else if (isLeader && marker !== null) {
-    deeds.push(deed("transaction", "write", `the ${marker}`));
+    clauses.push(clause("transaction", "write", `the ${marker}`));
   } else if (isLeader && opensTransaction) {
     const position = added[0]!;
-    deeds.push({ ...deed("transaction", "open", `a transaction at offset ${position}`), position });
+    clauses.push({
+      ...clause("transaction", "open", `a transaction at offset ${position}`),
+      position,
+    });
   } else if (added.length > 0) {
     const payload = cause?.flight.payload;
     const append = subject === null && payload?.kind === "raft" ? payload.message : null;
     const isBeyond =
       append?.type === "MsgApp" && added.at(-1)! > append.index + append.entries.length;
     const isAuthor = isLeader || isBeyond || cause?.view.kind === "produce";
-    deeds.push({
-      ...(isAuthor ? deed("append", "append", "") : deed("copy", "receive", "")),
+    clauses.push({
+      ...(isAuthor ? clause("append", "append", "") : clause("copy", "receive", "")),
       range: added,
     });
   }
-  if (after.committed <= before.committed) return deeds;
+  if (after.committed <= before.committed) return clauses;
   const kind = isLeader ? "commit" : "routine";
   if (after.transactions.some(Boolean)) {
     const [verb, word] = after.stableEnd > before.stableEnd ? ["raise", "to"] : ["keep", "at"];
-    deeds.push(own(deed(kind, verb, `its LSO ${word} ${after.stableEnd}`)));
+    clauses.push(own(clause(kind, verb, `its LSO ${word} ${after.stableEnd}`)));
   } else if (subject !== null) {
-    deeds.push(own(deed(kind, "raise", `its high watermark to ${after.committed + 1}`)));
+    clauses.push(own(clause(kind, "raise", `its high watermark to ${after.committed + 1}`)));
   } else if (committed.length > 0) {
-    deeds.push({ ...deed(kind, "commit", ""), range: committed });
+    clauses.push({ ...clause(kind, "commit", ""), range: committed });
   }
-  return deeds;
+  return clauses;
 }
 
-function eventDeed(event: Moment["events"][number], subject: Subject): Deed | null {
+function eventClause(event: Moment["events"][number], subject: Subject): Clause | null {
   switch (event.kind) {
     case "bitFlipped":
-      return deed("disk", "get", `a flipped bit at byte ${event.byte}`, "bit flip");
+      return clause("disk", "get", `a flipped bit at byte ${event.byte}`, "bit flip");
     case "syncFailed":
-      return deed("disk", "see", "an fsync fail", "fsync fails");
+      return clause("disk", "see", "an fsync fail", "fsync fails");
     case "diskFull":
-      return deed("disk", "run", "out of disk space", "disk full");
+      return clause("disk", "run", "out of disk space", "disk full");
     case "diskWiped":
     case "diskReplaced":
-      return own(deed("disk", "lose", "its disk", "disk lost"));
+      return own(clause("disk", "lose", "its disk", "disk lost"));
     default:
-      return subject === null ? raftEventDeed(event) : partitionEventDeed(event, subject);
+      return subject === null ? raftEventClause(event) : partitionEventClause(event, subject);
   }
 }
 
-function raftEventDeed(event: Moment["events"][number]): Deed | null {
+function raftEventClause(event: Moment["events"][number]): Clause | null {
   switch (event.kind) {
     case "voteRefused":
-      return deed("vote", "refuse", `${nodeName(event.candidate)} a ${voteWord(event.preVote)}`);
+      return clause("vote", "refuse", `${nodeName(event.candidate)} a ${voteWord(event.preVote)}`);
     case "voteGranted":
       return event.preVote
-        ? deed("routine", "grant", `${nodeName(event.candidate)} a pre-vote`)
+        ? clause("routine", "grant", `${nodeName(event.candidate)} a pre-vote`)
         : null;
     case "entryProposed":
       return event.entryType === "EntryNormal"
         ? null
-        : deed(
+        : clause(
             "members",
             "propose",
             `a membership change at entry ${event.index}`,
@@ -258,7 +269,7 @@ function raftEventDeed(event: Moment["events"][number]): Deed | null {
     case "snapshotTaken":
     case "snapshotInstalled": {
       const isTaken = event.kind === "snapshotTaken";
-      return deed(
+      return clause(
         isTaken ? "snapshot" : "install",
         isTaken ? "take" : "install",
         `a snapshot at entry ${event.index}`,
@@ -267,9 +278,9 @@ function raftEventDeed(event: Moment["events"][number]): Deed | null {
     }
     case "readProgressed": {
       const { state, appliedIndex = 0 } = event.read;
-      if (state === "failed") return deed("read", "fail", "a read", "read fails");
+      if (state === "failed") return clause("read", "fail", "a read", "read fails");
       if (state !== "served") return null;
-      return deed("read", "serve", `a read at entry ${appliedIndex}`, `reads at ${appliedIndex}`);
+      return clause("read", "serve", `a read at entry ${appliedIndex}`, `reads at ${appliedIndex}`);
     }
     default:
       return null;
@@ -278,16 +289,20 @@ function raftEventDeed(event: Moment["events"][number]): Deed | null {
 
 const voteWord = (isPreVote: boolean): string => (isPreVote ? "pre-vote" : "vote");
 
-function partitionEventDeed(event: Moment["events"][number], subject: string): Deed | null {
+function partitionEventClause(event: Moment["events"][number], subject: string): Clause | null {
   if (event.kind === "roleChanged" && event.to === "leader") {
-    return deed("controller", "become", "the controller");
+    return clause("controller", "become", "the controller");
   }
   if (event.kind === "transactionChanged" && event.cause === "init") {
-    return deed("controller", "grant", `producer epoch ${event.producerEpoch} as the coordinator`);
+    return clause(
+      "controller",
+      "grant",
+      `producer epoch ${event.producerEpoch} as the coordinator`,
+    );
   }
   if (event.kind === "transactionChanged" && event.state.startsWith("Prepare")) {
     const verb = event.state === "PrepareCommit" ? "commit" : "abort";
-    return deed(
+    return clause(
       "transaction",
       verb,
       `with producer epoch ${event.producerEpoch}`,
@@ -297,11 +312,12 @@ function partitionEventDeed(event: Moment["events"][number], subject: string): D
   if (!("topic" in event && "partition" in event)) return null;
   if (`${event.topic}-${event.partition}` !== subject) return null;
   if (event.kind === "leaderProposed" && event.leader !== 0) {
-    return deed("controller", "pick", `${nodeName(event.leader)} as leader`);
+    return clause("controller", "pick", `${nodeName(event.leader)} as leader`);
   }
-  if (event.kind === "duplicateFound") return deed("members", "detect", "a duplicate", "duplicate");
+  if (event.kind === "duplicateFound")
+    return clause("members", "detect", "a duplicate", "duplicate");
   if (event.kind === "produceDecided" && event.errorCode !== 0 && !isRetriable(event.errorCode)) {
-    return deed(
+    return clause(
       "transaction",
       "reject",
       `the record with ${errorName(event.errorCode)}`,
@@ -309,10 +325,13 @@ function partitionEventDeed(event: Moment["events"][number], subject: string): D
     );
   }
   if (event.kind !== "produceAnswered" || event.errorCode !== 0 || event.acks === 0) return null;
-  return { ...deed("acknowledge", "acknowledge", ""), range: [event.baseOffset, event.lastOffset] };
+  return {
+    ...clause("acknowledge", "acknowledge", ""),
+    range: [event.baseOffset, event.lastOffset],
+  };
 }
 
-const whoOf = (node: number): string => (node === CLIENT ? "The client" : nodeName(node));
+const actorName = (node: number): string => (node === CLIENT ? "The client" : nodeName(node));
 
 function predicateOf({ verb, range, rest }: Fact, subject: Subject, ending = "s"): string {
   return `${verb}${ending} ${range === undefined ? rest : rangeText(range, subject)}`;
@@ -320,11 +339,11 @@ function predicateOf({ verb, range, rest }: Fact, subject: Subject, ending = "s"
 
 /** For example "n2 votes for n1". */
 export const factText = (fact: Fact, subject: Subject): string =>
-  `${whoOf(fact.node)} ${predicateOf(fact, subject)}`;
+  `${actorName(fact.node)} ${predicateOf(fact, subject)}`;
 
 /** For example "n2 does not vote for n1". */
 export const negationOf = (fact: Fact, subject: Subject): string =>
-  `${whoOf(fact.node)} does not ${predicateOf(fact, subject, "")}`;
+  `${actorName(fact.node)} does not ${predicateOf(fact, subject, "")}`;
 
 /**
  * Tells the `limit` most important facts in the order in which they happened. `actor` is left out as the
@@ -337,19 +356,19 @@ export function summaryOf(
   actor: number | null = null,
 ): string {
   const merged = mergeRepeats(facts);
-  const isSameDeed = (a: Fact, b: Fact): boolean =>
+  const isSameClause = (a: Fact, b: Fact): boolean =>
     predicateOf(a, subject) === predicateOf(b, subject) && a.kind !== "append" && !a.isOwn;
   const distinct = merged.filter(
-    (fact) => merged.find((one) => isSameDeed(one, fact) || one === fact) === fact,
+    (fact) => merged.find((one) => isSameClause(one, fact) || one === fact) === fact,
   );
   const chosen = distinct.toSorted(byImportance).slice(0, limit);
   const sentences: { who: string; ending: string; first: Fact; second?: Fact }[] = [];
   for (const fact of distinct.filter((one) => chosen.includes(one))) {
     const nodes = merged
-      .filter((one) => one === fact || isSameDeed(one, fact))
+      .filter((one) => one === fact || isSameClause(one, fact))
       .map(({ node }) => node);
     const unique = [...new Set(nodes)].sort((a, b) => a - b);
-    const who = unique.length > 1 ? nodeNames(unique) : whoOf(fact.node);
+    const who = unique.length > 1 ? nodeNames(unique) : actorName(fact.node);
     const last = sentences.at(-1);
     if (last?.who === who && last.second === undefined) last.second = fact;
     else sentences.push({ who, ending: unique.length > 1 ? "" : "s", first: fact });
@@ -362,7 +381,7 @@ export function summaryOf(
           : predicateOf(fact, subject, ending);
       const text = `${predicateOf(first, subject, ending)}${second ? ` and ${more(second)}` : ""}`;
       const isImplied = at === 0 && actor !== null && who === nodeName(actor);
-      return isImplied ? `${text.charAt(0).toUpperCase()}${text.slice(1)}.` : `${who} ${text}.`;
+      return isImplied ? `${capitalize(text)}.` : `${who} ${text}.`;
     })
     .join(" ");
 }

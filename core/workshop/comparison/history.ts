@@ -204,7 +204,7 @@ function messageOf(flight: Flight, moments: readonly Moment[], { actions }: Play
   const fault = actions.findIndex(
     (played) =>
       played.flight === flight &&
-      played.refusal === null &&
+      played.rejection === null &&
       played.action.kind !== "duplicateMessage",
   );
   return {

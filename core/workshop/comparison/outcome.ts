@@ -36,15 +36,15 @@ function contrastOf(edited: Side, reference: Side, verdict: Verdict, focus: Focu
     const [own, other] = [describe(edited.history), describe(reference.history)];
     return own === other || own === "" || other === "" ? null : [own, other];
   };
-  const chiefOf = (moment: Moment | null): Fact | undefined =>
+  const mainFact = (moment: Moment | null): Fact | undefined =>
     (moment ? factsOf(moment, subject) : [])
       .filter(({ kind }) => kind !== "routine")
       .toSorted(byImportance)[0];
-  const deed = (fact: Fact | undefined): Contrast | null => {
+  const factContrast = (fact: Fact | undefined): Contrast | null => {
     const other = fact && counterpart(fact, edited, reference, subject);
     return other ? [factText(fact, subject), other] : null;
   };
-  const fact = chiefOf(violation);
+  const fact = mainFact(violation);
   const isCommitted = ({ final }: History): boolean =>
     position !== null && final.some(({ committed }) => committed >= position);
   if (fact?.kind === "win" && focus.isAboutVotes) {
@@ -53,7 +53,7 @@ function contrastOf(edited: Side, reference: Side, verdict: Verdict, focus: Focu
   }
   if (
     fact?.kind === "win" &&
-    !deed(fact) &&
+    !factContrast(fact) &&
     isCommitted(edited.history) &&
     !isCommitted(reference.history)
   ) {
@@ -61,12 +61,12 @@ function contrastOf(edited: Side, reference: Side, verdict: Verdict, focus: Focu
   }
   return (
     both(({ final }) => visibility(final, verdict, focus)) ??
-    deed(fact) ??
+    factContrast(fact) ??
     both((history) => tallyOf(history, verdict, subject)) ??
     nodes.map((node) => both(({ final }) => holding(final, node, focus))).findLast(Boolean) ??
     (verdict.kind === "liveness"
       ? both(({ final }) => standing(final, subject))
-      : deed(chiefOf(edited.call))) ?? ["violation", "no violation"]
+      : factContrast(mainFact(edited.call))) ?? ["violation", "no violation"]
   );
 }
 

@@ -40,7 +40,7 @@ export interface Frame {
 export interface PlayedAction {
   readonly action: Action;
   /** Why the action was rejected, or null. */
-  readonly refusal: string | null;
+  readonly rejection: string | null;
   /** The message that the action targeted. */
   readonly flight: Flight | null;
   /** The isolated nodes of each network partition, after the action. */
@@ -100,15 +100,15 @@ class Recorder {
   #act(world: World, action: Action): void {
     const target = "message" in action ? action.message : null;
     const flight = this.#moving.find(({ id }) => id === target) ?? null;
-    let refusal: string | null = null;
+    let rejection: string | null = null;
     this.#action = action;
     try {
       const result = world.act(action);
-      if (!result.ok) refusal = result.message;
+      if (!result.ok) rejection = result.message;
     } finally {
       const cuts = world.cuts.map(({ nodes }) => nodes);
       const cutLinks = world.links.filter(({ isCut }) => isCut);
-      this.actions.push({ action, refusal, flight, cuts, cutLinks });
+      this.actions.push({ action, rejection, flight, cuts, cutLinks });
     }
     this.endFrame();
   }

@@ -1,3 +1,4 @@
+import { capitalize } from "../../base/richText.ts";
 import { formatSeconds, nodeName } from "../../base/format.ts";
 import type { Verdict } from "../../sim/explore/search.ts";
 import type { FirstDifference, ScheduleRow } from "./comparison.ts";
@@ -37,24 +38,24 @@ export function rowText(
 ): Pick<ScheduleRow, "title" | "detail"> {
   const { subject, position } = focus;
   const facts = factsIn(row, side, focus);
-  const detailOf = (told: readonly Fact[], actor: number | null = null): string => {
+  const summarize = (listed: readonly Fact[], actor: number | null = null): string => {
     // A new leader's first entry belongs to its win.
-    const hasBoth = ["win", "append"].every((kind) => told.some((fact) => fact.kind === kind));
+    const hasBoth = ["win", "append"].every((kind) => listed.some((fact) => fact.kind === kind));
     const limits = [factLimit + Number(hasBoth && position !== null), factLimit, 1];
-    const summaries = limits.map((limit) => summaryOf(told, subject, limit, actor));
+    const summaries = limits.map((limit) => summaryOf(listed, subject, limit, actor));
     return summaries.find(({ length }) => length <= DETAIL_MAX) ?? summaries.at(-1)!;
   };
   switch (kind) {
     case "start":
       return {
         title: step === 0 ? "The cluster starts" : `Steps 1 to ${step}`,
-        detail: detailOf(facts),
+        detail: summarize(facts),
       };
     case "action": {
       const played = side.history.playback.actions[step - 1]!;
       const title = actionTitle(played);
       const actor = actorOf(played.action);
-      return { title, detail: detailOf(facts, isTitleAbout(played, actor) ? actor : null) };
+      return { title, detail: summarize(facts, isTitleAbout(played, actor) ? actor : null) };
     }
     case "difference": {
       const { call } = difference!;
@@ -69,21 +70,21 @@ export function rowText(
         return { title: "Only the reference continues", detail };
       }
       const kind = facts.toSorted(byImportance)[0]?.kind;
-      const isChief = (fact: Fact): boolean => fact.kind === kind;
-      const title = summaryOf(facts.filter(isChief), subject, 1).slice(0, -1);
-      const others = facts.filter((fact) => !isChief(fact) && fact.kind !== "campaign");
+      const isMain = (fact: Fact): boolean => fact.kind === kind;
+      const title = summaryOf(facts.filter(isMain), subject, 1).slice(0, -1);
+      const others = facts.filter((fact) => !isMain(fact) && fact.kind !== "campaign");
       return { title: title || "Time passes", detail: summaryOf(others, subject, 1) };
     }
     case "violation": {
       const frame = side.history.playback.frames[side.violation!.frame]!;
-      return { title: triggerOf(side.violation!, frame), detail: detailOf(facts) };
+      return { title: triggerOf(side.violation!, frame), detail: summarize(facts) };
     }
     case "state": {
       const end =
         verdict.kind === "liveness" ? `After ${formatSeconds(verdict.atUs)}` : "At the end";
       if (position === null) return { title: end, detail: "" };
       const what = rangeText([position], subject);
-      return { title: `${what.charAt(0).toUpperCase()}${what.slice(1)} on each node`, detail: "" };
+      return { title: `${capitalize(what)} on each node`, detail: "" };
     }
   }
 }
@@ -104,14 +105,14 @@ function factsIn(row: number, { history, rowOf }: Side, focus: Focus): readonly 
   const facts = history.moments
     .filter((moment) => rowOf(moment) === row)
     .flatMap((moment) => factsOf(moment, subject));
-  const isTelling = ({ kind, range = [] }: Fact): boolean => {
+  const isRelevant = ({ kind, range = [] }: Fact): boolean => {
     const isWrite = kind === "append" || kind === "copy";
     if (subject === null && position !== null && (isWrite || kind === "commit")) {
       return range.includes(position);
     }
     return isWrite ? (range.at(-1) ?? floor) >= floor : kind !== "routine";
   };
-  return facts.some(isTelling) ? facts.filter(isTelling) : facts;
+  return facts.some(isRelevant) ? facts.filter(isRelevant) : facts;
 }
 
 /** An action is a kind and a message number, so the runs can differ in whether and what it hits. */
@@ -119,10 +120,10 @@ export function remarkOf({ kind, step }: RowPlan, { history }: Side, edited: Pla
   if (kind !== "action") return "";
   const played = history.playback.actions[step - 1];
   if (played === undefined) return "This run has already ended.";
-  if (played.refusal !== null) {
+  if (played.rejection !== null) {
     return "message" in played.action
       ? "Skipped: no such message in flight."
-      : `Skipped: ${played.refusal}`;
+      : `Skipped: ${played.rejection}`;
   }
   const title = actionTitle(played);
   return title === actionTitle(edited.actions[step - 1]!) ? "" : `Here: ${title}.`;

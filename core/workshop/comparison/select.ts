@@ -210,7 +210,7 @@ class Selector implements Selection {
   /** Keeps a moment, with the message that caused it unless that is a mere response. */
   #keep(moment: Moment): void {
     const { cause } = moment;
-    const isTelling =
+    const isRelevant =
       cause !== null &&
       !cause.isRoutine &&
       (!cause.view.answer || cause.flight.payload.kind !== "raft");
@@ -219,7 +219,7 @@ class Selector implements Selection {
       this.#focus.isAboutTransactions ||
       this.#movesFocus(moment) ||
       moment.node === CLIENT;
-    this.#explain(moment, isTelling && isWanted ? 1 : 0);
+    this.#explain(moment, isRelevant && isWanted ? 1 : 0);
   }
 
   #movesFocus({ before, after }: Moment): boolean {

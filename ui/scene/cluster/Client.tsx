@@ -66,13 +66,13 @@ export function Client({ partition, at, width, nodes, sinceUs }: ClientProps): R
   const last = sent.at(-1);
   const isReading =
     read !== undefined && (read.isWaiting || (record?.atUs ?? 0) > (last?.attemptAtUs ?? 0));
-  const isAnswered = isReading ? !read.isWaiting : last?.state === "acknowledged";
-  const isOld = isAnswered && ((isReading ? record?.atUs : last?.attemptAtUs) ?? 0) < sinceUs;
+  const hasResponse = isReading ? !read.isWaiting : last?.state === "acknowledged";
+  const isOld = hasResponse && ((isReading ? record?.atUs : last?.attemptAtUs) ?? 0) < sinceUs;
   const peer = isOld ? undefined : nodes[(isReading ? read.from : last?.to) ?? ""];
   const isLevel = peer !== undefined && Math.abs(peer.y - at.y) < Math.abs(peer.x - at.x) / 2;
   const lane =
     peer && linkLane(at, peer, (isLevel ? pillWidth : 1.4 * pillHeight) / 2 + 8, peer.gap + 8, 0);
-  const [from, to] = isAnswered ? [lane?.to, lane?.from] : [lane?.from, lane?.to];
+  const [from, to] = hasResponse ? [lane?.to, lane?.from] : [lane?.from, lane?.to];
   return (
     <>
       {from === undefined || to === undefined ? null : (
@@ -80,7 +80,7 @@ export function Client({ partition, at, width, nodes, sinceUs }: ClientProps): R
           from={[from.x, from.y]}
           to={[to.x, to.y]}
           tone="client"
-          look={isAnswered ? "solid" : "dotted"}
+          look={hasResponse ? "solid" : "dotted"}
         />
       )}
       {results.slice(-LINES_MAX).map(({ key, texts, isDone }, row, shown) => {

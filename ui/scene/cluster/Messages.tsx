@@ -14,7 +14,6 @@ import { textWidth } from "../marks/textWidth.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import { isUp } from "./group.ts";
 import type { Member } from "./group.ts";
-import { isOfGroup, namedFlights, requestName } from "./messageWords.ts";
 
 const MESSAGES_MAX = 60;
 
@@ -156,3 +155,36 @@ const Message = memo(function Message(props: MessageProps) {
     </g>
   );
 });
+
+/** Whether a message belongs to the group. Kafka's own traffic and heartbeat responses would hide the rest. */
+function isOfGroup(flight: FlightView, group: number | undefined): boolean {
+  const { kind, answer, term } = flight;
+  if (flight.group !== group || term === 0) return false;
+  return kind === "heartbeat"
+    ? !answer
+    : kind !== "fetch" && kind !== "produce" && kind !== "client";
+}
+
+/** The name of a request; "" for a response, which is drawn as a hollow arrowhead. */
+function requestName({ kind, answer, lastIndex }: FlightView): string {
+  if (answer) return "";
+  if (kind === "vote") return "RequestVote";
+  if (kind === "preVote") return "PreVote";
+  if (kind === "snapshot") return "InstallSnapshot";
+  return lastIndex === undefined ? "heartbeat" : "AppendEntries";
+}
+
+/**
+ * The messages that carry their name: one at a time, so that names never pile up. Delivered messages still
+ * count, so that a message is named for its whole flight or not at all.
+ */
+function namedFlights(flights: readonly FlightView[]): ReadonlySet<number> {
+  const named = new Set<number>();
+  let busyUntilUs = 0;
+  for (const flight of flights) {
+    if (flight.sentAtUs < busyUntilUs || requestName(flight) === "") continue;
+    named.add(flight.id);
+    busyUntilUs = flight.arrivesAtUs;
+  }
+  return named;
+}

@@ -1,3 +1,4 @@
+import { capitalize } from "@chronik/core/base";
 import type { RaftView, RejectionView, WorldView } from "@chronik/core/view";
 import { conditionText } from "../marks/condition.ts";
 import type { Tone } from "../marks/paint.ts";
@@ -37,8 +38,7 @@ export function roleLine(member: Member, { isController }: Situation): Line {
   const { membership, role } = member;
   if (membership === "outside")
     return { texts: [isUp(member) ? "Joining" : "Removed"], tone: "quiet" };
-  if (condition !== null)
-    return { texts: [condition[0]!.toUpperCase() + condition.slice(1), "Off"], tone: "bad" };
+  if (condition !== null) return { texts: [capitalize(condition), "Off"], tone: "bad" };
   if (role === "leader" && isController && membership === "voter")
     return { texts: ["Controller"], tone: "ink" };
   if (membership === "standalone") return { texts: ["Standalone"], tone: "ink" };

@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { Bracket } from "../marks/Bracket.tsx";
 import { Label, Span } from "../marks/Label.tsx";
 import { toneClass } from "../marks/paint.ts";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
+import { firstFitting, textWidth, STRONG } from "../marks/textWidth.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import type { DiskLayout } from "./diskLayout.ts";
 import type { DiskRow } from "./diskRow.ts";
@@ -21,7 +21,6 @@ const WIPES = {
 } as const;
 
 const SIGNS = { ok: "M-6 0l4 4.5 8-9", bad: "M-5-5l10 10m0-10l-10 10", warn: "M0-6v7m0 5v.1" };
-const STRONG = { isStrong: true };
 
 /** The line above a row: a bracket over what the failure wiped, and the outcome on the right. */
 export function Caption({ wipe, verdict, y, layout, when }: CaptionProps): ReactNode {

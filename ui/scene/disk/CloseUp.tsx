@@ -1,3 +1,4 @@
+import { capitalize } from "@chronik/core/base";
 import type { DamageView } from "@chronik/core/view";
 import type { ReactNode } from "react";
 import { Cell } from "../marks/Cell.tsx";
@@ -63,7 +64,7 @@ export function CloseUp({ damage, name, band, isRoomy }: CloseUpProps): ReactNod
     truncated: `recovery removed its ${foundBytes} bytes`,
     corrupt: flippedByte === null ? "complete, but changed" : "complete, but one bit has flipped",
   }[kind];
-  const subject = name === null ? "A write" : name[0]!.toUpperCase() + name.slice(1);
+  const subject = name === null ? "A write" : capitalize(name);
   const [stored, computed] = CHECKSUM_WORDS[isGone ? "past" : "present"][width > 46 * size ? 0 : 1];
   return (
     <g className="mark-appears" data-mark="checksum">

@@ -1,5 +1,5 @@
 import { METADATA_LOG } from "@chronik/core/view";
-import type { PartitionView } from "@chronik/core/view";
+import type { PartitionView, WorldView } from "@chronik/core/view";
 import { Fragment, useMemo, useState } from "react";
 import type { ReactNode } from "react";
 import { isInternal } from "../../command/partitionCommands.ts";
@@ -16,12 +16,10 @@ import { CloseUp } from "./CloseUp.tsx";
 import { diskLayout, MARGIN } from "./diskLayout.ts";
 import type { Band, DiskLayout } from "./diskLayout.ts";
 import { diskRow, rowText, sharedCaption } from "./diskRow.ts";
-import type { DiskRow } from "./diskRow.ts";
+import type { DiskRow, Item, NodeFacts } from "./diskRow.ts";
 import { Footer } from "./Footer.tsx";
 import { Heading } from "./Heading.tsx";
 import { NodeButton, nodeText } from "./NodeButton.tsx";
-import { nodeFacts } from "./nodeFacts.ts";
-import type { DiskWorld } from "./nodeFacts.ts";
 import { Row } from "./Row.tsx";
 import type { DiskSpec } from "./spec.ts";
 
@@ -168,4 +166,36 @@ function useDiskWorld(log: string): DiskWorld | null {
   const [last, setLast] = useState(world);
   if (world !== null && world !== last) setLast(world);
   return world ?? last;
+}
+
+type DiskWorld = Pick<WorldView, "nodes" | "writePaths" | "diskFaults" | "logs">;
+
+/** Collects a node's facts about a partition, or about the metadata log. Null until they have arrived. */
+function nodeFacts(
+  world: DiskWorld,
+  name: string,
+  partition: PartitionView | null,
+): NodeFacts | null {
+  const [node, path, faults] = [world.nodes[name], world.writePaths[name], world.diskFaults[name]];
+  if (node === undefined || path === undefined || faults === undefined) return null;
+  const written =
+    path.items.findLast(({ state }) => state !== "lost" && state !== "damaged")?.at ?? -1;
+  const queued = node.process === "running" ? unsynced(world, name, partition) : [];
+  return { node, path, faults, queued: queued.filter(({ at }) => at > written) };
+}
+
+/** The items that the process itself knows are not durable yet. */
+function unsynced(
+  { logs }: DiskWorld,
+  name: string,
+  partition: PartitionView | null,
+): readonly Item[] {
+  if (partition === null) {
+    const cells = logs[name]?.cells.filter(({ state }) => state === "memory") ?? [];
+    return cells.map(({ index, term }) => ({ at: index, key: null, term }));
+  }
+  const records = partition.replicaLogs.find(({ node }) => node === name)?.records ?? [];
+  return records
+    .filter(({ durable }) => !durable)
+    .map(({ offset, key }) => ({ at: offset, key, term: 0 }));
 }

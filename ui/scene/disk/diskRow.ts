@@ -83,7 +83,7 @@ export function diskRow(facts: NodeFacts, past?: WritePathView): DiskRow {
     sync: syncCall(facts, cached),
     verdict: verdictOf(facts, cached),
     damage: path.damage,
-    damaged: damaged === undefined ? null : nameOf(damaged),
+    damaged: damaged === undefined ? null : itemName(damaged),
   };
 }
 
@@ -137,22 +137,22 @@ export function rowText({ node, memory, cache, disk, sync, verdict }: DiskRow): 
 const isCached = ({ state }: WrittenItemView): boolean => state === "cache" || state === "lied";
 
 /** A long key would not fit into a cell, so such a record goes by its offset. */
-const labelOf = ({ at, key }: Item): string => (key && key.length <= 3 ? key : String(at));
+const cellText = ({ at, key }: Item): string => (key && key.length <= 3 ? key : String(at));
 
-function nameOf(item: Item): string {
+function itemName(item: Item): string {
   if (item.key === null) return `entry ${item.at}`;
-  return labelOf(item) === item.key ? `record ${item.key}` : `offset ${item.at}`;
+  return cellText(item) === item.key ? `record ${item.key}` : `offset ${item.at}`;
 }
 
 function token(item: Item, look: Token["look"], note: string, copy = ""): Token {
   const { at, key, term } = item;
   return {
     id: `${at}${copy}`,
-    text: look === "empty" ? "" : labelOf(item),
+    text: look === "empty" ? "" : cellText(item),
     note,
     look,
     hue: key === null ? term : "record",
-    mark: key === null ? `entry:${at}` : `record:${labelOf(item)} offset:${at}`,
+    mark: key === null ? `entry:${at}` : `record:${cellText(item)} offset:${at}`,
   };
 }
 
@@ -247,6 +247,6 @@ function verdictOf(
 
 function listed([first, ...others]: readonly Item[]): string {
   return others.length === 0
-    ? nameOf(first!)
+    ? itemName(first!)
     : `${others.length + 1} ${first?.key === null ? "entries" : "writes"}`;
 }

@@ -69,7 +69,7 @@ export function groupsPicture(
         status: state === "stable" ? pausesOf(lanes) : phrase("warn", state),
         members: consumers.map((one) => ({
           name: one.name,
-          note: noteOf(one, own, isIncremental),
+          note: memberNote(one, own, isIncremental),
         })),
         events: own.flatMap(({ client, cause, atUs }) =>
           cause === "rebalanced" || atUs < fromUs
@@ -96,7 +96,7 @@ function pausesOf(lanes: GroupPicture["lanes"]): Phrase {
     : phrase("bad", `pauses in ${share} partitions`, `pauses in ${share}`);
 }
 
-function noteOf(
+function memberNote(
   consumer: ClientView,
   changes: readonly AssignmentView[],
   isIncremental: boolean,

@@ -7,7 +7,6 @@ import { useView } from "../../pageContext.ts";
 import { Drawing } from "../marks/Drawing.tsx";
 import type { SceneProps } from "../scene.ts";
 import { SceneBoxContext, useSceneBox } from "../sceneBox.ts";
-import { ClientRow } from "./ClientRow.tsx";
 import { EarlierStrip, stripHeight } from "./EarlierStrip.tsx";
 import { asksFor } from "./facts.ts";
 import type { LogInput } from "./facts.ts";
@@ -19,6 +18,10 @@ import { logPicture } from "./picture.ts";
 import type { LogPicture } from "./picture.ts";
 import { ReadStrip, readStripHeight } from "./ReadStrip.tsx";
 import type { LogSpec } from "./spec.ts";
+import { Actionable } from "../marks/Actionable.tsx";
+import { ClientPill } from "../marks/ClientPill.tsx";
+import { Label, Span } from "../marks/Label.tsx";
+import type { LogParts } from "./LogGuides.tsx";
 
 /** The Raft log, with one row per node, below a strip of earlier states. */
 export function LogScene({ earlier, ...props }: SceneProps<LogSpec>): ReactNode {
@@ -80,4 +83,43 @@ function pictureSelector(
     picture = world && reuse(picture, logPicture({ ...props, world }, countMax));
     return picture;
   };
+}
+
+/** The client, and the outcome of its latest requests. */
+function ClientRow({ picture: { requests }, layout }: LogParts): ReactNode {
+  const { text } = useSceneBox();
+  const [width, height] = [5.4 * text, 2.3 * text];
+  const y = layout.clientY;
+  const x = Math.max(width + text, layout.columns[0]?.x ?? 0);
+  const step = 1.3 * text;
+  return (
+    <>
+      <Actionable
+        of="client:c1"
+        label="Client"
+        x={2}
+        y={y - height / 2}
+        width={width}
+        height={height}
+        isRound
+      >
+        <ClientPill
+          x={2 + width / 2}
+          y={y}
+          width={width}
+          height={height}
+          text="Client"
+          mark="client"
+        />
+      </Actionable>
+      {requests.map(({ id, text: sent, outcome, tone }, at) => (
+        <Label key={id} x={x} y={y + (at - (requests.length - 1) / 2) * step}>
+          {sent}:{" "}
+          <Span tone={tone} isStrong>
+            {outcome}
+          </Span>
+        </Label>
+      ))}
+    </>
+  );
 }

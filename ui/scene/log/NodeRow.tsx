@@ -3,7 +3,7 @@ import { Actionable } from "../marks/Actionable.tsx";
 import { Label, Span } from "../marks/Label.tsx";
 import { placed, toneClass } from "../marks/paint.ts";
 import { RaftNode } from "../marks/RaftNode.tsx";
-import { firstFitting, textWidth, wrapped } from "../marks/textWidth.ts";
+import { firstFitting, textWidth, wrapped, STRONG } from "../marks/textWidth.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import { spanOf } from "./layout.ts";
 import type { LogLayout } from "./layout.ts";
@@ -14,8 +14,6 @@ import { RowCells } from "./RowCells.tsx";
 export interface RowParts extends LogParts {
   readonly row: Row;
 }
-
-const STRONG = { isStrong: true };
 
 /** A node with its log, its note and its state machine. The origin is at the top of its cells. */
 export function NodeRow({ y, ...parts }: RowParts & { readonly y: number }): ReactNode {

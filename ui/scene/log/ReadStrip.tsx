@@ -2,14 +2,13 @@ import type { MetadataReadView } from "@chronik/core/view";
 import type { ReactNode } from "react";
 import { useView } from "../../pageContext.ts";
 import { Label } from "../marks/Label.tsx";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
+import { firstFitting, textWidth, STRONG } from "../marks/textWidth.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import type { SceneBox } from "../sceneBox.ts";
 import { readWords } from "./readWords.ts";
 
 const NO_READS: readonly MetadataReadView[] = [];
 const ROWS = 2;
-const STRONG = { isStrong: true };
 
 const isStacked = ({ width, text }: SceneBox): boolean => width < 48 * text;
 

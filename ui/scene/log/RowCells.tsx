@@ -1,7 +1,7 @@
 import type { LogCellView } from "@chronik/core/view";
 import type { ReactNode } from "react";
 import { Cell } from "../marks/Cell.tsx";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
+import { firstFitting, textWidth, STRONG } from "../marks/textWidth.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import type { Piece } from "./columns.ts";
 import { rangeText } from "./facts.ts";
@@ -15,8 +15,6 @@ interface RowCellsProps {
   readonly picture: LogPicture;
   readonly layout: LogLayout;
 }
-
-const STRONG = { isStrong: true };
 
 /** A node's snapshot and entries. An overwritten entry stays visible below the one that replaced it. */
 export function RowCells({ row, picture, layout }: RowCellsProps): ReactNode {

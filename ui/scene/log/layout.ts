@@ -1,4 +1,4 @@
-import { textWidth } from "../marks/textWidth.ts";
+import { textWidth, STRONG } from "../marks/textWidth.ts";
 import type { SceneBox } from "../sceneBox.ts";
 import type { Column } from "./columns.ts";
 import { asksFor, rangeText } from "./facts.ts";
@@ -39,8 +39,6 @@ export const columnsMax = ({ width, small }: SceneBox): number =>
 
 /** Reserved even without notes, so that the layout does not change when one appears. */
 const NOTES_MIN_EM = 7.4;
-
-const STRONG = { isStrong: true };
 
 /** Sizes are in ems of the box's smallest text, so that the projector scales them. */
 export function logLayout(picture: LogPicture, spec: LogSpec, box: SceneBox): LogLayout {

@@ -1,3 +1,4 @@
+import { capitalize } from "@chronik/core/base";
 import type { LogHistoryView, LogRowView } from "@chronik/core/view";
 import type { Tone } from "../marks/paint.ts";
 import type { Column } from "./columns.ts";
@@ -66,8 +67,6 @@ const note = (tone: Tone, title: string, ...lines: string[]): Note => ({ title, 
 const entriesText = (first: number, last: number): string =>
   `${first === last ? "entry" : "entries"} ${rangeText(first, last)}`;
 
-const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
-
 function lossNote(input: LogInput, { log }: Member): Note | null {
   const lost = lostEntries(input, log);
   const [first, last] = [lost[0], lost.at(-1)];
@@ -76,7 +75,7 @@ function lossNote(input: LogInput, { log }: Member): Note | null {
   const author =
     input.world.log.leaders?.[first.term ?? 0] ?? input.before?.log.leaders?.[first.term ?? 0];
   const title =
-    author === undefined || first !== last ? capitalized(entries) : `${author}’s ${entries}`;
+    author === undefined || first !== last ? capitalize(entries) : `${author}’s ${entries}`;
   const truncation = log.history?.truncation;
   if (truncation === undefined || !isRecent(input, truncation.atUs)) {
     return { ...note("bad", title, "lost in the crash"), index: last.index };
@@ -139,7 +138,7 @@ function probeNote(input: LogInput, { log }: Member): Note | null {
 function conflictNote({ world }: LogInput, { log }: Member): Note | null {
   const committed = committedIn(world, log);
   if (committed === highestCommit(world)) return null;
-  const title = capitalized(entriesText(committed + 1, log.lastIndex));
+  const title = capitalize(entriesText(committed + 1, log.lastIndex));
   return { ...note("ink", title, "not committed"), index: log.lastIndex };
 }
 
@@ -240,7 +239,7 @@ function callouts(input: LogInput, columns: readonly Column[]): Callout[] {
     if (isFocus && shows(input, "commit")) {
       lines.push(holders.some(({ commit }) => commit >= index) ? "committed" : "not committed");
     }
-    const title = author === undefined ? capitalized(name) : `${author}’s ${name}`;
+    const title = author === undefined ? capitalize(name) : `${author}’s ${name}`;
     return { note: { title, lines, tone: "ink", index, isFocus }, holders, author };
   });
   return all.toSorted((a, b) => Number(b.note.isFocus) - Number(a.note.isFocus));

@@ -1,3 +1,4 @@
+import { capitalize } from "@chronik/core/base";
 import type { NodeView, RequestView, RoleView, WorldView } from "@chronik/core/view";
 import { conditionOf, conditionText } from "../marks/condition.ts";
 import type { Condition } from "../marks/condition.ts";
@@ -135,7 +136,7 @@ function nodeWords(
   const condition = conditionText(node);
   const term = `term ${node.term}`;
   if (condition !== null) {
-    const title = condition.charAt(0).toUpperCase() + condition.slice(1);
+    const title = capitalize(condition);
     const restarts = isAnswerHidden ? spec.restarting?.includes(node.name) : undefined;
     if (restarts === undefined) return { title, subtitle: term, isEmphasized: false };
     return { title, subtitle: restarts ? "will restart" : "stays down", isEmphasized: restarts };

@@ -3,6 +3,8 @@ export interface TextStyle {
   readonly isCode?: boolean | undefined;
 }
 
+export const STRONG: TextStyle = { isStrong: true };
+
 /** Inter's advance widths in em, rounded up. */
 function letterWidth(letter: string): number {
   if (" .,:;'’!|ijlI·".includes(letter)) return 0.28;

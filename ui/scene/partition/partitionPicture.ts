@@ -242,7 +242,7 @@ function consumerPicture(subject: Subject): ConsumerPicture | null {
     cells,
     position: read.position === null ? null : moved(read.position, before?.position),
     source: sourceOf(read, subject),
-    status: heldBack(read, subject) ?? (cells.length > 0 ? null : statusOf(read)),
+    status: heldBack(read, subject) ?? (cells.length > 0 ? null : readStatus(read)),
   };
 }
 
@@ -263,7 +263,7 @@ function heldBack({ position }: ReadView, { partition, focus }: Subject): Phrase
   return phrase("warn", ...named, "cannot read further yet", "blocked");
 }
 
-function statusOf({ error, isWaiting }: ReadView): Phrase {
+function readStatus({ error, isWaiting }: ReadView): Phrase {
   if (error !== null) return phrase("bad", error, "rejected");
   return phrase("quiet", isWaiting ? "waiting for a response" : "no records");
 }

@@ -84,7 +84,7 @@ function sentPicture(record: SentRecordView, context: Context): SentPicture {
     id: record.id,
     acks: context.namesAcks ? `acks=${record.acks}` : null,
     fate: fateOf(record, isLost, where),
-    detail: detailOf(record, context),
+    detail: recordDetail(record, context),
   };
 }
 
@@ -124,7 +124,7 @@ function fateOf(record: SentRecordView, isLost: boolean, where: string): Phrase 
   }
 }
 
-function detailOf(record: SentRecordView, { world, focus, namesAcks }: Context): Phrase | null {
+function recordDetail(record: SentRecordView, { world, focus, namesAcks }: Context): Phrase | null {
   const { state, error, acks, tookUs, sequence, attempts } = record;
   if (error !== null && (state === "waiting" || state === "failed"))
     return { ...phrase("bad", error), isCode: record.isRejected };

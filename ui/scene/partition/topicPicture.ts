@@ -105,7 +105,7 @@ function memberPicture(
   return {
     client: consumer.name,
     partitions,
-    status: statusOf(consumer, partitions),
+    status: consumerStatus(consumer, partitions),
     read: read.map((record) => recordPicture(record, "pale", focus)),
     reordering: reorderingOf(recent, sent, focus),
   };
@@ -126,7 +126,7 @@ function reorderingOf(
   return phrase("warn", `${overtook}, which was sent first`, overtook, "out of order");
 }
 
-function statusOf(
+function consumerStatus(
   { state, assignedCount: count = 0 }: ClientView,
   partitions: readonly string[],
 ): Phrase {

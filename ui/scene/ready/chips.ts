@@ -59,8 +59,8 @@ export const COMMIT_CHIP: Chip = {
 /** Messages of one type share a chip. Heartbeats are left out if there is anything else. */
 export function messageChips(items: readonly ReadyItemView[]): readonly Chip[] {
   const all = items.flatMap(({ flight, index }) => (flight === null ? [] : { ...flight, index }));
-  const telling = all.filter(({ kind }) => kind !== "heartbeat");
-  const shown = telling.length > 0 ? telling : all;
+  const others = all.filter(({ kind }) => kind !== "heartbeat");
+  const shown = others.length > 0 ? others : all;
   const typeOf = ({ kind, answer, refused, to }: Flight): string =>
     answer ? `${kind}:${refused}:${to}` : kind;
   const newest = new Map(shown.map((flight) => [typeOf(flight), flight]));

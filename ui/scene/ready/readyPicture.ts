@@ -83,7 +83,7 @@ export function readyPicture(
   }));
   return {
     role: roleOf(node, leader),
-    status: statusOf(node, ready),
+    status: nodeStatus(node, ready),
     heading: headingOf(node, ready),
     isWiped: node.process === "crashed",
     steps: stages.map(({ name, state, isHeld }) => ({
@@ -155,7 +155,7 @@ function roleOf(node: NodeView, leader: LeaderName): readonly string[] {
 export const isLeading = (node: NodeView): boolean =>
   node.role === "leader" && conditionText(node) === null && !node.isolated;
 
-function statusOf(node: NodeView, { stages }: ReadyView): readonly string[] {
+function nodeStatus(node: NodeView, { stages }: ReadyView): readonly string[] {
   const condition = conditionText(node) ?? (node.isolated ? "isolated" : null);
   if (condition !== null) return [condition];
   const held = stages.find(({ isHeld, state }) => isHeld && state === "here");

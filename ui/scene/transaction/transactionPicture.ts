@@ -122,7 +122,7 @@ function producerPicture(
     role: "Producer",
     name,
     setting: phrase("quiet", `transactional.id=${id}${suffix}`, id + suffix, suffix.slice(2)),
-    status: statusOf(producer, isZombie),
+    status: producerStatus(producer, isZombie),
     records: key === null ? [] : [recordPicture({ key, value: "" }, "lost", KEYS_ONLY)],
     epoch,
     isZombie,
@@ -130,7 +130,10 @@ function producerPicture(
   };
 }
 
-function statusOf({ state, rejection }: TransactionalProducerView, isZombie: boolean): Phrase {
+function producerStatus(
+  { state, rejection }: TransactionalProducerView,
+  isZombie: boolean,
+): Phrase {
   if (rejection !== null) {
     const { error } = rejection;
     return phrase("bad", `rejected: ${error}`, error, state === "fenced" ? state : "rejected");

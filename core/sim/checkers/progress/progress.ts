@@ -10,10 +10,9 @@ import type { History } from "../../client/history.ts";
 import type { Flight } from "../../network/network.ts";
 import type { Breach } from "../checker.ts";
 import { NO_NEEDLESS_WORK, READS_SERVED, WRITES_ACKNOWLEDGED } from "../rules.ts";
-import { coordinatorDebts } from "./coordinatorDebts.ts";
 import { toleratedCoreOf } from "./core.ts";
 import type { Core } from "./core.ts";
-import { Debts, groupName } from "./debts.ts";
+import { coordinatorDebts, Debts, groupName } from "./debts.ts";
 import type { Debt } from "./debts.ts";
 
 /** Split votes make an election last for five deadlines less than once in a billion times. */

@@ -67,10 +67,10 @@ export class ReadQuorum {
   /** A quorum must have answered a heartbeat that was sent at `sinceUs` or later. */
   #require(sinceUs: number, text: string): void {
     const { id, raft } = this.#broker;
-    const hasAnswered = (voter: NodeId): boolean =>
+    const hasResponded = (voter: NodeId): boolean =>
       voter === id || (this.#heardAsOfUs.get(voter) ?? -Infinity) >= sinceUs;
     const configs = [this.#pending!.config, raft!.status().confState];
-    if (configs.some((config) => isQuorum(config, hasAnswered))) return;
+    if (configs.some((config) => isQuorum(config, hasResponded))) return;
     this.#report(READ_QUORUM, `${nodeName(id)} ${text}.`, { nodes: [id] });
   }
 }

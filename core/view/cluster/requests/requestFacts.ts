@@ -1,3 +1,4 @@
+import { capitalize } from "../../../base/richText.ts";
 import { topicOfId } from "../../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata } from "../../../metadata/clusterMetadata.ts";
 import { decodeResponse, errorName, readBatchHeader } from "../../../wire/index.ts";
@@ -152,7 +153,7 @@ export function requestText(
 function apiNoun(api: Request["api"]): string {
   if (api === "admin") return "admin command";
   if (api === "join") return "join request";
-  return `${api.charAt(0).toUpperCase()}${api.slice(1)} request`;
+  return `${capitalize(api)} request`;
 }
 
 /** Captions for non-routine requests. */

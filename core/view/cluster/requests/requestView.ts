@@ -47,10 +47,10 @@ function requestView(request: RequestRecord): RequestView {
     acks,
     sentAtUs: request.sentAtUs,
     answeredAtUs: outcome.kind === "sent" ? null : request.endedAtUs,
-    state: stateOf(outcome),
+    state: requestState(outcome),
     errorName: code === 0 ? null : errorName(code),
     errorCode: code,
-    text: textOf(request),
+    text: outcomeText(request),
     leaderHint: hint === 0 ? null : nodeName(hint),
     records:
       outcome.kind === "answered"
@@ -93,7 +93,7 @@ export function adminTarget(command: AdminCommand): string {
     : `${words} ${command.topic}`;
 }
 
-function stateOf(outcome: RequestOutcome): RequestView["state"] {
+function requestState(outcome: RequestOutcome): RequestView["state"] {
   switch (outcome.kind) {
     case "waiting":
       return "waiting";
@@ -106,7 +106,7 @@ function stateOf(outcome: RequestOutcome): RequestView["state"] {
   }
 }
 
-function textOf(request: RequestRecord): string {
+function outcomeText(request: RequestRecord): string {
   const { facts, outcome } = request;
   switch (outcome.kind) {
     case "waiting":
@@ -114,15 +114,15 @@ function textOf(request: RequestRecord): string {
     case "sent":
       return "sent; acks=0 expects no response";
     case "unanswered":
-      return unansweredText(request, outcome.reason);
+      return noResponseText(request, outcome.reason);
     case "answered":
-      return outcome.errorCode === 0 ? answerText(facts, outcome) : errorText(request, outcome);
+      return outcome.errorCode === 0 ? responseText(facts, outcome) : errorText(request, outcome);
   }
 }
 
 type Outcome<Kind extends RequestOutcome["kind"]> = Extract<RequestOutcome, { kind: Kind }>;
 
-function unansweredText(
+function noResponseText(
   { node, sentAtUs, endedAtUs }: RequestRecord,
   reason: Outcome<"unanswered">["reason"],
 ): string {
@@ -136,7 +136,7 @@ function unansweredText(
   }
 }
 
-function answerText(facts: RequestRecord["facts"], outcome: Outcome<"answered">): string {
+function responseText(facts: RequestRecord["facts"], outcome: Outcome<"answered">): string {
   switch (facts.kind) {
     case "produce":
       return `offset ${outcome.baseOffset}`;
@@ -147,14 +147,14 @@ function answerText(facts: RequestRecord["facts"], outcome: Outcome<"answered">)
     case "createTopics":
       return "created";
     case "admin":
-      return adminAnswerText(outcome.result);
+      return adminResultText(outcome.result);
     default:
       return "";
   }
 }
 
 /** Returns a short summary; the console shows the full result. */
-function adminAnswerText(result: Outcome<"answered">["result"]): string {
+function adminResultText(result: Outcome<"answered">["result"]): string {
   if (result === null) return "";
   const [fact] = result.facts;
   if (result.rows.length > 0 || fact === undefined) {

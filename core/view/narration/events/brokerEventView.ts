@@ -9,7 +9,7 @@ import type { EventDraft } from "./eventDraft.ts";
 import { groupEventView } from "./groupEventView.ts";
 import { transactionEventView } from "./transactionEventView.ts";
 import { kafkaEventView } from "./kafkaEventView.ts";
-import { raftControlEventView } from "./raftControlEventView.ts";
+import { raftControlEventView } from "./raftEventView.ts";
 import { requestEventView } from "./requestEventView.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
 import { worldEventView } from "./worldEventView.ts";
