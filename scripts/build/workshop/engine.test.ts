@@ -182,10 +182,8 @@ describe("runJob", () => {
     });
   });
 
-  test("knows the causes by the names of their invariants", () => {
-    expect(new World(RUN).rules.map(({ name }) => name)).toEqual(
-      expect.arrayContaining([...CAUSES]),
-    );
+  test("knows the causes by the ids of their invariants", () => {
+    expect(new World(RUN).rules.map(({ id }) => id)).toEqual(expect.arrayContaining([...CAUSES]));
   });
 });
 
