@@ -9,6 +9,7 @@ export type { ActionTable, ActionWorld } from "./actions/action.ts";
 export type { BrokerRules } from "./checkers/brokerRules.ts";
 export type { ClientSide, ClientWorld, Guests, GuestsWorld } from "./client/clientSide.ts";
 export type { TransactionStep } from "./client/clientSide.ts";
+export type { ClientParts } from "./client/networkClient.ts";
 export type { MaxVersions } from "./client/versions.ts";
 export type { FaultyNetworkHost, NetworkFaults } from "./network/networkFaults.ts";
 export type { Trace } from "./trace.ts";

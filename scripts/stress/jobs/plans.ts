@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { RANDOM_RUNS, SERIES } from "../../../core/sim/chaos/randomRuns.ts";
 import type { RandomRunsKind } from "../../../core/sim/chaos/randomRuns.ts";
 import { PROFILE_NAMES } from "../../../core/sim/explore/index.ts";
-import { callerFolder } from "../../callerFolder.ts";
+import { callerFolder, outputFolder } from "../../callerFolder.ts";
 import { readOptions, refuse } from "../../options.mjs";
 import {
   parseChoice,
@@ -31,7 +31,7 @@ const SHARED_OPTIONS = {
   cores: { type: "string", default: `${availableParallelism()}` },
 } as const;
 const CORES_USAGE = "  --cores N       the number of jobs at a time (default: the number of cores)";
-const OUT_OPTION = { out: { type: "string", default: "explored" } } as const;
+const OUT_OPTION = { out: { type: "string" } } as const;
 const OUT_USAGE = "  --out DIR       the directory for run files (default explored)";
 
 const PROFILE_LINES = Object.entries(RANDOM_RUNS).map(
@@ -121,7 +121,7 @@ export function soakPlan(args: string[]): Plan {
   return createPlan("soak", soakJobs(from, parseShard(values.shard, usage)), values, usage);
 }
 
-/** A round of this size takes about ten minutes of CPU time. */
+/** In a round of this size, a search has the default 1,000 runs. */
 const ROUND_SIZE_MAX = 10;
 /** Each part is about two files of property tests. */
 const PROPERTY_PARTS = 20;
@@ -139,11 +139,11 @@ function* soakJobs(from: number, shard: Shard): Generator<Job, never> {
   }
   for (let size = 1; ; size = Math.min(size + 1, ROUND_SIZE_MAX)) {
     for (const { kind: profile, modes, runCount } of SERIES) {
-      const count = Math.ceil((size * runCount) / 5);
+      const count = Math.ceil((size * runCount) / 10);
       yield* repeat(count, (seed) => ({ kind: "chaos", profile, modes, seed }));
     }
     for (const profile of PROFILE_NAMES) {
-      yield* repeat(1, (seed) => ({ kind: "search", profile, seed, runs: size * 50 }));
+      yield* repeat(1, (seed) => ({ kind: "search", profile, seed, runs: size * size * 10 }));
     }
     yield* repeat(1, (seed) => fuzz("wire", seed, size * 50_000));
     yield* repeat(1, (seed) => fuzz("broker", seed, size * 4_000));
@@ -202,6 +202,10 @@ function createPlan(
     jobs,
     minutes: values.minutes === undefined ? Infinity : parseMinutes(values.minutes, usage),
     cores: parseInteger("cores", values.cores, 1, 1_024, usage),
-    out: resolve(callerFolder(script), values.out ?? "."),
+    // The default directory is created only if a run fails.
+    out:
+      values.out === undefined
+        ? resolve(callerFolder(script), "explored")
+        : outputFolder(script, values.out),
   };
 }

@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { describeFileError } from "../../../core/host/terminal/fileError.ts";
 import { RANDOM_RUNS, tooRare } from "../../../core/sim/chaos/randomRuns.ts";
 import { showProgress } from "../showProgress.ts";
 import { commandFor } from "./job.ts";
@@ -94,7 +95,7 @@ export class Report {
       writeFileSync(path, runFile);
       console.log(`  Run file: ${path}`);
     } catch (error) {
-      console.log(`  Cannot write ${path}: ${(error as Error).message}. Its contents:\n${runFile}`);
+      console.log(`  ${describeFileError("write", path, error)} Its contents:\n${runFile}`);
     }
   }
 }
