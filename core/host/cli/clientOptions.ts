@@ -1,6 +1,5 @@
 import type { CommandOption, OptionValues } from "./command.ts";
-import { CommandError } from "../terminal/commandError.ts";
-import { credentialsOf } from "./credentialOptions.ts";
+import { readCredentials } from "./credentialOptions.ts";
 import { ADDRESSES_DEFAULT, readAddresses } from "../broker/settings/addresses.ts";
 import { Cluster } from "../client/cluster.ts";
 
@@ -17,25 +16,10 @@ export async function withCluster<T>(
 ): Promise<T> {
   const { at = ADDRESSES_DEFAULT } = values;
   const addresses = readAddresses("--at", String(at));
-  const cluster = new Cluster(addresses, await credentialsOf(values));
+  const cluster = new Cluster(addresses, await readCredentials(values));
   try {
     return await act(cluster);
   } finally {
     cluster.close();
   }
-}
-
-/** Parses an integer option; undefined if it is absent. */
-export function readCount(
-  values: OptionValues,
-  name: string,
-  min = 1,
-  max = Number.MAX_SAFE_INTEGER,
-): number | undefined {
-  const text = values[name];
-  if (text === undefined) return undefined;
-  const count = /^\d{1,15}$/.test(String(text)) ? Number(text) : -1;
-  if (count >= min && count <= max) return count;
-  const range = count > max ? `from ${min} to ${max}` : `of at least ${min}`;
-  throw new CommandError(`--${name} must be an integer ${range}, not "${text}".`, 2);
 }

@@ -41,11 +41,12 @@ class NamedOption extends Option {
 export function createParser(options: Command["options"]): Parser {
   const parser = new Parser().helpOption(false).helpCommand(false).allowExcessArguments();
   parser.exitOverride().configureOutput({ outputError: () => {} });
-  for (const [name, option] of Object.entries(options)) parser.addOption(optionOf(name, option));
+  for (const [name, option] of Object.entries(options))
+    parser.addOption(createOption(name, option));
   return parser;
 }
 
-function optionOf(name: string, definition: CommandOption): Option {
+function createOption(name: string, definition: CommandOption): Option {
   const { value, summary, short, isRepeatable = false, isAlias = false } = definition;
   const flags = `${short ? `-${short}, ` : ""}--${name}${value ? ` <${value}>` : ""}`;
   const option = new NamedOption(flags, summary).hideHelp(isAlias);
@@ -77,6 +78,21 @@ export function readArguments(
   const unexpected = expected === undefined ? words[0] : negative;
   if (unexpected !== undefined) throw new CommandError(`Unexpected argument "${unexpected}".`, 2);
   return { values: parser.opts(), words };
+}
+
+/** Parses an integer option; undefined if it is absent. */
+export function readCount(
+  values: OptionValues,
+  name: string,
+  min = 1,
+  max = Number.MAX_SAFE_INTEGER,
+): number | undefined {
+  const text = values[name];
+  if (text === undefined) return undefined;
+  const count = /^\d{1,15}$/.test(String(text)) ? Number(text) : -1;
+  if (count >= min && count <= max) return count;
+  const range = count > max ? `from ${min} to ${max}` : `of at least ${min}`;
+  throw new CommandError(`--${name} must be an integer ${range}, not "${text}".`, 2);
 }
 
 /** Parses the value of a port option. */

@@ -21,13 +21,13 @@ export const CREDENTIAL_OPTIONS = {
   },
 } as const satisfies Readonly<Record<string, CommandOption>>;
 
-export async function credentialsOf(values: OptionValues): Promise<Credentials> {
+export async function readCredentials(values: OptionValues): Promise<Credentials> {
   const { tls: keystore, "tls-ca": truststore, user, users } = values;
-  const files = { keystore: textOf(keystore), truststore: textOf(truststore) };
+  const files = { keystore: asString(keystore), truststore: asString(truststore) };
   const isTls = files.keystore !== undefined || files.truststore !== undefined;
   return {
     tls: isTls ? readTlsFiles(files) : null,
-    login: await loginOf(textOf(user), textOf(users)),
+    login: await readLogin(asString(user), asString(users)),
   };
 }
 
@@ -35,7 +35,7 @@ export async function credentialsOf(values: OptionValues): Promise<Credentials> 
 export const readsPasswordFromStdin = ({ user, users }: OptionValues): boolean =>
   user !== undefined && users === undefined && process.env["CHRONIK_PASSWORD"] === undefined;
 
-async function loginOf(user?: string, file?: string): Promise<Credentials["login"]> {
+async function readLogin(user?: string, file?: string): Promise<Credentials["login"]> {
   if (file !== undefined) return { user: BROKERS, password: new Users(file).brokerPassword };
   if (user === undefined) return null;
   // "$(cat FILE)" keeps the BOM and the carriage return of a file from Windows.
@@ -43,5 +43,5 @@ async function loginOf(user?: string, file?: string): Promise<Credentials["login
   return { user, password: known ?? (await readPassword(`Password for ${user}: `)) };
 }
 
-const textOf = (value: string | true | undefined): string | undefined =>
+const asString = (value: string | true | undefined): string | undefined =>
   typeof value === "string" ? value : undefined;

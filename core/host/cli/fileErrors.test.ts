@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
 import { describeFileError } from "../terminal/fileError.ts";
+import { testPort } from "../testing/testPorts.ts";
 import { runCommandLine } from "./commandLine.ts";
 import { COMMANDS } from "./commands.ts";
 
@@ -53,12 +54,10 @@ test.each(["dev --save", "dev --tls --save-ca"])(
   },
 );
 
-test.each(["broker --port 27392 --data", "demo --data"])(
-  "chronik %s requires a directory",
-  async (command) => {
-    expect(await fail(command, file)).toContain(`${file}: it is a file. Specify a directory.`);
-  },
-);
+test.each(["broker", "demo"])("chronik %s --data requires a directory", async (name) => {
+  const error = await fail(`${name} --port ${testPort("fileErrors")} --data`, file);
+  expect(error).toContain(`${file}: it is a file. Specify a directory.`);
+});
 
 test("chronik --open rejects a file that is not a run", async () => {
   expect(await fail("--open", file)).toContain(`chronik: ${file} is not a run file.`);

@@ -26,19 +26,19 @@ export function isSample(head: Buffer): boolean {
   if (head.length >= SAMPLE_BYTES)
     return utf16 !== null || head.includes("\n") || head.includes("\r");
   if (utf16 === null) return head.includes("\n");
-  return textOf(head, utf16, false)?.includes("\n") ?? true;
+  return tryDecode(head, utf16, false)?.includes("\n") ?? true;
 }
 
 /**
  * Detects the format from the start of the input (the whole input if `isComplete`). Anything that is not
  * clearly text is left unchanged.
  */
-export function formatOf(head: Buffer, isComplete: boolean): InputFormat {
+export function detectFormat(head: Buffer, isComplete: boolean): InputFormat {
   if (isUtf32(head)) {
     throw new CommandError("The input is in UTF-32. Save it as UTF-8 or UTF-16.");
   }
   const utf16 = (["utf-16le", "utf-16be"] as const).find((one) => isUtf16(head, one, isComplete));
-  const text = textOf(head, utf16 ?? "utf-8", isComplete);
+  const text = tryDecode(head, utf16 ?? "utf-8", isComplete);
   // In a file with line feeds, a carriage return inside a line is data.
   const splitsAtReturn = text !== null && text.includes("\r") && !text.includes("\n");
   const hasBom = utf16 !== undefined || head.subarray(0, UTF8_BOM.length).equals(UTF8_BOM);
@@ -46,7 +46,7 @@ export function formatOf(head: Buffer, isComplete: boolean): InputFormat {
 }
 
 function isUtf16(head: Buffer, encoding: Utf16, isComplete: boolean): boolean {
-  const text = textOf(head, encoding, isComplete);
+  const text = tryDecode(head, encoding, isComplete);
   if (text === null) return false;
   const hasLineEnd = /[\r\n]/.test(text);
   // Binary data can start like a BOM, but then its last line ends with a single byte.
@@ -70,7 +70,7 @@ function isUtf32(head: Buffer): boolean {
 }
 
 /** Null if the bytes are not text in this encoding. */
-function textOf(bytes: Buffer, encoding: Utf16 | "utf-8", isComplete: boolean): string | null {
+function tryDecode(bytes: Buffer, encoding: Utf16 | "utf-8", isComplete: boolean): string | null {
   try {
     const text = new TextDecoder(encoding, { fatal: true }).decode(bytes, { stream: !isComplete });
     return BINARY.test(text) ? null : text;

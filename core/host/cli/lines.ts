@@ -1,5 +1,5 @@
 import { CommandError } from "../terminal/commandError.ts";
-import { formatOf, isSample, RAW, UTF8_BOM } from "./inputFormat.ts";
+import { detectFormat, isSample, RAW, UTF8_BOM } from "./inputFormat.ts";
 import type { InputFormat } from "./inputFormat.ts";
 
 const NEWLINE = 0x0a;
@@ -40,11 +40,11 @@ export async function* linesOf(
     }
     head = Buffer.concat([head, chunk]);
     if (!isSample(head) && head.length <= bytesMax) continue;
-    splitter = new LineSplitter(formatOf(head, false), bytesMax);
+    splitter = new LineSplitter(detectFormat(head, false), bytesMax);
     yield* splitter.push(head, false);
   }
   if (splitter !== null) yield* splitter.push(NO_BYTES, true);
-  else yield* new LineSplitter(formatOf(head, true), bytesMax).push(head, true);
+  else yield* new LineSplitter(detectFormat(head, true), bytesMax).push(head, true);
 }
 
 class LineSplitter {

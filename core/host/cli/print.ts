@@ -53,7 +53,7 @@ type Cell = string | number | null | readonly number[];
 /** Formats rows as aligned columns with a header, readable by both humans and `awk`. */
 export function table(rows: readonly Readonly<Record<string, Cell>>[]): string {
   const names = Object.keys(rows[0] ?? {});
-  const lines = [names, ...rows.map((row) => names.map((name) => textOf(row[name] ?? null)))];
+  const lines = [names, ...rows.map((row) => names.map((name) => formatCell(row[name] ?? null)))];
   return alignColumns(lines).join("\n");
 }
 
@@ -63,4 +63,4 @@ export function alignColumns(rows: readonly (readonly string[])[]): string[] {
   return padded.map((row) => row.join("  ").trimEnd());
 }
 
-const textOf = (cell: Cell): string => (cell === null ? "-" : String(cell));
+const formatCell = (cell: Cell): string => (cell === null ? "-" : String(cell));

@@ -61,26 +61,26 @@ export class Output {
 
   #bytesOf(partition: number, record: BatchRecord): readonly Uint8Array[] {
     const { json, "key-separator": separator } = this.#values;
-    if (json === true) return [Buffer.from(jsonOf(partition, record))];
+    if (json === true) return [Buffer.from(formatJson(partition, record))];
     const value = record.value ?? Buffer.alloc(0);
     if (typeof separator !== "string" || record.key === null) return [value];
     return [record.key, Buffer.from(separator), value];
   }
 }
 
-function jsonOf(partition: number, { offset, timestampMs, key, value, headers }: BatchRecord) {
+function formatJson(partition: number, { offset, timestampMs, key, value, headers }: BatchRecord) {
   return JSON.stringify({
     partition,
     offset,
-    ...timeOf(timestampMs),
-    ...textOf("key", key),
-    ...textOf("value", value),
-    headers: headers.map((header) => ({ key: header.key, ...textOf("value", header.value) })),
+    ...timeFields(timestampMs),
+    ...bytesField("key", key),
+    ...bytesField("value", value),
+    headers: headers.map((header) => ({ key: header.key, ...bytesField("value", header.value) })),
   });
 }
 
 /** A timestamp that is missing (-1) or beyond the range of `Date` is printed as a number. */
-function timeOf(timestampMs: number): {
+function timeFields(timestampMs: number): {
   readonly time: string | null;
   readonly timestamp?: number;
 } {
@@ -90,7 +90,10 @@ function timeOf(timestampMs: number): {
 }
 
 /** Returns a text field, or a Base64 field such as `keyBase64` if the bytes are not valid UTF-8. */
-function textOf(name: string, bytes: Uint8Array | null): Readonly<Record<string, string | null>> {
+function bytesField(
+  name: string,
+  bytes: Uint8Array | null,
+): Readonly<Record<string, string | null>> {
   if (bytes === null) return { [name]: null };
   try {
     return { [name]: new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes) };

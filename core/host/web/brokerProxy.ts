@@ -72,10 +72,10 @@ export class BrokerProxy {
     const parsedRequest = readRequest(await readJson(request).catch(() => null));
     if (typeof parsedRequest === "string") return sendError(response, 400, parsedRequest);
     if (parsedRequest.kind === "process") {
-      const refusal = this.#processes
+      const rejection = this.#processes
         ? await this.#processes.act(parsedRequest.action, parsedRequest.node)
         : NOT_OWN_PROCESSES;
-      if (refusal !== null) return sendError(response, 409, refusal);
+      if (rejection !== null) return sendError(response, 409, rejection);
       return void response.writeHead(204).end();
     }
     const address = this.#brokers.addressOf(parsedRequest.node);

@@ -7,7 +7,7 @@ import type { AdminResponse, ClientRequest } from "../../wire/index.ts";
 import { testPort } from "../testing/testPorts.ts";
 import { runBroker } from "../broker/runBroker.ts";
 import type { RunningBroker } from "../broker/runBroker.ts";
-import { credentialsOf } from "../cli/credentialOptions.ts";
+import { readCredentials } from "../cli/credentialOptions.ts";
 import { addUser } from "../broker/security/users.ts";
 import { TestCertificates } from "../broker/testing/certificates.ts";
 import { BrokerWatch } from "./brokerWatch.ts";
@@ -38,7 +38,7 @@ afterAll(async () => {
 
 /** Watches the broker until the test ends. */
 async function open(mayChange: boolean) {
-  const credentials = await credentialsOf({ "tls-ca": tlsCa, users });
+  const credentials = await readCredentials({ "tls-ca": tlsCa, users });
   const watch = new BrokerWatch([ADDRESS], credentials, () => {});
   const requests = mayChange ? new BrokerProxy(watch, credentials) : null;
   const page = await serveWatchPage(watch, requests, folder, 0);

@@ -37,7 +37,7 @@ export async function grade(file: string, grading: Grading): Promise<Grade> {
   let { exercise } = grading;
   try {
     const text = await withFileErrors("read", file, () => readSolution(file));
-    exercise ??= exerciseOf(text);
+    exercise ??= recognizeExercise(text);
     const { runs, ...search } = exercise.check;
     const result = await runIsolated({
       engine: grading.engine,
@@ -48,7 +48,7 @@ export async function grade(file: string, grading: Grading): Promise<Grade> {
         runs: grading.runs ?? runs,
       },
     });
-    return { file, exercise: exercise.id, ...gradeOf(result) };
+    return { file, exercise: exercise.id, ...toGrade(result) };
   } catch (error) {
     const { message } = error as Error;
     return { file, exercise: exercise?.id ?? null, result: "error", ...NO_VERDICT, message };
@@ -68,7 +68,7 @@ async function readSolution(file: string): Promise<string> {
 }
 
 /** Looks only outside comments and braces, because one exercise's function may call another's. */
-function exerciseOf(text: string): Exercise {
+function recognizeExercise(text: string): Exercise {
   const names = new Set<string>();
   let depth = 0;
   for (const [token] of text.matchAll(/\/\/.*|\/\*[^]*?\*\/|"[^"\n]*"|'[^'\n]*'|[.\w$]+|[{}]/g)) {
@@ -85,7 +85,7 @@ function exerciseOf(text: string): Exercise {
   );
 }
 
-function gradeOf(result: JobResult): Omit<Grade, "file" | "exercise"> {
+function toGrade(result: JobResult): Omit<Grade, "file" | "exercise"> {
   switch (result.kind) {
     case "passed": {
       const message = "No violation found. This is not a proof.";

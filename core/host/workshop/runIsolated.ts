@@ -28,22 +28,22 @@ const JOB_MINUTES_MAX = 10;
 const EXTENSION = extname(import.meta.url);
 const IS_SOURCE = EXTENSION === ".ts";
 
-const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
+const resolvePath = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 
 /** A package ships the engine's bundle; in a clone, it is built from the current source. */
 export async function engineScript(): Promise<string> {
-  if (!IS_SOURCE) return readFile(pathOf("./engine.bundle.js"), "utf8");
+  if (!IS_SOURCE) return readFile(resolvePath("./engine.bundle.js"), "utf8");
   const bundler = new URL("../../../scripts/build/workshop/bundleEngine.ts", import.meta.url);
   const { bundleEngine } = (await import(/* @vite-ignore */ bundler.href)) as {
     bundleEngine: (options: { entry: string; format: "iife" }) => Promise<string>;
   };
-  return bundleEngine({ entry: pathOf("../../workshop/engine/index.ts"), format: "iife" });
+  return bundleEngine({ entry: resolvePath("../../workshop/engine/index.ts"), format: "iife" });
 }
 
 /** Runs a job in a process of its own. Whatever the edit does, this resolves with a result. */
 export function runIsolated(request: GradingRequest): Promise<JobResult> {
   const loader = () => pathToFileURL(createRequire(import.meta.url).resolve("tsx")).href;
-  const child = fork(pathOf(`./gradingProcess${EXTENSION}`), {
+  const child = fork(resolvePath(`./gradingProcess${EXTENSION}`), {
     execArgv: IS_SOURCE ? ["--import", loader()] : [],
     stdio: ["ignore", "ignore", "pipe", "ipc"],
   });

@@ -1,8 +1,11 @@
-import { mkdir } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
+import { join, parse } from "node:path";
 import { formatCount } from "../../base/format.ts";
+import { formatRun } from "../../sim/run/runText.ts";
 import { EXERCISES } from "../../workshop/index.ts";
-import type { Exercise } from "../../workshop/index.ts";
+import type { Counterexample, Exercise } from "../../workshop/index.ts";
+import { readCount } from "../cli/command.ts";
 import type { OptionValues } from "../cli/command.ts";
 import { print, table } from "../cli/print.ts";
 import { CommandError } from "../terminal/commandError.ts";
@@ -11,7 +14,6 @@ import { printable } from "../terminal/printable.ts";
 import { functionName, grade } from "./grade.ts";
 import type { Grade, Grading } from "./grade.ts";
 import { engineScript } from "./runIsolated.ts";
-import { saveCounterexample } from "./saveCounterexample.ts";
 
 /** Each process may use a gigabyte. */
 const PROCESSES_MAX = 4;
@@ -21,8 +23,8 @@ export async function check(files: readonly string[], values: OptionValues): Pro
   const { exercise, save, json } = values;
   const grading: Grading = {
     exercise: exercise === undefined ? null : exerciseNamed(String(exercise)),
-    seed: readInteger(values, "seed", 0, 2 ** 32 - 1) ?? 1,
-    runs: readInteger(values, "runs", 1, 10_000),
+    seed: readCount(values, "seed", 0, 2 ** 32 - 1) ?? 1,
+    runs: readCount(values, "runs", 1, 10_000) ?? null,
     engine: await engineScript(),
   };
   if (typeof save === "string") {
@@ -90,11 +92,25 @@ function exerciseNamed(id: string): Exercise {
   throw new CommandError(`Unknown exercise "${id}". "chronik workshop list" prints the IDs.`, 2);
 }
 
-function readInteger(values: OptionValues, name: string, min: number, max: number): number | null {
-  if (values[name] === undefined) return null;
-  const text = String(values[name]);
-  if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
-  throw new CommandError(`--${name} must be a number from ${min} to ${max}, not "${text}".`, 2);
+/** Writes a run file named after the solution, and returns its path. Existing files are kept. */
+async function saveCounterexample(
+  folder: string,
+  solution: string,
+  { run, verdict }: Counterexample,
+): Promise<string> {
+  const { name, base } = parse(solution);
+  // A run file holds no code, so the page plays this schedule on the shipped code.
+  const caption = `The shipped code, on the schedule on which ${base} failed (${verdict.rule}).`;
+  const text = formatRun(run, { caption, viewAtUs: verdict.atUs });
+  for (let copy = 1; ; copy++) {
+    const path = join(folder, `${name}${copy === 1 ? "" : `-${copy}`}.jsonl`);
+    try {
+      await writeFile(path, text, { flag: "wx" });
+      return path;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
+    }
+  }
 }
 
 const oneLine = (text: string): string => printable(text.replace(/\s*\n\s*/g, " "));

@@ -4,7 +4,7 @@ import type { AdminCommand, AdminResponse } from "../../../wire/index.ts";
 import { CommandError } from "../../terminal/commandError.ts";
 import type { Command } from "../command.ts";
 import { sendAdminRequest } from "../../client/adminClient.ts";
-import { CREDENTIAL_OPTIONS, credentialsOf } from "../credentialOptions.ts";
+import { CREDENTIAL_OPTIONS, readCredentials } from "../credentialOptions.ts";
 import type { Credentials } from "../../broker/security/security.ts";
 import { ADDRESSES_DEFAULT, readAddresses } from "../../broker/settings/addresses.ts";
 
@@ -33,7 +33,7 @@ export const cluster: Command = {
     const line = [...words, ...flags.map((name) => `--${name}=${values[name]}`)].join(" ");
     const parsed = parseAdminCommand(line);
     if (!parsed.ok) throw new CommandError(parsed.message, 2);
-    const credentials = await credentialsOf(values);
+    const credentials = await readCredentials(values);
     const response = await sendAdminCommand(addresses, parsed.command, credentials);
     if (response === null) throw new CommandError(`No broker responded at ${addresses.join()}.`);
     const { result, errorCode, errorMessage } = response;

@@ -76,7 +76,7 @@ export async function runLine(cluster: Cluster, text: string): Promise<string> {
   if (command === "waitFor") await cluster.waitFor(text.slice(command.length).trim());
   else if (Object.hasOwn(METHODS, command)) {
     const method = METHODS[command as keyof typeof METHODS]!;
-    const result = await call(cluster, command, method.args(fieldsOf(line, method)));
+    const result = await call(cluster, command, method.args(parseFields(line, method)));
     if (method.isQuery === true) return JSON.stringify(result);
   } else if (isActionKind(command)) {
     await runAction(cluster, actionOf({ ...line, input: "", expected: "", line: 1 }));
@@ -100,7 +100,7 @@ function call(cluster: Cluster, name: string, args: readonly unknown[]): Promise
   return method(...args);
 }
 
-function fieldsOf(line: Line, method: MethodCommand): Fields {
+function parseFields(line: Line, method: MethodCommand): Fields {
   const { words = [], named } = method;
   const given = bareKeys(line);
   const pairs = line.args.filter(({ values }) => values.length > 0);
@@ -113,10 +113,10 @@ function fieldsOf(line: Line, method: MethodCommand): Fields {
     ...given.map((text, at) => [words[at]!.replace("?", ""), text] as const),
     ...pairs.map(({ key, values }) => [key, values.join(",")] as const),
   ];
-  return Object.fromEntries(texts.map(([name, text]) => [name, valueOf(name, text)]));
+  return Object.fromEntries(texts.map(([name, text]) => [name, parseValue(name, text)]));
 }
 
-function valueOf(name: string, text: string): unknown {
+function parseValue(name: string, text: string): unknown {
   if (TEXTS.has(name) || name.includes(".")) return text;
   if (text === "true" || text === "false") return text === "true";
   return /^(-?\d+|Infinity)$/.test(text) ? Number(text) : text;

@@ -4,11 +4,11 @@ import type { Readable } from "node:stream";
 import { readsPasswordFromStdin, CREDENTIAL_OPTIONS } from "../credentialOptions.ts";
 import { CommandError } from "../../terminal/commandError.ts";
 import { describeFileError, isSystemError, withFileErrors } from "../../terminal/fileError.ts";
+import { readCount } from "../command.ts";
 import type { Command, OptionValues } from "../command.ts";
 import { linesOf, LineTooLong } from "../lines.ts";
-import { AT, readCount, withCluster } from "../clientOptions.ts";
+import { AT, withCluster } from "../clientOptions.ts";
 import { print } from "../print.ts";
-import { Progress } from "../produceProgress.ts";
 import { oversizedBytes } from "../../client/producer.ts";
 import type { Acknowledged, Outgoing } from "../../client/producer.ts";
 import { openTopicWriter } from "../../client/topicWriter.ts";
@@ -49,7 +49,7 @@ export const produce: Command = {
     }
     const acks = readAcks(values);
     const partition = readCount(values, "partition", 0);
-    const input = await inputOf(values);
+    const input = await openInput(values);
     const progress = new Progress();
     await withCluster(values, async (cluster) => {
       const writer = await openTopicWriter(cluster, topic, acks);
@@ -68,7 +68,7 @@ export const produce: Command = {
         // Ctrl+C is a normal way to end terminal or piped input, but with a file it means that some lines
         // were not sent.
         if (isInterrupt(error) && values["file"] === undefined && !fstatSync(0).isFile()) return;
-        throw new CommandError(`${reasonOf(error, writer)} ${progress.summary()}`);
+        throw new CommandError(`${describeFailure(error, writer)} ${progress.summary()}`);
       } finally {
         process.off("SIGINT", end);
       }
@@ -98,7 +98,7 @@ async function sendLines(
 }
 
 /** Describes an expected failure, and rethrows anything else. */
-function reasonOf(error: unknown, { messageBytesMax }: TopicWriter): string {
+function describeFailure(error: unknown, { messageBytesMax }: TopicWriter): string {
   if (error instanceof LineTooLong) {
     const limit = `max.message.bytes, ${messageBytesMax} bytes including the batch header`;
     return `Line ${error.line} exceeds the record size limit (${limit}).`;
@@ -109,7 +109,7 @@ function reasonOf(error: unknown, { messageBytesMax }: TopicWriter): string {
   throw error;
 }
 
-async function inputOf(values: OptionValues): Promise<Readable> {
+async function openInput(values: OptionValues): Promise<Readable> {
   if (typeof values["file"] !== "string") {
     // Node.js would read a directory as empty input.
     if (fstatSync(0).isDirectory()) throw new CommandError("Standard input is a directory.");
@@ -119,11 +119,11 @@ async function inputOf(values: OptionValues): Promise<Readable> {
       2,
     );
   }
-  return await openInput(values["file"]);
+  return await openFile(values["file"]);
 }
 
 /** A directory can be opened like a file, and would fail only after the command has connected. */
-async function openInput(file: string): Promise<Readable> {
+async function openFile(file: string): Promise<Readable> {
   const input = createReadStream(file);
   const [fd] = (await withFileErrors("read", file, () => once(input, "open"))) as [number];
   if (!fstatSync(fd).isDirectory()) return input;
@@ -163,3 +163,32 @@ function readAcks({ acks = "all" }: OptionValues): 0 | 1 | -1 {
 /** Whether Ctrl+C ended the input. */
 const isInterrupt = (error: unknown): boolean =>
   error instanceof Error && "code" in error && error.code === "ERR_STREAM_PREMATURE_CLOSE";
+
+/** Tracks which input lines were sent, so that a failure can report where to resume. */
+class Progress {
+  #lineCount = 0;
+  /** The line number of each unacknowledged record, in input order. */
+  readonly #pending = new Map<Outgoing, number>();
+
+  get lineCount(): number {
+    return this.#lineCount;
+  }
+
+  read(record: Outgoing): void {
+    this.#pending.set(record, ++this.#lineCount);
+  }
+
+  acknowledged(records: readonly Outgoing[]): void {
+    for (const record of records) this.#pending.delete(record);
+  }
+
+  summary(): string {
+    const count = this.#lineCount;
+    if (count === 0) return "Nothing was sent, and the rest of the input was not read.";
+    const [first] = this.#pending.values();
+    const rest = "the rest of the input was not read.";
+    if (first === undefined) return `Everything up to line ${count} was sent, and ${rest}`;
+    const lost = `${this.#pending.size} of ${count} records were not acknowledged, starting at line ${first}.`;
+    return `${lost} After line ${count}, ${rest}`;
+  }
+}

@@ -7,12 +7,13 @@ import {
 import type { MetadataTopic } from "../../../wire/index.ts";
 import { CREDENTIAL_OPTIONS } from "../credentialOptions.ts";
 import { CommandError } from "../../terminal/commandError.ts";
+import { readCount } from "../command.ts";
 import type { Command, OptionValues } from "../command.ts";
 import { printable } from "../../terminal/printable.ts";
 import { throwIfFailed, withRetries } from "../../client/cluster.ts";
 import type { Cluster } from "../../client/cluster.ts";
 import { createTopics } from "../../client/createTopics.ts";
-import { AT, readCount, withCluster } from "../clientOptions.ts";
+import { AT, withCluster } from "../clientOptions.ts";
 import { print, table } from "../print.ts";
 import { topicConfigs } from "../../client/topicConfigs.ts";
 
@@ -106,8 +107,8 @@ async function describe({ cluster, names, values }: Invocation): Promise<void> {
   const described = [];
   for (const name of names) {
     const topic = await cluster.topic(name);
-    const configs = await configsOf(cluster, name);
-    described.push({ topic: name, configs, partitions: topic.partitions.map(partitionOf) });
+    const configs = await fetchOverrides(cluster, name);
+    described.push({ topic: name, configs, partitions: topic.partitions.map(describePartition) });
   }
   if (values["json"] === true) return print(JSON.stringify(described, null, 2));
   for (const { topic, configs, partitions } of described) {
@@ -164,7 +165,7 @@ async function remove({ cluster, names }: Invocation): Promise<void> {
 }
 
 /** The topic's overrides of the default configuration. */
-async function configsOf(
+async function fetchOverrides(
   cluster: Cluster,
   topic: string,
 ): Promise<Readonly<Record<string, string | null>>> {
@@ -173,7 +174,12 @@ async function configsOf(
   return Object.fromEntries(own.map(({ name, value }) => [name, value]));
 }
 
-function partitionOf({ partition, leaderId, replicas, isr }: MetadataTopic["partitions"][number]) {
+function describePartition({
+  partition,
+  leaderId,
+  replicas,
+  isr,
+}: MetadataTopic["partitions"][number]) {
   return { partition, leader: leaderId === -1 ? null : leaderId, replicas, isr };
 }
 

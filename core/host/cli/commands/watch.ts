@@ -2,7 +2,7 @@ import { CommandError } from "../../terminal/commandError.ts";
 import { readPort, toPortError } from "../command.ts";
 import type { Command } from "../command.ts";
 import { NOT_BUILT, pageFolder } from "../../packageFiles.ts";
-import { CREDENTIAL_OPTIONS, credentialsOf } from "../credentialOptions.ts";
+import { CREDENTIAL_OPTIONS, readCredentials } from "../credentialOptions.ts";
 import { ADDRESSES_DEFAULT, readAddresses } from "../../broker/settings/addresses.ts";
 import { serveWatch } from "../../web/serveWatch.ts";
 
@@ -26,7 +26,7 @@ export const watch: Command = {
     const folder = pageFolder();
     if (folder === null) throw new CommandError(NOT_BUILT);
     const mayChange = allows === true;
-    const watched = { addresses, credentials: await credentialsOf(values), mayChange };
+    const watched = { addresses, credentials: await readCredentials(values), mayChange };
     const page = await serveWatch(watched, folder, port).catch((error: unknown) => {
       throw toPortError(error, "--port");
     });

@@ -8,7 +8,7 @@ export function isBrokerFile(name: string): boolean {
 }
 
 /** The sorted names of a broker's data files. Other entries, such as lost+found, are ignored. */
-export function brokerFilesOf(entries: readonly Dirent[]): string[] {
+export function selectBrokerFiles(entries: readonly Dirent[]): string[] {
   const files = entries.filter((entry) => !entry.isDirectory() && isBrokerFile(entry.name));
   return files.map(({ name }) => name).toSorted();
 }

@@ -2,7 +2,7 @@ import { readdir, rename } from "node:fs/promises";
 import { join } from "node:path";
 import type { NodeId } from "../../../base/ids.ts";
 import { DirectoryImage } from "./directoryImage.ts";
-import { brokerFilesOf } from "./brokerFiles.ts";
+import { selectBrokerFiles } from "./brokerFiles.ts";
 import { DataDirectoryError } from "./dataDirectoryError.ts";
 import type { Advice } from "./dataDirectoryError.ts";
 import { lockDirectory } from "./directoryLock.ts";
@@ -91,7 +91,7 @@ export class DataDirectory {
    * needed.
    */
   async #clear(): Promise<string | null> {
-    const names = brokerFilesOf(await readdir(this.path, { withFileTypes: true }));
+    const names = selectBrokerFiles(await readdir(this.path, { withFileTypes: true }));
     const aside = join(this.path, `replaced-${this.#identity.generation}`);
     if (names.length > 0) {
       await createDirectory(aside);
@@ -121,7 +121,7 @@ async function resolveIdentity(
   claim: Claim,
   advice: Advice,
 ): Promise<Identity> {
-  const names = brokerFilesOf(await readdir(path, { withFileTypes: true }));
+  const names = selectBrokerFiles(await readdir(path, { withFileTypes: true }));
   const fresh = {
     ...claim,
     diskId: newDiskId(),

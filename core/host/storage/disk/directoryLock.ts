@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { DataDirectoryError } from "./dataDirectoryError.ts";
 import { tryFlock } from "./flock.ts";
 import { isTouched, keepTouching, tryListen } from "./legacyLock.ts";
-import { lockScopeOf, NO_SCOPE } from "./lockScope.ts";
+import { findLockScope, NO_SCOPE } from "./lockScope.ts";
 import type { LockScope } from "./lockScope.ts";
 import { isNoSpace } from "./noSpace.ts";
 
@@ -40,11 +40,11 @@ export async function lockDirectory(folder: string, advice: string): Promise<() 
   };
   const inUse = async (): Promise<DataDirectoryError> => {
     await sleep(NAMING_MS);
-    const user = describeHolder(await holderOf(path));
+    const user = describeHolder(await readHolder(path));
     return new DataDirectoryError(`The data directory ${folder} is in use by ${user}. ${advice}`);
   };
   try {
-    let scope = await lockScopeOf(folder);
+    let scope = await findLockScope(folder);
     let obstacle = "which cannot be checked from this machine";
     // Windows has no flock, but its named pipes are exclusive, and also end with their process.
     if (process.platform !== "win32") {
@@ -60,7 +60,7 @@ export async function lockDirectory(folder: string, advice: string): Promise<() 
     releases.push(releaseName);
 
     while (!(await tryCreate(path, scope))) {
-      const previous = await holderOf(path);
+      const previous = await readHolder(path);
       if (isLegacy(previous) && (await isTouched(path))) throw await inUse();
       if (!isGone(previous, scope)) {
         throw new DataDirectoryError(
@@ -105,7 +105,7 @@ async function tryCreate(path: string, scope: LockScope): Promise<boolean> {
 }
 
 /** Null if the file is missing or incomplete. */
-async function holderOf(path: string): Promise<Holder | null> {
+async function readHolder(path: string): Promise<Holder | null> {
   try {
     const holder = JSON.parse(await readFile(path, "utf8")) as Holder;
     return Number.isInteger(holder.pid) && holder.scope !== null ? holder : null;

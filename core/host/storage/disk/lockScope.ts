@@ -24,7 +24,7 @@ const LOCAL_TYPES: readonly number[] = Object.values({
   zfs: 0x2fc12fc1,
 });
 
-export async function lockScopeOf(folder: string): Promise<LockScope> {
+export async function findLockScope(folder: string): Promise<LockScope> {
   const { dev } = await stat(folder, { bigint: true });
   const kernel = await readFile("/proc/sys/kernel/random/boot_id", "utf8").catch(() => hostname());
   return { mount: `${kernel.trim()}/${dev}`, isLocal: await isLocal(folder) };
@@ -33,10 +33,10 @@ export async function lockScopeOf(folder: string): Promise<LockScope> {
 async function isLocal(folder: string): Promise<boolean> {
   // Node.js reports no file system types on Windows, and on macOS their numbers are not fixed.
   if (type() === "Windows_NT") return false;
-  const localTypes = type() === "Linux" ? LOCAL_TYPES : [await typeOf("/")];
-  return localTypes.includes(await typeOf(folder));
+  const localTypes = type() === "Linux" ? LOCAL_TYPES : [await fileSystemType("/")];
+  return localTypes.includes(await fileSystemType(folder));
 }
 
-async function typeOf(path: string): Promise<number> {
+async function fileSystemType(path: string): Promise<number> {
   return Number(BigInt.asUintN(32, (await statfs(path, { bigint: true })).type));
 }
