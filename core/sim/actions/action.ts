@@ -68,6 +68,7 @@ export interface ActionText {
   readonly isMarked?: boolean;
 }
 
+/** The text with which menus and the command palette offer an action. */
 export interface CommandLabel {
   /** The full name: "Power off n1". */
   readonly name: string;

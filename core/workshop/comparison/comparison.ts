@@ -47,6 +47,7 @@ export interface DifferenceContext {
   readonly reference: string;
 }
 
+/** The part of one node's log that shows a violation. */
 export interface LogExcerpt {
   readonly node: string;
   /** For example "candidate". */
@@ -65,6 +66,7 @@ export interface LogCell {
   readonly state: "committed" | "uncommitted" | "unsynced" | "removed" | "missing" | "compacted";
 }
 
+/** One row of the table that compares a run on the edited code with the same run on the shipped code. */
 export interface ScheduleRow {
   /**
    * Only "action" rows are numbered. A "sequel" covers the time from the first difference to the next row, and
@@ -101,9 +103,12 @@ export interface LadderPlace {
   readonly y: number;
 }
 
+/** A node's Raft role, or its role in the partition that the diagram follows. */
 export type LadderRole = "follower" | "preCandidate" | "candidate" | "leader" | "outOfIsr";
+/** The state of a node's process. "down" is a crash, and "stopped" a fatal error. */
 export type LadderCondition = "up" | "paused" | "down" | "stopped";
 
+/** A symbol on a node's line in the space-time diagram. */
 export type LadderGlyph =
   | {
       readonly kind: "node";
@@ -128,6 +133,7 @@ export interface LadderMark extends LadderPlace {
   readonly isFaulty: boolean;
 }
 
+/** A message between two lines of the space-time diagram. `answer` marks a response. */
 export interface LadderArrow {
   readonly from: LadderPlace;
   readonly to: LadderPlace;
