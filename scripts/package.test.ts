@@ -5,6 +5,7 @@ import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { CompressionTypes, Kafka, logLevel, Partitioners } from "kafkajs";
+import { transform } from "sucrase";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { root, tool } from "./install.mjs";
 import { cloneCheckout, everythingOf, freePort, RESOLUTIONS, UserFolder } from "./userFolder.ts";
@@ -70,19 +71,12 @@ test("the links in the package's documentation work", () => {
   expect(user.brokenLinks("@chronik/core")).toEqual([]);
 });
 
-/** Copies an example from the installed package into the project, and returns its text. */
-function copyExample(name: string): string {
-  const text = readFileSync(
-    join(user.path, "node_modules/@chronik/core/examples", `${name}.ts`),
-    "utf8",
-  );
-  user.write(`${name}.mts`, text);
-  return text;
+function readExample(name: string): string {
+  return readFileSync(join(user.path, "node_modules/@chronik/core/examples", name), "utf8");
 }
 
-function startExample(name: string, ...args: readonly (string | number)[]): ChildProcess {
-  const tsx = pathToFileURL(join(root, "node_modules/tsx/dist/loader.mjs")).href;
-  const child = spawn(process.execPath, ["--import", tsx, `${name}.mts`, ...args.map(String)], {
+function startNode(...args: readonly (string | number)[]): ChildProcess {
+  const child = spawn(process.execPath, args.map(String), {
     cwd: user.path,
     stdio: ["ignore", "ignore", "inherit"],
   });
@@ -95,9 +89,10 @@ async function kill(child: ChildProcess): Promise<void> {
 }
 
 test("a copy of the key-value store runs against the installed package", async () => {
-  copyExample("keyValueStore");
+  user.write("store.mts", readExample("keyValueStore.ts"));
   const [raftPort, httpPort] = [await freePort(), await freePort()];
-  startExample("keyValueStore", 1, "data", raftPort, httpPort);
+  const tsx = pathToFileURL(join(root, "node_modules/tsx/dist/loader.mjs")).href;
+  startNode("--import", tsx, "store.mts", 1, "data", raftPort, httpPort);
   const put = () => fetch(`http://127.0.0.1:${httpPort}/color`, { method: "PUT", body: "blue" });
   await expect.poll(async () => (await put()).text(), { timeout: 30_000 }).toBe("blue");
 });
@@ -106,12 +101,15 @@ test(
   "three copies of the example broker keep every acknowledged record",
   { timeout: 300_000 },
   async () => {
-    expect(copyExample("broker").trimEnd().split("\n").length).toBeLessThanOrEqual(150);
+    const source = readExample("broker.ts");
+    expect(source.trimEnd().split("\n").length).toBeLessThanOrEqual(150);
+    // Compiled once, because tsx would add seconds to each of the six starts.
+    user.write("broker.mjs", transform(source, { transforms: ["typescript"] }).code);
     const ids = [1, 2, 3];
     const ports = await Promise.all([...ids, ...ids].map(freePort));
     const [clientPorts, peerPorts] = [ports.slice(0, 3), ports.slice(3)];
     const start = (id: number) =>
-      startExample("broker", id, `n${id}`, clientPorts.join(), peerPorts.join());
+      startNode("broker.mjs", id, `n${id}`, clientPorts.join(), peerPorts.join());
     const brokers = clientPorts.map((port) => `127.0.0.1:${port}`);
     const retry = { retries: 200, maxRetryTime: 300 };
     const kafka = new Kafka({ brokers, retry, logLevel: logLevel.NOTHING });

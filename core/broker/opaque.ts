@@ -6,7 +6,7 @@
  */
 
 export type { Steps } from "../base/steps.ts";
-export type { DiskUser } from "./diskQueue.ts";
+export type { DiskUser } from "./outbox.ts";
 export type { RaftPartitions } from "./multiraft/raftPartitions.ts";
 export type { FlushedPart } from "./replicas/flushedPart.ts";
 export type { Partitions } from "./replicas/partitions.ts";

@@ -4,7 +4,7 @@ import { leaderEpoch, offset } from "../../base/ids.ts";
 import { utf8Decode, utf8Encode } from "../../base/utf8.ts";
 import type { DiskCompletion, DiskOperation } from "../../wal/disk.ts";
 import type { BrokerConfig } from "../config.ts";
-import type { DiskStep, DiskUser } from "../diskQueue.ts";
+import type { DiskStep, DiskUser } from "../outbox.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
 import { ArrivalTimes, UNKNOWN_MS } from "./arrivalTimes.ts";
 import type { ArrivalSpan } from "./arrivalTimes.ts";

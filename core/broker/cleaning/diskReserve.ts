@@ -2,7 +2,7 @@ import { required } from "../../base/assert.ts";
 import type { DiskCompletion, DiskOperation } from "../../wal/disk.ts";
 import type { WalWriter } from "../../wal/index.ts";
 import type { Clock } from "../clock.ts";
-import type { DiskStep, DiskUser } from "../diskQueue.ts";
+import type { DiskStep, DiskUser } from "../outbox.ts";
 
 const FILE = "reserved-space";
 /** The reserve grows with the stored data, so that it suits a disk of any size. */

@@ -8,7 +8,7 @@ import type {
 } from "../../metadata/clusterMetadata.ts";
 import type { DiskCompletion, DiskOperation } from "../../wal/disk.ts";
 import { wallClockMs } from "../clock.ts";
-import type { DiskUser } from "../diskQueue.ts";
+import type { DiskUser } from "../outbox.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
 import type { SegmentFlusher } from "../segments/segmentFlusher.ts";
 import type { SegmentReader } from "../segments/segmentReader.ts";

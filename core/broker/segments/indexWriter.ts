@@ -1,6 +1,6 @@
 import { assert } from "../../base/assert.ts";
 import type { DiskCompletion, DiskOperation } from "../../wal/disk.ts";
-import type { DiskStep, DiskUser } from "../diskQueue.ts";
+import type { DiskStep, DiskUser } from "../outbox.ts";
 import type { HeldBatch, ReplicaLog } from "../replicas/replicaLog.ts";
 import type { ToEntries } from "./indexedSegment.ts";
 import { encodeIndexEntries, encodeIndexHeader, indexFileName } from "./segmentIndexFile.ts";

@@ -5,8 +5,8 @@ import { confStateOf, MemoryStorage } from "../../raft/index.ts";
 import type { DiskCompletion, DiskOperation } from "../../wal/disk.ts";
 import { SnapshotStore } from "../../wal/index.ts";
 import type { SnapshotFile, WalRecord, WalWriter } from "../../wal/index.ts";
-import { diskFailure } from "../diskQueue.ts";
-import type { DiskUser } from "../diskQueue.ts";
+import { diskFailure } from "../outbox.ts";
+import type { DiskUser } from "../outbox.ts";
 import type { Recovered } from "./recover.ts";
 import { METADATA_GROUP, WalStorage } from "./walStorage.ts";
 

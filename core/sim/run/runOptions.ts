@@ -225,7 +225,7 @@ export const RUN_OPTIONS = {
   /** A broker stops reading from producers while its unwritten data exceeds this size. Unlimited by default. */
   unwrittenBytesMax: optional(atLeast(0)),
   /**
-   * Brokers run with the configuration of `chronik broker` (`SHIPPED_BROKER_CONFIG`). Options that differ from
+   * Brokers run with the configuration of `chronik broker` (`PRODUCTION_BROKER_CONFIG`). Options that differ from
    * their defaults take precedence. Default false.
    */
   shippedConfig: optional(boolean),

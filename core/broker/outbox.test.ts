@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { DiskCompletion, DiskOperation } from "../wal/disk.ts";
-import { DiskQueue } from "./diskQueue.ts";
-import type { DiskUser } from "./diskQueue.ts";
+import { DiskQueue } from "./outbox.ts";
+import type { DiskUser } from "./outbox.ts";
 
 /** Syncs the files one at a time, and records the completed ones. */
 function syncs(queue: DiskQueue, files: string[], completed: string[]): DiskUser {
