@@ -38,7 +38,7 @@ const BOTH = ["isr", "raft"] as const;
 
 export const SERIES: readonly Series[] = [
   { kind: "nodes", modes: BOTH, firstSeed: 1, runCount: 20 },
-  { kind: "disks", modes: BOTH, firstSeed: 1, runCount: 50 },
+  { kind: "disks", modes: BOTH, firstSeed: 1, runCount: 100 },
   { kind: "power", modes: BOTH, firstSeed: 1, runCount: 10 },
   { kind: "healing", modes: BOTH, firstSeed: 10_000, runCount: 10 },
   { kind: "clients", modes: ["isr"], firstSeed: 1, runCount: 10 },
