@@ -13,6 +13,8 @@ import type { GroupPeers, ReadyLoop } from "./readyLoop.ts";
 export class RaftMetadataLog implements MetadataLog {
   readonly #loop: ReadyLoop;
   readonly #state: MetadataState;
+  /** The commands that were proposed while the Ready with this number was open, and so wait for the next one. */
+  #queued: { readonly behind: number; readonly commands: Set<string> } | null = null;
 
   constructor(loop: ReadyLoop, state: MetadataState) {
     this.#loop = loop;
@@ -31,8 +33,20 @@ export class RaftMetadataLog implements MetadataLog {
     return this.#loop.confState;
   }
 
+  /**
+   * Ignores the retry of a command that has not left this node yet. Otherwise a slow disk would collect retries
+   * during one write, and need even longer to write them.
+   */
   propose(command: MetadataCommand): boolean {
-    return this.#loop.propose(encodeCommand(withTopicId(this.#state.metadata, command)));
+    const bound = withTopicId(this.#state.metadata, command);
+    const behind = this.#loop.openReady?.ready.number;
+    if (behind === undefined) return this.#loop.propose(encodeCommand(bound));
+    if (this.#queued?.behind !== behind) this.#queued = { behind, commands: new Set() };
+    const { commands } = this.#queued;
+    const key = JSON.stringify(bound);
+    if (!commands.has(key) && !this.#loop.propose(encodeCommand(bound))) return false;
+    commands.add(key);
+    return true;
   }
 
   run(): void {
