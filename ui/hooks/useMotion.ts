@@ -37,6 +37,8 @@ export function useMedia(query: string): boolean {
       return () => list.removeEventListener("change", listener);
     },
     () => matchMedia(query).matches,
+    // Outside a browser, no query matches.
+    () => false,
   );
 }
 

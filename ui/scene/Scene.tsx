@@ -30,7 +30,8 @@ export function Scene(props: SceneProps): ReactNode {
   );
 }
 
-function SelectedScene({ spec, ...props }: SceneProps): ReactNode {
+/** Draws the scene in the enclosing `SceneBoxContext`. */
+export function SelectedScene({ spec, ...props }: SceneProps): ReactNode {
   switch (spec.kind) {
     case "cluster":
       return <ClusterScene spec={spec} {...props} />;

@@ -1,0 +1,78 @@
+import type { WorldView } from "@chronik/core/view";
+import { createElement } from "react";
+import { renderToStaticMarkup } from "react-dom/server";
+import { expect, test } from "vitest";
+import { createStore } from "zustand";
+import { PageProvider } from "../ui/pageContext.ts";
+import type { PagePort } from "../ui/pageContext.ts";
+import { SelectedScene } from "../ui/scene/Scene.tsx";
+import type { SceneProps } from "../ui/scene/scene.ts";
+import { sceneBox, SceneBoxContext } from "../ui/scene/sceneBox.ts";
+import { StoryRun } from "../ui/story/StoryRun.tsx";
+import { Lanes } from "../ui/time/Lanes.tsx";
+import { initialState } from "./initialState.ts";
+import { loadLesson } from "./lessons/lessons.ts";
+import { Prompter } from "./session/prompter.ts";
+import { Replay } from "./session/replay.ts";
+import { defaultOpening } from "./share/opening.ts";
+
+const PROSE_FIELDS =
+  /^(?:text|title|caption|label|predicate|activity|note|word|command|what|detail|error|waitsFor)$/;
+
+/** The characters in each group have the same width, so a scrambled text needs the same room. */
+const ALPHABETS = [
+  "ijl",
+  "ftr",
+  "mwMW",
+  "0123456789",
+  "abcdeghknopqsuvxyz",
+  "ABCDEFGHJKLNOPQRSTUVXYZ",
+];
+
+function nextCharacter(character: string): string {
+  const alphabet = ALPHABETS.find((one) => one.includes(character)) ?? character;
+  return alphabet.charAt((alphabet.indexOf(character) + 1) % alphabet.length);
+}
+
+function scramble<Value>(value: Value, field = ""): Value {
+  if (typeof value === "string" && PROSE_FIELDS.test(field))
+    return value.replaceAll(/\w/g, nextCharacter) as Value;
+  if (Array.isArray(value)) return value.map((item: unknown) => scramble(item, field)) as Value;
+  if (typeof value !== "object" || value === null) return value;
+  const entries = Object.entries(value).map(([key, item]) => [key, scramble(item, key)]);
+  return Object.fromEntries(entries) as Value;
+}
+
+/** The scene, the time bar and the lanes as markup, without their text. */
+function drawing(world: WorldView, scene: SceneProps): string {
+  const state = initialState(defaultOpening());
+  const store = createStore(() => ({ ...state, world, branch: { ...state.branch, ...world.run } }));
+  const port = { store, frames: { nowUs: () => world.nowUs } } as unknown as PagePort;
+  const parts = [
+    createElement(SelectedScene, scene),
+    createElement(StoryRun),
+    createElement(Lanes),
+  ];
+  const boxed = createElement(SceneBoxContext, { value: sceneBox(1_000, 560) }, ...parts);
+  return renderToStaticMarkup(createElement(PageProvider, { value: port }, boxed))
+    .replaceAll(/>[^<]+</g, ">…<")
+    .replaceAll(/ aria-label="[^"]*"/g, "");
+}
+
+test.each(["membership-changes", "the-life-of-an-entry", "the-high-watermark", "transactions"])(
+  "rewording the view does not change the pictures of the lesson %s",
+  async (name) => {
+    const lesson = await loadLesson(name);
+    const prompter = new Prompter(lesson);
+    for (const [at, { scene: spec = lesson.scene }] of lesson.steps.entries()) {
+      const { before, earlier, narration, end } = prompter.stepCue(at);
+      const scene = { spec, isAnswerHidden: false, before, earlier };
+      const replay = new Replay(end.run, null);
+      for (const { atUs } of [...narration, end]) {
+        while (replay.runChunk(end.run.actions, atUs).kind === "unfinished");
+        const world = replay.view();
+        expect(drawing(scramble(world), scramble(scene))).toBe(drawing(world, scene));
+      }
+    }
+  },
+);
