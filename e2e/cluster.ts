@@ -22,7 +22,7 @@ export type { DiskFault, Stage } from "./fixture/faults.ts";
 export type { Fault, FaultOptions } from "./fixture/requestFaults.ts";
 export type { StepUnit } from "./fixture/run.ts";
 
-/** Drives the cluster through the page, as a user would. README.md lists its methods. */
+/** Drives the cluster through the page, as a user would. A test receives it as the `cluster` fixture. */
 export class Cluster extends RequestFaultControls {}
 
 /** Collects page errors and console errors; a test expects none. */

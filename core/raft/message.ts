@@ -13,6 +13,7 @@ export type EntryType = "EntryNormal" | "EntryConfChange" | "EntryConfChangeV2";
 export interface Entry {
   readonly term: Term;
   readonly index: Index;
+  /** For anything but "EntryNormal", pass the result of `decodeConfChange` to `applyConfChange`. */
   readonly type: EntryType;
   /** The command. Empty in a new leader's first entry. */
   readonly data: Uint8Array;
@@ -23,6 +24,7 @@ export interface Entry {
 /** Persistent state other than the log entries (Raft paper, figure 2). */
 export interface HardState {
   readonly term: Term;
+  /** The candidate that the node voted for in `term`; 0 if none. */
   readonly vote: NodeId;
   readonly commit: Index;
 }
@@ -32,9 +34,13 @@ export interface HardState {
  */
 export interface ConfState {
   readonly voters: readonly NodeId[];
+  /** Members that receive the log but do not vote. */
   readonly learners: readonly NodeId[];
+  /** The voters before the change; empty unless the configuration is joint. */
   readonly votersOutgoing: readonly NodeId[];
+  /** Outgoing voters that become learners when the joint configuration ends. */
   readonly learnersNext: readonly NodeId[];
+  /** Whether the leader ends the joint configuration by itself. */
   readonly autoLeave: boolean;
 }
 
@@ -92,6 +98,7 @@ export type MessageType = (typeof MESSAGE_TYPES)[number];
  */
 export interface Message {
   readonly type: MessageType;
+  /** The node that the host must deliver this message to. */
   readonly to: NodeId;
   readonly from: NodeId;
   readonly term: Term;
@@ -101,6 +108,7 @@ export interface Message {
   readonly entries: readonly Entry[];
   readonly commit: Index;
   readonly vote: NodeId;
+  /** Set in a MsgSnap. Report the outcome of sending it with `reportSnapshot`. */
   readonly snapshot: Snapshot | null;
   readonly reject: boolean;
   readonly rejectHint: Index;

@@ -39,10 +39,15 @@ export interface Ready {
   readonly hardState: HardState | null;
   /** Results of `readIndex`. */
   readonly readStates: readonly ReadState[];
+  /** The entries to store. They replace any stored entries from the first one's index on. */
   readonly entries: readonly Entry[];
+  /** A snapshot from the leader, which replaces the stored log and the state machine's state. */
   readonly snapshot: Snapshot | null;
+  /** The entries to apply, in order. After a restart, those above the config's `applied` are returned again. */
   readonly committedEntries: readonly Entry[];
+  /** Messages that may be sent before the write is durable. */
   readonly messages: readonly Message[];
+  /** Messages, such as votes and acknowledgments, that must wait until the write is durable. */
   readonly persistedMessages: readonly Message[];
   /** True if the write contains entries, a snapshot, a new term or a new vote. */
   readonly mustSync: boolean;

@@ -116,17 +116,9 @@ export type AskedBy<Table> = Table extends Api<infer Request, infer _> ? Request
 /** The response type of an API's schema. Use `ResponseOf` to name it by API. */
 export type AnsweredBy<Table> = Table extends Api<infer _, infer Response> ? Response : never;
 
-/**
- * A request that a Kafka client sends as a frame. Its `api` field tells which.
- *
- * @useDeclaredType
- */
+/** A request that a Kafka client sends as a frame. Its `api` field tells which. */
 export type ClientRequest = { [A in ClientApi]: AskedBy<(typeof TABLES)[A]> }[ClientApi];
-/**
- * The response of any Kafka API. Its `api` field tells which.
- *
- * @useDeclaredType
- */
+/** The response of any Kafka API. Its `api` field tells which. */
 export type ClientResponse = { [A in ClientApi]: AnsweredBy<(typeof TABLES)[A]> }[ClientApi];
 /** The request type of one API: `RequestOf<"produce">` is `ProduceRequest`. */
 export type RequestOf<A extends ClientApi> = Extract<ClientRequest, { readonly api: A }>;
