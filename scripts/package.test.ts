@@ -1,7 +1,7 @@
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { CompressionTypes, Kafka, logLevel, Partitioners } from "kafkajs";
@@ -70,6 +70,43 @@ test("the README lists every entry point", () => {
 test("the links in the package's documentation work", () => {
   expect(user.brokenLinks("@chronik/core")).toEqual([]);
 });
+
+test("the package has an API reference without other origins or local paths", () => {
+  const api = join(user.path, "node_modules/@chronik/core/dist/page/api");
+  const read = (file: string): string => readFileSync(join(api, file), "utf8");
+  expect(read("classes/raft.RawNode.html")).toContain("At most one Ready is open at a time");
+  const files = readdirSync(api, { recursive: true, encoding: "utf8" });
+  const pages = files.filter((file) => file.endsWith(".html"));
+  const foreign = /(src|href)="(?!https:\/\/typedoc\.org\/")(\w+:|\/)|core\/dist/;
+  expect(pages.filter((page) => foreign.test(read(page)))).toEqual([]);
+});
+
+test(
+  "the API reference rejects missing comments and types that are not exported",
+  () => {
+    const dist = join(user.path, "changed");
+    const filter = (path: string): boolean => !path.endsWith("page");
+    cpSync(join(user.path, "node_modules/@chronik/core/dist"), dist, { recursive: true, filter });
+    onTestFinished(() => rmSync(dist, { recursive: true }));
+    appendFileSync(
+      join(dist, "raft/index.d.ts"),
+      `import type { Offset } from "../base/ids.js";
+    interface Hidden {}
+    export declare class Bare { read(at: Offset): Hidden }
+    export {};`,
+    );
+    const program = `import { buildReference } from "./scripts/reference/reference.mjs";
+    await buildReference({ dist: process.argv[1] });`;
+    const args = ["--input-type=module", "--eval", program, dist];
+    const { status, stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: "utf8" });
+    expect(stderr).toContain("raft.Bare has no comment");
+    expect(stderr).toContain("raft.Bare.read has no comment");
+    expect(stderr).toMatch(/Hidden, .* not included in the documentation/);
+    expect(stderr).toContain("uses Offset. Export it from raft.");
+    expect(status).toBe(1);
+  },
+  PACK_TIMEOUT_MS,
+);
 
 function readExample(name: string): string {
   return readFileSync(join(user.path, "node_modules/@chronik/core/examples", name), "utf8");

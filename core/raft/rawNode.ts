@@ -39,9 +39,10 @@ import { messageProblem } from "./wellFormed.ts";
  * ```ts
  * if (node.hasReady()) {
  *   const ready = node.ready();
- *   send(ready.messages);                            // only a leader has any
- *   store(ready.snapshot, ready.entries, ready.hardState);  // one write; sync if mustSync
- *   send(ready.persistedMessages);                   // only once that write is durable
+ *   send(ready.messages); // only a leader has any
+ *   // One write, with a sync if ready.mustSync:
+ *   store(ready.snapshot, ready.entries, ready.hardState);
+ *   send(ready.persistedMessages); // once that is durable
  *   apply(ready.snapshot, ready.committedEntries);
  *   node.advance(ready);
  * }

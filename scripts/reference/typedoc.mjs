@@ -37,6 +37,10 @@ export async function runTypeDoc(dist, out) {
     if (type.isDeprecated()) removeMembers(project, type);
   }
 
+  for (const { children } of project.children.flatMap(({ groups = [] }) => groups)) {
+    children.sort((one, other) => one.name.localeCompare(other.name, "en"));
+  }
+
   app.validate(project);
   for (const problem of [...findUndocumented(project), ...findMissingReexports(project)]) {
     app.logger.error(problem);
@@ -60,6 +64,12 @@ function createOptions(files) {
     excludeProtected: true,
     // The repository has no public URL to link to.
     disableSources: true,
+    // Otherwise a config such as retention.ms would become a link.
+    markdownItOptions: { html: true, linkify: false },
+    // Comments refer to neighboring members, and `kind` comes first in a union.
+    sort: ["source-order"],
+    // Private tables from which public types are derived with `typeof`.
+    intentionallyNotExported: ["TABLES", "OTHER_KINDS"],
     useFirstParagraphOfCommentAsSummary: true,
     validation: { notExported: true, invalidLink: true },
   };
