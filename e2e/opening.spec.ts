@@ -1,4 +1,4 @@
-import { createReadStream, existsSync, readdirSync, readFileSync } from "node:fs";
+import { createReadStream, existsSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { basename, extname, join, resolve } from "node:path";
@@ -71,19 +71,9 @@ test("the page runs in a sandbox if its server allows any origin", async ({ page
   await expect(frame.getByRole("button", { name: /^n\d, .*without power/ })).toBeVisible();
 });
 
-test("the page preloads the worker's imports, and no chunk imports the worker's entry", async ({
-  cluster,
-  page,
-}) => {
+// WebKit would run the worker's script a second time if one of its chunks imported it.
+test("the worker is a single script", async ({ cluster, page }) => {
   await cluster.open();
-  const entry = basename(page.workers()[0]!.url());
-  const assets = join(DIST, "assets");
-  const importsOf = (name: string): string[] =>
-    readFileSync(join(assets, name), "utf8").match(/(?<=\b(?:from|import) ?"\.\/)[^"]+\.js/g) ?? [];
-  expect(importsOf(entry)).not.toEqual([]);
-  for (const name of [...importsOf(entry), ...importsOf(entry).flatMap(importsOf)]) {
-    await expect(page.locator(`link[rel="modulepreload"][href$="/${name}"]`)).toHaveCount(1);
-  }
-  // WebKit would run the entry a second time if a chunk imported it.
-  expect(readdirSync(assets).flatMap(importsOf)).not.toContain(entry);
+  const script = readFileSync(join(DIST, "assets", basename(page.workers()[0]!.url())), "utf8");
+  expect(script.match(/\b(?:from|import) ?\(?["`]\.\/[^"`]+\.js/g)).toBeNull();
 });
