@@ -1,5 +1,4 @@
 /** Generates the traffic of one fuzzing connection to a broker. */
-import { joinBytes } from "../../../core/base/bytes.ts";
 import { nodeId, term } from "../../../core/base/ids.ts";
 import { ADMIN_HANDSHAKE, handshakeOf } from "../../../core/host/broker/net/handshake.ts";
 import {
