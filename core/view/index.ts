@@ -13,6 +13,7 @@ export { READY_STAGES, READY_STAGE_TITLES } from "../broker/io.ts";
 export type { ReadyStage } from "../broker/io.ts";
 export type { CommandLabel } from "../sim/actions/action.ts";
 export { commandLabel, fieldError } from "../sim/actions/actions.ts";
+export type { CommandLabel } from "../sim/actions/action.ts";
 export type { ActionBody, ActionOf } from "../sim/actions/actions.ts";
 export type { RunOptions } from "../sim/run/runOptions.ts";
 export type {

@@ -69,6 +69,7 @@ export interface ActionText {
 }
 
 /** The text with which menus and the command palette offer an action. */
+/** The name of a command in the page's menus and palette. */
 export interface CommandLabel {
   /** The full name: "Power off n1". */
   readonly name: string;
