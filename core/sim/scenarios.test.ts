@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { sampled } from "../base/testScale.contract.ts";
 import { createWorld } from "./createWorld.ts";
 import { accountOf } from "./story/accountText.ts";
 import { SCENARIOS } from "./scenarios.ts";
@@ -70,7 +71,7 @@ test("the same run with an honest disk violates no invariant", () => {
   expect(world.violation).toBeNull();
 });
 
-test.each([0, 1, 2])("a rolling restart with seed 1042 + %i loses nothing", (more) => {
+test.each(sampled([0, 1, 2]))("a rolling restart with seed 1042 + %i loses nothing", (more) => {
   const { run, seed } = SCENARIOS.find(({ name }) => name === "rolling-restart")!;
   const world = createWorld(run(seed + more), { keepRecent: false });
   world.runUntil(22_000_000);

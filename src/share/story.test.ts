@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { scaled } from "../../core/base/testScale.contract.ts";
+import { sampled, scaled } from "../../core/base/testScale.contract.ts";
 import { parsedText } from "../../core/datadriven/dataFile.ts";
 import { actionOf } from "../../core/sim/story/storyAction.ts";
 import { replayStory } from "../../core/sim/story/playStory.ts";
@@ -63,7 +63,7 @@ describe("an exported scenario file", () => {
     ),
   ];
 
-  test.each(runs)("%s replays as copied, and all its claims pass", (_, run, viewAtUs) => {
+  test.each(sampled(runs))("%s replays as copied, and all its claims pass", (_, run, viewAtUs) => {
     const { world } = openPage(run, viewAtUs);
     const shared = { run, viewAtUs, origin: HERE, scenario: "", caption: "" };
     const story = formatScenarioFile({ shared, world, title: "A run" });
