@@ -68,8 +68,8 @@ function createOptions(files) {
     markdownItOptions: { html: true, linkify: false },
     // Comments refer to neighboring members, and `kind` comes first in a union.
     sort: ["source-order"],
-    // Private tables from which public types are derived with `typeof`.
-    intentionallyNotExported: ["TABLES", "OTHER_KINDS"],
+    // The private table from which `ClientRequest` is derived with `typeof`.
+    intentionallyNotExported: ["TABLES"],
     useFirstParagraphOfCommentAsSummary: true,
     validation: { notExported: true, invalidLink: true },
   };
