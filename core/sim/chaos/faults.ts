@@ -107,7 +107,7 @@ function hasRecovered({ world, metadata }: Driver, node: NodeId): boolean {
 }
 
 /** Whether two other nodes are running, and every partition has another in-sync replica. */
-function isReplaceable({ world }: Driver, node: NodeId): boolean {
+function isReplaceable({ world }: Driver, node: number): boolean {
   const others = world.processes.filter((each) => each.node !== node && each.state === "running");
   const known = mostUpToDateBroker(others);
   if (others.length < 2 || known === null) return false;

@@ -1,25 +1,37 @@
 import { describe, expect, test } from "vitest";
-import { IS_FULL_SCALE } from "../../base/testScale.contract.ts";
+import { IS_FULL_SCALE, sampled } from "../../base/testScale.contract.ts";
 import { replay } from "../createWorld.ts";
 import type { World } from "../world.ts";
 import { emptyResult, playSeed, RANDOM_RUNS, SERIES, tooRare } from "./randomRuns.ts";
 import type { RandomRunsKind } from "./randomRuns.ts";
 
 const KINDS = Object.keys(RANDOM_RUNS) as RandomRunsKind[];
+/** The quick tier plays one seed of each profile. These give light workloads, where costs vary the most. */
+const QUICK_SEEDS: Partial<Record<RandomRunsKind, number>> = {
+  clients: 7,
+  tampering: 5,
+  options: 7,
+  cleaning: 5,
+  operator: 4,
+  transactions: 4,
+};
 
 describe.each(KINDS)("chaos profile %s", (kind) => {
   const profile = RANDOM_RUNS[kind];
-  const series = SERIES.filter((each) => each.kind === kind);
+  const all = SERIES.filter((each) => each.kind === kind);
+  const series = IS_FULL_SCALE
+    ? all
+    : [{ ...all[0]!, firstSeed: QUICK_SEEDS[kind] ?? 1, runCount: 1 }];
 
   test("upholds all guarantees, reaches its coverage thresholds and replays exactly", () => {
     const result = emptyResult();
-    let played = 0;
-    for (const { firstSeed, runCount, modes } of IS_FULL_SCALE ? series : series.slice(0, 1)) {
-      for (let at = 0; at < (IS_FULL_SCALE ? runCount : 1); at++, played++) {
-        const { world } = playSeed(profile, firstSeed + at, modes, result);
-        if (IS_FULL_SCALE ? at === 0 : kind === "power") expectSameReplay(world);
+    for (const { firstSeed, runCount, modes } of series) {
+      for (let seed = firstSeed; seed < firstSeed + runCount; seed++) {
+        const { world } = playSeed(profile, seed, modes, result);
+        if (seed === firstSeed && sampled(KINDS, 2).includes(kind)) expectSameReplay(world);
       }
     }
+    const played = series.reduce((sum, { runCount }) => sum + runCount, 0);
     expect(played).toBeGreaterThan(0);
     expect(result.failures).toEqual([]);
     if (!IS_FULL_SCALE) return;

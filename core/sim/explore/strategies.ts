@@ -89,7 +89,7 @@ export function recover(director: Director): void {
 
 /** Leaves one node down or cut off, because the others must make progress without it. */
 export function endure(director: Director): void {
-  const { world, player } = director;
+  const { player } = director;
   const { node } = director.anyNode();
   for (const { action } of director.remedies()) director.act(action);
   director.calm();

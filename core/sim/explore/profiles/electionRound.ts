@@ -43,7 +43,9 @@ function absentees(director: Director, candidate: Process, previous?: Process): 
 function leaveOut(director: Director, absent: readonly number[]): void {
   const remedies = director.remedies();
   const nodes = absent.filter((node) => !remedies.some((remedy) => remedy.node === node));
-  for (const { node, action } of remedies) if (!absent.includes(node)) director.act(action);
+  for (const { node, action } of remedies) {
+    if (node === null || !absent.includes(node)) director.act(action);
+  }
   if (nodes.length > 0) director.act({ kind: "cut", nodes });
 }
 
