@@ -11,7 +11,6 @@ export { DEFAULT_TOPIC_CONFIG, TOPIC_OPTIONS } from "../metadata/topicOptions.ts
 export type { OptionValue, TopicOption } from "../metadata/topicOptions.ts";
 export { READY_STAGES, READY_STAGE_TITLES } from "../broker/io.ts";
 export type { ReadyStage } from "../broker/io.ts";
-export type { CommandLabel } from "../sim/actions/action.ts";
 export { commandLabel, fieldError } from "../sim/actions/actions.ts";
 export type { CommandLabel } from "../sim/actions/action.ts";
 export type { ActionBody, ActionOf } from "../sim/actions/actions.ts";
