@@ -55,6 +55,13 @@ export function equalBytes(one: Uint8Array, other: Uint8Array): boolean {
   return one.length === other.length && one.every((byte, at) => byte === other[at]);
 }
 
+/** Reads four bytes without a `DataView`, which costs more to create than a short message takes to read. */
+export function int32At(bytes: Uint8Array, at: number, littleEndian: boolean = false): number {
+  return littleEndian
+    ? bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)
+    : (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
+}
+
 /** A growable buffer for encoding values. Writing an out-of-range value throws an InvariantError. */
 export class ByteWriter {
   readonly #littleEndian: boolean;
@@ -206,7 +213,6 @@ export class ByteWriter {
 export class ByteReader {
   readonly #littleEndian: boolean;
   readonly #bytes: Uint8Array;
-  readonly #view: DataView;
   readonly #end: number;
   #position: number;
   #failed = false;
@@ -215,7 +221,6 @@ export class ByteReader {
     assert(start >= 0 && start <= end && end <= bytes.length, "reader range is out of bounds");
     this.#littleEndian = endian === "little";
     this.#bytes = bytes;
-    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     this.#position = start;
     this.#end = end;
   }
@@ -236,45 +241,46 @@ export class ByteReader {
   /** Reads an integer from 0 to 255. */
   u8(): number {
     const at = this.#claim(1);
-    return at < 0 ? 0 : this.#view.getUint8(at);
+    return at < 0 ? 0 : this.#bytes[at]!;
   }
 
   /** Reads an integer from -128 to 127. */
   i8(): number {
-    const at = this.#claim(1);
-    return at < 0 ? 0 : this.#view.getInt8(at);
+    return (this.u8() << 24) >> 24;
   }
 
   /** Reads two bytes as an unsigned integer. */
   u16(): number {
     const at = this.#claim(2);
-    return at < 0 ? 0 : this.#view.getUint16(at, this.#littleEndian);
+    if (at < 0) return 0;
+    const bytes = this.#bytes;
+    return this.#littleEndian
+      ? bytes[at]! | (bytes[at + 1]! << 8)
+      : (bytes[at]! << 8) | bytes[at + 1]!;
   }
 
   /** Reads two bytes as a signed integer. */
   i16(): number {
-    const at = this.#claim(2);
-    return at < 0 ? 0 : this.#view.getInt16(at, this.#littleEndian);
+    return (this.u16() << 16) >> 16;
   }
 
   /** Reads four bytes as an unsigned integer. */
   u32(): number {
-    const at = this.#claim(4);
-    return at < 0 ? 0 : this.#view.getUint32(at, this.#littleEndian);
+    return this.i32() >>> 0;
   }
 
   /** Reads four bytes as a signed integer. */
   i32(): number {
     const at = this.#claim(4);
-    return at < 0 ? 0 : this.#view.getInt32(at, this.#littleEndian);
+    return at < 0 ? 0 : int32At(this.#bytes, at, this.#littleEndian);
   }
 
   /** Reads eight bytes as a signed integer. A value that is not a safe integer returns 0 and sets `failed`. */
   i64(): number {
     const at = this.#claim(8);
     if (at < 0) return 0;
-    const high = this.#view.getInt32(this.#littleEndian ? at + 4 : at, this.#littleEndian);
-    const low = this.#view.getInt32(this.#littleEndian ? at : at + 4, this.#littleEndian);
+    const high = int32At(this.#bytes, this.#littleEndian ? at + 4 : at, this.#littleEndian);
+    const low = int32At(this.#bytes, this.#littleEndian ? at : at + 4, this.#littleEndian);
     // Fast path: small integers are not allocated on the heap.
     if (high === low >> 31) return low;
     const value = high * TWO_TO_32 + (low >>> 0);

@@ -49,19 +49,29 @@ export class Trace {
   }
 
   /** Uses four parallel sums, because records dominate the trace and a CRC would take three times as long. */
-  bytes({ buffer, byteOffset, length }: Uint8Array): void {
-    const view = new DataView(buffer, byteOffset, length);
-    let [a, b, c, d] = [0, 0, 0, 0];
+  bytes(bytes: Uint8Array): void {
+    const { length } = bytes;
+    let a = 0;
+    let b = 0;
+    let c = 0;
+    let d = 0;
     let at = 0;
-    for (const end = length - 15; at < end; at += 16) {
-      a = mixed(a, view.getInt32(at, true));
-      b = mixed(b, view.getInt32(at + 4, true));
-      c = mixed(c, view.getInt32(at + 8, true));
-      d = mixed(d, view.getInt32(at + 12, true));
+    // Most partitions of a fetch response have no records.
+    if (length >= 16) {
+      const view = new DataView(bytes.buffer, bytes.byteOffset, length);
+      for (const end = length - 15; at < end; at += 16) {
+        a = mixed(a, view.getInt32(at, true));
+        b = mixed(b, view.getInt32(at + 4, true));
+        c = mixed(c, view.getInt32(at + 8, true));
+        d = mixed(d, view.getInt32(at + 12, true));
+      }
     }
-    for (; at < length; at++) a = mixed(a, view.getUint8(at));
+    for (; at < length; at++) a = mixed(a, bytes[at]!);
     this.word(length);
-    for (const sum of [a, b, c, d]) this.word(sum);
+    this.word(a);
+    this.word(b);
+    this.word(c);
+    this.word(d);
   }
 
   /** `subject` is the number of a node, a message or a client. */

@@ -259,7 +259,8 @@ export class World {
         message: "The simulation has halted because an invariant was violated. Rewind to continue.",
       };
     }
-    const action: Action = { ...body, atUs: this.nowUs };
+    // With a spread, V8 would give each action its own hidden class.
+    const action: Action = Object.assign({}, body, { atUs: this.nowUs });
     const message = this.#actions.refusalOf(action, this.#actionWorld, isValid);
     if (message !== null) return { ok: false, message };
     this.#script.splice(this.#scriptAt, Infinity, action);

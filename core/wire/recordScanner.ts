@@ -8,10 +8,12 @@ export class RecordScanner {
   timestampDeltaMs = 0;
   offsetDelta = 0;
   hasKey = false;
+  hasValue = false;
   headerCount = 0;
-  /** The positions of the current record's offset delta, key and end. */
+  /** The positions of the current record's offset delta, key, value and end. */
   offsetAt = 0;
   keyAt = 0;
+  valueAt = 0;
   at = 0;
   readonly #bytes: Uint8Array;
 
@@ -34,7 +36,8 @@ export class RecordScanner {
     this.offsetDelta = this.#int();
     this.keyAt = this.at;
     this.hasKey = this.#skipBytes();
-    this.#skipBytes();
+    this.valueAt = this.at;
+    this.hasValue = this.#skipBytes();
     this.headerCount = this.#int();
     for (let count = 0; count < this.headerCount; count++) {
       if (!this.#skipBytes() || this.at > end) return false;

@@ -110,7 +110,8 @@ export class Fetch {
   }
 
   handle(origin: Origin, received: FetchRequest): void {
-    const named = { ...received, partitions: this.#withNames(received.partitions) };
+    const all = this.#withNames(received.partitions);
+    const named = all === received.partitions ? received : { ...received, partitions: all };
     if (origin.kind !== "client") return this.#start(origin, named, null, []);
     // A follower's fetch offset acknowledges records, so a client must not pose as a follower.
     if (named.replicaId >= 0) return this.#respondUnauthorized(origin, named);
@@ -275,6 +276,7 @@ export class Fetch {
 
   /** Resolves topic ids, which replace names from version 13 on (KIP-516). */
   #withNames(partitions: readonly FetchPartition[]): readonly FetchPartition[] {
+    if (partitions.every(({ topic }) => topic !== "")) return partitions;
     const { topics } = this.#context.state.metadata;
     return partitions.map((requested) =>
       requested.topic === ""
@@ -342,8 +344,9 @@ export class Fetch {
   }
 
   #tryRespond(pending: WaitingFetch): boolean {
-    for (const { result } of pending.tickets?.values() ?? [])
-      if (result === "waiting") return false;
+    if (pending.tickets !== null) {
+      for (const { result } of pending.tickets.values()) if (result === "waiting") return false;
+    }
     this.#checkAgain(pending);
     const { origin, request, states, deadlineUs, tickets, session, unknown } = pending;
     const omitted = this.#omittedPartitions(pending);
@@ -351,11 +354,11 @@ export class Fetch {
     if (!isDue && tickets === null && !hasEnough(request, states)) return false;
     const records = this.#readAll(pending);
     if (records === null) return false;
-    const partitions = request.partitions
-      .map((requested, at) =>
-        this.#response(pending, requested, itemAt(states, at), itemAt(records, at)),
-      )
-      .concat(unknown, omitted);
+    const partitions = request.partitions.map((requested, at) =>
+      this.#response(pending, requested, itemAt(states, at), itemAt(records, at)),
+    );
+    for (const one of unknown) partitions.push(one);
+    for (const one of omitted) partitions.push(one);
     this.#emitRejected(pending, partitions);
     this.#emitPreferred(partitions);
     const nodeEndpoints = endpointsOf(this.#context.state.metadata, partitions);

@@ -1,9 +1,10 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import type { AddressInfo, Server, Socket } from "node:net";
+import { int32At } from "../../base/bytes.ts";
 import type { SocketAnswer } from "../../sim/client/clientSide.ts";
 import type { ActionBody, ActionResult } from "../../sim/index.ts";
-import { decodeRequest } from "../../wire/index.ts";
+import { decodeRequest, peekCorrelationId } from "../../wire/index.ts";
 import type { Channel, Rejection } from "./channel.ts";
 import { InProcessConnection } from "./inProcessConnection.ts";
 import type { SecurityOptions } from "./security/options.ts";
@@ -91,7 +92,7 @@ export class Gateway {
 
   /** The ports of n1, n2, ... */
   get ports(): readonly number[] {
-    return this.#servers.map(portOf);
+    return this.#servers.map(listeningPort);
   }
 
   /** The certificate that clients must trust; undefined without TLS. */
@@ -109,7 +110,7 @@ export class Gateway {
     const added = this.#adding.then(async () => {
       const server = await listen(this.#firstPort, this.#servers.length + 1);
       try {
-        this.#hostOrThrow().act({ kind: "advertise", address: `${HOST}:${portOf(server)}` });
+        this.#hostOrThrow().act({ kind: "advertise", address: `${HOST}:${listeningPort(server)}` });
         add();
       } catch (error) {
         server.close();
@@ -159,7 +160,7 @@ export class Gateway {
    * Handles a broker's response or disconnect. This runs during a simulation step, so it must not act on the
    * world.
    */
-  answer(answer: SocketAnswer): void {
+  deliver(answer: SocketAnswer): void {
     const client = this.#clients.get(answer.socket);
     if (client === undefined) return;
     if (answer.kind === "closed") {
@@ -167,7 +168,7 @@ export class Gateway {
       return client.channel.end(answer.reason, answer.isReported);
     }
     const { frame } = answer;
-    const correlationId = new DataView(frame.buffer, frame.byteOffset).getInt32(4);
+    const correlationId = peekCorrelationId(frame);
     const at = client.waiting.findIndex((request) => request.correlationId === correlationId);
     // Any earlier requests get no response: they are produce requests with acks=0.
     client.waiting.splice(0, at + 1);
@@ -264,10 +265,9 @@ export class Gateway {
     const sent = host.act({ kind: "send", socket, frame: text });
     if (!sent.ok) return sent.message;
     if (length < 12) return null;
-    const view = new DataView(buffer, byteOffset, length);
-    const expectedUs =
-      view.getInt16(4) === FETCH_API_KEY ? FETCH_EXPECTED_US : RESPONSE_EXPECTED_US;
-    const correlationId = view.getInt32(8);
+    const apiKey = int32At(frame, 4) >> 16;
+    const expectedUs = apiKey === FETCH_API_KEY ? FETCH_EXPECTED_US : RESPONSE_EXPECTED_US;
+    const correlationId = int32At(frame, 8);
     client.waiting.push({ correlationId, expectedUntilUs: host.nowUs + expectedUs });
     this.#expecting.add(client);
     return null;
@@ -289,6 +289,6 @@ async function listen(firstPort: number, node: number): Promise<Server> {
   return server;
 }
 
-function portOf(server: Server): number {
+function listeningPort(server: Server): number {
   return (server.address() as AddressInfo).port;
 }

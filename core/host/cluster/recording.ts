@@ -55,7 +55,11 @@ export class CompressedRecording implements Recording {
     if (this.#end !== null) return;
     const frame = action.kind === "send" ? action.frame : "";
     const frameBytes = Buffer.byteLength(frame, "base64");
-    const line = JSON.stringify(action.kind === "send" ? { ...action, frame: frameBytes } : action);
+    // Nearly all actions are sends, and `JSON.stringify` would take longer than copying their frames.
+    const line =
+      action.kind === "send"
+        ? `{"kind":"send","socket":${action.socket},"frame":${frameBytes},"atUs":${action.atUs}}`
+        : JSON.stringify(action);
     this.#length += line.length + frame.length;
     if (this.#length > this.#lengthMax) return this.#drop();
     this.#makeRoom(Buffer.byteLength(line) + 1 + frameBytes);

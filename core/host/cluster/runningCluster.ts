@@ -1,5 +1,6 @@
 import { createWorld } from "../../sim/createWorld.ts";
 import type { ActionBody, ActionResult, World } from "../../sim/index.ts";
+import { enableNativeCode } from "../native.ts";
 import { NOT_BUILT, pageFolder } from "../packageFiles.ts";
 import { LivePage } from "../web/livePage.ts";
 import { startAction } from "./actions/methods.ts";
@@ -12,8 +13,11 @@ import type { Gateway } from "./gateway.ts";
 import { Log } from "./log.ts";
 import { Pacer } from "./pacer.ts";
 import { runUntilReady } from "./readiness.ts";
+import { realTimeMs } from "./realTimers.ts";
 import { CompressedRecording } from "./recording.ts";
-import { wallClockSync } from "./wallClockSync.ts";
+
+/** Larger than the lag or lead that the pacer allows, so that an idle cluster records no corrections. */
+const DRIFT_MAX_MS = 100;
 
 /** A world that runs in real time behind its gateway. */
 export class RunningCluster {
@@ -35,12 +39,13 @@ export class RunningCluster {
   constructor(options: ClusterOptions, gateway: Gateway) {
     const { seed = 1, onLog } = options;
     this.#gateway = gateway;
+    enableNativeCode();
     const run = { seed, options: runOptionsOf(options, gateway.ports), actions: [] };
     const world = createWorld(run, {
       recording: new CompressedRecording((reason) => this.#write(reason)),
       keepRecent: false,
       keepHistory: false,
-      onSocketAnswer: (answer) => gateway.answer(answer),
+      onSocketAnswer: (answer) => gateway.deliver(answer),
       decodeBase64: (text) => Buffer.from(text, "base64"),
     });
     this.#world = world;
@@ -174,6 +179,24 @@ export class RunningCluster {
   #isRunning(node: number): boolean {
     return this.#world.processes[node - 1]?.state === "running";
   }
+}
+
+/**
+ * Returns a function that keeps the world's wall clock in step with the machine's. Corrections are actions,
+ * so that a replay repeats them.
+ */
+function wallClockSync(world: World, act: (body: ActionBody) => void): () => void {
+  // Nonzero if the run starts at a custom date, or once its clock has been advanced.
+  let leadMs = world.wallClockMs - realTimeMs();
+  const originMs = (): number => world.wallClockMs - world.nowUs / 1_000;
+  let knownOriginMs = originMs();
+  return () => {
+    // Keep any jump that another action has made since the last call. Less than 1 ms is rounding.
+    leadMs += Math.trunc(originMs() - knownOriginMs);
+    const toMs = realTimeMs() + leadMs;
+    if (Math.abs(toMs - world.wallClockMs) > DRIFT_MAX_MS) act({ kind: "syncWallClock", toMs });
+    knownOriginMs = originMs();
+  };
 }
 
 function throwIfRejected(result: ActionResult): void {

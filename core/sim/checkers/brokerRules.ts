@@ -149,14 +149,19 @@ export class BrokerRules {
     this.#live.delete(node);
   }
 
-  /** Checks the state that a step of this broker may have changed. */
-  stepped(node: NodeId, nowUs: number): Breach | null {
+  /**
+   * Checks the state that a step of this broker may have changed. Retention and compaction never run on a
+   * message (`isMessage`), so a replica that it has left unchanged needs no check of its deletions.
+   */
+  stepped(node: NodeId, nowUs: number, isMessage: boolean = false): Breach | null {
     const live = this.#live.get(node);
     if (live === undefined) return null;
     const { broker, machine } = live;
     this.#clocks.read(machine.wallClockMs(nowUs), nowUs);
     let breach: Breach | null = null;
-    if (broker.appliedIndex !== live.appliedIndex) {
+    const hasApplied = broker.appliedIndex !== live.appliedIndex;
+    const mayDelete = !isMessage || hasApplied || live.deletions.size > 0;
+    if (hasApplied) {
       live.appliedIndex = broker.appliedIndex;
       const isNewer = broker.appliedIndex > this.#appliedIndex;
       if (isNewer) breach = this.#adopt(broker);
@@ -165,7 +170,7 @@ export class BrokerRules {
     }
     if (breach !== null) return breach;
     for (const kept of live.kept.values()) {
-      breach = this.#check(kept, live);
+      breach = this.#check(kept, live, mayDelete);
       if (breach !== null) return breach;
     }
     return this.transactions?.checkResponses() ?? null;
@@ -365,12 +370,17 @@ export class BrokerRules {
     this.#losses[at] = { ...loss, fromOffset, records: known.records + loss.records };
   }
 
-  #check({ rules, replica, member, policy }: WatchedReplica, live: LiveBroker): Breach | null {
+  #check(
+    { rules, replica, member, policy }: WatchedReplica,
+    live: LiveBroker,
+    mayDelete: boolean,
+  ): Breach | null {
     if (rules.history.isOver) return null;
     const breach = member === null ? null : (rules.raft?.check(member) ?? null);
     // An index in a partition's Raft log is not an offset.
     if (breach !== null) return { ...breach, partition: rules.history.key, position: undefined };
     const hasChanged = replica.refresh();
+    if (!hasChanged && !mayDelete) return null;
     return (
       (hasChanged ? rules.check(replica) : null) ??
       (hasChanged ? this.#offsets?.check(replica) : null) ??

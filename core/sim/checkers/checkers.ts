@@ -142,7 +142,14 @@ export class Checkers {
     if (member === undefined) return;
     this.#nowUs = nowUs;
     this.#checkMember(member, nowUs);
-    this.found(this.#brokerRules.stepped(node, nowUs), nowUs);
+    this.found(
+      this.#brokerRules.stepped(
+        node,
+        nowUs,
+        input.kind === "peerMessage" || input.kind === "clientFrame",
+      ),
+      nowUs,
+    );
     this.protocol.stepped(process, input, nowUs);
     this.found(this.#coordinators.stepped(broker!, input), nowUs);
     this.#cost?.stepped(broker!, input);

@@ -3,7 +3,6 @@ import type { Mismatch } from "../../broker/coordinator/shardState.ts";
 import type { Broker, BrokerInput } from "../../broker/index.ts";
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../broker/replicas/internalTopic.ts";
 import type { ReplicaLog } from "../../broker/replicas/replicaLog.ts";
-import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { Breach } from "./checker.ts";
 import { COORDINATORS_MATCH_LOGS } from "./rules.ts";
 
@@ -29,23 +28,15 @@ export class CoordinatorState {
     if (kind === "clientFrame") this.#frameCount++;
     if (kind === "tick") this.#creditBytes += CREDIT_BYTES_PER_TICK;
     if (this.#creditBytes <= 0) return null;
-    return (
-      this.#check(broker, OFFSETS_TOPIC, kind) ?? this.#check(broker, TRANSACTIONS_TOPIC, kind)
-    );
-  }
-
-  #check(broker: Broker, topic: string, input: BrokerInput["kind"]): Breach | null {
-    const partitionCount = broker.metadata.topics.get(topic)?.partitionCount ?? 0;
-    for (let partition = 0; partition < partitionCount; partition++) {
-      const key = partitionKey(topic, partition);
-      const log = broker.led.get(key)?.log;
-      if (log === undefined) continue;
+    for (const { log } of broker.led.values()) {
+      const { topic, partition, key } = log;
+      if (topic !== OFFSETS_TOPIC && topic !== TRANSACTIONS_TOPIC) continue;
       const { logStartOffset, logEndOffset } = log;
       const last = this.#audited.get(log);
       // A request may also change the state without writing a record.
       const isDue =
         last?.logEndOffset !== logEndOffset ||
-        (input === "tick" && last.frameCount < this.#frameCount);
+        (kind === "tick" && last.frameCount < this.#frameCount);
       const mismatch = isDue ? broker.auditCoordinator(topic, partition) : undefined;
       if (mismatch === undefined) continue;
       this.#audited.set(log, { logEndOffset, frameCount: this.#frameCount });

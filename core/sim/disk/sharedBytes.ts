@@ -1,4 +1,4 @@
-import { copyBytes } from "../../base/bytes.ts";
+import { copyBytes, int32At } from "../../base/bytes.ts";
 
 /**
  * Only recent data needs to be remembered, because all replicas store the same bytes at about the same time.
@@ -43,16 +43,16 @@ export interface Sharing {
  * batch's CRC.
  */
 function sampleHash(bytes: Uint8Array): number {
-  const view = dataView(bytes);
   const stepBytes = Math.max(256, bytes.length >> 6);
   let key = 0;
   for (let at = 17; at + 4 <= bytes.length; at += stepBytes) {
-    key = Math.imul(key, 31) + view.getInt32(at);
+    key = Math.imul(key, 31) + int32At(bytes, at);
   }
   return key | 0;
 }
 
 function areEqual(one: Uint8Array, other: Uint8Array): boolean {
+  if (one === other) return true;
   let at = one.length;
   if (at !== other.length) return false;
   if (one.buffer === other.buffer && one.byteOffset === other.byteOffset) return true;

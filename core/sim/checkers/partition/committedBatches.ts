@@ -1,3 +1,4 @@
+import { int32At } from "../../../base/bytes.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import { OFFSETS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
 import { decompress } from "../../../wire/codecs.ts";
@@ -183,5 +184,5 @@ function uncompressed(bytes: Uint8Array, change: typeof renumberRecords): Uint8A
 }
 
 export function crcOf(bytes: Uint8Array): number {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getInt32(CRC_AT);
+  return int32At(bytes, CRC_AT);
 }

@@ -1,5 +1,11 @@
-import { decodeCompressedBatch } from "../../../wire/codecs.ts";
-import type { BatchRecord } from "../../../wire/index.ts";
+import { decompress } from "../../../wire/codecs.ts";
+import {
+  BATCH_HEADER_BYTES,
+  codecOf,
+  LOG_APPEND_TIME,
+  readBatchHeader,
+} from "../../../wire/recordBatch.ts";
+import { RecordScanner } from "../../../wire/recordScanner.ts";
 import type { BatchProbe, ReplicaProbe } from "../brokerProbe.ts";
 import { isCompacted, positionIn } from "./committedBatches.ts";
 import type { CommittedBatch, LoggedTransaction } from "./committedBatches.ts";
@@ -107,34 +113,49 @@ export class CommittedRecords {
 
   #add(committed: CommittedBatch, bytes: Uint8Array | null): void {
     const { lastOffset, maxTimestampMs } = committed.batch;
-    const decoded = bytes === null ? null : decodeCompressedBatch(bytes);
     const live = { values: 0, tombstones: 0 };
-    let timestampMs = maxTimestampMs;
-    if (decoded?.ok === true) {
-      const { records } = decoded.batch;
-      timestampMs = records.reduce((ms, record) => Math.max(ms, record.timestampMs), -1);
-      const { transaction, marker } = committed;
-      // A marker gets a delete horizon, like a tombstone.
-      committed.mayHaveTombstone =
-        marker !== undefined || records.some(({ value }) => value === null);
-      if (marker === undefined)
-        for (const record of records) this.#count(record, live, transaction);
-      else if (transaction !== undefined) this.#end(transaction);
-    } else {
-      this.areKeysKnown = false;
-    }
+    const timestampMs = bytes && this.#scan(committed, bytes, live);
+    if (timestampMs === null) this.areKeysKnown = false;
     const appendedAtMs = this.#appends[positionIn(this.#appends, lastOffset)]!.atMs;
-    this.#summaries.push({ lastOffset, timestampMs, appendedAtMs, live });
+    this.#summaries.push({
+      lastOffset,
+      timestampMs: timestampMs ?? maxTimestampMs,
+      appendedAtMs,
+      live,
+    });
   }
 
-  #count(
-    { offset, key, value }: BatchRecord,
-    live: BatchSummary["live"],
-    transaction: LoggedTransaction | undefined,
-  ): void {
-    const kind = key !== null && value === null ? "tombstones" : "values";
-    const record: LiveRecord = { offset, key: key && key.join(), kind, live };
-    live[kind]++;
+  /** Counts a batch's records, and returns their latest timestamp. Returns null if they cannot be read. */
+  #scan(committed: CommittedBatch, bytes: Uint8Array, live: BatchSummary["live"]): number | null {
+    const header = readBatchHeader(bytes);
+    const plain = header && decompress(codecOf(header), bytes.subarray(BATCH_HEADER_BYTES));
+    if (header === null || plain?.ok !== true) return null;
+    const { transaction, marker } = committed;
+    const isLogAppendTime = (header.attributes & LOG_APPEND_TIME) !== 0;
+    const record = new RecordScanner(plain.bytes);
+    let latestMs = -1;
+    // A marker gets a delete horizon, like a tombstone.
+    let hasTombstone = marker !== undefined;
+    for (let count = 0; count < header.recordCount; count++) {
+      if (!record.next()) return null;
+      const { offsetDelta, timestampDeltaMs, hasKey, hasValue } = record;
+      const ms = isLogAppendTime
+        ? header.maxTimestampMs
+        : header.firstTimestampMs + timestampDeltaMs;
+      latestMs = Math.max(latestMs, ms);
+      hasTombstone ||= !hasValue;
+      if (marker !== undefined) continue;
+      const key = hasKey ? keyText(plain.bytes, record) : null;
+      const kind = hasKey && !hasValue ? "tombstones" : "values";
+      this.#count({ offset: header.baseOffset + offsetDelta, key, kind, live }, transaction);
+    }
+    committed.mayHaveTombstone = hasTombstone;
+    if (marker !== undefined && transaction !== undefined) this.#end(transaction);
+    return latestMs;
+  }
+
+  #count(record: LiveRecord, transaction: LoggedTransaction | undefined): void {
+    record.live[record.kind]++;
     if (transaction === undefined) this.#supersede(record);
     else if (this.#pending.has(transaction)) this.#pending.get(transaction)!.push(record);
     else this.#pending.set(transaction, [record]);
@@ -157,4 +178,18 @@ export class CommittedRecords {
     if (replaced !== undefined) replaced.live[replaced.kind]--;
     if (isLatest) this.#latest.set(record.key, record);
   }
+}
+
+/** Few enough to be the arguments of one call. */
+const SHORT_KEY_BYTES_MAX = 1_024;
+
+/** A string that is equal only for equal keys. */
+function keyText(records: Uint8Array, { keyAt, valueAt }: RecordScanner): string {
+  let start = keyAt;
+  // Skips the key's length, which is a varint.
+  while (records[start++]! >= 0x80);
+  const key = records.subarray(start, valueAt);
+  return key.length > SHORT_KEY_BYTES_MAX
+    ? key.join()
+    : Reflect.apply(String.fromCharCode, null, key);
 }
