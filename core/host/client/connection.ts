@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { int32At } from "../../base/bytes.ts";
 import {
   API_VERSIONS,
   decodeResponse,
@@ -89,7 +90,7 @@ export class Connection {
     if (tls === null) connection.#whyClosed = NEEDS_TLS;
     const names = { clientSoftwareName: CLIENT_ID, clientSoftwareVersion: "1" };
     const offered = await connection.send({ api: "apiVersions", ...names });
-    connection.#versions = versionsOf(offered);
+    connection.#versions = negotiateVersions(offered);
     if (login !== null) await connection.#logIn(login, offered);
     else if (offersSasl(offered)) connection.#whyClosed = NEEDS_LOGIN;
     return connection;
@@ -129,7 +130,7 @@ export class Connection {
 
   /** Forwards an encoded request, and returns the encoded response. */
   async relay(frame: Uint8Array, api: string): Promise<Uint8Array> {
-    const given = correlationIdAt(frame, REQUEST_ID_AT);
+    const given = int32At(frame, REQUEST_ID_AT);
     return await this.#exchange(
       api,
       ({ correlationId }) => withCorrelationId(frame, REQUEST_ID_AT, correlationId),
@@ -220,9 +221,6 @@ export class Connection {
 const REQUEST_ID_AT = 8;
 const RESPONSE_ID_AT = 4;
 
-const correlationIdAt = ({ buffer, byteOffset }: Uint8Array, at: number): number =>
-  new DataView(buffer, byteOffset).getInt32(at);
-
 function withCorrelationId(frame: Uint8Array, at: number, correlationId: number): Uint8Array {
   const copy = Uint8Array.from(frame);
   new DataView(copy.buffer).setInt32(at, correlationId);
@@ -251,7 +249,7 @@ const untrustedError = (address: string, reason: string): CommandError =>
   new CommandError(`Cannot connect to ${address}: ${reason}.`);
 
 /** The newest version of each API that both sides support. */
-function versionsOf({ apiKeys }: ApiVersionsResponse): ReadonlyMap<ClientApi, number> {
+function negotiateVersions({ apiKeys }: ApiVersionsResponse): ReadonlyMap<ClientApi, number> {
   const versions = new Map<ClientApi, number>();
   for (const { api, apiKey, minVersion, maxVersion } of API_VERSIONS) {
     const offered = apiKeys.find((one) => one.apiKey === apiKey);

@@ -80,7 +80,7 @@ export class Consumer {
    */
   async offsetAt(partition: number, timestampMs: number): Promise<number> {
     return await withRetries(async () => {
-      const leader = await this.#leaderOf(partition);
+      const leader = await this.#findLeader(partition);
       const of = { topic: this.topic, partition, currentLeaderEpoch: -1 as const };
       const { partitions } = await this.#cluster.send(leader, {
         api: "listOffsets",
@@ -114,7 +114,7 @@ export class Consumer {
     return await withRetries(async () => {
       const byLeader = new Map<number, number[]>();
       for (const partition of this.positions.keys()) {
-        const leader = await this.#leaderOf(partition);
+        const leader = await this.#findLeader(partition);
         byLeader.set(leader, [...(byLeader.get(leader) ?? []), partition]);
       }
       const fetched = await Promise.all(
@@ -164,7 +164,7 @@ export class Consumer {
     if (errorCode !== ErrorCode.NONE) this.#fail(errorCode, partition);
     const position = this.positions.get(partition) ?? 0;
     this.#ends.set(partition, highWatermark);
-    return { partition, ...recordsOf(bytes, position, `${this.topic}-${partition}`) };
+    return { partition, ...decodeRecords(bytes, position, `${this.topic}-${partition}`) };
   }
 
   #fail(errorCode: ErrorCode, partition: number): never {
@@ -180,7 +180,7 @@ export class Consumer {
     return this.#metadata;
   }
 
-  async #leaderOf(partition: number): Promise<number> {
+  async #findLeader(partition: number): Promise<number> {
     const metadata = await this.#refreshed();
     const found = metadata.partitions.find((one) => one.partition === partition);
     if (found === undefined) {
@@ -202,7 +202,11 @@ const CONTROL_BIT = 0x20;
  * Returns the records starting at offset `from`, and the next offset to fetch. The last batch may be
  * incomplete.
  */
-function recordsOf(bytes: Uint8Array, from: number, partition: string): Omit<Read, "partition"> {
+function decodeRecords(
+  bytes: Uint8Array,
+  from: number,
+  partition: string,
+): Omit<Read, "partition"> {
   const records: BatchRecord[] = [];
   let next = from;
   for (let at = 0; ;) {

@@ -1,3 +1,4 @@
+import { int32At } from "../../base/bytes.ts";
 import type { Channel } from "./channel.ts";
 
 interface ConnectionHost {
@@ -67,8 +68,4 @@ export class InProcessConnection {
     this.#pending.clear();
     this.#host.closed();
   }
-}
-
-function int32At({ buffer, byteOffset }: Uint8Array, at: number): number {
-  return new DataView(buffer, byteOffset).getInt32(at);
 }

@@ -43,7 +43,9 @@ export async function saveRun(
   const { run, nowUs } = world;
   const saved = { atUs: nowUs, traceHash: world.traceHash() };
   const fullCaption =
-    at === undefined ? caption : `${timePrefixOf(at, run, calledAtUs.get(at))}: ${caption ?? at}`;
+    at === undefined
+      ? caption
+      : `${formatTimePrefix(at, run, calledAtUs.get(at))}: ${caption ?? at}`;
   await writeFile(
     file,
     formatRun(run, {
@@ -56,7 +58,7 @@ export async function saveRun(
 }
 
 /** The caption prefix that the page parses as the time to open: "At 1.847 s". */
-function timePrefixOf(at: ActName, { actions }: Run, calledAtUs = -1): string {
+function formatTimePrefix(at: ActName, { actions }: Run, calledAtUs = -1): string {
   const kind = Object.hasOwn(OTHER_KINDS, at) ? OTHER_KINDS[at as keyof typeof OTHER_KINDS] : at;
   const atUs = Math.max(calledAtUs, actions.findLast((one) => one.kind === kind)?.atUs ?? -1);
   if (atUs < 0) throw new Error(`This run has no "${at}" action.`);

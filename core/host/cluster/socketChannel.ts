@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { int32At } from "../../base/bytes.ts";
 import { FrameSplitter } from "../../wire/index.ts";
 import type { RequestHeader } from "../../wire/index.ts";
 import { decodeBeforeLogin, isSaslRequest, withSaslVersions } from "../../wire/sasl.ts";
@@ -121,7 +122,7 @@ export class SocketChannel implements Channel {
 
   /** Like Kafka, every cluster advertises SASL. Otherwise a client would give up without a trace in the log. */
   #withSasl(frame: Uint8Array): Uint8Array {
-    const correlationId = new DataView(frame.buffer, frame.byteOffset).getInt32(4);
+    const correlationId = int32At(frame, 4);
     const header = this.#apiVersions.get(correlationId);
     this.#apiVersions.delete(correlationId);
     return header === undefined ? frame : withSaslVersions(header, frame);

@@ -69,14 +69,14 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   checkOptions(options);
   const gateway = await Gateway.open(options.brokers ?? 3, options.firstPort ?? 0, options);
   try {
-    return controlsOf(new RunningCluster(options, gateway));
+    return clusterMethods(new RunningCluster(options, gateway));
   } catch (error) {
     await gateway.close();
     throw error;
   }
 }
 
-function controlsOf(running: RunningCluster): Cluster {
+function clusterMethods(running: RunningCluster): Cluster {
   const { context } = running;
   const { world } = context;
   const calledAtUs = new Map<string, number>();

@@ -294,31 +294,31 @@ export class Consumer implements Program {
     this.#fetching.add(node);
     this.#network.send(node, request, UNRECORDED, (reply) => {
       this.#fetching.delete(node);
-      const answers =
+      const response =
         reply.kind === "answered" && reply.response.api === "fetch" ? reply.response : null;
-      if (answers === null) this.#metadata.forgetNode(node);
+      if (response === null) this.#metadata.forgetNode(node);
       for (const { position, acknowledgedEnd, ...at } of fetched) {
         position.isInFlight = false;
-        if (answers === null && position.readReplica !== null) {
+        if (response === null && position.readReplica !== null) {
           position.readReplica = null;
           this.#backOff(position);
         }
         if (this.#positions.get(position.partition) !== position || this.#isPaused) continue;
-        if (answers === null || position.offset !== at.offset) continue;
+        if (response === null || position.offset !== at.offset) continue;
         const of = (each: FetchPartitionResponse): boolean => each.partition === position.partition;
-        const answer = answers.partitions.find(of);
-        if (answer === undefined) this.#handleFetchError(position, answers.errorCode);
-        else this.#fetched(position, answer, acknowledgedEnd);
+        const result = response.partitions.find(of);
+        if (result === undefined) this.#handleFetchError(position, response.errorCode);
+        else this.#fetched(position, result, acknowledgedEnd);
       }
       this.#poll();
     });
   }
 
-  #fetched(position: Position, answer: FetchPartitionResponse, acknowledgedEnd: number): void {
+  #fetched(position: Position, result: FetchPartitionResponse, acknowledgedEnd: number): void {
     const { client, topic, group } = this.#settings;
     const { partition } = position;
-    const { errorCode, divergingEpoch, highWatermark, preferredReadReplica = -1 } = answer;
-    if (errorCode !== ErrorCode.NONE) return this.#handleFetchError(position, errorCode, answer);
+    const { errorCode, divergingEpoch, highWatermark, preferredReadReplica = -1 } = result;
+    if (errorCode !== ErrorCode.NONE) return this.#handleFetchError(position, errorCode, result);
     const { nowUs: atUs } = this.#host;
     if (preferredReadReplica !== -1) {
       const untilUs = atUs + this.#options.metadataMaxAgeUs;
@@ -335,7 +335,7 @@ export class Consumer implements Program {
       const stale = { highWatermark, acknowledgedEnd, atUs };
       this.#history.staleReads.push({ client, topic, partition, ...stale });
     }
-    const read = readBatches(answer, offset(position.offset));
+    const read = readBatches(result, offset(position.offset));
     if (read.nextOffset <= position.offset) return;
     const { records, nextOffset } = read;
     for (let from = 0, at = 1; at <= records.length; at++) {
@@ -357,7 +357,7 @@ export class Consumer implements Program {
   #handleFetchError(
     position: Position,
     errorCode: ErrorCode,
-    answer: FetchPartitionResponse | null = null,
+    result: FetchPartitionResponse | null = null,
   ): void {
     const { topic } = this.#settings;
     const { partition, readReplica } = position;
@@ -370,7 +370,7 @@ export class Consumer implements Program {
       return;
     }
     if (errorCode === ErrorCode.UNKNOWN_TOPIC_ID) this.#metadata.forgetTopic(topic);
-    const isHinted = this.#metadata.learnLeader(topic, partition, answer?.currentLeader ?? null);
+    const isHinted = this.#metadata.learnLeader(topic, partition, result?.currentLeader ?? null);
     if (isHinted) return;
     if (isInvalidMetadata(errorCode)) this.#metadata.forgetLeader(topic, partition);
     this.#backOff(position);
@@ -398,21 +398,21 @@ export class Consumer implements Program {
       })),
     };
     this.#network.send(node, request, { kind: "listOffsets" }, (reply) => {
-      const answers =
+      const results =
         reply.kind === "answered" && reply.response.api === "listOffsets"
           ? reply.response.partitions
           : null;
-      if (answers === null) this.#metadata.forgetNode(node);
+      if (results === null) this.#metadata.forgetNode(node);
       for (const position of positions) {
         position.isInFlight = false;
         if (this.#positions.get(position.partition) !== position) continue;
-        const answer = answers?.find(({ partition }) => partition === position.partition);
-        if (answer === undefined) this.#backOff(position);
-        else if (answer.errorCode !== ErrorCode.NONE)
-          this.#handleFetchError(position, answer.errorCode);
+        const result = results?.find(({ partition }) => partition === position.partition);
+        if (result === undefined) this.#backOff(position);
+        else if (result.errorCode !== ErrorCode.NONE)
+          this.#handleFetchError(position, result.errorCode);
         else {
           const isFirst = position.committed === -1 && position.notBeforeUs === 0;
-          this.#seek(position, answer.offset, isFirst ? "start" : "outOfRange", askedAtUs);
+          this.#seek(position, result.offset, isFirst ? "start" : "outOfRange", askedAtUs);
         }
       }
       this.#poll();
@@ -513,15 +513,15 @@ export class Consumer implements Program {
     this.#isCommitting = true;
     this.#sendToCoordinator(request, facts, (reply) => {
       this.#isCommitting = false;
-      const answers =
+      const results =
         reply?.kind === "answered" && reply.response.api === "offsetCommit"
           ? reply.response.partitions
           : [];
       let failure: ErrorCode = ErrorCode.NONE;
       for (const { position, committedOffset } of changed) {
-        const answer = answers.find(({ partition }) => partition === position.partition);
-        if (answer === undefined) continue;
-        if (answer.errorCode !== ErrorCode.NONE) failure = answer.errorCode;
+        const result = results.find(({ partition }) => partition === position.partition);
+        if (result === undefined) continue;
+        if (result.errorCode !== ErrorCode.NONE) failure = result.errorCode;
         else this.#committed(position, committedOffset, groupId);
       }
       if (failure !== ErrorCode.NONE) member.handleCoordinatorError(failure);

@@ -117,7 +117,11 @@ export class GroupMember {
     if (!isMember) return then();
     const { groupId, memberId } = this.#identity();
     const members = [{ memberId, groupInstanceId: null, reason: null }];
-    this.#send({ api: "leaveGroup", groupId, members }, () => then(), this.#factsOf("leaveGroup"));
+    this.#send(
+      { api: "leaveGroup", groupId, members },
+      () => then(),
+      this.#requestFacts("leaveGroup"),
+    );
   }
 
   end(): void {
@@ -154,7 +158,7 @@ export class GroupMember {
       keyType: CoordinatorType.GROUP,
       keys: [this.#group],
     };
-    const facts = this.#factsOf("findCoordinator");
+    const facts = this.#requestFacts("findCoordinator");
     const onReply = (reply: Reply<ClientResponse>): void => {
       if (round !== this.#round) return;
       const found =
@@ -195,7 +199,7 @@ export class GroupMember {
       this.#joined(reply.response);
     };
     const timeoutUs = sessionTimeoutMs * 1_000 + JOIN_MARGIN_US;
-    this.#send(request, onReply, this.#factsOf("joinGroup"), timeoutUs);
+    this.#send(request, onReply, this.#requestFacts("joinGroup"), timeoutUs);
   }
 
   #joined(response: JoinGroupResponse): void {
@@ -221,9 +225,9 @@ export class GroupMember {
     }));
     this.#metadata.want(subscribed.flatMap(({ topics }) => topics));
     // Refresh the metadata first; otherwise newly added partitions would be left unassigned.
-    this.#metadata.refresh(this.#topic, (isAnswered) => {
+    this.#metadata.refresh(this.#topic, (hasResponse) => {
       if (round !== this.#round) return;
-      if (!isAnswered) return this.#assign(members);
+      if (!hasResponse) return this.#assign(members);
       this.#assignedCounts = new Map(
         subscribed
           .flatMap(({ topics }) => topics)
@@ -253,7 +257,7 @@ export class GroupMember {
       this.#scheduleHeartbeat();
     };
     const timeoutUs = this.#sessionTimeoutMs * 1_000 + JOIN_MARGIN_US;
-    this.#send(request, onReply, this.#factsOf("syncGroup"), timeoutUs);
+    this.#send(request, onReply, this.#requestFacts("syncGroup"), timeoutUs);
   }
 
   #scheduleHeartbeat(): void {
@@ -338,7 +342,7 @@ export class GroupMember {
     return { groupId: this.#group, generationId, memberId, groupInstanceId: null };
   }
 
-  #factsOf(api: GroupApi): RequestFacts {
+  #requestFacts(api: GroupApi): RequestFacts {
     return { kind: "group", api, group: this.#group };
   }
 

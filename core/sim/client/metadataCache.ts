@@ -15,7 +15,7 @@ interface KnownLeader {
 }
 
 /** Called after a refresh. If no broker responded, the cache is unchanged. */
-type Refreshed = (isAnswered: boolean) => void;
+type Refreshed = (hasResponse: boolean) => void;
 
 /** The errors after which a client refreshes its metadata (Kafka: InvalidMetadataException). */
 const INVALID_METADATA: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
@@ -46,7 +46,7 @@ export class MetadataCache {
   readonly #topics = new Map<string, string>();
   #brokers: readonly NodeId[];
   #controller: NodeId | null = null;
-  #lastAsked = -1;
+  #lastQueried = -1;
   /** The topics included in every refresh. */
   readonly #wanted = new Set<string>();
   /** Callbacks for the refresh in flight. */
@@ -75,8 +75,8 @@ export class MetadataCache {
   }
 
   /** The topic name of a response, which may carry only the topic ID. Returns "" for an unknown ID. */
-  topicOf(answer: { readonly topic: string; readonly topicId: string }): string {
-    return answer.topic === "" ? (this.#topics.get(answer.topicId) ?? "") : answer.topic;
+  topicOf(result: { readonly topic: string; readonly topicId: string }): string {
+    return result.topic === "" ? (this.#topics.get(result.topicId) ?? "") : result.topic;
   }
 
   get controller(): NodeId | null {
@@ -138,8 +138,8 @@ export class MetadataCache {
   }
 
   #advance(): NodeId {
-    this.#lastAsked = (this.#lastAsked + 1) % this.#brokers.length;
-    return this.#brokers[this.#lastAsked] ?? nodeId(1);
+    this.#lastQueried = (this.#lastQueried + 1) % this.#brokers.length;
+    return this.#brokers[this.#lastQueried] ?? nodeId(1);
   }
 
   /** Adds topics to every later refresh. */
@@ -172,12 +172,12 @@ export class MetadataCache {
     this.#mayRefreshAtUs = this.#host.nowUs + this.#options.clientRetryBackoffUs;
     const onReply: Parameters<NetworkClient["send"]>[3] = (reply) => {
       this.#isRefreshing = false;
-      const isAnswer = reply.kind === "answered" && reply.response.api === "metadata";
-      if (isAnswer && reply.response.api === "metadata") this.#learn(reply.response);
+      const hasMetadata = reply.kind === "answered" && reply.response.api === "metadata";
+      if (hasMetadata && reply.response.api === "metadata") this.#learn(reply.response);
       else this.forgetNode(node);
       const callbacks = this.#onRefreshed;
       this.#onRefreshed = [];
-      for (const callback of callbacks) callback(isAnswer);
+      for (const callback of callbacks) callback(hasMetadata);
     };
     this.#network.send(node, request, { kind: "metadata" }, onReply, part);
   }

@@ -73,7 +73,7 @@ export class RequestLog {
         (row): row is Row => row !== undefined && row.id > oldestId && matchesRequest(match, row),
       )
       .sort((one, other) => one.id - other.id)
-      .map(requestOf);
+      .map(toClusterRequest);
   }
 
   /** Forgets all requests so far, and which lines have been logged. */
@@ -88,7 +88,7 @@ export class RequestLog {
     const isNew = id > this.#lastId;
     if (isNew) this.#lastId = id;
     if (id >= this.#firstId && id > this.#lastId - REQUESTS_KEPT) {
-      this.#rows[(id - this.#firstId) % REQUESTS_KEPT] = rowOf(exchange);
+      this.#rows[(id - this.#firstId) % REQUESTS_KEPT] = toRow(exchange);
     }
     if (isNew && exchange.fault !== null) this.#logHit(exchange, exchange.fault);
     if (clientId === OWN_CLIENT_ID || (outcome !== "error" && outcome !== "disconnected")) return;
@@ -112,7 +112,7 @@ export class RequestLog {
   }
 }
 
-function rowOf(exchange: Exchange): Row {
+function toRow(exchange: Exchange): Row {
   const { id, atUs, clientId, node, api, apiVersion, targets, outcome, fault } = exchange;
   const { request, response, metadata } = exchange;
   const acks = request?.api === "produce" ? request.acks : null;
@@ -140,7 +140,7 @@ function rowOf(exchange: Exchange): Row {
   };
 }
 
-function requestOf({ targets, errors, ...facts }: Row): ClusterRequest {
+function toClusterRequest({ targets, errors, ...facts }: Row): ClusterRequest {
   return {
     ...facts,
     topics: [...new Set(targets.flatMap(({ topic }) => topic ?? []))],

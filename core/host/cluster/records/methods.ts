@@ -171,7 +171,7 @@ export function recordMethods(context: ClusterContext): RecordMethods {
       );
       const { partitionCount, replicationFactor } = action;
       const wanted = { topic, partitionCount, replicationFactor, configs: configsOf(action) };
-      await createTopic(client, call, wanted, nodeOf(where, node) ?? undefined);
+      await createTopic(client, call, wanted, readNode(where, node) ?? undefined);
       return { topic, partitions: partitionCount, replicationFactor };
     },
 
@@ -189,7 +189,7 @@ export function recordMethods(context: ClusterContext): RecordMethods {
       if (isIdempotent && acks !== -1) {
         throw new TypeError(`${where}: An idempotent producer needs acks=all.`);
       }
-      const delivery = { acks, isIdempotent, node: nodeOf(where, options.node) };
+      const delivery = { acks, isIdempotent, node: readNode(where, options.node) };
       const call = new Call(context, { timeoutMs });
       return (await writer.write(call, topic, [record], delivery))[0];
     },
@@ -215,7 +215,7 @@ export function recordMethods(context: ClusterContext): RecordMethods {
     async consume(where, options: ConsumeOptions) {
       const optional = { ...READ, node: ANY };
       checkFields(where, options, { required: { topic: TOPIC }, optional });
-      const node = nodeOf(where, options.node);
+      const node = readNode(where, options.node);
       return await readTopic(client, new Call(context, options), options.topic, options, node);
     },
 
@@ -273,6 +273,6 @@ function withTopic<Options extends object>(
   return fields as Options & { readonly topic: string };
 }
 
-function nodeOf(where: string, node: BrokerId | null | undefined): number | null {
+function readNode(where: string, node: BrokerId | null | undefined): number | null {
   return node === undefined || node === null ? null : brokerId(where, node);
 }

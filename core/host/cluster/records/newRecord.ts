@@ -3,6 +3,7 @@ import { custom } from "../../../base/field.ts";
 import type { AnyField, FieldTable } from "../../../base/field.ts";
 import { partition } from "../../../broker/console/commands.ts";
 import type { RecordHeaderField } from "../../../wire/recordBatch.ts";
+import type { Outgoing } from "../../client/producer.ts";
 import { checkFields, checkValue, isObject } from "../arguments.ts";
 
 /** A key or value. Strings are encoded as UTF-8. */
@@ -23,15 +24,6 @@ export interface NewRecord {
   readonly partition?: number;
   /** A Date, or milliseconds since the Unix epoch. Default: the cluster's current time. */
   readonly timestamp?: number | Date;
-}
-
-/** A validated record, with its data as bytes. */
-export interface Outgoing {
-  readonly key: Uint8Array | null;
-  readonly value: Uint8Array | null;
-  readonly headers: readonly RecordHeaderField[];
-  readonly partition: number | undefined;
-  readonly timestampMs: number | undefined;
 }
 
 /** The largest difference between two timestamps that a batch can encode. */
@@ -73,8 +65,8 @@ export function readRecord(
   });
   const { key = null, value, headers, timestamp } = record;
   return {
-    key: bytesOf(key),
-    value: bytesOf(value),
+    key: toBytes(key),
+    value: toBytes(value),
     headers: headers === undefined ? [] : readHeaders(where, headers),
     partition: record.partition,
     timestampMs: timestamp === undefined ? undefined : Number(timestamp),
@@ -99,7 +91,7 @@ function readHeaders(where: string, headers: Iterable<unknown> | object): Record
   return pairs.flatMap(([key, values]) =>
     [values].flat().map((value) => {
       checkValue(where, `header "${key}"`, value, DATA);
-      return { key, value: bytesOf(value as RecordData) };
+      return { key, value: toBytes(value as RecordData) };
     }),
   );
 }
@@ -109,7 +101,7 @@ function isHeader(pair: unknown): boolean {
 }
 
 /** Copies bytes, because the caller may reuse its buffer before the record is sent. */
-function bytesOf(data: RecordData): Uint8Array | null {
+function toBytes(data: RecordData): Uint8Array | null {
   if (data === null) return null;
   return typeof data === "string" ? Buffer.from(data, "utf8") : Buffer.from(data);
 }

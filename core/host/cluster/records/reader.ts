@@ -142,7 +142,8 @@ export async function readPartition(
     const before = next;
     for (const batch of errorCode === ErrorCode.NONE ? decodeBatches(key, fetched) : []) {
       for (const record of batch.records) {
-        if (record.offset >= before) records.push(recordOf(topic, partition, record, encoding));
+        if (record.offset >= before)
+          records.push(toTopicRecord(topic, partition, record, encoding));
       }
       next = Math.max(next, batch.header.lastOffset + 1);
     }
@@ -195,7 +196,7 @@ function decodeBatches(key: string, { records, abortedTransactions }: FetchParti
   });
 }
 
-function recordOf(
+function toTopicRecord(
   topic: string,
   partition: number,
   record: BatchRecord,
@@ -204,7 +205,7 @@ function recordOf(
   const headers = new Map<string, AnyRecord["headers"][string]>();
   for (const { key, value } of record.headers) {
     const earlier = headers.get(key);
-    const data = dataOf(value, encoding);
+    const data = decodeData(value, encoding);
     if (Array.isArray(earlier)) earlier.push(data);
     else headers.set(key, earlier === undefined ? data : [earlier, data]);
   }
@@ -213,14 +214,14 @@ function recordOf(
     partition,
     offset: record.offset,
     timestamp: record.timestampMs,
-    key: dataOf(record.key, encoding),
-    value: dataOf(record.value, encoding),
+    key: decodeData(record.key, encoding),
+    value: decodeData(record.value, encoding),
     headers: headers.size === 0 ? {} : Object.fromEntries(headers),
   };
 }
 
 /** Copies the bytes, so that a record neither shares nor retains the broker's response. */
-function dataOf(bytes: Uint8Array | null, encoding?: Encoding): Bytes | string | null {
+function decodeData(bytes: Uint8Array | null, encoding?: Encoding): Bytes | string | null {
   if (bytes === null) return null;
   const copy = Buffer.from(bytes);
   return encoding === undefined ? copy : copy.toString(encoding);

@@ -45,7 +45,7 @@ export class Reset {
   constructor({ world }: ClusterContext, client: Client) {
     this.#client = client;
     this.#topics = metadataOf(world).topics;
-    this.#startCount = startCountOf(world);
+    this.#startCount = countStarts(world);
   }
 
   async run(call: Call): Promise<void> {
@@ -54,10 +54,10 @@ export class Reset {
     await call.until((world) => {
       checkHealthy(world);
       // After a quick restart, the metadata still describes the broker's previous incarnation as healthy.
-      if (startCountOf(world) === this.#startCount || world.isSettled) return;
+      if (countStarts(world) === this.#startCount || world.isSettled) return;
       throw new NotYet("The restarted brokers have not caught up.");
     });
-    this.#startCount = startCountOf(call.context.world);
+    this.#startCount = countStarts(call.context.world);
     call.madeProgress();
     await this.#deleteDynamicConfigs(call);
     await this.#abortTransactions(call);
@@ -204,7 +204,7 @@ export class Reset {
 
   async #create(call: Call, initial: TopicMetadata): Promise<void> {
     const { topic, partitionCount, replicationFactor } = initial;
-    const wanted = { topic, partitionCount, replicationFactor, configs: configsOf(initial) };
+    const wanted = { topic, partitionCount, replicationFactor, configs: creatableConfigs(initial) };
     for (let attempt = 0; ; attempt++) {
       try {
         await createTopic(this.#client, call, wanted);
@@ -251,7 +251,7 @@ export class Reset {
   async #configure(call: Call, wanted: TopicMetadata): Promise<void> {
     const { topic } = wanted;
     const resource = { resourceType: ConfigResourceType.TOPIC, resourceName: topic };
-    const resources = [{ ...resource, configs: configsOf(wanted) }];
+    const resources = [{ ...resource, configs: creatableConfigs(wanted) }];
     await this.#client.request(call, {
       route: toController,
       request: { api: "alterConfigs", resources, validateOnly: false },
@@ -276,7 +276,7 @@ function checkInitialDelayOver(world: World, groupId: string): void {
   if (group.phaseDeadlineUs <= latestUs) throw new NotYet(`Group "${groupId}" is not empty yet.`);
 }
 
-function startCountOf({ processes }: World): number {
+function countStarts({ processes }: World): number {
   return processes.reduce((sum, { incarnation }) => sum + incarnation, 0);
 }
 
@@ -309,6 +309,6 @@ function hasSameConfigs(a: TopicMetadata, b: TopicMetadata): boolean {
   return isDeepStrictEqual(valuesOf(a), valuesOf(b));
 }
 
-function configsOf(topic: TopicMetadata): CreatableTopic["configs"] {
+function creatableConfigs(topic: TopicMetadata): CreatableTopic["configs"] {
   return Array.from(ownConfigs(topic, {}), ([name, value]) => ({ name, value }));
 }

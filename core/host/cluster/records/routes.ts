@@ -87,7 +87,7 @@ export function toLeader(
     const { replicas, leaderEpoch } = known;
     const { replicationMode, minInsyncReplicas } = current.config;
     const inSyncMin = needsReplicas ? Math.min(minInsyncReplicas, replicas.length) : 1;
-    const needed = replicationMode === "raft" ? majorityOf(replicas) : inSyncMin;
+    const needed = replicationMode === "raft" ? majoritySize(replicas) : inSyncMin;
     requireRunning(world, replicas, needed, `${key} needs ${needed} of its replicas`);
     const [leader] = activeBrokers(world)
       .filter((broker) => broker.replicas.get(key)?.topicId === topicId)
@@ -138,7 +138,7 @@ function obstacles({ processes, cuts }: World): string {
 
 function requireQuorum(world: World, problem: string): void {
   const members = memberIds(metadataOf(world));
-  const needed = majorityOf(members);
+  const needed = majoritySize(members);
   requireRunning(world, members, needed, `${problem}. An election needs ${needed} brokers`);
 }
 
@@ -154,4 +154,4 @@ function requireRunning(
   throw new Outage(`${problem}, but ${nodeNames(down)} ${are} not running. Use restart().`);
 }
 
-const majorityOf = (nodes: readonly number[]): number => Math.floor(nodes.length / 2) + 1;
+const majoritySize = (nodes: readonly number[]): number => Math.floor(nodes.length / 2) + 1;

@@ -74,7 +74,7 @@ export class Login {
       return isKnown ? step : rejected("SaslHandshake", this.#whyUnsupported(request.mechanism));
     }
     if (step.kind === "pass" || (step.kind === "reply" && step.outcome !== "rejected")) return step;
-    if (this.#mechanism !== null) return rejected("SaslAuthenticate", this.#whyRefused());
+    if (this.#mechanism !== null) return rejected("SaslAuthenticate", this.#rejectionReason());
     this.#clientId = decodeRequest(frame).header?.clientId ?? this.#clientId;
     return rejected(
       "SASL login",
@@ -96,7 +96,7 @@ export class Login {
   }
 
   /** An unknown name is not shown, because it may be a password in the wrong field. */
-  #whyRefused(): string {
+  #rejectionReason(): string {
     const names = [...(this.#accounts?.byName.keys() ?? [])];
     if (this.#user === null) {
       return `The client did not send a valid ${this.#mechanism} login. Check its user name and password.`;

@@ -22,7 +22,7 @@ export async function advanceTime(context: ClusterContext, ms: number): Promise<
   const { disconnected, silent } = await findDeadMembers(context);
   age(disconnected);
   let doneMs = 0;
-  for (const stopMs of stopsOf(context.world, ms)) {
+  for (const stopMs of cleaningTimes(context.world, ms)) {
     context.act({ kind: "advanceTime", ms: stopMs - doneMs });
     doneMs = stopMs;
     await cleanLogs(context);
@@ -45,7 +45,7 @@ function awaitReplication(context: ClusterContext): Promise<void> {
  * The points, in ascending order up to `ms`, at which to clean the logs. A single jump would keep every
  * tombstone, because delete.retention.ms starts at the first compaction that sees it.
  */
-function stopsOf({ processes }: World, ms: number): number[] {
+function cleaningTimes({ processes }: World, ms: number): number[] {
   const stops = new Set([ms]);
   const broker = mostUpToDateBroker(processes);
   for (const topic of broker?.metadata.topics.values() ?? []) {

@@ -29,10 +29,10 @@ export async function findDeadMembers(
 ): Promise<{ readonly disconnected: DeadMember[]; readonly silent: DeadMember[] }> {
   const { world } = context;
   // A client may have been killed just now, and its closed sockets take a few turns of the event loop to show.
-  for (let turn = 0; turn < CLOSE_TURNS && membersOf(world).length > 0; turn++) {
+  for (let turn = 0; turn < CLOSE_TURNS && listMembers(world).length > 0; turn++) {
     await waitAtMost(context, 1_000 + world.options.clientLatencyMaxUs);
   }
-  let suspects = membersOf(world);
+  let suspects = listMembers(world);
   await waitAtMost(context, SIGN_OF_LIFE_US + 4 * world.options.clientLatencyMaxUs, () => {
     suspects = suspects.filter(
       (suspect) => !isConnected(world, suspect) || !isAlive(world, suspect),
@@ -46,7 +46,7 @@ export async function findDeadMembers(
   return { disconnected: named(false), silent: named(true) };
 }
 
-function membersOf({ processes }: World): Suspect[] {
+function listMembers({ processes }: World): Suspect[] {
   return processes
     .flatMap(({ broker }) => broker?.groups ?? [])
     .flatMap(({ groupId: group, members }) =>
