@@ -73,6 +73,9 @@ function dispatch(intent: Intent, parts: IntentParts): void {
       if (playback.getSnapshot().value === "scrubbing") return player.scrub(toUs);
       return player.jump({ kind: "seek", toUs });
     }
+    case "runFor":
+      playback.send({ type: "jump" });
+      return player.jump(intent);
     case "nextEvent":
     case "previousEvent":
       playback.send({ type: "jump" });

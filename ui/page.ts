@@ -230,6 +230,8 @@ export type Intent =
   | { readonly kind: "setSpeed"; readonly speed: number }
   | { readonly kind: "scrubStart" | "scrubEnd" }
   | { readonly kind: "seek"; readonly atUs: number }
+  /** Simulates this much time without playing it, and pauses. */
+  | { readonly kind: "runFor"; readonly spanUs: number }
   | { readonly kind: "selectNode"; readonly node: string }
   | { readonly kind: "selectPartition"; readonly partition: string }
   | { readonly kind: "setDensity"; readonly density: PageState["density"] }

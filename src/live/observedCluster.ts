@@ -156,6 +156,8 @@ export class ObservedCluster implements SessionPort {
       case "seek":
       case "scrub":
         return this.#show(command.toUs);
+      case "runFor":
+        return this.#show(this.#nowUs + command.spanUs);
       case "step":
         return this.#show(this.#nowUs + command.direction * STEP_US);
       case "seekEnd":

@@ -17,6 +17,8 @@ export type Command =
   /** Jumps during a drag, immediately showing the nearest keyframe. */
   | { readonly kind: "scrub"; readonly toUs: number }
   | { readonly kind: "seekEnd" }
+  /** Jumps ahead by `spanUs`, and extends the run if it ends earlier. */
+  | { readonly kind: "runFor"; readonly spanUs: number }
   /** Steps forward or back. `node` selects whose Ready loop or clock is stepped. */
   | {
       readonly kind: "step";

@@ -162,6 +162,8 @@ export class Session {
         return this.#playhead.scrub(Math.min(command.toUs, this.#branches.current.endUs));
       case "seekEnd":
         return this.#playhead.seek(this.#branches.current.endUs);
+      case "runFor":
+        return this.#runFor(command.spanUs);
       case "step":
         return this.#playhead.step(command.direction, command.by, command.node);
       case "inspect":
@@ -225,6 +227,13 @@ export class Session {
       else quietSinceUs ??= replay.nowUs;
       if (quietSinceUs !== null && replay.nowUs - quietSinceUs >= QUIET_US) return;
     }
+  }
+
+  /** Only a live cluster itself can extend its run. */
+  *#runFor(spanUs: number): Steps {
+    const { isLive, endUs } = this.#branches.current;
+    const toUs = this.#limit(this.nowUs + spanUs);
+    yield* this.#playhead.seek(isLive ? Math.min(toUs, endUs) : toUs);
   }
 
   *#act(action: ActionBody | ProduceByKey): Steps {

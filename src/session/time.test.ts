@@ -20,6 +20,19 @@ const LONG: Run = { ...threeBrokers(7), actions: [...threeBrokers(7).actions, ..
 
 const scrub = (toUs: number): Command => ({ kind: "scrub", toUs });
 
+describe("running for a span of time", () => {
+  test("extends the run by exactly that span, also from the past", () => {
+    const page = openPage(LONG, END_US);
+    page.ask({ kind: "runFor", spanUs: 250_001 });
+    const endUs = END_US + 250_001;
+    expect(page.frame).toMatchObject({ nowUs: endUs, endUs, inPast: false });
+    page.ask({ kind: "seek", toUs: END_US });
+    page.ask({ kind: "runFor", spanUs: 1_000_000 });
+    const { nowUs, traceHash } = openPage(LONG, END_US + 1_000_000).frame;
+    expect(page.frame).toMatchObject({ nowUs, endUs: nowUs, traceHash });
+  });
+});
+
 describe("a drag across a long run", () => {
   test("immediately shows keyframes that match the world at their times", () => {
     const page = openPage(LONG, END_US);

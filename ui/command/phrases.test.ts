@@ -6,6 +6,7 @@ describe("typed phrases", () => {
   test.each([
     ["go to 1.5", "Go to 1.500 s", { kind: "seek", atUs: 1_500_000 }],
     ["0.25 s", "Go to 0.250 s", { kind: "seek", atUs: 250_000 }],
+    ["run for 2.5", "Run for 2.500 s", { kind: "runFor", spanUs: 2_500_000 }],
     ["open seed 7", "Open seed 7", { kind: "openSeed", text: "7" }],
     [
       "scenario five-brokers",
@@ -72,6 +73,7 @@ describe("typed phrases", () => {
     const disabledReason = (text: string): string | null | undefined =>
       readPhrase(text, pageWith())?.disabledReason;
     expect(disabledReason("go to 9")).toBe("The run currently ends at 2.000 s.");
+    expect(disabledReason("run for 3601")).toBe("The limit is 3600 s at a time.");
     expect(disabledReason("speed 99")).toBe("Speed must be between 1/1000 and 10×.");
     expect(disabledReason("clock n1 5")).toContain("between 10 and 1000 percent");
     expect(disabledReason("clock n1 100")).toBe("The clock already runs at this rate.");

@@ -2,6 +2,7 @@ import { fieldError } from "@chronik/core/view";
 import { ACKS } from "../form/acks.ts";
 import { SPEEDS, speedText } from "../geometry/speedSteps.ts";
 import type { PageState } from "../page.ts";
+import { playDisabledReason } from "../time/playButton.ts";
 import { formatSeconds } from "../timeText.ts";
 import { acts, does, firstReason, forAction } from "./command.ts";
 import type { Command, Effect } from "./command.ts";
@@ -25,6 +26,8 @@ interface PhraseCommand {
   readonly disabledReason?: string | null;
 }
 
+const RUN_FOR_MAX_S = 3_600;
+
 const PHRASES: readonly Phrase[] = [
   {
     form: "Go to … (time in seconds)",
@@ -39,6 +42,22 @@ const PHRASES: readonly Phrase[] = [
           `The run currently ends at ${formatSeconds(playback.endUs)}.`,
         ]),
         does: does({ kind: "seek", atUs }),
+      };
+    },
+  },
+  {
+    form: "Run for … (time in seconds)",
+    words: "skip ahead advance simulate",
+    pattern: /^run for (?<seconds>\d+(?:\.\d*)?) ?s?$/i,
+    read: ({ seconds }, state) => {
+      const spanUs = Math.round(Number(seconds) * 1e6);
+      const isTooLong = Number(seconds) > RUN_FOR_MAX_S;
+      return {
+        name: `Run for ${formatSeconds(spanUs)}`,
+        disabledReason:
+          playDisabledReason(state) ??
+          firstReason([isTooLong, `The limit is ${RUN_FOR_MAX_S} s at a time.`]),
+        does: does({ kind: "runFor", spanUs }),
       };
     },
   },
