@@ -68,8 +68,8 @@ function createOptions(files) {
     markdownItOptions: { html: true, linkify: false },
     // Comments refer to neighboring members, and `kind` comes first in a union.
     sort: ["source-order"],
-    // The private table from which `ClientRequest` is derived with `typeof`.
-    intentionallyNotExported: ["TABLES"],
+    // Private tables from which `ClientRequest` and `ActName` are derived with `typeof`.
+    intentionallyNotExported: ["TABLES", "OTHER_KINDS"],
     useFirstParagraphOfCommentAsSummary: true,
     validation: { notExported: true, invalidLink: true },
   };

@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { suggest } from "../cluster/arguments.ts";
+import { suggest } from "../terminal/suggest.ts";
 import { version } from "../packageFiles.ts";
 import { CommandError } from "../terminal/commandError.ts";
 import { describeFileError, isSystemError } from "../terminal/fileError.ts";

@@ -1,8 +1,8 @@
 /** Validates arguments at run time, because vitest and tsx run tests without checking their types. */
 import { inspect } from "node:util";
-import { editDistance } from "../../base/editDistance.ts";
 import { custom, validationError } from "../../base/field.ts";
 import type { AnyField, FieldTable } from "../../base/field.ts";
+import { suggest } from "../terminal/suggest.ts";
 
 /** A broker: its id, such as 2, or its name, such as "n2". */
 export type BrokerId = number | `n${number}`;
@@ -79,24 +79,6 @@ export function brokerId(where: string, broker: unknown): number {
 
 function isBrokerId(value: unknown): value is BrokerId {
   return Number.isInteger(value) || (typeof value === "string" && /^n\d+$/.test(value));
-}
-
-/** A sentence that names the known name closest to `name`, or lists them all if none is close. */
-export function suggest(name: string, known: readonly string[]): string {
-  const typed = name.toLowerCase();
-  let best: string | null = null;
-  let bestDistance = Infinity;
-  for (const candidate of known) {
-    const other = candidate.toLowerCase();
-    const distance = editDistance(typed, other);
-    const isPart =
-      Math.min(typed.length, other.length) >= 3 && (typed.includes(other) || other.includes(typed));
-    if (distance < bestDistance && (isPart || distance <= Math.ceil(typed.length / 3))) {
-      [best, bestDistance] = [candidate, distance];
-    }
-  }
-  if (best !== null) return `Did you mean "${best}"?`;
-  return known.length === 0 ? "There are none." : `Expected one of: ${known.join(", ")}.`;
 }
 
 /** Formats a value for an error message. */

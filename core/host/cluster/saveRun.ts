@@ -21,11 +21,7 @@ export interface SaveOptions {
   readonly at?: ActName;
 }
 
-/**
- * The names of the methods that act on a cluster.
- *
- * @useDeclaredType
- */
+/** The name of a method that acts on a cluster, such as "kill" or "injectFault". */
 export type ActName = ActionBody["kind"] | keyof typeof OTHER_KINDS | "seed" | "reset";
 
 /** Methods whose name differs from their action's kind. */

@@ -6,7 +6,7 @@ import type { Directive } from "../../../datadriven/dataFile.ts";
 import { ACTIONS, isActionKind, tableOf } from "../../../sim/actions/actions.ts";
 import type { ActionBody } from "../../../sim/index.ts";
 import { actionOf } from "../../../sim/story/storyAction.ts";
-import { suggest } from "../../cluster/arguments.ts";
+import { suggest } from "../../terminal/suggest.ts";
 import type { Cluster } from "../../cluster/testCluster.ts";
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -10,7 +10,7 @@ import { memberIds, partitionKey } from "../../../metadata/index.ts";
 import type { ClusterMetadata, PartitionKey, TopicMetadata } from "../../../metadata/index.ts";
 import type { World } from "../../../sim/index.ts";
 import { mostUpToDateBroker } from "../../../sim/mostUpToDateBroker.ts";
-import { suggest } from "../arguments.ts";
+import { suggest } from "../../terminal/suggest.ts";
 import { Failure, NotYet, Outage } from "./call.ts";
 
 /** @throws Failure, or NotYet while the cluster may still provide the broker. */
