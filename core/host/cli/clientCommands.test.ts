@@ -157,7 +157,7 @@ test.each([
   [["consume", "nothing"], 1, /Topic nothing does not exist\./],
   [["consume", "a", "--from", "later"], 2, /--from must be beginning, end, an offset, or a time/],
   [["produce", "a", "--acks", "2"], 2, /--acks must be all, 1 or 0, not "2"/],
-  [["produce", "a", "--file", join(folder, "none")], 1, /no such file/],
+  [["produce", "a", "--file", join(folder, "none")], 1, /none: it does not exist/],
 ])("rejects %j with an error message", async (args, code, message) => {
   expect(await run(...args)).toMatchObject({ code, out: "", err: expect.stringMatching(message) });
 });
