@@ -65,7 +65,8 @@ const SETTINGS: readonly Setting[] = [
   {
     name: "replica.selector.class",
     value: "CLASS",
-    meaning: "Kafka's RackAwareReplicaSelector lets consumers read from a replica in their rack",
+    meaning:
+      "set to Kafka's RackAwareReplicaSelector to let consumers read from a replica in their rack",
     mayBeEmpty: true,
     read: (text) => {
       if (/(^|\.)RackAwareReplicaSelector$/.test(text)) return { rackAwareReplicaSelector: true };
