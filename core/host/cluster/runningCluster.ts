@@ -1,6 +1,5 @@
 import { createWorld } from "../../sim/createWorld.ts";
 import type { ActionBody, ActionResult, World } from "../../sim/index.ts";
-import { enableNativeCode } from "../native.ts";
 import { NOT_BUILT, pageFolder } from "../packageFiles.ts";
 import { LivePage } from "../web/livePage.ts";
 import { startAction } from "./actions/methods.ts";
@@ -39,7 +38,6 @@ export class RunningCluster {
   constructor(options: ClusterOptions, gateway: Gateway) {
     const { seed = 1, onLog } = options;
     this.#gateway = gateway;
-    enableNativeCode();
     const run = { seed, options: runOptionsOf(options, gateway.ports), actions: [] };
     const world = createWorld(run, {
       recording: new CompressedRecording((reason) => this.#write(reason)),
