@@ -4,40 +4,40 @@ test(
   "an acknowledged record survives a crash of its leader",
   { tag: "@quick" },
   async ({ cluster }) => {
-    await cluster.open();
-    await cluster.runFast();
+    await cluster.open("?seed=1042&paused=1");
     const first = await cluster.leader();
 
     // Pick a partition that the controller leads, so that one crash forces both leaders to change.
     const partition = await partitionLedBy(cluster, first.name);
     await cluster.produce({ to: first.name, partition, key: "k1", value: "before the crash" });
+    await cluster.runFor(1);
     await expect(cluster.requests().first()).toContainText("offset 0");
 
     await cluster.kill(first.name);
     await expect(cluster.node(first.name)).toHaveAccessibleName(/ without power /);
+    await cluster.runFor(10);
     await expect(cluster.leaderGlyph()).toBeVisible();
     const second = await cluster.leader();
     expect(second.name).not.toBe(first.name);
     expect(second.term).toBeGreaterThan(first.term);
 
-    await expect.poll(() => cluster.partitionLeader(partition)).not.toBe(first.name);
     const newLeader = await cluster.partitionLeader(partition);
+    expect(newLeader).not.toBe(first.name);
     await cluster.produce({ to: newLeader, partition, key: "k2", value: "after the crash" });
+    await cluster.runFor(1);
     await expect(cluster.requests().first()).toContainText("offset 1");
 
     await cluster.readBack(partition);
+    await cluster.runFor(1);
     await expect(cluster.requests().first()).toContainText("before the crash");
     await expect(cluster.requests().first()).toContainText("after the crash");
 
     await cluster.restart(first.name);
+    await cluster.runFor(5);
     await expect(cluster.node(first.name)).toHaveAccessibleName(
       new RegExp(`^${first.name}, follower in term ${second.term}`),
     );
-    const facts = (name: string) => cluster.logFacts(name);
-    await expect
-      .poll(async () => (await facts(first.name)) === (await facts(second.name)))
-      .toBe(true);
-    await cluster.pauseTime();
+    expect(await cluster.logFacts(first.name)).toBe(await cluster.logFacts(second.name));
     const [old, current] = await Promise.all([
       logEntries(cluster, first.name),
       logEntries(cluster, second.name),

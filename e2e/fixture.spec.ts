@@ -37,6 +37,34 @@ test("leader() waits for a leader during playback, but throws if playback is pau
   expect((await cluster.leader()).term).toBeGreaterThan(first.term);
 });
 
+test("runFor() and runUntil() advance simulated time reproducibly", async ({ cluster }) => {
+  const failOver = async (): Promise<string> => {
+    await cluster.open("?seed=1042&paused=1");
+    const start = await cluster.seconds();
+    await cluster.runFor(1.234);
+    expect(await cluster.seconds()).toBeCloseTo(start + 1.234, 3);
+    const old = await cluster.leader();
+    await cluster.kill(old.name);
+    // Until the election is over, `leader()` has nothing to return.
+    await cluster.runUntil(async () => (await cluster.leader()).term > old.term);
+    return cluster.hash();
+  };
+  const hash = await failOver();
+  expect(await failOver()).toBe(hash);
+});
+
+test("runUntil() plays for a condition that waits, and gives up on one that stays false", async ({
+  cluster,
+}) => {
+  await cluster.open("?seed=1042&paused=1");
+  await cluster.produce({ topic: "orders", value: "v" });
+  const acknowledged = cluster.requests().filter({ hasText: "offset 0" });
+  await cluster.runUntil(async () => (await acknowledged.textContent()) !== null);
+  await cluster.powerCut();
+  await expect(cluster.runUntil(async () => false)).rejects.toThrow("after 300 simulated seconds");
+  await expect(cluster.runFor(4_000)).rejects.toThrow("The limit is 3600 s");
+});
+
 test("open() waits only for the panels that an embedded page has", async ({ cluster }) => {
   await cluster.open("?seed=1042&embed=1");
   expect((await cluster.leader()).term).toBe(1);

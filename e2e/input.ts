@@ -1,8 +1,7 @@
 import { expect } from "@playwright/test";
 import type { Locator, Page } from "@playwright/test";
-import { attributesOf, busyPanel, FOR_PLAYBACK, STALLED_MS } from "./fixture/waiting.ts";
+import { attributesOf, BUSY_PANEL, FOR_PLAYBACK } from "./fixture/waiting.ts";
 import { whenPossible, whenPresent, type Patience } from "./fixture/waiting.ts";
-import { slowExpect } from "./slowExpect.ts";
 
 /**
  * The input method for a command. Every command works with each method and has the same name in all of them,
@@ -30,9 +29,13 @@ export interface CommandPath {
   readonly patience: Patience;
 }
 
-/** While paused, waits until the page reflects the last action. */
+/**
+ * While paused, waits until the page reflects the last action. Simulating can take any time, so only the
+ * test's timeout applies. Polls in the page, because `expect` backs off to long intervals.
+ */
 export async function settled(page: Page): Promise<void> {
-  await slowExpect(busyPanel(page)).toHaveCount(0);
+  const options = { polling: 20, timeout: 0 };
+  await page.waitForFunction((busy) => document.querySelector(busy) === null, BUSY_PANEL, options);
 }
 
 /** Runs a command on an object using the given input method. */
@@ -73,21 +76,44 @@ export async function runInPalette(
   patience = FOR_PLAYBACK,
 ): Promise<void> {
   await page.keyboard.press("Control+k");
-  const palette = page.getByRole("dialog", { name: "Commands" });
+  const palette = paletteIn(page);
   await whenPresent(palette, `Cannot run "${command}": Ctrl+K did not open the palette.`);
   const field = palette.getByRole("combobox", { name: "Command" });
   await field.fill(text);
   const option = palette.getByRole("option", { name: command, exact: true }).first();
   try {
-    const obstacle = () => obstacleTo(command, option, palette.getByRole("option"));
+    const obstacle = async (): Promise<string | null> => {
+      if (await option.evaluateAll(clickIfEnabled)) return null;
+      const reason = await obstacleTo(command, option, palette.getByRole("option"));
+      return reason ?? obstacle();
+    };
     await whenPossible(page, obstacle, patience);
-    await option.click({ timeout: Math.max(STALLED_MS, patience.playingMs) });
   } catch (error) {
     await page.keyboard.press("Escape");
     throw error;
   }
   await expect(palette).toBeHidden();
   await settled(page);
+}
+
+/** Whether the page has a palette that lists a command starting with this text. */
+export async function offersCommand(page: Page, text: string): Promise<boolean> {
+  await page.keyboard.press("Control+k");
+  const palette = paletteIn(page);
+  if (!(await palette.isVisible())) return false;
+  await palette.getByRole("combobox", { name: "Command" }).fill(text);
+  const count = await palette.getByRole("option", { name: new RegExp(`^${text}`) }).count();
+  await page.keyboard.press("Escape");
+  return count > 0;
+}
+
+const paletteIn = (page: Page): Locator => page.getByRole("dialog", { name: "Commands" });
+
+/** Runs in the page. Playwright's own click waits for several frames, which are slow on a busy machine. */
+function clickIfEnabled([option]: HTMLElement[]): boolean {
+  if (option === undefined || option.title !== "") return false;
+  option.click();
+  return true;
 }
 
 const ALTERNATIVES_MAX = 5;

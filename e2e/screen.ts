@@ -2,7 +2,7 @@ import type { Locator, Page } from "@playwright/test";
 import type { BrokerId } from "./fixture/arguments.ts";
 import { meanwhile, showClusterScene, showPanel, showTab } from "./fixture/panels.ts";
 import { attributesOf, FOR_PLAYBACK, FOR_REQUEST } from "./fixture/waiting.ts";
-import { isPaused, timeBar, whenPresent } from "./fixture/waiting.ts";
+import { isPaused, PausedError, shownSeconds, timeBar, whenPresent } from "./fixture/waiting.ts";
 import { slowExpect } from "./slowExpect.ts";
 
 /**
@@ -138,7 +138,9 @@ export class Screen {
       leaders = leadersIn(await labelsOf(this.leaderGlyph()));
       if (leaders.length > 0) return true;
       if (await isPaused(this.page))
-        throw new Error(`There is no leader at ${await this.seconds()} s, and playback is paused.`);
+        throw new PausedError(
+          `There is no leader at ${await this.seconds()} s, and playback is paused.`,
+        );
       return false;
     };
     await this.#onStage(() =>
@@ -185,8 +187,8 @@ export class Screen {
   }
 
   /** The displayed time in seconds, with millisecond precision. */
-  async seconds(): Promise<number> {
-    return Number(await this.timeBar().getAttribute("aria-valuenow")) / 1_000;
+  seconds(): Promise<number> {
+    return shownSeconds(this.page);
   }
 
   /** How far the run has been simulated, in seconds. */
