@@ -141,9 +141,9 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
    * The number of bytes at the end of each partition that stay in memory. Older batches are read from disk.
    */
   readonly partitionMemoryBytes: number;
-  /** The partition count of a new topic that specifies none (num.partitions). */
+  /** The partition count of a new topic that specifies none (num.partitions). Default 1. */
   readonly defaultPartitions: number;
-  /** The number of replicas of a new topic that specifies none (default.replication.factor). */
+  /** The number of replicas of a new topic that specifies none (default.replication.factor). Default 3. */
   readonly defaultReplicationFactor: number;
   /** A Metadata request creates any requested topic that does not exist (auto.create.topics.enable). */
   readonly autoCreateTopics: boolean;

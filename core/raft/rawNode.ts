@@ -381,8 +381,8 @@ export class RawNode {
   }
 
   /**
-   * Reports the result of sending a MsgSnap to `id`. Every failure must be reported, because the
-   * leader sends nothing else to that follower until then.
+   * Reports the result of sending a MsgSnap to `id`: "finished" once the transport has sent all of it. Every
+   * failure must be reported, because the leader sends nothing else to that follower until then.
    */
   reportSnapshot(id: NodeId, outcome: "finished" | "failed"): void {
     if (this.#raft.role === "leader") handleSnapshotStatus(this.#raft, id, outcome === "failed");

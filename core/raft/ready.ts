@@ -23,7 +23,8 @@ export const NO_READ_STATES: readonly ReadState[] = [];
  * 1. send `messages` (only a leader has any: it may replicate while it writes, thesis 10.2.1);
  * 2. store `snapshot`, `entries` and `hardState` in one write, with a sync if `mustSync`;
  * 3. send `persistedMessages` once that write is durable;
- * 4. apply `snapshot`, then `committedEntries`, with `applyConfChange` for membership changes;
+ * 4. apply `snapshot`, then `committedEntries`, with `applyConfChange` for membership changes, and
+ *    serve each of `readStates` once its index is applied, which may be in a later Ready;
  * 5. call `advance` with this object.
  *
  * During the write the node still accepts ticks, messages and proposals; the results are part of the

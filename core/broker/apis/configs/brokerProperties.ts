@@ -79,8 +79,8 @@ const SETTINGS: readonly Setting[] = [
 export const BROKER_PROPERTIES: readonly BrokerProperty[] = SETTINGS;
 
 /**
- * Converts settings with Kafka's names and units, such as `{ "num.partitions": "3" }`, to fields that you spread
- * over a `BrokerConfig`. Every name must be in `BROKER_PROPERTIES`. `label` returns the words for a setting in
+ * Converts settings with Kafka's names and units, such as `{ "num.partitions": "3" }`, to `BrokerConfig` fields.
+ * Check the result's `ok`, then spread its `config` over your configuration. Every name must be in `BROKER_PROPERTIES`. `label` returns the words for a setting in
  * the error about its value, which can tell the user where it was set.
  */
 export function parseBrokerProperties(
