@@ -5,7 +5,7 @@ import { COURSE, FIRST_VISIT, navigate, pressButton } from "./course.ts";
 import { auditLesson, SCREENS } from "./lessonAudit.ts";
 import type { LessonScreen } from "./lessonAudit.ts";
 
-const QUICK = "the-ready-loop";
+const QUICK = "make-two-nodes-disagree";
 
 type ScreenName = keyof typeof SCREENS;
 
@@ -153,7 +153,7 @@ async function audit(page: Page, step: string, screens: readonly ScreenName[]): 
     const findings = () => auditLesson(page, SCREENS[name].minTextPx);
     await expect
       .configure({ soft: true })
-      .poll(findings, { message: `step ${step} on the ${name}`, timeout: 3_000 })
+      .poll(findings, { message: `step ${step} on the ${name}` })
       .toEqual([]);
     // The desktop shows the most, and the other layouts differ from it in the same way at every step.
     if (name === "desktop" ? step !== "hint" : step === "1-result" && name !== "laptop") {

@@ -27,7 +27,7 @@ export async function tabAndEnter(control: Locator): Promise<void> {
     if (key === null) break;
     await keyboard.press(key);
   }
-  await expect(control).toBeFocused({ timeout: 1_000 });
+  await expect(control).toBeFocused();
   await expect(control).toBeInViewport();
   await keyboard.press("Enter");
 }

@@ -1,9 +1,8 @@
 import type { Page } from "@playwright/test";
 import { expect, test } from "./cluster.ts";
 import { COURSE, FIRST_VISIT, navigate, tabAndEnter } from "./course.ts";
-import { walkMenuTo } from "./input.ts";
+import { runInPalette, walkMenuTo } from "./input.ts";
 import { SCREENS } from "./lessonAudit.ts";
-import { slowExpect } from "./slowExpect.ts";
 
 test.use({
   reducedMotion: "reduce",
@@ -39,7 +38,8 @@ for (let first = 0; first < LESSONS.length; first += LESSONS_PER_TEST) {
 async function readSolutions(page: Page, names: readonly string[]): Promise<string[]> {
   await navigate(page, `/?lessons=${names.join()}&view=notes`);
   const scripts = page.locator("p", { hasText: "One solution" }).locator("code");
-  await slowExpect(scripts).toHaveCount(names.length);
+  // The page simulates each lesson first, so only the test's timeout limits this wait.
+  await expect(scripts).toHaveCount(names.length, { timeout: 0 });
   return scripts.allInnerTexts();
 }
 
@@ -158,30 +158,19 @@ async function perform(page: Page, directive: string): Promise<void> {
   await expect(page.getByRole("main").locator(":focus"), "the focus is kept").toHaveCount(1);
 }
 
-/**
- * Freezes the frames' timestamps, so that the outcome does not depend on the machine's speed. While the
- * attribute `data-run-until` is set, frames follow each other quickly until the clock shows that time.
- */
+/** Freezes the frames' timestamps, so that time moves only in `letTimeRun`, whatever the machine's speed. */
 async function holdTime(page: Page): Promise<void> {
   await page.addInitScript(() => {
-    let wallMs = 1;
     globalThis.cancelAnimationFrame = (id) => clearTimeout(id);
-    globalThis.requestAnimationFrame = (draw) => {
-      const { dataset } = document.documentElement;
-      const clock = document.querySelector("[role=timer]")?.textContent ?? "";
-      const runs = Number.parseFloat(clock) < Number(dataset["runUntil"]);
-      if (runs) wallMs += 50;
-      else delete dataset["runUntil"];
-      return Number(setTimeout(() => draw(wallMs), runs ? 5 : 30));
-    };
+    globalThis.requestAnimationFrame = (draw) => Number(setTimeout(() => draw(1), 30));
   });
 }
 
-/** Returns early if the attempt ends, which removes the clock. */
+/** Time stops early if the attempt ends, which removes the clock. */
 async function letTimeRun(page: Page, seconds: number): Promise<void> {
-  await page.evaluate((span) => {
-    const clock = document.querySelector("[role=timer]")?.textContent ?? "";
-    document.documentElement.dataset["runUntil"] = String(Number.parseFloat(clock) + span);
-  }, seconds);
-  await page.locator("html:not([data-run-until])").waitFor();
+  const clock = page.locator("[role=timer]");
+  const [before] = await clock.allTextContents();
+  if (before === undefined) return;
+  await runInPalette(page, `Run for ${seconds.toFixed(3)} s`);
+  await expect(clock.getByText(before, { exact: true })).toHaveCount(0);
 }

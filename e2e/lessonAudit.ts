@@ -117,19 +117,21 @@ function findUnreadableText(minTextPx: number): string[] {
     readonly box: DOMRect;
   }
 
-  const ancestorsOf = (element: Element | null): Element[] =>
-    element === null ? [] : [element, ...ancestorsOf(element.parentElement)];
-
-  const clipsOf = (element: Element): DOMRect[] =>
-    ancestorsOf(element)
-      .filter((each) => each !== document.body && each !== document.documentElement)
-      .filter((each) => {
-        const { overflow, clipPath, contain, display } = getComputedStyle(each);
-        const isBox = display !== "contents" && (display !== "inline" || each.matches("svg"));
-        const clips = overflow !== "visible" || /paint|strict|content/.test(contain);
-        return isBox && (clips || clipPath.startsWith("inset"));
-      })
-      .map((each) => each.getBoundingClientRect());
+  /** The boxes that clip an element. Cached, because all texts share most of their ancestors. */
+  const knownClips = new Map<Element, DOMRect[]>();
+  function clipsOf(element: Element | null): DOMRect[] {
+    if (element === null || element === document.body) return [];
+    const known = knownClips.get(element);
+    if (known !== undefined) return known;
+    const { overflow, clipPath, contain, display } = getComputedStyle(element);
+    const isBox = display !== "contents" && (display !== "inline" || element.matches("svg"));
+    const hidesOverflow = overflow !== "visible" || /paint|strict|content/.test(contain);
+    const isClipping = isBox && (hidesOverflow || clipPath.startsWith("inset"));
+    const own = isClipping ? [element.getBoundingClientRect()] : [];
+    const clips = [...own, ...clipsOf(element.parentElement)];
+    knownClips.set(element, clips);
+    return clips;
+  }
 
   function visibleLines(): Line[] {
     const lines: Line[] = [];

@@ -14,7 +14,7 @@ test(
     const { path, text } = await saved(cluster, "Save run file");
     expect(JSON.parse(text.split("\n")[0]!)).toMatchObject({ seed: 9 });
 
-    await cluster.open("?seed=1");
+    await cluster.open("?seed=1&paused=1");
     await page.keyboard.press("s");
     const chooser = page.waitForEvent("filechooser");
     await sheet(cluster).getByRole("button", { name: "Open run file" }).click();

@@ -1,7 +1,6 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { expect, test } from "./cluster.ts";
-import { runInPalette } from "./input.ts";
 
 test("an action taken at a time before a crash forks the run", async ({ cluster, page }) => {
   await cluster.open();
@@ -63,26 +62,26 @@ test(
   "a run has the same trace in Chromium and in Node.js",
   { tag: "@quick" },
   async ({ cluster }) => {
-    await cluster.open("?seed=20");
-    await cluster.runFast();
+    await cluster.open("?seed=20&paused=1");
     const { name } = await cluster.leader();
     await cluster.kill(name);
     await expect(cluster.node(name)).toHaveAccessibleName(/ without power /);
+    await cluster.runFor(5);
     await expect(cluster.leaderGlyph()).toBeVisible();
     await cluster.restart(name);
     await cluster.produce({ to: "n1", partition: "orders-0", key: "k", value: "v" });
+    await cluster.runFor(2);
     await expect(cluster.requests().first()).toContainText(/offset|NOT_LEADER/);
-    await cluster.pauseTime();
 
     const inChromium = await cluster.hash();
     const link = await cluster.link();
-    const { stdout } = await promisify(execFile)("npm", ["run", "--silent", "replay", "--", link]);
-    expect(stdout).toContain(`trace hash ${inChromium}`);
+    const inNode = promisify(execFile)("npm", ["run", "--silent", "replay", "--", link]);
 
     // Replay in Chromium from the link alone.
     await cluster.page.goto("about:blank");
     await cluster.open(link);
     expect(await cluster.hash()).toBe(inChromium);
+    expect((await inNode).stdout).toContain(`trace hash ${inChromium}`);
   },
 );
 
@@ -112,7 +111,10 @@ test("the run survives a reload and the browser's Back button", async ({ cluster
   await page.reload();
   await expect(cluster.node("n1")).toHaveAccessibleName(/ without power /);
 
-  await runInPalette(page, "Open scenario five-brokers");
+  // The fixture does not use the mouse in the palette.
+  await page.keyboard.press("Control+k");
+  await page.getByRole("combobox", { name: "Command" }).fill("scenario five-brokers");
+  await page.getByRole("option", { name: "Open scenario five-brokers", exact: true }).click();
   await expect(cluster.node("n5")).toBeVisible();
   await page.goBack();
   await expect(cluster.node("n5")).toBeHidden();

@@ -19,6 +19,9 @@ async function run(command: readonly string[], line: RegExp) {
   throw new Error(`chronik ${command[0]} exited before printing the expected line.`);
 }
 
+/** Starting a process from source can take long, so only the test's timeout limits it, as in `run`. */
+const PROCESS_START = { timeout: 0 };
+
 const FIRST_PORT = 20_000 + (process.pid % 1_000) * 10;
 
 /** Starts one broker and `chronik watch` for it. */
@@ -108,12 +111,17 @@ test("the demo page kills, restarts and pauses real processes, and they all exit
   cluster,
   page,
 }, testInfo) => {
+  // Five processes start.
+  test.slow();
   const port = FIRST_PORT + 2;
   const options = ["--port", `${port}`, "--page-port", `${port + 5}`];
   const data = testInfo.outputPath("data");
   const demo = await run(["demo", ...options, "--data", data], /(http:\S+)/);
   await page.goto(demo.found);
-  await expect(cluster.leaderGlyph().first()).toBeVisible();
+  // The demo prints its URL even if the brokers are still starting.
+  await expect(cluster.leaderGlyph().first()).toBeVisible(PROCESS_START);
+  const followers = cluster.nodes().and(page.getByLabel(/^n\d, follower/));
+  await expect(followers).toHaveCount(2, PROCESS_START);
   const first = await cluster.leader();
   const node = cluster.node(first.name);
   await page.keyboard.press(first.name.slice(1));
@@ -123,7 +131,7 @@ test("the demo page kills, restarts and pauses real processes, and they all exit
   await expect.poll(async () => (await cluster.leader()).term).toBeGreaterThan(first.term);
 
   await page.getByRole("button", { name: `Restart ${first.name}` }).click();
-  await expect(node).toHaveAccessibleName(/follower/);
+  await expect(node).toHaveAccessibleName(/follower/, PROCESS_START);
   const second = await cluster.leader();
   await cluster.pause(second.name);
   await expect(cluster.node(second.name)).toHaveAccessibleName(/paused/);
