@@ -39,12 +39,17 @@ function Replicas({ partition: { name, replicas, isr, leader }, children }: Repl
   const [wanted, setWanted] = useState(isr);
   const toggle = (node: string, on: boolean): void =>
     setWanted(replicas.filter((one) => (one === node ? on : wanted.includes(one))));
+  const send = (): void => {
+    dispatch({ kind: "command", line: `alter-isr ${name} ${wanted.join(",")}` });
+    // A replica can leave and rejoin between two frames, so a change of the ISR may never reset the form.
+    setWanted(isr);
+  };
   return (
     <FieldForm
       label="ISR"
       send="Change ISR"
       title="The partition leader re-adds any replica that has caught up"
-      onSend={() => dispatch({ kind: "command", line: `alter-isr ${name} ${wanted.join(",")}` })}
+      onSend={send}
     >
       {children}
       {replicas.map((node) => (
