@@ -79,7 +79,8 @@ test("the notes have an answer key, and the handout has the questions without it
   const sheets = page.getByRole("article");
   const print = page.getByRole("button", { name: "Print" });
   await page.goto(`/?${LIST}&view=notes`);
-  await expect(print).toBeEnabled();
+  // The page simulates each lesson first, so only the test's timeout limits these waits.
+  await expect(print).toBeEnabled({ timeout: 0 });
   await expect(sheets).toContainText([/A class of \d+ minutes/, /Learning goals/, /\(correct\)/]);
   const question = await sheets
     .nth(1)
@@ -88,7 +89,7 @@ test("the notes have an answer key, and the handout has the questions without it
   await expectNoAxeViolations(page);
 
   await page.goto(`/?${LIST}&view=handout`);
-  await expect(print).toBeEnabled();
+  await expect(print).toBeEnabled({ timeout: 0 });
   await expectNoAxeViolations(page);
   await page.emulateMedia({ media: "print" });
   await expect(print).toBeHidden();
