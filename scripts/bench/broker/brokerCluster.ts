@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { kafkaClient, withAdmin } from "../../clients/kafkajs.ts";
 import { residentBytesOf } from "../machine.ts";
 import { inService } from "./inService.ts";
-import { BROKER_HEAP_FLAGS } from "../../../core/host/cli/heapFlags.ts";
 
 const BROKERS = 3;
 
@@ -35,7 +34,7 @@ export class BrokerCluster {
   ) {
     this.#program = program;
     this.#folder = mkdtempSync(join(disk, "chronik-bench-data-"));
-    this.#nodeOptions = [...BROKER_HEAP_FLAGS, ...nodeOptions];
+    this.#nodeOptions = nodeOptions;
     this.#stderr = stderr;
     const lines = Object.entries(properties).map(([name, value]) => `${name}=${value}\n`);
     writeFileSync(this.#configFile, lines.join(""));

@@ -10,7 +10,6 @@ import { inService } from "./inService.ts";
 import { machine } from "../machine.ts";
 import { compile } from "../processes.ts";
 import { storePartitions } from "./storedPartitions.ts";
-import { BROKER_HEAP_FLAGS } from "../../../core/host/cli/heapFlags.ts";
 
 const PORT_DEFAULT = "28210";
 const GIGABYTE = 1_000_000_000;
@@ -66,7 +65,7 @@ async function startOnce(program: string, folder: string, port: number): Promise
   const options = ["--cluster", `127.0.0.1:${port}`, "--id", "1", "--data", folder];
   const broker = spawn(
     process.execPath,
-    [...BROKER_HEAP_FLAGS, program, "broker", ...options, "--metrics-port", `${port + 1}`],
+    [program, "broker", ...options, "--metrics-port", `${port + 1}`],
     { stdio: ["ignore", "pipe", "inherit"] },
   );
   try {

@@ -1,5 +1,6 @@
 import { CommandError } from "../../terminal/commandError.ts";
 import type { Command } from "../command.ts";
+import { tuneHeapGrowth } from "../heapGrowth.ts";
 import { CONNECTION_LIMITS } from "../../broker/net/connectionLimits.ts";
 import { EventLog } from "../../broker/log/eventLog.ts";
 import { serveMetrics } from "../../broker/metrics/metricsServer.ts";
@@ -37,6 +38,7 @@ export const broker: Command = {
     "chronik broker --config server.properties --num.partitions 6",
   ],
   async run(values) {
+    tuneHeapGrowth();
     const { host, config, properties, warnings } = readSettings(values);
     const network = networkOf(host);
     const { id, addresses, listenAt, advertised } = network;

@@ -6,7 +6,6 @@ import { readPort, toPortError } from "../command.ts";
 import type { Command } from "../command.ts";
 import { NOT_BUILT, pageFolder } from "../../packageFiles.ts";
 import { BrokerProcesses } from "../brokerProcesses.ts";
-import { BROKER_HEAP_FLAGS } from "../heapFlags.ts";
 import { createDirectory } from "../../storage/disk/directorySync.ts";
 import { NO_CREDENTIALS } from "../../broker/security/security.ts";
 import { serveWatch } from "../../web/serveWatch.ts";
@@ -38,8 +37,7 @@ export const demo: Command = {
     const ids = Array.from({ length: BROKERS }, (_, at) => at + 1);
     const addresses = ids.map((id) => `127.0.0.1:${first + id - 1}`);
     const [, program = ""] = process.argv;
-    const node = [...BROKER_HEAP_FLAGS, ...process.execArgv];
-    const broker = [...node, program, "broker", "--cluster", addresses.join()];
+    const broker = [...process.execArgv, program, "broker", "--cluster", addresses.join()];
     const processes = new BrokerProcesses(
       ids.map((id) => [...broker, "--id", `${id}`, "--data", join(String(data), `n${id}`)]),
       console.log,
