@@ -37,22 +37,22 @@ export interface Series {
 const BOTH = ["isr", "raft"] as const;
 
 export const SERIES: readonly Series[] = [
-  { kind: "nodes", modes: BOTH, firstSeed: 1, runCount: 20 },
+  { kind: "nodes", modes: BOTH, firstSeed: 1, runCount: 40 },
   { kind: "disks", modes: BOTH, firstSeed: 1, runCount: 100 },
-  { kind: "power", modes: BOTH, firstSeed: 1, runCount: 10 },
-  { kind: "healing", modes: BOTH, firstSeed: 10_000, runCount: 10 },
-  { kind: "clients", modes: ["isr"], firstSeed: 1, runCount: 10 },
-  { kind: "clients", modes: ["raft"], firstSeed: 1, runCount: 5 },
-  { kind: "clients", modes: BOTH, firstSeed: 111, runCount: 5 },
-  { kind: "tampering", modes: ["isr"], firstSeed: 1, runCount: 5 },
-  { kind: "tampering", modes: ["raft"], firstSeed: 1, runCount: 5 },
-  { kind: "tampering", modes: BOTH, firstSeed: 121, runCount: 5 },
-  { kind: "options", modes: ["isr"], firstSeed: 1, runCount: 10 },
-  { kind: "options", modes: BOTH, firstSeed: 201, runCount: 5 },
-  { kind: "cleaning", modes: ["isr"], firstSeed: 1, runCount: 5 },
-  { kind: "cleaning", modes: BOTH, firstSeed: 201, runCount: 5 },
-  { kind: "operator", modes: BOTH, firstSeed: 1, runCount: 40 },
-  { kind: "transactions", modes: BOTH, firstSeed: 1, runCount: 5 },
+  { kind: "power", modes: BOTH, firstSeed: 1, runCount: 20 },
+  { kind: "healing", modes: BOTH, firstSeed: 10_000, runCount: 20 },
+  { kind: "clients", modes: ["isr"], firstSeed: 1, runCount: 20 },
+  { kind: "clients", modes: ["raft"], firstSeed: 1, runCount: 20 },
+  { kind: "clients", modes: BOTH, firstSeed: 111, runCount: 10 },
+  { kind: "tampering", modes: ["isr"], firstSeed: 1, runCount: 10 },
+  { kind: "tampering", modes: ["raft"], firstSeed: 1, runCount: 10 },
+  { kind: "tampering", modes: BOTH, firstSeed: 121, runCount: 10 },
+  { kind: "options", modes: ["isr"], firstSeed: 1, runCount: 30 },
+  { kind: "options", modes: BOTH, firstSeed: 201, runCount: 10 },
+  { kind: "cleaning", modes: ["isr"], firstSeed: 1, runCount: 10 },
+  { kind: "cleaning", modes: BOTH, firstSeed: 201, runCount: 10 },
+  { kind: "operator", modes: BOTH, firstSeed: 1, runCount: 60 },
+  { kind: "transactions", modes: BOTH, firstSeed: 1, runCount: 10 },
 ];
 
 /** A problem, and the seed that reproduces it. */
