@@ -33,7 +33,9 @@ export async function runTypeDoc(dist, out) {
   if (project === undefined) return false;
 
   for (const list of project.children.slice(modules.length)) hideOpaqueMembers(project, list);
-  for (const type of project.getReflectionsByKind(ReflectionKind.ClassOrInterface)) {
+  for (const type of project.getReflectionsByKind(
+    ReflectionKind.Class | ReflectionKind.Interface,
+  )) {
     if (type.isDeprecated()) removeMembers(project, type);
   }
 
