@@ -39,13 +39,14 @@ export class RetryingSender {
   toCoordinator(
     request: CoordinatorRequest,
     then: (errorCode: ErrorCode, response: ClientResponse) => void,
+    startedAtUs: number = this.#host.nowUs,
   ): void {
     const [keyType, key] =
       request.api === "txnOffsetCommit"
         ? [CoordinatorType.GROUP, request.groupId]
         : [CoordinatorType.TRANSACTION, this.#transactionalId];
     const name = `${keyType} ${key}`;
-    const again = (): void => this.toCoordinator(request, then);
+    const again = (): void => this.toCoordinator(request, then, startedAtUs);
     const node = this.#coordinators.get(name);
     const sent =
       node === undefined ? ({ api: "findCoordinator", keyType, keys: [key] } as const) : request;
@@ -70,7 +71,11 @@ export class RetryingSender {
       }
       const errorCode = errorOf(response);
       if (!isRetriable(errorCode)) return then(errorCode, response);
-      if (errorCode !== ErrorCode.CONCURRENT_TRANSACTIONS) this.#coordinators.delete(name);
+      // A coordinator that is cut off from the other brokers never completes the earlier transaction.
+      const isOverdue = this.#host.nowUs - startedAtUs > this.#options.clientRequestTimeoutUs;
+      if (errorCode !== ErrorCode.CONCURRENT_TRANSACTIONS || isOverdue) {
+        this.#coordinators.delete(name);
+      }
       this.#retryLater(again);
     });
   }
