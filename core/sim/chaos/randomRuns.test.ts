@@ -6,6 +6,7 @@ import { emptyResult, playSeed, RANDOM_RUNS, SERIES, tooRare } from "./randomRun
 import type { RandomRunsKind } from "./randomRuns.ts";
 
 const KINDS = Object.keys(RANDOM_RUNS) as RandomRunsKind[];
+const REPLAYED_COUNT = 2;
 /** The quick tier plays one seed of each profile. These give light workloads, where costs vary the most. */
 const QUICK_SEEDS: Partial<Record<RandomRunsKind, number>> = {
   clients: 7,
@@ -23,22 +24,26 @@ describe.each(KINDS)("chaos profile %s", (kind) => {
     ? all
     : [{ ...all[0]!, firstSeed: QUICK_SEEDS[kind] ?? 1, runCount: 1 }];
 
-  test("upholds all guarantees, reaches its coverage thresholds and replays exactly", () => {
-    const result = emptyResult();
-    for (const { firstSeed, runCount, modes } of series) {
-      for (let seed = firstSeed; seed < firstSeed + runCount; seed++) {
-        const { world } = playSeed(profile, seed, modes, result);
-        if (seed === firstSeed && sampled(KINDS, 2).includes(kind)) expectSameReplay(world);
-      }
-    }
-    const played = series.reduce((sum, { runCount }) => sum + runCount, 0);
-    expect(played).toBeGreaterThan(0);
-    expect(result.failures).toEqual([]);
-    if (!IS_FULL_SCALE) return;
-    expect(tooRare(profile, played, result.counts)).toEqual([]);
-    // If acks=1 never loses a record under ISR replication, the faults are too weak.
-    if (kind === "clients") expect(result.counts["lostWithAcksOne"]).toBeGreaterThan(0);
+  test("defines at least one series of seeds", () => {
+    expect(all).not.toEqual([]);
   });
+
+  test.each(series)(
+    "upholds all guarantees and replays exactly with $modes topics, starting at seed $firstSeed",
+    ({ firstSeed, runCount, modes }) => {
+      const result = emptyResult();
+      for (let at = 0; at < runCount; at++) {
+        const { world } = playSeed(profile, firstSeed + at, modes, result);
+        if (at < REPLAYED_COUNT && sampled(KINDS, 2).includes(kind)) expectSameReplay(world);
+      }
+      expect(result.failures).toEqual([]);
+      if (!IS_FULL_SCALE) return;
+      expect(tooRare(profile, runCount, result.counts)).toEqual([]);
+      // If acks=1 never loses a record under ISR replication, the faults are too weak.
+      if (kind === "clients" && modes.includes("isr"))
+        expect(result.counts["lostWithAcksOne"]).toBeGreaterThan(0);
+    },
+  );
 
   /** The live run emitted events and kept no recent messages or writes. The replay uses the opposite settings. */
   function expectSameReplay(live: World): void {

@@ -139,7 +139,7 @@ function* soakJobs(from: number, shard: Shard): Generator<Job, never> {
   }
   for (let size = 1; ; size = Math.min(size + 1, ROUND_SIZE_MAX)) {
     for (const { kind: profile, modes, runCount } of SERIES) {
-      const count = Math.ceil((size * runCount) / 10);
+      const count = Math.ceil((size * runCount) / 20);
       yield* repeat(count, (seed) => ({ kind: "chaos", profile, modes, seed }));
     }
     for (const profile of PROFILE_NAMES) {
