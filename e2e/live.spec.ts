@@ -37,6 +37,8 @@ test("a live cluster can be watched, controlled and rewound while it keeps runni
   await expect.poll(async () => (await cluster.leader()).term).toBeGreaterThan(leader.term);
 
   await cluster.at(0.1);
+  await cluster.runFor(1);
+  expect(await cluster.seconds()).toBeGreaterThanOrEqual(1.1);
   const end = await cluster.endSeconds();
   await expect.poll(() => cluster.endSeconds()).toBeGreaterThan(end + 1);
   await page.getByRole("button", { name: "Live" }).click();
