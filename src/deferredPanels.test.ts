@@ -120,3 +120,10 @@ test("playback at maximum speed does not count as a jump", () => {
   page.show("live", 1, JUMP_US - 1);
   expect(page.upToDate()).toBe(page.count);
 });
+
+test("panels are not current from the moment that a jump arrives", () => {
+  const store = createPageStore(state("paused", 0));
+  const deferredPanels = createDeferredPanels(store);
+  store.change(state("paused", 1, JUMP_US));
+  expect(deferredPanels.areCurrent()).toBe(false);
+});

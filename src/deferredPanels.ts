@@ -62,7 +62,8 @@ export function createDeferredPanels(store: PageStore): DeferredPanels {
       stale.delete(panel);
       panel.setState(state, true);
     },
-    areCurrent: () => stale.size === 0,
+    // A jump that has not been published yet is about to leave the panels behind.
+    areCurrent: () => stale.size === 0 && !isJump(store.getState(), store.pending()),
   };
 }
 
