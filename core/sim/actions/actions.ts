@@ -59,7 +59,7 @@ export function tableOf<A extends ActionBody>(action: A): ActionTable<A> {
 /** Returns why the action cannot be taken now, or null if it can. `isValid` skips field validation. */
 export function refusalOf(action: ActionBody, world: ActionWorld, isValid = false): string | null {
   const { fields, check } = tableOf(action);
-  for (const [name, field] of Object.entries(fields)) {
+  for (const [name, field] of Object.entries<AnyField>(fields)) {
     const error = unknownNodeError(field, fieldValue(action, name), world.processes.length);
     if (error !== null) return error;
   }
@@ -68,7 +68,7 @@ export function refusalOf(action: ActionBody, world: ActionWorld, isValid = fals
 
 /** Returns a sentence about the first field whose value is invalid in any world, or null. */
 export function fieldError(action: ActionBody): string | null {
-  for (const [name, field] of Object.entries(tableOf(action).fields)) {
+  for (const [name, field] of Object.entries<AnyField>(tableOf(action).fields)) {
     const value = fieldValue(action, name);
     if (value === undefined && field.isOptional) continue;
     const error = validationError(field, value, name);
