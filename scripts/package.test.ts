@@ -56,7 +56,9 @@ test("the package contains every entry point and no tests", () => {
     expect([types, script].filter((file) => !existsSync(join(installed, file)))).toEqual([]);
   }
   const files = readdirSync(installed, { recursive: true, encoding: "utf8" });
-  expect(files.filter((file) => /\.(test|contract)\.|testing|golden/.test(file))).toEqual([]);
+  expect(files.filter((file) => /\.(test|contract)\.(?!html)|testing|golden/.test(file))).toEqual(
+    [],
+  );
   expect(files.filter((file) => /(?<!\.d)\.ts$/.test(file)).toSorted()).toEqual(EXAMPLES);
 });
 

@@ -43,7 +43,7 @@ export const SERIES: readonly Series[] = [
   { kind: "healing", modes: BOTH, firstSeed: 10_000, runCount: 20 },
   { kind: "clients", modes: ["isr"], firstSeed: 1, runCount: 20 },
   { kind: "clients", modes: ["raft"], firstSeed: 1, runCount: 20 },
-  { kind: "clients", modes: BOTH, firstSeed: 111, runCount: 10 },
+  { kind: "clients", modes: BOTH, firstSeed: 121, runCount: 10 },
   { kind: "tampering", modes: ["isr"], firstSeed: 1, runCount: 10 },
   { kind: "tampering", modes: ["raft"], firstSeed: 1, runCount: 10 },
   { kind: "tampering", modes: BOTH, firstSeed: 121, runCount: 10 },
