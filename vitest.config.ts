@@ -62,7 +62,7 @@ export default defineConfig({
     maxWorkers: availableParallelism() + (IS_FULL_SCALE ? 1 : 0),
     environment: "node",
     // Property and chaos tests are slow on slow machines, so the timeout only catches hangs.
-    testTimeout: 120_000,
+    testTimeout: IS_FULL_SCALE ? 600_000 : 120_000,
     hookTimeout: 120_000,
     // `npm run coverage` enforces thresholds for the Raft core only.
     coverage: {

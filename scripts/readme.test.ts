@@ -6,12 +6,10 @@ import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import { root } from "./install.mjs";
 import { cloneCheckout, freePort } from "./userFolder.ts";
 import type { UserFolder } from "./userFolder.ts";
-
-vi.setConfig({ testTimeout: 600_000 });
 
 const README = readFileSync(join(root, "README.md"), "utf8");
 let clone: UserFolder;

@@ -128,6 +128,5 @@ describe("a power failure at any operation", () => {
         new Script(stop, survivingBytes, keepsNames).check();
       }
     },
-    120_000,
   );
 });

@@ -7,8 +7,6 @@ import type { RandomRunsKind } from "./randomRuns.ts";
 
 const KINDS = Object.keys(RANDOM_RUNS) as RandomRunsKind[];
 const REPLAYED_COUNT = 2;
-/** A series takes up to two minutes on a busy machine. */
-const SERIES_TIMEOUT_MS = 600_000;
 /** The quick tier plays one seed of each profile. These give light workloads, where costs vary the most. */
 const QUICK_SEEDS: Partial<Record<RandomRunsKind, number>> = {
   clients: 7,
@@ -32,7 +30,6 @@ describe.each(KINDS)("chaos profile %s", (kind) => {
 
   test.each(series)(
     "upholds all guarantees and replays exactly with $modes topics, starting at seed $firstSeed",
-    { timeout: SERIES_TIMEOUT_MS },
     ({ firstSeed, runCount, modes }) => {
       const result = emptyResult();
       for (let at = 0; at < runCount; at++) {
