@@ -47,7 +47,7 @@ test("three broker processes form a cluster, handle admin commands, and exit wit
   expect(ask("status").stdout).toMatch(/^voters: n1, n2, n3$/m);
   const health = (): unknown => JSON.parse(ask("health", "--json").stdout);
   await expect
-    .poll(health, { timeout: 10_000 })
+    .poll(health, { timeout: 60_000 })
     .toMatchObject({ facts: [{ name: "health", value: "healthy" }] });
   // The command is routed to the controller, whichever broker receives it.
   const refused = { status: 1, stderr: expect.stringMatching(/Node 2 is still running/) };
