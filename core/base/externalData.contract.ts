@@ -2,7 +2,7 @@ import { describe, test } from "vitest";
 
 /**
  * Defines tests of a directory that is not part of the repository, and whose path is in an environment variable.
- * Without the variable, one skipped test stands for them, and `npm test` prints its reason.
+ * Without the variable, one skipped test replaces them, and `npm test` prints its reason.
  */
 export function describeExternalData(
   name: string,

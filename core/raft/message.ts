@@ -40,7 +40,7 @@ export interface ConfState {
   readonly votersOutgoing: readonly NodeId[];
   /** Outgoing voters that become learners when the joint configuration ends. */
   readonly learnersNext: readonly NodeId[];
-  /** Whether the leader ends the joint configuration by itself. */
+  /** Whether the leader ends the joint configuration automatically. */
   readonly autoLeave: boolean;
 }
 

@@ -6,7 +6,7 @@ import type { describeRequest, describeResponse } from "../wire/describe.ts";
 import type * as wire from "../wire/index.ts";
 import type { cleaningEventView } from "./narration/events/cleaningEventView.ts";
 
-/** @deprecated The view decodes batches of every codec by itself. */
+/** @deprecated The view includes a decoder for every codec. */
 export interface BatchReader {
   readonly decodeRecordBatch: typeof wire.decodeRecordBatch;
 }

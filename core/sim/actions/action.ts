@@ -49,7 +49,7 @@ export interface ActionTarget {
 export interface ActionText {
   /** Completes "You ..." and "The test ...": "powered off n2". Absent for a read-only action. */
   readonly did?: RichText | string;
-  /** The subject of `did`, if it is not whoever drives the run. */
+  /** The subject of `did`, if it is not the user or the test. */
   readonly actor?: string;
   /**
    * The label on timelines and in the Workshop's schedules: "n2 lost power". Starts with the target only if

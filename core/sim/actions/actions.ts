@@ -111,7 +111,7 @@ export interface ActionDescription extends Pick<
   readonly tone: NonNullable<ActionText["tone"]>;
 }
 
-/** `actor` is whoever took the action, such as "The test". */
+/** `actor` is the subject of the sentence, such as "The test". */
 export function actionDescription(
   action: ActionBody,
   { actor = "You", ...target }: Partial<ActionTarget> & { readonly actor?: string } = {},

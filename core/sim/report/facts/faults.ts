@@ -43,7 +43,7 @@ const CLIENT_ACTIONS: ReadonlySet<ActionBody["kind"]> = new Set<ActionBody["kind
   "injectFault",
 ]);
 
-/** Returns null for a client action or a read-only one. `actor` is whoever took the action. */
+/** Returns null for a client action or a read-only one. `actor` is the subject of the text. */
 export function actionStep(
   action: Action,
   actor: string,
