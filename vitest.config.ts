@@ -61,9 +61,10 @@ export default defineConfig({
     // No unit test measures time, and the longest ones mostly wait for other processes' timeouts.
     maxWorkers: availableParallelism() + (IS_FULL_SCALE ? 1 : 0),
     environment: "node",
-    // Property and chaos tests are slow on slow machines, so the timeout only catches hangs.
+    // Property and chaos tests are slow on slow machines, so the timeouts only catch hangs.
     testTimeout: IS_FULL_SCALE ? 600_000 : 120_000,
     hookTimeout: 120_000,
+    expect: { poll: { timeout: 100_000 } },
     // `npm run coverage` enforces thresholds for the Raft core only.
     coverage: {
       provider: "v8",

@@ -127,7 +127,7 @@ describe("installation", () => {
       const browser = await chromium.launch({ executablePath: ensureChromium() });
       const page = await browser.newPage();
       await page.goto(addressOf(server));
-      await expect.poll(() => page.title(), { timeout: 30_000 }).toBe("1 leads");
+      await expect.poll(() => page.title()).toBe("1 leads");
       await browser.close();
       server.close();
     });

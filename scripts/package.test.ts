@@ -133,7 +133,7 @@ test("a copy of the key-value store runs against the installed package", async (
   const tsx = pathToFileURL(join(root, "node_modules/tsx/dist/loader.mjs")).href;
   startNode("--import", tsx, "store.mts", 1, "data", raftPort, httpPort);
   const put = () => fetch(`http://127.0.0.1:${httpPort}/color`, { method: "PUT", body: "blue" });
-  await expect.poll(async () => (await put()).text(), { timeout: 30_000 }).toBe("blue");
+  await expect.poll(async () => (await put()).text()).toBe("blue");
 });
 
 test(

@@ -86,7 +86,7 @@ describe("a test cluster with a Kafka client", () => {
     await cluster.kill(first);
     await cluster.waitFor(`orders-0 leader!=n${first}`);
     const before = sent.length;
-    await expect.poll(() => sent.length, { timeout: 20_000 }).toBeGreaterThan(before + 10);
+    await expect.poll(() => sent.length).toBeGreaterThan(before + 10);
     await cluster.restart(first);
     await cluster.waitFor("orders-0 isr=(n1 n2 n3)");
     const second = await cluster.leaderOf("orders", 0);
@@ -94,7 +94,7 @@ describe("a test cluster with a Kafka client", () => {
     await cluster.waitFor(`orders-0 leader!=n${second}`);
     await cluster.heal();
     const after = sent.length;
-    await expect.poll(() => sent.length, { timeout: 20_000 }).toBeGreaterThan(after + 10);
+    await expect.poll(() => sent.length).toBeGreaterThan(after + 10);
     work.isOver = true;
     await worked;
     expect(await read(sent.length)).toEqual(sent);

@@ -1,4 +1,4 @@
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, test } from "vitest";
 import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
 import { editOf, EXERCISES, TASKS } from "@chronik/core/workshop";
 import type { Counterexample, Exercise, FamousBug, Job, JobUpdate } from "@chronik/core/workshop";
@@ -221,7 +221,7 @@ test("linked code runs only with consent, and changes neither the draft nor the 
   const sender = await openFirst();
   sender.type("theirs");
   sender.dispatch({ kind: "share" });
-  await vi.waitFor(() => expect(sender.seen.copied).toContain("#code="));
+  await expect.poll(() => sender.seen.copied).toContain("#code=");
   const storage = new FakeStorage();
   const tab = await openFirst(storage);
   tab.type("mine");
@@ -242,7 +242,7 @@ test("linked code runs only with consent, and changes neither the draft nor the 
 test("a famous bug replays its stored run, and its editor and fixes search", async () => {
   const tab = openTab();
   await tab.open(BUG.id);
-  await vi.waitFor(() => expect(tab.jobs).toHaveLength(1));
+  await expect.poll(() => tab.jobs).toHaveLength(1);
   tab.jobs[0]!.report({ kind: "shrinking", runs: 1, situations: 1, counterexample: FOUND });
   tab.dispatch({ kind: "findBug" });
   expect(tab.seen.intents).toMatchObject([{ run: { seed: 5, actions: [] }, atUs: 0 }]);

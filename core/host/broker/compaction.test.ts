@@ -63,7 +63,7 @@ test("compaction keeps the last value of each key, and committed offsets survive
   const resource = { type, name: "__consumer_offsets", configEntries: OPTIONS };
   await admin.alterConfigs({ validateOnly: false, resources: [resource] });
   for (let offset = 1; offset <= 3; offset++) await admin.setOffsets(offsets(offset));
-  await expect.poll(() => storedBytes("carts"), { timeout: 20_000 }).toBeLessThan(8_000);
+  await expect.poll(() => storedBytes("carts")).toBeLessThan(8_000);
 
   await broker.stop();
   await start();
@@ -78,9 +78,7 @@ test("compaction keeps the last value of each key, and committed offsets survive
       latest.set(String(key), String(value));
     },
   });
-  await expect
-    .poll(() => [...latest.values()].sort(), { timeout: 20_000 })
-    .toEqual(["a99", "b99", "c99"]);
+  await expect.poll(() => [...latest.values()].sort()).toEqual(["a99", "b99", "c99"]);
   expect(readCount).toBeLessThan(150);
   await consumer.disconnect();
   const [committed] = await admin.fetchOffsets({ groupId: "shop", topics: ["carts"] });

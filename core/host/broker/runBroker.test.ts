@@ -67,9 +67,7 @@ test("acknowledged records survive a restart of all brokers", async () => {
   const again = client().admin();
   await again.connect();
   await expect
-    .poll(async () => (await again.fetchTopicOffsets("orders").catch(() => []))[0]?.high, {
-      timeout: 10_000,
-    })
+    .poll(async () => (await again.fetchTopicOffsets("orders").catch(() => []))[0]?.high)
     .toBe("20");
   await again.disconnect();
 });
@@ -105,7 +103,7 @@ test("a rolling restart never makes a client wait for a session timeout", async 
     const offsets = await admin.fetchTopicOffsets("orders").catch(() => []);
     return offsets.reduce((sum, { high }) => sum + Number(high), 0);
   };
-  await expect.poll(stored, { timeout: 10_000 }).toBe(steady.sent);
+  await expect.poll(stored).toBe(steady.sent);
   await Promise.all([producer.disconnect(), admin.disconnect()]);
 }, 120_000);
 
@@ -114,7 +112,7 @@ test("admin commands work while a broker is down", async () => {
   const ask = () => sendAdminRequest(addresses, { kind: "listNodes" });
   expect((await ask())?.result?.rows).toHaveLength(3);
   await running[0]?.stop();
-  await expect.poll(async () => (await ask())?.result?.rows.length, { timeout: 10_000 }).toBe(3);
+  await expect.poll(async () => (await ask())?.result?.rows.length).toBe(3);
   for (const broker of running) await broker.stop();
   expect(await ask()).toBeNull();
 });
@@ -136,7 +134,7 @@ test("the other brokers find a broker that restarts at a different address", asy
   const admin = client().admin();
   await admin.connect();
   const ports = async () => (await admin.describeCluster()).brokers.map(({ port }) => port);
-  await expect.poll(ports, { timeout: 10_000 }).toContain(PORT + 3);
+  await expect.poll(ports).toContain(PORT + 3);
   await admin.disconnect();
 });
 

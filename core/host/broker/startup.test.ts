@@ -80,7 +80,7 @@ test("clients skip a broker that is waiting to be added", async () => {
   expect(created.err).toBe("");
   const warnings: string[] = [];
   const { ready } = await start(3, 3, { warn: (event) => warnings.push(event) });
-  await expect.poll(() => warnings, { timeout: 30_000 }).toContain("joining");
+  await expect.poll(() => warnings).toContain("joining");
   const brokers = [3, 1, 2].map(addressOf);
   const run = (...args: string[]) => runCommand(brokers.join(), args);
   writeFileSync(join(folder, "input"), "paid\n");

@@ -30,9 +30,7 @@ async function runOn(storage: BrokerStorage): Promise<Broker> {
     }
     storage.saveMarks(broker.diskMarks);
   }
-  await expect
-    .poll(() => (step({ kind: "tick" }), broker.isInService), { timeout: 30_000 })
-    .toBe(true);
+  await expect.poll(() => (step({ kind: "tick" }), broker.isInService)).toBe(true);
   return broker;
 }
 

@@ -45,10 +45,10 @@ test("the remaining brokers report a fenced broker and the new leader", async ()
   await admin.createTopics({ topics: [{ topic: "orders", replicaAssignment }] });
   await admin.disconnect();
   const gained = { event: "leadershipGained", partitions: ["orders-0"] };
-  await expect.poll(() => changes[0], { timeout: 10_000 }).toContainEqual(gained);
+  await expect.poll(() => changes[0]).toContainEqual(gained);
 
   await running[0]?.stop();
-  await expect.poll(() => changes[1], { timeout: 10_000 }).toContainEqual(gained);
+  await expect.poll(() => changes[1]).toContainEqual(gained);
   expect(changes[1]).toContainEqual({ event: "brokerFenced", broker: 1 });
   expect(changes[2]).not.toContainEqual(gained);
 });

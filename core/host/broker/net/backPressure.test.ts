@@ -90,7 +90,7 @@ test("throttles a producer that is much faster than the disk, without losing rec
   slow.bytesPerSecond = Number.POSITIVE_INFINITY;
   await sending;
   const end = async () => (await admin.fetchTopicOffsets("orders"))[0]?.high;
-  await expect.poll(end, { timeout: 60_000 }).toBe(`${FRAMES}`);
+  await expect.poll(end).toBe(`${FRAMES}`);
   socket.destroy();
   await admin.disconnect();
 }, 120_000);

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import type { Socket } from "node:net";
-import { afterEach, expect, test, vi } from "vitest";
+import { afterEach, expect, test } from "vitest";
 import { message } from "../../../raft/message.ts";
 import { nodeId, term } from "../../../base/ids.ts";
 import { CONNECTION_LIMITS } from "./connectionLimits.ts";
@@ -87,13 +87,13 @@ test("a paused connection resumes where it stopped", async () => {
     },
   });
   const client = await open(frames(1, 2, 3, 4));
-  await vi.waitFor(() => expect(taken).toEqual([1, 2]));
+  await expect.poll(() => taken).toEqual([1, 2]);
   client.write(frames(5));
   listener.resume(1, "broker");
   expect(taken).toEqual([1, 2, 3]);
   listener.resume(1, "broker");
   expect(taken).toEqual([1, 2, 3, 4]);
-  await vi.waitFor(() => expect(taken).toEqual([1, 2, 3, 4, 5]));
+  await expect.poll(() => taken).toEqual([1, 2, 3, 4, 5]);
 });
 
 test("delivers frames that were sent before the client closed the connection", async () => {
@@ -105,7 +105,7 @@ test("delivers frames that were sent before the client closed the connection", a
     },
   });
   (await open()).end(frames(1, 2, 3));
-  await vi.waitFor(() => expect(taken).toEqual([1]));
+  await expect.poll(() => taken).toEqual([1]);
   listener.resume(1, "broker");
   expect(taken).toEqual([1, 2, 3]);
 });
@@ -120,9 +120,9 @@ test("a burst from one client does not starve the others", async () => {
     },
   });
   await open(frames(...Array.from({ length: 2_000 }, () => 1)));
-  await vi.waitFor(() => expect(taken.length).toBeGreaterThan(0));
+  await expect.poll(() => taken.length).toBeGreaterThan(0);
   await open(frames(1));
-  await vi.waitFor(() => expect(taken).toHaveLength(2_001), 10_000);
+  await expect.poll(() => taken).toHaveLength(2_001);
   expect(taken.indexOf(2)).toBeLessThan(1_900);
 });
 
@@ -134,13 +134,13 @@ test("stops reading from a client that does not read its responses", async () =>
   };
   await listen({ clientFrame }, { unreadBytesMax: 100_000 });
   const client = await open(frames(...Array.from({ length: 200 }, () => 1)));
-  await vi.waitFor(() => expect(answered).toBeGreaterThan(0));
+  await expect.poll(() => answered).toBeGreaterThan(0);
   await new Promise((resolve) => setTimeout(resolve, 200));
   // The broker responds only until the socket buffers are full, plus two more responses.
   expect(answered).toBeLessThan(100);
   let read = 0;
   client.on("data", (chunk: Buffer) => (read += chunk.length));
-  await vi.waitFor(() => expect(read).toBe(20_000_000), 20_000);
+  await expect.poll(() => read).toBe(20_000_000);
 });
 
 test("closes stalled connections, oldest first, when partial requests exceed the memory limit", async () => {
@@ -155,7 +155,7 @@ test("closes stalled connections, oldest first, when partial requests exceed the
     Buffer.concat([frames(number), Buffer.from([0, 0, 0x1f, 0x40]), Buffer.alloc(sentBytes, 9)]);
   const begin = async (number: number): Promise<Socket> => {
     const client = await open(half(number, 2_400));
-    await vi.waitFor(() => expect(taken).toContain(number));
+    await expect.poll(() => taken).toContain(number);
     return client;
   };
   // The broker pauses the first client, while the second keeps sending.
@@ -169,9 +169,9 @@ test("closes stalled connections, oldest first, when partial requests exceed the
   steady.write(Buffer.concat([Buffer.alloc(1_200, 9), frames(5)]));
   listener.resume(1, "broker");
   waiting.write(Buffer.concat([Buffer.alloc(5_600, 9), frames(6)]));
-  await vi.waitFor(() =>
-    expect(taken.toSorted((one, other) => one - other)).toEqual([1, 2, 3, 4, 5, 6, 9, 9]),
-  );
+  await expect
+    .poll(() => taken.toSorted((one, other) => one - other))
+    .toEqual([1, 2, 3, 4, 5, 6, 9, 9]);
   expect(logged).toHaveLength(2);
 });
 
@@ -181,7 +181,7 @@ test("does not disconnect clients that send large requests concurrently", async 
   const request = Buffer.concat([Buffer.from([0, 3, 0x0d, 0x40]), Buffer.alloc(200_000)]);
   const batches = Array.from({ length: 50 }, () => request);
   await Promise.all(Array.from({ length: 10 }, () => open(...batches)));
-  await vi.waitFor(() => expect(taken).toBe(500), 10_000);
+  await expect.poll(() => taken).toBe(500);
   expect(logged).toEqual([]);
 });
 
@@ -203,7 +203,7 @@ test("disconnects an idle client and notifies the broker", async () => {
   const left: number[] = [];
   await listen({ clientLeft: (connection) => left.push(connection) }, { idleMs: 100 });
   await allFrom(await open(frames(1)));
-  await vi.waitFor(() => expect(left).toEqual([1]));
+  await expect.poll(() => left).toEqual([1]);
 });
 
 test("rejects a client over the connection limit, but still accepts a broker", async () => {
@@ -277,7 +277,7 @@ test("accepts larger frames from an authenticated broker than from clients", asy
   const peer = await open(PEER_MAGIC, jsonPeerFrame(handshake));
   await once(peer, "data");
   for (const socket of [peer, await open()]) socket.write(Buffer.from([0x7f, 0, 0, 0]));
-  await vi.waitFor(() => expect(logged).toHaveLength(2));
+  await expect.poll(() => logged).toHaveLength(2);
   for (const most of ["to 1073741824.", "to 104857600."]) {
     expect(logged).toContainEqual(expect.stringContaining(most));
   }

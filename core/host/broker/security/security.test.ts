@@ -159,9 +159,7 @@ test("a client certificate cannot be used to join as a broker", async () => {
     log,
   });
   running.push(stranger);
-  await expect
-    .poll(() => logged.join("\n"), { timeout: 20_000 })
-    .toMatch(/n1 rejected this broker/);
+  await expect.poll(() => logged.join("\n")).toMatch(/n1 rejected this broker/);
 });
 
 test("ssl.client.auth=required rejects clients without a certificate", async () => {
@@ -179,9 +177,7 @@ test("renewed certificates and updated users take effect without a restart", asy
   copyFileSync(keystore, changing);
   await start({ tls: { keystore: changing }, users: usersFile });
   copyFileSync(other.issue("broker", "IP:127.0.0.1"), changing);
-  await expect
-    .poll(() => logged.join("\n"), { timeout: 20_000 })
-    .toMatch(/Loaded new certificates/);
+  await expect.poll(() => logged.join("\n")).toMatch(/Loaded new certificates/);
   await addUser(usersFile, "dave", "later");
   const ssl = { ca: readFileSync(other.ca) };
   expect(await use({ ssl, sasl: sasl("plain", "later", "dave") })).toBe("1");
@@ -209,11 +205,9 @@ test("removing a user closes that user's open connections, and no others", async
   const events = { accepted: vi.fn<() => void>(), rejected: () => {}, frame: () => {} };
   const at = { host: "127.0.0.1", port: PORT };
   const admin = connectToBroker(at, ADMIN_HANDSHAKE, loginOf("erin"), events);
-  await expect.poll(() => events.accepted.mock.calls, { timeout: 10_000 }).toHaveLength(1);
+  await expect.poll(() => events.accepted.mock.calls).toHaveLength(1);
   removeUser(usersFile, "erin");
-  await expect
-    .poll(() => [erin.isOpen, admin.destroyed], { timeout: 10_000 })
-    .toEqual([false, true]);
+  await expect.poll(() => [erin.isOpen, admin.destroyed]).toEqual([false, true]);
   expect(alice.isOpen).toBe(true);
   alice.close();
 });
@@ -228,10 +222,10 @@ test("an unusable users file is logged once, and every user is rejected until th
     "authentication failed",
   );
   (await Connection.open(addresses[0]!, asBroker)).close();
-  await expect.poll(() => loggedCount("is not JSON"), { timeout: 10_000 }).toBe(1);
+  await expect.poll(() => loggedCount("is not JSON")).toBe(1);
   await sleep(1_200);
   copyFileSync(usersFile, path);
-  await expect.poll(() => loggedCount("can authenticate again"), { timeout: 10_000 }).toBe(1);
+  await expect.poll(() => loggedCount("can authenticate again")).toBe(1);
   expect(loggedCount("is not JSON")).toBe(1);
   (await Connection.open(addresses[0]!, loginOf("alice"))).close();
 });
@@ -247,7 +241,7 @@ test.each([
   const laterMs = Date.now() + laterDays * 86_400_000;
   vi.spyOn(Date, "now").mockReturnValue(laterMs);
   expect(security.problem).toMatch(/expiring\.pem.* expired on /);
-  await expect.poll(() => logged, { timeout: 10_000 }).toEqual([security.problem]);
+  await expect.poll(() => logged).toEqual([security.problem]);
   stop();
 });
 

@@ -36,7 +36,7 @@ test("a broker process applies its configuration file", async () => {
   const log = createInterface({ input: broker.stdout });
   const logged: Readonly<Record<string, unknown>>[] = [];
   log.on("line", (line) => logged.push(JSON.parse(line)));
-  await expect.poll(() => logged.at(-1), { timeout: 60_000 }).toMatchObject({ event: "ready" });
+  await expect.poll(() => logged.at(-1)).toMatchObject({ event: "ready" });
   expect(logged[0]?.["message"]).toMatch(/num\.io\.threads in line 6 of .* has no effect here\./);
   expect(logged.at(-1)).toMatchObject({
     level: "info",
@@ -138,10 +138,10 @@ test("without a quorum, /healthz returns 503 and admin commands exit with code 1
     spawnSync(process.execPath, [...chronik, "cluster", command, "--at", `127.0.0.1:${PORT + 5}`], {
       encoding: "utf8",
     });
-  await expect.poll(status, { timeout: 60_000 }).toBe(200);
+  await expect.poll(status).toBe(200);
   expect(cluster("health").status).toBe(0);
   brokers[1]?.kill("SIGKILL");
-  await expect.poll(status, { timeout: 30_000 }).toBe(503);
+  await expect.poll(status).toBe(503);
   expect(cluster("health")).toMatchObject({
     status: 1,
     stdout: expect.stringMatching(/^health: critical/),

@@ -46,9 +46,7 @@ test("three broker processes form a cluster, handle admin commands, and exit wit
     spawnSync(process.execPath, [...OPTIONS, "cluster", ...words, ...at], { encoding: "utf8" });
   expect(ask("status").stdout).toMatch(/^voters: n1, n2, n3$/m);
   const health = (): unknown => JSON.parse(ask("health", "--json").stdout);
-  await expect
-    .poll(health, { timeout: 60_000 })
-    .toMatchObject({ facts: [{ name: "health", value: "healthy" }] });
+  await expect.poll(health).toMatchObject({ facts: [{ name: "health", value: "healthy" }] });
   // The command is routed to the controller, whichever broker receives it.
   const refused = { status: 1, stderr: expect.stringMatching(/Node 2 is still running/) };
   expect(ask("remove-node", "--id", "2")).toMatchObject(refused);
@@ -58,7 +56,7 @@ test("three broker processes form a cluster, handle admin commands, and exit wit
   });
 
   demo.kill("SIGKILL");
-  await expect.poll(() => isListening(PORT), { timeout: 10_000 }).toBe(false);
+  await expect.poll(() => isListening(PORT)).toBe(false);
   expect(ask("status")).toMatchObject({
     status: 1,
     stderr: expect.stringMatching(/No broker responded/),
@@ -81,13 +79,13 @@ test("the page can kill, restart and pause a broker process while the others kee
   );
   const watched = { addresses, credentials: NO_CREDENTIALS, mayChange: true, processes };
   const page = await serveWatch(watched, folder, 0);
-  void processes.start();
   onTestFinished(async () => {
     processes.stop("SIGINT");
     page.close();
     await processes.ended;
     rmSync(folder, { recursive: true, force: true });
   });
+  await processes.start();
 
   const { origin, searchParams } = new URL(page.address);
   const headers = { origin, authorization: `Bearer ${searchParams.get("live")}` };
@@ -107,24 +105,28 @@ test("the page can kill, restart and pause a broker process while the others kee
     const statuses = latest.flatMap((one) => (one?.isPaused ? [] : (one?.raft?.status ?? [])));
     return statuses.find(({ role }) => role === "leader")?.id ?? 0;
   };
-  const wait = { timeout: 20_000 };
-  await expect.poll(leader, wait).toBeGreaterThan(0);
+  // A busy machine can start an election at any time, so the leader is read only once.
+  const electedLeader = async (): Promise<number> => {
+    let elected = 0;
+    await expect.poll(() => (elected = leader())).toBeGreaterThan(0);
+    return elected;
+  };
 
-  const first = leader();
+  const first = await electedLeader();
   expect(await act("killProcess", first)).toBe("done");
   expect(await act("killProcess", first)).toBe(`n${first} is not running.`);
   await expect.poll(() => latest[first - 1]).toBeNull();
-  await expect.poll(() => [0, first].includes(leader()), wait).toBe(false);
+  await expect.poll(() => [0, first].includes(leader())).toBe(false);
   expect(await act("restart", first)).toBe("done");
   expect(await act("restart", first)).toBe(`n${first} is already running.`);
-  await expect.poll(() => latest[first - 1]?.id, wait).toBe(first);
+  await expect.poll(() => latest[first - 1]?.id).toBe(first);
 
-  const second = leader();
+  const second = await electedLeader();
   expect(await act("pause", second)).toBe("done");
   await expect.poll(() => latest[second - 1]?.isPaused).toBe(true);
-  await expect.poll(() => [0, second].includes(leader()), wait).toBe(false);
+  await expect.poll(() => [0, second].includes(leader())).toBe(false);
   expect(await act("resume", second)).toBe("done");
-  await expect.poll(() => latest[second - 1]?.raft?.status.role, wait).toBe("follower");
+  await expect.poll(() => latest[second - 1]?.raft?.status.role).toBe("follower");
   expect(await act("resume", second)).toBe(`n${second} is not paused.`);
   expect(await act("pause", 4)).toBe("n4 does not exist.");
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Producer, stringSerializers } from "@platformatic/kafka";
 import { Kafka, logLevel } from "kafkajs";
 import type { KafkaConfig, SASLOptions } from "kafkajs";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { startCluster } from "../../cluster.ts";
 import type { Cluster, ClusterOptions } from "../../cluster.ts";
 import { replayFile } from "../../testing/replayFile.ts";
@@ -51,7 +51,7 @@ async function valuesIn(cluster: Cluster): Promise<string[]> {
 }
 
 async function expectOneLine(cluster: Cluster, text: string): Promise<void> {
-  await vi.waitFor(() => expect(cluster.log).not.toEqual([]));
+  await expect.poll(() => cluster.log).not.toEqual([]);
   expect(cluster.log.map((line) => line.text)).toEqual([expect.stringContaining(text)]);
 }
 
