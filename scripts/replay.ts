@@ -10,7 +10,7 @@ import { describeFileError } from "../core/host/terminal/fileError.ts";
 import { printable } from "../core/host/terminal/printable.ts";
 import { openingOf } from "../src/share/opening.ts";
 import { otherCourse } from "../src/share/otherRelease.ts";
-import { RUN_FILE_LENGTH_MAX } from "../ui/share/runFile.ts";
+import { RUN_FILE_LENGTH_MAX } from "../ui/panels/share/runFile.ts";
 import { callerFolder } from "./callerFolder.ts";
 
 /** The default for links that specify no time. */

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { DEFAULT_RUN_OPTIONS, RELEASE } from "@chronik/core/sim";
 import { scriptedActions } from "@chronik/core/sim/actions";
-import { FIRST_VISIT } from "../ui/learn/firstVisit.ts";
-import type { LessonIntent, LessonState } from "../ui/lesson/lesson.ts";
+import { FIRST_VISIT } from "../ui/screens/learn/firstVisit.ts";
+import type { LessonIntent, LessonState } from "../ui/screens/lesson/lesson.ts";
 import { App } from "./app.ts";
 import { lesson as firstVisit } from "./lessons/firstVisit.ts";
 import { loadLesson } from "./lessons/lessons.ts";

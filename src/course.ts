@@ -1,6 +1,6 @@
 import type { Actor } from "xstate";
-import { FIRST_VISIT } from "../ui/learn/firstVisit.ts";
-import { indexAddress, lessonAddress, workshopAddress } from "../ui/learn/lessonAddress.ts";
+import { FIRST_VISIT } from "../ui/screens/learn/firstVisit.ts";
+import { indexAddress, lessonAddress, workshopAddress } from "../ui/screens/learn/lessonAddress.ts";
 import type { Intent, PageState, WorkshopRoute } from "../ui/page.ts";
 import type { LessonOpening } from "./lessons/openLesson.ts";
 import type { LessonPlayer } from "./lessons/play/lessonPlayer.ts";

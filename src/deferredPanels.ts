@@ -1,6 +1,6 @@
 import { createStore } from "zustand/vanilla";
 import type { StoreApi } from "zustand/vanilla";
-import { isScrubbing } from "../ui/isScrubbing.ts";
+import { isScrubbing } from "../ui/shared/isScrubbing.ts";
 import type { PageState } from "../ui/page.ts";
 import type { PagePort } from "../ui/pageContext.ts";
 import type { PageStore } from "./store.ts";

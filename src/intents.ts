@@ -3,7 +3,7 @@ import { parseAdminCommand } from "@chronik/core/broker/admin";
 import type { ActionBody } from "@chronik/core/sim";
 import { CLIENTS_MAX } from "@chronik/core/sim";
 import type { AdminCommand } from "@chronik/core/view";
-import { playDisabledReason } from "../ui/time/playButton.ts";
+import { playDisabledReason } from "../ui/controls/time/playButton.ts";
 import type { Intent, NewClient, PageState, ShareKind } from "../ui/page.ts";
 import type { CourseIntent } from "./course.ts";
 import type { EditedRequest } from "./load.ts";

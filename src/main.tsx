@@ -1,6 +1,6 @@
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
-import { loadScreen, selectScreen } from "../ui/screens.ts";
+import { loadScreen, selectScreen } from "../ui/screens/screens.ts";
 import { Page } from "../ui/Page.tsx";
 import { PageProvider } from "../ui/pageContext.ts";
 import { App } from "./app.ts";

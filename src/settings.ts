@@ -1,4 +1,4 @@
-import type { LessonProgress } from "../ui/lesson/lesson.ts";
+import type { LessonProgress } from "../ui/screens/lesson/lesson.ts";
 import type { PageState } from "../ui/page.ts";
 
 /** Settings in `localStorage`. If storage is blocked, they last only for the current visit. */

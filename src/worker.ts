@@ -6,7 +6,7 @@ import { reportOf } from "@chronik/core/sim/report";
 import type { RunReport } from "@chronik/core/sim/report";
 import { playStory } from "@chronik/core/sim/stories";
 import type { StoryResult } from "@chronik/core/sim/stories";
-import type { LessonNotes } from "../ui/learn/paper/notes.ts";
+import type { LessonNotes } from "../ui/screens/learn/paper/notes.ts";
 import type { Lesson } from "./lessons/lesson.ts";
 import { ObservedViews } from "./live/observedViews.ts";
 import type { ObservedResponse, ObservedTask } from "./live/observedViews.ts";

@@ -1,28 +1,30 @@
 import { Suspense, useCallback, useState } from "react";
-import { DIALOGS } from "./bar/dialogs.ts";
-import type { DialogName } from "./bar/dialogs.ts";
-import { useScreen } from "./screens.ts";
-import type { ScreenName } from "./screens.ts";
-import { useBrushing } from "./brush.ts";
-import type { LayoutEffect } from "./command/command.ts";
-import { Interaction } from "./gesture/Interaction.tsx";
-import { Definitions } from "./glyph/Definitions.tsx";
-import { lazyWithFallback } from "./lazy.ts";
-import { useLayout } from "./layout.ts";
-import type { Layout } from "./layout.ts";
-import { EditedCode } from "./notice/EditedCode.tsx";
-import { Problem } from "./notice/Problem.tsx";
-import { Toast } from "./notice/Toast.tsx";
+import { DIALOGS } from "./controls/bar/dialogs.ts";
+import type { DialogName } from "./controls/bar/dialogs.ts";
+import { useScreen } from "./screens/screens.ts";
+import type { ScreenName } from "./screens/screens.ts";
+import { useBrushing } from "./shared/brush.ts";
+import type { LayoutEffect } from "./controls/command/command.ts";
+import { Interaction } from "./controls/gesture/Interaction.tsx";
+import { Definitions } from "./shared/glyph/Definitions.tsx";
+import { lazyWithFallback } from "./shared/lazy.ts";
+import { useLayout } from "./shared/layout.ts";
+import type { Layout } from "./shared/layout.ts";
+import { EditedCode } from "./panels/notice/EditedCode.tsx";
+import { Problem } from "./panels/notice/Problem.tsx";
+import { Toast } from "./panels/notice/Toast.tsx";
 import { usePage, useView } from "./pageContext.ts";
-import type { PlacedPanel, TabName } from "./panels.ts";
-import { useSidePanelChoice } from "./lab/sidePanelChoice.ts";
-import { useNodePanelChoice } from "./lab/nodePanelChoice.ts";
-import { Caption } from "./share/Caption.tsx";
-import { useFileDrop } from "./share/fileDrop.ts";
+import type { PlacedPanel, TabName } from "./panels/panels.ts";
+import { useSidePanelChoice } from "./screens/lab/sidePanelChoice.ts";
+import { useNodePanelChoice } from "./screens/lab/nodePanelChoice.ts";
+import { Caption } from "./panels/share/Caption.tsx";
+import { useFileDrop } from "./panels/share/fileDrop.ts";
 import "./styles/index.css";
 
 /** The screen shown when the page is embedded in an iframe. */
-const EmbedBody = lazyWithFallback(async () => (await import("./embed/EmbedBody.tsx")).EmbedBody);
+const EmbedBody = lazyWithFallback(
+  async () => (await import("./screens/embed/EmbedBody.tsx")).EmbedBody,
+);
 
 const isBareUrl = location.search === "" && location.hash === "";
 

@@ -9,8 +9,8 @@ import type {
   WorldView,
 } from "@chronik/core/view";
 import type { Counterexample, Edit } from "@chronik/core/workshop";
-import type { Paper } from "./learn/lessonAddress.ts";
-import type { LessonIntent, LessonProgress, LessonState } from "./lesson/lesson.ts";
+import type { Paper } from "./screens/learn/lessonAddress.ts";
+import type { LessonIntent, LessonProgress, LessonState } from "./screens/lesson/lesson.ts";
 
 /**
  * Everything that the page shows. `src` provides it; `ui` reads it through `useView` and dispatches intents.

@@ -4,10 +4,10 @@ import { createContext, useContext } from "react";
 import { useStore } from "zustand";
 import type { StoreApi } from "zustand";
 import type { Intent, PageState, ProduceByKey, ScenarioTitle } from "./page.ts";
-import type { WriteNotes } from "./learn/paper/notes.ts";
-import type { ChapterState } from "./lesson/lesson.ts";
-import type { WatchScorecard } from "./scorecard/scorecard.ts";
-import type { WorkshopPort } from "./workshop/workshop.ts";
+import type { WriteNotes } from "./screens/learn/paper/notes.ts";
+import type { ChapterState } from "./screens/lesson/lesson.ts";
+import type { WatchScorecard } from "./panels/scorecard/scorecard.ts";
+import type { WorkshopPort } from "./screens/workshop/workshop.ts";
 
 /** Everything that components depend on; `src` provides it. */
 export interface PagePort {

@@ -1,5 +1,5 @@
 import { parseSync, Visitor } from "vite";
-import type { CodeLine, TokenKind } from "../../ui/lesson/codeLines.ts";
+import type { CodeLine, TokenKind } from "../../ui/screens/lesson/codeLines.ts";
 
 interface Range {
   readonly start: number;

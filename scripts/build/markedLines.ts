@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Plugin } from "vite";
-import type { CodeLines } from "../../ui/lesson/codeLines.ts";
+import type { CodeLines } from "../../ui/screens/lesson/codeLines.ts";
 import { markedFunction } from "./markedFunction.ts";
 
 const REQUEST = /^lines:([^#]+)#([\w-]+)$/;

@@ -1,6 +1,6 @@
-import type { CodeLines } from "../../ui/lesson/codeLines.ts";
-import type { Takeaway } from "../../ui/lesson/lesson.ts";
-import type { SceneSpec } from "../../ui/scene/scene.ts";
+import type { CodeLines } from "../../ui/screens/lesson/codeLines.ts";
+import type { Takeaway } from "../../ui/screens/lesson/lesson.ts";
+import type { SceneSpec } from "../../ui/scenes/scene.ts";
 
 /**
  * A lesson consists of a run, predictions about it, and an exercise. Scripts and claims use the scenario

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { CLASS_PLANS, plannedLessons } from "../../ui/learn/classPlan.ts";
+import { CLASS_PLANS, plannedLessons } from "../../ui/screens/learn/classPlan.ts";
 import { findLesson, LESSONS } from "./lessons.ts";
 import { parseClassList, parsePaper, parseStep, stepName, unknownLesson } from "./lessonLink.ts";
 import { nearestLesson } from "./nearestLesson.ts";

@@ -1,5 +1,5 @@
-import { lessonAddress, PAPERS } from "../../ui/learn/lessonAddress.ts";
-import type { Paper } from "../../ui/learn/lessonAddress.ts";
+import { lessonAddress, PAPERS } from "../../ui/screens/learn/lessonAddress.ts";
+import type { Paper } from "../../ui/screens/learn/lessonAddress.ts";
 import type { ProblemState } from "../../ui/page.ts";
 import { shorten } from "../share/parsed.ts";
 import { findLesson, LESSONS } from "./lessons.ts";

@@ -1,5 +1,5 @@
 import { TASKS } from "@chronik/core/workshop";
-import type { LessonState } from "../../ui/lesson/lesson.ts";
+import type { LessonState } from "../../ui/screens/lesson/lesson.ts";
 import { findLesson, LESSON_NAMES, LESSONS } from "./lessons.ts";
 
 export type LessonPlace = Pick<LessonState, "title" | "number" | "lessonCount" | "next" | "tasks">;

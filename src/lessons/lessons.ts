@@ -1,5 +1,5 @@
-import { FIRST_VISIT } from "../../ui/learn/firstVisit.ts";
-import type { ChapterState, LessonTitle } from "../../ui/lesson/lesson.ts";
+import { FIRST_VISIT } from "../../ui/screens/learn/firstVisit.ts";
+import type { ChapterState, LessonTitle } from "../../ui/screens/lesson/lesson.ts";
 import type { Lesson } from "./lesson.ts";
 
 /** Everything that the index shows is stated here, so that the index loads no lesson. */

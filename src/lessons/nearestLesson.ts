@@ -1,5 +1,5 @@
 import { editDistance } from "@chronik/core/base";
-import type { LessonTitle } from "../../ui/lesson/lesson.ts";
+import type { LessonTitle } from "../../ui/screens/lesson/lesson.ts";
 
 /** Words that say nothing about which lesson is meant. */
 const FILLERS = new Set("a an and at for from in is its lesson no not of the to".split(" "));

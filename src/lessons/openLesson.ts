@@ -1,7 +1,7 @@
 import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
 import { scriptedRun } from "@chronik/core/sim/actions";
-import { FIRST_VISIT } from "../../ui/learn/firstVisit.ts";
-import type { Paper } from "../../ui/learn/lessonAddress.ts";
+import { FIRST_VISIT } from "../../ui/screens/learn/firstVisit.ts";
+import type { Paper } from "../../ui/screens/learn/lessonAddress.ts";
 import type { ProblemState } from "../../ui/page.ts";
 import { createOpening, SEED_DEFAULT } from "../share/openRequest.ts";
 import type { Opening } from "../share/openRequest.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { GLOSSARY } from "../../ui/bar/glossary.ts";
-import { glossaryWords } from "../../ui/bar/glossaryWords.ts";
-import { FIRST_VISIT } from "../../ui/learn/firstVisit.ts";
+import { GLOSSARY } from "../../ui/controls/bar/glossary.ts";
+import { glossaryWords } from "../../ui/controls/bar/glossaryWords.ts";
+import { FIRST_VISIT } from "../../ui/screens/learn/firstVisit.ts";
 import type { Lesson } from "./lesson.ts";
 import { LESSONS, loadLesson } from "./lessons.ts";
 

@@ -1,4 +1,4 @@
-import type { LessonNotes, WriteNotes } from "../../ui/learn/paper/notes.ts";
+import type { LessonNotes, WriteNotes } from "../../ui/screens/learn/paper/notes.ts";
 import { startTask } from "../session/startWorker.ts";
 import { loadLesson } from "./lessons.ts";
 

@@ -2,7 +2,11 @@ import type { Actor } from "xstate";
 import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
 import type { ActionBody } from "@chronik/core/sim";
 import type { Inspected, LookedAt, WorldView } from "@chronik/core/view";
-import { isProcessAction, ONLY_WATCHED, unsupportedReason } from "../../ui/command/realBrokers.ts";
+import {
+  isProcessAction,
+  ONLY_WATCHED,
+  unsupportedReason,
+} from "../../ui/controls/command/realBrokers.ts";
 import type { PageState, ProduceByKey } from "../../ui/page.ts";
 import type { Opening } from "../share/openRequest.ts";
 import { createOpening } from "../share/openRequest.ts";

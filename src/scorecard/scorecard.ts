@@ -1,6 +1,6 @@
 import type { ActionBody, Run } from "@chronik/core/sim";
 import type { StoryResult } from "@chronik/core/sim/stories";
-import type { Scorecard, Verdict, WatchScorecard } from "../../ui/scorecard/scorecard.ts";
+import type { Scorecard, Verdict, WatchScorecard } from "../../ui/panels/scorecard/scorecard.ts";
 import { formatRunFile } from "../share/runFile.ts";
 import { HERE } from "../share/origin.ts";
 import { startTask } from "../session/startWorker.ts";

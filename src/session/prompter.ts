@@ -1,6 +1,6 @@
 import type { Run } from "@chronik/core/sim";
 import type { WorldView } from "@chronik/core/view";
-import type { LessonNotes } from "../../ui/learn/paper/notes.ts";
+import type { LessonNotes } from "../../ui/screens/learn/paper/notes.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import type { Cue, Position, StepCue } from "../lessons/play/cue.ts";
 import { Referee } from "../lessons/play/referee.ts";

@@ -1,6 +1,6 @@
 import type { Action, Run } from "@chronik/core/sim";
 import { changedOptions, completeRunOptions, STORED_DEFAULTS } from "@chronik/core/sim/actions";
-import { withCaption } from "../../ui/share/caption.ts";
+import { withCaption } from "../../ui/panels/share/caption.ts";
 import { LINK_ACTIONS_MAX, LINK_BYTES_MAX, LINK_LENGTH_MAX } from "./limits.ts";
 import { decodeBase64Url, encodeBase64Url } from "./base64Url.ts";
 import { deflate, inflate } from "./deflate.ts";

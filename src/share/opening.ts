@@ -3,7 +3,7 @@ import { firstVisit } from "@chronik/core/sim";
 import { completeRunOptions, runOptionsError } from "@chronik/core/sim/actions";
 import type { Scenario } from "@chronik/core/sim/scenarios";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";
-import { normalizeCaption } from "../../ui/share/caption.ts";
+import { normalizeCaption } from "../../ui/panels/share/caption.ts";
 import type { OpenRequest, Opening } from "./openRequest.ts";
 import { createOpening, parseSeed, SEED_DEFAULT } from "./openRequest.ts";
 import { copiedAddress } from "./copiedAddress.ts";

@@ -1,7 +1,7 @@
 import { FIRST_RELEASE } from "@chronik/core/sim";
 import { formatRun, readRun } from "@chronik/core/sim/actions";
-import { normalizeCaption } from "../../ui/share/caption.ts";
-import { RUN_FILE_LENGTH_MAX } from "../../ui/share/runFile.ts";
+import { normalizeCaption } from "../../ui/panels/share/caption.ts";
+import { RUN_FILE_LENGTH_MAX } from "../../ui/panels/share/runFile.ts";
 import { FILE_ACTIONS_MAX } from "./limits.ts";
 import { decodeFile } from "./fileText.ts";
 import { newerReleaseAdvice } from "./otherRelease.ts";

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { RELEASE, threeBrokers } from "@chronik/core/sim";
-import { RUN_FILE_LENGTH_MAX } from "../../ui/share/runFile.ts";
+import { RUN_FILE_LENGTH_MAX } from "../../ui/panels/share/runFile.ts";
 import { FILE_ACTIONS_MAX } from "./limits.ts";
 import { openPage } from "../session/sessionPage.ts";
 import { playwrightScenario } from "./playwright.ts";

@@ -1,7 +1,7 @@
 import { formatSeconds } from "@chronik/core/base";
 import type { ShareKind } from "../../ui/page.ts";
-import { withCaption } from "../../ui/share/caption.ts";
-import { download } from "../../ui/share/download.ts";
+import { withCaption } from "../../ui/panels/share/caption.ts";
+import { download } from "../../ui/panels/share/download.ts";
 import { formatLink } from "./link.ts";
 import { playwrightScenario } from "./playwright.ts";
 import { formatRunFile, runFileName } from "./runFile.ts";

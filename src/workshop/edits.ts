@@ -1,5 +1,5 @@
 import type { Edit } from "@chronik/core/workshop";
-import { regionName, editedRegions } from "../../ui/workshop/workshop.ts";
+import { regionName, editedRegions } from "../../ui/screens/workshop/workshop.ts";
 
 /** The format of an edit in a draft or a link. */
 export const formatEdit = (edit: Edit): string => JSON.stringify({ v: 1, edit });

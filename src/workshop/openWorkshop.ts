@@ -1,7 +1,7 @@
 import sources from "virtual:region-sources";
 import { editOf, TASKS } from "@chronik/core/workshop";
 import type { PagePort } from "../../ui/pageContext.ts";
-import type { WorkshopPort } from "../../ui/workshop/workshop.ts";
+import type { WorkshopPort } from "../../ui/screens/workshop/workshop.ts";
 import { pageTitle } from "../course.ts";
 import type { Toast } from "../notices.ts";
 import { copyOrSave } from "../share/share.ts";

@@ -10,8 +10,13 @@ import type {
   WorkshopTask,
 } from "@chronik/core/workshop";
 import type { Intent, ProblemState, WorkshopRoute } from "../../ui/page.ts";
-import { workshopAddress } from "../../ui/learn/lessonAddress.ts";
-import { isRunning, isSameEdit, editedRegions, deskSubject } from "../../ui/workshop/workshop.ts";
+import { workshopAddress } from "../../ui/screens/learn/lessonAddress.ts";
+import {
+  isRunning,
+  isSameEdit,
+  editedRegions,
+  deskSubject,
+} from "../../ui/screens/workshop/workshop.ts";
 import type {
   Attempt,
   Desk,
@@ -19,7 +24,7 @@ import type {
   WorkshopIntent,
   WorkshopPort,
   WorkshopState,
-} from "../../ui/workshop/workshop.ts";
+} from "../../ui/screens/workshop/workshop.ts";
 import { nearestLesson } from "../lessons/nearestLesson.ts";
 import { shorten } from "../share/parsed.ts";
 import type { Drafts } from "./drafts.ts";

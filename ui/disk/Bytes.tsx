@@ -1,9 +1,9 @@
 import type { DiskBytesView, DiskFieldView, DiskItemView } from "@chronik/core/view";
 import { useState } from "react";
 import type { KeyboardEvent } from "react";
-import { useLayout } from "../layout.ts";
+import { useLayout } from "../shared/layout.ts";
 import { useAct, useNodeId, useView } from "../pageContext.ts";
-import { bytesText } from "../timeText.ts";
+import { bytesText } from "../shared/timeText.ts";
 import { itemTitle, stateText } from "./itemText.ts";
 
 const NO_BYTES: DiskBytesView = { hex: "", hiddenBytes: 0, fields: [] };

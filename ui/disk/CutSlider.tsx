@@ -1,5 +1,5 @@
 import type { DiskView } from "@chronik/core/view";
-import { useDetails } from "../hooks/useDetails.ts";
+import { useDetails } from "../shared/hooks/useDetails.ts";
 
 interface CutSliderProps {
   readonly disk: DiskView;

@@ -1,10 +1,10 @@
 import type { DiskItemView, DiskView } from "@chronik/core/view";
 import { useState } from "react";
-import { openOverlay } from "../gesture/overlay.ts";
-import { NodePill } from "../glyph/NodePill.tsx";
-import { useDetails } from "../hooks/useDetails.ts";
+import { openOverlay } from "../controls/gesture/overlay.ts";
+import { NodePill } from "../shared/glyph/NodePill.tsx";
+import { useDetails } from "../shared/hooks/useDetails.ts";
 import { useAct, useNodeId, useView } from "../pageContext.ts";
-import type { PanelProps } from "../panels.ts";
+import type { PanelProps } from "../panels/panels.ts";
 import { Bytes } from "./Bytes.tsx";
 import { CutSlider } from "./CutSlider.tsx";
 import { FaultControls } from "./FaultControls.tsx";

@@ -1,6 +1,6 @@
 import { DISK_FAULTS, DISK_FAULT_TABLE } from "@chronik/core/view";
 import type { DiskView } from "@chronik/core/view";
-import { stageScene } from "../lab/stageChoice.ts";
+import { stageScene } from "../screens/lab/stageChoice.ts";
 import { useAct, useNodeId, useView } from "../pageContext.ts";
 
 /** Toggles for persistent disk faults, and buttons for one-time faults. */

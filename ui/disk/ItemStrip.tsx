@@ -1,7 +1,7 @@
 import type { DiskItemView, DiskView } from "@chronik/core/view";
 import { memo, useLayoutEffect, useRef } from "react";
 import type { KeyboardEvent } from "react";
-import { useBrush } from "../brush.ts";
+import { useBrush } from "../shared/brush.ts";
 import { itemSentence, itemWord } from "./itemText.ts";
 
 interface ItemStripProps {

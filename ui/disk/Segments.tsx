@@ -1,7 +1,7 @@
 import type { DiskFileView, DiskView } from "@chronik/core/view";
-import { FsyncBar } from "../glyph/FsyncBar.tsx";
+import { FsyncBar } from "../shared/glyph/FsyncBar.tsx";
 import { useView } from "../pageContext.ts";
-import { bytesText } from "../timeText.ts";
+import { bytesText } from "../shared/timeText.ts";
 
 /** Files beyond these limits are only counted. */
 const SEGMENTS_MAX = 5;

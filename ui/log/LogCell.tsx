@@ -1,9 +1,9 @@
 import type { LogCellView } from "@chronik/core/view";
 import { memo } from "react";
-import { useBrush } from "../brush.ts";
-import { CELL_WIDTH } from "../geometry/logColumns.ts";
-import { EntryCell } from "../glyph/EntryCell.tsx";
-import { bytesText } from "../timeText.ts";
+import { useBrush } from "../shared/brush.ts";
+import { CELL_WIDTH } from "../shared/geometry/logColumns.ts";
+import { EntryCell } from "../shared/glyph/EntryCell.tsx";
+import { bytesText } from "../shared/timeText.ts";
 import { CELL_WORDS } from "./logText.ts";
 import type { LogPlace } from "./Selected.tsx";
 

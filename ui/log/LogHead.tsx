@@ -1,8 +1,8 @@
 import type { LogColumnView } from "@chronik/core/view";
-import { useBrush } from "../brush.ts";
-import { CELL_WIDTH, STUB_WIDTH } from "../geometry/logColumns.ts";
-import type { LogColumns } from "../geometry/logColumns.ts";
-import { countText } from "../countText.ts";
+import { useBrush } from "../shared/brush.ts";
+import { CELL_WIDTH, STUB_WIDTH } from "../shared/geometry/logColumns.ts";
+import type { LogColumns } from "../shared/geometry/logColumns.ts";
+import { countText } from "../shared/countText.ts";
 import { useView } from "../pageContext.ts";
 
 interface LogHeadProps {

@@ -1,12 +1,12 @@
 import type { LogColumnView } from "@chronik/core/view";
 import { useState } from "react";
-import { logColumns } from "../geometry/logColumns.ts";
-import { Word } from "../glyph/Word.tsx";
-import { useLayout } from "../layout.ts";
+import { logColumns } from "../shared/geometry/logColumns.ts";
+import { Word } from "../shared/glyph/Word.tsx";
+import { useLayout } from "../shared/layout.ts";
 import { Selected } from "./Selected.tsx";
 import type { PageState } from "../page.ts";
 import { useView } from "../pageContext.ts";
-import { useSize } from "../hooks/useSize.ts";
+import { useSize } from "../shared/hooks/useSize.ts";
 import { LogHead } from "./LogHead.tsx";
 import { LogLegend } from "./LogLegend.tsx";
 import { LogRow } from "./LogRow.tsx";

@@ -1,10 +1,10 @@
 import type { LogCellView, LogColumnView, LogRowView } from "@chronik/core/view";
 import { useState } from "react";
-import { fittingText } from "../geometry/fittingText.ts";
-import { STUB_WIDTH } from "../geometry/logColumns.ts";
-import type { LogColumns } from "../geometry/logColumns.ts";
-import { countText } from "../countText.ts";
-import { NodeTag } from "../glyph/NodeTag.tsx";
+import { fittingText } from "../shared/geometry/fittingText.ts";
+import { STUB_WIDTH } from "../shared/geometry/logColumns.ts";
+import type { LogColumns } from "../shared/geometry/logColumns.ts";
+import { countText } from "../shared/countText.ts";
+import { NodeTag } from "../shared/glyph/NodeTag.tsx";
 import { SnapshotBar } from "./SnapshotBar.tsx";
 import { TornCell } from "./TornCell.tsx";
 import { TruncatedCells } from "./TruncatedCells.tsx";

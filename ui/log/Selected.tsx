@@ -1,5 +1,5 @@
 import { useView } from "../pageContext.ts";
-import { bytesText } from "../timeText.ts";
+import { bytesText } from "../shared/timeText.ts";
 import { CELL_WORDS, snapshotText } from "./logText.ts";
 
 /** A selection in a node's log: an entry, or the snapshot if `index` is null. */

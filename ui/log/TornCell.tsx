@@ -1,5 +1,5 @@
-import { CELL_WIDTH } from "../geometry/logColumns.ts";
-import { termClass } from "../glyph/hues.ts";
+import { CELL_WIDTH } from "../shared/geometry/logColumns.ts";
+import { termClass } from "../shared/glyph/hues.ts";
 
 interface TornCellProps {
   readonly index: number;

@@ -1,7 +1,7 @@
 import type { LogCellView, LogRowView } from "@chronik/core/view";
 import { useEffect, useRef, useState } from "react";
-import { CELL_WIDTH } from "../geometry/logColumns.ts";
-import { EntryCell } from "../glyph/EntryCell.tsx";
+import { CELL_WIDTH } from "../shared/geometry/logColumns.ts";
+import { EntryCell } from "../shared/glyph/EntryCell.tsx";
 import { usePage } from "../pageContext.ts";
 import { truncatedCells } from "./truncation.ts";
 

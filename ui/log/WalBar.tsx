@@ -1,7 +1,7 @@
 import { useRef } from "react";
 import type { WriteView } from "@chronik/core/view";
-import { spanProgress } from "../geometry/flightProgress.ts";
-import { useReadout } from "../hooks/useMotion.ts";
+import { spanProgress } from "../shared/geometry/flightProgress.ts";
+import { useReadout } from "../shared/hooks/useMotion.ts";
 import { useView } from "../pageContext.ts";
 
 interface WalBarProps {

@@ -1,11 +1,11 @@
 import type { KeyboardEvent } from "react";
 import { memo, useMemo } from "react";
-import { numberOf } from "../geometry/matrixLayout.ts";
-import { NodeTag } from "../glyph/NodeTag.tsx";
-import { SmallReplica } from "../glyph/SmallReplica.tsx";
+import { numberOf } from "../shared/geometry/matrixLayout.ts";
+import { NodeTag } from "../shared/glyph/NodeTag.tsx";
+import { SmallReplica } from "../shared/glyph/SmallReplica.tsx";
 import type { PageState } from "../page.ts";
 import { usePage, useView } from "../pageContext.ts";
-import { useSize } from "../hooks/useSize.ts";
+import { useSize } from "../shared/hooks/useSize.ts";
 import { MatrixCounts } from "./MatrixCounts.tsx";
 import { MatrixReplica } from "./MatrixReplica.tsx";
 import { matrixGrid } from "./matrixGrid.ts";

@@ -1,5 +1,5 @@
 import type { PartitionView } from "@chronik/core/view";
-import { SmallReplica } from "../glyph/SmallReplica.tsx";
+import { SmallReplica } from "../shared/glyph/SmallReplica.tsx";
 
 interface MatrixReplicaProps {
   readonly partition: PartitionView;

@@ -1,7 +1,7 @@
 import type { LossView, PartitionView } from "@chronik/core/view";
-import { Word } from "../glyph/Word.tsx";
+import { Word } from "../shared/glyph/Word.tsx";
 import { useAct, useView } from "../pageContext.ts";
-import { countText } from "../countText.ts";
+import { countText } from "../shared/countText.ts";
 import { nodeSet } from "./partitionText.ts";
 
 const NO_LOSSES: readonly LossView[] = [];

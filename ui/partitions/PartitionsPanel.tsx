@@ -1,8 +1,8 @@
-import { useIsLow } from "../layout.ts";
-import { useDetails } from "../hooks/useDetails.ts";
+import { useIsLow } from "../shared/layout.ts";
+import { useDetails } from "../shared/hooks/useDetails.ts";
 import type { PageState } from "../page.ts";
 import { useAct, useView } from "../pageContext.ts";
-import type { PanelProps } from "../panels.ts";
+import type { PanelProps } from "../panels/panels.ts";
 import { Matrix } from "./Matrix.tsx";
 import { PartitionLine } from "./PartitionLine.tsx";
 import { ProduceForm } from "./ProduceForm.tsx";

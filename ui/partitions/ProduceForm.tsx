@@ -1,11 +1,11 @@
 import { useState } from "react";
 import type { FormEvent } from "react";
-import { ONLY_WATCHED } from "../command/realBrokers.ts";
-import { PRODUCE_KEY } from "../focusTargets.ts";
-import { ACKS, ACKS_CHOICES } from "../form/acks.ts";
-import type { AcksChoice } from "../form/acks.ts";
-import { ChoiceField, TextField } from "../form/fields.tsx";
-import { topicOf } from "../geometry/matrixLayout.ts";
+import { ONLY_WATCHED } from "../controls/command/realBrokers.ts";
+import { PRODUCE_KEY } from "../controls/focusTargets.ts";
+import { ACKS, ACKS_CHOICES } from "../controls/form/acks.ts";
+import type { AcksChoice } from "../controls/form/acks.ts";
+import { ChoiceField, TextField } from "../controls/form/fields.tsx";
+import { topicOf } from "../shared/geometry/matrixLayout.ts";
 import { useAct, useNodeId, usePage, useView } from "../pageContext.ts";
 import { nextKey } from "./nextKey.ts";
 import { selectPartition } from "./selectPartition.ts";

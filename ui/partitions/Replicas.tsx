@@ -1,9 +1,9 @@
 import type { PartitionView, RecordView, ReplicaLogView } from "@chronik/core/view";
-import { countText } from "../countText.ts";
-import { fittingText } from "../geometry/fittingText.ts";
-import { SmallReplica } from "../glyph/SmallReplica.tsx";
+import { countText } from "../shared/countText.ts";
+import { fittingText } from "../shared/geometry/fittingText.ts";
+import { SmallReplica } from "../shared/glyph/SmallReplica.tsx";
 import { usePage, useView } from "../pageContext.ts";
-import { useSize } from "../hooks/useSize.ts";
+import { useSize } from "../shared/hooks/useSize.ts";
 
 const HEAD = 20;
 const FIRST_X = 140;

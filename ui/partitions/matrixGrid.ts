@@ -1,5 +1,5 @@
-import { matrixLayout } from "../geometry/matrixLayout.ts";
-import type { MatrixLayout } from "../geometry/matrixLayout.ts";
+import { matrixLayout } from "../shared/geometry/matrixLayout.ts";
+import type { MatrixLayout } from "../shared/geometry/matrixLayout.ts";
 
 /** The matrix's columns and rows, and the state of its nodes. */
 export interface MatrixGrid extends MatrixLayout {

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from "react";
-import { plainText } from "../glyph/Rich.tsx";
+import { plainText } from "../shared/glyph/Rich.tsx";
 import { useView } from "../pageContext.ts";
 
 const APART_MIN_MS = 1_000;

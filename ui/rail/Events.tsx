@@ -1,14 +1,14 @@
 import type { EventView } from "@chronik/core/view";
 import { memo, useState } from "react";
 import type { KeyboardEvent } from "react";
-import { useBrush } from "../brush.ts";
-import { plainText } from "../glyph/Rich.tsx";
-import { CheckField } from "../form/fields.tsx";
-import { WholeNames } from "../glyph/WholeNames.tsx";
-import { isScrubbing } from "../isScrubbing.ts";
-import { EVENT_SEARCH } from "../focusTargets.ts";
+import { useBrush } from "../shared/brush.ts";
+import { plainText } from "../shared/glyph/Rich.tsx";
+import { CheckField } from "../controls/form/fields.tsx";
+import { WholeNames } from "../shared/glyph/WholeNames.tsx";
+import { isScrubbing } from "../shared/isScrubbing.ts";
+import { EVENT_SEARCH } from "../controls/focusTargets.ts";
 import { usePage, useView } from "../pageContext.ts";
-import { storedChoice } from "../storedChoice.ts";
+import { storedChoice } from "../shared/storedChoice.ts";
 import { eventsWith } from "./eventSearch.ts";
 import { isKeyEvent, keyEvents } from "./keyEvents.ts";
 

@@ -1,12 +1,12 @@
-import { Answers } from "../lesson/Answers.tsx";
-import { Goals } from "../lesson/Goals.tsx";
-import { headingOf } from "../lesson/heading.ts";
-import type { LessonState } from "../lesson/lesson.ts";
-import { Markup } from "../lesson/Markup.tsx";
-import { primaryAction } from "../lesson/primaryAction.ts";
-import { PrimaryButton } from "../lesson/PrimaryButton.tsx";
-import { withoutMarkup } from "../lesson/spans.ts";
-import { Steps } from "../lesson/Steps.tsx";
+import { Answers } from "../screens/lesson/Answers.tsx";
+import { Goals } from "../screens/lesson/Goals.tsx";
+import { headingOf } from "../screens/lesson/heading.ts";
+import type { LessonState } from "../screens/lesson/lesson.ts";
+import { Markup } from "../screens/lesson/Markup.tsx";
+import { primaryAction } from "../screens/lesson/primaryAction.ts";
+import { PrimaryButton } from "../screens/lesson/PrimaryButton.tsx";
+import { withoutMarkup } from "../screens/lesson/spans.ts";
+import { Steps } from "../screens/lesson/Steps.tsx";
 import { useView } from "../pageContext.ts";
 
 /** The lesson at the top of the sidebar: its open question, its exercise, or its current text. */

@@ -1,7 +1,7 @@
-import type { Command } from "../command/command.ts";
-import { cutCommands, processCommands } from "../command/processCommands.ts";
-import { openOverlay } from "../gesture/overlay.ts";
-import { NodePill } from "../glyph/NodePill.tsx";
+import type { Command } from "../controls/command/command.ts";
+import { cutCommands, processCommands } from "../controls/command/processCommands.ts";
+import { openOverlay } from "../controls/gesture/overlay.ts";
+import { NodePill } from "../shared/glyph/NodePill.tsx";
 import type { PageState } from "../page.ts";
 import { usePage, useView } from "../pageContext.ts";
 

@@ -1,4 +1,4 @@
-import { ExplainedText } from "../glyph/ExplainedText.tsx";
+import { ExplainedText } from "../shared/glyph/ExplainedText.tsx";
 import { LessonTry } from "./LessonTry.tsx";
 import { useView } from "../pageContext.ts";
 import { TryButton } from "./TryButton.tsx";

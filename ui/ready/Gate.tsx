@@ -1,10 +1,10 @@
 import { useRef } from "react";
 import type { GateView, ReadyView } from "@chronik/core/view";
-import { FsyncBar } from "../glyph/FsyncBar.tsx";
-import { useReadout } from "../hooks/useMotion.ts";
+import { FsyncBar } from "../shared/glyph/FsyncBar.tsx";
+import { useReadout } from "../shared/hooks/useMotion.ts";
 import { useView } from "../pageContext.ts";
-import { setText } from "../setText.ts";
-import { spanText } from "../timeText.ts";
+import { setText } from "../shared/setText.ts";
+import { spanText } from "../shared/timeText.ts";
 import { gateText } from "./gateText.ts";
 
 interface GateProps {

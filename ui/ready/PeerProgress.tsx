@@ -1,5 +1,5 @@
 import type { LogRowView } from "@chronik/core/view";
-import { countText } from "../countText.ts";
+import { countText } from "../shared/countText.ts";
 import { useView } from "../pageContext.ts";
 import type { PageState } from "../page.ts";
 

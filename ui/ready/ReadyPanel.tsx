@@ -1,11 +1,11 @@
 import { READY_STAGE_TITLES } from "@chronik/core/view";
 import type { ReadyView } from "@chronik/core/view";
-import { countText } from "../countText.ts";
-import { NodePill } from "../glyph/NodePill.tsx";
-import { Word } from "../glyph/Word.tsx";
+import { countText } from "../shared/countText.ts";
+import { NodePill } from "../shared/glyph/NodePill.tsx";
+import { Word } from "../shared/glyph/Word.tsx";
 import { useView } from "../pageContext.ts";
-import type { PanelProps } from "../panels.ts";
-import { formatSeconds } from "../timeText.ts";
+import type { PanelProps } from "../panels/panels.ts";
+import { formatSeconds } from "../shared/timeText.ts";
 import { Gate } from "./Gate.tsx";
 import { HeldStageActions } from "./HeldStageActions.tsx";
 import { PeerProgress } from "./PeerProgress.tsx";

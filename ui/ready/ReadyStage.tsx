@@ -1,9 +1,9 @@
 import { READY_STAGE_TITLES } from "@chronik/core/view";
 import type { ReadyItemView, ReadyStageView, ReadyView } from "@chronik/core/view";
-import { useBrush } from "../brush.ts";
-import { EntryCell } from "../glyph/EntryCell.tsx";
-import { MessageGlyph } from "../glyph/MessageGlyph.tsx";
-import { useIsLow } from "../layout.ts";
+import { useBrush } from "../shared/brush.ts";
+import { EntryCell } from "../shared/glyph/EntryCell.tsx";
+import { MessageGlyph } from "../shared/glyph/MessageGlyph.tsx";
+import { useIsLow } from "../shared/layout.ts";
 import { useAct, useNodeId } from "../pageContext.ts";
 
 /** Further items are only counted, so that the panel keeps its height. */

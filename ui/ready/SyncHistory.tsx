@@ -1,7 +1,7 @@
 import type { GateView } from "@chronik/core/view";
 import { useRef } from "react";
-import { useReadout } from "../hooks/useMotion.ts";
-import { setText } from "../setText.ts";
+import { useReadout } from "../shared/hooks/useMotion.ts";
+import { setText } from "../shared/setText.ts";
 
 const HEIGHT = 24;
 const PITCH = 7;

@@ -1,5 +1,5 @@
 import type { FlightView } from "@chronik/core/view";
-import type { RingLayout } from "../geometry/ringLayout.ts";
+import type { RingLayout } from "../shared/geometry/ringLayout.ts";
 
 interface ArrivalCountsProps {
   readonly flights: readonly FlightView[];

@@ -1,10 +1,10 @@
 import { useRef } from "react";
 import type { ClientView, RequestView } from "@chronik/core/view";
-import { useBrush } from "../brush.ts";
-import { fittingText } from "../geometry/fittingText.ts";
-import { linkLane } from "../geometry/linkLane.ts";
-import type { Point, RingLayout } from "../geometry/ringLayout.ts";
-import { useReadout } from "../hooks/useMotion.ts";
+import { useBrush } from "../shared/brush.ts";
+import { fittingText } from "../shared/geometry/fittingText.ts";
+import { linkLane } from "../shared/geometry/linkLane.ts";
+import type { Point, RingLayout } from "../shared/geometry/ringLayout.ts";
+import { useReadout } from "../shared/hooks/useMotion.ts";
 import { useView } from "../pageContext.ts";
 import {
   newestRequest,
@@ -12,7 +12,7 @@ import {
   requestTitle,
   shortResponseText,
 } from "../partitions/requestText.ts";
-import { spanText } from "../timeText.ts";
+import { spanText } from "../shared/timeText.ts";
 import { clientPlaceAt, clientPlaceCount, NO_CLIENTS } from "./clientPlaces.ts";
 
 /** The maximum width of an external client's name. */

@@ -1,8 +1,8 @@
 import type { CutView } from "@chronik/core/view";
-import { cutPath } from "../geometry/cutPath.ts";
-import type { CutShape } from "../geometry/cutPath.ts";
-import type { RingLayout } from "../geometry/ringLayout.ts";
-import { Scissors } from "../glyph/Scissors.tsx";
+import { cutPath } from "../shared/geometry/cutPath.ts";
+import type { CutShape } from "../shared/geometry/cutPath.ts";
+import type { RingLayout } from "../shared/geometry/ringLayout.ts";
+import { Scissors } from "../shared/glyph/Scissors.tsx";
 import { useView } from "../pageContext.ts";
 
 const NO_CUTS: readonly CutView[] = [];

@@ -1,11 +1,11 @@
 import type { FlightView } from "@chronik/core/view";
 import { useRef } from "react";
 import type { RefObject } from "react";
-import { flightProgress } from "../geometry/flightProgress.ts";
-import { pointAt } from "../geometry/linkLane.ts";
-import type { LinkLane } from "../geometry/linkLane.ts";
-import { messageHue } from "../glyph/hues.ts";
-import { useMotion } from "../hooks/useMotion.ts";
+import { flightProgress } from "../shared/geometry/flightProgress.ts";
+import { pointAt } from "../shared/geometry/linkLane.ts";
+import type { LinkLane } from "../shared/geometry/linkLane.ts";
+import { messageHue } from "../shared/glyph/hues.ts";
+import { useMotion } from "../shared/hooks/useMotion.ts";
 
 interface FlightDotsProps {
   readonly flights: readonly FlightView[];

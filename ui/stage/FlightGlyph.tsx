@@ -2,12 +2,12 @@ import { flightLabel } from "@chronik/core/view";
 import type { FlightView } from "@chronik/core/view";
 import { memo, useRef } from "react";
 import type { ComponentType } from "react";
-import { flightProgress } from "../geometry/flightProgress.ts";
-import { pointAt } from "../geometry/linkLane.ts";
-import type { LinkLane } from "../geometry/linkLane.ts";
-import type { Point } from "../geometry/ringLayout.ts";
-import { MessageGlyph } from "../glyph/MessageGlyph.tsx";
-import { useMotion } from "../hooks/useMotion.ts";
+import { flightProgress } from "../shared/geometry/flightProgress.ts";
+import { pointAt } from "../shared/geometry/linkLane.ts";
+import type { LinkLane } from "../shared/geometry/linkLane.ts";
+import type { Point } from "../shared/geometry/ringLayout.ts";
+import { MessageGlyph } from "../shared/glyph/MessageGlyph.tsx";
+import { useMotion } from "../shared/hooks/useMotion.ts";
 import { usePage } from "../pageContext.ts";
 
 interface FlightGlyphProps {

@@ -1,17 +1,17 @@
 import type { CutView, FlightView } from "@chronik/core/view";
 import { useMemo } from "react";
 import type { ComponentType } from "react";
-import { isScrubbing } from "../isScrubbing.ts";
-import { cutDistance, isDrawnAround } from "../geometry/cutCrossing.ts";
-import { flightBundles } from "../geometry/flightBundles.ts";
-import { linkLane } from "../geometry/linkLane.ts";
-import type { LinkLane } from "../geometry/linkLane.ts";
-import type { Point, RingLayout } from "../geometry/ringLayout.ts";
+import { isScrubbing } from "../shared/isScrubbing.ts";
+import { cutDistance, isDrawnAround } from "../shared/geometry/cutCrossing.ts";
+import { flightBundles } from "../shared/geometry/flightBundles.ts";
+import { linkLane } from "../shared/geometry/linkLane.ts";
+import type { LinkLane } from "../shared/geometry/linkLane.ts";
+import type { Point, RingLayout } from "../shared/geometry/ringLayout.ts";
 import { ArrivalCounts } from "./ArrivalCounts.tsx";
 import { FlightDots } from "./FlightDots.tsx";
 import { LinkPulses } from "./LinkPulses.tsx";
 import { usePage, useView } from "../pageContext.ts";
-import { useList } from "../hooks/useList.ts";
+import { useList } from "../shared/hooks/useList.ts";
 import { clientPlace, NO_CLIENTS } from "./clientPlaces.ts";
 import { FlightGlyph, involvesClient } from "./FlightGlyph.tsx";
 

@@ -1,7 +1,7 @@
 import type { ReadyItemView, ReadyView } from "@chronik/core/view";
-import { linkLane } from "../geometry/linkLane.ts";
-import type { RingLayout } from "../geometry/ringLayout.ts";
-import { MessageGlyph } from "../glyph/MessageGlyph.tsx";
+import { linkLane } from "../shared/geometry/linkLane.ts";
+import type { RingLayout } from "../shared/geometry/ringLayout.ts";
+import { MessageGlyph } from "../shared/glyph/MessageGlyph.tsx";
 import { useView } from "../pageContext.ts";
 import { HoldBar } from "./FlightGlyph.tsx";
 

@@ -1,5 +1,5 @@
-import { useBrush } from "../brush.ts";
-import type { RingLayout } from "../geometry/ringLayout.ts";
+import { useBrush } from "../shared/brush.ts";
+import type { RingLayout } from "../shared/geometry/ringLayout.ts";
 import { useView } from "../pageContext.ts";
 import { linkSentence } from "./linkSentence.ts";
 import { NO_LINKS } from "./Links.tsx";

@@ -1,7 +1,7 @@
 import type { LinkView } from "@chronik/core/view";
-import { linkLane, pointAt } from "../geometry/linkLane.ts";
-import type { LinkLane } from "../geometry/linkLane.ts";
-import type { RingLayout } from "../geometry/ringLayout.ts";
+import { linkLane, pointAt } from "../shared/geometry/linkLane.ts";
+import type { LinkLane } from "../shared/geometry/linkLane.ts";
+import type { RingLayout } from "../shared/geometry/ringLayout.ts";
 import { useView } from "../pageContext.ts";
 import { NO_LINKS } from "./Links.tsx";
 import { linkFaultText } from "./linkSentence.ts";

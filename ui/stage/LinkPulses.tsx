@@ -1,7 +1,7 @@
 import type { FlightView } from "@chronik/core/view";
 import { useRef } from "react";
-import type { LinkLane } from "../geometry/linkLane.ts";
-import { useReadout } from "../hooks/useMotion.ts";
+import type { LinkLane } from "../shared/geometry/linkLane.ts";
+import { useReadout } from "../shared/hooks/useMotion.ts";
 
 interface LinkPulsesProps {
   readonly flights: readonly FlightView[];

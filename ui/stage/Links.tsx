@@ -1,5 +1,5 @@
 import type { LinkView } from "@chronik/core/view";
-import type { RingLayout } from "../geometry/ringLayout.ts";
+import type { RingLayout } from "../shared/geometry/ringLayout.ts";
 import { useView } from "../pageContext.ts";
 import { pathOf, stageLinks } from "./stageLinks.ts";
 

@@ -1,4 +1,4 @@
-import type { RingLayout } from "../geometry/ringLayout.ts";
+import type { RingLayout } from "../shared/geometry/ringLayout.ts";
 import type { PageState } from "../page.ts";
 import { Cuts } from "./Cuts.tsx";
 import { LinkMarks } from "./LinkMarks.tsx";

@@ -1,10 +1,10 @@
 import type { NodeView, TimerView } from "@chronik/core/view";
 import { useRef } from "react";
-import type { RingLayout } from "../geometry/ringLayout.ts";
-import { timerFraction } from "../geometry/timerArc.ts";
-import { Crown } from "../glyph/Crown.tsx";
-import { hatchClass, termClass } from "../glyph/hues.ts";
-import { useReadout } from "../hooks/useMotion.ts";
+import type { RingLayout } from "../shared/geometry/ringLayout.ts";
+import { timerFraction } from "../shared/geometry/timerArc.ts";
+import { Crown } from "../shared/glyph/Crown.tsx";
+import { hatchClass, termClass } from "../shared/glyph/hues.ts";
+import { useReadout } from "../shared/hooks/useMotion.ts";
 import { VoteDots } from "./VoteDots.tsx";
 
 interface NodeFigureProps {

@@ -1,11 +1,11 @@
 import type { NodeView } from "@chronik/core/view";
 import type { KeyboardEvent, MouseEvent } from "react";
-import { useBrush } from "../brush.ts";
-import { openOverlay } from "../gesture/overlay.ts";
-import type { Place, RingLayout } from "../geometry/ringLayout.ts";
+import { useBrush } from "../shared/brush.ts";
+import { openOverlay } from "../controls/gesture/overlay.ts";
+import type { Place, RingLayout } from "../shared/geometry/ringLayout.ts";
 import { usePage, useView } from "../pageContext.ts";
-import { conditionOf } from "../scene/marks/condition.ts";
-import { Replica } from "../scene/marks/Replica.tsx";
+import { conditionOf } from "../scenes/marks/condition.ts";
+import { Replica } from "../scenes/marks/Replica.tsx";
 import { NodeFigure } from "./NodeFigure.tsx";
 import { nodeSentence } from "./nodeSentence.ts";
 

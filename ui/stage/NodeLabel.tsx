@@ -1,15 +1,15 @@
 import type { NodeView, WriteView } from "@chronik/core/view";
 import { useRef } from "react";
-import { spanProgress } from "../geometry/flightProgress.ts";
-import type { Place, RingLayout } from "../geometry/ringLayout.ts";
-import { FsyncBar } from "../glyph/FsyncBar.tsx";
-import { NodePill } from "../glyph/NodePill.tsx";
-import { PennantIcon } from "../glyph/RoleIcons.tsx";
-import { useReadout } from "../hooks/useMotion.ts";
+import { spanProgress } from "../shared/geometry/flightProgress.ts";
+import type { Place, RingLayout } from "../shared/geometry/ringLayout.ts";
+import { FsyncBar } from "../shared/glyph/FsyncBar.tsx";
+import { NodePill } from "../shared/glyph/NodePill.tsx";
+import { PennantIcon } from "../shared/glyph/RoleIcons.tsx";
+import { useReadout } from "../shared/hooks/useMotion.ts";
 import { useView } from "../pageContext.ts";
 import { selectPartition } from "../partitions/selectPartition.ts";
-import { setText } from "../setText.ts";
-import { formatSeconds } from "../timeText.ts";
+import { setText } from "../shared/setText.ts";
+import { formatSeconds } from "../shared/timeText.ts";
 import { labelPosition } from "./labelPosition.ts";
 import { stateWord, stopReason } from "./nodeSentence.ts";
 

@@ -1,5 +1,5 @@
-import type { RingLayout } from "../geometry/ringLayout.ts";
-import { SmallReplica } from "../glyph/SmallReplica.tsx";
+import type { RingLayout } from "../shared/geometry/ringLayout.ts";
+import { SmallReplica } from "../shared/glyph/SmallReplica.tsx";
 import { useView } from "../pageContext.ts";
 import { selectPartition } from "../partitions/selectPartition.ts";
 

@@ -1,8 +1,8 @@
 import { useMemo } from "react";
-import { useBrush } from "../brush.ts";
-import { freePlace } from "../geometry/freePlace.ts";
-import type { RingLayout } from "../geometry/ringLayout.ts";
-import { hatchClass, termClass } from "../glyph/hues.ts";
+import { useBrush } from "../shared/brush.ts";
+import { freePlace } from "../shared/geometry/freePlace.ts";
+import type { RingLayout } from "../shared/geometry/ringLayout.ts";
+import { hatchClass, termClass } from "../shared/glyph/hues.ts";
 import { useView } from "../pageContext.ts";
 
 const SQUARE = 16;

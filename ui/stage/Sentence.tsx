@@ -1,5 +1,5 @@
-import { ExplainedText } from "../glyph/ExplainedText.tsx";
-import { Rich } from "../glyph/Rich.tsx";
+import { ExplainedText } from "../shared/glyph/ExplainedText.tsx";
+import { Rich } from "../shared/glyph/Rich.tsx";
 import { useView } from "../pageContext.ts";
 
 /** The status line: the latest event and its cause, or the cluster's state. */

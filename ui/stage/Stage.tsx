@@ -1,10 +1,10 @@
 import { useMemo } from "react";
 import type { ReactNode } from "react";
-import { ringLayout } from "../geometry/ringLayout.ts";
+import { ringLayout } from "../shared/geometry/ringLayout.ts";
 import { Flights } from "./Flights.tsx";
-import { useReducedMotion } from "../hooks/useMotion.ts";
+import { useReducedMotion } from "../shared/hooks/useMotion.ts";
 import { useView } from "../pageContext.ts";
-import { useSize } from "../hooks/useSize.ts";
+import { useSize } from "../shared/hooks/useSize.ts";
 import { ClientChips } from "./ClientChips.tsx";
 import { HeldBack } from "./HeldBack.tsx";
 import { QuorumMeter } from "./QuorumMeter.tsx";

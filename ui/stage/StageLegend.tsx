@@ -1,5 +1,5 @@
 import type { FlightKind } from "@chronik/core/view";
-import { MessageGlyph } from "../glyph/MessageGlyph.tsx";
+import { MessageGlyph } from "../shared/glyph/MessageGlyph.tsx";
 
 const KINDS: readonly (readonly [FlightKind, string])[] = [
   ["append", "append"],

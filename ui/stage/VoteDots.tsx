@@ -1,5 +1,5 @@
 import type { NodeView } from "@chronik/core/view";
-import { termClass } from "../glyph/hues.ts";
+import { termClass } from "../shared/glyph/hues.ts";
 import { useView } from "../pageContext.ts";
 
 const GAP_MAX = 9;

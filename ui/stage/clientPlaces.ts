@@ -1,5 +1,5 @@
 import type { ClientView } from "@chronik/core/view";
-import type { Point, RingLayout } from "../geometry/ringLayout.ts";
+import type { Point, RingLayout } from "../shared/geometry/ringLayout.ts";
 
 export const NO_CLIENTS: readonly ClientView[] = [];
 

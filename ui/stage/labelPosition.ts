@@ -1,4 +1,4 @@
-import type { Place, RingLayout } from "../geometry/ringLayout.ts";
+import type { Place, RingLayout } from "../shared/geometry/ringLayout.ts";
 
 const LABEL_HALF_WIDTH = 52;
 const CROWN_HEIGHT = 13;

@@ -1,5 +1,5 @@
 import type { NodeView } from "@chronik/core/view";
-import { formatSeconds } from "../timeText.ts";
+import { formatSeconds } from "../shared/timeText.ts";
 
 /**
  * A node's accessible name: "n2, leader of term 3, commit 14". Users' tests match these phrases; see

@@ -1,6 +1,6 @@
 import type { LinkView } from "@chronik/core/view";
-import { linkLane } from "../geometry/linkLane.ts";
-import type { Point, RingLayout } from "../geometry/ringLayout.ts";
+import { linkLane } from "../shared/geometry/linkLane.ts";
+import type { Point, RingLayout } from "../shared/geometry/ringLayout.ts";
 
 /** A link between two nodes, covering both directions. */
 export interface StageLink {

@@ -3,7 +3,7 @@ import type { Type } from "typescript/unstable/sync";
 import { regionsOf, TASKS } from "../../../core/workshop/index.ts";
 import type { Region, WorkshopTask } from "../../../core/workshop/index.ts";
 import { SOLUTIONS } from "../../../core/workshop/exercises/solutions.ts";
-import { regionName } from "../../../ui/workshop/workshop.ts";
+import { regionName } from "../../../ui/screens/workshop/workshop.ts";
 import { findRegion } from "../../build/workshop/findRegion.ts";
 import type { CoreTypes, Members } from "./coreTypes.ts";
 

@@ -1,9 +1,9 @@
 import type { WorldView } from "@chronik/core/view";
 import { expect, test } from "vitest";
-import { groupsPicture } from "../../../ui/scene/group/groupPicture.ts";
-import { sceneBox } from "../../../ui/scene/sceneBox.ts";
-import { transactionLayout } from "../../../ui/scene/transaction/transactionLayout.ts";
-import { transactionPicture } from "../../../ui/scene/transaction/transactionPicture.ts";
+import { groupsPicture } from "../../../ui/scenes/group/groupPicture.ts";
+import { sceneBox } from "../../../ui/scenes/sceneBox.ts";
+import { transactionLayout } from "../../../ui/scenes/transaction/transactionLayout.ts";
+import { transactionPicture } from "../../../ui/scenes/transaction/transactionPicture.ts";
 import { Replay } from "../../session/replay.ts";
 import type { Lesson } from "../lesson.ts";
 import { Rehearsal } from "../play/rehearsal.ts";

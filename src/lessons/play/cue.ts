@@ -1,6 +1,6 @@
 import type { Action } from "@chronik/core/sim";
 import type { WorldView } from "@chronik/core/view";
-import type { Earlier } from "../../../ui/scene/scene.ts";
+import type { Earlier } from "../../../ui/scenes/scene.ts";
 import type { RehearsedExercise, RehearsedStep } from "./rehearsal.ts";
 
 /** A place in a lesson. `step` is zero-based, and "action" plays from the question to the result. */

@@ -1,7 +1,7 @@
 import type { Actor } from "xstate";
 import type { Action } from "@chronik/core/sim";
 import { reuse } from "@chronik/core/view";
-import type { LessonIntent } from "../../../ui/lesson/lesson.ts";
+import type { LessonIntent } from "../../../ui/screens/lesson/lesson.ts";
 import type { playbackMachine } from "../../machines/playback.ts";
 import type { Player } from "../../player.ts";
 import type { Frame } from "../../session/protocol.ts";

@@ -1,6 +1,6 @@
 import type { WorldView } from "@chronik/core/view";
-import { lessonAddress } from "../../../ui/learn/lessonAddress.ts";
-import type { LessonState } from "../../../ui/lesson/lesson.ts";
+import { lessonAddress } from "../../../ui/screens/learn/lessonAddress.ts";
+import type { LessonState } from "../../../ui/screens/lesson/lesson.ts";
 import type { LessonPlace } from "../lessonPlace.ts";
 import type { Lesson, Words } from "../lesson.ts";
 import { stepName } from "../lessonLink.ts";

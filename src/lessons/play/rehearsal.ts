@@ -1,7 +1,7 @@
 import type { Run } from "@chronik/core/sim";
 import { scriptedActions, scriptedRun } from "@chronik/core/sim/actions";
 import { Observer } from "@chronik/core/sim/stories";
-import type { CodeState } from "../../../ui/lesson/lesson.ts";
+import type { CodeState } from "../../../ui/screens/lesson/lesson.ts";
 import { SEED_DEFAULT } from "../../share/openRequest.ts";
 import type { Lesson, Moment, Step, Words } from "../lesson.ts";
 import { filled, filledWords, hasPlaceholder } from "./facts.ts";

@@ -1,7 +1,7 @@
 import type { ActionBody } from "@chronik/core/sim";
 import { scriptedActions } from "@chronik/core/sim/actions";
 import type { ScriptedActions } from "@chronik/core/sim/actions";
-import { storyCommands } from "../../../ui/menu/storyCommands.ts";
+import { storyCommands } from "../../../ui/controls/menu/storyCommands.ts";
 import { initialState } from "../../initialState.ts";
 import { startAction } from "../../intents.ts";
 import { choosePartition } from "../../session/choosePartition.ts";

@@ -1,0 +1,28 @@
+import { Icon } from "../../shared/glyph/Icon.tsx";
+import { useView } from "../../pageContext.ts";
+import { InvariantList } from "./InvariantList.tsx";
+import { Popover } from "./Popover.tsx";
+import { SAFETY_ICONS, safetyStatus, safetyText } from "./safetyText.ts";
+
+/** Shows whether all invariants have held so far, and opens the list of them. */
+export function SafetyChip({ compact }: { compact: boolean }) {
+  const safety = useView((state) => state.world?.safety ?? null);
+  // Invariants are not checked on real brokers.
+  if (safety === null || safety.rules.length === 0) return null;
+  const text = safetyText(safety, compact);
+  const status = safetyStatus(safety);
+  return (
+    <Popover
+      label={text}
+      side="start"
+      className={`safety tone-${status}`}
+      button={
+        <>
+          <Icon name={SAFETY_ICONS[status]} /> <span className="cut-short">{text}</span>
+        </>
+      }
+    >
+      {() => <InvariantList />}
+    </Popover>
+  );
+}

@@ -1,0 +1,89 @@
+import type { ClientView } from "@chronik/core/view";
+import type { PageState } from "../../page.ts";
+import { acts, does, firstReason, starts } from "./command.ts";
+import type { Command } from "./command.ts";
+import { showsPanel } from "./panelCommands.ts";
+import { transactionCommands } from "./transactionCommands.ts";
+
+/** Commands for a running client. c1 is the user's own client and cannot be stopped. */
+export function clientCommands(name: string, { world }: PageState): readonly Command[] {
+  const client = world?.clients.find((one) => one.name === name);
+  const base = { section: "client", words: "producer consumer program" };
+  const show: Command = {
+    id: "showClients",
+    name: "Show clients",
+    section: "view",
+    disabledReason: null,
+    does: showsPanel("Clients"),
+  };
+  if (world === null || client === undefined) return name === "c1" ? [show] : [];
+  // An external client runs outside the simulation, so the page cannot stop it.
+  if (client.kind === "guest") {
+    const { what: clientId } = client;
+    const requests: Command = {
+      id: `requests:${name}`,
+      name: `Show requests from ${clientId}`,
+      short: "Show requests",
+      words: "inspect bytes wire frame",
+      section: "view",
+      disabledReason: null,
+      does: does({ kind: "inspect", what: { kind: "guest", clientId } }),
+    };
+    return [requests, show];
+  }
+  const { id } = client;
+  return [
+    ...transactionCommands(name, world),
+    ...groupCommands(client),
+    {
+      ...base,
+      id: `stop:${name}`,
+      name: `Stop ${name}`,
+      disabledReason: firstReason([client.isStopping, "The client is already stopping."]),
+      does: acts({ kind: "stopClient", client: id, crash: false }),
+    },
+    {
+      ...base,
+      id: `crash:${name}`,
+      name: `Crash ${name}`,
+      disabledReason: null,
+      does: acts({ kind: "stopClient", client: id, crash: true }),
+    },
+    show,
+  ];
+}
+
+function groupCommands({ topic, group }: ClientView): readonly Command[] {
+  if (group === undefined) return [];
+  return (["classic", "consumer"] as const).map((groupProtocol) => ({
+    id: `join:${group}:${groupProtocol}`,
+    name: `Add a ${groupProtocol === "classic" ? "classic" : "KIP-848"} consumer to ${group}`,
+    section: "programs",
+    disabledReason: null,
+    does: starts({ kind: "startConsumer", topic, group, groupProtocol }),
+  }));
+}
+
+export function requestCommands(id: number, { world }: PageState): readonly Command[] {
+  const request = world?.requests.find((one) => one.id === id);
+  if (request === undefined) return [];
+  return [
+    {
+      id: `bytes:request:${id}`,
+      name: `Show bytes of request ${id}`,
+      short: "Show bytes",
+      words: "inspect wire frame",
+      section: "view",
+      disabledReason: null,
+      does: does({ kind: "inspect", what: { kind: "request", id } }),
+    },
+    {
+      id: `sent:${id}`,
+      name: `Go to when request ${id} was sent`,
+      words: "time",
+      section: "moments",
+      disabledReason: null,
+      does: does({ kind: "seek", atUs: request.sentAtUs }),
+    },
+  ];
+}

@@ -1,0 +1,107 @@
+import { commandLabel } from "@chronik/core/view";
+import type { ActionBody } from "@chronik/core/view";
+import type { Intent, NewClient } from "../../page.ts";
+import type { PlacedPanel } from "../../panels/panels.ts";
+import type { SceneKind } from "../../scenes/scene.ts";
+
+/**
+ * An action that the user can take. Menus, shortcuts, the palette and help all read the same commands, so
+ * each name and each reason for being disabled is written once.
+ */
+export interface Command {
+  /** Must stay stable: the palette stores recent commands by id. */
+  readonly id: string;
+  /** The full name: "Power off n1". */
+  readonly name: string;
+  /**
+   * The label in a menu that already names the object. Must be a substring of `name`, which is the default.
+   */
+  readonly short?: string;
+  /** Extra search terms. */
+  readonly words?: string;
+  /** In the format of `pressedKey`: "K", "Shift+B", "Space". */
+  readonly key?: string;
+  /** Why the command is disabled, in one sentence; null if it is enabled. */
+  readonly disabledReason: string | null;
+  /** The checked state; absent unless the command is a toggle or one of several options. */
+  readonly isOn?: boolean;
+  /** Menus draw a separator between sections. */
+  readonly section: string;
+  readonly submenu?: Submenu;
+  /** Applied in order. */
+  readonly does: readonly Effect[];
+}
+
+/** A submenu of checkboxes ("any") or radio items ("one"). */
+export interface Submenu {
+  readonly name: string;
+  /** The label in the parent menu. */
+  readonly short: string;
+  readonly picks: "one" | "any";
+}
+
+/** An intent, or a change that affects only the page layout. */
+export type Effect =
+  | { readonly kind: "intent"; readonly intent: Intent }
+  | { readonly kind: "layout"; readonly what: LayoutEffect }
+  /** Brings a panel to the front and focuses the element whose id is `focus`. */
+  | { readonly kind: "show"; readonly panel: PlacedPanel; readonly focus: string | null }
+  /** Puts a scene on the Lab's stage. */
+  | { readonly kind: "scene"; readonly scene: SceneKind }
+  /** Opens the palette with this text filled in. */
+  | { readonly kind: "palette"; readonly text: string }
+  /** `isFull` lists every command, even in Story mode. */
+  | { readonly kind: "menu"; readonly ref: string; readonly isFull?: boolean };
+
+/** Effects that the `Page` component applies. */
+export type LayoutEffect = "metrics" | "scorecard" | "share" | "toggleHelp" | "close";
+
+export const does = (intent: Intent): readonly Effect[] => [{ kind: "intent", intent }];
+
+export const acts = (action: ActionBody): readonly Effect[] => does({ kind: "act", action });
+
+/** The label and effect of a command that takes one action. `target` defaults to the action's nodes. */
+export const forAction = (
+  action: ActionBody,
+  target?: string,
+): Pick<Command, "name" | "short" | "does"> => ({
+  ...commandLabel(action, target),
+  does: acts(action),
+});
+
+export const starts = (client: NewClient): readonly Effect[] =>
+  does({ kind: "startClient", client });
+
+export const shows = (what: LayoutEffect): readonly Effect[] => [{ kind: "layout", what }];
+
+/** The reason paired with the first true condition, or null. */
+export function firstReason(
+  ...obstacles: readonly (readonly [isThere: boolean, reason: string])[]
+): string | null {
+  return obstacles.find(([isThere]) => isThere)?.[1] ?? null;
+}
+
+export const isSingleKey = ({ key }: Command): boolean =>
+  key !== undefined && (key.startsWith("Shift+") || key.length === 1);
+
+/** Shortcuts act only on the selected object, so commands for other objects show none. */
+export function withoutKey(command: Command): Command {
+  const { key: _, ...rest } = command;
+  return rest;
+}
+
+/**
+ * Whether two command lists would render identically. If so, their effects differ at most in numeric values.
+ */
+export function areSameCommands(some: readonly Command[], others: readonly Command[]): boolean {
+  return some.length === others.length && some.every((command, at) => isSame(command, others[at]));
+}
+
+function isSame(one: Command, other: Command | undefined): boolean {
+  return (
+    one.id === other?.id &&
+    one.name === other.name &&
+    one.disabledReason === other.disabledReason &&
+    one.isOn === other.isOn
+  );
+}

@@ -1,0 +1,133 @@
+import { DIALS_FIRST } from "../focusTargets.ts";
+import type { PageState, ScenarioTitle, ShareKind } from "../../page.ts";
+import { does, shows } from "./command.ts";
+import type { Command } from "./command.ts";
+import { PANEL_COMMANDS, SCENE_COMMANDS, showsPanel } from "./panelCommands.ts";
+
+/** Commands that control the page rather than the cluster. */
+export function pageCommands({ theme, density, workshop }: PageState): readonly Command[] {
+  const opensLab = density === "story" || workshop !== null;
+  return [
+    {
+      ...base,
+      id: "density",
+      name: opensLab ? "Open the Lab" : "Back to the Story",
+      words: "mode density simple everything panels",
+      key: "O",
+      does: does({ kind: "setDensity", density: opensLab ? "lab" : "story" }),
+    },
+    ...PANEL_COMMANDS,
+    ...SCENE_COMMANDS,
+    ...OTHERS,
+    ...SHARES.map(([what, name, words]): Command => ({
+      id: `share:${what}`,
+      name,
+      words,
+      section: "share",
+      disabledReason: null,
+      does: does({ kind: "share", what }),
+    })),
+    ...THEMES.map(([choice, name]): Command => ({
+      id: `theme:${choice}`,
+      name,
+      words: "colors mode",
+      section: "theme",
+      isOn: theme === choice,
+      disabledReason: null,
+      does: does({ kind: "setTheme", theme: choice }),
+    })),
+  ];
+}
+
+/** One command per built-in scenario. */
+export function scenarioCommands(scenarios: readonly ScenarioTitle[]): readonly Command[] {
+  return scenarios.map(({ name, title, about }) => ({
+    id: `scenario:${name}`,
+    name: `Open scenario ${name}`,
+    words: `${title} ${about}`,
+    section: "scenario",
+    disabledReason: null,
+    does: does({ kind: "openScenario", name }),
+  }));
+}
+
+const base = { section: "page", disabledReason: null };
+
+const OTHERS: readonly Command[] = [
+  {
+    ...base,
+    id: "workshop",
+    name: "Open the Workshop",
+    words: "edit code exercises famous bugs",
+    does: does({ kind: "openWorkshop", task: "" }),
+  },
+  {
+    ...base,
+    id: "dials",
+    name: "Configure the network and timers",
+    words: "dials latency loss election timeout heartbeat fsync nodes options",
+    does: showsPanel("Admin", DIALS_FIRST),
+  },
+  {
+    ...base,
+    id: "figures",
+    name: "Show metrics",
+    words: "counts lag delta since",
+    key: "M",
+    does: shows("metrics"),
+  },
+  {
+    ...base,
+    id: "scorecard",
+    name: "Scorecard: run the planned tests",
+    words: "verdicts assertions scenarios",
+    does: shows("scorecard"),
+  },
+  {
+    ...base,
+    id: "share",
+    name: "Share this run",
+    words: "link file export embed",
+    key: "S",
+    does: shows("share"),
+  },
+  {
+    ...base,
+    id: "palette",
+    name: "Open the command palette",
+    words: "commands search",
+    key: "Ctrl+K",
+    does: [{ kind: "palette", text: "" }],
+  },
+  {
+    ...base,
+    id: "help",
+    name: "Keyboard shortcuts",
+    words: "help legend keys",
+    key: "?",
+    does: shows("toggleHelp"),
+  },
+  {
+    ...base,
+    id: "close",
+    name: "Close a dialog or leave a field",
+    key: "Escape",
+    does: shows("close"),
+  },
+];
+
+const SHARES: readonly (readonly [what: ShareKind, name: string, words: string])[] = [
+  ["link", "Copy a link to this run", "share url"],
+  ["run", "Save this run as a file", "share export json lines"],
+  ["perfetto", "Save a trace for Perfetto", "share export chrome"],
+  ["shiviz", "Save a trace for ShiViz", "share export"],
+  ["playwright", "Copy as Playwright scenario", "share test"],
+  ["story", "Copy as scenario file", "share text"],
+  ["embed", "Copy embed code", "share iframe"],
+];
+
+const THEMES = [
+  ["light", "Use the light theme"],
+  ["dark", "Use the dark theme"],
+  ["system", "Use the system theme"],
+] as const;

@@ -1,0 +1,191 @@
+import { SAMPLE_RECORD } from "@chronik/core/view";
+import type { PartitionView } from "@chronik/core/view";
+import { PRODUCE_KEY } from "../focusTargets.ts";
+import type { PageState } from "../../page.ts";
+import { acts, does, firstReason, starts } from "./command.ts";
+import type { Command, Effect, Submenu } from "./command.ts";
+import { showsPanel } from "./panelCommands.ts";
+
+/** Commands for a partition and its topic; empty if the partition does not exist. */
+export function partitionCommands(name: string, state: PageState): readonly Command[] {
+  const partition = state.world?.partitions[name];
+  if (partition === undefined) return [];
+  return [
+    ...recordCommands(partition),
+    reassignCommand(partition, state),
+    ...topicCommands(partition.topic, state),
+  ];
+}
+
+function recordCommands({ name, topic, partition }: PartitionView): readonly Command[] {
+  const base = { section: "records", disabledReason: null };
+  return [
+    {
+      ...base,
+      id: `send:${name}`,
+      name: `Send a record to ${name}`,
+      short: "Send a record",
+      words: "produce",
+      does: acts({ kind: "produce", node: null, topic, partition, ...SAMPLE_RECORD }),
+    },
+    {
+      ...base,
+      id: `write:${name}`,
+      name: `Write to ${name}`,
+      short: "Write",
+      words: "produce form key value",
+      does: [
+        ...does({ kind: "selectPartition", partition: name }),
+        ...showsPanel("Partitions", PRODUCE_KEY),
+      ],
+    },
+    {
+      ...base,
+      id: `read:${name}`,
+      name: `Read back ${name}`,
+      words: "consume fetch",
+      does: acts({ kind: "consume", topic, partition, node: null }),
+    },
+  ];
+}
+
+/** Rotates the replica list so that the second replica becomes the preferred leader. */
+function reassignCommand(partition: PartitionView, { world }: PageState): Command {
+  const { name, replicas } = partition;
+  const [first, ...others] = replicas;
+  const rotated = first === undefined ? [] : [...others, first];
+  const ids = rotated.flatMap((node) => world?.nodes[node]?.id ?? []);
+  return {
+    id: `reassign:${name}`,
+    name: `Reassign ${name} to ${rotated.join(", ")}`,
+    words: "replicas rotate leader admin",
+    section: "replicas",
+    disabledReason: firstReason(
+      [replicas.length < 2, "The partition has only one replica."],
+      [ids.length < rotated.length, "One replica is on a node that has left the cluster."],
+      [partition.mode === "raft", "A Raft group elects its own leader."],
+      [
+        partition.addingReplicas.length + partition.removingReplicas.length > 0,
+        "A reassignment is already in progress.",
+      ],
+    ),
+    does: does({ kind: "command", line: `reassign ${name} ${ids.join(",")}` }),
+  };
+}
+
+const PARTITIONS_MAX = 100;
+const INTERNAL = "This is an internal topic.";
+
+export const isInternal = (topic: string): boolean => topic.startsWith("__");
+
+/** Commands for a whole topic; empty if the topic does not exist. */
+export function topicCommands(topic: string, { world }: PageState): readonly Command[] {
+  const partitions = Object.values(world?.partitions ?? {}).filter((one) => one.topic === topic);
+  const [first] = partitions;
+  if (first === undefined) return [];
+  const internal = firstReason([isInternal(topic), INTERNAL]);
+  const base = { section: "topic", disabledReason: internal };
+  const full = firstReason([
+    partitions.length >= PARTITIONS_MAX,
+    `A topic can have at most ${PARTITIONS_MAX} partitions.`,
+  ]);
+  return [
+    {
+      ...base,
+      id: `electPreferred:${topic}`,
+      name: `Elect preferred leaders for ${topic}`,
+      short: "Elect preferred leaders",
+      disabledReason: null,
+      does: acts({ kind: "admin", command: { kind: "electPreferredLeaders", topic } }),
+    },
+    ...settingCommands(first).map((one) => ({
+      ...one,
+      disabledReason: internal ?? one.disabledReason,
+    })),
+    {
+      ...base,
+      id: `addPartition:${topic}`,
+      name: `Add a partition to ${topic}`,
+      short: "Add a partition",
+      disabledReason: internal ?? full,
+      does: acts({
+        kind: "admin",
+        command: { kind: "createPartitions", topic, partitionCount: partitions.length + 1 },
+      }),
+    },
+    ...programCommands(topic),
+    {
+      ...base,
+      id: `deleteTopic:${topic}`,
+      name: `Delete topic ${topic}`,
+      short: "Delete topic",
+      does: acts({ kind: "deleteTopic", topic }),
+    },
+  ];
+}
+
+/** The topic settings that can be changed after creation. */
+function settingCommands(partition: PartitionView): readonly Command[] {
+  const { topic, minInsyncReplicas, uncleanElection, replicas, addingReplicas } = partition;
+  const copies = replicas.length - addingReplicas.length;
+  const submenu: Submenu = { name: `Settings for ${topic}`, short: "Settings", picks: "any" };
+  const base = { section: "topic", submenu, words: "alter topic config min.insync.replicas" };
+  const alter = (min: number, uncleanLeaderElection: boolean): readonly Effect[] =>
+    acts({
+      kind: "admin",
+      command: { kind: "alterTopic", topic, minInsyncReplicas: min, uncleanLeaderElection },
+    });
+  const mins = Array.from({ length: copies }, (_, at): Command => {
+    const isOn = at + 1 === minInsyncReplicas;
+    return {
+      ...base,
+      id: `minIsr:${topic}:${at + 1}`,
+      name: `Min ISR ${at + 1} for ${topic}`,
+      short: `Min ISR ${at + 1}`,
+      isOn,
+      disabledReason: firstReason(
+        [partition.mode === "raft", "A Raft group uses a majority instead."],
+        [isOn, "Already selected."],
+      ),
+      does: alter(at + 1, uncleanElection),
+    };
+  });
+  const unclean: Command = {
+    ...base,
+    id: `unclean:${topic}`,
+    name: `Unclean elections for ${topic}`,
+    short: "Unclean elections",
+    isOn: uncleanElection,
+    disabledReason: firstReason([partition.mode === "raft", "A Raft group elects its own leader."]),
+    does: alter(minInsyncReplicas, !uncleanElection),
+  };
+  return [...mins, unclean];
+}
+
+function programCommands(topic: string): readonly Command[] {
+  const base = { section: "programs", disabledReason: firstReason([isInternal(topic), INTERNAL]) };
+  return [
+    {
+      ...base,
+      id: `producer:${topic}`,
+      name: `Start a producer for ${topic}`,
+      short: "Start a producer",
+      words: "client send",
+      does: starts({
+        kind: "startProducer",
+        topic,
+        recordsPerSecond: 10,
+        acks: -1,
+        idempotent: true,
+      }),
+    },
+    {
+      ...base,
+      id: `consumer:${topic}`,
+      name: `Start a consumer for ${topic}`,
+      short: "Start a consumer",
+      words: "client read group",
+      does: starts({ kind: "startConsumer", topic, group: "readers" }),
+    },
+  ];
+}

@@ -1,0 +1,166 @@
+import { useEffect, useEffectEvent } from "react";
+import { useStore } from "zustand";
+import { refOf } from "../../shared/brush.ts";
+import type { Command, LayoutEffect } from "../command/command.ts";
+import { toggled } from "../command/draftCommands.ts";
+import { keyCommand, singleKeys } from "../keyboard.ts";
+import { stageScene } from "../../screens/lab/stageChoice.ts";
+import { Definition } from "../menu/Definition.tsx";
+import { Menu } from "../menu/Menu.tsx";
+import { usePage } from "../../pageContext.ts";
+import type { PagePort } from "../../pageContext.ts";
+import { Palette } from "../palette/Palette.tsx";
+import type { PlacedPanel } from "../../panels/panels.ts";
+import { moveFocus } from "./arrowFocus.ts";
+import { controlUsesKey } from "./controlUsesKey.ts";
+import { CutBar } from "./CutBar.tsx";
+import { CutGesture } from "./CutGesture.tsx";
+import { awaitLongPress } from "./longPress.ts";
+import { closeOverlay, openOverlay, overlayStore } from "./overlay.ts";
+
+interface InteractionProps {
+  /** Applies a command's effect on the page layout. */
+  readonly onLayout: (what: LayoutEffect) => void;
+  /** Brings a panel to the front. */
+  readonly onShow: (panel: PlacedPanel) => void;
+}
+
+type Perform = (command: Command) => void;
+
+/** Page-wide input handling: shortcuts, context menus, the palette, and drawing a network partition. */
+export function Interaction({ onLayout, onShow }: InteractionProps) {
+  const page = usePage();
+  const overlay = useStore(overlayStore, (state) => state.overlay);
+  const lastPress = useStore(overlayStore, (state) => state.lastPress);
+  const { dispatch } = page;
+  // A menu that is opened from a menu appears in the same place.
+  const menuAt = overlay?.kind === "menu" ? overlay.at : new DOMRectReadOnly();
+  const perform: Perform = (command) => {
+    if (command.disabledReason !== null) return;
+    for (const effect of command.does) {
+      if (effect.kind === "intent") {
+        // Only the Lab has the Request panel.
+        if (effect.intent.kind === "inspect") dispatch({ kind: "setDensity", density: "lab" });
+        dispatch(effect.intent);
+      } else if (effect.kind === "layout") onLayout(effect.what);
+      else if (effect.kind === "show") {
+        onShow(effect.panel);
+        if (effect.focus !== null) focusWhenMounted(effect.focus);
+      } else if (effect.kind === "scene") {
+        dispatch({ kind: "setDensity", density: "lab" });
+        stageScene(effect.scene);
+      } else if (effect.kind === "palette") openOverlay(effect);
+      else openOverlay({ ...effect, at: menuAt });
+    }
+  };
+  const onShortcut = useEffectEvent(perform);
+  useEffect(() => listen(page, (command) => onShortcut(command)), [page]);
+  return (
+    <>
+      <CutGesture press={lastPress} />
+      <CutBar onPerform={perform} />
+      <div role="status" aria-label="Definition">
+        {overlay?.kind === "define" ? <Definition word={overlay.word} at={overlay.at} /> : null}
+      </div>
+      {overlay?.kind === "menu" ? (
+        <Menu
+          key={`${overlay.ref} ${overlay.isFull}`}
+          of={overlay.ref}
+          isFull={overlay.isFull ?? false}
+          at={overlay.at}
+          onPerform={perform}
+          onClose={closeOverlay}
+        />
+      ) : null}
+      {overlay?.kind === "palette" ? (
+        <Palette
+          key={overlay.text}
+          text={overlay.text}
+          onPerform={perform}
+          onClose={closeOverlay}
+        />
+      ) : null}
+    </>
+  );
+}
+
+/** Long enough for the Lab to load when the command comes from Story mode. */
+const FOCUS_FRAMES_MAX = 120;
+
+function focusWhenMounted(id: string, framesLeft = FOCUS_FRAMES_MAX): void {
+  const element = document.getElementById(id);
+  if (element !== null) element.focus();
+  else if (framesLeft > 0) requestAnimationFrame(() => focusWhenMounted(id, framesLeft - 1));
+}
+
+/** Adds the document's listeners and returns a function that removes them. */
+function listen({ store, dispatch }: PagePort, perform: Perform): () => void {
+  const onMenu = (event: MouseEvent): void => {
+    const ref = refOf(event.target);
+    if (ref === null) return;
+    event.preventDefault();
+    openOverlay({ kind: "menu", ref, at: menuPosition(event) });
+  };
+  const runShortcut = (event: KeyboardEvent): void => {
+    if (controlUsesKey(event)) return;
+    if (!event.ctrlKey && !event.metaKey && !event.altKey && moveFocus(event)) return;
+    const command = keyCommand(event, store.getState(), singleKeys());
+    if (command === null) return;
+    // Holding a key repeats only the commands that move in small steps.
+    if (event.repeat && command.section !== "go" && command.section !== "step") return;
+    if (command.id !== "close") event.preventDefault();
+    perform(command);
+  };
+  const onKey = (event: KeyboardEvent): void => {
+    if (!event.defaultPrevented) runShortcut(event);
+  };
+  /** Enter opens the focused object's menu, so the key is captured before it reaches the object. */
+  const onEnter = (event: KeyboardEvent): void => {
+    const ref = refOf(event.target);
+    if (event.key !== "Enter" || ref === null || !(event.target instanceof SVGElement)) return;
+    event.preventDefault();
+    event.stopPropagation();
+    if (store.getState().cutDraft === null) {
+      openOverlay({ kind: "menu", ref, at: event.target.getBoundingClientRect() });
+    } else runShortcut(event);
+  };
+  const onPress = (event: PointerEvent): void => {
+    overlayStore.setState({ lastPress: event });
+    awaitLongPress(event);
+  };
+  /** While the user picks nodes to isolate, clicking a node only adds or removes it. */
+  const onDraftClick = (event: MouseEvent): void => {
+    const { cutDraft } = store.getState();
+    const name = /^node:(\w+)$/.exec(refOf(event.target) ?? "")?.[1];
+    if (cutDraft === null || name === undefined) return;
+    event.preventDefault();
+    event.stopPropagation();
+    dispatch({ kind: "cutDraft", nodes: toggled(cutDraft, name) });
+  };
+  const listeners = new AbortController();
+  const { signal } = listeners;
+  document.addEventListener("click", onDraftClick, { signal, capture: true });
+  document.addEventListener("click", releaseClicked, { signal });
+  document.addEventListener("contextmenu", onMenu, { signal });
+  document.addEventListener("dblclick", onMenu, { signal });
+  document.addEventListener("keydown", onEnter, { signal, capture: true });
+  document.addEventListener("keydown", onKey, { signal });
+  document.addEventListener("pointerdown", onPress, { signal });
+  return () => listeners.abort();
+}
+
+/** A menu opened from the keyboard appears at its object instead of at the pointer. */
+function menuPosition({ clientX, clientY, button, target, detail }: MouseEvent): DOMRectReadOnly {
+  const isKeyboard = button !== 2 && detail === 0;
+  if (isKeyboard && target instanceof Element) return target.getBoundingClientRect();
+  return new DOMRectReadOnly(clientX, clientY, 0, 0);
+}
+
+/** Blurs a button after a mouse click, so that Space toggles playback again. Menu items keep the focus. */
+function releaseClicked({ detail, target }: MouseEvent): void {
+  const focused = document.activeElement;
+  if (detail === 0 || !(target instanceof Element)) return;
+  if (!(focused instanceof HTMLElement || focused instanceof SVGElement)) return;
+  const pressed = target.closest("button, [role=button]");
+  if (focused === pressed && pressed.closest("[role=menu]") === null) focused.blur();
+}

@@ -1,0 +1,56 @@
+import { isSingleKey } from "./command/command.ts";
+import type { Command } from "./command/command.ts";
+import { draftCommands } from "./command/draftCommands.ts";
+import { keyCommands } from "./command/objectCommands.ts";
+import type { PageState } from "../page.ts";
+import { storedChoice } from "../shared/storedChoice.ts";
+
+interface Pressed {
+  readonly key: string;
+  readonly ctrlKey: boolean;
+  readonly metaKey: boolean;
+  readonly altKey: boolean;
+  readonly shiftKey: boolean;
+}
+
+/** Returns a key's name in the format that commands use: "K", "Shift+B", "Space", "Ctrl+K", "?". */
+function pressedKey({ key, ctrlKey, metaKey, altKey, shiftKey }: Pressed): string {
+  const name = key === " " ? "Space" : key.length === 1 ? key.toUpperCase() : key;
+  if (altKey) return `Alt+${name}`;
+  if (ctrlKey || metaKey) return `Ctrl+${name}`;
+  return shiftKey && /^[A-Z]$/.test(name) ? `Shift+${name}` : name;
+}
+
+/** The shortcuts that work before the cluster has started. */
+const EARLY = new Set(["?", "Escape", "Ctrl+K"]);
+
+/**
+ * The command for a key pressed outside a field, or null. If `singleKeys` is false, single-character
+ * shortcuts are ignored (WCAG 2.1.4).
+ */
+export function keyCommand(
+  pressed: Pressed,
+  state: PageState,
+  singleKeys: boolean,
+): Command | null {
+  const key = pressedKey(pressed);
+  // The Workshop hides the cluster, and has its own shortcuts.
+  if (state.workshop !== null && key !== "Ctrl+K") return null;
+  if (state.world === null && !EARLY.has(key)) return null;
+  const commands = [...draftCommands(state), ...keyCommands(state)].filter(
+    (command) => command.disabledReason === null && (singleKeys || !isSingleKey(command)),
+  );
+  const find = (name: string): Command | null =>
+    commands.find((command) => command.key === name) ?? null;
+  // Shift plus a letter acts like the letter, unless the combination has its own command.
+  return find(key) ?? (key.startsWith("Shift+") ? find(key.slice("Shift+".length)) : null);
+}
+
+/** Whether single-key shortcuts are enabled. Speech input and typos can trigger them by accident. */
+const choice = storedChoice("chronik.singleKeys", ["on", "off"]);
+
+export const singleKeys = (): boolean => choice.get() === "on";
+
+export const useSingleKeys = (): boolean => choice.use() === "on";
+
+export const setSingleKeys = (isEnabled: boolean): void => choice.set(isEnabled ? "on" : "off");

@@ -1,0 +1,51 @@
+import type { NodeView } from "@chronik/core/view";
+import { clusterCommands } from "../command/clusterCommands.ts";
+import { acts } from "../command/command.ts";
+import type { Command } from "../command/command.ts";
+import type { PageState } from "../../page.ts";
+
+/** A node's timers are measured by its clock, so this rate quadruples them. */
+const SLOW_PERCENT = 25;
+
+/** The commands for what a lesson's scene draws of Raft: timers, members, pre-vote and reads. */
+export function raftStoryCommands(
+  node: NodeView,
+  all: readonly Command[],
+  state: PageState,
+): readonly Command[] {
+  const spec = state.lesson?.scene.spec;
+  const { name, process, role, membership } = node;
+  const runs = process === "running";
+  const known = [...all, ...clusterCommands(state)];
+  const offer = (id: string, isOffered: boolean): readonly Command[] =>
+    isOffered ? known.filter((command) => command.id === id) : [];
+  if (spec?.kind === "log" && spec.show?.includes("reads"))
+    return runs ? all.filter(({ id }) => id.startsWith("readMetadata:")) : [];
+  // `timeOut` acts on the metadata group only.
+  if (spec !== undefined && (spec.kind !== "cluster" || spec.group !== undefined)) return [];
+  const shows = (detail: "members" | "pre-vote" | "round-trip"): boolean =>
+    spec?.show?.includes(detail) ?? false;
+  const hasMembers = spec === undefined || shows("members");
+  return [
+    ...offer(
+      `timeOut:${name}`,
+      runs && role !== "leader" && membership === "voter" && !shows("members"),
+    ),
+    ...(runs && shows("round-trip") ? [timeoutsCommand(node)] : []),
+    ...offer("preVote", shows("pre-vote")),
+    ...offer("addLearner", hasMembers && role === "leader"),
+    ...offer(`promote:${name}`, hasMembers),
+    ...offer(`removeNode:${name}`, hasMembers && !runs && membership !== "outside"),
+  ];
+}
+
+function timeoutsCommand({ name, id, clockPercent }: NodeView): Command {
+  const isSlow = clockPercent === SLOW_PERCENT;
+  return {
+    id: `timeouts:${name}`,
+    name: `${isSlow ? "Restore" : "Quadruple"} ${name}’s timeouts`,
+    section: "node",
+    disabledReason: null,
+    does: acts({ kind: "skewClock", node: id, percent: isSlow ? 100 : SLOW_PERCENT }),
+  };
+}

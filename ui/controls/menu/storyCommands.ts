@@ -1,0 +1,102 @@
+import type { NodeView } from "@chronik/core/view";
+import type { Command } from "../command/command.ts";
+import { does } from "../command/command.ts";
+import { objectCommands } from "../command/objectCommands.ts";
+import type { ObjectCommands } from "../command/objectCommands.ts";
+import { showsPanel } from "../command/panelCommands.ts";
+import { possibleCommands } from "../command/realBrokers.ts";
+import type { PageState } from "../../page.ts";
+import { createTopicCommand } from "./logCommands.ts";
+import { raftStoryCommands } from "./raftStoryCommands.ts";
+import { clientRecordCommands, replicaRecordCommands } from "./recordCommands.ts";
+
+/** The disk faults whose effect the Disk scene draws. */
+const DISK_IDS = /^(?:fault:lyingSync|fault:slow|tear|flipBit):/;
+
+/** An object's short menu in Story mode, ending with "More…". Only nodes, disks and the user's client need one. */
+export function storyCommands(ref: string, state: PageState): ObjectCommands | null {
+  const whole = objectCommands(ref, state);
+  const node = state.world?.nodes[ref.replace(/^node:/, "")];
+  const isDisk = ref.startsWith("disk:");
+  if (whole === null || (node === undefined && !isDisk && ref !== "client:c1")) return whole;
+  const more: Command = {
+    id: "more",
+    name: "More…",
+    section: "more",
+    disabledReason: null,
+    does: [{ kind: "menu", ref, isFull: true }],
+  };
+  if (isDisk)
+    return { ...whole, commands: [...whole.commands.filter(({ id }) => DISK_IDS.test(id)), more] };
+  const own = node === undefined ? [] : nodeCommands(node, whole.commands, state);
+  const records = possibleCommands(recordCommands(node, state), state);
+  return { title: whole.title, commands: [...own, ...records, more] };
+}
+
+function recordCommands(node: NodeView | undefined, state: PageState): readonly Command[] {
+  const { world } = state;
+  if (world !== null && showsLog(state)) {
+    const nodes = node === undefined ? Object.values(world.nodes) : [node];
+    return nodes
+      .filter(({ process }) => process === "running")
+      .map((one) => createTopicCommand(one, world));
+  }
+  if (node === undefined) return clientRecordCommands(state);
+  return node.process === "running" ? replicaRecordCommands(node, state) : [];
+}
+
+const showsLog = ({ lesson }: PageState): boolean =>
+  lesson?.scene.spec.kind === "log" || lesson?.scene.spec.kind === "ready";
+
+function nodeCommands(
+  node: NodeView,
+  all: readonly Command[],
+  state: PageState,
+): readonly Command[] {
+  const { world, realBrokers } = state;
+  const { name, process, hasPower, isPaused, isDamaged } = node;
+  const isCutOff = world?.cuts.some(({ nodes }) => nodes.includes(name)) ?? false;
+  const runs = process === "running";
+  const isSlow = world?.diskFaults[name]?.slow ?? false;
+  // A command keeps its usual name unless it has a simpler one here.
+  const offers: readonly (readonly [id: string, isOffered: boolean, name?: string | undefined])[] =
+    [
+      ["repair", isDamaged],
+      ["restart", !runs, hasPower ? undefined : `Power on ${name}`],
+      ["pause", isPaused],
+      ["kill", runs],
+      ["killProcess", runs && !showsLog(state), `Kill ${name}’s process`],
+      ["timeOut", runs && node.role !== "leader" && showsLog(state)],
+      ["snapshot", runs && showsLog(state)],
+      ["cut", runs || isCutOff],
+      [
+        "fault:slow",
+        (runs && !showsLog(state)) || isSlow,
+        isSlow ? `Restore ${name}’s disk speed` : `Slow down ${name}’s disk`,
+      ],
+    ];
+  const disk: Command = {
+    id: `disk:${name}`,
+    name: `Inspect ${name}’s disk`,
+    section: "node",
+    disabledReason: null,
+    does: [...does({ kind: "selectNode", node: name }), ...showsPanel("Disk")],
+  };
+  return [
+    ...offers.flatMap(([id, isOffered, text]) => {
+      const command = isOffered ? all.find((one) => one.id === `${id}:${name}`) : undefined;
+      return command === undefined ? [] : [{ ...atTopLevel(command, text), section: "node" }];
+    }),
+    ...possibleCommands(raftStoryCommands(node, all, state), state).map((command) => ({
+      ...atTopLevel(command),
+      section: "raft",
+    })),
+    ...(realBrokers == null ? [disk] : []),
+  ];
+}
+
+/** Story mode shows every command at the top level, under its full name. */
+function atTopLevel(command: Command, name: string = command.name): Command {
+  const { short: _, submenu: _submenu, isOn: _isOn, ...rest } = command;
+  return { ...rest, name };
+}

@@ -1,0 +1,15 @@
+import type { Intent, PlaybackState, PageState } from "../../page.ts";
+
+/** The intent for the play button and the Space key. */
+export function playIntent(mode: PlaybackState["mode"]): Intent {
+  return mode === "live" || mode === "replaying" ? { kind: "pause" } : { kind: "play" };
+}
+
+/**
+ * Returns the reason why playback cannot continue, or null. The part of a run before a violation can still be
+ * played.
+ */
+export function playDisabledReason({ world, playback }: Pick<PageState, "world" | "playback">) {
+  const isOver = (world?.safety.violation ?? null) !== null && !playback.inPast;
+  return isOver ? "An invariant violation ends the run. Go back in time or undo." : null;
+}

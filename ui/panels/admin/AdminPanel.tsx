@@ -1,0 +1,28 @@
+import { ONLY_WATCHED } from "../../controls/command/realBrokers.ts";
+import { useView } from "../../pageContext.ts";
+import type { PanelProps } from "../panels.ts";
+import { Console } from "./Console.tsx";
+import { Dials } from "./Dials.tsx";
+import { IsrForm } from "./IsrForm.tsx";
+import { NewTopic } from "./NewTopic.tsx";
+import { Nodes } from "./Nodes.tsx";
+import { Topics } from "./Topics.tsx";
+
+/** Manages topics and nodes, with forms or with console commands. */
+export function AdminPanel({ head }: PanelProps) {
+  const realBrokers = useView((state) => state.realBrokers ?? null);
+  return (
+    <section className="partitions cluster" aria-label="Admin">
+      <div className="panel-head">{head}</div>
+      {realBrokers === "watched" ? <p className="small quiet">{ONLY_WATCHED}</p> : null}
+      <fieldset disabled={realBrokers === "watched"}>
+        <NewTopic />
+        <Topics />
+        <IsrForm />
+        <Nodes />
+        <Console />
+      </fieldset>
+      {realBrokers === null ? <Dials /> : null}
+    </section>
+  );
+}

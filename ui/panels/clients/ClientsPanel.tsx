@@ -1,0 +1,54 @@
+import type { LossView } from "@chronik/core/view";
+import { ONLY_WATCHED } from "../../controls/command/realBrokers.ts";
+import { useView } from "../../pageContext.ts";
+import type { PanelProps } from "../panels.ts";
+import { ClientList } from "./ClientList.tsx";
+import { Groups } from "./Groups.tsx";
+import { Pending } from "./Pending.tsx";
+import { StartClients } from "./StartClients.tsx";
+import { Transactions } from "./Transactions.tsx";
+
+/** Running producers and consumers, their groups, and lost records. */
+export function ClientsPanel({ head }: PanelProps) {
+  const isWatched = useView((state) => state.realBrokers === "watched");
+  return (
+    <section className="partitions cluster" aria-label="Clients">
+      <div className="panel-head">{head}</div>
+      <Transactions />
+      {isWatched ? <p className="small quiet">{ONLY_WATCHED}</p> : <StartClients />}
+      <ClientList />
+      <Pending />
+      <Groups />
+      <Losses />
+    </section>
+  );
+}
+
+const NO_LOSSES: readonly LossView[] = [];
+const SHOWN_MAX = 20;
+
+/** Lost records. A record sent with acks=1 or acks=all counts only if it was acknowledged. */
+function Losses() {
+  const losses = useView((state) => state.world?.losses ?? NO_LOSSES);
+  if (losses.length === 0) return null;
+  return (
+    <section className="group small" aria-label="Lost records">
+      <p className="tone-bad">
+        <b>
+          {losses.length} {losses.length === 1 ? "record" : "records"} lost
+        </b>
+      </p>
+      <ul>
+        {losses
+          .slice(-SHOWN_MAX)
+          .toReversed()
+          .map(({ id, value, client, partition, acks, text }) => (
+            <li key={id}>
+              <b>{value}</b> from {client} to {partition}, acks={acks}{" "}
+              <span className="quiet">{text}</span>
+            </li>
+          ))}
+      </ul>
+    </section>
+  );
+}

@@ -1,0 +1,151 @@
+import { useState } from "react";
+import { transactionalProducer } from "../../controls/command/transactionCommands.ts";
+import { ACKS, ACKS_CHOICES } from "../../controls/form/acks.ts";
+import type { AcksChoice } from "../../controls/form/acks.ts";
+import { FieldForm } from "../../controls/form/FieldForm.tsx";
+import { CheckField, ChoiceField, TextField } from "../../controls/form/fields.tsx";
+import { NumberField } from "../../controls/form/NumberField.tsx";
+import { topicOf } from "../../shared/geometry/matrixLayout.ts";
+import { stageScene } from "../../screens/lab/stageChoice.ts";
+import type { PageState } from "../../page.ts";
+import { usePage, useView } from "../../pageContext.ts";
+
+const RATE_MAX = 1_000;
+const NO_NAMES: readonly string[] = [];
+
+const NO_RACK = "none";
+
+/** The nodes' racks, separated by spaces; "" if there are none. */
+function racksText({ world }: PageState): string {
+  const racks = Object.values(world?.nodes ?? {}).flatMap(({ rack }) => rack ?? []);
+  return [...new Set(racks)].sort().join(" ");
+}
+
+export function StartClients() {
+  const names = useView((state) => state.world?.partitionNames ?? NO_NAMES);
+  const topics = [...new Set(names.map(topicOf))].filter((name) => !name.startsWith("__"));
+  const [chosen, setChosen] = useState("");
+  const topic = topics.includes(chosen) ? chosen : (topics[0] ?? "");
+  return (
+    <>
+      <label className="field">
+        <span className="quiet">topic</span>
+        <select value={topic} onChange={(event) => setChosen(event.target.value)}>
+          {topics.map((name) => (
+            <option key={name}>{name}</option>
+          ))}
+        </select>
+      </label>
+      <StartProducer topic={topic} />
+      <StartConsumer topic={topic} />
+      <StartTransactional topic={topic} />
+    </>
+  );
+}
+
+function StartProducer({ topic }: { topic: string }) {
+  const { dispatch } = usePage();
+  const [recordsPerSecond, setRate] = useState(10);
+  const [acks, setAcks] = useState<AcksChoice>("all");
+  const [idempotent, setIdempotent] = useState(true);
+  const isIdempotent = idempotent && acks === "all";
+  return (
+    <FieldForm
+      label="New producer"
+      send="Start producer"
+      disabled={topic === ""}
+      onSend={() =>
+        dispatch({
+          kind: "startClient",
+          client: {
+            kind: "startProducer",
+            topic,
+            recordsPerSecond,
+            acks: ACKS[acks],
+            idempotent: isIdempotent,
+          },
+        })
+      }
+    >
+      <NumberField
+        label="records/s"
+        value={recordsPerSecond}
+        min={1}
+        max={RATE_MAX}
+        onChange={setRate}
+      />
+      <ChoiceField label="acks" value={acks} values={ACKS_CHOICES} onChange={setAcks} />
+      <CheckField
+        label="idempotent"
+        title="Stores a retried batch only once; requires acks=all"
+        checked={isIdempotent}
+        disabled={acks !== "all"}
+        onChange={setIdempotent}
+      />
+    </FieldForm>
+  );
+}
+
+function StartConsumer({ topic }: { topic: string }) {
+  const { dispatch } = usePage();
+  const [group, setGroup] = useState("readers");
+  const racks = useView(racksText).split(" ");
+  const [chosenRack, setRack] = useState(NO_RACK);
+  const rack = racks.includes(chosenRack) ? chosenRack : NO_RACK;
+  const [isIncremental, setIncremental] = useState(false);
+  const [isReadCommitted, setReadCommitted] = useState(false);
+  const name = group.trim();
+  const start = (): void => {
+    const client = {
+      kind: "startConsumer",
+      topic,
+      group: name === "" ? null : name,
+      ...(isIncremental && name !== "" && { groupProtocol: "consumer" as const }),
+      ...(isReadCommitted && { isolationLevel: "read_committed" as const }),
+    } as const;
+    dispatch({ kind: "startClient", client: rack === NO_RACK ? client : { ...client, rack } });
+  };
+  return (
+    <FieldForm label="New consumer" send="Start consumer" disabled={topic === ""} onSend={start}>
+      <TextField label="group" className="grow" value={group} onChange={setGroup} />
+      <CheckField
+        label="KIP-848"
+        title="Rebalances incrementally (group.protocol=consumer); requires a group"
+        checked={isIncremental && name !== ""}
+        disabled={name === ""}
+        onChange={setIncremental}
+      />
+      <CheckField
+        label="read_committed"
+        title="Waits for open transactions, and skips aborted records"
+        checked={isReadCommitted}
+        onChange={setReadCommitted}
+      />
+      {racks[0] === "" ? null : (
+        <ChoiceField label="rack" value={rack} values={[NO_RACK, ...racks]} onChange={setRack} />
+      )}
+    </FieldForm>
+  );
+}
+
+/** Real brokers do not report their transaction logs, so the page could not show the result. */
+function StartTransactional({ topic }: { topic: string }) {
+  const { dispatch } = usePage();
+  const [id, setId] = useState("payments");
+  const isReal = useView(({ realBrokers }) => realBrokers != null);
+  if (isReal) return null;
+  const start = (): void => {
+    dispatch({ kind: "startClient", client: transactionalProducer(id.trim()) });
+    stageScene("transaction");
+  };
+  return (
+    <FieldForm
+      label="New transactional producer"
+      send="Start transactional producer"
+      disabled={topic === "" || id.trim() === ""}
+      onSend={start}
+    >
+      <TextField label="id" className="grow" value={id} onChange={setId} />
+    </FieldForm>
+  );
+}

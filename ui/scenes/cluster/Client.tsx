@@ -1,0 +1,125 @@
+import type { SentRecordView } from "@chronik/core/view";
+import type { ReactNode } from "react";
+import type { Point } from "../../shared/geometry/ringLayout.ts";
+import { linkLane } from "../../shared/geometry/linkLane.ts";
+import { useDetails } from "../../shared/hooks/useDetails.ts";
+import { useView } from "../../pageContext.ts";
+import { Actionable } from "../marks/Actionable.tsx";
+import { Arrow } from "../marks/Arrow.tsx";
+import { Cell } from "../marks/Cell.tsx";
+import { ClientPill } from "../marks/ClientPill.tsx";
+import { Label } from "../marks/Label.tsx";
+import { firstFitting } from "../marks/textWidth.ts";
+import { useSceneBox } from "../sceneBox.ts";
+import type { End } from "./Messages.tsx";
+
+const NOTHING_SENT: readonly SentRecordView[] = [];
+const LINES_MAX = 2;
+
+interface ClientProps {
+  readonly partition: string;
+  /** The center of the client; its latest results are listed above it. */
+  readonly at: Point;
+  readonly width: number;
+  readonly nodes: Readonly<Record<string, End>>;
+  /** An exchange that began before this time gets no arrow. */
+  readonly sinceUs: number;
+}
+
+interface Result {
+  readonly key: string;
+  readonly texts: readonly string[];
+  readonly isDone: boolean;
+}
+
+const SENT_WORDS: Readonly<Record<SentRecordView["state"], readonly string[]>> = {
+  waiting: ["waiting"],
+  sent: ["sent"],
+  acknowledged: ["acknowledged", "acked"],
+  failed: ["failed"],
+};
+
+/** The interactive client, with the fate of its latest records and its latest read. */
+export function Client({ partition, at, width, nodes, sinceUs }: ClientProps): ReactNode {
+  useDetails("drawn", partition);
+  const { text } = useSceneBox();
+  const sent = useView(({ world }) => world?.sent ?? NOTHING_SENT);
+  const read = useView(({ world }) =>
+    world?.partitionDetails[partition]?.reads.find(({ client }) => client === "c1"),
+  );
+  const record = read?.records.at(-1);
+  const results: Result[] = sent.map(({ key, state }) => ({
+    key,
+    texts: SENT_WORDS[state],
+    isDone: state === "acknowledged",
+  }));
+  if (record !== undefined) {
+    const earlier = sent.filter(({ attemptAtUs }) => attemptAtUs < record.atUs).length;
+    results.splice(earlier, 0, {
+      key: record.key,
+      texts: [`read from ${read?.from}`, "read"],
+      isDone: true,
+    });
+  }
+  const [pillWidth, pillHeight, side] = [5.6 * text, 2.5 * text, 1.5 * text];
+  const left = at.x - pillWidth / 2;
+  const last = sent.at(-1);
+  const isReading =
+    read !== undefined && (read.isWaiting || (record?.atUs ?? 0) > (last?.attemptAtUs ?? 0));
+  const hasResponse = isReading ? !read.isWaiting : last?.state === "acknowledged";
+  const isOld = hasResponse && ((isReading ? record?.atUs : last?.attemptAtUs) ?? 0) < sinceUs;
+  const peer = isOld ? undefined : nodes[(isReading ? read.from : last?.to) ?? ""];
+  const isLevel = peer !== undefined && Math.abs(peer.y - at.y) < Math.abs(peer.x - at.x) / 2;
+  const lane =
+    peer && linkLane(at, peer, (isLevel ? pillWidth : 1.4 * pillHeight) / 2 + 8, peer.gap + 8, 0);
+  const [from, to] = hasResponse ? [lane?.to, lane?.from] : [lane?.from, lane?.to];
+  return (
+    <>
+      {from === undefined || to === undefined ? null : (
+        <Arrow
+          from={[from.x, from.y]}
+          to={[to.x, to.y]}
+          tone="client"
+          look={hasResponse ? "solid" : "dotted"}
+        />
+      )}
+      {results.slice(-LINES_MAX).map(({ key, texts, isDone }, row, shown) => {
+        const y = at.y - pillHeight / 2 - (shown.length - row - 0.4) * (side + 4);
+        return (
+          <g key={`${key} ${texts[0]}`} className="mark-appears">
+            <Cell
+              x={left}
+              y={y - side / 2}
+              width={side}
+              height={side}
+              look={isDone ? "solid" : "pale"}
+              hue="record"
+              text={key.slice(0, 1)}
+              mark={`record:${key}`}
+            />
+            <Label x={left + side + 6} y={y} tone={isDone ? "client" : "quiet"} isStrong={isDone}>
+              {firstFitting(texts, width - side - 6, text, { isStrong: true })}
+            </Label>
+          </g>
+        );
+      })}
+      <Actionable
+        of="client:c1"
+        label="Client c1: send and read records"
+        x={left - 3}
+        y={at.y - pillHeight / 2 - 3}
+        width={pillWidth + 6}
+        height={pillHeight + 6}
+        isRound
+      >
+        <ClientPill
+          {...at}
+          width={pillWidth}
+          height={pillHeight}
+          text="Client"
+          mark="producer consumer"
+        />
+      </Actionable>
+    </>
+  );
+}

@@ -1,0 +1,165 @@
+import type { TimerView } from "@chronik/core/view";
+import { useRef } from "react";
+import type { ReactNode } from "react";
+import { useReadout } from "../../shared/hooks/useMotion.ts";
+import { setText } from "../../shared/setText.ts";
+import { Label, Span } from "../marks/Label.tsx";
+import { firstFitting, textWidth } from "../marks/textWidth.ts";
+import { useSceneBox } from "../sceneBox.ts";
+import type { Area } from "./clusterLayout.ts";
+import { tenths, timeoutUs } from "./group.ts";
+import type { Race } from "./group.ts";
+
+interface TimeoutsProps {
+  readonly race: Race;
+  /** Adds a bar for the time from a request to its response. */
+  readonly roundTripUs: number | null;
+  readonly area: Area;
+}
+
+/** The height of the heading and of a bar's row, in multiples of the text size. */
+export const BAR_ROW = 2.1;
+
+/**
+ * The election timeouts as bars on one scale. A running timer drains like its node's ring. Once one has
+ * expired, the bars compare the timeouts that led to the election.
+ */
+export function Timeouts({
+  race: { runners, winners },
+  roundTripUs,
+  area,
+}: TimeoutsProps): ReactNode {
+  const { small, text } = useSceneBox();
+  const rowHeight = area.height / (1 + runners.length + (roundTripUs === null ? 0 : 1));
+  const left = 2.2 * text;
+  const isOver = winners.length > 0;
+  const labelWidth = isOver ? 3 * text : textWidth("0.0 of 0.0 s", small) + 6;
+  const longestUs = Math.max(
+    roundTripUs ?? 0,
+    ...runners.map(({ timer }) => timer?.longestUs ?? 0),
+  );
+  const widthOf = (us: number): number => ((area.width - left - labelWidth) * us) / longestUs;
+  const height = Math.min(rowHeight - 3, 1.6 * small);
+  const rowY = (at: number): number => (at + 1.5) * rowHeight;
+  const summary = runners.map((one) => `${one.name} ${tenths(timeoutUs(one))}`).join(", ");
+  return (
+    <g
+      transform={`translate(${area.x} ${area.y})`}
+      role="img"
+      aria-label={`Election timeouts: ${summary}`}
+    >
+      <Label x={0} y={0.7 * text}>
+        <Span isStrong>
+          {isOver
+            ? firstFitting(["Timeouts before the election", "Earlier timeouts"], area.width, text, {
+                isStrong: true,
+              })
+            : "Election timers"}
+        </Span>
+        <Span tone="quiet">{isOver ? "" : "  time left"}</Span>
+      </Label>
+      {runners.map((runner, at) => {
+        const { name, timer } = runner;
+        const width = widthOf(timeoutUs(runner));
+        const isWinner = winners.includes(name);
+        return (
+          <g
+            key={name}
+            className={isWinner ? "cluster-bar is-expired" : "cluster-bar"}
+            transform={`translate(0 ${rowY(at)})`}
+          >
+            <Label x={0} y={0} isStrong={isWinner}>
+              {name}
+            </Label>
+            <rect x={left} y={-height / 2} width={width} height={height} rx={3} />
+            {isWinner ? (
+              <Label
+                x={left + width / 2}
+                y={0}
+                anchor="middle"
+                size={small}
+                tone="inverse"
+                isStrong
+              >
+                {firstFitting(
+                  winners.length > 1 ? ["expired"] : ["expired first", "expired"],
+                  width - 4,
+                  small,
+                  { isStrong: true },
+                )}
+              </Label>
+            ) : null}
+            {isOver ? (
+              <Label
+                x={left + width + 6}
+                y={0}
+                size={small}
+                tone={isWinner ? "ink" : "quiet"}
+                isStrong={isWinner}
+              >
+                {tenths(timeoutUs(runner))}
+              </Label>
+            ) : (
+              <Remaining timer={timer!} x={left} width={width} height={height} />
+            )}
+          </g>
+        );
+      })}
+      {roundTripUs === null ? null : (
+        <g className="mark-bad" transform={`translate(${left} ${rowY(runners.length)})`}>
+          <rect
+            fill="currentColor"
+            y={-height / 2}
+            width={widthOf(roundTripUs)}
+            height={height}
+            rx={3}
+          />
+          <Label x={widthOf(roundTripUs) + 6} y={0} size={small} isStrong>
+            {widthOf(roundTripUs) < 6 * small
+              ? `${tenths(roundTripUs)} round trip`
+              : tenths(roundTripUs)}
+          </Label>
+          {widthOf(roundTripUs) < 6 * small ? null : (
+            <Label
+              x={widthOf(roundTripUs) / 2}
+              y={0}
+              anchor="middle"
+              size={small}
+              tone="inverse"
+              isStrong
+            >
+              round trip
+            </Label>
+          )}
+        </g>
+      )}
+    </g>
+  );
+}
+
+interface RemainingProps {
+  readonly timer: TimerView;
+  readonly x: number;
+  readonly width: number;
+  readonly height: number;
+}
+
+function Remaining({ timer, x, width, height }: RemainingProps): ReactNode {
+  const { small } = useSceneBox();
+  const bar = useRef<SVGRectElement>(null);
+  const span = useRef<SVGTSpanElement>(null);
+  const wholeUs = timer.expiresAtUs - timer.startedAtUs;
+  useReadout((nowUs) => {
+    const leftUs = Math.min(wholeUs, Math.max(0, timer.expiresAtUs - nowUs));
+    bar.current?.setAttribute("width", ((width * leftUs) / wholeUs).toFixed(0));
+    setText(span.current, `${tenths(leftUs, "")} of ${tenths(wholeUs)}`);
+  });
+  return (
+    <>
+      <rect ref={bar} x={x} y={-height / 2} height={height} rx={3} />
+      <Label x={x + width + 6} y={0} size={small} tone="quiet">
+        <tspan ref={span} />
+      </Label>
+    </>
+  );
+}

@@ -1,0 +1,201 @@
+import { METADATA_LOG } from "@chronik/core/view";
+import type { PartitionView, WorldView } from "@chronik/core/view";
+import { Fragment, useMemo, useState } from "react";
+import type { ReactNode } from "react";
+import { isInternal } from "../../controls/command/partitionCommands.ts";
+import { useDetails } from "../../shared/hooks/useDetails.ts";
+import type { PageState } from "../../page.ts";
+import { useView } from "../../pageContext.ts";
+import { Drawing } from "../marks/Drawing.tsx";
+import { Label } from "../marks/Label.tsx";
+import { runningText } from "../partition/producerPicture.ts";
+import type { SceneProps } from "../scene.ts";
+import { useSceneBox } from "../sceneBox.ts";
+import { Caption } from "./Caption.tsx";
+import { CloseUp } from "./CloseUp.tsx";
+import { diskLayout, MARGIN } from "./diskLayout.ts";
+import type { Band, DiskLayout } from "./diskLayout.ts";
+import { diskRow, rowText, sharedCaption } from "./diskRow.ts";
+import type { DiskRow, Item, NodeFacts } from "./diskRow.ts";
+import { Footer } from "./Footer.tsx";
+import { Heading } from "./Heading.tsx";
+import { NodeButton, nodeText } from "./NodeButton.tsx";
+import { Row } from "./Row.tsx";
+import type { DiskSpec } from "./spec.ts";
+
+/** Any further replicas go into the footer. */
+const REPLICA_ROWS_MAX = 3;
+
+/** Follows the newest writes from process memory through the page cache to the disk. */
+export function DiskScene({ spec, earlier, isAnswerHidden }: SceneProps<DiskSpec>): ReactNode {
+  const box = useSceneBox();
+  const name = useView((state) => spec.node ?? state.selectedNode);
+  const partition = useView((state) => partitionOf(spec, state));
+  const sent = useView((state) => state.world?.sent);
+  const invites = useView(({ lesson }) => lesson === null || lesson.phase === "exercise");
+  const running = useView(({ world }) => world && runningText(world, partition?.topic));
+  const log = partition?.name ?? METADATA_LOG;
+  const world = useDiskWorld(log);
+  useDetails("written", log);
+  useDetails("drawn", partition?.name ?? null);
+  if (world === null || sent === undefined) return null;
+
+  const isPerReplica = name === "replicas";
+  const names = partition?.replicas.toSorted() ?? Object.keys(world.nodes);
+  const replicas = names.flatMap((one) => nodeFacts(world, one, partition) ?? []);
+  const shown = isPerReplica
+    ? replicas.slice(0, REPLICA_ROWS_MAX)
+    : replicas.filter(({ node }) => node.name === name);
+  const present = shown.map((facts) => {
+    const row = diskRow(facts, earlier.at(-1)?.world.writePaths[facts.node.name]);
+    // A warning states the conclusion that a prediction asks for.
+    return isAnswerHidden && row.verdict?.tone === "warn" ? { ...row, verdict: null } : row;
+  });
+  const [first] = present;
+  if (first === undefined) return null;
+
+  // The earlier row appears once the node has moved on, unless a close-up takes its place.
+  const damage = isPerReplica ? null : first.damage;
+  const then = isPerReplica || damage !== null ? undefined : earlier.at(-1)?.world;
+  const isOver = then?.nodes[name]?.processSinceUs !== first.node.processSinceUs;
+  const past =
+    then && isOver && nodeFacts(then, name, then.partitions[partition?.name ?? ""] ?? null);
+  const rows = past ? [diskRow(past), ...present] : present;
+  const layout = diskLayout(box, {
+    rowCount: rows.length,
+    isPerReplica,
+    hasCloseUp: damage !== null,
+  });
+  return (
+    <Drawing label={present.map(rowText).join(" ")}>
+      <Heading layout={layout} node={isPerReplica ? null : first.node} partition={partition} />
+      {isPerReplica ? (
+        <Caption {...sharedCaption(rows)} y={layout.rows[0]!.y} layout={layout} when={null} />
+      ) : null}
+      {rows.map((row, at) => {
+        const band = layout.rows[at]!;
+        const isPresent = present.includes(row);
+        const when = past ? (isPresent ? "Now" : "Earlier") : null;
+        return (
+          <Fragment key={isPresent ? row.node.name : "earlier"}>
+            {isPerReplica ? (
+              <RowName row={row} band={band} layout={layout} partition={partition} />
+            ) : (
+              <Caption
+                wipe={row.wipe}
+                verdict={row.verdict}
+                y={band.y}
+                layout={layout}
+                when={when}
+              />
+            )}
+            <Row row={row} band={band} layout={layout} isPresent={isPresent} invites={invites} />
+          </Fragment>
+        );
+      })}
+      {damage === null || layout.closeUp === null ? null : (
+        <CloseUp
+          damage={damage}
+          name={first.damaged}
+          band={layout.closeUp}
+          isRoomy={layout.isRoomy}
+        />
+      )}
+      <Footer
+        band={layout.footer}
+        partition={partition}
+        sent={sent}
+        running={running}
+        replicas={replicas}
+        others={replicas.filter((one) => !shown.includes(one))}
+      />
+    </Drawing>
+  );
+}
+
+interface RowNameProps {
+  readonly row: DiskRow;
+  readonly band: Band;
+  readonly layout: DiskLayout;
+  readonly partition: PartitionView | null;
+}
+
+function RowName({ row: { node }, band, layout, partition }: RowNameProps): ReactNode {
+  const { small } = useSceneBox();
+  const hasText = !layout.isNarrow && band.height >= 6.5 * small;
+  const size = Math.min(band.height * 0.6, small * 3);
+  const x = MARGIN + (layout.isNarrow ? size / 2 : 3.6 * small);
+  const y = band.y + band.height / 2 - (hasText ? small * 0.4 : 0);
+  return (
+    <g>
+      <NodeButton x={x} y={y} size={size} node={node} partition={partition} />
+      {hasText ? (
+        <Label x={x} y={y + size / 2 + small * 1.2} anchor="middle" size={small} tone="quiet">
+          {nodeText(node, partition)}
+        </Label>
+      ) : null}
+    </g>
+  );
+}
+
+/** A partition with its own Raft group stores its records inside entries, which the scene does not decode. */
+function partitionOf(
+  spec: DiskSpec,
+  { world, selectedNode, selectedPartition }: PageState,
+): PartitionView | null {
+  const name =
+    spec.partition ?? selectedPartition ?? world?.partitionNames.find((one) => !isInternal(one));
+  const partition = world?.partitions[name ?? ""];
+  if (partition?.mode !== "isr") return null;
+  const node = spec.node ?? selectedNode;
+  return node === "replicas" || partition.replicas.includes(node) ? partition : null;
+}
+
+/** A keyframe may lack this log's write paths. The last complete picture then stays while the user scrubs. */
+function useDiskWorld(log: string): DiskWorld | null {
+  const nodes = useView((state) => state.world?.nodes);
+  const writePaths = useView((state) => state.world?.writePaths);
+  const diskFaults = useView((state) => state.world?.diskFaults);
+  const logs = useView((state) => state.world?.logs);
+  const world = useMemo(() => {
+    const isComplete = Object.values(writePaths ?? {})[0]?.log === log;
+    return isComplete && writePaths && nodes && diskFaults && logs
+      ? { nodes, writePaths, diskFaults, logs }
+      : null;
+  }, [nodes, writePaths, diskFaults, logs, log]);
+  const [last, setLast] = useState(world);
+  if (world !== null && world !== last) setLast(world);
+  return world ?? last;
+}
+
+type DiskWorld = Pick<WorldView, "nodes" | "writePaths" | "diskFaults" | "logs">;
+
+/** Collects a node's facts about a partition, or about the metadata log. Null until they have arrived. */
+function nodeFacts(
+  world: DiskWorld,
+  name: string,
+  partition: PartitionView | null,
+): NodeFacts | null {
+  const [node, path, faults] = [world.nodes[name], world.writePaths[name], world.diskFaults[name]];
+  if (node === undefined || path === undefined || faults === undefined) return null;
+  const written =
+    path.items.findLast(({ state }) => state !== "lost" && state !== "damaged")?.at ?? -1;
+  const queued = node.process === "running" ? unsynced(world, name, partition) : [];
+  return { node, path, faults, queued: queued.filter(({ at }) => at > written) };
+}
+
+/** The items that the process itself knows are not durable yet. */
+function unsynced(
+  { logs }: DiskWorld,
+  name: string,
+  partition: PartitionView | null,
+): readonly Item[] {
+  if (partition === null) {
+    const cells = logs[name]?.cells.filter(({ state }) => state === "memory") ?? [];
+    return cells.map(({ index, term }) => ({ at: index, key: null, term }));
+  }
+  const records = partition.replicaLogs.find(({ node }) => node === name)?.records ?? [];
+  return records
+    .filter(({ durable }) => !durable)
+    .map(({ offset, key }) => ({ at: offset, key, term: 0 }));
+}

@@ -1,0 +1,166 @@
+import { formatList } from "@chronik/core/base";
+import type { SentRecordView, WorldView } from "@chronik/core/view";
+import { spanText } from "../../shared/timeText.ts";
+import { nextRecord } from "./nextRecord.ts";
+import { isSameRecord, lacks, phrase, recordPicture } from "./picture.ts";
+import type { Focus, Phrase, RecordPicture } from "./picture.ts";
+
+export interface ProducerPicture {
+  /** Settings such as "acks=all". If the records differ in `acks`, each names its own instead. */
+  readonly settings: readonly Phrase[];
+  readonly records: readonly SentPicture[];
+  /** The totals of the running producers, whose records are too many to list; null if there are none. */
+  readonly running: string | null;
+  /** The node that the latest record is waiting for, and the record's partition. */
+  readonly target: { readonly node: string | null; readonly partition: string } | null;
+}
+
+export interface SentPicture extends RecordPicture {
+  readonly id: number;
+  /** For example "acks=1"; null if all records have the same setting. */
+  readonly acks: string | null;
+  readonly fate: Phrase;
+  readonly detail: Phrase | null;
+}
+
+/** `partitions` must belong to one topic. With several, each record's fate names its partition. */
+export function producerPicture(
+  world: WorldView,
+  partitions: readonly string[],
+  focus: Focus,
+): ProducerPicture {
+  const sent = world.sent.filter(({ partition }) => partitions.includes(partition));
+  const last = sent.at(-1);
+  const upcoming = focus.isQuestionOpen && focus.shows("next-record") ? [next(world, focus)] : [];
+
+  const context = {
+    world,
+    focus,
+    namesAcks: sent.some(({ acks }) => acks !== last?.acks),
+    namesPartition: partitions.length > 1,
+  };
+  const isSwitchedOn = sent.some(({ sequence }) => sequence === null);
+  const idempotence = phrase(isSwitchedOn ? "warn" : "quiet", "enable.idempotence=true");
+  return {
+    settings: [
+      ...(last === undefined || context.namesAcks ? [] : [phrase("quiet", `acks=${last.acks}`)]),
+      ...(last?.sequence == null ? [] : [idempotence]),
+    ],
+    records: [...sent.map((record) => sentPicture(record, context)), ...upcoming],
+    running: runningText(world, world.partitions[partitions[0] ?? ""]?.topic),
+    target:
+      last === undefined
+        ? null
+        : { node: last.state === "waiting" ? last.to : null, partition: last.partition },
+  };
+}
+
+function next({ sent }: WorldView, focus: Focus): SentPicture {
+  const record = recordPicture(nextRecord(sent), "empty", focus);
+  return {
+    ...record,
+    id: 0,
+    acks: null,
+    fate: phrase("quiet", "not sent yet", "next"),
+    detail: null,
+  };
+}
+
+interface Context {
+  readonly world: WorldView;
+  readonly focus: Focus;
+  readonly namesAcks: boolean;
+  readonly namesPartition: boolean;
+}
+
+function sentPicture(record: SentRecordView, context: Context): SentPicture {
+  const isLost =
+    (record.isLost || isStranded(record, context.world)) && !context.focus.hides("lost");
+  const isDone = record.state === "acknowledged" || record.state === "sent";
+  const look = isLost ? "lost" : isDone ? "pale" : "empty";
+  const where = context.namesPartition ? record.partition : `offset ${record.offset}`;
+  return {
+    ...recordPicture(record, look, context.focus),
+    id: record.id,
+    acks: context.namesAcks ? `acks=${record.acks}` : null,
+    fate: fateOf(record, isLost, where),
+    detail: recordDetail(record, context),
+  };
+}
+
+/** An acks=0 record that reached only a replaced leader. The view reports it later, since it has no offset. */
+function isStranded(record: SentRecordView, { partitions }: WorldView): boolean {
+  const logs = partitions[record.partition]?.replicaLogs ?? [];
+  const leader = logs.find(({ role }) => role === "leader");
+  const written = logs
+    .find(({ node }) => node === record.to)
+    ?.records.findLast((logged) => isSameRecord(logged, record));
+  return (
+    record.state === "sent" &&
+    leader !== undefined &&
+    written !== undefined &&
+    lacks(leader, written)
+  );
+}
+
+function fateOf(record: SentRecordView, isLost: boolean, where: string): Phrase {
+  const { state, attempts, error } = record;
+  switch (state) {
+    case "waiting":
+      if (attempts === 0) return phrase("warn", "looking for a leader", "no leader yet");
+      if (error !== null)
+        return phrase("warn", attempts > 1 ? `retry ${attempts - 1}` : "will retry");
+      return phrase("warn", "waiting for an ack", "no ack yet");
+    case "failed":
+      return phrase("bad", record.isRejected ? "rejected" : "timed out");
+    case "sent":
+      return isLost
+        ? phrase("bad", "sent, but lost", "lost")
+        : phrase("quiet", "sent, no ack", "sent");
+    case "acknowledged":
+      return isLost
+        ? phrase("bad", "acked, but lost", "lost")
+        : phrase("quiet", `acked, ${where}`, "acked");
+  }
+}
+
+function recordDetail(record: SentRecordView, { world, focus, namesAcks }: Context): Phrase | null {
+  const { state, error, acks, tookUs, sequence, attempts } = record;
+  if (error !== null && (state === "waiting" || state === "failed"))
+    return { ...phrase("bad", error), isCode: record.isRejected };
+  const copies = copiesOf(record, world);
+  const facts = [
+    copies > 1 && `written ${copies === 2 ? "twice" : `${copies} times`}`,
+    record.isDeduplicated && "written once",
+    namesAcks && `acks=${acks}`,
+    attempts > 1 && "retried",
+    sequence !== null && `sequence ${sequence}`,
+    state === "waiting" && awaited(record, world),
+    focus.shows("latency") && tookUs !== null && `after ${spanText(tookUs)}`,
+  ].filter((fact) => fact !== false);
+  if (facts.length === 0) return null;
+  const isWeaker = namesAcks && acks !== "all";
+  const tone = copies > 1 ? "bad" : record.isDeduplicated ? "ok" : isWeaker ? "warn" : "quiet";
+  return phrase(tone, ...facts.map((_, at) => facts.slice(0, facts.length - at).join(", ")));
+}
+
+/** The number of times a retried record is in the partition leader's log. */
+export function copiesOf(record: SentRecordView, { partitions, sent }: WorldView): number {
+  const isUnique = sent.every((other) => other === record || !isSameRecord(other, record));
+  if (record.attempts < 2 || !isUnique) return 1;
+  const leader = partitions[record.partition]?.replicaLogs.find(({ role }) => role === "leader");
+  return leader?.records.filter((logged) => isSameRecord(logged, record)).length ?? 1;
+}
+
+/** Names the followers that the partition leader is waiting for. */
+function awaited({ partition, to }: SentRecordView, world: WorldView): string | false {
+  const pending = world.pending.findLast((one) => one.partition === partition && one.node === to);
+  const followers = pending?.awaitedNodes ?? [];
+  return followers.length > 0 && `${formatList(followers)} must confirm`;
+}
+
+export function runningText({ clients }: WorldView, topic: string | undefined): string | null {
+  const producers = clients.filter((one) => one.kind === "producer" && one.topic === topic);
+  const count = producers.reduce((sum, { acknowledgedCount = 0 }) => sum + acknowledgedCount, 0);
+  return producers.length === 0 ? null : `${count} acknowledged`;
+}

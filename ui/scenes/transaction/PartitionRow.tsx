@@ -1,0 +1,99 @@
+import type { ReactNode } from "react";
+import { countText } from "../../shared/countText.ts";
+import { PositionLine } from "../marks/PositionLine.tsx";
+import { firstFitting } from "../marks/textWidth.ts";
+import { edgeX } from "../partition/layout.ts";
+import { Cells, Fitted, Offsets } from "../partition/parts.tsx";
+import { phrase } from "../partition/picture.ts";
+import { useSceneBox } from "../sceneBox.ts";
+import { Broker } from "./Broker.tsx";
+import type { RowLayout, TransactionLayout } from "./transactionLayout.ts";
+import type { RowPicture } from "./transactionPicture.ts";
+
+interface RowProps {
+  readonly row: RowPicture;
+  readonly place: RowLayout;
+}
+
+export function PartitionRow({
+  row,
+  place,
+  layout,
+}: RowProps & { readonly layout: TransactionLayout }): ReactNode {
+  const { text: em } = useSceneBox();
+  const { name, leader, note, cells, stableOffset } = row;
+  const { band, columns, cellY, cellHeight } = place;
+  const { nodeX, nodeSize, isWide } = layout;
+  const y = cellY + cellHeight / 2 + 0.18 * nodeSize;
+  const offsetsY = cellY + cellHeight + 0.8 * em;
+  const names = phrase("ink", name, `…${name.slice(name.lastIndexOf("-"))}`);
+  const labelX = nodeX + nodeSize / 2 + 0.7 * em;
+  const records = cells.map((cell) => `${cell.labels[0]} ${cell.note}`.trim()).join(", ") || "none";
+  return (
+    <g>
+      <rect className="partition-band" {...band} rx={10} />
+      <Broker
+        node={leader}
+        about={`partition leader of ${name}. Records: ${records}. Last stable offset ${stableOffset}.`}
+        x={nodeX}
+        y={y}
+        size={nodeSize}
+        isLeader
+      />
+      {isWide ? (
+        <>
+          <Fitted phrase={names} x={labelX} y={y} width={columns.left - labelX} isStrong />
+          <Fitted phrase={note} x={labelX} y={y + 1.2 * em} width={columns.left - labelX} isSmall />
+        </>
+      ) : (
+        <Fitted
+          phrase={names}
+          x={nodeX}
+          y={offsetsY}
+          width={columns.left}
+          anchor="middle"
+          isSmall
+        />
+      )}
+      <Cells cells={cells} columns={columns} y={cellY} height={cellHeight} outlinedTo={Infinity} />
+      <Offsets columns={columns} y={offsetsY} hasRoomLeft={isWide} />
+      {leader === null ? null : <Positions row={row} place={place} />}
+    </g>
+  );
+}
+
+/** The last stable offset, and the high watermark while it is ahead. */
+function Positions({ row, place }: RowProps): ReactNode {
+  const { text: em, width } = useSceneBox();
+  const { stableOffset, stableOffsetBefore: was, highWatermark } = row;
+  const { band, columns, cellY, cellHeight } = place;
+  const [stableX, highX] = [edgeX(columns, stableOffset), edgeX(columns, highWatermark)];
+  const isHeldBack = stableOffset < highWatermark;
+  const border = isHeldBack ? Math.min(highX - 4, width - 5 * em) : width;
+  const line = { y: band.y - em, toY: cellY + cellHeight };
+  const label = (long: string, short: string, offset: number, room: number): string =>
+    firstFitting([`${long} ${countText(offset)}`], room - 1.2 * em, em, { isStrong: true }) ||
+    `${short} ${countText(offset)}`;
+  return (
+    <>
+      {isHeldBack ? (
+        <PositionLine
+          {...line}
+          x={highX}
+          label={label("High watermark", "HW", highWatermark, width - border)}
+          within={[border + 2, width]}
+          mark="high-watermark"
+        />
+      ) : null}
+      <PositionLine
+        {...line}
+        x={stableX}
+        label={label("Last stable offset", "LSO", stableOffset, border - 2)}
+        tone="client"
+        was={was === null || isHeldBack ? null : { x: edgeX(columns, was), value: was }}
+        within={[0, border - 2]}
+        mark="last-stable-offset"
+      />
+    </>
+  );
+}

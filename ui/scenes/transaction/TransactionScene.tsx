@@ -1,0 +1,49 @@
+import type { ReactNode } from "react";
+import { useDetails } from "../../shared/hooks/useDetails.ts";
+import { useView } from "../../pageContext.ts";
+import { defaultTopic } from "../defaultPartition.ts";
+import { Drawing } from "../marks/Drawing.tsx";
+import { EmptyScene } from "../marks/EmptyScene.tsx";
+import { usePicture } from "../partition/usePicture.ts";
+import type { SceneProps } from "../scene.ts";
+import { useSceneBox } from "../sceneBox.ts";
+import { Client } from "./Client.tsx";
+import { Coordinator } from "./Coordinator.tsx";
+import { Messages } from "./Messages.tsx";
+import { PartitionRow } from "./PartitionRow.tsx";
+import type { TransactionSpec } from "./spec.ts";
+import { transactionLayout } from "./transactionLayout.ts";
+import { transactionPicture } from "./transactionPicture.ts";
+import type { ClientPicture } from "./transactionPicture.ts";
+
+export function TransactionScene({ spec, before }: SceneProps<TransactionSpec>): ReactNode {
+  const { showsEpochs = before === null } = spec;
+  const box = useSceneBox();
+  const topic = useView((state) => spec.topic ?? defaultTopic(state));
+  const selected = useView((state) => (before === null ? state.selectedPartition : null));
+  useDetails("drawn", topic);
+  const whole = usePicture((world) => transactionPicture(world, topic ?? "", showsEpochs, before));
+  if (topic === null) return <EmptyScene words="There is no topic yet." />;
+  if (whole === null)
+    return <EmptyScene words="Start a transactional producer in the Clients panel." />;
+  // If not all partitions fit, the selected one must be among those that do.
+  const fitting = transactionLayout(box, whole).rows.length;
+  const first = Math.max(0, whole.rows.findIndex(({ name }) => name === selected) + 1 - fitting);
+  const picture = { ...whole, rows: whole.rows.slice(first, first + fitting) };
+  const layout = transactionLayout(box, picture);
+  const client = (one: ClientPicture): ReactNode => {
+    const area = layout.clients.get(one.name);
+    return area && <Client key={one.name} client={one} area={area} gap={layout.gap} />;
+  };
+  return (
+    <Drawing label={`Transactions on ${topic}, ${fitting} of ${picture.partitionCount} partitions`}>
+      {picture.producers.map(client)}
+      <Coordinator coordinator={picture.coordinator} layout={layout} />
+      {picture.rows.map((row, at) => (
+        <PartitionRow key={row.name} row={row} place={layout.rows[at]!} layout={layout} />
+      ))}
+      {picture.consumers.map(client)}
+      <Messages picture={picture} layout={layout} />
+    </Drawing>
+  );
+}

@@ -1,0 +1,143 @@
+import { useEffect, useRef } from "react";
+import type { ReactNode } from "react";
+import type { ChapterState, LessonTitle } from "../lesson/lesson.ts";
+import { usePage, useView } from "../../pageContext.ts";
+import { Chapter } from "./Chapter.tsx";
+import { CopyNotice } from "./CopyNotice.tsx";
+import { absoluteUrl, indexAddress, lessonAddress } from "./lessonAddress.ts";
+import { LessonLink } from "./LessonLink.tsx";
+import { PaperPage } from "./paper/PaperPage.tsx";
+import { listLessons, summarizeProgress } from "./summary.ts";
+import { TeachCard } from "./TeachCard.tsx";
+import { useClassDraft } from "./useClassDraft.ts";
+import { useCopy } from "./useCopy.ts";
+import type { Copier } from "./useCopy.ts";
+import { useOwnKeys } from "./useOwnKeys.ts";
+
+/** The lesson index, a class link's lessons, or their printable pages. */
+export function LearnPage(): ReactNode {
+  const { chapters } = usePage();
+  const classList = useView((state) => state.classList);
+  const paper = useView((state) => state.paper);
+  const address = indexAddress(classList, paper);
+  const copier = useCopy();
+  useOwnKeys(isForWholePage);
+  const lessons = listLessons(chapters, classList);
+  return (
+    <Scroller key={address}>
+      {paper !== null ? (
+        <PaperPage paper={paper} lessons={lessons} classList={classList} />
+      ) : classList !== null ? (
+        <ClassLessons lessons={lessons} copier={copier} />
+      ) : (
+        <WholeCourse chapters={chapters} copier={copier} />
+      )}
+      <CopyNotice last={copier.last} forget={copier.forget} />
+    </Scroller>
+  );
+}
+
+function Scroller({ children }: { children: ReactNode }): ReactNode {
+  const main = useRef<HTMLElement>(null);
+  // Focus the page so that it can be scrolled with the keyboard.
+  useEffect(() => main.current?.focus(), []);
+  return (
+    <main className="learn" ref={main} tabIndex={-1}>
+      {children}
+    </main>
+  );
+}
+
+/** The page-wide shortcuts that still apply: help, the palette and Escape. */
+const isForWholePage = ({ key, ctrlKey, metaKey }: KeyboardEvent): boolean =>
+  ctrlKey || metaKey || key === "?" || key === "Escape";
+
+function WholeCourse({
+  chapters,
+  copier,
+}: {
+  chapters: readonly ChapterState[];
+  copier: Copier;
+}): ReactNode {
+  const lessons = listLessons(chapters, null);
+  const { choice } = useClassDraft();
+  return (
+    <div className="learn-columns">
+      <div>
+        <Introduction heading={`Raft and Kafka in ${lessons.length} lessons`} lessons={lessons} />
+        {chapters.map((chapter, at) => (
+          <Chapter
+            key={chapter.title}
+            chapter={chapter}
+            firstNumber={listLessons(chapters.slice(0, at), null).length + 1}
+            copier={copier}
+            choice={choice}
+          />
+        ))}
+      </div>
+      <TeachCard chapters={chapters} copy={copier.copy} />
+    </div>
+  );
+}
+
+/** Students see this page, so it does not lead to the answer key. */
+function ClassLessons({
+  lessons,
+  copier,
+}: {
+  lessons: readonly LessonTitle[];
+  copier: Copier;
+}): ReactNode {
+  const chapter = {
+    title: "In this order",
+    about: "A lesson is done once you solve its exercise.",
+    lessons,
+  };
+  return (
+    <div className="learn-columns">
+      <div>
+        <Introduction heading="Raft and Kafka lessons for your class" lessons={lessons} />
+        <Chapter chapter={chapter} firstNumber={1} copier={copier} choice={null} />
+        <LessonLink to={indexAddress(null)} className="learn-link">
+          Show the whole course
+        </LessonLink>
+      </div>
+    </div>
+  );
+}
+
+function Introduction({
+  heading,
+  lessons,
+}: {
+  heading: string;
+  lessons: readonly LessonTitle[];
+}): ReactNode {
+  const progress = useView((state) => state.lessonProgress);
+  const classList = useView((state) => state.classList);
+  const { doneCount, next, isBegun } = summarizeProgress(lessons, progress);
+  return (
+    <header>
+      <p className="learn-origin">
+        Chronik Playground · {absoluteUrl(indexAddress(classList), location.href)}
+      </p>
+      <h1>{heading}</h1>
+      <p className="learn-about">
+        Each lesson runs a real Raft cluster in your browser. Predict what happens, watch it, then
+        solve an exercise.
+      </p>
+      <p className="learn-next">
+        {next === null ? null : (
+          <LessonLink to={lessonAddress(next.name, { classList })} className="button primary large">
+            {isBegun ? "Continue" : "Start"} with “{next.title}”
+          </LessonLink>
+        )}
+        {isBegun ? (
+          <span>
+            {doneCount} of {lessons.length} done
+          </span>
+        ) : null}
+      </p>
+    </header>
+  );
+}

@@ -1,0 +1,137 @@
+import { useEffect, useState } from "react";
+import type { ReactNode } from "react";
+import type { LessonTitle } from "../../lesson/lesson.ts";
+import { usePage } from "../../../pageContext.ts";
+import { totalMinutes, planRows } from "../classPlan.ts";
+import { absoluteUrl, indexAddress } from "../lessonAddress.ts";
+import type { Paper } from "../lessonAddress.ts";
+import { LessonLink } from "../LessonLink.tsx";
+import { HandoutSheet } from "./HandoutSheet.tsx";
+import type { LessonNotes } from "./notes.ts";
+import { NotesSheet } from "./NotesSheet.tsx";
+
+interface PaperPageProps {
+  readonly paper: Paper;
+  readonly lessons: readonly LessonTitle[];
+  readonly classList: readonly string[] | null;
+}
+
+/** The teaching notes or the handout for a list of lessons, as it will be printed. */
+export function PaperPage({ paper, lessons, classList }: PaperPageProps): ReactNode {
+  const { notes, hasFailed } = useNotes(lessons.map(({ name }) => name).join());
+  const [hasFollowUps, setHasFollowUps] = useState(false);
+  const isComplete = notes.length === lessons.length;
+  return (
+    <div className={`paper paper-${paper}`}>
+      <div className="paper-tools">
+        <LessonLink to={indexAddress(null)}>All lessons</LessonLink>
+        <h1>{paper === "notes" ? "Teaching notes and answer key" : "Handout"}</h1>
+        <button
+          type="button"
+          className="button primary large"
+          disabled={!isComplete}
+          onClick={() => print()}
+        >
+          Print
+        </button>
+        {paper === "notes" ? null : (
+          <label>
+            <input
+              type="checkbox"
+              checked={hasFollowUps}
+              onChange={() => setHasFollowUps(!hasFollowUps)}
+            />
+            Add the later questions and exercises, which may reveal earlier answers
+          </label>
+        )}
+        <p role="status">
+          {hasFailed
+            ? "Could not prepare the lessons. Check your network connection, then reload the page."
+            : isComplete
+              ? ""
+              : `Running lesson ${notes.length + 1} of ${lessons.length}…`}
+        </p>
+      </div>
+      {paper === "notes" && classList !== null ? (
+        <Schedule lessons={lessons} classList={classList} />
+      ) : null}
+      {lessons.map((lesson, at) => {
+        const written = notes[at];
+        if (written === undefined) return null;
+        return paper === "notes" ? (
+          <NotesSheet key={lesson.name} lesson={lesson} notes={written} />
+        ) : (
+          <HandoutSheet
+            key={lesson.name}
+            lesson={lesson}
+            notes={written}
+            hasFollowUps={hasFollowUps}
+          />
+        );
+      })}
+    </div>
+  );
+}
+
+function Schedule({
+  lessons,
+  classList,
+}: {
+  lessons: readonly LessonTitle[];
+  classList: readonly string[];
+}): ReactNode {
+  const plan = planRows(lessons);
+  const hasFormats = plan.some(({ how }) => how !== "");
+  return (
+    <article className="sheet-of-paper">
+      <p className="paper-head">
+        <b>Chronik Playground</b>
+        <span>Teaching notes</span>
+      </p>
+      <h2>A class of {totalMinutes(plan)} minutes</h2>
+      <table className="paper-schedule">
+        <thead>
+          <tr>
+            <th>Minutes</th>
+            <th>Lesson</th>
+            {hasFormats ? <th>Format</th> : null}
+          </tr>
+        </thead>
+        <tbody>
+          {plan.map(({ name, title, minutes, how }, at) => {
+            const start = totalMinutes(plan.slice(0, at));
+            return (
+              <tr key={name}>
+                <td>{minutes === 0 ? "open-ended" : `${start}–${start + minutes}`}</td>
+                <td>{title}</td>
+                {hasFormats ? <td>{how}</td> : null}
+              </tr>
+            );
+          })}
+        </tbody>
+      </table>
+      <p className="paper-foot">
+        Class link: {absoluteUrl(indexAddress(classList), location.href)}
+      </p>
+    </article>
+  );
+}
+
+/** The notes that have been written so far, for a comma-separated list of lessons. */
+function useNotes(names: string): {
+  readonly notes: readonly LessonNotes[];
+  readonly hasFailed: boolean;
+} {
+  const { writeNotes } = usePage();
+  const [notes, setNotes] = useState<readonly LessonNotes[]>([]);
+  const [hasFailed, setHasFailed] = useState(false);
+  useEffect(
+    () =>
+      writeNotes(names.split(","), {
+        written: (written) => setNotes((before) => [...before, written]),
+        failed: () => setHasFailed(true),
+      }),
+    [writeNotes, names],
+  );
+  return { notes, hasFailed };
+}

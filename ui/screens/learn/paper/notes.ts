@@ -1,0 +1,48 @@
+import type { WorldView } from "@chronik/core/view";
+import type { Takeaway } from "../../lesson/lesson.ts";
+import type { SceneProps } from "../../../scenes/scene.ts";
+
+/** A lesson as its run plays out, for the teaching notes and the handout. */
+export interface LessonNotes {
+  readonly name: string;
+  readonly learningGoals: readonly string[];
+  readonly discussion: string;
+  readonly takeaway: Takeaway;
+  readonly steps: readonly StepNotes[];
+  readonly exercise: {
+    readonly task: string;
+    readonly goals: readonly string[];
+    readonly hint: string;
+    /** The directives of a script that solves it. */
+    readonly solution: readonly string[];
+  };
+}
+
+/** A question, with the state of the run while it is open. */
+export interface AskedQuestion {
+  readonly situation: Words;
+  readonly question: string;
+  readonly answers: readonly { readonly text: string }[];
+  readonly scene: SceneProps;
+  readonly world: WorldView;
+}
+
+export interface StepNotes extends AskedQuestion {
+  readonly answers: readonly {
+    readonly text: string;
+    readonly isCorrect: boolean;
+    readonly whyNot: string | null;
+  }[];
+  readonly result: Words;
+}
+
+interface Words {
+  readonly sentence: string;
+  readonly reason: string;
+}
+
+/** Plays these lessons in the background, reports each in order, and returns a function that cancels this. */
+export type WriteNotes = (
+  names: readonly string[],
+  listener: { readonly written: (notes: LessonNotes) => void; readonly failed: () => void },
+) => () => void;

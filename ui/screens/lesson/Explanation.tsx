@@ -1,0 +1,91 @@
+import { useMedia } from "../../shared/hooks/useMotion.ts";
+import { Comparison } from "./Comparison.tsx";
+import { Goals } from "./Goals.tsx";
+import type { ExerciseState, LessonState } from "./lesson.ts";
+import { Markup } from "./Markup.tsx";
+
+/** The text below the headline, in each phase. */
+export function Explanation({ lesson }: { lesson: LessonState }) {
+  const { phase, question, verdict, exercise } = lesson;
+  const reason = <Paragraph name="reason" text={lesson.reason} />;
+  if (phase === "opening") return null;
+  if (exercise !== null) {
+    return exercise.isDone ? (
+      <>
+        <Goals exercise={exercise} />
+        {reason}
+      </>
+    ) : (
+      <>
+        <Paragraph name="task" text={exercise.task} />
+        <Goals exercise={exercise} />
+      </>
+    );
+  }
+  if (question === null) return reason;
+  if (phase === "predict") {
+    return (
+      <>
+        {reason}
+        <Paragraph name="task" text={question.text} />
+      </>
+    );
+  }
+  if (verdict === null) return reason;
+  return (
+    <>
+      <Paragraph name="question" text={question.text} />
+      <Comparison question={question} verdict={verdict} />
+      <Paragraph name="why-not" text={verdict.whyNot ?? ""} />
+      {lesson.takeaway === null ? null : reason}
+    </>
+  );
+}
+
+/** The reason for a failed attempt, the hint, or else where to start. */
+export function Advice({ exercise: { isDone, failure, hint } }: { exercise: ExerciseState }) {
+  const press = useMedia("(pointer: coarse)") ? "Tap" : "Click";
+  if (isDone) return null;
+  if (failure !== null) return <Paragraph name="failure" text={failure} />;
+  if (hint !== null) return <Paragraph name="hint" text={hint} />;
+  return <p className="lesson-aside">{press} a node or a client to see what you can do with it.</p>;
+}
+
+/** The takeaway and its source. An earlier result has none, and its reason takes this place. */
+export function Conclusion({ lesson: { phase, reason, takeaway } }: { lesson: LessonState }) {
+  if (takeaway === null)
+    return phase === "result" ? <Paragraph name="reason" text={reason} /> : null;
+  const { text, note, source, href } = takeaway;
+  return (
+    <section className="lesson-takeaway" aria-label="Takeaway">
+      <h2>Takeaway</h2>
+      <p>
+        <Markup text={text} />
+      </p>
+      <p className="lesson-aside">
+        {note === undefined ? null : (
+          <span className="lesson-note">
+            <Markup text={note} />{" "}
+          </span>
+        )}
+        <a href={href} target="_blank" rel="noopener noreferrer">
+          {source}
+        </a>
+      </p>
+    </section>
+  );
+}
+
+interface ParagraphProps {
+  readonly name: "reason" | "task" | "question" | "why-not" | "failure" | "hint";
+  readonly text: string;
+}
+
+function Paragraph({ name, text }: ParagraphProps) {
+  if (text === "") return null;
+  return (
+    <p className={`lesson-${name}`} data-lesson-text>
+      <Markup text={text} hasGlossary={name === "reason"} />
+    </p>
+  );
+}

@@ -1,0 +1,44 @@
+import { useEffect, useRef } from "react";
+import { Icon } from "../../shared/glyph/Icon.tsx";
+import { headingOf } from "./heading.ts";
+import type { LessonState } from "./lesson.ts";
+import { Markup } from "./Markup.tsx";
+import { withoutMarkup } from "./spans.ts";
+
+/** Elements that must keep the focus: an open menu or dialog, or a control that is being used. */
+const KEEPS_FOCUS =
+  "[role=menu], [role=dialog], dialog, [role=slider], .palette, input:not([type=radio]), select, textarea";
+
+/** The headline, which takes the focus whenever the lesson moves on. */
+export function Headline({ lesson }: { lesson: LessonState }) {
+  const { name, step, phase, sentence, reason, exercise } = lesson;
+  const { text, grade, outcome } = headingOf(lesson);
+  const heading = useRef<HTMLHeadingElement>(null);
+  // Asking for the hint removes the button that had the focus.
+  const place = [name, step, phase, grade, exercise?.hint != null].join();
+  const focusedAt = useRef("");
+  useEffect(() => {
+    if (focusedAt.current === place) return;
+    focusedAt.current = place;
+    // An embedded lesson must not take the focus from the page around it.
+    if (!document.hasFocus() || document.activeElement?.closest(KEEPS_FOCUS) != null) return;
+    heading.current?.focus({ preventScroll: true });
+  }, [place]);
+  const news = phase === "watch" ? `${sentence} ${reason}` : (exercise?.failure ?? exercise?.hint);
+  return (
+    <div className="lesson-head" data-lesson-text>
+      <h1 ref={heading} tabIndex={-1} className={grade ?? ""}>
+        {grade === null ? null : <Icon name={grade === "right" ? "check" : "bad"} />}
+        <Markup text={text} />
+      </h1>
+      {outcome === "" ? null : (
+        <p className="lesson-outcome">
+          <Markup text={outcome} />
+        </p>
+      )}
+      <div className="hidden-text" role="status">
+        {withoutMarkup(news ?? "")}
+      </div>
+    </div>
+  );
+}

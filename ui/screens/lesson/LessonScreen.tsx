@@ -1,0 +1,105 @@
+import { useState } from "react";
+import type { ReactNode } from "react";
+import { useMedia } from "../../shared/hooks/useMotion.ts";
+import { useView } from "../../pageContext.ts";
+import { Scene } from "../../scenes/Scene.tsx";
+import { Answers } from "./Answers.tsx";
+import { CodePanel } from "./CodePanel.tsx";
+import { Comparison } from "./Comparison.tsx";
+import { Advice, Conclusion, Explanation } from "./Explanation.tsx";
+import { Headline } from "./Headline.tsx";
+import type { LessonState } from "./lesson.ts";
+import { LessonDialog } from "./LessonDialog.tsx";
+import { Links } from "./Links.tsx";
+import { Place } from "./Place.tsx";
+import { primaryAction } from "./primaryAction.ts";
+import { PrimaryButton } from "./PrimaryButton.tsx";
+import { ProjectorKeys } from "./projector/ProjectorKeys.tsx";
+import { useFit } from "./fit/useFit.ts";
+
+interface LessonScreenProps {
+  readonly lesson: LessonState;
+  /** Whether the lesson has the window to itself, without the top bar and the timeline. */
+  readonly isAlone: boolean;
+  /** The site's menu, on a phone. */
+  readonly menu: ReactNode;
+}
+
+/** A lesson on any screen. The parts are always the same, and arrangements.css places them. */
+export function LessonScreen({ lesson, isAlone, menu }: LessonScreenProps) {
+  const { name, phase, stepCount, sentence, reason, question, verdict, exercise } = lesson;
+  const isProjected = useView((state) => state.isProjected);
+  const isPaused = useView(({ playback }) => playback.mode === "paused");
+  const arrangement = useArrangement();
+  const primary = primaryAction(lesson, { isPaused, isProjected });
+  const [isFullText, setFullText] = useState(false);
+  const texts = [name, phase, sentence, reason, question, exercise, primary?.label];
+  // A prediction needs its reason, but a result on a small screen reads better without.
+  const isSmall = arrangement === "below" || arrangement === "stacked";
+  const priority = isSmall && phase === "result" ? "type" : "words";
+  const screen = useFit(priority, JSON.stringify([arrangement, isAlone, texts]));
+  const shortcut = isProjected ? "Space" : primary?.isOptional === false ? "Enter" : null;
+  return (
+    <>
+      <main
+        ref={screen}
+        className={`lesson lesson-${arrangement}${isAlone ? " lesson-alone" : ""}`}
+        data-lesson={phase === "opening" ? undefined : name}
+        data-phase={phase}
+        data-step={stepName(lesson)}
+        data-step-count={stepCount}
+      >
+        <Place lesson={lesson} menu={menu} />
+        <Headline lesson={lesson} />
+        <div className="lesson-text">
+          <Explanation lesson={lesson} />
+        </div>
+        <div className="lesson-next">
+          {phase === "predict" && question !== null ? <Answers question={question} /> : null}
+          {phase === "watch" && question !== null ? (
+            <Comparison question={question} verdict={verdict} />
+          ) : null}
+          {exercise === null ? null : <Advice exercise={exercise} />}
+          <Conclusion lesson={lesson} />
+          {primary === null ? null : <PrimaryButton action={primary} shortcut={shortcut} />}
+        </div>
+        <section
+          className="lesson-scene"
+          aria-label={lesson.scene.spec.kind === "cluster" ? "Cluster" : "Scene"}
+        >
+          {lesson.scene.before === null ? null : <Scene {...lesson.scene} />}
+        </section>
+        <Links
+          lesson={lesson}
+          primaryLabel={primary?.label}
+          hasTimeline={!isAlone}
+          onMore={() => setFullText(true)}
+        />
+      </main>
+      {isProjected ? <ProjectorKeys lesson={lesson} primary={primary} /> : null}
+      {lesson.code?.isShown === true ? <CodePanel code={lesson.code} tasks={lesson.tasks} /> : null}
+      {isFullText ? (
+        <LessonDialog title={sentence} className="full-text" onClose={() => setFullText(false)}>
+          <Explanation lesson={lesson} />
+          <Conclusion lesson={lesson} />
+        </LessonDialog>
+      ) : null}
+    </>
+  );
+}
+
+/** The text is beside the scene, below it in two columns, or stacked below it in one. */
+function useArrangement(): "beside" | "below" | "stacked" | "wall" {
+  const isProjected = useView((state) => state.isProjected);
+  const isEmbedded = useView(({ embed }) => embed !== null);
+  const isWide = useMedia("(min-width: 1000px)");
+  const hasTwoColumns = useMedia("(min-width: 640px)");
+  if (isWide && !isEmbedded) return isProjected ? "wall" : "beside";
+  return hasTwoColumns ? "below" : "stacked";
+}
+
+/** As in a step link, for phases that have one. */
+function stepName({ phase, step }: LessonState): string {
+  if (phase === "predict") return `${step + 1}`;
+  return phase === "result" ? `${step + 1}-result` : phase;
+}

@@ -1,0 +1,59 @@
+import type { Intent } from "../../page.ts";
+import { usePage, useView } from "../../pageContext.ts";
+import { Clock } from "../../controls/time/Clock.tsx";
+import type { LessonIntent, LessonState } from "./lesson.ts";
+import { Link } from "./Link.tsx";
+import { nextLesson, playOrPause } from "./primaryAction.ts";
+import { TaskLink } from "./TaskLink.tsx";
+
+interface LinksProps {
+  readonly lesson: LessonState;
+  /** The links do not repeat the primary button. */
+  readonly primaryLabel: string | undefined;
+  /** Whether the timeline, which has its own play button and clock, is shown. */
+  readonly hasTimeline: boolean;
+  /** Shows the texts that did not fit. */
+  readonly onMore: () => void;
+}
+
+/** A lesson's secondary actions. */
+export function Links({ lesson, primaryLabel, hasTimeline, onMore }: LinksProps) {
+  const { dispatch } = usePage();
+  const isPaused = useView(({ playback }) => playback.mode === "paused");
+  const isEmbedded = useView(({ embed }) => embed !== null);
+  const { canGoBack, canReplay, code, exercise, takeaway } = lesson;
+  const [task] = lesson.tasks;
+  const isTrying = exercise !== null && !exercise.isDone && exercise.failure === null;
+  const isNearEnd = exercise === null ? takeaway !== null : !exercise.isDone;
+  const next = nextLesson(lesson);
+  const offersNext = !isEmbedded && isNearEnd && next.label !== primaryLabel;
+  const link = ({ label, intents }: { label: string; intents: readonly Intent[] }) => (
+    <Link onPress={() => intents.forEach(dispatch)}>{label}</Link>
+  );
+  const toLesson = (label: string, intent: LessonIntent) =>
+    link({ label, intents: [{ kind: "lesson", intent }] });
+  return (
+    <div className="lesson-links">
+      {canGoBack ? toLesson("Back", { kind: "back" }) : null}
+      {canReplay ? toLesson("Replay", { kind: "replay" }) : null}
+      {lesson.phase === "watch" ? toLesson("Skip to the result", { kind: "skip" }) : null}
+      {isTrying && !hasTimeline ? (
+        <span className="clock">
+          {link(playOrPause(isPaused))}
+          <Clock />
+        </span>
+      ) : null}
+      {isTrying ? toLesson("Start over", { kind: "retry" }) : null}
+      {code === null || isTrying
+        ? null
+        : toLesson("Show code", { kind: "showCode", isShown: true })}
+      {exercise?.isDone === true && task !== undefined ? (
+        <TaskLink task={task} label={task.kind === "bug" ? "See the bug" : "Write the code"} />
+      ) : null}
+      <span className="more">
+        <Link onPress={onMore}>Full text</Link>
+      </span>
+      {offersNext ? <span className="end">{link(next)}</span> : null}
+    </div>
+  );
+}

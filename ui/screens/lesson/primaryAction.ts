@@ -1,0 +1,64 @@
+import type { Intent, PageState } from "../../page.ts";
+import type { LessonIntent, LessonState } from "./lesson.ts";
+
+/** The action of a lesson's main button. */
+export interface PrimaryAction {
+  readonly label: string;
+  readonly intents: readonly Intent[];
+  /** Whether the lesson continues without it. The button is then outlined, and Enter does not press it. */
+  readonly isOptional: boolean;
+}
+
+interface Situation {
+  readonly isPaused: boolean;
+  readonly isProjected: PageState["isProjected"];
+}
+
+const toLesson = (label: string, intent: LessonIntent): PrimaryAction => ({
+  label,
+  intents: [{ kind: "lesson", intent }],
+  isOptional: false,
+});
+
+const optional = (action: PrimaryAction): PrimaryAction => ({ ...action, isOptional: true });
+
+/** Null if there is nothing to press. */
+export function primaryAction(
+  lesson: LessonState,
+  { isPaused, isProjected }: Situation,
+): PrimaryAction | null {
+  const { phase, question, exercise, continueLabel } = lesson;
+  if (phase === "opening") return null;
+  if (phase === "astray") return toLesson("Return to the lesson", { kind: "retry" });
+  if (phase === "predict" && question?.button != null) {
+    return toLesson(question.button, { kind: "act" });
+  }
+  if (continueLabel !== null) return toLesson(continueLabel, { kind: "continue" });
+  if (exercise === null) return playOrPause(isPaused);
+  if (exercise.isDone) return nextLesson(lesson);
+  if (exercise.failure !== null) return toLesson("Try again", { kind: "retry" });
+  if (exercise.hint === null) return optional(toLesson("Show a hint", { kind: "hint" }));
+  // A presentation remote must be able to get past an exercise.
+  return isProjected ? optional(nextLesson(lesson)) : null;
+}
+
+export function playOrPause(isPaused: boolean): PrimaryAction {
+  return isPaused
+    ? { label: "Play", intents: [{ kind: "play" }], isOptional: false }
+    : { label: "Pause", intents: [{ kind: "pause" }], isOptional: true };
+}
+
+export function nextLesson({ next, number }: LessonState): PrimaryAction {
+  if (next === null) return { label: "All lessons", intents: SHOW_LESSONS, isOptional: false };
+  return {
+    label: number === 0 ? "Start the course" : "Next lesson",
+    intents: [{ kind: "openLesson", name: next.name }],
+    isOptional: false,
+  };
+}
+
+/** The index has no projector layout. */
+export const SHOW_LESSONS: readonly Intent[] = [
+  { kind: "setProjected", isProjected: false },
+  { kind: "showLessons", isShown: true },
+];

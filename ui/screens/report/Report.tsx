@@ -1,0 +1,69 @@
+import type { RunReport } from "@chronik/core/view";
+import type { ScreenProps } from "../screenProps.ts";
+import { useView } from "../../pageContext.ts";
+import { PhoneBar } from "../story/PhoneBar.tsx";
+import { StoryBar } from "../story/StoryBar.tsx";
+import { StoryFrame } from "../story/StoryFrame.tsx";
+import { StoryTime } from "../story/StoryTime.tsx";
+import { ReportDetails } from "./ReportDetails.tsx";
+import { reportOf } from "./reportOf.ts";
+import { ReportStage } from "./ReportStage.tsx";
+import { ReportStrip } from "./ReportStrip.tsx";
+import { ReportActions, ReportExplanation } from "./ReportWords.tsx";
+
+/** The report screen for a test's run: what its clients experienced, next to the cluster. */
+export function Report({ layout, onTab }: ScreenProps) {
+  const report = useView(reportOf);
+  const strip = report?.strip ?? null;
+  const evidence = report === null ? null : <Evidence report={report} />;
+  if (layout === "phone") {
+    return (
+      <StoryFrame bar={<PhoneBar />}>
+        <ReportExplanation />
+        <main className="scene-column report-scene">
+          <ReportStage strip={strip} />
+        </main>
+        <StoryTime />
+        <div className="phone-report">
+          <ReportActions onTab={onTab} />
+          {evidence}
+        </div>
+      </StoryFrame>
+    );
+  }
+  return (
+    <StoryFrame bar={<StoryBar />}>
+      <div className="words">
+        <ReportExplanation />
+        <ReportActions onTab={onTab} />
+      </div>
+      <main className="scene-column with-evidence">
+        <ReportStage strip={strip} />
+        <div className="report-evidence" role="group" aria-label="Evidence" tabIndex={0}>
+          {evidence}
+        </div>
+      </main>
+      <StoryTime />
+    </StoryFrame>
+  );
+}
+
+/** The findings that the timeline of acknowledgments illustrates. */
+const ABOUT_WRITES: ReadonlySet<RunReport["kind"]> = new Set<RunReport["kind"]>([
+  "acknowledgedRecordsLost",
+  "recordsWrittenTwice",
+  "writesStalled",
+]);
+
+/** The timeline and the tables, starting with the one that supports the headline. */
+function Evidence({ report }: { report: RunReport }) {
+  const strip = report.strip === null ? null : <ReportStrip strip={report.strip} />;
+  const isStripFirst = ABOUT_WRITES.has(report.kind);
+  return (
+    <>
+      {isStripFirst ? strip : null}
+      <ReportDetails report={report} />
+      {isStripFirst ? null : strip}
+    </>
+  );
+}

@@ -1,0 +1,57 @@
+import type { ComponentType } from "react";
+import { useEffect, useState } from "react";
+import type { ScreenProps } from "./screenProps.ts";
+import { lazyWithFallback } from "../shared/lazy.ts";
+import type { PageState } from "../page.ts";
+import { usePage, useView } from "../pageContext.ts";
+import type { PagePort } from "../pageContext.ts";
+
+type Screen = ComponentType<ScreenProps>;
+
+/** Each screen is its own chunk. The report screen explains a test's run. */
+const LOADERS = {
+  story: async (): Promise<Screen> => (await import("./story/Story.tsx")).Story,
+  lab: async (): Promise<Screen> => (await import("./lab/Lab.tsx")).Lab,
+  report: async (): Promise<Screen> => (await import("./report/Report.tsx")).Report,
+  workshop: async (page: PagePort): Promise<Screen> => {
+    const [screen, port] = await Promise.all([
+      import("./workshop/WorkshopScreen.tsx"),
+      page.loadWorkshop(),
+    ]);
+    return screen.workshopScreen(port);
+  },
+};
+export type ScreenName = keyof typeof LOADERS;
+
+const loaded = new Map<ScreenName, Screen>();
+
+/** Never rejects: a screen that fails to load is replaced by an error with a retry button. */
+export async function loadScreen(name: ScreenName, page: PagePort): Promise<void> {
+  if (loaded.has(name)) return;
+  const load = (): Promise<Screen> => LOADERS[name](page);
+  const screen = await load().catch(() => lazyWithFallback(load));
+  if (!loaded.has(name)) loaded.set(name, screen);
+}
+
+export function selectScreen({ density, report, workshop }: PageState): ScreenName {
+  if (workshop !== null) return "workshop";
+  return density === "story" && report !== null ? "report" : density;
+}
+
+/** The screen to render. The previous screen stays until the next one has loaded. */
+export function useScreen(): { readonly name: ScreenName; readonly Screen: Screen | undefined } {
+  const page = usePage();
+  const wanted = useView(selectScreen);
+  const [lastLoaded, setLastLoaded] = useState({ name: wanted });
+  useEffect(() => {
+    let isCurrent = true;
+    void loadScreen(wanted, page).then(() => {
+      if (isCurrent) setLastLoaded({ name: wanted });
+    });
+    return () => {
+      isCurrent = false;
+    };
+  }, [wanted, page]);
+  const name = loaded.has(wanted) ? wanted : lastLoaded.name;
+  return { name, Screen: loaded.get(name) };
+}

@@ -1,0 +1,58 @@
+import { LessonScreen } from "../lesson/LessonScreen.tsx";
+import { useView } from "../../pageContext.ts";
+import { Try } from "../../rail/Try.tsx";
+import { Scene } from "../../scenes/Scene.tsx";
+import type { SceneProps } from "../../scenes/scene.ts";
+import type { ScreenProps } from "../screenProps.ts";
+import { Sentence } from "../../stage/Sentence.tsx";
+import { PhoneBar, PhoneMenu } from "./PhoneBar.tsx";
+import { StoryBar } from "./StoryBar.tsx";
+import { StoryFrame } from "./StoryFrame.tsx";
+import { StoryTime } from "./StoryTime.tsx";
+
+/** Story mode, the default for a first visit: one scene, one explanation and one action at a time. */
+export function Story({ layout }: ScreenProps) {
+  const lesson = useView((state) => state.lesson);
+  const showsLessons = useView((state) => state.showsLessons);
+  const isPresented = useView(({ isProjected, embed }) => isProjected || embed !== null);
+  const isPhone = layout === "phone";
+  const isAlone = lesson !== null && !showsLessons && (isPresented || isPhone);
+  return (
+    <StoryFrame bar={isAlone ? null : isPhone ? <PhoneBar /> : <StoryBar />}>
+      {lesson === null ? (
+        <FreeRun />
+      ) : (
+        <LessonScreen lesson={lesson} isAlone={isAlone} menu={isPhone ? <PhoneMenu /> : null} />
+      )}
+      {isAlone ? null : <StoryTime />}
+    </StoryFrame>
+  );
+}
+
+const CLUSTER: SceneProps = {
+  spec: { kind: "cluster" },
+  isAnswerHidden: false,
+  before: null,
+  earlier: [],
+};
+
+/** A run without a lesson: the status line and a suggestion, next to the cluster. */
+function FreeRun() {
+  return (
+    <>
+      <div className="words">
+        <section className="told" aria-label="Explanation">
+          <Sentence />
+        </section>
+        <section className="asked" aria-label="What you can do">
+          <Try />
+        </section>
+      </div>
+      <main className="scene-column free-scene">
+        <section aria-label="Cluster">
+          <Scene {...CLUSTER} />
+        </section>
+      </main>
+    </>
+  );
+}

@@ -1,0 +1,25 @@
+import { Brand } from "../../controls/bar/Brand.tsx";
+import { ModeButton } from "../../controls/bar/ModeButton.tsx";
+import { Popover } from "../../controls/bar/Popover.tsx";
+import { ThemeToggle } from "../../controls/bar/ThemeToggle.tsx";
+import { WorkshopButton } from "../../controls/bar/WorkshopButton.tsx";
+import { About } from "./About.tsx";
+import { LessonsButton } from "./LessonsButton.tsx";
+
+/** The top bar in Story mode. */
+export function StoryBar() {
+  return (
+    <header className="bar">
+      <Brand compact={false} />
+      <div className="end">
+        <Popover label="What is this?" side="end-side" className="" button="What is this?">
+          {() => <About />}
+        </Popover>
+        <LessonsButton />
+        <WorkshopButton />
+        <ThemeToggle />
+        <ModeButton />
+      </div>
+    </header>
+  );
+}

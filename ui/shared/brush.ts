@@ -1,0 +1,39 @@
+import { useEffect } from "react";
+import { usePage, useView } from "../pageContext.ts";
+
+/** Ties an element to an object. All elements with the same id are highlighted together. */
+interface BrushMark {
+  readonly "data-ref": string;
+}
+
+/**
+ * Spread `brush` onto the object's element. `lit` is true while any of its elements is hovered or focused.
+ */
+export function useBrush(id: string): { readonly lit: boolean; readonly brush: BrushMark } {
+  const lit = useView((state) => state.brush === id);
+  return { lit, brush: { "data-ref": id } };
+}
+
+/** The brush id of the object that an element belongs to, or null. */
+export function refOf(target: EventTarget | null): string | null {
+  return target instanceof Element
+    ? (target.closest("[data-ref]")?.getAttribute("data-ref") ?? null)
+    : null;
+}
+
+/** Highlights the hovered or focused object, using listeners on the document. */
+export function useBrushing(): void {
+  const { dispatch } = usePage();
+  useEffect(() => {
+    const onTarget = ({ target }: Event): void => dispatch({ kind: "brush", id: refOf(target) });
+    const onLeave = (): void => dispatch({ kind: "brush", id: null });
+    document.addEventListener("pointerover", onTarget);
+    document.addEventListener("focusin", onTarget);
+    document.documentElement.addEventListener("pointerleave", onLeave);
+    return () => {
+      document.removeEventListener("pointerover", onTarget);
+      document.removeEventListener("focusin", onTarget);
+      document.documentElement.removeEventListener("pointerleave", onLeave);
+    };
+  }, [dispatch]);
+}
