@@ -109,6 +109,10 @@ function dispatch(intent: Intent, parts: IntentParts): void {
 function changePage(intent: Intent, parts: IntentParts): void {
   const { store, player } = parts;
   switch (intent.kind) {
+    case "select":
+      return select(store, { selection: intent.selection });
+    case "showRoutine":
+      return select(store, { showsRoutine: intent.isShown });
     case "selectNode":
       if (store.pending().world?.nodes[intent.node] === undefined) return;
       return select(store, { selectedNode: intent.node });

@@ -1,8 +1,10 @@
 import type {
   ActionBody,
   ActionOf,
+  Explanation,
   Inspected,
   LookedAt,
+  Question,
   RunOptions,
   RunReport,
   SentenceView,
@@ -26,6 +28,12 @@ export interface PageState {
   readonly branch: BranchState;
   /** The caption of a shared run, exactly as typed; "" if there is none. */
   readonly caption: string;
+  /** What the Lab shows instead of the overview, or null. */
+  readonly selection: Selection | null;
+  /** The answer to the selected question; null until the worker has computed it. */
+  readonly explanation: Explanation | null;
+  /** Whether the ring and the event list include routine messages and events. */
+  readonly showsRoutine: boolean;
   /** Always the name of an existing node. */
   readonly selectedNode: string;
   readonly selectedPartition: string | null;
@@ -72,6 +80,16 @@ export interface PageState {
   readonly theme: "light" | "dark" | "system";
   readonly boot: "loading" | "ready" | "failed";
 }
+
+/** An object that has grown into its scene, or a panel that replaces the board. */
+export type Selection =
+  | { readonly kind: "log" | "ready" | "disk"; readonly node: string }
+  | { readonly kind: "partition"; readonly partition: string }
+  | { readonly kind: "group"; readonly group: string }
+  | { readonly kind: "transaction"; readonly transactionalId: string }
+  | { readonly kind: "why"; readonly question: Question }
+  /** "messages" is the space-time diagram of all events around the playhead. */
+  | { readonly kind: "messages" | "requests" | "clients" | "faults" | "admin" | "compare" };
 
 /** The Workshop's part of the URL. Neither field has been validated. */
 export interface WorkshopRoute {
@@ -232,6 +250,9 @@ export type Intent =
   | { readonly kind: "seek"; readonly atUs: number }
   /** Simulates this much time without playing it, and pauses. */
   | { readonly kind: "runFor"; readonly spanUs: number }
+  /** Null returns to the overview. */
+  | { readonly kind: "select"; readonly selection: Selection | null }
+  | { readonly kind: "showRoutine"; readonly isShown: boolean }
   | { readonly kind: "selectNode"; readonly node: string }
   | { readonly kind: "selectPartition"; readonly partition: string }
   | { readonly kind: "setDensity"; readonly density: PageState["density"] }

@@ -72,6 +72,7 @@ export type { SuggestedAction, SuggestionView } from "./model/suggestion.ts";
 export type * from "./model/text.ts";
 export type * from "./model/transaction.ts";
 export type { LookedAt, SummaryView, WorldView } from "./model/world.ts";
+export type * from "./model/why.ts";
 export type * from "./model/writePath.ts";
 export { METADATA_LOG } from "./model/writePath.ts";
 export { Projector } from "./project.ts";
