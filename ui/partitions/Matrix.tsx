@@ -10,9 +10,9 @@ import { MatrixCounts } from "./MatrixCounts.tsx";
 import { MatrixReplica } from "./MatrixReplica.tsx";
 import { matrixGrid } from "./matrixGrid.ts";
 import type { MatrixGrid } from "./matrixGrid.ts";
-import { healthRank, partitionSentence } from "./partitionText.ts";
-import { selectPartition } from "./selectPartition.ts";
-import { usePartitionShape } from "./usePartitionShape.ts";
+import { healthRank, partitionSentence } from "../scenes/board/labels.ts";
+import { selectPartition } from "../shared/selectPartition.ts";
+import { usePartitionShape } from "../scenes/board/usePartitionShape.ts";
 
 const NO_NODES: readonly string[] = [];
 const COUNTS_WIDTH = 84;

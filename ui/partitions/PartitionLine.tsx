@@ -2,7 +2,7 @@ import type { LossView, PartitionView } from "@chronik/core/view";
 import { Word } from "../shared/glyph/Word.tsx";
 import { useAct, useView } from "../pageContext.ts";
 import { countText } from "../shared/countText.ts";
-import { nodeSet } from "./partitionText.ts";
+import { nodeSet } from "../scenes/board/labels.ts";
 
 const NO_LOSSES: readonly LossView[] = [];
 

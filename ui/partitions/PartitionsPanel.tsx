@@ -7,8 +7,8 @@ import { Matrix } from "./Matrix.tsx";
 import { PartitionLine } from "./PartitionLine.tsx";
 import { ProduceForm } from "./ProduceForm.tsx";
 import { Replicas } from "./Replicas.tsx";
-import { Requests } from "./Requests.tsx";
-import { selectPartition } from "./selectPartition.ts";
+import { Requests } from "../panels/request/Requests.tsx";
+import { selectPartition } from "../shared/selectPartition.ts";
 
 const NO_PARTITIONS: readonly string[] = [];
 /** With more nodes, or in a short window, rows are packed tighter to keep the requests visible. */

@@ -8,7 +8,7 @@ import { ChoiceField, TextField } from "../controls/form/fields.tsx";
 import { topicOf } from "../shared/geometry/matrixLayout.ts";
 import { useAct, useNodeId, usePage, useView } from "../pageContext.ts";
 import { nextKey } from "./nextKey.ts";
-import { selectPartition } from "./selectPartition.ts";
+import { selectPartition } from "../shared/selectPartition.ts";
 
 const NO_NODES: readonly string[] = [];
 

@@ -11,7 +11,7 @@ import {
   requestName,
   requestTitle,
   shortResponseText,
-} from "../partitions/requestText.ts";
+} from "../panels/request/requestText.ts";
 import { spanText } from "../shared/timeText.ts";
 import { clientPlaceAt, clientPlaceCount, NO_CLIENTS } from "./clientPlaces.ts";
 

@@ -7,7 +7,7 @@ import { NodePill } from "../shared/glyph/NodePill.tsx";
 import { PennantIcon } from "../shared/glyph/RoleIcons.tsx";
 import { useReadout } from "../shared/hooks/useMotion.ts";
 import { useView } from "../pageContext.ts";
-import { selectPartition } from "../partitions/selectPartition.ts";
+import { selectPartition } from "../shared/selectPartition.ts";
 import { setText } from "../shared/setText.ts";
 import { formatSeconds } from "../shared/timeText.ts";
 import { labelPosition } from "./labelPosition.ts";

@@ -1,7 +1,7 @@
 import type { RingLayout } from "../shared/geometry/ringLayout.ts";
 import { SmallReplica } from "../shared/glyph/SmallReplica.tsx";
 import { useView } from "../pageContext.ts";
-import { selectPartition } from "../partitions/selectPartition.ts";
+import { selectPartition } from "../shared/selectPartition.ts";
 
 /** Marks the node that leads the selected partition. */
 export function PartitionLeaderBadge({

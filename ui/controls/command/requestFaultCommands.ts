@@ -1,7 +1,7 @@
 import { faultTitle } from "@chronik/core/view";
 import type { ActionOf, GroupView } from "@chronik/core/view";
 import type { PageState } from "../../page.ts";
-import { selectPartition } from "../../partitions/selectPartition.ts";
+import { selectPartition } from "../../shared/selectPartition.ts";
 import { acts, firstReason } from "./command.ts";
 import type { Command, Effect } from "./command.ts";
 import { showsPanel } from "./panelCommands.ts";

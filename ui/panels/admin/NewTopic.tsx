@@ -6,7 +6,7 @@ import { FieldForm } from "../../controls/form/FieldForm.tsx";
 import { CheckField, ChoiceField, TextField } from "../../controls/form/fields.tsx";
 import { NumberField } from "../../controls/form/NumberField.tsx";
 import { useAct, useView } from "../../pageContext.ts";
-import { responseText, requestTitle } from "../../partitions/requestText.ts";
+import { responseText, requestTitle } from "../request/requestText.ts";
 
 const PARTITIONS_MAX = 100;
 const NODES_MAX = 9;

@@ -1,6 +1,6 @@
 import type { PartitionView, PendingView } from "@chronik/core/view";
 import { useView } from "../../pageContext.ts";
-import { waitText } from "../../partitions/pendingText.ts";
+import { waitText } from "../request/pendingText.ts";
 
 const NO_PENDING: readonly PendingView[] = [];
 const NO_PARTITIONS: Readonly<Record<string, PartitionView>> = {};

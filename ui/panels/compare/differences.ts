@@ -1,6 +1,6 @@
 import type { EventView, NodeView, PartitionView } from "@chronik/core/view";
 import { plainText } from "../../shared/glyph/Rich.tsx";
-import { nodeSet } from "../../partitions/partitionText.ts";
+import { nodeSet } from "../../scenes/board/labels.ts";
 import type { ComparedWorld, ComparisonState } from "../../page.ts";
 
 /**

@@ -3,7 +3,7 @@ import { unsupportedReason } from "../../controls/command/realBrokers.ts";
 import { lostAcknowledgment } from "../../controls/command/requestFaultCommands.ts";
 import { useAct, usePage, useView } from "../../pageContext.ts";
 import type { PanelProps } from "../panels.ts";
-import { selectPartition } from "../../partitions/selectPartition.ts";
+import { selectPartition } from "../../shared/selectPartition.ts";
 import { FaultForm } from "./FaultForm.tsx";
 
 const NO_FAULTS: readonly RequestFaultView[] = [];

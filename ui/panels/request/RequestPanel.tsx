@@ -1,8 +1,8 @@
 import type { LookupView, RecordStepView, RequestView } from "@chronik/core/view";
 import { usePage, useView } from "../../pageContext.ts";
 import type { PageState } from "../../page.ts";
-import { pendingOf, waitText } from "../../partitions/pendingText.ts";
-import { requestTitle, responseText } from "../../partitions/requestText.ts";
+import { pendingOf, waitText } from "./pendingText.ts";
+import { requestTitle, responseText } from "./requestText.ts";
 import type { PanelProps } from "../panels.ts";
 import { formatSeconds, spanText } from "../../shared/timeText.ts";
 import { Frames } from "./Frames.tsx";

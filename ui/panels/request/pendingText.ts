@@ -1,6 +1,6 @@
 import { formatList } from "@chronik/core/base";
 import type { PartitionView, PendingView, RequestView } from "@chronik/core/view";
-import type { PageState } from "../page.ts";
+import type { PageState } from "../../page.ts";
 
 /** The leader's state for a pending produce request, or null. */
 export function pendingOf({ world }: PageState, request: RequestView): PendingView | null {

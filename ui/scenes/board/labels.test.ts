@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { PartitionView } from "@chronik/core/view";
-import { healthRank, nodeSet, partitionSentence } from "./partitionText.ts";
+import { healthRank, nodeSet, partitionSentence } from "./labels.ts";
 
 const HEALTHY = {
   name: "orders-1",
