@@ -132,7 +132,7 @@ function LabelLine({ line, place: { width, ...place }, isStrong }: LabelLineProp
 function TimeLeft({ timer, place }: { timer: TimerView; place: LinePlace }): ReactNode {
   const { text } = useSceneBox();
   const { width, ...at } = place;
-  const span = useRef<SVGTSpanElement>(null);
+  const span = useRef<HTMLSpanElement>(null);
   const isRoomy = textWidth("times out in 0.0 s", text) <= width;
   useReadout((nowUs) => {
     const left = tenths(Math.max(0, timer.expiresAtUs - nowUs));
@@ -140,7 +140,7 @@ function TimeLeft({ timer, place }: { timer: TimerView; place: LinePlace }): Rea
   });
   return (
     <Label {...at} tone="quiet">
-      <tspan ref={span} />
+      <span ref={span} />
     </Label>
   );
 }

@@ -147,7 +147,7 @@ interface RemainingProps {
 function Remaining({ timer, x, width, height }: RemainingProps): ReactNode {
   const { small } = useSceneBox();
   const bar = useRef<SVGRectElement>(null);
-  const span = useRef<SVGTSpanElement>(null);
+  const span = useRef<HTMLSpanElement>(null);
   const wholeUs = timer.expiresAtUs - timer.startedAtUs;
   useReadout((nowUs) => {
     const leftUs = Math.min(wholeUs, Math.max(0, timer.expiresAtUs - nowUs));
@@ -158,7 +158,7 @@ function Remaining({ timer, x, width, height }: RemainingProps): ReactNode {
     <>
       <rect ref={bar} x={x} y={-height / 2} height={height} rx={3} />
       <Label x={x + width + 6} y={0} size={small} tone="quiet">
-        <tspan ref={span} />
+        <span ref={span} />
       </Label>
     </>
   );

@@ -1,10 +1,9 @@
 import { memo } from "react";
 import type { ReactNode } from "react";
 import { useSceneBox } from "../sceneBox.ts";
-import { Label, Span } from "./Label.tsx";
+import { Fitting, Label, Line, ShapeText, Span } from "./Label.tsx";
 import { hueStyle, placed } from "./paint.ts";
 import type { Hue } from "./paint.ts";
-import { textWidth } from "./textWidth.ts";
 
 /**
  * "solid" is on disk, "unsynced" has a hatched rim, "lost" is dashed magenta, and "pale" is context. A transaction's
@@ -20,7 +19,8 @@ interface CellProps {
   readonly height: number;
   readonly look: CellLook;
   readonly hue: Hue;
-  readonly text?: string | undefined;
+  /** A list gives several wordings, as for `Fitting`. */
+  readonly text?: string | readonly string[] | undefined;
   /** Defaults to a size that suits the cell. */
   readonly textSize?: number | undefined;
   /** The distance of `text` from the left edge. Default: centered. */
@@ -28,29 +28,19 @@ interface CellProps {
   /** Small text before `text`, such as "term". Dropped if it does not fit. */
   readonly prefix?: string | undefined;
   /** Small text below `text`, such as "lost". Dropped if it does not fit. */
-  readonly note?: string | undefined;
+  readonly note?: string | readonly string[] | undefined;
   readonly mark?: string | undefined;
 }
 
+/** Text of at most this many letters fits in any cell. */
+const SHORT = 2;
+
 /** A log entry or a record. Changes of place and look are animated, so give it a stable key. */
 export const Cell = memo(function Cell(props: CellProps): ReactNode {
-  const { x, y, width, height, look, hue, text = "", prefix = "", note = "", mark } = props;
-  const { small } = useSceneBox();
+  const { x, y, width, height, look, hue, mark } = props;
   const side = Math.min(width, height);
   const rim = Math.max(3, Math.min(9, Math.round(side / 9)));
   const radius = Math.max(3, Math.min(8, side / 8));
-  const room = width - (look === "unsynced" ? 2 * rim : 4);
-  const strong = { isStrong: true };
-  const fitting = (room * 100) / Math.max(1, textWidth(text, 100, strong));
-  const suiting = Math.min(Math.max(side * 0.44, Math.min(17, side * 0.56)), small * 2.8, fitting);
-  const size = Math.max(small, props.textSize ?? Math.floor(suiting));
-  const hasPrefix =
-    prefix !== "" && textWidth(`${prefix} `, small) + textWidth(text, size, strong) <= room - 4;
-  const hasNote =
-    note !== "" &&
-    textWidth(note, small) <= room &&
-    (text === "" ? 0 : size) + small * 1.2 + 8 <= height;
-  const noteY = text === "" ? height / 2 : (height + size * 1.2) / 2 - 1;
   return (
     <g
       className={`mark-cell mark-moves is-${look}`}
@@ -63,27 +53,59 @@ export const Cell = memo(function Cell(props: CellProps): ReactNode {
           className="fill-stage"
           x={rim}
           y={rim}
-          width={room}
+          width={width - 2 * rim}
           height={height - 2 * rim}
           rx={2}
         />
       ) : null}
-      {text === "" ? null : (
-        <Label
-          x={props.textStart ?? width / 2}
-          y={(height - (hasNote ? small * 1.25 : 0)) / 2 - (hasNote ? 1 : 0)}
-          anchor={props.textStart === undefined ? "middle" : "start"}
-          size={size}
-        >
-          {hasPrefix ? <Span size={small}>{prefix} </Span> : null}
-          <Span isStrong>{text}</Span>
-        </Label>
-      )}
-      {hasNote ? (
-        <Label x={width / 2} y={noteY} anchor="middle" size={small}>
-          {note}
-        </Label>
-      ) : null}
+      <CellText {...props} room={width - (look === "unsynced" ? 2 * rim : 4)} />
     </g>
   );
 });
+
+function CellText(props: CellProps & { readonly room: number }): ReactNode {
+  const { width, height, room, text = "", prefix = "", note = "", textStart } = props;
+  const { small } = useSceneBox();
+  const [texts, notes] = [[text].flat(), [note].flat().filter((each) => each !== "")];
+  const longest = texts[0] ?? "";
+  const side = Math.min(width, height);
+  const suiting = Math.min(Math.max(side * 0.44, Math.min(17, side * 0.56)), small * 2.8);
+  // Longer text shrinks, so that a key such as "order-1" stays whole.
+  const shrunk = suiting * Math.min(1, ((SHORT + 1) * room) / (side * (longest.length + 1)));
+  const size = Math.max(
+    small,
+    props.textSize ?? Math.floor(longest.length > SHORT ? shrunk : suiting),
+  );
+  const hasNote = notes.length > 0 && (longest === "" ? 0 : size) + small * 1.2 + 8 <= height;
+  if (longest.length <= SHORT && prefix === "" && !hasNote && textStart === undefined)
+    return longest === "" ? null : (
+      <ShapeText x={width / 2} y={height / 2} size={size} isStrong>
+        {longest}
+      </ShapeText>
+    );
+  return (
+    <Label
+      x={textStart ?? width / 2}
+      y={height / 2}
+      anchor={textStart === undefined ? "middle" : "start"}
+      width={room}
+      size={size}
+    >
+      <Line>
+        {prefix === "" || longest === "" ? null : (
+          <Span size={small}>
+            <Fitting texts={[`${prefix} `, ""]} />
+          </Span>
+        )}
+        <Span isStrong>
+          <Fitting texts={texts} />
+        </Span>
+      </Line>
+      {hasNote ? (
+        <Line size={small}>
+          <Fitting texts={[...notes, ""]} />
+        </Line>
+      ) : null}
+    </Label>
+  );
+}

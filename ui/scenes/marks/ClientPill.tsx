@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { useSceneBox } from "../sceneBox.ts";
-import { Label } from "./Label.tsx";
+import { ShapeText } from "./Label.tsx";
 import { placed, toneClass } from "./paint.ts";
 import type { Tone } from "./paint.ts";
 
@@ -22,9 +22,9 @@ export function ClientPill(props: ClientPillProps): ReactNode {
   return (
     <g className={`mark-pill mark-moves ${toneClass(tone)}`} style={placed(x, y)} data-mark={mark}>
       <rect x={-width / 2} y={-height / 2} width={width} height={height} rx={height / 2} />
-      <Label x={0} y={0} anchor="middle" size={Math.min(large, Math.round(height * 0.4))} isStrong>
+      <ShapeText size={Math.min(large, Math.round(height * 0.4))} isStrong>
         {text}
-      </Label>
+      </ShapeText>
     </g>
   );
 }

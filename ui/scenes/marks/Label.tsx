@@ -1,49 +1,158 @@
-import { memo } from "react";
-import type { ReactNode } from "react";
+import {
+  createContext,
+  memo,
+  useContext,
+  useLayoutEffect,
+  useRef,
+  useState,
+  useSyncExternalStore,
+} from "react";
+import type { CSSProperties, ReactNode } from "react";
 import { textSize, useSceneBox } from "../sceneBox.ts";
 import { toneClass } from "./paint.ts";
 import type { Tone } from "./paint.ts";
-import type { TextStyle } from "./textWidth.ts";
 
-interface SpanProps extends TextStyle {
+interface SpanProps {
   /** In pixels. A label defaults to the box's `text` size, and is never smaller than its `small` size. */
   readonly size?: number | undefined;
   /** Defaults to the color of the enclosing mark. */
   readonly tone?: Tone | undefined;
+  readonly isStrong?: boolean | undefined;
+  readonly isCode?: boolean | undefined;
+  readonly className?: string | undefined;
+  readonly mark?: string | undefined;
   readonly children: ReactNode;
 }
 
 interface LabelProps extends SpanProps {
   readonly x: number;
-  /** The middle of the line. */
   readonly y: number;
-  readonly anchor?: "start" | "middle" | "end";
-  readonly mark?: string | undefined;
+  /** The part of the label that is at `x`. */
+  readonly anchor?: "start" | "middle" | "end" | undefined;
+  /** The part of the label that is at `y`. */
+  readonly edge?: "top" | "middle" | "bottom" | undefined;
+  /** The maximum width. Longer text wraps if `wraps` is set, and otherwise ends in an ellipsis. */
+  readonly width?: number | undefined;
+  /** The maximum height. */
+  readonly height?: number | undefined;
+  readonly wraps?: boolean | undefined;
+  /** The label slides away from `x` to stay in this range. */
+  readonly within?: readonly [left: number, right: number] | undefined;
+  /** A "pill" is outlined, a "flag" is filled with the tone, and "backed" hides the lines behind it. */
+  readonly look?: "pill" | "flag" | "backed" | undefined;
 }
 
-/** One line of text. */
+/**
+ * HTML at a point of an SVG drawing, laid out by the browser. Its content must not set `position`, `transform` or a
+ * partial `opacity`, which Safari paints in the wrong place; set them on an enclosing group.
+ */
 export const Label = memo(function Label(props: LabelProps): ReactNode {
-  const { x, y, anchor = "start", mark, size, ...span } = props;
+  const { x, y, anchor = "start", edge = "middle", width, height, within, look, wraps } = props;
   const { small, text } = useSceneBox();
-  const style = { ...textSize(Math.max(small, size ?? text)), textAnchor: anchor };
+  const size = Math.max(small, props.size ?? text);
+  const range = within && Math.max(0, within[1] - within[0]);
+  const maxWidth = width === undefined ? range : Math.max(0, Math.min(width, range ?? width));
+  const isBounded = maxWidth !== undefined || height !== undefined;
+  const kind = [look && `is-${look}`, wraps && "wraps", isBounded && "is-bounded"];
   return (
-    <text className={classes(span)} x={x} y={y} style={style} data-mark={mark}>
-      {span.children}
-    </text>
+    <foreignObject className="mark-anchor" x={within?.[0] ?? x} y={y} width={1} height={1}>
+      <div
+        className={`mark-place at-${anchor} on-${edge}${within ? " is-within" : ""}`}
+        style={within && slack(x - within[0], within[1] - x)}
+      >
+        <div
+          className={classes(props, "mark-label", ...kind)}
+          style={{ ...textSize(size), maxWidth, maxHeight: height }}
+          data-mark={props.mark}
+        >
+          <Room value={`${maxWidth} ${height} ${size}`}>{props.children}</Room>
+        </div>
+      </div>
+    </foreignObject>
   );
 });
 
+/** The room on each side of the anchor, in pixels. */
+const slack = (before: number, after: number): CSSProperties =>
+  ({
+    width: Math.max(0, before + after),
+    "--before": Math.max(1, before),
+    "--after": Math.max(1, after),
+  }) as CSSProperties;
+
 /** Part of a label, in another style. */
-export function Span({ size, ...span }: SpanProps): ReactNode {
+export const Span = (props: SpanProps): ReactNode => part(props);
+
+/** One of several lines of a label. An empty line takes no room. */
+export const Line = (props: SpanProps): ReactNode => part(props, "mark-row");
+
+function part(props: SpanProps, kind?: string): ReactNode {
+  const style = props.size === undefined ? undefined : textSize(props.size);
   return (
-    <tspan className={classes(span)} style={size === undefined ? undefined : textSize(size)}>
-      {span.children}
-    </tspan>
+    <span className={classes(props, kind)} style={style} data-mark={props.mark}>
+      {props.children}
+    </span>
   );
 }
 
-function classes({ tone, isStrong, isCode }: SpanProps): string {
-  return ["mark-text", tone && toneClass(tone), isStrong && "mark-strong", isCode && "mark-code"]
-    .filter(Boolean)
-    .join(" ");
+interface ShapeTextProps extends SpanProps {
+  readonly x?: number;
+  readonly y?: number;
+}
+
+/** A few letters centered in a shape of a fixed size. SVG text is cheaper than a label. */
+export function ShapeText({ x, y, ...props }: ShapeTextProps): ReactNode {
+  const { small, text } = useSceneBox();
+  const style = textSize(Math.max(small, props.size ?? text));
+  return (
+    <text className={classes(props)} x={x} y={y} style={style} data-mark={props.mark}>
+      {props.children}
+    </text>
+  );
+}
+
+function classes(
+  { tone, isStrong, isCode, className }: SpanProps,
+  ...more: readonly (string | false | undefined)[]
+): string {
+  const style = [tone && toneClass(tone), isStrong && "mark-strong", isCode && "mark-code"];
+  return ["mark-text", ...style, ...more, className].filter(Boolean).join(" ");
+}
+
+/** Changes whenever the enclosing label's limits do. */
+const Room = createContext("");
+
+/**
+ * The first of `texts` with which the enclosing line or label does not overflow, or else the last one. List them from
+ * the longest to the shortest, and end with "" if the text may be left out.
+ */
+export function Fitting({ texts }: { readonly texts: readonly string[] }): ReactNode {
+  const room = useContext(Room);
+  const fonts = useSyncExternalStore(onFontsLoaded, fontStatus, () => "loaded");
+  return <Attempts key={[room, fonts, ...texts].join("\n")} texts={texts} />;
+}
+
+const fontStatus = (): string => document.fonts.status;
+
+function onFontsLoaded(notify: () => void): () => void {
+  document.fonts.addEventListener("loadingdone", notify);
+  return () => document.fonts.removeEventListener("loadingdone", notify);
+}
+
+/** React renders each attempt before the browser paints, and all labels share one layout per attempt. */
+function Attempts({ texts }: { readonly texts: readonly string[] }): ReactNode {
+  const [at, setAt] = useState(0);
+  const span = useRef<HTMLSpanElement>(null);
+  const measured = useRef<string | null>(null);
+  useLayoutEffect(() => {
+    const label = span.current?.closest(".mark-label");
+    const line = span.current?.closest(".mark-row") ?? label;
+    if (!label || !line || at >= texts.length - 1) return;
+    const content = `${at} ${label.textContent}`;
+    if (content === measured.current) return;
+    measured.current = content;
+    if (line.scrollWidth > line.clientWidth || label.scrollHeight > label.clientHeight + 1)
+      setAt(at + 1);
+  });
+  return <span ref={span}>{texts[at]}</span>;
 }

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import type { Condition } from "./condition.ts";
-import { Label } from "./Label.tsx";
+import { ShapeText } from "./Label.tsx";
 
 interface NodeFaceProps {
   readonly text: string;
@@ -16,9 +16,9 @@ export function NodeFace({ text, condition, half }: NodeFaceProps): ReactNode {
   const radius = Math.max(6, half * 0.36);
   return (
     <>
-      <Label x={0} y={0} anchor="middle" size={Math.round(half * 0.74)} isStrong>
+      <ShapeText size={Math.round(half * 0.74)} isStrong>
         {text}
-      </Label>
+      </ShapeText>
       {condition === "up" ? null : (
         <g
           className={`mark-badge is-${condition}`}

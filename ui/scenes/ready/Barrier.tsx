@@ -54,7 +54,7 @@ export function Barrier({ fsync, guardsMessages, gate, layout }: BarrierProps): 
 function Countdown({ gate, rect }: { readonly gate: GateView; readonly rect: Rect }): ReactNode {
   const { small } = useSceneBox();
   const bar = useRef<SVGRectElement>(null);
-  const left = useRef<SVGTSpanElement>(null);
+  const left = useRef<HTMLSpanElement>(null);
   useReadout((nowUs) => {
     const totalUs = Math.max(1, gate.endsAtUs - gate.startedAtUs);
     const leftUs = Math.max(0, Math.min(totalUs, gate.endsAtUs - nowUs));
@@ -72,7 +72,7 @@ function Countdown({ gate, rect }: { readonly gate: GateView; readonly rect: Rec
         rx={1.5}
       />
       <Label x={rightOf(rect) - small * 0.7} y={centerOf(rect)[1] - 2} anchor="end">
-        <tspan ref={left} />
+        <span ref={left} />
       </Label>
     </>
   );
