@@ -27,6 +27,7 @@ import type { Toast } from "./notices.ts";
 import { openReport } from "./openReport.ts";
 import { Player } from "./player.ts";
 import { watchScorecard } from "./scorecard/scorecard.ts";
+import { Selector } from "./selector.ts";
 import { openSessionPort } from "./session/port.ts";
 import type { SessionPort, WorkerLike } from "./session/port.ts";
 import type { BranchFrame, Failure, Frame } from "./session/protocol.ts";
@@ -74,6 +75,7 @@ export class App implements PagePort {
   readonly #player: Player;
   readonly #deferredPanels: DeferredPanels;
   readonly #course: Course;
+  readonly #selector: Selector;
   #port: SessionPort;
   /** Null while the session runs the shipped code. */
   #edited: EditedCode | null = null;
@@ -106,6 +108,10 @@ export class App implements PagePort {
     const open = (request: PageRequest | WorkshopRequest): void =>
       this.#request(request, "pushState");
     this.#course = new Course({ store, playback, player, open });
+    this.#selector = new Selector(store);
+    store.subscribe(({ selection }, previous) => {
+      if (selection !== previous.selection) this.#selectionChanged();
+    });
     const dispatch = createDispatch({
       store,
       playback,
@@ -113,6 +119,7 @@ export class App implements PagePort {
       openSeed: (seed) => this.#openSeed(seed),
       course: (intent) => this.#course.handle(intent),
       open,
+      select: (wanted) => this.#selector.select(wanted),
       leaveEdited: (to) => this.#leaveEdited(to),
       share: (what) => void this.#share(what),
       setCaption: (caption, isDone) => this.#setCaption(caption, isDone),
@@ -136,6 +143,7 @@ export class App implements PagePort {
 
   /** Opens the current URL, and resolves once its run has been sent to the worker. */
   async start(): Promise<void> {
+    if (this.#selector.revisit()) return;
     applyTheme(this.store.pending().theme);
     this.#request(requestFromUrl(location, readDensity()), "replaceState");
     await waitFor(this.#lifecycle, (state) => state.matches({ request: "idle" }));
@@ -215,7 +223,8 @@ export class App implements PagePort {
     // Another seed, scenario or cluster size in the Lab keeps the edited code.
     const keepsCode = kind === "openRun" || kind === "openScenario";
     const isShown = this.store.pending().workshop === null && !this.store.pending().showsLessons;
-    this.#open(opening, method, loaded.edited ?? (keepsCode && isShown ? this.#edited : null));
+    const edited = loaded.edited ?? (keepsCode && isShown ? this.#edited : null);
+    this.#open(opening, method, edited, lesson !== undefined);
     this.#live = live ?? null;
     live?.start();
     if (lesson !== undefined) this.#course.start(lesson, isIndex);
@@ -224,9 +233,9 @@ export class App implements PagePort {
   /** Keeps the current run open or, if there is none, opens the default scenario. */
   #showRejected(request: PageRequest, problem: ProblemState, method: HistoryMethod): void {
     if (this.#branch === null) this.#open(defaultOpening(), method);
-    else if (request.kind === "openAddress") history.replaceState(null, "", this.#opening.address);
+    else if (request.kind === "openAddress") this.#selector.moveTo(this.#opening.address);
     // Keep the URL, so that a reload tries the file again.
-    if (request.kind === "openServedFile") history.replaceState(null, "", request.search);
+    if (request.kind === "openServedFile") this.#selector.moveTo(request.search);
     if (isLesson(request)) this.#course.showIndex(method);
     this.store.change({ problem });
   }
@@ -247,7 +256,12 @@ export class App implements PagePort {
     };
   }
 
-  #open(wanted: Opening, method: HistoryMethod, edited: EditedCode | null = null): void {
+  #open(
+    wanted: Opening,
+    method: HistoryMethod,
+    edited: EditedCode | null = null,
+    isLesson = false,
+  ): void {
     const opening =
       edited === null
         ? wanted
@@ -258,10 +272,10 @@ export class App implements PagePort {
     const { run, viewAtUs, title, caption, address, presentation, shown } = opening;
     this.#opening = opening;
     this.#branch = null;
+    this.#selector.open(address, method, edited === null && !isLesson);
     this.#course.close();
     this.#live?.close();
     this.#live = null;
-    history[method](null, "", address);
     document.title = pageTitle(title);
     this.store.change({
       caption,
@@ -346,6 +360,7 @@ export class App implements PagePort {
     const isIdle = this.#port.idle();
     this.#lifecycle.send({ type: "frame", isIdle });
     this.store.change(this.#firstSelection(world));
+    if (isIdle) this.#selector.check();
     const problem = isIdle ? otherCourse(this.#opening, frame) : null;
     if (problem !== null) this.store.change({ problem });
   }
@@ -378,12 +393,23 @@ export class App implements PagePort {
     if (run !== null) void this.#showLink(this.#shared(run, this.#lastFrame));
   }
 
+  /** Closes a request that is no longer shown, and updates the link. */
+  #selectionChanged(): void {
+    const { selection, selectionsBelow, inspected } = this.store.pending();
+    const showsRequests = [...selectionsBelow, selection].some((one) => one?.kind === "requests");
+    if (inspected !== null && !showsRequests) this.dispatch({ kind: "inspect", what: null });
+    const [{ run }, frame] = [this.#shown, this.#lastFrame];
+    if (run !== null && frame !== null) void this.#showLink(this.#shared(run, frame));
+  }
+
   /** Building a link is asynchronous, so the result may be stale when it arrives. */
   async #showLink(shared: SharedRun): Promise<void> {
     if (this.#edited !== null) return;
+    const { selection } = this.store.pending();
     const link = (await linkTo(shared)) ?? "";
     if (this.#shown.run !== shared.run || this.#shown.nowUs !== shared.viewAtUs) return;
     if (this.store.pending().caption !== shared.caption) return;
+    if (this.store.pending().selection !== selection) return;
     this.store.change({ scenario: { ...this.store.pending().scenario, link } });
   }
 
@@ -396,16 +422,16 @@ export class App implements PagePort {
     const link = await linkTo(shared);
     if (this.#branch?.run !== run) return;
     // If the run is too long for a link, the URL keeps the last version that fit.
-    if (link !== null) {
-      history.replaceState(null, "", addressWith(link, location.search, shared.caption));
-    }
+    if (link !== null) this.#selector.moveTo(addressWith(link, location.search, shared.caption));
     this.store.change({ isKept: link !== null });
   }
 
   #shared(run: Run, { nowUs: viewAtUs, traceHash }: Frame): SharedRun {
-    const { caption } = this.store.pending();
+    const { caption, selection: shown } = this.store.pending();
+    // A link holds one branch, so it has nothing to compare.
+    const selection = shown?.kind === "compare" ? null : shown;
     const origin = { release: RELEASE, traceHash };
-    return { run, viewAtUs, origin, scenario: this.#opening.scenario, caption };
+    return { run, viewAtUs, origin, scenario: this.#opening.scenario, caption, selection };
   }
 
   /** Updates the URL only after editing ends, because browsers rate-limit history changes. */

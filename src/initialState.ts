@@ -22,6 +22,7 @@ export function initialState({ scenario, title, options, run }: Opening): PageSt
     branch: { name: "A", others: [], bands: [], marks: [] },
     caption: "",
     selection: null,
+    selectionsBelow: [],
     explanation: null,
     showsRoutine: false,
     selectedNode: "n1",

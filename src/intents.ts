@@ -4,7 +4,7 @@ import type { ActionBody } from "@chronik/core/sim";
 import { CLIENTS_MAX } from "@chronik/core/sim";
 import type { AdminCommand } from "@chronik/core/view";
 import { playDisabledReason } from "../ui/controls/time/playButton.ts";
-import type { Intent, NewClient, PageState, ShareKind } from "../ui/page.ts";
+import type { Intent, NewClient, PageState, Selection, ShareKind } from "../ui/page.ts";
 import type { CourseIntent } from "./course.ts";
 import type { EditedRequest } from "./load.ts";
 import type { OpenRequest } from "./share/openRequest.ts";
@@ -24,6 +24,7 @@ export interface IntentParts {
   readonly openSeed: (seed: number) => void;
   readonly course: (intent: CourseIntent) => void;
   readonly open: (request: OpenRequest | EditedRequest) => void;
+  readonly select: (selection: Selection | null) => void;
   readonly leaveEdited: (to: "workshop" | "shipped") => void;
   readonly share: (what: ShareKind) => void;
   readonly setCaption: (caption: string, isDone: boolean) => void;
@@ -85,7 +86,9 @@ function dispatch(intent: Intent, parts: IntentParts): void {
       playback.send({ type: "jump" });
       return player.cancel();
     case "compare":
-      return player.compare(intent.branch);
+      player.compare(intent.branch);
+      if (intent.branch !== null) showInLab({ kind: "compare" }, parts);
+      return;
     case "setStepBy":
       return store.changePlayback({ stepBy: intent.unit });
     case "setAutoSlow":
@@ -110,13 +113,19 @@ function changePage(intent: Intent, parts: IntentParts): void {
   const { store, player } = parts;
   switch (intent.kind) {
     case "select":
-      return select(store, { selection: intent.selection });
+      return showInLab(intent.selection, parts);
     case "showRoutine":
       return select(store, { showsRoutine: intent.isShown });
-    case "selectNode":
-      if (store.pending().world?.nodes[intent.node] === undefined) return;
+    case "selectNode": {
+      const { world, selection } = store.pending();
+      if (world?.nodes[intent.node] === undefined) return;
+      if (selection && "node" in selection) parts.select({ ...selection, node: intent.node });
       return select(store, { selectedNode: intent.node });
+    }
     case "selectPartition":
+      if (store.pending().selection?.kind === "partition") {
+        parts.select({ kind: "partition", partition: intent.partition });
+      }
       return select(store, { selectedPartition: intent.partition });
     case "brush":
       if (store.pending().brush === intent.id) return;
@@ -125,6 +134,7 @@ function changePage(intent: Intent, parts: IntentParts): void {
       return select(store, { cutDraft: intent.nodes });
     case "inspect":
       store.change({ inspected: intent.what });
+      if (intent.what !== null) showInLab({ kind: "requests" }, parts);
       return player.send({ kind: "inspect", what: intent.what });
     case "lookAt":
       return player.send(intent);
@@ -160,6 +170,15 @@ function changePage(intent: Intent, parts: IntentParts): void {
       return store.change({ problem: null });
     default:
   }
+}
+
+function showInLab(selection: Selection | null, parts: IntentParts): void {
+  const { density, showsLessons, workshop } = parts.store.pending();
+  if (density !== "lab" || showsLessons || workshop !== null) {
+    parts.course({ kind: "setDensity", density: "lab" });
+  }
+  parts.select(selection);
+  parts.store.flush();
 }
 
 /** Publishes a selection immediately, because the user may act on it before the next frame. */

@@ -30,6 +30,8 @@ export interface PageState {
   readonly caption: string;
   /** What the Lab shows instead of the overview, or null. */
   readonly selection: Selection | null;
+  /** The selections that the current one was opened on top of. Escape returns to the last. */
+  readonly selectionsBelow: readonly Selection[];
   /** The answer to the selected question; null until the worker has computed it. */
   readonly explanation: Explanation | null;
   /** Whether the ring and the event list include routine messages and events. */

@@ -9,6 +9,7 @@ import type { Parsed } from "./parsed.ts";
 import { parseJson, reject } from "./parsed.ts";
 import { checkLinkText } from "./runSchema.ts";
 import type { Checked, LinkText } from "./runSchema.ts";
+import { withSelection } from "./selectionParameter.ts";
 import { nextActionError, withoutBlocking } from "./sharedRun.ts";
 import type { SharedRun } from "./sharedRun.ts";
 
@@ -23,7 +24,7 @@ const PLAIN_LENGTH_MAX = 1_500;
 
 /** The query and hash of a link that reproduces a run and opens it at `viewAtUs`. */
 export async function formatLink(shared: SharedRun): Promise<Parsed<string>> {
-  const { run, viewAtUs, origin, scenario, caption } = shared;
+  const { run, viewAtUs, origin, scenario, caption, selection = null } = shared;
   const { seed, options, actions } = run;
   if (actions.length > LINK_ACTIONS_MAX) return tooLong(`It has ${actions.length} actions.`);
   const link: LinkText = {
@@ -42,7 +43,8 @@ export async function formatLink(shared: SharedRun): Promise<Parsed<string>> {
   const shorter = deflated.length < plain.length ? deflated : plain;
   if (shorter.length > LINK_LENGTH_MAX) return tooLong(`It is ${shorter.length} characters long.`);
   const name = scenario === "" ? "" : `scenario=${scenario}&`;
-  const search = withCaption(`?${name}seed=${seed}${formatOrigin(origin)}`, caption);
+  const query = withSelection(`?${name}seed=${seed}${formatOrigin(origin)}`, selection);
+  const search = withCaption(query, caption);
   return { ok: true, value: `${search}${HASH}${shorter}` };
 }
 

@@ -76,7 +76,7 @@ async function shareLink(shared: SharedRun): Promise<Toast> {
   const detail = `It reproduces this run and opens at ${formatSeconds(shared.viewAtUs)}.`;
   if (await copied(whole)) return toast("Link copied.", detail);
   // Fall back to the address bar if the clipboard is unavailable.
-  history.replaceState(null, "", whole);
+  history.replaceState(history.state, "", whole);
   return toast("The link is in the address bar.", detail);
 }
 

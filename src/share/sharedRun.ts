@@ -1,5 +1,6 @@
 import type { Action, Run } from "@chronik/core/sim";
 import { actionError } from "@chronik/core/sim/actions";
+import type { Selection } from "../../ui/page.ts";
 import type { Origin } from "./origin.ts";
 import type { WorldView } from "@chronik/core/view";
 
@@ -12,6 +13,8 @@ export interface SharedRun {
   readonly scenario: string;
   /** The sender's caption, or "". */
   readonly caption: string;
+  /** Only a link keeps the selection. */
+  readonly selection?: Selection | null;
 }
 
 /** The page's state at the time of sharing. */

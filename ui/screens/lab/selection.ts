@@ -1,0 +1,60 @@
+import type { PageState, Selection } from "../../page.ts";
+import { plainText } from "@chronik/core/view";
+
+export const NODE_SCENES = { log: "Log", ready: "Ready", disk: "Disk" } as const;
+
+const PANEL_TITLES = {
+  why: "Why?",
+  messages: "All events",
+  requests: "Requests",
+  clients: "Clients",
+  faults: "Request faults",
+  admin: "Admin",
+  compare: "Comparison",
+} as const;
+
+/** For example "Overview", "orders-0" or "n3’s Disk". */
+export function selectionTitle(selection: Selection | null): string {
+  if (selection === null) return "Overview";
+  if ("node" in selection) return `${selection.node}’s ${NODE_SCENES[selection.kind]}`;
+  if (selection.kind === "partition") return selection.partition;
+  if (selection.kind === "group") return `Group ${selection.group}`;
+  if (selection.kind === "transaction") return `Transaction ${selection.transactionalId}`;
+  return PANEL_TITLES[selection.kind];
+}
+
+/** Why there is nothing to show for a selection at the displayed time; null if there is. */
+export function missingReason(selection: Selection, state: PageState): string | null {
+  const { world, comparison, explanation } = state;
+  const unless = (exists: boolean | undefined, what: string): string | null =>
+    exists === true ? null : `There is no ${what} at this point in the run.`;
+  switch (selection.kind) {
+    case "log":
+    case "ready":
+    case "disk":
+      return unless(world?.nodeNames.includes(selection.node), "such node");
+    case "partition":
+      return unless(world?.partitionNames.includes(selection.partition), "such partition");
+    case "group": {
+      const groups = world?.groups.map(({ name }) => name);
+      return unless(groups?.includes(selection.group), "such group");
+    }
+    case "transaction":
+      return unless(
+        transactionalIds(state).includes(selection.transactionalId),
+        "such transaction",
+      );
+    case "compare":
+      return unless(comparison !== null, "comparison");
+    case "why":
+      return explanation?.steps.length === 0 ? plainText(explanation.answer) : null;
+    default:
+      return null;
+  }
+}
+
+/** The ids of the running transactional producers, and those that a coordinator knows. */
+export function transactionalIds({ world }: PageState): readonly string[] {
+  const { producers = [], ids = [] } = world?.transactions ?? {};
+  return [...new Set([...producers.map((one) => one.transactionalId), ...ids.map(({ id }) => id)])];
+}
