@@ -343,7 +343,8 @@ export class App implements PagePort {
     this.#course.lesson?.frameArrived(frame);
     const state = this.#workerState();
     if (state === "booting" || state === "opening") this.#openingFrameArrived(frame, world);
-    if (this.#branch !== null) store.change(stateFromFrame(store.pending(), world, this.#branch));
+    if (this.#branch !== null)
+      store.change(stateFromFrame(store.pending(), world, this.#branch, frame.branch !== null));
     this.#showScenario();
     this.#player.showScrubbed();
     if (frame.notice === null) {
@@ -518,18 +519,18 @@ function stateFromFrame(
   state: PageState,
   world: WorldView,
   branch: BranchFrame,
+  isNewBranch: boolean,
 ): Partial<PageState> {
   const { bands, marks } = branch.time ?? world.run;
   const { name, others } = branch;
   const shown = state.branch;
-  const sameBranch =
-    shown.name === name &&
-    shown.others === others &&
-    shown.bands === bands &&
-    shown.marks === marks;
+  const sameBranch = !isNewBranch && shown.bands === bands && shown.marks === marks;
+  const recordsAtUs = isNewBranch
+    ? branch.run.actions.flatMap(({ kind, atUs }) => (kind === "produce" ? atUs : []))
+    : shown.recordsAtUs;
   const partition = state.selectedPartition;
   return {
-    ...(sameBranch ? {} : { branch: { name, others, bands, marks } }),
+    ...(sameBranch ? {} : { branch: { name, others, bands, marks, recordsAtUs } }),
     selectedPartition:
       partition !== null && world.partitions[partition] !== undefined
         ? partition

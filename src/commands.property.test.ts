@@ -143,7 +143,7 @@ function pageState(replay: Replay): PageState {
   return {
     world,
     playback: { mode: "live", speed: 1, endUs: world.nowUs, inPast: false, stepBy: "event" },
-    branch: { name: "A", others: [], bands: [], marks: [] },
+    branch: { name: "A", others: [], bands: [], marks: [], recordsAtUs: [] },
     comparison: null,
     lesson: null,
     workshop: null,

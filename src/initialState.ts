@@ -1,6 +1,6 @@
 import type { PageState } from "../ui/page.ts";
 import { SPEED_DEFAULT } from "./machines/playback.ts";
-import { readAutoSlow, readLessonProgress, readTheme } from "./settings.ts";
+import { readAutoSlow, readLessonProgress, readShowsRoutine, readTheme } from "./settings.ts";
 import type { Opening } from "./share/openRequest.ts";
 
 /** The state until the worker's first frame arrives. */
@@ -19,12 +19,12 @@ export function initialState({ scenario, title, options, run }: Opening): PageSt
       slowedBy: null,
     },
     scenario: { name: scenario, title, options, seed: run.seed, link: "" },
-    branch: { name: "A", others: [], bands: [], marks: [] },
+    branch: { name: "A", others: [], bands: [], marks: [], recordsAtUs: [] },
     caption: "",
     selection: null,
     selectionsBelow: [],
     explanation: null,
-    showsRoutine: false,
+    showsRoutine: readShowsRoutine(),
     selectedNode: "n1",
     selectedPartition: null,
     inspected: null,

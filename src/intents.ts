@@ -12,7 +12,7 @@ import { parseSeed } from "./share/openRequest.ts";
 import type { playbackMachine } from "./machines/playback.ts";
 import type { Player } from "./player.ts";
 import type { Command } from "./session/protocol.ts";
-import { storeAutoSlow } from "./settings.ts";
+import { storeAutoSlow, storeShowsRoutine } from "./settings.ts";
 import type { PageStore } from "./store.ts";
 import { toast } from "./notices.ts";
 import type { Toast } from "./notices.ts";
@@ -115,6 +115,7 @@ function changePage(intent: Intent, parts: IntentParts): void {
     case "select":
       return showInLab(intent.selection, parts);
     case "showRoutine":
+      storeShowsRoutine(intent.isShown);
       return select(store, { showsRoutine: intent.isShown });
     case "selectNode": {
       const { world, selection } = store.pending();

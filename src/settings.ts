@@ -6,11 +6,17 @@ import type { PageState } from "../ui/page.ts";
 const AUTO_SLOW = "autoSlow";
 const DENSITY = "density";
 const LESSONS = "lessons";
+/** The Playwright fixture sets this key. */
+const ROUTINE = "chronik.routineEvents";
 const THEME = "theme";
 
 export const readAutoSlow = (): boolean => read(AUTO_SLOW) !== "off";
 
 export const storeAutoSlow = (on: boolean): void => store(AUTO_SLOW, on ? null : "off");
+
+export const readShowsRoutine = (): boolean => read(ROUTINE) === "on";
+
+export const storeShowsRoutine = (on: boolean): void => store(ROUTINE, on ? "on" : "off");
 
 /** The mode that the bare URL opens. New visitors get Story mode. */
 export const readDensity = (): PageState["density"] => (read(DENSITY) === "lab" ? "lab" : "story");

@@ -188,11 +188,14 @@ interface BranchState {
   readonly others: readonly {
     readonly name: string;
     readonly forkedAtUs: number;
+    readonly endUs: number;
     readonly label: string;
   }[];
   /** The time bar for this whole branch, even while the playhead is in the past. */
   readonly bands: WorldView["run"]["bands"];
   readonly marks: WorldView["run"]["marks"];
+  /** The times of the actions that send a record, in order. */
+  readonly recordsAtUs: readonly number[];
 }
 
 export interface ToastState {

@@ -226,7 +226,7 @@ export class ObservedCluster implements SessionPort {
       const { bands, marks } = this.#latest.run;
       const { selectedPartition } = store.pending();
       store.change({
-        branch: { name: "A", others: [], bands, marks },
+        branch: { name: "A", others: [], bands, marks, recordsAtUs: [] },
         selectedPartition: selectedPartition ?? picture.partitionNames[0] ?? null,
       });
     }

@@ -52,6 +52,7 @@ export function describeOther(current: Branch, other: Branch): OtherBranch {
   return {
     name: other.name,
     forkedAtUs: divergedAtUs(current, other),
+    endUs: other.endUs,
     label: `Branch ${other.name}, up to ${formatSeconds(other.endUs)}`,
   };
 }

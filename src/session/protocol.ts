@@ -126,6 +126,7 @@ export interface BranchFrame {
 export interface OtherBranch {
   readonly name: string;
   readonly forkedAtUs: number;
+  readonly endUs: number;
   readonly label: string;
 }
 

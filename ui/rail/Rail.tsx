@@ -1,5 +1,4 @@
 import { Announcer } from "./Announcer.tsx";
-import { Events } from "./Events.tsx";
 import { NodeActions } from "./NodeActions.tsx";
 import { Try } from "./Try.tsx";
 
@@ -9,7 +8,6 @@ export function Rail() {
     <aside className="rail">
       <Try />
       <NodeActions />
-      <Events />
       <Announcer />
     </aside>
   );

@@ -98,7 +98,7 @@ const sessionMessage: v.GenericSchema<unknown, FrameMessage> = v.variant("kind",
         name: text,
         run,
         time: v.nullable(runView),
-        others: v.array(v.object({ name: text, forkedAtUs: count, label: text })),
+        others: v.array(v.object({ name: text, forkedAtUs: count, endUs: count, label: text })),
       }),
     ),
     comparison: v.union([

@@ -67,7 +67,7 @@ export function pageWith({ nodes = [], world, page, playback }: Given = {}): Pag
       autoSlow: true,
       ...playback,
     },
-    branch: { name: "A", others: [], bands: [], marks: [] },
+    branch: { name: "A", others: [], bands: [], marks: [], recordsAtUs: [] },
     scenario: { name: "", title: "", options: {}, seed: 7, link: "" },
     comparison: null,
     cutDraft: null,

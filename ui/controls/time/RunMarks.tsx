@@ -1,53 +1,58 @@
 import type { RunMarkView } from "@chronik/core/view";
-import { memo, useMemo } from "react";
-import { endText, placeLabels, placeMarks } from "../../shared/geometry/runScale.ts";
-import type { RunScale } from "../../shared/geometry/runScale.ts";
+import { memo, useLayoutEffect, useRef } from "react";
+import type { ReactNode } from "react";
 import { useView } from "../../pageContext.ts";
+import { plainMarks } from "./plainMarks.ts";
+import { placeLabels, placeMarks } from "./runScale.ts";
+import type { RunScale } from "./runScale.ts";
 
-/** The time bar's level of detail and font size. */
-export interface RunStyle {
-  /** The possible ends of the axis, in seconds. */
-  readonly endsS: readonly number[];
-  readonly letterWidth: number;
-  readonly marksOf: (marks: readonly RunMarkView[]) => readonly RunMarkView[];
-}
+/** No track has room for more labels than this. */
+const LABELS_MAX = 40;
 
 interface RunMarksProps {
   readonly scale: RunScale;
-  readonly style: RunStyle;
+  /** Most important first. */
+  readonly marks: readonly RunMarkView[];
 }
 
-/** Ticks for important events, labeled where there is room. */
-export const RunMarks = memo(function RunMarks({ scale, style }: RunMarksProps) {
-  const all = useView((state) => state.branch.marks);
-  const marks = useMemo(() => placeMarks(style.marksOf(all), scale), [all, scale, style]);
-  const places = marks.map((mark) => ({ x: scale.x(mark.atUs), text: mark.label }));
+/** A tick for each mark, with a label if there is room for it. */
+export function RunMarks({ scale, marks }: RunMarksProps): ReactNode {
+  const box = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    const labels = [...(box.current?.querySelectorAll("span") ?? [])];
+    const xs = marks.map(({ atUs }) => scale(atUs));
+    // An observer runs after the browser has laid out the labels, and again when their font arrives.
+    const observer = new ResizeObserver(() => {
+      const sizes = labels.map(({ offsetWidth }, at) => ({ x: xs[at]!, width: offsetWidth }));
+      placeLabels(sizes, scale(Infinity)).forEach((left, at) => {
+        labels[at]!.style.visibility = left === null ? "hidden" : "";
+        labels[at]!.style.translate = `${Math.round((left ?? 0) - xs[at]!)}px`;
+      });
+    });
+    for (const label of labels) observer.observe(label);
+    return () => observer.disconnect();
+  }, [scale, marks]);
   return (
-    <g>
-      {marks.map((mark, i) => {
-        const stroke = mark.tone === "bad" ? "stroke-bad" : "stroke-ink";
-        return (
-          <path key={i} className={`${stroke} w15 none`} d={`M${scale.x(mark.atUs)} 1v16`}>
-            <title>{mark.label}</title>
-          </path>
-        );
-      })}
-      {placeLabels(places, scale.width, 32, 40, style.letterWidth).map(({ index, x }) => (
-        <text
-          key={index}
-          className={marks[index]?.tone === "bad" ? "t-bad middle" : "t-m middle"}
-          x={x}
-          y="23"
-        >
-          {marks[index]?.label}
-        </text>
+    <div ref={box} aria-hidden="true">
+      {marks.map(({ atUs, label, tone }, at) => (
+        <div key={at} className={`run-mark ${tone}`} style={{ left: scale(atUs) }} title={label}>
+          {at < LABELS_MAX ? <span>{label}</span> : null}
+        </div>
       ))}
-      <text className="t-m" x="0" y="23">
-        0 s
-      </text>
-      <text className="t-m end" x={scale.width} y="23">
-        {endText(scale.endUs)}
-      </text>
-    </g>
+    </div>
   );
+}
+
+/** The elections, faults and recoveries of the current branch. The newest are labeled first. */
+export const BranchMarks = memo(function BranchMarks({ scale }: { scale: RunScale }): ReactNode {
+  const { name, others, marks } = useView((state) => state.branch);
+  // A test's clients care about partition leaders, not about the metadata leader.
+  const isReport = useView(({ report, density }) => report !== null && density === "story");
+  const forkedAtUs = Math.max(...others.map((other) => other.forkedAtUs));
+  const shown = plainMarks(marks)
+    .filter(({ kind }) => !isReport || kind !== "election")
+    .map((mark) =>
+      mark.atUs === forkedAtUs ? { ...mark, label: `${name}: ${mark.label}` } : mark,
+    );
+  return <RunMarks scale={scale} marks={placeMarks(shown, scale).toReversed()} />;
 });

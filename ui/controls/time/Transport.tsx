@@ -1,112 +1,14 @@
-import { Icon } from "../../shared/glyph/Icon.tsx";
+import { useRef } from "react";
+import type { ReactNode } from "react";
+import type { PageState, StepUnit } from "../../page.ts";
 import { usePage, useView } from "../../pageContext.ts";
-import { formatSeconds } from "../../shared/timeText.ts";
+import { SPEEDS, speedAtStep, speedStep, speedText } from "../../shared/geometry/speedSteps.ts";
+import { Icon } from "../../shared/glyph/Icon.tsx";
+import { Popover } from "../bar/Popover.tsx";
 import { Clock } from "./Clock.tsx";
 import { playDisabledReason, playIntent } from "./playButton.ts";
-import { TimeStatus } from "./TimeStatus.tsx";
-import { SPEEDS, speedAtStep, speedStep, speedText } from "../../shared/geometry/speedSteps.ts";
-import type { StepUnit } from "../../page.ts";
+import { moveSlider } from "./sliderKeys.ts";
 
-/** Play, step and speed controls. */
-export function Transport() {
-  const { dispatch } = usePage();
-  const mode = useView((state) => state.playback.mode);
-  const seekingToUs = useView((state) => state.playback.seeking?.toUs ?? null);
-  const inPast = useView((state) => state.playback.inPast);
-  const unit = STEP_NAMES[useView((state) => state.playback.stepBy)];
-  const disabledReason = useView(playDisabledReason);
-  const runs = disabledReason === null && (mode === "live" || mode === "replaying");
-  return (
-    <div className="transport">
-      <div className="clock">
-        <Clock />
-        <span className="small quiet">
-          {seekingToUs !== null
-            ? `to ${formatSeconds(seekingToUs)}`
-            : disabledReason === null
-              ? MODES[mode]
-              : "ended: violation"}
-        </span>
-      </div>
-      <div className="keys">
-        <button
-          type="button"
-          className="button icon-only"
-          aria-label={`Previous ${unit}`}
-          title={`Previous ${unit}  ,`}
-          onClick={() => dispatch({ kind: "previousEvent" })}
-        >
-          <Icon name="previous" />
-        </button>
-        <button
-          type="button"
-          className="button primary play"
-          aria-label={runs ? "Pause" : "Play"}
-          title={disabledReason ?? undefined}
-          onClick={() => dispatch(playIntent(mode))}
-        >
-          <Icon name={runs ? "pause" : "play"} />
-          <span className="word">{runs ? "Pause" : "Play"}</span>
-        </button>
-        <button
-          type="button"
-          className="button icon-only"
-          aria-label={`Next ${unit}`}
-          title={`Next ${unit}  .`}
-          onClick={() => dispatch({ kind: "nextEvent" })}
-        >
-          <Icon name="next" />
-        </button>
-        <button
-          type="button"
-          className={`button bare live ${inPast ? "" : "on"}`}
-          aria-pressed={mode === "live"}
-          title="Go to the end of the run  L"
-          onClick={() => dispatch({ kind: "goLive" })}
-        >
-          <Icon name="live" /> Live
-        </button>
-      </div>
-      <SpeedSlider />
-      <StepUnits />
-      <TimeStatus />
-    </div>
-  );
-}
-
-const MODES = {
-  live: "live",
-  paused: "paused",
-  scrubbing: "scrubbing",
-  replaying: "replaying",
-};
-
-/** Ranges from 1/1000 of real time to 10×. Each step roughly doubles the speed. */
-function SpeedSlider() {
-  const { dispatch } = usePage();
-  const speed = useView((state) => state.playback.speed);
-  const step = speedStep(speed);
-  const share = (step / (SPEEDS.length - 1)) * 100;
-  return (
-    <label className="speed">
-      <span className="quiet">Speed</span>
-      <input
-        type="range"
-        aria-label="Speed"
-        aria-valuetext={`${speedText(speed)} of real time`}
-        min="0"
-        max={SPEEDS.length - 1}
-        step="1"
-        value={step}
-        style={{ "--share": `${share}%` } as React.CSSProperties}
-        onChange={(e) => dispatch({ kind: "setSpeed", speed: speedAtStep(Number(e.target.value)) })}
-      />
-      <span className="value">{speedText(speed)}</span>
-    </label>
-  );
-}
-
-/** The display names of the step units. */
 const STEP_NAMES: Readonly<Record<StepUnit, string>> = {
   event: "event",
   ready: "Ready",
@@ -114,27 +16,174 @@ const STEP_NAMES: Readonly<Record<StepUnit, string>> = {
 };
 const UNITS = ["event", "ready", "tick"] as const;
 
-/** Selects the step unit: an event, or a Ready or clock tick on the selected node. */
-function StepUnits() {
+/** The buttons that play and step, the clock, and the speed. */
+export function Transport(): ReactNode {
   const { dispatch } = usePage();
-  const stepBy = useView((state) => state.playback.stepBy);
+  const inPast = useView((state) => state.playback.inPast);
+  const note = useView(clockNote);
   return (
-    <div className="step-units">
-      <span className="quiet">Step by</span>
-      <fieldset className="segmented slim" aria-label="Step by">
-        {UNITS.map((unit) => (
-          <label key={unit}>
+    <div className="transport">
+      <StepButton to="previous" />
+      <PlayButton />
+      <StepButton to="next" />
+      <div className="clock">
+        <Clock />
+        <span className="clock-note micro quiet" aria-live="polite">
+          {note}
+        </span>
+      </div>
+      <button
+        type="button"
+        className={inPast ? "button live" : "button live at-end"}
+        title="Play from the end of the run  L"
+        onClick={() => dispatch({ kind: "goLive" })}
+      >
+        Live
+      </button>
+      <Speed />
+    </div>
+  );
+}
+
+function clockNote(state: PageState): string {
+  const { slowedBy, inPast } = state.playback;
+  if (playDisabledReason(state) !== null) return "ended by a violation";
+  if (slowedBy !== null) return `slowed for ${slowedBy}`;
+  return inPast ? "an action forks the run" : "";
+}
+
+/** Has a title only if the run cannot continue, which the Playwright fixture relies on. */
+export function PlayButton(): ReactNode {
+  const { dispatch } = usePage();
+  const mode = useView((state) => state.playback.mode);
+  const disabledReason = useView(playDisabledReason);
+  const runs = disabledReason === null && (mode === "live" || mode === "replaying");
+  return (
+    <button
+      type="button"
+      className="button icon-only play"
+      aria-label={runs ? "Pause" : "Play"}
+      aria-keyshortcuts="Space"
+      title={disabledReason ?? undefined}
+      onClick={() => dispatch(playIntent(mode))}
+    >
+      <Icon name={runs ? "pause" : "play"} />
+    </button>
+  );
+}
+
+function StepButton({ to }: { to: "previous" | "next" }): ReactNode {
+  const { dispatch } = usePage();
+  const unit = STEP_NAMES[useView((state) => state.playback.stepBy)];
+  const name = `${to === "next" ? "Next" : "Previous"} ${unit}`;
+  return (
+    <button
+      type="button"
+      className="button bare step"
+      aria-label={name}
+      title={`${name}  ${to === "next" ? "." : ","}`}
+      onClick={() => dispatch({ kind: `${to}Event` })}
+    >
+      <Icon name={to} />
+    </button>
+  );
+}
+
+const factorText = (speed: number): string => speedText(speed) + (speed < 1 ? "×" : "");
+
+/** The current speed, which the arrow keys change and a click opens as a menu. */
+function Speed(): ReactNode {
+  const { dispatch } = usePage();
+  const speed = useView((state) => state.playback.speed);
+  const box = useRef<HTMLDivElement>(null);
+  const range = { value: speedStep(speed), max: SPEEDS.length - 1, step: 1, leap: 3 };
+  const setStep = (step: number): void => dispatch({ kind: "setSpeed", speed: speedAtStep(step) });
+  return (
+    <div className="speed" ref={box}>
+      <span
+        role="slider"
+        tabIndex={0}
+        aria-label="Speed"
+        aria-valuemin={0}
+        aria-valuemax={range.max}
+        aria-valuenow={range.value}
+        aria-valuetext={`${speedText(speed)} of real time`}
+        onKeyDown={(event) => moveSlider(event, range, setStep)}
+        onClick={() => box.current?.querySelector<HTMLElement>("[popover]")?.showPopover()}
+      >
+        {factorText(speed)}
+      </span>
+      <Popover label="Playback options" button={<Icon name="down" />} className="" side="end-side">
+        {() => <PlaybackOptions />}
+      </Popover>
+    </div>
+  );
+}
+
+function PlaybackOptions(): ReactNode {
+  const { dispatch } = usePage();
+  const speed = useView((state) => state.playback.speed);
+  const stepBy = useView((state) => state.playback.stepBy);
+  const autoSlow = useView((state) => state.playback.autoSlow);
+  return (
+    <div className="playback-options">
+      <Choice
+        label="Speed"
+        values={SPEEDS}
+        chosen={speedAtStep(speedStep(speed))}
+        textOf={factorText}
+        onChoose={(chosen) => dispatch({ kind: "setSpeed", speed: chosen })}
+      />
+      <Choice
+        label="Step by"
+        values={UNITS}
+        chosen={stepBy}
+        textOf={(unit) => STEP_NAMES[unit]}
+        onChoose={(unit) => dispatch({ kind: "setStepBy", unit })}
+      />
+      <div className="phone-steps">
+        <StepButton to="previous" />
+        <StepButton to="next" />
+      </div>
+      <label className="toggle" title="Slow down for elections, data loss and invariant violations">
+        Auto-slow
+        <input
+          type="checkbox"
+          role="switch"
+          checked={autoSlow}
+          onChange={() => dispatch({ kind: "setAutoSlow", on: !autoSlow })}
+        />
+      </label>
+    </div>
+  );
+}
+
+interface ChoiceProps<Value> {
+  readonly label: string;
+  readonly values: readonly Value[];
+  readonly chosen: Value;
+  readonly textOf: (value: Value) => string;
+  readonly onChoose: (value: Value) => void;
+}
+
+function Choice<Value>({ label, values, chosen, textOf, onChoose }: ChoiceProps<Value>): ReactNode {
+  return (
+    <>
+      <span aria-hidden="true">{label}</span>
+      <fieldset className="segmented" aria-label={label}>
+        {values.map((value) => (
+          <label key={textOf(value)}>
             <input
               className="hidden-text"
               type="radio"
-              name="step-by"
-              checked={stepBy === unit}
-              onChange={() => dispatch({ kind: "setStepBy", unit })}
+              name={label}
+              checked={value === chosen}
+              onChange={() => onChoose(value)}
             />
-            {STEP_NAMES[unit]}
+            {textOf(value)}
           </label>
         ))}
       </fieldset>
-    </div>
+    </>
   );
 }

@@ -6,7 +6,7 @@ import type { PageState, PanelName } from "../../page.ts";
 import type { SidePanelChoice } from "../lab/sidePanelChoice.ts";
 import { SidePanel } from "../lab/SidePanel.tsx";
 import { Announcer } from "../../rail/Announcer.tsx";
-import { Events } from "../../rail/Events.tsx";
+import { Events } from "../../controls/time/Events.tsx";
 import type { NodePanelChoice } from "../lab/nodePanelChoice.ts";
 import { NodePanel } from "../lab/NodePanel.tsx";
 import { withCaption } from "../../panels/share/caption.ts";
@@ -48,7 +48,7 @@ export function EmbedBody({ panels, choice, side }: EmbedBodyProps) {
       </main>
       {has("time") ? (
         <div className={isNarrow ? "embed-time phone" : "embed-time"}>
-          <TimePanel withLanes={!isNarrow} />
+          <TimePanel withEvents={false} />
         </div>
       ) : null}
       <Announcer />

@@ -25,7 +25,7 @@ function WideLab({ dialog, onDialog, choice, side }: ScreenProps) {
       <section className="side" aria-label="Details">
         <BothPanels choice={choice} side={side} />
       </section>
-      <TimePanel withLanes />
+      <TimePanel />
     </>
   );
 }

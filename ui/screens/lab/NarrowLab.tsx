@@ -25,7 +25,7 @@ export function NarrowLab({ layout, dialog, onDialog, railOpen, onRail, ...panel
       <section className={hasTabs ? "side with-tabs" : "side"} aria-label="Details">
         {hasTabs ? <SideTabs {...panels} /> : <BothPanels {...panels} />}
       </section>
-      <TimePanel withLanes />
+      <TimePanel />
     </>
   );
 }

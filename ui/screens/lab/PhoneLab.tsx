@@ -4,7 +4,7 @@ import { VerticalLanes } from "../../controls/time/VerticalLanes.tsx";
 import { LogPanel } from "../../log/LogPanel.tsx";
 import { SidePanel } from "./SidePanel.tsx";
 import { Announcer } from "../../rail/Announcer.tsx";
-import { Events } from "../../rail/Events.tsx";
+import { Events } from "../../controls/time/Events.tsx";
 import { NodeActions } from "../../rail/NodeActions.tsx";
 import { Try } from "../../rail/Try.tsx";
 import { NodePanel } from "./NodePanel.tsx";
@@ -38,7 +38,7 @@ export function PhoneLab({ dialog, onDialog, tab, onTab, choice, side }: ScreenP
         </div>
       </main>
       <Try />
-      <TimePanel withLanes={false} />
+      <TimePanel />
       <Announcer />
     </>
   );

@@ -1,16 +1,15 @@
 import type { RunMarkView, WorldView } from "@chronik/core/view";
 import { memo, useMemo, useState } from "react";
-import type { RunScale } from "../../shared/geometry/runScale.ts";
 import { isScrubbing } from "../../shared/isScrubbing.ts";
 import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
 import type { SceneKind } from "../../scenes/scene.ts";
-import { RunSlider } from "../../controls/time/RunBand.tsx";
-import { Simulated } from "../../controls/time/Simulated.tsx";
-import { TermBands } from "../../controls/time/TermBands.tsx";
-import { axisEndUs, fsyncMarks, isAboutRaft, marksFor, placedMarks } from "./lessonMarks.ts";
-import type { PlacedMark } from "./lessonMarks.ts";
+import { RunMarks } from "../../controls/time/RunMarks.tsx";
+import type { RunScale } from "../../controls/time/runScale.ts";
+import { RunTrack } from "../../controls/time/RunTrack.tsx";
+import { fsyncMarks, isAboutRaft, marksFor, rankedMarks } from "./lessonMarks.ts";
 
+const MIN_SPAN_US = 50_000;
 const NO_DETAILS: WorldView["runDetails"] = [];
 /** A Ready takes milliseconds, so its timeline starts only this long before the step. */
 const READY_LEAD_US = 20_000;
@@ -19,20 +18,14 @@ const READY_LEAD_US = 20_000;
 export function LessonRun() {
   const scene = useView(subjectOf);
   const fromUs = useView(startOf);
-  const endUs = useView((state) => axisEndUs(fromUs, state.playback.endUs));
   return (
-    <RunSlider fromUs={fromUs} axisEndUs={endUs}>
-      {(scale) => (
-        <>
-          {isAboutRaft(scene) && fromUs === 0 ? (
-            <TermBands scale={scale} />
-          ) : (
-            <Track scale={scale} />
-          )}
-          <Marks scene={scene} scale={scale} />
-        </>
-      )}
-    </RunSlider>
+    <RunTrack
+      fromUs={fromUs}
+      minSpanUs={MIN_SPAN_US}
+      showsTerms={isAboutRaft(scene) && fromUs === 0}
+    >
+      {(scale) => <Marks scene={scene} scale={scale} />}
+    </RunTrack>
   );
 }
 
@@ -55,28 +48,16 @@ function startOf(state: PageState): number {
   return Math.max(0, (lesson.scene.before?.nowUs ?? 0) - READY_LEAD_US);
 }
 
-/** The part of the axis that has been simulated. */
-function Track({ scale }: { scale: RunScale }) {
-  return (
-    <>
-      <rect className="fill-hair" y="4" width={scale.width} height="8" rx="2" />
-      <Simulated scale={scale}>
-        <rect className="fill-line" y="4" width={scale.width} height="8" rx="2" />
-      </Simulated>
-    </>
-  );
-}
-
 const Marks = memo(function Marks({ scene, scale }: { scene: SceneKind; scale: RunScale }) {
   const marks = useView(({ branch }) => branch.marks);
   const details = useDetails();
   // As text, so that the marks are rendered again only when an fsync starts or returns.
   const fsyncs = useView((state) => JSON.stringify(fsyncsOf(state)));
-  const placed = useMemo(() => {
+  const ranked = useMemo(() => {
     const groups = [JSON.parse(fsyncs), ...marksFor(scene, marks, details)];
-    return placedMarks(groups, scale);
+    return rankedMarks(groups, scale);
   }, [scene, marks, details, fsyncs, scale]);
-  return placed.map((mark) => <Mark key={`${mark.atUs} ${mark.label}`} {...mark} />);
+  return <RunMarks scale={scale} marks={ranked} />;
 });
 
 /** The fsyncs of the node whose Ready loop is drawn. */
@@ -100,16 +81,4 @@ function useDetails(): WorldView["runDetails"] {
   if (isOutdated && (kept.branch !== branch || kept.details !== shown))
     keep({ branch, details: shown });
   return kept.details;
-}
-
-function Mark({ x, left, right, label, tone }: PlacedMark) {
-  const isBad = tone === "bad";
-  return (
-    <g>
-      <path className={`${isBad ? "stroke-bad" : "stroke-ink"} w15 none`} d={`M${x} 0v16`} />
-      <text className={isBad ? "t-bad middle" : "t-m middle"} x={(left + right) / 2} y="23">
-        {label}
-      </text>
-    </g>
-  );
 }

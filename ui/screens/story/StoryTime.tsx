@@ -1,34 +1,24 @@
-import { Icon } from "../../shared/glyph/Icon.tsx";
-import { usePage, useView } from "../../pageContext.ts";
+import { useView } from "../../pageContext.ts";
 import { Clock } from "../../controls/time/Clock.tsx";
-import { playDisabledReason, playIntent } from "../../controls/time/playButton.ts";
+import { playDisabledReason } from "../../controls/time/playButton.ts";
+import { BranchMarks } from "../../controls/time/RunMarks.tsx";
+import { RunTrack } from "../../controls/time/RunTrack.tsx";
+import { PlayButton } from "../../controls/time/Transport.tsx";
 import { LessonRun } from "./LessonRun.tsx";
-import { StoryRun } from "./StoryRun.tsx";
 import { speedText } from "../../shared/geometry/speedSteps.ts";
 import type { PageState } from "../../page.ts";
 
+const MIN_SPAN_US = 4_000_000;
+
 /** Story mode's time controls: play, the clock and the time bar. */
 export function StoryTime() {
-  const { dispatch } = usePage();
-  const mode = useView((state) => state.playback.mode);
   const disabledReason = useView(playDisabledReason);
   const speed = useView(speedWords);
   const hasLesson = useView(({ lesson }) => lesson !== null);
-  const runs = disabledReason === null && (mode === "live" || mode === "replaying");
   return (
     <section className="time" aria-label="Time">
       <div className="story-clock">
-        <button
-          type="button"
-          className="button icon-only"
-          aria-label={runs ? "Pause" : "Play"}
-          aria-keyshortcuts="Space"
-          disabled={disabledReason !== null}
-          title={disabledReason ?? `${runs ? "Pause" : "Play"}  Space`}
-          onClick={() => dispatch(playIntent(mode))}
-        >
-          <Icon name={runs ? "pause" : "play"} />
-        </button>
+        <PlayButton />
         <div className="clock">
           <Clock />
         </div>
@@ -36,7 +26,11 @@ export function StoryTime() {
           {disabledReason === null ? speed : "ended: invariant violated"}
         </span>
       </div>
-      {hasLesson ? <LessonRun /> : <StoryRun />}
+      {hasLesson ? (
+        <LessonRun />
+      ) : (
+        <RunTrack minSpanUs={MIN_SPAN_US}>{(scale) => <BranchMarks scale={scale} />}</RunTrack>
+      )}
     </section>
   );
 }

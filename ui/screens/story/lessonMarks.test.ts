@@ -1,7 +1,7 @@
 import type { RunMarkView } from "@chronik/core/view";
 import { expect, test } from "vitest";
-import { runScale } from "../../shared/geometry/runScale.ts";
-import { axisEndUs, fsyncMarks, marksFor, placedMarks } from "./lessonMarks.ts";
+import { runScale } from "../../controls/time/runScale.ts";
+import { fsyncMarks, marksFor, rankedMarks } from "./lessonMarks.ts";
 
 function mark(
   atUs: number,
@@ -12,7 +12,7 @@ function mark(
   const label = `${subject} ${predicate}`;
   return { atUs, kind, subjects: [subject], predicate, label, tone: "plain" };
 }
-const scale = runScale(1000, 1000);
+const scale = runScale(0, 1000, 1000);
 
 test("only the partition leader is “elected” in a Partition scene", () => {
   const marks = [{ ...mark(1, "n3", "leads term 1", "election"), tone: "ok" as const }];
@@ -28,27 +28,7 @@ test("only the partition leader is “elected” in a Partition scene", () => {
 
 test("merges nearby marks that have the same predicate", () => {
   const sent = [mark(100, "a", "sent"), mark(110, "b", "sent"), mark(600, "c", "sent")];
-  expect(placedMarks([sent], scale).map(({ label }) => label)).toEqual(["c sent", "a, b sent"]);
-});
-
-test("a label moves aside for a more important one, and is dropped if it would leave its tick", () => {
-  const [first, second, ...rest] = placedMarks(
-    [
-      [mark(500, "n1", "lost power")],
-      [mark(505, "n3", "timed out"), mark(570, "n2", "stepped down")],
-    ],
-    scale,
-  );
-  expect(rest).toEqual([]);
-  expect(second).toMatchObject({ label: "n2 stepped down", x: 570 });
-  expect(second!.left).toBeGreaterThan(first!.right);
-  expect(second!.left).toBeLessThanOrEqual(570);
-});
-
-test("the axis always leaves room after the end of the run", () => {
-  expect(axisEndUs(0, 4_100_000)).toBe(5_000_000);
-  expect(axisEndUs(3_700_000, 3_742_000)).toBe(3_750_000);
-  expect(axisEndUs(0, 200_000_000)).toBe(240_000_000);
+  expect(rankedMarks([sent], scale).map(({ label }) => label)).toEqual(["c sent", "a, b sent"]);
 });
 
 test("an fsync returns only once it has ended, and never if a crash interrupted it", () => {

@@ -1,49 +1,36 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { scaled } from "../../../core/base/testScale.contract.ts";
-import {
-  endText,
-  placeBands,
-  placeLabels,
-  placeMarks,
-  runAxisEndUs,
-  runScale,
-} from "./runScale.ts";
+import { axisSpanUs, placeBands, placeLabels, placeMarks, runScale } from "./runScale.ts";
 
 describe("the time bar's axis", () => {
-  test("starts at ten seconds and grows in steps", () => {
-    expect(runAxisEndUs(4_000_000)).toBe(10_000_000);
-    expect(runAxisEndUs(9_900_000)).toBe(20_000_000);
-    expect(runAxisEndUs(61_000_000)).toBe(120_000_000);
-    expect(runAxisEndUs(7_200_000_000)).toBeGreaterThan(7_200_000_000);
+  test("starts at its minimum and grows in steps, with room after the run", () => {
+    const spanOf = (seconds: number) => axisSpanUs(seconds * 1e6, 10e6) / 1e6;
+    expect([0, 4, 9.9, 14, 61, 7_200].map(spanOf)).toEqual([10, 10, 15, 15, 100, 10_000]);
   });
 
   test("converts between positions and times, clamped to the run", () => {
-    const scale = runScale(10_000_000, 1000);
-    expect(scale.atUs(scale.x(3_141_592))).toBe(3_141_592);
-    expect(scale.atUs(-50)).toBe(0);
-    expect(scale.atUs(5_000)).toBe(10_000_000);
+    const scale = runScale(0, 10_000_000, 1000);
+    expect(scale.invert(scale(3_141_592))).toBeCloseTo(3_141_592);
+    expect(scale.invert(-50)).toBe(0);
+    expect(scale.invert(5_000)).toBe(10_000_000);
   });
 });
 
 describe("placeLabels", () => {
-  test("keeps the later of two overlapping labels", () => {
-    const marks = [
-      { x: 300, text: "n1 leads term 1" },
-      { x: 320, text: "n2 leads term 2" },
-      { x: 600, text: "n2 lost power" },
-    ];
-    expect(placeLabels(marks, 1120, 32, 40).map((label) => label.index)).toEqual([2, 1]);
+  test("moves a label aside for a more important one, and drops one that would leave its tick", () => {
+    const labels = [500, 505, 570].map((x) => ({ x, width: 90 }));
+    expect(placeLabels(labels, 1000)).toEqual([455, null, 561]);
   });
 
-  test("keeps labels clear of both ends of the axis", () => {
-    const placed = placeLabels([{ x: 1118, text: "n2 lost power" }], 1120, 32, 40);
-    expect(placed[0]!.x).toBeLessThan(1080);
+  test("keeps labels within the track", () => {
+    const labels = [2, 998].map((x) => ({ x, width: 90 }));
+    expect(placeLabels(labels, 1000)).toEqual([0, 910]);
   });
 });
 
 describe("the time bar of a long run", () => {
-  const scale = runScale(1_800_000_000, 1120);
+  const scale = runScale(0, 1_800_000_000, 1120);
 
   test("has at most one band per pixel and no gaps", () => {
     const cuts = fc.uniqueArray(fc.integer({ min: 1, max: 1_799_999_999 }), { maxLength: 4_000 });
@@ -56,7 +43,7 @@ describe("the time bar of a long run", () => {
           term: at,
           leader: at % 2 === 0 ? null : "n1",
         }));
-        const placed = placeBands(bands, scale, 1_800_000_000);
+        const placed = placeBands(bands, scale);
         expect(placed.length).toBeLessThanOrEqual(1121);
         let x = 0;
         for (const band of placed) {
@@ -80,10 +67,5 @@ describe("the time bar of a long run", () => {
       "n1 lost power",
       "cut healed",
     ]);
-  });
-
-  test("labels its end in minutes", () => {
-    expect(endText(60_000_000)).toBe("60 s");
-    expect(endText(1_800_000_000)).toBe("30 min");
   });
 });

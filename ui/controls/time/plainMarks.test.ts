@@ -1,6 +1,6 @@
 import type { RunMarkView } from "@chronik/core/view";
 import { expect, test } from "vitest";
-import { plainMarks } from "./runMarks.ts";
+import { plainMarks } from "./plainMarks.ts";
 
 function mark(
   atUs: number,

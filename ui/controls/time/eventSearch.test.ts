@@ -1,6 +1,6 @@
 import type { EventView } from "@chronik/core/view";
 import { expect, test } from "vitest";
-import { eventsWith } from "./eventSearch.ts";
+import { eventsWith, keyEvents } from "./eventSearch.ts";
 
 function event(id: number, what: string, why: string): EventView {
   const parts = (text: string) => [
@@ -37,4 +37,9 @@ test("matches across text spans", () => {
 
 test("returns every event for an empty query", () => {
   expect(eventsWith("  ", events)).toBe(events);
+});
+
+test("the key events are the important ones and the newest one", () => {
+  const all = [1, 2, 1, 1, 2, 1, 1].map((importance, id) => ({ id, importance }) as EventView);
+  expect(keyEvents(all).map(({ id }) => id)).toEqual([1, 4, 6]);
 });

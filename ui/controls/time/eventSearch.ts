@@ -1,5 +1,5 @@
 import type { EventView } from "@chronik/core/view";
-import { plainText } from "../shared/glyph/Rich.tsx";
+import { plainText } from "../../shared/glyph/Rich.tsx";
 
 /** The events that contain all of the words, ignoring case and order. */
 export function eventsWith(text: string, events: readonly EventView[]): readonly EventView[] {
@@ -10,3 +10,10 @@ export function eventsWith(text: string, events: readonly EventView[]): readonly
     return words.every((word) => sentence.includes(word));
   });
 }
+
+/** Leaves out routine events, except for the newest one, which shows where the playhead is. */
+export function keyEvents(events: readonly EventView[]): readonly EventView[] {
+  return events.filter((event, at) => isKeyEvent(event) || at === events.length - 1);
+}
+
+export const isKeyEvent = ({ importance }: EventView): boolean => importance === 2;

@@ -1,0 +1,177 @@
+import type { EventView } from "@chronik/core/view";
+import { memo, useRef, useState } from "react";
+import type { KeyboardEvent, ReactNode } from "react";
+import { usePage, useView } from "../../pageContext.ts";
+import { useBrush } from "../../shared/brush.ts";
+import { Drawing } from "../../shared/glyph/Icon.tsx";
+import { plainText } from "../../shared/glyph/Rich.tsx";
+import { WholeNames } from "../../shared/glyph/WholeNames.tsx";
+import { useMedia } from "../../shared/hooks/useMotion.ts";
+import { isScrubbing } from "../../shared/isScrubbing.ts";
+import { formatSeconds } from "../../shared/timeText.ts";
+import { Popover } from "../bar/Popover.tsx";
+import { EVENT_SEARCH } from "../focusTargets.ts";
+import { WhyButton } from "../WhyButton.tsx";
+import { eventsWith, isKeyEvent, keyEvents } from "./eventSearch.ts";
+
+const LIST_ICON = ["M6 4h8M6 8h8M6 12h8M2.5 4h.2M2.5 8h.2M2.5 12h.2"];
+const NO_EVENTS: readonly EventView[] = [];
+const SHOWN_MAX = 60;
+/** While scrubbing, only the visible rows are rendered. */
+const DRAGGED_MAX = 12;
+
+/** Opens the event list. While that is closed, its items are still there for screen readers and tests. */
+export function EventsButton(): ReactNode {
+  const [isOpen, setOpen] = useState(false);
+  const box = useRef<HTMLDivElement>(null);
+  const open = (): void => box.current?.querySelector<HTMLElement>("[popover]")?.showPopover();
+  const button = (
+    <>
+      <Drawing shape={LIST_ICON} />
+      <span>Events</span>
+    </>
+  );
+  return (
+    <div className="events-button" ref={box} onToggle={(e) => setOpen(e.newState === "open")}>
+      <Popover label="Events" button={button} className="" side="end-side">
+        {(close) => <Events onAsk={close} />}
+      </Popover>
+      {isOpen ? null : <HiddenEvents onFocus={open} />}
+    </div>
+  );
+}
+
+/** Stands in for the search field, so that the command that focuses the field opens the list. */
+function HiddenEvents({ onFocus }: { onFocus: () => void }): ReactNode {
+  return (
+    <section
+      id={EVENT_SEARCH}
+      className="hidden-text"
+      aria-label="What happened"
+      tabIndex={-1}
+      onFocus={onFocus}
+    >
+      <ol>
+        {useEvents("").map((event) => (
+          <HiddenRow key={event.id} event={event} />
+        ))}
+      </ol>
+    </section>
+  );
+}
+
+const HiddenRow = memo(function HiddenRow({ event }: { event: EventView }): ReactNode {
+  return <li>{`${formatSeconds(event.atUs)} ${plainText(event.what)} ${plainText(event.why)}`}</li>;
+});
+
+/** The events to list, newest first. A search includes routine events. */
+function useEvents(text: string): readonly EventView[] {
+  const events = useView((state) => state.world?.events ?? NO_EVENTS);
+  const showsRoutine = useView((state) => state.showsRoutine);
+  const shownMax = useView(isScrubbing) ? DRAGGED_MAX : SHOWN_MAX;
+  const found = text === "" && !showsRoutine ? keyEvents(events) : eventsWith(text, events);
+  return found.slice(-shownMax).toReversed();
+}
+
+interface EventsProps {
+  /** Called after a "Why?". An embedded list leaves it out, and has no such buttons. */
+  readonly onAsk?: () => void;
+}
+
+/** The event list, in which a click jumps to the event. */
+export function Events({ onAsk }: EventsProps): ReactNode {
+  const { dispatch } = usePage();
+  const [text, setText] = useState("");
+  const showsRoutine = useView((state) => state.showsRoutine);
+  const events = useEvents(text);
+  // On a touch screen, the focus would raise a keyboard over the list.
+  const isTouch = useMedia("(pointer: coarse)");
+  return (
+    <section className="events" aria-label="What happened" onKeyDown={walkRows}>
+      <div className="events-head">
+        <input
+          id={EVENT_SEARCH}
+          type="search"
+          aria-label="Find an event"
+          aria-keyshortcuts="/"
+          placeholder="Find an event"
+          autoComplete="off"
+          autoFocus={onAsk !== undefined && !isTouch}
+          value={text}
+          onChange={(change) => setText(change.target.value)}
+        />
+        <label className="toggle" title="Also show routine events, and every message in the ring">
+          Routine
+          <input
+            type="checkbox"
+            role="switch"
+            checked={showsRoutine}
+            onChange={() => dispatch({ kind: "showRoutine", isShown: !showsRoutine })}
+          />
+        </label>
+      </div>
+      {events.length === 0 && text !== "" ? (
+        <p className="quiet" role="status">
+          No recent event matches “{text}”.
+        </p>
+      ) : null}
+      <ol>
+        {events.map((event, at) => (
+          <li key={event.id} className="offers-why">
+            <Jump event={event} isExplained={at === 0} />
+            {onAsk === undefined ? null : (
+              <span onClick={onAsk}>
+                <WhyButton
+                  subject={`event:${event.id}`}
+                  fact={plainText(event.what)}
+                  atUs={event.atUs}
+                />
+              </span>
+            )}
+          </li>
+        ))}
+      </ol>
+    </section>
+  );
+}
+
+/** Up and Down move the focus through the search field and the rows. */
+function walkRows(event: KeyboardEvent<HTMLElement>): void {
+  const step = event.key === "ArrowDown" ? 1 : event.key === "ArrowUp" ? -1 : 0;
+  if (step === 0 || !(event.target instanceof HTMLElement)) return;
+  const stops = [
+    ...event.currentTarget.querySelectorAll<HTMLElement>("[type=search], li > button"),
+  ];
+  const next = stops[stops.indexOf(event.target) + step];
+  if (next === undefined) return;
+  event.preventDefault();
+  next.focus();
+}
+
+/** Only the top row shows its reason; jumping to an event brings it there. */
+const Jump = memo(function Jump(props: { event: EventView; isExplained: boolean }): ReactNode {
+  const { event, isExplained } = props;
+  const { dispatch } = usePage();
+  const subject = event.what.find((part) => part.ref !== null)?.ref ?? `event:${event.id}`;
+  const { lit, brush } = useBrush(subject);
+  return (
+    <button
+      type="button"
+      className={lit ? "lit" : ""}
+      title={isExplained ? undefined : plainText(event.why)}
+      onClick={() => dispatch({ kind: "seek", atUs: event.atUs })}
+      {...brush}
+    >
+      <time>{formatSeconds(event.atUs)}</time>{" "}
+      <span className={isKeyEvent(event) ? TONES[event.tone] : "quiet"}>
+        <WholeNames text={plainText(event.what)} />
+      </span>{" "}
+      <span className={isExplained ? "quiet reason" : "hidden-text"}>
+        <WholeNames text={plainText(event.why)} />
+      </span>
+    </button>
+  );
+});
+
+/** Only warnings and errors are colored. */
+const TONES = { plain: "", ok: "", warn: "tone-warn", bad: "tone-bad" };

@@ -1,0 +1,33 @@
+import type { KeyboardEvent } from "react";
+
+interface SliderRange {
+  readonly value: number;
+  readonly max: number;
+  readonly step: number;
+  /** The distance for Page Up, Page Down, and an arrow with Shift. */
+  readonly leap: number;
+}
+
+/** Handles the keys of a slider that starts at 0. */
+export function moveSlider(
+  event: KeyboardEvent,
+  { value, max, step, leap }: SliderRange,
+  moveTo: (value: number) => void,
+): void {
+  const arrow = event.shiftKey ? leap : step;
+  const distances: Partial<Record<string, number>> = {
+    ArrowLeft: -arrow,
+    ArrowDown: -arrow,
+    ArrowRight: arrow,
+    ArrowUp: arrow,
+    PageDown: -leap,
+    PageUp: leap,
+    Home: -Infinity,
+    End: Infinity,
+  };
+  const distance = distances[event.key];
+  if (distance === undefined) return;
+  event.preventDefault();
+  event.stopPropagation();
+  moveTo(Math.max(0, Math.min(max, value + distance)));
+}
