@@ -1,0 +1,113 @@
+import type { LogCell } from "@chronik/core/workshop";
+import type { ReactNode } from "react";
+import { Crown } from "../../shared/glyph/Crown.tsx";
+import { Cell } from "../marks/Cell.tsx";
+import type { CellLook } from "../marks/Cell.tsx";
+import { Label, ShapeText } from "../marks/Label.tsx";
+import { toneClass } from "../marks/paint.ts";
+import { RaftNode } from "../marks/RaftNode.tsx";
+import { Replica } from "../marks/Replica.tsx";
+import type { LaneMark, StepGlyph } from "./model.ts";
+import { CELL_WIDTH } from "./placement.ts";
+
+const PILL_WIDTH_MAX = 128;
+
+interface GlyphProps extends Pick<LaneMark, "glyph" | "isReplica"> {
+  /** The range that a pill must stay in. */
+  readonly within?: readonly [number, number];
+}
+
+/** A mark on a lane, centered on the origin. */
+export function Glyph({ glyph, isReplica = false, within }: GlyphProps): ReactNode {
+  switch (glyph.kind) {
+    case "step":
+      return <Step {...glyph} />;
+    case "node": {
+      const { term, role, condition } = glyph;
+      const node = { x: 0, y: 0, name: "", text: condition === "up" ? `${term}` : "", condition };
+      return (
+        <g className={`ladder-node is-${role}`}>
+          {isReplica || role === "outOfIsr" ? (
+            <Replica {...node} size={21} isLeader={role === "leader"} />
+          ) : (
+            <RaftNode {...node} radius={12} role={role} term={term} />
+          )}
+        </g>
+      );
+    }
+    case "cells":
+      return glyph.cells.map((cell, at, { length }) => (
+        <TermCell
+          key={at}
+          cell={cell}
+          x={(at - length / 2) * (CELL_WIDTH + 1) + 0.5}
+          y={-10}
+          width={CELL_WIDTH}
+          height={20}
+        />
+      ));
+    case "result":
+    case "tag":
+      return (
+        <Label
+          x={0}
+          y={0}
+          anchor="middle"
+          width={PILL_WIDTH_MAX}
+          within={within}
+          look="pill"
+          className={`ladder-${glyph.kind}`}
+          isCode={glyph.kind === "result"}
+        >
+          {glyph.text}
+        </Label>
+      );
+    case "synced":
+      return <Cell x={-6} y={-4} width={12} height={9} look="solid" hue={glyph.term} />;
+  }
+}
+
+function Step({ number, tone, sign, isCurrent }: StepGlyph): ReactNode {
+  return (
+    <g className={`ladder-step ${toneClass(tone)}`}>
+      {isCurrent || sign === "timer" ? (
+        <circle className={sign === "timer" ? "ladder-ring dash" : "ladder-ring"} r={17} />
+      ) : null}
+      <circle className="ladder-disc" r={13} />
+      <ShapeText size={13} tone="inverse" isStrong>
+        {number}
+      </ShapeText>
+      {sign === "crown" ? <Crown x={0} y={isCurrent ? -19 : -15} /> : null}
+    </g>
+  );
+}
+
+interface TermCellProps {
+  readonly cell: Pick<LogCell, "term" | "state">;
+  /** The top left corner. */
+  readonly x: number;
+  readonly y: number;
+  readonly width: number;
+  readonly height: number;
+}
+
+const LOOKS: Readonly<Record<LogCell["state"], CellLook>> = {
+  committed: "solid",
+  uncommitted: "open",
+  unsynced: "unsynced",
+  removed: "lost",
+  missing: "empty",
+  compacted: "pale",
+};
+
+/** An entry or record, labeled with its term. It is outlined until it is committed. */
+export function TermCell({ cell: { term, state }, ...box }: TermCellProps): ReactNode {
+  const text = state === "missing" ? "" : state === "compacted" ? "…" : `${term}`;
+  const hue = state === "compacted" ? "ink" : term;
+  return (
+    <>
+      <rect className="fill-stage" {...box} rx={3} />
+      <Cell {...box} look={LOOKS[state]} hue={hue} text={text} textSize={12} />
+    </>
+  );
+}

@@ -1,0 +1,324 @@
+import { line } from "d3-shape";
+import { memo, useMemo } from "react";
+import type { ComponentProps, ReactNode } from "react";
+import { messageHue } from "../../shared/glyph/hues.ts";
+import { MessageGlyph } from "../../shared/glyph/MessageGlyph.tsx";
+import { ClientPill } from "../marks/ClientPill.tsx";
+import { Fitting, Label } from "../marks/Label.tsx";
+import { hueStyle } from "../marks/paint.ts";
+import { RaftNode } from "../marks/RaftNode.tsx";
+import { Glyph } from "./Glyph.tsx";
+import type { Frame, LadderModel, LaneMark, LaneSpan, Point, Rule } from "./model.ts";
+import { halfWidthOf, place, SPAN_TONES } from "./placement.ts";
+import type { ArrowShape } from "./placement.ts";
+
+interface LadderProps {
+  readonly model: LadderModel;
+  readonly frame: Frame;
+  /** Heights at which the caller slices the diagram. */
+  readonly borders?: readonly number[];
+  /** The brush id of the object to highlight. */
+  readonly lit?: string | null;
+}
+
+const polyline = line().digits(1);
+const pathOf = (...lines: readonly Point[][]): string => lines.map((one) => polyline(one)).join("");
+const translate = ([x, y]: Point): string => `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
+
+/** The space-time diagram, as part of an SVG: a line per node or client, with the messages between them. */
+export const Ladder = memo(function Ladder({ model, frame, borders, lit }: LadderProps): ReactNode {
+  const { spans, marks = [], rules = [] } = model;
+  const isVertical = frame.horizontalLength === null;
+  const { arrows, notes } = useMemo(
+    () => (isVertical ? place(model, frame, borders) : { arrows: [], notes: [] }),
+    [isVertical, model, frame, borders],
+  );
+  const merged = arrows.filter(({ message }) => message.look === "merged");
+  const single = arrows.filter(({ message }) => message.look !== "merged");
+  const isLit = (ref: string | undefined): boolean => ref !== undefined && ref === lit;
+  return (
+    <g className="ladder">
+      {rules.map((rule, at) => (
+        <RuleLine key={`${rule.at} ${rule.kind === "tick" || at}`} rule={rule} frame={frame} />
+      ))}
+      {spans.map((span, at) => (
+        <Stretch key={at} span={span} frame={frame} isLit={isLit(span.ref)} />
+      ))}
+      <path className="ladder-merged" d={pathOf(...merged.map(({ from, to }) => [from, to]))} />
+      {single.map((arrow) => (
+        <Message key={arrow.message.id} {...arrow} isLit={isLit(arrow.message.ref)} />
+      ))}
+      {marks.map((mark, at) => (
+        <Mark key={at} mark={mark} frame={frame} />
+      ))}
+      {notes.map(({ notes: texts, point: [x, y], ...slot }, at) => (
+        <Label key={at} x={x} y={y} {...slot} height={34} wraps className="ladder-note">
+          <Fitting texts={texts} />
+        </Label>
+      ))}
+      {isVertical ? (
+        <SideLabels rules={rules} frame={frame} />
+      ) : (
+        <AxisLabels rules={rules} frame={frame} />
+      )}
+    </g>
+  );
+});
+
+interface StretchProps {
+  readonly span: LaneSpan;
+  readonly frame: Frame;
+  readonly isLit: boolean;
+}
+
+/** Keeps an instant visible. */
+const SPAN_LENGTH_MIN = 1.5;
+
+function Stretch({ span, frame, isLit }: StretchProps): ReactNode {
+  const { kind, lane, from, to, hue = null, notes = [], title, ref } = span;
+  const start = frame.pointOf({ lane, at: from });
+  const d = pathOf([start, frame.pointOf({ lane, at: Math.max(to, from + SPAN_LENGTH_MIN) })]);
+  const [x, y] = start;
+  const isHorizontal = frame.horizontalLength !== null;
+  return (
+    <>
+      {kind === "down" ? <path className="stroke-stage w3" d={d} /> : null}
+      <path
+        className={`ladder-span is-${kind}${isLit ? " is-lit" : ""}`}
+        style={hue === null ? undefined : hueStyle(hue)}
+        d={d}
+        data-ref={ref}
+      >
+        {title === undefined ? null : <title>{title}</title>}
+      </path>
+      {notes.length === 0 || !(isHorizontal || kind === "cut") ? null : (
+        <Label
+          x={isHorizontal ? (from + to) / 2 : x}
+          y={y - (isHorizontal ? 7 : 0)}
+          anchor="middle"
+          edge="bottom"
+          width={isHorizontal ? to - from - 4 : undefined}
+          tone={SPAN_TONES[kind] ?? "quiet"}
+          className="ladder-note"
+        >
+          <Fitting texts={notes} />
+        </Label>
+      )}
+    </>
+  );
+}
+
+function Message(props: ArrowShape & { readonly isLit: boolean }): ReactNode {
+  const { message, from, to, glyph, label, isLit } = props;
+  const { kind, isResponse, isRejected = false, fate, fault, look = "full", title, ref } = message;
+  const angle = Math.atan2(to[1] - from[1], to[0] - from[0]);
+  const back = (turn: number, length: number): Point => [
+    to[0] - length * Math.cos(angle + turn),
+    to[1] - length * Math.sin(angle + turn),
+  ];
+  const hasTip = fate === "arrived" && look === "full";
+  const d = pathOf([from, to], hasTip ? [back(0.5, 7), to, back(-0.5, 7)] : []);
+  const upright = (Math.atan(Math.tan(angle)) * 180) / Math.PI;
+  return (
+    <g
+      className={`ladder-message is-${messageHue(kind)} is-${look} is-${fate}${isLit ? " is-lit" : ""}`}
+      data-ref={ref}
+    >
+      <title>{title}</title>
+      {ref === undefined ? null : <path className="ladder-target" d={d} />}
+      <path className="ladder-arrow mark-stroke" d={d} />
+      {fate === "lost" && glyph === null ? (
+        <path className="stroke-bad w2 round" transform={translate(to)} d="M-4-4l8 8m0-8-8 8" />
+      ) : null}
+      {label === null ? null : (
+        <g transform={`${translate(label.center)} rotate(${upright.toFixed(1)})`}>
+          <Label x={0} y={0} anchor="middle" width={label.width} className="ladder-note" isStrong>
+            {message.label}
+          </Label>
+        </g>
+      )}
+      {glyph === null ? null : (
+        <g transform={translate(glyph)}>
+          <MessageMark
+            kind={kind}
+            answer={isResponse}
+            refused={isRejected}
+            lost={fate === "lost"}
+            held={fault === "held"}
+            duplicate={fault === "duplicate"}
+          />
+        </g>
+      )}
+    </g>
+  );
+}
+
+/** A message's glyph, at the diagram's size. */
+export function MessageMark(props: ComponentProps<typeof MessageGlyph>): ReactNode {
+  return (
+    <g className="ladder-letter" transform="scale(0.82)">
+      <MessageGlyph {...props} />
+    </g>
+  );
+}
+
+/** Lanes that are closer than this put their captions on alternate lines. */
+export const CAPTION_GAP_MIN = 76;
+export const CAPTION_STAGGER = 12;
+
+function Mark({ mark, frame }: { readonly mark: LaneMark; readonly frame: Frame }): ReactNode {
+  const { glyph, isReplica = false, caption = "", isFaulty = false, lane } = mark;
+  const point = frame.pointOf(mark);
+  const within = [frame.start - point[0], frame.end - point[0]] as const;
+  const half = Math.max(14, halfWidthOf(mark)) + 4;
+  const [above, below] = glyph.kind === "node" ? [24, 17] : [15, 15];
+  const isStaggered = frame.gap < CAPTION_GAP_MIN;
+  return (
+    <g transform={translate(point)}>
+      <Glyph glyph={glyph} isReplica={isReplica} within={within} />
+      {isFaulty ? (
+        <rect
+          className="none stroke-bad w15"
+          x={-half}
+          y={-above}
+          width={2 * half}
+          height={above + below}
+          rx={6}
+        />
+      ) : null}
+      {caption === "" ? null : (
+        <Label
+          x={0}
+          y={below + 9 + (isStaggered && lane % 2 === 1 ? CAPTION_STAGGER : 0)}
+          anchor="middle"
+          width={frame.gap * (isStaggered ? 2.4 : 1.2)}
+          within={within}
+          tone={isFaulty ? "bad" : "quiet"}
+          isStrong={isFaulty}
+        >
+          {caption}
+        </Label>
+      )}
+    </g>
+  );
+}
+
+function RuleLine({ rule, frame }: { readonly rule: Rule; readonly frame: Frame }): ReactNode {
+  const { kind, at, tone } = rule;
+  if (kind === "time") return null;
+  const ends = [frame.start, frame.end].map((across): Point =>
+    frame.horizontalLength === null ? [across, at] : [at, across],
+  );
+  const look = kind === "tick" ? "hair" : tone === "bad" ? "bad w15" : "line dash-fine";
+  return <path className={`stroke-${look}`} d={pathOf(ends)} />;
+}
+
+interface RulesProps {
+  readonly rules: readonly Rule[];
+  readonly frame: Frame;
+}
+
+const LINE_HEIGHT = 19;
+const EVENT_WIDTH_MIN = 140;
+
+/** Times go to the left of the lanes. Events go to the right, or over the lanes if there is no room. */
+function SideLabels({ rules, frame: { start, end, size } }: RulesProps): ReactNode {
+  const isBeside = size - end >= EVENT_WIDTH_MIN;
+  const labels: ReactNode[] = [];
+  let limit = Infinity;
+  for (const [index, { kind, at, label, tone, isStrong }] of [...rules.entries()].toReversed()) {
+    // An event makes way for the one after it.
+    if (kind === "event") limit = Math.min(at, limit - LINE_HEIGHT);
+    labels.push(
+      kind === "event" ? (
+        <Label
+          key={index}
+          x={isBeside ? end + 8 : size}
+          y={limit}
+          anchor={isBeside ? "start" : "end"}
+          width={isBeside ? size - end - 8 : size - start}
+          tone={tone === "bad" ? "bad" : "ink"}
+          look="backed"
+        >
+          {label}
+        </Label>
+      ) : (
+        <Label
+          key={`${at} ${label}`}
+          x={0}
+          y={at}
+          tone={isStrong ? "ink" : "quiet"}
+          isStrong={isStrong}
+        >
+          {label}
+        </Label>
+      ),
+    );
+  }
+  return labels;
+}
+
+/** Times go below the lanes. Events go above them, and each gets the room up to halfway to its neighbors. */
+function AxisLabels({ rules, frame: { start, end, horizontalLength } }: RulesProps): ReactNode {
+  const whole = [0, horizontalLength ?? 0] as const;
+  const events = rules.filter(({ kind }) => kind === "event");
+  return rules.map((rule, index) => {
+    const at = events.indexOf(rule);
+    const halfway = (other: Rule | undefined, edge: number): number =>
+      other === undefined ? edge : (other.at + rule.at) / 2;
+    const slot = [halfway(events[at - 1], 0) + 2, halfway(events[at + 1], whole[1]) - 2] as const;
+    return (
+      <Label
+        key={index}
+        x={rule.at}
+        y={at < 0 ? end + 2 : start - 2}
+        anchor="middle"
+        edge={at < 0 ? "top" : "bottom"}
+        within={at < 0 ? whole : slot}
+        tone={rule.tone === "bad" ? "bad" : "quiet"}
+      >
+        {rule.label}
+      </Label>
+    );
+  });
+}
+
+export interface Lane {
+  readonly name: string;
+  readonly isClient: boolean;
+}
+
+const HEADS_HEIGHT = 44;
+
+/** The nodes and clients at the top of a vertical diagram's lanes. */
+export const LaneHeads = memo(function LaneHeads(props: {
+  readonly lanes: readonly Lane[];
+  readonly frame: Frame;
+}): ReactNode {
+  const { lanes, frame } = props;
+  const radius = Math.min(19, frame.gap / 2 - 1);
+  return (
+    <svg className="ladder-heads" width={frame.size} height={HEADS_HEIGHT} aria-hidden="true">
+      {lanes.map(({ name, isClient }, lane) => {
+        const [x, y] = frame.pointOf({ lane, at: HEADS_HEIGHT - radius - 4 });
+        // The pill may reach up to the node beside it.
+        const width = Math.min(92, 2 * (frame.gap - radius) - 4);
+        return isClient ? (
+          <ClientPill
+            key={lane}
+            x={x}
+            y={y}
+            width={name.length > 3 ? width : 2 * radius}
+            height={2 * radius - 2}
+            text={name}
+            mark={`client:${name}`}
+          />
+        ) : (
+          <g key={lane} data-ref={`node:${name}`}>
+            <RaftNode x={x} y={y} radius={radius} name={name} />
+          </g>
+        );
+      })}
+    </svg>
+  );
+});

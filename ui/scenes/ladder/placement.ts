@@ -1,0 +1,230 @@
+import { range } from "d3-array";
+import { interpolateNumber } from "d3-interpolate";
+import type { Tone } from "../marks/paint.ts";
+import type { Frame, LadderModel, LaneMark, LaneMessage, LaneSpan, Point } from "./model.ts";
+
+/*
+ * Finds room for the glyphs and labels of a vertical diagram. A label gets a free slot, and the browser fits its
+ * text into that slot.
+ */
+
+export interface ArrowShape {
+  readonly message: LaneMessage;
+  readonly from: Point;
+  readonly to: Point;
+  readonly glyph: Point | null;
+  readonly label: { readonly center: Point; readonly width: number } | null;
+}
+
+export interface NoteShape {
+  readonly notes: readonly string[];
+  readonly tone: Tone;
+  readonly point: Point;
+  readonly anchor: "start" | "end";
+  readonly width: number;
+}
+
+interface Box {
+  readonly center: Point;
+  readonly halfWidth: number;
+  readonly halfHeight: number;
+}
+
+export const CELL_WIDTH = 26;
+const GLYPH_HALF = 9;
+const LABEL_WIDTH_MIN = 64;
+const LABEL_WIDTH_MAX = 136;
+const NOTE_WIDTH_MIN = 18;
+const NOTE_WIDTH_MAX = 76;
+
+export const SPAN_TONES: Partial<Record<LaneSpan["kind"], Tone>> = {
+  silent: "bad",
+  down: "bad",
+  waiting: "client",
+};
+
+/** A pill takes the width of its text, so half of a typical slot is reserved for it. */
+export function halfWidthOf({ glyph }: LaneMark): number {
+  if (glyph.kind === "cells") return (glyph.cells.length * (CELL_WIDTH + 1) - 1) / 2;
+  return { node: 12, step: 13, synced: 6, result: 28, tag: 28 }[glyph.kind];
+}
+
+const square = (center: Point, half: number): Box => ({
+  center,
+  halfWidth: half,
+  halfHeight: half,
+});
+
+const isBeside = (a: Box, b: Box): boolean =>
+  Math.abs(a.center[1] - b.center[1]) < a.halfHeight + b.halfHeight;
+
+const isFree = (box: Box, others: readonly Box[]): boolean =>
+  !others.some(
+    (other) =>
+      isBeside(box, other) &&
+      Math.abs(box.center[0] - other.center[0]) < box.halfWidth + other.halfWidth,
+  );
+
+const between = (from: Point, to: Point, share: number): Point => [
+  interpolateNumber(from[0], to[0])(share),
+  interpolateNumber(from[1], to[1])(share),
+];
+
+const distance = (from: Point, to: Point): number =>
+  Math.max(1, Math.hypot(to[0] - from[0], to[1] - from[1]));
+
+/** The line as a row of dots, which labels try not to cover. */
+function dotsOf(from: Point, to: Point): readonly Box[] {
+  const count = Math.min(24, Math.ceil(distance(from, to) / 12));
+  return range(count + 1).map((at) => square(between(from, to, at / count), 1));
+}
+
+/** `borders` are heights at which the diagram may be sliced, which would cut a glyph in two. */
+export function place(
+  { spans, messages = [], marks = [] }: LadderModel,
+  frame: Frame,
+  borders: readonly number[] = [],
+): { readonly arrows: readonly ArrowShape[]; readonly notes: readonly NoteShape[] } {
+  const taken = marks.map((mark): Box => ({
+    center: frame.pointOf(mark),
+    halfWidth: halfWidthOf(mark),
+    halfHeight: 11,
+  }));
+  const cuts = borders.map((y): Box => ({ center: [0, y], halfWidth: Infinity, halfHeight: 0 }));
+  const freePlace = (points: readonly Point[]): Point | undefined => {
+    const free = points.filter((point) => isFree(square(point, GLYPH_HALF), taken));
+    return free.find((point) => isFree(square(point, GLYPH_HALF), cuts)) ?? free[0];
+  };
+  const dots = new Map(
+    messages
+      .filter(({ look = "full" }) => look === "full")
+      .map((one) => [one, dotsOf(frame.pointOf(one.from), frame.pointOf(one.to))]),
+  );
+  const strokes = [...dots.values()].flat();
+
+  const arrowOf = (message: LaneMessage): ArrowShape => {
+    const start = frame.pointOf(message.from);
+    const target = frame.pointOf(message.to);
+    const lanes = Math.max(1, Math.abs(message.to.lane - message.from.lane));
+    const lastGap = 1 - 0.5 / lanes;
+    const hasArrived = message.fate === "arrived";
+    const stop: Point = [between(start, target, lastGap)[0], target[1]];
+    const own = dots.get(message);
+    if (own === undefined)
+      return { message, from: start, to: hasArrived ? target : stop, glyph: null, label: null };
+
+    const stops = [0, 19, -19].map((shift): Point => [stop[0], stop[1] + shift]);
+    const end = hasArrived ? target : (freePlace(stops.filter(([, y]) => y >= start[1])) ?? stop);
+    const from = clearOf(marks, frame, start, end, false);
+    const to = hasArrived ? clearOf(marks, frame, end, start, true) : end;
+    const gapMiddles = range(lanes).map((at) => between(start, end, lastGap - at / lanes));
+    const others = strokes.filter((dot) => !own.includes(dot));
+    const centers = hasArrived && lanes > 1 ? gapMiddles : [between(from, to, 0.5)];
+    const label = message.label ? labelOf(from, to, centers, taken, others) : null;
+    if (label !== null && !message.fault) return { message, from, to, glyph: null, label };
+
+    const shares = [0, -0.15, 0.12, -0.25, 0.22].map((shift) => lastGap + shift / lanes);
+    const places = [...shares.map((share) => between(start, end, share)), ...gapMiddles];
+    const fallback = message.label ? null : between(start, end, lastGap);
+    const glyph = hasArrived ? (freePlace(places) ?? fallback) : end;
+    if (glyph !== null) taken.push(square(glyph, GLYPH_HALF));
+    return { message, from, to, glyph, label };
+  };
+  // A message that stops short has the least choice of places, so it goes first.
+  const arrows = messages
+    .toSorted((a, b) => Number(a.fate === "arrived") - Number(b.fate === "arrived"))
+    .map(arrowOf);
+
+  const noteOf = (notes: readonly string[], tone: Tone, boxes: readonly Box[]): NoteShape[] => {
+    const slot = notes.length === 0 ? null : slotBeside(boxes, frame, taken, strokes);
+    return slot === null ? [] : [{ notes, tone, ...slot }];
+  };
+  const notes = [
+    ...marks.flatMap((mark, at) =>
+      noteOf(mark.notes ?? [], mark.isFaulty ? "bad" : "quiet", taken.slice(at, at + 1)),
+    ),
+    ...spans.flatMap(({ kind, lane, from, to, notes: wordings = [] }) => {
+      if (kind === "cut" || wordings.length === 0) return [];
+      const boxes = [0.5, 0.35, 0.65, 0.2, 0.8].map((share) =>
+        square(frame.pointOf({ lane, at: interpolateNumber(from, to)(share) }), 8),
+      );
+      return noteOf(wordings, SPAN_TONES[kind] ?? "quiet", boxes);
+    }),
+  ];
+  return { arrows, notes };
+}
+
+/** Moves the end of an arrow toward its other end, until it clears the mark at that point. */
+function clearOf(
+  marks: readonly LaneMark[],
+  frame: Frame,
+  point: Point,
+  other: Point,
+  isTip: boolean,
+): Point {
+  const mark = marks.find((one) => distance(frame.pointOf(one), point) <= 1);
+  const length = distance(point, other);
+  if (mark === undefined) return between(point, other, isTip ? Math.min(0.3, 4 / length) : 0);
+  // Only the top of a pill is known.
+  if (mark.glyph.kind === "result" || mark.glyph.kind === "tag")
+    return isTip ? [point[0], point[1] - 10] : point;
+  return between(point, other, Math.min((halfWidthOf(mark) + 4) / length, 0.45));
+}
+
+/** A slot above or below an arrow, preferably one that no other arrow crosses. */
+function labelOf(
+  from: Point,
+  to: Point,
+  centers: readonly Point[],
+  taken: Box[],
+  strokes: readonly Box[],
+): ArrowShape["label"] {
+  const length = distance(from, to);
+  if (length < LABEL_WIDTH_MIN) return null;
+  const [dx, dy] = [(to[0] - from[0]) / length, (to[1] - from[1]) / length];
+  const slots = [1, -1].flatMap((side) =>
+    centers.map(([x, y]) => {
+      const offset = side * Math.sign(dx) * 10;
+      const center: Point = [x + dy * offset, y - dx * offset];
+      const boxes = [-28, -14, 0, 14, 28].map((along) =>
+        square([center[0] + dx * along, center[1] + dy * along], 7),
+      );
+      return { center, boxes };
+    }),
+  );
+  const slot = slots.find(({ boxes }) =>
+    boxes.every((box) => isFree(box, taken) && isFree(box, strokes)),
+  );
+  if (slot === undefined) return null;
+  taken.push(...slot.boxes);
+  return { center: slot.center, width: Math.min(LABEL_WIDTH_MAX, length + 8) };
+}
+
+/** The best slot to the left or right of one of `boxes`: wide, and crossed by no arrow or lane. */
+function slotBeside(
+  boxes: readonly Box[],
+  { start, end, gap }: Frame,
+  taken: Box[],
+  strokes: readonly Box[],
+): Pick<NoteShape, "point" | "anchor" | "width"> | null {
+  const slots = boxes.flatMap(({ center: [x, y], halfWidth }) =>
+    [1, -1].map((side) => {
+      const edge = x + side * (halfWidth + 3);
+      const row: Box = { center: [x, y], halfWidth: 0, halfHeight: 10 };
+      const limits = taken
+        .filter((other) => isBeside(row, other) && side * (other.center[0] - x) > 0)
+        .map((other) => side * (other.center[0] - edge) - other.halfWidth - 1);
+      const outer = side > 0 ? end - edge : edge - start;
+      const wanted = Math.min(NOTE_WIDTH_MAX, Math.max(56, gap - halfWidth - 6));
+      const width = Math.min(wanted, outer, ...limits);
+      const box: Box = { ...row, center: [edge + (side * width) / 2, y], halfWidth: width / 2 };
+      const isOutward = outer < gap;
+      const score = Math.min(width, 56) - (isFree(box, strokes) ? 0 : 14) + (isOutward ? 2 : 0);
+      return { box, score, width, point: [edge, y] as Point, side };
+    }),
+  );
+  const best = slots.reduce((a, b) => (b.score > a.score ? b : a));
+  if (best.width < NOTE_WIDTH_MIN) return null;
+  taken.push(best.box);
+  return { point: best.point, anchor: best.side > 0 ? "start" : "end", width: best.width };
+}

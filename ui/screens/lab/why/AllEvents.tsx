@@ -1,0 +1,207 @@
+import { LANES_WINDOW_US } from "@chronik/core/view";
+import type { WorldView } from "@chronik/core/view";
+import { scaleLinear } from "d3-scale";
+import { select } from "d3-selection";
+import { zoom, zoomIdentity } from "d3-zoom";
+import type { D3ZoomEvent } from "d3-zoom";
+import { useEffect, useEffectEvent, useMemo, useRef, useState } from "react";
+import type { KeyboardEvent, MouseEvent, ReactNode, RefObject } from "react";
+import { openOverlay } from "../../../controls/gesture/overlay.ts";
+import { usePage, useView } from "../../../pageContext.ts";
+import { Ladder, LaneHeads } from "../../../scenes/ladder/Ladder.tsx";
+import { frameOf, timeTicks } from "../../../scenes/ladder/model.ts";
+import { refOf } from "../../../shared/brush.ts";
+import { useMotion, useReadout } from "../../../shared/hooks/useMotion.ts";
+import { useSize } from "../../../shared/hooks/useSize.ts";
+import { setText } from "../../../shared/setText.ts";
+import { formatSeconds } from "../../../shared/timeText.ts";
+import { useTrack } from "../../../shared/track.ts";
+import { eventsLadder, isTooDense } from "./eventsLadder.ts";
+
+/** The playhead's place, as a share of the height. */
+const PLAYHEAD = 0.86;
+/** At zoom 1, the diagram reaches as far back as the view's history. */
+const ZOOM_DEFAULT = 1.5;
+const ZOOM_MAX = 200;
+const ZOOM_KEYS: Readonly<Record<string, number>> = { "+": 2, "=": 2, "-": 0.5 };
+/** During playback, the drawing slides on every frame and is redrawn at this interval of real time. */
+const REDRAW_US = 160_000;
+/** The drawing slides within this distance, which is more than it needs between two origins. */
+const REACH = 100_000;
+const SLIDE = [`translateY(${REACH}px)`, `translateY(${-REACH}px)`];
+const TIMES_WIDTH = 60;
+const EVENTS_BESIDE_FROM = 760;
+
+/** Every message, disk write and event before the playhead, on a time axis. */
+export function AllEvents(): ReactNode {
+  const { dispatch, frames, store } = usePage();
+  const world = useSampledWorld();
+  const lit = useView(({ brush }) =>
+    /^(?:message|write|entry|request):/.test(brush ?? "") ? brush : null,
+  );
+  const selectedNode = useView((state) => state.selectedNode);
+  const [box, { width, height }] = useSize<HTMLDivElement>({ width: 960, height: 600 });
+  const playheadY = Math.max(1, Math.round(height * PLAYHEAD));
+  const seekBy = (fromUs: number, pixels: number): void => {
+    const atUs = Math.min(store.getState().playback.endUs, fromUs + (pixels / playheadY) * pastUs);
+    dispatch({ kind: "seek", atUs });
+  };
+  const [level, zoomBy] = useZoom(box, seekBy);
+  const pastUs = LANES_WINDOW_US / level;
+
+  const names = world?.nodeNames;
+  const end = width >= EVENTS_BESIDE_FROM ? Math.round(width * 0.66) : width;
+  const frame = useMemo(
+    () => frameOf((names?.length ?? 0) + 1, width, { start: TIMES_WIDTH, end }),
+    [names, width, end],
+  );
+  const lanes = useMemo(
+    () => [
+      { name: frame.gap >= 56 ? "Clients" : "c", isClient: true },
+      ...(names ?? []).map((name) => ({ name, isClient: false })),
+    ],
+    [names, frame],
+  );
+  // Pixels count from an origin that rarely moves, so that a redraw leaves most elements unchanged.
+  const originUs = Math.floor((world?.nowUs ?? 0) / (8 * pastUs)) * 8 * pastUs;
+  const scale = useMemo(
+    () => scaleLinear([originUs, originUs + pastUs], [0, playheadY]),
+    [originUs, pastUs, playheadY],
+  );
+  const soleNode = world !== null && isTooDense(world.flights) ? selectedNode : null;
+  const model = useMemo(() => {
+    if (world === null) return { spans: [] };
+    const fromUs = (Math.floor((4 * world.nowUs) / pastUs) / 4 - 1) * pastUs;
+    const toUs = fromUs + 2 * pastUs;
+    const drawn = eventsLadder(world, { fromUs, toUs, scale, soleNode });
+    return { ...drawn, rules: [...timeTicks(fromUs, toUs, playheadY / 40, scale), ...drawn.rules] };
+  }, [world, pastUs, scale, soleNode, playheadY]);
+
+  const layer = useRef<HTMLDivElement>(null);
+  const slide = useTrack(layer, SLIDE);
+  useMotion((nowUs) => slide(0.5 + Math.round(scale(nowUs) - playheadY) / (2 * REACH)));
+  const clock = useRef<HTMLSpanElement>(null);
+  useReadout((nowUs) => setText(clock.current, formatSeconds(nowUs)));
+
+  const onClick = ({ target, currentTarget, clientX, clientY }: MouseEvent): void => {
+    const ref = refOf(target);
+    if (ref?.startsWith("message:"))
+      openOverlay({ kind: "menu", ref, at: new DOMRectReadOnly(clientX, clientY, 0, 0) });
+    else seekBy(frames.nowUs(), clientY - currentTarget.getBoundingClientRect().top - playheadY);
+  };
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const factor = ZOOM_KEYS[event.key];
+    if (factor === undefined || event.ctrlKey || event.metaKey) return;
+    event.preventDefault();
+    zoomBy(factor);
+  };
+  return (
+    <section className="all-events" aria-label="All events">
+      <div className="all-events-tools">
+        <p className="quiet">
+          {soleNode === null
+            ? "Drag to move through time."
+            : `Only ${soleNode}’s messages, without fetches and heartbeats.`}
+        </p>
+        <button type="button" className="button" disabled={level <= 1} onClick={() => zoomBy(0.5)}>
+          Zoom out
+        </button>
+        <button
+          type="button"
+          className="button"
+          disabled={level >= ZOOM_MAX}
+          onClick={() => zoomBy(2)}
+        >
+          Zoom in
+        </button>
+      </div>
+      <div className="all-events-diagram">
+        <LaneHeads lanes={lanes} frame={frame} />
+        <div
+          ref={box}
+          className="all-events-window"
+          role="group"
+          aria-label="Space-time diagram; press plus or minus to zoom"
+          tabIndex={0}
+          onClick={onClick}
+          onKeyDown={onKeyDown}
+        >
+          <div ref={layer}>
+            <svg
+              width={width}
+              height={height}
+              role="img"
+              aria-label="Messages and disk writes by node over time"
+            >
+              <Ladder model={model} frame={frame} lit={lit} />
+            </svg>
+          </div>
+          <div
+            className="all-events-future"
+            style={{ top: playheadY, width: end }}
+            aria-hidden="true"
+          >
+            <span ref={clock} />
+          </div>
+        </div>
+      </div>
+    </section>
+  );
+}
+
+/** The world, updated only at intervals during playback. */
+function useSampledWorld(): WorldView | null {
+  const kept = useRef<WorldView | null>(null);
+  return useView(({ world, playback: { mode, speed } }) => {
+    const ageUs = Math.abs((world?.nowUs ?? Infinity) - (kept.current?.nowUs ?? -Infinity));
+    const isPlaying = mode === "live" || mode === "replaying";
+    if (!isPlaying || ageUs >= speed * REDRAW_US) kept.current = world;
+    return kept.current;
+  });
+}
+
+/** The wheel and a pinch zoom around the playhead. Panning scrubs, because the playhead stays in its place. */
+function useZoom(
+  box: RefObject<HTMLDivElement | null>,
+  seekBy: (fromUs: number, pixels: number) => void,
+): readonly [level: number, zoomBy: (factor: number) => void] {
+  const { dispatch, frames } = usePage();
+  const [level, setLevel] = useState(ZOOM_DEFAULT);
+  const behavior = useMemo(
+    () => zoom<HTMLDivElement, unknown>().scaleExtent([1, ZOOM_MAX]).clickDistance(3),
+    [],
+  );
+  const onPan = useEffectEvent(seekBy);
+  useEffect(() => {
+    if (box.current === null) return undefined;
+    let last = zoomIdentity.scale(ZOOM_DEFAULT);
+    let pan: { readonly fromUs: number; readonly y: number } | null = null;
+    const endPan = (): void => {
+      if (pan !== null) dispatch({ kind: "scrubEnd" });
+      pan = null;
+    };
+    const onZoom = ({ transform }: D3ZoomEvent<HTMLDivElement, unknown>): void => {
+      if (transform.k !== last.k) {
+        endPan();
+        setLevel(transform.k);
+      } else if (transform.y !== last.y) {
+        if (pan === null) dispatch({ kind: "scrubStart" });
+        pan ??= { fromUs: frames.nowUs(), y: last.y };
+        onPan(pan.fromUs, pan.y - transform.y);
+      }
+      last = transform;
+    };
+    const element = select(box.current).call(behavior).on("dblclick.zoom", null);
+    behavior.transform(element, last);
+    behavior.on("zoom", onZoom).on("end", endPan);
+    return () => {
+      endPan();
+      behavior.on("zoom end", null);
+      element.on(".zoom", null);
+    };
+  }, [box, behavior, dispatch, frames]);
+  const zoomBy = (factor: number): void => {
+    if (box.current !== null) behavior.scaleBy(select(box.current), factor);
+  };
+  return [level, zoomBy];
+}

@@ -1,0 +1,76 @@
+import type { ExplanationStep } from "@chronik/core/view";
+import { useEffect, useState } from "react";
+import type { ReactNode } from "react";
+import { usePage, useView } from "../../../pageContext.ts";
+import type { PagePort } from "../../../pageContext.ts";
+import { Icon } from "../../../shared/glyph/Icon.tsx";
+
+/** A replay starts this long before its first step, and plays this much of each end of a long wait. In real time. */
+const LEAD_US = 1_500_000;
+
+export function WhyActions(): ReactNode {
+  const page = usePage();
+  const steps = useView((state) => state.explanation?.steps);
+  const [replayed, setReplayed] = useState<typeof steps>();
+  const isReplaying = steps !== undefined && replayed === steps;
+  useEffect(
+    () => (isReplaying ? replay(page, steps, () => setReplayed(undefined)) : undefined),
+    [page, steps, isReplaying],
+  );
+  return (
+    <div className="why-actions">
+      <button
+        type="button"
+        className="button primary"
+        disabled={steps === undefined || steps.length === 0}
+        onClick={() => (isReplaying ? page.dispatch({ kind: "pause" }) : setReplayed(steps))}
+      >
+        <Icon name={isReplaying ? "pause" : "play"} />
+        {isReplaying ? "Stop the replay" : "Replay these steps"}
+      </button>
+      <button
+        type="button"
+        className="button"
+        onClick={() => page.dispatch({ kind: "share", what: "link" })}
+      >
+        <Icon name="share" /> Copy link
+      </button>
+    </div>
+  );
+}
+
+/** Plays the run up to the last step, or until the user pauses. Returns a function that stops watching it. */
+function replay(
+  { store, dispatch }: PagePort,
+  steps: readonly ExplanationStep[],
+  onEnd: () => void,
+): () => void {
+  const times = steps.map(({ atUs }) => atUs);
+  const leadUs = (): number => LEAD_US * store.getState().playback.speed;
+  /** The step that playback has been asked to jump to, until it gets there. */
+  let awaitedUs: number | null = null;
+  const playUpTo = (atUs: number): void => {
+    awaitedUs = atUs;
+    dispatch({ kind: "seek", atUs: atUs - leadUs() });
+    dispatch({ kind: "play" });
+  };
+  playUpTo(times[0] ?? 0);
+  let shownUs = store.getState().world?.nowUs ?? 0;
+  const stop = store.subscribe(({ world, playback }) => {
+    const nowUs = world?.nowUs ?? 0;
+    const hasJumped = nowUs !== shownUs && Math.abs(nowUs - (awaitedUs ?? 0)) <= 2 * leadUs();
+    shownUs = nowUs;
+    if (hasJumped) awaitedUs = null;
+    const nextUs = times.find((atUs) => atUs > nowUs);
+    const isPaused = playback.mode === "paused" || playback.mode === "scrubbing";
+    if (isPaused || (awaitedUs === null && nextUs === undefined)) {
+      stop();
+      onEnd();
+      if (!isPaused) dispatch({ kind: "seek", atUs: times.at(-1) ?? 0 });
+    } else if (awaitedUs === null && nextUs !== undefined && nextUs - nowUs > 4 * leadUs()) {
+      const lastUs = times.findLast((atUs) => atUs <= nowUs) ?? nowUs;
+      if (nowUs - lastUs > leadUs()) playUpTo(nextUs);
+    }
+  });
+  return stop;
+}

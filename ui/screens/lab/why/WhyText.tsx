@@ -1,0 +1,14 @@
+import type { ReactNode } from "react";
+import { useView } from "../../../pageContext.ts";
+import { Rich } from "../../../shared/glyph/Rich.tsx";
+
+/** The selected question and its answer. */
+export function WhyText(): ReactNode {
+  const explanation = useView((state) => state.explanation);
+  return (
+    <div className="why-text" aria-live="polite" aria-busy={explanation === null}>
+      <h1>{explanation?.title ?? "Why?"}</h1>
+      <p>{explanation === null ? "Tracing the causes…" : <Rich text={explanation.answer} />}</p>
+    </div>
+  );
+}

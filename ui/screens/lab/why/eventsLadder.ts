@@ -1,0 +1,142 @@
+import { flightLabel } from "@chronik/core/view";
+import type { FlightView, WorldView } from "@chronik/core/view";
+import type { LadderModel, LaneMessage, LaneSpan, Rule } from "../../../scenes/ladder/model.ts";
+import { plainText } from "../../../shared/glyph/Rich.tsx";
+
+/** How many messages get a label, a line of their own, and any line at all. The newest are preferred. */
+const FULL_MAX = 32;
+const SINGLE_MAX = 128;
+const MESSAGES_MAX = 400;
+const WRITES_MAX = 64;
+const EVENTS_MAX = 24;
+
+/** The part of the run to draw. */
+export interface Excerpt {
+  readonly fromUs: number;
+  readonly toUs: number;
+  readonly scale: (atUs: number) => number;
+  /** If set, only this node's messages are drawn, without its fetches and heartbeats. */
+  readonly soleNode: string | null;
+}
+
+type Drawn = Pick<
+  WorldView,
+  "nowUs" | "nodeNames" | "nodes" | "flights" | "writes" | "requests" | "events" | "run"
+>;
+
+/** With more messages in the view, their lines would merge into a solid band. */
+export const isTooDense = (flights: readonly FlightView[]): boolean => flights.length > 600;
+
+/** Draws a part of the run to scale. All clients share the first lane. */
+export function eventsLadder(world: Drawn, excerpt: Excerpt): Required<Omit<LadderModel, "marks">> {
+  const { fromUs, scale } = excerpt;
+  const laneOf = (name: string): number => world.nodeNames.indexOf(name) + 1;
+  const rules = world.events
+    .filter(({ atUs }) => atUs >= fromUs)
+    .slice(-EVENTS_MAX)
+    .map(({ atUs, what, tone }): Rule => ({
+      kind: "event",
+      at: scale(atUs),
+      label: plainText(what),
+      tone,
+    }));
+  return {
+    spans: spansOf(world, excerpt, laneOf),
+    messages: messagesOf(world, excerpt, laneOf),
+    rules,
+  };
+}
+
+function spansOf(
+  { nodeNames, nodes, writes, requests, run }: Drawn,
+  { fromUs, toUs, scale }: Excerpt,
+  laneOf: (name: string) => number,
+): readonly LaneSpan[] {
+  const span = (
+    kind: LaneSpan["kind"],
+    name: string,
+    [startUs, endUs]: readonly [number, number | null],
+    more: Partial<LaneSpan> = {},
+  ): LaneSpan[] => {
+    const [from, to] = [Math.max(fromUs, startUs), Math.min(toUs, endUs ?? toUs)];
+    return from > to
+      ? []
+      : [{ kind, lane: laneOf(name), from: scale(from), to: scale(to), ...more }];
+  };
+  const states = Object.values(nodes).flatMap(({ name, process, processSinceUs, term }) => {
+    if (process !== "running") return span("down", name, [processSinceUs, null]);
+    // Only the start of a node's current term is known.
+    const sinceUs = run.bands.find((band) => band.term === term)?.fromUs ?? Infinity;
+    return span("line", name, [Math.max(processSinceUs, sinceUs), null], { hue: term });
+  });
+  const waiting = requests.filter(({ state }) => state === "waiting").at(-1);
+  return [
+    ...["", ...nodeNames].flatMap((name) => span("line", name, [0, null])),
+    ...states,
+    ...run.bands.flatMap(({ leader, term, ...band }) =>
+      leader === null ? [] : span("leader", leader, [band.fromUs, band.toUs], { hue: term }),
+    ),
+    ...(waiting === undefined
+      ? []
+      : span("waiting", waiting.client, [waiting.sentAtUs, null], {
+          notes: ["waits"],
+          ref: `request:${waiting.id}`,
+        })),
+    ...writes
+      .filter(({ endsAtUs }) => endsAtUs >= fromUs)
+      .slice(-WRITES_MAX)
+      .flatMap(({ id, node, startedAtUs, endsAtUs, term, lost, entry, activity }) =>
+        span(
+          lost || nodes[node]?.write?.id === id ? "unsynced" : "write",
+          node,
+          [startedAtUs, endsAtUs],
+          {
+            hue: term === 0 ? "ink" : term,
+            title: `${node}: ${activity}${lost ? ", interrupted" : ""}`,
+            ref: entry === undefined ? `write:${id}` : `entry:${entry.index}`,
+          },
+        ),
+      ),
+  ];
+}
+
+const isRoutine = ({ kind, heldAtUs, caption }: FlightView): boolean =>
+  heldAtUs === null && (kind === "heartbeat" || kind === "fetch" || caption === "");
+
+function messagesOf(
+  { flights, nowUs }: Drawn,
+  { fromUs, scale, soleNode }: Excerpt,
+  laneOf: (name: string) => number,
+): readonly LaneMessage[] {
+  const endUs = (flight: FlightView): number =>
+    flight.heldAtUs === null ? (flight.lostAtUs ?? flight.arrivesAtUs) : nowUs;
+  const isWanted = (flight: FlightView): boolean =>
+    soleNode === null ||
+    flight.heldAtUs !== null ||
+    (!isRoutine(flight) && (flight.from === soleNode || flight.to === soleNode));
+  const rank = (flight: FlightView): number =>
+    flight.heldAtUs !== null ? 0 : isRoutine(flight) ? 2 : 1;
+  return flights
+    .filter((flight) => endUs(flight) >= fromUs && isWanted(flight))
+    .toSorted((a, b) => rank(a) - rank(b) || b.id - a.id)
+    .slice(0, MESSAGES_MAX)
+    .map((flight, at): LaneMessage => {
+      const { id, kind, answer, refused, heldAtUs, lostAtUs, isDuplicate } = flight;
+      const isFull = at < FULL_MAX && !isRoutine(flight);
+      return {
+        id,
+        kind,
+        from: { lane: laneOf(flight.from), at: scale(flight.sentAtUs) },
+        to: { lane: laneOf(flight.to), at: scale(endUs(flight)) },
+        isResponse: answer,
+        isRejected: refused,
+        fate: lostAtUs !== null ? "lost" : heldAtUs !== null ? "pending" : "arrived",
+        fault: heldAtUs !== null ? "held" : isDuplicate ? "duplicate" : null,
+        look: isFull ? "full" : at < SINGLE_MAX ? "thin" : "merged",
+        label: flight.caption,
+        title: flightLabel(flight),
+        ref: `message:${id}`,
+      };
+    })
+    .toSorted((a, b) => a.id - b.id);
+}
