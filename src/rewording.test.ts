@@ -8,7 +8,7 @@ import type { PagePort } from "../ui/pageContext.ts";
 import { SelectedScene } from "../ui/scenes/Scene.tsx";
 import type { SceneProps } from "../ui/scenes/scene.ts";
 import { sceneBox, SceneBoxContext } from "../ui/scenes/sceneBox.ts";
-import { StoryRun } from "../ui/screens/story/StoryRun.tsx";
+import { TimePanel } from "../ui/controls/time/TimePanel.tsx";
 import { Lanes } from "../ui/controls/time/Lanes.tsx";
 import { initialState } from "./initialState.ts";
 import { loadLesson } from "./lessons/lessons.ts";
@@ -50,13 +50,13 @@ function drawing(world: WorldView, scene: SceneProps): string {
   const port = { store, frames: { nowUs: () => world.nowUs } } as unknown as PagePort;
   const parts = [
     createElement(SelectedScene, scene),
-    createElement(StoryRun),
+    createElement(TimePanel),
     createElement(Lanes),
   ];
   const boxed = createElement(SceneBoxContext, { value: sceneBox(1_000, 560) }, ...parts);
   return renderToStaticMarkup(createElement(PageProvider, { value: port }, boxed))
     .replaceAll(/>[^<]+</g, ">…<")
-    .replaceAll(/ aria-label="[^"]*"/g, "");
+    .replaceAll(/ (?:aria-label|title)="[^"]*"/g, "");
 }
 
 test.each(["membership-changes", "the-life-of-an-entry", "the-high-watermark", "transactions"])(

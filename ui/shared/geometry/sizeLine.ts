@@ -1,4 +1,4 @@
-import { linearScale } from "./linearScale.ts";
+import { scaleLinear } from "d3-scale";
 
 interface SizeLine {
   readonly sizesBytes: readonly number[];
@@ -13,8 +13,8 @@ interface SizeLine {
 
 /** A step chart of a size over time, as an SVG path. */
 export function sizeLine({ sizesBytes, stepUs, untilUs, maxBytes, width, height }: SizeLine) {
-  const x = linearScale([0, Math.max(1, untilUs)], [0, width]);
-  const y = linearScale([0, Math.max(1, maxBytes)], [height, 0]);
+  const x = scaleLinear([0, Math.max(1, untilUs)], [0, width]).clamp(true);
+  const y = scaleLinear([0, Math.max(1, maxBytes)], [height, 0]).clamp(true);
   const steps = sizesBytes.map((bytes, at) => `V${round(y(bytes))}H${round(x((at + 1) * stepUs))}`);
   return `M0 ${height}${steps.join("")}H${width}`;
 }
