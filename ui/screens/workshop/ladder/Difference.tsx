@@ -1,9 +1,9 @@
 import type { Comparison, FirstDifference, LogExcerpt } from "@chronik/core/workshop";
 import type { ReactNode } from "react";
+import { TermCell } from "../../../scenes/ladder/Glyph.tsx";
 import { Icon } from "../../../shared/glyph/Icon.tsx";
 import { useSize } from "../../../shared/hooks/useSize.ts";
 import { DiffersIcon } from "./DiffersIcon.tsx";
-import { Cell } from "./Glyph.tsx";
 import "./ladder.css";
 
 interface DifferenceProps {
@@ -138,7 +138,7 @@ function Log({
             <text className="t-m middle" x={(pitch - CELL_GAP) / 2} y={7}>
               {cell.position}
             </text>
-            <Cell cell={cell} x={0} y={18} width={pitch - CELL_GAP} height={24} />
+            <TermCell cell={cell} x={0} y={18} width={pitch - CELL_GAP} height={24} />
           </g>
         ))}
       </svg>

@@ -1,9 +1,10 @@
 import type { Comparison, Ladder, ScheduleRow } from "@chronik/core/workshop";
 import { useState } from "react";
 import type { CSSProperties, ReactNode } from "react";
+import { sceneBox, SceneBoxContext } from "../../../scenes/sceneBox.ts";
 import { Icon } from "../../../shared/glyph/Icon.tsx";
 import { useSize } from "../../../shared/hooks/useSize.ts";
-import { frameOf } from "./geometry.ts";
+import { runFrame } from "./LadderDrawing.tsx";
 import { Legend } from "./Legend.tsx";
 import { SIDE_PADDING, Schedule } from "./Schedule.tsx";
 import { useStepper } from "./useStepper.ts";
@@ -23,6 +24,8 @@ const FORKED_WIDTH = 640;
 const STRETCHES = [1.6, 1.45, 1.3, 1.2, 1.1];
 /** The headings, the legend and the controls. */
 const SURROUNDINGS_HEIGHT = 168;
+/** Two diagrams side by side need the smallest text. */
+const BOX = { ...sceneBox(0, 0), small: 11, text: 11 };
 
 /** A counterexample: the edited code and the reference, with their common schedule between them. */
 export function Ladders({ comparison, label, footer }: LaddersProps): ReactNode {
@@ -79,14 +82,16 @@ export function Ladders({ comparison, label, footer }: LaddersProps): ReactNode 
             {headings[1]}
           </div>
         )}
-        <Schedule
-          comparison={comparison}
-          width={width}
-          ladderWidth={ladderWidth}
-          stretch={isForked ? 1.25 : stretchFor(rows, height)}
-          current={stepper.row}
-          forkHeadings={isForked ? headings : null}
-        />
+        <SceneBoxContext value={BOX}>
+          <Schedule
+            comparison={comparison}
+            width={width}
+            ladderWidth={ladderWidth}
+            stretch={isForked ? 1.25 : stretchFor(rows, height)}
+            current={stepper.row}
+            forkHeadings={isForked ? headings : null}
+          />
+        </SceneBoxContext>
         <Story name={label} ladder={edited} rows={rows} />
         <Story name="Reference" ladder={reference} rows={rows} />
       </div>
@@ -135,11 +140,11 @@ function Heading({
 }
 
 function LaneNames({ lanes, width }: LanesProps): ReactNode {
-  const { xOf } = frameOf(width, lanes.length);
+  const { pointOf } = runFrame(lanes.length, width);
   return (
     <svg className="ladder-names" width={width} height={22} aria-hidden="true">
       {lanes.map((name, lane) => (
-        <text key={lane} className="t-s middle" x={xOf(lane)} y={10}>
+        <text key={lane} className="t-s middle" x={pointOf({ lane, at: 0 })[0]} y={10}>
           {name}
         </text>
       ))}

@@ -2,8 +2,8 @@ import type { Comparison, LadderArrow, LadderGlyph, LogCell } from "@chronik/cor
 import type { ReactNode } from "react";
 import { Crown } from "../../../shared/glyph/Crown.tsx";
 import { Pennant } from "../../../scenes/marks/Pennant.tsx";
-import { Cell, Glyph } from "./Glyph.tsx";
-import { MessageMark } from "./LadderDrawing.tsx";
+import { Glyph, TermCell } from "../../../scenes/ladder/Glyph.tsx";
+import { MessageMark } from "../../../scenes/ladder/Ladder.tsx";
 
 type Item = readonly [name: string, mark: ReactNode];
 
@@ -89,7 +89,12 @@ function logItems(glyph: LadderGlyph, isReplica: boolean): readonly Item[] {
     const name = names[state];
     return name === null
       ? []
-      : [[name, <Cell key="" cell={{ term: 1, state }} x={-11} y={-9} width={22} height={18} />]];
+      : [
+          [
+            name,
+            <TermCell key="" cell={{ term: 1, state }} x={-11} y={-9} width={22} height={18} />,
+          ],
+        ];
   });
 }
 

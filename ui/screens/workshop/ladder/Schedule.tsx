@@ -1,10 +1,10 @@
 import type { Comparison, ScheduleRow } from "@chronik/core/workshop";
 import { useEffect, useLayoutEffect, useRef, useState } from "react";
 import type { ReactNode, RefObject } from "react";
+import { CAPTION_GAP_MIN, CAPTION_STAGGER } from "../../../scenes/ladder/Ladder.tsx";
 import { useReducedMotion } from "../../../shared/hooks/useMotion.ts";
 import { DiffersIcon } from "./DiffersIcon.tsx";
-import { areCaptionsStaggered, frameOf, NOTE_LINE_HEIGHT } from "./geometry.ts";
-import { LadderDrawing } from "./LadderDrawing.tsx";
+import { LadderDrawing, runFrame } from "./LadderDrawing.tsx";
 
 export const SIDE_PADDING = 24;
 
@@ -25,13 +25,12 @@ interface ScheduleProps extends Sizes {
 /** The list of rows, with the ladders on top of it. */
 export function Schedule({ current, forkHeadings, ...sizes }: ScheduleProps): ReactNode {
   const { comparison, ladderWidth, stretch } = sizes;
-  const { rows, edited, reference, forkRow, lanes } = comparison;
+  const { rows, forkRow, lanes } = comparison;
   const [list, edges] = useRowEdges();
   const last = rows.length - 1;
   const height = edges.bottoms[last] ?? 0;
   useFollowing(list, current, height);
-  const { gap } = frameOf(ladderWidth, lanes.length);
-  const isStaggered = [edited, reference].some((ladder) => areCaptionsStaggered(ladder, gap, last));
+  const isStaggered = runFrame(lanes.length, ladderWidth).gap < CAPTION_GAP_MIN;
   const emphasized = rows.some(({ kind }) => kind === "difference") ? "difference" : "violation";
   const Drawings = forkHeadings === null ? WholeLadders : ForkedLadder;
   return (
@@ -55,7 +54,7 @@ export function Schedule({ current, forkHeadings, ...sizes }: ScheduleProps): Re
               style={{
                 minHeight:
                   Math.round(row.height * stretch) +
-                  (at === last && isStaggered ? NOTE_LINE_HEIGHT : 0),
+                  (at === last && isStaggered ? CAPTION_STAGGER : 0),
               }}
             />
           </li>
@@ -77,11 +76,12 @@ function WholeLadders({ width, ladderWidth, bottoms, ...common }: Sizes & RowEdg
   const left = width - SIDE_PADDING - ladderWidth;
   return (
     <>
-      <LadderDrawing {...common} ladder={edited} box={box} />
+      <LadderDrawing {...common} ladder={edited} {...box} />
       <LadderDrawing
         {...common}
         ladder={reference}
-        box={{ ...box, left }}
+        {...box}
+        left={left}
         fadedUntil={common.tops[forkRow] ?? 0}
       />
     </>
@@ -108,7 +108,9 @@ function ForkedLadder({
         <LadderDrawing
           {...common}
           ladder={edited}
-          box={{ ...right, top: 0, height: starts[forkRow] ?? 0 }}
+          {...right}
+          top={0}
+          height={starts[forkRow] ?? 0}
         />
       )}
       {heights.map((height, row) =>
@@ -120,7 +122,10 @@ function ForkedLadder({
                 {...common}
                 ladder={ladder}
                 from={starts[row]!}
-                box={{ ...right, left: side * right.left, top: tops[row]!, height }}
+                left={side * right.left}
+                top={tops[row]!}
+                width={ladderWidth}
+                height={height}
               />
             )),
       )}
