@@ -14,15 +14,19 @@ interface ActionableProps {
   readonly width: number;
   readonly height: number;
   readonly isRound?: boolean;
+  /** Replaces the menu as the effect of a click or Space. */
+  readonly onSelect?: (() => void) | undefined;
+  readonly isPressed?: boolean | undefined;
   readonly children: ReactNode;
 }
 
 /** Makes marks focusable, and opens their object's menu on a click, Enter or Space. */
 export function Actionable(props: ActionableProps): ReactNode {
-  const { of, label, isRound = false, children, ...area } = props;
+  const { of, label, isRound = false, onSelect, isPressed, children, ...area } = props;
   const { dispatch } = usePage();
   const { lit, brush } = useBrush(of);
   const open = ({ currentTarget }: { readonly currentTarget: Element }): void => {
+    if (onSelect !== undefined) return onSelect();
     const [kind, node = ""] = of.split(":");
     if (kind === "node" || kind === "disk") dispatch({ kind: "selectNode", node });
     // Open the menu beside the object, so that the object stays visible.
@@ -42,6 +46,7 @@ export function Actionable(props: ActionableProps): ReactNode {
       tabIndex={0}
       aria-haspopup="menu"
       aria-label={label}
+      aria-pressed={isPressed}
       onClick={open}
       onKeyDown={onKeyDown}
       {...brush}
