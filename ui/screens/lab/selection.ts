@@ -1,5 +1,5 @@
 import type { PageState, Selection } from "../../page.ts";
-import { plainText } from "@chronik/core/view";
+import { plainText } from "../../shared/glyph/Rich.tsx";
 
 export const NODE_SCENES = { log: "Log", ready: "Ready", disk: "Disk" } as const;
 
