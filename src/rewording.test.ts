@@ -9,7 +9,7 @@ import { SelectedScene } from "../ui/scenes/Scene.tsx";
 import type { SceneProps } from "../ui/scenes/scene.ts";
 import { sceneBox, SceneBoxContext } from "../ui/scenes/sceneBox.ts";
 import { TimePanel } from "../ui/controls/time/TimePanel.tsx";
-import { Lanes } from "../ui/controls/time/Lanes.tsx";
+import { AllEvents } from "../ui/screens/lab/why/AllEvents.tsx";
 import { initialState } from "./initialState.ts";
 import { loadLesson } from "./lessons/lessons.ts";
 import { Prompter } from "./session/prompter.ts";
@@ -43,7 +43,7 @@ function scramble<Value>(value: Value, field = ""): Value {
   return Object.fromEntries(entries) as Value;
 }
 
-/** The scene, the time bar and the lanes as markup, without their text. */
+/** The scene, the time bar and the space-time diagram as markup, without their text. */
 function drawing(world: WorldView, scene: SceneProps): string {
   const state = initialState(defaultOpening());
   const store = createStore(() => ({ ...state, world, branch: { ...state.branch, ...world.run } }));
@@ -51,7 +51,7 @@ function drawing(world: WorldView, scene: SceneProps): string {
   const parts = [
     createElement(SelectedScene, scene),
     createElement(TimePanel),
-    createElement(Lanes),
+    createElement(AllEvents),
   ];
   const boxed = createElement(SceneBoxContext, { value: sceneBox(1_000, 560) }, ...parts);
   return renderToStaticMarkup(createElement(PageProvider, { value: port }, boxed))

@@ -1,6 +1,6 @@
 import { TopBar } from "../../controls/bar/TopBar.tsx";
 import type { ScreenProps } from "../screenProps.ts";
-import { VerticalLanes } from "../../controls/time/VerticalLanes.tsx";
+import { AllEvents } from "./why/AllEvents.tsx";
 import { LogPanel } from "../../log/LogPanel.tsx";
 import { SidePanel } from "./SidePanel.tsx";
 import { Announcer } from "../../rail/Announcer.tsx";
@@ -31,7 +31,7 @@ export function PhoneLab({ dialog, onDialog, tab, onTab, choice, side }: ScreenP
           {tab === "Partitions" ? <SidePanel choice={side} /> : null}
           {tab === "Events" ? (
             <>
-              <VerticalLanes />
+              <AllEvents />
               <Events />
             </>
           ) : null}

@@ -100,8 +100,8 @@ function spansOf(
   ];
 }
 
-const isRoutine = ({ kind, heldAtUs, caption }: FlightView): boolean =>
-  heldAtUs === null && (kind === "heartbeat" || kind === "fetch" || caption === "");
+const isRoutine = ({ kind, heldAtUs, batch }: FlightView): boolean =>
+  heldAtUs === null && (kind === "heartbeat" || (kind === "fetch" && batch === undefined));
 
 function messagesOf(
   { flights, nowUs }: Drawn,
@@ -133,7 +133,8 @@ function messagesOf(
         fate: lostAtUs !== null ? "lost" : heldAtUs !== null ? "pending" : "arrived",
         fault: heldAtUs !== null ? "held" : isDuplicate ? "duplicate" : null,
         look: isFull ? "full" : at < SINGLE_MAX ? "thin" : "merged",
-        label: flight.caption,
+        // A vote's caption, such as "yes", means less than its glyph.
+        label: kind === "vote" || kind === "preVote" ? "" : flight.caption,
         title: flightLabel(flight),
         ref: `message:${id}`,
       };
