@@ -224,17 +224,12 @@ export class Player {
     }
   }
 
-  #mode(): PlaybackState["mode"] {
-    return this.#playback.getSnapshot().value as PlaybackState["mode"];
-  }
-
   #timeRuns(): boolean {
-    const mode = this.#mode();
-    return mode === "live" || mode === "replaying";
+    return this.#playback.getSnapshot().hasTag("runs");
   }
 
   #publish(): void {
-    const mode = this.#mode();
+    const mode = this.#playback.getSnapshot().value as PlaybackState["mode"];
     const { speed, inPast } = this.#playback.getSnapshot().context;
     const shown = this.#store.pending().playback;
     if (shown.mode === mode && shown.speed === speed && shown.inPast === inPast) return;

@@ -29,6 +29,11 @@ export interface PlaybackContext {
  */
 export const playbackMachine = setup({
   types: {} as { context: PlaybackContext; events: PlaybackEvent },
+  actions: {
+    notePosition: assign(({ event }) =>
+      event.type === "positionChanged" ? { inPast: event.inPast } : {},
+    ),
+  },
   guards: {
     inPast: ({ context }) => context.inPast,
     playsAfterScrub: ({ context }) => context.playsAfterScrub,
@@ -38,35 +43,23 @@ export const playbackMachine = setup({
   initial: "paused",
   context: { speed: SPEED_DEFAULT, inPast: false, playsAfterScrub: false },
   on: {
-    positionChanged: { actions: assign({ inPast: ({ event }) => event.inPast }) },
+    positionChanged: { actions: "notePosition" },
     setSpeed: { actions: assign({ speed: ({ event }) => clampSpeed(event.speed) }) },
     goLive: { target: ".live" },
     halt: { target: ".paused" },
     jump: { target: ".paused" },
     pause: { target: ".paused" },
+    scrubStart: { target: ".scrubbing", actions: assign({ playsAfterScrub: true }) },
   },
   states: {
     /** A transient state that resolves to `live` or `replaying`. */
     playing: {
       always: [{ guard: "inPast", target: "replaying" }, { target: "live" }],
     },
-    live: {
-      on: {
-        scrubStart: { target: "scrubbing", actions: assign({ playsAfterScrub: true }) },
-        positionChanged: {
-          target: "playing",
-          actions: assign({ inPast: ({ event }) => event.inPast }),
-        },
-      },
-    },
+    live: { tags: "runs", on: { positionChanged: { target: "playing", actions: "notePosition" } } },
     replaying: {
-      on: {
-        scrubStart: { target: "scrubbing", actions: assign({ playsAfterScrub: true }) },
-        positionChanged: {
-          target: "playing",
-          actions: assign({ inPast: ({ event }) => event.inPast }),
-        },
-      },
+      tags: "runs",
+      on: { positionChanged: { target: "playing", actions: "notePosition" } },
     },
     paused: {
       on: {
@@ -78,6 +71,7 @@ export const playbackMachine = setup({
       on: {
         // Scrubbing consists of jumps, so only releasing the pointer leaves this state.
         jump: {},
+        scrubStart: {},
         scrubEnd: [{ guard: "playsAfterScrub", target: "playing" }, { target: "paused" }],
       },
     },

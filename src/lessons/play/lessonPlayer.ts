@@ -261,8 +261,7 @@ export class LessonPlayer {
   }
 
   #isPlaying(): boolean {
-    const { value } = this.#parts.playback.getSnapshot();
-    return value === "live" || value === "replaying";
+    return this.#parts.playback.getSnapshot().hasTag("runs");
   }
 
   #change(part: Partial<Progress>): void {
