@@ -6,7 +6,7 @@ import { axisSpanUs, placeBands, placeLabels, placeMarks, runScale } from "./run
 describe("the time bar's axis", () => {
   test("starts at its minimum and grows in steps, with room after the run", () => {
     const spanOf = (seconds: number) => axisSpanUs(seconds * 1e6, 10e6) / 1e6;
-    expect([0, 4, 9.9, 14, 61, 7_200].map(spanOf)).toEqual([10, 10, 15, 15, 100, 10_000]);
+    expect([0, 4, 9.9, 14, 61, 7_200].map(spanOf)).toEqual([10, 10, 15, 15, 80, 8_000]);
   });
 
   test("converts between positions and times, clamped to the run", () => {
