@@ -28,7 +28,7 @@ import {
   millionEvents,
   timeOfEventUs,
 } from "./pageRuns.ts";
-import { measureScenes } from "./pageScenes.ts";
+import { measureLab, measureScenes } from "./pageScenes.ts";
 import { scrubAcross } from "./pageScrub.ts";
 import { servePage } from "./pageServer.ts";
 import type { PageServer } from "./pageServer.ts";
@@ -51,7 +51,7 @@ const EVENTS = 1_000_000;
 
 const USAGE = `Usage: npm run bench -- page [NAME...] [--quick] [--dist DIR] [--json]
 Builds the page and measures it in a headless Chromium.
-  NAME        load, story, scenes, workshop, calm, busy, heap or scrub (default: all)
+  NAME        load, story, scenes, lab, workshop, calm, busy, heap or scrub (default: all)
   --quick     watch the heap for one minute instead of ten
   --events N  number of events in the scrubbed run (default: 1000000)
   --dist DIR  measure an existing build
@@ -71,6 +71,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   load: ({ browser, server }) => measureLoad(browser, server),
   story: ({ browser, server }) => measureStory(browser, server.origin),
   scenes: ({ browser, server }) => measureScenes(browser, server.origin),
+  lab: ({ browser, server }) => measureLab(browser, server.origin),
   workshop: ({ browser, server }) => measureCounterexamples(browser, server.origin),
   calm: measureCalm,
   busy: measureBusy,
@@ -149,7 +150,7 @@ async function measureCalm({ browser, server }: Setting): Promise<readonly Figur
   await page.context().close();
   return [
     { what: "5 brokers: frames per second", value: fps, unit: "", min: 58 },
-    { what: "5 brokers: main thread busy", value: 100 * busyShare, unit: "%", max: 35 },
+    { what: "5 brokers: main thread busy", value: 100 * busyShare, unit: "%", max: 30 },
     { what: "5 brokers: CPU time per frame", value: frameCpuMs, unit: "ms" },
     { what: "5 brokers: frame time, p95", value: frameP95Ms, unit: "ms" },
     { what: "5 brokers: longest task", value: longestTaskMs, unit: "ms", max: 50 },

@@ -14,6 +14,25 @@ export function fiveBrokers(): Run {
   ]);
 }
 
+/** Three brokers with a producer and a processor, whose group and transactional id are "orders-to-bills". */
+export function everySubject(): Run {
+  return runOf({}, [
+    topic("orders", 3),
+    topic("bills", 3),
+    producer(2, "orders", { recordsPerSecond: 2, atUs: 4 * SECOND_US }),
+    {
+      atUs: 4 * SECOND_US,
+      kind: "startProcessor",
+      client: 3,
+      source: "orders",
+      topic: "bills",
+      transactionalId: "orders-to-bills",
+      transactionVersion: 2,
+      timeoutMs: 60_000,
+    },
+  ]);
+}
+
 /** Nine brokers, 100 partitions and slow links, so that about 200 messages are in flight. */
 export function hundredPartitions(): Run {
   return runOf(

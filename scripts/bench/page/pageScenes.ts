@@ -1,6 +1,7 @@
 import type { Browser } from "@playwright/test";
 import { median } from "d3-array";
-import { openWindow, slowDown } from "./pageBrowser.ts";
+import { openRun, openWindow, play, slowDown, watch } from "./pageBrowser.ts";
+import { everySubject, linkTo } from "./pageRuns.ts";
 import type { Figure } from "./pageTable.ts";
 
 /** The step of the course in which each scene is measured. */
@@ -35,6 +36,40 @@ export async function measureScenes(browser: Browser, origin: string): Promise<r
     }
     const what = `${scene} scene, CPU 4x slower: frames per second`;
     figures.push({ what, value: median(rates) ?? Number.NaN, unit: "", min: 55 });
+  }
+  return figures;
+}
+
+/** The values of the URL's `select` parameter that open each scene in the Lab. */
+const SELECTIONS = [
+  "log:n1",
+  "ready:n1",
+  "disk:n1",
+  "partition:orders-0",
+  "group:orders-to-bills",
+  "transaction:orders-to-bills",
+  "messages",
+];
+const LAB_AT_US = 15_000_000;
+const LAB_WATCH_MS = 5_000;
+
+/** Measures the Lab with each kind of selection, on a slow computer. */
+export async function measureLab(browser: Browser, origin: string): Promise<readonly Figure[]> {
+  const figures: Figure[] = [];
+  for (const selection of SELECTIONS) {
+    const page = await openWindow(browser, { serviceWorkers: "block" });
+    const link = linkTo(everySubject(), LAB_AT_US).replace("?", `?select=${selection}&`);
+    await openRun(page, `${origin}/${link}`, LAB_AT_US);
+    await play(page);
+    await slowDown(page);
+    await page.waitForTimeout(2_000);
+    const { fps } = await watch(page, LAB_WATCH_MS);
+    // The page falls back to the overview if the object does not exist.
+    if (!page.url().includes(`select=${selection}`))
+      throw new Error(`The Lab did not keep the selection "${selection}".`);
+    await page.context().close();
+    const what = `Lab with ${selection}, CPU 4x slower: frames per second`;
+    figures.push({ what, value: fps, unit: "", min: 55 });
   }
   return figures;
 }

@@ -16,7 +16,7 @@ export async function measureStory(browser: Browser, origin: string): Promise<re
     await slowed(browser, origin, { what: "Story, CPU 4x slower: frames per second", min: 55 }),
     await slowed(browser, `${origin}/?seed=1042`, {
       what: "Lab, CPU 4x slower: frames per second",
-      min: 30,
+      min: 55,
     }),
   ];
 }
