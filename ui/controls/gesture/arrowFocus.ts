@@ -5,27 +5,27 @@ const OBJECTS = "[data-ref][tabindex]";
 const ROW_HALF_HEIGHT = 8;
 
 /**
- * In a drawing, arrow keys move the focus between objects, and Home and End move it to the ends of the row.
+ * In a drawing or on the board, arrow keys move the focus between objects, and Home and End move it to the ends of the row.
  * In a list of buttons, Up and Down move it by one. Returns true if the key was handled.
  */
 export function moveFocus(event: KeyboardEvent): boolean {
   const { target, key } = event;
-  const next =
-    target instanceof SVGElement
-      ? nextObject(target, key)
-      : target instanceof HTMLElement
-        ? nextInList(target, key)
-        : null;
+  if (!(target instanceof Element)) return false;
+  const drawing = target instanceof SVGElement ? target.ownerSVGElement : target.closest(".board");
+  const next = drawing === null ? nextInList(target, key) : nextObject(drawing, target, key);
   if (next === null) return false;
   event.preventDefault();
   next.focus();
   return true;
 }
 
-function nextObject(target: SVGElement, key: string): SVGElement | null {
-  const drawing = target.ownerSVGElement;
-  if (drawing === null || !target.matches(OBJECTS)) return null;
-  const others = [...drawing.querySelectorAll<SVGElement>(OBJECTS)].filter((one) => one !== target);
+type Focusable = SVGElement | HTMLElement;
+
+function nextObject(drawing: Element, target: Element, key: string): Focusable | null {
+  if (!target.matches(OBJECTS)) return null;
+  const others = [...drawing.querySelectorAll<Focusable>(OBJECTS)].filter(
+    (one) => one !== target && one.getClientRects().length > 0,
+  );
   const spots = others.map(spotOf);
   const from = spotOf(target);
   switch (key) {
@@ -43,7 +43,7 @@ function nextObject(target: SVGElement, key: string): SVGElement | null {
   }
 }
 
-const at = (elements: readonly SVGElement[], index: number | null): SVGElement | null =>
+const at = (elements: readonly Focusable[], index: number | null): Focusable | null =>
   index === null ? null : (elements[index] ?? null);
 
 function spotOf(element: Element): Spot {
@@ -63,7 +63,7 @@ function endOfRow(from: Spot, spots: readonly Spot[], side: 1 | -1): number | nu
   return best;
 }
 
-function nextInList(target: HTMLElement, key: string): HTMLElement | null {
+function nextInList(target: Element, key: string): HTMLElement | null {
   if (key !== "ArrowDown" && key !== "ArrowUp") return null;
   const item = target.closest("li");
   const next = key === "ArrowDown" ? item?.nextElementSibling : item?.previousElementSibling;

@@ -1,13 +1,12 @@
 import type { RequestView } from "@chronik/core/view";
 import { memo, useRef } from "react";
+import type { ReactNode } from "react";
 import { useBrush } from "../../shared/brush.ts";
 import { MessageGlyph } from "../../shared/glyph/MessageGlyph.tsx";
 import { useReadout } from "../../shared/hooks/useMotion.ts";
-import { useLayout } from "../../shared/layout.ts";
 import { usePage, useView } from "../../pageContext.ts";
 import { setText } from "../../shared/setText.ts";
 import { spanText } from "../../shared/timeText.ts";
-import { useSize } from "../../shared/hooks/useSize.ts";
 import { pendingOf, reasonText } from "./pendingText.ts";
 import { hasFailed, requestRows } from "./requestRows.ts";
 import type { RequestRow } from "./requestRows.ts";
@@ -15,20 +14,28 @@ import { requestTitle, responseText } from "./requestText.ts";
 
 const NO_REQUESTS: readonly RequestView[] = [];
 const SHOWN_MAX = 12;
-const ROW = 20;
 
-/** The latest requests, newest first, each with its response or error. */
-export function Requests() {
+/** The latest requests, newest first. */
+export function useRequestRows(): readonly RequestRow[] {
   const requests = useView((state) => state.world?.requests ?? NO_REQUESTS);
-  const newest = requestRows(requests).slice(0, SHOWN_MAX);
-  const [box, size] = useSize<HTMLElement>({ width: 456, height: ROW });
-  // Show whole rows only, because a clipped row looks like a bug.
-  const maxHeight = Math.max(1, Math.floor(size.height / ROW)) * ROW;
-  const isPhone = useLayout() === "phone";
+  return requestRows(requests).slice(0, SHOWN_MAX);
+}
+
+/** A request's response, or what its partition leader waits for; null if neither is known yet. */
+export function useOutcomeText(request: RequestView): string | null {
+  return useView((state) => {
+    const pending = pendingOf(state, request);
+    const partition = state.world?.partitions[request.target] ?? null;
+    return responseText(request) ?? (pending === null ? null : reasonText(pending, partition));
+  });
+}
+
+/** The latest requests, each with its response or error. */
+export function Requests(): ReactNode {
   return (
-    <section className="requests" aria-label="Requests" ref={box}>
-      <ul style={isPhone ? undefined : { maxHeight }}>
-        {newest.map((row) => (
+    <section className="requests" aria-label="Requests">
+      <ul>
+        {useRequestRows().map((row) => (
           <Request key={row.request.id} {...row} />
         ))}
       </ul>
@@ -39,11 +46,7 @@ export function Requests() {
 const Request = memo(function Request({ request, attempts, wasRetried }: RequestRow) {
   const { dispatch } = usePage();
   const { lit, brush } = useBrush(`request:${request.id}`);
-  const pending = useView((state) => pendingOf(state, request));
-  const partition = useView(({ world }) =>
-    pending === null ? null : (world?.partitions[pending.partition] ?? null),
-  );
-  const text = responseText(request) ?? (pending === null ? null : reasonText(pending, partition));
+  const text = useOutcomeText(request);
   const failed = hasFailed(request);
   return (
     <li className={`request ${wasRetried ? "retried" : ""} ${lit ? "lit" : ""}`} {...brush}>

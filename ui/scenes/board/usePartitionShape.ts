@@ -4,7 +4,7 @@ import { useView } from "../../pageContext.ts";
 
 /**
  * Selects a partition but ignores updates that only advance its logs. Such updates are continuous under
- * traffic, and the matrix does not show them.
+ * traffic, and a slim column does not show them.
  */
 export function usePartitionShape(name: string): PartitionView | undefined {
   const last = useRef<PartitionView | undefined>(undefined);
@@ -26,6 +26,9 @@ function sameShape(a: PartitionView, b: PartitionView): boolean {
     a.belowMinIsr === b.belowMinIsr &&
     a.offline === b.offline &&
     a.mode === b.mode &&
+    a.lastChange === b.lastChange &&
+    a.partitionEpoch === b.partitionEpoch &&
+    a.replicaLogs.every((log, at) => log.alive === b.replicaLogs[at]?.alive) &&
     a.minInsyncReplicas === b.minInsyncReplicas
   );
 }

@@ -1,0 +1,128 @@
+import type { CSSProperties, ReactNode } from "react";
+import { usePage, useView } from "../../pageContext.ts";
+import { useList } from "../../shared/hooks/useList.ts";
+import { useSize } from "../../shared/hooks/useSize.ts";
+import { ClientRows, HiddenRequests, ProducerRow } from "./Clients.tsx";
+import { entrySentence, logSentence, partitionSentence, readySentence } from "./labels.ts";
+import { Logs, Nodes } from "./Logs.tsx";
+import { Partitions } from "./Partitions.tsx";
+import { Readies } from "./Readies.tsx";
+import { usePartitionShape } from "./usePartitionShape.ts";
+
+const PARTS = ["log", "ready", "partitions", "requests"] as const;
+export type BoardPart = (typeof PARTS)[number];
+
+/** With more brokers or partitions than this, the board is compact. */
+const ROOMY_MAX = 3;
+/** With more partitions, the Ready column gives up its width. */
+const FEW_MAX = 12;
+const WIDE_MIN = 740;
+
+/** The overview: a row per broker with its log and its Ready, and a column per partition. */
+export function Board({ parts = PARTS }: { readonly parts?: readonly BoardPart[] }): ReactNode {
+  const nodes = useList(({ world }) => world?.nodeNames ?? []);
+  const partitions = useList(({ world }) => world?.partitionNames ?? []);
+  const [box, { width }] = useSize<HTMLDivElement>({ width: WIDE_MIN, height: 0 });
+  const has = (part: BoardPart): boolean => parts.includes(part);
+  const columns = parts.filter((part) => part !== "requests");
+  const isCompact = nodes.length > ROOMY_MAX || partitions.length > ROOMY_MAX;
+  const isNarrow = width < (WIDE_MIN * (columns.length + 1)) / 4;
+  const isFull = !isCompact && !isNarrow;
+  const classes = [
+    "board",
+    isFull ? "is-full" : "is-tight",
+    isCompact && "is-compact",
+    partitions.length > FEW_MAX && "is-crowded",
+    isNarrow && "is-narrow",
+    (isNarrow || columns.length < 3) && "is-stacked",
+  ];
+  const tracks = ["nodes", ...PARTS.filter((part) => part !== "requests" && has(part))];
+  const style = {
+    "--rows": Math.max(1, nodes.length),
+    "--tracks": tracks.map((name) => `var(--${name}-track)`).join(" "),
+  } as CSSProperties;
+  return (
+    <div className={classes.filter(Boolean).join(" ")} style={style} ref={box}>
+      <div className="board-grid">
+        {has("log") || has("ready") ? (
+          <h2 className="board-title" style={{ gridColumnEnd: has("partitions") ? -2 : -1 }}>
+            <b>Raft</b> metadata
+          </h2>
+        ) : null}
+        <Nodes nodes={nodes} />
+        {has("log") ? (
+          <Logs nodes={nodes} count={isNarrow ? 3 : isFull ? 4 : 5} isFull={isFull} />
+        ) : null}
+        {has("ready") ? <Readies nodes={nodes} /> : null}
+        {has("partitions") ? (
+          <Partitions nodes={nodes} names={partitions} isCompact={isCompact} isFull={isFull} />
+        ) : null}
+        {has("partitions") && !isFull && partitions.length > 0 && columns.length > 1 ? (
+          <p className="board-figures" aria-hidden="true">
+            <span>ISR size</span>
+            <span>High watermark</span>
+          </p>
+        ) : null}
+        {has("requests") ? (
+          <>
+            <ProducerRow />
+            <ClientRows />
+          </>
+        ) : null}
+      </div>
+    </div>
+  );
+}
+
+/** The board's regions as text, so that a screen reader keeps the overview while something is selected. */
+export function HiddenBoard({ parts }: { readonly parts: readonly BoardPart[] }): ReactNode {
+  const nodes = useList(({ world }) => world?.nodeNames ?? []);
+  const partitions = useList(({ world }) => world?.partitionNames ?? []);
+  const contents: Readonly<Record<BoardPart, readonly [string, ReactNode]>> = {
+    log: ["Log", nodes.map((node) => <HiddenLog key={node} node={node} />)],
+    ready: ["Ready", nodes.map((node) => <HiddenReady key={node} node={node} />)],
+    partitions: [
+      "Partitions",
+      partitions.map((name) => <HiddenPartition key={name} name={name} />),
+    ],
+    requests: ["Requests", <HiddenRequests key="requests" />],
+  };
+  return parts.map((part) => (
+    <section key={part} className="hidden-text board-hidden" aria-label={contents[part][0]}>
+      {contents[part][1]}
+    </section>
+  ));
+}
+
+function HiddenLog({ node }: { readonly node: string }): ReactNode {
+  const row = useView(({ world }) => world?.logs[node]);
+  if (row === undefined) return null;
+  return (
+    <div role="group" aria-label={logSentence(row)}>
+      {row.cells.map((cell) => (
+        <div key={cell.index} role="img" aria-label={entrySentence(node, cell)} />
+      ))}
+    </div>
+  );
+}
+
+function HiddenReady({ node }: { readonly node: string }): ReactNode {
+  const ready = useView(({ world }) => world?.readies[node]);
+  return ready === undefined ? null : <p>{readySentence(ready)}</p>;
+}
+
+function HiddenPartition({ name }: { readonly name: string }): ReactNode {
+  const { dispatch } = usePage();
+  const partition = usePartitionShape(name);
+  if (partition === undefined) return null;
+  return (
+    <button
+      type="button"
+      tabIndex={-1}
+      aria-label={partitionSentence(partition)}
+      onClick={() =>
+        dispatch({ kind: "select", selection: { kind: "partition", partition: name } })
+      }
+    />
+  );
+}

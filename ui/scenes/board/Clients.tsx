@@ -1,0 +1,173 @@
+import { formatList } from "@chronik/core/base";
+import type { GroupView, RequestView, WorldView } from "@chronik/core/view";
+import { memo } from "react";
+import type { ReactNode } from "react";
+import { WhyButton } from "../../controls/WhyButton.tsx";
+import { usePage, useView } from "../../pageContext.ts";
+import { pendingOf } from "../../panels/request/pendingText.ts";
+import { hasFailed } from "../../panels/request/requestRows.ts";
+import type { RequestRow } from "../../panels/request/requestRows.ts";
+import { useOutcomeText, useRequestRows } from "../../panels/request/Requests.tsx";
+import { requestName, requestTitle, shortResponseText } from "../../panels/request/requestText.ts";
+import { countText } from "../../shared/countText.ts";
+import { useList } from "../../shared/hooks/useList.ts";
+import { Choice } from "./marks.tsx";
+import { SentTile } from "./PartitionColumn.tsx";
+
+/** The producer and its newest request. The earlier requests are listed only for screen readers. */
+export const ProducerRow = memo(function ProducerRow(): ReactNode {
+  const [newest, ...earlier] = useRequestRows();
+  const running = useView(
+    ({ world }) => world?.clients.filter(({ kind }) => kind === "producer").length ?? 0,
+  );
+  return (
+    <section className="board-producer" aria-label="Requests">
+      <Choice
+        of="client:c1"
+        selects={{ kind: "requests" }}
+        className="board-pill"
+        title="Show all requests"
+        tabIndex={0}
+      >
+        {running > 1 ? `${running} producers` : "Producer"}
+      </Choice>
+      {newest === undefined ? null : (
+        <>
+          <ul>
+            <li>
+              <Newest {...newest} />
+            </li>
+            {earlier.map((row) => (
+              <li key={row.request.id} className="hidden-text">
+                <RequestText {...row} />
+              </li>
+            ))}
+          </ul>
+          <WhyButton subject={`request:${newest.request.id}`} fact={requestTitle(newest.request)} />
+        </>
+      )}
+    </section>
+  );
+});
+
+export function HiddenRequests(): ReactNode {
+  return (
+    <ul>
+      {useRequestRows().map((row) => (
+        <li key={row.request.id}>
+          <RequestText {...row} />
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+const RequestText = memo(function RequestText({
+  request,
+  attempts,
+  wasRetried,
+}: RequestRow): ReactNode {
+  const title = wasRetried ? `${attempts} via ${request.to}` : requestTitle(request);
+  const retry = wasRetried || attempts === "" ? "" : ` (${attempts})`;
+  return `${title}${retry}: ${useOutcomeText(request) ?? "waiting"}`;
+});
+
+function Newest(row: RequestRow): ReactNode {
+  const { request } = row;
+  const { dispatch } = usePage();
+  const record = useView(({ world }) => world?.sent.find(({ id }) => id === request.operation));
+  const awaited = useList((state) => pendingOf(state, request)?.waitsFor ?? []);
+  const isBad = record?.isLost === true || hasFailed(request);
+  const outcome = record?.isLost ? `${record.state}, then lost` : outcomeOf(request, awaited);
+  const inspect = (): void => {
+    dispatch({ kind: "select", selection: { kind: "requests" } });
+    dispatch({ kind: "inspect", what: { kind: "request", id: request.id } });
+  };
+  return (
+    <Choice
+      of={`request:${request.id}`}
+      selects={{ kind: "requests" }}
+      className="board-request"
+      onClick={inspect}
+    >
+      <span className="hidden-text">
+        <RequestText {...row} />
+      </span>
+      <span aria-hidden="true">
+        {record === undefined ? null : <SentTile record={record} />}
+        <span className={isBad ? "cut-short tone-bad" : "cut-short"} title={outcome}>
+          {record === undefined ? `${requestName({ ...request, to: "" })}: ${outcome}` : outcome}
+        </span>
+        {request.acks === null ? null : <code>acks={request.acks}</code>}
+      </span>
+    </Choice>
+  );
+}
+
+function outcomeOf(request: RequestView, awaited: readonly string[]): string {
+  const { kind, state, acks, to } = request;
+  if (state === "waiting") return `waits for ${awaited.length === 0 ? to : formatList(awaited)}`;
+  if (kind === "produce" && state === "ok")
+    return acks === "0" ? `sent to ${to}` : `acknowledged by ${to}`;
+  return request.errorName ?? shortResponseText(request) ?? "";
+}
+
+/** A row per consumer group and transactional id. */
+export const ClientRows = memo(function ClientRows(): ReactNode {
+  const groups = useList(({ world }) => [...new Set(world?.groups.map(({ name }) => name))]);
+  const ids = useList(({ world }) => {
+    const { ids: logged = [], producers = [] } = world?.transactions ?? {};
+    return [
+      ...new Set([...producers.map((one) => one.transactionalId), ...logged.map(({ id }) => id)]),
+    ];
+  });
+  if (groups.length + ids.length === 0) return null;
+  return (
+    <div className="board-clients">
+      {groups.map((group, at) => (
+        <Choice
+          key={group}
+          of={`group:${group}`}
+          selects={{ kind: "group", group }}
+          tabIndex={at === 0 ? 0 : -1}
+        >
+          <span className="board-pill cut-short">Group {group}</span>
+          <Status of={(world) => groupText(world.groups.find(({ name }) => name === group))} />
+        </Choice>
+      ))}
+      {ids.map((id, at) => (
+        <Choice
+          key={id}
+          of={`transaction:${id}`}
+          selects={{ kind: "transaction", transactionalId: id }}
+          tabIndex={at + groups.length === 0 ? 0 : -1}
+        >
+          <span className="board-pill cut-short">Transaction {id}</span>
+          <Status of={(world) => transactionText(world, id)} />
+        </Choice>
+      ))}
+    </div>
+  );
+});
+
+function Status({ of }: { readonly of: (world: WorldView) => string }): ReactNode {
+  return (
+    <span className="cut-short">{useView(({ world }) => (world === null ? "" : of(world)))}</span>
+  );
+}
+
+function groupText(group: GroupView | undefined): string {
+  if (group === undefined) return "";
+  const { state, members, offsets, coordinator } = group;
+  const lag = offsets.reduce((sum, offset) => sum + offset.lag, 0);
+  const size = members.length === 1 ? "1 member" : `${members.length} members`;
+  return `${state}, ${size}, lag ${countText(lag)}, coordinator ${coordinator}`;
+}
+
+function transactionText({ transactions }: WorldView, id: string): string {
+  const logged = transactions?.ids.find((one) => one.id === id);
+  const last = logged?.states.at(-1);
+  if (last === undefined) return "starting";
+  const state = last.state.replace(/(?<=.)[A-Z]/g, " $&").toLowerCase();
+  return `${state}, epoch ${last.producerEpoch}, coordinator ${logged?.coordinator ?? "unknown"}`;
+}

@@ -1,0 +1,322 @@
+import type { LogCellView, LogRowView, WorldView } from "@chronik/core/view";
+import { memo, useMemo } from "react";
+import type { CSSProperties, ReactNode } from "react";
+import { WhyButton } from "../../controls/WhyButton.tsx";
+import { useView } from "../../pageContext.ts";
+import { useBrush } from "../../shared/brush.ts";
+import { countText } from "../../shared/countText.ts";
+import { Drawing } from "../../shared/glyph/Icon.tsx";
+import type { CellLook } from "../marks/Cell.tsx";
+import { conditionOf } from "../marks/condition.ts";
+import { RaftNode } from "../marks/RaftNode.tsx";
+import { entrySentence, logSentence, snapshotText } from "./labels.ts";
+import { collapsedColumns, edgeOf, lastColumns, termAt } from "./logColumns.ts";
+import type { LogColumn } from "./logColumns.ts";
+import { Choice, RECENT_US, Tile, useSelect } from "./marks.tsx";
+
+const CYLINDER = ["M2.5 4c0-2.4 11-2.4 11 0s-11 2.4-11 0v8c0 2.4 11 2.4 11 0V4"];
+
+/** The rows' heads: each broker and its disk. */
+export const Nodes = memo(function Nodes({
+  nodes,
+}: {
+  readonly nodes: readonly string[];
+}): ReactNode {
+  return (
+    <div className="board-part board-nodes">
+      <div className="board-head" aria-hidden="true">
+        <span className="board-indexes">index</span>
+      </div>
+      {nodes.map((node, at) => (
+        <div key={node} className="board-row">
+          <Choice
+            of={`node:${node}`}
+            selects={{ kind: "log", node }}
+            className="board-node"
+            aria-label={`Log of ${node}`}
+            tabIndex={at === 0 ? 0 : -1}
+          >
+            <NodeMark node={node} />
+          </Choice>
+          <Choice
+            of={`disk:${node}`}
+            selects={{ kind: "disk", node }}
+            className="board-disk"
+            aria-label={`Disk of ${node}`}
+            title={`Disk of ${node}`}
+          >
+            <Drawing shape={CYLINDER} />
+          </Choice>
+        </div>
+      ))}
+    </div>
+  );
+});
+
+function NodeMark({ node }: { readonly node: string }): ReactNode {
+  const role = useView(({ world }) => world?.nodes[node]?.role ?? "follower");
+  const term = useView(({ world }) => world?.nodes[node]?.term);
+  const condition = useView(({ world }) =>
+    world?.nodes[node] ? conditionOf(world.nodes[node]) : "down",
+  );
+  return (
+    <svg viewBox="-22 -22 44 44" aria-hidden="true">
+      <RaftNode x={0} y={0} radius={22} name={node} role={role} term={term} condition={condition} />
+    </svg>
+  );
+}
+
+interface LogsProps {
+  readonly nodes: readonly string[];
+  /** The number of columns. */
+  readonly count: number;
+  /** Whether there is room for the whole log, the commit flag and the terms' names. */
+  readonly isFull: boolean;
+}
+
+/** The metadata log of every broker, in shared columns. */
+export const Logs = memo(function Logs({ nodes, count, isFull }: LogsProps): ReactNode {
+  const logs = useView(({ world }) => world?.logs);
+  const leader = useView(({ world }) => world?.summary.leader ?? null);
+  const commit = useView(({ world }) => world?.summary.commit ?? 0);
+  const isAlone = useView(({ world }) => world?.nodes[nodes[0] ?? ""]?.membership === "standalone");
+  const rows = nodes.flatMap((node) => logs?.[node] ?? []);
+  const last = Math.max(0, ...rows.map((row) => row.tornIndex ?? row.lastIndex));
+  const longest = rows.toSorted((a, b) => b.lastIndex - a.lastIndex)[0];
+  const guide = logs?.[leader ?? ""] ?? longest;
+  const columns = useMemo(
+    () => (isFull ? collapsedColumns(last, guide) : lastColumns(last, count)),
+    [isFull, last, guide, count],
+  );
+  const newest = guide?.lastIndex ?? 0;
+  return (
+    <section
+      className="board-part board-logs offers-why"
+      aria-label="Log"
+      style={{ "--columns": count } as CSSProperties}
+    >
+      <div className="board-head">
+        <div className="board-name">
+          <h3>Log</h3>
+          {newest === 0 ? null : (
+            <WhyButton
+              subject={`entry:${newest}`}
+              fact={`Entry ${newest} is ${newest > commit ? "not " : ""}committed`}
+            />
+          )}
+        </div>
+        {isFull && last > 0 ? (
+          <span className="board-flag" style={edge(columns, commit)}>
+            <span>Commit</span> <b>{countText(commit)}</b>
+          </span>
+        ) : null}
+        <div className="board-indexes" aria-hidden="true">
+          {columns.map((column) => (
+            <span key={column.to}>{rangeText(column)}</span>
+          ))}
+        </div>
+      </div>
+      {rows.map((row) => (
+        <Row
+          key={row.node}
+          row={row}
+          columns={columns}
+          namesTerms={isFull && row === guide}
+          emptyText={isAlone ? "No Raft log" : "empty"}
+        />
+      ))}
+      <p className="board-commit">
+        {isFull || last === 0 ? null : (
+          <span>
+            Commit <b>{countText(commit)}</b>
+          </span>
+        )}
+        <Quorum />
+      </p>
+    </section>
+  );
+});
+
+/** How far the leader's newest entry is from a majority. */
+function Quorum(): ReactNode {
+  const quorum = useView(({ world }) => world?.quorum ?? null);
+  const hasLied = useView(({ world }) =>
+    quorum?.holders.some(({ node }) => world?.nodes[node]?.hasDiskLied),
+  );
+  if (quorum === null) return null;
+  const { index, holders, needed } = quorum;
+  const disks = holders.filter(({ state }) => state === "disk").length;
+  const text = `Entry ${index} is ${hasLied ? "reportedly " : ""}on ${disks} ${disks === 1 ? "disk" : "disks"} and needs ${needed}`;
+  return (
+    <span className="board-quorum" data-ref={`entry:${index}`}>
+      {text}
+    </span>
+  );
+}
+
+const edge = (columns: readonly LogColumn[], index: number): CSSProperties =>
+  ({ "--edge": edgeOf(columns, index) }) as CSSProperties;
+
+function rangeText({ from, to }: LogColumn): string {
+  if (from === to) return countText(to);
+  return to < 100 ? `${from}–${to}` : `≤${countText(to)}`;
+}
+
+interface RowProps {
+  readonly row: LogRowView;
+  readonly columns: readonly LogColumn[];
+  readonly namesTerms: boolean;
+  readonly emptyText: string;
+}
+
+function Row({ row, columns, namesTerms, emptyText }: RowProps): ReactNode {
+  const { node, lastIndex } = row;
+  const select = useSelect();
+  const truncation = useView(({ world }) => recentTruncation(row, world));
+  const hasSnapshot = useView(({ world }) => world?.writtenLogs[node]?.snapshot != null);
+  const first = columns[0]?.from ?? 1;
+  const isOutside = lastIndex < first && row.tornIndex !== first;
+  const hasColumn = ({ index }: LogCellView): boolean =>
+    columns.some(({ from, to }) => from === index && to === index);
+  // The node's mark already shows that it is down.
+  const isNoted = row.noteTone !== "plain" && (row.appliedKnown || row.tornIndex !== null);
+  const note = truncation === null ? (isNoted ? row.note : null) : `truncated from ${truncation}`;
+  return (
+    <div
+      className={row.appliedKnown ? "board-row" : "board-row is-down"}
+      role="group"
+      aria-label={logSentence(row)}
+      onClick={() => select({ kind: "log", node })}
+      onKeyDown={({ key }) => key === "Enter" && select({ kind: "log", node })}
+    >
+      {row.cells
+        .filter((cell) => !hasColumn(cell))
+        .map((cell) => (
+          <span
+            key={cell.index}
+            className="hidden-text"
+            role="img"
+            aria-label={entrySentence(node, cell)}
+          />
+        ))}
+      {isOutside ? (
+        <span className="board-aside">
+          {lastIndex === 0 ? emptyText : `ends at ${countText(lastIndex)}`}
+        </span>
+      ) : (
+        <div className="board-entries">
+          {columns.map((column) => (
+            <Entries key={column.to} row={row} column={column} />
+          ))}
+          {hasSnapshot ? <Snapshot node={node} columns={columns} /> : null}
+        </div>
+      )}
+      {isOutside ? null : (
+        <i
+          className={row.commit < first - 1 ? "board-line is-dotted" : "board-line"}
+          style={edge(columns, row.commit)}
+        />
+      )}
+      {note === null ? null : (
+        <span className={`board-note tone-${truncation === null ? row.noteTone : "bad"}`}>
+          {note}
+        </span>
+      )}
+      {namesTerms && note === null ? <Terms row={row} columns={columns} /> : null}
+    </div>
+  );
+}
+
+/** The first index that a leader has just overwritten, or null. */
+function recentTruncation({ history }: LogRowView, world: WorldView | null): number | null {
+  const { atUs = -Infinity, fromIndex = null } = history?.truncation ?? {};
+  return (world?.nowUs ?? 0) - atUs < RECENT_US ? fromIndex : null;
+}
+
+/** A node's part of one column: an entry, or a run of entries that is labeled with its last term. */
+function Entries({
+  row,
+  column,
+}: {
+  readonly row: LogRowView;
+  readonly column: LogColumn;
+}): ReactNode {
+  const { from } = column;
+  const to = Math.min(column.to, row.lastIndex);
+  const { lit, brush } = useBrush(`entry:${Math.max(from, to)}`);
+  if (to < from) {
+    if (row.tornIndex !== from) return <span />;
+    const label = `entry ${from} is torn and will be truncated on restart`;
+    return (
+      <Tile look="lost" hue={row.tornTerm} role="img" aria-label={label} title={label} {...brush}>
+        {row.tornTerm}
+      </Tile>
+    );
+  }
+  const isCompacted = to <= row.snapshotIndex;
+  const term = isCompacted ? 0 : termAt(row, to);
+  const look: CellLook =
+    to > row.persistedIndex ? "unsynced" : row.appliedKnown && term > 0 ? "solid" : "pale";
+  const cell = from === column.to ? row.cells.find(({ index }) => index === to) : undefined;
+  const label = cell === undefined ? null : entrySentence(row.node, cell);
+  const share = (to - from + 1) / (column.to - from + 1);
+  return (
+    <Tile
+      look={look}
+      hue={term === 0 ? "ink" : term}
+      className={`${lit ? "lit" : ""} ${row.stranded.includes(to) ? "is-stranded" : ""}`}
+      style={share < 1 ? { width: `calc(${share * 100}% - var(--gap))` } : undefined}
+      title={label ?? `entries ${from} to ${to}${isCompacted ? ", in a snapshot" : ""}`}
+      {...(label === null
+        ? { "aria-hidden": true }
+        : { role: "img", "aria-label": label, tabIndex: -1 })}
+      {...brush}
+    >
+      {isCompacted ? "S" : term === 0 ? "…" : `${isOneTerm(row, from, to) ? "" : "≤"}${term}`}
+    </Tile>
+  );
+}
+
+const isOneTerm = (row: LogRowView, from: number, to: number): boolean =>
+  termAt(row, to) === 1 || termAt(row, from) === termAt(row, to);
+
+/** A bar under the entries that the node's snapshot covers. */
+function Snapshot({
+  node,
+  columns,
+}: {
+  readonly node: string;
+  readonly columns: readonly LogColumn[];
+}): ReactNode {
+  const log = useView(({ world }) => world?.writtenLogs[node]);
+  if (log?.snapshot == null) return null;
+  const label = `${node}’s snapshot: ${snapshotText(log)}`;
+  return (
+    <span
+      className="board-snapshot"
+      role="img"
+      aria-label={label}
+      title={label}
+      style={edge(columns, log.snapshot.index)}
+    />
+  );
+}
+
+/** Names the terms under one log, which explains the numbers in all of them. */
+function Terms({ row, columns }: Pick<RowProps, "row" | "columns">): ReactNode {
+  const terms = columns.map(({ from, to }) => (isOneTerm(row, from, to) ? termAt(row, to) : 0));
+  return (
+    <div className="board-note board-terms" aria-hidden="true">
+      {[...new Set(terms)]
+        .filter((term) => term > 0)
+        .map((term) => (
+          <span
+            key={term}
+            style={{ gridColumn: `${terms.indexOf(term) + 1} / ${terms.lastIndexOf(term) + 2}` }}
+          >
+            term {term}
+          </span>
+        ))}
+    </div>
+  );
+}

@@ -1,0 +1,264 @@
+import type { PartitionView, RecordView, ReplicaLogView, SentRecordView } from "@chronik/core/view";
+import { memo } from "react";
+import type { ReactNode } from "react";
+import { WhyButton } from "../../controls/WhyButton.tsx";
+import { useView } from "../../pageContext.ts";
+import { countText } from "../../shared/countText.ts";
+import { Icon } from "../../shared/glyph/Icon.tsx";
+import { useList } from "../../shared/hooks/useList.ts";
+import type { CellLook } from "../marks/Cell.tsx";
+import { Pennant } from "../marks/Pennant.tsx";
+import { nodeSet, partitionSentence, replicaSentence } from "./labels.ts";
+import { Choice, RECENT_US, recordText, Tile, useSelect } from "./marks.tsx";
+
+type Note = readonly [tone: "plain" | "warn" | "bad", text: string];
+
+interface ColumnProps {
+  readonly name: string;
+  readonly nodes: readonly string[];
+  readonly isFirst: boolean;
+  /** Whether there is room for the high watermark's flag and the ISR's members. */
+  readonly isFull: boolean;
+}
+
+/** A partition's replicas, each with the two records below the high watermark and the one above it. */
+export const PartitionColumn = memo(function PartitionColumn(props: ColumnProps): ReactNode {
+  const { name, nodes, isFirst, isFull } = props;
+  const select = useSelect();
+  const partition = useView(({ world }) => world?.partitions[name]);
+  const lostCount = useView(
+    ({ world }) => world?.losses.filter((one) => one.partition === name).length ?? 0,
+  );
+  const changed = useView(({ world }) => {
+    const change = world?.partitions[name]?.lastChange;
+    return change !== undefined && (world?.nowUs ?? 0) - change.atUs < RECENT_US
+      ? change.node
+      : null;
+  });
+  if (partition === undefined) return null;
+  const { highWatermark, replicaLogs, isr } = partition;
+  const selection = { kind: "partition", partition: name } as const;
+  const offsets = [highWatermark - 2, highWatermark - 1, highWatermark];
+  const end = Math.max(highWatermark, ...replicaLogs.map((log) => log.logEndOffset));
+  const [tone, note] = partitionNote(partition, lostCount);
+  return (
+    <div
+      className="board-column board-area"
+      role="group"
+      aria-label={`${name}, high watermark ${highWatermark}`}
+      data-ref={`partition:${name}`}
+      onClick={({ target }) => (target as Element).closest("button") === null && select(selection)}
+    >
+      <div className="board-head">
+        <Choice
+          of={`partition:${name}`}
+          selects={selection}
+          className="board-name"
+          title={name}
+          aria-label={partitionSentence(partition)}
+          tabIndex={isFirst ? 0 : -1}
+        >
+          <span className="cut-short">{partition.topic}</span>-{partition.partition}
+        </Choice>
+        {isFull ? (
+          <>
+            <span className="board-flag">
+              <span>High watermark</span> <b>{countText(highWatermark)}</b>
+            </span>
+            <div className="board-indexes board-records" aria-hidden="true">
+              <span />
+              {offsets.map((offset) => (
+                <span key={offset}>{offset >= 0 && offset < end && end <= 1000 ? offset : ""}</span>
+              ))}
+            </div>
+          </>
+        ) : null}
+      </div>
+      {nodes.map((node) => {
+        const log = replicaLogs.find((one) => one.node === node);
+        return log === undefined ? (
+          <div key={node} className="board-slot" />
+        ) : (
+          <Replica
+            key={node}
+            partition={partition}
+            log={log}
+            offsets={offsets}
+            hasChanged={node === changed}
+          />
+        );
+      })}
+      <div className="board-foot">
+        {isFull ? (
+          <>
+            <span className="board-isr">
+              <b>ISR</b> {nodeSet(nodes.filter((node) => isr.includes(node)))}
+            </span>
+            <span className={`tone-${tone}`}>{note}</span>
+          </>
+        ) : (
+          <>
+            <span className={`board-size is-${isrTone(partition)}`}>
+              {partition.offline ? "offline" : `${isr.length} of ${partition.replicas.length}`}
+            </span>
+            <b className="board-watermark">{countText(highWatermark)}</b>
+          </>
+        )}
+      </div>
+      <Acknowledged name={name} offsets={offsets} />
+    </div>
+  );
+});
+
+export function isrTone({ offline, belowMinIsr, underReplicated }: PartitionView): Note[0] {
+  return offline || belowMinIsr ? "bad" : underReplicated ? "warn" : "plain";
+}
+
+/** The most important fact that the column does not draw. */
+function partitionNote(partition: PartitionView, lostCount: number): Note {
+  const { offline, belowMinIsr, minInsyncReplicas, proposedIsr, mode } = partition;
+  const lost = Math.max(lostCount, partition.uncleanLossCount);
+  if (offline) return ["bad", "Offline"];
+  if (lost > 0) return ["bad", `${countText(lost)} lost`];
+  if (belowMinIsr) return ["bad", `Below min ISR ${minInsyncReplicas}`];
+  if (proposedIsr !== null) return ["warn", `Proposed ${nodeSet(proposedIsr)}`];
+  return ["plain", mode === "raft" ? "Raft group" : ""];
+}
+
+interface ReplicaProps {
+  readonly partition: PartitionView;
+  readonly log: ReplicaLogView;
+  readonly offsets: readonly number[];
+  readonly hasChanged: boolean;
+}
+
+function Replica({ partition, log, offsets, hasChanged }: ReplicaProps): ReactNode {
+  const { name, highWatermark, replicaLogs, isr } = partition;
+  const leader = replicaLogs.find(({ role }) => role === "leader");
+  const label = replicaSentence(partition, log);
+  const [tone, note] = replicaNote(partition, log);
+  const more = log.logEndOffset - highWatermark - 1;
+  return (
+    <div
+      className={`board-slot ${isr.includes(log.node) ? "in-isr" : ""} ${hasChanged ? "" : "offers-why"}`}
+      role="group"
+      aria-label={label}
+    >
+      <div className="board-records">
+        <ReplicaMark role={log.role} isDown={!log.alive} text={log.node} />
+        {offsets.map((offset) => {
+          const record = log.records.find((one) => one.offset === offset);
+          const look = recordLook(offset, record, log, leader, partition.leaderEpoch);
+          if (look === null) return <span key={offset} />;
+          const isMarker = record?.transaction === "marker";
+          return (
+            <Tile
+              key={offset}
+              look={look}
+              hue={isMarker ? "ink" : "record"}
+              title={`offset ${offset}${record ? `: ${record.key}=${record.value}` : ""}`}
+              data-ref={`record:${name}:${offset}`}
+            >
+              {record === undefined ? "" : isMarker ? record.value[0] : recordText(record)}
+            </Tile>
+          );
+        })}
+        {more > 0 ? <span className="board-more">+{countText(more)}</span> : null}
+      </div>
+      <span className={`board-note tone-${tone}`}>{note}</span>
+      <WhyButton subject={`replica:${name}:${log.node}`} fact={`${name} on ${label}`} />
+    </div>
+  );
+}
+
+function replicaNote(partition: PartitionView, { node, role, alive }: ReplicaLogView): Note {
+  if (role === "leader") return alive ? ["plain", "Leader"] : ["bad", "Leader down"];
+  if (partition.addingReplicas.includes(node)) return ["warn", "Adding"];
+  if (partition.removingReplicas.includes(node)) return ["warn", "Removing"];
+  return role === "outOfIsr" ? ["warn", "Out of ISR"] : ["plain", ""];
+}
+
+/** Null if the offset has no record on this replica or on its leader. */
+function recordLook(
+  offset: number,
+  record: RecordView | undefined,
+  log: ReplicaLogView,
+  leader: ReplicaLogView | undefined,
+  leaderEpoch: number,
+): CellLook | null {
+  if (offset < log.logStartOffset) return null;
+  if (offset >= log.logEndOffset) return offset < (leader?.logEndOffset ?? 0) ? "empty" : null;
+  if (record !== undefined && leader?.alive === true && record.leaderEpoch < leaderEpoch) {
+    // An earlier leader's record that the current leader lacks will be truncated.
+    const kept = leader.records.find((one) => one.offset === offset) ?? record;
+    if (offset >= leader.logEndOffset || kept.leaderEpoch !== record.leaderEpoch) return "lost";
+  }
+  if (offset >= log.durableOffset) return "unsynced";
+  if (!log.alive) return "pale";
+  return record?.transaction === "open" || record?.transaction === "aborted"
+    ? record.transaction
+    : "solid";
+}
+
+interface ReplicaMarkProps {
+  readonly role: ReplicaLogView["role"];
+  readonly isDown?: boolean;
+  readonly text?: string;
+}
+
+/** A replica is a square: solid with a pennant for the partition leader, outlined for a follower. */
+export function ReplicaMark({ role, isDown = false, text }: ReplicaMarkProps): ReactNode {
+  return (
+    <span className={`board-replica is-${role}${isDown ? " is-down" : ""}`} aria-hidden="true">
+      {role === "leader" ? (
+        <svg width="10" height="10">
+          <Pennant x={1} y={10} height={10} />
+        </svg>
+      ) : null}
+      {text}
+    </span>
+  );
+}
+
+/** The user's records as the producer knows them, each under its offset. */
+function Acknowledged({
+  name,
+  offsets,
+}: Pick<ReplicaProps, "offsets"> & { readonly name: string }): ReactNode {
+  const sent = useList(({ world }) => world?.sent.filter((one) => one.partition === name) ?? []);
+  const isKept = ({ state, isLost }: SentRecordView): boolean =>
+    state === "acknowledged" && !isLost;
+  const shown = offsets.map((offset) =>
+    sent.findLast((one) => isKept(one) && one.offset === offset),
+  );
+  const last = sent.at(-1);
+  if (last !== undefined && (!isKept(last) || (last.offset ?? 0) > offsets[2]!)) shown[2] = last;
+  const checkAt = shown.findIndex((one) => one !== undefined && isKept(one));
+  return (
+    <div className="board-acked board-records" aria-hidden="true">
+      {[undefined, ...shown].map((record, at) =>
+        record === undefined ? (
+          <span key={at}>{at === checkAt ? <Icon name="check" /> : null}</span>
+        ) : (
+          <SentTile key={at} record={record} />
+        ),
+      )}
+    </div>
+  );
+}
+
+/** A record at its producer: outlined until it is acknowledged. */
+export function SentTile({ record }: { readonly record: SentRecordView }): ReactNode {
+  const { state, isLost, key, value } = record;
+  const look = isLost || state === "failed" ? "lost" : state === "acknowledged" ? "pale" : "open";
+  return (
+    <Tile
+      look={look}
+      hue="record"
+      className="board-sent"
+      title={`${key}=${value}: ${isLost ? "lost" : state}`}
+    >
+      {recordText(record)}
+    </Tile>
+  );
+}

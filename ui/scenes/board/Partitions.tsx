@@ -1,0 +1,252 @@
+import type { WorldView } from "@chronik/core/view";
+import { groups } from "d3-array";
+import { memo } from "react";
+import type { ReactNode } from "react";
+import { WhyButton } from "../../controls/WhyButton.tsx";
+import { useAct, useView } from "../../pageContext.ts";
+import { useBrush } from "../../shared/brush.ts";
+import { countText } from "../../shared/countText.ts";
+import { Drawing } from "../../shared/glyph/Icon.tsx";
+import { useDetails } from "../../shared/hooks/useDetails.ts";
+import { useList } from "../../shared/hooks/useList.ts";
+import { partitionSentence } from "./labels.ts";
+import { Choice, RECENT_US, useSelect } from "./marks.tsx";
+import { isrTone, PartitionColumn, ReplicaMark, SentTile } from "./PartitionColumn.tsx";
+import { usePartitionShape } from "./usePartitionShape.ts";
+
+interface PartitionsProps {
+  readonly nodes: readonly string[];
+  readonly names: readonly string[];
+  readonly isCompact: boolean;
+  readonly isFull: boolean;
+}
+
+/** More columns than this keep their width and scroll. */
+const FITTING_MAX = 24;
+const PLUS = ["M8 3v10M3 8h10"];
+
+/** A column per partition: with its newest records, or in a compact board only with its replicas. */
+export const Partitions = memo(function Partitions(props: PartitionsProps): ReactNode {
+  const { nodes, names, isCompact, isFull } = props;
+  const select = useSelect();
+  const canChange = useView(
+    ({ world, realBrokers }) => world !== null && realBrokers !== "watched",
+  );
+  const isEmbedded = useView(({ embed }) => embed !== null);
+  useDetails("overview", !isCompact);
+  const topics = groups(names, (name) => name.slice(0, name.lastIndexOf("-")));
+  const pitch = names.length > FITTING_MAX ? 24 : 17;
+  const tracks = topics.map(
+    ([, { length }]) => `minmax(${Math.max(52, length * pitch)}px, ${length}fr)`,
+  );
+  return (
+    <section className="board-partitions" aria-label="Partitions">
+      <div className="board-title">
+        <h2>
+          <b>Kafka</b> records
+        </h2>
+        {isCompact ? <RecentChange /> : null}
+        {isCompact ? <Legend /> : null}
+        {canChange && !isEmbedded ? (
+          <button
+            type="button"
+            className="board-add"
+            aria-label="New topic"
+            onClick={() => select({ kind: "admin" })}
+          >
+            <Drawing shape={PLUS} /> Topic
+          </button>
+        ) : null}
+      </div>
+      {names.length === 0 ? (
+        <NoTopics canCreate={canChange} />
+      ) : (
+        <div
+          className="board-columns"
+          style={isCompact ? { gridTemplateColumns: tracks.join(" ") } : undefined}
+        >
+          {isCompact
+            ? topics.map(([topic, own]) => (
+                <div key={topic} className="board-topic">
+                  <h3 className="cut-short" title={topic}>
+                    {topic}
+                  </h3>
+                  {own.map((name) => (
+                    <SlimColumn key={name} name={name} nodes={nodes} isFirst={name === names[0]} />
+                  ))}
+                  <Acknowledged topic={topic} />
+                </div>
+              ))
+            : names.map((name, at) => (
+                <PartitionColumn
+                  key={name}
+                  name={name}
+                  nodes={nodes}
+                  isFirst={at === 0}
+                  isFull={isFull}
+                />
+              ))}
+        </div>
+      )}
+    </section>
+  );
+});
+
+function Legend(): ReactNode {
+  return (
+    <span className="board-legend" aria-hidden="true">
+      <ReplicaMark role="leader" /> leader
+      <span className="in-isr">
+        <ReplicaMark role="inIsr" />
+      </span>
+      in ISR
+      <ReplicaMark role="outOfIsr" /> out of ISR
+    </span>
+  );
+}
+
+/** Slim columns have no room for a button, so the newest change of any of them gets one in the title. */
+function RecentChange(): ReactNode {
+  const partition = usePartitionShape(useView(({ world }) => lastChanged(world)));
+  if (partition?.lastChange === undefined) return null;
+  const { name, lastChange } = partition;
+  return (
+    <span className="board-change" data-ref={`partition:${name}`}>
+      <span className="cut-short">{name} changed</span>
+      <WhyButton
+        subject={`replica:${name}:${lastChange.node}`}
+        fact={partitionSentence(partition)}
+      />
+    </span>
+  );
+}
+
+function lastChanged(world: WorldView | null): string {
+  let [newest, newestUs] = ["", (world?.nowUs ?? 0) - RECENT_US];
+  for (const name of world?.partitionNames ?? []) {
+    const atUs = world?.partitions[name]?.lastChange?.atUs ?? -Infinity;
+    if (atUs > newestUs) [newest, newestUs] = [name, atUs];
+  }
+  return newest;
+}
+
+interface SlimColumnProps {
+  readonly name: string;
+  readonly nodes: readonly string[];
+  readonly isFirst: boolean;
+}
+
+const SlimColumn = memo(function SlimColumn({ name, nodes, isFirst }: SlimColumnProps): ReactNode {
+  const select = useSelect();
+  const partition = usePartitionShape(name);
+  const { lit, brush } = useBrush(`partition:${name}`);
+  if (partition === undefined) return null;
+  const selection = { kind: "partition", partition: name } as const;
+  const label = partitionSentence(partition);
+  return (
+    <div className={lit ? "board-column lit" : "board-column"} title={label} {...brush}>
+      <div className="board-area" onClick={() => select(selection)}>
+        <div className="board-head">
+          <Choice
+            of={`partition:${name}`}
+            selects={selection}
+            aria-label={label}
+            tabIndex={isFirst ? 0 : -1}
+          >
+            {partition.partition}
+          </Choice>
+        </div>
+        {nodes.map((node) => {
+          const log = partition.replicaLogs.find((one) => one.node === node);
+          const isMoving = [...partition.addingReplicas, ...partition.removingReplicas].includes(
+            node,
+          );
+          return (
+            <div
+              key={node}
+              className={partition.isr.includes(node) ? "board-slot in-isr" : "board-slot"}
+            >
+              {log === undefined ? null : <ReplicaMark role={log.role} isDown={!log.alive} />}
+              {isMoving ? (
+                <b className="board-move">{partition.addingReplicas.includes(node) ? "+" : "−"}</b>
+              ) : null}
+            </div>
+          );
+        })}
+        <div className="board-foot" aria-hidden="true">
+          <span className={`board-size is-${isrTone(partition)}`}>
+            {partition.offline ? "off" : partition.isr.length}
+          </span>
+          <span>
+            <Watermark name={name} />
+          </span>
+        </div>
+      </div>
+      {lit ? <WhyButton subject={`partition:${name}`} fact={label} /> : null}
+    </div>
+  );
+});
+
+/** Separate from its column, because it changes with every record. A slim column fits three characters. */
+function Watermark({ name }: { readonly name: string }): ReactNode {
+  const text = useView(({ world }) => {
+    const offset = world?.partitions[name]?.highWatermark ?? 0;
+    return offset < 1000 ? String(offset) : `${Math.floor(offset / 1000)}k`;
+  });
+  return <span className="board-number">{text}</span>;
+}
+
+/** The counts of a topic's running producers, or else the newest records that the user sent to it. */
+function Acknowledged({ topic }: { readonly topic: string }): ReactNode {
+  const [producers = 0, acked = 0, waiting = 0] = useList(({ world }) => {
+    const own =
+      world?.clients.filter((one) => one.kind === "producer" && one.topic === topic) ?? [];
+    const sum = (field: "acknowledgedCount" | "waitingCount"): number =>
+      own.reduce((total, one) => total + (one[field] ?? 0), 0);
+    return [own.length, sum("acknowledgedCount"), sum("waitingCount")];
+  });
+  const sent = useList(
+    ({ world }) =>
+      world?.sent.filter((one) => world.partitions[one.partition]?.topic === topic).slice(-3) ?? [],
+  );
+  return producers === 0 ? (
+    <div className="board-acked" aria-hidden="true">
+      {sent.map((record) => (
+        <SentTile key={record.id} record={record} />
+      ))}
+    </div>
+  ) : (
+    <p className="board-acked is-counted">
+      <span>
+        <b>{countText(acked)}</b> acked
+        <br />
+        <b>{countText(waiting)}</b> waiting
+      </span>
+    </p>
+  );
+}
+
+function NoTopics({ canCreate }: { readonly canCreate: boolean }): ReactNode {
+  const act = useAct();
+  const voters = useView(
+    ({ world }) =>
+      Object.values(world?.nodes ?? {}).filter(({ membership }) => membership === "voter").length,
+  );
+  const replicationFactor = Math.max(1, Math.min(3, voters));
+  const minInsyncReplicas = Math.max(1, replicationFactor - 1);
+  const topic = { topic: "orders", partitionCount: 3, replicationFactor, minInsyncReplicas };
+  return (
+    <p className="board-empty">
+      No topics yet.
+      {canCreate ? (
+        <button
+          type="button"
+          className="button"
+          onClick={() => act({ kind: "createTopic", ...topic })}
+        >
+          Create the topic “orders”
+        </button>
+      ) : null}
+    </p>
+  );
+}

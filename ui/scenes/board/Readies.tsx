@@ -1,0 +1,124 @@
+import type { GateView, ReadyStageView } from "@chronik/core/view";
+import { memo, useRef } from "react";
+import type { ReactNode } from "react";
+import { useView } from "../../pageContext.ts";
+import { countText } from "../../shared/countText.ts";
+import { useReadout } from "../../shared/hooks/useMotion.ts";
+import { setText } from "../../shared/setText.ts";
+import { readyState, readySentence, stageSummary } from "./labels.ts";
+import { Choice, Tile } from "./marks.tsx";
+
+/** Each broker's open Ready, or else its last synced one. */
+export const Readies = memo(function Readies({
+  nodes,
+}: {
+  readonly nodes: readonly string[];
+}): ReactNode {
+  return (
+    <section className="board-part board-readies" aria-label="Ready">
+      <div className="board-head">
+        <h3>Ready</h3>
+      </div>
+      {nodes.map((node) => (
+        <div key={node} className="board-row">
+          <Card node={node} />
+        </div>
+      ))}
+    </section>
+  );
+});
+
+function Card({ node }: { readonly node: string }): ReactNode {
+  // Every heartbeat changes the Ready's view, but none of these fields.
+  const number = useView(({ world }) => world?.readies[node]?.number ?? 0);
+  const open = useView(({ world }) => world?.readies[node]?.open ?? false);
+  const stages = useView(({ world }) => world?.readies[node]?.stages);
+  const gate = useView(({ world }) => world?.readies[node]?.gate ?? null);
+  if (stages === undefined) return null;
+  const ready = { node, number, open, stages, gate };
+  const state = readyState(ready);
+  const look = number === 0 ? "is-none" : open ? "is-open" : "is-done";
+  return (
+    <Choice
+      of={`batch:${node}:${number}`}
+      selects={{ kind: "ready", node }}
+      className={`board-card ${look}`}
+      aria-label={readySentence(ready)}
+    >
+      {number === 0 ? (
+        "none"
+      ) : (
+        <>
+          <span className="card-head">
+            <b>#{countText(number)}</b>
+            {state === null ? null : <span className="card-state">{state}</span>}
+            <span className="card-dots">
+              {stages.map((stage) => (
+                <i
+                  key={stage.name}
+                  className={`is-${stage.state}${stage.isHeld ? " is-held" : ""}`}
+                />
+              ))}
+            </span>
+          </span>
+          {stages.slice(0, 2).map(step)}
+          {gate === null ? null : <Fsync gate={gate} />}
+          {stages.slice(2).map(step)}
+        </>
+      )}
+    </Choice>
+  );
+}
+
+function step(stage: ReadyStageView): ReactNode {
+  const summary = stageSummary(stage);
+  if (summary === null) return null;
+  const { verb, noun, subject, item } = summary;
+  const isPending = stage.name === "persist" && !item.durable && stage.state !== "done";
+  return (
+    <span key={stage.name} className={`card-step is-${stage.name}`}>
+      <span className="card-verb">{verb}</span>
+      {item.flight === null ? (
+        <Tile look={isPending ? "unsynced" : "pale"} hue={item.term}>
+          <span className="cut-short">
+            <span className="card-noun">{noun} </span>
+            {subject}
+          </span>
+        </Tile>
+      ) : (
+        <span className={item.held ? "card-message cut-short is-held" : "card-message cut-short"}>
+          {noun} {subject}
+        </span>
+      )}
+      {item.held ? <span className="card-held">held</span> : null}
+    </span>
+  );
+}
+
+function Fsync({ gate: { state, startedAtUs, endsAtUs } }: { readonly gate: GateView }): ReactNode {
+  const bar = useRef<HTMLSpanElement>(null);
+  const time = useRef<HTMLSpanElement>(null);
+  useReadout((nowUs) => {
+    if (state !== "writing") return;
+    // A real disk does not announce when it will finish.
+    const leftUs = Math.max(0, endsAtUs - nowUs);
+    const share = leftUs === 0 ? 0 : leftUs / (endsAtUs - startedAtUs);
+    bar.current?.style.setProperty("clip-path", `inset(0 ${share * 100}% 0 0)`);
+    setText(time.current, leftUs === 0 ? "" : `${msText(leftUs)} left`);
+  });
+  return (
+    <span key={state} className={`card-fsync is-${state}`}>
+      <span>
+        <span>fsync</span>
+        {state === "writing" ? (
+          <span ref={time} />
+        ) : (
+          <span>{state === "none" ? "not started" : msText(endsAtUs - startedAtUs)}</span>
+        )}
+      </span>
+      {state === "writing" ? <span ref={bar} className="card-progress" /> : null}
+    </span>
+  );
+}
+
+const msText = (us: number): string => `${Math.ceil(us / 1000)} ms`;

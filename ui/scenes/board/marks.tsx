@@ -1,0 +1,68 @@
+import type { ComponentProps, ReactNode } from "react";
+import type { Selection } from "../../page.ts";
+import { usePage } from "../../pageContext.ts";
+import { useBrush } from "../../shared/brush.ts";
+import type { CellLook } from "../marks/Cell.tsx";
+import { hueStyle } from "../marks/paint.ts";
+import type { Hue } from "../marks/paint.ts";
+
+/** How long a change is pointed out, in simulated time. */
+export const RECENT_US = 2_000_000;
+
+export function useSelect(): (selection: Selection) => void {
+  const { dispatch } = usePage();
+  return (selection) => dispatch({ kind: "select", selection });
+}
+
+interface ChoiceProps extends ComponentProps<"button"> {
+  /** The object's brush id. */
+  readonly of: string;
+  readonly selects: Selection;
+}
+
+/** An object that grows into its scene. Arrow keys reach it, so by default it is not a tab stop. */
+export function Choice({ of, selects, className = "", ...rest }: ChoiceProps): ReactNode {
+  const select = useSelect();
+  const { lit, brush } = useBrush(of);
+  return (
+    <button
+      type="button"
+      className={`board-choice ${className}${lit ? " lit" : ""}`}
+      tabIndex={-1}
+      onClick={(event) => {
+        event.stopPropagation();
+        select(selects);
+      }}
+      {...brush}
+      {...rest}
+    />
+  );
+}
+
+interface TileProps extends ComponentProps<"span"> {
+  readonly look: CellLook;
+  readonly hue: Hue;
+}
+
+/** An entry or a record with the looks of the scenes' `Cell`, as a box that its text and the grid size. */
+export function Tile({ look, hue, className = "", style, ...rest }: TileProps): ReactNode {
+  return (
+    <span
+      className={`board-tile is-${look} ${className}`}
+      style={{ ...hueStyle(hue), ...style }}
+      {...rest}
+    />
+  );
+}
+
+/** A record's key, or its value if it has none. Keys in a series differ at their end, so that is what stays. */
+export function recordText({
+  key,
+  value,
+}: {
+  readonly key: string;
+  readonly value: string;
+}): string {
+  const letters = [...(key === "" ? value : key)];
+  return letters.slice(letters.length > 3 ? -2 : 0).join("");
+}
