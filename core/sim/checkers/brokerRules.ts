@@ -45,7 +45,7 @@ interface WatchedReplica {
   /** Null in "isr" mode. */
   readonly member: MemberWatch | null;
   /** The policy according to this broker's metadata. */
-  readonly policy: TopicPolicy;
+  policy: TopicPolicy;
 }
 
 /** A running broker and its state at the last check. */
@@ -344,9 +344,11 @@ export class BrokerRules {
       const group = broker.raftPartitions?.groups.get(key) ?? null;
       const known = live.kept.get(key);
       const isKnown = known?.rules === rules && known.replica.log === log && known.group === group;
-      const kept = isKnown ? known : watchReplica(live, rules, log, group);
       const topic = broker.metadata.topics.get(rules.history.metadata.topic);
-      all.set(key, { ...kept, policy: policyOf(topic, broker.config) });
+      const policy = policyOf(topic, broker.config);
+      const kept = isKnown ? known : { ...watchReplica(live, rules, log, group), policy };
+      kept.policy = policy;
+      all.set(key, kept);
       kept.replica.setRole(broker.led.get(key) ?? null, group);
       const loss = rules.noteUncleanLeader(kept.replica);
       if (loss !== null) this.#recordLoss(loss);
