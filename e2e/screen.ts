@@ -1,6 +1,6 @@
 import type { Locator, Page } from "@playwright/test";
 import type { BrokerId } from "./fixture/arguments.ts";
-import { meanwhile, showClusterScene, showPanel, showTab } from "./fixture/panels.ts";
+import { checkInLab } from "./fixture/panels.ts";
 import { attributesOf, FOR_PLAYBACK, FOR_REQUEST } from "./fixture/waiting.ts";
 import { isPaused, PausedError, shownSeconds, timeBar, whenPresent } from "./fixture/waiting.ts";
 import { slowExpect } from "./slowExpect.ts";
@@ -87,12 +87,12 @@ export class Screen {
     return this.logRow(broker).getByRole("img", { name: /^entry \d+/ });
   }
 
-  /** A partition, such as "orders-0", in the Partitions panel. */
+  /** A partition, such as "orders-0", on the board. */
   partition(name: string): Locator {
     return this.region("Partitions").getByRole("button", { name: new RegExp(`^${name}, `) });
   }
 
-  /** The requests in the Partitions panel, newest first. */
+  /** The requests of the user's client, newest first. */
   requests(): Locator {
     return this.region("Requests").getByRole("listitem");
   }
@@ -120,11 +120,8 @@ export class Screen {
   /** A log summary such as "2 entries, commit 2", for comparing logs. */
   async logFacts(broker: BrokerId): Promise<string> {
     const row = this.logRow(broker);
-    const read = async () => {
-      await whenPresent(row, `The Log panel does not show ${nameOf(broker)}.`, FOR_REQUEST);
-      return labelOf(row);
-    };
-    const label = await this.#onStage(() => meanwhile(showTab(this.page, "Log"), read));
+    await whenPresent(row, `The Log panel does not show ${nameOf(broker)}.`, FOR_REQUEST);
+    const label = await labelOf(row);
     return /^n\d+: (\d+ entries, commit \d+)/.exec(label)?.[1] ?? "";
   }
 
@@ -143,9 +140,9 @@ export class Screen {
         );
       return false;
     };
-    await this.#onStage(() =>
-      slowExpect.poll(look, { message: "a leader is elected", timeout: ELECTION_MS }).toBe(true),
-    );
+    await slowExpect
+      .poll(look, { message: "a leader is elected", timeout: ELECTION_MS })
+      .toBe(true);
     return leaders.reduce((last, next) => (next.term > last.term ? next : last));
   }
 
@@ -157,25 +154,24 @@ export class Screen {
 
   /** A node's accessible name; "" if the node does not exist. */
   async nodeSentence(broker: BrokerId): Promise<string> {
-    return (await this.#onStage(() => labelsOf(this.node(broker))))[0] ?? "";
+    return (await labelsOf(this.node(broker)))[0] ?? "";
   }
 
   /** The names of all nodes, sorted. */
   async nodeNames(): Promise<readonly string[]> {
-    const labels = await this.#onStage(() => labelsOf(this.nodes()));
+    const labels = await labelsOf(this.nodes());
     return labels.map((label) => label.split(",")[0]!).toSorted();
   }
 
   /** The name of a partition's leader, such as "n2"; "nobody" if it has none. */
   async leaderOf(topic: string, partition = 0): Promise<string> {
     const name = `${topic}-${partition}`;
-    const label = await meanwhile(showPanel(this.page, "Partitions"), async () => {
-      // A run creates its first topic only after the first election.
-      const isStarting = (await this.partition(".+-\\d+").count()) === 0;
-      const patience = isStarting ? FOR_PLAYBACK : FOR_REQUEST;
-      await whenPresent(this.partition(name), `There is no partition ${name}.`, patience);
-      return labelOf(this.partition(name));
-    });
+    await checkInLab(this.page, "Partitions");
+    // A run creates its first topic only after the first election.
+    const isStarting = (await this.partition(".+-\\d+").count()) === 0;
+    const patience = isStarting ? FOR_PLAYBACK : FOR_REQUEST;
+    await whenPresent(this.partition(name), `There is no partition ${name}.`, patience);
+    const label = await labelOf(this.partition(name));
     return /led by (n\d+)/.exec(label)?.[1] ?? "nobody";
   }
 
@@ -194,10 +190,6 @@ export class Screen {
   /** How far the run has been simulated, in seconds. */
   async endSeconds(): Promise<number> {
     return Number(await this.timeBar().getAttribute("aria-valuemax")) / 1_000;
-  }
-
-  #onStage<Result>(read: () => Promise<Result>): Promise<Result> {
-    return meanwhile(showClusterScene(this.page), read);
   }
 }
 

@@ -39,7 +39,7 @@ export function parseSelection(text: string): Selection | null {
     case "transaction":
       return { kind, transactionalId: name };
     case "why": {
-      const [, ref, atUs] = /^(\w+:[\w.:-]+)@(\d{1,15})$/.exec(name) ?? [];
+      const [, ref, atUs] = /^([\w.:-]+)@(\d{1,15})$/.exec(name) ?? [];
       return ref === undefined ? null : { kind, question: { ref, atUs: Number(atUs) } };
     }
     default:

@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
-import { usePage } from "../pageContext.ts";
+import { usePage, useView } from "../pageContext.ts";
+import { askWhy } from "./command/perform.ts";
 
 interface WhyButtonProps {
   /** The object to explain; see `Question.ref`. */
@@ -10,15 +11,18 @@ interface WhyButtonProps {
   readonly atUs?: number;
 }
 
-/** Opens the explanation of a fact. */
+/** Opens the explanation of a fact. Real brokers cannot be replayed, so they have none. */
 export function WhyButton({ subject, fact, atUs }: WhyButtonProps): ReactNode {
-  const { dispatch, store } = usePage();
-  const ask = (): void => {
-    const question = { ref: subject, atUs: atUs ?? store.getState().world?.nowUs ?? 0 };
-    dispatch({ kind: "select", selection: { kind: "why", question } });
-  };
+  const page = usePage();
+  const isReal = useView(({ realBrokers }) => realBrokers != null);
+  if (isReal) return null;
   return (
-    <button type="button" className="why-button" aria-label={`Why? ${fact}`} onClick={ask}>
+    <button
+      type="button"
+      className="why-button"
+      aria-label={`Why? ${fact}`}
+      onClick={() => askWhy(page, subject, atUs)}
+    >
       Why?
     </button>
   );

@@ -1,12 +1,11 @@
 import type { ComponentType } from "react";
 import { useEffect, useState } from "react";
-import type { ScreenProps } from "./screenProps.ts";
 import { lazyWithFallback } from "../shared/lazy.ts";
 import type { PageState } from "../page.ts";
 import { usePage, useView } from "../pageContext.ts";
 import type { PagePort } from "../pageContext.ts";
 
-type Screen = ComponentType<ScreenProps>;
+type Screen = ComponentType;
 
 /** Each screen is its own chunk. The report screen explains a test's run. */
 const LOADERS = {

@@ -18,6 +18,8 @@ export interface EventView {
 export interface SentenceView {
   /** The id of the described event; 0 if the sentence describes the current state. */
   readonly eventId: number;
+  /** The object whose causes explain the sentence (see `Question.ref`); absent if `why` says all. */
+  readonly subject?: string;
   readonly what: RichText;
   readonly why: RichText;
 }

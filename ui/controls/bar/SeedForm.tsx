@@ -2,14 +2,8 @@ import { useState } from "react";
 import type { FormEvent } from "react";
 import { usePage, useView } from "../../pageContext.ts";
 
-interface SeedFormProps {
-  readonly close: () => void;
-  /** False on phones, where focusing would open the on-screen keyboard. */
-  readonly takesFocus: boolean;
-}
-
 /** A field for opening another seed, and the trace hash for comparing two runs. */
-export function SeedForm({ close, takesFocus }: SeedFormProps) {
+export function SeedForm({ close }: { readonly close: () => void }) {
   const { dispatch } = usePage();
   const seed = useView((state) => state.scenario.seed);
   const hash = useView((state) => state.scenario.traceHash);
@@ -27,7 +21,6 @@ export function SeedForm({ close, takesFocus }: SeedFormProps) {
           aria-label="New seed"
           inputMode="numeric"
           autoComplete="off"
-          autoFocus={takesFocus}
           value={text}
           onFocus={(e) => e.target.select()}
           onChange={(e) => setText(e.target.value)}

@@ -2,17 +2,15 @@ import { Icon } from "../../shared/glyph/Icon.tsx";
 import { usePage } from "../../pageContext.ts";
 
 /** Opens the Workshop. */
-export function WorkshopButton({ isIcon = false }: { isIcon?: boolean }) {
+export function WorkshopButton() {
   const { dispatch } = usePage();
   return (
     <button
       type="button"
-      className={isIcon ? "button bare icon-only" : "button bare"}
-      aria-label="Workshop"
-      title={isIcon ? "Workshop" : undefined}
+      className="button bare"
       onClick={() => dispatch({ kind: "openWorkshop", task: "" })}
     >
-      <Icon name="code" /> {isIcon ? null : "Workshop"}
+      <Icon name="code" /> Workshop
     </button>
   );
 }

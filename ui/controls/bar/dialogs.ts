@@ -2,15 +2,13 @@ import { MetricsDialog } from "../../panels/metrics/MetricsDialog.tsx";
 import { HelpDialog } from "../../panels/notice/HelpDialog.tsx";
 import { ScorecardDialog } from "../../panels/scorecard/ScorecardDialog.tsx";
 import { ShareDialog } from "../../panels/share/ShareDialog.tsx";
-import { LegendDialog } from "./LegendDialog.tsx";
+import { GlossaryDialog } from "./GlossaryDialog.tsx";
 
-/** Dialogs open on the right and leave the status line visible. The simulation keeps running. */
+/** Dialogs open on the right and leave the headline visible. The simulation keeps running. */
 export const DIALOGS = {
   metrics: MetricsDialog,
   help: HelpDialog,
-  legend: LegendDialog,
+  glossary: GlossaryDialog,
   scorecard: ScorecardDialog,
   share: ShareDialog,
 };
-
-export type DialogName = keyof typeof DIALOGS;

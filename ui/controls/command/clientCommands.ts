@@ -2,7 +2,7 @@ import type { ClientView } from "@chronik/core/view";
 import type { PageState } from "../../page.ts";
 import { acts, does, firstReason, starts } from "./command.ts";
 import type { Command } from "./command.ts";
-import { showsPanel } from "./panelCommands.ts";
+import { selects } from "./panelCommands.ts";
 import { transactionCommands } from "./transactionCommands.ts";
 
 /** Commands for a running client. c1 is the user's own client and cannot be stopped. */
@@ -14,7 +14,7 @@ export function clientCommands(name: string, { world }: PageState): readonly Com
     name: "Show clients",
     section: "view",
     disabledReason: null,
-    does: showsPanel("Clients"),
+    does: selects({ kind: "clients" }),
   };
   if (world === null || client === undefined) return name === "c1" ? [show] : [];
   // An external client runs outside the simulation, so the page cannot stop it.
@@ -34,7 +34,7 @@ export function clientCommands(name: string, { world }: PageState): readonly Com
   const { id } = client;
   return [
     ...transactionCommands(name, world),
-    ...groupCommands(client),
+    ...joinCommands(client),
     {
       ...base,
       id: `stop:${name}`,
@@ -53,7 +53,8 @@ export function clientCommands(name: string, { world }: PageState): readonly Com
   ];
 }
 
-function groupCommands({ topic, group }: ClientView): readonly Command[] {
+/** Adds a consumer to the group of a client. */
+export function joinCommands({ topic, group }: ClientView): readonly Command[] {
   if (group === undefined) return [];
   return (["classic", "consumer"] as const).map((groupProtocol) => ({
     id: `join:${group}:${groupProtocol}`,

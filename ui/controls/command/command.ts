@@ -1,8 +1,6 @@
 import { commandLabel } from "@chronik/core/view";
 import type { ActionBody } from "@chronik/core/view";
 import type { Intent, NewClient } from "../../page.ts";
-import type { PlacedPanel } from "../../panels/panels.ts";
-import type { SceneKind } from "../../scenes/scene.ts";
 
 /**
  * An action that the user can take. Menus, shortcuts, the palette and help all read the same commands, so
@@ -43,18 +41,25 @@ export interface Submenu {
 /** An intent, or a change that affects only the page layout. */
 export type Effect =
   | { readonly kind: "intent"; readonly intent: Intent }
-  | { readonly kind: "layout"; readonly what: LayoutEffect }
-  /** Brings a panel to the front and focuses the element whose id is `focus`. */
-  | { readonly kind: "show"; readonly panel: PlacedPanel; readonly focus: string | null }
-  /** Puts a scene on the Lab's stage. */
-  | { readonly kind: "scene"; readonly scene: SceneKind }
+  /** Opens or closes a dialog. */
+  | { readonly kind: "dialog"; readonly name: DialogName }
+  /** Leaves a dialog, a field or the selection. */
+  | { readonly kind: "escape" }
+  /** Focuses the element with this id, once it is mounted. */
+  | { readonly kind: "focus"; readonly id: string }
+  /** Explains an object at the displayed time. */
+  | { readonly kind: "why"; readonly ref: string }
   /** Opens the palette with this text filled in. */
   | { readonly kind: "palette"; readonly text: string }
   /** `isFull` lists every command, even in Story mode. */
-  | { readonly kind: "menu"; readonly ref: string; readonly isFull?: boolean };
+  | {
+      readonly kind: "menu";
+      readonly ref: string;
+      readonly isFull?: boolean;
+      readonly submenu?: string;
+    };
 
-/** Effects that the `Page` component applies. */
-export type LayoutEffect = "metrics" | "scorecard" | "share" | "toggleHelp" | "close";
+export type DialogName = "glossary" | "help" | "metrics" | "scorecard" | "share";
 
 export const does = (intent: Intent): readonly Effect[] => [{ kind: "intent", intent }];
 
@@ -72,7 +77,7 @@ export const forAction = (
 export const starts = (client: NewClient): readonly Effect[] =>
   does({ kind: "startClient", client });
 
-export const shows = (what: LayoutEffect): readonly Effect[] => [{ kind: "layout", what }];
+export const shows = (name: DialogName): readonly Effect[] => [{ kind: "dialog", name }];
 
 /** The reason paired with the first true condition, or null. */
 export function firstReason(
@@ -101,6 +106,8 @@ function isSame(one: Command, other: Command | undefined): boolean {
   return (
     one.id === other?.id &&
     one.name === other.name &&
+    one.short === other.short &&
+    one.section === other.section &&
     one.disabledReason === other.disabledReason &&
     one.isOn === other.isOn
   );

@@ -1,6 +1,7 @@
 import { flightLabel } from "@chronik/core/view";
 import type { PageState } from "../../page.ts";
-import { clientCommands, requestCommands } from "./clientCommands.ts";
+import { transactionalIds } from "../../screens/lab/selection.ts";
+import { clientCommands, joinCommands, requestCommands } from "./clientCommands.ts";
 import { clusterCommands, powerCommands } from "./clusterCommands.ts";
 import type { Command } from "./command.ts";
 import { does } from "./command.ts";
@@ -9,9 +10,10 @@ import { linkCommands } from "./linkCommands.ts";
 import { brushedFlight, messageCommands } from "./messageCommands.ts";
 import { holdCommands, nodeCommands, stageCommands, diskMenuCommands } from "./nodeCommands.ts";
 import { pageCommands } from "./pageCommands.ts";
+import { nodeSceneCommands, selects, showCommand, whyCommand } from "./panelCommands.ts";
 import { isInternal, partitionCommands, topicCommands } from "./partitionCommands.ts";
 import { possibleCommands } from "./realBrokers.ts";
-import { requestFaultCommands } from "./requestFaultCommands.ts";
+import { groupCommands, requestFaultCommands } from "./requestFaultCommands.ts";
 import { branchCommands, eventJumpCommands, readySteps, timeCommands } from "./timeCommands.ts";
 
 /** An object on the page, and its commands. */
@@ -21,11 +23,17 @@ export interface ObjectCommands {
   readonly commands: readonly Command[];
 }
 
+/** Besides entries and events, these objects have a "Why?" command. */
+const EXPLAINED = /^(node|partition|replica|request):/;
+
 /** Looks up an object by brush id (see `WorldView`). Null if it does not exist or has no commands. */
 export function objectCommands(ref: string, state: PageState): ObjectCommands | null {
   const own = ownCommands(ref, state);
   if (own === null) return null;
-  const all = [...own.commands, ...eventJumpCommands(ref, own.title, state)];
+  const isExplained =
+    /^(entry|event):/.test(ref) || (EXPLAINED.test(ref) && own.commands.length > 0);
+  const why = isExplained ? [whyCommand(ref, own.title)] : [];
+  const all = [...own.commands, ...eventJumpCommands(ref, own.title, state), ...why];
   const commands = possibleCommands(all, state);
   return commands.length === 0 ? null : { ...own, commands };
 }
@@ -35,7 +43,8 @@ function ownCommands(ref: string, state: PageState): ObjectCommands | null {
   switch (kind) {
     case "node": {
       const own = nodeCommands(name, state);
-      return { title: name, commands: own.length === 0 ? [] : [...own, ...powerCommands(state)] };
+      const all = [...own, ...nodeSceneCommands(name), ...powerCommands(state)];
+      return { title: name, commands: own.length === 0 ? [] : all };
     }
     case "disk": {
       const node = state.world?.nodes[name];
@@ -55,6 +64,15 @@ function ownCommands(ref: string, state: PageState): ObjectCommands | null {
     case "partition":
     case "record":
       return { title: name, commands: partitionCommands(name, state) };
+    case "replica":
+      return { title: `${name} on ${more}`, commands: partitionCommands(name, state) };
+    case "group": {
+      const group = state.world?.groups.find((one) => `group:${one.name}` === ref);
+      if (group === undefined) return null;
+      const member = state.world?.clients.find((client) => client.group === group.name);
+      const joins = member === undefined ? [] : joinCommands(member);
+      return { title: `group ${group.name}`, commands: [...joins, ...groupCommands(group, state)] };
+    }
     case "client":
       return { title: name, commands: clientCommands(name, state) };
     case "request":
@@ -71,6 +89,7 @@ function ownCommands(ref: string, state: PageState): ObjectCommands | null {
       return { title: `${name}’s Ready loop`, commands: stageCommands(node, more, state) };
     }
     case "entry":
+    case "event":
     case "term":
       return { title: `${kind} ${name}`, commands: [] };
     default:
@@ -94,7 +113,13 @@ export function keyCommands(state: PageState): readonly Command[] {
 }
 
 /** One command per node; the key "1" selects the first. */
-export function selectCommands({ world, selectedNode }: PageState): readonly Command[] {
+export function selectCommands({
+  world,
+  selectedNode,
+  selection,
+  density,
+}: PageState): readonly Command[] {
+  const kind = selection !== null && "node" in selection ? selection.kind : "log";
   return (world?.nodeNames ?? []).map((node, at) => ({
     id: `select:${node}`,
     name: `Select ${node}`,
@@ -103,7 +128,7 @@ export function selectCommands({ world, selectedNode }: PageState): readonly Com
     section: "select",
     isOn: node === selectedNode,
     disabledReason: null,
-    does: does({ kind: "selectNode", node }),
+    does: density === "lab" ? selects({ kind, node }) : does({ kind: "selectNode", node }),
   }));
 }
 
@@ -135,6 +160,17 @@ export function allCommands(state: PageState): readonly Command[] {
       nodes.slice(at + 1).flatMap((to) => linkCommands(from, to, state)),
     ),
     ...requestFaultCommands(state),
+    ...nodes.flatMap((node) => [...nodeSceneCommands(node), whyCommand(`node:${node}`, node)]),
+    ...partitions.flatMap((partition) => [
+      showCommand({ kind: "partition", partition }, partition),
+      whyCommand(`partition:${partition}`, partition),
+    ]),
+    ...(world?.groups ?? []).map(({ name: group }) =>
+      showCommand({ kind: "group", group }, `group ${group}`),
+    ),
+    ...transactionalIds(state).map((transactionalId) =>
+      showCommand({ kind: "transaction", transactionalId }, `transaction ${transactionalId}`),
+    ),
   ];
   return [...new Map(all.map((command): [string, Command] => [command.id, command])).values()];
 }

@@ -2,10 +2,11 @@ import { DIALS_FIRST } from "../focusTargets.ts";
 import type { PageState, ScenarioTitle, ShareKind } from "../../page.ts";
 import { does, shows } from "./command.ts";
 import type { Command } from "./command.ts";
-import { PANEL_COMMANDS, SCENE_COMMANDS, showsPanel } from "./panelCommands.ts";
+import { panelCommands, selects } from "./panelCommands.ts";
 
 /** Commands that control the page rather than the cluster. */
-export function pageCommands({ theme, density, workshop }: PageState): readonly Command[] {
+export function pageCommands(state: PageState): readonly Command[] {
+  const { theme, density, workshop } = state;
   const opensLab = density === "story" || workshop !== null;
   return [
     {
@@ -16,8 +17,7 @@ export function pageCommands({ theme, density, workshop }: PageState): readonly 
       key: "O",
       does: does({ kind: "setDensity", density: opensLab ? "lab" : "story" }),
     },
-    ...PANEL_COMMANDS,
-    ...SCENE_COMMANDS,
+    ...panelCommands(state),
     ...OTHERS,
     ...SHARES.map(([what, name, words]): Command => ({
       id: `share:${what}`,
@@ -66,7 +66,7 @@ const OTHERS: readonly Command[] = [
     id: "dials",
     name: "Configure the network and timers",
     words: "dials latency loss election timeout heartbeat fsync nodes options",
-    does: showsPanel("Admin", DIALS_FIRST),
+    does: selects({ kind: "admin" }, DIALS_FIRST),
   },
   {
     ...base,
@@ -103,16 +103,23 @@ const OTHERS: readonly Command[] = [
     ...base,
     id: "help",
     name: "Keyboard shortcuts",
-    words: "help legend keys",
+    words: "help keys",
     key: "?",
-    does: shows("toggleHelp"),
+    does: shows("help"),
+  },
+  {
+    ...base,
+    id: "glossary",
+    name: "Show the glossary",
+    words: "legend terms",
+    does: shows("glossary"),
   },
   {
     ...base,
     id: "close",
-    name: "Close a dialog or leave a field",
+    name: "Leave a dialog, a field or the selection",
     key: "Escape",
-    does: shows("close"),
+    does: [{ kind: "escape" }],
   },
 ];
 

@@ -1,35 +1,171 @@
-import { SCENE_KINDS, SCENE_TITLES } from "../../screens/lab/stageChoice.ts";
-import { PANEL_ROWS, PANELS } from "../../panels/panels.ts";
-import type { PanelTitle, PlacedPanel } from "../../panels/panels.ts";
-import type { Command, Effect } from "./command.ts";
+import type { PageState, Selection } from "../../page.ts";
+import { transactionalIds } from "../../screens/lab/selection.ts";
+import { EVENT_SEARCH, PRODUCE_KEY } from "../focusTargets.ts";
+import { does, firstReason } from "./command.ts";
+import type { Command, Effect, Submenu } from "./command.ts";
 
-/** One command per panel that can be shown by name. */
-export const PANEL_COMMANDS: readonly Command[] = PANEL_ROWS.flatMap(([title, { key, command }]) =>
-  command === undefined
-    ? []
-    : [
-        {
-          id: title.toLowerCase(),
-          name: command.name,
-          words: command.words,
-          ...(key === undefined ? {} : { key }),
-          section: "page",
-          disabledReason: null,
-          does: showsPanel(title, command.focus),
-        },
-      ],
-);
+/** Shows a selection in the Lab, and focuses the element whose id is `focus`. */
+export function selects(selection: Selection | null, focus?: string): readonly Effect[] {
+  return [
+    ...does({ kind: "select", selection }),
+    ...(focus === undefined ? [] : [{ kind: "focus", id: focus } as const]),
+  ];
+}
 
-export const SCENE_COMMANDS: readonly Command[] = SCENE_KINDS.map((scene) => ({
-  id: `scene:${scene}`,
-  name: `Show the ${SCENE_TITLES[scene]} scene`,
-  words: "stage view",
-  section: "scene",
-  disabledReason: null,
-  does: [{ kind: "scene", scene }],
-}));
+const base = { section: "page", disabledReason: null };
 
-export function showsPanel(title: PanelTitle, focus: string | null = null): readonly Effect[] {
-  const panel = { title, tab: PANELS[title].tab } as PlacedPanel;
-  return [{ kind: "show", panel, focus }];
+const PANEL_COMMANDS: readonly Command[] = [
+  {
+    ...base,
+    id: "overview",
+    name: "Show the overview",
+    words: "board cluster",
+    key: "0",
+    does: selects(null),
+  },
+  {
+    ...base,
+    id: "clients",
+    name: "Show producers, consumers and groups",
+    words: "clients panel",
+    key: "C",
+    does: selects({ kind: "clients" }),
+  },
+  {
+    ...base,
+    id: "faults",
+    name: "Inject a request fault",
+    words: "faults panel drop delay error hits",
+    key: "I",
+    does: selects({ kind: "faults" }),
+  },
+  {
+    ...base,
+    id: "admin",
+    name: "Show topics, nodes and console",
+    words: "admin panel create topic",
+    key: "A",
+    does: selects({ kind: "admin" }),
+  },
+  {
+    ...base,
+    id: "requests",
+    name: "Show requests",
+    words: "panel producer responses bytes",
+    key: "Q",
+    does: selects({ kind: "requests" }),
+  },
+  {
+    ...base,
+    id: "messages",
+    name: "Show all events",
+    words: "space-time diagram messages ladder",
+    key: "E",
+    does: selects({ kind: "messages" }),
+  },
+  {
+    ...base,
+    id: "events",
+    name: "Find an event",
+    words: "search",
+    key: "/",
+    does: [...does({ kind: "setDensity", density: "lab" }), { kind: "focus", id: EVENT_SEARCH }],
+  },
+];
+
+/** The commands that show a panel, or a scene of the selected node or partition. */
+export function panelCommands(state: PageState): readonly Command[] {
+  const { selection, selectedNode: node, selectedPartition: partition, world, sentence } = state;
+  const [group, transactionalId] = [world?.groups[0]?.name, transactionalIds(state).at(-1)];
+  const noTopic = firstReason([partition === null, "There is no topic yet."]);
+  const ofPartition = { kind: "partition", partition: partition ?? "" } as const;
+  const scene = (
+    title: string,
+    shown: Selection,
+    disabledReason: string | null = null,
+  ): Command => ({
+    id: `scene:${shown.kind}`,
+    name: `Show the ${title} scene`,
+    words: "select view",
+    section: "scene",
+    disabledReason,
+    does: selects(shown),
+  });
+  return [
+    {
+      ...whyCommand(sentence?.subject ?? "", "the headline"),
+      id: "why",
+      key: "W",
+      disabledReason: firstReason([
+        sentence?.subject === undefined,
+        "The headline has no cause to trace.",
+      ]),
+    },
+    {
+      ...base,
+      id: "disk",
+      name: "Switch between the Ready and Disk panels",
+      words: "scene wal",
+      key: "D",
+      does: selects({ kind: selection?.kind === "disk" ? "ready" : "disk", node }),
+    },
+    {
+      ...base,
+      id: "partitions",
+      name: "Produce a record",
+      words: "write send partitions panel",
+      key: "N",
+      disabledReason: noTopic,
+      does: selects(ofPartition, PRODUCE_KEY),
+    },
+    ...PANEL_COMMANDS,
+    scene("Log", { kind: "log", node }),
+    scene("Ready", { kind: "ready", node }),
+    scene("Disk", { kind: "disk", node }),
+    scene("Partition", ofPartition, noTopic),
+    scene(
+      "Transaction",
+      { kind: "transaction", transactionalId: transactionalId ?? "" },
+      firstReason([transactionalId === undefined, "Start a transactional producer first."]),
+    ),
+    scene(
+      "Group",
+      { kind: "group", group: group ?? "" },
+      firstReason([group === undefined, "Start a consumer first."]),
+    ),
+  ];
+}
+
+/** Shows one object's scene. `what` completes the name: "orders-0" or "group readers". */
+export function showCommand(selection: Selection, what: string): Command {
+  return {
+    id: `show:${what}`,
+    name: `Show ${what}`,
+    words: "select scene",
+    section: "view",
+    disabledReason: null,
+    does: selects(selection),
+  };
+}
+
+export function nodeSceneCommands(node: string): readonly Command[] {
+  const submenu: Submenu = { name: `Show ${node}`, short: "Show", picks: "any" };
+  return [
+    showCommand({ kind: "log", node }, `the log on ${node}`),
+    showCommand({ kind: "ready", node }, `the Ready loop on ${node}`),
+    showCommand({ kind: "disk", node }, `the disk on ${node}`),
+  ].map((command) => ({ ...command, submenu }));
+}
+
+/** Explains the object `ref`; see `Question.ref`. */
+export function whyCommand(ref: string, title: string): Command {
+  return {
+    id: `why:${ref}`,
+    name: `Why? Explain ${title}`,
+    short: "Why?",
+    words: "cause reason",
+    section: "why",
+    disabledReason: null,
+    does: [{ kind: "why", ref }],
+  };
 }

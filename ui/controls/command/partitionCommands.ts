@@ -4,7 +4,7 @@ import { PRODUCE_KEY } from "../focusTargets.ts";
 import type { PageState } from "../../page.ts";
 import { acts, does, firstReason, starts } from "./command.ts";
 import type { Command, Effect, Submenu } from "./command.ts";
-import { showsPanel } from "./panelCommands.ts";
+import { selects } from "./panelCommands.ts";
 
 /** Commands for a partition and its topic; empty if the partition does not exist. */
 export function partitionCommands(name: string, state: PageState): readonly Command[] {
@@ -34,10 +34,7 @@ function recordCommands({ name, topic, partition }: PartitionView): readonly Com
       name: `Write to ${name}`,
       short: "Write",
       words: "produce form key value",
-      does: [
-        ...does({ kind: "selectPartition", partition: name }),
-        ...showsPanel("Partitions", PRODUCE_KEY),
-      ],
+      does: selects({ kind: "partition", partition: name }, PRODUCE_KEY),
     },
     {
       ...base,

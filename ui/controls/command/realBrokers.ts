@@ -85,6 +85,8 @@ function effectUnsupportedReason(
   effect: Effect,
   realBrokers: NonNullable<PageState["realBrokers"]>,
 ): string | null {
+  if (effect.kind === "why")
+    return "These brokers are real: the page cannot replay them to find a cause.";
   if (effect.kind !== "intent") return null;
   const { intent } = effect;
   switch (intent.kind) {

@@ -4,7 +4,7 @@ import type { PageState } from "../../page.ts";
 import { selectPartition } from "../../shared/selectPartition.ts";
 import { acts, firstReason } from "./command.ts";
 import type { Command, Effect } from "./command.ts";
-import { showsPanel } from "./panelCommands.ts";
+import { selects } from "./panelCommands.ts";
 
 /** The faults that the palette offers directly. The Faults panel offers all. */
 const COMMON: readonly Omit<ActionOf<"injectFault">, "kind">[] = [
@@ -80,11 +80,11 @@ export function lostAcknowledgment(state: PageState, idempotent: boolean): reado
       ...target,
     }),
     ...acts({ kind: "produce", ...target, ...record, idempotent }),
-    ...showsPanel("Partitions"),
+    ...selects({ kind: "requests" }),
   ];
 }
 
-function groupCommands(
+export function groupCommands(
   { name: group, members, coordinator }: GroupView,
   { world }: PageState,
 ): readonly Command[] {

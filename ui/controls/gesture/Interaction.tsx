@@ -1,16 +1,15 @@
 import { useEffect, useEffectEvent } from "react";
 import { useStore } from "zustand";
 import { refOf } from "../../shared/brush.ts";
-import type { Command, LayoutEffect } from "../command/command.ts";
+import type { Command } from "../command/command.ts";
 import { toggled } from "../command/draftCommands.ts";
 import { keyCommand, singleKeys } from "../keyboard.ts";
-import { stageScene } from "../../screens/lab/stageChoice.ts";
+import { perform as performOn } from "../command/perform.ts";
 import { Definition } from "../menu/Definition.tsx";
 import { Menu } from "../menu/Menu.tsx";
 import { usePage } from "../../pageContext.ts";
 import type { PagePort } from "../../pageContext.ts";
 import { Palette } from "../palette/Palette.tsx";
-import type { PlacedPanel } from "../../panels/panels.ts";
 import { moveFocus } from "./arrowFocus.ts";
 import { controlUsesKey } from "./controlUsesKey.ts";
 import { CutBar } from "./CutBar.tsx";
@@ -18,41 +17,16 @@ import { CutGesture } from "./CutGesture.tsx";
 import { awaitLongPress } from "./longPress.ts";
 import { closeOverlay, openOverlay, overlayStore } from "./overlay.ts";
 
-interface InteractionProps {
-  /** Applies a command's effect on the page layout. */
-  readonly onLayout: (what: LayoutEffect) => void;
-  /** Brings a panel to the front. */
-  readonly onShow: (panel: PlacedPanel) => void;
-}
-
 type Perform = (command: Command) => void;
 
 /** Page-wide input handling: shortcuts, context menus, the palette, and drawing a network partition. */
-export function Interaction({ onLayout, onShow }: InteractionProps) {
+export function Interaction() {
   const page = usePage();
   const overlay = useStore(overlayStore, (state) => state.overlay);
   const lastPress = useStore(overlayStore, (state) => state.lastPress);
-  const { dispatch } = page;
   // A menu that is opened from a menu appears in the same place.
   const menuAt = overlay?.kind === "menu" ? overlay.at : new DOMRectReadOnly();
-  const perform: Perform = (command) => {
-    if (command.disabledReason !== null) return;
-    for (const effect of command.does) {
-      if (effect.kind === "intent") {
-        // Only the Lab has the Request panel.
-        if (effect.intent.kind === "inspect") dispatch({ kind: "setDensity", density: "lab" });
-        dispatch(effect.intent);
-      } else if (effect.kind === "layout") onLayout(effect.what);
-      else if (effect.kind === "show") {
-        onShow(effect.panel);
-        if (effect.focus !== null) focusWhenMounted(effect.focus);
-      } else if (effect.kind === "scene") {
-        dispatch({ kind: "setDensity", density: "lab" });
-        stageScene(effect.scene);
-      } else if (effect.kind === "palette") openOverlay(effect);
-      else openOverlay({ ...effect, at: menuAt });
-    }
-  };
+  const perform: Perform = (command) => performOn(command, page, menuAt);
   const onShortcut = useEffectEvent(perform);
   useEffect(() => listen(page, (command) => onShortcut(command)), [page]);
   return (
@@ -67,6 +41,7 @@ export function Interaction({ onLayout, onShow }: InteractionProps) {
           key={`${overlay.ref} ${overlay.isFull}`}
           of={overlay.ref}
           isFull={overlay.isFull ?? false}
+          submenu={overlay.submenu ?? null}
           at={overlay.at}
           onPerform={perform}
           onClose={closeOverlay}
@@ -82,15 +57,6 @@ export function Interaction({ onLayout, onShow }: InteractionProps) {
       ) : null}
     </>
   );
-}
-
-/** Long enough for the Lab to load when the command comes from Story mode. */
-const FOCUS_FRAMES_MAX = 120;
-
-function focusWhenMounted(id: string, framesLeft = FOCUS_FRAMES_MAX): void {
-  const element = document.getElementById(id);
-  if (element !== null) element.focus();
-  else if (framesLeft > 0) requestAnimationFrame(() => focusWhenMounted(id, framesLeft - 1));
 }
 
 /** Adds the document's listeners and returns a function that removes them. */

@@ -10,6 +10,8 @@ export type Overlay =
       readonly at: DOMRectReadOnly;
       /** List every command, even in Story mode. */
       readonly isFull?: boolean;
+      /** The name of the submenu to start in. */
+      readonly submenu?: string;
     }
   | { readonly kind: "palette"; readonly text: string }
   | { readonly kind: "define"; readonly word: string; readonly at: DOMRectReadOnly };

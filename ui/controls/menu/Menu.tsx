@@ -19,6 +19,8 @@ interface MenuProps {
   readonly of: string;
   /** List every command; otherwise Story mode shows only the main ones. */
   readonly isFull: boolean;
+  /** The name of the submenu to start in. */
+  readonly submenu: string | null;
   readonly at: DOMRectReadOnly;
   readonly onPerform: (command: Command) => void;
   readonly onClose: () => void;
@@ -42,8 +44,10 @@ interface OpenMenuProps extends Omit<MenuProps, "isFull"> {
   readonly own: ObjectCommands;
 }
 
-function OpenMenu({ own, of, at, onPerform, onClose }: OpenMenuProps) {
-  const [opened, setOpened] = useState<string | null>(null);
+function OpenMenu({ own, of, submenu, at, onPerform, onClose }: OpenMenuProps) {
+  const [opened, setOpened] = useState(
+    own.commands.some((one) => one.submenu?.name === submenu) ? submenu : null,
+  );
   const root = useRef<HTMLDivElement>(null);
   const entries = menuEntries(own.commands, opened);
   const popover = useOverlayPopover(root);

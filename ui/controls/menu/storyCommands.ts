@@ -1,9 +1,8 @@
 import type { NodeView } from "@chronik/core/view";
 import type { Command } from "../command/command.ts";
-import { does } from "../command/command.ts";
 import { objectCommands } from "../command/objectCommands.ts";
 import type { ObjectCommands } from "../command/objectCommands.ts";
-import { showsPanel } from "../command/panelCommands.ts";
+import { selects } from "../command/panelCommands.ts";
 import { possibleCommands } from "../command/realBrokers.ts";
 import type { PageState } from "../../page.ts";
 import { createTopicCommand } from "./logCommands.ts";
@@ -80,7 +79,7 @@ function nodeCommands(
     name: `Inspect ${name}’s disk`,
     section: "node",
     disabledReason: null,
-    does: [...does({ kind: "selectNode", node: name }), ...showsPanel("Disk")],
+    does: selects({ kind: "disk", node: name }),
   };
   return [
     ...offers.flatMap(([id, isOffered, text]) => {

@@ -1,6 +1,5 @@
 import { ONLY_WATCHED } from "../../controls/command/realBrokers.ts";
 import { useView } from "../../pageContext.ts";
-import type { PanelProps } from "../panels.ts";
 import { Console } from "./Console.tsx";
 import { Dials } from "./Dials.tsx";
 import { IsrForm } from "./IsrForm.tsx";
@@ -9,11 +8,10 @@ import { Nodes } from "./Nodes.tsx";
 import { Topics } from "./Topics.tsx";
 
 /** Manages topics and nodes, with forms or with console commands. */
-export function AdminPanel({ head }: PanelProps) {
+export function AdminPanel() {
   const realBrokers = useView((state) => state.realBrokers ?? null);
   return (
-    <section className="partitions cluster" aria-label="Admin">
-      <div className="panel-head">{head}</div>
+    <section className="cluster" aria-label="Admin">
       {realBrokers === "watched" ? <p className="small quiet">{ONLY_WATCHED}</p> : null}
       <fieldset disabled={realBrokers === "watched"}>
         <NewTopic />

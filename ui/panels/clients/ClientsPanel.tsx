@@ -1,7 +1,6 @@
 import type { LossView } from "@chronik/core/view";
 import { ONLY_WATCHED } from "../../controls/command/realBrokers.ts";
 import { useView } from "../../pageContext.ts";
-import type { PanelProps } from "../panels.ts";
 import { ClientList } from "./ClientList.tsx";
 import { Groups } from "./Groups.tsx";
 import { Pending } from "./Pending.tsx";
@@ -9,11 +8,10 @@ import { StartClients } from "./StartClients.tsx";
 import { Transactions } from "./Transactions.tsx";
 
 /** Running producers and consumers, their groups, and lost records. */
-export function ClientsPanel({ head }: PanelProps) {
+export function ClientsPanel() {
   const isWatched = useView((state) => state.realBrokers === "watched");
   return (
-    <section className="partitions cluster" aria-label="Clients">
-      <div className="panel-head">{head}</div>
+    <section className="cluster" aria-label="Clients">
       <Transactions />
       {isWatched ? <p className="small quiet">{ONLY_WATCHED}</p> : <StartClients />}
       <ClientList />

@@ -6,7 +6,6 @@ import { FieldForm } from "../../controls/form/FieldForm.tsx";
 import { CheckField, ChoiceField, TextField } from "../../controls/form/fields.tsx";
 import { NumberField } from "../../controls/form/NumberField.tsx";
 import { topicOf } from "../../shared/geometry/matrixLayout.ts";
-import { stageScene } from "../../screens/lab/stageChoice.ts";
 import type { PageState } from "../../page.ts";
 import { usePage, useView } from "../../pageContext.ts";
 
@@ -136,7 +135,7 @@ function StartTransactional({ topic }: { topic: string }) {
   if (isReal) return null;
   const start = (): void => {
     dispatch({ kind: "startClient", client: transactionalProducer(id.trim()) });
-    stageScene("transaction");
+    dispatch({ kind: "select", selection: { kind: "transaction", transactionalId: id.trim() } });
   };
   return (
     <FieldForm

@@ -3,7 +3,6 @@ import { useMemo } from "react";
 import { plainText } from "../../shared/glyph/Rich.tsx";
 import type { ComparedWorld, ComparisonState } from "../../page.ts";
 import { usePage, useView } from "../../pageContext.ts";
-import type { PanelProps } from "../panels.ts";
 import { formatSeconds } from "../../shared/timeText.ts";
 import {
   comparedNodes,
@@ -16,13 +15,12 @@ import {
 import { DifferenceTable } from "./DifferenceTable.tsx";
 
 /** Compares the current branch with another at the same time. */
-export function ComparePanel({ head }: PanelProps) {
+export function ComparePanel() {
   const comparison = useView((state) => state.comparison);
   const world = useView((state) => state.world);
   const name = useView((state) => state.branch.name);
   return (
-    <section className="partitions compare" aria-label="Comparison">
-      <div className="panel-head">{head}</div>
+    <section className="cluster" aria-label="Comparison">
       {comparison === null || world === null ? (
         <p className="small quiet">There is no branch to compare with.</p>
       ) : (

@@ -2,23 +2,21 @@ import type { RequestFaultView } from "@chronik/core/view";
 import { unsupportedReason } from "../../controls/command/realBrokers.ts";
 import { lostAcknowledgment } from "../../controls/command/requestFaultCommands.ts";
 import { useAct, usePage, useView } from "../../pageContext.ts";
-import type { PanelProps } from "../panels.ts";
 import { selectPartition } from "../../shared/selectPartition.ts";
 import { FaultForm } from "./FaultForm.tsx";
 
 const NO_FAULTS: readonly RequestFaultView[] = [];
 
 /** Injects faults into client requests, and lists them with their hits. */
-export function FaultsPanel({ head, show }: PanelProps & { show: (panel: "Partitions") => void }) {
+export function FaultsPanel() {
   const disabledReason = useView(({ realBrokers }) =>
     realBrokers == null ? null : unsupportedReason("injectFault", realBrokers),
   );
   return (
-    <section className="partitions cluster request-faults" aria-label="Faults">
-      <div className="panel-head">{head}</div>
+    <section className="cluster request-faults" aria-label="Faults">
       {disabledReason === null ? (
         <>
-          <Demonstration onStart={() => show("Partitions")} />
+          <Demonstration />
           <FaultForm />
           <FaultList />
         </>
@@ -29,14 +27,13 @@ export function FaultsPanel({ head, show }: PanelProps & { show: (panel: "Partit
   );
 }
 
-function Demonstration({ onStart }: { onStart: () => void }) {
+function Demonstration() {
   const { dispatch, store } = usePage();
   const hasPartition = useView((state) => selectPartition(state) !== null);
   const start = (idempotent: boolean): void => {
     for (const effect of lostAcknowledgment(store.getState(), idempotent)) {
       if (effect.kind === "intent") dispatch(effect.intent);
     }
-    onStart();
   };
   return (
     <div className="buttons-row small" role="group" aria-label="Lose an acknowledgment">

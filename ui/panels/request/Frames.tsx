@@ -44,8 +44,7 @@ interface HexProps {
 }
 
 function Hex({ frame, field, onHover }: HexProps) {
-  const layout = useLayout();
-  const lineBytes = layout === "full" || layout === "folded" ? 16 : 8;
+  const lineBytes = useLayout() === "phone" ? 8 : 16;
   const count = frame.hex.length / 2;
   const lines = Array.from({ length: Math.ceil(count / lineBytes) }, (_, line) => line);
   const ends = new Set(frame.fields.map(({ position, sizeBytes }) => position + sizeBytes - 1));

@@ -3,32 +3,30 @@ import { usePage, useView } from "../../pageContext.ts";
 import type { PageState } from "../../page.ts";
 import { pendingOf, waitText } from "./pendingText.ts";
 import { requestTitle, responseText } from "./requestText.ts";
-import type { PanelProps } from "../panels.ts";
 import { formatSeconds, spanText } from "../../shared/timeText.ts";
 import { Frames } from "./Frames.tsx";
 import { Received } from "./Received.tsx";
 
 /** One request with its outcome, its record's timeline and its bytes; or a list of requests. */
-export function RequestPanel({ head }: PanelProps) {
+export function RequestPanel() {
   const { dispatch } = usePage();
   const request = useView(inspectedRequest);
   const lookup = useView(lookupOfInspected);
   const list = useView(listTitle);
   const isNodeList = useView(({ inspected }) => inspected?.kind === "node");
   const inspection = useView((state) => state.world?.inspection ?? null);
+  const isInspecting = useView(({ inspected }) => inspected !== null);
+  if (!isInspecting) return null;
   return (
-    <section className="partitions cluster" aria-label="Request">
-      <div className="panel-head">
-        {head}
-        <button
-          type="button"
-          className="button small-button end"
-          aria-label="Close the request"
-          onClick={() => dispatch({ kind: "inspect", what: null })}
-        >
-          Close
-        </button>
-      </div>
+    <section className="cluster" aria-label="Request">
+      <button
+        type="button"
+        className="button small-button close-request"
+        aria-label="Close the request"
+        onClick={() => dispatch({ kind: "inspect", what: null })}
+      >
+        Close
+      </button>
       {request === null ? null : <Outcome request={request} />}
       {request === null ? null : <Steps sentAtUs={request.sentAtUs} />}
       {lookup === null ? null : <Trace lookup={lookup} />}

@@ -1,29 +1,30 @@
+import { useMemo } from "react";
+import type { ReactNode } from "react";
 import { SafetyChip } from "../../controls/bar/SafetyChip.tsx";
-import { LogPanel } from "../../log/LogPanel.tsx";
-import { useLayout } from "../../shared/layout.ts";
-import { useView } from "../../pageContext.ts";
-import type { PageState, PanelName } from "../../page.ts";
-import type { SidePanelChoice } from "../lab/sidePanelChoice.ts";
-import { SidePanel } from "../lab/SidePanel.tsx";
-import { Announcer } from "../../rail/Announcer.tsx";
 import { Events } from "../../controls/time/Events.tsx";
-import type { NodePanelChoice } from "../lab/nodePanelChoice.ts";
-import { NodePanel } from "../lab/NodePanel.tsx";
-import { withCaption } from "../../panels/share/caption.ts";
-import { Sentence } from "../../stage/Sentence.tsx";
-import { Stage } from "../../stage/Stage.tsx";
 import { TimePanel } from "../../controls/time/TimePanel.tsx";
+import type { PageState, PanelName } from "../../page.ts";
+import { useView } from "../../pageContext.ts";
+import { withCaption } from "../../panels/share/caption.ts";
+import type { BoardPart } from "../../scenes/board/Board.tsx";
+import { Ring } from "../../scenes/cluster/Ring.tsx";
+import { Actions } from "../lab/Actions.tsx";
+import { Announcer } from "../lab/Announcer.tsx";
+import { Headline } from "../lab/Headline.tsx";
+import { Subject } from "../lab/Subject.tsx";
+import { WhyText } from "../lab/why/WhyText.tsx";
 
-interface EmbedBodyProps {
-  readonly panels: readonly PanelName[];
-  readonly choice: NodePanelChoice;
-  readonly side: SidePanelChoice;
-}
+const BOARD_PARTS: Partial<Record<PanelName, readonly BoardPart[]>> = {
+  log: ["log"],
+  ready: ["ready"],
+  partitions: ["partitions", "requests"],
+};
 
-/** Shows the panels named in the URL. The status line and the invariant status are always shown. */
-export function EmbedBody({ panels, choice, side }: EmbedBodyProps) {
+/** Shows the panels named in the URL. The headline and the invariant status are always shown. */
+export function EmbedBody({ panels }: { readonly panels: readonly PanelName[] }): ReactNode {
   const link = useView(({ scenario, caption }) => scenario.link || fullPageUrl(scenario, caption));
-  const isNarrow = useLayout() === "phone";
+  const isWhy = useView(({ selection }) => selection?.kind === "why");
+  const parts = useMemo(() => panels.flatMap((name) => BOARD_PARTS[name] ?? []), [panels]);
   const has = (name: PanelName): boolean => panels.includes(name);
   return (
     <>
@@ -34,23 +35,17 @@ export function EmbedBody({ panels, choice, side }: EmbedBodyProps) {
         </a>
       </header>
       <main className="embed-panels">
+        <div className="lab-words">{isWhy ? <WhyText /> : <Headline />}</div>
         {has("cluster") ? (
-          <Stage />
-        ) : (
-          <section className="stage" aria-label="Cluster">
-            <Sentence />
-          </section>
-        )}
-        {has("log") ? <LogPanel withLeader={false} /> : null}
-        {has("ready") ? <NodePanel choice={choice} /> : null}
-        {has("partitions") ? <SidePanel choice={side} /> : null}
+          <div className="lab-ring">
+            <Ring />
+          </div>
+        ) : null}
+        {parts.length > 0 || isWhy ? <Subject parts={parts} /> : null}
+        {has("partitions") && !isWhy ? <Actions /> : null}
         {has("events") ? <Events /> : null}
       </main>
-      {has("time") ? (
-        <div className={isNarrow ? "embed-time phone" : "embed-time"}>
-          <TimePanel withEvents={false} />
-        </div>
-      ) : null}
+      {has("time") ? <TimePanel withEvents={false} /> : null}
       <Announcer />
     </>
   );

@@ -1,31 +1,36 @@
+import type { ReactNode } from "react";
 import { TopBar } from "../../controls/bar/TopBar.tsx";
-import { DeferredPanel } from "./DeferredPanel.tsx";
-import type { ScreenProps } from "../screenProps.ts";
-import { Rail } from "../../rail/Rail.tsx";
 import { TimePanel } from "../../controls/time/TimePanel.tsx";
-import { BothPanels } from "./BothPanels.tsx";
-import { MiddleColumn } from "./MiddleColumn.tsx";
-import { NarrowLab } from "./NarrowLab.tsx";
-import { PhoneLab } from "./PhoneLab.tsx";
+import { useView } from "../../pageContext.ts";
+import { Ring } from "../../scenes/cluster/Ring.tsx";
+import { Actions } from "./Actions.tsx";
+import { Announcer } from "./Announcer.tsx";
+import { Headline } from "./Headline.tsx";
+import { LessonTask } from "./LessonTask.tsx";
+import { Subject } from "./Subject.tsx";
+import { WhyActions } from "./why/WhyActions.tsx";
+import { WhyText } from "./why/WhyText.tsx";
 
-/** Lab mode: every panel, laid out for the window's width. */
-export function Lab(props: ScreenProps) {
-  if (props.layout === "full") return <WideLab {...props} />;
-  return props.layout === "phone" ? <PhoneLab {...props} /> : <NarrowLab {...props} />;
-}
-
-function WideLab({ dialog, onDialog, choice, side }: ScreenProps) {
+/** The Lab: a headline, the ring and actions, beside the board or a selection. lab.css arranges them. */
+export function Lab(): ReactNode {
+  const isWhy = useView(({ selection }) => selection?.kind === "why");
+  const isSelected = useView(({ selection }) => selection !== null);
   return (
     <>
-      <TopBar compact={false} dialog={dialog} onDialog={onDialog} />
-      <DeferredPanel name="rail">
-        <Rail />
-      </DeferredPanel>
-      <MiddleColumn withLeader />
-      <section className="side" aria-label="Details">
-        <BothPanels choice={choice} side={side} />
-      </section>
+      <TopBar />
+      <main className={isSelected ? "lab-body has-selection" : "lab-body"}>
+        <div className="lab-words">
+          {isWhy ? <WhyText /> : <Headline />}
+          <LessonTask />
+        </div>
+        <div className="lab-ring">
+          <Ring />
+        </div>
+        <div className="lab-controls">{isWhy ? <WhyActions /> : <Actions />}</div>
+        <Subject />
+      </main>
       <TimePanel />
+      <Announcer />
     </>
   );
 }

@@ -1,5 +1,4 @@
 import type { PageState, Selection } from "../../page.ts";
-import { plainText } from "../../shared/glyph/Rich.tsx";
 
 export const NODE_SCENES = { log: "Log", ready: "Ready", disk: "Disk" } as const;
 
@@ -47,7 +46,9 @@ export function missingReason(selection: Selection, state: PageState): string | 
     case "compare":
       return unless(comparison !== null, "comparison");
     case "why":
-      return explanation?.steps.length === 0 ? plainText(explanation.answer) : null;
+      return explanation?.steps.length === 0
+        ? explanation.answer.map(({ text }) => text).join("")
+        : null;
     default:
       return null;
   }

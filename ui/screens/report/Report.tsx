@@ -1,5 +1,5 @@
 import type { RunReport } from "@chronik/core/view";
-import type { ScreenProps } from "../screenProps.ts";
+import { useLayout } from "../../shared/layout.ts";
 import { useView } from "../../pageContext.ts";
 import { PhoneBar } from "../story/PhoneBar.tsx";
 import { StoryBar } from "../story/StoryBar.tsx";
@@ -12,7 +12,8 @@ import { ReportStrip } from "./ReportStrip.tsx";
 import { ReportActions, ReportExplanation } from "./ReportWords.tsx";
 
 /** The report screen for a test's run: what its clients experienced, next to the cluster. */
-export function Report({ layout, onTab }: ScreenProps) {
+export function Report() {
+  const layout = useLayout();
   const report = useView(reportOf);
   const strip = report?.strip ?? null;
   const evidence = report === null ? null : <Evidence report={report} />;
@@ -25,7 +26,7 @@ export function Report({ layout, onTab }: ScreenProps) {
         </main>
         <StoryTime />
         <div className="phone-report">
-          <ReportActions onTab={onTab} />
+          <ReportActions />
           {evidence}
         </div>
       </StoryFrame>
@@ -35,7 +36,7 @@ export function Report({ layout, onTab }: ScreenProps) {
     <StoryFrame bar={<StoryBar />}>
       <div className="words">
         <ReportExplanation />
-        <ReportActions onTab={onTab} />
+        <ReportActions />
       </div>
       <main className="scene-column with-evidence">
         <ReportStage strip={strip} />

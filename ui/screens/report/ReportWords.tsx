@@ -1,5 +1,4 @@
 import type { RunReport } from "@chronik/core/view";
-import type { ScreenProps } from "../screenProps.ts";
 import { Rich } from "../../shared/glyph/Rich.tsx";
 import { usePage, useView } from "../../pageContext.ts";
 import { captionParts } from "../../panels/share/captionParts.ts";
@@ -63,7 +62,7 @@ function Named({ text }: { text: string }) {
 }
 
 /** The report's timeline and actions. */
-export function ReportActions({ onTab }: Pick<ScreenProps, "onTab">) {
+export function ReportActions() {
   const report = useView(reportOf);
   return (
     <section className="asked" aria-label="What you can do">
@@ -71,7 +70,7 @@ export function ReportActions({ onTab }: Pick<ScreenProps, "onTab">) {
         <>
           <Moments report={report} />
           <PlayButton report={report} />
-          <Links report={report} onTab={onTab} />
+          <Links report={report} />
         </>
       )}
     </section>
@@ -118,15 +117,9 @@ function PlayButton({ report: { start, strip, span } }: { report: RunReport }) {
   );
 }
 
-interface LinksProps extends Pick<ScreenProps, "onTab"> {
-  readonly report: RunReport;
-}
-
-function Links({ report: { client }, onTab }: LinksProps) {
+function Links({ report: { client } }: { report: RunReport }) {
   const { dispatch } = usePage();
   const showRequests = (clientId: string): void => {
-    dispatch({ kind: "setDensity", density: "lab" });
-    onTab("Partitions");
     dispatch({ kind: "inspect", what: { kind: "guest", clientId } });
   };
   return (

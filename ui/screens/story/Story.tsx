@@ -1,9 +1,9 @@
 import { LessonScreen } from "../lesson/LessonScreen.tsx";
 import { useView } from "../../pageContext.ts";
-import { Try } from "../../rail/Try.tsx";
+import { Try } from "./Try.tsx";
 import { Scene } from "../../scenes/Scene.tsx";
 import type { SceneProps } from "../../scenes/scene.ts";
-import type { ScreenProps } from "../screenProps.ts";
+import { useLayout } from "../../shared/layout.ts";
 import { Sentence } from "../../stage/Sentence.tsx";
 import { PhoneBar, PhoneMenu } from "./PhoneBar.tsx";
 import { StoryBar } from "./StoryBar.tsx";
@@ -11,11 +11,11 @@ import { StoryFrame } from "./StoryFrame.tsx";
 import { StoryTime } from "./StoryTime.tsx";
 
 /** Story mode, the default for a first visit: one scene, one explanation and one action at a time. */
-export function Story({ layout }: ScreenProps) {
+export function Story() {
   const lesson = useView((state) => state.lesson);
   const showsLessons = useView((state) => state.showsLessons);
   const isPresented = useView(({ isProjected, embed }) => isProjected || embed !== null);
-  const isPhone = layout === "phone";
+  const isPhone = useLayout() === "phone";
   const isAlone = lesson !== null && !showsLessons && (isPresented || isPhone);
   return (
     <StoryFrame bar={isAlone ? null : isPhone ? <PhoneBar /> : <StoryBar />}>

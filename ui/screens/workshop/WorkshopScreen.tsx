@@ -2,7 +2,7 @@ import { useEffect, useEffectEvent, useState } from "react";
 import type { ComponentType } from "react";
 import { useStore } from "zustand";
 import { useMedia } from "../../shared/hooks/useMotion.ts";
-import type { ScreenProps } from "../screenProps.ts";
+import { useLayout } from "../../shared/layout.ts";
 import { attemptAnnouncement } from "./stage/messages.ts";
 import { Stage } from "./stage/Stage.tsx";
 import type { StageView } from "./stage/Stage.tsx";
@@ -15,8 +15,9 @@ import { useWorkshop, WorkshopProvider } from "./workshopContext.ts";
 import "./workshop.css";
 
 /** The screen for editing the core's functions: the work column, the stage and the list of tasks. */
-export function workshopScreen(port: WorkshopPort): ComponentType<ScreenProps> {
-  return function WorkshopScreen({ layout }) {
+export function workshopScreen(port: WorkshopPort): ComponentType {
+  return function WorkshopScreen() {
+    const layout = useLayout();
     const desk = useStore(port.store, (state) => state.desk);
     return (
       <WorkshopProvider value={port}>

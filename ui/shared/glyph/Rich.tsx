@@ -28,12 +28,17 @@ export function plainText(text: RichText): string {
 
 /** Selects or opens an object. For a term or an entry, shows the definition instead. */
 function ObjectButton({ text, id }: { text: string; id: string }) {
-  const { dispatch } = usePage();
+  const { dispatch, store } = usePage();
   const { lit, brush } = useBrush(id);
   const [kind = "", name = ""] = id.split(":");
   const isWord = kind === "term" || kind === "entry";
   const press = ({ currentTarget }: MouseEvent): void => {
-    if (kind === "node") dispatch({ kind: "selectNode", node: name });
+    const isLab = store.getState().density === "lab";
+    if (kind === "node" && isLab)
+      dispatch({ kind: "select", selection: { kind: "log", node: name } });
+    else if (kind === "partition" && isLab)
+      dispatch({ kind: "select", selection: { kind, partition: name } });
+    else if (kind === "node") dispatch({ kind: "selectNode", node: name });
     else if (kind === "partition") dispatch({ kind: "selectPartition", partition: name });
     else if (kind === "request") {
       dispatch({ kind: "inspect", what: { kind: "request", id: Number(name) } });

@@ -39,6 +39,7 @@ export type Scene = Pick<
 export interface Sentences {
   readonly what: RichText;
   readonly why: RichText;
+  readonly subject?: string;
 }
 
 /**
@@ -55,7 +56,7 @@ export function sentenceView(
   const isOvertaken =
     event !== null && event.drama !== "loss" && waiting !== null && waiting.sentAtUs >= event.atUs;
   if (event !== null && !isOvertaken) {
-    return { eventId: event.id, what: event.what, why: event.why };
+    return { eventId: event.id, subject: `event:${event.id}`, what: event.what, why: event.why };
   }
   return { eventId: 0, ...stateSentence(scene) };
 }

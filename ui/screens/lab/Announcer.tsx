@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "react";
-import { plainText } from "../shared/glyph/Rich.tsx";
-import { useView } from "../pageContext.ts";
+import { plainText } from "../../shared/glyph/Rich.tsx";
+import { useView } from "../../pageContext.ts";
 
 const APART_MIN_MS = 1_000;
 

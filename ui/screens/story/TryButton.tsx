@@ -1,6 +1,6 @@
 import type { ActionBody, SuggestedAction } from "@chronik/core/view";
-import type { PageState } from "../page.ts";
-import { usePage, useView } from "../pageContext.ts";
+import type { PageState } from "../../page.ts";
+import { usePage, useView } from "../../pageContext.ts";
 
 /** Performs the suggested action and shows its shortcut. */
 export function TryButton({ action }: { action: SuggestedAction }) {

@@ -1,17 +1,20 @@
-import { Answers } from "../screens/lesson/Answers.tsx";
-import { Goals } from "../screens/lesson/Goals.tsx";
-import { headingOf } from "../screens/lesson/heading.ts";
-import type { LessonState } from "../screens/lesson/lesson.ts";
-import { Markup } from "../screens/lesson/Markup.tsx";
-import { primaryAction } from "../screens/lesson/primaryAction.ts";
-import { PrimaryButton } from "../screens/lesson/PrimaryButton.tsx";
-import { withoutMarkup } from "../screens/lesson/spans.ts";
-import { Steps } from "../screens/lesson/Steps.tsx";
-import { useView } from "../pageContext.ts";
+import type { ReactNode } from "react";
+import { Answers } from "../lesson/Answers.tsx";
+import { Goals } from "../lesson/Goals.tsx";
+import { headingOf } from "../lesson/heading.ts";
+import { Markup } from "../lesson/Markup.tsx";
+import { primaryAction } from "../lesson/primaryAction.ts";
+import { PrimaryButton } from "../lesson/PrimaryButton.tsx";
+import { withoutMarkup } from "../lesson/spans.ts";
+import { Steps } from "../lesson/Steps.tsx";
+import { useView } from "../../pageContext.ts";
 
-/** The lesson at the top of the sidebar: its open question, its exercise, or its current text. */
-export function LessonTry({ lesson }: { lesson: LessonState }) {
+/** A lesson that continues in the Lab: its open question, its exercise, or its current text. */
+export function LessonTask(): ReactNode {
+  const lesson = useView((state) => state.lesson);
   const isPaused = useView(({ playback }) => playback.mode === "paused");
+  // The first visit has only questions, which make no sense without its scenes.
+  if (lesson === null || (lesson.title === "" && lesson.exercise === null)) return null;
   const title = lesson.title === "" ? "First visit" : withoutMarkup(lesson.title);
   const { exercise } = lesson;
   const question = lesson.phase === "predict" ? lesson.question : null;
@@ -20,7 +23,7 @@ export function LessonTry({ lesson }: { lesson: LessonState }) {
   const heading = question?.text ?? (grade === null ? exercise?.task : undefined) ?? text;
   const detail = outcome || (exercise?.failure ?? exercise?.hint ?? "");
   return (
-    <section className="try told-here" aria-label={title}>
+    <section className="lesson-task" aria-label={title}>
       <p className="place small quiet">
         <span className="cut-short">{title}</span>
         <Steps lesson={lesson} />
@@ -31,7 +34,7 @@ export function LessonTry({ lesson }: { lesson: LessonState }) {
       {question === null ? null : <Answers question={question} />}
       {exercise === null ? null : <Goals exercise={exercise} />}
       {detail === "" ? null : (
-        <p className="text">
+        <p>
           <Markup text={detail} />
         </p>
       )}

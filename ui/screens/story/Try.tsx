@@ -1,6 +1,5 @@
-import { ExplainedText } from "../shared/glyph/ExplainedText.tsx";
-import { LessonTry } from "./LessonTry.tsx";
-import { useView } from "../pageContext.ts";
+import { ExplainedText } from "../../shared/glyph/ExplainedText.tsx";
+import { useView } from "../../pageContext.ts";
 import { TryButton } from "./TryButton.tsx";
 
 const say = (text: string) => [{ text, ref: null }];
@@ -8,14 +7,9 @@ const say = (text: string) => [{ text, ref: null }];
 /** A suggested action with its explanation. Its predictions hold only for the shipped code in the simulator. */
 export function Try() {
   const suggestion = useView((state) => state.world?.suggestion ?? null);
-  const lesson = useView((state) => state.lesson);
   const isReal = useView((state) => state.realBrokers != null);
   const isEdited = useView((state) => state.editedCode !== null);
   if (isReal || isEdited) return null;
-  // The first visit's questions would take the place of the Lab's own introduction.
-  if (lesson !== null && (lesson.title !== "" || lesson.exercise !== null)) {
-    return <LessonTry lesson={lesson} />;
-  }
   if (suggestion === null) return <section className="try" aria-label="Try" />;
   return (
     <section className="try" aria-label="Try">

@@ -1,0 +1,69 @@
+import { createStore } from "zustand/vanilla";
+import type { PagePort } from "../../pageContext.ts";
+import { openOverlay } from "../gesture/overlay.ts";
+import type { Command, DialogName } from "./command.ts";
+
+/** The open dialog, or null. */
+export const dialogStore = createStore<DialogName | null>(() => null);
+
+export const closeDialog = (): void => dialogStore.setState(null, true);
+
+export const toggleDialog = (name: DialogName): void =>
+  dialogStore.setState(dialogStore.getState() === name ? null : name, true);
+
+/** Applies a command's effects. A menu that it opens appears at `at`. */
+export function perform(
+  { disabledReason, does }: Pick<Command, "disabledReason" | "does">,
+  page: PagePort,
+  at = new DOMRectReadOnly(),
+): void {
+  if (disabledReason !== null) return;
+  for (const effect of does) {
+    if (effect.kind === "intent") page.dispatch(effect.intent);
+    else if (effect.kind === "why") askWhy(page, effect.ref);
+    else if (effect.kind === "dialog") toggleDialog(effect.name);
+    else if (effect.kind === "escape") escape(page);
+    else if (effect.kind === "focus") focusWhenMounted(effect.id);
+    else if (effect.kind === "palette") openOverlay(effect);
+    else openOverlay({ ...effect, at });
+  }
+}
+
+/** Asks about an object at the displayed time, unless `atUs` is given. */
+export function askWhy({ dispatch, store }: PagePort, ref: string, atUs?: number): void {
+  const question = { ref, atUs: atUs ?? store.getState().world?.nowUs ?? 0 };
+  dispatch({ kind: "select", selection: { kind: "why", question } });
+}
+
+/** Returns to the selection below the current one, or to the overview. */
+export function leaveSelection({ dispatch, store }: PagePort): void {
+  const { selection, selectionsBelow } = store.getState();
+  if (selection?.kind === "compare") dispatch({ kind: "compare", branch: null });
+  dispatch({ kind: "select", selection: selectionsBelow.at(-1) ?? null });
+}
+
+/** Leaves one thing per key press: a dialog, a popover or a text field, and otherwise the selection. */
+function escape(page: PagePort): void {
+  const { density, selection } = page.store.getState();
+  const inner = document.querySelector(":popover-open, input:focus:read-write");
+  if (
+    inner === null &&
+    dialogStore.getState() === null &&
+    density === "lab" &&
+    selection !== null
+  ) {
+    leaveSelection(page);
+  }
+  closeDialog();
+  page.dispatch({ kind: "brush", id: null });
+  if (document.activeElement instanceof HTMLElement) document.activeElement.blur();
+}
+
+/** Long enough for the Lab to load when the command comes from Story mode. */
+const FOCUS_FRAMES_MAX = 120;
+
+function focusWhenMounted(id: string, framesLeft = FOCUS_FRAMES_MAX): void {
+  const element = document.getElementById(id);
+  if (element !== null) element.focus();
+  else if (framesLeft > 0) requestAnimationFrame(() => focusWhenMounted(id, framesLeft - 1));
+}

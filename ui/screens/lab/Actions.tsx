@@ -1,0 +1,77 @@
+import { group } from "d3-array";
+import { useRef } from "react";
+import type { MouseEvent, ReactNode } from "react";
+import { areSameCommands } from "../../controls/command/command.ts";
+import type { Command } from "../../controls/command/command.ts";
+import { perform } from "../../controls/command/perform.ts";
+import { usePage, useView } from "../../pageContext.ts";
+import type { PageState } from "../../page.ts";
+import { Icon } from "../../shared/glyph/Icon.tsx";
+import { ProduceForm } from "./ProduceForm.tsx";
+import { LEADER, PRIMARY, selectionActions } from "./selectionActions.ts";
+
+/** The primary actions, or the selection's own actions and faults. */
+export function Actions(): ReactNode {
+  const selection = useView((state) => state.selection);
+  const sections = group(useActions(), ({ section }) => section);
+  const node = selection !== null && "node" in selection ? selection.node : null;
+  const kind = selection?.kind;
+  const sends = node === null && kind !== "group" && kind !== "transaction";
+  return (
+    <section className="lab-actions" aria-label={node === null ? "Actions" : `Actions on ${node}`}>
+      {sends ? <ProduceForm hasFields={kind === "partition"} /> : null}
+      {[...sections].map(([title, commands]) => (
+        <div key={title} className={title === PRIMARY ? "main-action" : "action-group"}>
+          {title === PRIMARY || title === LEADER ? null : <h2>{title}</h2>}
+          {commands.map((command, at) => (
+            // A button keeps the focus when its command changes, as from Power off to Restart.
+            <Action key={at} command={command} />
+          ))}
+        </div>
+      ))}
+    </section>
+  );
+}
+
+/** The list keeps its identity while the buttons would look the same. */
+function useActions(): readonly Command[] {
+  const last = useRef<{ state: PageState | null; actions: readonly Command[] }>({
+    state: null,
+    actions: [],
+  });
+  return useView((state) => {
+    const { state: seen, actions } = last.current;
+    if (seen === state) return actions;
+    const next = selectionActions(state);
+    last.current = { state, actions: areSameCommands(actions, next) ? actions : next };
+    return last.current.actions;
+  });
+}
+
+function Action({ command }: { readonly command: Command }): ReactNode {
+  const page = usePage();
+  const { id, name, short = name, section, isOn, disabledReason, does } = command;
+  const opensMenu = does[0]?.kind === "menu";
+  const isSwitch = isOn !== undefined;
+  const press = ({ currentTarget }: MouseEvent): void => {
+    // The rendered command's numbers may be stale.
+    const current = selectionActions(page.store.getState()).find((one) => one.id === id);
+    perform(current ?? command, page, currentTarget.getBoundingClientRect());
+  };
+  return (
+    <button
+      type="button"
+      className={section === LEADER ? "action large" : "action"}
+      role={isSwitch ? "switch" : undefined}
+      aria-checked={isOn}
+      aria-haspopup={opensMenu ? "menu" : undefined}
+      title={disabledReason ?? name}
+      disabled={disabledReason !== null}
+      onClick={press}
+    >
+      {section === LEADER ? <Icon name={id === "kill" ? "power" : "scissors"} /> : null}
+      <span className="cut-short">{short}</span>
+      {opensMenu ? <Icon name="down" /> : null}
+    </button>
+  );
+}

@@ -1,0 +1,39 @@
+import type { ReactNode } from "react";
+import { WhyButton } from "../../controls/WhyButton.tsx";
+import { useView } from "../../pageContext.ts";
+import { ExplainedText } from "../../shared/glyph/ExplainedText.tsx";
+import { plainText } from "../../shared/glyph/Rich.tsx";
+
+/** A longer headline is set in smaller type, so that the ring keeps its size. */
+const SHORT_MAX = 56;
+
+/** The latest event or the cluster's state, with its Why? button or, if there is no cause to trace, its reason. */
+export function Headline(): ReactNode {
+  const sentence = useView((state) => state.sentence);
+  const hasFailed = useView((state) => state.boot === "failed");
+  const isReal = useView((state) => state.realBrokers != null);
+  if (sentence === null) {
+    return (
+      <div className="headline">
+        <h1>{hasFailed ? "The cluster could not start." : "The cluster is starting."}</h1>
+      </div>
+    );
+  }
+  const { what, why, subject } = sentence;
+  const fact = plainText(what);
+  const isTraced = subject !== undefined && !isReal;
+  return (
+    <div className={isTraced && fact.length <= SHORT_MAX ? "headline" : "headline long"}>
+      <h1>
+        <ExplainedText text={what} />
+      </h1>{" "}
+      {isTraced ? (
+        <WhyButton subject={subject} fact={fact} />
+      ) : (
+        <p>
+          <ExplainedText text={why} />
+        </p>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,154 @@
+import type { FormEvent, ReactNode } from "react";
+import { create } from "zustand";
+import { isInternal } from "../../controls/command/partitionCommands.ts";
+import { ONLY_WATCHED } from "../../controls/command/realBrokers.ts";
+import { firstReason } from "../../controls/command/command.ts";
+import { PRODUCE_KEY } from "../../controls/focusTargets.ts";
+import { ACKS, ACKS_CHOICES } from "../../controls/form/acks.ts";
+import type { AcksChoice } from "../../controls/form/acks.ts";
+import { ChoiceField, TextField } from "../../controls/form/fields.tsx";
+import { usePage, useView } from "../../pageContext.ts";
+import { KEYS, nextRecord } from "../../scenes/partition/nextRecord.ts";
+import { Icon } from "../../shared/glyph/Icon.tsx";
+import { useList } from "../../shared/hooks/useList.ts";
+import { selectPartition } from "../../shared/selectPartition.ts";
+import { nextKey } from "./nextKey.ts";
+
+/** The form's contents, which outlast a selection. */
+interface Draft {
+  /** Null for the next letter. */
+  readonly key: string | null;
+  /** Null for the next number. */
+  readonly value: string | null;
+  readonly acks: AcksChoice;
+  /** The node to send to; "" for the partition leader. */
+  readonly via: string;
+  /** The topic whose partition is chosen by key; null if the user picked a partition. */
+  readonly byKey: string | null;
+}
+
+const useDraft = create<Draft>(() => ({
+  key: null,
+  value: null,
+  acks: "all",
+  via: "",
+  byKey: null,
+}));
+
+/** Sends one record. Without its fields, it sends the next letter to the partition leader. */
+export function ProduceForm({ hasFields }: { readonly hasFields: boolean }): ReactNode {
+  const { dispatch, store } = usePage();
+  const draft = useDraft();
+  const change = useDraft.setState;
+  const selected = useView((state) => selectPartition(state)?.name ?? "");
+  const names = useList(({ world }) => world?.partitionNames ?? []);
+  const nodes = useList(({ world }) => world?.nodeNames ?? []);
+  const topics = useList(({ world }) => [
+    ...new Set(Object.values(world?.partitions ?? {}).map(({ topic }) => topic)),
+  ]).filter((topic) => hasFields && !isInternal(topic));
+  const next = nextRecord(useList(({ world }) => world?.sent ?? []));
+  const isWatched = useView((state) => state.realBrokers === "watched");
+  const key = (hasFields ? draft.key : null) ?? next.key;
+  const value = (hasFields ? draft.value : null) ?? next.value;
+  const byKey = topics.find((topic) => topic === draft.byKey);
+  const disabledReason = firstReason(
+    [isWatched, ONLY_WATCHED],
+    [selected === "", "There is no topic yet."],
+  );
+
+  const choose = (name: string): void => {
+    const topic = topics.find((one) => byKeyOf(one) === name) ?? null;
+    change({ byKey: topic });
+    if (topic === null) dispatch({ kind: "selectPartition", partition: name });
+  };
+  const send = (event: FormEvent): void => {
+    event.preventDefault();
+    const state = store.getState();
+    const { topic = "", partition = 0 } = selectPartition(state) ?? {};
+    const node = (hasFields ? state.world?.nodes[draft.via]?.id : null) ?? null;
+    const record = { kind: "produce", node, key, value, acks: ACKS[draft.acks] } as const;
+    const target =
+      byKey === undefined || key === "" ? { topic, partition } : { topic: byKey, partition: null };
+    dispatch({ kind: "act", action: { ...record, ...target } });
+    if (hasFields) change({ key: KEYS.includes(key) ? null : nextKey(key) });
+  };
+  return (
+    <form className="record-form" aria-label="New record" onSubmit={send}>
+      {hasFields ? (
+        <div className="record-fields">
+          <TextField
+            id={PRODUCE_KEY}
+            label="key"
+            value={key}
+            maxLength={64}
+            onChange={(text) => change({ key: text })}
+          />
+          <TextField
+            label="value"
+            value={value}
+            maxLength={200}
+            onChange={(text) => change({ value: text })}
+          />
+          <ChoiceField
+            label="acks"
+            value={draft.acks}
+            values={ACKS_CHOICES}
+            onChange={(acks) => change({ acks })}
+          />
+        </div>
+      ) : null}
+      <div className="main-action">
+        <button
+          type="submit"
+          className="action"
+          disabled={disabledReason !== null}
+          title={disabledReason ?? undefined}
+        >
+          <Icon name="send" /> Send a record
+        </button>
+        {names.length === 0 ? null : (
+          <Picker
+            label="Partition"
+            value={byKey === undefined ? selected : byKeyOf(byKey)}
+            onChange={choose}
+          >
+            {[...topics.map(byKeyOf), ...names].map((name) => (
+              <option key={name}>{name}</option>
+            ))}
+          </Picker>
+        )}
+        {hasFields ? (
+          <Picker label="Node" value={draft.via} onChange={(via) => change({ via })}>
+            <option value="">via any</option>
+            {nodes.map((node) => (
+              <option key={node} value={node}>
+                via {node}
+              </option>
+            ))}
+          </Picker>
+        ) : null}
+      </div>
+    </form>
+  );
+}
+
+interface PickerProps {
+  readonly label: string;
+  readonly value: string;
+  readonly onChange: (value: string) => void;
+  readonly children: ReactNode;
+}
+
+function Picker({ label, value, onChange, children }: PickerProps): ReactNode {
+  return (
+    <span className="picker">
+      <select aria-label={label} value={value} onChange={({ target }) => onChange(target.value)}>
+        {children}
+      </select>
+      <Icon name="down" />
+    </span>
+  );
+}
+
+/** An option that cannot collide with a partition name. */
+const byKeyOf = (topic: string): string => `${topic}, by key`;

@@ -1,0 +1,136 @@
+import type { ReactNode } from "react";
+import { leaveSelection } from "../../controls/command/perform.ts";
+import { openOverlay } from "../../controls/gesture/overlay.ts";
+import type { Selection } from "../../page.ts";
+import { usePage, useView } from "../../pageContext.ts";
+import { partitionSentence } from "../../scenes/board/labels.ts";
+import { Icon } from "../../shared/glyph/Icon.tsx";
+import { StoryIcon } from "../../shared/glyph/StoryIcon.tsx";
+import { useList } from "../../shared/hooks/useList.ts";
+import { NODE_SCENES, selectionTitle } from "./selection.ts";
+
+type NodeSelection = Extract<Selection, { readonly node: string }>;
+
+/** The way back from a selection, and the switches to its neighbors. */
+export function SelectionHead({ selection }: { readonly selection: Selection }): ReactNode {
+  const page = usePage();
+  const below = useView(({ selectionsBelow }) => selectionTitle(selectionsBelow.at(-1) ?? null));
+  return (
+    <div className="selection-head">
+      <button
+        type="button"
+        className="selection-back"
+        aria-label={`Back to ${below}`}
+        aria-keyshortcuts="Escape"
+        onClick={() => leaveSelection(page)}
+      >
+        <StoryIcon name="back" /> <span className="cut-short">{below}</span> <kbd>Esc</kbd>
+      </button>
+      {"node" in selection ? (
+        <NodeSwitches selection={selection} />
+      ) : selection.kind === "partition" ? (
+        <PartitionSwitches name={selection.partition} />
+      ) : selection.kind === "why" ? null : (
+        <h2 className="cut-short">{selectionTitle(selection)}</h2>
+      )}
+    </div>
+  );
+}
+
+function NodeSwitches({ selection }: { readonly selection: NodeSelection }): ReactNode {
+  const names = useList(({ world }) => world?.nodeNames ?? []);
+  const canHold = useView(({ realBrokers }) => realBrokers == null);
+  const scenes = Object.entries(NODE_SCENES) as [NodeSelection["kind"], string][];
+  return (
+    <>
+      <div className="switches" role="group" aria-label="Node">
+        {names.map((node) => (
+          <Switch
+            key={node}
+            to={{ ...selection, node }}
+            isOn={node === selection.node}
+            text={node}
+          />
+        ))}
+      </div>
+      <div className="switches whole" role="group" aria-label="Scene">
+        {scenes.map(([kind, title]) => (
+          <Switch
+            key={kind}
+            to={{ ...selection, kind }}
+            isOn={kind === selection.kind}
+            text={title}
+          />
+        ))}
+      </div>
+      {selection.kind === "ready" && canHold ? (
+        <span className="selection-note cut-short">
+          Click a step to hold {selection.node} before it
+        </span>
+      ) : null}
+    </>
+  );
+}
+
+function PartitionSwitches({ name: selected }: { readonly name: string }): ReactNode {
+  const partitions = useView(({ world }) => world?.partitions) ?? {};
+  const names = useList(({ world }) => world?.partitionNames ?? []);
+  const { topic, mode, minInsyncReplicas } = partitions[selected] ?? {};
+  const submenu = `Settings for ${topic}`;
+  return (
+    <>
+      <section className="switches" aria-label="Partitions">
+        {names.map((partition) => (
+          <Switch
+            key={partition}
+            to={{ kind: "partition", partition }}
+            isOn={partition === selected}
+            text={partition}
+            label={partitions[partition] && partitionSentence(partitions[partition])}
+          />
+        ))}
+      </section>
+      {mode === "isr" ? (
+        <button
+          type="button"
+          className="selection-note settings"
+          title={submenu}
+          aria-haspopup="menu"
+          onClick={({ currentTarget }) => {
+            const at = currentTarget.getBoundingClientRect();
+            openOverlay({ kind: "menu", ref: `partition:${selected}`, at, submenu });
+          }}
+        >
+          min.insync.replicas={minInsyncReplicas} <Icon name="down" />
+        </button>
+      ) : null}
+    </>
+  );
+}
+
+interface SwitchProps {
+  readonly to: Selection;
+  readonly isOn: boolean;
+  readonly text: string;
+  readonly label?: string | undefined;
+}
+
+function Switch({ to, isOn, text, label }: SwitchProps): ReactNode {
+  const { dispatch } = usePage();
+  return (
+    <button
+      ref={isOn ? reveal : null}
+      type="button"
+      aria-pressed={isOn}
+      aria-label={label}
+      data-ref={to.kind === "partition" ? `partition:${to.partition}` : undefined}
+      onClick={() => dispatch({ kind: "select", selection: to })}
+    >
+      {text}
+    </button>
+  );
+}
+
+function reveal(button: HTMLElement | null): void {
+  button?.scrollIntoView({ block: "nearest", inline: "nearest" });
+}

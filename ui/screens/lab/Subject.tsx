@@ -1,0 +1,132 @@
+import { useEffect, useMemo, useRef } from "react";
+import type { ReactNode } from "react";
+import type { Selection } from "../../page.ts";
+import { useView } from "../../pageContext.ts";
+import { AdminPanel } from "../../panels/admin/AdminPanel.tsx";
+import { ClientsPanel } from "../../panels/clients/ClientsPanel.tsx";
+import { ComparePanel } from "../../panels/compare/ComparePanel.tsx";
+import { FaultsPanel } from "../../panels/faults/FaultsPanel.tsx";
+import { RequestPanel } from "../../panels/request/RequestPanel.tsx";
+import { Requests } from "../../panels/request/Requests.tsx";
+import { Board, HiddenBoard } from "../../scenes/board/Board.tsx";
+import type { BoardPart } from "../../scenes/board/Board.tsx";
+import { Scene } from "../../scenes/Scene.tsx";
+import type { SceneSpec } from "../../scenes/scene.ts";
+import { missingReason, selectionTitle } from "./selection.ts";
+import { SelectionHead } from "./SelectionHead.tsx";
+import { AllEvents } from "./why/AllEvents.tsx";
+import { WhySteps } from "./why/WhySteps.tsx";
+
+const ALL_PARTS: readonly BoardPart[] = ["log", "ready", "partitions", "requests"];
+
+/** The parts of the board that a selection shows itself. The others stay readable for screen readers. */
+const SHOWN_BY: Partial<Record<Selection["kind"], readonly BoardPart[]>> = {
+  ready: ["ready"],
+  partition: ["partitions", "requests"],
+  requests: ["requests"],
+};
+
+/** The board, or the selection that replaces it. */
+export function Subject({
+  parts = ALL_PARTS,
+}: {
+  readonly parts?: readonly BoardPart[];
+}): ReactNode {
+  const selection = useView((state) => state.selection);
+  const box = useRef<HTMLDivElement>(null);
+  const shown = useRef(selection);
+  // The control that changed the selection is usually gone, and the focus with it.
+  useEffect(() => {
+    if (shown.current !== selection && document.activeElement === document.body) {
+      box.current?.focus({ preventScroll: true });
+    }
+    shown.current = selection;
+  }, [selection]);
+  const kind = selection?.kind;
+  const hidden = useMemo(
+    () => parts.filter((part) => kind !== undefined && !SHOWN_BY[kind]?.includes(part)),
+    [parts, kind],
+  );
+  return (
+    <div
+      ref={box}
+      className="subject"
+      role="group"
+      aria-label={selectionTitle(selection)}
+      data-selection={kind ?? "overview"}
+      tabIndex={-1}
+    >
+      {selection === null ? (
+        <Board parts={parts} />
+      ) : (
+        <>
+          <SelectionHead selection={selection} />
+          <Selected selection={selection} />
+          <HiddenBoard parts={hidden} />
+        </>
+      )}
+    </div>
+  );
+}
+
+function Selected({ selection }: { readonly selection: Selection }): ReactNode {
+  switch (selection.kind) {
+    case "why":
+      return (
+        <div className="selected-scene scrolls">
+          <WhySteps />
+        </div>
+      );
+    case "messages":
+      return (
+        <div className="selected-scene scrolls">
+          <AllEvents />
+        </div>
+      );
+    case "requests":
+      return (
+        <div className="request-columns">
+          <Requests />
+          <RequestPanel />
+        </div>
+      );
+    case "clients":
+      return <ClientsPanel />;
+    case "faults":
+      return <FaultsPanel />;
+    case "admin":
+      return <AdminPanel />;
+    case "compare":
+      return <ComparePanel />;
+    default:
+      return <SelectedScene selection={selection} />;
+  }
+}
+
+const NO_EARLIER = [] as const;
+
+function SelectedScene({ selection }: { readonly selection: Selection }): ReactNode {
+  // Rewinding can go back to before the object existed.
+  const missing = useView((state) => state.world && missingReason(selection, state));
+  const { kind } = selection;
+  return (
+    <>
+      <section
+        className="selected-scene"
+        aria-label={kind === "ready" ? "Ready" : kind === "disk" ? "Disk" : "Scene"}
+      >
+        {missing === null ? (
+          <Scene
+            spec={selection as SceneSpec}
+            isAnswerHidden={false}
+            before={null}
+            earlier={NO_EARLIER}
+          />
+        ) : (
+          <p className="quiet">{missing}</p>
+        )}
+      </section>
+      {kind === "partition" ? <Requests /> : null}
+    </>
+  );
+}
