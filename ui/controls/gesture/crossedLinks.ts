@@ -11,7 +11,7 @@ export type Pair = readonly [string, string];
 /** The links that a straight line crosses, in node order. */
 export function crossedLinks(from: Spot, to: Spot, nodes: readonly PlacedNode[]): readonly Pair[] {
   return allPairs(nodes).flatMap(([a, b]): readonly Pair[] =>
-    crosses(from, to, a, b) ? [[a.name, b.name]] : [],
+    crossingAt(from, to, a, b) !== null ? [[a.name, b.name]] : [],
   );
 }
 
@@ -39,12 +39,14 @@ function allPairs<Node>(nodes: readonly Node[]): readonly (readonly [Node, Node]
   return nodes.flatMap((a, at) => nodes.slice(at + 1).map((b): readonly [Node, Node] => [a, b]));
 }
 
-/** Whether two line segments properly intersect. */
-function crosses(a: Spot, b: Spot, c: Spot, d: Spot): boolean {
-  return side(a, b, c) * side(a, b, d) < 0 && side(c, d, a) * side(c, d, b) < 0;
+/** The fraction of the way from `a` to `b` at which the segment from `c` to `d` crosses it, or null. */
+export function crossingAt(a: Spot, b: Spot, c: Spot, d: Spot): number | null {
+  const [before, after] = [side(c, d, a), side(c, d, b)];
+  const isCrossed = before * after < 0 && side(a, b, c) * side(a, b, d) < 0;
+  return isCrossed ? before / (before - after) : null;
 }
 
-/** Which side of a line a point is on: the sign of the cross product. */
+/** The cross product, whose sign tells on which side of a line a point is. */
 function side(a: Spot, b: Spot, spot: Spot): number {
-  return Math.sign((b.x - a.x) * (spot.y - a.y) - (b.y - a.y) * (spot.x - a.x));
+  return (b.x - a.x) * (spot.y - a.y) - (b.y - a.y) * (spot.x - a.x);
 }

@@ -1,17 +1,16 @@
 import type { SentRecordView } from "@chronik/core/view";
 import type { ReactNode } from "react";
-import type { Point } from "../../shared/geometry/ringLayout.ts";
-import { linkLane } from "../../shared/geometry/linkLane.ts";
+import type { Spot } from "../../controls/gesture/nearest.ts";
 import { useDetails } from "../../shared/hooks/useDetails.ts";
 import { useView } from "../../pageContext.ts";
 import { Actionable } from "../marks/Actionable.tsx";
 import { Arrow } from "../marks/Arrow.tsx";
 import { Cell } from "../marks/Cell.tsx";
 import { ClientPill } from "../marks/ClientPill.tsx";
-import { Label } from "../marks/Label.tsx";
-import { firstFitting } from "../marks/textWidth.ts";
+import { Fitting, Label } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
-import type { End } from "./Messages.tsx";
+import { laneOf } from "./lanes.ts";
+import type { End } from "./lanes.ts";
 
 const NOTHING_SENT: readonly SentRecordView[] = [];
 const LINES_MAX = 2;
@@ -19,7 +18,7 @@ const LINES_MAX = 2;
 interface ClientProps {
   readonly partition: string;
   /** The center of the client; its latest results are listed above it. */
-  readonly at: Point;
+  readonly at: Spot;
   readonly width: number;
   readonly nodes: Readonly<Record<string, End>>;
   /** An exchange that began before this time gets no arrow. */
@@ -70,9 +69,8 @@ export function Client({ partition, at, width, nodes, sinceUs }: ClientProps): R
   const isOld = hasResponse && ((isReading ? record?.atUs : last?.attemptAtUs) ?? 0) < sinceUs;
   const peer = isOld ? undefined : nodes[(isReading ? read.from : last?.to) ?? ""];
   const isLevel = peer !== undefined && Math.abs(peer.y - at.y) < Math.abs(peer.x - at.x) / 2;
-  const lane =
-    peer && linkLane(at, peer, (isLevel ? pillWidth : 1.4 * pillHeight) / 2 + 8, peer.gap + 8, 0);
-  const [from, to] = hasResponse ? [lane?.to, lane?.from] : [lane?.from, lane?.to];
+  const own = { ...at, gap: (isLevel ? pillWidth : 1.4 * pillHeight) / 2 };
+  const [from, to] = !peer ? [] : hasResponse ? laneOf(peer, own, 8) : laneOf(own, peer, 8);
   return (
     <>
       {from === undefined || to === undefined ? null : (
@@ -97,8 +95,14 @@ export function Client({ partition, at, width, nodes, sinceUs }: ClientProps): R
               text={key.slice(0, 1)}
               mark={`record:${key}`}
             />
-            <Label x={left + side + 6} y={y} tone={isDone ? "client" : "quiet"} isStrong={isDone}>
-              {firstFitting(texts, width - side - 6, text, { isStrong: true })}
+            <Label
+              x={left + side + 6}
+              y={y}
+              width={width - side - 6}
+              tone={isDone ? "client" : "quiet"}
+              isStrong={isDone}
+            >
+              <Fitting texts={texts} />
             </Label>
           </g>
         );

@@ -19,26 +19,26 @@ import {
 } from "./group.ts";
 import type { Member, Race } from "./group.ts";
 import { Heading } from "./Heading.tsx";
+import type { End } from "./lanes.ts";
+import { MemberNode } from "./MemberNode.tsx";
+import { voteOf } from "./memberWords.ts";
 import type { Situation } from "./memberWords.ts";
 import { Messages } from "./Messages.tsx";
-import type { End } from "./Messages.tsx";
-import { Network } from "./Network.tsx";
-import { RingNode } from "./RingNode.tsx";
+import { LabeledCuts, Links } from "./Network.tsx";
 import type { ClusterDetail, ClusterSpec } from "./spec.ts";
 import { copyTallies, memberTallies, removalTally, voteTally } from "./tallies.ts";
+import { Votes } from "./Votes.tsx";
 
 const DETAILS: readonly ClusterDetail[] = ["timers", "votes"];
 const NO_RACE: Race = { runners: [], winners: [] };
 const NO_LOGS: WorldView["logs"] = {};
 
-/** One Raft group as a ring: its terms, election timers, votes and members. */
+/** A lesson's ring: one Raft group with its terms, election timers, votes and members. */
 export function ClusterScene({ spec, before, isAnswerHidden }: SceneProps<ClusterSpec>): ReactNode {
   const box = useSceneBox();
   const { store } = usePage();
   const nodes = useView(({ world }) => world?.nodes);
   const raft = useView(({ world }) => world?.raft);
-  const cuts = useView(({ world }) => world?.cuts);
-  const links = useView(({ world }) => world?.links);
   const network = useView(({ world }) => world?.network);
   const hasTopics = useView(({ world }) => (world?.partitionNames.length ?? 0) > 0);
   const { show = DETAILS } = spec;
@@ -49,8 +49,7 @@ export function ClusterScene({ spec, before, isAnswerHidden }: SceneProps<Cluste
   );
   const members = nodes === undefined || raft === undefined ? [] : membersOf({ nodes, raft }, spec);
   const group = spec.group === "partition" ? (raft?.partitionGroup ?? null) : null;
-  if (raft === undefined || cuts === undefined || links === undefined || network === undefined)
-    return null;
+  if (raft === undefined || network === undefined) return null;
 
   const hasDisks = group !== null;
   const layout = clusterLayout(box, {
@@ -74,8 +73,7 @@ export function ClusterScene({ spec, before, isAnswerHidden }: SceneProps<Cluste
     before: old,
     logs,
     removal,
-    // Outside a lesson, the status line says "controller" from the start.
-    isController: !hasDisks && (hasTopics || before === null),
+    isController: !hasDisks && hasTopics,
   };
   const tallies = [
     ...(show.includes("members") || (spec.show === undefined && !members.every(isVoter))
@@ -93,11 +91,18 @@ export function ClusterScene({ spec, before, isAnswerHidden }: SceneProps<Cluste
     y: layout.ring.y + 5.4 * box.text,
     gap: 2.4 * box.text,
   };
+  const names = members.map(({ name }) => name);
+  const leaders = members.filter(({ role }) => role === "leader").map(({ name }) => name);
+  // A vote's arrow takes the place of its link.
+  const isLinked = (...pair: readonly string[]): boolean =>
+    members
+      .filter(({ name }) => pair.includes(name))
+      .every(
+        (one) =>
+          one.membership !== "outside" && !pair.includes(voteOf(one, situation)?.candidate ?? ""),
+      );
   const ends = Object.fromEntries([
-    ...members.map(({ name }, at): [string, End] => [
-      name,
-      { ...layout.seats[at]!, gap: layout.outline },
-    ]),
+    ...names.map((name, at): [string, End] => [name, layout.seats[at]!]),
     ...(group === null ? [] : [["c1", client] as [string, End]]),
   ]);
   return (
@@ -111,9 +116,11 @@ export function ClusterScene({ spec, before, isAnswerHidden }: SceneProps<Cluste
             : settingsOf(show, members, raft, roundTripUs)
         }
       />
-      <Network members={members} layout={layout} situation={situation} cuts={cuts} links={links} />
+      <Links layout={layout} names={names} leaders={leaders} isDrawn={isLinked} />
+      <LabeledCuts layout={layout} names={names} />
+      <Votes members={members} layout={layout} situation={situation} />
       {members.map((member, at) => (
-        <RingNode
+        <MemberNode
           key={member.name}
           member={member}
           seat={layout.seats[at]!}

@@ -1,6 +1,5 @@
 import type { ReactNode } from "react";
-import { Label, Span } from "../marks/Label.tsx";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
+import { Fitting, Label, Span } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import { highestTerm, leaderOf, majorityOf } from "./group.ts";
 import type { Member } from "./group.ts";
@@ -15,7 +14,7 @@ interface HeadingProps {
 
 /** The group's term and leader, and the settings that matter. */
 export function Heading({ members, situation, settings }: HeadingProps): ReactNode {
-  const { width, text, large } = useSceneBox();
+  const { width, large } = useSceneBox();
   const { ballots, isController } = situation;
   const leader = leaderOf(members);
   const term = leader?.term ?? highestTerm(members);
@@ -28,18 +27,15 @@ export function Heading({ members, situation, settings }: HeadingProps): ReactNo
   const role = isController ? "controller" : "leader";
   const state =
     leader !== undefined ? `${leader.name} is the ${role}` : isSplit ? "split vote" : `no ${role}`;
-  const title = `Term ${term}: ${state}`;
-  const room = width - textWidth(title, large, { isStrong: true }) - text;
-  const setting = firstFitting(settings, room, text, { isStrong: true });
   return (
-    <>
-      <Label x={0} y={0.7 * large} size={large} mark={`term:${term}`}>
+    <Label x={0} y={0.7 * large} width={width} className="cluster-heading">
+      <Span size={large} mark={`term:${term}`}>
         <Span tone="quiet">Term {term}: </Span>
         <Span isStrong>{state}</Span>
-      </Label>
-      <Label x={width} y={0.7 * large} anchor="end" isStrong>
-        {setting}
-      </Label>
-    </>
+      </Span>
+      <Span isStrong>
+        <Fitting texts={[...settings, ""]} />
+      </Span>
+    </Label>
   );
 }

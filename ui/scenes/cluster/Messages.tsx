@@ -1,26 +1,19 @@
 import type { FlightView } from "@chronik/core/view";
-import { memo, useRef } from "react";
 import type { ReactNode } from "react";
-import { flightProgress } from "../../shared/geometry/flightProgress.ts";
-import { linkLane, pointAt } from "../../shared/geometry/linkLane.ts";
-import type { Point } from "../../shared/geometry/ringLayout.ts";
 import { messageHue } from "../../shared/glyph/hues.ts";
 import { useList } from "../../shared/hooks/useList.ts";
-import { useMotion, useReducedMotion } from "../../shared/hooks/useMotion.ts";
+import { useReducedMotion } from "../../shared/hooks/useMotion.ts";
 import { usePage } from "../../pageContext.ts";
-import { Cell } from "../marks/Cell.tsx";
-import { Label } from "../marks/Label.tsx";
-import { textWidth } from "../marks/textWidth.ts";
+import { ShapeText } from "../marks/Label.tsx";
+import { Message } from "../marks/Message.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import { isUp } from "./group.ts";
 import type { Member } from "./group.ts";
+import { degreesOf, direction, distance, laneOf, routeOf } from "./lanes.ts";
+import type { End } from "./lanes.ts";
+import { CarriedRecord, Moving, namedFlights, Tip } from "./Moving.tsx";
 
 const MESSAGES_MAX = 60;
-
-/** A sender or receiver, and the distance that messages keep from its center. */
-export interface End extends Point {
-  readonly gap: number;
-}
 
 interface MessagesProps {
   readonly members: readonly Member[];
@@ -31,7 +24,7 @@ interface MessagesProps {
   readonly isOnlyNamed: boolean;
 }
 
-/** The group's messages in flight, and the client's if it is drawn. */
+/** A lesson's messages: those of the group, and the client's if it is drawn. */
 export function Messages({ members, group, ends, isOnlyNamed }: MessagesProps): ReactNode {
   const { store } = usePage();
   const isShown = (flight: FlightView): boolean =>
@@ -52,7 +45,9 @@ export function Messages({ members, group, ends, isOnlyNamed }: MessagesProps): 
   const isListening = ({ to }: FlightView): boolean =>
     members.some((member) => member.name === to && isUp(member) && !member.isolated);
   const named = namedFlights(
-    (world?.flights ?? []).filter((one) => isOfGroup(one, group) && isListening(one)),
+    (world?.flights ?? []).filter(
+      (one) => !one.answer && isOfGroup(one, group) && isListening(one),
+    ),
   );
   const recordIn = ({ kind, answer, from, lastIndex }: FlightView): string => {
     if (answer) return "";
@@ -65,13 +60,13 @@ export function Messages({ members, group, ends, isOnlyNamed }: MessagesProps): 
       {flights
         .toSorted((one, other) => Number(named.has(one.id)) - Number(named.has(other.id)))
         .map((flight) => (
-          <Message
+          <GroupMessage
             key={flight.id}
             flight={flight}
             from={ends[flight.from]!}
             to={ends[flight.to]!}
             name={named.has(flight.id) ? requestName(flight) : ""}
-            record={recordIn(flight).slice(0, 1)}
+            record={recordIn(flight)}
             isOnlyNamed={isOnlyNamed}
           />
         ))}
@@ -79,7 +74,7 @@ export function Messages({ members, group, ends, isOnlyNamed }: MessagesProps): 
   );
 }
 
-interface MessageProps {
+interface GroupMessageProps {
   readonly flight: FlightView;
   readonly from: End;
   readonly to: End;
@@ -89,72 +84,45 @@ interface MessageProps {
   readonly isOnlyNamed: boolean;
 }
 
-const Message = memo(function Message(props: MessageProps) {
+function GroupMessage(props: GroupMessageProps): ReactNode {
   const { flight, from, to, name, record, isOnlyNamed } = props;
   const { small, text } = useSceneBox();
   const isStill = useReducedMotion();
-  const element = useRef<SVGGElement>(null);
-  const length = Math.hypot(to.x - from.x, to.y - from.y);
-  const half = { x: textWidth(name, small, { isStrong: true }) / 2 + small * 0.6, y: small * 0.85 };
-  // A named message stops short of both nodes, and is an arrowhead if that leaves it no room to move.
-  const extent = (half.x * Math.abs(to.x - from.x) + half.y * Math.abs(to.y - from.y)) / length;
-  const isNamed = name !== "" && record === "" && length > from.gap + to.gap + 2 * (extent + small);
-  const clearance = isNamed ? extent + small : record === "" ? 6 : text;
-  const lane = linkLane(from, to, from.gap + clearance, to.gap + clearance, isNamed ? 0 : 16);
-  useMotion((nowUs) => {
-    const fraction = isStill ? 0.5 : flightProgress(flight, nowUs, 0)?.fraction;
-    if (fraction === undefined) return;
-    const { x, y } = pointAt(lane, fraction);
-    element.current?.setAttribute("transform", `translate(${x.toFixed(1)} ${y.toFixed(1)})`);
-  });
+  const half = { x: 4.2 * small, y: 0.85 * small };
+  const { x, y } = direction(from, to);
+  // A named message stops short of both nodes, and loses its name if that leaves it no room to move.
+  const extent = half.x * Math.abs(x) + half.y * Math.abs(y) + small;
+  const isNamed =
+    name !== "" && record === "" && distance(from, to) > from.gap + to.gap + 2 * extent;
   if (isOnlyNamed && !isNamed && record === "") return null;
+  const lane = laneOf(from, to, isNamed ? extent : record === "" ? 6 : text, isNamed ? 0 : 16);
   const hue = messageHue(flight.kind);
-  const look = !flight.answer
-    ? `fill-${hue}`
-    : `fill-stage w2 stroke-${flight.refused ? "bad" : hue}`;
-  const side = 1.8 * text;
-  const [dx, dy] = [to.x - from.x, to.y - from.y];
-  const edge = length * Math.min(half.x / Math.abs(dx), half.y / Math.abs(dy));
-  const arrowhead = (offset: number): ReactNode => (
-    <path
-      className={look}
-      transform={`rotate(${(Math.atan2(dy, dx) * 180) / Math.PI}) translate(${offset} 0)`}
-      d={`M${0.55 * small} 0l${-small} ${0.42 * small}v${-0.84 * small}z`}
-    />
-  );
+  const edge = Math.min(half.x / Math.abs(x), half.y / Math.abs(y));
   return (
-    <g ref={element} data-ref={`message:${flight.id}`}>
+    <Moving flight={flight} route={routeOf(lane)} isStill={isStill}>
       {record !== "" ? (
-        <Cell
-          x={-side / 2}
-          y={-side / 2}
-          width={side}
-          height={side}
-          look="solid"
-          hue="record"
-          text={record}
-        />
+        <CarriedRecord text={record} side={1.8 * text} />
       ) : isNamed ? (
         <>
-          {arrowhead(edge + 0.6 * small)}
+          <Tip degrees={degreesOf(lane)} offset={edge + 3} hue={hue} />
           <rect
-            className={look}
+            className={`fill-${hue}`}
             x={-half.x}
             y={-half.y}
             width={2 * half.x}
             height={2 * half.y}
             rx={half.y}
           />
-          <Label x={0} y={0} anchor="middle" size={small} tone="inverse" isStrong>
+          <ShapeText size={small} tone="inverse" isStrong>
             {name}
-          </Label>
+          </ShapeText>
         </>
       ) : (
-        arrowhead(0)
+        <Message kind={flight.kind} answer={flight.answer} refused={flight.refused} />
       )}
-    </g>
+    </Moving>
   );
-});
+}
 
 /** Whether a message belongs to the group. Kafka's own traffic and heartbeat responses would hide the rest. */
 function isOfGroup(flight: FlightView, group: number | undefined): boolean {
@@ -165,26 +133,9 @@ function isOfGroup(flight: FlightView, group: number | undefined): boolean {
     : kind !== "fetch" && kind !== "produce" && kind !== "client";
 }
 
-/** The name of a request; "" for a response, which is drawn as a hollow arrowhead. */
-function requestName({ kind, answer, lastIndex }: FlightView): string {
-  if (answer) return "";
+function requestName({ kind, lastIndex }: FlightView): string {
   if (kind === "vote") return "RequestVote";
   if (kind === "preVote") return "PreVote";
   if (kind === "snapshot") return "InstallSnapshot";
   return lastIndex === undefined ? "heartbeat" : "AppendEntries";
-}
-
-/**
- * The messages that carry their name: one at a time, so that names never pile up. Delivered messages still
- * count, so that a message is named for its whole flight or not at all.
- */
-function namedFlights(flights: readonly FlightView[]): ReadonlySet<number> {
-  const named = new Set<number>();
-  let busyUntilUs = 0;
-  for (const flight of flights) {
-    if (flight.sentAtUs < busyUntilUs || requestName(flight) === "") continue;
-    named.add(flight.id);
-    busyUntilUs = flight.arrivesAtUs;
-  }
-  return named;
 }

@@ -1,128 +1,239 @@
 import type { CutView, LinkView } from "@chronik/core/view";
+import { memo, useMemo } from "react";
 import type { ReactNode } from "react";
-import { linkLane } from "../../shared/geometry/linkLane.ts";
-import type { LinkLane } from "../../shared/geometry/linkLane.ts";
-import type { Point } from "../../shared/geometry/ringLayout.ts";
+import { Scissors } from "../../shared/glyph/Scissors.tsx";
+import { useList } from "../../shared/hooks/useList.ts";
+import { useAct, usePage, useView } from "../../pageContext.ts";
 import { Arrow } from "../marks/Arrow.tsx";
-import { Label } from "../marks/Label.tsx";
-import { firstFitting } from "../marks/textWidth.ts";
+import { Fitting, Label } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
-import { wallsOf } from "./clusterLayout.ts";
-import type { Area, ClusterLayout } from "./clusterLayout.ts";
+import type { RingLayout } from "./clusterLayout.ts";
 import { isUp } from "./group.ts";
-import type { Member } from "./group.ts";
-import { deposerOf, voteOf } from "./memberWords.ts";
-import type { Situation } from "./memberWords.ts";
+import { direction, laneOf, pathOf, pointAt, wallsOf } from "./lanes.ts";
+import type { End, Lane, Wall } from "./lanes.ts";
+import { linkFaultText, linkSentence } from "./linkSentence.ts";
 
-interface NetworkProps {
-  readonly members: readonly Member[];
-  readonly layout: ClusterLayout;
-  readonly situation: Situation;
-  readonly cuts: readonly CutView[];
-  readonly links: readonly LinkView[];
+const NO_CUTS: readonly CutView[] = [];
+const NO_FAULTS: readonly LinkView[] = [];
+
+/** The line from one node to another, clear of their crowns. */
+export function linkLane(
+  { seats, radius }: RingLayout,
+  from: number,
+  to: number,
+  isCrowned: (at: number) => boolean,
+): Lane {
+  const endOf = (at: number, other: number): End => {
+    const { x, y } = direction(seats[at]!, seats[other]!);
+    const meetsCrown = isCrowned(at) && -y > 1.7 * Math.abs(x);
+    return meetsCrown ? { ...seats[at]!, gap: 1.9 * radius } : seats[at]!;
+  };
+  return laneOf(endOf(from, to), endOf(to, from), 6);
 }
 
-/** The links between the nodes, the network partitions, and an arrow for each vote. */
-export function Network({ members, layout, situation, cuts, links }: NetworkProps): ReactNode {
-  const { text } = useSceneBox();
-  const { seats, outline, radius } = layout;
-  const names = members.map(({ name }) => name);
-  const votes = members.map((member) => voteOf(member, situation));
-  const gapAt = (at: number, other: number): number => {
-    const [dx, dy] = [seats[other]!.x - seats[at]!.x, seats[other]!.y - seats[at]!.y];
-    const meetsCrown = members[at]!.role === "leader" && -dy > 1.7 * Math.abs(dx);
-    return (meetsCrown ? 1.9 * radius : outline) + 6;
-  };
-  const laneOf = (from: number, to: number): LinkLane =>
-    linkLane(seats[from]!, seats[to]!, gapAt(from, to), gapAt(to, from), 0);
-  const link = (one: Member, other: Member, at: number, otherAt: number): ReactNode => {
-    const pair = [one.name, other.name];
-    const isCut = cuts.some(({ nodes }) => nodes.includes(one.name) !== nodes.includes(other.name));
-    const hasVote = votes[at]?.candidate === other.name || votes[otherAt]?.candidate === one.name;
-    if (hasVote || one.membership === "outside" || other.membership === "outside") return null;
-    const isFaulty = links.some(({ from, to }) => pair.includes(from) && pair.includes(to));
-    const look = isFaulty ? "is-faulty" : isCut || !isUp(one) || !isUp(other) ? "is-idle" : "";
-    const { from, to } = laneOf(at, otherAt);
+interface LinksProps {
+  readonly layout: RingLayout;
+  readonly names: readonly string[];
+  /** The nodes that wear a crown. */
+  readonly leaders: readonly string[];
+  /** A link that is not drawn appears when it is faulty, pointed at or focused. */
+  readonly isDrawn: (from: string, to: string) => boolean;
+}
+
+/** The links with their faults. They are not tab stops, but the arrow keys lead to them from a node. */
+export const Links = memo(function Links(props: LinksProps): ReactNode {
+  const { layout, names, leaders, isDrawn } = props;
+  const { small } = useSceneBox();
+  const faults = useView(({ world }) => world?.links ?? NO_FAULTS);
+  const cuts = useView(({ world }) => world?.cuts ?? NO_CUTS);
+  const lit = useView(({ brush }) => (brush?.startsWith("link:") ? brush : null));
+  const down = useList(({ world }) =>
+    names.filter((name) => world?.nodes[name] === undefined || !isUp(world.nodes[name])),
+  );
+  const laneBetween = (from: string, to: string): Lane =>
+    linkLane(layout, names.indexOf(from), names.indexOf(to), (at) => leaders.includes(names[at]!));
+  const link = (from: string, to: string): ReactNode => {
+    const id = `link:${from}>${to}`;
+    const isFaulty = faults.some((one) =>
+      [one.from, one.to].every((end) => end === from || end === to),
+    );
+    const isIdle =
+      down.includes(from) ||
+      down.includes(to) ||
+      cuts.some(({ nodes }) => nodes.includes(from) !== nodes.includes(to));
+    const look = isFaulty ? "faulty" : !isDrawn(from, to) ? "hidden" : isIdle ? "idle" : "up";
+    const d = pathOf(laneBetween(from, to));
     return (
-      <path
-        key={pair.join()}
-        className={`cluster-link ${look}`}
-        d={`M${from.x} ${from.y}L${to.x} ${to.y}`}
-      />
+      <g
+        key={id}
+        className={`cluster-link is-${id === lit ? "lit" : look}`}
+        role="button"
+        tabIndex={-1}
+        aria-haspopup="menu"
+        aria-label={linkSentence(from, to, faults)}
+        data-ref={id}
+      >
+        <path d={d} />
+        <path d={d} />
+      </g>
+    );
+  };
+  const fault = (one: LinkView): ReactNode => {
+    const text = linkFaultText(one);
+    const back = faults.find(({ from, to }) => from === one.to && to === one.from);
+    const isBothWays = back !== undefined && linkFaultText(back) === text;
+    // A fault that is the same in both directions is drawn once.
+    if (isBothWays && one.from > one.to) return null;
+    if (!names.includes(one.from) || !names.includes(one.to)) return null;
+    const lane = laneBetween(one.from, one.to);
+    const [label, tail, tip] = [isBothWays ? 0.5 : 0.65, 0.8, 1].map((at) => pointAt(lane, at));
+    return (
+      <g key={one.id} className="mark-bad cluster-note" aria-hidden="true">
+        {isBothWays ? null : <Arrow from={[tail!.x, tail!.y]} to={[tip!.x, tip!.y]} tone="bad" />}
+        <Label {...label!} anchor="middle" width={6.5 * small} size={small} look="backed" wraps>
+          {text}
+        </Label>
+      </g>
     );
   };
   return (
-    <g aria-hidden="true">
-      {members.map((one, at) =>
-        members.map((other, otherAt) => (otherAt > at ? link(one, other, at, otherAt) : null)),
-      )}
-      {cuts.map(({ nodes }) =>
-        wallsOf(
-          seats,
-          names.map((name) => nodes.includes(name)),
-          2.2 * text,
-        ).map(([from, to], at) => (
-          <Wall key={`${nodes.join()} ${at}`} from={from} to={to} ring={layout.ring} />
-        )),
-      )}
-      {members.map((member, at) => {
-        const deposer = deposerOf(member, situation);
-        if (deposer === null) return null;
-        const { from, to } = laneOf(names.indexOf(deposer), at);
-        const sign = from.x < to.x ? -1 : 1;
-        return (
-          <g key={member.name} className="mark-appears">
-            <Arrow from={[from.x, from.y]} to={[to.x, to.y]} tone="bad" weight={3} />
-            <Label
-              x={(from.x + to.x) / 2 + sign * text}
-              y={(from.y + to.y) / 2 - text}
-              anchor={sign < 0 ? "end" : "start"}
-              tone="bad"
-              isStrong
-            >
-              term {member.term}
-            </Label>
-          </g>
-        );
-      })}
-      {votes.map((vote, at) => {
-        if (vote === null) return null;
-        const { from, to } = laneOf(at, names.indexOf(vote.candidate));
-        return (
-          <g key={`${at} ${vote.candidate}`} className="mark-appears">
-            <Arrow
-              from={[from.x, from.y]}
-              to={[to.x, to.y]}
-              tone={vote.rejection === null ? "vote" : "bad"}
-              look={vote.rejection !== null ? "broken" : vote.isPreVote ? "dotted" : "solid"}
-              weight={3}
-            />
-          </g>
-        );
-      })}
-    </g>
+    <>
+      {names.flatMap((from, at) => names.slice(at + 1).map((to) => link(from, to)))}
+      {faults.map(fault)}
+    </>
   );
+});
+
+/** The walls of the network partitions. A partition of nodes that are not neighbors has several. */
+export function useWalls(
+  { seats, outline }: RingLayout,
+  names: readonly string[],
+  overhang = 1.8 * outline,
+): readonly { readonly nodes: readonly string[]; readonly wall: Wall }[] {
+  const cuts = useView(({ world }) => world?.cuts ?? NO_CUTS);
+  return useMemo(
+    () =>
+      cuts.flatMap(({ nodes }) => {
+        const isCutOff = names.map((name) => nodes.includes(name));
+        return wallsOf(seats, isCutOff, outline + 10, overhang).map((wall) => ({ nodes, wall }));
+      }),
+    [cuts, seats, outline, names, overhang],
+  );
+}
+
+interface CutsProps {
+  readonly layout: RingLayout;
+  readonly names: readonly string[];
 }
 
 /** A lower ring has no room between its labels, in multiples of the text size. */
 const LABELED_FROM = 22;
 
-/** The line of a network partition, labeled at its upper end. */
-function Wall({ from, to, ring }: { from: Point; to: Point; ring: Area }): ReactNode {
+/** A lesson's network partitions, each labeled at its upper end. */
+export function LabeledCuts({ layout, names }: CutsProps): ReactNode {
   const { text } = useSceneBox();
-  const end = from.y < to.y ? from : to;
-  const isLeft = end.x < ring.width / 2;
-  const room = ring.height < LABELED_FROM * text ? 0 : (isLeft ? end.x : ring.width - end.x) - text;
+  const { width, height } = layout.ring;
+  return useWalls(layout, names, 2.2 * text).map(({ nodes, wall }, at) => {
+    const { x, y } = wall[0]!.y < wall.at(-1)!.y ? wall[0]! : wall.at(-1)!;
+    const isLeft = x < width / 2;
+    return (
+      <g key={`${nodes.join()} ${at}`} className="mark-appears" aria-hidden="true">
+        <path className="cluster-wall" d={pathOf(wall)} />
+        {height < LABELED_FROM * text ? null : (
+          <Label
+            x={x + (isLeft ? -0.6 : 0.6) * text}
+            y={y}
+            anchor={isLeft ? "end" : "start"}
+            width={(isLeft ? x : width - x) - text}
+            tone="bad"
+          >
+            <Fitting texts={["network partition", "partition", ""]} />
+          </Label>
+        )}
+      </g>
+    );
+  });
+}
+
+/** The Lab's network partitions, each with scissors at its upper end and Heal at its lower end. */
+export function HealableCuts({
+  layout,
+  names,
+  canHeal,
+}: CutsProps & { canHeal: boolean }): ReactNode {
+  const { store } = usePage();
+  const act = useAct();
+  const { width, height } = useSceneBox();
+  const walls = useWalls(layout, names);
+  return [...new Set(walls.map(({ nodes }) => nodes))].map((nodes) => {
+    const own = walls.filter((one) => one.nodes === nodes).map(({ wall }) => wall);
+    const wall = own[0]![0]!.y > own[0]!.at(-1)!.y + 1 ? own[0]!.toReversed() : own[0]!;
+    const [scissors, end] = [wall[1]!, wall.at(-1)!];
+    const isDownward = direction(wall.at(-2)!, end).y > -0.3;
+    const heal = (): void => {
+      const { world } = store.getState();
+      act({ kind: "heal", nodes: nodes.flatMap((name) => world?.nodes[name]?.id ?? []) });
+    };
+    return (
+      <g key={nodes.join()}>
+        <g
+          className="mark-bad cluster-note"
+          role="img"
+          aria-label={`Network partition between ${nodes.join(", ")} and the other nodes`}
+        >
+          <path className="cluster-wall" d={own.map(pathOf).join("")} />
+          <g transform={`translate(${scissors.x - 8} ${scissors.y - 8})`}>
+            <circle className="fill-stage" cx={8} cy={8} r={12} />
+            <Scissors />
+          </g>
+        </g>
+        {canHeal ? (
+          <Label
+            x={end.x}
+            y={Math.max(16, Math.min(height - 16, end.y + (isDownward ? 22 : -16)))}
+            anchor="middle"
+            within={[4, width - 4]}
+          >
+            <button
+              type="button"
+              className="button ring-button"
+              aria-label={`Heal the cut around ${nodes.join(", ")}`}
+              onClick={heal}
+            >
+              Heal
+            </button>
+          </Label>
+        ) : null}
+      </g>
+    );
+  });
+}
+
+/** Shows where to drag: across the link at the bottom of the ring. */
+export function CutHint({ layout: { seats } }: { layout: RingLayout }): ReactNode {
+  const { small } = useSceneBox();
+  const hasFault = useView(
+    ({ world }) => world !== null && world.cuts.length + world.links.length > 0,
+  );
+  const at = Math.floor(seats.length / 2);
+  const [from, to] = [seats[at], seats[(at + 1) % seats.length]];
+  if (hasFault || from === undefined || to === undefined || from === to) return null;
+  const middle = pointAt([from, to], 0.5);
+  const along = direction(from, to);
+  const outward = (by: number): End => ({
+    x: middle.x + along.y * by,
+    y: middle.y - along.x * by,
+    gap: 0,
+  });
+  const { x, y } = outward(42);
   return (
-    <g className="mark-appears">
-      <path className="cluster-wall" d={`M${from.x} ${from.y}L${to.x} ${to.y}`} />
-      <Label
-        x={end.x + (isLeft ? -0.6 : 0.6) * text}
-        y={end.y}
-        anchor={isLeft ? "end" : "start"}
-        tone="bad"
-      >
-        {firstFitting(["network partition", "partition", ""], room, text)}
+    <g className="mark-quiet cluster-note" aria-hidden="true">
+      <path className="mark-stroke dash w15" d={pathOf([outward(-28), outward(26)])} />
+      <g transform={`translate(${x - 8} ${y - 8})`}>
+        <Scissors />
+      </g>
+      <Label x={x} y={y + 22} anchor="middle" size={small}>
+        drag to cut
       </Label>
     </g>
   );

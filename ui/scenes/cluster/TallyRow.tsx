@@ -1,7 +1,6 @@
 import type { ReactNode } from "react";
-import { Label, Span } from "../marks/Label.tsx";
+import { Fitting, Label, ShapeText, Span } from "../marks/Label.tsx";
 import { placed } from "../marks/paint.ts";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import type { Area } from "./clusterLayout.ts";
 import type { Tally } from "./tallies.ts";
@@ -31,10 +30,6 @@ export function TallyRow({ tally, area, isStacked }: TallyRowProps): ReactNode {
   const top = isStacked ? 1.9 * text : (area.height - height) / 2;
   const lineX = left + (majority ?? 0) * pitch - 3;
   const end = left + slots.length * pitch + 2;
-  const note = firstFitting(changed, area.width - (isStacked ? 0 : end), small, { isStrong: true });
-  const noteHalf = textWidth(note, small, { isStrong: true }) / 2;
-  const countRoom =
-    titleWidth - textWidth(`${title}  `, text, { isStrong: true }) - (isStacked ? 0 : 6);
   return (
     <g
       className="mark-moves"
@@ -42,9 +37,15 @@ export function TallyRow({ tally, area, isStacked }: TallyRowProps): ReactNode {
       role="img"
       aria-label={[title, counts[0], changed[0]].filter(Boolean).join(", ")}
     >
-      <Label x={0} y={isStacked ? 0.7 * text : area.height / 2}>
+      <Label
+        x={0}
+        y={isStacked ? 0.7 * text : area.height / 2}
+        width={titleWidth - (isStacked ? 0 : 6)}
+      >
         <Span isStrong>{title}</Span>
-        <Span tone="quiet">{`  ${firstFitting(counts, countRoom, text)}`}</Span>
+        <Span tone="quiet">
+          <Fitting texts={[...counts.map((count) => `  ${count}`), ""]} />
+        </Span>
       </Label>
       {slots.map(({ name, look }, at) => (
         <g
@@ -53,15 +54,9 @@ export function TallyRow({ tally, area, isStacked }: TallyRowProps): ReactNode {
           transform={`translate(${left + at * pitch} ${top})`}
         >
           <rect width={width} height={height} rx={5} />
-          <Label
-            x={width / 2}
-            y={height / 2}
-            anchor="middle"
-            size={isStacked ? text : small}
-            isStrong
-          >
-            {textWidth(name, small) <= width ? name : ""}
-          </Label>
+          <ShapeText x={width / 2} y={height / 2} size={isStacked ? text : small} isStrong>
+            {width >= 1.3 * small ? name : ""}
+          </ShapeText>
         </g>
       ))}
       {majority === null ? null : (
@@ -72,13 +67,14 @@ export function TallyRow({ tally, area, isStacked }: TallyRowProps): ReactNode {
             d={`M${lineX} ${top - 3}v${height + (isStacked ? 9 : 6)}`}
           />
           <Label
-            x={isStacked ? Math.max(noteHalf, Math.min(area.width - noteHalf, lineX)) : end}
+            x={isStacked ? lineX : end}
+            within={[isStacked ? 0 : end, area.width]}
             y={isStacked ? top + height + 8 + 0.7 * small : area.height / 2}
             anchor={isStacked ? "middle" : "start"}
             size={small}
             isStrong
           >
-            {note}
+            <Fitting texts={changed} />
           </Label>
         </>
       )}

@@ -3,8 +3,7 @@ import { useRef } from "react";
 import type { ReactNode } from "react";
 import { useReadout } from "../../shared/hooks/useMotion.ts";
 import { setText } from "../../shared/setText.ts";
-import { Label, Span } from "../marks/Label.tsx";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
+import { Fitting, Label, Span } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import type { Area } from "./clusterLayout.ts";
 import { tenths, timeoutUs } from "./group.ts";
@@ -33,7 +32,7 @@ export function Timeouts({
   const rowHeight = area.height / (1 + runners.length + (roundTripUs === null ? 0 : 1));
   const left = 2.2 * text;
   const isOver = winners.length > 0;
-  const labelWidth = isOver ? 3 * text : textWidth("0.0 of 0.0 s", small) + 6;
+  const labelWidth = isOver ? 3 * text : 5.4 * small + 6;
   const longestUs = Math.max(
     roundTripUs ?? 0,
     ...runners.map(({ timer }) => timer?.longestUs ?? 0),
@@ -48,15 +47,15 @@ export function Timeouts({
       role="img"
       aria-label={`Election timeouts: ${summary}`}
     >
-      <Label x={0} y={0.7 * text}>
+      <Label x={0} y={0.7 * text} width={area.width}>
         <Span isStrong>
-          {isOver
-            ? firstFitting(["Timeouts before the election", "Earlier timeouts"], area.width, text, {
-                isStrong: true,
-              })
-            : "Election timers"}
+          {isOver ? (
+            <Fitting texts={["Timeouts before the election", "Earlier timeouts"]} />
+          ) : (
+            "Election timers"
+          )}
         </Span>
-        <Span tone="quiet">{isOver ? "" : "  time left"}</Span>
+        <Span tone="quiet">{isOver ? null : <Fitting texts={["  time left", ""]} />}</Span>
       </Label>
       {runners.map((runner, at) => {
         const { name, timer } = runner;
@@ -75,18 +74,16 @@ export function Timeouts({
             {isWinner ? (
               <Label
                 x={left + width / 2}
+                width={width - 4}
                 y={0}
                 anchor="middle"
                 size={small}
                 tone="inverse"
                 isStrong
               >
-                {firstFitting(
-                  winners.length > 1 ? ["expired"] : ["expired first", "expired"],
-                  width - 4,
-                  small,
-                  { isStrong: true },
-                )}
+                <Fitting
+                  texts={[...(winners.length > 1 ? [] : ["expired first"]), "expired", ""]}
+                />
               </Label>
             ) : null}
             {isOver ? (

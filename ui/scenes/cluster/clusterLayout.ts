@@ -1,26 +1,32 @@
-import type { Point } from "../../shared/geometry/ringLayout.ts";
+import type { Spot } from "../../controls/gesture/nearest.ts";
 import type { SceneBox } from "../sceneBox.ts";
+import type { End } from "./lanes.ts";
 
-export interface Area extends Point {
+export interface Area extends Spot {
   readonly width: number;
   readonly height: number;
 }
 
 /** A node's center, and where its label is. */
-export interface Seat extends Point {
-  readonly side: "left" | "right" | "below";
+export interface Seat extends End {
+  readonly side: "left" | "right" | "above" | "below";
   readonly labelWidth: number;
 }
 
-export interface ClusterLayout {
+export interface RingLayout {
   readonly ring: Area;
   readonly seats: readonly Seat[];
   readonly radius: number;
   /** The radius of the election timer around a node. */
   readonly outline: number;
-  readonly lineHeight: number;
+  /** The distance from a node's center up to the top of a label beside it. */
+  readonly labelRise: number;
   /** How many lines of a label fit. */
   readonly lineCount: number;
+}
+
+/** The ring of a lesson. */
+export interface ClusterLayout extends RingLayout {
   /** The height of a disk below a label. */
   readonly diskHeight: number;
   /** The cards are beside the ring or, without their headings and timers, below it. */
@@ -39,13 +45,16 @@ const BESIDE_FROM = 52;
 const NARROW_BELOW = 32;
 const HEADING = 2.2;
 export const ROW = 2.3;
+export const LINE = 1.3;
+export const LABEL_GAP = 0.6;
 
 export function clusterLayout(box: SceneBox, contents: Contents): ClusterLayout {
   const { width, height, text: em } = box;
+  const { nodeCount, hasDisks, rowCount } = contents;
   const isBeside = width >= BESIDE_FROM * em;
   const top = HEADING * em;
   const panelWidth = Math.min(18 * em, 0.3 * width);
-  const panelHeight = contents.rowCount * ROW * em;
+  const panelHeight = rowCount * ROW * em;
   const panel = isBeside
     ? { x: width - panelWidth, y: top, width: panelWidth, height: height - top, isBeside }
     : { x: 0, y: height - panelHeight, width, height: panelHeight, isBeside };
@@ -55,90 +64,124 @@ export function clusterLayout(box: SceneBox, contents: Contents): ClusterLayout 
     width: isBeside ? panel.x - em : width,
     height: height - top - (isBeside ? 0 : panelHeight + 0.3 * em),
   };
-  return { ring, panel, ...seated(ring, em, contents) };
-}
-
-/** Places the first node at the top and the others clockwise. */
-function seated(
-  ring: Area,
-  em: number,
-  { nodeCount, hasDisks }: Contents,
-): Omit<ClusterLayout, "ring" | "panel"> {
-  const turns = Array.from({ length: nodeCount }, (_, at) => (2 * Math.PI * at) / nodeCount);
   const rows = Math.floor(nodeCount / 2) + 1;
   const isNarrow = ring.width < NARROW_BELOW * em;
-  const radius = Math.round(
-    Math.max(em, Math.min(2.7 * em, ring.height / (3.4 * rows + 1), ring.width / 17)),
-  );
-  const outline = radius + Math.max(5, radius / 5);
-  const lineHeight = Math.round(1.3 * em);
-  const lineCount = Math.max(1, Math.min(3, Math.floor(ring.height / rows / lineHeight - 0.4)));
+  const lineCount = Math.max(1, Math.min(3, Math.floor(ring.height / rows / (LINE * em) - 0.4)));
   const diskHeight = hasDisks
     ? Math.round(Math.min(5.6 * em, Math.max(2.6 * em, ring.height / 8)))
     : 0;
-  const labelHeight = lineCount * lineHeight + diskHeight;
-  const labelWidth = isNarrow ? 5.6 * em : Math.min(8.4 * em, Math.max(7.4 * em, ring.width / 5));
-  const gap = 0.6 * em;
-  const lowest = Math.max(...turns.map((turn) => -Math.cos(turn)), 0);
-  const widest = Math.max(...turns.map(Math.sin), 0.5);
-  const isBelow = (turn: number): boolean =>
-    (isNarrow || (hasDisks && ring.height > 30 * em)) &&
-    nodeCount % 2 === 1 &&
-    -Math.cos(turn) > lowest - 0.01 &&
-    turn > 0;
-  const above = Math.max(outline + 0.65 * radius, labelHeight / 2);
-  const below = turns.some(isBelow)
-    ? outline + labelHeight + gap
-    : Math.max(outline, labelHeight / 2) + 4;
-  // A ring much taller than it is wide would only spread the nodes apart.
-  const span = Math.min(ring.height - above - below, 0.68 * ring.width);
-  const firstY = ring.y + above + (ring.height - above - below - span) / 2;
-  const seats = turns.map((turn): Seat => {
-    const belowWidth = Math.min(9 * em, 0.36 * ring.width);
-    const margin = isBelow(turn) ? belowWidth / 2 : outline + gap + labelWidth;
-    const reach = Math.min(ring.width / 2 - margin, 1.1 * span);
-    const x = ring.x + ring.width / 2 + (reach * Math.sin(turn)) / widest;
-    const y = firstY + (span * (1 - Math.cos(turn))) / (1 + (lowest || 1));
-    const side = isBelow(turn) ? "below" : Math.sin(turn) < -0.01 ? "left" : "right";
-    const room = (side === "left" ? x - ring.x : ring.x + ring.width - x) - outline - gap;
-    return {
-      x: Math.round(x),
-      y: Math.round(y),
-      side,
-      labelWidth: side === "below" ? belowWidth : room,
-    };
+  const labelHeight = lineCount * LINE * em + diskHeight;
+  const hasLabelsBelow = (isNarrow || (hasDisks && ring.height > 30 * em)) && nodeCount % 2 === 1;
+  const stackedWidth = Math.min(9 * em, 0.36 * ring.width);
+  const layout = seated(ring, em, {
+    nodeCount,
+    radius: Math.max(em, Math.min(2.7 * em, ring.height / (3.4 * rows + 1), ring.width / 17)),
+    lineCount,
+    labelHeight,
+    labelRise: labelHeight / 2,
+    labelWidth: isNarrow ? 5.6 * em : Math.min(8.4 * em, Math.max(7.4 * em, ring.width / 5)),
+    isStacked: (at) => hasLabelsBelow && at > 0 && Math.abs(at - nodeCount / 2) < 1,
+    stackedWidth,
+    stackedMargin: stackedWidth / 2,
+    spanMax: 0.68 * ring.width,
   });
-  return { seats, radius, outline, lineHeight, lineCount, diskHeight };
+  return { ...layout, panel, diskHeight };
 }
 
-/**
- * The walls of a network partition. The ring is convex, so a straight line separates each run of neighbors
- * from the other nodes.
- */
-export function wallsOf(
-  seats: readonly Point[],
-  isInside: readonly boolean[],
-  overhang: number,
-): readonly (readonly [Point, Point])[] {
-  const count = seats.length;
-  const between = (at: number): Point => {
-    const [one, next] = [seats[(at + count - 1) % count]!, seats[at % count]!];
-    return { x: (one.x + next.x) / 2, y: (one.y + next.y) / 2 };
-  };
-  return seats.flatMap((seat, first) => {
-    if (!isInside[first] || isInside[(first + count - 1) % count]) return [];
-    let end = first;
-    while (isInside[end % count]) end++;
-    const [from, to] = [between(first), between(end)];
-    // With two nodes, both ends are the middle of the only link.
-    const [dx, dy] =
-      count === 2 ? [seat.y - from.y, from.x - seat.x] : [to.x - from.x, to.y - from.y];
-    const share = overhang / Math.hypot(dx, dy);
-    return [
-      [
-        { x: from.x - dx * share, y: from.y - dy * share },
-        { x: to.x + dx * share, y: to.y + dy * share },
-      ] as const,
-    ];
+/** The ring of the Lab, and its text sizes. */
+export interface LabLayout extends RingLayout {
+  readonly box: SceneBox;
+  /** Only the leader and the nodes in trouble have labels, and only the leader has links. */
+  readonly isCrowded: boolean;
+  /** A label below a node has no room for a button or a third line. */
+  readonly isLow: boolean;
+}
+
+interface LabContents {
+  readonly nodeCount: number;
+  /** Whether the ring is beside a selection. */
+  readonly isSmall: boolean;
+  /** The height to leave free above the ring. */
+  readonly top: number;
+}
+
+export const isCrowded = (nodeCount: number): boolean => nodeCount > 5;
+
+const LOW_BELOW = 340;
+const WIDE_FROM = 540;
+const BUTTON_HEIGHT = 34;
+
+export function labLayout(width: number, height: number, contents: LabContents): LabLayout {
+  const { nodeCount, isSmall, top } = contents;
+  const ring = { x: 0, y: top, width, height: height - top };
+  const isFew = nodeCount <= 3;
+  const isMany = isCrowded(nodeCount);
+  const isLow = ring.height < LOW_BELOW;
+  const isLarge = !isSmall && !isLow && (isFew || width >= WIDE_FROM);
+  const box = isLarge
+    ? { width, height, small: 13, text: 15, large: 17 }
+    : { width, height, small: 12, text: 13, large: 14 };
+  const line = LINE * box.text;
+  const isStacked = width < WIDE_FROM && (isFew ? !isSmall && ring.height > 200 : !isLow);
+  const largest = (isFew ? 37 : isMany ? 21 : 28) * (isSmall && isFew ? 0.63 : 1);
+  const layout = seated(ring, box.text, {
+    nodeCount,
+    radius: Math.max(13, Math.min(largest, ring.height / (isFew ? 9 : isMany ? 17 : 13))),
+    lineCount: isLow && isMany ? 1 : isMany || (isLow && (isStacked || !isFew)) ? 2 : 3,
+    labelHeight:
+      (isMany ? line : 2 * line) + (isLow && isStacked ? 0 : BUTTON_HEIGHT - (isLow ? 6 : 0)),
+    labelRise: isLow && isMany ? line / 2 : line,
+    labelWidth: 7.4 * box.text,
+    isStacked: (at) => (at === 0 ? isMany : isStacked),
+    stackedWidth: 9 * box.text,
+    stackedMargin: isFew ? 0.23 * width : 4.4 * box.text,
+    spanMax: width * (!isFew ? 0.74 : isSmall ? 0.28 : 0.54),
   });
+  return { ...layout, box, isCrowded: isMany, isLow };
+}
+
+interface Seating extends Pick<RingLayout, "radius" | "labelRise" | "lineCount"> {
+  readonly nodeCount: number;
+  readonly labelHeight: number;
+  /** The room to leave for a label beside a node. */
+  readonly labelWidth: number;
+  /** Whether a node's label is above or below it. */
+  readonly isStacked: (at: number) => boolean;
+  readonly stackedWidth: number;
+  /** The least distance from such a node's center to the edge. */
+  readonly stackedMargin: number;
+  /** The largest distance from the top node down to the lowest. */
+  readonly spanMax: number;
+}
+
+/** Places the first node at the top and the others clockwise. */
+function seated(ring: Area, em: number, seating: Seating): RingLayout {
+  const { nodeCount, labelHeight, labelRise, lineCount, isStacked } = seating;
+  const turns = Array.from({ length: nodeCount }, (_, at) => (2 * Math.PI * at) / nodeCount);
+  const radius = Math.round(seating.radius);
+  const outline = radius + Math.max(5, radius / 5);
+  const gap = LABEL_GAP * em;
+  const lowest = Math.max(...turns.map((turn) => -Math.cos(turn)), 0);
+  const widest = Math.max(...turns.map(Math.sin), 0.5);
+  const crown = outline + 0.65 * radius;
+  const above = isStacked(0) ? crown + lineCount * LINE * em : Math.max(crown, labelRise);
+  const below = isStacked(Math.floor(nodeCount / 2))
+    ? outline + labelHeight + gap
+    : Math.max(outline, labelHeight - labelRise) + 4;
+  const span = nodeCount === 1 ? 0 : Math.min(ring.height - above - below, seating.spanMax);
+  const firstY = ring.y + above + (ring.height - above - below - span) / 2;
+  const seats = turns.map((turn, at): Seat => {
+    const margin = isStacked(at) ? seating.stackedMargin : outline + gap + seating.labelWidth;
+    const reach = Math.min(ring.width / 2 - margin, 1.1 * span);
+    const x = Math.round(ring.width / 2 + (reach * Math.sin(turn)) / widest);
+    const y = Math.round(firstY + (span * (1 - Math.cos(turn))) / (1 + (lowest || 1)));
+    const center = { x, y, gap: outline };
+    if (isStacked(at)) {
+      const side = Math.cos(turn) > 0.01 ? "above" : "below";
+      return { ...center, side, labelWidth: seating.stackedWidth };
+    }
+    const side = Math.sin(turn) < -0.01 ? "left" : "right";
+    return { ...center, side, labelWidth: (side === "left" ? x : ring.width - x) - outline - gap };
+  });
+  return { ring, seats, radius, outline, labelRise, lineCount };
 }

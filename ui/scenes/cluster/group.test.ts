@@ -1,8 +1,8 @@
 import type { WorldView } from "@chronik/core/view";
 import { expect, test } from "vitest";
 import { sceneBox } from "../sceneBox.ts";
-import { clusterLayout, wallsOf } from "./clusterLayout.ts";
-import { ballotsOf, raceOf, removalOf } from "./group.ts";
+import { clusterLayout, labLayout } from "./clusterLayout.ts";
+import { ballotsOf, raceOf, removalOf, timerFraction } from "./group.ts";
 import type { Member } from "./group.ts";
 import { deposerOf, detailLine } from "./memberWords.ts";
 import type { Situation } from "./memberWords.ts";
@@ -125,13 +125,27 @@ test.each([sceneBox(968, 715), sceneBox(776, 344), sceneBox(374, 400), sceneBox(
   },
 );
 
-test("draws one wall for each run of isolated neighbors", () => {
-  const { seats } = clusterLayout(sceneBox(968, 715), {
-    nodeCount: 5,
-    hasDisks: false,
-    rowCount: 2,
-  });
-  expect(wallsOf(seats, [true, false, false, false, true], 10)).toHaveLength(1);
-  expect(wallsOf(seats, [true, false, true, false, false], 10)).toHaveLength(2);
-  expect(wallsOf(seats, [true, true, true, true, true], 10)).toEqual([]);
+test.each([
+  [424, 480],
+  [424, 230],
+  [390, 240],
+  [968, 715],
+])("keeps up to nine brokers apart and inside a %i x %i ring", (width, height) => {
+  for (let nodeCount = 1; nodeCount <= 9; nodeCount++)
+    for (const isSmall of [false, true]) {
+      const { seats, outline } = labLayout(width, height, { nodeCount, isSmall, top: 0 });
+      for (const [at, { x, y }] of seats.entries()) {
+        expect(Math.min(x, width - x, y, height - y)).toBeGreaterThan(outline);
+        for (const other of seats.slice(0, at))
+          expect(Math.hypot(x - other.x, y - other.y), `${nodeCount}`).toBeGreaterThan(2 * outline);
+      }
+    }
+});
+
+test("the arc shows the remaining time as a fraction of the longest timeout", () => {
+  const timer = { startedAtUs: 0, expiresAtUs: 1_000_000, longestUs: 2_000_000 };
+  const at = (nowUs: number): number => timerFraction({ timer, pausedTimer: null }, nowUs);
+  expect([0, 500_000, 1_000_000, 9_000_000].map(at)).toEqual([0.5, 0.25, 0, 0]);
+  expect(timerFraction({ timer: { ...timer, longestUs: 0 }, pausedTimer: null }, 0)).toBe(0);
+  expect(timerFraction({ timer: null, pausedTimer: { leftUs: 1, longestUs: 4 } }, 9)).toBe(0.25);
 });

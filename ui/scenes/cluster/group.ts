@@ -147,5 +147,18 @@ export function removalOf(members: readonly Member[], logs: WorldView["logs"]): 
   return { node: node.name, holders: holders.map(({ name }) => name) };
 }
 
+/**
+ * A node's remaining timeout as a fraction of the longest one, so that the shortest arc times out first. A paused
+ * node's timer is frozen.
+ */
+export function timerFraction(
+  { timer, pausedTimer }: Pick<NodeView, "timer" | "pausedTimer">,
+  nowUs: number,
+): number {
+  const leftUs = timer === null ? (pausedTimer?.leftUs ?? 0) : timer.expiresAtUs - nowUs;
+  const longestUs = (timer ?? pausedTimer)?.longestUs ?? 0;
+  return longestUs <= 0 ? 0 : Math.min(1, Math.max(0, leftUs / longestUs));
+}
+
 /** A duration with one decimal, which is the resolution of an election timer. */
 export const tenths = (us: number, unit = " s"): string => `${(us / 1_000_000).toFixed(1)}${unit}`;

@@ -1,12 +1,13 @@
 import { capitalize } from "@chronik/core/base";
-import type { RaftView, RejectionView, WorldView } from "@chronik/core/view";
+import type { NodeView, RaftView, RejectionView, WorldView } from "@chronik/core/view";
 import { conditionText } from "../marks/condition.ts";
 import type { Tone } from "../marks/paint.ts";
 import { isCampaigning, isUp } from "./group.ts";
 import type { Ballot, Member, Race, Removal } from "./group.ts";
+import { stopReason } from "./nodeSentence.ts";
 
 /** One line of a node's label. */
-export interface Line {
+export interface Wording {
   /** From the longest wording to the shortest. */
   readonly texts: readonly string[];
   readonly tone: Tone;
@@ -26,31 +27,45 @@ export interface Situation {
   readonly isController: boolean;
 }
 
-const ROLES: Readonly<Record<Member["role"], readonly string[]>> = {
-  leader: ["Leader"],
+const ROLES: Readonly<Record<Exclude<Member["role"], "leader">, readonly string[]>> = {
   candidate: ["Candidate"],
   preCandidate: ["Pre-candidate", "Pre-vote"],
   follower: ["Follower"],
 };
 
-export function roleLine(member: Member, { isController }: Situation): Line {
+export function roleLine(member: NodeView, leader: readonly string[]): Wording {
   const condition = conditionText(member);
   const { membership, role } = member;
   if (membership === "outside")
     return { texts: [isUp(member) ? "Joining" : "Removed"], tone: "quiet" };
   if (condition !== null) return { texts: [capitalize(condition), "Off"], tone: "bad" };
-  if (role === "leader" && isController && membership === "voter")
-    return { texts: ["Controller"], tone: "ink" };
   if (membership === "standalone") return { texts: ["Standalone"], tone: "ink" };
-  return { texts: membership === "learner" ? ["Learner"] : ROLES[role], tone: "ink" };
+  if (membership === "learner") return { texts: ["Learner"], tone: "ink" };
+  return { texts: role === "leader" ? leader : ROLES[role], tone: "ink" };
 }
 
-export function termLine({ name, term, role }: Member, { before }: Situation): Line {
+export function termLine({ name, term, role }: NodeView, before: readonly NodeView[]): Wording {
   const was = before.find((old) => old.name === name)?.term ?? term;
-  const isAsking = role === "preCandidate";
+  const isAsking = role === "preCandidate" && before.length > 0;
   const changed =
     was !== term ? [`term ${term}, was ${was}`] : isAsking ? [`still term ${term}`] : [];
   return { texts: [...changed, `term ${term}`], tone: "quiet", mark: `term:${term}` };
+}
+
+/** A broker's fault or campaign, or else its rack. */
+export function stateLine(node: NodeView): Wording | null {
+  const fault = (text: string, tone: Tone = "bad"): Wording => ({ texts: [text], tone });
+  if (node.diskChange) return fault(`disk ${node.diskChange}`);
+  if (node.process === "stopped") return fault(stopReason(node));
+  if (node.isOutOfService) return fault("disk not trusted");
+  if (node.hasDiskLied) return fault("fsync lied");
+  if (node.isDiskFull) return fault("disk full", "warn");
+  if (node.clockPercent !== 100) return fault(`clock at ${node.clockPercent}%`, "warn");
+  if (node.role === "candidate") {
+    const granted = Object.values(node.votes).filter((vote) => vote === "granted").length;
+    return { texts: [`${granted} of ${node.votesNeeded} votes`], tone: "quiet" };
+  }
+  return node.rack === null ? null : { texts: [`rack ${node.rack}`], tone: "quiet" };
 }
 
 const REASONS: Readonly<Record<RejectionView["reason"], string>> = {
@@ -61,7 +76,7 @@ const REASONS: Readonly<Record<RejectionView["reason"], string>> = {
 };
 
 /** The most important remaining fact about a node; null leaves the line to its election timer. */
-export function detailLine(member: Member, situation: Situation): Line | null {
+export function detailLine(member: Member, situation: Situation): Wording | null {
   const { name, membership, role } = member;
   const old = situation.before.find((one) => one.name === name);
   if (membership === "outside") return { texts: ["not a member", ""], tone: "quiet" };
@@ -94,20 +109,20 @@ export function detailLine(member: Member, situation: Situation): Line | null {
   return { texts: [`${verb} for ${candidate}`, `for ${candidate}`], tone: "vote" };
 }
 
-function learnerLine(name: string, { logs }: Situation): Line {
+function learnerLine(name: string, { logs }: Situation): Wording {
   const own = logs[name]?.lastIndex;
   if (own === undefined) return { texts: ["does not vote", "no vote"], tone: "quiet" };
   const share = `${own} of ${Math.max(...Object.values(logs).map(({ lastIndex }) => lastIndex))}`;
   return { texts: [`has ${share} entries`, `${share} entries`, share], tone: "quiet" };
 }
 
-function writingLine({ records }: Member): Line | null {
+function writingLine({ records }: Member): Wording | null {
   const key = records.findLast(({ isDurable }) => !isDurable)?.key.slice(0, 1);
   if (key === undefined) return null;
   return { texts: [`still writing ${key}`, `writing ${key}`], tone: "warn" };
 }
 
-const FORMER_LEADER: Line = { texts: ["was the leader", "ex-leader"], tone: "quiet" };
+const FORMER_LEADER: Wording = { texts: ["was the leader", "ex-leader"], tone: "quiet" };
 
 /** The only node that already had the term which made this node step down; null if there is none. */
 export function deposerOf({ name, role, term }: Member, { before }: Situation): string | null {

@@ -1,5 +1,5 @@
 import type { NodeView } from "@chronik/core/view";
-import { formatSeconds } from "../shared/timeText.ts";
+import { formatSeconds } from "../../shared/timeText.ts";
 
 /**
  * A node's accessible name: "n2, leader of term 3, commit 14". Users' tests match these phrases; see
@@ -29,16 +29,6 @@ export function nodeSentence(node: NodeView): string {
 export function stopReason(node: NodeView): string {
   if (node.isDamaged) return "log corrupt";
   return node.isStopUnexplained ? "fatal error" : "disk failed";
-}
-
-/** A node's current state in a word or two. */
-export function stateWord(node: NodeView): string {
-  if (node.process === "crashed") return "down";
-  if (node.process === "stopped") return node.isDamaged ? "corrupt" : "stopped";
-  if (node.isPaused) return "paused";
-  if (node.isOutOfService) return "out of service";
-  const role = roleWord(node);
-  return role === "leader" ? "controller" : role;
 }
 
 function roleWord(node: NodeView): string {

@@ -1,0 +1,103 @@
+import { memo } from "react";
+import type { ReactNode } from "react";
+import { unsupportedReason } from "../../controls/command/realBrokers.ts";
+import type { PageState } from "../../page.ts";
+import { useAct, usePage, useView } from "../../pageContext.ts";
+import { conditionOf } from "../marks/condition.ts";
+import { Label } from "../marks/Label.tsx";
+import { Replica } from "../marks/Replica.tsx";
+import type { LabLayout, Seat } from "./clusterLayout.ts";
+import { isUp, isVoter } from "./group.ts";
+import { roleLine, stateLine, termLine } from "./memberWords.ts";
+import type { Wording } from "./memberWords.ts";
+import { RingNode } from "./RingNode.tsx";
+
+/** Whether the ring offers an action: not in a test's report, and not if real brokers cannot take it. */
+export const offers = ({ report, realBrokers }: PageState, kind: "cut" | "restart"): boolean =>
+  report === null && (realBrokers == null || unsupportedReason(kind, realBrokers) === null);
+
+interface BrokerProps {
+  readonly name: string;
+  readonly seat: Seat;
+  readonly layout: LabLayout;
+  /** The partition whose leader has a pennant. */
+  readonly partition: string | null;
+  /** Draws the broker in its role for that partition, instead of as a Raft node. */
+  readonly isReplica: boolean;
+}
+
+/** A node in the Lab. A click selects it, or opens its menu where there is no selection. */
+export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
+  const { name, seat, layout, partition, isReplica } = props;
+  const { store, dispatch } = usePage();
+  const act = useAct();
+  const node = useView(({ world }) => world?.nodes[name]);
+  const isPressed = useView(({ selectedNode }) => selectedNode === name);
+  const isInLab = useView(({ density, embed }) => density === "lab" && embed === null);
+  const canRestart = useView((state) => offers(state, "restart"));
+  const leads = useView(({ world }) => world?.partitions[partition ?? ""]?.leader === name);
+  if (node === undefined) return null;
+
+  const select = (): void => {
+    const { kind } = store.getState().selection ?? {};
+    const scene = kind === "ready" || kind === "disk" ? kind : "log";
+    dispatch({ kind: "select", selection: { kind: scene, node: name } });
+  };
+  const restart =
+    canRestart && node.process === "crashed" ? (
+      <button
+        type="button"
+        className="button ring-button"
+        aria-label={`Restart ${name}`}
+        onClick={() => act({ kind: "restart", node: node.id })}
+      >
+        Restart
+      </button>
+    ) : null;
+  const { radius, outline, isCrowded, isLow } = layout;
+  const isButtonApart = isLow && seat.side === "below";
+
+  const role: Wording =
+    isReplica && isUp(node)
+      ? { texts: leads ? ["Partition leader", "Leader"] : ["Follower"], tone: "ink" }
+      : roleLine(node, ["Raft leader", "Leader"]);
+  const hasTerm = !isReplica && node.membership !== "standalone" && !(isCrowded && !isUp(node));
+  const led: Wording | null =
+    leads && isUp(node)
+      ? { texts: [`${isReplica ? "of" : "leads"} ${partition}`, partition ?? ""], tone: "quiet" }
+      : null;
+  const state = stateLine(node);
+  const isTroubled = state !== null && state.tone !== "quiet";
+  const isPlain = isUp(node) && isVoter(node) && node.role === "follower" && !isTroubled && !leads;
+  const term = hasTerm ? termLine(node, []) : null;
+  const room = layout.lineCount - (restart !== null && layout.lineCount === 3 ? 1 : 0);
+  // A fault matters more than the term, which the node's color also shows.
+  const rest = isTroubled && room < 3 ? [state, term] : [term, isTroubled ? state : (led ?? state)];
+  const lines = isCrowded && isPlain ? [] : [role, ...rest].filter((line) => line !== null);
+  const outward = seat.x > layout.ring.width / 2 ? 1 : -1;
+  const replica = { name, isLeader: leads, condition: conditionOf(node) };
+  return (
+    <RingNode
+      node={node}
+      seat={seat}
+      layout={layout}
+      lines={lines.slice(0, room)}
+      footer={isButtonApart ? null : restart}
+      showsTimer={!isReplica}
+      figure={isReplica ? <Replica {...replica} x={0} y={0} size={1.7 * radius} /> : undefined}
+      onSelect={isInLab ? select : undefined}
+      isPressed={isPressed}
+    >
+      {leads && !isReplica ? (
+        <g aria-hidden="true">
+          <Replica {...replica} text="" x={outward * outline} y={-outline} size={0.55 * radius} />
+        </g>
+      ) : null}
+      {isButtonApart && restart !== null ? (
+        <Label x={outward * outline * 1.5} y={-outline - 4} anchor="middle" edge="bottom">
+          {restart}
+        </Label>
+      ) : null}
+    </RingNode>
+  );
+});

@@ -1,0 +1,96 @@
+import type { ReactNode } from "react";
+import { newestRequest } from "../../panels/request/requestText.ts";
+import { useView } from "../../pageContext.ts";
+import { Actionable } from "../marks/Actionable.tsx";
+import { Arrow } from "../marks/Arrow.tsx";
+import { Label } from "../marks/Label.tsx";
+import type { LabLayout } from "./clusterLayout.ts";
+import { laneOf } from "./lanes.ts";
+import type { End } from "./lanes.ts";
+
+/** The height of the row above the ring, which holds every client but the first. */
+export const CLIENT_ROW = 40;
+/** In multiples of the text size. */
+const WIDTH = 6.6;
+
+/** The first client is beside the top node. Those that do not fit in the row above share its last place. */
+export function clientEnds(layout: LabLayout, clients: readonly string[]): Record<string, End> {
+  const { box, seats, outline, ring } = layout;
+  const half = (WIDTH * box.text) / 2;
+  const pitch = 2 * half + 8;
+  const left = Math.max(half + 4, seats[0]!.x - outline - 44 - half);
+  const last = Math.max(0, Math.floor((ring.width - left - half) / pitch));
+  const y = Math.max(CLIENT_ROW / 2, seats[0]!.y - 2 * outline - CLIENT_ROW / 2);
+  const endOf = (at: number): End =>
+    at === 0
+      ? { x: left, y: seats[0]!.y, gap: half }
+      : { x: left + Math.min(at - 1, last) * pitch, y, gap: 1.4 * box.text };
+  return Object.fromEntries(clients.map((name, at) => [name, endOf(at)]));
+}
+
+interface ClientsProps {
+  readonly layout: LabLayout;
+  readonly names: readonly string[];
+  readonly ends: Readonly<Record<string, End>>;
+}
+
+/** The clients, and an arrow to the broker that the user's own client is waiting for. */
+export function Clients({ layout, names, ends }: ClientsProps): ReactNode {
+  const awaited = useView(({ world }) => {
+    const request = newestRequest(world?.requests);
+    return request?.state === "waiting" && request.client === "c1" ? request.to : "";
+  });
+  const [own, broker] = [ends["c1"], layout.seats[names.indexOf(awaited)]];
+  const [from, to] = own && broker ? laneOf(own, broker, 6) : [];
+  const all = Object.entries(ends);
+  return (
+    <>
+      {from && to ? <Arrow from={[from.x, from.y]} to={[to.x, to.y]} tone="client" /> : null}
+      {all.map(([name, end]) => {
+        const [first, ...more] = all.filter(([, { x, y }]) => x === end.x && y === end.y);
+        return first?.[0] === name ? (
+          <Pill key={name} name={name} at={end} em={layout.box.text} more={more.length} />
+        ) : null;
+      })}
+    </>
+  );
+}
+
+interface PillProps {
+  readonly name: string;
+  readonly at: End;
+  readonly em: number;
+  /** The number of other clients that the pill stands for. */
+  readonly more: number;
+}
+
+function Pill({ name, at: { x, y }, em, more }: PillProps): ReactNode {
+  const label = useView(({ world }) => {
+    const client = world?.clients.find((one) => one.name === name);
+    return client === undefined ? name : `${name}, ${client.what}, ${client.state}`;
+  });
+  const title = useView(({ world }) => {
+    const client = world?.clients.find((one) => one.name === name);
+    if (client === undefined) return "Producer";
+    return client.kind === "guest" ? client.what || name : `${client.kind} ${name}`;
+  });
+  const [width, height] = [WIDTH * em, 2.3 * em];
+  const box = { x: x - width / 2, y: y - height / 2, width, height };
+  return (
+    <Actionable of={`client:${name}`} label={`Client ${label}`} {...box} isRound>
+      <g className="mark-pill mark-client">
+        <rect {...box} rx={height / 2} />
+        <Label
+          x={x}
+          y={y}
+          anchor="middle"
+          width={width - 10}
+          size={name === "c1" ? em : 0}
+          isStrong
+        >
+          {more === 0 ? title : `${more + 1} clients`}
+        </Label>
+      </g>
+    </Actionable>
+  );
+}

@@ -1,0 +1,66 @@
+import type { FlightView } from "@chronik/core/view";
+import { useRef } from "react";
+import type { ReactNode, SVGProps } from "react";
+import { flightProgress } from "../../shared/geometry/flightProgress.ts";
+import { useMotion } from "../../shared/hooks/useMotion.ts";
+import { Cell } from "../marks/Cell.tsx";
+import type { Route } from "./lanes.ts";
+
+interface MovingProps extends SVGProps<SVGGElement> {
+  readonly flight: FlightView;
+  readonly route: Route;
+  /** Keeps the message in the middle of its route. */
+  readonly isStill: boolean;
+}
+
+/** A message in flight. React mounts and unmounts it, and simulated time moves it. */
+export function Moving({ flight, route, isStill, ...group }: MovingProps): ReactNode {
+  const element = useRef<SVGGElement>(null);
+  const place = useRef("");
+  useMotion((nowUs) => {
+    const progress = flightProgress(flight, nowUs, Infinity);
+    const { x, y } = route(isStill ? 0.5 : (progress?.fraction ?? Number(nowUs > flight.sentAtUs)));
+    const moved = `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
+    // Setting the attribute repaints the message even if its value is the same.
+    if (moved !== place.current) element.current?.setAttribute("transform", moved);
+    place.current = moved;
+  });
+  return <g ref={element} data-ref={`message:${flight.id}`} {...group} />;
+}
+
+/** The record that a message carries, centered on the origin. */
+export const CarriedRecord = ({ text, side }: { text: string; side: number }): ReactNode => (
+  <Cell
+    x={-side / 2}
+    y={-side / 2}
+    width={side}
+    height={side}
+    look="solid"
+    hue="record"
+    text={text.slice(0, 1)}
+  />
+);
+
+/** The tip of an arrow, `offset` pixels ahead of the origin. */
+export const Tip = (props: { degrees: number; offset: number; hue: string }): ReactNode => (
+  <path
+    className={`fill-${props.hue}`}
+    transform={`rotate(${props.degrees}) translate(${props.offset} 0)`}
+    d="M9 0L0 4.5v-9z"
+  />
+);
+
+/**
+ * The messages that carry their name: one at a time, so that names never pile up. Pass delivered messages too, so
+ * that a message is named for its whole flight or not at all.
+ */
+export function namedFlights(flights: readonly FlightView[]): ReadonlySet<number> {
+  const named = new Set<number>();
+  let busyUntilUs = 0;
+  for (const { id, sentAtUs, arrivesAtUs } of flights) {
+    if (sentAtUs < busyUntilUs) continue;
+    named.add(id);
+    busyUntilUs = arrivesAtUs;
+  }
+  return named;
+}

@@ -1,0 +1,106 @@
+import { useCallback, useMemo } from "react";
+import type { ReactNode } from "react";
+import { useList } from "../../shared/hooks/useList.ts";
+import { useSize } from "../../shared/hooks/useSize.ts";
+import type { Size } from "../../shared/hooks/useSize.ts";
+import { useView } from "../../pageContext.ts";
+import { Drawing } from "../marks/Drawing.tsx";
+import { SceneBoxContext } from "../sceneBox.ts";
+import { Broker, offers } from "./Broker.tsx";
+import { CLIENT_ROW, clientEnds, Clients } from "./Clients.tsx";
+import { isCrowded, labLayout } from "./clusterLayout.ts";
+import type { LabLayout, Seat } from "./clusterLayout.ts";
+import { CutGesture } from "./CutGesture.tsx";
+import { CutHint, HealableCuts, Links } from "./Network.tsx";
+import { Traffic } from "./Traffic.tsx";
+
+interface RingProps {
+  /** Draws the cluster as the clients of this partition see it: brokers are its replicas, not Raft nodes. */
+  readonly replicasOf?: string | undefined;
+}
+
+/** The whole cluster: its brokers, clients, links and messages. It fills its parent, which must have a size. */
+export function Ring(props: RingProps): ReactNode {
+  const [ref, size] = useSize<HTMLDivElement>({ width: 0, height: 0 });
+  const hasNodes = useView(({ world }) => (world?.nodeNames.length ?? 0) > 0);
+  return (
+    <section className="ring" aria-label="Cluster">
+      <div className="scene-view" ref={ref}>
+        {hasNodes && size.width > 0 ? <RingDrawing {...size} {...props} /> : null}
+      </div>
+    </section>
+  );
+}
+
+function RingDrawing({ width, height, replicasOf }: Size & RingProps): ReactNode {
+  const names = useList(({ world }) => world?.nodeNames ?? []);
+  const selection = useView((state) => (state.density === "lab" ? state.selection : null));
+  const canCut = useView((state) => offers(state, "cut"));
+  const leaders = useList(({ world }) =>
+    names.filter((name) => world?.nodes[name]?.role === "leader"),
+  );
+  // A panel that replaces the board leaves the primary actions, and so the ring, as they are.
+  const isSmall = selection !== null && Object.keys(selection).length > 1;
+  const clients = useList(({ world, report }) =>
+    isSmall || isCrowded(names.length)
+      ? []
+      : [...(report === null ? ["c1"] : []), ...(world?.clients ?? []).map(({ name }) => name)],
+  );
+  const top = clients.length > 1 ? CLIENT_ROW : 0;
+  const layout = useMemo(
+    () => labLayout(width, height, { nodeCount: names.length, isSmall, top }),
+    [width, height, names.length, isSmall, top],
+  );
+  const ends = useMemo(() => clientEnds(layout, clients), [layout, clients]);
+  const selected = selection !== null && "node" in selection ? selection.node : "";
+  const isDrawn = useCallback(
+    (from: string, to: string) =>
+      !layout.isCrowded || [...leaders, selected].some((name) => name === from || name === to),
+    [layout, leaders, selected],
+  );
+  const shaded = layout.seats[names.indexOf(selected)];
+  const isReplica = replicasOf !== undefined;
+  const partition = replicasOf ?? (selection?.kind === "partition" ? selection.partition : null);
+  const hasHint = canCut && !isSmall && !layout.isLow && !layout.isCrowded;
+  return (
+    <SceneBoxContext value={layout.box}>
+      <Drawing label="Nodes and links">
+        {shaded === undefined ? null : <Shade seat={shaded} layout={layout} />}
+        <Links layout={layout} names={names} leaders={leaders} isDrawn={isDrawn} />
+        {hasHint ? <CutHint layout={layout} /> : null}
+        <Clients layout={layout} names={names} ends={ends} />
+        {layout.seats.map((seat, at) => (
+          <Broker key={names[at]} name={names[at]!} {...{ seat, layout, partition, isReplica }} />
+        ))}
+        <HealableCuts layout={layout} names={names} canHeal={canCut} />
+        {canCut ? <CutGesture seats={layout.seats} names={names} /> : null}
+      </Drawing>
+      <svg
+        className="ring-traffic"
+        width={width}
+        height={height}
+        role="group"
+        aria-label="Messages"
+      >
+        <Traffic layout={layout} names={names} clients={ends} isForClients={isReplica} />
+      </svg>
+    </SceneBoxContext>
+  );
+}
+
+/** The background of the selected node and its label. */
+function Shade({ seat, layout: { outline, box } }: { seat: Seat; layout: LabLayout }): ReactNode {
+  const reach = outline + 12;
+  const label = Math.min(seat.labelWidth, 6.6 * box.text);
+  const [left, right] = [seat.side === "left" ? label : 0, seat.side === "right" ? label : 0];
+  return (
+    <rect
+      className="fill-selected"
+      x={seat.x - reach - left}
+      y={seat.y - reach - 2}
+      width={2 * reach + left + right}
+      height={2 * reach}
+      rx={12}
+    />
+  );
+}

@@ -1,0 +1,69 @@
+import type { ReactNode } from "react";
+import { Arrow } from "../marks/Arrow.tsx";
+import { Label } from "../marks/Label.tsx";
+import { useSceneBox } from "../sceneBox.ts";
+import type { RingLayout } from "./clusterLayout.ts";
+import type { Member } from "./group.ts";
+import type { Lane } from "./lanes.ts";
+import { deposerOf, voteOf } from "./memberWords.ts";
+import type { Situation } from "./memberWords.ts";
+import { linkLane } from "./Network.tsx";
+
+interface VotesProps {
+  readonly members: readonly Member[];
+  readonly layout: RingLayout;
+  readonly situation: Situation;
+}
+
+/** An arrow for each vote, and one from the node whose term deposed the leader. */
+export function Votes({ members, layout, situation }: VotesProps): ReactNode {
+  const { text } = useSceneBox();
+  const names = members.map(({ name }) => name);
+  const laneBetween = (from: string, to: string): Lane =>
+    linkLane(
+      layout,
+      names.indexOf(from),
+      names.indexOf(to),
+      (at) => members[at]!.role === "leader",
+    );
+  return (
+    <g className="cluster-note" aria-hidden="true">
+      {members.map((member) => {
+        const deposer = deposerOf(member, situation);
+        if (deposer === null) return null;
+        const [from, to] = laneBetween(deposer, member.name);
+        const sign = from.x < to.x ? -1 : 1;
+        return (
+          <g key={member.name} className="mark-appears">
+            <Arrow from={[from.x, from.y]} to={[to.x, to.y]} tone="bad" weight={3} />
+            <Label
+              x={(from.x + to.x) / 2 + sign * text}
+              y={(from.y + to.y) / 2 - text}
+              anchor={sign < 0 ? "end" : "start"}
+              tone="bad"
+              isStrong
+            >
+              term {member.term}
+            </Label>
+          </g>
+        );
+      })}
+      {members.map((member) => {
+        const vote = voteOf(member, situation);
+        if (vote === null) return null;
+        const [from, to] = laneBetween(member.name, vote.candidate);
+        return (
+          <g key={`${member.name} ${vote.candidate}`} className="mark-appears">
+            <Arrow
+              from={[from.x, from.y]}
+              to={[to.x, to.y]}
+              tone={vote.rejection === null ? "vote" : "bad"}
+              look={vote.rejection !== null ? "broken" : vote.isPreVote ? "dotted" : "solid"}
+              weight={3}
+            />
+          </g>
+        );
+      })}
+    </g>
+  );
+}
