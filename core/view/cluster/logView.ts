@@ -1,7 +1,7 @@
 import type { Index, NodeId } from "../../base/ids.ts";
 import type { Entry } from "../../raft/message.ts";
 import type { ProgressStatus } from "../../raft/index.ts";
-import { entryFacts, entryWord } from "../narration/commandText.ts";
+import { entryFacts, entryText, entryWord } from "../narration/commandText.ts";
 import type { Commands } from "./commands.ts";
 import type { EventContext } from "./eventContext.ts";
 import { nodeName } from "../narration/richText.ts";
@@ -173,7 +173,8 @@ export class LogCells {
 
   of(entry: Entry, state: LogCellView["state"]): LogCellView {
     return cached(this.#known[state], entry, ({ index, term, data }) => {
-      const facts = entryFacts(entry, this.#commands.of(entry));
+      const command = this.#commands.of(entry);
+      const facts = { ...entryFacts(entry, command), text: entryText(entry, command) };
       return { index, term, state, ...facts, bytes: data.length };
     });
   }

@@ -85,6 +85,8 @@ export interface LogCellView {
   readonly command: string;
   /** The command and its subject, such as "create orders". */
   readonly label?: string;
+  /** The command in full, such as "the ISR of orders-0 becomes {n1, n3}". */
+  readonly text?: string;
   /** The size of the entry's data in bytes. */
   readonly bytes: number;
 }

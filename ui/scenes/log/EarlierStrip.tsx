@@ -2,7 +2,7 @@ import type { WorldView } from "@chronik/core/view";
 import type { ReactNode } from "react";
 import { Crown } from "../../shared/glyph/Crown.tsx";
 import { Cell } from "../marks/Cell.tsx";
-import { Label } from "../marks/Label.tsx";
+import { Label, ShapeText } from "../marks/Label.tsx";
 import { hueStyle } from "../marks/paint.ts";
 import type { Earlier } from "../scene.ts";
 import { textSize, useSceneBox } from "../sceneBox.ts";
@@ -86,16 +86,9 @@ function Thumbnail({
       aria-hidden="true"
     >
       {indexes.map((index, at) => (
-        <Label
-          key={index}
-          x={left + (at + 0.5) * column - 1}
-          y={8}
-          anchor="middle"
-          size={small}
-          tone="quiet"
-        >
+        <ShapeText key={index} x={left + (at + 0.5) * column - 1} y={8} size={small} tone="quiet">
           {index}
-        </Label>
+        </ShapeText>
       ))}
       {members.map(({ node, log }, row) => {
         const y = top + row * pitch;

@@ -1,9 +1,10 @@
 import type { ReactNode } from "react";
-import { Label } from "../marks/Label.tsx";
+import { countText } from "../../shared/countText.ts";
+import { Fitting, Label } from "../marks/Label.tsx";
 import { placed } from "../marks/paint.ts";
 import { PositionLine } from "../marks/PositionLine.tsx";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
 import { useSceneBox } from "../sceneBox.ts";
+import type { Column } from "./columns.ts";
 import { rangeText } from "./facts.ts";
 import { lineAfter, spanOf } from "./layout.ts";
 import type { LogLayout } from "./layout.ts";
@@ -27,7 +28,7 @@ export function Head({ picture, layout }: LogParts): ReactNode {
   const left = columns[0]?.x ?? 0;
   return (
     <g aria-hidden="true">
-      {focus === undefined || layout.isStacked || isCompacted ? null : (
+      {focus === undefined || layout.isStacked || isCompacted || picture.lab !== null ? null : (
         <rect
           className="log-band mark-moves"
           style={placed(focus.x - pad - 1, top)}
@@ -36,8 +37,8 @@ export function Head({ picture, layout }: LogParts): ReactNode {
           rx={10}
         />
       )}
-      <Label x={left - 8} y={headY} anchor="end" size={small} tone="quiet">
-        {firstFitting(["Raft log index", "index"], left - 8, small) || "index"}
+      <Label x={left - 8} y={headY} anchor="end" within={[0, left]} size={small} tone="quiet">
+        <Fitting texts={["Raft log index", "index"]} />
       </Label>
       {columns.map((column) => (
         <Label
@@ -45,11 +46,12 @@ export function Head({ picture, layout }: LogParts): ReactNode {
           x={column.x + column.width / 2}
           y={headY}
           anchor="middle"
+          width={column.width + layout.gap}
           size={column === focus ? large : column.width > 4 * text ? text : small}
           tone={column === focus ? "ink" : "quiet"}
           isStrong={column === focus}
         >
-          {rangeText(column.first, column.last)}
+          <Fitting texts={headingsOf(column)} />
         </Label>
       ))}
       {machines === null ? null : (
@@ -67,14 +69,14 @@ export function Head({ picture, layout }: LogParts): ReactNode {
   );
 }
 
+const headingsOf = ({ first, last }: Column): string[] => [
+  rangeText(first, last),
+  ...(first === last ? [`…${String(last).slice(-2)}`] : [`–${countText(last)}`, "…"]),
+];
+
 export function Cuts({ layout }: LogParts): ReactNode {
   const { width, small } = useSceneBox();
-  const room = width - (layout.isStacked ? 0 : layout.notes.x);
-  const text = firstFitting(["network partition", "partition"], room, small, { isStrong: true });
-  const labelWidth = textWidth(text, small, { isStrong: true });
-  // Position lines cross the columns, so the label goes to the right of them.
-  const labelX = layout.isStacked ? 0 : width - labelWidth;
-  const [from, to] = layout.isStacked ? [labelWidth + 8, width] : [0, labelX - 8];
+  const { isStacked, notes } = layout;
   return layout.cutYs.map((y, at) => (
     <g
       key={at}
@@ -82,9 +84,19 @@ export function Cuts({ layout }: LogParts): ReactNode {
       style={placed(0, y)}
       data-mark="network-partition"
     >
-      <path className="mark-stroke log-cut" d={`M${from} 0H${to}`} />
-      <Label x={labelX} y={0} size={small} isStrong>
-        {text}
+      <path className="mark-stroke log-cut" d={`M2 0H${width - 2}`} />
+      {/* Position lines cross the columns, so the label goes to the right of them. */}
+      <Label
+        x={isStacked ? 0 : width}
+        y={0}
+        anchor={isStacked ? "start" : "end"}
+        width={isStacked ? width : width - notes.x}
+        size={small}
+        look="backed"
+        className="is-tight"
+        isStrong
+      >
+        <Fitting texts={["network partition", "partition"]} />
       </Label>
     </g>
   ));
@@ -127,11 +139,10 @@ export function FocusOutline({ picture, layout }: LogParts): ReactNode {
 /** The commit index, and the leader's nextIndex for one follower. */
 export function Positions({ picture, layout }: LogParts): ReactNode {
   const { rows, commit, nextIndex } = picture;
-  const { rowYs, rowGap, isStacked } = layout;
+  const { rowYs } = layout;
   const yOf = (name: string): number => rowYs[rows.findIndex((row) => row.name === name)] ?? 0;
   const wasOf = (was: number | null, shift: number) =>
     was === null ? null : { x: lineAfter(layout, was + shift), value: was };
-  const gridY = isStacked ? layout.headY + 12 : (rowYs[0] ?? 0) - rowGap / 2;
   return (
     <>
       {commit === null ? null : (
@@ -139,7 +150,7 @@ export function Positions({ picture, layout }: LogParts): ReactNode {
           <PositionLine
             x={lineAfter(layout, commit.index)}
             y={layout.commitY}
-            toY={gridY}
+            toY={layout.gridY}
             label={commit.label}
             was={wasOf(commit.was, 0)}
             mark="commit-index"
@@ -147,7 +158,7 @@ export function Positions({ picture, layout }: LogParts): ReactNode {
           <path
             className="mark-stroke mark-reshapes"
             strokeWidth={3}
-            d={commitPath(rows, commit.index, layout)}
+            d={commitPath(picture, commit.index, layout)}
           />
         </>
       )}
@@ -166,15 +177,15 @@ export function Positions({ picture, layout }: LogParts): ReactNode {
 }
 
 /** One line down all rows, which steps around entries that conflict with the committed ones. */
-function commitPath(rows: readonly Row[], index: number, layout: LogLayout): string {
+function commitPath({ rows, lab }: LogPicture, index: number, layout: LogLayout): string {
   const { rowYs, cellHeight, rowGap, isStacked } = layout;
   const reach = isStacked ? 2 : rowGap / 2;
   const steps = rows.map(({ commit }, at) => {
     const [own, above] = [commit ?? index, rows[at - 1]?.commit ?? index];
     const [x, top] = [lineAfter(layout, own), (rowYs[at] ?? 0) - reach];
     const down = `V${top + cellHeight + 2 * reach}`;
-    // A stacked row has its words where the line would continue.
-    if (isStacked) return `M${x} ${top}${down}`;
+    // A stacked row has its words where the line would continue, and the Lab draws each node's own commit index.
+    if (isStacked || lab !== null) return `M${x} ${top}${down}`;
     return own < above ? `V${top}H${x}${down}` : `H${x}V${top}${down}`;
   });
   return `M${lineAfter(layout, index)} ${(rowYs[0] ?? 0) - reach}${steps.join("")}`;

@@ -7,8 +7,7 @@ import { messageHue } from "../../shared/glyph/hues.ts";
 import { useMotion, useReducedMotion } from "../../shared/hooks/useMotion.ts";
 import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
-import { Label } from "../marks/Label.tsx";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
+import { Fitting, Label } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import type { LogParts } from "./LogGuides.tsx";
 import { messageTexts, shownMessages } from "./messages.ts";
@@ -73,9 +72,6 @@ function Message({ flight, x, fromY, toY, widthMax }: MessageProps): ReactNode {
       `translate(${Math.round(x)}px, ${Math.round(y)}px)`,
     );
   });
-  const text = firstFitting(messageTexts(flight), widthMax - small, small, { isStrong: true });
-  const height = (text === "" ? 1 : 1.7) * small;
-  const width = textWidth(text, small, { isStrong: true }) + small;
   const tip = distance > 0 ? -6 : 6;
   const look = flight.refused
     ? "is-rejected"
@@ -98,9 +94,8 @@ function Message({ flight, x, fromY, toY, widthMax }: MessageProps): ReactNode {
           d={`M0 ${-distance / 2}v${distance}m-6 ${tip}l6 ${-tip}l6 ${tip}`}
         />
       )}
-      <rect x={-width / 2} y={-height / 2} width={width} height={height} rx={height / 2} />
-      <Label x={0} y={0} anchor="middle" size={small} isStrong>
-        {text}
+      <Label x={0} y={0} anchor="middle" width={widthMax} size={small} look="pill" isStrong>
+        <Fitting texts={[...messageTexts(flight), ""]} />
       </Label>
     </svg>
   );

@@ -1,12 +1,17 @@
 import { reuse } from "@chronik/core/view";
 import type { WorldView } from "@chronik/core/view";
-import { useMemo } from "react";
+import { useMemo, useState } from "react";
 import type { ReactNode } from "react";
 import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
 import { Drawing } from "../marks/Drawing.tsx";
 import type { SceneProps } from "../scene.ts";
 import { SceneBoxContext, useSceneBox } from "../sceneBox.ts";
+import { EmptyScene } from "../marks/EmptyScene.tsx";
+import { Footed } from "../marks/Footed.tsx";
+import { LabHead, LogFacts } from "./LabDetails.tsx";
+import type { Picked } from "./LabDetails.tsx";
+import type { RowParts } from "./NodeRow.tsx";
 import { EarlierStrip, stripHeight } from "./EarlierStrip.tsx";
 import { asksFor } from "./facts.ts";
 import type { LogInput } from "./facts.ts";
@@ -20,11 +25,52 @@ import { ReadStrip, readStripHeight } from "./ReadStrip.tsx";
 import type { LogSpec } from "./spec.ts";
 import { Actionable } from "../marks/Actionable.tsx";
 import { ClientPill } from "../marks/ClientPill.tsx";
-import { Label, Span } from "../marks/Label.tsx";
+import { Label, Line, Span } from "../marks/Label.tsx";
 import type { LogParts } from "./LogGuides.tsx";
 
 /** The Raft log, with one row per node, below a strip of earlier states. */
-export function LogScene({ earlier, ...props }: SceneProps<LogSpec>): ReactNode {
+export function LogScene(props: SceneProps<LogSpec>): ReactNode {
+  const isLab = useView(({ density }) => density === "lab") && props.before === null;
+  return isLab ? <LabLogs /> : <LessonLogs {...props} />;
+}
+
+/** The ring draws the messages, and the footer counts an entry's replicas. */
+const LAB_SPEC: LogSpec = { kind: "log", show: ["commit"] };
+
+/** The heights of the headings and of a row, in em. */
+const LAB_EM = { head: 5.2, rowMin: 2.6, stackedRowMin: 3.7, rowMax: 7.1 };
+
+function LabLogs(): ReactNode {
+  const { width, text } = useSceneBox();
+  const count = useView(({ world }) => world?.nodeNames.length ?? 0);
+  const last = useView(({ world }) => world?.summary.lastIndex ?? 0);
+  const isStandalone = useView(({ world }) =>
+    Object.values(world?.nodes ?? {}).some(({ membership }) => membership === "standalone"),
+  );
+  const [picked, setPicked] = useState<Picked | null>(null);
+  if (isStandalone)
+    return (
+      <EmptyScene words="There is no Raft log: this node keeps its metadata in its own write-ahead log." />
+    );
+  const { head, rowMin, stackedRowMin, rowMax } = LAB_EM;
+  return (
+    <Footed
+      footer={<LogFacts picked={picked} />}
+      heightMin={head + count * (width < 40 * text ? stackedRowMin : rowMin)}
+      heightMax={head + count * rowMax}
+    >
+      <Logs
+        spec={LAB_SPEC}
+        isAnswerHidden={false}
+        before={null}
+        isLab
+        onPick={(node, index) => setPicked({ node, index, whileLastIs: last })}
+      />
+    </Footed>
+  );
+}
+
+function LessonLogs({ earlier, ...props }: SceneProps<LogSpec>): ReactNode {
   const box = useSceneBox();
   const height = stripHeight(earlier.length, box);
   const below = asksFor(props.spec, "reads") ? readStripHeight(box) : 0;
@@ -43,11 +89,12 @@ export function LogScene({ earlier, ...props }: SceneProps<LogSpec>): ReactNode 
   );
 }
 
-function Logs({ spec, isAnswerHidden, before }: Omit<LogInput, "world">): ReactNode {
+function Logs(props: Omit<LogInput, "world"> & Pick<RowParts, "onPick">): ReactNode {
+  const { spec, isAnswerHidden, before, isLab = false, onPick } = props;
   const box = useSceneBox();
   const select = useMemo(
-    () => pictureSelector({ spec, isAnswerHidden, before }, columnsMax(box)),
-    [spec, isAnswerHidden, before, box],
+    () => pictureSelector({ spec, isAnswerHidden, before, isLab }, columnsMax(box, isLab)),
+    [spec, isAnswerHidden, before, isLab, box],
   );
   const picture = useView(select);
   if (picture === null) return null;
@@ -57,9 +104,10 @@ function Logs({ spec, isAnswerHidden, before }: Omit<LogInput, "world">): ReactN
     <div className="log-rows">
       <Drawing label="Each node’s Raft log">
         <Head {...parts} />
+        {isLab ? <LabHead {...parts} /> : null}
         <Cuts {...parts} />
         {picture.rows.map((row, at) => (
-          <NodeRow key={row.name} row={row} y={layout.rowYs[at] ?? 0} {...parts} />
+          <NodeRow key={row.name} row={row} y={layout.rowYs[at] ?? 0} onPick={onPick} {...parts} />
         ))}
         <FocusOutline {...parts} />
         <Positions {...parts} />
@@ -91,7 +139,6 @@ function ClientRow({ picture: { requests }, layout }: LogParts): ReactNode {
   const [width, height] = [5.4 * text, 2.3 * text];
   const y = layout.clientY;
   const x = Math.max(width + text, layout.columns[0]?.x ?? 0);
-  const step = 1.3 * text;
   return (
     <>
       <Actionable
@@ -112,14 +159,16 @@ function ClientRow({ picture: { requests }, layout }: LogParts): ReactNode {
           mark="client"
         />
       </Actionable>
-      {requests.map(({ id, text: sent, outcome, tone }, at) => (
-        <Label key={id} x={x} y={y + (at - (requests.length - 1) / 2) * step}>
-          {sent}:{" "}
-          <Span tone={tone} isStrong>
-            {outcome}
-          </Span>
-        </Label>
-      ))}
+      <Label x={x} y={y}>
+        {requests.map(({ id, text: sent, outcome, tone }) => (
+          <Line key={id}>
+            {sent}:{" "}
+            <Span tone={tone} isStrong>
+              {outcome}
+            </Span>
+          </Line>
+        ))}
+      </Label>
     </>
   );
 }

@@ -1,23 +1,27 @@
 import type { ReactNode } from "react";
 import { Actionable } from "../marks/Actionable.tsx";
-import { Label, Span } from "../marks/Label.tsx";
+import { Fitting, Label, Line, Span } from "../marks/Label.tsx";
 import { placed, toneClass } from "../marks/paint.ts";
 import { RaftNode } from "../marks/RaftNode.tsx";
-import { firstFitting, textWidth, wrapped, STRONG } from "../marks/textWidth.ts";
 import { useSceneBox } from "../sceneBox.ts";
+import { Countdown, Progress, progressNote } from "./LabDetails.tsx";
 import { spanOf } from "./layout.ts";
 import type { LogLayout } from "./layout.ts";
 import type { LogParts } from "./LogGuides.tsx";
+import type { Note } from "./notes.ts";
 import type { Row } from "./picture.ts";
 import { RowCells } from "./RowCells.tsx";
 
 export interface RowParts extends LogParts {
   readonly row: Row;
+  /** Set in the Lab, where an entry can be picked. */
+  readonly onPick?: ((node: string, index: number) => void) | undefined;
 }
 
 /** A node with its log, its note and its state machine. The origin is at the top of its cells. */
 export function NodeRow({ y, ...parts }: RowParts & { readonly y: number }): ReactNode {
-  const { row, layout } = parts;
+  const { row, layout, picture } = parts;
+  const note = row.note ?? (layout.progress === null ? progressNote(row) : null);
   const { radius, cellHeight, isStacked, columns, rowGap } = layout;
   const height = Math.max(2 * radius, cellHeight) + Math.min(6, rowGap);
   return (
@@ -31,85 +35,76 @@ export function NodeRow({ y, ...parts }: RowParts & { readonly y: number }): Rea
         height={height}
       >
         <RaftNode
-          x={radius + 4}
+          x={layout.nodeX}
           y={cellHeight / 2}
           radius={radius}
           name={row.name}
           role={row.role}
           condition={row.condition}
+          term={picture.lab !== null && row.role === "leader" ? row.term : undefined}
         />
         {isStacked ? null : <Status {...parts} />}
       </Actionable>
       <RowCells {...parts} />
-      {isStacked ? <StackedWords {...parts} /> : <SideNote {...parts} />}
+      {isStacked ? <StackedWords {...parts} note={note} /> : <SideNote {...parts} note={note} />}
+      <Progress {...parts} />
       {isStacked ? null : <MessageArrow {...parts} />}
       <Machine {...parts} />
     </g>
   );
 }
 
-function Status({ row, layout }: RowParts): ReactNode {
-  const { small, text } = useSceneBox();
-  const x = 2 * layout.radius + 4 + small * (small < text ? 0.8 : 0.45);
-  const middle = layout.cellHeight / 2;
-  const hasTwoLines = layout.cellHeight + layout.rowGap >= 2.3 * text;
-  const step = hasTwoLines ? Math.min(0.68 * text, layout.cellHeight / 3.4 + 2) : 0;
+interface NoteParts extends RowParts {
+  readonly note: Note | null;
+}
+
+const SHORT_TITLES: Readonly<Partial<Record<Row["role"], string>>> = { preCandidate: "Pre-vote" };
+
+function Status({ row, layout: { status, cellHeight, rowGap } }: RowParts): ReactNode {
+  const { text } = useSceneBox();
   const isDown = row.condition !== "up";
+  const short = SHORT_TITLES[row.role];
   return (
-    <g data-mark={`term:${row.term}`}>
-      <Label
-        x={x}
-        y={middle - step}
-        tone={isDown ? "quiet" : "ink"}
-        isStrong={row.isEmphasized && !isDown}
-      >
-        {row.title}
-      </Label>
-      {hasTwoLines ? (
-        <Label
-          x={x}
-          y={middle + step}
-          tone={row.isEmphasized ? "ink" : "quiet"}
-          isStrong={row.isEmphasized && isDown}
-        >
+    <Label {...status} y={cellHeight / 2} className="is-tight" mark={`term:${row.term}`}>
+      <Line tone={isDown ? "quiet" : "ink"} isStrong={row.isEmphasized && !isDown}>
+        <Fitting texts={short === undefined ? [row.title] : [row.title, short]} />
+      </Line>
+      {cellHeight + rowGap < 2.3 * text ? null : (
+        <Line tone={row.isEmphasized ? "ink" : "quiet"} isStrong={row.isEmphasized && isDown}>
           {row.subtitle}
-        </Label>
-      ) : null}
-    </g>
+        </Line>
+      )}
+    </Label>
   );
 }
 
+/** All of a note's lines, then fewer and fewer of them. */
+const fewerLines = ({ lines }: Note, lead: string, separator: string): string[] => [
+  ...lines.map((_, at) => lead + lines.slice(0, lines.length - at).join(separator)),
+  "",
+];
+
 /** The note beside a row, with a line to its entry. */
-function SideNote({ row, layout }: RowParts): ReactNode {
+function SideNote({ row, note, layout }: NoteParts): ReactNode {
   const { small, text, large } = useSceneBox();
-  const { note } = row;
-  const { x, width } = layout.notes;
   if (note === null) return null;
-  const size = note.isFocus && small < text ? large : text;
-  if (textWidth(note.title, size, STRONG) > width) return null;
-  const room = layout.cellHeight + layout.rowGap - 4;
-  const lines = note.lines
-    .filter((line) => textWidth(line, text) <= width)
-    .slice(0, Math.max(0, Math.floor(room / (1.15 * text)) - 1));
-  const step = Math.min(1.35 * text, room / (lines.length + 1));
-  const middle = layout.cellHeight / 2;
-  const top = middle - (lines.length * step) / 2;
   return (
     <g key={note.title} className="mark-appears" data-mark={note.mark}>
       <NoteLine row={row} layout={layout} />
-      <Label x={x} y={top} size={size} tone={note.tone} isStrong>
-        {note.title}
+      <Label
+        {...layout.notes}
+        y={layout.cellHeight / 2}
+        height={layout.cellHeight + layout.rowGap}
+        className="log-note is-tight"
+      >
+        <Line size={note.isFocus && small < text ? large : text} tone={note.tone} isStrong>
+          {note.title}
+        </Line>
+        <Line tone={note.tone === "bad" ? "bad" : "quiet"}>
+          <Fitting texts={fewerLines(note, "", "\n")} />
+          <Countdown untilUs={note.untilUs} />
+        </Line>
       </Label>
-      {lines.map((line, at) => (
-        <Label
-          key={line}
-          x={x}
-          y={top + (at + 1) * step}
-          tone={note.tone === "bad" ? "bad" : "quiet"}
-        >
-          {line}
-        </Label>
-      ))}
     </g>
   );
 }
@@ -163,90 +158,70 @@ function MessageArrow({ row, picture: { rows }, layout }: RowParts): ReactNode {
 }
 
 /** A narrow box has the status and the note on one line above the cells. */
-function StackedWords({ row, layout }: RowParts): ReactNode {
+function StackedWords({ row, note, layout }: NoteParts): ReactNode {
   const { small } = useSceneBox();
-  const { x, width } = layout.notes;
-  const { note } = row;
-  const y = -0.65 * small - 4;
-  const titleWidth = note === null ? 0 : textWidth(note.title, small, STRONG) + small;
-  const status = firstFitting(
-    [`${row.title}, ${row.subtitle}`, row.title],
-    width - titleWidth,
-    small,
-    STRONG,
-  );
-  const room = width - titleWidth - textWidth(status, small, { isStrong: row.isEmphasized });
-  const details = note?.lines.map((_, at) => `: ${note.lines.slice(0, at + 1).join(", ")}`) ?? [];
   return (
-    <g data-mark={`term:${row.term}`}>
-      <Label
-        x={x}
-        y={y}
-        size={small}
-        tone={row.isEmphasized ? "ink" : "quiet"}
-        isStrong={row.isEmphasized}
-      >
-        {status}
-      </Label>
+    <Label
+      {...layout.notes}
+      y={-4}
+      edge="bottom"
+      size={small}
+      className="is-spread"
+      mark={`term:${row.term}`}
+    >
+      <Span tone={row.isEmphasized ? "ink" : "quiet"} isStrong={row.isEmphasized}>
+        <Fitting
+          texts={[`${row.title}, ${row.subtitle}`, row.title, ""]}
+          after={note?.lines.length ?? 0}
+        />
+      </Span>
       {note === null ? null : (
-        <Label x={x + width - 1} y={y} anchor="end" size={small} tone={note.tone} mark={note.mark}>
+        <Span tone={note.tone} mark={note.mark}>
           <Span isStrong>{note.title}</Span>
-          {firstFitting(details.toReversed(), room, small)}
-        </Label>
+          <Fitting texts={fewerLines(note, ": ", ", ")} />
+          <Countdown untilUs={note.untilUs} lead=": " />
+        </Span>
       )}
-    </g>
+    </Label>
   );
 }
 
 /** The topics that a node has applied. */
-function Machine({ row, layout }: RowParts): ReactNode {
-  const { small, text } = useSceneBox();
+function Machine({ row: { machine }, layout }: RowParts): ReactNode {
+  const { small } = useSceneBox();
   if (layout.machines === null) return null;
   const { x, width } = layout.machines;
   const height = layout.cellHeight;
-  const topics = row.machine?.topics ?? [];
-  const lineHeight = 1.2 * text;
-  const countMax = Math.max(1, Math.floor((height - 2) / lineHeight));
-  const listed = wrapped(topics.join(", "), width - 6, text, STRONG);
-  const fits =
-    listed.length <= countMax && listed.every((line) => textWidth(line, text, STRONG) <= width - 4);
+  const topics = machine?.topics ?? [];
   const count = `${topics.length} ${topics.length === 1 ? "topic" : "topics"}`;
-  const lines =
-    topics.length === 0 ? [row.machine === null ? "" : "no topics"] : fits ? listed : [count];
-  const applied =
-    row.machine === null || lines.length >= countMax
-      ? ""
-      : firstFitting(
-          [`applied up to ${row.machine.applied}`, `applied ${row.machine.applied}`],
-          width - 6,
-          small,
-        );
-  const top = (height - (lines.length - (applied === "" ? 1 : 0)) * lineHeight) / 2;
-  const look = row.machine === null ? "is-down" : topics.length > 0 ? "has-topics" : "";
+  const look = machine === null ? "is-down" : topics.length > 0 ? "has-topics" : "";
   return (
     <g className={`log-machine ${look}`} data-mark="state-machine">
       <rect className="mark-body" x={x} width={width} height={height} rx={8} />
-      {lines.map((line, at) => (
+      {machine === null ? null : (
         <Label
-          key={line}
           x={x + width / 2}
-          y={top + at * lineHeight}
+          y={height / 2}
           anchor="middle"
-          tone={topics.length > 0 ? "ink" : "quiet"}
-          isStrong={topics.length > 0}
+          width={width - 6}
+          height={height - 2}
+          tone="quiet"
+          className="is-tight"
         >
-          {line}
+          {topics.length === 0 ? (
+            "no topics"
+          ) : (
+            <Line tone="ink" className="log-note" isStrong>
+              <Fitting texts={[topics.join(", "), count]} after={2} />
+            </Line>
+          )}
+          <Line size={small}>
+            <Fitting
+              texts={[`applied up to ${machine.applied}`, `applied ${machine.applied}`, ""]}
+            />
+          </Line>
         </Label>
-      ))}
-      <Label
-        x={x + width / 2}
-        y={top + lines.length * lineHeight}
-        anchor="middle"
-        size={small}
-        tone="quiet"
-      >
-        {applied}
-      </Label>
+      )}
     </g>
   );
 }

@@ -1,8 +1,7 @@
 import type { MetadataReadView } from "@chronik/core/view";
 import type { ReactNode } from "react";
 import { useView } from "../../pageContext.ts";
-import { Label } from "../marks/Label.tsx";
-import { firstFitting, textWidth, STRONG } from "../marks/textWidth.ts";
+import { Fitting, Label, Span } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import type { SceneBox } from "../sceneBox.ts";
 import { readWords } from "./readWords.ts";
@@ -26,7 +25,6 @@ export function ReadStrip(): ReactNode {
   const cutAtUs = useView(({ world }) => world?.cuts[0]?.sinceUs);
   const height = rowHeight(box) - 6;
   const pad = 0.8 * text;
-  const checkX = pad + textWidth("Lease read on n1", text, STRONG) + 1.2 * text;
   const stacked = isStacked(box);
   const [firstY, secondY] = stacked ? [0.29 * height, 0.73 * height] : [height / 2, height / 2];
   return (
@@ -42,15 +40,7 @@ export function ReadStrip(): ReactNode {
         const reader = nodes?.[read.node];
         if (reader === undefined) return null;
         const { title, check, outcome, tone } = readWords(read, reader, cutAtUs);
-        const result = firstFitting(
-          outcome,
-          (width - checkX - pad) * (stacked ? 1 : 0.45),
-          text,
-          STRONG,
-        );
-        const room = stacked
-          ? width - 2 * pad
-          : width - checkX - 2 * pad - textWidth(result, text, STRONG);
+        const checks = <Fitting texts={[...check, ""]} />;
         return (
           <g
             key={read.id}
@@ -64,15 +54,24 @@ export function ReadStrip(): ReactNode {
               rx={8}
               fill={read.isStale ? "var(--tint-bad)" : "var(--surface-panel)"}
             />
-            <Label x={pad} y={firstY} isStrong>
-              {title}
+            <Label x={pad} y={firstY} width={width - 2 * pad} className="is-spread">
+              <Span className="log-reader" isStrong>
+                {title}
+              </Span>
+              {stacked ? null : (
+                <Span className="log-check" tone="quiet">
+                  {checks}
+                </Span>
+              )}
+              <Span tone={tone} isStrong>
+                <Fitting texts={outcome} after={stacked ? 0 : check.length - 1} />
+              </Span>
             </Label>
-            <Label x={stacked ? pad : checkX} y={secondY} tone="quiet">
-              {firstFitting(check, room, text)}
-            </Label>
-            <Label x={width - pad} y={firstY} anchor="end" tone={tone} isStrong>
-              {result}
-            </Label>
+            {stacked ? (
+              <Label x={pad} y={secondY} width={width - 2 * pad} tone="quiet">
+                {checks}
+              </Label>
+            ) : null}
           </g>
         );
       })}

@@ -1,23 +1,17 @@
 import type { LogCellView } from "@chronik/core/view";
-import type { ReactNode } from "react";
+import type { ReactNode, SVGProps } from "react";
 import { Cell } from "../marks/Cell.tsx";
-import { firstFitting, textWidth, STRONG } from "../marks/textWidth.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import type { Piece } from "./columns.ts";
 import { rangeText } from "./facts.ts";
 import type { LostEntry } from "./facts.ts";
 import { spanOf } from "./layout.ts";
 import type { LogLayout } from "./layout.ts";
-import type { LogPicture, Row } from "./picture.ts";
-
-interface RowCellsProps {
-  readonly row: Row;
-  readonly picture: LogPicture;
-  readonly layout: LogLayout;
-}
+import type { RowParts } from "./NodeRow.tsx";
+import type { Row } from "./picture.ts";
 
 /** A node's snapshot and entries. An overwritten entry stays visible below the one that replaced it. */
-export function RowCells({ row, picture, layout }: RowCellsProps): ReactNode {
+export function RowCells({ row, picture, layout, onPick }: RowParts): ReactNode {
   const { small } = useSceneBox();
   const height = layout.cellHeight;
   const lostHeight =
@@ -25,13 +19,27 @@ export function RowCells({ row, picture, layout }: RowCellsProps): ReactNode {
   const lost = row.lost.filter(({ index }) =>
     layout.columns.some(({ first, isContext }) => first === index && !isContext),
   );
+  const pickable = ({ first, last, entry }: Piece): SVGProps<SVGGElement> | null =>
+    onPick === undefined || entry === undefined || first !== last
+      ? null
+      : {
+          role: "img",
+          "aria-label": `entry ${first} of term ${entry.term} on ${row.name}: ${entry.label}`,
+          tabIndex: -1,
+          onFocus: () => onPick(row.name, first),
+          ...{ "data-ref": `entry:${first}` },
+        };
   return (
-    <g role="img" aria-label={`${row.name}’s log: ${spokenLog(row)}`}>
+    <g
+      role={onPick === undefined ? "img" : "group"}
+      aria-label={`${row.name}’s log: ${spokenLog(row)}`}
+    >
       {row.snapshotIndex === 0 ? null : <Snapshot index={row.snapshotIndex} layout={layout} />}
       {row.pieces.map((piece) => (
-        <g key={`${piece.first} ${piece.term}`} className="mark-appears">
+        <g key={`${piece.first} ${piece.term}`} className="mark-appears" {...pickable(piece)}>
           <Entry
             piece={piece}
+            isFaded={picture.lab !== null && row.condition === "down"}
             layout={layout}
             height={
               lost.some(({ index }) => index === piece.first) ? height - lostHeight - 3 : height
@@ -82,7 +90,7 @@ function Snapshot({
           width={freed}
           look="empty"
           textSize={small}
-          text={firstFitting([`entries ${range} discarded`, "discarded"], freed - 8, small, STRONG)}
+          text={[`entries ${range} discarded`, "discarded", ""]}
         />
       )}
       <Cell
@@ -91,7 +99,7 @@ function Snapshot({
         width={width}
         look="solid"
         textSize={text}
-        text={firstFitting(["Snapshot", "S"], width - 8, text, STRONG)}
+        text={["Snapshot", "S"]}
         note={`up to entry ${index}`}
         mark="snapshot"
       />
@@ -113,32 +121,33 @@ interface EntryProps {
   readonly layout: LogLayout;
   readonly height: number;
   readonly showsCommand: boolean;
+  /** Set for the log of a node that is down. */
+  readonly isFaded?: boolean;
 }
 
-function Entry({ piece, layout, height, showsCommand }: EntryProps): ReactNode {
+function Entry({ piece, layout, height, showsCommand, isFaded }: EntryProps): ReactNode {
   const { small, large } = useSceneBox();
   const { first, last, look, term, isMixed, entry } = piece;
   const span = spanOf(layout, first, last);
   const number = isMixed ? "…" : term === 0 ? "" : String(term);
   const marks = [first === last && `entry:${first}`, term > 0 && !isMixed && `term:${term}`];
   const isPale = look === "pale";
-  const room = span.width - (look === "unsynced" ? 18 : 6);
-  const note = showsCommand && !isPale ? firstFitting(commandNames(entry), room, small) : "";
+  const notes = showsCommand && !isPale ? commandNames(entry) : [];
   const size = Math.min(
     2.1 * small,
-    note === "" ? height * 0.55 : Math.max(small, height - 1.2 * small - 20),
+    notes.length === 0 ? height * 0.55 : Math.max(small, height - 1.2 * small - 20),
   );
   return (
     <Cell
       {...span}
       y={0}
       height={height}
-      look={look}
+      look={isFaded && look === "solid" ? "pale" : look}
       hue={term === 0 || isMixed ? "ink" : term}
-      text={textWidth(number, small) + 2 <= span.width ? number : ""}
+      text={span.width >= small ? number : ""}
       textSize={isPale ? Math.min(large, height * 0.6) : Math.floor(size)}
       prefix={isPale ? "" : "term"}
-      note={note}
+      note={notes}
       mark={marks.filter(Boolean).join(" ")}
     />
   );
@@ -164,11 +173,7 @@ function Lost({
         height={height}
         look="lost"
         hue="ink"
-        text={
-          height >= 1.2 * small
-            ? firstFitting([...names, ...texts], span.width - 4, size, STRONG)
-            : ""
-        }
+        text={height >= 1.2 * small ? [...names, ...texts, ""] : ""}
         textSize={size}
         mark={`entry:${index}${term === null ? "" : ` term:${term}`}`}
       />

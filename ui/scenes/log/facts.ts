@@ -6,6 +6,8 @@ import type { LogDetail, LogSpec } from "./spec.ts";
 /** The run, and the lesson's selection from it. */
 export interface LogInput extends Omit<SceneProps<LogSpec>, "earlier"> {
   readonly world: WorldView;
+  /** The Lab shows the details that a lesson leaves out. */
+  readonly isLab?: boolean;
 }
 
 export interface Member {

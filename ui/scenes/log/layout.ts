@@ -1,8 +1,7 @@
-import { textWidth, STRONG } from "../marks/textWidth.ts";
 import type { SceneBox } from "../sceneBox.ts";
 import type { Column } from "./columns.ts";
-import { asksFor, rangeText } from "./facts.ts";
-import type { LogPicture, Row } from "./picture.ts";
+import { asksFor } from "./facts.ts";
+import type { LogPicture } from "./picture.ts";
 import type { LogSpec } from "./spec.ts";
 
 export interface Span {
@@ -15,38 +14,49 @@ export interface LogLayout {
   readonly isStacked: boolean;
   readonly commitY: number;
   readonly headY: number;
+  /** The bottom of the headings. */
+  readonly gridY: number;
   /** The top of each row's cells. */
   readonly rowYs: readonly number[];
   readonly cellHeight: number;
   /** The space between two rows' cells. */
   readonly rowGap: number;
+  readonly nodeX: number;
   readonly radius: number;
   readonly columns: readonly (Column & Span)[];
   readonly gap: number;
   /** The space between the entry in question and its outline. */
   readonly pad: number;
   readonly notes: Span;
+  /** The node's role and term. */
+  readonly status: Span;
   readonly machines: Span | null;
+  /** The table of the leader's progress; null if the box is too narrow for one. */
+  readonly progress: Span | null;
   /** The middle of each network partition's line. */
   readonly cutYs: readonly number[];
   readonly nextIndexY: number;
   readonly clientY: number;
 }
 
-/** The number of full columns that a box has room for. */
-export const columnsMax = ({ width, small }: SceneBox): number =>
-  Math.max(4, Math.min(10, Math.floor((width / small - 24) / 4.5)));
+/** The widths of the columns of text, in ems of the box's `text` size. Longer text wraps or is shortened. */
+const STATUS_EM = { narrow: 6.3, roomy: 7.8 };
+const NOTES_EM = { min: 7.4, narrow: 8.6, roomy: 11.4 };
+const PROGRESS_EM = 17;
 
-/** Reserved even without notes, so that the layout does not change when one appears. */
-const NOTES_MIN_EM = 7.4;
+const hasTable = ({ width, text }: SceneBox): boolean => width >= 52 * text;
+
+/** The number of full columns that a box has room for. */
+export function columnsMax(box: SceneBox, isLab = false): number {
+  const ems = box.width / box.small;
+  if (isLab && hasTable(box)) return Math.max(3, Math.floor((ems - 48) / 6));
+  return Math.max(4, Math.min(10, Math.floor((ems - 24) / 4.5)));
+}
 
 /** Sizes are in ems of the box's smallest text, so that the projector scales them. */
 export function logLayout(picture: LogPicture, spec: LogSpec, box: SceneBox): LogLayout {
   const beside = arranged(picture, spec, box, false);
-  const fitsBeside =
-    box.width >= 33 * box.small &&
-    beside.notes.width >= Math.max(NOTES_MIN_EM * box.small, notesWidth(picture.rows, box, 1));
-  if (fitsBeside) return beside;
+  if (box.width >= 33 * box.small && beside.notes.width >= NOTES_EM.min * box.text) return beside;
   const stacked = arranged(picture, spec, box, true);
   return stacked.cellHeight >= 1.7 * box.small ? stacked : beside;
 }
@@ -61,10 +71,12 @@ function arranged(
   return { isStacked, ...rows, ...columnLayout(picture, spec, box, isStacked, rows.radius) };
 }
 
-function rowLayout({ rows }: LogPicture, spec: LogSpec, box: SceneBox, isStacked: boolean) {
+function rowLayout({ rows, lab }: LogPicture, spec: LogSpec, box: SceneBox, isStacked: boolean) {
   const { height, small: em, text } = box;
   const commitHeight = asksFor(spec, "commit") ? 2 * text + 2 : 0;
-  const headHeight = 1.9 * em;
+  const indexHeight = 1.9 * em;
+  // The Lab names each entry below its index.
+  const headHeight = indexHeight + (lab === null ? 0 : 1.5 * em);
   const nextHeight = asksFor(spec, "nextIndex") ? 2 * text + 4 : 0;
   const clientHeight = asksFor(spec, "client") ? 2.7 * text + 4 : 0;
   const cutHeight = 1.2 * em;
@@ -82,7 +94,8 @@ function rowLayout({ rows }: LogPicture, spec: LogSpec, box: SceneBox, isStacked
   const bottom = gridY + rows.length * pitch + cuts * cutHeight;
   return {
     commitY: top + text,
-    headY: gridY - headHeight / 2,
+    headY: gridY - headHeight + indexHeight / 2,
+    gridY,
     rowYs,
     cellHeight,
     rowGap,
@@ -103,26 +116,30 @@ function columnLayout(
   radius: number,
 ) {
   const { width, small: em, text } = box;
-  const { rows, columns } = picture;
+  const { columns, lab } = picture;
   const isRoomy = width >= 55 * em;
   // The commit index needs room beside the outline of the entry in question.
   const gap =
     (isRoomy ? 12 : 8) *
-    (asksFor(spec, "commit") && columns.length <= 6 && width >= 30 * em ? 2 : 1);
-  const titles = ["Candidate", ...rows.map(({ title }) => title)];
-  const titleWidth = Math.max(...titles.map((title) => textWidth(title, text, STRONG)));
-  const left = 2 * radius + 4 + (isStacked ? 0.7 * em : titleWidth + (isRoomy ? 2 : 0.9) * em);
+    (lab === null && asksFor(spec, "commit") && columns.length <= 6 && width >= 30 * em ? 2 : 1);
+  const fit = isRoomy ? "roomy" : "narrow";
+  // The Lab leaves room for the shading of the selected row.
+  const nodeX = radius + (lab !== null && isRoomy ? em : 4);
+  const statusX = nodeX + radius + (isRoomy ? 0.8 : 0.45) * em;
+  const left = isStacked ? nodeX + radius + 0.7 * em : statusX + STATUS_EM[fit] * text;
+  const tableWidth = lab !== null && hasTable(box) && !isStacked ? PROGRESS_EM * text : 0;
   const machineWidth = asksFor(spec, "applied")
     ? Math.min(12 * em, Math.max(7.2 * em, width * 0.17))
     : 0;
-  const right = width - 2 - (machineWidth > 0 ? machineWidth + gap : 0);
+  const right = width - tableWidth - 2 - (machineWidth > 0 ? machineWidth + gap : 0);
   const contextMin = ({ first, last }: Column): number =>
-    Math.max((isRoomy ? 2.6 : 1.7) * em, textWidth(rangeText(first, last), em) + 4);
+    (isRoomy ? 2.6 : first === last ? 1.7 : 2.2) * em;
   const fullCount = columns.filter(({ isContext }) => !isContext).length;
   const contexts = columns.filter(({ isContext }) => isContext);
   const fixed = contexts.reduce((sum, column) => sum + contextMin(column), columns.length * gap);
   const room = right - left - fixed;
-  const wanted = Math.max((isRoomy ? 13 : NOTES_MIN_EM) * em, notesWidth(rows, box, Infinity)) + 1;
+  // Reserved even without notes, so that the layout does not change when one appears.
+  const wanted = NOTES_EM[lab === null ? fit : "min"] * text;
   const lead = (isRoomy ? 1.6 : 0.4) * em;
   const noteRoom = isStacked
     ? 0
@@ -136,8 +153,11 @@ function columnLayout(
     return { ...column, x: x - own - gap, width: own };
   });
   const machineX = Math.min(right + gap, x + noteRoom + gap + 2 * em);
-  const notesEnd = machineWidth > 0 ? machineX - gap : width;
+  const notesEnd = machineWidth > 0 ? machineX - gap : width - tableWidth;
   return {
+    nodeX,
+    status: { x: statusX, width: left - statusX - 4 },
+    progress: tableWidth > 0 ? { x: width - tableWidth, width: tableWidth - em } : null,
     columns: placed,
     gap,
     pad: isRoomy ? 5 : 3.5,
@@ -146,23 +166,6 @@ function columnLayout(
       : { x: x + lead, width: notesEnd - x - lead },
     machines: machineWidth > 0 ? { x: machineX, width: machineWidth } : null,
   };
-}
-
-/** The width of the notes' titles and first `lineCount` lines. */
-function notesWidth(
-  rows: readonly Row[],
-  { small, text, large }: SceneBox,
-  lineCount: number,
-): number {
-  const widths = rows.flatMap(({ note }) =>
-    note === null
-      ? []
-      : [
-          textWidth(note.title, note.isFocus && small < text ? large : text, STRONG),
-          ...note.lines.slice(0, lineCount).map((line) => textWidth(line, text)),
-        ],
-  );
-  return Math.max(0, ...widths) + 1;
 }
 
 /** The place of entries `first` to `last`, which may be part of a collapsed column. */

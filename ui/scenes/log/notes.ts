@@ -28,6 +28,8 @@ export interface Note {
   readonly index?: number;
   readonly isFocus?: boolean;
   readonly mark?: string;
+  /** The end of the write that the note is about, to which it counts down. */
+  readonly untilUs?: number;
   /** The message that the note is about. */
   readonly arrow?: { readonly from: string; readonly to: string; readonly isSnapshot?: boolean };
 }
@@ -43,6 +45,7 @@ export function notesOf(input: LogInput, columns: readonly Column[]): Map<string
     }
   };
   fill(lossNote);
+  if (input.isLab) fill(statusNote);
   fill(snapshotNote);
   if (shows(input, "nextIndex")) fill(probeNote);
   if (shows(input, "votes")) fill(voteNote);
@@ -83,6 +86,15 @@ function lossNote(input: LogInput, { log }: Member): Note | null {
   const fate = log.lastIndex >= last.index ? "overwritten" : "truncated";
   const cause = shows(input, "nextIndex") ? [`after a match at ${truncation.fromIndex - 1}`] : [];
   return { ...note("bad", title, fate, ...cause), index: last.index };
+}
+
+/** A torn or stranded entry, a lying disk, or the write that the newest entries are waiting for. */
+function statusNote(_: LogInput, { node, log }: Member): Note | null {
+  const { write, process } = node;
+  if (log.noteTone !== "plain" && (process === "running" || log.tornIndex !== null))
+    return note(log.noteTone, capitalize(log.note));
+  if (write === null || log.persistedIndex >= log.lastIndex) return null;
+  return { ...note("ink", write.sync ? "fsync" : "write"), untilUs: write.endsAtUs };
 }
 
 function snapshotNote(input: LogInput, { node, log }: Member): Note | null {

@@ -1,5 +1,5 @@
 import { capitalize } from "@chronik/core/base";
-import type { NodeView, RequestView, RoleView, WorldView } from "@chronik/core/view";
+import type { NodeView, ProgressView, RequestView, RoleView, WorldView } from "@chronik/core/view";
 import { conditionOf, conditionText } from "../marks/condition.ts";
 import type { Condition } from "../marks/condition.ts";
 import type { Tone } from "../marks/paint.ts";
@@ -33,12 +33,18 @@ export interface LogPicture {
   readonly showsCommands: boolean;
   /** The entry in question is outlined only where a note explains why. */
   readonly isOutlined: boolean;
+  /** Null in a lesson. */
+  readonly lab: {
+    readonly leader: string | null;
+    /** The command at each index, in one word. */
+    readonly words: Readonly<Record<number, string>>;
+  } | null;
 }
 
 export interface Row {
   readonly name: string;
   readonly side: number;
-  readonly role: RoleView | "controller";
+  readonly role: RoleView;
   readonly condition: Condition;
   readonly term: number;
   /** For example "Leader" and "term 2". */
@@ -52,6 +58,8 @@ export interface Row {
   readonly commit: number | null;
   readonly machine: { readonly topics: readonly string[]; readonly applied: number } | null;
   readonly note: Note | null;
+  /** The leader's record of this node; null in a lesson. */
+  readonly progress: ProgressView | null;
 }
 
 export interface Position {
@@ -89,16 +97,17 @@ export function logPicture(given: LogInput, columnsMax: number): LogPicture {
       return {
         name: node.name,
         side,
-        role: roleOf(input, node),
+        role: node.role,
         condition: conditionOf(node),
         term: node.term,
         ...nodeWords(input, node),
         snapshotIndex: log.snapshotIndex,
         pieces: [...piecesOf(log, columns), ...awaited],
         lost: lostEntries(input, log),
-        commit: commit && committedIn(input.world, log),
+        commit: commit && (input.isLab ? log.commit : committedIn(input.world, log)),
         machine: isRunning && shows(input, "applied") ? machine : null,
         note: notes.get(node.name) ?? null,
+        progress: input.isLab ? log.progress : null,
       };
     }),
   );
@@ -113,15 +122,18 @@ export function logPicture(given: LogInput, columnsMax: number): LogPicture {
       : [],
     showsCommands: shows(input, "commands"),
     isOutlined: shows(input, "copies") || shows(input, "nextIndex"),
+    lab: input.isLab
+      ? {
+          leader: input.world.summary.leader,
+          words: Object.fromEntries(
+            input.world.log.columns.map(({ index, word }) => [index, word]),
+          ),
+        }
+      : null,
   };
 }
 
-/** The Lab also has partition leaders, so it calls the Raft leader by its Kafka name. */
-const roleOf = ({ before }: LogInput, { role }: NodeView): Row["role"] =>
-  role === "leader" && before === null ? "controller" : role;
-
 const ROLE_TITLES: Readonly<Record<Row["role"], string>> = {
-  controller: "Controller",
   leader: "Leader",
   follower: "Follower",
   candidate: "Candidate",
@@ -147,12 +159,15 @@ function nodeWords(
   const title =
     node.membership === "learner" || node.membership === "outside"
       ? titles[node.membership]
-      : ROLE_TITLES[roleOf(input, node)];
+      : // The Lab also has partition leaders.
+        input.isLab && node.role === "leader"
+        ? "Raft leader"
+        : ROLE_TITLES[node.role];
   return { title, subtitle, isEmphasized: node.role !== "follower" };
 }
 
-/** The highest commit index, which is named after its leader or its only node unless all nodes agree. */
-function commitOf({ world, before }: LogInput): Position | null {
+/** The highest commit index, which is named after its leader or its only node unless all nodes agree or each has a line. */
+function commitOf({ world, before, isLab }: LogInput): Position | null {
   const members = membersOf(world);
   const index = highestCommit(world);
   const ahead = members.filter(({ log }) => log.commit === index);
@@ -161,7 +176,7 @@ function commitOf({ world, before }: LogInput): Position | null {
   const { name } = owner.node;
   const old = before === null ? index : highestCommit(before);
   const isShared =
-    ahead.length === members.length || (ahead.length > 1 && owner.node.role !== "leader");
+    isLab || ahead.length === members.length || (ahead.length > 1 && owner.node.role !== "leader");
   const label = isShared ? `Commit index ${index}` : `${name}’s commit index ${index}`;
   return { node: name, index, was: old === index ? null : old, label };
 }

@@ -70,12 +70,9 @@ function CellText(props: CellProps & { readonly room: number }): ReactNode {
   const longest = texts[0] ?? "";
   const side = Math.min(width, height);
   const suiting = Math.min(Math.max(side * 0.44, Math.min(17, side * 0.56)), small * 2.8);
-  // Longer text shrinks, so that a key such as "order-1" stays whole.
-  const shrunk = suiting * Math.min(1, ((SHORT + 1) * room) / (side * (longest.length + 1)));
-  const size = Math.max(
-    small,
-    props.textSize ?? Math.floor(longest.length > SHORT ? shrunk : suiting),
-  );
+  // A longer text shrinks in proportion, so that a key such as "order-1" stays whole.
+  const shrunk = suiting * Math.min(1, (SHORT + 1) / longest.length);
+  const size = Math.max(small, props.textSize ?? Math.floor(shrunk));
   const hasNote = notes.length > 0 && (longest === "" ? 0 : size) + small * 1.2 + 8 <= height;
   if (longest.length <= SHORT && prefix === "" && !hasNote && textStart === undefined)
     return longest === "" ? null : (
@@ -90,6 +87,7 @@ function CellText(props: CellProps & { readonly room: number }): ReactNode {
       anchor={textStart === undefined ? "middle" : "start"}
       width={room}
       size={size}
+      className="is-tight"
     >
       <Line>
         {prefix === "" || longest === "" ? null : (
@@ -98,7 +96,7 @@ function CellText(props: CellProps & { readonly room: number }): ReactNode {
           </Span>
         )}
         <Span isStrong>
-          <Fitting texts={texts} />
+          <Fitting texts={texts} after={prefix === "" ? 0 : 1} />
         </Span>
       </Line>
       {hasNote ? (

@@ -1,5 +1,6 @@
 import {
   createContext,
+  isValidElement,
   memo,
   useContext,
   useLayoutEffect,
@@ -65,7 +66,9 @@ export const Label = memo(function Label(props: LabelProps): ReactNode {
           style={{ ...textSize(size), maxWidth, maxHeight: height }}
           data-mark={props.mark}
         >
-          <Room value={`${maxWidth} ${height} ${size}`}>{props.children}</Room>
+          <Room value={`${maxWidth} ${height} ${size} ${wordsOf(props.children)}`}>
+            {props.children}
+          </Room>
         </div>
       </div>
     </foreignObject>
@@ -119,17 +122,28 @@ function classes(
   return ["mark-text", ...style, ...more, className].filter(Boolean).join(" ");
 }
 
-/** Changes whenever the enclosing label's limits do. */
+/** Changes whenever the enclosing label's limits or words do. */
 const Room = createContext("");
 
-/**
- * The first of `texts` with which the enclosing line or label does not overflow, or else the last one. List them from
- * the longest to the shortest, and end with "" if the text may be left out.
- */
-export function Fitting({ texts }: { readonly texts: readonly string[] }): ReactNode {
+function wordsOf(node: ReactNode): string {
+  if (Array.isArray(node)) return node.map(wordsOf).join();
+  if (isValidElement<Partial<FittingProps & SpanProps>>(node))
+    return wordsOf(node.props.texts ?? node.props.children);
+  return typeof node === "string" || typeof node === "number" ? String(node) : "";
+}
+
+interface FittingProps {
+  /** From the longest to the shortest. End with "" if the text may be left out. */
+  readonly texts: readonly string[];
+  /** All texts of a label shorten in step. This one waits for so many steps, so that the others give way first. */
+  readonly after?: number;
+}
+
+/** The first of `texts` with which the enclosing line or label does not overflow, or else the last one. */
+export function Fitting(props: FittingProps): ReactNode {
   const room = useContext(Room);
   const fonts = useSyncExternalStore(onFontsLoaded, fontStatus, () => "loaded");
-  return <Attempts key={[room, fonts, ...texts].join("\n")} texts={texts} />;
+  return <Attempts key={[room, fonts, ...props.texts].join("\n")} {...props} />;
 }
 
 const fontStatus = (): string => document.fonts.status;
@@ -140,19 +154,16 @@ function onFontsLoaded(notify: () => void): () => void {
 }
 
 /** React renders each attempt before the browser paints, and all labels share one layout per attempt. */
-function Attempts({ texts }: { readonly texts: readonly string[] }): ReactNode {
-  const [at, setAt] = useState(0);
+function Attempts({ texts, after = 0 }: FittingProps): ReactNode {
+  const [step, setStep] = useState(0);
   const span = useRef<HTMLSpanElement>(null);
-  const measured = useRef<string | null>(null);
+  const isLast = step - after >= texts.length - 1;
   useLayoutEffect(() => {
-    const label = span.current?.closest(".mark-label");
+    const label = isLast ? null : span.current?.closest(".mark-label");
+    if (!label) return;
     const line = span.current?.closest(".mark-row") ?? label;
-    if (!label || !line || at >= texts.length - 1) return;
-    const content = `${at} ${label.textContent}`;
-    if (content === measured.current) return;
-    measured.current = content;
     if (line.scrollWidth > line.clientWidth || label.scrollHeight > label.clientHeight + 1)
-      setAt(at + 1);
-  });
-  return <span ref={span}>{texts[at]}</span>;
+      setStep(step + 1);
+  }, [step, isLast]);
+  return <span ref={span}>{texts[Math.max(0, step - after)]}</span>;
 }

@@ -1,10 +1,11 @@
 import type { ReactNode } from "react";
+import { Label } from "../marks/Label.tsx";
 import { Replica } from "../marks/Replica.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import type { CounterpartPicture } from "./counterpartPicture.ts";
 import { centerOf } from "./layout.ts";
 import type { Area } from "./layout.ts";
-import { Fitted, RecordCell } from "./parts.tsx";
+import { FittedLine, RecordCell } from "./parts.tsx";
 
 interface CounterpartProps {
   readonly counterpart: CounterpartPicture;
@@ -40,8 +41,10 @@ export function Counterpart({ counterpart, area }: CounterpartProps): ReactNode 
       {record === null ? null : (
         <RecordCell record={record} x={x + width} y={y - size / 2} width={size} height={size} />
       )}
-      <Fitted phrase={title} x={x} y={y - 0.65 * em} width={width} isStrong />
-      <Fitted phrase={status} x={x} y={y + 0.65 * em} width={width} />
+      <Label x={x} y={y} width={width}>
+        <FittedLine phrase={title} isStrong />
+        <FittedLine phrase={status} />
+      </Label>
     </g>
   );
 }

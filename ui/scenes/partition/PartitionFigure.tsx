@@ -1,13 +1,13 @@
 import type { ReactNode } from "react";
 import { countText } from "../../shared/countText.ts";
+import { WhyButton } from "../../controls/WhyButton.tsx";
 import { Actionable } from "../marks/Actionable.tsx";
 import { Arrow } from "../marks/Arrow.tsx";
 import { Bracket } from "../marks/Bracket.tsx";
 import { Drawing } from "../marks/Drawing.tsx";
-import { Label, Span } from "../marks/Label.tsx";
+import { Fitting, Label, Line, Span } from "../marks/Label.tsx";
 import { PositionLine } from "../marks/PositionLine.tsx";
 import { RaftNode } from "../marks/RaftNode.tsx";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import { ConsumerRow } from "./ConsumerRow.tsx";
 import { Counterpart } from "./Counterpart.tsx";
@@ -16,8 +16,9 @@ import type { Point } from "./layout.ts";
 import { partitionLayout } from "./partitionLayout.ts";
 import type { PartitionLayout } from "./partitionLayout.ts";
 import type { PartitionPicture } from "./partitionPicture.ts";
-import { Fitted, Offsets } from "./parts.tsx";
+import { Fitted, FittedLine, Offsets } from "./parts.tsx";
 import { phrase } from "./picture.ts";
+import type { Phrase } from "./picture.ts";
 import { Producer, ProducerArrow } from "./Producer.tsx";
 import { ReplicaRow } from "./ReplicaRow.tsx";
 import { Travelers } from "./Travelers.tsx";
@@ -46,9 +47,13 @@ export function PartitionFigure({ picture }: { readonly picture: PartitionPictur
     .toSorted((a, b) => (a.replica.node < b.replica.node ? -1 : 1));
   return (
     <Drawing label={descriptionOf(picture)}>
-      <Heading {...parts} />
+      {producer.isColumn ? <Heading {...parts} /> : null}
       <IsrBand {...parts} />
-      <Producer producer={picture.producer} layout={producer} />
+      <Producer
+        producer={picture.producer}
+        layout={producer}
+        aside={producer.isColumn ? null : configsOf([phrase("ink", name), ...picture.configs])}
+      />
       {isr.isOffline ? null : <ToLeader {...parts} />}
       <Controller {...parts} />
       <Offsets
@@ -93,7 +98,9 @@ function watermarkOf(at: number, { picture, layout: { rows, row } }: PartProps) 
   return { watermark: own, watermarkToY: joins ? below.y - place.y : row.cellHeight + 2 };
 }
 
-function descriptionOf({ name, isr, highWatermark, controller }: PartitionPicture): string {
+function descriptionOf({ name, isr, highWatermark, controller, isLab }: PartitionPicture): string {
+  // The Lab's rows have accessible names of their own.
+  if (isLab) return `${name}, high watermark ${highWatermark?.offset}`;
   return [
     `Partition ${name}`,
     [isr.members, ...isr.remark.texts.slice(0, 1)].join(", "),
@@ -102,61 +109,58 @@ function descriptionOf({ name, isr, highWatermark, controller }: PartitionPictur
   ].join(". ");
 }
 
-/** The partition's name and its configs. Without room for all of them, the last ones are kept. */
-function Heading({ picture, layout: { titleY, producer } }: PartProps): ReactNode {
+/** The partition's name and its configs. The Lab names the partition in its tabs. */
+function Heading({ picture, layout: { titleY } }: PartProps): ReactNode {
   const { width, small, large } = useSceneBox();
   if (titleY === null) return null;
-  const codeWidth = (text: string): number => textWidth(text, small, { isCode: true });
-  const setting = picture.producer.settings.at(-1)?.texts[0] ?? "";
-  const left = producer.isColumn
-    ? textWidth(`Partition ${picture.name}`, large, { isStrong: true })
-    : codeWidth(setting);
-  const room = width - left - small;
-  const all = producer.isColumn
-    ? picture.configs
-    : [phrase("ink", picture.name), ...picture.configs];
-  const configs =
-    all
-      .map((_, at) => all.slice(at))
-      .find((some) => codeWidth(some.map(({ texts }) => texts[0]).join(" · ")) <= room) ?? [];
   return (
-    <>
-      {producer.isColumn && left < width ? (
-        <Label x={MARGIN} y={titleY} size={large}>
-          <Span tone="quiet">Partition </Span>
-          <Span isStrong>{picture.name}</Span>
-        </Label>
-      ) : null}
-      <Label x={width - MARGIN} y={titleY} anchor="end" size={small}>
-        {configs.map(({ texts: [text], tone }, at) => (
-          <Span key={text} tone={tone} isStrong={tone === "warn" || tone === "bad"} isCode>
-            {at === 0 ? text : ` · ${text}`}
-          </Span>
-        ))}
-      </Label>
-    </>
+    <Label x={MARGIN} y={titleY} width={width - 2 * MARGIN} size={small} className="is-spread">
+      <Span size={large}>
+        {picture.isLab ? null : (
+          <>
+            <Span tone="quiet">Partition </Span>
+            <Span isStrong>{picture.name}</Span>
+          </>
+        )}
+      </Span>
+      {configsOf(picture.configs)}
+    </Label>
   );
 }
+
+/** Without room for all of the configs, the last ones are kept. */
+const configsOf = (configs: readonly Phrase[]): ReactNode => (
+  <Span isCode>
+    {configs.map(({ texts: [text], tone }, at) => (
+      <Span key={text} tone={tone} isStrong={tone === "warn" || tone === "bad"}>
+        <Fitting texts={[`${text}${at < configs.length - 1 ? " · " : ""}`, ""]} after={at} />
+      </Span>
+    ))}
+  </Span>
+);
 
 function IsrBand({ picture: { isr }, layout: { band, isrY } }: PartProps): ReactNode {
   const { text: em } = useSceneBox();
   const x = band.x + 1.1 * em;
   const room = band.x + band.width - x - 0.4 * em;
-  const members = firstFitting([isr.members, "ISR"], room, em, { isStrong: true });
-  const remark = firstFitting(
-    isr.remark.texts,
-    room - textWidth(`${members}  `, em, { isStrong: true }),
-    em,
-  );
+  const { members, remark, why } = isr;
   return (
-    <g data-mark={isr.isOffline ? "isr partition-leader" : "isr"}>
+    <g
+      data-mark={isr.isOffline ? "isr partition-leader" : "isr"}
+      className={remark.texts.length === 0 ? "offers-why" : undefined}
+    >
       <rect className="partition-band" {...band} rx={12} />
       {isr.hasBracket ? (
         <Bracket side="left" at={band.x} from={band.y} to={band.y + band.height} tip={em} />
       ) : null}
-      <Label x={x} y={isrY}>
-        <Span isStrong>{members}</Span>
-        <Span tone={isr.remark.tone}>{remark === "" ? "" : `  ${remark}`}</Span>
+      <Label x={x} y={isrY} width={room}>
+        <Span isStrong>
+          <Fitting texts={[members, "ISR"]} after={remark.texts.length} />
+        </Span>
+        <Span tone={remark.tone}>
+          <Fitting texts={[...remark.texts.map((text) => `  ${text}`), ""]} />
+        </Span>
+        {why === null ? null : <WhyButton {...why} />}
       </Label>
     </g>
   );
@@ -203,10 +207,17 @@ function Controller({ picture, layout }: PartProps): ReactNode {
           <RaftNode x={x} y={y} radius={radius} name={node} role="controller" />
         </Actionable>
       )}
-      <Label x={textX} y={y - 0.65 * em} isStrong>
-        Controller
+      <Label x={textX} y={y} width={Math.max(right - textX, 5.2 * em)}>
+        <Line>
+          <Span isStrong>Controller</Span>
+          {picture.isLab ? (
+            <Span tone="quiet">
+              <Fitting texts={[" (Raft leader)", ""]} />
+            </Span>
+          ) : null}
+        </Line>
+        <FittedLine phrase={decision} />
       </Label>
-      <Fitted phrase={decision} x={textX} y={y + 0.65 * em} width={right - textX} />
       {hasElected && producer.isColumn && pennantY - y - radius > em ? (
         <Arrow from={[x, y + radius + 6]} to={[x, pennantY]} look="dotted" weight={1.5} />
       ) : null}

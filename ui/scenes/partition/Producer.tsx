@@ -1,11 +1,11 @@
 import type { ReactNode } from "react";
+import { WhyButton } from "../../controls/WhyButton.tsx";
 import { Actionable } from "../marks/Actionable.tsx";
 import { ClientPill } from "../marks/ClientPill.tsx";
-import { Label } from "../marks/Label.tsx";
+import { Fitting, Label, Line, Span } from "../marks/Label.tsx";
 import { placed } from "../marks/paint.ts";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
 import { useSceneBox } from "../sceneBox.ts";
-import { centerOf } from "./layout.ts";
+import { centerOf, MARGIN } from "./layout.ts";
 import type { Area, Point, ProducerLayout } from "./layout.ts";
 import { Chips, chipWidth, Fitted, placeChips, RecordCell } from "./parts.tsx";
 import { phrase } from "./picture.ts";
@@ -15,30 +15,37 @@ import type { ProducerPicture, SentPicture } from "./producerPicture.ts";
 interface ProducerProps {
   readonly producer: ProducerPicture;
   readonly layout: ProducerLayout;
+  /** Shares the line of a band's setting. */
+  readonly aside?: ReactNode;
 }
 
 /** The producer, its settings, and the fate of each record that it sent. */
-export function Producer({ producer, layout }: ProducerProps): ReactNode {
-  const { small } = useSceneBox();
+export function Producer({ producer, layout, aside }: ProducerProps): ReactNode {
+  const { width, small } = useSceneBox();
   const { pill, list, isColumn, settingsY } = layout;
   const [x, y] = centerOf(pill);
   const settings = isColumn ? producer.settings : producer.settings.slice(-1);
   const fates = producer.records.map(({ key, fate }) => `${key}: ${fate.texts[0]}`).slice(-5);
   return (
     <>
-      {settings.map(({ texts: [text], tone }, at) => (
-        <Label
-          key={text}
-          x={pill.x}
-          y={settingsY - at * small * 1.35}
-          size={small}
-          tone={tone}
-          isStrong={tone !== "quiet"}
-          isCode
-        >
-          {text}
-        </Label>
-      ))}
+      <Label
+        x={pill.x}
+        y={settingsY + 0.65 * small}
+        edge="bottom"
+        width={width - 2 * MARGIN}
+        size={small}
+        className={isColumn ? undefined : "is-spread"}
+        isCode
+      >
+        <span>
+          {settings.toReversed().map(({ texts: [text], tone }) => (
+            <Line key={text} tone={tone} isStrong={tone !== "quiet"}>
+              {text}
+            </Line>
+          ))}
+        </span>
+        {aside}
+      </Label>
       <Actionable of="client:c1" label={["Producer", ...fates].join(". ")} {...pill} isRound>
         <ClientPill {...pill} x={x} y={y} text="Producer" mark="producer" />
       </Actionable>
@@ -56,11 +63,14 @@ interface RecordsProps {
   readonly area: Area;
 }
 
-/** One entry per record, newest last. Entries shrink before the oldest ones are left out. */
-function List({ producer: { records, running }, area }: RecordsProps): ReactNode {
+/** One entry per record, newest last, or first in the Lab. Entries shrink before the oldest ones are left out. */
+function List({
+  producer: { records, running, heading, isNewestFirst },
+  area,
+}: RecordsProps): ReactNode {
   const { text: em, small } = useSceneBox();
   const hasSent = records.some(({ id }) => id !== 0);
-  const headings = [running ?? "", hasSent ? "Sent" : ""].filter((text) => text !== "");
+  const headings = [running ?? "", hasSent ? heading : ""].filter((text) => text !== "");
   // The record that has not been sent yet has a heading of its own.
   const leadOf = ({ id }: SentPicture): number => (id === 0 ? 1.9 * em : 0);
   const top = area.y + headings.length * 1.6 * em;
@@ -72,18 +82,11 @@ function List({ producer: { records, running }, area }: RecordsProps): ReactNode
     );
   const pitch = (heightOf(records, 2.45 * em) <= room ? 2.45 : 1.75) * em;
   const first = records.findIndex((_, at) => heightOf(records.slice(at), pitch) <= room);
-  const shown = first === -1 ? [] : records.slice(first);
+  const kept = first === -1 ? [] : records.slice(first);
+  const shown = isNewestFirst ? kept.toReversed() : kept;
   const height = pitch * 0.82;
-  const width = Math.max(height, ...shown.map((record) => chipWidth(record, height, small)));
+  const width = Math.max(height, ...shown.map((record) => chipWidth(record, height)));
   const indent = width + 0.5 * em;
-  // A detail goes under its fate, unless it needs the whole width.
-  const detailPlace = ({ texts, isCode }: Phrase) => {
-    const style = { isCode };
-    return textWidth(firstFitting(texts, area.width, small, style), small, style) <=
-      area.width - indent
-      ? { x: indent, y: height / 2 + 1.15 * em, width: area.width - indent }
-      : { x: 0, y: height + 0.75 * small, width: area.width };
-  };
   return (
     <>
       {headings.map((text, at) => (
@@ -94,7 +97,7 @@ function List({ producer: { records, running }, area }: RecordsProps): ReactNode
       {shown.map((record, at) => (
         <g
           key={record.id}
-          className="mark-moves"
+          className={at === 0 ? "mark-moves" : "mark-moves offers-why"}
           style={placed(area.x, top + heightOf(shown.slice(0, at), pitch) + leadOf(record))}
         >
           {record.id === 0 ? (
@@ -103,9 +106,16 @@ function List({ producer: { records, running }, area }: RecordsProps): ReactNode
             </Label>
           ) : null}
           <RecordCell record={record} x={0} y={0} width={width} height={height} />
-          <Fitted phrase={record.fate} x={indent} y={height / 2} width={area.width - indent} />
+          <Fate {...record} x={indent} y={height / 2} width={area.width - indent} size={em} />
           {record.detail === null ? null : (
-            <Detail detail={record.detail} {...detailPlace(record.detail)} />
+            <Fitted
+              phrase={record.detail}
+              x={indent}
+              y={height + 0.55 * small}
+              width={area.width}
+              within={[0, area.width]}
+              isSmall
+            />
           )}
         </g>
       ))}
@@ -131,7 +141,7 @@ function Summary({ producer: { records, running }, area }: RecordsProps): ReactN
       </>
     );
   }
-  const { end } = placeChips(line, small);
+  const { end } = placeChips(line);
   const hasRoom =
     records.at(-1) === last && last.look !== "lost" && area.x + area.width - end >= 5 * em;
   const details = last.detail?.texts ?? [];
@@ -156,7 +166,7 @@ function Summary({ producer: { records, running }, area }: RecordsProps): ReactN
           isSmall
         />
       ) : null}
-      <Detail detail={summary} x={area.x} y={textY} width={area.width} />
+      <Fate fate={summary} why={last.why} x={area.x} y={textY} width={area.width} size={small} />
     </>
   );
 }
@@ -170,8 +180,19 @@ function lossSummary(lost: readonly SentPicture[], sentCount: number): Phrase {
   return phrase("bad", `lost: ${each}`, `lost: ${settings}`, ...count);
 }
 
-function Detail({ detail, ...place }: { detail: Phrase; x: number; y: number; width: number }) {
-  return <Fitted phrase={detail} {...place} isSmall isCode={detail.isCode} />;
+interface FateProps extends Pick<SentPicture, "fate" | "why">, Omit<Area, "height"> {
+  readonly size: number;
+}
+
+function Fate({ fate, why, x, y, width, size }: FateProps): ReactNode {
+  return (
+    <Label x={x} y={y} width={width} size={size}>
+      <Span tone={fate.tone} isCode={fate.isCode}>
+        <Fitting texts={[...fate.texts, ""]} />
+      </Span>
+      {why === null ? null : <WhyButton {...why} />}
+    </Label>
+  );
 }
 
 /** The arrow from the producer to a node. From a column, it bends at `bendX` to pass the list of records. */

@@ -3,16 +3,15 @@ import { countText } from "../../shared/countText.ts";
 import { Actionable } from "../marks/Actionable.tsx";
 import { Arrow } from "../marks/Arrow.tsx";
 import { Bracket } from "../marks/Bracket.tsx";
-import { Label, Span } from "../marks/Label.tsx";
+import { Fitting, Label, Span } from "../marks/Label.tsx";
 import { placed } from "../marks/paint.ts";
 import { Replica } from "../marks/Replica.tsx";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import { cellX, edgeX } from "./layout.ts";
 import type { Columns } from "./layout.ts";
 import { OVERWRITTEN_EM } from "./partitionLayout.ts";
 import type { RowLayout } from "./partitionLayout.ts";
-import { Cells, Fitted } from "./parts.tsx";
+import { Cells, Fitted, FittedLine } from "./parts.tsx";
 import { phrase } from "./picture.ts";
 import type { CellPicture } from "./picture.ts";
 import type { ExchangePicture, ReplicaPicture, SpanPicture } from "./replicaPicture.ts";
@@ -36,8 +35,9 @@ interface ReplicaRowProps {
 
 export function ReplicaRow(props: ReplicaRowProps): ReactNode {
   const { replica, y, hasCaptions, row, columns, outlinedTo, watermark, watermarkToY } = props;
-  const { node, condition, isIsolated, hasPennant, title, notes, cells, spans, endOffset } =
-    replica;
+  const { node, condition, isIsolated, hasPennant, title, cells, spans, endOffset, lab } = replica;
+  const lag = lab?.lag ?? [];
+  const notes = row.lagWidth > 0 ? replica.notes : [...replica.notes, ...lag];
   const { cellHeight, nodeX, nodeSize } = row;
   const reach = nodeSize / 2 + 4;
   const area = { x: nodeX - reach, y: cellHeight / 2 - reach, width: 2 * reach, height: 2 * reach };
@@ -45,7 +45,13 @@ export function ReplicaRow(props: ReplicaRowProps): ReactNode {
   const words = [node, ...[title, ...notes].map(({ texts }) => texts[0])].join(", ");
   const isBehindWindow = columns.first > 0 && endOffset <= columns.first;
   return (
-    <g className="mark-moves" style={placed(0, y)}>
+    <g
+      className="mark-moves"
+      style={placed(0, y)}
+      role={lab === null ? undefined : "group"}
+      aria-label={lab?.summary}
+      data-ref={lab?.ref}
+    >
       <Actionable
         of={`node:${node}`}
         label={`${words}. Records: ${keys.join(", ") || "none"}.`}
@@ -64,10 +70,11 @@ export function ReplicaRow(props: ReplicaRowProps): ReactNode {
         />
       </Actionable>
       {row.labelX === null ? (
-        <LabelAbove replica={replica} x={cellX(columns, columns.first)} />
+        <LabelAbove title={title} notes={notes} x={cellX(columns, columns.first)} />
       ) : (
         <LabelBeside
-          replica={replica}
+          title={title}
+          notes={notes}
           row={row}
           x={row.labelX}
           width={columns.left - row.labelX - 3}
@@ -78,7 +85,7 @@ export function ReplicaRow(props: ReplicaRowProps): ReactNode {
           phrase={phrase("quiet", `log ends at offset ${countText(endOffset)}`, "far behind")}
           x={cellX(columns, columns.first)}
           y={cellHeight / 2}
-          width={columns.pitch * columns.count}
+          width={columns.pitch * columns.count - row.lagWidth}
         />
       ) : (
         <Cells
@@ -87,6 +94,20 @@ export function ReplicaRow(props: ReplicaRowProps): ReactNode {
           y={0}
           height={cellHeight}
           outlinedTo={outlinedTo}
+        />
+      )}
+      {row.lagWidth === 0 || lag.length === 0 ? null : (
+        <Label x={edgeX(columns, outlinedTo) + 10} y={cellHeight / 2} width={row.lagWidth - 10}>
+          {lag.slice(0, row.labelLines).map((line, at) => (
+            <FittedLine key={at} phrase={line} isStrong={at === 0} />
+          ))}
+        </Label>
+      )}
+      {lab?.staleWatermark == null || isBehindWindow ? null : (
+        <path
+          className="mark-stroke mark-line"
+          strokeWidth={2}
+          d={`M${edgeX(columns, lab.staleWatermark)} 0v${cellHeight}`}
         />
       )}
       {spans.map((span) =>
@@ -168,6 +189,9 @@ function withCaption(cell: CellPicture, spans: readonly SpanPicture[]): CellPict
   return cell.note !== "" || span === undefined ? cell : { ...cell, note: span.texts.at(-1) ?? "" };
 }
 
+/** A narrower caption is set in small text. */
+const CAPTION_ROOMY_EM = 7.4;
+
 function Caption({
   span,
   columns,
@@ -184,7 +208,7 @@ function Caption({
   if (to <= from) return null;
   const width = to - from + 2 * inset - 2;
   const isStrong = span.tone !== "quiet";
-  const isSmall = textWidth(span.texts[0] ?? "", em, { isStrong }) > width;
+  const isSmall = width < CAPTION_ROOMY_EM * em;
   const mark = span.epoch === null ? undefined : `epoch:${span.epoch} term:${span.epoch}`;
   return (
     <g data-mark={mark}>
@@ -210,67 +234,46 @@ function Caption({
   );
 }
 
-interface LabelBesideProps {
-  readonly replica: ReplicaPicture;
-  readonly row: RowLayout;
+interface LabelProps extends Pick<ReplicaPicture, "title" | "notes"> {
   readonly x: number;
+}
+
+interface LabelBesideProps extends LabelProps {
+  readonly row: RowLayout;
   readonly width: number;
 }
 
 /** With room for only one line, a fault replaces the role, which the node's mark also shows. */
-function LabelBeside({ replica: { title, notes }, row, x, width }: LabelBesideProps): ReactNode {
-  const { text: em } = useSceneBox();
+function LabelBeside({ title, notes, row, x, width }: LabelBesideProps): ReactNode {
   const [first] = notes;
   const isReplaced =
     row.labelLines === 1 && first !== undefined && first.tone !== "quiet" && title.tone !== "bad";
   const lines = isReplaced ? [first] : [title, ...notes].slice(0, row.labelLines);
-  const pitch = Math.min(1.4 * em, Math.max(1.15 * em, row.cellHeight / lines.length));
-  return lines.map((line, at) => (
-    <Fitted
-      key={line.texts[0]}
-      phrase={line}
-      x={x}
-      y={row.cellHeight / 2 + (at - (lines.length - 1) / 2) * pitch}
-      width={width}
-      isStrong={line === title}
-    />
-  ));
-}
-
-function LabelAbove({
-  replica: { title, notes },
-  x,
-}: {
-  replica: ReplicaPicture;
-  x: number;
-}): ReactNode {
-  const { width, text: em } = useSceneBox();
-  const room = width - x - textWidth(title.texts[0] ?? "", em, { isStrong: true });
-  const spans = fittingNotes(notes, room, em).map(({ text, tone }) => (
-    <Span key={text} tone={tone}>
-      {text}
-    </Span>
-  ));
   return (
-    <Label x={x} y={-0.8 * em}>
-      <Span tone={title.tone} isStrong>
-        {title.texts[0]}
-      </Span>
-      {spans}
+    <Label x={x} y={row.cellHeight / 2} width={width}>
+      {lines.map((line, at) => (
+        <FittedLine key={at} phrase={line} isStrong={line === title} />
+      ))}
     </Label>
   );
 }
 
-/** The notes that fit in one line, each with its separator. */
-function fittingNotes(notes: ReplicaPicture["notes"], width: number, size: number) {
-  let room = width;
-  return notes.flatMap(({ texts, tone }) => {
-    const text = firstFitting(
-      texts.map((one) => ` · ${one}`),
-      room,
-      size,
-    );
-    room -= textWidth(text, size);
-    return text === "" ? [] : [{ text, tone }];
-  });
+/** The later notes give way first. */
+function LabelAbove({ title, notes, x }: LabelProps): ReactNode {
+  const { width, text: em } = useSceneBox();
+  return (
+    <Label x={x} y={-0.8 * em} width={width - x}>
+      <Span tone={title.tone} isStrong>
+        {title.texts[0]}
+      </Span>
+      {notes.map(({ texts, tone }, at) => (
+        <Span key={at} tone={tone}>
+          <Fitting
+            texts={[...texts.map((text) => ` · ${text}`), ""]}
+            after={notes.slice(at + 1).flatMap((later) => later.texts).length}
+          />
+        </Span>
+      ))}
+    </Label>
+  );
 }

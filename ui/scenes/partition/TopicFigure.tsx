@@ -5,11 +5,10 @@ import { ClientPill } from "../marks/ClientPill.tsx";
 import { Drawing } from "../marks/Drawing.tsx";
 import { Label, Span } from "../marks/Label.tsx";
 import { Replica } from "../marks/Replica.tsx";
-import { textWidth } from "../marks/textWidth.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import { centerOf, MARGIN, middleX } from "./layout.ts";
 import type { Point } from "./layout.ts";
-import { Cells, Chips, Fitted, Offsets } from "./parts.tsx";
+import { Cells, Chips, Fitted, FittedLine, Offsets } from "./parts.tsx";
 import { phrase } from "./picture.ts";
 import { Producer, ProducerArrow } from "./Producer.tsx";
 import { topicLayout } from "./topicLayout.ts";
@@ -82,7 +81,7 @@ export function TopicFigure({ picture }: { readonly picture: TopicPicture }): Re
 }
 
 function Row({ picture, layout, at }: PartProps & { readonly at: number }): ReactNode {
-  const { text: em } = useSceneBox();
+  const { small } = useSceneBox();
   const { name, leader, note, cells } = picture.rows[at]!;
   const { band, columns } = layout.rows[at]!;
   const { nodeX, nodeSize, labelX, cellHeight } = layout;
@@ -113,14 +112,13 @@ function Row({ picture, layout, at }: PartProps & { readonly at: number }): Reac
           />
         </Actionable>
       )}
-      <Fitted
-        phrase={phrase("ink", name, `…${name.slice(name.lastIndexOf("-"))}`)}
-        x={labelX}
-        y={y - 0.62 * em}
-        width={width}
-        isStrong
-      />
-      <Fitted phrase={note} x={labelX} y={y + 0.62 * em} width={width} isSmall />
+      <Label x={labelX} y={y} width={width}>
+        <FittedLine
+          phrase={phrase("ink", name, `…${name.slice(name.lastIndexOf("-"))}`)}
+          isStrong
+        />
+        <FittedLine phrase={note} size={small} />
+      </Label>
       <Cells
         cells={cells}
         columns={columns}
@@ -131,6 +129,10 @@ function Row({ picture, layout, at }: PartProps & { readonly at: number }): Reac
     </g>
   );
 }
+
+/** The room for "read" and for "c2 read" before a consumer's records. */
+const LEAD_EM = 2.6;
+const NAMED_LEAD_EM = 4.4;
 
 function Member({ picture, layout, at }: PartProps & { readonly at: number }): ReactNode {
   const { small, text: em } = useSceneBox();
@@ -143,7 +145,7 @@ function Member({ picture, layout, at }: PartProps & { readonly at: number }): R
   const leadSize = hasLine ? em : small;
   const [x, y] = centerOf(pill);
   const sources = layout.rows.filter((_, row) => partitions.includes(picture.rows[row]!.name));
-  const indent = textWidth(lead, leadSize, { isStrong: hasLine }) + 0.5 * leadSize;
+  const indent = (hasLine ? NAMED_LEAD_EM : LEAD_EM) * leadSize;
   const records = read.map(({ labels }) => labels[0]).join(", ") || "nothing";
   return (
     <g className="mark-appears">

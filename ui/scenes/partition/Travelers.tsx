@@ -4,8 +4,6 @@ import type { ReactNode } from "react";
 import { flightProgress } from "../../shared/geometry/flightProgress.ts";
 import { useMotion, useReducedMotion } from "../../shared/hooks/useMotion.ts";
 import { Label } from "../marks/Label.tsx";
-import { textWidth } from "../marks/textWidth.ts";
-import { useSceneBox } from "../sceneBox.ts";
 import type { Point } from "./layout.ts";
 import { LOST_US, trips } from "./trips.ts";
 import type { Stop, Trip } from "./trips.ts";
@@ -45,21 +43,11 @@ interface TravelerProps {
 
 export function Traveler({ trip, from, to, isStill }: TravelerProps): ReactNode {
   const { flight, look, text } = trip;
-  const { text: em } = useSceneBox();
   const ref = useRef<SVGGElement>(null);
   useMotion((nowUs) => move(ref.current, flight, nowUs, { from, to, isStill }));
-  const height = 1.9 * em;
-  const width = Math.max(height, textWidth(text, em, { isStrong: true }) + em);
   return (
     <g ref={ref} className={`partition-traveler is-${look}`} data-moving="" aria-hidden="true">
-      <rect
-        x={-width / 2}
-        y={-height / 2}
-        width={width}
-        height={height}
-        rx={look === "record" ? 5 : height / 2}
-      />
-      <Label x={0} y={0} anchor="middle" isStrong>
+      <Label x={0} y={0} anchor="middle" look="pill" isStrong>
         {text}
       </Label>
     </g>

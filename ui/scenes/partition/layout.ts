@@ -1,5 +1,3 @@
-import { countText } from "../../shared/countText.ts";
-import { textWidth } from "../marks/textWidth.ts";
 import type { SceneBox } from "../sceneBox.ts";
 
 /** The geometry that both figures share. Sizes are multiples of the box's text size ("em"). */
@@ -29,15 +27,18 @@ export interface Columns {
 }
 
 const COLUMNS_MAX = 10;
+const COLUMN_MIN_EM = 2.2;
+/** The column of an offset that has more than two digits. */
+const LONG_OFFSET_EM = 3.4;
 
 /** Fits the newest offsets between `left` and `right`. Short logs get `least` columns, so they can grow. */
 export function columnsOf(
-  { text: em, small }: SceneBox,
+  { text: em }: SceneBox,
   [left, right]: readonly [number, number],
   endOffset: number,
   least: number,
 ): Columns {
-  const pitchMin = Math.max(2.2 * em, textWidth(countText(endOffset), small) + em);
+  const pitchMin = (endOffset <= 100 ? COLUMN_MIN_EM : LONG_OFFSET_EM) * em;
   const most = Math.max(1, Math.min(COLUMNS_MAX, Math.floor((right - left) / pitchMin)));
   const count = Math.min(most, Math.max(least, endOffset));
   const pitch = (right - left) / count;

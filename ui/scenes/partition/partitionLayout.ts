@@ -52,6 +52,8 @@ export interface RowLayout {
   /** The left edge of the role and notes; null if they are above the cells. */
   readonly labelX: number | null;
   readonly labelLines: number;
+  /** The room after the longest log, for how far a replica is behind; 0 if there is none. */
+  readonly lagWidth: number;
 }
 
 export interface ConsumerLayout {
@@ -88,6 +90,7 @@ const LABEL_ABOVE_EM = 1.45;
 export const OVERWRITTEN_EM = 1.8;
 const EXCHANGE_EM = 3.1;
 const CELL_MAX_EM = 6.6;
+const LAG_EM = 10.5;
 
 /** Uses the most detailed arrangement that fits. As a last resort, the last replicas get no row. */
 export function partitionLayout(box: SceneBox, picture: PartitionPicture): PartitionLayout {
@@ -111,7 +114,7 @@ export function partitionLayout(box: SceneBox, picture: PartitionPicture): Parti
 }
 
 /** The horizontal positions, which do not depend on the level of detail. */
-function across(box: SceneBox, { endOffset }: PartitionPicture) {
+function across(box: SceneBox, { endOffset, isLab }: PartitionPicture) {
   const { width, text: em } = box;
   const hasColumn = width >= COLUMN_MIN_EM * em;
   const hasLabelsBeside = width >= LABELS_BESIDE_MIN_EM * em;
@@ -120,8 +123,11 @@ function across(box: SceneBox, { endOffset }: PartitionPicture) {
   const nodeX = bandX + (hasColumn ? 1.3 : 1) * em + nodeMax / 2;
   const labelX = nodeX + nodeMax / 2 + 0.8 * em;
   const left = hasLabelsBeside ? labelX + 8.7 * em : 6.2 * em;
-  const columns = columnsOf(box, [left, width - 0.6 * em], endOffset, 5);
-  return { hasColumn, bandX, nodeMax, nodeX, labelX, hasLabelsBeside, columns };
+  const right = width - 0.6 * em;
+  const lagWidth = isLab && right - left >= 2.4 * LAG_EM * em ? LAG_EM * em : 0;
+  const logs = columnsOf(box, [left, right - lagWidth], endOffset, lagWidth > 0 ? 4 : 5);
+  const columns = { ...logs, count: logs.count + Math.floor(lagWidth / logs.pitch) };
+  return { hasColumn, bandX, nodeMax, nodeX, labelX, hasLabelsBeside, columns, lagWidth };
 }
 
 /** Stacks the parts from the top. `lead` is extra space below the first line. */
@@ -134,7 +140,7 @@ function arrange(
   lead: number,
 ): PartitionLayout & { readonly bottom: number } {
   const { width, text: em } = box;
-  const { hasColumn, bandX, nodeMax, nodeX, labelX, hasLabelsBeside, columns } = across(
+  const { hasColumn, bandX, nodeMax, nodeX, labelX, hasLabelsBeside, columns, lagWidth } = across(
     box,
     picture,
   );
@@ -224,6 +230,7 @@ function arrange(
       nodeX,
       nodeSize: Math.min(nodeMax, Math.max(1.6 * em, 0.86 * cellHeight)),
       labelX: hasLabelsBeside ? labelX : null,
+      lagWidth,
       labelLines: Math.max(
         1,
         Math.min(3, Math.floor((cellHeight / em + Math.min(gap, 0.4)) / 1.25)),

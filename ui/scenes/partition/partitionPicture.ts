@@ -4,8 +4,9 @@ import { conditionOf } from "../marks/condition.ts";
 import type { Condition } from "../marks/condition.ts";
 import { counterpartPicture } from "./counterpartPicture.ts";
 import type { CounterpartPicture } from "./counterpartPicture.ts";
+import { withLabDetails } from "./labPicture.ts";
 import { lacks, phrase, recordPicture } from "./picture.ts";
-import type { CellPicture, Focus, Phrase } from "./picture.ts";
+import type { CellPicture, Focus, Phrase, Why } from "./picture.ts";
 import { producerPicture } from "./producerPicture.ts";
 import type { ProducerPicture } from "./producerPicture.ts";
 import { faultNotes, replicaPicture } from "./replicaPicture.ts";
@@ -14,6 +15,7 @@ import type { ReplicaPicture, Subject } from "./replicaPicture.ts";
 /** One partition, with a row per replica. */
 export interface PartitionPicture {
   readonly name: string;
+  readonly isLab: boolean;
   readonly configs: readonly Phrase[];
   readonly producer: ProducerPicture;
   readonly controller: ControllerPicture | null;
@@ -49,6 +51,8 @@ export interface IsrPicture {
   readonly isOffline: boolean;
   /** False for a Raft partition, which has no ISR to enclose. */
   readonly hasBracket: boolean;
+  /** Null in a lesson. */
+  readonly why: Why | null;
 }
 
 export interface ConsumerPicture {
@@ -72,13 +76,17 @@ export function partitionPicture(
   const rank = { leader: 0, inIsr: 1, outOfIsr: 2 };
   const replicas = partition.replicaLogs
     .toSorted((a, b) => rank[a.role] - rank[b.role])
-    .map((log) => replicaPicture(log, subject));
+    .map((log) => {
+      const replica = replicaPicture(log, subject);
+      return focus.isLab ? withLabDetails(replica, log, subject) : replica;
+    });
   const highWatermark = focus.hides("high-watermark") ? null : highWatermarkOf(subject);
   const consumer = consumerPicture(subject);
   const cells = [...replicas, ...(consumer === null ? [] : [consumer])].flatMap((row) => row.cells);
   const overwritten = replicas.flatMap((row) => row.overwritten);
   return {
     name,
+    isLab: focus.isLab,
     configs: configsOf(subject),
     producer: producerPicture(world, [name], focus),
     controller: focus.shows("controller") ? controllerPicture(subject) : null,
@@ -171,18 +179,42 @@ function isrPicture(subject: Subject): IsrPicture {
   if (mode === "raft") {
     const majority = `majority: any ${Math.floor(replicas.length / 2) + 1} of ${replicas.length}`;
     const remark = phrase("quiet", `Raft ${majority}`, majority);
-    return { members: "No ISR", remark, isOffline, hasBracket: false };
+    return { members: "No ISR", remark, isOffline, hasBracket: false, why: null };
   }
   const remark = isOffline
     ? phrase("bad", "offline: no partition leader", "offline")
     : isrRemark(subject);
-  return { members: `ISR ${setText(isr)}`, remark, isOffline, hasBracket: true };
+  const why = subject.focus.isLab ? isrQuestion(subject) : null;
+  return { members: `ISR ${setText(isr)}`, remark, isOffline, hasBracket: true, why };
+}
+
+/** Asks about the replica that left or joined last, or else about the partition. */
+function isrQuestion({ partition: { name, replicas, isr }, detail }: Subject): Why {
+  const { added = [], removed = [] } = detail?.decision?.kind === "isr" ? detail.decision : {};
+  const node = removed[0] ?? added[0] ?? replicas.find((one) => !isr.includes(one));
+  if (node === undefined) return { subject: `partition:${name}`, fact: `The state of ${name}` };
+  const fact = `${node} ${isr.includes(node) ? "joined" : "left"} the ISR`;
+  return { subject: `replica:${name}:${node}`, fact };
+}
+
+/** The ISR when the step opened or, in the Lab, before the controller's latest change. */
+function formerIsr({ partition: { name, isr }, detail, focus }: Subject): readonly string[] {
+  const decision = detail?.decision;
+  if (!focus.isLab || decision?.kind !== "isr") return focus.before?.partitions[name]?.isr ?? isr;
+  return [...isr.filter((node) => !decision.added.includes(node)), ...decision.removed];
 }
 
 /** Explains why the high watermark stays behind the partition leader's log, or names the former members. */
-function isrRemark({ world, partition, focus }: Subject): Phrase {
-  const { name, isr, replicaLogs, highWatermark, belowMinIsr, minInsyncReplicas } = partition;
-  const before = setText(focus.before?.partitions[name]?.isr ?? isr);
+function isrRemark(subject: Subject): Phrase {
+  const { world, partition, focus } = subject;
+  const { proposedIsr, proposedInEntry } = partition;
+  if (focus.isLab && proposedIsr !== null) {
+    const proposed = `proposed ${setText(proposedIsr)}`;
+    const logged = proposedInEntry === null ? [] : [`${proposed} in entry ${proposedInEntry}`];
+    return phrase("warn", ...logged, proposed, "change proposed");
+  }
+  const { isr, replicaLogs, highWatermark, belowMinIsr, minInsyncReplicas } = partition;
+  const before = setText(formerIsr(subject));
   const was = before === setText(isr) ? [] : [`was ${before}`];
   const end = replicaLogs.find(({ role }) => role === "leader")?.logEndOffset ?? 0;
   const isHeld = end > highWatermark && !focus.hides("high-watermark");

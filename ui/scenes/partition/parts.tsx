@@ -1,10 +1,8 @@
 import type { ReactNode } from "react";
 import { countText } from "../../shared/countText.ts";
 import { Cell } from "../marks/Cell.tsx";
-import { Label } from "../marks/Label.tsx";
+import { Fitting, Label, Line, ShapeText } from "../marks/Label.tsx";
 import type { Hue } from "../marks/paint.ts";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
-import type { TextStyle } from "../marks/textWidth.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import { cellX, isInside, middleX, offsetsOf } from "./layout.ts";
 import type { Area, Columns } from "./layout.ts";
@@ -13,25 +11,39 @@ import type { CellPicture, Phrase, RecordPicture } from "./picture.ts";
 
 /** The small parts that both figures are made of. */
 
-interface FittedProps extends TextStyle {
+interface FittedProps {
   readonly phrase: Phrase;
   readonly x: number;
   readonly y: number;
   readonly width: number;
   readonly anchor?: "start" | "middle" | "end";
+  readonly within?: readonly [left: number, right: number];
   readonly isSmall?: boolean;
+  readonly isStrong?: boolean;
   readonly mark?: string | undefined;
 }
 
 /** The longest wording of a phrase that fits, or nothing. */
-export function Fitted({ phrase, width, isSmall = false, ...label }: FittedProps): ReactNode {
+export function Fitted({ phrase, isSmall = false, ...label }: FittedProps): ReactNode {
   const { small, text } = useSceneBox();
-  const size = isSmall ? small : text;
-  const words = firstFitting(phrase.texts, width, size, label);
-  return words === "" ? null : (
-    <Label {...label} size={size} tone={phrase.tone}>
-      {words}
+  return (
+    <Label {...label} size={isSmall ? small : text} tone={phrase.tone} isCode={phrase.isCode}>
+      <Fitting texts={[...phrase.texts, ""]} />
     </Label>
+  );
+}
+
+/** The same as one of several lines of a label. */
+export function FittedLine(props: {
+  phrase: Phrase;
+  size?: number;
+  isStrong?: boolean;
+}): ReactNode {
+  const { phrase, ...line } = props;
+  return (
+    <Line {...line} tone={phrase.tone}>
+      <Fitting texts={[...phrase.texts, ""]} />
+    </Line>
   );
 }
 
@@ -42,14 +54,13 @@ interface RecordProps extends Area {
 }
 
 export function RecordCell({ record, note, hue = "record", ...area }: RecordProps): ReactNode {
-  const { small, large } = useSceneBox();
-  const text = firstFitting(record.labels, area.width - 4, small, { isStrong: true });
+  const { large } = useSceneBox();
   return (
     <Cell
       {...area}
       look={record.look}
       hue={hue}
-      text={text}
+      text={record.labels}
       textSize={hue === "ink" ? Math.min(large, Math.floor(area.width / 5.4)) : undefined}
       note={note}
       mark={recordMark(record)}
@@ -57,20 +68,17 @@ export function RecordCell({ record, note, hue = "record", ...area }: RecordProp
   );
 }
 
-/** The width of a chip: a record outside a log. */
-export function chipWidth({ labels }: RecordPicture, height: number, small: number): number {
-  const label = firstFitting(labels, 3 * height, small, { isStrong: true });
-  const size = Math.max(small, 0.42 * height, Math.min(17, 0.56 * height));
-  return Math.max(height, textWidth(label, size, { isStrong: true }) + size * 0.8);
-}
+/** The width of a chip, which is a record outside a log: a square for every two letters, up to three. */
+export const chipWidth = ({ labels }: RecordPicture, height: number): number =>
+  height * Math.min(3, Math.max(1, (labels[0] ?? "").length / 2));
 
 interface ChipsProps extends Area {
   readonly records: readonly RecordPicture[];
 }
 
 /** The newest records that fit in a line, with the left edge of each and the end of the last. */
-export function placeChips({ records, x, width, height }: ChipsProps, small: number) {
-  const widths = records.map((record) => chipWidth(record, height, small));
+export function placeChips({ records, x, width, height }: ChipsProps) {
+  const widths = records.map((record) => chipWidth(record, height));
   const from = widths.findIndex(
     (_, at) => widths.slice(at).reduce((sum, one) => sum + one + CHIP_GAP, 0) <= width + CHIP_GAP,
   );
@@ -86,7 +94,7 @@ export function placeChips({ records, x, width, height }: ChipsProps, small: num
 const CHIP_GAP = 4;
 
 export function Chips(props: ChipsProps): ReactNode {
-  return placeChips(props, useSceneBox().small).chips.map(({ index, ...chip }) => (
+  return placeChips(props).chips.map(({ index, ...chip }) => (
     <RecordCell key={index} {...chip} y={props.y} height={props.height} />
   ));
 }
@@ -117,7 +125,8 @@ export function Cells({ cells, columns, y, height, outlinedTo = 0 }: CellsProps)
       {cells
         .filter(({ offset }) => isInside(columns, offset))
         .map((cell) => (
-          <g key={cell.id} className="mark-appears">
+          <g key={cell.id} className="mark-appears" data-ref={cell.details?.ref}>
+            {cell.details === undefined ? null : <title>{cell.details.title}</title>}
             <RecordCell
               record={cell}
               note={cell.note}
@@ -143,17 +152,14 @@ export function Offsets(props: { columns: Columns; y: number; hasRoomLeft: boole
       ) : null}
       {offsetsOf(columns).map((offset, at) => {
         const number = countText(offset);
-        const texts = at === 0 && !hasRoomLeft ? [`offset ${number}`, number] : [number];
-        return (
-          <Label
-            key={offset}
-            x={middleX(columns, offset)}
-            y={y}
-            anchor="middle"
-            size={small}
-            mark={`offset:${offset}`}
-          >
-            {firstFitting(texts, 1.4 * columns.pitch, small)}
+        const place = { x: middleX(columns, offset), y, size: small, mark: `offset:${offset}` };
+        return at > 0 || hasRoomLeft ? (
+          <ShapeText key={offset} {...place}>
+            {number}
+          </ShapeText>
+        ) : (
+          <Label key={offset} {...place} anchor="middle" width={1.4 * columns.pitch}>
+            <Fitting texts={[`offset ${number}`, number]} />
           </Label>
         );
       })}

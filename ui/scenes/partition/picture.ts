@@ -12,6 +12,8 @@ export interface Focus {
   readonly counterpart: string | null;
   readonly isQuestionOpen: boolean;
   readonly before: WorldView | null;
+  /** The Lab shows the details that a lesson leaves out. */
+  readonly isLab: boolean;
 }
 
 const DEFAULT_PARTS: readonly PartitionPart[] = ["controller", "epochs", "min.insync.replicas"];
@@ -20,6 +22,7 @@ export function focusOf(
   { show = DEFAULT_PARTS, hide = [], counterpart }: PartitionSpec,
   isQuestionOpen: boolean,
   before: WorldView | null,
+  isLab = false,
 ): Focus {
   return {
     shows: (part) => show.includes(part),
@@ -27,6 +30,7 @@ export function focusOf(
     counterpart: counterpart ?? null,
     isQuestionOpen,
     before,
+    isLab,
   };
 }
 
@@ -39,6 +43,12 @@ export interface Phrase {
 }
 
 export const phrase = (tone: Tone, ...texts: string[]): Phrase => ({ texts, tone });
+
+/** The props of a `WhyButton`. */
+export interface Why {
+  readonly subject: string;
+  readonly fact: string;
+}
 
 export interface RecordPicture {
   readonly key: string;
@@ -59,6 +69,8 @@ export interface CellPicture extends RecordPicture {
   readonly isLost?: boolean;
   /** Set for a transaction's COMMIT or ABORT marker. */
   readonly isMarker?: boolean;
+  /** The record's brush id and tooltip, in the Lab. */
+  readonly details?: { readonly ref: string; readonly title: string };
 }
 
 export interface Keyed {

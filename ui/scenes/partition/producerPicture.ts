@@ -3,12 +3,14 @@ import type { SentRecordView, WorldView } from "@chronik/core/view";
 import { spanText } from "../../shared/timeText.ts";
 import { nextRecord } from "./nextRecord.ts";
 import { isSameRecord, lacks, phrase, recordPicture } from "./picture.ts";
-import type { Focus, Phrase, RecordPicture } from "./picture.ts";
+import type { Focus, Phrase, RecordPicture, Why } from "./picture.ts";
 
 export interface ProducerPicture {
   /** Settings such as "acks=all". If the records differ in `acks`, each names its own instead. */
   readonly settings: readonly Phrase[];
   readonly records: readonly SentPicture[];
+  readonly heading: "Sent" | "Acknowledged";
+  readonly isNewestFirst: boolean;
   /** The totals of the running producers, whose records are too many to list; null if there are none. */
   readonly running: string | null;
   /** The node that the latest record is waiting for, and the record's partition. */
@@ -21,6 +23,8 @@ export interface SentPicture extends RecordPicture {
   readonly acks: string | null;
   readonly fate: Phrase;
   readonly detail: Phrase | null;
+  /** Null in a lesson, and if the view does not have the record's latest request. */
+  readonly why: Why | null;
 }
 
 /** `partitions` must belong to one topic. With several, each record's fate names its partition. */
@@ -33,7 +37,10 @@ export function producerPicture(
   const last = sent.at(-1);
   const upcoming = focus.isQuestionOpen && focus.shows("next-record") ? [next(world, focus)] : [];
 
+  const isAllAcknowledged =
+    focus.isLab && sent.every(({ state, isLost }) => state === "acknowledged" && !isLost);
   const context = {
+    isAllAcknowledged,
     world,
     focus,
     namesAcks: sent.some(({ acks }) => acks !== last?.acks),
@@ -47,6 +54,8 @@ export function producerPicture(
       ...(last?.sequence == null ? [] : [idempotence]),
     ],
     records: [...sent.map((record) => sentPicture(record, context)), ...upcoming],
+    heading: isAllAcknowledged ? "Acknowledged" : "Sent",
+    isNewestFirst: focus.isLab,
     running: runningText(world, world.partitions[partitions[0] ?? ""]?.topic),
     target:
       last === undefined
@@ -63,12 +72,15 @@ function next({ sent }: WorldView, focus: Focus): SentPicture {
     acks: null,
     fate: phrase("quiet", "not sent yet", "next"),
     detail: null,
+    why: null,
   };
 }
 
 interface Context {
   readonly world: WorldView;
   readonly focus: Focus;
+  /** Whether the list's heading gives the fate of every record. */
+  readonly isAllAcknowledged: boolean;
   readonly namesAcks: boolean;
   readonly namesPartition: boolean;
 }
@@ -79,11 +91,18 @@ function sentPicture(record: SentRecordView, context: Context): SentPicture {
   const isDone = record.state === "acknowledged" || record.state === "sent";
   const look = isLost ? "lost" : isDone ? "pale" : "empty";
   const where = context.namesPartition ? record.partition : `offset ${record.offset}`;
+  const fate = fateOf(record, isLost, where);
+  const requests = context.focus.isLab ? context.world.requests : [];
+  const request = requests.findLast(({ operation }) => operation === record.id);
   return {
     ...recordPicture(record, look, context.focus),
     id: record.id,
     acks: context.namesAcks ? `acks=${record.acks}` : null,
-    fate: fateOf(record, isLost, where),
+    fate: context.isAllAcknowledged ? phrase("quiet", where) : fate,
+    why:
+      request === undefined
+        ? null
+        : { subject: `request:${request.id}`, fact: `Record ${record.key}: ${fate.texts[0]}` },
     detail: recordDetail(record, context),
   };
 }
@@ -136,7 +155,11 @@ function recordDetail(record: SentRecordView, { world, focus, namesAcks }: Conte
     attempts > 1 && "retried",
     sequence !== null && `sequence ${sequence}`,
     state === "waiting" && awaited(record, world),
-    focus.shows("latency") && tookUs !== null && `after ${spanText(tookUs)}`,
+    (focus.isLab
+      ? record === world.sent.findLast(({ partition }) => partition === record.partition)
+      : focus.shows("latency")) &&
+      tookUs !== null &&
+      `after ${spanText(tookUs)}`,
   ].filter((fact) => fact !== false);
   if (facts.length === 0) return null;
   const isWeaker = namesAcks && acks !== "all";

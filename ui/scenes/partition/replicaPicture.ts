@@ -31,6 +31,18 @@ export interface ReplicaPicture {
   readonly overwritten: readonly CellPicture[];
   readonly spans: readonly SpanPicture[];
   readonly exchange: ExchangePicture | null;
+  readonly lab: ReplicaDetails | null;
+}
+
+/** The facts about a replica that only the Lab shows. */
+export interface ReplicaDetails {
+  /** The row's brush id and accessible name. */
+  readonly ref: string;
+  readonly summary: string;
+  /** How far it is behind, and when it last fetched. Empty while it keeps up. */
+  readonly lag: readonly Phrase[];
+  /** The high watermark that it knows, if that is not the partition leader's. */
+  readonly staleWatermark: number | null;
 }
 
 /** A follower's fetch, and the response that made it truncate. */
@@ -88,6 +100,7 @@ export function replicaPicture(log: ReplicaLogView, subject: Subject): ReplicaPi
     overwritten: isOverwritten ? removedCells.map(withNoteInLabel) : [],
     spans: [...epochSpans(log, subject), ...(isOverwritten ? [] : removedSpans(removed))],
     exchange: focus.shows("epoch-exchange") ? exchangeOf(log, removed, partition) : null,
+    lab: null,
   };
 }
 
@@ -162,8 +175,9 @@ function roleNotes(log: ReplicaLogView, isStale: boolean, subject: Subject): rea
   }
   if (isStale) return [phrase("quiet", "thinks it still leads", "thinks it leads")];
   const isFormer = partition.leader !== null && detail?.formerLeader === log.node;
-  const isOut = partition.mode === "isr" && log.role === "outOfIsr";
-  const isController = focus.shows("controller") && world.summary.leader === log.node;
+  const isOut = !focus.isLab && partition.mode === "isr" && log.role === "outOfIsr";
+  const isController =
+    !focus.isLab && focus.shows("controller") && world.summary.leader === log.node;
   return [
     ...(isFormer ? [phrase("quiet", "former leader")] : []),
     ...(isOut ? [phrase("quiet", "not in the ISR", "not in ISR")] : []),
@@ -252,7 +266,7 @@ function removedSpans({ how, records }: Removed): SpanPicture[] {
 }
 
 function epochSpans(log: ReplicaLogView, { partition, focus }: Subject): SpanPicture[] {
-  if (!focus.shows("epochs")) return [];
+  if (!focus.shows("epochs") || (focus.isLab && partition.leaderEpoch === 0)) return [];
   const { leaderEpoch: current, mode } = partition;
   const names = (epoch: number): string[] =>
     mode === "raft" ? [`term ${epoch}`] : [`leader epoch ${epoch}`, `epoch ${epoch}`];
