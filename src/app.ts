@@ -8,8 +8,6 @@ import type { ComparisonState, PageState, ProblemState, ShareKind } from "../ui/
 import type { PagePort } from "../ui/pageContext.ts";
 import { Course, pageTitle } from "./course.ts";
 import type { HistoryMethod } from "./course.ts";
-import { createDeferredPanels } from "./deferredPanels.ts";
-import type { DeferredPanels } from "./deferredPanels.ts";
 import { describeAction } from "./describeAction.ts";
 import { describeEditedFailure, describeFailure } from "./failure.ts";
 import { createFrameBus } from "./frameBus.ts";
@@ -53,7 +51,6 @@ const BOOT_STATES = {
 export class App implements PagePort {
   readonly frames = createFrameBus();
   readonly store: PageStore;
-  readonly deferredStores: PagePort["deferredStores"];
   readonly dispatch: PagePort["dispatch"];
   readonly scenarios = SCENARIOS;
   readonly runOptions: PagePort["runOptions"] = {
@@ -73,7 +70,6 @@ export class App implements PagePort {
   readonly #playback = createActor(playbackMachine).start();
   readonly #lifecycle = createActor(openingMachine).start();
   readonly #player: Player;
-  readonly #deferredPanels: DeferredPanels;
   readonly #course: Course;
   readonly #selector: Selector;
   #port: SessionPort;
@@ -99,8 +95,6 @@ export class App implements PagePort {
     this.#autoplays = autoplays;
     this.store = createPageStore(initialState(this.#opening));
     const { store, frames } = this;
-    this.#deferredPanels = createDeferredPanels(store);
-    this.deferredStores = this.#deferredPanels.stores;
     const playback = this.#playback;
     const player = new Player({ port: () => this.#live ?? this.#port, store, frames, playback });
     this.#player = player;
@@ -149,10 +143,8 @@ export class App implements PagePort {
     await waitFor(this.#lifecycle, (state) => state.matches({ request: "idle" }));
   }
 
-  /** Call once per animation frame. While the page `isStarting`, only the cluster is drawn, not the panels. */
-  tick(wallMs: number, isStarting = false): void {
-    // Runs before the player's tick, so that a deferred panel never renders in the same frame as the cluster.
-    this.#deferredPanels.next(isStarting);
+  /** Call once per animation frame. */
+  tick(wallMs: number): void {
     if (this.#shown.run === null) this.#showScenario();
     this.#course.lesson?.tick(wallMs);
     this.#player.tick(wallMs);
@@ -166,7 +158,6 @@ export class App implements PagePort {
     const message = "It produced a state that the page cannot display.";
     void this.#failed({ kind: "failure", message, run: null, atUs: 0 });
     this.store.flush();
-    while (!this.#deferredPanels.areCurrent()) this.#deferredPanels.next();
     return true;
   }
 
@@ -374,13 +365,10 @@ export class App implements PagePort {
     return { selectedNode, selectedPartition, inspected: null, cutDraft: null };
   }
 
-  /** Shows the link and trace hash once playback is paused and every panel reflects the last command. */
+  /** Shows the link and trace hash once playback is paused and the page reflects the last command. */
   #showScenario(): void {
     if (this.#branch === null || this.#lastFrame === null) return;
-    const isStill =
-      this.store.pending().playback.mode === "paused" &&
-      this.#player.isSettled() &&
-      this.#deferredPanels.areCurrent();
+    const isStill = this.store.pending().playback.mode === "paused" && this.#player.isSettled();
     const { traceHash, nowUs } = this.#lastFrame;
     const run = isStill ? this.#branch.run : null;
     const next = { opening: this.#opening, run, nowUs: isStill ? nowUs : 0 };

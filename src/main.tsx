@@ -13,8 +13,6 @@ const container = root;
 
 const stepsByDefault = matchMedia("(prefers-reduced-motion: reduce)").matches;
 const app = new App(startSession, !stepsByDefault);
-let isDrawn = false;
-let isStarting = true;
 
 // Start before the first render, so that the worker simulates while React renders.
 const opened = app.start();
@@ -29,11 +27,10 @@ else {
 addEventListener("popstate", () => void app.start());
 requestAnimationFrame(function frame(wallMs) {
   try {
-    app.tick(wallMs, isStarting);
+    app.tick(wallMs);
   } catch (error) {
     if (!app.recover()) throw error;
   }
-  if (isDrawn && app.store.getState().boot !== "loading") isStarting = false;
   requestAnimationFrame(frame);
 });
 
@@ -47,7 +44,6 @@ void opened.then(() => {
 });
 
 function draw(): void {
-  isDrawn = true;
   const page = (
     <StrictMode>
       <PageProvider value={app}>

@@ -13,8 +13,6 @@ import type { WorkshopPort } from "./screens/workshop/workshop.ts";
 export interface PagePort {
   /** The page state, updated at most once per frame. Unchanged parts keep their identity. */
   readonly store: Omit<StoreApi<PageState>, "setState">;
-  /** Stores for the panels that may lag behind while the user scrubs. */
-  readonly deferredStores: Readonly<Record<DeferredPanelName, PagePort["store"]>>;
   /**
    * Publishes the simulated time on every frame, for animations. Listeners write to refs, never to React
    * state.
@@ -38,8 +36,6 @@ export interface PagePort {
   /** Downloads the Workshop; rejects if that fails. */
   readonly loadWorkshop: () => Promise<WorkshopPort>;
 }
-
-export type DeferredPanelName = "rail" | "log" | "node" | "side";
 
 /** Moving objects update on every frame; numbers and meters update less often. */
 export type FramePace = "travel" | "readout";

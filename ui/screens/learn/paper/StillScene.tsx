@@ -29,7 +29,6 @@ function stillPage(page: PagePort, world: WorldView): PagePort {
   return {
     ...page,
     store,
-    deferredStores: { rail: store, log: store, node: store, side: store },
     frames: { nowUs: () => world.nowUs, subscribe: () => noop },
     dispatch: noop,
   };
