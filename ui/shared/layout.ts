@@ -3,11 +3,6 @@ import { useMedia } from "./hooks/useMotion.ts";
 /** The layout for each range of window widths; see the grid in styles/page.css. */
 export type Layout = "full" | "folded" | "tabbed" | "phone";
 
-/** Whether the side column is too short for both panels at full size. Matches styles/page.css. */
-export function useIsLow(): boolean {
-  return useMedia("(min-width: 1120px) and (max-height: 859px)");
-}
-
 export function useLayout(): Layout {
   const full = useMedia("(min-width: 1280px)");
   const folded = useMedia("(min-width: 1120px)");

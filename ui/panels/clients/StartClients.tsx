@@ -5,7 +5,7 @@ import type { AcksChoice } from "../../controls/form/acks.ts";
 import { FieldForm } from "../../controls/form/FieldForm.tsx";
 import { CheckField, ChoiceField, TextField } from "../../controls/form/fields.tsx";
 import { NumberField } from "../../controls/form/NumberField.tsx";
-import { topicOf } from "../../shared/geometry/matrixLayout.ts";
+import { topicOf } from "../../shared/partitionName.ts";
 import type { PageState } from "../../page.ts";
 import { usePage, useView } from "../../pageContext.ts";
 

@@ -1,4 +1,4 @@
-import { numberOf, topicOf } from "../../shared/geometry/matrixLayout.ts";
+import { numberOf, topicOf } from "../../shared/partitionName.ts";
 
 /**
  * Collapses partitions into ranges, so that a hundred fit on one line: "orders-0 to 4, orders-7, users-0".

@@ -3,7 +3,7 @@ import type { ActionOf } from "@chronik/core/view";
 import { useId, useState } from "react";
 import { FieldForm } from "../../controls/form/FieldForm.tsx";
 import { CheckField } from "../../controls/form/fields.tsx";
-import { topicOf } from "../../shared/geometry/matrixLayout.ts";
+import { topicOf } from "../../shared/partitionName.ts";
 import { useList } from "../../shared/hooks/useList.ts";
 import { useAct } from "../../pageContext.ts";
 import { draftToFault, FIRST_DRAFT, hasField } from "./draft.ts";

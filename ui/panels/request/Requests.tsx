@@ -1,8 +1,9 @@
 import type { RequestView } from "@chronik/core/view";
 import { memo, useRef } from "react";
 import type { ReactNode } from "react";
+import { WhyButton } from "../../controls/WhyButton.tsx";
 import { useBrush } from "../../shared/brush.ts";
-import { MessageGlyph } from "../../shared/glyph/MessageGlyph.tsx";
+import { Message } from "../../scenes/marks/Message.tsx";
 import { useReadout } from "../../shared/hooks/useMotion.ts";
 import { usePage, useView } from "../../pageContext.ts";
 import { setText } from "../../shared/setText.ts";
@@ -49,14 +50,12 @@ const Request = memo(function Request({ request, attempts, wasRetried }: Request
   const text = useOutcomeText(request);
   const failed = hasFailed(request);
   return (
-    <li className={`request ${wasRetried ? "retried" : ""} ${lit ? "lit" : ""}`} {...brush}>
+    <li
+      className={`request offers-why ${wasRetried ? "retried" : ""} ${lit ? "lit" : ""}`}
+      {...brush}
+    >
       <svg width="24" height="16" viewBox="-12 -8 24 16" aria-hidden="true">
-        <g transform="scale(.9)">
-          <MessageGlyph
-            kind={request.kind === "fetch" ? "fetch" : "produce"}
-            answer={request.state === "ok"}
-          />
-        </g>
+        <Message kind="client" answer={request.state === "ok"} />
       </svg>
       <button
         type="button"
@@ -74,6 +73,7 @@ const Request = memo(function Request({ request, attempts, wasRetried }: Request
           {text}
         </span>
       )}
+      <WhyButton subject={`request:${request.id}`} fact={requestTitle(request)} />
     </li>
   );
 });

@@ -79,16 +79,11 @@ function Newest(row: RequestRow): ReactNode {
   const awaited = useList((state) => pendingOf(state, request)?.waitsFor ?? []);
   const isBad = record?.isLost === true || hasFailed(request);
   const outcome = record?.isLost ? `${record.state}, then lost` : outcomeOf(request, awaited);
-  const inspect = (): void => {
-    dispatch({ kind: "select", selection: { kind: "requests" } });
-    dispatch({ kind: "inspect", what: { kind: "request", id: request.id } });
-  };
   return (
     <Choice
       of={`request:${request.id}`}
-      selects={{ kind: "requests" }}
       className="board-request"
-      onClick={inspect}
+      onClick={() => dispatch({ kind: "inspect", what: { kind: "request", id: request.id } })}
     >
       <span className="hidden-text">
         <RequestText {...row} />

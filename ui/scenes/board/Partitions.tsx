@@ -9,6 +9,7 @@ import { countText } from "../../shared/countText.ts";
 import { Drawing } from "../../shared/glyph/Icon.tsx";
 import { useDetails } from "../../shared/hooks/useDetails.ts";
 import { useList } from "../../shared/hooks/useList.ts";
+import { topicOf } from "../../shared/partitionName.ts";
 import { partitionSentence } from "./labels.ts";
 import { Choice, RECENT_US, useSelect } from "./marks.tsx";
 import { isrTone, PartitionColumn, ReplicaMark, SentTile } from "./PartitionColumn.tsx";
@@ -34,7 +35,7 @@ export const Partitions = memo(function Partitions(props: PartitionsProps): Reac
   );
   const isEmbedded = useView(({ embed }) => embed !== null);
   useDetails("overview", !isCompact);
-  const topics = groups(names, (name) => name.slice(0, name.lastIndexOf("-")));
+  const topics = groups(names, topicOf);
   const pitch = names.length > FITTING_MAX ? 24 : 17;
   const tracks = topics.map(
     ([, { length }]) => `minmax(${Math.max(52, length * pitch)}px, ${length}fr)`,
@@ -68,8 +69,8 @@ export const Partitions = memo(function Partitions(props: PartitionsProps): Reac
           {isCompact
             ? topics.map(([topic, own]) => (
                 <div key={topic} className="board-topic">
-                  <h3 className="cut-short" title={topic}>
-                    {topic}
+                  <h3 title={topic}>
+                    <span className="cut-short">{topic}</span>
                   </h3>
                   {own.map((name) => (
                     <SlimColumn key={name} name={name} nodes={nodes} isFirst={name === names[0]} />

@@ -81,13 +81,13 @@ function step(stage: ReadyStageView): ReactNode {
       {item.flight === null ? (
         <Tile look={isPending ? "unsynced" : "pale"} hue={item.term}>
           <span className="cut-short">
-            <span className="card-noun">{noun} </span>
+            <span className="card-noun">{noun}</span>
             {subject}
           </span>
         </Tile>
       ) : (
         <span className={item.held ? "card-message cut-short is-held" : "card-message cut-short"}>
-          {noun} {subject}
+          {noun + subject}
         </span>
       )}
       {item.held ? <span className="card-held">held</span> : null}
@@ -97,26 +97,29 @@ function step(stage: ReadyStageView): ReactNode {
 
 function Fsync({ gate: { state, startedAtUs, endsAtUs } }: { readonly gate: GateView }): ReactNode {
   const bar = useRef<HTMLSpanElement>(null);
-  const time = useRef<HTMLSpanElement>(null);
   useReadout((nowUs) => {
     if (state !== "writing") return;
     // A real disk does not announce when it will finish.
     const leftUs = Math.max(0, endsAtUs - nowUs);
     const share = leftUs === 0 ? 0 : leftUs / (endsAtUs - startedAtUs);
-    bar.current?.style.setProperty("clip-path", `inset(0 ${share * 100}% 0 0)`);
-    setText(time.current, leftUs === 0 ? "" : `${msText(leftUs)} left`);
+    bar.current?.style.setProperty("--left", `${share * 100}%`);
+    for (const layer of bar.current?.children ?? []) {
+      setText(layer.lastElementChild, leftUs === 0 ? "" : `${msText(leftUs)} left`);
+    }
   });
+  const time = { writing: null, none: "not started", durable: msText(endsAtUs - startedAtUs) }[
+    state
+  ];
+  const layer = (
+    <span>
+      <span>fsync</span>
+      <span>{time}</span>
+    </span>
+  );
   return (
-    <span key={state} className={`card-fsync is-${state}`}>
-      <span>
-        <span>fsync</span>
-        {state === "writing" ? (
-          <span ref={time} />
-        ) : (
-          <span>{state === "none" ? "not started" : msText(endsAtUs - startedAtUs)}</span>
-        )}
-      </span>
-      {state === "writing" ? <span ref={bar} className="card-progress" /> : null}
+    <span key={state} ref={bar} className={`card-fsync is-${state}`}>
+      {layer}
+      {state === "writing" ? layer : null}
     </span>
   );
 }

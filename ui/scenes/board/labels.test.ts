@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { PartitionView } from "@chronik/core/view";
-import { healthRank, nodeSet, partitionSentence } from "./labels.ts";
+import type { PartitionView, ReadyView } from "@chronik/core/view";
+import { nodeSet, partitionSentence, readySentence } from "./labels.ts";
 
 const HEALTHY = {
   name: "orders-1",
@@ -27,15 +27,21 @@ describe("a partition's column", () => {
     expect(partitionSentence({ ...HEALTHY, mode: "raft" })).toMatch(/, a Raft group$/);
   });
 
-  test("is ranked by its worst problem", () => {
-    expect(healthRank(undefined)).toBe(0);
-    expect(healthRank({ ...lone, leaderAlive: false })).toBe(0);
-    expect(healthRank(lone)).toBe(1);
-    expect(healthRank({ ...HEALTHY, underReplicated: true })).toBe(2);
-    expect(healthRank(HEALTHY)).toBe(3);
-  });
-
   test("formats a set of nodes by id", () => {
     expect(nodeSet(["n2", "n3"])).toBe("{n2, n3}");
   });
+});
+
+test("a Ready is named by its non-empty steps, in order", () => {
+  const entry = (index: number): object => ({ kind: "entry", flight: null, index });
+  const ack = { kind: "message", flight: { kind: "append", answer: true, to: "n1" }, held: true };
+  const stages = [
+    { name: "send", items: [] },
+    { name: "persist", items: [entry(9), entry(10), { kind: "hardState", flight: null }] },
+    { name: "sendAfter", items: [ack] },
+  ];
+  const ready = { node: "n3", number: 38, open: true, stages, gate: { state: "writing" } };
+  expect(readySentence(ready as unknown as ReadyView)).toBe(
+    "Ready 38 of n3, waiting for the fsync: Persist entries 9–10; Send ack to n1, held",
+  );
 });

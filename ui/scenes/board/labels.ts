@@ -9,13 +9,6 @@ import type {
 import type { ReadyView, ReplicaLogView, WrittenLogView } from "@chronik/core/view";
 import { bytesText } from "../../shared/timeText.ts";
 
-/** 0 down, 1 below min ISR, 2 under-replicated, 3 healthy. */
-export function healthRank(partition: PartitionView | undefined): number {
-  if (partition === undefined || partition.offline || !partition.leaderAlive) return 0;
-  if (partition.belowMinIsr) return 1;
-  return partition.underReplicated ? 2 : 3;
-}
-
 /** The accessible name of a partition's column. */
 export function partitionSentence(partition: PartitionView): string {
   const { name, mode, replicas, isr, minInsyncReplicas } = partition;
@@ -89,12 +82,12 @@ export function readySentence(ready: Ready): string {
   const steps = stages
     .flatMap((stage) => stageSummary(stage) ?? [])
     .map(
-      ({ verb, noun, subject, item }) => `${verb} ${noun} ${subject}${item.held ? ", held" : ""}`,
+      ({ verb, noun, subject, item }) => `${verb} ${noun}${subject}${item.held ? ", held" : ""}`,
     );
   return `Ready ${number} of ${node}, ${state}: ${steps.join("; ")}`;
 }
 
-/** A step in a few words, such as "Persist", "entries" and "9–11". */
+/** A step in a few words, such as "Persist", "entries 9–" and "11". A small card keeps only the subject. */
 interface StageSummary {
   readonly verb: string;
   readonly noun: string;
@@ -121,15 +114,15 @@ export function stageSummary({ name, items }: ReadyStageView): StageSummary | nu
   if (flight !== null) {
     const to = [...new Set(alike.map((one) => one.flight?.to))];
     return summary(
-      messageNoun(flight),
+      `${messageNoun(flight)} `,
       `to ${to.length > 2 ? `${to.length} nodes` : to.join(", ")}`,
     );
   }
-  if (kind === "hardState") return summary("hard state,", `term ${term}`);
-  if (kind === "snapshot") return summary("snapshot", `≤${index}`);
+  if (kind === "hardState") return summary("hard state, ", `term ${term}`);
+  if (kind === "snapshot") return summary("snapshot ", `≤${index}`);
   return alike.length === 1
-    ? summary("entry", index)
-    : summary("entries", `${alike[0]?.index}–${index}`);
+    ? summary("entry ", index)
+    : summary(`entries ${alike[0]?.index}–`, index);
 }
 
 function messageNoun({ kind, answer, refused }: NonNullable<ReadyItemView["flight"]>): string {

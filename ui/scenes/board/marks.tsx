@@ -17,7 +17,7 @@ export function useSelect(): (selection: Selection) => void {
 interface ChoiceProps extends ComponentProps<"button"> {
   /** The object's brush id. */
   readonly of: string;
-  readonly selects: Selection;
+  readonly selects?: Selection;
 }
 
 /** An object that grows into its scene. Arrow keys reach it, so by default it is not a tab stop. */
@@ -31,7 +31,7 @@ export function Choice({ of, selects, className = "", ...rest }: ChoiceProps): R
       tabIndex={-1}
       onClick={(event) => {
         event.stopPropagation();
-        select(selects);
+        if (selects !== undefined) select(selects);
       }}
       {...brush}
       {...rest}
