@@ -52,10 +52,24 @@ export function encodeAssignment(assignment: Assignment): Uint8Array {
 
 /** Decodes an assignment. Empty input is an empty assignment, and malformed input returns null. */
 export function decodeAssignment(bytes: Uint8Array): Assignment | null {
-  const assignment = new Map<string, number[]>();
-  if (bytes.length === NO_BYTES.length) return assignment;
+  if (bytes.length === NO_BYTES.length) return new Map();
   const reader = new ByteReader(bytes, "big");
   reader.i16();
+  return readPartitions(reader);
+}
+
+/** The partitions that a subscriber keeps during a rebalance (KIP-429). Null before version 1, or if malformed. */
+export function decodeOwnedPartitions(subscription: Uint8Array): Assignment | null {
+  const reader = new ByteReader(subscription, "big");
+  if (reader.i16() < 1) return null;
+  for (let count = reader.i32(); count > 0 && !reader.failed; count--) readString(reader);
+  const userDataBytes = reader.i32();
+  reader.bytes(Math.max(0, userDataBytes));
+  return readPartitions(reader);
+}
+
+function readPartitions(reader: ByteReader): Assignment | null {
+  const assignment = new Map<string, number[]>();
   const topicCount = reader.i32();
   for (let at = 0; at < topicCount && !reader.failed; at++) {
     const topic = readString(reader);

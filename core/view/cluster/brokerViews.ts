@@ -14,6 +14,7 @@ import type { DescribePayload } from "./requests/requestFacts.ts";
 import { ClientViews, groupViews, recentAssignments, RecentCommits } from "./groupViews.ts";
 import { IsrEntries } from "./isrEntries.ts";
 import { Losses } from "./losses.ts";
+import { ExternalClientViews } from "./requests/externalClients.ts";
 import { hitLabel, requestFaultViews } from "./requests/faultViews.ts";
 import { requestFaultEventView } from "../narration/events/requestFaultEventView.ts";
 import { LastRequests, requestOf } from "./requests/lastRequests.ts";
@@ -60,6 +61,7 @@ export class BrokerViews {
   readonly #sent = new SentRecords();
   readonly #writtenLogs = new WrittenLogs();
   readonly #clients = new ClientViews();
+  readonly #external = new ExternalClientViews();
   readonly #commits = new RecentCommits();
   readonly #lookups = new WeakMap<Lookup, LookupView>();
   readonly #lastCommands = new LastRequests(ADMIN_RESPONSES_MAX, commandOf);
@@ -82,6 +84,7 @@ export class BrokerViews {
     if (context !== undefined) this.#details.observe(event, context);
     this.#sent.observe(event);
     this.#commits.observe(event);
+    this.#external.observe(event);
     this.#writtenLogs.observe(event);
     this.served.observe(event);
     const { kind } = event.event.kind === "actionTaken" ? event.event.action : event.event;
@@ -150,7 +153,7 @@ export class BrokerViews {
     const drawn = Object.values(scene.partitions).filter((one) =>
       this.#partitions.isDrawn(one.name, one),
     );
-    const changes = drawn.length === 0 ? [] : (history.assignments ?? []);
+    const changes = history.assignments ?? [];
     return {
       pending,
       pendingCount: pending.length,
@@ -161,6 +164,7 @@ export class BrokerViews {
       groups: groupViews(processes, scene.partitions, this.#commits),
       assignments: this.#assignments.of([changes.at(-1)], () => recentAssignments(changes)),
       transactions: this.#transactions?.of(world, scene.partitions) ?? null,
+      external: this.#external.of(world, scene.metadata),
       clients: this.#clients.of(clients),
       requestFaults: requestFaultViews(world.requestFaults ?? [], this.served),
       adminAnswers: this.#lastCommands

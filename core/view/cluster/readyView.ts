@@ -155,6 +155,7 @@ function stageViews(shown: Shown, broker: BrokerSource, commands: Commands): Rea
       ...NO_ITEM,
       id: "hardState",
       kind: "hardState",
+      index: hardState.commit,
       term: hardState.term,
       vote: voteView(hardState),
       text: hardStateText(hardState),

@@ -71,12 +71,14 @@ export class TransactionViews {
     const process = processes.find(({ node }) => nodeName(node) === (leader ?? isr[0]));
     const batches = (process?.broker ?? process?.remains)?.replicas.get(name)?.batches ?? [];
     const byId = new Map<string, readonly TransactionStateView[]>();
+    const topics = new Map<string, Transaction["partitions"]>();
     for (const { bytes, leaderEpoch } of batches.slice(-BATCHES_MAX)) {
       const writer = this.#writers.get(`${partition} ${leaderEpoch}`) ?? null;
       for (const { offset, value } of bytes === null ? [] : cached(this.#decoded, bytes, decode)) {
         if (typeof value === "string") byId.delete(value);
         if (typeof value === "string" || value === null) continue;
         const { transactionalId, state, producerEpoch } = value;
+        if (value.partitions.length > 0) topics.set(transactionalId, value.partitions);
         const states = byId.get(transactionalId) ?? [];
         const last = states.at(-1);
         // Every added partition repeats the state Ongoing.
@@ -87,7 +89,12 @@ export class TransactionViews {
         );
       }
     }
-    return Array.from(byId, ([id, states]) => ({ id, coordinator: leader, states }));
+    return Array.from(byId, ([id, states]) => ({
+      id,
+      coordinator: leader,
+      topics: [...new Set(topics.get(id)?.map(({ topic }) => topic))],
+      states,
+    }));
   }
 }
 

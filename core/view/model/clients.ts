@@ -2,7 +2,7 @@ import type { AssignmentChange } from "../../sim/client/history.ts";
 import type { InspectionView } from "./inspection.ts";
 import type { PartitionDetailView, SentRecordView } from "./partitionDetail.ts";
 import type { RequestFaultView } from "./requestFault.ts";
-import type { TransactionsView } from "./transaction.ts";
+import type { ExternalProducerView, TransactionsView } from "./transaction.ts";
 
 /** The part of the view that covers clients and how brokers serve them. */
 export interface BrokerPartView {
@@ -19,10 +19,12 @@ export interface BrokerPartView {
   /** The partitions selected by `LookedAt.drawn`, keyed by name. */
   readonly partitionDetails: Readonly<Record<string, PartitionDetailView>>;
   readonly groups: readonly GroupView[];
-  /** The recent assignments of simulated group members, oldest first. Empty unless a partition is drawn. */
+  /** The recent assignments of simulated group members, oldest first. */
   readonly assignments?: readonly AssignmentView[];
   /** Null until the run uses transactions. */
   readonly transactions?: TransactionsView | null;
+  /** Null unless an external client has connected. */
+  readonly external?: ExternalClientsView | null;
   /** Running producers, consumers and external clients. */
   readonly clients: readonly ClientView[];
   /** The active request faults and the most recent others, oldest first. */
@@ -89,6 +91,49 @@ export interface LossView {
 
 /** The partitions that a group member reads from a given time on. */
 export type AssignmentView = AssignmentChange;
+
+/** The state of the external clients of a test cluster, as far as their requests reveal it. */
+export interface ExternalClientsView {
+  /** The members of consumer groups, including the latest ones that have left. */
+  readonly members: readonly ExternalMemberView[];
+  /** The connected transactional producers, oldest first. */
+  readonly producers: readonly ExternalProducerView[];
+  /** The connected clients that have fetched. */
+  readonly consumers: readonly ExternalConsumerView[];
+}
+
+/** An external client's membership in a consumer group. */
+export interface ExternalMemberView {
+  /** The client id, followed by a number such as "#2" if an earlier member had the same one. */
+  readonly name: string;
+  readonly clientId: string;
+  readonly group: string;
+  readonly memberId: string;
+  readonly protocol: "classic" | "consumer";
+  /** The latest changes, oldest first. */
+  readonly changes: readonly ExternalChangeView[];
+}
+
+/** The partitions that an external member reads from a given time on. */
+export interface ExternalChangeView {
+  readonly atUs: number;
+  /** "removed": the member's session expired, or it did not respond to a rebalance in time. */
+  readonly cause: "started" | "rebalanced" | "stopped" | "removed";
+  readonly topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[];
+}
+
+/** The consumers that share a client id. */
+export interface ExternalConsumerView {
+  readonly clientId: string;
+  readonly isolationLevel: "read_committed" | "read_uncommitted";
+  /** The latest consecutive offsets that brokers have returned from each partition; the range may be empty. */
+  readonly fetched: readonly {
+    readonly topic: string;
+    readonly partition: number;
+    readonly firstOffset: number;
+    readonly lastOffset: number;
+  }[];
+}
 
 /** A consumer group as its coordinator sees it. */
 export interface GroupView {

@@ -61,6 +61,7 @@ export interface ReadyItemView {
   } | null;
   /** Set if the item is a hard state. */
   readonly vote?: VoteView;
+  /** For a hard state, the commit index. */
   readonly index: number;
   readonly term: number;
   readonly text: string;

@@ -5,6 +5,8 @@ export interface TransactionView {
   readonly id: string;
   /** The leader of that partition; null while it has none. */
   readonly coordinator: string | null;
+  /** The topics of the latest transaction that had any partitions. */
+  readonly topics?: readonly string[];
   /** The latest changes of state or epoch, oldest first. Never empty. */
   readonly states: readonly TransactionStateView[];
 }
@@ -39,6 +41,14 @@ export interface TransactionalProducerView {
   readonly isInTransaction: boolean;
   /** The error that ended its latest request, and the key of the record if that was a write. */
   readonly rejection: { readonly error: string; readonly key: string | null } | null;
+}
+
+/** An external client with a transactional id. */
+export interface ExternalProducerView extends Pick<
+  TransactionalProducerView,
+  "transactionalId" | "producerEpoch" | "state" | "rejection"
+> {
+  readonly clientId: string;
 }
 
 /** The recent transactions, as their coordinators and their producers see them. */

@@ -1,0 +1,124 @@
+import { decodeAssignment, decodeOwnedPartitions } from "../../../sim/client/consumerProtocol.ts";
+import type { Assignment } from "../../../sim/client/consumerProtocol.ts";
+import type { WorldEvent } from "../../../sim/index.ts";
+import type { ClientRequest, Response } from "../../../wire/index.ts";
+import type { ExternalChangeView, ExternalMemberView } from "../../model/clients.ts";
+
+/** The consumer protocol (KIP-848) identifies a topic by its id, and the classic protocol by its name. */
+interface Owned {
+  readonly topic?: string;
+  readonly topicId?: string;
+  readonly partitions: readonly number[];
+}
+
+interface Change extends Omit<ExternalChangeView, "topics"> {
+  readonly owned: readonly Owned[];
+}
+
+interface Member extends Omit<ExternalMemberView, "changes"> {
+  readonly changes: Change[];
+}
+
+/** Both limits exceed what a scene's timeline shows. */
+const CHANGES_MAX = 40;
+const FORMER_MEMBERS_MAX = 20;
+
+/** Follows the partitions that each external member of a consumer group reads. */
+export class ExternalMembers {
+  /** The current members, by group and member id. */
+  readonly #members = new Map<string, Member>();
+  #former: readonly Member[] = [];
+  /** The number of members so far, by group and client id. */
+  readonly #counts = new Map<string, number>();
+
+  requested(clientId: string, request: ClientRequest, atUs: number): void {
+    if (!("groupId" in request)) return;
+    const group = request.groupId;
+    if (request.api === "leaveGroup") {
+      for (const { memberId } of request.members) this.#remove(group, memberId, "stopped", atUs);
+    } else if (request.api === "joinGroup" && request.memberId !== "") {
+      // An eager member has given up its partitions, whereas a cooperative one lists those that it keeps.
+      const [protocol] = request.protocols;
+      const owned = ownedOf(protocol ? decodeOwnedPartitions(protocol.metadata) : null);
+      change(this.#join(clientId, group, request.memberId, "classic", atUs), owned, atUs);
+    } else if (request.api === "consumerGroupHeartbeat") {
+      const member = this.#members.get(`${group} ${request.memberId}`);
+      if (request.memberEpoch < 0) this.#remove(group, request.memberId, "stopped", atUs);
+      else if (member && request.topicPartitions) change(member, request.topicPartitions, atUs);
+    }
+  }
+
+  answered(clientId: string, request: ClientRequest, response: Response, atUs: number): void {
+    if (!("errorCode" in response) || response.errorCode !== 0) return;
+    if (request.api === "syncGroup" && response.api === "syncGroup") {
+      const member = this.#join(clientId, request.groupId, request.memberId, "classic", atUs);
+      change(member, ownedOf(decodeAssignment(response.assignment)), atUs);
+    } else if (request.api === "consumerGroupHeartbeat" && response.api === request.api) {
+      const memberId = response.memberId ?? request.memberId;
+      if (request.memberEpoch >= 0)
+        this.#join(clientId, request.groupId, memberId, "consumer", atUs);
+    }
+  }
+
+  /** A member that falls silent is removed by its coordinator. */
+  observe(event: WorldEvent["event"], atUs: number): void {
+    if (event.kind === "groupRebalanceBegan" || event.kind === "groupEpochBumped") {
+      if (event.reason === "sessionEnded" || event.reason === "memberFenced")
+        this.#remove(event.groupId, event.memberId, "removed", atUs);
+    } else if (event.kind === "groupGenerationFormed" || event.kind === "groupEmptied") {
+      const remaining = event.kind === "groupEmptied" ? [] : event.memberIds;
+      for (const { group, memberId } of this.#members.values()) {
+        if (group === event.groupId && !remaining.includes(memberId))
+          this.#remove(group, memberId, "removed", atUs);
+      }
+    }
+  }
+
+  views(nameOf: (topic: string, topicId: string) => string): readonly ExternalMemberView[] {
+    return [...this.#former, ...this.#members.values()].map((member) => ({
+      ...member,
+      changes: member.changes.map(({ owned, ...rest }) => ({
+        ...rest,
+        topics: owned.map(({ topic = "", topicId = "", partitions }) => ({
+          topic: nameOf(topic, topicId),
+          partitions,
+        })),
+      })),
+    }));
+  }
+
+  #join(
+    clientId: string,
+    group: string,
+    memberId: string,
+    protocol: Member["protocol"],
+    atUs: number,
+  ): Member {
+    const known = this.#members.get(`${group} ${memberId}`);
+    if (known !== undefined) return known;
+    const count = (this.#counts.get(`${group} ${clientId}`) ?? 0) + 1;
+    this.#counts.set(`${group} ${clientId}`, count);
+    const name = count === 1 ? clientId : `${clientId} #${count}`;
+    const changes: Change[] = [{ atUs, cause: "started", owned: [] }];
+    const member = { name, clientId, group, memberId, protocol, changes };
+    this.#members.set(`${group} ${memberId}`, member);
+    return member;
+  }
+
+  #remove(group: string, memberId: string, cause: Change["cause"], atUs: number): void {
+    const member = this.#members.get(`${group} ${memberId}`);
+    if (member === undefined) return;
+    member.changes.push({ atUs, cause, owned: [] });
+    this.#members.delete(`${group} ${memberId}`);
+    this.#former = [...this.#former, member].slice(-FORMER_MEMBERS_MAX);
+  }
+}
+
+function change({ changes }: Member, owned: readonly Owned[], atUs: number): void {
+  if (JSON.stringify(owned) === JSON.stringify(changes.at(-1)?.owned)) return;
+  changes.push({ atUs, cause: "rebalanced", owned });
+  if (changes.length > CHANGES_MAX) changes.shift();
+}
+
+const ownedOf = (assignment: Assignment | null): readonly Owned[] =>
+  Array.from(assignment ?? [], ([topic, partitions]) => ({ topic, partitions }));
