@@ -3,8 +3,7 @@ import { useRef } from "react";
 import type { ReactNode } from "react";
 import { useMotion } from "../../shared/hooks/useMotion.ts";
 import { Arrow } from "../marks/Arrow.tsx";
-import { Label } from "../marks/Label.tsx";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
+import { Fitting, Label } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import type { Column } from "./diskLayout.ts";
 import type { Call } from "./diskRow.ts";
@@ -27,19 +26,31 @@ export function CallArrow({ call, from, to, y, write }: CallArrowProps): ReactNo
   const middle = (left + to.x) / 2;
   const [start, end] = [left + small * 0.7, to.x - small * 0.7];
   const isCode = name !== "writeback";
-  const size = textWidth(name, text, { isCode }) <= room - 8 ? text : small;
   const offset = small * 0.75 + 9;
   return (
     <g>
-      <Label x={middle} y={y - offset} anchor="middle" size={size} isCode={isCode}>
+      <Label
+        x={middle}
+        y={y - offset}
+        anchor="middle"
+        size={room >= 7 * small ? text : small}
+        isCode={isCode}
+      >
         {name}
       </Label>
       <Arrow from={[start, y]} to={[end, y]} look={look === "running" ? "dotted" : look} />
       {look === "running" && write !== null ? (
         <Progress write={write} d={`M${start} ${y}H${end - 3}`} />
       ) : null}
-      <Label x={middle} y={y + offset} anchor="middle" size={small} tone={tone}>
-        {firstFitting(status, room, small) || status.at(-1)}
+      <Label
+        x={middle}
+        y={y + offset}
+        anchor="middle"
+        width={room + small}
+        size={small}
+        tone={tone}
+      >
+        <Fitting texts={status} />
       </Label>
     </g>
   );

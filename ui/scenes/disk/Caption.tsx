@@ -1,8 +1,6 @@
 import type { ReactNode } from "react";
 import { Bracket } from "../marks/Bracket.tsx";
-import { Label, Span } from "../marks/Label.tsx";
-import { toneClass } from "../marks/paint.ts";
-import { firstFitting, textWidth, STRONG } from "../marks/textWidth.ts";
+import { Fitting, Label, Span } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import type { DiskLayout } from "./diskLayout.ts";
 import type { DiskRow } from "./diskRow.ts";
@@ -11,7 +9,7 @@ interface CaptionProps extends Pick<DiskRow, "wipe" | "verdict"> {
   /** The top of the row below. */
   readonly y: number;
   readonly layout: DiskLayout;
-  /** "Earlier" or "Now", if the scene shows both. */
+  /** Names the row, such as "Earlier" or "Now". */
   readonly when: string | null;
 }
 
@@ -32,19 +30,27 @@ export function Caption({ wipe, verdict, y, layout, when }: CaptionProps): React
   const lineY = y - small * (isRoomy ? 2.4 : 1.45);
   const [titleSize, verdictSize] = isRoomy ? [large * 1.18, large] : [text, text];
   const [title, rest] = wipe === null ? (["", []] as const) : WIPES[wipe];
-  const used = textWidth(title, titleSize, STRONG) + 3 * small;
-  const outcome = firstFitting([verdict?.text ?? ""], right - left - used, verdictSize, STRONG);
-  const outcomeX = right - textWidth(outcome, verdictSize, STRONG);
-  const room = outcomeX - left - used;
-  const prefix = when === null ? "" : firstFitting([title === "" ? when : `${when}: `], room, text);
+  const prefix = when === null ? [] : [title === "" ? when : `${when}: `, ""];
   return (
     <g>
-      <Label x={left} y={lineY} tone="bad">
-        <Span tone="quiet">{prefix}</Span>
-        <Span size={titleSize} isStrong>
-          {title}
-        </Span>
-        {memory === null ? "" : firstFitting(rest, room - textWidth(prefix, text), text)}
+      <Label x={left} y={lineY} width={right - left} tone="bad" className="disk-caption">
+        <span>
+          <Span tone="quiet">
+            <Fitting texts={prefix} />
+          </Span>
+          <Span size={titleSize} isStrong>
+            {title}
+          </Span>
+          {memory === null ? null : <Fitting texts={[...rest, ""]} />}
+        </span>
+        {verdict === null ? null : (
+          <Span size={verdictSize} tone={verdict.tone} isStrong>
+            <svg viewBox="-8 -8 16 16" aria-hidden="true">
+              <path className="mark-stroke w25" d={SIGNS[verdict.tone]} />
+            </svg>
+            {verdict.text}
+          </Span>
+        )}
       </Label>
       {wipe === null || last === null ? null : (
         <g className="mark-appears">
@@ -57,18 +63,6 @@ export function Caption({ wipe, verdict, y, layout, when }: CaptionProps): React
             tip={isRoomy ? 7 : 4}
             mark="wiped"
           />
-        </g>
-      )}
-      {verdict === null || outcome === "" ? null : (
-        <g key={outcome} className={`mark-appears ${toneClass(verdict.tone)}`}>
-          <path
-            className="mark-stroke w25"
-            transform={`translate(${outcomeX - verdictSize} ${lineY}) scale(${verdictSize / 16})`}
-            d={SIGNS[verdict.tone]}
-          />
-          <Label x={outcomeX} y={lineY} size={verdictSize} isStrong>
-            {outcome}
-          </Label>
         </g>
       )}
     </g>

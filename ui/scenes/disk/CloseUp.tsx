@@ -1,9 +1,9 @@
 import { capitalize } from "@chronik/core/base";
 import type { DamageView } from "@chronik/core/view";
+import { scaleLinear } from "d3-scale";
 import type { ReactNode } from "react";
 import { Cell } from "../marks/Cell.tsx";
 import { Label, Span } from "../marks/Label.tsx";
-import { firstFitting } from "../marks/textWidth.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import { MARGIN } from "./diskLayout.ts";
 import type { Band } from "./diskLayout.ts";
@@ -36,7 +36,7 @@ export function CloseUp({ damage, name, band, isRoomy }: CloseUpProps): ReactNod
   const height = band.y + band.height - top;
   const pad = small * (isRoomy ? 1.4 : 0.5);
   const width = boxWidth - 2 * (MARGIN + pad);
-  const xOf = (byte: number): number => MARGIN + pad + (width * byte) / Math.max(1, sizeBytes);
+  const xOf = scaleLinear([0, Math.max(1, sizeBytes)], [MARGIN + pad, MARGIN + pad + width]);
   const headerEnd = Math.min(headerBytes, foundBytes);
   const isGone = kind === "truncated";
   const parts = [
@@ -85,7 +85,6 @@ export function CloseUp({ damage, name, band, isRoomy }: CloseUpProps): ReactNod
       {parts.map(({ from, to, look, hue, texts }) => {
         const partWidth = xOf(to) - xOf(from) - 3;
         if (partWidth <= 0) return null;
-        const label = firstFitting(texts, partWidth - 6, text, { isStrong: true });
         return (
           <Cell
             key={from}
@@ -94,7 +93,7 @@ export function CloseUp({ damage, name, band, isRoomy }: CloseUpProps): ReactNod
             {...bar}
             look={look}
             hue={hue}
-            text={label}
+            text={[...texts, ""]}
             textSize={text}
           />
         );

@@ -7,18 +7,20 @@ import { useDetails } from "../../shared/hooks/useDetails.ts";
 import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
 import { Drawing } from "../marks/Drawing.tsx";
+import { EmptyScene } from "../marks/EmptyScene.tsx";
 import { Label } from "../marks/Label.tsx";
 import { runningText } from "../partition/producerPicture.ts";
 import type { SceneProps } from "../scene.ts";
-import { useSceneBox } from "../sceneBox.ts";
+import { SceneBoxContext, useSceneBox } from "../sceneBox.ts";
 import { Caption } from "./Caption.tsx";
 import { CloseUp } from "./CloseUp.tsx";
+import { DiskContents } from "./DiskContents.tsx";
 import { diskLayout, MARGIN } from "./diskLayout.ts";
 import type { Band, DiskLayout } from "./diskLayout.ts";
 import { diskRow, rowText, sharedCaption } from "./diskRow.ts";
 import type { DiskRow, Item, NodeFacts } from "./diskRow.ts";
 import { Footer } from "./Footer.tsx";
-import { Heading } from "./Heading.tsx";
+import { ColumnNames, Heading } from "./Heading.tsx";
 import { NodeButton, nodeText } from "./NodeButton.tsx";
 import { Row } from "./Row.tsx";
 import type { DiskSpec } from "./spec.ts";
@@ -26,8 +28,36 @@ import type { DiskSpec } from "./spec.ts";
 /** Any further replicas go into the footer. */
 const REPLICA_ROWS_MAX = 3;
 
+/** The path of a node's newest writes and, in the Lab, the contents of its disk. */
+export function DiskScene(props: SceneProps<DiskSpec>): ReactNode {
+  const box = useSceneBox();
+  const name = useView((state) => props.spec.node ?? state.selectedNode);
+  const isLab = useView(({ density }) => density === "lab") && name !== "replicas";
+  const isReal = useView(({ realBrokers }) => realBrokers != null);
+  const pathBox = useMemo(
+    () => ({
+      ...box,
+      height: Math.max(11 * box.small, Math.min(18 * box.small, 0.34 * box.height)),
+    }),
+    [box],
+  );
+  if (isReal) return <EmptyScene words="The page cannot read the disks of real brokers." />;
+  if (!isLab) return <WritePath {...props} isLab={false} />;
+  return (
+    <div className="disk-lab">
+      <div style={{ height: pathBox.height }}>
+        <SceneBoxContext value={pathBox}>
+          <WritePath {...props} isLab />
+        </SceneBoxContext>
+      </div>
+      <DiskContents key={name} node={name} />
+    </div>
+  );
+}
+
 /** Follows the newest writes from process memory through the page cache to the disk. */
-export function DiskScene({ spec, earlier, isAnswerHidden }: SceneProps<DiskSpec>): ReactNode {
+function WritePath(props: SceneProps<DiskSpec> & { readonly isLab: boolean }): ReactNode {
+  const { spec, earlier, isAnswerHidden, isLab } = props;
   const box = useSceneBox();
   const name = useView((state) => spec.node ?? state.selectedNode);
   const partition = useView((state) => partitionOf(spec, state));
@@ -55,7 +85,7 @@ export function DiskScene({ spec, earlier, isAnswerHidden }: SceneProps<DiskSpec
   if (first === undefined) return null;
 
   // The earlier row appears once the node has moved on, unless a close-up takes its place.
-  const damage = isPerReplica ? null : first.damage;
+  const damage = isPerReplica || isLab ? null : first.damage;
   const then = isPerReplica || damage !== null ? undefined : earlier.at(-1)?.world;
   const isOver = then?.nodes[name]?.processSinceUs !== first.node.processSinceUs;
   const past =
@@ -65,17 +95,22 @@ export function DiskScene({ spec, earlier, isAnswerHidden }: SceneProps<DiskSpec
     rowCount: rows.length,
     isPerReplica,
     hasCloseUp: damage !== null,
+    isLab,
   });
+  const subject = `Newest writes to ${partition?.name ?? "the metadata log"}`;
   return (
     <Drawing label={present.map(rowText).join(" ")}>
-      <Heading layout={layout} node={isPerReplica ? null : first.node} partition={partition} />
+      {isLab ? null : (
+        <Heading layout={layout} node={isPerReplica ? null : first.node} partition={partition} />
+      )}
+      <ColumnNames layout={layout} />
       {isPerReplica ? (
         <Caption {...sharedCaption(rows)} y={layout.rows[0]!.y} layout={layout} when={null} />
       ) : null}
       {rows.map((row, at) => {
         const band = layout.rows[at]!;
         const isPresent = present.includes(row);
-        const when = past ? (isPresent ? "Now" : "Earlier") : null;
+        const when = past ? (isPresent ? "Now" : "Earlier") : isLab ? subject : null;
         return (
           <Fragment key={isPresent ? row.node.name : "earlier"}>
             {isPerReplica ? (
@@ -101,14 +136,16 @@ export function DiskScene({ spec, earlier, isAnswerHidden }: SceneProps<DiskSpec
           isRoomy={layout.isRoomy}
         />
       )}
-      <Footer
-        band={layout.footer}
-        partition={partition}
-        sent={sent}
-        running={running}
-        replicas={replicas}
-        others={replicas.filter((one) => !shown.includes(one))}
-      />
+      {isLab ? null : (
+        <Footer
+          band={layout.footer}
+          partition={partition}
+          sent={sent}
+          running={running}
+          replicas={replicas}
+          others={replicas.filter((one) => !shown.includes(one))}
+        />
+      )}
     </Drawing>
   );
 }
@@ -141,13 +178,16 @@ function RowName({ row: { node }, band, layout, partition }: RowNameProps): Reac
 /** A partition with its own Raft group stores its records inside entries, which the scene does not decode. */
 function partitionOf(
   spec: DiskSpec,
-  { world, selectedNode, selectedPartition }: PageState,
+  { world, selectedNode, selectedPartition, density }: PageState,
 ): PartitionView | null {
   const name =
     spec.partition ?? selectedPartition ?? world?.partitionNames.find((one) => !isInternal(one));
   const partition = world?.partitions[name ?? ""];
   if (partition?.mode !== "isr") return null;
   const node = spec.node ?? selectedNode;
+  // In the Lab, the metadata log has more to show than an empty partition.
+  const isEmpty = partition.replicaLogs.every(({ logEndOffset }) => logEndOffset === 0);
+  if (isEmpty && density === "lab" && spec.partition === undefined) return null;
   return node === "replicas" || partition.replicas.includes(node) ? partition : null;
 }
 

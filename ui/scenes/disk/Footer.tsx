@@ -3,14 +3,12 @@ import type { ReactNode } from "react";
 import { Actionable } from "../marks/Actionable.tsx";
 import { Cell } from "../marks/Cell.tsx";
 import { ClientPill } from "../marks/ClientPill.tsx";
-import { Label } from "../marks/Label.tsx";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
+import { Fitting, Label, Span } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import { MARGIN } from "./diskLayout.ts";
 import type { Band } from "./diskLayout.ts";
 import { acknowledgedLabel, acknowledgedTokens, heldToken } from "./diskRow.ts";
-import type { NodeFacts } from "./diskRow.ts";
-import { footerLayout } from "./footerLayout.ts";
+import type { NodeFacts, Token } from "./diskRow.ts";
 import { NodeButton, nodeText } from "./NodeButton.tsx";
 
 interface FooterProps {
@@ -24,6 +22,8 @@ interface FooterProps {
   readonly others: readonly NodeFacts[];
 }
 
+const CELLS_MAX = 4;
+
 /** The records that the producer believes are safe, and the ones that the other replicas hold. */
 export function Footer(props: FooterProps): ReactNode {
   const { band, partition, sent, running, replicas, others } = props;
@@ -33,90 +33,120 @@ export function Footer(props: FooterProps): ReactNode {
     band.height - 2.3 * box.small,
   );
   const y = band.y + band.height - size / 2 - Math.max(MARGIN, band.height - size * 1.6);
-  const pillWidth = textWidth("Producer", box.small, { isStrong: true }) + size * 0.7;
   const acknowledged = partition === null ? [] : acknowledgedTokens(sent, partition.name, replicas);
-  const hasSent = sent.some((record) => record.partition === partition?.name);
-  const producerLabel =
-    box.width < 62 * box.small || acknowledged.length === 0 || partition === null
-      ? `acknowledged${acknowledged.length === 0 ? ": none" : ""}`
-      : acknowledgedLabel(sent, partition.name);
-  const total = running === null ? "" : `${running} in ${partition?.topic}`;
-  const members = [
-    ...(partition === null ? [] : [{ node: null, tokens: acknowledged }]),
-    ...others.map(({ node, path }) => ({ node, tokens: path.items.map(heldToken) })),
-  ];
-  const groups = members.map(({ node, tokens }) => ({
-    markWidth: node === null ? pillWidth : size,
-    label: node === null ? (hasSent ? producerLabel : total) : nodeText(node, partition),
-    cellCount: tokens.length,
-  }));
+  const lost = acknowledged.flatMap(({ look, text }) => (look === "lost" ? text : [])).join(", ");
   const pitch = size * (box.width < 40 * box.small ? 0.9 : 1.12);
-  const placed = footerLayout(groups, box, pitch);
-  const lost = acknowledged.filter(({ look }) => look === "lost").map(({ text }) => text);
-  const lossX = (placed[0]?.cellsX ?? 0) + (placed[0]?.cellCount ?? 0) * pitch + box.small * 0.6;
-  const lossSize = size > 3 * box.small ? box.large * 1.3 : box.text;
-  const loss = firstFitting(
-    [`Acknowledged, but lost: ${lost.join(", ")}`, `lost: ${lost.join(", ")}`, "lost"],
-    (placed[1]?.x ?? box.width) - lossX - MARGIN,
-    lossSize,
-    { isStrong: true },
-  );
+  const pillWidth = 4.6 * box.small + 0.7 * size;
+  // The producer has a larger share, because it has more to say.
+  const share = (box.width - 2 * MARGIN) / (others.length + (partition === null ? 0 : 1.7));
+  const producerWidth = partition === null ? 0 : 1.7 * share;
+  const labels = (): readonly string[] => {
+    if (!sent.some((record) => record.partition === partition?.name))
+      return running === null ? [] : [`${running} in ${partition?.topic}`];
+    if (partition === null || acknowledged.length === 0) return ["acknowledged: none"];
+    return [acknowledgedLabel(sent, partition.name), "acknowledged"];
+  };
+  const line = { y, size, pitch };
   return (
     <g>
       <path className="stroke-hair thin" d={`M${MARGIN} ${band.y}H${box.width - MARGIN}`} />
-      {lost.length === 0 ? null : (
-        <Label x={lossX} y={y} size={lossSize} tone="bad" isStrong>
-          {loss}
-        </Label>
-      )}
-      {placed.map(({ x, markWidth, label, cellCount, cellsX }, at) => {
-        const { node, tokens } = members[at]!;
-        return (
-          <g key={node?.name ?? "producer"}>
-            {node === null ? (
-              <Actionable
-                of="client:c1"
-                label="Producer"
-                x={x - 3}
-                y={y - size / 2 - 3}
-                width={markWidth + 6}
-                height={size + 6}
-                isRound
-              >
-                <ClientPill
-                  x={x + markWidth / 2}
-                  y={y}
-                  width={markWidth}
-                  height={size}
-                  text="Producer"
-                  mark="producer"
-                />
-              </Actionable>
-            ) : (
-              <NodeButton x={x + size / 2} y={y} size={size} node={node} partition={partition} />
+      {partition === null ? null : (
+        <>
+          <Actionable
+            of="client:c1"
+            label="Producer"
+            x={MARGIN - 3}
+            y={y - size / 2 - 3}
+            width={pillWidth + 6}
+            height={size + 6}
+            isRound
+          >
+            <ClientPill
+              x={MARGIN + pillWidth / 2}
+              y={y}
+              width={pillWidth}
+              height={size}
+              text="Producer"
+              mark="producer"
+            />
+          </Actionable>
+          <Holdings
+            {...line}
+            x={MARGIN + pillWidth}
+            width={producerWidth - pillWidth}
+            labels={labels()}
+            tokens={acknowledged}
+          >
+            {lost === "" ? null : (
+              <Span size={size > 3 * box.small ? box.large * 1.3 : box.text} tone="bad" isStrong>
+                <Fitting texts={[`Acknowledged, but lost: ${lost}`, `lost: ${lost}`, "lost", ""]} />
+              </Span>
             )}
-            <Label x={x + markWidth + box.small * 0.6} y={y} tone="quiet">
-              {label}
-            </Label>
-            {tokens
-              .slice(tokens.length - cellCount)
-              .map(({ id, look, text, note, hue, mark }, place) => (
-                <Cell
-                  key={id}
-                  x={cellsX + place * pitch}
-                  y={y - size / 2}
-                  width={pitch - 3}
-                  height={size}
-                  look={look === "damaged" ? "lost" : look}
-                  text={text}
-                  note={note}
-                  hue={hue}
-                  mark={mark}
-                />
-              ))}
+          </Holdings>
+        </>
+      )}
+      {others.map(({ node, path }, at) => {
+        const x = MARGIN + producerWidth + at * share;
+        return (
+          <g key={node.name}>
+            <NodeButton x={x + size / 2} y={y} size={size} node={node} partition={partition} />
+            <Holdings
+              {...line}
+              x={x + size}
+              width={share - size}
+              labels={[nodeText(node, partition)]}
+              tokens={path.items.map(heldToken)}
+            />
           </g>
         );
       })}
     </g>
+  );
+}
+
+interface HoldingsProps {
+  readonly x: number;
+  readonly y: number;
+  readonly width: number;
+  /** The height of a cell. */
+  readonly size: number;
+  readonly pitch: number;
+  readonly labels: readonly string[];
+  readonly tokens: readonly Token[];
+  readonly children?: ReactNode;
+}
+
+/** The newest cells that fit, after a label if there is room for one. */
+function Holdings({
+  x,
+  y,
+  width,
+  size,
+  pitch,
+  labels,
+  tokens,
+  children,
+}: HoldingsProps): ReactNode {
+  const gap = 0.4 * useSceneBox().small;
+  const count = Math.min(CELLS_MAX, Math.floor((width - gap) / pitch));
+  const shown = count < 1 ? [] : tokens.slice(-count);
+  return (
+    <Label x={x + gap} y={y} width={width - gap} tone="quiet" className="disk-holdings">
+      <Fitting texts={[...labels, ""]} />
+      <svg width={Math.max(0, shown.length * pitch - 3)} height={size}>
+        {shown.map(({ id, look, ...cell }, at) => (
+          <Cell
+            key={id}
+            {...cell}
+            x={at * pitch}
+            y={0}
+            width={pitch - 3}
+            height={size}
+            look={look === "damaged" ? "lost" : look}
+          />
+        ))}
+      </svg>
+      {children}
+    </Label>
   );
 }

@@ -1,8 +1,7 @@
 import type { NodeView, PartitionView } from "@chronik/core/view";
 import type { ReactNode } from "react";
 import { conditionText } from "../marks/condition.ts";
-import { Label, Span } from "../marks/Label.tsx";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
+import { Fitting, Label, Line, Span } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import { MARGIN } from "./diskLayout.ts";
 import type { DiskLayout } from "./diskLayout.ts";
@@ -15,10 +14,10 @@ interface HeadingProps {
   readonly partition: PartitionView | null;
 }
 
-/** The scene's subject, and the names of its three places. */
+/** The scene's subject. */
 export function Heading({ layout, node, partition }: HeadingProps): ReactNode {
   const { width, small, text, large } = useSceneBox();
-  const { title, heads, isRoomy } = layout;
+  const { title, isRoomy } = layout;
   const log = partition?.name ?? "the metadata log";
   const size = title.height * (isRoomy ? 0.72 : 0.66);
   const y = node === null ? title.height / 2 : title.height - size / 2 - 4;
@@ -31,51 +30,45 @@ export function Heading({ layout, node, partition }: HeadingProps): ReactNode {
       : node && conditionText(node)
         ? [`, ${role}`]
         : [`, ${role} of ${log}`, `, ${role}`];
-  const titleSize = isRoomy ? large : text;
-  const columns = [
-    [layout.memory, ["Process memory", "Process"], "owned by the broker"],
-    [layout.cache, ["Page cache"], "owned by the kernel"],
-    [layout.disk, ["Disk"], "durable"],
-  ] as const;
-  const headSize = isRoomy ? large * 1.25 : text;
   return (
     <g>
       {node === null ? null : (
         <NodeButton x={MARGIN + size / 2} y={y} size={size} node={node} partition={partition} />
       )}
-      <Label x={x} y={y} size={titleSize} tone="quiet">
+      <Label x={x} y={y} width={width - x} size={isRoomy ? large : text} tone="quiet">
         <Span tone="ink" isStrong>
           {subject}
         </Span>
-        {firstFitting(
-          details,
-          width - x - textWidth(subject, titleSize, { isStrong: true }),
-          titleSize,
-        )}
+        <Fitting texts={[...details, ""]} />
       </Label>
-      {columns.map(([column, names, owner]) => {
-        if (column === null) return null;
-        const middle = column.x + column.width / 2;
-        return (
-          <g key={owner}>
-            <Label
-              x={middle}
-              y={heads.y + heads.height * (isRoomy ? 0.42 : 0.55)}
-              anchor="middle"
-              size={headSize}
-              isStrong
-            >
-              {firstFitting(names, column.width + small, headSize, { isStrong: true }) ||
-                names.at(-1)}
-            </Label>
-            {isRoomy ? (
-              <Label x={middle} y={heads.y + heads.height * 0.8} anchor="middle" tone="quiet">
-                {owner}
-              </Label>
-            ) : null}
-          </g>
-        );
-      })}
     </g>
+  );
+}
+
+/** The names of the three places. */
+export function ColumnNames({ layout }: Pick<HeadingProps, "layout">): ReactNode {
+  const { small, text, large } = useSceneBox();
+  const { heads, isRoomy } = layout;
+  const columns = [
+    [layout.memory, ["Process memory", "Process"], "owned by the broker"],
+    [layout.cache, ["Page cache"], "owned by the kernel"],
+    [layout.disk, ["Disk"], "durable"],
+  ] as const;
+  return columns.map(
+    ([column, names, owner]) =>
+      column && (
+        <Label
+          key={owner}
+          x={column.x + column.width / 2}
+          y={heads.y + heads.height * 0.58}
+          anchor="middle"
+          width={column.width + 2 * small}
+        >
+          <Line size={isRoomy ? large * 1.25 : text} isStrong>
+            <Fitting texts={names} />
+          </Line>
+          {isRoomy ? <Line tone="quiet">{owner}</Line> : null}
+        </Label>
+      ),
   );
 }

@@ -2,8 +2,7 @@ import type { ReactNode } from "react";
 import { Actionable } from "../marks/Actionable.tsx";
 import { Cell } from "../marks/Cell.tsx";
 import { Cylinder } from "../marks/Cylinder.tsx";
-import { Label } from "../marks/Label.tsx";
-import { textWidth, wrapped } from "../marks/textWidth.ts";
+import { Fitting, Label } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import { CallArrow } from "./CallArrow.tsx";
 import { cellRects, trimOf } from "./diskLayout.ts";
@@ -147,20 +146,18 @@ interface WordsProps {
 /** Centers a few words in a place, or omits them if they do not fit. */
 function Words({ rect: { x, y, width, height }, isBad = false, children }: WordsProps): ReactNode {
   const { small } = useSceneBox();
-  const lines = wrapped(children, width - 8, small);
-  const pitch = small * 1.35;
-  if (lines.length * pitch > height || lines.some((line) => textWidth(line, small) > width))
-    return null;
-  return lines.map((line, at) => (
+  return (
     <Label
-      key={line}
       x={x + width / 2}
-      y={y + height / 2 + (at - (lines.length - 1) / 2) * pitch}
+      y={y + height / 2}
       anchor="middle"
+      width={width - 4}
+      height={height}
       size={small}
       tone={isBad ? "bad" : "quiet"}
+      wraps
     >
-      {line}
+      <Fitting texts={[children, ""]} />
     </Label>
-  ));
+  );
 }

@@ -1,6 +1,5 @@
 import type { ReactNode } from "react";
-import { Label } from "../marks/Label.tsx";
-import { firstFitting } from "../marks/textWidth.ts";
+import { Fitting, Label } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import { trimOf } from "./diskLayout.ts";
 import type { Rect } from "./diskLayout.ts";
@@ -27,11 +26,12 @@ export function ProcessWindow({ isWiped, ...rect }: VesselProps): ReactNode {
         <Label
           x={x + small * 0.7}
           y={y + bar / 2}
+          width={width - small}
           size={small}
           tone={isWiped ? "bad" : "quiet"}
           isCode
         >
-          {firstFitting(["broker process", "broker"], width - small, small, { isCode: true })}
+          <Fitting texts={["broker process", "broker"]} />
         </Label>
       ) : null}
     </g>

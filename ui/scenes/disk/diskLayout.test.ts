@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { sceneBox } from "../sceneBox.ts";
 import { cellRects, diskLayout } from "./diskLayout.ts";
-import { footerLayout } from "./footerLayout.ts";
 
 const BOXES = [
   sceneBox(968, 715),
@@ -26,15 +25,5 @@ describe.each(BOXES)("the Disk scene at $width x $height", (box) => {
     expect(cells).toHaveLength(2);
     expect(cells[0]!.height).toBeGreaterThan(1.5 * box.small);
     expect(cells[0]!.x).toBeGreaterThan(disk.x);
-  });
-
-  test("keeps the footer of nine replicas inside the box", () => {
-    const groups = Array.from({ length: 9 }, () => ({
-      markWidth: 30,
-      label: "follower",
-      cellCount: 6,
-    }));
-    const last = footerLayout(groups, box, 30).at(-1)!;
-    expect(last.cellsX + last.cellCount * 30).toBeLessThanOrEqual(box.width);
   });
 });

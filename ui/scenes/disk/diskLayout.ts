@@ -22,8 +22,6 @@ export interface DiskLayout {
   readonly memory: Column | null;
   readonly cache: Column;
   readonly disk: Column;
-  /** The height of the caption above a row. Rows of replicas share one. */
-  readonly caption: number;
   readonly rows: readonly Band[];
   /** The close-up of a damaged write. */
   readonly closeUp: Band | null;
@@ -35,6 +33,8 @@ export interface DiskContents {
   /** Each row is another replica, named on its left. Otherwise, each row is another time. */
   readonly isPerReplica: boolean;
   readonly hasCloseUp: boolean;
+  /** In the Lab, the page names the node, and the disk's contents take the footer's place. */
+  readonly isLab?: boolean;
 }
 
 /** Leaves room for strokes and focus rings. */
@@ -43,13 +43,14 @@ export const MARGIN = 4;
 /** All measures are multiples of the smallest text size, so the projector gets the same picture. */
 export function diskLayout(
   box: SceneBox,
-  { rowCount, isPerReplica, hasCloseUp }: DiskContents,
+  { rowCount, isPerReplica, hasCloseUp, isLab = false }: DiskContents,
 ): DiskLayout {
   const em = box.small;
   const isNarrow = box.width < 50 * em;
   const isRoomy = !isNarrow && box.height >= 38 * em;
-  const title = { y: 0, height: (isPerReplica ? 1.8 : isRoomy ? 4 : 2.9) * em };
-  const footerHeight = (isPerReplica && box.height >= 48 * em ? 6.4 : isRoomy ? 4.8 : 3.2) * em;
+  const title = { y: 0, height: (isLab ? 0 : isPerReplica ? 1.8 : isRoomy ? 4 : 2.9) * em };
+  const footerHeight =
+    (isLab ? 0 : isPerReplica && box.height >= 48 * em ? 6.4 : isRoomy ? 4.8 : 3.2) * em;
   const footer = { y: box.height - footerHeight, height: footerHeight };
   const headsHeight = (isRoomy ? 5 : 1.6) * em;
   const caption = (isRoomy ? 3.8 : 2.3) * em;
@@ -70,7 +71,6 @@ export function diskLayout(
     isNarrow,
     title,
     heads,
-    caption,
     rows,
     closeUp,
     footer,

@@ -4,8 +4,8 @@ import { useMotion } from "../../shared/hooks/useMotion.ts";
 import { Actionable } from "../marks/Actionable.tsx";
 import { Cell } from "../marks/Cell.tsx";
 import { ClientPill } from "../marks/ClientPill.tsx";
+import { Fitting, Label } from "../marks/Label.tsx";
 import { toneClass } from "../marks/paint.ts";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
 import { centerOf } from "../partition/layout.ts";
 import type { Area } from "../partition/layout.ts";
 import { Fitted } from "../partition/parts.tsx";
@@ -17,6 +17,8 @@ import type { GroupPicture, Span } from "./groupPicture.ts";
 export const HEAD_EM = 5.8;
 export const LANE_EM = 1.4;
 const BAR_SHARE = 0.86;
+/** The room that an event's label needs on the right of its tick. */
+const EVENT_EM = 6.5;
 
 interface PartProps {
   readonly group: GroupPicture;
@@ -43,7 +45,7 @@ function layoutOf(group: GroupPicture, { x, y, width, height }: Area, em: number
   const bandY = members.y + members.height + 0.3 * em + air;
   const events = { x, y: bandY, width, height: 1.7 * em + air };
   const lanesY = bandY + events.height;
-  const pitch = (y + height - lanesY - 0.2 * em - air / 2) / lanes.length;
+  const pitch = (y + height - lanesY - 0.2 * em - air / 2) / Math.max(1, lanes.length);
   return { lanes, members, events, lanesY, pitch };
 }
 
@@ -53,6 +55,7 @@ export function Group({ group, area, xOf }: PartProps): ReactNode {
   const { x, y, width, height } = area;
   const { lanes, members, events, lanesY, pitch } = layoutOf(group, area, em);
   const statusWidth = Math.min(0.45 * width, 14 * em);
+  const hiddenCount = group.lanes.length - lanes.length;
   return (
     <g role="group" aria-label={`Group ${group.name}`}>
       <Fitted phrase={group.title} x={x} y={y + 0.7 * em} width={width - statusWidth} isStrong />
@@ -73,6 +76,11 @@ export function Group({ group, area, xOf }: PartProps): ReactNode {
         rx={10}
       />
       <Events group={group} area={events} xOf={xOf} />
+      {hiddenCount === 0 ? null : (
+        <Label x={x + 0.5 * em} y={centerOf(events)[1]} tone="quiet">
+          {lanes.length} of {group.lanes.length}
+        </Label>
+      )}
       {lanes.map((lane, at) => (
         <Lane
           key={lane.name}
@@ -107,25 +115,15 @@ function Members({ group, area }: Omit<PartProps, "xOf">): ReactNode {
   const members = group.members.slice(0, Math.floor(area.width / (3.4 * em)));
   const pitch = area.width / Math.max(3, members.length);
   const hasRole = pitch >= 18 * em;
-  return members.map(({ name, note }, at) => {
+  return members.map(({ client, note }, at) => {
     const pill = { ...area, x: area.x + at * pitch, width: (hasRole ? 8.6 : 3) * em };
     const [x, y] = centerOf(pill);
     const indent = pill.width + 0.4 * em;
+    const name = `Consumer ${client}`.trim();
     return (
-      <g key={name} className="mark-appears">
-        <Actionable
-          of={`client:${name}`}
-          label={`Consumer ${name}, ${note.texts[0]}`}
-          {...pill}
-          isRound
-        >
-          <ClientPill
-            {...pill}
-            x={x}
-            y={y}
-            text={hasRole ? `Consumer ${name}` : name}
-            mark="consumer"
-          />
+      <g key={`${client} ${at}`} className="mark-appears">
+        <Actionable of={`client:${client}`} label={`${name}, ${note.texts[0]}`} {...pill} isRound>
+          <ClientPill {...pill} x={x} y={y} text={hasRole ? name : client} mark="consumer" />
         </Actionable>
         <Fitted phrase={note} x={pill.x + indent} y={y} width={pitch - indent} isSmall />
       </g>
@@ -136,14 +134,16 @@ function Members({ group, area }: Omit<PartProps, "xOf">): ReactNode {
 /** A label goes right of its tick, or left of it if the next tick is too close. */
 function Events({ group: { events }, area, xOf }: PartProps): ReactNode {
   const { small } = useSceneBox();
-  const drawn: ReactNode[] = [];
-  let freeX = area.x;
-  for (const [at, { atUs, words }] of events.entries()) {
-    const x = xOf(atUs);
-    const next = events[at + 1];
-    const needed = textWidth(words.texts[0]!, small) + 10;
-    const isRight = x + needed <= (next === undefined ? area.width : xOf(next.atUs));
-    drawn.push(
+  const xs = events.map(({ atUs }) => xOf(atUs));
+  const isRight = (at: number): boolean =>
+    (xs[at + 1] ?? area.width) - (xs[at] ?? -Infinity) >= EVENT_EM * small;
+  return events.map(({ words }, at) => {
+    const x = xs[at]!;
+    const [previous = area.x, next = area.width] = [xs[at - 1], xs[at + 1]];
+    // Two labels that face each other share the gap between their ticks.
+    const right = isRight(at + 1) ? next - x : Math.max(EVENT_EM * small, (next - x) / 2);
+    const taken = at > 0 && isRight(at - 1) ? Math.max(EVENT_EM * small, (x - previous) / 2) : 0;
+    return (
       <g key={at} className={toneClass(words.tone)}>
         <path
           className="mark-stroke"
@@ -152,17 +152,15 @@ function Events({ group: { events }, area, xOf }: PartProps): ReactNode {
         />
         <Fitted
           phrase={words}
-          x={isRight ? x + 5 : x - 5}
+          x={isRight(at) ? x + 5 : x - 5}
           y={centerOf(area)[1]}
-          width={isRight ? needed : x - freeX - 10}
-          anchor={isRight ? "start" : "end"}
+          width={(isRight(at) ? right : x - previous - taken) - 8}
+          anchor={isRight(at) ? "start" : "end"}
           isSmall
         />
-      </g>,
+      </g>
     );
-    freeX = isRight ? x + needed : x;
-  }
-  return drawn;
+  });
 }
 
 function Lane({
@@ -187,21 +185,26 @@ function Lane({
       {spans.map((span, at) => {
         const x = xOf(span.fromUs);
         const width = Math.max(2, xOf(span.toUs) - x - 2);
-        const size = width < 4 * em ? small : em;
-        const text = firstFitting(labelsOf(span), width - 4, size, { isStrong: true });
-        const margin = Math.min(0.5 * em, (width - textWidth(text, size, { isStrong: true })) / 2);
         return (
-          <Cell
-            key={at}
-            {...area}
-            x={x}
-            width={at < spans.length - 1 ? width : Math.max(2, xOf(Infinity) - x - 2)}
-            look={span.reader === null ? "lost" : "solid"}
-            hue="record"
-            text={text}
-            textStart={margin}
-            textSize={size}
-          />
+          <g key={at}>
+            <Cell
+              {...area}
+              x={x}
+              width={at < spans.length - 1 ? width : Math.max(2, xOf(Infinity) - x - 2)}
+              look={span.reader === null ? "lost" : "solid"}
+              hue="record"
+            />
+            <Label
+              x={x + 0.5 * em}
+              y={centerOf(area)[1]}
+              within={[x + 2, x + width - 2]}
+              size={width < 4 * em ? small : em}
+              tone={span.reader === null ? "bad" : "inverse"}
+              isStrong
+            >
+              <Fitting texts={[...labelsOf(span), ""]} />
+            </Label>
+          </g>
         );
       })}
     </g>

@@ -1,5 +1,5 @@
+import { scaleLinear } from "d3-scale";
 import type { ReactNode } from "react";
-import { useDetails } from "../../shared/hooks/useDetails.ts";
 import { useView } from "../../pageContext.ts";
 import { defaultTopic } from "../defaultPartition.ts";
 import { Drawing } from "../marks/Drawing.tsx";
@@ -21,32 +21,24 @@ const GROUP_EM = HEAD_EM + 3 * LANE_EM;
 export function GroupScene({ spec, before }: SceneProps<GroupSpec>): ReactNode {
   const { width, height, text: em, small } = useSceneBox();
   const topic = useView((state) => spec.topic ?? defaultTopic(state));
-  useDetails("drawn", topic);
-  const picture = usePicture((world) => groupsPicture(world, topic ?? "", before?.nowUs ?? null));
-  if (topic === null) return <EmptyScene words="There is no topic yet." />;
+  const focus = spec.group === undefined ? { topic: topic ?? "" } : { group: spec.group };
+  const picture = usePicture((world) => groupsPicture(world, focus, before?.nowUs ?? null));
   if (picture === null || picture.groups.length === 0)
-    return (
-      <EmptyScene
-        words={`No simulated consumer reads ${topic} in a group. Start one in the Clients panel.`}
-      />
-    );
+    return <EmptyScene words={`No consumer group reads ${topic ?? "a topic"} yet.`} />;
   const { fromUs, toUs } = picture;
   const room = height - AXIS_EM * em - MARGIN;
   const groups = picture.groups.slice(0, Math.max(1, Math.floor(room / (GROUP_EM * em))));
   const gap = Math.max(0, Math.min(2.4 * em, (room / groups.length - GROUP_EM * em) / 3));
   const pitch = Math.min(
     (room + gap) / groups.length,
-    (HEAD_EM + 3 + 5 * groups[0]!.lanes.length) * em + gap,
+    (HEAD_EM + 3 + 5 * Math.max(1, groups[0]!.lanes.length)) * em + gap,
   );
   const top = MARGIN + (room + gap - pitch * groups.length) / 2;
   const [left, right] = [(width > 40 * em ? 6.4 : 5.2) * em, width - 0.7 * em];
-  const xOf = (atUs: number): number =>
-    left + ((right - left) * Math.max(0, Math.min(atUs, toUs) - fromUs)) / (toUs - fromUs);
-  const stepUs = 1e6 * Math.ceil((4 * em) / Math.max(1, xOf(fromUs + 1e6) - left));
-  const ticks = Array.from(
-    { length: Math.floor((toUs - fromUs) / stepUs) },
-    (_, at) => fromUs + at * stepUs,
-  );
+  const xOf = scaleLinear([fromUs, toUs], [left, right]).clamp(true);
+  const ticks = xOf
+    .ticks((right - left) / (4.5 * em))
+    .filter((atUs) => atUs % 1e6 === 0 && xOf(atUs) < right - 1.5 * em);
   const axisY = top + pitch * groups.length - gap + 0.9 * em;
   const parts = groups.map((group, at) => ({
     group,
@@ -55,7 +47,7 @@ export function GroupScene({ spec, before }: SceneProps<GroupSpec>): ReactNode {
   }));
   return (
     <>
-      <Drawing label={`The readers of each partition of ${topic} over time`}>
+      <Drawing label={"The reader of each partition over time"}>
         {parts.map((part) => (
           <Group key={part.group.name} {...part} />
         ))}

@@ -1,8 +1,11 @@
-import type { AssignmentView, ClientView, WorldView } from "@chronik/core/view";
+import type { ClientView, ExternalMemberView, GroupView, WorldView } from "@chronik/core/view";
 import { phrase } from "../partition/picture.ts";
 import type { Phrase } from "../partition/picture.ts";
 
-/** The groups that read a topic, over one span of time. */
+/** One group, or the groups that read a topic. */
+export type GroupFocus = { readonly group: string } | { readonly topic: string };
+
+/** Groups over one span of time. */
 export interface GroupsPicture {
   readonly fromUs: number;
   readonly toUs: number;
@@ -13,10 +16,16 @@ export interface GroupPicture {
   readonly name: string;
   readonly title: Phrase;
   readonly status: Phrase;
-  readonly members: readonly { readonly name: string; readonly note: Phrase }[];
-  /** The consumers that started, stopped or crashed. */
+  readonly members: readonly MemberPicture[];
+  /** The consumers that joined or left. */
   readonly events: readonly { readonly atUs: number; readonly words: Phrase }[];
   readonly lanes: readonly { readonly name: string; readonly spans: readonly Span[] }[];
+}
+
+interface MemberPicture {
+  /** For example "c2". External members with the same client id are one client. */
+  readonly client: string;
+  readonly note: Phrase;
 }
 
 /** A period in which a partition has one reader, or none. */
@@ -24,6 +33,15 @@ export interface Span {
   readonly fromUs: number;
   readonly toUs: number;
   readonly reader: string | null;
+}
+
+/** The partitions that a simulated or external member reads from a given time on. */
+interface Change {
+  readonly group: string;
+  readonly member: string;
+  readonly cause: string;
+  readonly atUs: number;
+  readonly topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[];
 }
 
 const SECOND_US = 1_000_000;
@@ -35,55 +53,68 @@ const SPAN_MAX_US = 18 * SECOND_US;
 /** `sinceUs` is when the step opened, or null in the Lab. */
 export function groupsPicture(
   world: WorldView,
-  topic: string,
+  focus: GroupFocus,
   sinceUs: number | null,
 ): GroupsPicture {
-  const changes = (world.assignments ?? []).filter((one) => one.topic === topic);
+  const all = changesOf(world);
+  const readers = (topic: string): Change[] =>
+    all.filter(({ topics }) => topics.some((one) => one.topic === topic));
+  const names = "group" in focus ? [focus.group] : readers(focus.topic).map(({ group }) => group);
+  const changes = all.filter(({ group }) => names.includes(group));
   const nowUs = Math.max(world.nowUs - (world.nowUs % TICK_US), changes.at(-1)?.atUs ?? 0);
   const firstUs = Math.min(nowUs, sinceUs ?? changes[0]?.atUs ?? 0) - LEAD_US;
   const startUs = Math.max(0, firstUs - (firstUs % SECOND_US));
   const toUs = startUs + LEAD_US * Math.max(3, Math.ceil((nowUs - startUs) / LEAD_US));
   const fromUs = Math.max(startUs, toUs - SPAN_MAX_US);
-  const partitions = Object.values(world.partitions).filter(
-    (one) => one.topic === topic && one.name in world.partitionDetails,
-  );
-  const groups = [...new Set(changes.map(({ group }) => group))]
-    .toSorted()
-    .map((name): GroupPicture => {
-      const own = changes.filter(({ group }) => group === name);
-      const consumers = world.clients.filter((one) => one.group === name && one.topic === topic);
-      const view = world.groups.find((one) => one.name === name);
-      const isIncremental =
-        view === undefined ? consumers.some(usesKip848) : view.protocol === "consumer";
-      const [long, short] = isIncremental
-        ? ["Consumer protocol (KIP-848)", "KIP-848"]
-        : ["Classic protocol", "Classic"];
-      const state = view?.state ?? "no coordinator";
-      const lanes = partitions.map((one) => ({
+  const groups = [...new Set(names)].toSorted().map((name): GroupPicture => {
+    const own = changes.filter(({ group }) => group === name);
+    const topics = "topic" in focus ? [focus] : own.flatMap((change) => change.topics);
+    const consumers = world.clients.filter(({ group }) => group === name);
+    const external = world.external?.members.filter(({ group }) => group === name) ?? [];
+    const view = world.groups.find((one) => one.name === name);
+    const isIncremental =
+      view === undefined
+        ? consumers.some(usesKip848) || external.some(({ protocol }) => protocol === "consumer")
+        : view.protocol === "consumer";
+    const [long, short] = isIncremental
+      ? ["Consumer protocol (KIP-848)", "KIP-848"]
+      : ["Classic protocol", "Classic"];
+    const state = view?.state ?? "no coordinator";
+    const lanes = Object.values(world.partitions)
+      .filter(({ topic }) => topics.some((one) => one.topic === topic))
+      .map((one) => ({
         name: one.name,
-        spans: spansOf(own, one.partition, nowUs).filter((span) => span.toUs > fromUs),
+        spans: spansOf(own, one, nowUs).filter((span) => span.toUs > fromUs),
       }));
-      return {
-        name,
-        title: phrase("ink", `${long}: group “${name}”`, `${short}: “${name}”`, short),
-        status: state === "stable" ? pausesOf(lanes) : phrase("warn", state),
-        members: consumers.map((one) => ({
-          name: one.name,
-          note: memberNote(one, own, isIncremental),
-        })),
-        events: own.flatMap(({ client, cause, atUs }) =>
-          cause === "rebalanced" || atUs < fromUs
-            ? []
-            : { atUs, words: phrase(cause === "crashed" ? "bad" : "ink", `c${client} ${cause}`) },
-        ),
-        lanes,
-      };
-    });
-  return {
-    fromUs,
-    toUs,
-    groups: groups.filter(({ members, events }) => members.length + events.length > 0),
-  };
+    const members = [
+      ...consumers.map((one) => simulatedMember(one, own, isIncremental)),
+      ...external.flatMap((one) => externalMember(one, world.clients) ?? []),
+    ];
+    return {
+      name,
+      title: phrase("ink", `${long}: group “${name}”`, `${short}: “${name}”`, short),
+      status: state === "stable" ? pausesOf(lanes) : phrase("warn", state),
+      members: own.length === 0 ? reportedMembers(view) : members,
+      events: own.flatMap(({ member, cause, atUs }) => {
+        const tone = cause === "crashed" || cause === "removed" ? "bad" : "ink";
+        const words = phrase(tone, `${member} ${cause}`, cause);
+        return cause === "rebalanced" || atUs < fromUs ? [] : { atUs, words };
+      }),
+      lanes,
+    };
+  });
+  const isShown = ({ members, events }: GroupPicture): boolean =>
+    "group" in focus || members.length + events.length > 0;
+  return { fromUs, toUs, groups: groups.filter(isShown) };
+}
+
+function changesOf({ assignments = [], external }: WorldView): readonly Change[] {
+  return [
+    ...assignments.map((one) => ({ ...one, member: `c${one.client}`, topics: [one] })),
+    ...(external?.members ?? []).flatMap(({ group, name, changes }) =>
+      changes.map((change) => ({ ...change, group, member: name })),
+    ),
+  ].toSorted((one, other) => one.atUs - other.atUs);
 }
 
 const usesKip848 = ({ groupProtocol }: ClientView): boolean => groupProtocol === "consumer";
@@ -96,26 +127,60 @@ function pausesOf(lanes: GroupPicture["lanes"]): Phrase {
     : phrase("bad", `pauses in ${share} partitions`, `pauses in ${share}`);
 }
 
-function memberNote(
+function simulatedMember(
   consumer: ClientView,
-  changes: readonly AssignmentView[],
+  changes: readonly Change[],
   isIncremental: boolean,
-): Phrase {
-  const count = changes.findLast(({ client }) => client === consumer.id)?.partitions.length ?? 0;
-  if (consumer.isStopping) return phrase("warn", "leaving");
-  if (isIncremental && !usesKip848(consumer)) return phrase("warn", "still classic", "classic");
-  if (consumer.state === "failed") return phrase("bad", "failed");
-  if (count === 0) return phrase("warn", consumer.state === "stable" ? "idle" : "waiting");
-  return phrase("quiet", `reads ${count} ${count === 1 ? "partition" : "partitions"}`, "reading");
+): MemberPicture {
+  const { name: client, isStopping, state } = consumer;
+  const count = countOf(changes.findLast(({ member }) => member === client));
+  const saying = (note: Phrase): MemberPicture => ({ client, note });
+  if (isStopping) return saying(phrase("warn", "leaving"));
+  if (isIncremental && !usesKip848(consumer))
+    return saying(phrase("warn", "still classic", "classic"));
+  if (state === "failed") return saying(phrase("bad", "failed"));
+  if (count === 0) return saying(phrase("warn", state === "stable" ? "idle" : "waiting"));
+  return saying(phrase("quiet", readsText(count), "reading"));
 }
 
+/** Null once the member has left. One that has merely disconnected keeps its partitions until its session expires. */
+function externalMember(
+  { name, clientId, changes }: ExternalMemberView,
+  clients: readonly ClientView[],
+): MemberPicture | null {
+  const last = changes.at(-1);
+  if (last?.cause === "stopped" || last?.cause === "removed") return null;
+  const client = clients.find(({ kind, what }) => kind === "guest" && what === clientId)?.name;
+  if (client === undefined)
+    return { client: "", note: phrase("bad", `${name} disconnected`, name) };
+  return { client, note: phrase("quiet", `${name} ${readsText(countOf(last))}`, name) };
+}
+
+/** Broker processes report a group's members, but not their history. */
+const reportedMembers = (view: GroupView | undefined): readonly MemberPicture[] =>
+  (view?.members ?? []).map(({ id, clientId = id, assignment }) => ({
+    client: "",
+    note: phrase("quiet", `${clientId} ${readsText(assignment?.length ?? 0)}`, clientId),
+  }));
+
+const countOf = (change: Pick<Change, "topics"> | undefined): number =>
+  change?.topics.flatMap(({ partitions }) => partitions).length ?? 0;
+
+const readsText = (count: number): string =>
+  `reads ${count} ${count === 1 ? "partition" : "partitions"}`;
+
 /** An expelled member may not know it yet, so the reader is the one that got the partition last. */
-function spansOf(changes: readonly AssignmentView[], partition: number, nowUs: number): Span[] {
+function spansOf(
+  changes: readonly Change[],
+  { topic, partition }: { readonly topic: string; readonly partition: number },
+  nowUs: number,
+): Span[] {
   const readers = new Set<string>();
   const starts: Omit<Span, "toUs">[] = [];
-  for (const { client, partitions, atUs } of changes) {
-    if (partitions.includes(partition)) readers.add(`c${client}`);
-    else readers.delete(`c${client}`);
+  for (const { member, topics, atUs } of changes) {
+    if (topics.some((one) => one.topic === topic && one.partitions.includes(partition)))
+      readers.add(member);
+    else readers.delete(member);
     const reader = [...readers].at(-1) ?? null;
     if (reader !== (starts.at(-1)?.reader ?? null)) starts.push({ fromUs: atUs, reader });
   }

@@ -1,6 +1,8 @@
-/** Selects what the Group scene draws: a timeline of partition owners for each group that reads a topic. */
+/** Selects what the Group scene draws: a timeline of partition owners for one group, or for each group of a topic. */
 export interface GroupSpec {
   readonly kind: "group";
+  /** Draws only this group, with every topic that it reads. */
+  readonly group?: string;
   /** Default: the topic of the selected partition, or the first one. */
   readonly topic?: string;
 }

@@ -1,10 +1,10 @@
 import type { LogRowView } from "@chronik/core/view";
+import { Fragment } from "react";
 import type { ReactNode } from "react";
 import { Arrow } from "../marks/Arrow.tsx";
-import { firstFitting, wrapped } from "../marks/textWidth.ts";
+import { Fitting, Label, Line } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import type { AsideLine } from "./asideLines.ts";
-import { Lines } from "./Lines.tsx";
 import { bottomOf, centerOf } from "./readyLayout.ts";
 import type { ReadyLayout, Rect } from "./readyLayout.ts";
 import type { ReadyPicture } from "./readyPicture.ts";
@@ -17,30 +17,30 @@ interface AsideProps {
 /** Events in order, as cards that end level with the disk. Earlier ones are dropped if they do not fit. */
 export function Aside({ lines, rect }: AsideProps): ReactNode {
   const { small, text, large } = useSceneBox();
-  if (rect === null) return null;
-  const size = rect.height >= 16 * small ? text : small;
-  const x = centerOf(rect)[0];
-  const gap = 1.5 * size;
-  const cards = lines.map(({ title, detail, tone }) => {
-    const titles = wrapped(title, rect.width - small, large, { isStrong: true });
-    const details = wrapped(detail, rect.width - small, size);
-    const [head, body] = [titles.length * 1.25 * large, details.length * 1.25 * size];
-    return { title, tone, titles, details, head, body, height: head + body + size };
-  });
-  return cards.map(({ title, tone, titles, details, head, body, height }, at) => {
-    const y = cards.slice(at).reduce((top, card) => top - card.height - gap, bottomOf(rect) + gap);
-    if (y < rect.y - small) return null;
-    return (
-      <g key={title} className="mark-appears">
-        <rect className={`ready-event is-${tone}`} {...rect} y={y} height={height} rx={8} />
-        <Lines at={[x, y + (size + head) / 2]} lines={titles} size={large} tone={tone} isStrong />
-        <Lines at={[x, y + head + (size + body) / 2]} lines={details} size={size} tone="ink" />
-        {at < cards.length - 1 ? (
-          <Arrow from={[x, y + height + 2]} to={[x, y + height + gap - 3]} />
-        ) : null}
-      </g>
-    );
-  });
+  if (rect === null || lines.length === 0) return null;
+  return (
+    <Label
+      x={centerOf(rect)[0]}
+      y={bottomOf(rect)}
+      anchor="middle"
+      edge="bottom"
+      width={rect.width}
+      size={rect.height >= 16 * small ? text : small}
+      wraps
+    >
+      {lines.slice(rect.height >= 13 * small ? 0 : -1).map(({ title, detail, tone }, at) => (
+        <Fragment key={title}>
+          {at === 0 ? null : <Line tone="quiet">↓</Line>}
+          <div className={`ready-event is-${tone}`}>
+            <Line size={large} tone={tone} isStrong>
+              {title}
+            </Line>
+            {detail}
+          </div>
+        </Fragment>
+      ))}
+    </Label>
+  );
 }
 
 interface EntryNamesProps {
@@ -56,13 +56,17 @@ export function EntryNames({ picture: { parts }, log, layout }: EntryNamesProps)
     return null;
   const { staged } = layout.parts.hardState;
   const marks = parts.entries.chips.flatMap(({ mark }) => mark.split(" "));
-  const lines = log.cells
-    .filter(({ index }) => marks.includes(`entry:${index}`))
-    .slice(-2)
-    .map(({ index, label, command }) =>
-      firstFitting([`${index}: ${label ?? command}`], staged.width + small, small),
-    );
-  return <Lines at={centerOf(staged)} lines={lines} size={small} tone="quiet" />;
+  const cells = log.cells.filter(({ index }) => marks.includes(`entry:${index}`)).slice(-2);
+  const [x, y] = centerOf(staged);
+  return (
+    <Label x={x} y={y} anchor="middle" width={staged.width + small} size={small} tone="quiet">
+      {cells.map(({ index, label, command }) => (
+        <Line key={index}>
+          <Fitting texts={[`${index}: ${label ?? command}`, ""]} />
+        </Line>
+      ))}
+    </Label>
+  );
 }
 
 interface DenialReasonProps {
@@ -72,7 +76,7 @@ interface DenialReasonProps {
 
 /** Leads from the vote on disk to the denial that it causes. */
 export function DenialReason({ term, layout }: DenialReasonProps): ReactNode {
-  const { small, text } = useSceneBox();
+  const { small } = useSceneBox();
   const { disk, barrier, parts } = layout;
   const { staged } = parts.persistedMessages;
   const x = centerOf(parts.hardState.card)[0];
@@ -81,13 +85,10 @@ export function DenialReason({ term, layout }: DenialReasonProps): ReactNode {
     <g className="mark-appears">
       <path className="mark-stroke mark-ink" strokeWidth={2} d={`M${x} ${disk.y - 2}V${y}`} />
       <Arrow from={[x, y]} to={[staged.x - 3, y]} tone="ink" />
-      <Lines
-        at={[(disk.x + x - small) / 2, y + small / 2]}
-        lines={["Already voted", `in term ${term}`]}
-        size={text}
-        tone="ink"
-        isStrong
-      />
+      <Label x={(disk.x + x - small) / 2} y={y + small / 2} anchor="middle" isStrong>
+        <Line>Already voted</Line>
+        <Line>in term {term}</Line>
+      </Label>
     </g>
   );
 }

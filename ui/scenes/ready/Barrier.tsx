@@ -1,21 +1,22 @@
 import { useRef } from "react";
 import type { ReactNode } from "react";
-import type { GateView } from "@chronik/core/view";
+import { DISK_FAULTS, DISK_FAULT_TABLE } from "@chronik/core/view";
+import type { GateView, NodeView } from "@chronik/core/view";
+import { useView } from "../../pageContext.ts";
 import { useReadout } from "../../shared/hooks/useMotion.ts";
 import { setText } from "../../shared/setText.ts";
-import { Label } from "../marks/Label.tsx";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
+import { spanText } from "../../shared/timeText.ts";
+import { Fitting, Label, Line } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import { bottomOf, centerOf, rightOf } from "./readyLayout.ts";
-import type { ReadyLayout, Rect } from "./readyLayout.ts";
-import type { Fsync } from "./readyPicture.ts";
+import type { Rect } from "./readyLayout.ts";
+import type { Fsync, ReadyPicture } from "./readyPicture.ts";
 
 interface BarrierProps {
-  readonly fsync: Fsync;
-  /** Whether messages depend on this fsync. */
-  readonly guardsMessages: boolean;
+  readonly node: NodeView;
+  readonly picture: ReadyPicture;
   readonly gate: GateView | null;
-  readonly layout: ReadyLayout;
+  readonly rect: Rect;
 }
 
 const TEXTS: Readonly<Record<Fsync, readonly string[]>> = {
@@ -26,27 +27,34 @@ const TEXTS: Readonly<Record<Fsync, readonly string[]>> = {
   interrupted: ["fsync never finished"],
 };
 
+/** The width of the countdown, in multiples of the text size. */
+const COUNTDOWN_EM = 6;
+
 /** The fsync. It also lies across the way of the messages that depend on it. */
-export function Barrier({ fsync, guardsMessages, gate, layout }: BarrierProps): ReactNode {
+export function Barrier({ node, picture: { fsync, isLab }, gate, rect }: BarrierProps): ReactNode {
   const { small, text, large } = useSceneBox();
-  const rect = guardsMessages ? layout.barrier : layout.openBarrier;
   const [x, y] = centerOf(rect);
   const size = rect.height >= 2.4 * small ? large : text;
-  const timed = fsync === "running" && gate?.state === "writing" ? gate : null;
-  const room = rect.width - 2 * small - (timed === null ? 0 : textWidth("000 ms left", text));
+  const isTimed = fsync === "running" && gate?.state === "writing";
+  const outcome = `fsync ${node.hasDiskLied ? "reported as done" : "done"}`;
+  const detailed =
+    isLab && fsync === "done" && gate?.state === "durable"
+      ? [`${outcome} in ${spanText(gate.endsAtUs - gate.startedAtUs)}`, outcome]
+      : [];
   return (
     <g className={`ready-barrier is-${fsync}`} data-mark="fsync">
       <rect className="mark-body" {...rect} rx={5} />
       <Label
-        x={timed === null ? x : rect.x + small * 0.7}
-        y={timed === null ? y : y - 2}
-        anchor={timed === null ? "middle" : "start"}
+        x={isTimed ? rect.x + small * 0.7 : x}
+        y={isTimed ? y - 2 : y}
+        anchor={isTimed ? "start" : "middle"}
+        width={rect.width - 1.4 * small - (isTimed ? COUNTDOWN_EM * text : 0)}
         size={size}
         isStrong={fsync !== "needless" && fsync !== "pending"}
       >
-        {firstFitting(TEXTS[fsync], room, size, { isStrong: true })}
+        <Fitting texts={[...detailed, ...TEXTS[fsync]]} />
       </Label>
-      {timed === null ? null : <Countdown gate={timed} rect={rect} />}
+      {isTimed ? <Countdown gate={gate} rect={rect} /> : null}
     </g>
   );
 }
@@ -75,5 +83,38 @@ function Countdown({ gate, rect }: { readonly gate: GateView; readonly rect: Rec
         <span ref={left} />
       </Label>
     </>
+  );
+}
+
+interface DiskFaultsProps {
+  readonly node: string;
+  readonly barrier: Rect;
+  /** A leader's messages pass the barrier on its left. */
+  readonly isRight: boolean;
+}
+
+/** Names the disk's faults beside the barrier. */
+export function DiskFaults({ node, barrier, isRight }: DiskFaultsProps): ReactNode {
+  const { small } = useSceneBox();
+  const faults = useView(({ world }) => world?.diskFaults[node]);
+  const names = [
+    ...DISK_FAULTS.filter((fault) => faults?.[fault]).map((one) => DISK_FAULT_TABLE[one].title),
+    ...(faults?.tear ? ["Write will tear"] : []),
+    ...(faults?.failSync ? ["fsync will fail"] : []),
+  ];
+  return (
+    <Label
+      x={isRight ? rightOf(barrier) + small : barrier.x - small}
+      y={centerOf(barrier)[1] - 0.65 * small}
+      anchor={isRight ? "start" : "end"}
+      edge="top"
+      size={small}
+      tone="warn"
+      isStrong
+    >
+      {names.map((name) => (
+        <Line key={name}>{name}</Line>
+      ))}
+    </Label>
   );
 }

@@ -1,11 +1,12 @@
 import type { ReactNode } from "react";
 import type { LogRowView, NodeView } from "@chronik/core/view";
+import { scaleLinear } from "d3-scale";
+import { spanText } from "../../shared/timeText.ts";
 import { Actionable } from "../marks/Actionable.tsx";
 import { conditionOf } from "../marks/condition.ts";
 import { Cylinder } from "../marks/Cylinder.tsx";
-import { Label } from "../marks/Label.tsx";
+import { Fitting, Label, Line } from "../marks/Label.tsx";
 import { RaftNode } from "../marks/RaftNode.tsx";
-import { firstFitting } from "../marks/textWidth.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import { fittedPeers } from "./peers.ts";
 import type { Peer } from "./peers.ts";
@@ -54,7 +55,6 @@ function Peers({ peers, room }: { readonly peers: readonly Peer[]; readonly room
   const heights = fitted.map(({ lines }) => Math.max(2, lines.length));
   const sum = (count: number): number => heights.slice(0, count).reduce((a, b) => a + b, 0);
   const unit = room.height / sum(heights.length);
-  const pitch = Math.min(unit, 1.3 * size);
   const radius = Math.min(1.2 * size, unit * 0.85);
   const left = room.x + 2 * radius + 0.5 * small;
   return fitted.map(({ node, lines, mark }, at) => {
@@ -64,22 +64,50 @@ function Peers({ peers, room }: { readonly peers: readonly Peer[]; readonly room
     return (
       <Actionable key={node.name} of={`node:${node.name}`} label={label} {...area}>
         <NodeMark node={node} x={room.x + radius + 1} y={y} radius={radius} />
-        <g data-mark={mark === "" ? undefined : mark}>
+        <Label
+          x={left}
+          y={y}
+          width={room.x + room.width - left + 4}
+          size={size}
+          className={unit < 1.3 * size ? "ready-tight" : undefined}
+          mark={mark === "" ? undefined : mark}
+        >
           {lines.map((wordings, row) => (
-            <Label
-              key={row}
-              x={left}
-              y={y + (row - (lines.length - 1) / 2) * pitch}
-              size={size}
-              tone={row === 0 ? "ink" : "quiet"}
-            >
-              {firstFitting(wordings, room.x + room.width - left + 4, size)}
-            </Label>
+            <Line key={row} tone={row === 0 ? "ink" : "quiet"}>
+              <Fitting texts={[...wordings, ""]} />
+            </Line>
           ))}
-        </g>
+        </Label>
       </Actionable>
     );
   });
+}
+
+interface SyncTimesProps {
+  readonly timesUs: readonly number[];
+  readonly disk: Rect;
+}
+
+/** The durations of the latest fsyncs, oldest first, which reveal a disk that is slowing down. */
+export function SyncTimes({ timesUs, disk }: SyncTimesProps): ReactNode {
+  const { small } = useSceneBox();
+  if (timesUs.length === 0 || disk.height < 10 * small || disk.width < 19 * small) return null;
+  const slowestUs = Math.max(...timesUs);
+  const heightOf = scaleLinear([0, slowestUs], [1, small]);
+  const [x, y] = [centerOf(disk)[0] + 2 * small, bottomOf(disk) - 1.4 * small];
+  const bars = timesUs.map((us, at) => `M${x + 3.5 * at} ${y}v${-heightOf(us)}`);
+  return (
+    <g
+      className="mark-quiet"
+      role="img"
+      aria-label={`Latest fsyncs: ${timesUs.map(spanText).join(", ")}`}
+    >
+      <Label x={x - small / 2} y={y - small / 2} anchor="end" size={small}>
+        fsyncs ≤ {spanText(slowestUs)}
+      </Label>
+      <path className="stroke-line w25" d={bars.join("")} />
+    </g>
+  );
 }
 
 interface NodeMarkProps {

@@ -1,11 +1,9 @@
 import type { ReactNode } from "react";
 import { Arrow } from "../marks/Arrow.tsx";
-import { Label, Span } from "../marks/Label.tsx";
-import { firstFitting, wrapped } from "../marks/textWidth.ts";
+import { Fitting, Label } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
-import { Lines } from "./Lines.tsx";
 import { bottomOf, centerOf, rightOf } from "./readyLayout.ts";
-import type { Point, ReadyLayout } from "./readyLayout.ts";
+import type { ReadyLayout } from "./readyLayout.ts";
 import { PART_NAMES } from "./readyPicture.ts";
 import type { PartName, ReadyPicture } from "./readyPicture.ts";
 
@@ -28,25 +26,15 @@ export function Parts(props: PartsProps & { readonly isRouteHidden: boolean }): 
         rx={10}
         data-mark="ready"
       />
-      {isWide ? (
-        <Label
-          x={ready.x + small}
-          y={(ready.y + parts.messages.card.y) / 2}
-          tone={picture.isWiped ? "bad" : "quiet"}
-        >
-          <Span tone="ink" isStrong>
-            Ready:
-          </Span>{" "}
-          {picture.heading}
-        </Label>
-      ) : null}
       {PART_NAMES.map((name) => {
         const { card, slot, name: at } = parts[name];
         const isEmpty = picture.parts[name].chips.length === 0;
         const isReplaced = !isWide && cache !== null && /^(entries|hardState)$/.test(name);
         const [x, y] = centerOf(slot);
+        const contents = picture.parts[name].text || "empty";
         return (
-          <g key={name}>
+          <g key={name} role="img" aria-label={`${name}: ${contents}`}>
+            {picture.isLab ? <title>{contents}</title> : null}
             {isReplaced ? null : <rect className="fill-stage" {...card} rx={6} />}
             {at === null || isReplaced ? null : (
               <Label x={at[0]} y={at[1]} anchor="middle" size={small} isCode isStrong>
@@ -54,8 +42,15 @@ export function Parts(props: PartsProps & { readonly isRouteHidden: boolean }): 
               </Label>
             )}
             {isEmpty && !isReplaced ? (
-              <Label x={x} y={y} anchor="middle" tone="quiet" size={isWide ? text : small}>
-                {at === null ? firstFitting([`no ${name}`, "empty"], slot.width, small) : "empty"}
+              <Label
+                x={x}
+                y={y}
+                anchor="middle"
+                width={slot.width}
+                tone="quiet"
+                size={isWide ? text : small}
+              >
+                {at === null ? <Fitting texts={[`no ${name}`, "empty"]} /> : "empty"}
               </Label>
             ) : null}
             {isEmpty ? null : isWide && isRouteHidden && name === "persistedMessages" ? (
@@ -119,18 +114,26 @@ function PageCache(props: PartsProps & { readonly words: readonly string[] }): R
   const { words, picture, layout } = props;
   const { small, text } = useSceneBox();
   const tone = picture.fsync === "running" ? "quiet" : "bad";
-  if (!layout.isWide) {
-    const at: Point = [centerOf(layout.ready)[0], layout.parts.entries.card.y + 0.8 * small];
-    const lines = [firstFitting(words, layout.ready.width, small)];
-    return <Lines at={at} lines={lines} size={small} tone={tone} mark="page-cache" />;
-  }
   const free = (["hardState", "entries", "messages"] as const).find(
     (name) => picture.parts[name].chips.length === 0,
   );
-  if (free === undefined) return null;
-  const { staged } = layout.parts[free];
-  const isTall = staged.height >= 3.6 * text;
-  const size = isTall ? text : small;
-  const lines = wrapped(words.at(isTall ? 0 : -1) ?? "", staged.width, size);
-  return <Lines at={centerOf(staged)} lines={lines} size={size} tone={tone} mark="page-cache" />;
+  const { ready, parts, isWide } = layout;
+  const names = { ...ready, y: parts.entries.card.y, height: 1.6 * small };
+  const area = isWide ? free && parts[free].staged : names;
+  if (area === undefined) return null;
+  const [x, y] = centerOf(area);
+  return (
+    <Label
+      {...area}
+      x={x}
+      y={y}
+      anchor="middle"
+      size={area.height >= 4 * text ? text : small}
+      tone={tone}
+      mark="page-cache"
+      wraps={isWide}
+    >
+      <Fitting texts={words} />
+    </Label>
+  );
 }

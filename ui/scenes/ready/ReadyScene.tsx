@@ -1,23 +1,23 @@
 import { useMemo } from "react";
 import type { ReactNode } from "react";
-import type { NodeView } from "@chronik/core/view";
+import type { NodeView, ReadyView } from "@chronik/core/view";
+import { WhyButton } from "../../controls/WhyButton.tsx";
 import { useView } from "../../pageContext.ts";
 import { Actionable } from "../marks/Actionable.tsx";
 import { Drawing } from "../marks/Drawing.tsx";
-import { Label, Span } from "../marks/Label.tsx";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
+import { Fitting, Label, Span } from "../marks/Label.tsx";
 import type { SceneProps } from "../scene.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import { Aside, DenialReason, EntryNames } from "./Aside.tsx";
 import { asideLines, recoveredSince } from "./asideLines.ts";
-import { Barrier } from "./Barrier.tsx";
+import { Barrier, DiskFaults } from "./Barrier.tsx";
 import { ChipMark } from "./ChipMark.tsx";
-import { Destinations, NodeMark } from "./Destinations.tsx";
+import { Destinations, NodeMark, SyncTimes } from "./Destinations.tsx";
 import { Parts } from "./Parts.tsx";
 import { askingNodes, peersOf } from "./peers.ts";
-import { placeChips } from "./placeChips.ts";
-import { readyLayout, rightOf } from "./readyLayout.ts";
-import type { Rect } from "./readyLayout.ts";
+import { hasTray, placeChips } from "./placeChips.ts";
+import { centerOf, readyLayout, rightOf } from "./readyLayout.ts";
+import type { ReadyLayout, Rect } from "./readyLayout.ts";
 import { isDenial, isLeading, readyPicture } from "./readyPicture.ts";
 import type { ReadyPicture } from "./readyPicture.ts";
 import type { ReadySpec } from "./spec.ts";
@@ -33,15 +33,15 @@ export function ReadyScene({ spec, before, isAnswerHidden }: SceneProps<ReadySpe
   const logs = useView((state) => state.world?.logs);
   // A string, because a selector must not return a new array.
   const asking = useView(({ world }) => (world === null ? "" : askingNodes(name, world).join()));
-  const leader = useView(({ density }) => (density === "lab" ? "controller" : "leader"));
+  const isLab = useView(({ density }) => density === "lab");
   const [node, log] = [nodes?.[name], logs?.[name]];
   const [early, , late] = ((ready?.interrupted ?? ready)?.stages ?? []).map(
     ({ items }) => items.length > 0,
   );
   const sendsEarly = early === true || (node?.role === "leader" && late !== true);
-  const layout = useMemo(() => readyLayout(box, sendsEarly), [box, sendsEarly]);
+  const layout = useMemo(() => readyLayout(box, sendsEarly, isLab), [box, sendsEarly, isLab]);
   if (!ready || !nodes || !logs || !node || !log) return null;
-  const picture = readyPicture(node, ready, log.lastIndex, leader);
+  const picture = readyPicture(node, ready, log, isLab);
   const isRouteHidden = isAnswerHidden && picture.fsync === "pending";
   const chips = placeChips({ picture, log, durableVote: ready.durableVote }, layout, box.small);
   const recovered = recoveredSince(before, node);
@@ -50,37 +50,56 @@ export function ReadyScene({ spec, before, isAnswerHidden }: SceneProps<ReadySpe
     picture.fsync !== "needless" &&
     picture.parts.persistedMessages.chips.length > 0;
   const isVoteTaken = isDenial(picture) && log.history?.vote?.refusal === "alreadyVoted";
+  const barrier = guardsMessages ? layout.barrier : layout.openBarrier;
+  const { staged } = layout.parts.persistedMessages;
   return (
     <Drawing label={`The Ready loop of ${name}`}>
-      <Title
-        node={node}
-        picture={recovered === null ? picture : restarted(picture)}
-        rect={layout.title}
+      {isLab ? null : (
+        <Title
+          node={node}
+          picture={recovered === null ? picture : restarted(picture)}
+          rect={layout.title}
+        />
+      )}
+      <Steps
+        node={name}
+        steps={picture.steps}
+        loop={(isLab ? waitingText(ready) : null) ?? "next Ready"}
+        isLab={isLab}
+        layout={layout}
       />
-      <Steps node={name} steps={picture.steps} layout={layout} />
       <Parts isRouteHidden={isRouteHidden} picture={picture} layout={layout} />
+      <Heading ready={ready} picture={picture} layout={layout} />
       {isVoteTaken && picture.fsync === "needless" && layout.isWide && !sendsEarly ? (
         <DenialReason term={node.term} layout={layout} />
       ) : (
-        <Barrier
-          fsync={picture.fsync}
-          guardsMessages={guardsMessages}
-          gate={ready.gate}
-          layout={layout}
-        />
+        <Barrier node={node} picture={picture} gate={ready.gate} rect={barrier} />
       )}
       <EntryNames picture={picture} log={log} layout={layout} />
       <Aside lines={asideLines(node, log, recovered)} rect={layout.aside} />
       <Destinations
         log={log}
-        peers={peersOf(node, ready, { nodes, logs }, asking.split(","), leader)}
+        peers={peersOf(node, ready, { nodes, logs }, asking.split(","), isLab)}
         layout={layout}
       />
-      <Tray
-        count={picture.waiting.length}
-        isPanic={spec.showsPanic === true && picture.wouldPanic}
-        layout={layout}
-      />
+      {isLab && layout.isWide ? (
+        <>
+          <DiskFaults node={name} barrier={barrier} isRight={sendsEarly} />
+          <SyncTimes timesUs={ready.syncHistoryUs} disk={layout.disk} />
+          {guardsMessages && picture.parts.persistedMessages.progress === "staged" ? (
+            <Label x={rightOf(staged) + box.small} y={centerOf(staged)[1]} tone="ok" isStrong>
+              held
+            </Label>
+          ) : null}
+        </>
+      ) : null}
+      {hasTray(picture, layout) ? (
+        <Tray
+          count={picture.waiting.length}
+          isPanic={spec.showsPanic === true && picture.wouldPanic}
+          layout={layout}
+        />
+      ) : null}
       {chips.map((chip) => (
         <ChipMark key={chip.key} chip={chip} />
       ))}
@@ -92,6 +111,52 @@ const restarted = (picture: ReadyPicture): ReadyPicture =>
   picture.status.length > 0
     ? picture
     : { ...picture, status: ["restarted after a crash", "restarted"] };
+
+function waitingText({ waitingEntries: entries, waitingMessages }: ReadyView): string | null {
+  const messages = waitingMessages.length;
+  const counts = [
+    ...(entries === 0 ? [] : [`${entries} ${entries === 1 ? "entry" : "entries"}`]),
+    ...(messages === 0 ? [] : [`${messages} ${messages === 1 ? "message" : "messages"}`]),
+  ];
+  const verb = entries + messages === 1 ? "waits" : "wait";
+  return counts.length === 0 ? null : `${counts.join(" and ")} ${verb} for the next Ready`;
+}
+
+interface HeadingProps {
+  readonly ready: ReadyView;
+  readonly picture: ReadyPicture;
+  readonly layout: ReadyLayout;
+}
+
+/** In a narrow box, the heading fits only in the Lab, where it takes the title's place. */
+function Heading({ ready, picture: { heading, isLab, isWiped }, layout }: HeadingProps): ReactNode {
+  const { small } = useSceneBox();
+  const { isWide, title, ready: box, parts } = layout;
+  if (!isWide && !isLab) return null;
+  const entry = ready.stages.flatMap(({ items }) => items).findLast(({ kind }) => kind === "entry");
+  const y = isWide ? (box.y + parts.messages.card.y) / 2 : centerOf(title)[1];
+  return (
+    <g className="offers-why">
+      <Label
+        x={isWide ? box.x + small : title.x}
+        y={y}
+        width={isWide ? box.width - 7 * small : title.width}
+        tone={isWiped ? "bad" : "quiet"}
+        wraps={!isWide}
+      >
+        <Span tone="ink" isStrong>
+          Ready{isLab && ready.number > 0 ? ` ${ready.number}` : ""}:
+        </Span>{" "}
+        {heading}
+      </Label>
+      {isLab && isWide && entry !== undefined ? (
+        <Label x={rightOf(box) - small / 2} y={y} anchor="end">
+          <WhyButton subject={`entry:${entry.index}`} fact={`The state of entry ${entry.index}`} />
+        </Label>
+      ) : null}
+    </g>
+  );
+}
 
 interface TitleProps {
   readonly node: NodeView;
@@ -105,46 +170,42 @@ function Title({ node, picture, rect }: TitleProps): ReactNode {
   const radius = 0.95 * small;
   const y = rect.y + 1.5 * small;
   const left = rect.x + 2 * radius + 0.8 * small;
-  const start = `Inside ${node.name}`;
-  const status = firstFitting(picture.status, rect.width * 0.4, text, { isStrong: true });
-  const room = rightOf(rect) - left - textWidth(status, text, { isStrong: true }) - small;
-  const roles = picture.role.map((role) => `${start}, ${role}`);
-  const whole = firstFitting(roles, room, size) || start;
-  // The shortest wording of a role leaves out the term.
-  const showsTerm = node.membership !== "standalone" && roles.slice(0, -1).includes(whole);
-  const showsCommit = status !== "" && isLeading(node);
+  const statusWidth = picture.status.length === 0 ? 0 : 0.36 * rect.width;
+  const hasTerm = node.membership !== "standalone" && picture.role.length > 0;
   return (
     <>
       <Actionable
         of={`node:${node.name}`}
         label={[node.name, ...picture.role.slice(0, 1), ...picture.status.slice(0, 1)].join(", ")}
         {...rect}
-        width={left - rect.x + textWidth(whole, size) + 4}
+        width={Math.min(0.6 * rect.width, 19 * size)}
       >
         <NodeMark node={node} x={rect.x + radius + 3} y={y} radius={radius} />
         <Label
           x={left}
           y={y}
+          width={rightOf(rect) - left - statusWidth}
           size={size}
           tone="quiet"
-          mark={showsTerm ? `term:${node.term}` : undefined}
+          mark={hasTerm ? `term:${node.term}` : undefined}
         >
           Inside{" "}
           <Span tone="ink" isStrong>
             {node.name}
           </Span>
-          {whole.slice(start.length)}
+          <Fitting texts={picture.role.map((role) => `, ${role}`)} />
         </Label>
       </Actionable>
       <Label
         x={rightOf(rect)}
         y={y}
         anchor="end"
+        width={statusWidth}
         tone={node.process === "running" ? "ink" : "bad"}
-        mark={showsCommit ? "commit-index" : undefined}
+        mark={isLeading(node) ? "commit-index" : undefined}
         isStrong
       >
-        {status}
+        <Fitting texts={picture.status} />
       </Label>
     </>
   );

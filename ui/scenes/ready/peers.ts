@@ -1,7 +1,6 @@
 import type { NodeView, ReadyView, WorldView } from "@chronik/core/view";
 import { conditionText } from "../marks/condition.ts";
 import { roleName } from "./readyPicture.ts";
-import type { LeaderName } from "./readyPicture.ts";
 
 /** Another node, and what it knows about the drawn one. */
 export interface Peer {
@@ -27,7 +26,7 @@ export function peersOf(
   ready: ReadyView,
   { nodes, logs }: Pick<WorldView, "nodes" | "logs">,
   asking: readonly string[],
-  leader: LeaderName,
+  isLab: boolean,
 ): readonly Peer[] {
   const { stages } = ready.interrupted ?? ready;
   const isStalled = ready.open || own.process !== "running";
@@ -42,7 +41,7 @@ export function peersOf(
     .slice(0, PEERS_MAX)
     .toSorted((one, other) => one.id - other.id)
     .map((node) =>
-      peerOf(node, own, logs, { isAsking: asking.includes(node.name), isStalled }, leader),
+      peerOf(node, own, logs, { isAsking: asking.includes(node.name), isStalled }, isLab),
     );
 }
 
@@ -51,11 +50,11 @@ function peerOf(
   own: NodeView,
   logs: WorldView["logs"],
   { isAsking, isStalled }: { readonly isAsking: boolean; readonly isStalled: boolean },
-  leader: LeaderName,
+  isLab: boolean,
 ): Peer {
   const condition = conditionText(node);
   if (condition !== null) return { node, lines: [[condition]], mark: "" };
-  const role = roleName(node, leader);
+  const role = roleName(node, isLab);
   const first = [`${role}, term ${node.term}`, role];
   const mark = `term:${node.term}`;
   const matchOf = ({ name }: NodeView): number | undefined => logs[name]?.progress?.match;

@@ -27,12 +27,16 @@ export function placeChips(contents: Contents, layout: ReadyLayout, em: number):
   const chips = [
     ...PART_NAMES.flatMap((name) => partChips(name, contents.picture, layout, em)),
     ...diskChips(contents, layout, em),
-    ...machineChips(contents.log, layout, em),
-    ...trayChips(contents.picture.waiting, layout, em),
+    ...machineChips(contents, layout, em),
+    ...(hasTray(contents.picture, layout) ? trayChips(contents.picture.waiting, layout, em) : []),
   ];
   // React would restart the transition of an element that it reorders.
   return chips.toSorted((one, other) => (one.key < other.key ? -1 : 1));
 }
+
+/** In the Lab, the loop's arrow counts the waiting input instead. */
+export const hasTray = ({ isLab }: ReadyPicture, { loopY }: ReadyLayout): boolean =>
+  !isLab || loopY === null;
 
 const LOOKS: Readonly<Record<Progress, CellLook>> = {
   pending: "pale",
@@ -43,7 +47,7 @@ const LOOKS: Readonly<Record<Progress, CellLook>> = {
 
 function partChips(
   name: PartName,
-  { parts, fsync }: ReadyPicture,
+  { parts, fsync, isLab }: ReadyPicture,
   layout: ReadyLayout,
   em: number,
 ): PlacedChip[] {
@@ -65,12 +69,13 @@ function partChips(
       ...chip,
       key: prefix + chip.key,
       look: LOOKS[progress],
-      ...(isMessage && { note: `${state} ${chip.note}`.trim(), shortNote: shortState }),
+      ...(isMessage && { notes: [[state, ...chip.notes].join(" ").trim(), shortState] }),
     }));
   const outlines = stacked(chips, slot, em).map((chip): PlacedChip => ({
     ...chip,
     key: `was:${name}:${chip.key}`,
     look: "empty",
+    ...(isLab && { notes: [] }),
   }));
   // Written and applied entries are drawn by their destination.
   if (progress === "done" && !isMessage) return outlines;
@@ -95,10 +100,13 @@ function diskChips({ picture, log, durableVote }: Contents, layout: ReadyLayout,
   const room = band(inset(layout.disk, 0.4 * em, LID * em, 0.6 * em), 4 * em);
   const voteWidth = Math.min(8.2 * em, room.width * 0.6);
   const isNew = (chip: Chip, part = entries): boolean =>
-    part.progress === "done" && part.chips.some(({ mark }) => mark.split(" ").includes(chip.mark));
+    chip.mark !== "" &&
+    part.progress === "done" &&
+    part.chips.some(({ mark }) => mark.split(" ").includes(chip.mark));
   const cells = log.cells.filter(({ index }) => index <= log.persistedIndex);
-  const placed = lastInRow(cells, { ...room, width: room.width - voteWidth }, em).map(
-    (chip): PlacedChip => ({ ...chip, look: isNew(chip) ? "solid" : "pale" }),
+  const row = { ...room, width: room.width - voteWidth };
+  const placed = lastInRow(cells, row, em, awaits(picture, "entries")).map((chip): PlacedChip =>
+    isNew(chip) ? { ...chip, look: "solid" } : chip,
   );
   if (durableVote === null) return placed;
   const vote = voteChip(durableVote);
@@ -109,34 +117,46 @@ function diskChips({ picture, log, durableVote }: Contents, layout: ReadyLayout,
   return [...placed, { ...vote, rect, look } as const];
 }
 
-function machineChips(log: LogRowView, { machine, isWide }: ReadyLayout, em: number): PlacedChip[] {
-  if (!isWide) return [];
-  const room = inset(machine, 0.5 * em, (CAPTION + 0.5) * em, 2.2 * em);
+function machineChips({ picture, log }: Contents, layout: ReadyLayout, em: number): PlacedChip[] {
+  if (!layout.isWide) return [];
+  const room = inset(layout.machine, 0.5 * em, (CAPTION + 0.5) * em, 2.2 * em);
   const cells = log.cells.filter(({ index }) => index <= log.applied);
-  return lastInRow(cells, room, em).map((chip) => ({
+  return lastInRow(cells, room, em, awaits(picture, "committedEntries")).map((chip) => ({
     ...chip,
     key: `committedEntries:${chip.key}`,
-    look: "pale",
   }));
 }
 
+/** Whether a destination shows an empty slot for a part that is on its way. */
+const awaits = ({ parts, isLab, isWiped }: ReadyPicture, name: PartName): boolean =>
+  isLab && !isWiped && parts[name].chips.length > 0 && parts[name].progress !== "done";
+
+const SLOT = { key: "slot", texts: [], notes: [], color: "ink", mark: "", look: "empty" } as const;
+
 /** Keeps the last entries that fit. */
-function lastInRow(cells: LogRowView["cells"], room: Rect, em: number): (Chip & { rect: Rect })[] {
+function lastInRow(
+  cells: LogRowView["cells"],
+  room: Rect,
+  em: number,
+  hasSlot: boolean,
+): PlacedChip[] {
   const count = Math.max(1, Math.min(3, Math.floor(room.width / (2.1 * em))));
   const pitch = Math.min(3.4 * em, room.width / count);
   const { y, height } = band(room, pitch - 0.3 * em);
   const left = room.x + (room.width - count * pitch) / 2;
-  return cells.slice(-count).flatMap((cell, at) =>
-    entryChips([cell]).map((chip) => ({
+  const chips = cells
+    .slice(-count)
+    .flatMap((cell) =>
+      entryChips([cell]).map((chip) => ({ ...chip, index: cell.index, look: "pale" as const })),
+    );
+  return [...chips, ...(hasSlot && count > 1 ? [{ ...SLOT, index: 0 }] : [])]
+    .slice(-count)
+    .map(({ index, ...chip }, at) => ({
       ...chip,
       // The first chip also represents the entries that do not fit.
-      texts:
-        at === 0 && cell.index > 1
-          ? [`1–${cell.index}`, `…${cell.index}`, ...chip.texts]
-          : chip.texts,
+      texts: at === 0 && index > 1 ? [`1–${index}`, `…${index}`, `${index}`] : chip.texts.slice(-1),
       rect: { x: left + at * pitch, y, width: pitch - 0.3 * em, height },
-    })),
-  );
+    }));
 }
 
 /** The space that the tray's caption takes, above its chips in a wide box and beside them otherwise. */

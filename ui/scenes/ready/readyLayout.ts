@@ -50,15 +50,17 @@ const WIDE = { width: 60, height: 26 };
 const MARGIN_PX = 2;
 
 /** A leader sends its messages before the fsync, so its network is below the first step. */
-export function readyLayout(box: SceneBox, sendsEarly = false): ReadyLayout {
+export function readyLayout(box: SceneBox, sendsEarly = false, isLab = false): ReadyLayout {
   const isWide = box.width >= WIDE.width * box.small && box.height >= WIDE.height * box.small;
-  return isWide ? wideLayout(box, sendsEarly) : narrowLayout(box);
+  return isWide ? wideLayout(box, sendsEarly, isLab) : narrowLayout(box);
 }
 
-function wideLayout({ width, height, small: em }: SceneBox, sendsEarly: boolean): ReadyLayout {
-  const isTall = height >= 38 * em;
+/** In the Lab, the page names the node, and the loop's arrow counts the waiting input. */
+function wideLayout(box: SceneBox, sendsEarly: boolean, isLab: boolean): ReadyLayout {
+  const { width, height, small: em } = box;
+  const isTall = height >= (isLab ? 35 : 38) * em;
   const rows = divide(height, em, {
-    title: [2.5, 2.8],
+    title: isLab ? [0.6, 0.8] : [2.5, 2.8],
     loop: isTall ? [1.2, 2] : [0, 0],
     steps: isTall ? [5, 6.6] : [2.7, 3.2],
     heading: [1.7, 2.8],
@@ -73,11 +75,11 @@ function wideLayout({ width, height, small: em }: SceneBox, sendsEarly: boolean)
   });
   const columns = divide(width, em, {
     messages: sendsEarly ? [13, 22] : [9.6, 16],
-    entries: [7.4, 14],
+    entries: isLab ? [9, 15] : [7.4, 14],
     hardState: [9.6, 16],
     persistedMessages: sendsEarly ? [11.4, 18] : [14, 24],
     committedEntries: [11.4, 18],
-    advance: [9.4, 16],
+    advance: isLab && isTall ? [6.6, 9] : [9.4, 16],
   });
   const part = (column: Span): PartLayout => ({
     card: inset(rect(column, joined(rows.name, rows.padding)), 0.3 * em, 0, 0.35 * em),

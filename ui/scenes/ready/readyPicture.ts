@@ -1,7 +1,15 @@
 import { READY_STAGE_TITLES } from "@chronik/core/view";
-import type { NodeView, ReadyItemView, ReadyStage, ReadyView, VoteView } from "@chronik/core/view";
+import type {
+  LogRowView,
+  NodeView,
+  ReadyItemView,
+  ReadyStage,
+  ReadyView,
+  VoteView,
+} from "@chronik/core/view";
+import { countText } from "../../shared/countText.ts";
 import { conditionText } from "../marks/condition.ts";
-import { COMMIT_CHIP, entryChips, messageChips, voteChip } from "./chips.ts";
+import { COMMIT_CHIP, entryChips, hardStateChip, messageChips, voteChip } from "./chips.ts";
 import type { Chip } from "./chips.ts";
 
 export const PART_NAMES = [
@@ -20,6 +28,8 @@ export type Progress = "pending" | "staged" | "done" | "lost";
 export interface Part {
   readonly chips: readonly Chip[];
   readonly progress: Progress;
+  /** Lists every item, including those that share a chip. */
+  readonly text: string;
 }
 
 export interface Step {
@@ -32,6 +42,8 @@ export type Fsync = "needless" | "pending" | "running" | "done" | "interrupted";
 
 /** The contents of the Ready scene, independent of its size. */
 export interface ReadyPicture {
+  /** The Lab shows details that would distract from a lesson. */
+  readonly isLab: boolean;
   /** Describes the node. Alternatives are listed from the longest to the shortest, here and below. */
   readonly role: readonly string[];
   readonly status: readonly string[];
@@ -46,19 +58,16 @@ export interface ReadyPicture {
   readonly wouldPanic: boolean;
 }
 
-export type LeaderName = "leader" | "controller";
-
-export function roleName({ role }: NodeView, leader: LeaderName): string {
-  if (role === "leader") return leader;
+export function roleName({ role }: NodeView, isLab: boolean): string {
+  if (role === "leader" && isLab) return "Raft leader";
   return role === "preCandidate" ? "pre-candidate" : role;
 }
 
-/** `leader` is the name for the Raft leader, which is the controller wherever partitions have leaders too. */
 export function readyPicture(
   node: NodeView,
   ready: ReadyView,
-  lastIndex: number,
-  leader: LeaderName,
+  log: LogRowView,
+  isLab: boolean,
 ): ReadyPicture {
   const isInterrupted = ready.interrupted !== null;
   const { stages } = ready.interrupted ?? ready;
@@ -72,19 +81,38 @@ export function readyPicture(
   };
   const isPast = (name: ReadyStage): boolean => stage(name)?.state === "done";
   const entries = items("persist").filter(({ kind }) => kind !== "hardState");
-  const vote = items("persist").find(({ kind }) => kind === "hardState")?.vote;
+  const hardState = items("persist").filter(({ kind }) => kind === "hardState");
+  const { vote, index: commit = 0 } = hardState[0] ?? {};
   const areEntriesOnDisk = isInterrupted ? entries.every((one) => one.durable) : isPast("persist");
   const isVoteOnDisk = isSameVote(vote, ready.durableVote);
   const isOnlyCommitNew = isVoteOnDisk && !isInterrupted && !isPast("persist");
   const isSyncing = fsync === "running";
   const unwritten = Array.from({ length: ready.waitingEntries }, (_, at) => ({
-    index: lastIndex - ready.waitingEntries + 1 + at,
+    index: log.lastIndex - ready.waitingEntries + 1 + at,
     term: node.term,
   }));
+  const part = (
+    all: readonly ReadyItemView[],
+    chips: readonly Chip[],
+    progress: Progress,
+  ): Part => ({
+    chips: isLab ? chips.map((chip) => described(chip, all, log)) : chips,
+    progress,
+    text: all.map(({ text, detail }) => (detail === "" ? text : `${text} (${detail})`)).join("; "),
+  });
+  const messages = (name: ReadyStage, isStaged = false): Part =>
+    part(items(name), messageChips(items(name), isLab), progressOf(isPast(name), isStaged));
+  const stateChip = (one: VoteView): Chip =>
+    isLab && isVoteOnDisk
+      ? hardStateChip(commit, one)
+      : isOnlyCommitNew
+        ? COMMIT_CHIP
+        : voteChip(one);
   return {
-    role: roleOf(node, leader),
+    isLab,
+    role: roleOf(node, isLab),
     status: nodeStatus(node, ready),
-    heading: headingOf(node, ready),
+    heading: (isLab ? labHeading(node, ready) : null) ?? headingOf(node, ready),
     isWiped: node.process === "crashed",
     steps: stages.map(({ name, state, isHeld }) => ({
       stage: name,
@@ -93,24 +121,24 @@ export function readyPicture(
       isHeld,
     })),
     parts: {
-      messages: { chips: messageChips(items("send")), progress: progressOf(isPast("send")) },
-      entries: {
-        chips: entryChips(entries, senderOf(items("sendAfter"))),
-        progress: progressOf(areEntriesOnDisk, isSyncing),
-      },
-      hardState: {
-        chips: vote === undefined ? [] : [isOnlyCommitNew ? COMMIT_CHIP : voteChip(vote)],
-        progress: progressOf(isVoteOnDisk && !isOnlyCommitNew, isSyncing),
-      },
-      persistedMessages: {
-        chips: messageChips(items("sendAfter")),
-        progress: progressOf(isPast("sendAfter"), isSyncing || isPast("persist")),
-      },
+      messages: messages("send"),
+      entries: part(
+        entries,
+        entryChips(entries, senderOf(items("sendAfter"))),
+        progressOf(areEntriesOnDisk, isSyncing),
+      ),
+      hardState: part(
+        hardState,
+        vote === undefined ? [] : [stateChip(vote)],
+        progressOf(isVoteOnDisk && !isOnlyCommitNew, isSyncing),
+      ),
+      persistedMessages: messages("sendAfter", isSyncing || isPast("persist")),
       // A crash does not lose committed entries: the node applies them again.
-      committedEntries: {
-        chips: entryChips(items("apply")),
-        progress: isPast("apply") ? "done" : "pending",
-      },
+      committedEntries: part(
+        items("apply"),
+        entryChips(items("apply")),
+        isPast("apply") ? "done" : "pending",
+      ),
     },
     fsync,
     waiting: [
@@ -119,6 +147,13 @@ export function readyPicture(
     ],
     wouldPanic: node.role !== "leader" && ready.waitingMessages.length > 0,
   };
+}
+
+/** Adds the command to the chip of a single entry. */
+function described(chip: Chip, [item, other]: readonly ReadyItemView[], log: LogRowView): Chip {
+  if (other !== undefined || (item?.kind !== "entry" && item?.kind !== "command")) return chip;
+  const cell = log.cells.find(({ index }) => index === item.index);
+  return { ...chip, notes: [item.text, cell?.label ?? [], cell?.command ?? []].flat() };
 }
 
 /** Whether the Ready denies a vote. */
@@ -143,26 +178,42 @@ function fsyncOf(ready: ReadyView): Fsync {
   return isWritten ? "running" : "pending";
 }
 
-function roleOf(node: NodeView, leader: LeaderName): readonly string[] {
+function roleOf(node: NodeView, isLab: boolean): readonly string[] {
   if (node.process !== "running") return [];
   if (node.membership === "standalone") return ["which runs without Raft", "standalone"];
-  const role = roleName(node, leader);
+  const role = roleName(node, isLab);
   const phrase = `${node.role === "leader" ? "the" : "a"} ${role}`;
-  return [`${phrase} in term ${node.term}`, `${role}, term ${node.term}`, role];
+  return [`${phrase} in term ${node.term}`, `${role}, term ${node.term}`, `term ${node.term}`];
 }
 
 /** Whether the node is a leader without a fault, whose status is its commit index. */
 export const isLeading = (node: NodeView): boolean =>
   node.role === "leader" && conditionText(node) === null && !node.isolated;
 
-function nodeStatus(node: NodeView, { stages }: ReadyView): readonly string[] {
+function nodeStatus(node: NodeView, ready: ReadyView): readonly string[] {
   const condition = conditionText(node) ?? (node.isolated ? "isolated" : null);
   if (condition !== null) return [condition];
-  const held = stages.find(({ isHeld, state }) => isHeld && state === "here");
-  const hold = held === undefined ? [] : [`held before ${READY_STAGE_TITLES[held.name]}`];
-  if (!isLeading(node)) return held === undefined ? [] : [...hold, "held"];
+  const hold = holdText(ready) ?? [];
+  if (!isLeading(node)) return hold.length === 0 ? [] : [hold, "held"].flat();
   const commit = `commit index ${node.commit}`;
-  return [[commit, ...hold].join(", "), commit, `commit ${node.commit}`];
+  return [[commit, hold].flat().join(", "), commit, `commit ${node.commit}`];
+}
+
+function holdText({ stages }: ReadyView): string | null {
+  const held = stages.find(({ isHeld, state }) => isHeld && state === "here");
+  return held === undefined ? null : `held before ${READY_STAGE_TITLES[held.name]}`;
+}
+
+/** The Lab's scene has no title, so its heading also gives the node's state. */
+function labHeading(node: NodeView, ready: ReadyView): string | null {
+  const { name } = node;
+  if (node.membership === "standalone") return `${name} runs without Raft, so it has none`;
+  if (node.process !== "running") return `${name} is not running, and has only what is on its disk`;
+  const state = conditionText(node) ?? holdText(ready);
+  if (state !== null) return `${name} is ${state}`;
+  const { laterCount } = ready;
+  if (laterCount === 0) return null;
+  return `finished; ${countText(laterCount)} later ${laterCount === 1 ? "Ready" : "Readys"} needed no fsync`;
 }
 
 function headingOf(node: NodeView, { interrupted, open, number, stages }: ReadyView): string {

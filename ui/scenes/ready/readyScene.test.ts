@@ -12,7 +12,7 @@ import type { Rect } from "./readyLayout.ts";
 import { PART_NAMES, readyPicture } from "./readyPicture.ts";
 
 /** n2's scene at the end of a script that starts with n1 as the leader. */
-function sceneAfter(script: string, options = "") {
+function sceneAfter(script: string, options = "", isLab = false) {
   const start = `cluster seed=7 tornTails=false ${options}; timeOut n1; run until=1s`;
   const { run, endsAtUs } = scriptedRun(`${start}; ${script}`.replaceAll(";", "\n"));
   const projector = new Projector();
@@ -20,11 +20,11 @@ function sceneAfter(script: string, options = "") {
   world.runUntil(endsAtUs);
   const view = projector.project(world);
   const [node, ready, log] = [view.nodes["n2"]!, view.readies["n2"]!, view.logs["n2"]!];
-  const picture = readyPicture(node, ready, log.lastIndex, "leader");
+  const picture = readyPicture(node, ready, log, isLab);
   const parts = PART_NAMES.flatMap((name) =>
     picture.parts[name].chips.map(({ texts }) => `${texts[0]}: ${picture.parts[name].progress}`),
   );
-  const peers = peersOf(node, ready, view, askingNodes("n2", view), "leader");
+  const peers = peersOf(node, ready, view, askingNodes("n2", view), isLab);
   return { view, picture, parts, peers, log, durableVote: ready.durableVote };
 }
 
@@ -49,8 +49,8 @@ describe("the picture", () => {
   });
 
   test("names the sender of new entries", () => {
-    expect(syncing.picture.parts.entries.chips[0]?.note).toBe("from n1");
-    expect(held.picture.waiting[0]?.note).toBe("from n1");
+    expect(syncing.picture.parts.entries.chips[0]?.notes).toEqual(["from n1"]);
+    expect(held.picture.waiting[0]?.notes).toEqual(["from n1"]);
   });
 
   test("reports what a restarted node read from its disk", () => {
@@ -89,7 +89,15 @@ describe("the picture", () => {
   test("shows the leader among two of eight peers", () => {
     expect(crowded.peers).toHaveLength(2);
     const roles = crowded.peers.map(({ node }) => node.role);
-    expect([...roles, crowded.picture.role.at(-1)]).toContain("leader");
+    expect([...roles, crowded.view.nodes["n2"]?.role]).toContain("leader");
+  });
+
+  test("adds each entry's command and the node's state in the Lab", () => {
+    const { entries } = sceneAfter(SYNCING, "", true).picture.parts;
+    expect(entries.chips[0]?.notes).toContain("create orders");
+    expect(entries.text).toMatch(/orders.* \(\d+ B\)$/);
+    const { heading } = sceneAfter("holdStage n2 apply on; run 300ms", "", true).picture;
+    expect(heading).toBe("n2 is held before Apply");
   });
 
   test("marks no single entry of a long range", () => {

@@ -2,10 +2,9 @@ import type { ReactNode } from "react";
 import { Actionable } from "../marks/Actionable.tsx";
 import { Arrow } from "../marks/Arrow.tsx";
 import { ClientPill } from "../marks/ClientPill.tsx";
-import { firstFitting, textWidth } from "../marks/textWidth.ts";
 import { centerOf } from "../partition/layout.ts";
 import type { Area } from "../partition/layout.ts";
-import { Chips, Fitted, placeChips } from "../partition/parts.tsx";
+import { Fitted, RecordCell } from "../partition/parts.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import type { ClientPicture } from "./transactionPicture.ts";
 
@@ -18,7 +17,7 @@ interface ClientProps {
 
 /** A producer or a consumer, with its setting above its status and records. */
 export function Client({ client, area, gap }: ClientProps): ReactNode {
-  const { text: em, small } = useSceneBox();
+  const { text: em } = useSceneBox();
   const { role, name, setting, status, records, epoch, isZombie, isRejected } = client;
   const hasRole = area.width >= 24 * em;
   const pill = {
@@ -30,11 +29,12 @@ export function Client({ client, area, gap }: ClientProps): ReactNode {
   const [x, y] = centerOf(pill);
   const left = pill.x + pill.width + 0.6 * em;
   const width = area.x + area.width - 0.3 * em - left;
-  const line = { records, x: left, y: area.y + 1.35 * em, width, height: area.height - 1.35 * em };
-  const room = left + width - placeChips(line, small).end - 0.4 * em;
-  const strong = { isStrong: true };
-  const words = firstFitting(status.texts, room, em, strong);
-  const indent = words === "" ? 0 : textWidth(words, em, strong) + 0.4 * em;
+  const line = { y: area.y + 1.35 * em, height: area.height - 1.35 * em };
+  const pitch = line.height + 4;
+  // A consumer's records follow its status, whereas a rejected record precedes the error.
+  const lead = role === "Consumer" && records.length > 0 ? (hasRole ? 4.8 : 2.7) * em : 0;
+  const shown = records.slice(Math.max(0, records.length - Math.floor((width - lead + 4) / pitch)));
+  const indent = lead === 0 ? shown.length * (pitch + 2) : 0;
   const arrowY = role === "Producer" ? pill.y + pill.height + 5 : pill.y - gap - 2;
   const tone = isZombie ? "bad" : "client";
   const facts = [setting.texts[0], status.texts[0], ...records.map(({ labels }) => labels[0])];
@@ -70,8 +70,22 @@ export function Client({ client, area, gap }: ClientProps): ReactNode {
         width={width}
         mark={epoch === null ? undefined : `epoch:${epoch}`}
       />
-      <Fitted phrase={status} x={left} y={centerOf(line)[1]} width={room} isStrong />
-      <Chips {...line} x={left + indent} width={width - indent} />
+      <Fitted
+        phrase={status}
+        x={left + indent}
+        y={line.y + line.height / 2}
+        width={lead || width - indent}
+        isStrong
+      />
+      {shown.map((record, at) => (
+        <RecordCell
+          key={at}
+          record={record}
+          {...line}
+          x={left + lead + at * pitch}
+          width={line.height}
+        />
+      ))}
     </g>
   );
 }

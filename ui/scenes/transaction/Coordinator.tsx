@@ -1,10 +1,8 @@
 import type { ReactNode } from "react";
 import { Arrow } from "../marks/Arrow.tsx";
 import { Cell } from "../marks/Cell.tsx";
-import { Label } from "../marks/Label.tsx";
-import { textWidth } from "../marks/textWidth.ts";
+import { Fitting, Label, Span } from "../marks/Label.tsx";
 import { centerOf } from "../partition/layout.ts";
-import { Fitted } from "../partition/parts.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import { Broker } from "./Broker.tsx";
 import type { TransactionLayout } from "./transactionLayout.ts";
@@ -15,7 +13,8 @@ interface CoordinatorProps {
   readonly layout: TransactionLayout;
 }
 
-const TITLE = "Transaction coordinator";
+/** Fits the word CompleteCommit. */
+const STATE_EM = 9.1;
 
 /** The coordinator, its predecessor, and the newest states in its log that fit. */
 export function Coordinator({ coordinator, layout }: CoordinatorProps): ReactNode {
@@ -24,18 +23,11 @@ export function Coordinator({ coordinator, layout }: CoordinatorProps): ReactNod
   const { coordinator: band, nodeX, nodeSize, coordinatorX, isWide } = layout;
   const [, middle] = centerOf(band);
   const y = middle + 0.18 * nodeSize;
-  const noteX = band.x + textWidth(TITLE, em, { isStrong: true }) + 0.5 * em;
   const size = isWide ? em : small;
   const gap = (isWide ? 0.6 : 0.3) * em;
   const left = isWide ? 12 * em : coordinatorX + nodeSize / 2 + 0.7 * em;
-  const pitches = states.map(
-    (state) =>
-      Math.max(textWidth(state.text, size, { isStrong: true }), textWidth(state.note, small)) +
-      3 * gap,
-  );
-  const sum = (from: number, to?: number): number =>
-    pitches.slice(from, to).reduce((a, b) => a + b, 0);
-  const first = pitches.findIndex((_, at) => left + sum(at) <= band.width);
+  const pitch = STATE_EM * size + gap;
+  const shown = states.slice(-Math.max(1, Math.floor((band.width - left) / pitch)));
   const height = Math.max(3 * em, 0.72 * band.height);
   // The nodes are keyed by name, so that the focus stays on one that is replaced.
   const brokers = [
@@ -49,10 +41,13 @@ export function Coordinator({ coordinator, layout }: CoordinatorProps): ReactNod
   ];
   return (
     <g>
-      <Label x={band.x} y={band.y - 0.9 * em} mark="coordinator" isStrong>
-        {TITLE}
+      <Label x={band.x} y={band.y - 0.9 * em} width={band.width} tone={note.tone}>
+        <Span tone="ink" mark="coordinator" isStrong>
+          Transaction coordinator
+        </Span>
+        {"  "}
+        <Fitting texts={[...note.texts, ""]} />
       </Label>
-      <Fitted phrase={note} x={noteX} y={band.y - 0.9 * em} width={band.width - noteX} />
       <rect className="partition-band" {...band} rx={10} />
       {brokers.map(
         (one) => one.node && <Broker key={one.node.name} {...one} y={y} size={nodeSize} />,
@@ -64,24 +59,22 @@ export function Coordinator({ coordinator, layout }: CoordinatorProps): ReactNod
           tone="ok"
         />
       )}
-      {states.map((state, at) =>
-        first === -1 || at < first ? null : (
-          <g key={state.offset} className="mark-appears">
-            <Cell
-              x={left + sum(first, at)}
-              y={middle - height / 2}
-              width={pitches[at]! - gap}
-              height={height}
-              look={at === states.length - 1 ? "solid" : "pale"}
-              hue="ink"
-              text={state.text}
-              textSize={size}
-              note={state.note}
-              mark={`state:${state.text}${state.epoch === null ? "" : ` epoch:${state.epoch}`}`}
-            />
-          </g>
-        ),
-      )}
+      {shown.map((state, at) => (
+        <g key={state.offset} className="mark-appears">
+          <Cell
+            x={left + at * pitch}
+            y={middle - height / 2}
+            width={pitch - gap}
+            height={height}
+            look={at === shown.length - 1 ? "solid" : "pale"}
+            hue="ink"
+            text={state.text}
+            textSize={size}
+            note={state.note}
+            mark={`state:${state.text}${state.epoch === null ? "" : ` epoch:${state.epoch}`}`}
+          />
+        </g>
+      ))}
     </g>
   );
 }

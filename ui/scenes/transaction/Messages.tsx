@@ -41,7 +41,10 @@ export function Messages(figure: Figure): ReactNode {
 function routeOf(flight: FlightView, world: WorldView, { picture, layout }: Figure): Route | null {
   const { from, to, api, answer, caption, batch, topic = picture.topic } = flight;
   const coordinator: Point = [layout.coordinatorX, centerOf(layout.coordinator)[1]];
-  const area = layout.clients.get(from) ?? layout.clients.get(to);
+  const area = [...layout.clients].findLast(
+    ([{ name, role }]) =>
+      (name === from || name === to) && (role === "Consumer") === (api === "fetch"),
+  )?.[1];
   const client: Point | undefined = area && [area.x + area.height, centerOf(area)[1]];
   if (api === "endTxn" && !answer && client)
     return { text: caption, look: "ack", from: client, to: coordinator };

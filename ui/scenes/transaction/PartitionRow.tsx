@@ -1,7 +1,6 @@
 import type { ReactNode } from "react";
 import { countText } from "../../shared/countText.ts";
 import { PositionLine } from "../marks/PositionLine.tsx";
-import { firstFitting } from "../marks/textWidth.ts";
 import { edgeX } from "../partition/layout.ts";
 import { Cells, Fitted, Offsets } from "../partition/parts.tsx";
 import { phrase } from "../partition/picture.ts";
@@ -9,6 +8,9 @@ import { useSceneBox } from "../sceneBox.ts";
 import { Broker } from "./Broker.tsx";
 import type { RowLayout, TransactionLayout } from "./transactionLayout.ts";
 import type { RowPicture } from "./transactionPicture.ts";
+
+/** With less room, a position's name is abbreviated. */
+const LONG_LABEL_EM = 12;
 
 interface RowProps {
   readonly row: RowPicture;
@@ -72,8 +74,7 @@ function Positions({ row, place }: RowProps): ReactNode {
   const border = isHeldBack ? Math.min(highX - 4, width - 5 * em) : width;
   const line = { y: band.y - em, toY: cellY + cellHeight };
   const label = (long: string, short: string, offset: number, room: number): string =>
-    firstFitting([`${long} ${countText(offset)}`], room - 1.2 * em, em, { isStrong: true }) ||
-    `${short} ${countText(offset)}`;
+    `${room >= LONG_LABEL_EM * em ? long : short} ${countText(offset)}`;
   return (
     <>
       {isHeldBack ? (

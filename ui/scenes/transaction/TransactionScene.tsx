@@ -1,6 +1,8 @@
 import type { ReactNode } from "react";
 import { useDetails } from "../../shared/hooks/useDetails.ts";
+import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
+import { isInternal } from "../../controls/command/partitionCommands.ts";
 import { defaultTopic } from "../defaultPartition.ts";
 import { Drawing } from "../marks/Drawing.tsx";
 import { EmptyScene } from "../marks/EmptyScene.tsx";
@@ -19,21 +21,22 @@ import type { ClientPicture } from "./transactionPicture.ts";
 export function TransactionScene({ spec, before }: SceneProps<TransactionSpec>): ReactNode {
   const { showsEpochs = before === null } = spec;
   const box = useSceneBox();
-  const topic = useView((state) => spec.topic ?? defaultTopic(state));
+  const topic = useView((state) => topicOf(spec, state));
   const selected = useView((state) => (before === null ? state.selectedPartition : null));
   useDetails("drawn", topic);
-  const whole = usePicture((world) => transactionPicture(world, topic ?? "", showsEpochs, before));
+  const whole = usePicture((world) =>
+    transactionPicture(world, { ...spec, topic: topic ?? "", showsEpochs }, before),
+  );
   if (topic === null) return <EmptyScene words="There is no topic yet." />;
-  if (whole === null)
-    return <EmptyScene words="Start a transactional producer in the Clients panel." />;
+  if (whole === null) return <EmptyScene words="No producer has used transactions yet." />;
   // If not all partitions fit, the selected one must be among those that do.
   const fitting = transactionLayout(box, whole).rows.length;
   const first = Math.max(0, whole.rows.findIndex(({ name }) => name === selected) + 1 - fitting);
   const picture = { ...whole, rows: whole.rows.slice(first, first + fitting) };
   const layout = transactionLayout(box, picture);
   const client = (one: ClientPicture): ReactNode => {
-    const area = layout.clients.get(one.name);
-    return area && <Client key={one.name} client={one} area={area} gap={layout.gap} />;
+    const area = layout.clients.get(one);
+    return area && <Client key={one.key} client={one} area={area} gap={layout.gap} />;
   };
   return (
     <Drawing label={`Transactions on ${topic}, ${fitting} of ${picture.partitionCount} partitions`}>
@@ -46,4 +49,11 @@ export function TransactionScene({ spec, before }: SceneProps<TransactionSpec>):
       <Messages picture={picture} layout={layout} />
     </Drawing>
   );
+}
+
+function topicOf({ topic, transactionalId }: TransactionSpec, state: PageState): string | null {
+  const usual = defaultTopic(state);
+  const transaction = state.world?.transactions?.ids.find(({ id }) => id === transactionalId);
+  const written = transaction?.topics?.filter((one) => !isInternal(one)) ?? [];
+  return topic ?? written.find((one) => one === usual) ?? written[0] ?? usual;
 }

@@ -1,7 +1,9 @@
-/** Selects what the Transaction scene draws. It follows the transactional id of the newest producer. */
+/** Selects what the Transaction scene draws. */
 export interface TransactionSpec {
   readonly kind: "transaction";
-  /** Default: the topic of the selected partition, or the first one. */
+  /** Draws only the producers with this id. Default: all producers, and the coordinator of the newest one. */
+  readonly transactionalId?: string;
+  /** Default: the topic of the selected partition, unless the latest transaction wrote only to others. */
   readonly topic?: string;
   /** Labels the producers, states and markers with their producer epochs. Default: true in the Lab. */
   readonly showsEpochs?: boolean;

@@ -1,14 +1,14 @@
 import { MARGIN } from "../partition/layout.ts";
 import type { Area, Columns } from "../partition/layout.ts";
 import type { SceneBox } from "../sceneBox.ts";
-import type { RowPicture, TransactionPicture } from "./transactionPicture.ts";
+import type { ClientPicture, RowPicture, TransactionPicture } from "./transactionPicture.ts";
 
 /** From the top: producers, the coordinator, partitions and consumers. Sizes are in "em", as in the Partition scene. */
 export interface TransactionLayout {
   readonly isWide: boolean;
   readonly gap: number;
-  /** The newest clients that fit, by name. */
-  readonly clients: ReadonlyMap<string, Area>;
+  /** The newest clients that fit. */
+  readonly clients: ReadonlyMap<ClientPicture, Area>;
   readonly nodeX: number;
   readonly nodeSize: number;
   /** Right of `nodeX` if a former coordinator is drawn there. */
@@ -101,7 +101,7 @@ function columnsOf({ endOffset }: RowPicture, left: number, width: number, count
   return { first: Math.max(0, endOffset - count), count, left, pitch, cellWidth };
 }
 
-function shared(line: Area, clients: readonly { readonly name: string }[]): [string, Area][] {
+function shared(line: Area, clients: readonly ClientPicture[]): [ClientPicture, Area][] {
   const width = line.width / clients.length;
-  return clients.map(({ name }, at) => [name, { ...line, x: line.x + at * width, width }]);
+  return clients.map((client, at) => [client, { ...line, x: line.x + at * width, width }]);
 }

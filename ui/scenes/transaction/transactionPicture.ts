@@ -1,6 +1,9 @@
 import type {
   ClientView,
+  ExternalConsumerView,
+  ExternalProducerView,
   PartitionView,
+  RecordView,
   TransactionalProducerView,
   TransactionView,
   WorldView,
@@ -23,6 +26,8 @@ export interface TransactionPicture {
 
 export interface ClientPicture {
   readonly role: "Producer" | "Consumer";
+  readonly key: string;
+  /** For example "c2". External producers with the same client id share a name. */
   readonly name: string;
   readonly setting: Phrase;
   readonly status: Phrase;
@@ -65,18 +70,41 @@ export interface RowPicture {
   readonly stableOffsetBefore: number | null;
 }
 
+interface TransactionFocus {
+  readonly transactionalId?: string;
+  readonly topic: string;
+  readonly showsEpochs: boolean;
+}
+
+/** Only an external client has a `clientId`. */
+type Producer = Omit<ExternalProducerView, "clientId"> & Identity;
+
+interface Identity {
+  readonly name: string;
+  readonly clientId?: string;
+}
+
 const KEYS_ONLY = focusOf({ kind: "partition", show: [] }, false, null);
 const READ_MAX = 12;
 
 /** Null unless the run has the topic and a transactional id. */
 export function transactionPicture(
   world: WorldView,
-  topic: string,
-  showsEpochs: boolean,
+  { transactionalId, topic, showsEpochs }: TransactionFocus,
   before: WorldView | null,
 ): TransactionPicture | null {
-  const { ids = [], producers = [] } = world.transactions ?? {};
-  const id = producers.at(-1)?.transactionalId ?? ids.at(-1)?.id;
+  const { ids = [], producers: simulated = [] } = world.transactions ?? {};
+  const named = <Client extends { readonly clientId: string }>(
+    client: Client,
+  ): Client & Identity => ({
+    ...client,
+    name:
+      world.clients.find((one) => one.kind === "guest" && one.what === client.clientId)?.name ?? "",
+  });
+  const producers = [...simulated, ...(world.external?.producers ?? []).map(named)].filter(
+    (one) => transactionalId === undefined || one.transactionalId === transactionalId,
+  );
+  const id = transactionalId ?? producers.at(-1)?.transactionalId ?? ids.at(-1)?.id;
   const all = Object.values(world.partitions).filter((partition) => partition.topic === topic);
   if (id === undefined || all.length === 0) return null;
   const drawn = all.filter(({ name }) => name in world.partitionDetails);
@@ -89,9 +117,14 @@ export function transactionPicture(
     ),
     coordinator: coordinatorPicture(logged(id), world, showsEpochs),
     rows: drawn.map((partition) => rowPicture(partition, world, showsEpochs, before)),
-    consumers: world.clients
-      .filter((one) => one.kind === "consumer" && one.topic === topic)
-      .map((one) => consumerPicture(one, drawn, world)),
+    consumers: [
+      ...world.clients
+        .filter((one) => one.kind === "consumer" && one.topic === topic)
+        .map((one) => consumerPicture(one, simulatedReads(one, drawn, world))),
+      ...(world.external?.consumers ?? [])
+        .filter(({ fetched }) => fetched.some((one) => one.topic === topic))
+        .map((one) => consumerPicture(named(one), externalReads(one, drawn))),
+    ],
   };
 }
 
@@ -107,11 +140,11 @@ const STATUSES: Readonly<Record<TransactionalProducerView["state"], Phrase>> = {
 };
 
 function producerPicture(
-  producer: TransactionalProducerView,
+  producer: Producer,
   transaction: TransactionView | undefined,
   showsEpochs: boolean,
 ): ClientPicture {
-  const { name, transactionalId: id, producerEpoch, rejection } = producer;
+  const { name, clientId, transactionalId: id, producerEpoch, rejection } = producer;
   const epoch = showsEpochs && producerEpoch >= 0 ? producerEpoch : null;
   const suffix = epoch === null ? "" : `, epoch ${epoch}`;
   // A producer's own request raises the epoch before the response tells it.
@@ -120,8 +153,9 @@ function producerPicture(
   const key = rejection?.key ?? null;
   return {
     role: "Producer",
+    key: clientId === undefined ? name : `${name} ${id} ${producerEpoch}`,
     name,
-    setting: phrase("quiet", `transactional.id=${id}${suffix}`, id + suffix, suffix.slice(2)),
+    setting: settingOf(producer, `transactional.id=${id}${suffix}`, id + suffix, suffix.slice(2)),
     status: producerStatus(producer, isZombie),
     records: key === null ? [] : [recordPicture({ key, value: "" }, "lost", KEYS_ONLY)],
     epoch,
@@ -130,10 +164,13 @@ function producerPicture(
   };
 }
 
-function producerStatus(
-  { state, rejection }: TransactionalProducerView,
-  isZombie: boolean,
-): Phrase {
+/** An external client is known by its client id, which comes first. */
+function settingOf({ clientId }: Identity, ...texts: string[]): Phrase {
+  const own = clientId === undefined ? [] : texts.map((text) => `${clientId}: ${text}`);
+  return phrase("quiet", ...own, ...texts);
+}
+
+function producerStatus({ state, rejection }: Producer, isZombie: boolean): Phrase {
   if (rejection !== null) {
     const { error } = rejection;
     return phrase("bad", `rejected: ${error}`, error, state === "fenced" ? state : "rejected");
@@ -200,35 +237,57 @@ function rowPicture(
   };
 }
 
-function consumerPicture(
-  { name, isolationLevel = "read_uncommitted" }: ClientView,
+type Read = Pick<RecordView, "key" | "value" | "transaction">;
+
+function simulatedReads(
+  { name }: ClientView,
   drawn: readonly PartitionView[],
   { partitionDetails }: WorldView,
-): ClientPicture {
+): readonly Read[] {
   const read = drawn.flatMap((partition) => {
     const reads = partitionDetails[partition.name]?.reads.find(({ client }) => client === name);
-    return (reads?.records ?? []).map((record) => {
-      const logged = leaderLog(partition)?.records.find(({ offset }) => offset === record.offset);
-      return { ...record, isAborted: logged?.transaction === "aborted" };
-    });
+    return (reads?.records ?? []).map((record) => ({
+      ...leaderLog(partition)?.records.find(({ offset }) => offset === record.offset),
+      ...record,
+    }));
   });
+  return read.toSorted((a, b) => a.atUs - b.atUs);
+}
+
+/** A client drops the markers that it fetches and, with read_committed, the aborted records. */
+function externalReads(
+  { fetched, isolationLevel }: ExternalConsumerView,
+  drawn: readonly PartitionView[],
+): readonly Read[] {
+  const dropped = isolationLevel === "read_committed" ? ["marker", "aborted"] : ["marker"];
+  return fetched.flatMap(({ topic, partition, firstOffset, lastOffset }) => {
+    const log = leaderLog(drawn.find((one) => one.topic === topic && one.partition === partition));
+    return (log?.records ?? []).filter(
+      ({ offset, transaction = "" }) =>
+        offset >= firstOffset && offset <= lastOffset && !dropped.includes(transaction),
+    );
+  });
+}
+
+function consumerPicture(
+  consumer: Identity & Pick<ClientView, "isolationLevel">,
+  read: readonly Read[],
+): ClientPicture {
+  const { name, isolationLevel: level = "read_uncommitted" } = consumer;
   return {
     role: "Consumer",
+    key: name,
     name,
-    setting: phrase(
-      "quiet",
-      `isolation.level=${isolationLevel}`,
-      isolationLevel,
-      isolationLevel.replace("read_", ""),
-    ),
+    setting: settingOf(consumer, `isolation.level=${level}`, level, level.replace("read_", "")),
     status:
       read.length === 0
         ? phrase("ink", "has read nothing", "nothing")
         : phrase("ink", "has read", "read"),
     records: read
-      .toSorted((a, b) => a.atUs - b.atUs)
       .slice(-READ_MAX)
-      .map((record) => recordPicture(record, record.isAborted ? "aborted" : "pale", KEYS_ONLY)),
+      .map((record) =>
+        recordPicture(record, record.transaction === "aborted" ? "aborted" : "pale", KEYS_ONLY),
+      ),
     epoch: null,
     isZombie: false,
     isRejected: false,

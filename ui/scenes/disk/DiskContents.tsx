@@ -1,0 +1,189 @@
+import type { DiskFileView, DiskItemView, DiskView } from "@chronik/core/view";
+import { useState } from "react";
+import type { ReactNode } from "react";
+import { useAct, useNodeId, useView } from "../../pageContext.ts";
+import { useDetails } from "../../shared/hooks/useDetails.ts";
+import { bytesText } from "../../shared/timeText.ts";
+import { Bytes } from "./Bytes.tsx";
+import { Records } from "./Records.tsx";
+
+/** The selected item; `byte` is an offset within it. */
+interface Picked {
+  readonly id: string;
+  readonly byte: number | null;
+}
+
+/** A node's files, and its write-ahead log byte by byte. */
+export function DiskContents({ node }: { readonly node: string }): ReactNode {
+  const disk = useView(({ world }) => world?.disks[node]);
+  const [picked, setPicked] = useState<Picked | null>(null);
+  /** The offset in the last log file at which a power loss is previewed, or null. */
+  const [cutAt, setCutAt] = useState<number | null>(null);
+  useDetails("disk", node);
+  useDetails("cutAt", cutAt);
+  if (disk === undefined) return <p className="quiet">Reading the disk…</p>;
+  const items = itemsOf(disk);
+  const shown = items.find(({ id }) => id === picked?.id) ?? disk.unreadable ?? items.at(-1);
+  const last = disk.segments.at(-1);
+  /** Also selects the last byte that would survive. */
+  const tryCut = (atByte: number): void => {
+    setCutAt(atByte);
+    const item = items.find(
+      ({ file, position, sizeBytes }) =>
+        file === last?.file && position < atByte && atByte <= position + sizeBytes,
+    );
+    if (item !== undefined) setPicked({ id: item.id, byte: atByte - 1 - item.position });
+  };
+  return (
+    <>
+      <div className="disk-line">
+        <b>Write-ahead log</b>
+        <Note disk={disk} />
+        <button
+          type="button"
+          className="button"
+          aria-label="Power loss: preview recovery at any byte"
+          aria-pressed={cutAt !== null}
+          disabled={last === undefined}
+          onClick={() => setCutAt(cutAt === null ? (last?.sizeBytes ?? 0) : null)}
+        >
+          Power loss
+        </button>
+      </div>
+      <Files disk={disk} />
+      {cutAt === null ? null : <PowerLoss disk={disk} atByte={cutAt} onChange={tryCut} />}
+      {shown === undefined ? null : (
+        <>
+          <Records
+            items={items}
+            earlierCount={disk.earlierCount}
+            selected={shown.id}
+            keptUntil={cutAt === null ? Infinity : (disk.cut?.lastSequence ?? Infinity)}
+            onSelect={(id) => setPicked({ id, byte: null })}
+          />
+          <Bytes
+            node={node}
+            item={shown}
+            selected={shown.id === picked?.id ? picked.byte : null}
+            onSelect={(byte) => setPicked({ id: shown.id, byte })}
+          />
+        </>
+      )}
+    </>
+  );
+}
+
+/** A corrupt item that precedes the listed items is added at the front. */
+function itemsOf({ items, unreadable }: DiskView): readonly DiskItemView[] {
+  if (unreadable === null || items.some(({ id }) => id === unreadable.id)) return items;
+  return [unreadable, ...items];
+}
+
+/** The most important fact about the disk, with a Repair button if it is corrupt. */
+function Note({ disk: { node, note } }: { readonly disk: DiskView }): ReactNode {
+  const act = useAct();
+  const id = useNodeId(node);
+  const isDamaged = useView(({ world }) => world?.nodes[node]?.isDamaged ?? false);
+  return (
+    <>
+      <p className={note.tone === "plain" ? "quiet" : `tone-${note.tone}`}>{note.text}</p>
+      {isDamaged && note.tone !== "plain" ? (
+        <button
+          type="button"
+          className="button primary"
+          aria-label={`Repair ${node}`}
+          title="Removes the node from the cluster, wipes its disk, and re-adds it as a learner"
+          onClick={() => act({ kind: "repair", node: id })}
+        >
+          Repair
+        </button>
+      ) : null}
+    </>
+  );
+}
+
+/** Earlier files of each kind are only counted. */
+const FILES_MAX = 4;
+
+/** The log's segments and the other files, filled to their sizes. */
+function Files({ disk }: { readonly disk: DiskView }): ReactNode {
+  const { segments, otherFiles, removedSegmentCount, segmentBytesMax } = disk;
+  const shown = [...segments.slice(-FILES_MAX), ...otherFiles.slice(-FILES_MAX)];
+  const hiddenCount = segments.length + otherFiles.length - shown.length;
+  return (
+    <ul className="disk-files" aria-label="Files">
+      {removedSegmentCount === 0 ? null : <li>{removedSegmentCount} removed</li>}
+      {hiddenCount === 0 ? null : <li>{hiddenCount} older</li>}
+      {shown.map((file) => {
+        const { id, text, sizeBytes, durableBytes, liedBytes, isNameDurable } = file;
+        const capacity = Math.max(1, sizeBytes, "segment" in file ? segmentBytesMax : 0);
+        const parts = {
+          durable: durableBytes,
+          lied: liedBytes,
+          cache: sizeBytes - durableBytes - liedBytes,
+        };
+        return (
+          <li key={id} className="disk-file" title={fileText(file)}>
+            <span className={isNameDurable ? "disk-fill" : "disk-fill is-nameless"}>
+              {Object.entries(parts).map(([state, bytes]) =>
+                bytes === 0 ? null : (
+                  <i
+                    key={state}
+                    className={`is-${state}`}
+                    style={{ width: `${(100 * bytes) / capacity}%` }}
+                  />
+                ),
+              )}
+            </span>
+            {text} · {bytesText(sizeBytes)}
+          </li>
+        );
+      })}
+    </ul>
+  );
+}
+
+function fileText({
+  file,
+  sizeBytes,
+  durableBytes,
+  liedBytes,
+  isNameDurable,
+}: DiskFileView): string {
+  const parts = [`${file}: ${sizeBytes} bytes, ${durableBytes} of them durable`];
+  if (liedBytes > 0) parts.push(`${liedBytes} falsely reported as durable`);
+  if (!isNameDurable) parts.push("directory entry not synced yet");
+  return parts.join(", ");
+}
+
+interface PowerLossProps {
+  readonly disk: DiskView;
+  readonly atByte: number;
+  readonly onChange: (atByte: number) => void;
+}
+
+/** Shows what a restart would recover if the last log file ended at a chosen byte. */
+function PowerLoss({ disk: { cut, segments }, atByte, onChange }: PowerLossProps): ReactNode {
+  const max = segments.at(-1)?.sizeBytes ?? 0;
+  const value = Math.min(atByte, max);
+  const all = segments.reduce((sum, { recordCount }) => sum + recordCount, 0);
+  const torn = cut?.tornBytes ? `, ${cut.tornBytes} B torn` : " recovered";
+  return (
+    <div className="disk-line disk-power">
+      <label>
+        Power lost after byte {value}
+        <input
+          type="range"
+          aria-valuetext={`byte ${value} of ${max}`}
+          min={0}
+          max={max}
+          value={value}
+          onChange={({ target }) => onChange(target.valueAsNumber)}
+        />
+      </label>
+      <output className={cut?.problem ? "tone-bad" : "strong"}>
+        {cut === null ? "…" : (cut.problem ?? `${cut.recordCount} of ${all} records${torn}`)}
+      </output>
+    </div>
+  );
+}

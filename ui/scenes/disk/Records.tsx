@@ -1,0 +1,117 @@
+import type { DiskItemView } from "@chronik/core/view";
+import { memo } from "react";
+import type { KeyboardEvent, ReactNode } from "react";
+import { useBrush } from "../../shared/brush.ts";
+import { Cell } from "../marks/Cell.tsx";
+import type { CellLook } from "../marks/Cell.tsx";
+import type { Hue } from "../marks/paint.ts";
+import { useSceneBox } from "../sceneBox.ts";
+
+interface RecordsProps {
+  readonly items: readonly DiskItemView[];
+  readonly earlierCount: number;
+  readonly selected: string;
+  /** The last record that survives the previewed power loss. */
+  readonly keptUntil: number;
+  readonly onSelect: (id: string) => void;
+}
+
+/** One cell per record, in log order. */
+export function Records({
+  items,
+  earlierCount,
+  selected,
+  keptUntil,
+  onSelect,
+}: RecordsProps): ReactNode {
+  const onKeyDown = (event: KeyboardEvent<HTMLElement>): void => {
+    const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+    if (step === undefined) return;
+    event.preventDefault();
+    const at = items.findIndex(({ id }) => id === selected) + step;
+    event.currentTarget.querySelectorAll<HTMLElement>("[role=option]")[at]?.focus();
+  };
+  return (
+    <div
+      className="disk-records"
+      role="listbox"
+      aria-label="Records"
+      aria-orientation="horizontal"
+      onKeyDown={onKeyDown}
+    >
+      {earlierCount === 0 ? null : <span aria-hidden="true">{earlierCount} older</span>}
+      {items.map((item) => (
+        <div
+          key={item.id}
+          role="option"
+          aria-selected={item.id === selected}
+          aria-label={`${[itemTitle(item), stateText(item)].filter(Boolean).join(", ")}: ${item.text}`}
+          tabIndex={item.id === selected ? 0 : -1}
+          onFocus={() => onSelect(item.id)}
+          onClick={() => onSelect(item.id)}
+        >
+          <RecordMark item={item} isLost={item.sequence > keptUntil} />
+        </div>
+      ))}
+    </div>
+  );
+}
+
+interface RecordMarkProps {
+  readonly item: DiskItemView;
+  readonly isLost: boolean;
+}
+
+const RecordMark = memo(function RecordMark({ item, isLost }: RecordMarkProps): ReactNode {
+  const { small } = useSceneBox();
+  const { lit, brush } = useBrush(item.ref ?? `disk:${item.id}`);
+  const size = { width: 3.3 * small, height: 2.3 * small };
+  const text = item.kind === "entry" ? String(item.index) : WORDS[item.kind];
+  const look = isLost ? "empty" : lookOf(item);
+  return (
+    <svg className={lit ? "is-lit" : undefined} {...size} {...brush}>
+      <Cell x={0} y={0} {...size} look={look} hue={hueOf(item)} text={text} textSize={small} />
+    </svg>
+  );
+});
+
+/** Bookkeeping records are pale, so that entries and data stand out. */
+function lookOf({ kind, state }: DiskItemView): CellLook {
+  if (kind === "torn" || kind === "damaged") return "lost";
+  if (state !== "durable") return state === "lied" ? "open" : "unsynced";
+  return kind === "entry" || kind === "produce" ? "solid" : "pale";
+}
+
+function hueOf({ kind, state, term }: DiskItemView): Hue {
+  if (state === "lied") return "warn";
+  return kind === "entry" ? term : kind === "produce" ? "record" : "ink";
+}
+
+const WORDS: Readonly<Record<Exclude<DiskItemView["kind"], "entry">, string>> = {
+  segmentHeader: "head",
+  hardState: "state",
+  produce: "data",
+  truncateReplica: "trunc",
+  openReplica: "open",
+  snapshot: "snap",
+  logStart: "start",
+  torn: "torn",
+  damaged: "bad",
+};
+
+/** For example "record 118", "segment header" or "torn record 118". */
+export function itemTitle({ kind, sequence }: DiskItemView): string {
+  if (kind === "segmentHeader") return "segment header";
+  return `${kind === "torn" ? "torn " : kind === "damaged" ? "corrupt " : ""}record ${sequence}`;
+}
+
+export function stateText({ kind, state }: DiskItemView): string {
+  if (kind === "torn") return "truncated on restart";
+  return kind === "damaged" ? "" : STATES[state];
+}
+
+const STATES = {
+  durable: "durable",
+  lied: "falsely reported as durable",
+  cache: "only in the page cache",
+};
