@@ -406,16 +406,16 @@ test("detects a sentence that contradicts the rest of the view", () => {
     const text = (words: string) => [{ text: words, ref: null }];
     return contradictions({ ...calm, sentence: { eventId: 0, what: text(what), why: text(why) } });
   };
-  expect(said(`${leader} is the controller in term ${term}; the cluster is idle.`)).toEqual([]);
+  expect(said(`${leader} is the Raft leader in term ${term}.`)).toEqual([]);
   for (const lie of [
-    `${follower} is the controller in term ${term}.`,
-    `${leader} is the controller in term ${term + 1}.`,
-    `${leader} is the controller in term ${term}; ${follower} is down.`,
-    `${leader} is the controller in term ${term}; ${follower} is unreachable.`,
-    `${leader} is the controller in term ${term}; ${follower} is paused.`,
-    `${leader} is the controller in term ${term}; 2 partitions are under-replicated.`,
+    `${follower} is the Raft leader in term ${term}.`,
+    `${leader} is the Raft leader in term ${term + 1}.`,
+    `${leader} is the Raft leader in term ${term}; ${follower} is down.`,
+    `${leader} is the Raft leader in term ${term}; ${follower} is unreachable.`,
+    `${leader} is the Raft leader in term ${term}; ${follower} is paused.`,
+    `${leader} is the Raft leader in term ${term}; 2 partitions are under-replicated.`,
     `Entry ${calm.summary.lastIndex} is not yet committed.`,
-    `There is no controller.`,
+    `There is no Raft leader.`,
     `No node is running.`,
     `The link from ${leader} to ${follower} is down.`,
     `You are holding the heartbeat from ${leader} to ${follower}.`,

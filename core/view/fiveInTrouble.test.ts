@@ -185,7 +185,7 @@ describe("five brokers, two in trouble", () => {
     const sentences = view.events.map((event) => plainText(event.what));
     for (const text of [
       "You isolated n5.",
-      "n2 is the controller (Raft leader) in term 3.",
+      "n2 is the Raft leader in term 3.",
       "n4 lost power.",
       "c1 sent a record to n2 for orders-1.",
       `n2 proposed entry ${LAST} (isr).`,

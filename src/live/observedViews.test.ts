@@ -68,9 +68,7 @@ test("changes between two polls become events", () => {
     what.map((part) => (typeof part === "string" ? part : part.text)).join(""),
   );
   expect(texts).toContainEqual(`${name}'s process was killed.`);
-  expect(texts).toContainEqual(
-    `${summary.leader} is the controller (Raft leader) in term ${summary.term}.`,
-  );
+  expect(texts).toContainEqual(`${summary.leader} is the Raft leader in term ${summary.term}.`);
   expect(texts).toContainEqual(`${name} left the ISR of orders-0.`);
 
   world.act({ kind: "restart", node: leader });

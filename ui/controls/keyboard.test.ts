@@ -48,7 +48,9 @@ describe("keyboard shortcuts", () => {
   });
 
   test("select only nodes that exist", () => {
-    expect(press("3")?.does).toEqual(intent({ kind: "selectNode", node: "n3" }));
+    expect(press("3")?.does).toEqual(
+      intent({ kind: "select", selection: { kind: "log", node: "n3" } }),
+    );
     expect(press("4")).toBeNull();
   });
 
@@ -91,7 +93,7 @@ describe("keyboard shortcuts", () => {
     });
     expect(press("h", held)?.does).toEqual(act({ kind: "releaseMessage", message: 8 }));
     expect(press("h")).toBeNull();
-    expect(shown(press("d"))).toEqual(["Disk"]);
+    expect(shown(press("d"))).toEqual(["disk"]);
   });
 
   test("do not override the browser's shortcuts", () => {
@@ -108,14 +110,14 @@ describe("keyboard shortcuts", () => {
 
   test("can open help and close dialogs before the first frame, but open panels only afterward", () => {
     const starting = pageWith({ page: { world: null } });
-    expect(shown(press("?", starting))).toEqual(["toggleHelp"]);
-    expect(shown(press("Escape", starting))).toEqual(["close"]);
+    expect(shown(press("?", starting))).toEqual(["help"]);
+    expect(shown(press("Escape", starting))).toEqual(["escape"]);
     for (const key of ["n", "d", "k", " "]) expect(press(key, starting)).toBeNull();
-    expect(shown(press("n"))).toEqual(["Partitions, produce-key"]);
-    expect(shown(press("a"))).toEqual(["Admin"]);
-    expect(shown(press("C"))).toEqual(["Clients"]);
+    expect(shown(press("n"))).toEqual(["partition", "produce-key"]);
+    expect(shown(press("a"))).toEqual(["admin"]);
+    expect(shown(press("C"))).toEqual(["clients"]);
     expect(shown(press("s"))).toEqual(["share"]);
-    expect(shown(press("/"))).toEqual(["Events, event-search"]);
+    expect(shown(press("/"))).toEqual(["event-search"]);
   });
 
   test("that use a single key can be turned off (WCAG 2.1.4)", () => {
@@ -142,12 +144,13 @@ const intent = (of: Intents): Command["does"] => [{ kind: "intent", intent: of }
 const act = (action: Extract<Intents, { kind: "act" }>["action"]): Command["does"] =>
   intent({ kind: "act", action });
 
-/** The layout effects of a command. A panel is listed by title, with the element that gets the focus. */
+/** The dialog or selection that a command shows, and the element that gets the focus. */
 const shown = (command: Command | null): readonly string[] =>
   command?.does.flatMap((effect) => {
-    if (effect.kind === "layout") return [effect.what];
-    if (effect.kind !== "show") return [];
-    return [effect.focus === null ? effect.panel.title : `${effect.panel.title}, ${effect.focus}`];
+    if (effect.kind === "dialog") return effect.name;
+    if (effect.kind === "focus") return effect.id;
+    if (effect.kind !== "intent") return effect.kind;
+    return effect.intent.kind === "select" ? (effect.intent.selection?.kind ?? "overview") : [];
   }) ?? [];
 
 function flight(given: { readonly heldAtUs?: number }): FlightView {

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { Ring } from "../scenes/cluster/Ring.tsx";
-import { Sentence } from "./Sentence.tsx";
+import { Sentence } from "../screens/story/Sentence.tsx";
 
 export const Stage = ({ children }: { children?: ReactNode }): ReactNode => (
   <div className="stage">

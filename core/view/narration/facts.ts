@@ -34,7 +34,7 @@ export function factualSentence(scene: Scene): Sentences {
   return (
     ruleBroken(scene) ??
     withoutLeader(scene) ?? {
-      what: say`${nameNoun(leader ?? "")} is the controller in ${leaderTerm(scene)}.`,
+      what: say`${nameNoun(leader ?? "")} is the Raft leader in ${leaderTerm(scene)}.`,
       why: say`The last index is ${lastIndex}, and the commit index is ${commit}.`,
     }
   );

@@ -13,7 +13,7 @@ const NAMES = "(?:n\\d+(?:, | and )?)+";
 /** Statements that are checked in both event and state sentences. */
 const ALWAYS: readonly (readonly [RegExp, Check])[] = [
   [
-    /\b(n\d+) is the controller(?: \(Raft leader\))? in term (\d+)/g,
+    /\b(n\d+) is the Raft leader in term (\d+)/g,
     (view, name, term) =>
       nodeOf(view, name).role === "leader" && nodeOf(view, name).term === Number(term),
   ],
@@ -44,17 +44,17 @@ const ALWAYS: readonly (readonly [RegExp, Check])[] = [
 /** Statements that are checked only in state sentences. */
 const STATE_ONLY: readonly (readonly [RegExp, Check])[] = [
   [
-    /\b(n\d+) is the controller(?: \(Raft leader\))? in term (\d+)/g,
+    /\b(n\d+) is the Raft leader in term (\d+)/g,
     (view, name, term) =>
       view.summary.leader === name || nodeOf(view, name).term < view.summary.term || term === "",
   ],
-  [/^There is no controller/g, (view) => view.summary.leader === null],
+  [/^There is no Raft leader/g, (view) => view.summary.leader === null],
   [
-    /^There is no controller in term (\d+)/g,
+    /^There is no Raft leader in term (\d+)/g,
     ({ summary }, term) => summary.leader === null && summary.term === Number(term),
   ],
   [
-    /(n\d+) still acts as controller in term (\d+)/g,
+    /(n\d+) still acts as leader in term (\d+)/g,
     (view, name, term) => {
       const node = nodeOf(view, name);
       return node.role === "leader" && node.term === Number(term) && view.summary.leader !== name;

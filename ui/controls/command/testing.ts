@@ -69,6 +69,7 @@ export function pageWith({ nodes = [], world, page, playback }: Given = {}): Pag
     },
     branch: { name: "A", others: [], bands: [], marks: [], recordsAtUs: [] },
     scenario: { name: "", title: "", options: {}, seed: 7, link: "" },
+    selection: null,
     comparison: null,
     cutDraft: null,
     brush: null,

@@ -47,13 +47,13 @@ function Touch() {
 }
 
 const TOUCHES = [
-  ["Tap a node", "Select it for the Ready and Disk panels and the action buttons"],
-  ["Long-press", "Open the menu for a node, link, message, partition or client"],
+  ["Tap an object", "Show a node, Ready, disk or partition in detail, with its actions"],
+  ["Long-press", "Open an object’s menu, which includes Why?"],
   ["Drag across links", "Cut the links"],
   ["Drag the time bar", "Move backward or forward in time"],
   ["Tap an event", "Jump to the event"],
   ["Tap a dotted term", "Show its definition"],
-  ["Menu › Commands", "Search for any command"],
+  ["Tap the magnifier", "Search for any command"],
 ] as const;
 
 function SingleKeys() {

@@ -64,6 +64,7 @@ const KEY_TEXTS: ReadonlyMap<string, string> = new Map([
 const OBJECT_ROWS: readonly KeyRow[] = [
   ["Tab", "Move through nodes, messages and entries"],
   ["← → ↑ ↓", "Move the focus to a neighboring object"],
+  ["click", "Show a node, Ready, disk or partition in detail"],
   ["Enter", "Open the focused object’s menu"],
   ["right-click", "Open an object’s menu (or long-press)"],
   ["drag", "Drag across links to cut them"],

@@ -7,6 +7,7 @@ import { perform } from "../../controls/command/perform.ts";
 import { usePage, useView } from "../../pageContext.ts";
 import type { PageState } from "../../page.ts";
 import { Icon } from "../../shared/glyph/Icon.tsx";
+import type { IconName } from "../../shared/glyph/Icon.tsx";
 import { ProduceForm } from "./ProduceForm.tsx";
 import { LEADER, PRIMARY, selectionActions } from "./selectionActions.ts";
 
@@ -48,10 +49,20 @@ function useActions(): readonly Command[] {
   });
 }
 
+/** The icons of the large buttons, by the start of their command's id. */
+const ICONS: Readonly<Record<string, IconName>> = {
+  kill: "power",
+  restart: "power",
+  cut: "scissors",
+  finish: "next",
+  nextMoment: "next",
+};
+
 function Action({ command }: { readonly command: Command }): ReactNode {
   const page = usePage();
   const { id, name, short = name, section, isOn, disabledReason, does } = command;
   const opensMenu = does[0]?.kind === "menu";
+  const icon = section === LEADER || section === PRIMARY ? ICONS[id.replace(/:.*/, "")] : undefined;
   const isSwitch = isOn !== undefined;
   const press = ({ currentTarget }: MouseEvent): void => {
     // The rendered command's numbers may be stale.
@@ -69,7 +80,7 @@ function Action({ command }: { readonly command: Command }): ReactNode {
       disabled={disabledReason !== null}
       onClick={press}
     >
-      {section === LEADER ? <Icon name={id === "kill" ? "power" : "scissors"} /> : null}
+      {icon === undefined ? null : <Icon name={icon} />}
       <span className="cut-short">{short}</span>
       {opensMenu ? <Icon name="down" /> : null}
     </button>

@@ -43,7 +43,7 @@ function NodeSwitches({ selection }: { readonly selection: NodeSelection }): Rea
   const scenes = Object.entries(NODE_SCENES) as [NodeSelection["kind"], string][];
   return (
     <>
-      <div className="switches" role="group" aria-label="Node">
+      <div className="selection-tabs" role="group" aria-label="Node">
         {names.map((node) => (
           <Switch
             key={node}
@@ -53,7 +53,7 @@ function NodeSwitches({ selection }: { readonly selection: NodeSelection }): Rea
           />
         ))}
       </div>
-      <div className="switches whole" role="group" aria-label="Scene">
+      <div className="selection-tabs whole" role="group" aria-label="Scene">
         {scenes.map(([kind, title]) => (
           <Switch
             key={kind}
@@ -79,7 +79,7 @@ function PartitionSwitches({ name: selected }: { readonly name: string }): React
   const submenu = `Settings for ${topic}`;
   return (
     <>
-      <section className="switches" aria-label="Partitions">
+      <section className="selection-tabs" aria-label="Partitions">
         {names.map((partition) => (
           <Switch
             key={partition}

@@ -46,7 +46,7 @@ export function missingReason(selection: Selection, state: PageState): string | 
     case "compare":
       return unless(comparison !== null, "comparison");
     case "why":
-      return explanation?.steps.length === 0
+      return explanation?.fact === "unknown"
         ? explanation.answer.map(({ text }) => text).join("")
         : null;
     default:

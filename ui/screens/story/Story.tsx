@@ -4,7 +4,7 @@ import { Try } from "./Try.tsx";
 import { Scene } from "../../scenes/Scene.tsx";
 import type { SceneProps } from "../../scenes/scene.ts";
 import { useLayout } from "../../shared/layout.ts";
-import { Sentence } from "../../stage/Sentence.tsx";
+import { Sentence } from "./Sentence.tsx";
 import { PhoneBar, PhoneMenu } from "./PhoneBar.tsx";
 import { StoryBar } from "./StoryBar.tsx";
 import { StoryFrame } from "./StoryFrame.tsx";

@@ -86,7 +86,7 @@ describe("narration of elections", () => {
     );
     describer.describe(1, vote("voteGranted", 2, 3));
     expect(describer.describe(2, role("candidate", "leader", 3, "electionWon"))).toBe(
-      "2 ok: n2 is the controller (Raft leader) in term 3. Its election timer expired first, and n1 voted for it.",
+      "2 ok: n2 is the Raft leader in term 3. Its election timer expired first, and n1 voted for it.",
     );
   });
 
@@ -98,7 +98,7 @@ describe("narration of elections", () => {
     );
     describer.describe(3, vote("voteGranted", 2, 3));
     expect(describer.describe(2, role("candidate", "leader", 3, "electionWon"))).toBe(
-      "2 ok: n2 is the controller (Raft leader) in term 3. You timed it out, and n3 voted for it.",
+      "2 ok: n2 is the Raft leader in term 3. You timed it out, and n3 voted for it.",
     );
   });
 
@@ -145,10 +145,10 @@ describe("narration of elections", () => {
 
   test("explains why a leader stepped down", () => {
     expect(EventDescriber.running().describe(2, role("leader", "follower", 4, "higherTerm"))).toBe(
-      "2 warn: n2 stepped down as controller. It learned of the newer term 4.",
+      "2 warn: n2 stepped down as Raft leader. It learned of the newer term 4.",
     );
     expect(EventDescriber.running().describe(2, role("leader", "follower", 3, "quorumLost"))).toBe(
-      "2 warn: n2 stepped down as controller. It did not hear from a majority within an election timeout.",
+      "2 warn: n2 stepped down as Raft leader. It did not hear from a majority within an election timeout.",
     );
   });
 
@@ -231,7 +231,7 @@ describe("narration of the log", () => {
 describe("narration of power and network events", () => {
   test("describes a leader's power loss", () => {
     expect(EventDescriber.running().describe(2, powerLost)).toBe(
-      "2 bad: n2 lost power. It was the controller in term 3; " +
+      "2 bad: n2 lost power. It was the Raft leader in term 3; " +
         "the others notice when their election timers expire.",
     );
   });

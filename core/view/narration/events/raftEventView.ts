@@ -121,7 +121,7 @@ function elected(node: NodeId, event: RoleChanged, context: EventContext): Event
   return draft(
     2,
     "ok",
-    say`${nodeNoun(node)} is the controller (Raft leader) in ${termNoun(event.term)}.`,
+    say`${nodeNoun(node)} is the Raft leader in ${termNoun(event.term)}.`,
     // The cause of the election is unknown for real brokers that the page only observes.
     campaignCause === null
       ? say`A majority voted for it.`
@@ -174,7 +174,7 @@ function steppedDown(node: NodeId, event: RoleChanged): EventDraft {
     event.cause === "quorumLost"
       ? say`It did not hear from a majority within an election timeout.`
       : say`It learned of the newer ${termNoun(event.term)}.`;
-  return draft(2, "warn", say`${nodeNoun(node)} stepped down as controller.`, why);
+  return draft(2, "warn", say`${nodeNoun(node)} stepped down as Raft leader.`, why);
 }
 
 function abandonReason(event: RoleChanged, context: EventContext): RichText {

@@ -67,7 +67,7 @@ function nodeLost(
     left.length < context.majority
       ? say`${onlyRunning(left.length, context.voterCount)}, so nothing can be committed.`
       : node.role === "leader"
-        ? say`It was the controller in ${termNoun(node.term)}; the others notice when their election timers expire.`
+        ? say`It was the Raft leader in ${termNoun(node.term)}; the others notice when their election timers expire.`
         : say`${loss}`;
   return draft(context.isOneOfAll(atUs) ? 1 : 2, "bad", what, why);
 }

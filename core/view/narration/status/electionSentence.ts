@@ -33,8 +33,8 @@ function leaderless({ summary: { term } }: Scene, active: readonly NodeView[]) {
   }
   const old = active.find(({ role }) => role === "leader");
   return old === undefined
-    ? say`There is no controller.`
-    : say`There is no controller in ${termNoun(term)}; ${nameNoun(old.name)} still acts as controller in ${termOf(old)}.`;
+    ? say`There is no Raft leader.`
+    : say`There is no Raft leader in ${termNoun(term)}; ${nameNoun(old.name)} still acts as leader in ${termOf(old)}.`;
 }
 
 /** Returns the node whose election timer expires first. */

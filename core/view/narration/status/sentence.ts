@@ -56,7 +56,8 @@ export function sentenceView(
   const isOvertaken =
     event !== null && event.drama !== "loss" && waiting !== null && waiting.sentAtUs >= event.atUs;
   if (event !== null && !isOvertaken) {
-    return { eventId: event.id, subject: `event:${event.id}`, what: event.what, why: event.why };
+    const { id, what, why, drama } = event;
+    return { eventId: id, what, why, ...(drama !== "violation" && { subject: `event:${id}` }) };
   }
   return { eventId: 0, ...stateSentence(scene) };
 }

@@ -60,7 +60,7 @@ describe("the sentence about leadership", () => {
   test("reports a candidate's votes during an election", () => {
     const candidate = node(1, { role: "candidate", votes: { n1: "granted", n3: "refused" } });
     expect(said(scene([candidate, node(2, down), node(3)]))).toBe(
-      "There is no controller. n1 has 1 of 3 votes and needs 2.",
+      "There is no Raft leader. n1 has 1 of 3 votes and needs 2.",
     );
   });
 
@@ -68,7 +68,7 @@ describe("the sentence about leadership", () => {
     const old = node(2, { role: "leader", term: 2, timer: null });
     const nobody = { summary: { term: 3, leader: null, commit: 19, lastIndex: 20 } };
     expect(said(scene([node(1), old, node(3)], nobody))).toBe(
-      "There is no controller in term 3; n2 still acts as controller in term 2. " +
+      "There is no Raft leader in term 3; n2 still acts as leader in term 2. " +
         "n1's election timer expires next, at 9.000 s.",
     );
   });
@@ -96,19 +96,19 @@ describe("the sentence about leadership", () => {
 
   test("reports a paused leader", () => {
     expect(said(scene([node(1), { ...leader, isPaused: true }, node(3)]))).toBe(
-      "n2 is the controller in term 3 but is paused. " +
+      "n2 is the Raft leader in term 3 but is paused. " +
         "It sends no heartbeats, and the other nodes' election timers keep running.",
     );
   });
 
   test("reports an isolated leader", () => {
     expect(said(scene([node(1), { ...leader, isolated: true }, node(3)], cutOff("n2")))).toBe(
-      "n2 is the controller in term 3 but is isolated. " +
+      "n2 is the Raft leader in term 3 but is isolated. " +
         "It cannot reach a majority, so it commits nothing and will step down.",
     );
     const links = [link("n2", "n1", { isCut: true }), link("n3", "n2", { isCut: true })];
     expect(said({ ...calm, links })).toBe(
-      "n2 is the controller in term 3 but has no quorum. " +
+      "n2 is the Raft leader in term 3 but has no quorum. " +
         "It cannot reach a majority, so it commits nothing and will step down.",
     );
   });
@@ -117,7 +117,7 @@ describe("the sentence about leadership", () => {
     const zombie: Partial<NodeView> = { role: "leader", term: 2, timer: null };
     const beside = (changes: Partial<NodeView>, world: Partial<Scene> = {}): string =>
       said(scene([leader, node(1, { ...zombie, ...changes }), node(3)], world));
-    const what = "n2 is the controller in term 3; n1 still acts as controller in term 2. ";
+    const what = "n2 is the Raft leader in term 3; n1 still acts as leader in term 2. ";
     expect(beside({})).toBe(`${what}It has not learned of the newer term yet.`);
     expect(beside({ isPaused: true })).toBe(
       `${what}It is paused; once it resumes, the first response will reveal the newer term.`,
@@ -311,19 +311,19 @@ describe("the sentence about problems", () => {
   test("reports unavailable nodes", () => {
     const short = { partitions: { p: partition({ underReplicated: true }) } };
     expect(said(scene([node(1, down), leader, node(3)], short))).toBe(
-      "n2 is the controller in term 3; n1 is down. The others still form a majority; " +
+      "n2 is the Raft leader in term 3; n1 is down. The others still form a majority; " +
         "1 partition is under-replicated.",
     );
     expect(said(scene(five(down, {}, {}, asleep), cutOff("n5")))).toMatch(
-      /^n2 is the controller in term 3 but has no quorum\./,
+      /^n2 is the Raft leader in term 3 but has no quorum\./,
     );
     expect(said(scene(five(down, {}, {}, asleep)))).toBe(
-      "n2 is the controller in term 3; n1 is down and n4 is paused. " +
+      "n2 is the Raft leader in term 3; n1 is down and n4 is paused. " +
         "The others still form a majority.",
     );
     const damaged = node(1, { ...down, process: "stopped", isDamaged: true });
     expect(said(scene([damaged, leader, node(3)]))).toBe(
-      "n2 is the controller in term 3; n1 needs repair. " +
+      "n2 is the Raft leader in term 3; n1 needs repair. " +
         "Its log is corrupted, so it neither serves nor votes; the others still form a majority.",
     );
   });
@@ -419,7 +419,7 @@ describe("the sentence about work in progress", () => {
   test("reports under-replicated partitions", () => {
     const short = partition({ isr: ["n1", "n2"], underReplicated: true });
     expect(said({ ...calm, partitions: { p: short } })).toBe(
-      "n2 is the controller in term 3; 1 partition is under-replicated. n3 is not in the ISR; " +
+      "1 partition is under-replicated. n3 is not in the ISR; " +
         "a replica rejoins once its fetches have caught up.",
     );
   });
@@ -438,25 +438,37 @@ describe("the sentence about work in progress", () => {
     const busy = { ...calm, partitions: { p: partition() } };
     const few = [client(2, "producer"), client(3, "consumer")];
     expect(said({ ...busy, clients: few })).toBe(
-      "n2 is the controller in term 3; c2 is producing and c3 is consuming. " +
+      "n2 is the Raft leader in term 3; c2 is producing and c3 is consuming. " +
         "All replicas of 1 partition are in sync.",
     );
     const many = [2, 3, 4, 5].map((id) => client(id, "producer"));
     expect(said({ ...busy, clients: many })).toMatch(
-      /^n2 is the controller in term 3; 4 clients are producing\./,
+      /^n2 is the Raft leader in term 3; 4 clients are producing\./,
     );
     expect(said({ ...busy, clients: [...many, client(6, "consumer")] })).toMatch(
-      /^n2 is the controller in term 3; 5 clients are running\./,
+      /^n2 is the Raft leader in term 3; 5 clients are running\./,
     );
   });
 
   test("reports an idle cluster", () => {
     expect(said(calm)).toBe(
-      "n2 is the controller in term 3; the cluster is idle. " +
+      "n2 is the Raft leader in term 3. " +
         "Heartbeats every 200 ms reset the election timers on n1 and n3.",
     );
     expect(said(scene([{ ...leader, votesNeeded: 1 }]))).toBe(
-      "n2 is the controller in term 3; the cluster is idle. It is the only voter.",
+      "n2 is the Raft leader in term 3. It is the only voter.",
     );
   });
+});
+
+test("partitions below min ISR come before the nodes that are down, and are the subject", () => {
+  const short = { ...partition(), isr: ["n1"], minInsyncReplicas: 2, belowMinIsr: true };
+  const one = scene([node(1), leader, node(3, down)], { partitions: { [short.name]: short } });
+  expect(said(one)).toBe(
+    `${short.name} is below min ISR. ${short.name} has 1 in-sync replica and needs 2 for acks=all.`,
+  );
+  expect(stateSentence(one).subject).toBe(`partition:${short.name}`);
+  const two = { ...one, partitions: { ...one.partitions, other: short } };
+  expect(said(two)).toMatch(/^2 partitions are below min ISR\./);
+  expect(stateSentence(calm).subject).toBe("leader");
 });

@@ -35,7 +35,14 @@ import type { Scene, Sentences } from "./sentence.ts";
 import type { NodeView } from "../../model/node.ts";
 import type { RequestView } from "../../model/request.ts";
 import type { RichText } from "../../model/text.ts";
-import { catchingUp, moving, rebalancing, traffic, underReplicated } from "./workSentence.ts";
+import {
+  belowMinIsr,
+  catchingUp,
+  moving,
+  rebalancing,
+  traffic,
+  underReplicated,
+} from "./workSentence.ts";
 
 /** Describes the current state with the first matching function in `KINDS`. */
 export function stateSentence(scene: Scene): Sentences {
@@ -48,24 +55,25 @@ export function stateSentence(scene: Scene): Sentences {
     const sentences = kind(scene);
     if (sentences !== null) return sentences;
   }
-  return quiet(scene);
+  return { ...quiet(scene), subject: "leader" };
 }
 
-const KINDS: readonly ((scene: Scene) => Sentences | null)[] = [
+const KINDS: readonly Kind[] = [
   ruleBroken,
-  withoutMajority,
-  withoutLeader,
-  leaderPaused,
-  leaderAlone,
-  entryReported,
-  decisiveEntry,
+  aboutLeader(withoutMajority),
+  aboutLeader(withoutLeader),
+  aboutLeader(leaderPaused),
+  aboutLeader(leaderAlone),
+  aboutEntry(entryReported),
+  aboutEntry(decisiveEntry),
   requestWaiting,
   atBreakpoint,
   heldMessage,
-  entryWaiting,
-  staleLeader,
+  belowMinIsr,
+  aboutEntry(entryWaiting),
+  aboutLeader(staleLeader),
   stranded,
-  nodesUnavailable,
+  aboutLeader(nodesUnavailable),
   faultyLink,
   lossyNetwork,
   catchingUp,
@@ -73,8 +81,25 @@ const KINDS: readonly ((scene: Scene) => Sentences | null)[] = [
   rebalancing,
   underReplicated,
   skewedClock,
-  traffic,
+  aboutLeader(traffic),
 ];
+
+type Kind = (scene: Scene) => Sentences | null;
+
+function about(kind: Kind, subjectOf: (scene: Scene) => string): Kind {
+  return (scene) => {
+    const sentences = kind(scene);
+    return sentences && { ...sentences, subject: subjectOf(scene) };
+  };
+}
+
+function aboutLeader(kind: Kind): Kind {
+  return about(kind, () => "leader");
+}
+
+function aboutEntry(kind: Kind): Kind {
+  return about(kind, ({ quorum }) => `entry:${quorum?.index}`);
+}
 
 export function ruleBroken({ safety: { violation } }: Scene): Sentences | null {
   if (violation === null) return null;
@@ -113,7 +138,7 @@ function leaderPaused(scene: Scene): Sentences | null {
   const leader = leaderOf(scene);
   if (leader === null || !leader.isPaused) return null;
   return {
-    what: say`${nameNoun(leader.name)} is the controller in ${termOf(leader)} but is paused.`,
+    what: say`${nameNoun(leader.name)} is the Raft leader in ${termOf(leader)} but is paused.`,
     why: say`It sends no heartbeats, and the other nodes' election timers keep running.`,
   };
 }
@@ -125,8 +150,8 @@ function leaderAlone(scene: Scene): Sentences | null {
   if (reachableVoters(scene, leader.name, voters).length >= leader.votesNeeded) return null;
   return {
     what: leader.isolated
-      ? say`${nameNoun(leader.name)} is the controller in ${termOf(leader)} but is isolated.`
-      : say`${nameNoun(leader.name)} is the controller in ${termOf(leader)} but has no quorum.`,
+      ? say`${nameNoun(leader.name)} is the Raft leader in ${termOf(leader)} but is isolated.`
+      : say`${nameNoun(leader.name)} is the Raft leader in ${termOf(leader)} but has no quorum.`,
     why: say`It cannot reach a majority, so it commits nothing and will step down.`,
   };
 }
@@ -137,6 +162,10 @@ function requestWaiting(scene: Scene): Sentences | null {
   const request =
     waitingProduce(scene) ?? scene.requests.findLast(({ state }) => state === "waiting");
   if (request === undefined) return null;
+  return { ...waitingFor(scene, request), subject: `request:${request.id}` };
+}
+
+function waitingFor(scene: Scene, request: RequestView): Sentences {
   const subject = requestNoun(request.id, "its request");
   if (scene.nodes[request.to]?.hasPower === false && scene.silenceTimeoutUs !== undefined) {
     return {
@@ -227,7 +256,7 @@ function staleLeader(scene: Scene): Sentences | null {
   const [it, leads] = [nameNoun(stale.name), nameNoun(leader.name)];
   const lack = faultOf(scene, stale, leader.name);
   return {
-    what: say`${leads} is the controller in ${termOf(leader)}; ${it} still acts as controller in ${termOf(stale)}.`,
+    what: say`${leads} is the Raft leader in ${termOf(leader)}; ${it} still acts as leader in ${termOf(stale)}.`,
     why:
       lack === "paused"
         ? say`It is paused; once it resumes, the first response will reveal the newer term.`
@@ -266,7 +295,7 @@ function nodesUnavailable(scene: Scene): Sentences | null {
   if (missing.every((node) => faultOf(scene, node, leader) === "partly reachable")) return null;
   if (damaged !== undefined && missing.length === 1) {
     return {
-      what: say`${nameNoun(leader)} is the controller in ${leaderTerm(scene)}; ${nameNoun(damaged.name)} needs repair.`,
+      what: say`${nameNoun(leader)} is the Raft leader in ${leaderTerm(scene)}; ${nameNoun(damaged.name)} needs repair.`,
       why: say`Its log is corrupted, so it neither serves nor votes; the others still form a majority.`,
     };
   }
@@ -275,7 +304,7 @@ function nodesUnavailable(scene: Scene): Sentences | null {
   );
   const affected = Object.values(scene.partitions).filter((one) => one.underReplicated);
   return {
-    what: say`${nameNoun(leader)} is the controller in ${leaderTerm(scene)}; ${joined(states)}.`,
+    what: say`${nameNoun(leader)} is the Raft leader in ${leaderTerm(scene)}; ${joined(states)}.`,
     why:
       affected.length > 0
         ? say`The others still form a majority; ${count(affected.length, "partition is", "partitions are")} under-replicated.`
@@ -288,7 +317,7 @@ function quiet(scene: Scene): Sentences {
   const followers = nodesOf(scene).filter(
     ({ name, membership }) => name !== leader && membership === "voter",
   );
-  const what = say`${nameNoun(leader)} is the controller in ${leaderTerm(scene)}; the cluster is idle.`;
+  const what = say`${nameNoun(leader)} is the Raft leader in ${leaderTerm(scene)}.`;
   if (followers.length === 0) return { what, why: say`It is the only voter.` };
   return {
     what,

@@ -54,16 +54,35 @@ export function moving({ partitions }: Scene): Sentences | null {
   };
 }
 
+/** Describes partitions that reject records with acks=all. */
+export function belowMinIsr({ partitions }: Scene): Sentences | null {
+  const short = Object.values(partitions).filter((one) => one.belowMinIsr);
+  const [first] = short;
+  if (first === undefined) return null;
+  const subject = `partition:${first.name}`;
+  const place = { text: first.name, ref: subject };
+  return {
+    what:
+      short.length === 1
+        ? say`${place} is below min ISR.`
+        : say`${short.length} partitions are below min ISR.`,
+    why: say`${place} has ${count(first.isr.length, "in-sync replica", "in-sync replicas")} and needs ${first.minInsyncReplicas} for acks=all.`,
+    subject,
+  };
+}
+
 /** Describes under-replicated partitions while all nodes are running. */
 export function underReplicated(scene: Scene): Sentences | null {
   const short = Object.values(scene.partitions).filter((one) => one.underReplicated);
-  if (short.length === 0) return null;
+  const [first] = short;
+  if (first === undefined) return null;
   const absent = nodesOf(scene).filter(({ name }) =>
     short.some(({ replicas, isr }) => replicas.includes(name) && !isr.includes(name)),
   );
   const partitions = count(short.length, "partition is", "partitions are");
   return {
-    what: say`${nameNoun(scene.summary.leader ?? "")} is the controller in ${leaderTerm(scene)}; ${partitions} under-replicated.`,
+    what: say`${partitions} under-replicated.`,
+    subject: `partition:${first.name}`,
     why: say`${names(absent)} ${isAre(absent)} not in the ISR; a replica rejoins once its fetches have caught up.`,
   };
 }
@@ -84,7 +103,7 @@ export function traffic(scene: Scene): Sentences | null {
   const activity =
     parts.length > 1 && total > 2 ? say`${total} clients are running` : joined(parts);
   return {
-    what: say`${nameNoun(summary.leader ?? "")} is the controller in ${leaderTerm(scene)}; ${activity}.`,
+    what: say`${nameNoun(summary.leader ?? "")} is the Raft leader in ${leaderTerm(scene)}; ${activity}.`,
     why: say`All replicas of ${count(Object.keys(partitions).length, "partition", "partitions")} are in sync.`,
   };
 }

@@ -1,6 +1,6 @@
-import { ExplainedText } from "../shared/glyph/ExplainedText.tsx";
-import { Rich } from "../shared/glyph/Rich.tsx";
-import { useView } from "../pageContext.ts";
+import { ExplainedText } from "../../shared/glyph/ExplainedText.tsx";
+import { Rich } from "../../shared/glyph/Rich.tsx";
+import { useView } from "../../pageContext.ts";
 
 /** The status line: the latest event and its cause, or the cluster's state. */
 export function Sentence() {
