@@ -215,6 +215,9 @@ describe("the view of a run", () => {
     stage.projector.lookAt({ disk: null, partition: "orders-0" });
     const seen = stage.projector.project(stage.world).partitions["orders-0"]!;
     expect(seen.replicaLogs).toEqual(replicaLogs);
+    stage.projector.lookAt({ disk: null, partition: null, overview: true });
+    const overview = stage.projector.project(stage.world).partitions["orders-0"]!;
+    expect(overview.replicaLogs).toEqual(replicaLogs);
     stage.act({ kind: "consume", topic: "orders", partition: 0, node: null });
     stage.run(0.2);
     expect(said(stage.view)).toMatch(/^c1 read 1 record of orders-0 from n\d\./);

@@ -104,11 +104,12 @@ export class Projector {
   }
 
   /** Includes disk contents and records only for the given disk and partition. */
-  lookAt({ disk, partition, drawn = null, written = null, cutAt = null }: LookedAt): void {
+  lookAt(what: LookedAt): void {
+    const { disk, partition, drawn = null, written = null, cutAt = null, overview } = what;
     this.#written = written;
     this.#cutAt = cutAt;
     this.#isDiskSelected = (name) => name === disk;
-    this.#brokers.lookAt(partition, drawn);
+    this.#brokers.lookAt(partition, drawn, overview ?? false);
   }
 
   /** @deprecated The default inspector also shows the records of compressed batches. */

@@ -131,8 +131,8 @@ export class BrokerViews {
     return this.#partitions.of(metadata, processes, losses, isrEntries, context, shown);
   }
 
-  lookAt(partition: string | null, drawn: string | null = null): void {
-    this.#partitions.lookAt(partition, drawn);
+  lookAt(partition: string | null, drawn: string | null = null, isOverview = false): void {
+    this.#partitions.lookAt(partition, drawn, isOverview);
   }
 
   requests(records: readonly RequestRecord[]): readonly RequestView[] {

@@ -7,6 +7,7 @@ import type { WorldEvent } from "../../sim/worldEvent.ts";
 import { noteRecords } from "./lostRecords.ts";
 import type { TakenRecords } from "./lostRecords.ts";
 import type { LogHistoryView } from "../model/log.ts";
+import type { PartitionView } from "../model/partition.ts";
 import type { DiskChange } from "../model/node.ts";
 import { majorityOf } from "./summaryView.ts";
 import { nodeName } from "../narration/richText.ts";
@@ -54,6 +55,7 @@ export interface PartitionContext extends TakenRecords {
   truncationCount: number;
   /** The highest value that any leader has reported so far; a new leader may not know it yet. */
   highWatermark: number;
+  lastChange?: NonNullable<PartitionView["lastChange"]>;
 }
 
 /** A broker's lookup of a partition leader while handling a request. */
@@ -129,7 +131,7 @@ export class EventContext {
     } else if (what.kind === "produceDecided" || what.kind === "fetchRefused") {
       const lookup = { id: event.id, atUs: event.atUs, node: event.node, event: what };
       this.lookups = [...this.lookups, lookup].slice(-LOOKUPS_MAX);
-    } else this.#observeBroker(event.node, what as BrokerEvent);
+    } else this.#observeBroker(event.node, what as BrokerEvent, event.atUs);
   }
 
   node(node: number): NodeContext {
@@ -283,7 +285,7 @@ export class EventContext {
     node.role = "follower";
   }
 
-  #observeBroker(id: NodeId, event: BrokerEvent): void {
+  #observeBroker(id: NodeId, event: BrokerEvent, atUs: number): void {
     const node = this.node(id);
     switch (event.kind) {
       case "recovered":
@@ -367,7 +369,7 @@ export class EventContext {
       case "commandApplied":
         if (event.index > this.appliedIndex) {
           this.appliedIndex = event.index;
-          if (event.noOpReason === null) this.#apply(event.command);
+          if (event.noOpReason === null) this.#apply(event.command, atUs);
         }
         break;
       default:
@@ -389,7 +391,7 @@ export class EventContext {
     this.leaders.set(event.term, id);
   }
 
-  #apply(command: MetadataCommand): void {
+  #apply(command: MetadataCommand, atUs: number): void {
     if (command.kind === "deleteTopic") {
       // Topic names may contain dashes; the partition number follows the last one.
       for (const key of this.partitions.keys()) {
@@ -419,7 +421,13 @@ export class EventContext {
       return;
     }
     const partition = this.partitions.get(key);
-    if (partition !== undefined) changePartition(partition, command);
+    if (partition === undefined) return;
+    const { leader, isr } = partition;
+    changePartition(partition, command);
+    const moved = (node: number): boolean => isr.includes(node) !== partition.isr.includes(node);
+    const isElected = partition.leader !== leader && partition.leader !== 0;
+    const node = isElected ? partition.leader : [...isr, ...partition.isr].find(moved);
+    if (node !== undefined) partition.lastChange = { node: nodeName(node), atUs };
   }
 }
 

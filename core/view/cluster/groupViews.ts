@@ -159,7 +159,13 @@ function clientView(client: Running): ClientView {
   const transactional = client.kind === "producer" ? client.transactional : undefined;
   const what = transactional ? `producer ${transactional.transactionalId}` : `${kind} of ${topic}`;
   const view = { ...common, what, topic, state, isStopping: state === "stopping" };
-  if (client.kind === "producer") return { ...view, acknowledgedCount: client.acknowledgedCount };
+  if (client.kind === "producer") {
+    return {
+      ...view,
+      acknowledgedCount: client.acknowledgedCount,
+      waitingCount: client.queuedCount,
+    };
+  }
   const { group, groupProtocol, isolationLevel } = client;
   return {
     ...view,

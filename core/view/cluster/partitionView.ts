@@ -20,6 +20,8 @@ import type { PartitionView, ReplicaLogView } from "../model/partition.ts";
 export const RECORDS_MAX = 12;
 /** The number of a topic's partitions that fit in a scene. */
 const DRAWN_MAX = 6;
+/** The number of partitions whose records fit in the overview. */
+const OVERVIEW_MAX = 3;
 
 /** Whether a topic is internal, such as `__consumer_offsets`. */
 export const isInternal = (topic: string): boolean => topic.startsWith("__");
@@ -46,13 +48,15 @@ export class PartitionViews {
   readonly #from: unknown[] = [];
   /** Null until `lookAt` is called, which selects everything. */
   #lookedAt: { readonly key: PartitionKey | null; readonly drawn: string | null } | null = null;
+  #isOverview = false;
 
   constructor(records: RecordReader) {
     this.#records = records;
   }
 
   /** Includes records only in the views of this partition and of the drawn ones (see `LookedAt`). */
-  lookAt(key: PartitionKey | null, drawn: string | null = null): void {
+  lookAt(key: PartitionKey | null, drawn: string | null = null, isOverview = false): void {
+    this.#isOverview = isOverview;
     this.#lookedAt = { key, drawn };
   }
 
@@ -71,23 +75,28 @@ export class PartitionViews {
   ): readonly PartitionView[] {
     const byNode = new Map(processes.map((process) => [process.node, process]));
     const places = this.#cachedPartition.of([metadata], () => this.#inOrder(metadata), null);
+    const showsAll = this.#lookedAt === null || (this.#isOverview && places.length <= OVERVIEW_MAX);
     return places.map((place) => {
       const { key, partition, config } = place;
       const proposedIsr = proposedIsrOf(key, byNode.get(partition.leader));
       const proposedInEntry = proposedIsr === null ? null : isrEntries.indexOf(key, proposedIsr);
       const lossCount = uncleanLossCount(partition, losses);
-      const readableTo = context.partitions.get(key)?.highWatermark ?? 0;
+      const { highWatermark: readableTo = 0, lastChange } = context.partitions.get(key) ?? {};
       const replicaLogs: ReplicaLogView[] = [];
       for (const { node, log } of place.logs) {
         const process = byNode.get(node);
-        if (process !== undefined) replicaLogs.push(this.#replicaLogView(place, process, log));
+        if (process !== undefined)
+          replicaLogs.push(this.#replicaLogView(place, process, log, showsAll));
       }
       const from = this.#from;
       from.length = 0;
-      from.push(proposedIsr, proposedInEntry, lossCount, readableTo);
+      from.push(proposedIsr, proposedInEntry, lossCount, readableTo, lastChange);
       for (const log of replicaLogs) from.push(log);
       const state = { proposedIsr, proposedInEntry, lossCount, readableTo, replicaLogs };
-      const make = (): PartitionView => partitionView(key, partition, config, state);
+      const make = (): PartitionView => ({
+        ...partitionView(key, partition, config, state),
+        ...(lastChange && { lastChange }),
+      });
       return place.view.of(from, make, shown[key]);
     });
   }
@@ -107,10 +116,11 @@ export class PartitionViews {
     { key, partition }: CachedPartition,
     process: ProcessSource,
     view: Memo<ReplicaLogView>,
+    showsAll: boolean,
   ): ReplicaLogView {
     const log = (process.broker ?? process.remains)?.replicas.get(key);
     const isAlive = isRunning(process);
-    const isSelected = this.#lookedAt === null || this.#lookedAt.key === key;
+    const isSelected = showsAll || this.#lookedAt?.key === key;
     const reader = isSelected || this.isDrawn(key, partition) ? this.#records : null;
     const from = this.#from;
     from.length = 0;

@@ -187,6 +187,8 @@ export interface ClientView {
   readonly facts: readonly ClientFactView[];
   /** The number of a producer's records that were acknowledged. */
   readonly acknowledgedCount?: number;
+  /** The number of a producer's records that are not acknowledged yet. */
+  readonly waitingCount?: number;
   /** The number of partitions that are assigned to a consumer. */
   readonly assignedCount?: number;
   /** A consumer's settings. Each is absent if it was not set. */
