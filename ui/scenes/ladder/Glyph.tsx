@@ -27,10 +27,13 @@ export function Glyph({ glyph, isReplica = false, within }: GlyphProps): ReactNo
       const node = { x: 0, y: 0, name: "", text: condition === "up" ? `${term}` : "", condition };
       return (
         <g className={`ladder-node is-${role}`}>
+          {role === "leader" && condition === "up" ? (
+            <rect className="fill-stage" x={-3} y={-23} width={6} height={12} />
+          ) : null}
           {isReplica || role === "outOfIsr" ? (
             <Replica {...node} size={21} isLeader={role === "leader"} />
           ) : (
-            <RaftNode {...node} radius={12} role={role} term={term} />
+            <RaftNode {...node} radius={role === "leader" ? 13 : 11} role={role} term={term} />
           )}
         </g>
       );
@@ -100,14 +103,14 @@ const LOOKS: Readonly<Record<LogCell["state"], CellLook>> = {
   compacted: "pale",
 };
 
-/** An entry or record, labeled with its term. It is outlined until it is committed. */
+/** An entry or record, labeled with its term. It is pale until it is committed. */
 export function TermCell({ cell: { term, state }, ...box }: TermCellProps): ReactNode {
   const text = state === "missing" ? "" : state === "compacted" ? "…" : `${term}`;
   const hue = state === "compacted" ? "ink" : term;
   return (
-    <>
+    <g className="ladder-cell">
       <rect className="fill-stage" {...box} rx={3} />
       <Cell {...box} look={LOOKS[state]} hue={hue} text={text} textSize={12} />
-    </>
+    </g>
   );
 }

@@ -81,7 +81,7 @@ export interface LaneMark extends Place {
   readonly isFaulty?: boolean;
 }
 
-/** A time on the axis. A "tick" and an "event" also have a line across the lanes. */
+/** A time on the axis. A "tick" and a bad "event" also have a line across the lanes. */
 export interface Rule {
   readonly kind: "time" | "tick" | "event";
   readonly at: number;

@@ -90,17 +90,22 @@ export function place(
     halfWidth: halfWidthOf(mark),
     halfHeight: 11,
   }));
-  const cuts = borders.map((y): Box => ({ center: [0, y], halfWidth: Infinity, halfHeight: 0 }));
+  const edges = borders.map((y): Box => ({ center: [0, y], halfWidth: Infinity, halfHeight: 0 }));
   const freePlace = (points: readonly Point[]): Point | undefined => {
     const free = points.filter((point) => isFree(square(point, GLYPH_HALF), taken));
-    return free.find((point) => isFree(square(point, GLYPH_HALF), cuts)) ?? free[0];
+    return free.find((point) => isFree(square(point, GLYPH_HALF), edges)) ?? free[0];
   };
   const dots = new Map(
     messages
       .filter(({ look = "full" }) => look === "full")
       .map((one) => [one, dotsOf(frame.pointOf(one.from), frame.pointOf(one.to))]),
   );
-  const strokes = [...dots.values()].flat();
+  const cutDots = spans
+    .filter(({ kind }) => kind === "cut")
+    .map(({ lane, from, to }) =>
+      dotsOf(frame.pointOf({ lane, at: from }), frame.pointOf({ lane, at: to })),
+    );
+  const strokes = [...dots.values(), ...cutDots].flat();
 
   const arrowOf = (message: LaneMessage): ArrowShape => {
     const start = frame.pointOf(message.from);
@@ -124,8 +129,10 @@ export function place(
     if (label !== null && !message.fault) return { message, from, to, glyph: null, label };
 
     const shares = [0, -0.15, 0.12, -0.25, 0.22].map((shift) => lastGap + shift / lanes);
-    const places = [...shares.map((share) => between(start, end, share)), ...gapMiddles];
-    const fallback = message.label ? null : between(start, end, lastGap);
+    // An arrow to a pill aims at its top.
+    const aim = to[0] === end[0] ? to : end;
+    const places = [...shares, 0.5 / lanes].map((share) => between(start, aim, share));
+    const fallback = message.label ? null : between(start, aim, lastGap);
     const glyph = hasArrived ? (freePlace(places) ?? fallback) : end;
     if (glyph !== null) taken.push(square(glyph, GLYPH_HALF));
     return { message, from, to, glyph, label };
@@ -209,8 +216,8 @@ function slotBeside(
 ): Pick<NoteShape, "point" | "anchor" | "width"> | null {
   const slots = boxes.flatMap(({ center: [x, y], halfWidth }) =>
     [1, -1].map((side) => {
-      const edge = x + side * (halfWidth + 3);
-      const row: Box = { center: [x, y], halfWidth: 0, halfHeight: 10 };
+      const edge = x + side * (halfWidth + 4);
+      const row: Box = { center: [x, y], halfWidth: 0, halfHeight: 7 };
       const limits = taken
         .filter((other) => isBeside(row, other) && side * (other.center[0] - x) > 0)
         .map((other) => side * (other.center[0] - edge) - other.halfWidth - 1);
@@ -218,8 +225,8 @@ function slotBeside(
       const wanted = Math.min(NOTE_WIDTH_MAX, Math.max(56, gap - halfWidth - 6));
       const width = Math.min(wanted, outer, ...limits);
       const box: Box = { ...row, center: [edge + (side * width) / 2, y], halfWidth: width / 2 };
-      const isOutward = outer < gap;
-      const score = Math.min(width, 56) - (isFree(box, strokes) ? 0 : 14) + (isOutward ? 2 : 0);
+      const isOutward = Math.abs(side > 0 ? end - x : x - start) < gap;
+      const score = Math.min(width, 56) - (isFree(box, strokes) ? 0 : 14) + (isOutward ? 8 : 0);
       return { box, score, width, point: [edge, y] as Point, side };
     }),
   );

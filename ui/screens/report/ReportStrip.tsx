@@ -29,8 +29,8 @@ export function ReportStrip({ strip }: { readonly strip: Strip }): ReactNode {
   const left = isWide ? NAMES_WIDTH : 0;
   const length = Math.max(1, width - left);
   const names = [...clients.map(({ name }) => name), `leader of ${strip.led}`];
-  const start = MARGIN + (isWide ? 6 : 16);
-  const end = start + names.length * (isWide ? 44 : 60);
+  const start = MARGIN + 4;
+  const end = start + names.length * (isWide ? 46 : 76);
   const frame = frameOf(names.length, end + MARGIN, { start, end, horizontalLength: length });
   const x = scaleLinear([fromUs, toUs], [0, length]);
   const playhead = useRef<SVGPathElement>(null);
@@ -70,7 +70,7 @@ export function ReportStrip({ strip }: { readonly strip: Strip }): ReactNode {
             <Label
               key={lane}
               x={0}
-              y={frame.pointOf({ lane, at: 0 })[1] - (isWide ? 0 : 32)}
+              y={frame.pointOf({ lane, at: 0 })[1] - (isWide ? 0 : 33)}
               width={isWide ? NAMES_WIDTH - 12 : width}
               size={isWide ? 15 : 13}
               look="backed"

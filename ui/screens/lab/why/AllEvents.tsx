@@ -30,7 +30,7 @@ const REDRAW_US = 160_000;
 const REACH = 100_000;
 const SLIDE = [`translateY(${REACH}px)`, `translateY(${-REACH}px)`];
 const TIMES_WIDTH = 60;
-const EVENTS_BESIDE_FROM = 760;
+const EVENTS_BESIDE_FROM = 680;
 
 /** Every message, disk write and event before the playhead, on a time axis. */
 export function AllEvents(): ReactNode {
@@ -50,7 +50,8 @@ export function AllEvents(): ReactNode {
   const pastUs = LANES_WINDOW_US / level;
 
   const names = world?.nodeNames;
-  const end = width >= EVENTS_BESIDE_FROM ? Math.round(width * 0.66) : width;
+  const isNarrow = width < EVENTS_BESIDE_FROM;
+  const end = isNarrow ? width : Math.round(width * 0.6);
   const frame = useMemo(
     () => frameOf((names?.length ?? 0) + 1, width, { start: TIMES_WIDTH, end }),
     [names, width, end],
@@ -73,9 +74,9 @@ export function AllEvents(): ReactNode {
     if (world === null) return { spans: [] };
     const fromUs = (Math.floor((4 * world.nowUs) / pastUs) / 4 - 1) * pastUs;
     const toUs = fromUs + 2 * pastUs;
-    const drawn = eventsLadder(world, { fromUs, toUs, scale, soleNode });
+    const drawn = eventsLadder(world, { fromUs, toUs, scale, soleNode, isNarrow });
     return { ...drawn, rules: [...timeTicks(fromUs, toUs, playheadY / 40, scale), ...drawn.rules] };
-  }, [world, pastUs, scale, soleNode, playheadY]);
+  }, [world, pastUs, scale, soleNode, isNarrow, playheadY]);
 
   const layer = useRef<HTMLDivElement>(null);
   const slide = useTrack(layer, SLIDE);

@@ -18,19 +18,21 @@ export function WhyActions(): ReactNode {
     [page, steps, isReplaying],
   );
   return (
-    <div className="why-actions">
+    <div className="lab-actions">
+      <div className="main-action">
+        <button
+          type="button"
+          className="action"
+          disabled={steps === undefined || steps.length === 0}
+          onClick={() => (isReplaying ? page.dispatch({ kind: "pause" }) : setReplayed(steps))}
+        >
+          <Icon name={isReplaying ? "pause" : "play"} />
+          {isReplaying ? "Stop the replay" : "Replay these steps"}
+        </button>
+      </div>
       <button
         type="button"
-        className="button primary"
-        disabled={steps === undefined || steps.length === 0}
-        onClick={() => (isReplaying ? page.dispatch({ kind: "pause" }) : setReplayed(steps))}
-      >
-        <Icon name={isReplaying ? "pause" : "play"} />
-        {isReplaying ? "Stop the replay" : "Replay these steps"}
-      </button>
-      <button
-        type="button"
-        className="button"
+        className="action"
         onClick={() => page.dispatch({ kind: "share", what: "link" })}
       >
         <Icon name="share" /> Copy link

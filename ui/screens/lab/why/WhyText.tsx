@@ -6,7 +6,7 @@ import { Rich } from "../../../shared/glyph/Rich.tsx";
 export function WhyText(): ReactNode {
   const explanation = useView((state) => state.explanation);
   return (
-    <div className="why-text" aria-live="polite" aria-busy={explanation === null}>
+    <div className="headline why-text" aria-live="polite" aria-busy={explanation === null}>
       <h1>{explanation?.title ?? "Why?"}</h1>
       <p>{explanation === null ? "Tracing the causes…" : <Rich text={explanation.answer} />}</p>
     </div>

@@ -17,6 +17,8 @@ export interface Excerpt {
   readonly scale: (atUs: number) => number;
   /** If set, only this node's messages are drawn, without its fetches and heartbeats. */
   readonly soleNode: string | null;
+  /** Without room for the events' sentences, only faults and failures are shown. */
+  readonly isNarrow?: boolean;
 }
 
 type Drawn = Pick<
@@ -29,10 +31,10 @@ export const isTooDense = (flights: readonly FlightView[]): boolean => flights.l
 
 /** Draws a part of the run to scale. All clients share the first lane. */
 export function eventsLadder(world: Drawn, excerpt: Excerpt): Required<Omit<LadderModel, "marks">> {
-  const { fromUs, scale } = excerpt;
+  const { fromUs, scale, isNarrow = false } = excerpt;
   const laneOf = (name: string): number => world.nodeNames.indexOf(name) + 1;
   const rules = world.events
-    .filter(({ atUs }) => atUs >= fromUs)
+    .filter(({ atUs, tone }) => atUs >= fromUs && (!isNarrow || tone === "bad"))
     .slice(-EVENTS_MAX)
     .map(({ atUs, what, tone }): Rule => ({
       kind: "event",
@@ -103,6 +105,12 @@ function spansOf(
 const isRoutine = ({ kind, heldAtUs, batch }: FlightView): boolean =>
   heldAtUs === null && (kind === "heartbeat" || (kind === "fetch" && batch === undefined));
 
+/** A vote's caption, such as "yes", means less than its glyph. */
+function labelOf({ kind, answer, lastIndex, caption }: FlightView): string {
+  if (kind === "vote" || kind === "preVote") return "";
+  return kind === "append" && !answer && lastIndex !== undefined ? `append ${caption}` : caption;
+}
+
 function messagesOf(
   { flights, nowUs }: Drawn,
   { fromUs, scale, soleNode }: Excerpt,
@@ -133,8 +141,7 @@ function messagesOf(
         fate: lostAtUs !== null ? "lost" : heldAtUs !== null ? "pending" : "arrived",
         fault: heldAtUs !== null ? "held" : isDuplicate ? "duplicate" : null,
         look: isFull ? "full" : at < SINGLE_MAX ? "thin" : "merged",
-        // A vote's caption, such as "yes", means less than its glyph.
-        label: kind === "vote" || kind === "preVote" ? "" : flight.caption,
+        label: labelOf(flight),
         title: flightLabel(flight),
         ref: `message:${id}`,
       };
