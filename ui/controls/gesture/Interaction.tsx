@@ -13,17 +13,15 @@ import { Palette } from "../palette/Palette.tsx";
 import { moveFocus } from "./arrowFocus.ts";
 import { controlUsesKey } from "./controlUsesKey.ts";
 import { CutBar } from "./CutBar.tsx";
-import { CutGesture } from "./CutGesture.tsx";
 import { awaitLongPress } from "./longPress.ts";
 import { closeOverlay, openOverlay, overlayStore } from "./overlay.ts";
 
 type Perform = (command: Command) => void;
 
-/** Page-wide input handling: shortcuts, context menus, the palette, and drawing a network partition. */
+/** Page-wide input handling: shortcuts, context menus and the palette. */
 export function Interaction() {
   const page = usePage();
   const overlay = useStore(overlayStore, (state) => state.overlay);
-  const lastPress = useStore(overlayStore, (state) => state.lastPress);
   // A menu that is opened from a menu appears in the same place.
   const menuAt = overlay?.kind === "menu" ? overlay.at : new DOMRectReadOnly();
   const perform: Perform = (command) => performOn(command, page, menuAt);
@@ -31,7 +29,6 @@ export function Interaction() {
   useEffect(() => listen(page, (command) => onShortcut(command)), [page]);
   return (
     <>
-      <CutGesture press={lastPress} />
       <CutBar onPerform={perform} />
       <div role="status" aria-label="Definition">
         {overlay?.kind === "define" ? <Definition word={overlay.word} at={overlay.at} /> : null}

@@ -11,7 +11,7 @@ const ROW_HALF_HEIGHT = 8;
 export function moveFocus(event: KeyboardEvent): boolean {
   const { target, key } = event;
   if (!(target instanceof Element)) return false;
-  const drawing = target instanceof SVGElement ? target.ownerSVGElement : target.closest(".board");
+  const drawing = target.closest(".board, .ring") ?? target.closest("svg");
   const next = drawing === null ? nextInList(target, key) : nextObject(drawing, target, key);
   if (next === null) return false;
   event.preventDefault();

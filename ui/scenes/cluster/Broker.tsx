@@ -5,6 +5,7 @@ import type { PageState } from "../../page.ts";
 import { useAct, usePage, useView } from "../../pageContext.ts";
 import { conditionOf } from "../marks/condition.ts";
 import { Label } from "../marks/Label.tsx";
+import { Pennant } from "../marks/Pennant.tsx";
 import { Replica } from "../marks/Replica.tsx";
 import type { LabLayout, Seat } from "./clusterLayout.ts";
 import { isUp, isVoter } from "./group.ts";
@@ -33,6 +34,9 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
   const act = useAct();
   const node = useView(({ world }) => world?.nodes[name]);
   const isPressed = useView(({ selectedNode }) => selectedNode === name);
+  const isSelected = useView(
+    ({ selection }) => selection !== null && "node" in selection && selection.node === name,
+  );
   const isInLab = useView(({ density, embed }) => density === "lab" && embed === null);
   const canRestart = useView((state) => offers(state, "restart"));
   const leads = useView(({ world }) => world?.partitions[partition ?? ""]?.leader === name);
@@ -73,9 +77,10 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
   const room = layout.lineCount - (restart !== null && layout.lineCount === 3 ? 1 : 0);
   // A fault matters more than the term, which the node's color also shows.
   const rest = isTroubled && room < 3 ? [state, term] : [term, isTroubled ? state : (led ?? state)];
-  const lines = isCrowded && isPlain ? [] : [role, ...rest].filter((line) => line !== null);
+  const lines =
+    isCrowded && isPlain && !isSelected ? [] : [role, ...rest].filter((line) => line !== null);
   const outward = seat.x > layout.ring.width / 2 ? 1 : -1;
-  const replica = { name, isLeader: leads, condition: conditionOf(node) };
+  const isTop = seat === layout.seats[0];
   return (
     <RingNode
       node={node}
@@ -84,13 +89,25 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
       lines={lines.slice(0, room)}
       footer={isButtonApart ? null : restart}
       showsTimer={!isReplica}
-      figure={isReplica ? <Replica {...replica} x={0} y={0} size={1.7 * radius} /> : undefined}
+      figure={
+        isReplica ? (
+          <Replica
+            name={name}
+            isLeader={leads}
+            condition={conditionOf(node)}
+            x={0}
+            y={0}
+            size={1.7 * radius}
+          />
+        ) : undefined
+      }
       onSelect={isInLab ? select : undefined}
       isPressed={isPressed}
     >
       {leads && !isReplica ? (
-        <g aria-hidden="true">
-          <Replica {...replica} text="" x={outward * outline} y={-outline} size={0.55 * radius} />
+        <g transform={`translate(${outward * (outline + 12)} ${isTop ? 0 : -outline - 4})`}>
+          <rect className="fill-ink" x={-7} y={-4} width={14} height={14} rx={3} />
+          <Pennant x={-2} y={-4} height={12} />
         </g>
       ) : null}
       {isButtonApart && restart !== null ? (

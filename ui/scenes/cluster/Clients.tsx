@@ -10,15 +10,14 @@ import type { End } from "./lanes.ts";
 
 /** The height of the row above the ring, which holds every client but the first. */
 export const CLIENT_ROW = 40;
-/** In multiples of the text size. */
-const WIDTH = 6.6;
+const WIDTH = 98;
 
 /** The first client is beside the top node. Those that do not fit in the row above share its last place. */
 export function clientEnds(layout: LabLayout, clients: readonly string[]): Record<string, End> {
   const { box, seats, outline, ring } = layout;
-  const half = (WIDTH * box.text) / 2;
+  const half = WIDTH / 2;
   const pitch = 2 * half + 8;
-  const left = Math.max(half + 4, seats[0]!.x - outline - 44 - half);
+  const left = Math.max(half + 4, seats[0]!.x - outline - 38 - half);
   const last = Math.max(0, Math.floor((ring.width - left - half) / pitch));
   const y = Math.max(CLIENT_ROW / 2, seats[0]!.y - 2 * outline - CLIENT_ROW / 2);
   const endOf = (at: number): End =>
@@ -74,7 +73,7 @@ function Pill({ name, at: { x, y }, em, more }: PillProps): ReactNode {
     if (client === undefined) return "Producer";
     return client.kind === "guest" ? client.what || name : `${client.kind} ${name}`;
   });
-  const [width, height] = [WIDTH * em, 2.3 * em];
+  const [width, height] = [WIDTH, 2.3 * em];
   const box = { x: x - width / 2, y: y - height / 2, width, height };
   return (
     <Actionable of={`client:${name}`} label={`Client ${label}`} {...box} isRound>

@@ -108,7 +108,7 @@ export const Links = memo(function Links(props: LinksProps): ReactNode {
 export function useWalls(
   { seats, outline }: RingLayout,
   names: readonly string[],
-  overhang = 1.8 * outline,
+  overhang = (names.length > 3 ? 1.1 : 1.8) * outline,
 ): readonly { readonly nodes: readonly string[]; readonly wall: Wall }[] {
   const cuts = useView(({ world }) => world?.cuts ?? NO_CUTS);
   return useMemo(
@@ -155,7 +155,7 @@ export function LabeledCuts({ layout, names }: CutsProps): ReactNode {
   });
 }
 
-/** The Lab's network partitions, each with scissors at its upper end and Heal at its lower end. */
+/** The Lab's network partitions, each with scissors and a Heal button. */
 export function HealableCuts({
   layout,
   names,
@@ -170,6 +170,13 @@ export function HealableCuts({
     const wall = own[0]![0]!.y > own[0]!.at(-1)!.y + 1 ? own[0]!.toReversed() : own[0]!;
     const [scissors, end] = [wall[1]!, wall.at(-1)!];
     const isDownward = direction(wall.at(-2)!, end).y > -0.3;
+    // Labels beside many nodes leave no room around the ring.
+    const isInside = names.length > 3 && layout.seats[1]!.side === "right";
+    const apex = wall[(wall.length - 1) / 2]!;
+    const inward = direction(pointAt([wall[0]!, end], 0.5), apex);
+    const button = isInside
+      ? { x: apex.x + 22 * inward.x, y: apex.y + 10 * inward.y }
+      : { x: end.x, y: Math.max(16, Math.min(height - 16, end.y + (isDownward ? 22 : -16))) };
     const heal = (): void => {
       const { world } = store.getState();
       act({ kind: "heal", nodes: nodes.flatMap((name) => world?.nodes[name]?.id ?? []) });
@@ -188,12 +195,7 @@ export function HealableCuts({
           </g>
         </g>
         {canHeal ? (
-          <Label
-            x={end.x}
-            y={Math.max(16, Math.min(height - 16, end.y + (isDownward ? 22 : -16)))}
-            anchor="middle"
-            within={[4, width - 4]}
-          >
+          <Label {...button} anchor="middle" within={[4, width - 4]}>
             <button
               type="button"
               className="button ring-button"

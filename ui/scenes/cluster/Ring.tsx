@@ -68,11 +68,11 @@ function RingDrawing({ width, height, replicasOf }: Size & RingProps): ReactNode
         {shaded === undefined ? null : <Shade seat={shaded} layout={layout} />}
         <Links layout={layout} names={names} leaders={leaders} isDrawn={isDrawn} />
         {hasHint ? <CutHint layout={layout} /> : null}
+        <HealableCuts layout={layout} names={names} canHeal={canCut} />
         <Clients layout={layout} names={names} ends={ends} />
         {layout.seats.map((seat, at) => (
           <Broker key={names[at]} name={names[at]!} {...{ seat, layout, partition, isReplica }} />
         ))}
-        <HealableCuts layout={layout} names={names} canHeal={canCut} />
         {canCut ? <CutGesture seats={layout.seats} names={names} /> : null}
       </Drawing>
       <svg

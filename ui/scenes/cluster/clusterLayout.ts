@@ -134,7 +134,7 @@ export function labLayout(width: number, height: number, contents: LabContents):
     labelWidth: 7.4 * box.text,
     isStacked: (at) => (at === 0 ? isMany : isStacked),
     stackedWidth: 9 * box.text,
-    stackedMargin: isFew ? 0.23 * width : 4.4 * box.text,
+    stackedMargin: isFew ? 0.23 * width : Math.max(4.4 * box.text, 0.155 * width),
     spanMax: width * (!isFew ? 0.74 : isSmall ? 0.28 : 0.54),
   });
   return { ...layout, box, isCrowded: isMany, isLow };

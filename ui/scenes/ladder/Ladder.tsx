@@ -1,10 +1,10 @@
-import { line } from "d3-shape";
+import { line, linkHorizontal } from "d3-shape";
 import { memo, useMemo } from "react";
-import type { ComponentProps, ReactNode } from "react";
+import type { ReactNode } from "react";
 import { messageHue } from "../../shared/glyph/hues.ts";
-import { MessageGlyph } from "../../shared/glyph/MessageGlyph.tsx";
 import { ClientPill } from "../marks/ClientPill.tsx";
 import { Fitting, Label } from "../marks/Label.tsx";
+import { Message } from "../marks/Message.tsx";
 import { hueStyle } from "../marks/paint.ts";
 import { RaftNode } from "../marks/RaftNode.tsx";
 import { Glyph } from "./Glyph.tsx";
@@ -22,6 +22,7 @@ interface LadderProps {
 }
 
 const polyline = line().digits(1);
+const connector = linkHorizontal();
 const pathOf = (...lines: readonly Point[][]): string => lines.map((one) => polyline(one)).join("");
 const translate = ([x, y]: Point): string => `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
 
@@ -39,7 +40,7 @@ export const Ladder = memo(function Ladder({ model, frame, borders, lit }: Ladde
   return (
     <g className="ladder">
       {rules.map((rule, at) => (
-        <RuleLine key={`${rule.at} ${rule.kind === "tick" || at}`} rule={rule} frame={frame} />
+        <RuleLine key={rule.kind === "tick" ? `tick ${rule.at}` : at} rule={rule} frame={frame} />
       ))}
       {spans.map((span, at) => (
         <Stretch key={at} span={span} frame={frame} isLit={isLit(span.ref)} />
@@ -50,6 +51,9 @@ export const Ladder = memo(function Ladder({ model, frame, borders, lit }: Ladde
       ))}
       {marks.map((mark, at) => (
         <Mark key={at} mark={mark} frame={frame} />
+      ))}
+      {single.map((arrow) => (
+        <PlacedGlyph key={arrow.message.id} {...arrow} />
       ))}
       {notes.map(({ notes: texts, point: [x, y], ...slot }, at) => (
         <Label key={at} x={x} y={y} {...slot} height={34} wraps className="ladder-note">
@@ -94,7 +98,7 @@ function Stretch({ span, frame, isLit }: StretchProps): ReactNode {
       {notes.length === 0 || !(isHorizontal || kind === "cut") ? null : (
         <Label
           x={isHorizontal ? (from + to) / 2 : x}
-          y={y - (isHorizontal ? 7 : 0)}
+          y={y - (isHorizontal ? 9 : 0)}
           anchor="middle"
           edge="bottom"
           width={isHorizontal ? to - from - 4 : undefined}
@@ -110,7 +114,7 @@ function Stretch({ span, frame, isLit }: StretchProps): ReactNode {
 
 function Message(props: ArrowShape & { readonly isLit: boolean }): ReactNode {
   const { message, from, to, glyph, label, isLit } = props;
-  const { kind, isResponse, isRejected = false, fate, fault, look = "full", title, ref } = message;
+  const { kind, fate, look = "full", title, ref } = message;
   const angle = Math.atan2(to[1] - from[1], to[0] - from[0]);
   const back = (turn: number, length: number): Point => [
     to[0] - length * Math.cos(angle + turn),
@@ -137,33 +141,30 @@ function Message(props: ArrowShape & { readonly isLit: boolean }): ReactNode {
           </Label>
         </g>
       )}
-      {glyph === null ? null : (
-        <g transform={translate(glyph)}>
-          <MessageMark
-            kind={kind}
-            answer={isResponse}
-            refused={isRejected}
-            lost={fate === "lost"}
-            held={fault === "held"}
-            duplicate={fault === "duplicate"}
-          />
-        </g>
-      )}
     </g>
   );
 }
 
-/** A message's glyph, at the diagram's size. */
-export function MessageMark(props: ComponentProps<typeof MessageGlyph>): ReactNode {
-  return (
-    <g className="ladder-letter" transform="scale(0.82)">
-      <MessageGlyph {...props} />
+function PlacedGlyph({ message, glyph }: ArrowShape): ReactNode {
+  const { kind, isResponse, isRejected = false, fate, fault, title, ref } = message;
+  return glyph === null ? null : (
+    <g transform={translate(glyph)} data-ref={ref}>
+      <title>{title}</title>
+      <Message
+        isLettered
+        kind={kind}
+        answer={isResponse}
+        refused={isRejected}
+        isLost={fate === "lost"}
+        isHeld={fault === "held"}
+        isDuplicate={fault === "duplicate"}
+      />
     </g>
   );
 }
 
 /** Lanes that are closer than this put their captions on alternate lines. */
-export const CAPTION_GAP_MIN = 76;
+export const CAPTION_GAP_MIN = 70;
 export const CAPTION_STAGGER = 12;
 
 function Mark({ mark, frame }: { readonly mark: LaneMark; readonly frame: Frame }): ReactNode {
@@ -205,12 +206,11 @@ function Mark({ mark, frame }: { readonly mark: LaneMark; readonly frame: Frame 
 
 function RuleLine({ rule, frame }: { readonly rule: Rule; readonly frame: Frame }): ReactNode {
   const { kind, at, tone } = rule;
-  if (kind === "time") return null;
+  if (kind !== "tick" && tone !== "bad") return null;
   const ends = [frame.start, frame.end].map((across): Point =>
     frame.horizontalLength === null ? [across, at] : [at, across],
   );
-  const look = kind === "tick" ? "hair" : tone === "bad" ? "bad w15" : "line dash-fine";
-  return <path className={`stroke-${look}`} d={pathOf(ends)} />;
+  return <path className={kind === "tick" ? "stroke-hair" : "stroke-bad w15"} d={pathOf(ends)} />;
 }
 
 interface RulesProps {
@@ -219,43 +219,35 @@ interface RulesProps {
 }
 
 const LINE_HEIGHT = 19;
-const EVENT_WIDTH_MIN = 140;
+const CONNECTOR_WIDTH = 28;
 
 /** Times go to the left of the lanes. Events go to the right, or over the lanes if there is no room. */
 function SideLabels({ rules, frame: { start, end, size } }: RulesProps): ReactNode {
-  const isBeside = size - end >= EVENT_WIDTH_MIN;
-  const labels: ReactNode[] = [];
-  let limit = Infinity;
-  for (const [index, { kind, at, label, tone, isStrong }] of [...rules.entries()].toReversed()) {
+  let y = Infinity;
+  return rules.toReversed().map(({ kind, at, label, tone, isStrong }, index) => {
+    if (kind !== "event")
+      return (
+        <Label key={at} x={0} y={at} tone={isStrong ? "ink" : "quiet"} isStrong={isStrong}>
+          {label}
+        </Label>
+      );
     // An event makes way for the one after it.
-    if (kind === "event") limit = Math.min(at, limit - LINE_HEIGHT);
-    labels.push(
-      kind === "event" ? (
-        <Label
-          key={index}
-          x={isBeside ? end + 8 : size}
-          y={limit}
-          anchor={isBeside ? "start" : "end"}
-          width={isBeside ? size - end - 8 : size - start}
-          tone={tone === "bad" ? "bad" : "ink"}
-          look="backed"
-        >
+    y = Math.min(at, y - LINE_HEIGHT);
+    const x = end < size ? end + CONNECTOR_WIDTH : start;
+    return (
+      <g key={`event ${rules.length - index}`}>
+        {end < size ? (
+          <path
+            className="stroke-line none"
+            d={connector({ source: [end, at], target: [x, y] }) ?? ""}
+          />
+        ) : null}
+        <Label x={x} y={y} width={size - x} tone={tone === "bad" ? "bad" : "ink"} look="backed">
           {label}
         </Label>
-      ) : (
-        <Label
-          key={`${at} ${label}`}
-          x={0}
-          y={at}
-          tone={isStrong ? "ink" : "quiet"}
-          isStrong={isStrong}
-        >
-          {label}
-        </Label>
-      ),
+      </g>
     );
-  }
-  return labels;
+  });
 }
 
 /** Times go below the lanes. Events go above them, and each gets the room up to halfway to its neighbors. */

@@ -1,13 +1,13 @@
 import type { RunReport } from "@chronik/core/view";
 import { useLayout } from "../../shared/layout.ts";
 import { useView } from "../../pageContext.ts";
+import { Ring } from "../../scenes/cluster/Ring.tsx";
 import { PhoneBar } from "../story/PhoneBar.tsx";
 import { StoryBar } from "../story/StoryBar.tsx";
 import { StoryFrame } from "../story/StoryFrame.tsx";
 import { StoryTime } from "../story/StoryTime.tsx";
 import { ReportDetails } from "./ReportDetails.tsx";
 import { reportOf } from "./reportOf.ts";
-import { ReportStage } from "./ReportStage.tsx";
 import { ReportStrip } from "./ReportStrip.tsx";
 import { ReportActions, ReportExplanation } from "./ReportWords.tsx";
 
@@ -22,7 +22,7 @@ export function Report() {
       <StoryFrame bar={<PhoneBar />}>
         <ReportExplanation />
         <main className="scene-column report-scene">
-          <ReportStage strip={strip} />
+          <Ring replicasOf={strip?.partition} />
         </main>
         <StoryTime />
         <div className="phone-report">
@@ -39,7 +39,7 @@ export function Report() {
         <ReportActions />
       </div>
       <main className="scene-column with-evidence">
-        <ReportStage strip={strip} />
+        <Ring replicasOf={strip?.partition} />
         <div className="report-evidence" role="group" aria-label="Evidence" tabIndex={0}>
           {evidence}
         </div>

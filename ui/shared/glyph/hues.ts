@@ -1,12 +1,8 @@
 import type { FlightKind } from "@chronik/core/view";
 
-/** The fill class for a term. Prefix it with "on-", "stroke-" or "stroke-on-" for the variants. */
+/** The fill class for a term. */
 export function termClass(term: number): string {
   return `term-${term % 6}`;
-}
-
-export function hatchClass(term: number): string {
-  return `hatched-${term % 6}`;
 }
 
 export type MessageHue = "vote" | "append" | "snapshot" | "client";

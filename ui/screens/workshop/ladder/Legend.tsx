@@ -3,7 +3,7 @@ import type { ReactNode } from "react";
 import { Crown } from "../../../shared/glyph/Crown.tsx";
 import { Pennant } from "../../../scenes/marks/Pennant.tsx";
 import { Glyph, TermCell } from "../../../scenes/ladder/Glyph.tsx";
-import { MessageMark } from "../../../scenes/ladder/Ladder.tsx";
+import { Message } from "../../../scenes/marks/Message.tsx";
 
 type Item = readonly [name: string, mark: ReactNode];
 
@@ -111,14 +111,14 @@ const MESSAGE_NAMES: Readonly<Record<LadderArrow["kind"], readonly [string, stri
 };
 
 function messageItems({ kind, answer, refused, fate, fault }: LadderArrow): readonly Item[] {
-  const mark = (props: Partial<Parameters<typeof MessageMark>[0]>): ReactNode => (
-    <MessageMark kind={kind} {...props} />
+  const mark = (props: Partial<Parameters<typeof Message>[0]>): ReactNode => (
+    <Message isLettered kind={kind} {...props} />
   );
   const items: Item[] = [
     [MESSAGE_NAMES[kind][refused ? 2 : answer ? 1 : 0], mark({ answer, refused })],
   ];
-  if (fate === "lost") items.push(["lost", mark({ lost: true })]);
-  if (fault === "held") items.push(["delayed", mark({ held: true })]);
-  if (fault === "duplicate") items.push(["duplicate", mark({ duplicate: true })]);
+  if (fate === "lost") items.push(["lost", mark({ isLost: true })]);
+  if (fault === "held") items.push(["delayed", mark({ isHeld: true })]);
+  if (fault === "duplicate") items.push(["duplicate", mark({ isDuplicate: true })]);
   return items;
 }
