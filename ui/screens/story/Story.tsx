@@ -1,8 +1,7 @@
 import { LessonScreen } from "../lesson/LessonScreen.tsx";
 import { useView } from "../../pageContext.ts";
 import { Try } from "./Try.tsx";
-import { Scene } from "../../scenes/Scene.tsx";
-import type { SceneProps } from "../../scenes/scene.ts";
+import { Ring } from "../../scenes/cluster/Ring.tsx";
 import { useLayout } from "../../shared/layout.ts";
 import { Sentence } from "./Sentence.tsx";
 import { PhoneBar, PhoneMenu } from "./PhoneBar.tsx";
@@ -29,13 +28,6 @@ export function Story() {
   );
 }
 
-const CLUSTER: SceneProps = {
-  spec: { kind: "cluster" },
-  isAnswerHidden: false,
-  before: null,
-  earlier: [],
-};
-
 /** A run without a lesson: the status line and a suggestion, next to the cluster. */
 function FreeRun() {
   return (
@@ -49,9 +41,7 @@ function FreeRun() {
         </section>
       </div>
       <main className="scene-column free-scene">
-        <section aria-label="Cluster">
-          <Scene {...CLUSTER} />
-        </section>
+        <Ring />
       </main>
     </>
   );
