@@ -9,6 +9,7 @@ import type { PagePort } from "../ui/pageContext.ts";
 import { Course, pageTitle } from "./course.ts";
 import type { HistoryMethod } from "./course.ts";
 import { describeAction } from "./describeAction.ts";
+import { Explanations } from "./explanations.ts";
 import { describeEditedFailure, describeFailure } from "./failure.ts";
 import { createFrameBus } from "./frameBus.ts";
 import { initialState } from "./initialState.ts";
@@ -72,6 +73,7 @@ export class App implements PagePort {
   readonly #player: Player;
   readonly #course: Course;
   readonly #selector: Selector;
+  readonly #explanations: Explanations;
   #port: SessionPort;
   /** Null while the session runs the shipped code. */
   #edited: EditedCode | null = null;
@@ -103,6 +105,10 @@ export class App implements PagePort {
       this.#request(request, "pushState");
     this.#course = new Course({ store, playback, player, open });
     this.#selector = new Selector(store);
+    this.#explanations = new Explanations(store, player, {
+      isIdle: () => (this.#live ?? this.#port).idle(),
+      isLive: () => this.#live !== null,
+    });
     store.subscribe(({ selection }, previous) => {
       if (selection !== previous.selection) this.#selectionChanged();
     });
@@ -145,6 +151,7 @@ export class App implements PagePort {
 
   /** Call once per animation frame. */
   tick(wallMs: number): void {
+    this.#explanations.update();
     if (this.#shown.run === null) this.#showScenario();
     this.#course.lesson?.tick(wallMs);
     this.#player.tick(wallMs);
@@ -264,6 +271,7 @@ export class App implements PagePort {
     this.#opening = opening;
     this.#branch = null;
     this.#selector.open(address, method, edited === null && !isLesson);
+    this.#explanations.open();
     this.#course.close();
     this.#live?.close();
     this.#live = null;
@@ -332,6 +340,7 @@ export class App implements PagePort {
     this.#lastFrame = frame;
     this.#player.frameArrived(frame, world, comparison);
     this.#course.lesson?.frameArrived(frame);
+    this.#explanations.frameArrived(frame);
     const state = this.#workerState();
     if (state === "booting" || state === "opening") this.#openingFrameArrived(frame, world);
     if (this.#branch !== null)

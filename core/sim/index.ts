@@ -14,6 +14,8 @@ export type {
   SendAction,
   SyncWallClockAction,
 } from "./actions/externalClientActions.ts";
+export { CauseLog } from "./causeLog.ts";
+export type { CausedEvent, Delivery, HistoryKind, Turn } from "./causeLog.ts";
 export type { ClientHost, Program } from "./client/clientSide.ts";
 export type {
   ClientProbe,

@@ -2,6 +2,7 @@ import { assert } from "../base/assert.ts";
 import { nodeId } from "../base/ids.ts";
 import type { NodeId } from "../base/ids.ts";
 import type { BrokerConfig, BrokerInput, BrokerOutput } from "../broker/index.ts";
+import type { CauseLog } from "./causeLog.ts";
 import type { Checkers } from "./checkers/checkers.ts";
 import { Disk } from "./disk/disk.ts";
 import type { DiskTimer, DiskWrite } from "./disk/disk.ts";
@@ -38,6 +39,7 @@ interface NodesSettings {
   readonly config: Partial<BrokerConfig>;
   /** Whether brokers emit events. */
   readonly events: boolean;
+  readonly causes: CauseLog | null;
   readonly isChecked: boolean;
   readonly keepRecent: boolean;
   /** Deduplicates identical bytes across all disks. */
@@ -183,8 +185,10 @@ export class Nodes {
   step(process: NodeProcess, input: BrokerInput): void {
     const { broker } = process;
     assert(broker !== null, "a running node has a broker");
-    if (process.queue(input)) return;
+    const { causes } = this.#settings;
+    if (process.queue(input)) return causes?.queued(input);
     const host = this.#host;
+    causes?.handling(input, host.nowUs);
     host.checkers.protocol.stepping(process.node, input);
     const { raft } = broker;
     broker.step(input, process.clock.shownUs(host.nowUs));

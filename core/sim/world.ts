@@ -7,6 +7,7 @@ import type { Broker, BrokerOutput, PeerMessage } from "../broker/index.ts";
 import type { ActionWorld } from "./actions/action.ts";
 import { refusalOf, takeAction, traceAction } from "./actions/actions.ts";
 import type { Action, ActionBody } from "./actions/actions.ts";
+import type { CauseLog } from "./causeLog.ts";
 import { BrokerRules } from "./checkers/brokerRules.ts";
 import type { Rule, Violation, Waiver } from "./checkers/checker.ts";
 import { Checkers } from "./checkers/checkers.ts";
@@ -48,8 +49,10 @@ import type { WorldEvent } from "./worldEvent.ts";
 
 /** Selects what a world reports and keeps. Pass it to `createWorld` or `replay`. */
 export interface WorldHooks {
-  /** Receives every event as it happens. If absent, brokers emit no events. */
+  /** Receives every event as it happens. Without this or `causes`, brokers emit no events. */
   readonly onEvent?: (event: WorldEvent) => void;
+  /** Records what caused each event and message. Use a new log for each world. */
+  readonly causes?: CauseLog;
   /** Whether finished messages and writes are kept for two seconds. Default true. */
   readonly keepRecent?: boolean;
   /**
@@ -151,7 +154,8 @@ export class World {
         ...(parts?.segmentIndexes &&
           this.options.indexSegments && { segmentIndexes: parts.segmentIndexes }),
       },
-      events: hooks.onEvent !== undefined,
+      events: hooks.onEvent !== undefined || hooks.causes !== undefined,
+      causes: hooks.causes ?? null,
       isChecked: hooks.checkers ?? true,
       keepRecent,
       shared: parts?.createSharedBytes() ?? new SharedBytes(),
@@ -373,6 +377,7 @@ export class World {
   }
 
   #handle(event: ScheduledEvent): void {
+    this.#hooks.causes?.begin(this.nowUs, event.kind === "written" ? event.write : null);
     switch (event.kind) {
       case "tick":
       case "written":
@@ -409,6 +414,7 @@ export class World {
     if (outcome === "notNow") return;
     this.#trace.event("messageArrived", this.nowUs, flight.id);
     if (outcome === "lost") return this.#refuse(flight);
+    this.#hooks.causes?.arrived(flight, this.nowUs);
     switch (payload.kind) {
       case "raft":
       case "request":
@@ -493,8 +499,12 @@ export class World {
 
   #send(from: NodeId, to: NodeId, message: PeerMessage): void {
     const network = this.#network;
-    const flight = network.send(network.node(from), network.node(to), message, this.nowUs);
+    this.#sent(network.send(network.node(from), network.node(to), message, this.nowUs));
+  }
+
+  #sent(flight: Flight): void {
     this.#trace.flight(flight);
+    this.#hooks.causes?.sent(flight);
   }
 
   /** `accepted` is an action that has already been validated. */
@@ -504,6 +514,7 @@ export class World {
       if (action === undefined || action.atUs > this.nowUs) return;
       if (this.#hooks.recording === undefined) this.#scriptAt++;
       else this.#hooks.recording.add(this.#script.shift()!);
+      this.#hooks.causes?.begin(this.nowUs);
       const refusal =
         action === accepted ? null : this.#actions.refusalOf(action, this.#actionWorld);
       if (refusal !== null) {
@@ -547,7 +558,11 @@ export class World {
   }
 
   #emit(node: NodeId, event: WorldEvent["event"]): void {
-    this.#hooks.onEvent?.({ id: ++this.#eventCount, atUs: this.nowUs, node, event });
+    const { onEvent, causes } = this.#hooks;
+    if (onEvent === undefined && causes === undefined) return;
+    const worldEvent = { id: ++this.#eventCount, atUs: this.nowUs, node, event };
+    causes?.happened(worldEvent);
+    this.#hooks.onEvent?.(worldEvent);
   }
 
   #faultsHost(seed: number): FaultyNetworkHost {
@@ -555,7 +570,7 @@ export class World {
       seed,
       options: this.options,
       network: this.#network,
-      duplicated: (flight: Flight) => this.#trace.flight(flight),
+      duplicated: (flight: Flight) => this.#sent(flight),
       dropped: (flight: Flight) => this.#lostInFlight(flight, "dropped"),
       connectionBroke: (connection: number) => this.#clients.connectionBroke(connection),
     };
@@ -608,11 +623,11 @@ export class World {
       interceptor: this.#interceptor,
       toBroker: (client, node, payload) => {
         const [from, to] = [network.client(client), network.node(node)];
-        this.#trace.flight(network.send(from, to, payload, this.nowUs));
+        this.#sent(network.send(from, to, payload, this.nowUs));
       },
       toClient: (node, client, payload) => {
         const [from, to] = [network.node(node), network.client(client)];
-        const send = (): void => this.#trace.flight(network.send(from, to, payload, this.nowUs));
+        const send = (): void => this.#sent(network.send(from, to, payload, this.nowUs));
         if (payload.kind !== "connectionClosed") send();
         else this.#silentNodes.reset(nodes.processOf(node), payload, send);
       },

@@ -1,4 +1,11 @@
-import type { Inspected, LookedAt, Narration, WorldView } from "@chronik/core/view";
+import type {
+  Explanation,
+  Inspected,
+  LookedAt,
+  Narration,
+  Question,
+  WorldView,
+} from "@chronik/core/view";
 import type { Branch } from "./branch.ts";
 import type { Branches } from "./branches.ts";
 import type { Picture } from "./keyframes.ts";
@@ -19,6 +26,8 @@ interface WorkProgress {
 const SCRUB_EVENTS_MAX = 400;
 /** How far ahead a step searches before giving up. */
 const STEP_MAX_US = 3_000_000;
+/** A world that is this far past a question may have dropped history that a replay would still have. */
+const REPLAY_AFTER_US = 10_000_000;
 
 /**
  * The displayed time, and the worlds that are simulated to show it. While scrubbing, or after a canceled
@@ -201,6 +210,27 @@ export class Playhead {
     this.#compared = replay;
     yield* this.run(replay, toUs, other);
     return replay.view();
+  }
+
+  /** Asks a world that has passed the question's time, and replays the run only if there is none. */
+  *explain(question: Question): Generator<undefined, Explanation> {
+    const { run, endUs } = this.#branches.current;
+    const atUs = Math.min(question.atUs, endUs);
+    const [passed] = this.replays.all
+      .filter((one) => one.nowUs >= atUs && one.canFollow(run.actions))
+      .filter((one) => one.nowUs > atUs || one.isSettled(run.actions))
+      .toSorted((one, other) => one.nowUs - other.nowUs);
+    if (passed !== undefined) {
+      const explanation = passed.explain(question);
+      const mayKnowLess = passed.nowUs > atUs + REPLAY_AFTER_US;
+      if (explanation.fact !== "forgotten" || !mayKnowLess) return explanation;
+    }
+    const isSpare = (one: Replay): boolean =>
+      one !== this.replay && one !== this.#compared && !this.#isAtBranchEnd(one);
+    const replay =
+      this.replays.nearest(run.actions, atUs, isSpare) ?? this.#startReplay(this.#branches.current);
+    yield* this.run(replay, atUs);
+    return replay.explain(question);
   }
 
   stopComparing(): void {

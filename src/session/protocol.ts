@@ -1,5 +1,5 @@
 import type { Action, ActionBody, Run } from "@chronik/core/sim";
-import type { Inspected, LookedAt, RunView } from "@chronik/core/view";
+import type { Explanation, Inspected, LookedAt, Question, RunView } from "@chronik/core/view";
 import type { ProduceByKey } from "../../ui/page.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import type { Cue, Position } from "../lessons/play/cue.ts";
@@ -43,6 +43,8 @@ export type Command =
   | { readonly kind: "inspect"; readonly what: Inspected | null }
   /** Selects the disk and partition whose details subsequent frames include. Omitted fields are unchanged. */
   | { readonly kind: "lookAt"; readonly what: Partial<LookedAt> }
+  /** Answers a question about the current branch in the next frame, without moving the playhead. */
+  | { readonly kind: "explain"; readonly question: Question }
   /** Moves to a position in a lesson, discarding whatever the user did. All cues until the next "open" must be for the same lesson. */
   | {
       readonly kind: "cue";
@@ -101,6 +103,8 @@ export interface Frame {
   readonly cue: { readonly ticket: number; readonly cue: Cue } | null;
   /** The lesson's exercise as of `nowUs`; null if none is open. */
   readonly attempt: Attempt | null;
+  /** The response to an "explain" command. */
+  readonly explanation?: Explanation | undefined;
 }
 
 /** "off" ends the comparison. */

@@ -1,7 +1,14 @@
-import { World } from "@chronik/core/sim";
+import { CauseLog, World } from "@chronik/core/sim";
 import type { Action, ActionBody, ActionResult, Run, WorldEvent } from "@chronik/core/sim";
-import { Projector } from "@chronik/core/view";
-import type { Inspected, LookedAt, Narration, WorldView } from "@chronik/core/view";
+import { explain, Projector } from "@chronik/core/view";
+import type {
+  Explanation,
+  Inspected,
+  LookedAt,
+  Narration,
+  Question,
+  WorldView,
+} from "@chronik/core/view";
 import type { Picture } from "./keyframes.ts";
 import type { StepUnit } from "./protocol.ts";
 
@@ -22,6 +29,8 @@ export type RunResult =
 export class Replay {
   readonly #world: World;
   readonly #projector: Projector;
+  readonly #causes = new CauseLog();
+  readonly #narration: Narration;
   #appliedActions: Action[] = [];
   /**
    * The last action list known to start with the applied actions. Lists are append-only, so this list need
@@ -34,11 +43,15 @@ export class Replay {
   constructor(run: Run, shown: WorldView | null, narration: Narration = "explained") {
     this.#projector = new Projector(shown);
     this.#projector.narrate(narration);
+    this.#narration = narration;
     const onEvent = (event: WorldEvent): void => {
       this.#eventCount = event.id;
       this.#projector.onEvent(event);
     };
-    this.#world = new World({ ...run, actions: [] }, { onEvent, keepHistory: false });
+    this.#world = new World(
+      { ...run, actions: [] },
+      { onEvent, causes: this.#causes, keepHistory: false },
+    );
   }
 
   inspect(what: Inspected | null): void {
@@ -148,6 +161,12 @@ export class Replay {
 
   view(): WorldView {
     return this.#projector.project(this.#world);
+  }
+
+  explain(question: Question): Explanation {
+    const { events } = this.view();
+    const run = { world: this.#world, causes: this.#causes, events, narration: this.#narration };
+    return explain(question, run);
   }
 
   traceHash(): string {

@@ -1,5 +1,5 @@
 import type { Action, ActionBody, Run } from "@chronik/core/sim";
-import type { Narration, WorldView } from "@chronik/core/view";
+import type { Explanation, Narration, Question, WorldView } from "@chronik/core/view";
 import { reuse } from "@chronik/core/view";
 import type { RunPoint } from "../lessons/play/rehearsal.ts";
 import { fileNameOf, recordRun } from "../share/recorder.ts";
@@ -63,6 +63,7 @@ export class Session {
   #prompter: Prompter | null = null;
   /** Sent with the next frame. */
   #cue: Frame["cue"] = null;
+  #explanation: Explanation | undefined;
   #sentView: WorldView | null = null;
   #sentBranch: BranchFrame | null = null;
 
@@ -172,6 +173,8 @@ export class Session {
       case "lookAt":
         this.#playhead.lookAt(command.what);
         return null;
+      case "explain":
+        return this.#explain(command.question);
       case "cue":
         return this.#goTo(command);
       case "act":
@@ -243,6 +246,10 @@ export class Session {
     if (!result.ok) return this.#refuse(result.message);
     if (forks) this.#forkFrom(replay, replay.appliedActions.length - 1);
     else this.#branches.act(this.#actionsAfter(replay), replay.nowUs);
+  }
+
+  *#explain(question: Question): Steps {
+    this.#explanation = yield* this.#playhead.explain(question);
   }
 
   *#goTo({ ticket, lesson, position }: Extract<Command, { kind: "cue" }>): Steps {
@@ -397,11 +404,13 @@ export class Session {
       notice: playhead.notice,
       cue: this.#cue,
       attempt: this.#prompter?.attempt(this.#branches.current.run, view.nowUs) ?? null,
+      ...(this.#explanation && { explanation: this.#explanation }),
     });
     this.#sentView = view;
     this.#sentBranch = branch;
     this.#comparisonFrame = null;
     this.#cue = null;
+    this.#explanation = undefined;
     playhead.notice = null;
   }
 

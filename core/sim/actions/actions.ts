@@ -103,7 +103,7 @@ export function takeAction(action: ActionBody, world: ActionWorld): void {
 /** An action's words, with the defaults filled in. */
 export interface ActionDescription extends Pick<
   ActionText,
-  "fault" | "note" | "isMinor" | "isMarked"
+  "did" | "fault" | "note" | "isMinor" | "isMarked"
 > {
   /** Such as "You powered off n2." Null for a read-only action. */
   readonly sentence: RichText | null;

@@ -3,7 +3,10 @@ import type { RichText, Tone } from "./text.ts";
 
 /** Asks why an object is in the state that it has at `atUs`. */
 export interface Question {
-  /** "node:n1", "entry:20", "partition:orders-1", "replica:orders-1:n2", "request:57" or "event:812". */
+  /**
+   * "leader" (the Raft leader, or its absence), "node:n1", "entry:20", "partition:orders-1",
+   * "replica:orders-1:n2", "request:57", "record:3" (a `SentRecordView`), "record" (the newest one) or "event:812".
+   */
   readonly ref: string;
   readonly atUs: number;
 }
@@ -13,6 +16,7 @@ export interface Explanation {
   readonly question: Question;
   /** For example "Why is n1 the Raft leader?". */
   readonly title: string;
+  readonly fact: ExplainedFact;
   readonly answer: RichText;
   /** The clients and nodes that take part, such as "c1" and "n2". */
   readonly lanes: readonly string[];
@@ -25,9 +29,43 @@ export interface Explanation {
   readonly eventCount: number;
 }
 
+/**
+ * The state that an explanation is about. "unknown": the object does not exist at that time. "forgotten": the
+ * cause is older than the history that is kept. "unavailable": the cluster is not simulated.
+ */
+export type ExplainedFact =
+  | "leader"
+  | "noLeader"
+  | "steppedDown"
+  | "candidate"
+  | "follower"
+  | "down"
+  | "paused"
+  | "committed"
+  | "uncommitted"
+  | "partitionLeader"
+  | "offline"
+  | "inIsr"
+  | "outOfIsr"
+  | "belowMinIsr"
+  | "fenced"
+  | "waiting"
+  | "acknowledged"
+  | "unacknowledged"
+  | "rejected"
+  | "unanswered"
+  | "lost"
+  | "event"
+  | "unknown"
+  | "forgotten"
+  | "unavailable";
+
 /** An event that led to the fact, or a fault that prevented another outcome. */
 export interface ExplanationStep {
+  /** The step's event or, for a message, the last event before it. Not unique. */
   readonly eventId: number;
+  /** The kind of the action or event, such as "kill" or "roleChanged"; "message" for a message. */
+  readonly source: string;
   readonly atUs: number;
   readonly lane: string;
   readonly kind: "event" | "fault" | "timeout" | "elected" | "response";
@@ -40,6 +78,8 @@ export interface ExplanationStep {
 
 /** A message on the causal path, or one that a fault kept from arriving. */
 export interface ExplanationMessage {
+  /** The message's number in the run. */
+  readonly id: number;
   readonly kind: FlightKind;
   readonly isResponse: boolean;
   readonly from: string;

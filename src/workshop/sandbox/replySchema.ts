@@ -1,7 +1,7 @@
 import * as v from "valibot";
 import type { Action, Run } from "@chronik/core/sim";
 import { actionError, completeRunOptions, runOptionsError } from "@chronik/core/sim/actions";
-import type { RunView } from "@chronik/core/view";
+import type { Explanation, RunView } from "@chronik/core/view";
 import type { JobUpdate, Region } from "@chronik/core/workshop";
 import type { FrameMessage } from "../../session/protocol.ts";
 import { comparisonSchema } from "./comparisonSchema.ts";
@@ -78,6 +78,9 @@ const notice = v.variant("kind", [
 /** Views are too large for a schema. The page survives one that it cannot render (`App.recover`). */
 const runView = v.custom<RunView>((value) => typeof value === "object" && value !== null);
 const patch = v.custom<readonly unknown[]>(Array.isArray);
+const explanation = v.custom<Explanation>((value) =>
+  v.is(v.object({ question: v.object({ ref: v.string(), atUs: count }) }), value),
+);
 
 /** Has no "file" message, which the page would save as a download. */
 const sessionMessage: v.GenericSchema<unknown, FrameMessage> = v.variant("kind", [
@@ -115,6 +118,7 @@ const sessionMessage: v.GenericSchema<unknown, FrameMessage> = v.variant("kind",
     notice: v.nullable(notice),
     cue: v.null(),
     attempt: v.null(),
+    explanation: v.optional(explanation),
   }),
 ]);
 

@@ -1,0 +1,265 @@
+import type { Action, CausedEvent, Delivery, RunOptions } from "../../sim/index.ts";
+
+/** A period in which a fault was in force. */
+export interface Fault {
+  readonly kind: NodeFaultKind | "cut" | "lossy" | "slowLink" | "message";
+  /** The action that started it or, if there was none, the node's crash. */
+  readonly event: CausedEvent;
+  /** The affected node, the sender on the affected link, or the affected message. */
+  readonly target: number;
+  /** The receiver on the affected link; otherwise 0. */
+  readonly to: number;
+  /** Infinity while the fault lasts. */
+  toUs: number;
+}
+
+export type NodeFaultKind =
+  | "down"
+  | "paused"
+  | "held"
+  | "slowDisk"
+  | "fullDisk"
+  | "fastClock"
+  | "slowClock";
+
+/** A fault, and the first message that it kept from arriving in time, if there was one. */
+export interface Blame {
+  readonly fault: Fault;
+  readonly message: Delivery | null;
+}
+
+/** A fault must account for this share of a silence, so that a brief disturbance is not blamed for it. */
+const SHARE_MIN = 0.2;
+
+const CRASHING_ACTIONS: ReadonlySet<Action["kind"]> = new Set<Action["kind"]>([
+  "kill",
+  "killProcess",
+  "powerCut",
+  "wipeDisk",
+  "restoreDisk",
+]);
+
+/** The faults of a run, and the messages that they have blocked. */
+export class Faults {
+  readonly all: Fault[] = [];
+  /** The faults in force, by what they affect. */
+  readonly #open = new Map<string, Fault>();
+  readonly #options: RunOptions;
+  /** The network partitions in force. */
+  #cuts: { readonly event: CausedEvent; readonly nodes: readonly number[] }[] = [];
+
+  constructor(events: readonly CausedEvent[], options: RunOptions) {
+    this.#options = options;
+    let action: CausedEvent | null = null;
+    for (const one of events) {
+      const { event, node } = one;
+      switch (event.kind) {
+        case "actionTaken":
+          action = CRASHING_ACTIONS.has(event.action.kind) ? one : null;
+          this.#act(one, event.action);
+          break;
+        case "powerLost":
+        case "processKilled":
+        case "stopped":
+        case "outOfService":
+          if (this.#open.has(`down ${node}`)) break;
+          for (const [key, fault] of this.#open) {
+            const endsWithProcess = fault.kind === "paused" || fault.kind === "held";
+            if (endsWithProcess && fault.target === node) this.#set(key, one, null);
+          }
+          this.#set(`down ${node}`, action?.turn === one.turn ? action : one, "down", node);
+          break;
+        case "processStarted":
+          this.#set(`down ${node}`, one, null);
+          break;
+        default:
+      }
+    }
+  }
+
+  /** The first fault of these kinds, in this order, that affected a node at some time in the period. */
+  onNode(
+    node: number,
+    kinds: readonly NodeFaultKind[],
+    fromUs: number,
+    toUs = fromUs,
+  ): Fault | null {
+    for (const kind of kinds) {
+      const fault = this.#find(kind, node, 0, fromUs, toUs);
+      if (fault !== null) return fault;
+    }
+    return null;
+  }
+
+  /** The fault that keeps two nodes from exchanging messages, in either direction. */
+  cutBetween(one: number, other: number, atUs: number): Fault | null {
+    return this.#find("cut", one, other, atUs, atUs) ?? this.#find("cut", other, one, atUs, atUs);
+  }
+
+  /** The fault that has lost or delayed a message by `atUs`, or null. */
+  of({ flight, handledIn, loss }: Delivery, atUs: number): Fault | null {
+    const { from, to, sentAtUs, arrivesAtUs, lostAtUs } = flight;
+    const endUs = Math.min(lostAtUs ?? handledIn?.atUs ?? Infinity, atUs);
+    const own = this.#find("message", flight.id, 0, sentAtUs, endUs);
+    if (lostAtUs !== null && lostAtUs <= atUs) {
+      if (loss === "cut") return this.#find("cut", from.id, to.id, lostAtUs, lostAtUs);
+      if (loss === "loss") return this.#find("lossy", from.id, to.id, sentAtUs, sentAtUs);
+      return loss === "nodeDown" ? this.onNode(to.id, ["down"], lostAtUs) : own;
+    }
+    if (own !== null || to.kind !== "node") return own;
+    if (arrivesAtUs < endUs) return this.onNode(to.id, ["paused"], arrivesAtUs);
+    const isLate = from.kind === "node" && endUs - sentAtUs > this.#options.latencyMaxUs;
+    return isLate ? this.#find("slowLink", from.id, to.id, sentAtUs, sentAtUs) : null;
+  }
+
+  /**
+   * Finds the fault that accounts for most of a period in which `sender` was not heard. `expected` are the
+   * messages that would have ended the silence, and `stalls` the faults that keep `sender` from sending them.
+   */
+  blame(
+    sender: number,
+    stalls: readonly NodeFaultKind[],
+    expected: readonly Delivery[],
+    fromUs: number,
+    toUs: number,
+  ): Blame | null {
+    const spells: (Blame & { readonly fromUs: number; readonly toUs: number })[] = [];
+    for (const fault of this.all) {
+      if (fault.target !== sender || !stalls.some((kind) => kind === fault.kind)) continue;
+      if (fault.event.atUs > toUs || fault.toUs < fromUs) continue;
+      // A restarted node stays silent until it has found its place in the cluster again.
+      const endUs = fault.kind === "down" ? toUs : fault.toUs;
+      spells.push({ fault, message: null, fromUs: fault.event.atUs, toUs: endUs });
+    }
+    for (const message of expected) {
+      const { sentAtUs, lostAtUs } = message.flight;
+      if ((lostAtUs ?? message.handledIn?.atUs ?? toUs) < fromUs) continue;
+      const fault = this.of(message, toUs);
+      if (fault === null) continue;
+      spells.push({ fault, message, fromUs: sentAtUs, toUs: message.handledIn?.atUs ?? toUs });
+    }
+    // Each fault accounts for the time until another one takes over.
+    spells.sort((one, other) => one.fromUs - other.fromUs);
+    const shares = new Map<CausedEvent, Blame & { us: number }>();
+    for (const [at, spell] of spells.entries()) {
+      const share = shares.get(spell.fault.event) ?? { ...spell, us: 0 };
+      const startUs = Math.max(spell.fromUs, fromUs);
+      const next = spell.message === null ? undefined : spells[at + 1];
+      share.us += Math.max(0, Math.min(spell.toUs, next?.fromUs ?? toUs, toUs) - startUs);
+      shares.set(spell.fault.event, share);
+    }
+    const [most] = [...shares.values()].sort((one, other) => other.us - one.us);
+    return most !== undefined && most.us >= (toUs - fromUs) * SHARE_MIN ? most : null;
+  }
+
+  #find(
+    kind: Fault["kind"],
+    target: number,
+    to: number,
+    fromUs: number,
+    toUs: number,
+  ): Fault | null {
+    const matches = (one: Fault): boolean =>
+      one.kind === kind &&
+      one.target === target &&
+      one.to === to &&
+      one.event.atUs <= toUs &&
+      (one.toUs > fromUs || (one.toUs === fromUs && one.event.atUs < fromUs && to > 0));
+    // If several faults cut a link, the later ones changed nothing.
+    return (kind === "cut" ? this.all.find(matches) : this.all.findLast(matches)) ?? null;
+  }
+
+  /** Ends the fault with this key, and starts another unless `kind` is null. */
+  #set(key: string, event: CausedEvent, kind: Fault["kind"] | null, target = 0, to = 0): void {
+    const open = this.#open.get(key);
+    if (open !== undefined) open.toUs = event.atUs;
+    this.#open.delete(key);
+    if (kind === null) return;
+    const fault = { kind, event, target, to, toUs: Infinity };
+    this.#open.set(key, fault);
+    this.all.push(fault);
+  }
+
+  #act(event: CausedEvent, action: Action): void {
+    const onNode = (key: string, kind: NodeFaultKind | null, node: number): void =>
+      this.#set(`${key} ${node}`, event, kind, node);
+    switch (action.kind) {
+      case "pause":
+      case "resume":
+        return onNode("paused", action.kind === "pause" ? "paused" : null, action.node);
+      case "holdStage":
+        return onNode(action.stage, action.on ? "held" : null, action.node);
+      case "skewClock": {
+        const kind = action.percent > 100 ? "fastClock" : "slowClock";
+        return onNode("clock", action.percent === 100 ? null : kind, action.node);
+      }
+      case "diskFault": {
+        if (action.fault !== "slow" && action.fault !== "full") return;
+        const kind = action.fault === "slow" ? "slowDisk" : "fullDisk";
+        return onNode(kind, action.on ? kind : null, action.node);
+      }
+      case "dropMessage":
+      case "holdMessage":
+      case "delayMessage":
+        return this.#set(`message ${action.message}`, event, "message", action.message);
+      case "cut":
+        this.#cuts.push({ event, nodes: action.nodes });
+        return this.#updateCuts(event);
+      case "heal":
+        this.#cuts = this.#cuts.map((cut) => ({
+          event: cut.event,
+          nodes: cut.nodes.filter((node) => action.nodes?.includes(node) === false),
+        }));
+        return this.#updateCuts(event);
+      case "setLink":
+        this.#setLink(event, action, action.from, action.to);
+        if (action.bothWays) this.#setLink(event, action, action.to, action.from);
+        return;
+      case "setNetwork":
+        for (const [from, to] of LINKS) {
+          const isSlow = action.latencyMaxUs > this.#options.latencyMaxUs;
+          this.#set(
+            `all lossy ${from}>${to}`,
+            event,
+            action.lossPercent > 0 ? "lossy" : null,
+            from,
+            to,
+          );
+          this.#set(`all slow ${from}>${to}`, event, isSlow ? "slowLink" : null, from, to);
+        }
+        return;
+      default:
+    }
+  }
+
+  #setLink(
+    event: CausedEvent,
+    action: Action & { kind: "setLink" },
+    from: number,
+    to: number,
+  ): void {
+    const set = (kind: Fault["kind"], isOn: boolean): void =>
+      this.#set(`${kind} ${from}>${to}`, event, isOn ? kind : null, from, to);
+    set("cut", action.isCut);
+    set("lossy", action.lossPercent > 0);
+    set("slowLink", action.extraLatencyUs > 0);
+  }
+
+  /** Healing some nodes moves them to the other side of a partition, which can also cut links. */
+  #updateCuts(change: CausedEvent): void {
+    for (const { event, nodes } of this.#cuts) {
+      for (const [from, to] of LINKS) {
+        const key = `cut ${event.id} ${from}>${to}`;
+        const isCut = nodes.includes(from) !== nodes.includes(to);
+        if (isCut !== this.#open.has(key)) this.#set(key, change, isCut ? "cut" : null, from, to);
+      }
+    }
+    this.#cuts = this.#cuts.filter(({ nodes }) => nodes.length > 0);
+  }
+}
+
+/** Includes nodes that may be added later. */
+const NODES = [1, 2, 3, 4, 5, 6, 7, 8, 9];
+const LINKS = NODES.flatMap((from) =>
+  NODES.flatMap((to) => (from === to ? [] : [[from, to] as const])),
+);

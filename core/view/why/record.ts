@@ -1,0 +1,612 @@
+import type { CausedEvent, Delivery, RequestRecord } from "../../sim/index.ts";
+import { errorName, readBatchHeader, splitBatches } from "../../wire/index.ts";
+import { clientName, partitionName } from "../cluster/eventContext.ts";
+import { majorityOf } from "../cluster/summaryView.ts";
+import type { RichText } from "../model/text.ts";
+import { errorReason } from "../narration/errorReason.ts";
+import {
+  nodeList,
+  nodeNoun,
+  nodeSet,
+  partitionNoun,
+  plainText,
+  say,
+} from "../narration/richText.ts";
+import type { TopicPartition } from "../narration/richText.ts";
+import { because, Ladder, paragraph } from "./answer.ts";
+import type { Answer } from "./answer.ts";
+import { DESCRIBED_MAX, drawAcks, missingAcks } from "./entry.ts";
+import type { Replication } from "./entry.ts";
+import {
+  belowMinIsr,
+  drawAbsence,
+  drawLeaderChange,
+  drawLeave,
+  fetches,
+  findPartition,
+  isAbout,
+} from "./partition.ts";
+import type { Partition } from "./partition.ts";
+import { isKind } from "./past.ts";
+import type { EventOf, Past } from "./past.ts";
+import type { Exchange, Handling } from "./request.ts";
+import { drawFault, missingConfirmation } from "./silence.ts";
+import type { Confirmation } from "./silence.ts";
+
+type ProduceFacts = Extract<RequestRecord["facts"], { kind: "produce" }>;
+type Appended = EventOf<"recordsAppended">;
+
+const NAME_LENGTH_MAX = 12;
+
+/** Follows the first record of a produce request through its partition's replicas. */
+export class ProducedRecord implements Handling {
+  /** The record's key, if that is short enough to name it; otherwise "". */
+  readonly label: string;
+  readonly name: string;
+  readonly #ladder: Ladder;
+  readonly #now: Past;
+  readonly #exchange: Exchange;
+  readonly #facts: ProduceFacts;
+  readonly #node: number;
+  /** The replicas outside the ISR when the record was acknowledged. */
+  #without: readonly number[] = [];
+
+  constructor(ladder: Ladder, now: Past, exchange: Exchange, facts: ProduceFacts) {
+    const key = facts.recordCount === 1 ? (facts.key ?? "") : "";
+    this.label = key.length <= NAME_LENGTH_MAX ? key.trim() : "";
+    this.name = this.label || (facts.recordCount === 1 ? "the record" : "the batch");
+    this.#ladder = ladder;
+    this.#now = now;
+    this.#exchange = exchange;
+    this.#facts = facts;
+    this.#node = exchange.request.node;
+  }
+
+  /** What the producer asked for. */
+  get promise(): RichText {
+    const { acks } = this.#facts;
+    return say`It is for ${partitionNoun(this.#facts)}, with acks=${acks === -1 ? "all" : acks}.`;
+  }
+
+  waiting(past: Past): RichText {
+    const [ladder, n] = [this.#ladder, nodeNoun(this.#node)];
+    const proposal = this.#proposal();
+    const partition = this.#partition(past);
+    if (proposal !== null && partition !== null) {
+      return paragraph(
+        this.#drawProposal(proposal),
+        missingAcks(ladder, past, this.#replication(proposal, partition), proposal),
+      );
+    }
+    const appended = this.#drawAppend(past);
+    if (appended === null || partition === null)
+      return this.#drawForward() ?? say`${n} has received ${this.name} and has not responded yet.`;
+    if (this.#durable(past, appended) === null) {
+      const fault = past.faults.onNode(this.#node, ["fullDisk", "slowDisk"], past.atUs);
+      if (fault !== null)
+        drawFault(ladder, { fault, message: null }, say`${n} syncs a record before it counts.`);
+      return say`${n} has appended ${this.name}, but has not finished syncing it to its disk${because(fault && { fault })}.`;
+    }
+    const isr = this.#isr(past);
+    if (this.#facts.acks === 1 || this.#watermark(past, appended) !== null) {
+      return say`${n} is ready to acknowledge ${this.name}, but responds to a connection's requests in order.`;
+    }
+    if (isr.length < partition.minIsr) {
+      const rule = say`The high watermark cannot pass ${this.name} while too few replicas are in sync.`;
+      return paragraph(rule, belowMinIsr(ladder, past, partition));
+    }
+    const confirmed = this.#drawConfirmations(past, appended, isr);
+    const missing = isr.filter((node) => node !== this.#node && !confirmed.includes(node));
+    if (missing.length === 0) {
+      return say`The whole ISR has ${this.name}, but the high watermark also waits for a replica that is rejoining the ISR.`;
+    }
+    const states = missing
+      .slice(0, DESCRIBED_MAX)
+      .map((node) =>
+        missingConfirmation(ladder, past, this.#confirmation(node, appended), appended.atUs),
+      );
+    return paragraph(say`acks=all waits for the whole ISR ${nodeSet(isr)}.`, ...states);
+  }
+
+  responded(past: Past, error: string | null): RichText {
+    if (error !== null) return this.#rejected(past, error);
+    const [ladder, n] = [this.#ladder, nodeNoun(this.#node)];
+    const proposal = this.#proposal();
+    const partition = this.#partition(past);
+    if (proposal !== null && partition !== null) return this.#committed(past, proposal, partition);
+    const appended = this.#drawAppend(past);
+    if (appended === null || partition === null)
+      return this.#drawForward() ?? say`${n} accepted ${this.name}.`;
+    if (appended.turn !== this.#exchange.message?.handledIn) {
+      return say`${n} already had ${this.name} at offset ${appended.event.baseOffset}. The producer is idempotent, so the retry was acknowledged without being stored again.`;
+    }
+    if (this.#facts.acks === 1) {
+      const durable = this.#durable(past, appended);
+      if (durable !== null)
+        ladder.event(
+          durable,
+          say`${n} synced ${this.name} to its disk.`,
+          say`With acks=1, it does not wait for any follower.`,
+        );
+      return say`acks=1 waits only for the partition leader's disk, so ${n} acknowledged ${this.name} as soon as it had synced it.`;
+    }
+    const raised = this.#watermark(past, appended);
+    return raised === null
+      ? say`${n} accepted ${this.name}.`
+      : this.#replicated(past.before(raised), appended, raised, partition);
+  }
+
+  /** Explains an acknowledged record or, if it has since been lost, the loss. */
+  explainAcknowledged(ended: CausedEvent, cause: RichText): Answer {
+    const { outcome, client } = this.#exchange.request;
+    const offset = outcome.kind === "answered" ? outcome.baseOffset : -1;
+    const what = say`The producer received offset ${offset}.`;
+    const options = { lane: clientName(client), kind: "response", tone: "ok" } as const;
+    const loss = this.#explainLoss((ladder) => {
+      ladder.event(ended, what, say`The record was acknowledged.`, options);
+      ladder.message(this.#exchange.response);
+    });
+    if (loss !== null) return loss;
+    this.#ladder.event(ended, what, say`The record is acknowledged.`, options);
+    const without =
+      this.#without.length === 0 ? "" : ` without ${plainText(nodeList(this.#without))}`;
+    return this.#ladder.finish(
+      "acknowledged",
+      `Why was ${this.name} acknowledged${without}?`,
+      cause,
+    );
+  }
+
+  /** Explains a record with acks=0. `undelivered` explains a request that the broker has not handled. */
+  explainUnacknowledged(undelivered: () => RichText): Answer {
+    const [ladder, now, n] = [this.#ladder, this.#now, nodeNoun(this.#node)];
+    const { message, hit } = this.#exchange;
+    const silent = say`With acks=0 there is no response, so the producer does not know.`;
+    const lost = (cause: RichText): Answer =>
+      ladder.finish("lost", `Why was ${this.name} lost?`, paragraph(cause, silent));
+    const decided = this.#own("produceDecided");
+    const title = `Why was ${this.name} not acknowledged?`;
+    const rule = say`With acks=0, the producer expects no response.`;
+    if (decided === null) {
+      const isLost = hit !== null || (message?.flight.lostAtUs ?? Infinity) <= now.atUs;
+      return isLost
+        ? lost(undelivered())
+        : ladder.finish("unacknowledged", title, paragraph(rule, undelivered()));
+    }
+    if (decided.event.errorCode !== 0) {
+      const error = errorName(decided.event.errorCode);
+      const cause = this.#rejected(now.at(decided.atUs), error);
+      return lost(paragraph(say`${n} rejected it with ${error}.`, cause));
+    }
+    const loss = this.#explainLoss(() => {});
+    if (loss !== null) return loss;
+    const proposal = this.#proposal();
+    const stored = proposal === null ? this.#drawForward() : this.#drawProposal(proposal);
+    const appended = this.#drawAppend(now);
+    const fate =
+      stored ??
+      (appended && say`${n} appended ${this.name} at offset ${appended.event.baseOffset}.`);
+    return ladder.finish("unacknowledged", title, paragraph(rule, fate));
+  }
+
+  /** Tells why the high watermark passed the record. */
+  #replicated(
+    past: Past,
+    appended: Appended,
+    raised: EventOf<"highWatermarkAdvanced">,
+    partition: Partition,
+  ): RichText {
+    const ladder = this.#ladder;
+    const isr = this.#isr(past);
+    const confirmed = this.#drawConfirmations(past, appended, isr);
+    const complete = say`The whole ISR has ${this.name}: the high watermark rose to ${raised.event.to}.`;
+    const before = this.#isr(past.before(appended));
+    const absent = partition.replicas.filter((node) => !isr.includes(node));
+    this.#without = absent;
+    // The change is committed before the leader applies it, so it is the last one that removed the replica.
+    const shrunk = findPartition(past, partition.name) ?? partition;
+    const causes = absent.slice(0, 2).map((node) => {
+      const left = shrunk.isrChanges.findLast(({ change }) => change.from.includes(node));
+      if (!before.includes(node) || left === undefined)
+        return drawAbsence(ladder, past, shrunk, node);
+      return drawLeave(
+        ladder,
+        past,
+        shrunk,
+        left,
+        node,
+        left.applied.turn === raised.turn ? complete : undefined,
+      );
+    });
+    const isDrawn =
+      shrunk.isrChanges.some(
+        ({ applied }) => applied.turn === raised.turn && applied.node === raised.node,
+      ) && before.length > isr.length;
+    if (!isDrawn)
+      ladder.event(
+        raised,
+        say`The high watermark rose to ${raised.event.to}.`,
+        say`The whole ISR has ${this.name}.`,
+      );
+    const copies =
+      confirmed.length === 0
+        ? say`${nodeNoun(this.#node)} had synced ${this.name}`
+        : say`${nodeNoun(this.#node)} had synced ${this.name} and ${nodeList(confirmed)} had confirmed it`;
+    return absent.length === 0
+      ? say`acks=all waits for the whole ISR ${nodeSet(isr)}. When ${copies}, the high watermark passed it.`
+      : paragraph(
+          say`acks=all waits for the ISR, not for every replica.`,
+          ...causes,
+          say`That left ${nodeSet(isr)}, and ${copies}.`,
+        );
+  }
+
+  /** Tells why the partition's Raft group committed the record. */
+  #committed(
+    past: Past,
+    proposal: EventOf<"partitionEntryReached">,
+    partition: Partition,
+  ): RichText {
+    const proposed = this.#drawProposal(proposal);
+    const applied = this.#applied(past, proposal);
+    const confirmed = drawAcks(
+      this.#ladder,
+      applied === null ? past : past.before(applied),
+      this.#replication(proposal, partition),
+    );
+    const { length } = partition.replicas;
+    const majority = `a majority (${majorityOf(length)} of ${length})`;
+    if (applied !== null) {
+      const what = say`${nodeNoun(this.#node)} committed ${this.name} at offset ${applied.event.baseOffset}.`;
+      this.#ladder.event(applied, what, say`It was on the disks of ${majority}.`);
+    }
+    const copies =
+      confirmed.length === 0
+        ? say`its own disk is ${majority}`
+        : say`${nodeList(confirmed)} confirmed it, which made ${majority}`;
+    return paragraph(
+      proposed,
+      say`Such a partition acknowledges a record once it is committed, and ${copies}.`,
+    );
+  }
+
+  /** Tells what led to an error, or nothing if the error's name is all that is known. */
+  #rejected(past: Past, error: string): RichText {
+    const [ladder, n] = [this.#ladder, nodeNoun(this.#node)];
+    const decided = this.#own("produceDecided");
+    const partition = this.#partition(past);
+    if (decided === null) return [];
+    const isImmediate = decided.event.errorCode !== 0;
+    if (isImmediate)
+      ladder.event(decided, say`${n} rejected ${this.name}.`, say`Reason: ${errorReason(error)}.`, {
+        tone: "warn",
+      });
+    else if (error === "REQUEST_TIMED_OUT")
+      return paragraph(say`It was still waiting:`, this.waiting(past));
+    else {
+      const proposal = this.#proposal();
+      if (proposal === null) this.#drawAppend(past);
+      else this.#drawProposal(proposal);
+    }
+    if (partition === null) return [];
+    if (error.startsWith("NOT_ENOUGH_REPLICAS") && this.#isr(past).length < partition.minIsr) {
+      const known = past.last("isrChanged", (one) => this.#isHere(one));
+      const then = findPartition(past.at(known?.atUs ?? past.atUs), partition.name) ?? partition;
+      const changes = then.isrChanges.slice(
+        0,
+        then.isrChanges.findLastIndex(({ change }) => change.to.join() === known?.event.to.join()) +
+          1,
+      );
+      return belowMinIsr(ladder, past, { ...then, isrChanges: changes });
+    }
+    const full =
+      error === "KAFKA_STORAGE_ERROR"
+        ? past.faults.onNode(this.#node, ["fullDisk"], past.atUs)
+        : null;
+    if (full !== null) {
+      drawFault(ladder, { fault: full, message: null }, say`${n} cannot write.`);
+      return say`It cannot write${because({ fault: full })}.`;
+    }
+    if (error !== "NOT_LEADER_OR_FOLLOWER") return [];
+    const known = past.last("partitionLeaderChanged", (one) => this.#isHere(one));
+    const leader = (isImmediate ? decided.event.steps.at(-1)?.leader : known?.event.to) ?? 0;
+    const state =
+      leader === 0 ? say`knew of no leader` : say`knew that ${nodeNoun(leader)} was the leader`;
+    if (leader === this.#node)
+      return isImmediate
+        ? []
+        : say`It had accepted ${this.name}, but lost its leadership before it could acknowledge it.`;
+    const led = partition.leaderChanges.find(
+      ({ change }) => change.leaderEpoch === known?.event.leaderEpoch,
+    );
+    if (led !== undefined && led.change.to === leader) {
+      const what =
+        leader === 0
+          ? say`${partitionNoun(partition)} lost its leader.`
+          : say`${nodeNoun(leader)} became the partition leader.`;
+      ladder.event(led.applied, what, say`Only the leader accepts records.`, { isFolded: true });
+    }
+    return say`${isImmediate ? "Only the partition leader accepts records." : `It lost its leadership before it could acknowledge ${this.name}.`} ${n} ${state}.`;
+  }
+
+  /** Returns null if the partition's current leader has the record. */
+  #explainLoss(drawAcknowledgment: (ladder: Ladder) => void): Answer | null {
+    const [now, n] = [this.#now, nodeNoun(this.#node)];
+    const partition = this.#partition(now);
+    const title = `Why was ${this.name} lost?`;
+    const proposal = this.#proposal();
+    if (proposal !== null) {
+      const { index, term } = proposal.event;
+      const isOurs = ({ event }: Appended): boolean =>
+        isAbout(event, this.#facts) && event.entry?.index === index && event.entry.term === term;
+      const later = now.first(
+        "recordsAppended",
+        ({ event }) =>
+          isAbout(event, this.#facts) &&
+          event.entry !== undefined &&
+          event.entry.index >= index &&
+          event.entry.term > term,
+      );
+      if (this.#facts.acks !== 0 || later === null || now.first("recordsAppended", isOurs) !== null)
+        return null;
+      const proposed = this.#drawProposal(proposal);
+      const led = partition?.leaderChanges.find(({ change }) => change.leaderEpoch > term);
+      const change = partition && led && drawLeaderChange(this.#ladder, now, partition, led);
+      return this.#ladder.finish(
+        "lost",
+        title,
+        paragraph(
+          proposed,
+          say`It was never committed, and a later leader's log replaced it.`,
+          change,
+        ),
+      );
+    }
+    const appended = this.#own("recordsAppended");
+    const takeover = appended && lostAt(now, appended);
+    if (appended === null || takeover === null || partition === null) return null;
+    const ladder = new Ladder(now);
+    const { baseOffset } = appended.event;
+    const { to, leaderEpoch, logEndOffset } = takeover.event;
+    const successor = nodeNoun(to);
+    ladder.message(this.#exchange.message, `Produce ${this.label}`.trim());
+    ladder.event(appended, say`${n} appended ${this.name} at offset ${baseOffset}.`, this.promise);
+    drawAcknowledgment(ladder);
+    const led = partition.leaderChanges.find(({ change }) => change.leaderEpoch === leaderEpoch);
+    const change = led && drawLeaderChange(ladder, now, partition, led);
+    ladder.event(
+      takeover,
+      say`${successor} took over without ${this.name}.`,
+      say`Its log ended at offset ${logEndOffset}, and the other replicas follow it.`,
+      { tone: "bad" },
+    );
+    const { acks } = this.#facts;
+    const promise =
+      acks === -1
+        ? say`The whole ISR had ${this.name}, but`
+        : say`With acks=${acks}, ${n} did not wait for ${acks === 0 ? "its disk or " : ""}any follower, and`;
+    const gap =
+      to === this.#node
+        ? say`${n} no longer had it when it resumed as the leader`
+        : say`${successor} did not have it when it became the leader`;
+    const stale =
+      takeover.id < appended.id && say`${n} did not know yet that it had been replaced.`;
+    return ladder.finish("lost", title, paragraph(say`${promise} ${gap}.`, change, stale));
+  }
+
+  /** Adds the leader's append or, for a retry that it recognized, the original one. */
+  #drawAppend(past: Past): Appended | null {
+    const duplicate = this.#own("duplicateFound");
+    const n = nodeNoun(this.#node);
+    if (duplicate !== null) {
+      const { baseOffset } = duplicate.event;
+      this.#ladder.event(
+        duplicate,
+        say`${n} already had ${this.name} at offset ${baseOffset}.`,
+        say`Its sequence number identified the retry.`,
+      );
+      return past.last(
+        "recordsAppended",
+        (one) => this.#isHere(one) && one.event.baseOffset === baseOffset,
+      );
+    }
+    const appended = this.#own("recordsAppended");
+    if (appended === null) return null;
+    const why =
+      this.#facts.acks === -1
+        ? say`With acks=all, it waits for the whole ISR: ${nodeSet(this.#isr(past.before(appended)))}.`
+        : say`It is the partition leader.`;
+    this.#ladder.event(
+      appended,
+      say`${n} appended ${this.name} at offset ${appended.event.baseOffset}.`,
+      why,
+    );
+    return appended;
+  }
+
+  #drawProposal(proposal: EventOf<"partitionEntryReached">): RichText {
+    const what = say`${nodeNoun(this.#node)} proposed ${this.name} to the partition's own Raft group.`;
+    this.#ladder.event(
+      proposal,
+      what,
+      say`It is entry ${proposal.event.index} of that group's log.`,
+    );
+    return what;
+  }
+
+  #drawForward(): RichText | null {
+    const forwarded = this.#own("produceForwarded");
+    if (forwarded === null) return null;
+    const what = say`${nodeNoun(this.#node)} forwarded ${this.name} to ${nodeNoun(forwarded.event.to)}.`;
+    this.#ladder.event(forwarded, what, say`It is not the partition leader.`);
+    return say`${what} It passes on that leader's response.`;
+  }
+
+  /** Draws the fetches that have confirmed the record, and returns their senders. */
+  #drawConfirmations(past: Past, appended: Appended, isr: readonly number[]): readonly number[] {
+    return isr.filter((node) => {
+      const { carries, confirms } = this.#confirmation(node, appended);
+      const isNew = ({ flight }: Delivery): boolean => flight.sentAtUs >= appended.atUs;
+      const [fetch] = past.handled(node, this.#node, (one) => isNew(one) && confirms(one));
+      if (fetch === undefined) return false;
+      const offset = fetchOffset(fetch, this.#facts);
+      const copy = past.handled(this.#node, node, (one) => isNew(one) && carries(one))[0];
+      this.#ladder.message(copy, `record ${this.label}`.trim());
+      this.#ladder.message(fetch, `Fetch offset ${offset}`);
+      const why = say`It synced ${this.name} before it fetched from offset ${offset}.`;
+      this.#ladder.arrival(fetch, say`${nodeNoun(node)} confirmed ${this.name}.`, why, {
+        isMinor: true,
+      });
+      return true;
+    });
+  }
+
+  #confirmation(follower: number, { event }: Appended): Confirmation {
+    return {
+      ...fetches(follower, this.#node),
+      subject: say`${this.name}`,
+      carries: (one) => carriesOffset(one, event, event.baseOffset),
+      confirms: (one) => fetchOffset(one, event) > event.lastOffset,
+    };
+  }
+
+  #replication(
+    { event }: EventOf<"partitionEntryReached">,
+    { group, replicas }: Partition,
+  ): Replication {
+    return {
+      group,
+      leader: this.#node,
+      term: event.term,
+      index: event.index,
+      voters: replicas,
+      subject: say`${this.name}`,
+    };
+  }
+
+  /** An event about the record's partition, from the turn in which the broker handled the request. */
+  #own<Kind extends "produceDecided" | "recordsAppended" | "duplicateFound" | "produceForwarded">(
+    kind: Kind,
+  ): EventOf<Kind> | null {
+    const { message, isSent } = this.#exchange;
+    return isSent
+      ? this.#now.first(kind, (one) => one.turn === message?.handledIn && this.#isHere(one))
+      : null;
+  }
+
+  #proposal(): EventOf<"partitionEntryReached"> | null {
+    const turn = this.#exchange.isSent ? this.#exchange.message?.handledIn : null;
+    return this.#now.first(
+      "partitionEntryReached",
+      (one) => one.turn === turn && one.event.stage === "proposed" && this.#isHere(one),
+    );
+  }
+
+  #applied(
+    past: Past,
+    { event: { index, term } }: EventOf<"partitionEntryReached">,
+  ): Appended | null {
+    return past.last(
+      "recordsAppended",
+      (one) =>
+        this.#isHere(one) && one.event.entry?.index === index && one.event.entry.term === term,
+    );
+  }
+
+  #durable(past: Past, { id, event }: Appended): CausedEvent | null {
+    return past.first(
+      "recordsDurable",
+      (one) => one.id > id && this.#isHere(one) && one.event.toOffset > event.lastOffset,
+    );
+  }
+
+  #watermark(past: Past, { id, event }: Appended): EventOf<"highWatermarkAdvanced"> | null {
+    return past.first(
+      "highWatermarkAdvanced",
+      (one) => one.id > id && this.#isHere(one) && one.event.to > event.lastOffset,
+    );
+  }
+
+  /** The ISR as the request's broker knew it. */
+  #isr(past: Past): readonly number[] {
+    const known = past.last("isrChanged", (one) => this.#isHere(one))?.event.to;
+    return (
+      known ??
+      this.#partition(past)?.isrChanges.at(-1)?.change.to ??
+      this.#partition(past)?.replicas ??
+      []
+    );
+  }
+
+  #partition(past: Past): Partition | null {
+    return findPartition(past, partitionName(this.#facts.topic, this.#facts.partition));
+  }
+
+  #isHere({ node, event }: { readonly node: number; readonly event: TopicPartition }): boolean {
+    return node === this.#node && isAbout(event, this.#facts);
+  }
+}
+
+/**
+ * Follows an appended record from replica to replica. Returns the event with which the first of the latest
+ * leaders that lack it took over, or null if the latest leader has it.
+ */
+function lostAt(past: Past, appended: Appended): EventOf<"partitionLeaderChanged"> | null {
+  const { baseOffset } = appended.event;
+  const holders = new Set<number>();
+  const own = past
+    .before(appended)
+    .last(
+      "partitionLeaderChanged",
+      (one) => one.node === appended.node && isAbout(one.event, appended.event),
+    );
+  let epoch = own?.event.leaderEpoch ?? 0;
+  let lost: EventOf<"partitionLeaderChanged"> | null = null;
+  for (const one of past.events) {
+    if (one.id <= (own?.id ?? appended.id - 1)) continue;
+    if (isKind(one, "commandApplied") && one.id > appended.id) {
+      const { command, noOpReason } = one.event;
+      // A later topic of the same name has other records.
+      if (
+        command.kind === "deleteTopic" &&
+        command.topic === appended.event.topic &&
+        noOpReason === null
+      )
+        return null;
+    } else if (isKind(one, "recordsAppended") && isAbout(one.event, appended.event)) {
+      const isCopy =
+        one.event.baseOffset === baseOffset && holders.has(one.turn.message?.flight.from.id ?? 0);
+      if (one === appended || (isCopy && !one.event.asLeader)) holders.add(one.node);
+      else if (one.event.baseOffset <= baseOffset) holders.delete(one.node);
+    } else if (isKind(one, "replicaTruncated") && isAbout(one.event, appended.event)) {
+      if (one.event.toOffset <= baseOffset) holders.delete(one.node);
+    } else if (isKind(one, "partitionLeaderChanged") && isAbout(one.event, appended.event)) {
+      const { to, leaderEpoch, logEndOffset } = one.event;
+      if (one.node !== to || leaderEpoch <= epoch) continue;
+      epoch = leaderEpoch;
+      lost = holders.has(to) && logEndOffset > baseOffset ? null : (lost ?? one);
+    }
+  }
+  return lost;
+}
+
+/** The offset from which a follower's request fetches a partition, or -1. */
+function fetchOffset({ flight: { payload } }: Delivery, place: TopicPartition): number {
+  if (payload.kind !== "request" || payload.request.api !== "fetch") return -1;
+  return payload.request.partitions.find((one) => isAbout(one, place))?.fetchOffset ?? -1;
+}
+
+/** Whether a fetch response has the batch that starts at this offset. */
+function carriesOffset(
+  { flight: { payload } }: Delivery,
+  place: TopicPartition,
+  offset: number,
+): boolean {
+  if (payload.kind !== "response" || payload.response.api !== "fetch") return false;
+  const records = payload.response.partitions.find((one) => isAbout(one, place))?.records;
+  const split = records === undefined || records.length === 0 ? null : splitBatches(records);
+  return (
+    split?.ok === true &&
+    split.batches.some((batch) => readBatchHeader(batch)?.baseOffset === offset)
+  );
+}

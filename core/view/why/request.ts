@@ -1,0 +1,291 @@
+import type { CausedEvent, Delivery, RequestRecord } from "../../sim/index.ts";
+import { describeHit } from "../../sim/requests/faultText.ts";
+import { errorName } from "../../wire/index.ts";
+import { clientName } from "../cluster/eventContext.ts";
+import { flightView, messageNoun } from "../cluster/flightView.ts";
+import type { RichText } from "../model/text.ts";
+import { errorReason } from "../narration/errorReason.ts";
+import { asSentence, entryNoun, nodeName, nodeNoun, say, seconds } from "../narration/richText.ts";
+import { because, duration, forgotten, Ladder, paragraph } from "./answer.ts";
+import type { Answer } from "./answer.ts";
+import { commitOf, drawCommit } from "./entry.ts";
+import type { EventOf, Past } from "./past.ts";
+import { ProducedRecord } from "./record.ts";
+import { drawFault } from "./silence.ts";
+
+/** A request's way to its broker and back. */
+export interface Exchange {
+  readonly request: RequestRecord;
+  readonly sent: CausedEvent;
+  /** The request's message or, if the client never got to send that, its handshake. */
+  readonly message: Delivery | null;
+  /** False if `message` is only the handshake. */
+  readonly isSent: boolean;
+  readonly response: Delivery | null;
+  /** The injected fault that hit the request. */
+  readonly hit: EventOf<"requestFaultHit"> | null;
+}
+
+/** What a broker did with a request that it has handled. */
+export interface Handling {
+  /** Draws and tells why the broker had not responded by the end of `past`. */
+  waiting(past: Past): RichText;
+  /** Draws and tells why the broker responded as it did. `past` ends with its response. */
+  responded(past: Past, error: string | null): RichText;
+}
+
+/** Explains why a request is still waiting, or why it ended as it did. */
+export function explainRequest(past: Past, request: RequestRecord): Answer {
+  const { id, facts, outcome, sentAtUs } = request;
+  const sent = past.last("requestSent", ({ event }) => event.request === id);
+  if (sent === null || !past.keeps("records", sentAtUs))
+    return forgotten(`What became of request ${id}?`);
+  const exchange = findExchange(past, request, sent);
+  const { message, response } = exchange;
+  const ladder = new Ladder(past);
+  const [client, n] = [clientName(request.client), nodeNoun(request.node)];
+  const record =
+    facts.kind === "produce" ? new ProducedRecord(ladder, past, exchange, facts) : null;
+  const handling = record ?? otherRequest(ladder, exchange);
+  const noun =
+    exchange.isSent && message !== null ? `the ${messageNoun(message.flight)}` : "the request";
+  const name = record?.name ?? noun;
+  const actor = record === null ? "The client" : "The producer";
+  const retry = drawEarlierAttempt(ladder, past, request);
+  ladder.event(sent, say`${actor} sent ${name} to ${n}.`, record?.promise ?? [], {
+    lane: client,
+    isMinor: true,
+  });
+  ladder.message(
+    message,
+    record !== null && exchange.isSent ? `Produce ${record.label}`.trim() : undefined,
+  );
+  const ended = past.last("requestEnded", ({ event }) => event.request === id);
+  if (record !== null && outcome.kind === "sent" && ended !== null) {
+    return record.explainUnacknowledged(() => unanswered(ladder, past, exchange, handling));
+  }
+  ladder.span(
+    "waiting",
+    client,
+    sentAtUs,
+    ended?.atUs ?? past.atUs,
+    `waits ${duration((ended?.atUs ?? past.atUs) - sentAtUs)}`,
+  );
+  if (ended === null) {
+    return ladder.finish(
+      "waiting",
+      `Why is ${name} still waiting?`,
+      paragraph(unanswered(ladder, past, exchange, handling), retry),
+    );
+  }
+  const last = { lane: client, kind: "response" } as const;
+  const operation = past.world.history.operations[request.operation - 1];
+  const hasGivenUp =
+    operation?.state === "gaveUp" && (operation.endedAtUs ?? Infinity) <= past.atUs;
+  const next = hasGivenUp && say`${actor} has given up.`;
+  if (outcome.kind !== "answered") {
+    const isTimeout = outcome.kind === "unanswered" && outcome.reason === "timedOut";
+    const cause = unanswered(ladder, past.before(ended), exchange, handling);
+    const end = isTimeout
+      ? say`${actor} timed out after ${duration(ended.atUs - sentAtUs)}.`
+      : say`The connection to ${n} failed.`;
+    ladder.event(ended, end, say`It got no response.`, {
+      ...last,
+      kind: isTimeout ? "timeout" : "response",
+      tone: "bad",
+    });
+    return ladder.finish(
+      "unanswered",
+      `Why did ${name} get no response?`,
+      paragraph(cause, end, next),
+    );
+  }
+  const error = outcome.errorCode === 0 ? null : errorName(outcome.errorCode);
+  ladder.message(response);
+  const { hit } = exchange;
+  const isInjected = hit?.event.spec.effect === "error" && hit.event.spec.error === error;
+  const cause = isInjected
+    ? drawHit(ladder, hit)
+    : handling.responded(past.at(response?.flight.sentAtUs ?? ended.atUs), error);
+  if (error !== null) {
+    const reason = isInjected ? [] : say`${asSentence(outcome.errorMessage ?? errorReason(error))}`;
+    ladder.event(ended, say`${actor} received ${error}.`, [], { ...last, tone: "bad" });
+    const title =
+      error === "REQUEST_TIMED_OUT" ? `Why did ${name} time out?` : `Why was ${name} rejected?`;
+    return ladder.finish(
+      "rejected",
+      title,
+      paragraph(say`${n} responded with ${error}.`, cause.length > 0 ? cause : reason, next),
+    );
+  }
+  const delay = hit !== null && drawHit(ladder, hit);
+  if (record !== null) return record.explainAcknowledged(ended, paragraph(cause, delay, retry));
+  ladder.event(ended, say`${actor} received the response.`, [], { ...last, tone: "ok" });
+  const answer = paragraph(
+    cause,
+    say`${n} responded without an error at ${seconds(response?.flight.sentAtUs ?? ended.atUs)}.`,
+    delay,
+    retry,
+  );
+  return ladder.finish("acknowledged", `Why did ${name} succeed?`, answer);
+}
+
+function findExchange(past: Past, request: RequestRecord, sent: CausedEvent): Exchange {
+  const { facts, frames, operation } = request;
+  const [client, node] = [clientName(request.client), nodeName(request.node)];
+  const api = "api" in facts ? facts.api : facts.kind;
+  const ended = past.last("requestEnded", ({ event }) => event.request === request.id);
+  const own = past.between(
+    client,
+    node,
+    ({ flight, sentIn }) =>
+      flight.payload.kind !== "connectionClosed" && sentIn.id <= (ended?.turn.id ?? Infinity),
+  );
+  const message = own.find(({ flight: { payload }, sentIn }) => {
+    if (sentIn.id < sent.turn.id) return false;
+    if (facts.kind === "admin")
+      return payload.kind === "adminRequest" && payload.request.command === facts.command;
+    // Only the frames of the interactive client are recorded.
+    return (
+      payload.kind === "clientFrame" &&
+      (operation === 0 ? payload.api === api : payload.frame === frames?.request)
+    );
+  });
+  const shown = message ?? own.at(-1) ?? null;
+  const payload = shown?.flight.payload;
+  const [response] = past.between(
+    node,
+    client,
+    ({ flight: { payload: other } }) =>
+      payload !== undefined &&
+      "connection" in payload &&
+      "correlationId" in payload &&
+      (other.kind === "serverFrame" || other.kind === "adminResponse") &&
+      other.connection === payload.connection &&
+      other.correlationId === payload.correlationId,
+  );
+  const hit = past.last("requestFaultHit", ({ turn }) => shown !== null && turn.message === shown);
+  return {
+    request,
+    sent,
+    message: shown,
+    isSent: message !== undefined,
+    response: response ?? null,
+    hit,
+  };
+}
+
+/** Draws and tells where a request without a response had got to by the end of `past`. */
+function unanswered(ladder: Ladder, past: Past, exchange: Exchange, handling: Handling): RichText {
+  const { request, message, isSent, response, hit } = exchange;
+  const { faults, atUs } = past;
+  const n = nodeNoun(request.node);
+  const travel = (one: Delivery, subject: RichText, goal: RichText): RichText => {
+    const fault = faults.of(one, atUs);
+    const isLost = (one.flight.lostAtUs ?? Infinity) <= atUs;
+    const state = isLost
+      ? say`${subject} never reached ${goal}`
+      : fault === null
+        ? say`${subject} is on its way to ${goal}`
+        : say`${subject} has not been handled by ${goal}`;
+    ladder.message(one);
+    if (fault !== null) drawFault(ladder, { fault, message: one }, say`${state}.`);
+    return say`${state}${because(fault && { fault })}.`;
+  };
+  if (message === null) return say`The client has not connected to ${n}.`;
+  if (!past.isHandled(message))
+    return travel(message, say`${isSent ? "The request" : "The client's handshake"}`, [n]);
+  if (response !== null && response.flight.sentAtUs <= atUs && !past.isHandled(response)) {
+    const view = flightView(response.flight);
+    const cause = isSent && !view.refused && handling.responded(past.at(view.sentAtUs), null);
+    return paragraph(
+      cause,
+      travel(response, say`${n}'s response${isSent ? "" : " to the handshake"}`, say`the client`),
+    );
+  }
+  const crash = faults.onNode(request.node, ["down"], message.handledIn.atUs, atUs);
+  if (crash !== null) {
+    if (isSent && hit === null) handling.waiting(past.before(crash.event));
+    drawFault(ladder, { fault: crash, message: null }, say`${n} had not responded yet.`);
+    return say`${n} had received the request but did not respond${because({ fault: crash })}.`;
+  }
+  if (hit !== null && hit.event.spec.effect !== "isolateBroker") return drawHit(ladder, hit);
+  const pause = faults.onNode(request.node, ["paused"], atUs);
+  if (pause === null)
+    return isSent ? handling.waiting(past) : say`The client is still connecting to ${n}.`;
+  drawFault(ladder, { fault: pause, message: null }, say`${n} had not responded yet.`);
+  return say`${n} has received the request but cannot respond${because({ fault: pause })}.`;
+}
+
+function drawHit(ladder: Ladder, hit: EventOf<"requestFaultHit">): RichText {
+  const text = say`${describeHit(hit.event)}`;
+  ladder.event(hit, text, say`The fault was injected between the client and the broker.`, {
+    kind: "fault",
+    tone: "bad",
+  });
+  return text;
+}
+
+/** Adds the previous attempt of a retried request as one step, with its own question. */
+function drawEarlierAttempt(ladder: Ladder, past: Past, request: RequestRecord): RichText {
+  const { id, operation, attempt, facts } = request;
+  const earlier = past.world.history.requests.findLast(
+    (one) => one.id < id && one.operation === operation && one.facts.kind === facts.kind,
+  );
+  const ended = past.last("requestEnded", ({ event }) => event.request === earlier?.id);
+  if (operation === 0 || facts.kind === "fetch" || earlier === undefined || ended === null)
+    return [];
+  const { outcome } = earlier;
+  const failure =
+    outcome.kind === "answered" ? `failed with ${errorName(outcome.errorCode)}` : "got no response";
+  const question = { ref: `request:${earlier.id}`, atUs: ended.atUs };
+  const options = {
+    lane: clientName(request.client),
+    tone: "warn",
+    question,
+    isMinor: true,
+  } as const;
+  ladder.event(
+    ended,
+    say`Attempt ${earlier.attempt} ${failure}.`,
+    say`It went to ${nodeNoun(earlier.node)}.`,
+    options,
+  );
+  return say`This is attempt ${attempt}.`;
+}
+
+/** A request other than Produce waits, if at all, for an entry of the metadata log. */
+function otherRequest(ladder: Ladder, { message, request }: Exchange): Handling {
+  const n = nodeNoun(request.node);
+  const drawProposal = (past: Past): number | null => {
+    const proposal = past.first("entryProposed", ({ turn }) => turn === message?.handledIn);
+    if (proposal === null) return null;
+    const { index } = proposal.event;
+    const question =
+      commitOf(past, index) === null ? { ref: `entry:${index}`, atUs: past.atUs } : null;
+    ladder.event(
+      proposal,
+      say`${n} appended ${entryNoun(index)}.`,
+      say`The change takes effect when it is committed.`,
+      { question },
+    );
+    return index;
+  };
+  return {
+    waiting(past) {
+      const index = drawProposal(past);
+      if (index === null || commitOf(past, index) !== null)
+        return say`${n} has received the request and has not responded yet.`;
+      return say`${n} appended the change as ${entryNoun(index)}, which is not committed yet.`;
+    },
+    responded(past, error) {
+      const index = drawProposal(past);
+      if (index === null) return [];
+      const isCommitted = commitOf(past, index)?.node === request.node;
+      if (!isCommitted)
+        return say`It had appended the change as ${entryNoun(index)}, but could not commit it.`;
+      drawCommit(ladder, past, index, say`A majority had it on disk.`);
+      return error === null ? say`The change was committed as ${entryNoun(index)}.` : [];
+    },
+  };
+}

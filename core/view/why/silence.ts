@@ -1,0 +1,131 @@
+import type { Delivery } from "../../sim/index.ts";
+import type { RichText } from "../model/text.ts";
+import { nodeName, nodeNoun, say } from "../narration/richText.ts";
+import { because, duration, stopReason } from "./answer.ts";
+import type { Ladder } from "./answer.ts";
+import type { Blame, NodeFaultKind } from "./faults.ts";
+import type { Handled, Past } from "./past.ts";
+
+/** Messages that one node expects from another. */
+export interface Expectation {
+  readonly from: number;
+  readonly to: number;
+  /** For example "heartbeat". */
+  readonly noun: string;
+  readonly matches: (one: Delivery) => boolean;
+  /** Matches the messages in the other direction without which `from` sends nothing. */
+  readonly prompts?: (one: Delivery) => boolean;
+  /** The faults that keep `from` from sending. */
+  readonly stalls: readonly NodeFaultKind[];
+}
+
+/** The time since an expected message last arrived. */
+export interface Silence {
+  /** The last message that arrived; null if none has since the receiver began to wait. */
+  readonly heard: Handled | null;
+  readonly fromUs: number;
+  readonly blame: Blame | null;
+}
+
+/** Finds a timeout's last reset, at or after `sinceUs`, and the fault that has prevented another. */
+export function findSilence(past: Past, expected: Expectation, sinceUs: number): Silence {
+  const last = past.handled(expected.from, expected.to, expected.matches).at(-1);
+  const heard = last !== undefined && last.handledIn.atUs >= sinceUs ? last : null;
+  const fromUs = heard?.handledIn.atUs ?? sinceUs;
+  return { heard, fromUs, blame: blameSince(past, expected, fromUs) };
+}
+
+/** The fault that accounts for most of the time since `fromUs` in which expected messages were missing. */
+export function blameSince(past: Past, expected: Expectation, fromUs: number): Blame | null {
+  const { from, to, matches, prompts, stalls } = expected;
+  const [sender, receiver] = [nodeName(from), nodeName(to)];
+  const messages = [
+    ...past.between(sender, receiver, matches),
+    ...(prompts === undefined ? [] : past.between(receiver, sender, prompts)),
+  ];
+  return past.faults.blame(from, stalls, messages, fromUs, past.atUs);
+}
+
+/** Draws a silence with its last message and its fault. `role` tells why the silent node mattered. */
+export function drawSilence(
+  ladder: Ladder,
+  past: Past,
+  { from, noun }: Expectation,
+  { heard, fromUs, blame }: Silence,
+  role: RichText,
+): void {
+  ladder.message(heard, `last ${noun}`);
+  const label = `no ${noun} for ${duration(past.atUs - fromUs)}`;
+  ladder.span("silent", nodeName(from), fromUs, past.atUs, label);
+  if (blame !== null) drawFault(ladder, blame, role);
+}
+
+/** A broker that stopped itself has its own reason, which replaces `role`. */
+export function drawFault(ladder: Ladder, blame: Blame, role: RichText): void {
+  const reason = stopReason(blame.fault);
+  ladder.fault(blame, reason.length > 0 ? reason : role);
+}
+
+/** A confirmation that a leader waits for. */
+export interface Confirmation extends Expectation {
+  /** The thing to confirm, such as "entry 13". */
+  readonly subject: RichText;
+  /** Matches the messages that bring it to `from`. */
+  readonly carries: (one: Delivery) => boolean;
+  /** Matches the messages that confirm it. */
+  readonly confirms: (one: Delivery) => boolean;
+}
+
+/** Tells how far a missing confirmation had come, and draws the fault that held it up. */
+export function missingConfirmation(
+  ladder: Ladder,
+  past: Past,
+  awaited: Confirmation,
+  sinceUs: number,
+): RichText {
+  const { from, to, subject, carries, confirms, stalls } = awaited;
+  const { faults, atUs } = past;
+  const isNew = ({ flight }: Delivery): boolean => flight.sentAtUs >= sinceUs;
+  const sent = past.between(nodeName(to), nodeName(from), (one) => isNew(one) && carries(one));
+  const received = sent.find((one) => past.isHandled(one));
+  const response = past.between(nodeName(from), nodeName(to), (one) => isNew(one) && confirms(one));
+  const node = nodeNoun(from);
+  const tell = (state: RichText, blame: Blame | null): RichText => {
+    if (blame !== null) drawFault(ladder, blame, say`${state}.`);
+    return say`${state}${because(blame)}.`;
+  };
+  const blameFor = (message: Delivery): Blame | null => {
+    const fault = faults.of(message, atUs);
+    return fault && { fault, message };
+  };
+  ladder.message(received ?? sent.at(-1));
+  const last = response.at(-1);
+  if (last !== undefined) {
+    ladder.message(last);
+    const blame = blameFor(last);
+    const isLost = (last.flight.lostAtUs ?? Infinity) <= atUs;
+    const fate = isLost ? "was lost" : blame === null ? "is on its way" : "is held up";
+    if (!past.isHandled(last)) return tell(say`${node}'s confirmation ${fate}`, blame);
+    return say`${node}'s confirmation has not been counted.`;
+  }
+  if (received !== undefined) {
+    const kinds = [...stalls, "fullDisk", "slowDisk"] as const;
+    const fault =
+      faults.onNode(from, kinds, atUs) ??
+      faults.onNode(from, ["down"], received.handledIn.atUs, atUs);
+    const state = say`${node} has received ${subject} but not confirmed it`;
+    if (fault !== null) return tell(state, { fault, message: null });
+    return say`${node} has received ${subject}, and must sync it to disk before it confirms.`;
+  }
+  const attempt = sent.at(-1);
+  const isMoving = attempt !== undefined && (attempt.flight.lostAtUs ?? Infinity) > atUs;
+  if (isMoving && blameFor(attempt) === null) return say`${node} is about to receive ${subject}.`;
+  const stall = faults.onNode(from, ["down", "paused"], atUs);
+  const cut = faults.cutBetween(from, to, atUs);
+  const current = stall ?? cut;
+  const blame =
+    (attempt && blameFor(attempt)) ??
+    (current && { fault: current, message: null }) ??
+    blameSince(past, awaited, sinceUs);
+  return tell(say`${node} has not received ${subject}`, blame);
+}
