@@ -4,7 +4,7 @@ import type { ReactNode } from "react";
 import { messageHue } from "../../shared/glyph/hues.ts";
 import { ClientPill } from "../marks/ClientPill.tsx";
 import { Fitting, Label } from "../marks/Label.tsx";
-import { Message } from "../marks/Message.tsx";
+import { Message as MessageMark } from "../marks/Message.tsx";
 import { hueStyle } from "../marks/paint.ts";
 import { RaftNode } from "../marks/RaftNode.tsx";
 import { Glyph } from "./Glyph.tsx";
@@ -150,7 +150,7 @@ function PlacedGlyph({ message, glyph }: ArrowShape): ReactNode {
   return glyph === null ? null : (
     <g transform={translate(glyph)} data-ref={ref}>
       <title>{title}</title>
-      <Message
+      <MessageMark
         isLettered
         kind={kind}
         answer={isResponse}
