@@ -102,9 +102,7 @@ describe("the view of a run", () => {
   });
 
   test("is idle once a leader is elected", () => {
-    expect(said(stage.view)).toMatch(
-      /^n\d is the controller in term \d; the cluster is idle\. Heartbeats/,
-    );
+    expect(said(stage.view)).toMatch(/^n\d is the Raft leader in term \d\. Heartbeats/);
     expect(stage.view.suggestion.title).toBe(`Power off ${first}, the controller`);
     expect(stage.view.partitionNames).toEqual(["orders-0", "orders-1", "orders-2"]);
     expect(stage.view.run.bands.at(-1)?.leader).toBe(first);
@@ -227,7 +225,7 @@ describe("the view of a run", () => {
   test("still shows a crashed leader's log", () => {
     stage.act({ kind: "kill", node: idOf(first) });
     expect(said(stage.view)).toBe(
-      `${first} lost power. It was the controller in term 1; the others notice when their election timers expire.`,
+      `${first} lost power. It was the Raft leader in term 1; the others notice when their election timers expire.`,
     );
     const node = stage.view.nodes[first]!;
     expect(node).toMatchObject({ process: "crashed", timer: null, leader: null, role: "follower" });
@@ -243,7 +241,7 @@ describe("the view of a run", () => {
   test("shows a new leader, and a failed request to the crashed node", () => {
     stage.runUntil(({ summary }) => summary.leader !== null);
     expect(said(stage.view)).toMatch(
-      /^n\d is the controller \(Raft leader\) in term \d\. Its election timer expired/,
+      /^n\d is the Raft leader in term \d\. Its election timer expired/,
     );
     stage.act(produce(first));
     stage.run(0.1);

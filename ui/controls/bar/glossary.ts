@@ -90,6 +90,7 @@ export const GLOSSARY: readonly Definition[] = [
   },
   {
     word: "controller",
+    pattern: "controllers?|Raft leader",
     meaning:
       "The Raft leader of the metadata log, marked with a crown, which creates topics, elects partition leaders and commits ISR changes.",
   },

@@ -122,7 +122,10 @@ describe("commands", () => {
       },
     });
     const commands = objectCommands("entry:3", state)?.commands ?? [];
-    expect(commands.map(({ name }) => name)).toEqual(["Go to 1.500 s: n2 proposed entry 3"]);
+    expect(commands.map(({ name }) => name)).toEqual([
+      "Go to 1.500 s: n2 proposed entry 3",
+      "Why? Explain entry 3",
+    ]);
   });
 });
 

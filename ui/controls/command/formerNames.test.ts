@@ -49,6 +49,8 @@ test.each([
   ["Do anything by its name", "palette"],
   ["Keys and signs", "help"],
   ["Close, or leave a field", "close"],
+  ["Close a dialog or leave a field", "close"],
+  ["Show the Cluster scene", "overview"],
   ["Copy as story", "share:story"],
   ["Copy the code that embeds this", "share:embed"],
   ["Use the system’s theme", "theme:system"],

@@ -29,7 +29,6 @@ const RENAMED: readonly (readonly [former: RegExp, current: string])[] = [
   [/^use the system[’']s/i, "Use the system"],
   [/^show the node[’']s disk.*/i, "Switch between the Ready and Disk panels"],
   [/^show the cluster scene/i, "Show the overview"],
-  [/^close a dialog.*/i, "Leave a dialog, a field or the selection"],
 ];
 
 /** Rewrites a query that uses a former command name; any other query is returned unchanged. */

@@ -23,19 +23,28 @@ export interface ObjectCommands {
   readonly commands: readonly Command[];
 }
 
-/** Besides entries and events, these objects have a "Why?" command. */
-const EXPLAINED = /^(node|partition|replica|request):/;
+/** These objects have a "Why?" command. */
+const EXPLAINED = /^(node|entry|partition|replica|request|event):/;
 
 /** Looks up an object by brush id (see `WorldView`). Null if it does not exist or has no commands. */
 export function objectCommands(ref: string, state: PageState): ObjectCommands | null {
   const own = ownCommands(ref, state);
   if (own === null) return null;
-  const isExplained =
-    /^(entry|event):/.test(ref) || (EXPLAINED.test(ref) && own.commands.length > 0);
-  const why = isExplained ? [whyCommand(ref, own.title)] : [];
-  const all = [...own.commands, ...eventJumpCommands(ref, own.title, state), ...why];
+  const all = [...own.commands, ...eventJumpCommands(ref, own.title, state)];
+  const exists = all.length > 0 || isListed(ref, state);
+  if (exists && EXPLAINED.test(ref)) all.push(whyCommand(ref, own.title));
   const commands = possibleCommands(all, state);
   return commands.length === 0 ? null : { ...own, commands };
+}
+
+/** Whether the run has this entry or event. Neither has commands of its own. */
+function isListed(ref: string, { world }: PageState): boolean {
+  const [kind, number] = ref.split(":");
+  if (kind === "event") return world?.events.some(({ id }) => id === Number(number)) === true;
+  return (
+    kind === "entry" &&
+    Object.values(world?.logs ?? {}).some((log) => log.lastIndex >= Number(number))
+  );
 }
 
 function ownCommands(ref: string, state: PageState): ObjectCommands | null {

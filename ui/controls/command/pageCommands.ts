@@ -117,7 +117,7 @@ const OTHERS: readonly Command[] = [
   {
     ...base,
     id: "close",
-    name: "Leave a dialog, a field or the selection",
+    name: "Close a dialog, or leave a field or the selection",
     key: "Escape",
     does: [{ kind: "escape" }],
   },
