@@ -140,13 +140,23 @@ const STATES = {
     address: "?scenario=lying-disk",
     bring: (page) => page.getByRole("button", { name: /^(Violated: |1 violated)/ }).waitFor(),
   },
-  "17-legend": {
+  "17-log": {
+    address: "?select=log:n2&scenario=five-in-trouble",
+    bring: (page) => page.waitForTimeout(500),
+  },
+  "17-partition": {
+    address: "?select=partition:orders-1&scenario=five-in-trouble",
+    bring: (page) => page.waitForTimeout(500),
+  },
+  "17-ready": {
+    address: "?select=ready:n3&scenario=five-in-trouble",
+    bring: (page) => page.waitForTimeout(500),
+  },
+  "17-why": {
     address: "?seed=1042&paused=1",
     async bring(page) {
-      const legend = page.getByRole("button", { name: "Legend" });
-      if (!(await legend.isVisible())) await page.getByRole("button", { name: "Menu" }).click();
-      await legend.click();
-      await page.getByRole("dialog", { name: "Legend" }).waitFor();
+      await page.keyboard.press("w");
+      await page.getByRole("region", { name: "Why", exact: true }).waitFor();
     },
   },
   "18-metrics": {
@@ -235,9 +245,7 @@ function glyph(page, name) {
 }
 
 async function killLeader(page) {
-  const label = await glyph(page, LEADER).first().getAttribute("aria-label");
-  await page.keyboard.press(label.slice(1, 2));
-  await page.keyboard.press("k");
+  await page.getByRole("button", { name: "Kill the leader" }).click();
 }
 
 /** Runs a command from the palette. */
