@@ -26,7 +26,8 @@ export class Selector {
     store.subscribe((state, previous) => {
       const hasEnded = previous.comparison !== null && state.comparison === null;
       if (hasEnded && state.selection?.kind === "compare") this.select(null, "replaceState");
-      if (state.explanation !== previous.explanation) this.check();
+      const isAnswered = state.explanation !== null && state.explanation !== previous.explanation;
+      if (isAnswered && state.selection?.kind === "why") this.check();
     });
   }
 

@@ -7,7 +7,7 @@ import { closeDialog, dialogStore } from "./controls/command/perform.ts";
 import { Interaction } from "./controls/gesture/Interaction.tsx";
 import { Definitions } from "./shared/glyph/Definitions.tsx";
 import { lazyWithFallback } from "./shared/lazy.ts";
-import { useLayout } from "./shared/layout.ts";
+import { useIsPhone } from "./shared/layout.ts";
 import { EditedCode } from "./panels/notice/EditedCode.tsx";
 import { Problem } from "./panels/notice/Problem.tsx";
 import { Toast } from "./panels/notice/Toast.tsx";
@@ -24,7 +24,7 @@ const EmbedBody = lazyWithFallback(
 /** The root component. It handles layout only; each child subscribes to the state it shows. */
 export function Page() {
   const { name: screen, Screen } = useScreen();
-  const isPhone = useLayout() === "phone";
+  const isPhone = useIsPhone();
   // An embedded lesson is a Story screen.
   const embed = useView((state) => (state.lesson === null ? state.embed : null));
   const hasProblem = useView((state) => state.problem !== null);

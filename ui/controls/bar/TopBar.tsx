@@ -3,7 +3,7 @@ import { usePage } from "../../pageContext.ts";
 import { LessonsButton } from "../../screens/story/LessonsButton.tsx";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import type { IconName } from "../../shared/glyph/Icon.tsx";
-import { useLayout } from "../../shared/layout.ts";
+import { useIsPhone } from "../../shared/layout.ts";
 import type { DialogName } from "../command/command.ts";
 import { toggleDialog } from "../command/perform.ts";
 import { openOverlay } from "../gesture/overlay.ts";
@@ -17,7 +17,7 @@ import { WorkshopButton } from "./WorkshopButton.tsx";
 /** The Lab's top bar. On a phone, the links move into its menu. */
 export function TopBar(): ReactNode {
   const { dispatch } = usePage();
-  const isPhone = useLayout() === "phone";
+  const isPhone = useIsPhone();
   const links = (close?: () => void): ReactNode => (
     <>
       <LessonsButton />

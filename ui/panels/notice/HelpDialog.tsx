@@ -1,5 +1,5 @@
 import { CheckField } from "../../controls/form/fields.tsx";
-import { useLayout } from "../../shared/layout.ts";
+import { useIsPhone } from "../../shared/layout.ts";
 import { useMedia } from "../../shared/hooks/useMotion.ts";
 import { setSingleKeys, useSingleKeys } from "../../controls/keyboard.ts";
 import { usePage, useView } from "../../pageContext.ts";
@@ -10,7 +10,7 @@ import { Dialog } from "./Dialog.tsx";
 /** Lists the touch gestures and keyboard shortcuts. Phones get only the gestures. */
 export function HelpDialog({ onClose }: { onClose: () => void }) {
   const { store } = usePage();
-  const isPhone = useLayout() === "phone";
+  const isPhone = useIsPhone();
   const isTouch = useMedia("(pointer: coarse)");
   // Re-render only when another node is selected. Otherwise the rows keep the state they had when help was
   // opened.

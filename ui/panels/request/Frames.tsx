@@ -1,7 +1,7 @@
 import type { FrameFieldView, FrameView } from "@chronik/core/view";
 import { useState } from "react";
 import type { KeyboardEvent } from "react";
-import { useLayout } from "../../shared/layout.ts";
+import { useIsPhone } from "../../shared/layout.ts";
 
 /** A frame's bytes above its fields. Hovering over either highlights both. */
 export function Frames({ frame }: { frame: FrameView }) {
@@ -44,7 +44,7 @@ interface HexProps {
 }
 
 function Hex({ frame, field, onHover }: HexProps) {
-  const lineBytes = useLayout() === "phone" ? 8 : 16;
+  const lineBytes = useIsPhone() ? 8 : 16;
   const count = frame.hex.length / 2;
   const lines = Array.from({ length: Math.ceil(count / lineBytes) }, (_, line) => line);
   const ends = new Set(frame.fields.map(({ position, sizeBytes }) => position + sizeBytes - 1));

@@ -1,6 +1,6 @@
 import { useEffect, useState } from "react";
 import { Icon } from "../../shared/glyph/Icon.tsx";
-import { useLayout } from "../../shared/layout.ts";
+import { useIsPhone } from "../../shared/layout.ts";
 import { Dialog } from "../notice/Dialog.tsx";
 import { usePage } from "../../pageContext.ts";
 import type { Scorecard, ScorecardTest, Verdict } from "./scorecard.ts";
@@ -40,7 +40,7 @@ export function ScorecardDialog({ onClose }: { onClose: () => void }) {
 
 function Row({ test, onClose }: { test: ScorecardTest; onClose: () => void }) {
   const { dispatch } = usePage();
-  const isPhone = useLayout() === "phone";
+  const isPhone = useIsPhone();
   const { title, about, verdict } = test;
   const watch = verdict?.watch ?? null;
   return (

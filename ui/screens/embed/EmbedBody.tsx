@@ -24,6 +24,7 @@ const BOARD_PARTS: Partial<Record<PanelName, readonly BoardPart[]>> = {
 export function EmbedBody({ panels }: { readonly panels: readonly PanelName[] }): ReactNode {
   const link = useView(({ scenario, caption }) => scenario.link || fullPageUrl(scenario, caption));
   const isWhy = useView(({ selection }) => selection?.kind === "why");
+  const isSelected = useView(({ selection }) => selection !== null);
   const parts = useMemo(() => panels.flatMap((name) => BOARD_PARTS[name] ?? []), [panels]);
   const has = (name: PanelName): boolean => panels.includes(name);
   return (
@@ -41,7 +42,7 @@ export function EmbedBody({ panels }: { readonly panels: readonly PanelName[] })
             <Ring />
           </div>
         ) : null}
-        {parts.length > 0 || isWhy ? <Subject parts={parts} /> : null}
+        {parts.length > 0 || isSelected ? <Subject parts={parts} /> : null}
         {has("partitions") && !isWhy ? <Actions /> : null}
         {has("events") ? <Events /> : null}
       </main>

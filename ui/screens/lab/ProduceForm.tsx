@@ -11,6 +11,7 @@ import { usePage, useView } from "../../pageContext.ts";
 import { KEYS, nextRecord } from "../../scenes/partition/nextRecord.ts";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import { useList } from "../../shared/hooks/useList.ts";
+import { topicOf } from "../../shared/partitionName.ts";
 import { selectPartition } from "../../shared/selectPartition.ts";
 import { nextKey } from "./nextKey.ts";
 
@@ -43,9 +44,9 @@ export function ProduceForm({ hasFields }: { readonly hasFields: boolean }): Rea
   const selected = useView((state) => selectPartition(state)?.name ?? "");
   const names = useList(({ world }) => world?.partitionNames ?? []);
   const nodes = useList(({ world }) => world?.nodeNames ?? []);
-  const topics = useList(({ world }) => [
-    ...new Set(Object.values(world?.partitions ?? {}).map(({ topic }) => topic)),
-  ]).filter((topic) => hasFields && !isInternal(topic));
+  const topics = hasFields
+    ? [...new Set(names.map(topicOf))].filter((one) => !isInternal(one))
+    : [];
   const next = nextRecord(useList(({ world }) => world?.sent ?? []));
   const isWatched = useView((state) => state.realBrokers === "watched");
   const key = (hasFields ? draft.key : null) ?? next.key;

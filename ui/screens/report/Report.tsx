@@ -1,5 +1,5 @@
 import type { RunReport } from "@chronik/core/view";
-import { useLayout } from "../../shared/layout.ts";
+import { useIsPhone } from "../../shared/layout.ts";
 import { useView } from "../../pageContext.ts";
 import { Ring } from "../../scenes/cluster/Ring.tsx";
 import { PhoneBar } from "../story/PhoneBar.tsx";
@@ -13,11 +13,11 @@ import { ReportActions, ReportExplanation } from "./ReportWords.tsx";
 
 /** The report screen for a test's run: what its clients experienced, next to the cluster. */
 export function Report() {
-  const layout = useLayout();
+  const isPhone = useIsPhone();
   const report = useView(reportOf);
   const strip = report?.strip ?? null;
   const evidence = report === null ? null : <Evidence report={report} />;
-  if (layout === "phone") {
+  if (isPhone) {
     return (
       <StoryFrame bar={<PhoneBar />}>
         <ReportExplanation />

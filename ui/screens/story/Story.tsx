@@ -2,7 +2,7 @@ import { LessonScreen } from "../lesson/LessonScreen.tsx";
 import { useView } from "../../pageContext.ts";
 import { Try } from "./Try.tsx";
 import { Ring } from "../../scenes/cluster/Ring.tsx";
-import { useLayout } from "../../shared/layout.ts";
+import { useIsPhone } from "../../shared/layout.ts";
 import { Sentence } from "./Sentence.tsx";
 import { PhoneBar, PhoneMenu } from "./PhoneBar.tsx";
 import { StoryBar } from "./StoryBar.tsx";
@@ -14,7 +14,7 @@ export function Story() {
   const lesson = useView((state) => state.lesson);
   const showsLessons = useView((state) => state.showsLessons);
   const isPresented = useView(({ isProjected, embed }) => isProjected || embed !== null);
-  const isPhone = useLayout() === "phone";
+  const isPhone = useIsPhone();
   const isAlone = lesson !== null && !showsLessons && (isPresented || isPhone);
   return (
     <StoryFrame bar={isAlone ? null : isPhone ? <PhoneBar /> : <StoryBar />}>

@@ -2,7 +2,7 @@ import { useEffect, useEffectEvent, useState } from "react";
 import type { ComponentType } from "react";
 import { useStore } from "zustand";
 import { useMedia } from "../../shared/hooks/useMotion.ts";
-import { useLayout } from "../../shared/layout.ts";
+import { useIsPhone } from "../../shared/layout.ts";
 import { attemptAnnouncement } from "./stage/messages.ts";
 import { Stage } from "./stage/Stage.tsx";
 import type { StageView } from "./stage/Stage.tsx";
@@ -17,12 +17,12 @@ import "./workshop.css";
 /** The screen for editing the core's functions: the work column, the stage and the list of tasks. */
 export function workshopScreen(port: WorkshopPort): ComponentType {
   return function WorkshopScreen() {
-    const layout = useLayout();
+    const isPhone = useIsPhone();
     const desk = useStore(port.store, (state) => state.desk);
     return (
       <WorkshopProvider value={port}>
         {desk === null ? null : <DeskView key={desk.address} desk={desk} />}
-        <WorkshopBar isPhone={layout === "phone"} />
+        <WorkshopBar isPhone={isPhone} />
       </WorkshopProvider>
     );
   };
