@@ -12,6 +12,7 @@ import { cutCommands, processCommands } from "../../controls/command/processComm
 import { possibleCommands } from "../../controls/command/realBrokers.ts";
 import { requestFaultCommands } from "../../controls/command/requestFaultCommands.ts";
 import { readySteps, timeCommands } from "../../controls/command/timeCommands.ts";
+import { playDisabledReason } from "../../controls/time/playButton.ts";
 import type { PageState } from "../../page.ts";
 
 /**
@@ -163,7 +164,7 @@ function readyPrimary(node: NodeView, state: PageState): readonly Command[] {
       id: "finish",
       name: "Finish the fsync",
       section: PRIMARY,
-      disabledReason: null,
+      disabledReason: playDisabledReason(state),
     };
     return [{ ...finish, does: does({ kind: "runFor", spanUs }) }, ...next];
   }
