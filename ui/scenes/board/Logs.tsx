@@ -1,5 +1,5 @@
 import type { LogCellView, LogRowView, WorldView } from "@chronik/core/view";
-import { memo, useMemo } from "react";
+import { memo } from "react";
 import type { CSSProperties, ReactNode } from "react";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import { useView } from "../../pageContext.ts";
@@ -24,9 +24,7 @@ export const Nodes = memo(function Nodes({
 }): ReactNode {
   return (
     <div className="board-part board-nodes">
-      <div className="board-head" aria-hidden="true">
-        <span className="board-indexes">index</span>
-      </div>
+      <div className="board-head" />
       {nodes.map((node, at) => (
         <div key={node} className="board-row">
           <Choice
@@ -84,10 +82,7 @@ export const Logs = memo(function Logs({ nodes, count, isFull }: LogsProps): Rea
   const last = Math.max(0, ...rows.map((row) => row.tornIndex ?? row.lastIndex));
   const longest = rows.toSorted((a, b) => b.lastIndex - a.lastIndex)[0];
   const guide = logs?.[leader ?? ""] ?? longest;
-  const columns = useMemo(
-    () => (isFull ? collapsedColumns(last, guide) : lastColumns(last, count)),
-    [isFull, last, guide, count],
-  );
+  const columns = isFull ? collapsedColumns(last, guide) : lastColumns(last, count);
   const newest = guide?.lastIndex ?? 0;
   return (
     <section
@@ -111,6 +106,7 @@ export const Logs = memo(function Logs({ nodes, count, isFull }: LogsProps): Rea
           </span>
         ) : null}
         <div className="board-indexes" aria-hidden="true">
+          {isFull ? <small>index</small> : null}
           {columns.map((column) => (
             <span key={column.to}>{rangeText(column)}</span>
           ))}

@@ -76,7 +76,7 @@ function step(stage: ReadyStageView): ReactNode {
   const { verb, noun, subject, item } = summary;
   const isPending = stage.name === "persist" && !item.durable && stage.state !== "done";
   return (
-    <span key={stage.name} className={`card-step is-${stage.name}`}>
+    <span key={stage.name} className={`card-step is-${stage.name} is-${item.kind}`}>
       <span className="card-verb">{verb}</span>
       {item.flight === null ? (
         <Tile look={isPending ? "unsynced" : "pale"} hue={item.term}>

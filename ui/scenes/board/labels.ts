@@ -113,12 +113,15 @@ export function stageSummary({ name, items }: ReadyStageView): StageSummary | nu
   });
   if (flight !== null) {
     const to = [...new Set(alike.map((one) => one.flight?.to))];
+    const isCampaign = !flight.answer && (flight.kind === "vote" || flight.kind === "preVote");
+    if (isCampaign && to.length > 1) return summary(`${to.length} `, `${messageNoun(flight)}s`);
     return summary(
       `${messageNoun(flight)} `,
       `to ${to.length > 2 ? `${to.length} nodes` : to.join(", ")}`,
     );
   }
-  if (kind === "hardState") return summary("hard state, ", `term ${term}`);
+  if (kind === "hardState")
+    return summary(item.vote?.votedFor ? `vote ${item.vote.votedFor}, ` : "", `term ${term}`);
   if (kind === "snapshot") return summary("snapshot ", `≤${index}`);
   return alike.length === 1
     ? summary("entry ", index)

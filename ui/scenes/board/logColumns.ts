@@ -30,9 +30,8 @@ export function lastColumns(last: number, count: number): readonly LogColumn[] {
 export function collapsedColumns(last: number, row: LogRowView | undefined): readonly LogColumn[] {
   const to = last - SINGLES;
   if (to <= 2) return lastColumns(last, last);
-  const term = termAt(row, to);
   let from = to;
-  while (term > 0 && termAt(row, from - 1) === term) from--;
+  while (termAt(row, from) > 0 && termAt(row, from - 1) === termAt(row, to)) from--;
   if (termAt(row, from - 1) === 0) from = to;
   return [{ from: 1, to: from - 1 }, { from, to }, ...lastColumns(last, SINGLES)];
 }
