@@ -35,7 +35,12 @@ export function RunMarks({ scale, marks }: RunMarksProps): ReactNode {
   return (
     <div ref={box} aria-hidden="true">
       {marks.map(({ atUs, label, tone }, at) => (
-        <div key={at} className={`run-mark ${tone}`} style={{ left: scale(atUs) }} title={label}>
+        <div
+          key={at}
+          className={`run-mark ${tone}`}
+          style={{ left: Math.round(scale(atUs)) }}
+          title={label}
+        >
           {at < LABELS_MAX ? <span>{label}</span> : null}
         </div>
       ))}

@@ -1,4 +1,5 @@
 import type { RunMarkView, TermBandView } from "@chronik/core/view";
+import { nice } from "d3-array";
 import { scaleLinear } from "d3-scale";
 import type { ScaleLinear } from "d3-scale";
 
@@ -11,8 +12,7 @@ export function runScale(fromUs: number, toUs: number, width: number): RunScale 
 
 /** The length of an axis with room after the run. It grows in round steps, so that marks rarely move. */
 export function axisSpanUs(simulatedUs: number, minUs: number): number {
-  const neededUs = Math.max(minUs, simulatedUs * 1.05);
-  return scaleLinear([0, neededUs], [0, 1]).nice(3).invert(1);
+  return nice(0, Math.max(minUs, simulatedUs * 1.05), 3)[1];
 }
 
 interface PlacedBand {

@@ -1,4 +1,4 @@
-import { useEffect, useLayoutEffect, useRef, useSyncExternalStore } from "react";
+import { useEffect, useLayoutEffect, useMemo, useRef, useSyncExternalStore } from "react";
 import { usePage } from "../../pageContext.ts";
 import type { FramePace } from "../../pageContext.ts";
 
@@ -30,13 +30,18 @@ function useFrames(write: (nowUs: number) => void, pace: FramePace): void {
 
 /** Whether a media query matches. */
 export function useMedia(query: string): boolean {
+  const [subscribe, matches] = useMemo(() => {
+    let list: MediaQueryList | undefined;
+    const media = (): MediaQueryList => (list ??= matchMedia(query));
+    const listen = (listener: () => void): (() => void) => {
+      media().addEventListener("change", listener);
+      return () => media().removeEventListener("change", listener);
+    };
+    return [listen, (): boolean => media().matches] as const;
+  }, [query]);
   return useSyncExternalStore(
-    (listener) => {
-      const list = matchMedia(query);
-      list.addEventListener("change", listener);
-      return () => list.removeEventListener("change", listener);
-    },
-    () => matchMedia(query).matches,
+    subscribe,
+    matches,
     // Outside a browser, no query matches.
     () => false,
   );
