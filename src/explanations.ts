@@ -69,7 +69,7 @@ export class Explanations {
     const question = selection?.kind === "why" ? selection.question : null;
     if (this.#asked !== null && !isSame(this.#asked.question, question)) this.#asked = null;
     if (explanation !== null && this.#asked === null) this.#store.change({ explanation: null });
-    if (!this.#session.isIdle() || (this.#branch === null && realBrokers === null)) return;
+    if (!this.#session.isIdle() || (this.#branch === null && realBrokers == null)) return;
     // The worker has finished without these answers, so the user has canceled them.
     for (const one of this.#sent.splice(0)) one.resolve(unavailable(one.question, CANCELED));
     if (question !== null) this.#follow(question);
@@ -80,7 +80,7 @@ export class Explanations {
   }
 
   #send(question: Question, resolve: Query["resolve"]): void {
-    const isSimulated = this.#store.pending().realBrokers === null;
+    const isSimulated = this.#store.pending().realBrokers == null;
     if (!isSimulated) return resolve(unavailable(question, NOT_SIMULATED));
     this.#sent.push({ question, resolve });
     this.#player.send({ kind: "explain", question });
