@@ -42,14 +42,7 @@ export function CallArrow({ call, from, to, y, write }: CallArrowProps): ReactNo
       {look === "running" && write !== null ? (
         <Progress write={write} d={`M${start} ${y}H${end - 3}`} />
       ) : null}
-      <Label
-        x={middle}
-        y={y + offset}
-        anchor="middle"
-        width={room + small}
-        size={small}
-        tone={tone}
-      >
+      <Label x={middle} y={y + offset} anchor="middle" width={room} size={small} tone={tone}>
         <Fitting texts={status} />
       </Label>
     </g>

@@ -9,7 +9,7 @@ interface CaptionProps extends Pick<DiskRow, "wipe" | "verdict"> {
   /** The top of the row below. */
   readonly y: number;
   readonly layout: DiskLayout;
-  /** Names the row, such as "Earlier" or "Now". */
+  /** "Earlier" or "Now", if the scene shows both. */
   readonly when: string | null;
 }
 
@@ -36,7 +36,7 @@ export function Caption({ wipe, verdict, y, layout, when }: CaptionProps): React
       <Label x={left} y={lineY} width={right - left} tone="bad" className="disk-caption">
         <span>
           <Span tone="quiet">
-            <Fitting texts={prefix} />
+            <Fitting texts={prefix} after={rest.length} />
           </Span>
           <Span size={titleSize} isStrong>
             {title}

@@ -8,7 +8,7 @@ import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
 import { Drawing } from "../marks/Drawing.tsx";
 import { EmptyScene } from "../marks/EmptyScene.tsx";
-import { Label } from "../marks/Label.tsx";
+import { Label, Span } from "../marks/Label.tsx";
 import { runningText } from "../partition/producerPicture.ts";
 import type { SceneProps } from "../scene.ts";
 import { SceneBoxContext, useSceneBox } from "../sceneBox.ts";
@@ -37,7 +37,7 @@ export function DiskScene(props: SceneProps<DiskSpec>): ReactNode {
   const pathBox = useMemo(
     () => ({
       ...box,
-      height: Math.max(11 * box.small, Math.min(18 * box.small, 0.34 * box.height)),
+      height: Math.max(12 * box.small, Math.min(19 * box.small, 0.36 * box.height)),
     }),
     [box],
   );
@@ -96,11 +96,18 @@ function WritePath(props: SceneProps<DiskSpec> & { readonly isLab: boolean }): R
     isPerReplica,
     hasCloseUp: damage !== null,
     isLab,
+    hasCaption: !isLab || first.wipe !== null || first.verdict !== null,
   });
-  const subject = `Newest writes to ${partition?.name ?? "the metadata log"}`;
   return (
     <Drawing label={present.map(rowText).join(" ")}>
-      {isLab ? null : (
+      {isLab ? (
+        <Label x={0} y={layout.title.height / 2} width={box.width} tone="quiet">
+          <Span tone="ink" isStrong>
+            Newest {partition === null ? "entries" : "records"}
+          </Span>{" "}
+          of {partition?.name ?? "the metadata log"}
+        </Label>
+      ) : (
         <Heading layout={layout} node={isPerReplica ? null : first.node} partition={partition} />
       )}
       <ColumnNames layout={layout} />
@@ -110,7 +117,7 @@ function WritePath(props: SceneProps<DiskSpec> & { readonly isLab: boolean }): R
       {rows.map((row, at) => {
         const band = layout.rows[at]!;
         const isPresent = present.includes(row);
-        const when = past ? (isPresent ? "Now" : "Earlier") : isLab ? subject : null;
+        const when = past ? (isPresent ? "Now" : "Earlier") : null;
         return (
           <Fragment key={isPresent ? row.node.name : "earlier"}>
             {isPerReplica ? (

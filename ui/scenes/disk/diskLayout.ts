@@ -35,6 +35,7 @@ export interface DiskContents {
   readonly hasCloseUp: boolean;
   /** In the Lab, the page names the node, and the disk's contents take the footer's place. */
   readonly isLab?: boolean;
+  readonly hasCaption?: boolean;
 }
 
 /** Leaves room for strokes and focus rings. */
@@ -43,17 +44,17 @@ export const MARGIN = 4;
 /** All measures are multiples of the smallest text size, so the projector gets the same picture. */
 export function diskLayout(
   box: SceneBox,
-  { rowCount, isPerReplica, hasCloseUp, isLab = false }: DiskContents,
+  { rowCount, isPerReplica, hasCloseUp, isLab = false, hasCaption = true }: DiskContents,
 ): DiskLayout {
   const em = box.small;
   const isNarrow = box.width < 50 * em;
   const isRoomy = !isNarrow && box.height >= 38 * em;
-  const title = { y: 0, height: (isLab ? 0 : isPerReplica ? 1.8 : isRoomy ? 4 : 2.9) * em };
+  const title = { y: 0, height: (isLab || isPerReplica ? 1.8 : isRoomy ? 4 : 2.9) * em };
   const footerHeight =
     (isLab ? 0 : isPerReplica && box.height >= 48 * em ? 6.4 : isRoomy ? 4.8 : 3.2) * em;
   const footer = { y: box.height - footerHeight, height: footerHeight };
   const headsHeight = (isRoomy ? 5 : 1.6) * em;
-  const caption = (isRoomy ? 3.8 : 2.3) * em;
+  const caption = (isRoomy ? 3.8 : hasCaption ? 2.3 : 0.6) * em;
   const gap = (isRoomy ? 1 : 0.45) * em;
   const closeUpHeight = hasCloseUp ? (isRoomy ? 12.5 : 6.6) * em : 0;
   const captions = isPerReplica ? caption : rowCount * caption;

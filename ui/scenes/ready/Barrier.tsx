@@ -6,9 +6,9 @@ import { useView } from "../../pageContext.ts";
 import { useReadout } from "../../shared/hooks/useMotion.ts";
 import { setText } from "../../shared/setText.ts";
 import { spanText } from "../../shared/timeText.ts";
-import { Fitting, Label, Line } from "../marks/Label.tsx";
+import { Fitting, Label, Line, Span } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
-import { bottomOf, centerOf, rightOf } from "./readyLayout.ts";
+import { centerOf, inset, rightOf } from "./readyLayout.ts";
 import type { Rect } from "./readyLayout.ts";
 import type { Fsync, ReadyPicture } from "./readyPicture.ts";
 
@@ -27,15 +27,13 @@ const TEXTS: Readonly<Record<Fsync, readonly string[]>> = {
   interrupted: ["fsync never finished"],
 };
 
-/** The width of the countdown, in multiples of the text size. */
-const COUNTDOWN_EM = 6;
-
 /** The fsync. It also lies across the way of the messages that depend on it. */
 export function Barrier({ node, picture: { fsync, isLab }, gate, rect }: BarrierProps): ReactNode {
   const { small, text, large } = useSceneBox();
   const [x, y] = centerOf(rect);
   const size = rect.height >= 2.4 * small ? large : text;
-  const isTimed = fsync === "running" && gate?.state === "writing";
+  if (fsync === "running" && gate?.state === "writing")
+    return <Countdown gate={gate} rect={rect} size={size} isLab={isLab} />;
   const outcome = `fsync ${node.hasDiskLied ? "reported as done" : "done"}`;
   const detailed =
     isLab && fsync === "done" && gate?.state === "durable"
@@ -45,44 +43,69 @@ export function Barrier({ node, picture: { fsync, isLab }, gate, rect }: Barrier
     <g className={`ready-barrier is-${fsync}`} data-mark="fsync">
       <rect className="mark-body" {...rect} rx={5} />
       <Label
-        x={isTimed ? rect.x + small * 0.7 : x}
-        y={isTimed ? y - 2 : y}
-        anchor={isTimed ? "start" : "middle"}
-        width={rect.width - 1.4 * small - (isTimed ? COUNTDOWN_EM * text : 0)}
+        x={x}
+        y={y}
+        anchor="middle"
+        width={rect.width - small}
         size={size}
         isStrong={fsync !== "needless" && fsync !== "pending"}
       >
         <Fitting texts={[...detailed, ...TEXTS[fsync]]} />
       </Label>
-      {isTimed ? <Countdown gate={gate} rect={rect} /> : null}
     </g>
   );
 }
 
-function Countdown({ gate, rect }: { readonly gate: GateView; readonly rect: Rect }): ReactNode {
-  const { small } = useSceneBox();
+interface CountdownProps {
+  readonly gate: GateView;
+  readonly rect: Rect;
+  readonly size: number;
+  readonly isLab: boolean;
+}
+
+/** In the Lab, the progress fills the barrier. A lesson's barrier stays solid, with a thin bar. */
+function Countdown({ gate, rect, size, isLab }: CountdownProps): ReactNode {
+  const { text } = useSceneBox();
+  const group = useRef<SVGGElement>(null);
   const bar = useRef<SVGRectElement>(null);
   const left = useRef<HTMLSpanElement>(null);
+  const track = isLab ? rect : inset(rect, 4, rect.height - 5, 2);
   useReadout((nowUs) => {
     const totalUs = Math.max(1, gate.endsAtUs - gate.startedAtUs);
     const leftUs = Math.max(0, Math.min(totalUs, gate.endsAtUs - nowUs));
-    bar.current?.setAttribute("width", String((rect.width - 8) * (1 - leftUs / totalUs)));
+    const width = Math.round(track.width * (1 - leftUs / totalUs));
+    bar.current?.setAttribute("width", String(width));
+    group.current?.style.setProperty("--done", `${width}px`);
     setText(left.current, `${Math.ceil(leftUs / 1_000)} ms left`);
   });
   return (
-    <>
+    <g
+      ref={group}
+      className={`ready-barrier is-${isLab ? "filling" : "running"}`}
+      data-mark="fsync"
+    >
+      <rect className="mark-body" {...rect} rx={5} />
       <rect
         ref={bar}
         fill="currentColor"
-        x={rect.x + 4}
-        y={bottomOf(rect) - 5}
-        height={3}
-        rx={1.5}
+        x={track.x}
+        y={track.y}
+        height={track.height}
+        rx={isLab ? 5 : 1.5}
       />
-      <Label x={rightOf(rect) - small * 0.7} y={centerOf(rect)[1] - 2} anchor="end">
+      <Label
+        x={rect.x}
+        y={centerOf(rect)[1] - (isLab ? 0 : 2)}
+        width={rect.width}
+        size={text}
+        className="ready-countdown"
+      >
+        <Span size={size} isStrong>
+          <Fitting texts={TEXTS.running} />
+        </Span>
         <span ref={left} />
       </Label>
-    </>
+    </g>
   );
 }
 

@@ -10,8 +10,9 @@ export function ChipMark({ chip }: { readonly chip: PlacedChip }): ReactNode {
   const { texts, notes, color, look, rect } = chip;
   const { small, text, large } = useSceneBox();
   const mark = chip.mark === "" ? undefined : chip.mark;
-  const isLarge = rect.height >= 3.6 * small && rect.width >= 9 * small;
-  const size = isLarge ? large : rect.width >= 7 * small ? text : small;
+  const isLarge = rect.height >= 3.6 * small && rect.width >= 10 * small;
+  const isCramped = rect.width < 7.6 * small || rect.height < 2.2 * small;
+  const size = isLarge ? large : isCramped ? small : text;
   if (color === "ink" || typeof color === "number")
     return (
       <Cell {...rect} {...{ look, mark }} text={texts} note={notes} hue={color} textSize={size} />

@@ -91,10 +91,9 @@ interface SyncTimesProps {
 /** The durations of the latest fsyncs, oldest first, which reveal a disk that is slowing down. */
 export function SyncTimes({ timesUs, disk }: SyncTimesProps): ReactNode {
   const { small } = useSceneBox();
-  if (timesUs.length === 0 || disk.height < 10 * small || disk.width < 19 * small) return null;
-  const slowestUs = Math.max(...timesUs);
-  const heightOf = scaleLinear([0, slowestUs], [1, small]);
-  const [x, y] = [centerOf(disk)[0] + 2 * small, bottomOf(disk) - 1.4 * small];
+  if (timesUs.length === 0 || disk.height < 11 * small || disk.width < 19 * small) return null;
+  const heightOf = scaleLinear([0, Math.max(...timesUs)], [1, small]);
+  const [x, y] = [centerOf(disk)[0] + 2.5 * small, bottomOf(disk) - 1.3 * small];
   const bars = timesUs.map((us, at) => `M${x + 3.5 * at} ${y}v${-heightOf(us)}`);
   return (
     <g
@@ -103,7 +102,7 @@ export function SyncTimes({ timesUs, disk }: SyncTimesProps): ReactNode {
       aria-label={`Latest fsyncs: ${timesUs.map(spanText).join(", ")}`}
     >
       <Label x={x - small / 2} y={y - small / 2} anchor="end" size={small}>
-        fsyncs ≤ {spanText(slowestUs)}
+        last fsync {spanText(timesUs.at(-1) ?? 0)}
       </Label>
       <path className="stroke-line w25" d={bars.join("")} />
     </g>

@@ -31,7 +31,7 @@ export function Parts(props: PartsProps & { readonly isRouteHidden: boolean }): 
         const isEmpty = picture.parts[name].chips.length === 0;
         const isReplaced = !isWide && cache !== null && /^(entries|hardState)$/.test(name);
         const [x, y] = centerOf(slot);
-        const contents = picture.parts[name].text || "empty";
+        const contents = picture.parts[name].items.join("; ") || "empty";
         return (
           <g key={name} role="img" aria-label={`${name}: ${contents}`}>
             {picture.isLab ? <title>{contents}</title> : null}

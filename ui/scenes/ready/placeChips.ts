@@ -51,7 +51,8 @@ function partChips(
   layout: ReadyLayout,
   em: number,
 ): PlacedChip[] {
-  const { chips, progress } = parts[name];
+  const { chips, progress, items } = parts[name];
+  const count = items.length;
   const { slot, staged } = layout.parts[name];
   const isMessage = name === "messages" || name === "persistedMessages";
   const prefix = name === "entries" || name === "hardState" ? "" : `${name}:`;
@@ -71,7 +72,12 @@ function partChips(
       look: LOOKS[progress],
       ...(isMessage && { notes: [[state, ...chip.notes].join(" ").trim(), shortState] }),
     }));
-  const outlines = stacked(chips, slot, em).map((chip): PlacedChip => ({
+  // In the Lab, several types of messages leave one outline.
+  const left =
+    isLab && chips.length > 1
+      ? [{ ...chips[0]!, texts: [`${count} messages`, `${count}`] }]
+      : chips;
+  const outlines = stacked(left, slot, em).map((chip): PlacedChip => ({
     ...chip,
     key: `was:${name}:${chip.key}`,
     look: "empty",

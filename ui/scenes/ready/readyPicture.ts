@@ -28,8 +28,8 @@ export type Progress = "pending" | "staged" | "done" | "lost";
 export interface Part {
   readonly chips: readonly Chip[];
   readonly progress: Progress;
-  /** Lists every item, including those that share a chip. */
-  readonly text: string;
+  /** Describes every item, including those that share a chip. */
+  readonly items: readonly string[];
 }
 
 export interface Step {
@@ -98,7 +98,7 @@ export function readyPicture(
   ): Part => ({
     chips: isLab ? chips.map((chip) => described(chip, all, log)) : chips,
     progress,
-    text: all.map(({ text, detail }) => (detail === "" ? text : `${text} (${detail})`)).join("; "),
+    items: all.map(({ text, detail }) => (detail === "" ? text : `${text} (${detail})`)),
   });
   const messages = (name: ReadyStage, isStaged = false): Part =>
     part(items(name), messageChips(items(name), isLab), progressOf(isPast(name), isStaged));

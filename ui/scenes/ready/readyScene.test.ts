@@ -95,7 +95,7 @@ describe("the picture", () => {
   test("adds each entry's command and the node's state in the Lab", () => {
     const { entries } = sceneAfter(SYNCING, "", true).picture.parts;
     expect(entries.chips[0]?.notes).toContain("create orders");
-    expect(entries.text).toMatch(/orders.* \(\d+ B\)$/);
+    expect(entries.items[0]).toMatch(/orders.* \(\d+ B\)$/);
     const { heading } = sceneAfter("holdStage n2 apply on; run 300ms", "", true).picture;
     expect(heading).toBe("n2 is held before Apply");
   });

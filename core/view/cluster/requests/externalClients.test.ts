@@ -1,0 +1,56 @@
+import { expect, test } from "vitest";
+import { decodeOwnedPartitions, encodeSubscription } from "../../../sim/client/consumerProtocol.ts";
+import { createWorld } from "../../../sim/createWorld.ts";
+import { ScriptedRun } from "../../../sim/report/testing/scriptedRun.ts";
+import type { ExternalClientsView } from "../../model/clients.ts";
+import { Projector } from "../../project.ts";
+
+function viewOf({ world: { run, nowUs } }: ScriptedRun): ExternalClientsView {
+  const projector = new Projector();
+  const world = createWorld(run, { onEvent: projector.onEvent });
+  world.runUntil(nowUs);
+  return projector.project(world).external!;
+}
+
+test("follows members with one client id through a rebalance, a departure and an expiry", () => {
+  const run = new ScriptedRun();
+  run.client("billing").join("invoicing").join("invoicing").leave();
+  run.client("billing").join("invoicing", 6_000);
+  run.wait(7_000);
+  const histories = viewOf(run).members.map(({ name, changes }) => [
+    name,
+    ...changes.map(({ cause, topics }) =>
+      `${cause} ${topics.map(({ topic }) => topic).join()}`.trim(),
+    ),
+  ]);
+  expect(histories).toEqual([
+    ["billing", "started", "rebalanced orders", "rebalanced", "rebalanced orders", "stopped"],
+    ["billing #2", "started", "rebalanced orders", "removed"],
+  ]);
+});
+
+test("lists only the offsets that a consumer has fetched", () => {
+  const run = new ScriptedRun();
+  run.client("shop").send("orders", "a", "b", "c");
+  run.client("billing").fetch(1);
+  expect(viewOf(run).consumers).toEqual([
+    {
+      clientId: "billing",
+      isolationLevel: "read_uncommitted",
+      fetched: [{ topic: "orders", partition: 0, firstOffset: 1, lastOffset: 2 }],
+    },
+  ]);
+});
+
+test("reads the partitions that a cooperative member keeps from its subscription", () => {
+  const topic = [0, 1, "t".charCodeAt(0)];
+  const [one, noUserData] = [
+    [0, 0, 0, 1],
+    [255, 255, 255, 255],
+  ];
+  const owned = [...one, ...topic, ...one, 0, 0, 0, 2];
+  const subscription = Uint8Array.of(0, 1, ...one, ...topic, ...noUserData, ...owned);
+  expect(decodeOwnedPartitions(subscription)).toEqual(new Map([["t", [2]]]));
+  expect(decodeOwnedPartitions(subscription.subarray(0, -2))).toBeNull();
+  expect(decodeOwnedPartitions(encodeSubscription({ topics: ["t"] }))).toEqual(new Map());
+});
