@@ -99,7 +99,8 @@ function readStep(): Step {
   return {
     text: all("[data-lesson-text]").map(textOf).join("\n").replaceAll("\u00a0", " "),
     marks: all("[data-scene] [data-mark]")
-      .filter(isShown)
+      // A group's box does not include its labels.
+      .filter((mark) => [mark, ...mark.querySelectorAll(".mark-label")].some(isShown))
       .flatMap((mark) => mark.getAttribute("data-mark")?.split(" ") ?? []),
     isResult: all("[data-step$=result]").length > 0,
   };
@@ -142,7 +143,9 @@ function findUnreadableText(minTextPx: number): string[] {
       const text = node.textContent?.trim() ?? "";
       if (element === null || text === "" || element.closest("[data-moving]") !== null) continue;
       if (!element.checkVisibility({ opacityProperty: true, visibilityProperty: true })) continue;
-      const isForScreenReaders = clipsOf(element).some((clip) => clip.width <= 1);
+      // A label that has no room is clipped, not hidden on purpose.
+      const outside = element.closest("foreignObject") ?? element;
+      const isForScreenReaders = clipsOf(outside).some((clip) => clip.width <= 1);
       if (isForScreenReaders) continue;
       range.selectNodeContents(node);
       for (const { x, y, width, height } of range.getClientRects()) {
@@ -173,7 +176,8 @@ function findUnreadableText(minTextPx: number): string[] {
   }
 
   function sizeOf(element: Element): number {
-    const matrix = element instanceof SVGGraphicsElement ? element.getScreenCTM() : null;
+    const drawn = element.closest("foreignObject") ?? element;
+    const matrix = drawn instanceof SVGGraphicsElement ? drawn.getScreenCTM() : null;
     const scale = matrix === null ? 1 : Math.hypot(matrix.a, matrix.b);
     return Number.parseFloat(getComputedStyle(element).fontSize) * scale;
   }
@@ -182,6 +186,8 @@ function findUnreadableText(minTextPx: number): string[] {
     if (box.bottom > innerHeight + SLACK_PX) return "below the fold";
     const clips = [new DOMRect(0, 0, innerWidth, innerHeight), ...clipsOf(element)];
     if (!clips.every((clip) => contains(clip, box))) return "clipped";
+    const bounded = element.closest(".is-bounded .mark-row, .is-bounded");
+    if (bounded !== null && bounded.scrollWidth > bounded.clientWidth) return "cut short";
     if (sizeOf(element) < minTextPx - 0.05) return `only ${sizeOf(element).toFixed(1)} px`;
     const xs = [box.left + SLACK_PX, box.left + box.width / 2, box.right - SLACK_PX];
     const stacks = xs.map((x) => document.elementsFromPoint(x, box.top + box.height / 2));

@@ -133,13 +133,13 @@ function OpenFile() {
 const NAMES: readonly PictureName[] = ["cluster", "lanes"];
 
 function Pictures() {
-  const { store } = usePage();
+  const page = usePage();
   const [status, setStatus] = useState("");
   const save = (what: PictureName, format: "SVG" | "PNG"): void => {
-    const { scenario, world } = store.getState();
+    const { scenario, world } = page.store.getState();
     const moment = formatSeconds(world?.nowUs ?? 0);
     const title = `${scenario.title}, seed ${scenario.seed}, ${moment}`;
-    savePicture(what, format, title, `chronik-${scenario.seed}`).then(setStatus, () =>
+    savePicture(page, what, format, title, `chronik-${scenario.seed}`).then(setStatus, () =>
       setStatus("This browser could not render the image."),
     );
   };

@@ -70,26 +70,40 @@ const SHAPES: ReadonlySet<string> = new Set(
 );
 const LINKS: ReadonlySet<string> = new Set(["href", "xlink:href"]);
 
+/** Text for screen readers, and the controls that would be of no use in an image. */
+const LEFT_OUT = ".hidden-text, .why-button, .lab-controls";
+
 function drawElement(element: Element, into: Element): void {
   const style = getComputedStyle(element);
   const isHidden =
     style.display === "none" ||
     style.visibility !== "visible" ||
     style.opacity === "0" ||
-    element.classList.contains("hidden-text");
+    element.matches(LEFT_OUT);
   if (isHidden) return;
   if (element instanceof SVGElement) {
     drawSvg(element, into);
+    drawLabels(element, into);
     return;
   }
-  const inside = style.overflowX === "visible" ? into : windowOf(element, into);
+  const inside =
+    style.overflowX === "visible" || style.display === "inline" ? into : windowOf(element, into);
   const group = style.opacity === "1" ? inside : create("g", { opacity: style.opacity });
   if (group !== inside) inside.append(group);
-  drawBackground(element, style, group);
-  for (const child of element.childNodes) {
+  const box = element.getBoundingClientRect();
+  drawBox(box, style, group);
+  if (style.position !== "static") drawPseudoElements(element, box, group);
+  for (const child of [...element.childNodes].toSorted((a, b) => layerOf(a) - layerOf(b))) {
     if (child instanceof Text) drawText(child, style, group);
     else if (child instanceof Element) drawElement(child, group);
   }
+}
+
+/** The paint order among siblings: by z-index, and positioned elements over the others. */
+function layerOf(node: Node): number {
+  if (!(node instanceof Element)) return 0;
+  const { zIndex, position } = getComputedStyle(node);
+  return Number.parseInt(zIndex) || (position === "static" ? 0 : 0.5);
 }
 
 /** Clips to the element's bounds without changing the coordinate system. */
@@ -113,6 +127,30 @@ function drawSvg(svg: SVGElement, into: Element): void {
   }
   copy.setAttribute("overflow", getComputedStyle(svg).overflowX);
   into.append(copy);
+}
+
+/** Draws the HTML in an `svg` element over it, as faint as the groups around it. */
+function drawLabels(parent: Element, into: Element): void {
+  for (const child of parent.children) {
+    if (child instanceof SVGForeignObjectElement) drawLabel(child, into);
+    else if (child.matches(":has(foreignObject)")) {
+      const group = create("g", { opacity: getComputedStyle(child).opacity });
+      into.append(group);
+      drawLabels(child, group);
+    }
+  }
+}
+
+function drawLabel(label: SVGForeignObjectElement, into: Element): void {
+  const { a, b, c, d, e, f } = label.getScreenCTM() ?? new DOMMatrix();
+  const matrix = new DOMMatrix([a, b, c, d, e, f]);
+  // Boxes are measured along the page's axes, so a rotated or scaled label is measured without its transform.
+  const isDistorted = a !== 1 || d !== 1;
+  const group = create("g", isDistorted ? { transform: matrix.toString() } : {});
+  into.append(group);
+  if (isDistorted) label.setAttribute("transform", matrix.inverse().toString());
+  for (const child of label.children) drawElement(child, group);
+  if (isDistorted) label.removeAttribute("transform");
 }
 
 /** Returns null for hidden elements and for those not in the allowlist. */
@@ -150,11 +188,74 @@ function styledCopy(element: Element, parentStyle: CSSStyleDeclaration | null): 
 const KEPT =
   /^(id|d|[xyr]|[xy][12]|c[xy]|r[xy]|d[xy]|width|height|points|pathLength|viewBox|transform|href|xlink:href|clip-path|mask|pattern\w+|marker\w*|ref[XY]|orient|preserveAspectRatio|gradient\w+|offset|textLength|clipPathUnits|maskUnits|rotate)$/;
 
-function drawBackground(element: Element, style: CSSStyleDeclaration, into: Element): void {
-  const { left, top, width, height } = element.getBoundingClientRect();
-  if (isClear(style.backgroundColor) || width < 1 || height < 1) return;
-  const rx = Math.min(Number.parseFloat(style.borderTopLeftRadius) || 0, width / 2, height / 2);
-  into.append(create("rect", { x: left, y: top, width, height, rx, fill: style.backgroundColor }));
+/** Draws those that are positioned in the element, since no other has a box that a script can read. */
+function drawPseudoElements(element: Element, { x, y }: DOMRect, into: Element): void {
+  for (const name of ["::before", "::after"]) {
+    const style = getComputedStyle(element, name);
+    if (style.content === "none" || style.position !== "absolute") continue;
+    const { left, top, width, height } = style;
+    drawBox(
+      new DOMRect(x + pixels(left), y + pixels(top), pixels(width), pixels(height)),
+      style,
+      into,
+    );
+  }
+}
+
+const pixels = (length: string): number => Number.parseFloat(length) || 0;
+
+const DASHES: Readonly<Record<string, string>> = { dashed: "5 3", dotted: "2 2" };
+/** A shadow that serves as a border, with its color and width. */
+const RING = /^(.+\)) 0px 0px 0px ([\d.]+)px inset$/;
+
+/** Draws an element's background and borders. */
+function drawBox(box: DOMRect, style: CSSStyleDeclaration, into: Element): void {
+  const { left, top, right, bottom, width, height } = box;
+  const fill = style.backgroundColor;
+  if (!isClear(fill) && width >= 1 && height >= 1)
+    into.append(create("path", { d: outlineOf(box, style, 0), fill }));
+  const stroke = (d: string, color: string, weight: number, look = ""): void => {
+    const line = {
+      stroke: color,
+      "stroke-width": weight,
+      "stroke-dasharray": DASHES[look] ?? "none",
+    };
+    if (weight > 0) into.append(create("path", { d, fill: "none", ...line }));
+  };
+  const [, ringColor = "", ringWidth = ""] = RING.exec(style.boxShadow) ?? [];
+  stroke(outlineOf(box, style, pixels(ringWidth) / 2), ringColor, pixels(ringWidth));
+  // `border` is empty unless all four sides are alike.
+  const sides =
+    style.border !== ""
+      ? { top: outlineOf(box, style, pixels(style.borderTopWidth) / 2) }
+      : {
+          top: `M${left} ${top + pixels(style.borderTopWidth) / 2}H${right}`,
+          right: `M${right - pixels(style.borderRightWidth) / 2} ${top}V${bottom}`,
+          bottom: `M${left} ${bottom - pixels(style.borderBottomWidth) / 2}H${right}`,
+          left: `M${left + pixels(style.borderLeftWidth) / 2} ${top}V${bottom}`,
+        };
+  for (const [side, d] of Object.entries(sides)) {
+    const of = (part: string): string => style.getPropertyValue(`border-${side}-${part}`);
+    stroke(d, of("color"), pixels(of("width")), of("style"));
+  }
+}
+
+/** The path around a box with round corners, `inset` pixels inside its edge. */
+function outlineOf(box: DOMRect, style: CSSStyleDeclaration, inset: number): string {
+  const [left, top] = [box.left + inset, box.top + inset];
+  const [right, bottom] = [box.right - inset, box.bottom - inset];
+  const [a = 0, b = 0, c = 0, d = 0] = ["top-left", "top-right", "bottom-right", "bottom-left"].map(
+    (corner) => {
+      const radius = pixels(style.getPropertyValue(`border-${corner}-radius`));
+      return Math.max(0, Math.min(radius, box.width / 2, box.height / 2) - inset);
+    },
+  );
+  const arc = (radius: number, x: number, y: number): string =>
+    `A${radius} ${radius} 0 0 1 ${x} ${y}`;
+  return (
+    `M${left} ${top + a}${arc(a, left + a, top)}H${right - b}${arc(b, right, top + b)}` +
+    `V${bottom - c}${arc(c, right - c, bottom)}H${left + d}${arc(d, left, bottom - d)}Z`
+  );
 }
 
 /** Emits one SVG text element per rendered line. */
@@ -166,7 +267,7 @@ function drawText(node: Text, style: CSSStyleDeclaration, into: Element): void {
     const attributes = {
       x: line.box.left,
       y: line.box.top + ascentOf(style),
-      fill: style.color,
+      fill: style.webkitTextFillColor,
       "font-family": style.fontFamily,
       "font-size": style.fontSize,
       "font-weight": style.fontWeight,

@@ -1,26 +1,26 @@
+import type { PagePort } from "../../pageContext.ts";
 import { download } from "./download.ts";
 import { drawingOf } from "./drawing.ts";
 import type { Drawing } from "./drawing.ts";
 
 /** The parts of the page that can be saved as an image. */
 export const PICTURES = {
-  cluster: { name: "cluster", selector: 'section[aria-label="Cluster"]' },
-  lanes: { name: "space-time diagram", selector: ".lanes" },
+  cluster: { name: "cluster", selector: '.lab-body, [data-scene], section[aria-label="Cluster"]' },
+  lanes: { name: "space-time diagram", selector: ".all-events-diagram" },
 } as const;
 
 export type PictureName = keyof typeof PICTURES;
 
 /** Saves the image and returns a status message. */
 export async function savePicture(
+  page: PagePort,
   what: PictureName,
   format: "SVG" | "PNG",
   title: string,
   fileName: string,
 ): Promise<string> {
-  const { name, selector } = PICTURES[what];
-  const root = document.querySelector(selector);
-  if (root === null) return `The ${name} is not shown on this screen.`;
-  const drawing = await drawingOf(root, title);
+  const drawing = await draw(page, what, title);
+  if (drawing === null) return `The ${PICTURES[what].name} is not shown on this screen.`;
   if (format === "SVG") {
     const file = `${fileName}-${what}.svg`;
     download(file, drawing.text, "image/svg+xml");
@@ -33,6 +33,30 @@ export async function savePicture(
   download(file, blob);
   return `${file} saved.`;
 }
+
+/** The diagram exists only while it is selected, so the Lab selects it for as long as drawing takes. */
+async function draw(
+  { store, dispatch }: PagePort,
+  what: PictureName,
+  title: string,
+): Promise<Drawing | null> {
+  const { selection, density } = store.getState();
+  const mustSelect = what === "lanes" && density === "lab" && selection?.kind !== "messages";
+  if (mustSelect) {
+    dispatch({ kind: "select", selection: { kind: "messages" } });
+    // One frame to mount the diagram, and one to draw it at its measured size.
+    await nextFrame();
+    await nextFrame();
+  }
+  try {
+    const root = document.querySelector(PICTURES[what].selector);
+    return root && (await drawingOf(root, title));
+  } finally {
+    if (mustSelect) dispatch({ kind: "select", selection });
+  }
+}
+
+const nextFrame = (): Promise<number> => new Promise((resolve) => requestAnimationFrame(resolve));
 
 const PNG_SCALE = 2;
 
