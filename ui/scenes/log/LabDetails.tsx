@@ -44,13 +44,17 @@ export function LabHead({ picture: { rows, lab }, layout }: LogParts): ReactNode
         ),
       )}
       {progress === null || !lab?.leader ? null : (
-        <Label {...heading} x={progress.x + progress.width} anchor="end" width={progress.width}>
+        <Label
+          {...heading}
+          x={progress.x + progress.width}
+          anchor="end"
+          width={progress.width}
+          className="log-progress"
+        >
           <Line>as {lab.leader} sees them</Line>
-          <Span className="log-progress" isCode>
-            <span>matchIndex</span>
-            <span>nextIndex</span>
-            <span>state</span>
-          </Span>
+          <Span isCode>matchIndex</Span>
+          <Span isCode>nextIndex</Span>
+          <Span isCode>state</Span>
         </Label>
       )}
     </g>
@@ -63,16 +67,20 @@ export function Progress({ row: { progress }, layout }: RowParts): ReactNode {
   if (progress === null || layout.progress === null) return null;
   const { x, width } = layout.progress;
   return (
-    <Label x={x + width} y={layout.cellHeight / 2} anchor="end" width={width} className="is-tight">
-      <Span className="log-progress">
-        <span role="img" aria-label={`matchIndex ${progress.match}`}>
-          {progress.match}
-        </span>
-        <span role="img" aria-label={`nextIndex ${progress.next}`}>
-          {progress.next}
-        </span>
-        <Span tone="quiet">{progress.state === "itself" ? "" : progress.state}</Span>
-      </Span>
+    <Label
+      x={x + width}
+      y={layout.cellHeight / 2}
+      anchor="end"
+      width={width}
+      className="log-progress is-tight"
+    >
+      <span role="img" aria-label={`matchIndex ${progress.match}`}>
+        {progress.match}
+      </span>
+      <span role="img" aria-label={`nextIndex ${progress.next}`}>
+        {progress.next}
+      </span>
+      <Span tone="quiet">{progress.state === "itself" ? "" : progress.state}</Span>
       <Line size={small} tone={progress.active ? "quiet" : "warn"}>
         {remarksOf(progress).join(", ")}
       </Line>

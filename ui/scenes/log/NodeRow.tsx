@@ -60,13 +60,17 @@ interface NoteParts extends RowParts {
 
 const SHORT_TITLES: Readonly<Partial<Record<Row["role"], string>>> = { preCandidate: "Pre-vote" };
 
-function Status({ row, layout: { status, cellHeight, rowGap } }: RowParts): ReactNode {
+function Status({ row, picture, layout: { status, cellHeight, rowGap } }: RowParts): ReactNode {
   const { text } = useSceneBox();
   const isDown = row.condition !== "up";
+  const isFault = isDown && picture.lab !== null;
   const short = SHORT_TITLES[row.role];
   return (
     <Label {...status} y={cellHeight / 2} className="is-tight" mark={`term:${row.term}`}>
-      <Line tone={isDown ? "quiet" : "ink"} isStrong={row.isEmphasized && !isDown}>
+      <Line
+        tone={isFault ? "bad" : isDown ? "quiet" : "ink"}
+        isStrong={isFault || (row.isEmphasized && !isDown)}
+      >
         <Fitting texts={short === undefined ? [row.title] : [row.title, short]} />
       </Line>
       {cellHeight + rowGap < 2.3 * text ? null : (

@@ -43,6 +43,8 @@ export interface LogLayout {
 const STATUS_EM = { narrow: 6.3, roomy: 7.8 };
 const NOTES_EM = { min: 7.4, narrow: 8.6, roomy: 11.4 };
 const PROGRESS_EM = 17;
+/** Rows are stacked if their cells would be narrower than this. */
+const CELL_MIN_EM = 2.8;
 
 const hasTable = ({ width, text }: SceneBox): boolean => width >= 52 * text;
 
@@ -56,7 +58,11 @@ export function columnsMax(box: SceneBox, isLab = false): number {
 /** Sizes are in ems of the box's smallest text, so that the projector scales them. */
 export function logLayout(picture: LogPicture, spec: LogSpec, box: SceneBox): LogLayout {
   const beside = arranged(picture, spec, box, false);
-  if (box.width >= 33 * box.small && beside.notes.width >= NOTES_EM.min * box.text) return beside;
+  const isSqueezed = beside.columns.some(
+    ({ isContext, width }) => !isContext && width < CELL_MIN_EM * box.small,
+  );
+  const hasNotes = beside.notes.width >= NOTES_EM.min * box.text - 1;
+  if (box.width >= 33 * box.small && hasNotes && !isSqueezed) return beside;
   const stacked = arranged(picture, spec, box, true);
   return stacked.cellHeight >= 1.7 * box.small ? stacked : beside;
 }

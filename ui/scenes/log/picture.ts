@@ -107,7 +107,7 @@ export function logPicture(given: LogInput, columnsMax: number): LogPicture {
         commit: commit && (input.isLab ? log.commit : committedIn(input.world, log)),
         machine: isRunning && shows(input, "applied") ? machine : null,
         note: notes.get(node.name) ?? null,
-        progress: input.isLab ? log.progress : null,
+        progress: input.isLab ? progressOf(node, log.progress) : null,
       };
     }),
   );
@@ -131,6 +131,13 @@ export function logPicture(given: LogInput, columnsMax: number): LogPicture {
         }
       : null,
   };
+}
+
+/** The leader clears `active` at every quorum check, which would make a healthy follower flicker. */
+function progressOf(node: NodeView, progress: ProgressView | null): ProgressView | null {
+  const isHealthy = conditionOf(node) === "up" && !node.isolated;
+  const isLevel = progress?.state === "Replicate" && progress.match + 1 === progress.next;
+  return isHealthy && isLevel ? { ...progress, active: true } : progress;
 }
 
 const ROLE_TITLES: Readonly<Record<Row["role"], string>> = {

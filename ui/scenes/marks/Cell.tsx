@@ -58,7 +58,7 @@ export const Cell = memo(function Cell(props: CellProps): ReactNode {
           rx={2}
         />
       ) : null}
-      <CellText {...props} room={width - (look === "unsynced" ? 2 * rim : 4)} />
+      <CellText {...props} room={width - (look === "unsynced" ? 2 * rim : 0) - rim} />
     </g>
   );
 });

@@ -159,11 +159,11 @@ function Attempts({ texts, after = 0 }: FittingProps): ReactNode {
   const span = useRef<HTMLSpanElement>(null);
   const isLast = step - after >= texts.length - 1;
   useLayoutEffect(() => {
-    const label = isLast ? null : span.current?.closest(".mark-label");
+    const label = isLast ? null : span.current?.closest<HTMLElement>(".mark-label");
     if (!label) return;
     const line = span.current?.closest(".mark-row") ?? label;
-    if (line.scrollWidth > line.clientWidth || label.scrollHeight > label.clientHeight + 1)
-      setStep(step + 1);
+    const isTooHigh = label.style.maxHeight !== "" && label.scrollHeight > label.clientHeight + 1;
+    if (isTooHigh || line.scrollWidth > line.clientWidth) setStep(step + 1);
   }, [step, isLast]);
   return <span ref={span}>{texts[Math.max(0, step - after)]}</span>;
 }

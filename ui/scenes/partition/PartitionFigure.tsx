@@ -52,7 +52,11 @@ export function PartitionFigure({ picture }: { readonly picture: PartitionPictur
       <Producer
         producer={picture.producer}
         layout={producer}
-        aside={producer.isColumn ? null : configsOf([phrase("ink", name), ...picture.configs])}
+        aside={
+          producer.isColumn
+            ? null
+            : configsOf([...(picture.isLab ? [] : [phrase("ink", name)]), ...picture.configs])
+        }
       />
       {isr.isOffline ? null : <ToLeader {...parts} />}
       <Controller {...parts} />
@@ -153,7 +157,7 @@ function IsrBand({ picture: { isr }, layout: { band, isrY } }: PartProps): React
       {isr.hasBracket ? (
         <Bracket side="left" at={band.x} from={band.y} to={band.y + band.height} tip={em} />
       ) : null}
-      <Label x={x} y={isrY} width={room}>
+      <Label x={x} y={isrY} width={room} className="partition-isr">
         <Span isStrong>
           <Fitting texts={[members, "ISR"]} after={remark.texts.length} />
         </Span>

@@ -37,7 +37,8 @@ export function withLabDetails(
       ref: `replica:${name}@${node}`,
       summary: `${node}: ${start}log end offset ${logEndOffset}, high watermark ${highWatermark}, ${place}`,
       lag,
-      staleWatermark: highWatermark === partition.highWatermark ? null : highWatermark,
+      staleWatermark:
+        !log.alive || highWatermark === partition.highWatermark ? null : highWatermark,
     },
   };
 }

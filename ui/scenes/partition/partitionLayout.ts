@@ -147,9 +147,9 @@ function arrange(
   let y = 0;
   const take = (ems: number): number => (y += ems * em) - (ems * em) / 2;
 
-  const hasTitle = !hasColumn || isSpacious || picture.configs.length > 0;
+  const hasTitle = !hasColumn || (isSpacious && !picture.isLab) || picture.configs.length > 0;
   const titleY = hasTitle ? (hasColumn && isSpacious ? 0.9 : 0.65) * em : null;
-  take(hasColumn ? (isSpacious ? 2.4 : hasTitle ? 1.4 : 0) : PRODUCER_BAND_EM);
+  take(hasColumn ? (hasTitle ? (isSpacious ? 2.4 : 1.4) : 0) : PRODUCER_BAND_EM);
   if (hasColumn) y += lead;
   const hasOwnBand = hasColumn && isSpacious && picture.controller !== null;
   const ownBandY = hasOwnBand ? take(3.8) + 0.45 * em : null;
@@ -184,7 +184,7 @@ function arrange(
       };
       if (overwritten.length > 0) take(0.35 + OVERWRITTEN_EM);
       if (at === Math.max(0, inIsr - 1)) {
-        isrY = take(isSpacious ? 2 : 1.6);
+        isrY = take((isSpacious ? 2 : 1.6) + (picture.isLab ? 0.6 : 0));
         bandBottom = y;
       }
       if (at < count - 1) take(gap);

@@ -120,7 +120,8 @@ function configsOf({ partition, focus }: Subject): readonly Phrase[] {
     `unclean.leader.election.enable=${uncleanElection}`,
   );
   return [
-    ...(focus.shows("min.insync.replicas") ? [minimum] : []),
+    // The Lab has a menu for this config above the scene.
+    ...(focus.shows("min.insync.replicas") && !focus.isLab ? [minimum] : []),
     ...(focus.shows("unclean.leader.election.enable") || uncleanElection ? [unclean] : []),
   ];
 }
