@@ -4,7 +4,7 @@ import type { ReactNode } from "react";
 import { messageHue } from "../../shared/glyph/hues.ts";
 import { ClientPill } from "../marks/ClientPill.tsx";
 import { Fitting, Label } from "../marks/Label.tsx";
-import { Message as MessageMark } from "../marks/Message.tsx";
+import { Message } from "../marks/Message.tsx";
 import { hueStyle } from "../marks/paint.ts";
 import { RaftNode } from "../marks/RaftNode.tsx";
 import { Glyph } from "./Glyph.tsx";
@@ -26,6 +26,14 @@ const connector = linkHorizontal();
 const pathOf = (...lines: readonly Point[][]): string => lines.map((one) => polyline(one)).join("");
 const translate = ([x, y]: Point): string => `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
 
+/** Callers build a new model for every redraw, so unchanged parts are recognized by value. */
+function isEqual(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
+  const [ours, theirs] = [Object.values(a), Object.values(b)];
+  return ours.length === theirs.length && ours.every((value, at) => isEqual(value, theirs[at]));
+}
+
 /** The space-time diagram, as part of an SVG: a line per node or client, with the messages between them. */
 export const Ladder = memo(function Ladder({ model, frame, borders, lit }: LadderProps): ReactNode {
   const { spans, marks = [], rules = [] } = model;
@@ -43,18 +51,16 @@ export const Ladder = memo(function Ladder({ model, frame, borders, lit }: Ladde
         <RuleLine key={rule.kind === "tick" ? `tick ${rule.at}` : at} rule={rule} frame={frame} />
       ))}
       {spans.map((span, at) => (
-        <Stretch key={at} span={span} frame={frame} isLit={isLit(span.ref)} />
+        <Stretch key={span.id ?? at} span={span} frame={frame} isLit={isLit(span.ref)} />
       ))}
       <path className="ladder-merged" d={pathOf(...merged.map(({ from, to }) => [from, to]))} />
       {single.map((arrow) => (
-        <Message key={arrow.message.id} {...arrow} isLit={isLit(arrow.message.ref)} />
+        <Arrow key={arrow.message.id} {...arrow} isLit={isLit(arrow.message.ref)} />
       ))}
       {marks.map((mark, at) => (
         <Mark key={at} mark={mark} frame={frame} />
       ))}
-      {single.map((arrow) => (
-        <PlacedGlyph key={arrow.message.id} {...arrow} />
-      ))}
+      {single.map((arrow) => arrow.glyph && <PlacedGlyph key={arrow.message.id} {...arrow} />)}
       {notes.map(({ notes: texts, point: [x, y], ...slot }, at) => (
         <Label key={at} x={x} y={y} {...slot} height={34} wraps className="ladder-note">
           <Fitting texts={texts} />
@@ -78,7 +84,7 @@ interface StretchProps {
 /** Keeps an instant visible. */
 const SPAN_LENGTH_MIN = 1.5;
 
-function Stretch({ span, frame, isLit }: StretchProps): ReactNode {
+const Stretch = memo(function Stretch({ span, frame, isLit }: StretchProps): ReactNode {
   const { kind, lane, from, to, hue = null, notes = [], title, ref } = span;
   const start = frame.pointOf({ lane, at: from });
   const d = pathOf([start, frame.pointOf({ lane, at: Math.max(to, from + SPAN_LENGTH_MIN) })]);
@@ -110,10 +116,10 @@ function Stretch({ span, frame, isLit }: StretchProps): ReactNode {
       )}
     </>
   );
-}
+}, isEqual);
 
-function Message(props: ArrowShape & { readonly isLit: boolean }): ReactNode {
-  const { message, from, to, glyph, label, isLit } = props;
+const Arrow = memo(function Arrow(props: ArrowShape & { readonly isLit: boolean }): ReactNode {
+  const { message, from, to, label, isLit } = props;
   const { kind, fate, look = "full", title, ref } = message;
   const angle = Math.atan2(to[1] - from[1], to[0] - from[0]);
   const back = (turn: number, length: number): Point => [
@@ -131,9 +137,6 @@ function Message(props: ArrowShape & { readonly isLit: boolean }): ReactNode {
       <title>{title}</title>
       {ref === undefined ? null : <path className="ladder-target" d={d} />}
       <path className="ladder-arrow mark-stroke" d={d} />
-      {fate === "lost" && glyph === null ? (
-        <path className="stroke-bad w2 round" transform={translate(to)} d="M-4-4l8 8m0-8-8 8" />
-      ) : null}
       {label === null ? null : (
         <g transform={`${translate(label.center)} rotate(${upright.toFixed(1)})`}>
           <Label x={0} y={0} anchor="middle" width={label.width} className="ladder-note" isStrong>
@@ -143,14 +146,14 @@ function Message(props: ArrowShape & { readonly isLit: boolean }): ReactNode {
       )}
     </g>
   );
-}
+}, isEqual);
 
 function PlacedGlyph({ message, glyph }: ArrowShape): ReactNode {
   const { kind, isResponse, isRejected = false, fate, fault, title, ref } = message;
   return glyph === null ? null : (
     <g transform={translate(glyph)} data-ref={ref}>
       <title>{title}</title>
-      <MessageMark
+      <Message
         isLettered
         kind={kind}
         answer={isResponse}

@@ -21,6 +21,8 @@ export interface Place {
 
 /** A stretch of a lane. A "cut" lies between two lanes, so its lane is a fraction. */
 export interface LaneSpan {
+  /** Identifies a span in a list that changes. */
+  readonly id?: string;
   readonly kind:
     | "line"
     | "leader"

@@ -115,18 +115,30 @@ export function place(
     const hasArrived = message.fate === "arrived";
     const stop: Point = [between(start, target, lastGap)[0], target[1]];
     const own = dots.get(message);
+    const cross = (point: Point): Point | null => (message.fate === "lost" ? point : null);
     if (own === undefined)
-      return { message, from: start, to: hasArrived ? target : stop, glyph: null, label: null };
+      return {
+        message,
+        from: start,
+        to: hasArrived ? target : stop,
+        glyph: cross(stop),
+        label: null,
+      };
 
     const stops = [0, 19, -19].map((shift): Point => [stop[0], stop[1] + shift]);
     const end = hasArrived ? target : (freePlace(stops.filter(([, y]) => y >= start[1])) ?? stop);
     const from = clearOf(marks, frame, start, end, false);
     const to = hasArrived ? clearOf(marks, frame, end, start, true) : end;
     const gapMiddles = range(lanes).map((at) => between(start, end, lastGap - at / lanes));
-    const others = strokes.filter((dot) => !own.includes(dot));
+    const reach: Box = {
+      center: between(start, end, 0.5),
+      halfWidth: 0,
+      halfHeight: end[1] - start[1] + 20,
+    };
+    const others = strokes.filter((dot) => isBeside(dot, reach) && !own.includes(dot));
     const centers = hasArrived && lanes > 1 ? gapMiddles : [between(from, to, 0.5)];
     const label = message.label ? labelOf(from, to, centers, taken, others) : null;
-    if (label !== null && !message.fault) return { message, from, to, glyph: null, label };
+    if (label !== null && !message.fault) return { message, from, to, glyph: cross(end), label };
 
     const shares = [0, -0.15, 0.12, -0.25, 0.22].map((shift) => lastGap + shift / lanes);
     // An arrow to a pill aims at its top.

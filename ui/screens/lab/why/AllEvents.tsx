@@ -25,7 +25,7 @@ const ZOOM_DEFAULT = 1.5;
 const ZOOM_MAX = 200;
 const ZOOM_KEYS: Readonly<Record<string, number>> = { "+": 2, "=": 2, "-": 0.5 };
 /** During playback, the drawing slides on every frame and is redrawn at this interval of real time. */
-const REDRAW_US = 160_000;
+const REDRAW_US = 200_000;
 /** The drawing slides within this distance, which is more than it needs between two origins. */
 const REACH = 100_000;
 const SLIDE = [`translateY(${REACH}px)`, `translateY(${-REACH}px)`];

@@ -93,6 +93,7 @@ function spansOf(
           node,
           [startedAtUs, endsAtUs],
           {
+            id,
             hue: term === 0 ? "ink" : term,
             title: `${node}: ${activity}${lost ? ", interrupted" : ""}`,
             ref: entry === undefined ? `write:${id}` : `entry:${entry.index}`,
