@@ -38,8 +38,9 @@ export function Footer(props: FooterProps): ReactNode {
   const pitch = size * (box.width < 40 * box.small ? 0.9 : 1.12);
   const pillWidth = 4.6 * box.small + 0.7 * size;
   // The producer has a larger share, because it has more to say.
-  const share = (box.width - 2 * MARGIN) / (others.length + (partition === null ? 0 : 1.7));
-  const producerWidth = partition === null ? 0 : 1.7 * share;
+  const weight = partition === null ? 0 : box.width < 40 * box.small ? 2.8 : 1.7;
+  const share = (box.width - 2 * MARGIN) / (others.length + weight);
+  const producerWidth = weight * share;
   const labels = (): readonly string[] => {
     if (!sent.some((record) => record.partition === partition?.name))
       return running === null ? [] : [`${running} in ${partition?.topic}`];
