@@ -58,6 +58,42 @@ test("shortcuts act on the clicked node, and Space still toggles playback", asyn
   await expect(page.getByRole("button", { name: "Pause" })).toBeVisible();
 });
 
+test("the event list is searched, jumps to an event, and explains it", async ({
+  cluster,
+  page,
+}) => {
+  await cluster.open("?seed=1042&paused=1");
+  const end = await cluster.seconds();
+  await page.keyboard.press("/");
+  await expect(page.getByRole("searchbox", { name: "Find an event" })).toBeFocused();
+  await page.keyboard.type("started a pre-vote");
+  await expect(cluster.events()).toHaveCount(1);
+  await page.keyboard.press("ArrowDown");
+  await page.keyboard.press("Enter");
+  await expect.poll(() => cluster.seconds()).toBeLessThan(end);
+
+  await cluster
+    .events()
+    .getByRole("button", { name: /^Why\?/ })
+    .click();
+  await expect(page).toHaveURL(/select=why:event:/);
+  await expect(page.getByRole("dialog", { name: "Events" })).toBeHidden();
+  await expect(cluster.events().first()).toContainText("started a pre-vote");
+});
+
+test("the speed menu sets the speed and the step unit", async ({ cluster, page }) => {
+  await cluster.open("?seed=1042&paused=1");
+  const speed = page.getByRole("slider", { name: "Speed" });
+  await speed.click();
+  const menu = page.getByRole("dialog", { name: "Time options" });
+  await menu.getByText("2×", { exact: true }).click();
+  await menu.getByText("tick", { exact: true }).click();
+  await expect(speed).toHaveText("2×");
+  await expect(page.getByRole("button", { name: "Next tick" })).toBeVisible();
+  await speed.press("ArrowRight");
+  await expect(menu.getByRole("radio", { name: "5×", exact: true })).toBeChecked();
+});
+
 test(
   "a run has the same trace in Chromium and in Node.js",
   { tag: "@quick" },

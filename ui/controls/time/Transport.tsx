@@ -113,7 +113,7 @@ function Speed(): ReactNode {
       >
         {factorText(speed)}
       </span>
-      <Popover label="Playback options" button={<Icon name="down" />} className="" side="end-side">
+      <Popover label="Time options" button={<Icon name="down" />} className="" side="end-side">
         {() => <PlaybackOptions />}
       </Popover>
     </div>

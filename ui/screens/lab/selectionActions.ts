@@ -101,8 +101,11 @@ function nodeActions(
   state: PageState,
 ): readonly Command[] {
   const { name } = node;
-  const own = nodeCommands(name, state);
   const [pause, cut, snapshot] = [`pause:${name}`, `cut:${name}`, `snapshot:${name}`];
+  // As a switch, it is not mistaken for the button that pauses time.
+  const own = nodeCommands(name, state).map((command) =>
+    command.id === pause ? { ...command, name: `Pause ${name}`, isOn: node.isPaused } : command,
+  );
   const isRunning = node.process === "running";
   const stop = state.realBrokers === "owned" ? `killProcess:${name}` : `kill:${name}`;
   const power = isRunning ? stop : `restart:${name}`;
