@@ -369,7 +369,12 @@ export class App implements PagePort {
   /** Resets the selection, which must not carry over from the previous run. */
   #firstSelection(world: WorldView): Partial<PageState> {
     const { shown } = this.#opening;
-    const selectedNode = shown?.node ?? world.summary.leader ?? world.nodeNames[0] ?? "n1";
+    const { selection } = this.store.pending();
+    const linked = world.nodeNames.find(
+      (name) => selection && "node" in selection && selection.node === name,
+    );
+    const selectedNode =
+      linked ?? shown?.node ?? world.summary.leader ?? world.nodeNames[0] ?? "n1";
     const selectedPartition = shown?.partition ?? null;
     return { selectedNode, selectedPartition, inspected: null, cutDraft: null };
   }

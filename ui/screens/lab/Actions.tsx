@@ -1,3 +1,4 @@
+import { isSameList } from "@chronik/core/view";
 import { group } from "d3-array";
 import { useRef } from "react";
 import type { MouseEvent, ReactNode } from "react";
@@ -5,11 +6,10 @@ import { areSameCommands } from "../../controls/command/command.ts";
 import type { Command } from "../../controls/command/command.ts";
 import { perform } from "../../controls/command/perform.ts";
 import { usePage, useView } from "../../pageContext.ts";
-import type { PageState } from "../../page.ts";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import type { IconName } from "../../shared/glyph/Icon.tsx";
 import { ProduceForm } from "./ProduceForm.tsx";
-import { LEADER, PRIMARY, selectionActions } from "./selectionActions.ts";
+import { actionInputs, LEADER, PRIMARY, selectionActions } from "./selectionActions.ts";
 
 /** The primary actions, or the selection's own actions and faults. */
 export function Actions(): ReactNode {
@@ -36,15 +36,16 @@ export function Actions(): ReactNode {
 
 /** The list keeps its identity while the buttons would look the same. */
 function useActions(): readonly Command[] {
-  const last = useRef<{ state: PageState | null; actions: readonly Command[] }>({
-    state: null,
+  const last = useRef<{ inputs: readonly unknown[]; actions: readonly Command[] }>({
+    inputs: [],
     actions: [],
   });
   return useView((state) => {
-    const { state: seen, actions } = last.current;
-    if (seen === state) return actions;
+    const { inputs: seen, actions } = last.current;
+    const inputs = actionInputs(state);
+    if (isSameList(seen, inputs)) return actions;
     const next = selectionActions(state);
-    last.current = { state, actions: areSameCommands(actions, next) ? actions : next };
+    last.current = { inputs, actions: areSameCommands(actions, next) ? actions : next };
     return last.current.actions;
   });
 }

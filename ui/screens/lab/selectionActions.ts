@@ -25,6 +25,14 @@ export function selectionActions(state: PageState): readonly Command[] {
   return all.filter((one) => one.id === "all" || possibleCommands([one], state).length > 0);
 }
 
+/** The values that the actions depend on. The overview's rarely change, which saves work in every frame. */
+export function actionInputs(state: PageState): readonly unknown[] {
+  const { selection, world, realBrokers } = state;
+  if (selection !== null) return [state];
+  const leader = world?.nodes[world.summary.leader ?? ""];
+  return [realBrokers, world?.nodeNames, world?.cuts, leader?.name, leader?.process];
+}
+
 /** The section of the main action and its companion. */
 export const PRIMARY = "primary";
 /** The section of the overview's two faults. */
