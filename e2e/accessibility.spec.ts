@@ -27,16 +27,15 @@ for (const [name, colorScheme, viewport] of [
   test(`no panel has axe violations (${name})`, async ({ cluster, page }) => {
     await open(cluster, page);
     await expectNoAxeViolations(page, "the initial page");
-    if (viewport === PHONE) {
-      for (const tab of await page.getByRole("tab").all()) {
-        await tab.click();
-        await expectNoAxeViolations(page, `tab ${await tab.innerText()}`);
-      }
-    }
+    await page.keyboard.press("1");
+    await expect(cluster.region("Actions on n1")).toBeVisible();
+    await expectNoAxeViolations(page, "a log");
     await page.keyboard.press("d");
     await expect(cluster.diskRecords().first()).toBeVisible();
     await expectNoAxeViolations(page, "a disk");
     await page.keyboard.press("d");
+    await expect(cluster.region("Ready")).toBeVisible();
+    await expectNoAxeViolations(page, "a Ready");
 
     await page.keyboard.press("c");
     const clients = cluster.region("Clients");
@@ -50,8 +49,15 @@ for (const [name, colorScheme, viewport] of [
     await page.keyboard.press("Escape");
 
     await page.keyboard.press("n");
-    await page.getByRole("button", { name: "Send", exact: true }).click();
-    await cluster.requests().filter({ hasText: "Produce" }).first().getByRole("button").click();
+    await page.getByRole("button", { name: "Send a record", exact: true }).click();
+    await expectNoAxeViolations(page, "a partition");
+    await cluster
+      .requests()
+      .filter({ hasText: "Produce" })
+      .first()
+      .getByRole("button")
+      .first()
+      .click();
     await expect(cluster.region("Request").getByRole("listbox").first()).toBeVisible();
     await expectNoAxeViolations(page, "a request");
     await expectNoSidewaysScroll(page);

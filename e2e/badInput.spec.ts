@@ -35,6 +35,20 @@ test("a corrupt link pasted into an open page shows an error", async ({ cluster,
   await expect(cluster.leaderGlyph()).toBeVisible();
 });
 
+test("a link that selects something that does not exist opens the overview and says so", async ({
+  cluster,
+  page,
+}) => {
+  for (const selection of ["partition:orders-9", "kitchen", "why:entry:999@4000000"]) {
+    await cluster.open(`?select=${selection}&seed=1042&paused=1`);
+    await expect(page.getByRole("alert")).toContainText(
+      `selects "${selection}", which does not exist`,
+    );
+    await expect(page.getByRole("group", { name: "Overview" })).toBeVisible();
+    await expect(page).toHaveURL("/?seed=1042&paused=1");
+  }
+});
+
 test("a produce request to a node that is down shows an error", async ({ cluster }) => {
   await cluster.open();
   await cluster.runFast();

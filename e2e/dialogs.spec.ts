@@ -20,17 +20,13 @@ test("metrics show the baseline, the current value and the change", async ({ clu
   await expect(sheet).toBeHidden();
 });
 
-test("the legend explains the symbols and terms", async ({ cluster, page }) => {
+test("the glossary explains the terms", async ({ cluster, page }) => {
   await cluster.open("?seed=1042&paused=1");
-  await page.getByRole("button", { name: "Legend" }).click();
-  const sheet = page.getByRole("dialog", { name: "Legend" });
+  await page.getByRole("button", { name: "Menu" }).click();
+  await page.getByRole("button", { name: "Glossary" }).click();
+  const sheet = page.getByRole("dialog", { name: "Glossary" });
   await expect(sheet).toBeFocused();
-  for (const part of ["Nodes", "Messages", "Entries", "Replicas", "Glossary"]) {
-    await expect(sheet.getByRole("region", { name: part }).getByRole("definition")).not.toHaveCount(
-      0,
-    );
-  }
-  await expect(sheet.getByRole("region", { name: "Glossary" })).toContainText("High watermark");
+  await expect(sheet).toContainText("High watermark");
   await page.keyboard.press("Tab");
-  await expect(sheet.getByRole("button", { name: "Close legend" })).toBeFocused();
+  await expect(sheet.getByRole("button", { name: "Close glossary" })).toBeFocused();
 });

@@ -99,13 +99,12 @@ test("openFile() opens a run at its saved time", async ({ cluster }) => {
   await expect(cluster.node("n2")).toHaveAccessibleName(/without power/);
 });
 
-test("methods work from any panel, tab and scene, and restore it", async ({ cluster, page }) => {
+test("methods work from any selection, and restore it", async ({ cluster, page }) => {
   await page.setViewportSize({ width: 1000, height: 720 });
   await cluster.open();
   await cluster.runFast();
   await cluster.showPanel("Clients");
   await cluster.showPanel("Disk");
-  await cluster.runCommand("Show the Log scene");
 
   await cluster.createTopic("payments");
   expect(await cluster.adminCommand("partition-info payments-0")).toContain("payments");
@@ -115,8 +114,7 @@ test("methods work from any panel, tab and scene, and restore it", async ({ clus
   expect(await cluster.nodeSentence(leader)).toMatch(/paused/);
 
   await expect(cluster.disk()).toBeVisible();
-  await expect(page.getByRole("radio", { name: "Log", exact: true })).toBeChecked();
-  await page.getByRole("tab", { name: "Partitions" }).click();
+  await page.goBack();
   await expect(cluster.region("Clients")).toBeVisible();
 });
 

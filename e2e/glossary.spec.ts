@@ -3,7 +3,7 @@ import { expect, test } from "./cluster.ts";
 test("a glossary term shows its definition on click and on Enter", async ({ cluster, page }) => {
   await cluster.open("?seed=1042&paused=1");
   const definition = page.getByRole("status", { name: "Definition" });
-  const term = cluster.region("Cluster").getByRole("button", { name: "term 1", exact: true });
+  const term = page.getByRole("heading").getByRole("button", { name: "term 1", exact: true });
   await term.click();
   await expect(definition).toHaveText(
     "term A numbered period that begins with an election and has at most one leader; each node shows the highest term that it has seen.",
@@ -12,25 +12,27 @@ test("a glossary term shows its definition on click and on Enter", async ({ clus
   await expect(definition).toBeEmpty();
 
   // The focus stays on the term.
-  const timers = cluster.region("Cluster").getByRole("button", { name: "election timers" });
-  await timers.focus();
+  const leader = page.getByRole("heading").getByRole("button", { name: "Raft leader" });
+  await leader.focus();
   await page.keyboard.press("Enter");
-  await expect(definition).toContainText("the node starts an election");
+  await expect(definition).toContainText("metadata");
   await page.keyboard.press("Escape");
   await expect(definition).toBeEmpty();
-  await expect(timers).toBeFocused();
+  await expect(leader).toBeFocused();
 
-  await cluster.region("Partitions").getByRole("button", { name: "ISR", exact: true }).click();
-  await expect(definition).toContainText("In-sync replicas");
+  await cluster.showPanel("Admin");
+  await cluster.region("Admin").getByRole("button", { name: "min ISR", exact: true }).click();
+  await expect(definition).toContainText("acks=all");
   await page.keyboard.press("Escape");
+  await expect(cluster.region("Admin")).toBeVisible();
 });
 
 test.describe("on a touchscreen", () => {
   test.use({ hasTouch: true, viewport: { width: 390, height: 844 } });
 
-  test("the first tap on a glossary term shows its definition", async ({ cluster, page }) => {
+  test("the first tap on a glossary term shows its definition", async ({ page }) => {
     await page.goto("/?seed=1042&paused=1");
-    await cluster.region("Cluster").getByRole("button", { name: "term 1", exact: true }).tap();
+    await page.getByRole("heading").getByRole("button", { name: "term 1", exact: true }).tap();
     await expect(page.getByRole("status", { name: "Definition" })).toContainText(
       "begins with an election",
     );

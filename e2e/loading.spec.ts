@@ -1,4 +1,4 @@
-import type { Locator, Page } from "@playwright/test";
+import type { Page } from "@playwright/test";
 import { Cluster, expect, test } from "./cluster.ts";
 
 /** Bypasses the fixture's console check, because the browser logs every failed download. */
@@ -8,8 +8,10 @@ async function open(page: Page): Promise<Cluster> {
   return cluster;
 }
 
-const storyButton = (page: Page): Locator =>
-  page.getByRole("button", { name: "Back to the Story" });
+async function backToStory(page: Page): Promise<void> {
+  await page.getByRole("button", { name: "Menu" }).click();
+  await page.getByRole("button", { name: "Back to the Story" }).click();
+}
 
 test("panels and dialogs work offline, and a screen that fails to download shows an error and loads once back online", async ({
   page,
@@ -22,7 +24,7 @@ test("panels and dialogs work offline, and a screen that fails to download shows
   await expect(page.getByRole("dialog", { name: "Share" })).toBeVisible();
   await page.keyboard.press("Escape");
 
-  await storyButton(page).click();
+  await backToStory(page);
   const notice = page.getByRole("alert").filter({ hasText: "the server is not responding" });
   await expect(notice).toHaveCount(1);
   await notice.getByRole("button", { name: "Try again" }).click();
@@ -70,7 +72,7 @@ test("after a new release, an open page offers to reload and keeps its run", asy
   const { name } = await cluster.leader();
   await cluster.kill(name);
   await expect.poll(() => page.url()).toContain("#run=");
-  await storyButton(page).click();
+  await backToStory(page);
   const notice = page.getByRole("alert");
   await expect(notice).toContainText(
     "A new release is available. Reload to continue. Your run is saved.",

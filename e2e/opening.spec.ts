@@ -67,7 +67,7 @@ test("the page runs in a sandbox if its server allows any origin", async ({ page
   await expect(frame.getByRole("button", { name: /^n\d+, leader of term \d+/ })).toBeVisible();
   await expect(frame.getByRole("button", { name: /^orders-0, / })).toBeVisible();
   await frame.getByRole("button", { name: "Pause", exact: true }).click();
-  await frame.getByRole("button", { name: /^Power off n\d$/ }).click();
+  await frame.getByRole("button", { name: "Kill the leader" }).click();
   await expect(frame.getByRole("button", { name: /^n\d, .*without power/ })).toBeVisible();
 });
 

@@ -3,6 +3,14 @@ import { openMenu, settled } from "./input.ts";
 
 test.use({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
 
+const SELECTIONS = [
+  "Show the overview",
+  "Show the Log scene",
+  "Show the Ready scene",
+  "Show the Partition scene",
+  "Show requests",
+];
+
 test("a long press opens a node's menu, with items large enough to tap", async ({
   cluster,
   page,
@@ -22,10 +30,10 @@ test("a long press opens a node's menu, with items large enough to tap", async (
 test("every control on a phone is at least 44 × 44 pixels", async ({ cluster, page }) => {
   await openPhone(cluster);
   const small: string[] = [];
-  for (const tab of await page.getByRole("tab").all()) {
-    await tab.tap();
+  for (const command of SELECTIONS) {
+    await cluster.runCommand(command);
     const controls = page.locator("button:visible, select:visible, input:visible");
-    small.push(...(await controls.evaluateAll(tooSmall, await tab.innerText())));
+    small.push(...(await controls.evaluateAll(tooSmall, command)));
   }
   expect(small).toEqual([]);
 });
@@ -41,14 +49,17 @@ test("help lists the touch gestures", async ({ cluster, page }) => {
   await expect(help).not.toContainText("Space");
 });
 
-test("switching tabs keeps the diagram in place, with no horizontal scrolling", async ({
+test("switching between selections keeps the diagram in place, with no horizontal scrolling", async ({
   cluster,
   page,
 }) => {
   await openPhone(cluster);
+  await cluster.pauseTime();
+  await cluster.node("n1").tap();
+  await expect(cluster.region("Actions on n1")).toBeVisible();
   const before = await cluster.region("Cluster").boundingBox();
-  for (const tab of await page.getByRole("tab").all()) {
-    await tab.tap();
+  for (const command of SELECTIONS.slice(1)) {
+    await cluster.runCommand(command);
     expect(await cluster.region("Cluster").boundingBox()).toEqual(before);
     const overflow = await page.evaluate(
       () => document.documentElement.scrollWidth - window.innerWidth,

@@ -6,10 +6,10 @@ test("a click outside closes a popover, the palette, a menu or a definition", as
   page,
 }) => {
   await cluster.open("?seed=1042&paused=1");
-  const outside = cluster.region("What happened").getByRole("heading");
-  const term = cluster.region("Cluster").getByRole("button", { name: "term 1", exact: true });
+  const outside = page.getByRole("banner");
+  const term = page.getByRole("heading").getByRole("button", { name: "term 1", exact: true });
   const popovers = [
-    [() => page.getByRole("button", { name: /^Seed/ }).click(), page.getByRole("dialog")],
+    [() => page.getByRole("button", { name: /^Scenario: / }).click(), page.getByRole("dialog")],
     [() => page.keyboard.press("Control+k"), page.getByRole("dialog")],
     [() => cluster.node("n1").click({ button: "right" }), page.getByRole("menu")],
     [() => term.click(), page.getByRole("status", { name: "Definition" }).getByRole("paragraph")],
@@ -44,8 +44,10 @@ test("Escape closes a top bar popover and returns focus to its button", async ({
   page,
 }) => {
   await cluster.open("?seed=1042&paused=1");
-  const seed = page.getByRole("button", { name: /^Seed/ });
+  const seed = page.getByRole("button", { name: /^Scenario: / });
   await seed.click();
+  await expect(page.getByRole("textbox", { name: "New seed" })).toBeVisible();
+  await page.keyboard.press("Tab");
   await expect(page.getByRole("textbox", { name: "New seed" })).toBeFocused();
   await page.keyboard.press("Escape");
   await expect(page.getByRole("dialog")).toBeHidden();

@@ -20,15 +20,14 @@ export function Headline(): ReactNode {
     );
   }
   const { what, why, subject } = sentence;
-  const fact = plainText(what);
   const isTraced = subject !== undefined && !isReal;
   return (
-    <div className={isTraced && fact.length <= SHORT_MAX ? "headline" : "headline long"}>
+    <div className={isTraced && plainText(what).length <= SHORT_MAX ? "headline" : "headline long"}>
       <h1>
         <ExplainedText text={what} />
       </h1>{" "}
       {isTraced ? (
-        <WhyButton subject={subject} fact={fact} />
+        <WhyButton subject={subject} fact="Explain the headline" />
       ) : (
         <p>
           <ExplainedText text={why} />
