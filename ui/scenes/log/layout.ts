@@ -150,8 +150,8 @@ function columnLayout(
   const noteRoom = isStacked
     ? 0
     : Math.max(0, Math.min(wanted + lead, room - fullCount * 2.5 * em));
-  const cellWidth = Math.min(13 * em, (room - noteRoom) / Math.max(1, fullCount));
-  const spare = (room - noteRoom - cellWidth * fullCount) / Math.max(1, contexts.length);
+  const cellWidth = Math.max(em, Math.min(13 * em, (room - noteRoom) / Math.max(1, fullCount)));
+  const spare = Math.max(0, room - noteRoom - cellWidth * fullCount) / Math.max(1, contexts.length);
   let x = left;
   const placed = columns.map((column) => {
     const own = column.isContext ? Math.min(6.5 * em, contextMin(column) + spare) : cellWidth;

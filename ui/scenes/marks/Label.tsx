@@ -165,5 +165,9 @@ function Attempts({ texts, after = 0 }: FittingProps): ReactNode {
     const isTooHigh = label.style.maxHeight !== "" && label.scrollHeight > label.clientHeight + 1;
     if (isTooHigh || line.scrollWidth > line.clientWidth) setStep(step + 1);
   }, [step, isLast]);
-  return <span ref={span}>{texts[Math.max(0, step - after)]}</span>;
+  return (
+    <span ref={span} className={isLast ? undefined : "mark-fitted"}>
+      {texts[Math.max(0, step - after)]}
+    </span>
+  );
 }
