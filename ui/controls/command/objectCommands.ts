@@ -1,6 +1,6 @@
 import { flightLabel } from "@chronik/core/view";
 import type { PageState } from "../../page.ts";
-import { transactionalIds } from "../../screens/lab/selection.ts";
+import { groupNames, transactionalIds } from "../../screens/lab/selection.ts";
 import { clientCommands, joinCommands, requestCommands } from "./clientCommands.ts";
 import { clusterCommands, powerCommands } from "./clusterCommands.ts";
 import type { Command } from "./command.ts";
@@ -76,11 +76,14 @@ function ownCommands(ref: string, state: PageState): ObjectCommands | null {
     case "replica":
       return { title: `${name} on ${more}`, commands: partitionCommands(name, state) };
     case "group": {
-      const group = state.world?.groups.find((one) => `group:${one.name}` === ref);
-      if (group === undefined) return null;
-      const member = state.world?.clients.find((client) => client.group === group.name);
-      const joins = member === undefined ? [] : joinCommands(member);
-      return { title: `group ${group.name}`, commands: [...joins, ...groupCommands(group, state)] };
+      const id = ref.slice("group:".length);
+      const group = state.world?.groups.find((one) => one.name === id);
+      const member = state.world?.clients.find((client) => client.group === id);
+      const commands = [
+        ...(member ? joinCommands(member) : []),
+        ...(group ? groupCommands(group, state) : []),
+      ];
+      return { title: `group ${id}`, commands };
     }
     case "client":
       return { title: name, commands: clientCommands(name, state) };
@@ -174,9 +177,7 @@ export function allCommands(state: PageState): readonly Command[] {
       showCommand({ kind: "partition", partition }, partition),
       whyCommand(`partition:${partition}`, partition),
     ]),
-    ...(world?.groups ?? []).map(({ name: group }) =>
-      showCommand({ kind: "group", group }, `group ${group}`),
-    ),
+    ...groupNames(state).map((group) => showCommand({ kind: "group", group }, `group ${group}`)),
     ...transactionalIds(state).map((transactionalId) =>
       showCommand({ kind: "transaction", transactionalId }, `transaction ${transactionalId}`),
     ),

@@ -1,5 +1,5 @@
 import type { PageState, Selection } from "../../page.ts";
-import { transactionalIds } from "../../screens/lab/selection.ts";
+import { groupNames, transactionalIds } from "../../screens/lab/selection.ts";
 import { EVENT_SEARCH, PRODUCE_KEY } from "../focusTargets.ts";
 import { does, firstReason } from "./command.ts";
 import type { Command, Effect, Submenu } from "./command.ts";
@@ -75,8 +75,8 @@ const PANEL_COMMANDS: readonly Command[] = [
 
 /** The commands that show a panel, or a scene of the selected node or partition. */
 export function panelCommands(state: PageState): readonly Command[] {
-  const { selection, selectedNode: node, selectedPartition: partition, world, sentence } = state;
-  const [group, transactionalId] = [world?.groups[0]?.name, transactionalIds(state).at(-1)];
+  const { selection, selectedNode: node, selectedPartition: partition, sentence } = state;
+  const [group, transactionalId] = [groupNames(state)[0], transactionalIds(state).at(-1)];
   const noTopic = firstReason([partition === null, "There is no topic yet."]);
   const ofPartition = { kind: "partition", partition: partition ?? "" } as const;
   const scene = (

@@ -105,7 +105,11 @@ function Selected({ selection }: { readonly selection: Selection }): ReactNode {
 
 const NO_EARLIER = [] as const;
 
-function SelectedScene({ selection }: { readonly selection: Selection }): ReactNode {
+function SelectedScene({
+  selection,
+}: {
+  readonly selection: Extract<Selection, SceneSpec>;
+}): ReactNode {
   // Rewinding can go back to before the object existed.
   const missing = useView((state) => state.world && missingReason(selection, state));
   const { kind } = selection;
@@ -116,12 +120,7 @@ function SelectedScene({ selection }: { readonly selection: Selection }): ReactN
         aria-label={kind === "ready" ? "Ready" : kind === "disk" ? "Disk" : "Scene"}
       >
         {missing === null ? (
-          <Scene
-            spec={selection as SceneSpec}
-            isAnswerHidden={false}
-            before={null}
-            earlier={NO_EARLIER}
-          />
+          <Scene spec={selection} isAnswerHidden={false} before={null} earlier={NO_EARLIER} />
         ) : (
           <p className="quiet">{missing}</p>
         )}

@@ -34,10 +34,8 @@ export function missingReason(selection: Selection, state: PageState): string | 
       return unless(world?.nodeNames.includes(selection.node), "such node");
     case "partition":
       return unless(world?.partitionNames.includes(selection.partition), "such partition");
-    case "group": {
-      const groups = world?.groups.map(({ name }) => name);
-      return unless(groups?.includes(selection.group), "such group");
-    }
+    case "group":
+      return unless(groupNames(state).includes(selection.group), "such group");
     case "transaction":
       return unless(
         transactionalIds(state).includes(selection.transactionalId),
@@ -52,6 +50,14 @@ export function missingReason(selection: Selection, state: PageState): string | 
     default:
       return null;
   }
+}
+
+/** A group still has its consumers while its coordinator is down. */
+export function groupNames({ world }: PageState): readonly string[] {
+  const { groups = [], clients = [] } = world ?? {};
+  return [
+    ...new Set([...groups.map(({ name }) => name), ...clients.flatMap(({ group }) => group ?? [])]),
+  ];
 }
 
 /** The ids of the running transactional producers, and those that a coordinator knows. */
