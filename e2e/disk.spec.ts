@@ -5,11 +5,9 @@ test("a torn write is truncated on restart, and the node catches up", async ({ c
   const leader = await cluster.partitionLeader("orders-0");
   const follower = await otherThan(cluster, leader);
   await cluster.showDisk(follower);
-  await cluster
-    .disk()
-    .getByRole("button", { name: /^Tear next write: / })
-    .click();
+  await page.getByRole("button", { name: "Tear the next write" }).click();
   await cluster.produce({ to: leader, partition: "orders-0", key: "k1", value: "torn" });
+  await cluster.showDisk(follower);
 
   await expect(cluster.node(follower)).toHaveAccessibleName(/ without power /);
   await expect(cluster.diskRecords().last()).toHaveAccessibleName(/^torn record \d+/);
@@ -110,7 +108,7 @@ test("a node with an outdated disk stays out of service until a majority can rep
   const follower = await otherThan(cluster, leader);
   const third = await otherThan(cluster, follower);
   await cluster.showDisk(follower);
-  const menu = cluster.disk().getByRole("button", { name: /^Wipe or restore / });
+  const menu = cluster.disk().getByRole("button", { name: `${follower}’s disk` });
   const restore = page.getByRole("menuitem", { name: /^Restore an old disk/ });
   await menu.click();
   await expect(restore).toBeDisabled();
@@ -120,6 +118,7 @@ test("a node with an outdated disk stays out of service until a majority can rep
   await expect(cluster.requests().first()).toContainText("offset 0");
 
   await cluster.kill(third);
+  await cluster.showDisk(follower);
   await menu.click();
   await restore.click();
   await expect(cluster.node(follower)).toHaveAccessibleName(/ without power .*, disk restored/);
@@ -133,7 +132,7 @@ test("a node with an outdated disk stays out of service until a majority can rep
   await expect(cluster.requests().first()).toContainText("k1=kept");
 });
 
-test("the Disk panel shows a loading state, and its controls do not move", async ({
+test("the Disk scene shows a loading state, and its controls do not move", async ({
   cluster,
   page,
 }) => {
@@ -159,10 +158,10 @@ test("the Disk panel shows a loading state, and its controls do not move", async
   await expect(cluster.diskRecords().first()).toBeVisible();
   await expect(cluster.disk()).not.toContainText("Reading");
 
-  const tear = cluster.disk().getByRole("button", { name: /^Tear next write: / });
+  const tear = page.getByRole("button", { name: "Tear the next write" });
   const before = await tear.boundingBox();
   await tear.click();
-  await expect(tear).toHaveAttribute("aria-pressed", "true");
+  await expect(tear).toBeDisabled();
   expect(await tear.boundingBox()).toEqual(before);
 });
 
@@ -191,12 +190,12 @@ test("the log shows which entries a snapshot covers, and the metrics count the s
 }) => {
   await cluster.open("?seed=1042&paused=1");
   await cluster.showDisk("n3");
-  await cluster.disk().getByRole("button", { name: "Take a snapshot" }).click();
+  await page.getByRole("button", { name: "Take a snapshot" }).click();
   await cluster.runFor(1);
   const snapshot = cluster.region("Log").getByRole("img", { name: /^n3’s snapshot: / });
-  await snapshot.click();
-  await expect(cluster.region("Log").getByRole("status")).toContainText(
-    /^snapshot on n3: up to entry \d+ of term 1, members n1, n2, n3; 1 taken/,
+  await cluster.showPanel("Partitions");
+  await expect(snapshot).toHaveAccessibleName(
+    /: up to entry \d+ of term 1, members n1, n2, n3; 1 taken/,
   );
   await page.keyboard.press("m");
   const figures = page.getByRole("dialog", { name: "Metrics" });

@@ -7,6 +7,7 @@ test("holding a Ready before its fsync blocks the messages that depend on it", a
   await cluster.open("?seed=1042&paused=1");
   const [follower = ""] = await cluster.followers();
   await cluster.node(follower).click();
+  await cluster.showPanel("Ready");
   const hold = cluster
     .region("Ready")
     .getByRole("button", { name: `Hold ${follower} before Persist` });
@@ -16,8 +17,9 @@ test("holding a Ready before its fsync blocks the messages that depend on it", a
   await cluster.produce({ partition: "orders-0", key: "k", value: "v" });
   await cluster.runFor(0.5);
   await expect(cluster.entries(follower).nth(before - 1)).not.toHaveAccessibleName(/in memory/);
+  await cluster.showPanel("Ready");
   await expect(cluster.region("Ready")).toContainText(`: ${follower} is held before Persist`);
-  await expect(cluster.region("Ready")).not.toContainText("later steps need not wait");
+  await expect(cluster.region("Ready")).not.toContainText("fsync in progress");
   await expectReplayed(cluster);
 
   cluster.way = "keyboard";
