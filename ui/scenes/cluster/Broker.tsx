@@ -65,7 +65,8 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
     isReplica && isUp(node)
       ? { texts: leads ? ["Partition leader", "Leader"] : ["Follower"], tone: "ink" }
       : roleLine(node, ["Raft leader", "Leader"]);
-  const hasTerm = !isReplica && node.membership !== "standalone" && !(isCrowded && !isUp(node));
+  const hasTerm =
+    !isReplica && node.membership !== "standalone" && (!isCrowded || node.role === "leader");
   const led: Wording | null =
     leads && isUp(node)
       ? { texts: [`${isReplica ? "of" : "leads"} ${partition}`, partition ?? ""], tone: "quiet" }
@@ -74,7 +75,8 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
   const isTroubled = state !== null && state.tone !== "quiet";
   const isPlain = isUp(node) && isVoter(node) && node.role === "follower" && !isTroubled && !leads;
   const term = hasTerm ? termLine(node, []) : null;
-  const room = layout.lineCount - (restart !== null && layout.lineCount === 3 ? 1 : 0);
+  const room =
+    layout.lineCount - (restart !== null && !isButtonApart && layout.lineCount !== 2 ? 1 : 0);
   // A fault matters more than the term, which the node's color also shows.
   const rest = isTroubled && room < 3 ? [state, term] : [term, isTroubled ? state : (led ?? state)];
   const lines =
@@ -111,7 +113,13 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
         </g>
       ) : null}
       {isButtonApart && restart !== null ? (
-        <Label x={outward * outline * 1.5} y={-outline - 4} anchor="middle" edge="bottom">
+        <Label
+          x={outward * outline * 1.5}
+          y={-outline - 4}
+          anchor="middle"
+          edge="bottom"
+          within={[4 - seat.x, layout.ring.width - seat.x - 4]}
+        >
           {restart}
         </Label>
       ) : null}

@@ -20,9 +20,11 @@ export function clientEnds(layout: LabLayout, clients: readonly string[]): Recor
   const left = Math.max(half + 4, seats[0]!.x - outline - 38 - half);
   const last = Math.max(0, Math.floor((ring.width - left - half) / pitch));
   const y = Math.max(CLIENT_ROW / 2, seats[0]!.y - 2 * outline - CLIENT_ROW / 2);
+  // With more nodes, the last one's label needs the room.
+  const lift = seats.length > 3 ? outline / 2 : 0;
   const endOf = (at: number): End =>
     at === 0
-      ? { x: left, y: seats[0]!.y, gap: half }
+      ? { x: left, y: seats[0]!.y - lift, gap: half }
       : { x: left + Math.min(at - 1, last) * pitch, y, gap: 1.4 * box.text };
   return Object.fromEntries(clients.map((name, at) => [name, endOf(at)]));
 }

@@ -10,7 +10,7 @@ interface MovingProps extends SVGProps<SVGGElement> {
   readonly flight: FlightView;
   readonly route: Route;
   /** Keeps the message in the middle of its route. */
-  readonly isStill: boolean;
+  readonly isStill?: boolean;
 }
 
 /** A message in flight. React mounts and unmounts it, and simulated time moves it. */

@@ -7,6 +7,7 @@ import { useAct, usePage, useView } from "../../pageContext.ts";
 import { Arrow } from "../marks/Arrow.tsx";
 import { Fitting, Label } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
+import { isCrowded } from "./clusterLayout.ts";
 import type { RingLayout } from "./clusterLayout.ts";
 import { isUp } from "./group.ts";
 import { direction, laneOf, pathOf, pointAt, wallsOf } from "./lanes.ts";
@@ -170,8 +171,9 @@ export function HealableCuts({
     const wall = own[0]![0]!.y > own[0]!.at(-1)!.y + 1 ? own[0]!.toReversed() : own[0]!;
     const [scissors, end] = [wall[1]!, wall.at(-1)!];
     const isDownward = direction(wall.at(-2)!, end).y > -0.3;
-    // Labels beside many nodes leave no room around the ring.
-    const isInside = names.length > 3 && layout.seats[1]!.side === "right";
+    // The labels of many nodes leave no room around the ring.
+    const isInside =
+      isCrowded(names.length) || (names.length > 3 && layout.seats[1]!.side === "right");
     const apex = wall[(wall.length - 1) / 2]!;
     const inward = direction(pointAt([wall[0]!, end], 0.5), apex);
     const button = isInside

@@ -75,15 +75,7 @@ function RingDrawing({ width, height, replicasOf }: Size & RingProps): ReactNode
         ))}
         {canCut ? <CutGesture seats={layout.seats} names={names} /> : null}
       </Drawing>
-      <svg
-        className="ring-traffic"
-        width={width}
-        height={height}
-        role="group"
-        aria-label="Messages"
-      >
-        <Traffic layout={layout} names={names} clients={ends} isForClients={isReplica} />
-      </svg>
+      <Traffic layout={layout} names={names} clients={ends} isForClients={isReplica} />
     </SceneBoxContext>
   );
 }

@@ -1,11 +1,10 @@
 import { flightLabel } from "@chronik/core/view";
 import type { FlightView } from "@chronik/core/view";
-import { memo, useMemo, useRef } from "react";
+import { memo, useMemo } from "react";
 import type { ReactNode } from "react";
-import { flightProgress } from "../../shared/geometry/flightProgress.ts";
 import { messageHue } from "../../shared/glyph/hues.ts";
 import { useList } from "../../shared/hooks/useList.ts";
-import { useMotion, useReducedMotion } from "../../shared/hooks/useMotion.ts";
+import { useReducedMotion } from "../../shared/hooks/useMotion.ts";
 import { isScrubbing } from "../../shared/isScrubbing.ts";
 import { usePage, useView } from "../../pageContext.ts";
 import { Label, ShapeText } from "../marks/Label.tsx";
@@ -13,18 +12,24 @@ import { Message } from "../marks/Message.tsx";
 import { trips } from "../partition/trips.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import type { LabLayout } from "./clusterLayout.ts";
+import { Dots } from "./Dots.tsx";
 import { degreesOf, laneOf, routeOf } from "./lanes.ts";
 import type { End, Lane, Route } from "./lanes.ts";
 import { CarriedRecord, Moving, namedFlights, Tip } from "./Moving.tsx";
 import { useWalls } from "./Network.tsx";
 
-/** With more messages in flight, only the notable ones get an element, and the others become dots in a shared path. */
-const ELEMENTS_MAX = { paused: 150, playing: 40, scrubbing: 8 };
+/** At this speed or below, a pointer can catch a message, so every message is an element. */
+const CATCHABLE_SPEED = 0.05;
+const ELEMENTS_MAX = 150;
+/** The limit while messages move, above which only votes and snapshots keep their names. */
+const MOVING_MAX = 40;
 const DOTS_MAX = 200;
 /** With more messages drawn, nobody could read a caption. */
 const CAPTIONED_MAX = 12;
 /** How long a lost message's cross stays visible, in wall-clock time. */
 const CROSS_WALL_US = 600_000;
+/** In multiples of the text size. */
+const CAPTION_WIDTH = 9;
 const LANES_APART = 10;
 
 interface TrafficProps {
@@ -40,9 +45,8 @@ interface TrafficProps {
 export const Traffic = memo(function Traffic(props: TrafficProps): ReactNode {
   const { layout, names, clients, isForClients } = props;
   const { store } = usePage();
-  const pace = useView((state) =>
-    isScrubbing(state) ? "scrubbing" : state.playback.mode === "paused" ? "paused" : "playing",
-  );
+  const isPaused = useView((state) => state.playback.mode === "paused" && !isScrubbing(state));
+  const isSlow = useView((state) => state.playback.speed <= CATCHABLE_SPEED && !isScrubbing(state));
   const showsRoutine = useView((state) => state.showsRoutine);
   const brush = useView((state) => (state.brush?.startsWith("message:") ? state.brush : null));
   const flights = useList(({ world, playback }) =>
@@ -66,13 +70,6 @@ export const Traffic = memo(function Traffic(props: TrafficProps): ReactNode {
   const drawn = flights.filter(isDrawn);
   if (isReduced) return <ArrivalCounts flights={drawn} layout={layout} names={names} />;
 
-  const isBusy = flights.length > ELEMENTS_MAX[pace];
-  const single = new Set(isBusy ? drawn.filter(isNotable).slice(0, ELEMENTS_MAX[pace]) : flights);
-  if (pace === "paused")
-    for (const flight of [...drawn, ...flights])
-      if (single.size < ELEMENTS_MAX.paused) single.add(flight);
-  const dots = drawn.filter((flight) => !single.has(flight)).slice(-DOTS_MAX);
-
   const { world } = store.getState();
   const isCalm = world !== null && !layout.isCrowded && drawn.length <= CAPTIONED_MAX;
   const named = namedFlights(
@@ -80,29 +77,63 @@ export const Traffic = memo(function Traffic(props: TrafficProps): ReactNode {
   );
   const carried =
     isCalm && drawn.some(({ batch }) => batch) ? trips(world, world.partitionNames) : [];
-  const element = (flight: FlightView): ReactNode => {
-    const isLit = brush === `message:${flight.id}`;
-    const trip = carried.find(({ id, look }) => id === flight.id && look === "record");
-    return (
-      <Flight
-        key={flight.id}
-        flight={flight}
-        way={wayOf(flight)}
-        isDrawn={isDrawn(flight)}
-        isLit={isLit}
-        isPaused={pace === "paused"}
-        caption={isLit ? flight.title : named.has(flight.id) ? captionOf(flight) : ""}
-        record={flight.batch === undefined ? "" : (trip?.text ?? "")}
-      />
-    );
-  };
+  const recordIn = ({ id, batch }: FlightView): string =>
+    (batch && carried.find((trip) => trip.id === id && trip.look === "record")?.text) ?? "";
+
+  // The drawn messages come last, so that they are on top.
+  const isFew = flights.length <= MOVING_MAX;
+  const elements = isPaused
+    ? [
+        ...flights.filter((one) => !isDrawn(one)),
+        ...drawn.filter((one) => !isTampered(one)),
+        ...drawn.filter(isTampered),
+      ].slice(-ELEMENTS_MAX)
+    : drawn
+        .filter((one) => (isSlow && isFew) || isTampered(one) || named.has(one.id) || recordIn(one))
+        .slice(-MOVING_MAX);
+  const placed = new Set(elements);
+  const isLeft = (flight: FlightView): boolean => !placed.has(flight);
   return (
     <>
-      {dots.length === 0 ? null : <Dots flights={dots} wayOf={wayOf} />}
-      {[...single].toSorted((a, b) => Number(isDrawn(a)) - Number(isDrawn(b))).map(element)}
+      <Dots
+        ends={[...layout.seats, ...Object.values(clients)]}
+        flights={drawn.filter(isLeft).slice(-DOTS_MAX)}
+        routeOf={(one) => wayOf(one).route}
+      />
+      <svg className="ring-traffic" role="group" aria-label="Messages">
+        {elements.map((flight) => {
+          const isLit = brush === `message:${flight.id}`;
+          return (
+            <Flight
+              key={flight.id}
+              flight={flight}
+              way={wayOf(flight)}
+              isDrawn={isDrawn(flight)}
+              isLit={isLit}
+              isPaused={isPaused}
+              caption={isLit ? flight.title : named.has(flight.id) ? captionOf(flight) : ""}
+              record={recordIn(flight)}
+            />
+          );
+        })}
+      </svg>
+      <div className="hidden-text ring-names">
+        {flights
+          .filter((one) => isLeft(one) && (isPaused || isFew || isRare(one)))
+          .slice(isPaused ? 0 : -MOVING_MAX)
+          .map((flight) => (
+            <div key={flight.id} role="img" aria-label={flightSentence(flight)} />
+          ))}
+      </div>
     </>
   );
 });
+
+function flightSentence(flight: FlightView): string {
+  const { heldAtUs, lostAtUs, isDuplicate } = flight;
+  const state = lostAtUs !== null ? ", lost" : heldAtUs !== null ? ", held" : "";
+  return `${isDuplicate ? "repeated " : ""}${flightLabel(flight)}${state}`;
+}
 
 /** Empty fetches and the brokers' heartbeats to the controller never stop. */
 const isRoutine = ({ kind, term, batch, refused }: FlightView): boolean =>
@@ -111,8 +142,7 @@ const isRoutine = ({ kind, term, batch, refused }: FlightView): boolean =>
 const isTampered = ({ heldAtUs, isWaiting, isDuplicate }: FlightView): boolean =>
   (heldAtUs !== null && !isWaiting) || isDuplicate;
 
-const isNotable = (flight: FlightView): boolean =>
-  isTampered(flight) || ["vote", "snapshot"].includes(messageHue(flight.kind));
+const isRare = ({ kind }: FlightView): boolean => ["vote", "snapshot"].includes(messageHue(kind));
 
 /** "" for a message that is too common to name. */
 function captionOf({ kind, answer, lastIndex, batch, caption, title }: FlightView): string {
@@ -170,29 +200,29 @@ const Flight = memo(function Flight(props: FlightProps): ReactNode {
   const { width, small, text } = useSceneBox();
   const { id, kind, answer, refused, isDuplicate, term } = flight;
   const [isLost, isHeld] = [flight.lostAtUs !== null, flight.heldAtUs !== null];
-  const state = isLost ? ", lost" : isHeld ? ", held" : "";
   const isTarget = (isPaused || isHeld) && !isLost;
-  const hasRecord = record !== "" && state === "" && !isDuplicate;
+  const hasRecord = record !== "" && !isLost && !isHeld && !isDuplicate;
   const caption = isLost ? "" : props.caption || (isTampered(flight) && isHeld ? "held" : "");
   const hue = messageHue(kind);
   const half = hasRecord ? 0.9 * text : 6;
   const degrees = degreesOf(way.lane);
-  // A caption goes on the outside of the ring.
+  // A caption goes on the outside of the ring if it has room there.
   const isLevel = Math.abs(Math.sin((degrees * Math.PI) / 180)) < 0.4;
-  const sign = isLevel ? 0 : way.route(0.5).x < width / 2 ? -1 : 1;
+  const outward = way.route(0.5).x < width / 2 ? -1 : 1;
+  const hasRoom = way.lane.every(({ x }) => (outward < 0 ? x : width - x) > CAPTION_WIDTH * small);
+  const sign = isLevel ? 0 : hasRoom ? outward : -outward;
   const inspect = (): void => dispatch({ kind: "inspect", what: { kind: "flight", id } });
   return (
     <Moving
       flight={flight}
       route={way.route}
-      isStill={!isDrawn && !isPaused}
-      className={isLost || !(isDrawn || isTarget) ? "ring-flight" : "ring-flight is-target"}
+      className={isLost ? "ring-flight" : "ring-flight is-target"}
       role="img"
-      aria-label={`${isDuplicate ? "repeated " : ""}${flightLabel(flight)}${state}`}
+      aria-label={flightSentence(flight)}
       tabIndex={isTarget ? (isDrawn ? 0 : -1) : undefined}
       onClick={term === 0 && isDrawn ? inspect : undefined}
     >
-      {isTarget || !isDrawn ? <circle className="ring-hit" r={isDrawn ? half + 6 : 5} /> : null}
+      <circle className="ring-hit" r={isDrawn ? half + 6 : 5} />
       {!isDrawn && !isLit ? null : hasRecord ? (
         <CarriedRecord text={record} side={2 * half} />
       ) : (
@@ -205,12 +235,13 @@ const Flight = memo(function Flight(props: FlightProps): ReactNode {
             x={sign * (half + 8)}
             y={isLevel ? -half - 12 : 0}
             anchor={isLevel ? "middle" : sign < 0 ? "end" : "start"}
+            width={isLit ? undefined : (CAPTION_WIDTH - 1) * small}
+            wraps={!isLit}
             size={small}
             className={`ring-caption is-${hue}`}
-            look="backed"
             isStrong
           >
-            {caption}
+            <span>{caption}</span>
           </Label>
         </>
       )}
@@ -218,41 +249,11 @@ const Flight = memo(function Flight(props: FlightProps): ReactNode {
   );
 });
 
-const DOT_LOOKS = ["stroke-append w7", "stroke-client w7", "stroke-stage w4"];
-
-/** Many messages as the round ends of three paths: Raft's, Kafka's, and the holes of the responses. */
-function Dots(props: {
-  flights: readonly FlightView[];
-  wayOf: (one: FlightView) => Way;
-}): ReactNode {
-  const group = useRef<SVGGElement>(null);
-  const routes = props.flights.map((flight) => props.wayOf(flight).route);
-  useMotion((nowUs) => {
-    const paths = ["", "", ""];
-    props.flights.forEach((flight, at) => {
-      const progress = flightProgress(flight, nowUs, 0);
-      if (progress === null) return;
-      const { x, y } = routes[at]!(progress.fraction);
-      const dot = `M${x.toFixed(1)} ${y.toFixed(1)}h.01`;
-      paths[flight.term > 0 ? 0 : 1] += dot;
-      if (flight.answer) paths[2] += dot;
-    });
-    paths.forEach((d, at) => group.current?.children[at]?.setAttribute("d", d));
-  });
-  return (
-    <g ref={group} className="round none" role="img" aria-label={`${routes.length} more messages`}>
-      {DOT_LOOKS.map((look) => (
-        <path key={look} className={look} />
-      ))}
-    </g>
-  );
-}
-
 type CountsProps = Pick<TrafficProps, "layout" | "names"> & { flights: readonly FlightView[] };
 
 /** With reduced motion, a count at each node replaces the messages that are on their way to it. */
 function ArrivalCounts({ flights, layout: { seats, outline }, names }: CountsProps): ReactNode {
-  return seats.map(({ x, y }, at) => {
+  const counts = seats.map(({ x, y }, at) => {
     const count = flights.filter(
       ({ to, lostAtUs }) => to === names[at] && lostAtUs === null,
     ).length;
@@ -270,4 +271,9 @@ function ArrivalCounts({ flights, layout: { seats, outline }, names }: CountsPro
       </g>
     );
   });
+  return (
+    <svg className="ring-traffic" role="group" aria-label="Messages">
+      {counts}
+    </svg>
+  );
 }

@@ -128,8 +128,7 @@ export function labLayout(width: number, height: number, contents: LabContents):
     nodeCount,
     radius: Math.max(13, Math.min(largest, ring.height / (isFew ? 9 : isMany ? 17 : 13))),
     lineCount: isLow && isMany ? 1 : isMany || (isLow && (isStacked || !isFew)) ? 2 : 3,
-    labelHeight:
-      (isMany ? line : 2 * line) + (isLow && isStacked ? 0 : BUTTON_HEIGHT - (isLow ? 6 : 0)),
+    labelHeight: (isMany ? line : 2 * line) + (isLow && isStacked ? 0 : BUTTON_HEIGHT),
     labelRise: isLow && isMany ? line / 2 : line,
     labelWidth: 7.4 * box.text,
     isStacked: (at) => (at === 0 ? isMany : isStacked),

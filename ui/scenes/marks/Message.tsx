@@ -17,7 +17,11 @@ interface MessageProps {
   readonly degrees?: number;
 }
 
-function shapeOf(hue: MessageHue, r: number): string {
+export const CROSS = "M-5-5l10 10m0-10l-10 10";
+const RADIUS = 5;
+
+/** The outline of a message, as an SVG path. */
+export function shapeOf(hue: MessageHue, r = RADIUS): string {
   if (hue === "vote") return `M${-r - 2} 0L0 ${-r - 2}L${r + 2} 0L0 ${r + 2}z`;
   if (hue === "snapshot") return `M${-r} ${-r}H${r}V${r}H${-r}z`;
   const [x, y] = hue === "client" ? [3, r - 1] : [0, r];
@@ -32,10 +36,10 @@ const letterOf = (kind: FlightKind): string => (kind === "produce" ? "C" : kind[
  */
 export function Message(props: MessageProps): ReactNode {
   const { kind, answer, refused, isLost, isHeld, isDuplicate, isLettered, degrees = 0 } = props;
-  if (isLost) return <path className="stroke-bad w2 none round" d="M-5-5l10 10m0-10l-10 10" />;
+  if (isLost) return <path className="stroke-bad w2 none round" d={CROSS} />;
   const hue = messageHue(kind);
   const outline = `w15 stroke-${refused ? "bad" : hue}`;
-  const r = isLettered ? 8 : 5;
+  const r = isLettered ? 8 : RADIUS;
   const d = shapeOf(hue, r);
   return (
     <>

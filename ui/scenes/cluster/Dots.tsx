@@ -1,0 +1,86 @@
+import type { FlightView } from "@chronik/core/view";
+import { extent } from "d3-array";
+import { useLayoutEffect, useRef } from "react";
+import type { ReactNode } from "react";
+import { flightProgress } from "../../shared/geometry/flightProgress.ts";
+import { messageHue } from "../../shared/glyph/hues.ts";
+import { useMedia, useMotion } from "../../shared/hooks/useMotion.ts";
+import { useView } from "../../pageContext.ts";
+import { CROSS, shapeOf } from "../marks/Message.tsx";
+import type { End, Route } from "./lanes.ts";
+
+const PAINTS = ["append", "vote", "snapshot", "client", "bad", "stage"] as const;
+
+/** How far a message can be from the line between two centers. */
+const MARGIN = 14;
+
+interface DotsProps {
+  /** The canvas only spans these, because the browser copies all of it on every frame. */
+  readonly ends: readonly End[];
+  readonly flights: readonly FlightView[];
+  readonly routeOf: (flight: FlightView) => Route;
+}
+
+/** Messages that need no element. Moving an element repaints the page, but drawing on a canvas does not. */
+export function Dots({ ends, flights, routeOf }: DotsProps): ReactNode {
+  const [left, width] = spanOf(ends.map(({ x }) => x));
+  const [top, height] = spanOf(ends.map(({ y }) => y));
+  const canvas = useRef<HTMLCanvasElement>(null);
+  const colors = useRef<Record<string, string>>({});
+  const drawn = useRef("");
+  const theme = useView((state) => state.theme);
+  const isDark = useMedia("(prefers-color-scheme: dark)");
+  const scale = Math.ceil(globalThis.devicePixelRatio ?? 1);
+  useLayoutEffect(() => {
+    // Only a computed style resolves a token for the current theme.
+    const samples = [...canvas.current!.querySelectorAll("path")];
+    colors.current = Object.fromEntries(
+      PAINTS.map((paint, at) => [paint, getComputedStyle(samples[at]!).fill]),
+    );
+    drawn.current = "stale";
+  }, [theme, isDark, left, top, width, height, scale]);
+
+  const routes = flights.map(routeOf);
+  useMotion((nowUs) => {
+    const dots = flights.flatMap((flight, at) => {
+      const progress = flightProgress(flight, nowUs, Infinity);
+      return progress === null ? [] : { flight, ...progress, ...routes[at]!(progress.fraction) };
+    });
+    const picture = dots.map(({ x, y, lost }) => `${x} ${y} ${lost}`).join();
+    const context = canvas.current?.getContext("2d");
+    if (picture === drawn.current || !context) return;
+    drawn.current = picture;
+    context.reset();
+    for (const { flight, x, y, lost } of dots) {
+      const hue = messageHue(flight.kind);
+      const shape = new Path2D(lost ? CROSS : shapeOf(hue));
+      context.setTransform(scale, 0, 0, scale, scale * (x - left), scale * (y - top));
+      context.lineWidth = lost ? 2 : 1.5;
+      context.fillStyle = colors.current[flight.answer ? "stage" : hue]!;
+      context.strokeStyle = colors.current[lost || flight.refused ? "bad" : hue]!;
+      if (!lost) context.fill(shape);
+      if (lost || flight.answer) context.stroke(shape);
+    }
+  });
+  return (
+    <canvas
+      ref={canvas}
+      className="ring-traffic"
+      width={scale * width}
+      height={scale * height}
+      style={{ left, top, width, height }}
+      aria-hidden="true"
+    >
+      <svg>
+        {PAINTS.map((paint) => (
+          <path key={paint} className={`fill-${paint}`} />
+        ))}
+      </svg>
+    </canvas>
+  );
+}
+
+function spanOf(values: readonly number[]): readonly [start: number, length: number] {
+  const [min = 0, max = 0] = extent(values);
+  return [Math.round(min - MARGIN), Math.round(max - min + 2 * MARGIN)];
+}
