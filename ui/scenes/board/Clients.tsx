@@ -14,14 +14,18 @@ import { useList } from "../../shared/hooks/useList.ts";
 import { Choice } from "./marks.tsx";
 import { SentTile } from "./PartitionColumn.tsx";
 
-/** The producer and its newest request. The earlier requests are listed only for screen readers. */
+/** The interactive client and its newest request. The earlier requests are listed only for screen readers. */
 export const ProducerRow = memo(function ProducerRow(): ReactNode {
   const [newest, ...earlier] = useRequestRows();
   const running = useView(
     ({ world }) => world?.clients.filter(({ kind }) => kind === "producer").length ?? 0,
   );
+  const kind = newest?.request.kind ?? "produce";
+  const producers = running > 1 ? `${running} producers` : "Producer";
+  // An error name or an admin command may cover the acknowledged records, instead of being cut off.
+  const isLong = newest !== undefined && (kind !== "produce" || hasFailed(newest.request));
   return (
-    <section className="board-producer" aria-label="Requests">
+    <section className={isLong ? "board-producer is-long" : "board-producer"} aria-label="Requests">
       <Choice
         of="client:c1"
         selects={{ kind: "requests" }}
@@ -29,7 +33,7 @@ export const ProducerRow = memo(function ProducerRow(): ReactNode {
         title="Show all requests"
         tabIndex={0}
       >
-        {running > 1 ? `${running} producers` : "Producer"}
+        {kind === "produce" ? producers : kind === "fetch" ? "Consumer" : "Client"}
       </Choice>
       {newest === undefined ? null : (
         <>

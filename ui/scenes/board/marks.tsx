@@ -46,9 +46,10 @@ interface TileProps extends ComponentProps<"span"> {
 
 /** An entry or a record with the looks of the scenes' `Cell`, as a box that its text and the grid size. */
 export function Tile({ look, hue, className = "", style, ...rest }: TileProps): ReactNode {
+  const isLong = typeof rest.children === "string" && rest.children.length > 2;
   return (
     <span
-      className={`board-tile is-${look} ${className}`}
+      className={`board-tile is-${look} ${isLong ? "is-long" : ""} ${className}`}
       style={{ ...hueStyle(hue), ...style }}
       {...rest}
     />
