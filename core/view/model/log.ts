@@ -2,7 +2,7 @@ import type { VoteRefusal } from "../../broker/event.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Tone } from "./text.ts";
 
-/** The columns of the log panel. The window follows the end of the log. */
+/** The columns that all nodes' logs share. The window follows the end of the log. */
 export interface LogHeadView {
   /** The index of the first column. */
   readonly firstIndex: number;
