@@ -46,8 +46,6 @@ test("Escape closes a top bar popover and returns focus to its button", async ({
   await cluster.open("?seed=1042&paused=1");
   const seed = page.getByRole("button", { name: /^Scenario: / });
   await seed.click();
-  await expect(page.getByRole("textbox", { name: "New seed" })).toBeVisible();
-  await page.keyboard.press("Tab");
   await expect(page.getByRole("textbox", { name: "New seed" })).toBeFocused();
   await page.keyboard.press("Escape");
   await expect(page.getByRole("dialog")).toBeHidden();

@@ -1,12 +1,15 @@
 import { useState } from "react";
 import type { FormEvent } from "react";
 import { usePage, useView } from "../../pageContext.ts";
+import { useIsPhone } from "../../shared/layout.ts";
 
 /** A field for opening another seed, and the trace hash for comparing two runs. */
 export function SeedForm({ close }: { readonly close: () => void }) {
   const { dispatch } = usePage();
   const seed = useView((state) => state.scenario.seed);
   const hash = useView((state) => state.scenario.traceHash);
+  // On a phone, the focus would open the on-screen keyboard.
+  const takesFocus = !useIsPhone();
   const [text, setText] = useState(String(seed));
   const open = (event: FormEvent): void => {
     event.preventDefault();
@@ -21,6 +24,7 @@ export function SeedForm({ close }: { readonly close: () => void }) {
           aria-label="New seed"
           inputMode="numeric"
           autoComplete="off"
+          autoFocus={takesFocus}
           value={text}
           onFocus={(e) => e.target.select()}
           onChange={(e) => setText(e.target.value)}

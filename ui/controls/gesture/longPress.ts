@@ -13,7 +13,10 @@ export function awaitLongPress(press: PointerEvent): void {
   const listeners = new AbortController();
   const { signal } = listeners;
   const at = new DOMRectReadOnly(clientX, clientY, 0, 0);
-  const open = (): void => openOverlay({ kind: "menu", ref, at });
+  const open = (): void => {
+    openOverlay({ kind: "menu", ref, at });
+    preventTap();
+  };
   const timer = setTimeout(open, HELD_MS);
   const end = (): void => {
     clearTimeout(timer);
@@ -30,4 +33,15 @@ export function awaitLongPress(press: PointerEvent): void {
   };
   document.addEventListener("pointerup", onUp, { signal });
   document.addEventListener("pointercancel", end, { signal });
+}
+
+/** Lifting the finger would otherwise click the object, which selects it and takes the focus from its menu. */
+function preventTap(): void {
+  const listeners = new AbortController();
+  const { signal } = listeners;
+  const prevent = (event: TouchEvent): void => {
+    if (event.cancelable) event.preventDefault();
+  };
+  document.addEventListener("touchend", prevent, { signal });
+  document.addEventListener("pointerdown", () => listeners.abort(), { signal });
 }
