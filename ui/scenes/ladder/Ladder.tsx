@@ -62,7 +62,7 @@ export const Ladder = memo(function Ladder({ model, frame, borders, lit }: Ladde
       ))}
       {single.map((arrow) => arrow.glyph && <PlacedGlyph key={arrow.message.id} {...arrow} />)}
       {notes.map(({ notes: texts, point: [x, y], ...slot }, at) => (
-        <Label key={at} x={x} y={y} {...slot} height={34} wraps className="ladder-note">
+        <Label key={at} x={x} y={y} {...slot} wraps className="ladder-note">
           <Fitting texts={texts} />
         </Label>
       ))}
@@ -291,13 +291,13 @@ export const LaneHeads = memo(function LaneHeads(props: {
   readonly frame: Frame;
 }): ReactNode {
   const { lanes, frame } = props;
-  const radius = Math.min(19, frame.gap / 2 - 1);
+  const radius = Math.max(8, Math.min(19, frame.gap / 2 - 1));
   return (
     <svg className="ladder-heads" width={frame.size} height={HEADS_HEIGHT} aria-hidden="true">
       {lanes.map(({ name, isClient }, lane) => {
         const [x, y] = frame.pointOf({ lane, at: HEADS_HEIGHT - radius - 4 });
         // The pill may reach up to the node beside it.
-        const width = Math.min(92, 2 * (frame.gap - radius) - 4);
+        const width = Math.max(2 * radius, Math.min(92, 2 * (frame.gap - radius) - 4));
         return isClient ? (
           <ClientPill
             key={lane}

@@ -22,6 +22,7 @@ export interface NoteShape {
   readonly point: Point;
   readonly anchor: "start" | "end";
   readonly width: number;
+  readonly height: number;
 }
 
 interface Box {
@@ -34,8 +35,9 @@ export const CELL_WIDTH = 26;
 const GLYPH_HALF = 9;
 const LABEL_WIDTH_MIN = 64;
 const LABEL_WIDTH_MAX = 136;
+const LABEL_INSET = 54;
 const NOTE_WIDTH_MIN = 18;
-const NOTE_WIDTH_MAX = 76;
+const NOTE_WIDTH_MAX = 92;
 
 export const SPAN_TONES: Partial<Record<LaneSpan["kind"], Tone>> = {
   silent: "bad",
@@ -46,7 +48,8 @@ export const SPAN_TONES: Partial<Record<LaneSpan["kind"], Tone>> = {
 /** A pill takes the width of its text, so half of a typical slot is reserved for it. */
 export function halfWidthOf({ glyph }: LaneMark): number {
   if (glyph.kind === "cells") return (glyph.cells.length * (CELL_WIDTH + 1) - 1) / 2;
-  return { node: 12, step: 13, synced: 6, result: 28, tag: 28 }[glyph.kind];
+  if (glyph.kind === "step") return glyph.sign === "timer" ? 17 : 14;
+  return { node: 12, synced: 6, result: 28, tag: 28 }[glyph.kind];
 }
 
 const square = (center: Point, half: number): Box => ({
@@ -129,14 +132,17 @@ export function place(
     const end = hasArrived ? target : (freePlace(stops.filter(([, y]) => y >= start[1])) ?? stop);
     const from = clearOf(marks, frame, start, end, false);
     const to = hasArrived ? clearOf(marks, frame, end, start, true) : end;
-    const gapMiddles = range(lanes).map((at) => between(start, end, lastGap - at / lanes));
     const reach: Box = {
       center: between(start, end, 0.5),
       halfWidth: 0,
       halfHeight: end[1] - start[1] + 20,
     };
     const others = strokes.filter((dot) => isBeside(dot, reach) && !own.includes(dot));
-    const centers = hasArrived && lanes > 1 ? gapMiddles : [between(from, to, 0.5)];
+    // A label prefers the middle of a gap, but keeps clear of the arrow's ends.
+    const inset = Math.min(0.5, LABEL_INSET / distance(from, to));
+    const centers = range(lanes).map((at) =>
+      between(from, to, Math.max(inset, Math.min(1 - inset, lastGap - at / lanes))),
+    );
     const label = message.label ? labelOf(from, to, centers, taken, others) : null;
     if (label !== null && !message.fault) return { message, from, to, glyph: cross(end), label };
 
@@ -154,20 +160,25 @@ export function place(
     .toSorted((a, b) => Number(a.fate === "arrived") - Number(b.fate === "arrived"))
     .map(arrowOf);
 
-  const noteOf = (notes: readonly string[], tone: Tone, boxes: readonly Box[]): NoteShape[] => {
+  const noteOf = (
+    notes: readonly string[],
+    tone: Tone,
+    boxes: readonly Box[],
+    height: number,
+  ): NoteShape[] => {
     const slot = notes.length === 0 ? null : slotBeside(boxes, frame, taken, strokes);
-    return slot === null ? [] : [{ notes, tone, ...slot }];
+    return slot === null ? [] : [{ notes, tone, height, ...slot }];
   };
   const notes = [
     ...marks.flatMap((mark, at) =>
-      noteOf(mark.notes ?? [], mark.isFaulty ? "bad" : "quiet", taken.slice(at, at + 1)),
+      noteOf(mark.notes ?? [], mark.isFaulty ? "bad" : "quiet", taken.slice(at, at + 1), 34),
     ),
     ...spans.flatMap(({ kind, lane, from, to, notes: wordings = [] }) => {
       if (kind === "cut" || wordings.length === 0) return [];
       const boxes = [0.5, 0.35, 0.65, 0.2, 0.8].map((share) =>
         square(frame.pointOf({ lane, at: interpolateNumber(from, to)(share) }), 8),
       );
-      return noteOf(wordings, SPAN_TONES[kind] ?? "quiet", boxes);
+      return noteOf(wordings, SPAN_TONES[kind] ?? "quiet", boxes, Math.max(34, to - from));
     }),
   ];
   return { arrows, notes };
@@ -216,7 +227,7 @@ function labelOf(
   );
   if (slot === undefined) return null;
   taken.push(...slot.boxes);
-  return { center: slot.center, width: Math.min(LABEL_WIDTH_MAX, length + 8) };
+  return { center: slot.center, width: Math.min(LABEL_WIDTH_MAX, length + 36) };
 }
 
 /** The best slot to the left or right of one of `boxes`: wide, and crossed by no arrow or lane. */
@@ -234,7 +245,7 @@ function slotBeside(
         .filter((other) => isBeside(row, other) && side * (other.center[0] - x) > 0)
         .map((other) => side * (other.center[0] - edge) - other.halfWidth - 1);
       const outer = side > 0 ? end - edge : edge - start;
-      const wanted = Math.min(NOTE_WIDTH_MAX, Math.max(56, gap - halfWidth - 6));
+      const wanted = Math.min(NOTE_WIDTH_MAX, Math.max(64, gap - halfWidth - 6));
       const width = Math.min(wanted, outer, ...limits);
       const box: Box = { ...row, center: [edge + (side * width) / 2, y], halfWidth: width / 2 };
       const isOutward = Math.abs(side > 0 ? end - x : x - start) < gap;

@@ -1,5 +1,5 @@
 import { LANES_WINDOW_US } from "@chronik/core/view";
-import type { WorldView } from "@chronik/core/view";
+import type { Explanation, WorldView } from "@chronik/core/view";
 import { scaleLinear } from "d3-scale";
 import { select } from "d3-selection";
 import { zoom, zoomIdentity } from "d3-zoom";
@@ -161,13 +161,21 @@ function useSampledWorld(): WorldView | null {
   });
 }
 
+/** Fits the steps of the explanation that the user comes from, as far as the view's history reaches. */
+function firstZoom(explanation: Explanation | null): number {
+  const [first, last] = [explanation?.steps[0], explanation?.steps.at(-1)];
+  if (first === undefined || last === undefined || first.atUs === last.atUs) return ZOOM_DEFAULT;
+  return Math.max(1, Math.min(ZOOM_MAX, (0.9 * LANES_WINDOW_US) / (last.atUs - first.atUs)));
+}
+
 /** The wheel and a pinch zoom around the playhead. Panning scrubs, because the playhead stays in its place. */
 function useZoom(
   box: RefObject<HTMLDivElement | null>,
   seekBy: (fromUs: number, pixels: number) => void,
 ): readonly [level: number, zoomBy: (factor: number) => void] {
-  const { dispatch, frames } = usePage();
-  const [level, setLevel] = useState(ZOOM_DEFAULT);
+  const { dispatch, frames, store } = usePage();
+  const [first] = useState(() => firstZoom(store.getState().explanation));
+  const [level, setLevel] = useState(first);
   const behavior = useMemo(
     () => zoom<HTMLDivElement, unknown>().scaleExtent([1, ZOOM_MAX]).clickDistance(3),
     [],
@@ -175,7 +183,7 @@ function useZoom(
   const onPan = useEffectEvent(seekBy);
   useEffect(() => {
     if (box.current === null) return undefined;
-    let last = zoomIdentity.scale(ZOOM_DEFAULT);
+    let last = zoomIdentity.scale(first);
     let pan: { readonly fromUs: number; readonly y: number } | null = null;
     const endPan = (): void => {
       if (pan !== null) dispatch({ kind: "scrubEnd" });
@@ -200,7 +208,7 @@ function useZoom(
       behavior.on("zoom end", null);
       element.on(".zoom", null);
     };
-  }, [box, behavior, dispatch, frames]);
+  }, [box, behavior, first, dispatch, frames]);
   const zoomBy = (factor: number): void => {
     if (box.current !== null) behavior.scaleBy(select(box.current), factor);
   };

@@ -32,7 +32,7 @@ export function WhySteps(): ReactNode {
 function Steps({ explanation }: { readonly explanation: Explanation }): ReactNode {
   const { steps, eventCount } = explanation;
   const { dispatch } = usePage();
-  const [box, { width }] = useSize<HTMLDivElement>({ width: 0, height: 0 });
+  const [box, { width }] = useSize<HTMLDivElement>({ width: BESIDE_FROM, height: 0 });
   const [list, { height }] = useSize<HTMLOListElement>({ width: 0, height: 0 });
   const [chosen, setChosen] = useState(-1);
   const reached = useView(({ world }) =>

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { useView } from "../../../pageContext.ts";
-import { Rich } from "../../../shared/glyph/Rich.tsx";
+import { plainText } from "../../../shared/glyph/Rich.tsx";
 
 /** The selected question and its answer. */
 export function WhyText(): ReactNode {
@@ -8,7 +8,7 @@ export function WhyText(): ReactNode {
   return (
     <div className="headline why-text" aria-live="polite" aria-busy={explanation === null}>
       <h1>{explanation?.title ?? "Why?"}</h1>
-      <p>{explanation === null ? "Tracing the causes…" : <Rich text={explanation.answer} />}</p>
+      <p>{explanation === null ? "Tracing the causes…" : plainText(explanation.answer)}</p>
     </div>
   );
 }

@@ -80,8 +80,17 @@ describe("an explanation's diagram", () => {
 describe("the diagram of all events", () => {
   const flight = (id: number, more: Partial<FlightView> = {}): FlightView =>
     ({
-      ...{ id, kind: "append", from: "n1", to: "n2", caption: "", title: "append", lastIndex: 1 },
-      ...{ sentAtUs: 100, arrivesAtUs: 200, lostAtUs: null, heldAtUs: null },
+      id,
+      kind: "append",
+      from: "n1",
+      to: "n2",
+      caption: "",
+      title: "append",
+      lastIndex: 1,
+      sentAtUs: 100,
+      arrivesAtUs: 200,
+      lostAtUs: null,
+      heldAtUs: null,
       ...more,
     }) as FlightView;
   const messagesOf = (

@@ -35,8 +35,12 @@ export function stepsLadder(
     ...steps.map(({ atUs }) => atUs),
     ...messages.map((one) => one.sentAtUs),
   );
+  const lastUs = Math.max(
+    ...steps.map(({ atUs }) => atUs),
+    ...messages.map((one) => one.endedAtUs),
+  );
   const isOpenEnded = ({ kind, toUs }: ExplanationSpan): boolean =>
-    (kind === "leader" || kind === "down") && toUs >= question.atUs;
+    (kind === "leader" || kind === "down") && (toUs > lastUs || toUs >= question.atUs);
   const times = [
     ...messages.flatMap(({ sentAtUs, endedAtUs }) => [sentAtUs, endedAtUs]),
     ...spans.flatMap((span) => (isOpenEnded(span) ? [span.fromUs] : [span.fromUs, span.toUs])),
