@@ -101,7 +101,7 @@ function WritePath(props: SceneProps<DiskSpec> & { readonly isLab: boolean }): R
   return (
     <Drawing label={present.map(rowText).join(" ")}>
       {isLab ? (
-        <Label x={0} y={layout.title.height / 2} width={box.width} tone="quiet">
+        <Label x={0} y={0} edge="top" width={box.width} tone="quiet">
           <Span tone="ink" isStrong>
             Newest {partition === null ? "entries" : "records"}
           </Span>{" "}

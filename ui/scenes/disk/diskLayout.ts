@@ -49,7 +49,7 @@ export function diskLayout(
   const em = box.small;
   const isNarrow = box.width < 50 * em;
   const isRoomy = !isNarrow && box.height >= 38 * em;
-  const title = { y: 0, height: (isLab || isPerReplica ? 1.8 : isRoomy ? 4 : 2.9) * em };
+  const title = { y: 0, height: (isLab ? 2.4 : isPerReplica ? 1.8 : isRoomy ? 4 : 2.9) * em };
   const footerHeight =
     (isLab ? 0 : isPerReplica && box.height >= 48 * em ? 6.4 : isRoomy ? 4.8 : 3.2) * em;
   const footer = { y: box.height - footerHeight, height: footerHeight };

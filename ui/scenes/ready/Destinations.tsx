@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import type { LogRowView, NodeView } from "@chronik/core/view";
 import { scaleLinear } from "d3-scale";
+import { useView } from "../../pageContext.ts";
 import { spanText } from "../../shared/timeText.ts";
 import { Actionable } from "../marks/Actionable.tsx";
 import { conditionOf } from "../marks/condition.ts";
@@ -117,5 +118,15 @@ interface NodeMarkProps {
 }
 
 export function NodeMark({ node, ...place }: NodeMarkProps): ReactNode {
-  return <RaftNode {...place} name={node.name} role={node.role} condition={conditionOf(node)} />;
+  const isFilled = useView(({ density }) => density === "lab") && node.role === "leader";
+  const term = isFilled ? node.term : undefined;
+  return (
+    <RaftNode
+      {...place}
+      name={node.name}
+      role={node.role}
+      condition={conditionOf(node)}
+      term={term}
+    />
+  );
 }

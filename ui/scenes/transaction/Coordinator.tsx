@@ -1,3 +1,4 @@
+import { sum } from "d3-array";
 import type { ReactNode } from "react";
 import { Arrow } from "../marks/Arrow.tsx";
 import { Cell } from "../marks/Cell.tsx";
@@ -13,8 +14,8 @@ interface CoordinatorProps {
   readonly layout: TransactionLayout;
 }
 
-/** Fits the word CompleteCommit. */
-const STATE_EM = 9.1;
+/** The states that end a transaction have long names, and get wider cells. */
+const stateEm = (state: string): number => (/Commit|Abort/.test(state) ? 9.1 : 4.6);
 
 /** The coordinator, its predecessor, and the newest states in its log that fit. */
 export function Coordinator({ coordinator, layout }: CoordinatorProps): ReactNode {
@@ -26,8 +27,9 @@ export function Coordinator({ coordinator, layout }: CoordinatorProps): ReactNod
   const size = isWide ? em : small;
   const gap = (isWide ? 0.6 : 0.3) * em;
   const left = isWide ? 12 * em : coordinatorX + nodeSize / 2 + 0.7 * em;
-  const pitch = STATE_EM * size + gap;
-  const shown = states.slice(-Math.max(1, Math.floor((band.width - left) / pitch)));
+  const widthOf = (some: typeof states): number =>
+    sum(some, ({ text }) => stateEm(text) * size + gap);
+  const shown = states.filter((_, at) => left + widthOf(states.slice(at)) <= band.width);
   const height = Math.max(3 * em, 0.72 * band.height);
   // The nodes are keyed by name, so that the focus stays on one that is replaced.
   const brokers = [
@@ -62,9 +64,9 @@ export function Coordinator({ coordinator, layout }: CoordinatorProps): ReactNod
       {shown.map((state, at) => (
         <g key={state.offset} className="mark-appears">
           <Cell
-            x={left + at * pitch}
+            x={left + widthOf(shown.slice(0, at))}
             y={middle - height / 2}
-            width={pitch - gap}
+            width={stateEm(state.text) * size}
             height={height}
             look={at === shown.length - 1 ? "solid" : "pale"}
             hue="ink"
