@@ -15,7 +15,7 @@ function bench(...args: readonly string[]) {
 
 describe("npm run bench", () => {
   test.each([
-    [["tea"], 'Unknown suite "tea". Choose from raft, wal, wire, node, world, explore.\n'],
+    [["tea"], 'Unknown suite "tea". Choose from raft, wal, wire, node, world, why, explore.\n'],
     [["raft", "z"], 'Unknown workload "z" in suite raft. Choose from a, b, b1, c, d, ea, eb.\n'],
     [["raft", "--runs", "0"], '--runs must be a positive integer, got "0".\n'],
     [["raft", "--fast"], "Unknown option '--fast'. See npm run bench -- --help.\n"],

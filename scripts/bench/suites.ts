@@ -3,6 +3,7 @@ import { nodeSuite } from "./core/node.ts";
 import { raftSuite } from "./core/raft.ts";
 import type { Suite } from "./suite.ts";
 import { walSuite } from "./core/wal.ts";
+import { whySuite } from "./core/why.ts";
 import { wireSuite } from "./core/wire.ts";
 import { worldSuite } from "./core/world.ts";
 
@@ -13,5 +14,6 @@ export const suites: readonly Suite[] = [
   wireSuite,
   nodeSuite,
   worldSuite,
+  whySuite,
   exploreSuite,
 ];

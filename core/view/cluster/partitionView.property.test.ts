@@ -79,7 +79,7 @@ function processOf(at: Moment, node: NodeId): ProcessSource {
   const proposals = at.proposedIsr === null ? [] : [{ isr: at.proposedIsr, proposedAtUs: 0 }];
   const broker = {
     replicas: new Map(kept === null ? [] : [["orders-0", kept]]),
-    led: new Map([["orders-0", { proposals }]]),
+    led: new Map([["orders-0", { followers: new Map(), proposals }]]),
   };
   const state = runs ? "running" : "crashed";
   return { node, state, broker: runs ? broker : null, remains: broker } as unknown as ProcessSource;

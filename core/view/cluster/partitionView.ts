@@ -78,7 +78,8 @@ export class PartitionViews {
     const showsAll = this.#lookedAt === null || (this.#isOverview && places.length <= OVERVIEW_MAX);
     return places.map((place) => {
       const { key, partition, config } = place;
-      const proposedIsr = proposedIsrOf(key, byNode.get(partition.leader));
+      const leader = byNode.get(partition.leader);
+      const proposedIsr = proposedIsrOf(key, leader);
       const proposedInEntry = proposedIsr === null ? null : isrEntries.indexOf(key, proposedIsr);
       const lossCount = uncleanLossCount(partition, losses);
       const { highWatermark: readableTo = 0, lastChange } = context.partitions.get(key) ?? {};
@@ -86,7 +87,7 @@ export class PartitionViews {
       for (const { node, log } of place.logs) {
         const process = byNode.get(node);
         if (process !== undefined)
-          replicaLogs.push(this.#replicaLogView(place, process, log, showsAll));
+          replicaLogs.push(this.#replicaLogView(place, process, leader, log, showsAll));
       }
       const from = this.#from;
       from.length = 0;
@@ -115,6 +116,7 @@ export class PartitionViews {
   #replicaLogView(
     { key, partition }: CachedPartition,
     process: ProcessSource,
+    leader: ProcessSource | undefined,
     view: Memo<ReplicaLogView>,
     showsAll: boolean,
   ): ReplicaLogView {
@@ -124,13 +126,18 @@ export class PartitionViews {
     const reader = isSelected || this.isDrawn(key, partition) ? this.#records : null;
     const from = this.#from;
     from.length = 0;
-    from.push(isAlive, reader);
+    // Only for the selected partition, because it changes with every idle fetch.
+    const lastFetchAtUs =
+      this.#lookedAt?.key === key ? lastFetchOf(key, leader, process.node) : null;
+    from.push(isAlive, reader, lastFetchAtUs);
     if (log !== undefined) {
       from.push(log.logEndOffset, log.durableEndOffset, log.highWatermark, log.lastStableOffset);
       if (reader !== null) pushShown(log, from);
     }
-    const make = (): ReplicaLogView =>
-      replicaLogView(partition, process.node, isAlive, log, reader);
+    const make = (): ReplicaLogView => ({
+      ...replicaLogView(partition, process.node, isAlive, log, reader),
+      ...(lastFetchAtUs !== null && { lastFetchAtUs }),
+    });
     return view.of(from, make);
   }
 }
@@ -198,6 +205,17 @@ function proposedIsrOf(
 ): readonly NodeId[] | null {
   if (leader === undefined || !isRunning(leader)) return null;
   return leader.broker?.led.get(key)?.proposals.at(-1)?.isr ?? null;
+}
+
+function lastFetchOf(
+  key: PartitionKey,
+  leader: ProcessSource | undefined,
+  follower: NodeId,
+): number | null {
+  if (leader === undefined || !isRunning(leader)) return null;
+  const progress = leader.broker?.led.get(key)?.followers.get(follower);
+  const hasFetched = progress !== undefined && progress.brokerEpoch > 0;
+  return hasFetched ? leader.clock.worldUs(progress.fetchedAtUs) : null;
 }
 
 function uncleanLossCount(

@@ -52,6 +52,8 @@ export interface ReplicaLogView {
   readonly highWatermark: number;
   /** Absent unless an open transaction holds it below the high watermark. */
   readonly lastStableOffset?: number;
+  /** When the leader got this follower's last fetch. Absent before the first, and if another partition is selected. */
+  readonly lastFetchAtUs?: number;
   /** The last 12 records; empty if another partition is selected. */
   readonly records: readonly RecordView[];
 }

@@ -152,23 +152,35 @@ export class Ladder {
     return inOrder.filter((one) => chosen.includes(one)).map(({ step }) => step);
   }
 
-  /** The parts of the period in which a node was down or the Raft leader. */
+  /** The times in which a node was down or the Raft leader, if they overlap the period. */
   #states(lane: string, fromUs: number, toUs: number): readonly ExplanationSpan[] {
     const past = this.#past;
     const spans: ExplanationSpan[] = [];
     const add = (kind: "down" | "leader", startUs: number, endUs: number, term: number | null) => {
-      const span = { fromUs: Math.max(startUs, fromUs), toUs: Math.min(endUs, toUs) };
-      if (span.fromUs <= span.toUs) spans.push({ kind, lane, ...span, term, label: "" });
+      if (startUs > toUs || endUs < fromUs) return;
+      spans.push({
+        kind,
+        lane,
+        fromUs: startUs,
+        toUs: Math.min(endUs, past.atUs),
+        term,
+        label: "",
+      });
     };
     for (const { kind, target, event, toUs: endUs } of past.faults.all) {
       if (kind === "down" && nodeName(target) === lane) add("down", event.atUs, endUs, null);
     }
     for (let beforeId = Infinity; ;) {
       const lastId = beforeId;
-      const reign = past.reign((one) => nodeName(one.node) === lane && one.id < lastId);
-      if (reign === null || (reign.end?.atUs ?? Infinity) < fromUs) return spans;
-      add("leader", reign.elected.atUs, reign.end?.atUs ?? Infinity, reign.elected.event.term);
-      beforeId = reign.elected.id;
+      const leadership = past.leadership((one) => nodeName(one.node) === lane && one.id < lastId);
+      if (leadership === null || (leadership.end?.atUs ?? Infinity) < fromUs) return spans;
+      add(
+        "leader",
+        leadership.elected.atUs,
+        leadership.end?.atUs ?? Infinity,
+        leadership.elected.event.term,
+      );
+      beforeId = leadership.elected.id;
     }
   }
 }
@@ -227,9 +239,11 @@ export function paragraph(
   }, []);
 }
 
-/** Formats a duration, such as "720 ms" or "1.5 s". */
+/** Formats a duration, such as "720 ms" or "1.5 s", with a no-break space. */
 export function duration(us: number): string {
-  return us < 999_500 ? `${Math.round(us / 1_000)} ms` : `${Number((us / 1e6).toFixed(1))} s`;
+  return us < 999_500
+    ? `${Math.round(us / 1_000)}\u00a0ms`
+    : `${Number((us / 1e6).toFixed(1))}\u00a0s`;
 }
 
 function messageLabel({ flight }: Delivery, { kind, answer, caption, api }: FlightView): string {

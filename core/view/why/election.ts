@@ -1,7 +1,8 @@
-import type { CausedEvent } from "../../sim/index.ts";
+import type { CausedEvent, Delivery } from "../../sim/index.ts";
 import { majorityOf } from "../cluster/summaryView.ts";
 import type { RichText } from "../model/text.ts";
 import {
+  atStart,
   joined,
   nodeList,
   nodeName,
@@ -23,7 +24,7 @@ import { plainAnswer, stopReason } from "./answer.ts";
 import type { Answer } from "./answer.ts";
 import type { Blame, Fault } from "./faults.ts";
 import { isKind, isRaft, raftMessage } from "./past.ts";
-import type { EventOf, Past, Reign } from "./past.ts";
+import type { EventOf, Past, Leadership } from "./past.ts";
 import { drawFault, drawSilence, findSilence } from "./silence.ts";
 import type { Expectation } from "./silence.ts";
 
@@ -32,14 +33,14 @@ type RoleChange = EventOf<"roleChanged">;
 /** Explains the leader of the highest term, or why no node leads. */
 export function explainLeadership(past: Past): Answer {
   const leaders = past.nodes.flatMap((node) => {
-    const reign = past.reign((one) => one.node === node);
-    return reign?.end === null ? reign.elected : [];
+    const leadership = past.leadership((one) => one.node === node);
+    return leadership?.end === null ? leadership.elected : [];
   });
   const newest = leaders.sort((one, other) => other.event.term - one.event.term)[0];
   if (newest !== undefined) return explainElection(past, newest);
   if (isStandalone(past)) return explainNode(past, 1);
   const title = "Why is there no Raft leader?";
-  if (!past.keeps("control") && past.reign() === null) return forgotten(title);
+  if (!past.keeps("control") && past.leadership() === null) return forgotten(title);
   const ladder = new Ladder(past);
   return ladder.finish("noLeader", title, noLeader(ladder, past));
 }
@@ -72,7 +73,19 @@ export function explainNode(past: Past, node: number): Answer {
   if (role === null && !past.keeps("control", started?.atUs))
     return forgotten(`Why is ${name} in this role?`);
   if (role?.event.to === "leader") return explainElection(past, role);
-  if (role !== null && role.event.to !== "follower") return explainCampaign(past, role);
+  if (role !== null && role.event.to !== "follower") {
+    // A leader that has lost its majority soon campaigns in vain, but its step down is the news.
+    const previous = past.before(role).role(node);
+    const hasFollowed = past.last(
+      "leaderLearned",
+      (one) => one.node === node && one.id > (previous?.id ?? 0),
+    );
+    if (previous?.event.from !== "leader" || hasFollowed !== null)
+      return explainCampaign(past, role);
+    const stepDown = explainStepDown(past, previous);
+    const since = say`${n} started an election at ${seconds(role.atUs)}, and has not won it.`;
+    return { ...stepDown, answer: paragraph(stepDown.answer, since) };
+  }
   const sinceId = Math.max(role?.id ?? 0, started?.id ?? 0);
   const learned = past.last("leaderLearned", (one) => one.node === node && one.id > sinceId);
   const isSameTerm = learned === null || learned.event.term <= (role?.event.term ?? 0);
@@ -88,8 +101,9 @@ export function explainNode(past: Past, node: number): Answer {
     return ladder.finish("follower", title, answer);
   }
   const { leader, term } = learned.event;
-  const reign = past.reign((one) => one.event.term === term && one.node === leader);
-  if (reign !== null) drawElection(ladder, reign.elected, say`A term has at most one leader.`);
+  const leadership = past.leadership((one) => one.event.term === term && one.node === leader);
+  if (leadership !== null)
+    drawElection(ladder, leadership.elected, say`A term has at most one leader.`);
   ladder.event(
     learned,
     say`${n} heard from ${nodeNoun(leader)}.`,
@@ -107,7 +121,7 @@ export function explainElection(now: Past, elected: RoleChange): Answer {
     event: { term },
   } = elected;
   const [name, n] = [nodeName(node), nodeNoun(node)];
-  const isCurrent = now.reign((one) => one.id === elected.id)?.end === null;
+  const isCurrent = now.leadership((one) => one.id === elected.id)?.end === null;
   const title = isCurrent ? `Why is ${name} the Raft leader?` : `Why did ${name} win term ${term}?`;
   const past = now.before(elected);
   const raised = past.last("termRaised", (one) => one.node === node && one.event.to === term);
@@ -156,7 +170,7 @@ export function explainElection(now: Past, elected: RoleChange): Answer {
     voters.length === 0
       ? say`Its own vote is a majority, so it won ${termNoun(term)}.`
       : say`${nodeList(voters)} voted for it in ${termNoun(term)}, which with its own vote made the ${needed} that it needed.`;
-  const newer = now.reign();
+  const newer = now.leadership();
   const isStale = isCurrent && newer !== null && newer.elected.event.term > term;
   const stale =
     isStale &&
@@ -170,13 +184,13 @@ export function explainStepDown(now: Past, change: RoleChange): Answer {
   const n = nodeNoun(node);
   const title = `Why did ${nodeName(node)} step down?`;
   const past = now.before(change);
-  const reign = past.reign((one) => one.node === node);
+  const leadership = past.leadership((one) => one.node === node);
   if (!past.keeps("control", past.atUs - electionTimeoutUs(past))) return forgotten(title);
   const ladder = new Ladder(now);
   const what = say`${n} stepped down.`;
   if (event.cause === "quorumLost") {
     const rule = say`A leader steps down if it does not hear from a majority within an election timeout.`;
-    const silent = silentVoters(ladder, past, node, reign?.elected.atUs ?? 0);
+    const silent = silentVoters(ladder, past, node, leadership?.elected.atUs ?? 0);
     ladder.event(change, what, say`It had not heard from a majority for an election timeout.`, {
       kind: "timeout",
       tone: "warn",
@@ -208,7 +222,7 @@ export function explainStepDown(now: Past, change: RoleChange): Answer {
     );
   const cause = campaignCause(ladder, past.at(raised.atUs), raised);
   const candidate = nodeNoun(raised.node);
-  const winner = past.reign((one) => one.event.term === event.term)?.elected;
+  const winner = past.leadership((one) => one.event.term === event.term)?.elected;
   const sentAtUs = turn.message?.flight.sentAtUs ?? 0;
   const knewWinner = (one: EventOf<"leaderLearned">): boolean =>
     one.node === sender && one.event.term === event.term && one.atUs <= sentAtUs;
@@ -249,11 +263,11 @@ export function drawElection(ladder: Ladder, elected: RoleChange, why: RichText)
   ladder.message(elected.turn.message);
 }
 
-/** Draws the end of a reign, and returns a clause such as "n2 stepped down at 4.000 s". */
-export function drawReignEnd(
+/** Draws the end of a leadership, and returns a clause such as "n2 stepped down at 4.000 s". */
+export function drawLeadershipEnd(
   ladder: Ladder,
   past: Past,
-  { elected }: Reign,
+  { elected }: Leadership,
   end: CausedEvent,
 ): RichText {
   const n = nodeNoun(elected.node);
@@ -285,7 +299,7 @@ function termOrigin(past: Past, from: number, term: number): EventOf<"termRaised
   return isOwn ? raised : termOrigin(past.before(raised), message.flight.from.id, term);
 }
 
-/** Draws and tells what started the campaign that `reached` is a part of. */
+/** Draws and describes what started the campaign that `reached` is a part of. */
 function campaignCause(ladder: Ladder, now: Past, reached: CausedEvent): RichText {
   const { node } = reached;
   const n = nodeNoun(node);
@@ -332,27 +346,29 @@ function campaignCause(ladder: Ladder, now: Past, reached: CausedEvent): RichTex
   return say`${reason}, so ${n}'s election timer expired at ${seconds(start.atUs)}.`;
 }
 
-/** Draws and tells why nothing had reset a follower's election timer. */
+/** Draws and describes why nothing had reset a follower's election timer. */
 function leaderSilence(
   ladder: Ladder,
   past: Past,
   node: number,
 ): { reason: RichText; detail: RichText } {
-  const reign = past.reign();
+  // A leader that was elected moments ago has had no time to reset the timer.
+  const settledUs = past.atUs - electionTimeoutUs(past) / 2;
+  const leadership = past.leadership((one) => one.atUs <= settledUs) ?? past.leadership();
   const resets = [
     past.last("processStarted", (one) => one.node === node),
     past.last("roleChanged", (one) => one.node === node),
     past.last("voteGranted", (one) => one.node === node && !one.event.preVote),
   ];
   const resetUs = Math.max(...resets.map((one) => one?.atUs ?? 0));
-  if (reign === null) {
+  if (leadership === null) {
     const detail = say`Its random timeout was ${duration(past.atUs - resetUs)}.`;
     const reason = past.keeps("control")
       ? "No leader had been elected yet"
       : "It heard from no leader";
     return { reason: say`${reason}`, detail };
   }
-  const { elected, end } = reign;
+  const { elected, end } = leadership;
   const leader = elected.node;
   const expected: Expectation = {
     from: leader,
@@ -364,28 +380,25 @@ function leaderSilence(
   };
   const silence = findSilence(past, expected, resetUs);
   const detail = say`It had heard from no leader for ${duration(past.atUs - silence.fromUs)}.`;
-  // Whatever happened to the leader after it had left office did not keep it from sending heartbeats.
   const fromUs = Math.min(Math.max(silence.fromUs, elected.atUs), past.atUs);
-  const inOffice = end === null ? past : past.at(Math.max(end.atUs, fromUs));
-  const isBrief = end !== null && end.atUs - fromUs < (past.atUs - fromUs) / 2;
-  const isOwnEnd = leader === node || (isBrief && !isKind(end, "roleChanged"));
-  const blame: Blame | null = isOwnEnd
-    ? null
-    : ((end === null || end.atUs > fromUs ? findSilence(inOffice, expected, fromUs).blame : null) ??
-      (end === null ? skewedClock(past, node, leader) : null));
+  const endUs = end?.atUs ?? past.atUs;
+  // A crash early in the silence explains it, and no fault after the end of its leadership does.
+  const hasCrashedEarly = !isKind(end, "roleChanged") && endUs - fromUs < (past.atUs - fromUs) / 2;
+  const isBlocked = leader !== node && endUs > fromUs && !hasCrashedEarly;
+  const blocked = isBlocked ? findSilence(past.at(endUs), expected, fromUs).blame : null;
+  const skewed = blocked === null && end === null ? skewedClock(past, node, leader) : null;
+  const blame = blocked ?? skewed;
   const role = say`${nodeNoun(leader)} was the Raft leader.`;
   if (leader !== node) drawSilence(ladder, past, expected, { ...silence, blame }, role);
   const missing = say`No heartbeat arrived from ${nodeNoun(leader)}`;
-  if (blame !== null)
-    return {
-      reason: say`${missing}${blame.fault.kind.endsWith("Clock") ? " in time" : ""}${because(blame)}`,
-      detail,
-    };
-  if (end === null) return { reason: say`${missing} in time`, detail };
-  const ended = drawReignEnd(ladder, past, reign, end);
+  if (blocked !== null) return { reason: say`${missing}${because(blocked)}`, detail };
+  if (end === null) return { reason: say`${missing} in time${because(skewed)}`, detail };
+  const ended = drawLeadershipEnd(ladder, past, leadership, end);
   return {
     reason:
-      leader === node ? say`There was no leader after ${ended}` : say`${missing} after ${ended}`,
+      leader === node
+        ? say`No other leader was heard from after ${ended}`
+        : say`${missing} after ${ended}`,
     detail,
   };
 }
@@ -398,7 +411,7 @@ export function skewedClock(past: Past, waiting: number, sender: number): Blame 
   return fault && { fault, message: null };
 }
 
-/** Draws and tells why a leader did not hear from its followers. */
+/** Draws and describes why a leader did not hear from its followers. */
 function silentVoters(ladder: Ladder, past: Past, leader: number, electedUs: number): RichText {
   const skew = past.faults.onNode(leader, ["fastClock"], past.atUs)?.event.event;
   const percent =
@@ -416,10 +429,17 @@ function silentVoters(ladder: Ladder, past: Past, leader: number, electedUs: num
     if (voter === leader) return [];
     const silence = findSilence(past, expected, electedUs);
     if (silence.heard !== null && past.atUs - silence.fromUs < timeoutUs) return [];
-    const held = past.faults.onNode(leader, ["held"], past.atUs);
+    // A follower only responds, so it is not to blame if the leader sent nothing.
+    const isRecent = ({ flight }: Delivery): boolean => flight.sentAtUs > past.atUs - timeoutUs;
+    const wasAsked = past
+      .between(nodeName(leader), nodeName(voter), isRecent)
+      .some(expected.prompts!);
+    const held = wasAsked
+      ? null
+      : past.faults.onNode(leader, ["held"], past.atUs - timeoutUs, past.atUs);
     const blame =
-      silence.blame ??
       (held && { fault: held, message: null }) ??
+      silence.blame ??
       skewedClock(past, leader, leader);
     drawSilence(
       ladder,
@@ -433,7 +453,7 @@ function silentVoters(ladder: Ladder, past: Past, leader: number, electedUs: num
   return paragraph(
     ...byFault(silent).map(
       ({ nodes, fault }) =>
-        say`No response arrived from ${nodeList(nodes)}${because(fault && { fault })}.`,
+        say`No response arrived in time from ${nodeList(nodes)}${because(fault && { fault })}.`,
     ),
   );
 }
@@ -465,7 +485,7 @@ const reachesMajority = (past: Past, node: number): boolean =>
   past.voters(node).length - unreachableVoters(past, node).length >=
   majorityOf(past.voters(node).length);
 
-/** Draws and tells why a candidate has no majority yet. */
+/** Draws and describes why a candidate has no majority yet. */
 function missingVotes(ladder: Ladder, past: Past, node: number): RichText {
   const { length } = past.voters(node);
   const needs = say`${nodeNoun(node)} needs ${majorityOf(length)} of ${length} votes`;
@@ -483,32 +503,32 @@ function missingVotes(ladder: Ladder, past: Past, node: number): RichText {
     return say`${needs}, but cannot reach ${joined(clauses)}.`;
   }
   const sinceId = past.role(node)?.id ?? 0;
-  const refusal = past.last(
+  const rejection = past.last(
     "voteRefused",
     (one) => one.id > sinceId && one.event.candidate === node,
   );
-  if (refusal === null) return say`${needs}, and is still waiting for them.`;
-  const [voter, reason] = [nodeNoun(refusal.node), REFUSALS[refusal.event.reason]];
-  ladder.event(refusal, say`${voter} rejected ${nodeNoun(node)}.`, say`It ${reason}.`, {
+  if (rejection === null) return say`${needs}, and is still waiting for them.`;
+  const [voter, reason] = [nodeNoun(rejection.node), REJECTIONS[rejection.event.reason]];
+  ladder.event(rejection, say`${voter} rejected ${nodeNoun(node)}.`, say`It ${reason}.`, {
     tone: "warn",
   });
   return say`${needs}. ${voter} rejected it, because ${voter} ${reason}.`;
 }
 
-const REFUSALS = {
+const REJECTIONS = {
   alreadyVoted: "had already voted in that term",
   logNotUpToDate: "had a more up-to-date log",
   leaderStillHeard: "had recently heard from a leader",
   staleTerm: "was in a newer term",
 } as const;
 
-/** Draws and tells how the last leader left, and why no other node has been elected. */
+/** Draws and describes how the last leader left, and why no other node has been elected. */
 export function noLeader(ladder: Ladder, past: Past): RichText {
-  const reign = past.reign();
+  const leadership = past.leadership();
   const lost =
-    reign?.end == null
+    leadership?.end == null
       ? say`No election has been won yet.`
-      : say`${nodeNoun(reign.elected.node)} was the Raft leader until ${drawReignEnd(ladder, past, reign, reign.end)}.`;
+      : say`${atStart(termNoun(leadership.elected.event.term))} lost its leader when ${drawLeadershipEnd(ladder, past, leadership, leadership.end)}.`;
   const running = past.nodes.filter(
     (node) => past.faults.onNode(node, ["down", "paused"], past.atUs) === null,
   );

@@ -14,7 +14,7 @@ import {
 } from "../narration/richText.ts";
 import { because, forgotten, Ladder, paragraph, plainAnswer } from "./answer.ts";
 import type { Answer } from "./answer.ts";
-import { drawElection, drawReignEnd, isStandalone } from "./election.ts";
+import { drawElection, drawLeadershipEnd, isStandalone } from "./election.ts";
 import { isRaft, raftMessage } from "./past.ts";
 import type { EventOf, Past } from "./past.ts";
 import { drawFault, missingConfirmation } from "./silence.ts";
@@ -133,9 +133,9 @@ function explainUncommitted(past: Past, proposal: EventOf<"entryProposed">): Ans
   if (!past.keeps("control", proposal.atUs)) return forgotten(title);
   const ladder = new Ladder(past);
   const proposed = drawProposal(ladder, proposal);
-  const reign = past.reign((one) => one.event.term === term);
-  if (reign?.end != null) {
-    const ended = drawReignEnd(ladder, past, reign, reign.end);
+  const leadership = past.leadership((one) => one.event.term === term);
+  if (leadership?.end != null) {
+    const ended = drawLeadershipEnd(ladder, past, leadership, leadership.end);
     const fate = say`It had not committed the entry when ${ended}. A later leader commits it if it has the entry, and otherwise overwrites it.`;
     return ladder.finish("uncommitted", title, paragraph(proposed, fate));
   }
@@ -207,7 +207,7 @@ export function drawAcks(ladder: Ladder, past: Past, replication: Replication): 
 /** The number of missing confirmations that an answer describes one by one. */
 export const DESCRIBED_MAX = 3;
 
-/** Draws and tells why an entry has not reached a majority. */
+/** Draws and describes why an entry has not reached a majority. */
 export function missingAcks(
   ladder: Ladder,
   past: Past,

@@ -94,14 +94,21 @@ function answerTo(ref: string, past: Past, events: readonly EventView[]): Answer
       : explainRequest(past, request);
   }
   if (kind === "record" && isNumber) {
-    const { record, startedAtUs = Infinity } = operations[id - 1] ?? {};
+    const { record, startedAtUs = Infinity, endedAtUs = null } = operations[id - 1] ?? {};
     if (record === undefined || startedAtUs > past.atUs) return missing(`record ${id}`);
     const own = requests.filter((one) => one.operation === id && one.sentAtUs <= past.atUs);
     const request = own.findLast(({ facts }) => facts.kind === "produce");
     if (request !== undefined) return explainRequest(past, request);
-    if (own.length === 0) return forgotten(`What became of record ${id}?`);
-    const answer = say`The producer has not found a leader of ${partitionName(record.topic, record.partition)} to send it to.`;
-    return plainAnswer("waiting", "Why has the record not been sent?", answer);
+    const lookup = own.at(-1);
+    if (lookup === undefined) return forgotten(`What became of record ${id}?`);
+    const place = partitionName(record.topic, record.partition);
+    const inner = explainRequest(past, lookup);
+    const result =
+      inner.fact === "acknowledged" ? say`The last response named no leader.` : inner.answer;
+    const answer = paragraph(say`The producer must first look up the leader of ${place}.`, result);
+    const fact = endedAtUs !== null && endedAtUs <= past.atUs ? "unanswered" : "waiting";
+    if (inner.fact === "forgotten") return inner;
+    return { ...inner, fact, title: "Why has the record not been sent?", answer };
   }
   if (kind === "event" && isNumber) {
     const event = past.events.find((one) => one.id === id);

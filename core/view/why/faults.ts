@@ -1,4 +1,4 @@
-import type { Action, CausedEvent, Delivery, RunOptions } from "../../sim/index.ts";
+import type { Action, CausedEvent, Delivery, DiskFault, RunOptions } from "../../sim/index.ts";
 
 /** A period in which a fault was in force. */
 export interface Fault {
@@ -19,6 +19,7 @@ export type NodeFaultKind =
   | "held"
   | "slowDisk"
   | "fullDisk"
+  | "lyingDisk"
   | "fastClock"
   | "slowClock";
 
@@ -38,6 +39,13 @@ const CRASHING_ACTIONS: ReadonlySet<Action["kind"]> = new Set<Action["kind"]>([
   "wipeDisk",
   "restoreDisk",
 ]);
+
+/** The other disk faults only change what a power failure destroys of the unsynced data. */
+const DISK_FAULTS: { readonly [fault in DiskFault]?: NodeFaultKind } = {
+  slow: "slowDisk",
+  full: "fullDisk",
+  lyingSync: "lyingDisk",
+};
 
 /** The faults of a run, and the messages that they have blocked. */
 export class Faults {
@@ -127,9 +135,7 @@ export class Faults {
     for (const fault of this.all) {
       if (fault.target !== sender || !stalls.some((kind) => kind === fault.kind)) continue;
       if (fault.event.atUs > toUs || fault.toUs < fromUs) continue;
-      // A restarted node stays silent until it has found its place in the cluster again.
-      const endUs = fault.kind === "down" ? toUs : fault.toUs;
-      spells.push({ fault, message: null, fromUs: fault.event.atUs, toUs: endUs });
+      spells.push({ fault, message: null, fromUs: fault.event.atUs, toUs: fault.toUs });
     }
     for (const message of expected) {
       const { sentAtUs, lostAtUs } = message.flight;
@@ -144,8 +150,11 @@ export class Faults {
     for (const [at, spell] of spells.entries()) {
       const share = shares.get(spell.fault.event) ?? { ...spell, us: 0 };
       const startUs = Math.max(spell.fromUs, fromUs);
-      const next = spell.message === null ? undefined : spells[at + 1];
-      share.us += Math.max(0, Math.min(spell.toUs, next?.fromUs ?? toUs, toUs) - startUs);
+      const isStall = spell.message === null;
+      const next = isStall ? spells.find((one) => one.fromUs >= spell.toUs) : spells[at + 1];
+      // A restarted node stays silent until it has found its place in the cluster again.
+      const endUs = isStall && spell.fault.kind === "down" ? toUs : spell.toUs;
+      share.us += Math.max(0, Math.min(endUs, next?.fromUs ?? toUs, toUs) - startUs);
       shares.set(spell.fault.event, share);
     }
     const [most] = [...shares.values()].sort((one, other) => other.us - one.us);
@@ -194,9 +203,8 @@ export class Faults {
         return onNode("clock", action.percent === 100 ? null : kind, action.node);
       }
       case "diskFault": {
-        if (action.fault !== "slow" && action.fault !== "full") return;
-        const kind = action.fault === "slow" ? "slowDisk" : "fullDisk";
-        return onNode(kind, action.on ? kind : null, action.node);
+        const kind = DISK_FAULTS[action.fault];
+        return kind && onNode(kind, action.on ? kind : null, action.node);
       }
       case "dropMessage":
       case "holdMessage":

@@ -1,4 +1,5 @@
 import type { MetadataCommand } from "../../metadata/command.ts";
+import type { Entry } from "../../raft/message.ts";
 import type { CausedEvent, Delivery } from "../../sim/index.ts";
 import { newestMetadata, NO_METADATA } from "../cluster/appliedMetadata.ts";
 import { partitionName } from "../cluster/eventContext.ts";
@@ -27,6 +28,7 @@ import {
 import type { Answer } from "./answer.ts";
 import { drawElection, skewedClock } from "./election.ts";
 import { drawCommit } from "./entry.ts";
+import type { Blame, Fault } from "./faults.ts";
 import { isKind, isRaft, raftMessage } from "./past.ts";
 import type { EventOf, Past } from "./past.ts";
 import { blameSince, drawFault, drawSilence, findSilence } from "./silence.ts";
@@ -181,7 +183,10 @@ export function explainReplica(past: Past, partition: Partition, node: number): 
   const { applied, change } = last;
   const now = say`The ISR became ${nodeSet(change.to)}.`;
   if (!change.to.includes(node)) {
-    const answer = paragraph(drawLeave(ladder, past, partition, last, node), now);
+    const answer = paragraph(
+      drawLeave(ladder, past, partition, last, node),
+      say`That left ${nodeList(change.to)}.`,
+    );
     return ladder.finish("outOfIsr", `Why did ${nodeName(node)} leave the ISR of ${name}?`, answer);
   }
   const proposal = isrProposal(past, partition, last);
@@ -197,16 +202,16 @@ export function explainReplica(past: Past, partition: Partition, node: number): 
     say`${n}'s fetch had reached the high watermark.`,
   );
   ladder.message(proposal.turn.message);
-  const answer = say`${n} caught up with the partition leader ${leader} at ${seconds(proposal.atUs)}, so ${leader} proposed to add it.`;
-  return ladder.finish("inIsr", inTitle, paragraph(answer, now));
+  const answer = say`${n} caught up with the partition leader ${leader} at ${seconds(proposal.atUs)}, so ${leader} added it to the ISR.`;
+  return ladder.finish("inIsr", inTitle, answer);
 }
 
-/** Draws and tells why a partition's ISR is smaller than min.insync.replicas. */
+/** Draws and describes why a partition's ISR is smaller than min.insync.replicas. */
 export function belowMinIsr(ladder: Ladder, past: Past, partition: Partition): RichText {
   const { replicas, minIsr, isrChanges } = partition;
   const isr: readonly number[] = isrChanges.at(-1)?.change.to ?? [];
   if (isr.length === 0) return FORGOTTEN;
-  const rule = say`The ISR is ${nodeSet(isr)}, but min.insync.replicas is ${minIsr}.`;
+  const rule = say`Only ${nodeList(isr)} ${isr.length === 1 ? "is" : "are"} in sync, but min.insync.replicas is ${minIsr}.`;
   const causes = replicas
     .filter((node) => !isr.includes(node))
     .slice(0, 3)
@@ -236,7 +241,7 @@ export function drawAbsence(
   return say`${nodeNoun(node)} left the ISR at ${seconds(applied.atUs)}${because(blame)}.`;
 }
 
-/** Draws and tells why a replica was removed from the ISR, up to the commit of that change. */
+/** Draws and describes why a replica was removed from the ISR, up to the commit of that change. */
 export function drawLeave(
   ladder: Ladder,
   past: Past,
@@ -254,7 +259,7 @@ interface Cause {
   readonly text: RichText;
   /** A short sentence for a step. */
   readonly reason: RichText;
-  readonly blame: ReturnType<typeof blameSince>;
+  readonly blame: Blame | null;
 }
 
 function leaveCause(
@@ -318,7 +323,7 @@ function leaveCause(
   ladder.event(proposal, what, say`${n} exceeded ${limit}.`, { kind: "timeout" });
   drawNewController(ladder, now.before(applied), blame?.fault.event.atUs ?? silence.fromUs, index);
   const lag = isSilent ? say`No fetch arrived from ${n}` : say`${n} could not keep up`;
-  const text = say`${lag}${because(blame)}. When it had not been caught up for ${duration(lagUs)}, the partition leader ${proposer} removed it from the ISR.`;
+  const text = say`${lag}${because(blame)}. After ${duration(lagUs)}, the partition leader ${proposer} removed it from the ISR.`;
   return { text, reason: say`It exceeded ${limit}.`, blame };
 }
 
@@ -337,7 +342,7 @@ export function fetches(follower: number, leader: number): Expectation {
 }
 
 /** A slow disk is to blame only if the follower has waited for it for most of the period. */
-function slowWrite(past: Past, partition: Partition, node: number, fromUs: number) {
+function slowWrite(past: Past, partition: Partition, node: number, fromUs: number): Fault | null {
   const isOwn = (one: CausedEvent & { readonly event: TopicPartition }): boolean =>
     one.node === node && isAbout(one.event, partition);
   const appended = past.last("recordsAppended", isOwn);
@@ -356,16 +361,7 @@ function isrProposal(
   const { index, command } = applied.event;
   const entry = past.before(applied).last("entryProposed", ({ event }) => event.index === index);
   if (command.kind !== "updateIsr" || entry === null) return null;
-  // Another node's proposal arrives as a message, and the entry may only appear in a later Ready.
-  const forwarded = past
-    .before(entry)
-    .messages.findLast(
-      (one) =>
-        one.flight.to.id === entry.node &&
-        past.isHandled(one) &&
-        one.handledIn.id <= entry.turn.id &&
-        proposes(past, one, entry),
-    );
+  const forwarded = forwardedProposal(past, entry);
   const matches = ({ event, node, turn }: EventOf<"isrProposed">): boolean =>
     isAbout(event, partition) &&
     event.isr.join() === change.to.join() &&
@@ -375,17 +371,15 @@ function isrProposal(
   return past.last("isrProposed", matches);
 }
 
-/** Whether a forwarded proposal became this entry. The leader appends the proposed bytes without copying them. */
-function proposes(past: Past, one: Delivery, entry: EventOf<"entryProposed">): boolean {
-  const proposed = raftMessage(one, 0, "MsgProp")?.entries[0]?.data;
-  const { index, term } = entry.event;
+/** The message that brought an entry's command from another node. The leader does not copy its bytes. */
+function forwardedProposal(past: Past, { event }: EventOf<"entryProposed">): Delivery | undefined {
+  const entryIn = (one: Delivery | undefined): Entry | undefined =>
+    raftMessage(one ?? null, 0, "MsgApp")?.entries.find(
+      ({ index, term }) => index === event.index && term === event.term,
+    );
+  const data = entryIn(past.messages.findLast(entryIn))?.data;
   return (
-    proposed !== undefined &&
-    past.messages.some((append) =>
-      raftMessage(append, 0, "MsgApp")?.entries.some(
-        (each) => each.index === index && each.term === term && each.data === proposed,
-      ),
-    )
+    data && past.messages.find((one) => raftMessage(one, 0, "MsgProp")?.entries[0]?.data === data)
   );
 }
 
@@ -401,7 +395,7 @@ function fenceOf(past: Past, observer: number, broker: number): Applied | null {
   return last?.event.command.kind === "fenceBroker" ? last : null;
 }
 
-/** Draws and tells why the controller fenced a broker. */
+/** Draws and describes why the controller fenced a broker. */
 function drawFence(
   ladder: Ladder,
   now: Past,
@@ -422,7 +416,7 @@ function drawFence(
       blame: null,
     };
   const { text, blame } = drawSessionEnd(ladder, now, ended, role);
-  return { text: say`${text}, and fenced it.`, blame };
+  return { text: say`${text} and fenced it.`, blame };
 }
 
 /** Explains why the controller ended a broker's session. */
@@ -470,14 +464,14 @@ function drawSessionEnd(
     say`${controller} got no heartbeat from it within ${timeout}.`,
     { kind: "timeout" },
   );
-  const text = say`No heartbeat arrived from ${n}${because(blame)}. The controller ${controller} ended its session at ${seconds(ended.atUs)}`;
+  const text = say`No heartbeat arrived from ${n}${silence.blame === null ? " in time" : ""}${because(blame)}. At ${seconds(ended.atUs)}, the controller ${controller} ended its session`;
   return { text, blame };
 }
 
 /** Adds the election of the leader that appended an entry, if it happened after `sinceUs`. */
 function drawNewController(ladder: Ladder, past: Past, sinceUs: number, index: number): void {
   const term = past.last("entryProposed", ({ event }) => event.index === index)?.event.term;
-  const elected = past.reign(({ event }) => event.term === term)?.elected;
+  const elected = past.leadership(({ event }) => event.term === term)?.elected;
   if (elected === undefined || elected.atUs <= sinceUs) return;
   drawElection(ladder, elected, say`No ISR can change without a Raft leader.`);
 }
@@ -498,7 +492,7 @@ export function explainLeaderChange(
   return ladder.finish("partitionLeader", title, answer);
 }
 
-/** Draws and tells the cause of a change of a partition's leader. */
+/** Draws and describes the cause of a change of a partition's leader. */
 export function drawLeaderChange(
   ladder: Ladder,
   now: Past,
@@ -547,19 +541,19 @@ export function drawLeaderChange(
     );
     return say`${n} went down${because({ fault: crash })}. It restarted before it was replaced, and resumed its leadership in a new epoch.`;
   }
-  const isr = partition.isrChanges.findLast((one) => one.applied.id < applied.id)?.change.to ?? [];
+
   const choice =
     proposal.event.cause === "preferred"
       ? say`${n} is the preferred replica and is in sync, so leadership returned to it.`
       : to === 0
-        ? say`No other member of the ISR ${nodeSet(isr)} was available, and any other replica could lack acknowledged records.`
+        ? say`No other member of the ISR was available, and any other replica could lack acknowledged records.`
         : command.unclean
-          ? say`No member of the ISR ${nodeSet(isr)} was available, so an unclean election chose ${n}.`
-          : say`${n} was the first available member of the ISR ${nodeSet(isr)}.`;
+          ? say`No member of the ISR was available, so an unclean election chose ${n}.`
+          : say`${n} was the first available member of the ISR.`;
   const what =
     to === 0
-      ? say`${nodeNoun(proposal.node)} found no successor.`
-      : say`${nodeNoun(proposal.node)} chose ${n} as the leader.`;
+      ? say`The controller found no successor.`
+      : say`The controller chose ${n} as the leader.`;
   ladder.event(proposal, what, choice, { tone: command.unclean || to === 0 ? "warn" : "plain" });
   const fence =
     proposal.event.cause === "leaderLost"

@@ -13,8 +13,8 @@ export type EventOf<Kind extends EventKind> = Omit<CausedEvent, "event"> & {
 /** A message that its receiver has handled. */
 export type Handled = Delivery & { readonly handledIn: Turn };
 
-/** A Raft leader's time in office. */
-export interface Reign {
+/** A Raft leader's time as the leader. */
+export interface Leadership {
   readonly elected: EventOf<"roleChanged">;
   /** The leader's step down, crash or stop; null if it still leads. */
   readonly end: CausedEvent | null;
@@ -107,9 +107,9 @@ export class Past {
     return change?.event.voters ?? this.nodes.slice(0, this.world.options.nodeCount);
   }
 
-  /** The latest reign among those that match. */
-  reign(matches: (elected: Reign["elected"]) => boolean = () => true): Reign | null {
-    let elected: Reign["elected"] | null = null;
+  /** The latest leadership among those that match. */
+  leadership(matches: (elected: Leadership["elected"]) => boolean = () => true): Leadership | null {
+    let elected: Leadership["elected"] | null = null;
     for (const one of this.events) {
       if (!isKind(one, "roleChanged") || one.event.to !== "leader" || !matches(one)) continue;
       if (elected === null || one.event.term >= elected.event.term) elected = one;
@@ -117,10 +117,10 @@ export class Past {
     if (elected === null) return null;
     const { id, node } = elected;
     const end = this.events.find(
-      ({ event, ...one }) =>
+      (one) =>
         one.id > id &&
         one.node === node &&
-        (event.kind === "roleChanged" || ENDS_PROCESS.has(event.kind)),
+        (one.event.kind === "roleChanged" || ENDS_PROCESS.has(one.event.kind)),
     );
     return { elected, end: end ?? null };
   }

@@ -3,7 +3,6 @@ import { errorName, readBatchHeader, splitBatches } from "../../wire/index.ts";
 import { clientName, partitionName } from "../cluster/eventContext.ts";
 import { majorityOf } from "../cluster/summaryView.ts";
 import type { RichText } from "../model/text.ts";
-import { errorReason } from "../narration/errorReason.ts";
 import {
   nodeList,
   nodeNoun,
@@ -29,7 +28,7 @@ import {
 import type { Partition } from "./partition.ts";
 import { isKind } from "./past.ts";
 import type { EventOf, Past } from "./past.ts";
-import type { Exchange, Handling } from "./request.ts";
+import type { Exchange, Handling } from "./exchange.ts";
 import { drawFault, missingConfirmation } from "./silence.ts";
 import type { Confirmation } from "./silence.ts";
 
@@ -54,7 +53,8 @@ export class ProducedRecord implements Handling {
   constructor(ladder: Ladder, now: Past, exchange: Exchange, facts: ProduceFacts) {
     const key = facts.recordCount === 1 ? (facts.key ?? "") : "";
     this.label = key.length <= NAME_LENGTH_MAX ? key.trim() : "";
-    this.name = this.label || (facts.recordCount === 1 ? "the record" : "the batch");
+    const unnamed = facts.recordCount === 1 ? "the record" : "the batch";
+    this.name = this.label === "" ? unnamed : `record ${this.label}`;
     this.#ladder = ladder;
     this.#now = now;
     this.#exchange = exchange;
@@ -78,6 +78,9 @@ export class ProducedRecord implements Handling {
         missingAcks(ladder, past, this.#replication(proposal, partition), proposal),
       );
     }
+    const errorCode = this.#own("produceDecided")?.event.errorCode ?? 0;
+    if (errorCode !== 0)
+      return say`${n} has rejected ${this.name} with ${errorName(errorCode)}, but responds to a connection's requests in order.`;
     const appended = this.#drawAppend(past);
     if (appended === null || partition === null)
       return this.#drawForward() ?? say`${n} has received ${this.name} and has not responded yet.`;
@@ -88,8 +91,17 @@ export class ProducedRecord implements Handling {
       return say`${n} has appended ${this.name}, but has not finished syncing it to its disk${because(fault && { fault })}.`;
     }
     const isr = this.#isr(past);
+    const successor = partition.leaderChanges.at(-1);
     if (this.#facts.acks === 1 || this.#watermark(past, appended) !== null) {
       return say`${n} is ready to acknowledge ${this.name}, but responds to a connection's requests in order.`;
+    }
+    if (
+      successor !== undefined &&
+      successor.change.to !== this.#node &&
+      this.#epoch(past, this.#node) < successor.change.leaderEpoch
+    ) {
+      const stale = say`${n} does not know yet that it is no longer the partition leader, so it waits for fetches that will not come.`;
+      return paragraph(stale, drawLeaderChange(ladder, past, partition, successor));
     }
     if (isr.length < partition.minIsr) {
       const rule = say`The high watermark cannot pass ${this.name} while too few replicas are in sync.`;
@@ -100,12 +112,14 @@ export class ProducedRecord implements Handling {
     if (missing.length === 0) {
       return say`The whole ISR has ${this.name}, but the high watermark also waits for a replica that is rejoining the ISR.`;
     }
-    const states = missing
-      .slice(0, DESCRIBED_MAX)
-      .map((node) =>
-        missingConfirmation(ladder, past, this.#confirmation(node, appended), appended.atUs),
-      );
-    return paragraph(say`acks=all waits for the whole ISR ${nodeSet(isr)}.`, ...states);
+    const states = missing.slice(0, DESCRIBED_MAX).map((node) => {
+      const isUp = past.faults.onNode(node, ["down", "paused"], past.atUs) === null;
+      const isBehind = this.#epoch(past, node) < this.#epoch(past, this.#node);
+      return isUp && isBehind && past.keeps("control")
+        ? say`${nodeNoun(node)} has not learned yet that ${n} leads the partition in this epoch.`
+        : missingConfirmation(ladder, past, this.#confirmation(node, appended), appended.atUs);
+    });
+    return paragraph(say`acks=all waits for the whole ISR: ${nodeList(isr)}.`, ...states);
   }
 
   responded(past: Past, error: string | null): RichText {
@@ -189,7 +203,7 @@ export class ProducedRecord implements Handling {
     return ladder.finish("unacknowledged", title, paragraph(rule, fate));
   }
 
-  /** Tells why the high watermark passed the record. */
+  /** Describes why the high watermark passed the record. */
   #replicated(
     past: Past,
     appended: Appended,
@@ -233,15 +247,15 @@ export class ProducedRecord implements Handling {
         ? say`${nodeNoun(this.#node)} had synced ${this.name}`
         : say`${nodeNoun(this.#node)} had synced ${this.name} and ${nodeList(confirmed)} had confirmed it`;
     return absent.length === 0
-      ? say`acks=all waits for the whole ISR ${nodeSet(isr)}. When ${copies}, the high watermark passed it.`
+      ? say`acks=all waits for the whole ISR. When ${copies}, the high watermark passed it.`
       : paragraph(
           say`acks=all waits for the ISR, not for every replica.`,
           ...causes,
-          say`That left ${nodeSet(isr)}, and ${copies}.`,
+          say`That left ${nodeList(isr)}, which had the record.`,
         );
   }
 
-  /** Tells why the partition's Raft group committed the record. */
+  /** Describes why the partition's Raft group committed the record. */
   #committed(
     past: Past,
     proposal: EventOf<"partitionEntryReached">,
@@ -270,7 +284,7 @@ export class ProducedRecord implements Handling {
     );
   }
 
-  /** Tells what led to an error, or nothing if the error's name is all that is known. */
+  /** Describes what led to an error, or nothing if the error's name is all that is known. */
   #rejected(past: Past, error: string): RichText {
     const [ladder, n] = [this.#ladder, nodeNoun(this.#node)];
     const decided = this.#own("produceDecided");
@@ -278,18 +292,20 @@ export class ProducedRecord implements Handling {
     if (decided === null) return [];
     const isImmediate = decided.event.errorCode !== 0;
     if (isImmediate)
-      ladder.event(decided, say`${n} rejected ${this.name}.`, say`Reason: ${errorReason(error)}.`, {
+      ladder.event(decided, say`${n} rejected ${this.name}.`, say`The error is ${error}.`, {
         tone: "warn",
       });
     else if (error === "REQUEST_TIMED_OUT")
-      return paragraph(say`It was still waiting:`, this.waiting(past));
+      return paragraph(say`This was the state at the timeout:`, this.waiting(past));
     else {
       const proposal = this.#proposal();
       if (proposal === null) this.#drawAppend(past);
       else this.#drawProposal(proposal);
     }
     if (partition === null) return [];
-    if (error.startsWith("NOT_ENOUGH_REPLICAS") && this.#isr(past).length < partition.minIsr) {
+    const isTooFew =
+      error === "NOT_ENOUGH_REPLICAS" || error === "NOT_ENOUGH_REPLICAS_AFTER_APPEND";
+    if (isTooFew && this.#isr(past).length < partition.minIsr) {
       const known = past.last("isrChanged", (one) => this.#isHere(one));
       const then = findPartition(past.at(known?.atUs ?? past.atUs), partition.name) ?? partition;
       const changes = then.isrChanges.slice(
@@ -306,6 +322,12 @@ export class ProducedRecord implements Handling {
     if (full !== null) {
       drawFault(ladder, { fault: full, message: null }, say`${n} cannot write.`);
       return say`It cannot write${because({ fault: full })}.`;
+    }
+    const started = past.last("processStarted", (one) => one.node === this.#node);
+    const crash = started && past.faults.onNode(this.#node, ["down"], started.atUs - 1);
+    if (error === "LEADER_NOT_AVAILABLE" && crash !== null) {
+      drawFault(ladder, { fault: crash, message: null }, say`${n} was the partition leader.`);
+      return say`It had been down${because({ fault: crash })}. A restarted leader accepts records only after the controller has given it a new leader epoch.`;
     }
     if (error !== "NOT_LEADER_OR_FOLLOWER") return [];
     const known = past.last("partitionLeaderChanged", (one) => this.#isHere(one));
@@ -389,9 +411,33 @@ export class ProducedRecord implements Handling {
       to === this.#node
         ? say`${n} no longer had it when it resumed as the leader`
         : say`${successor} did not have it when it became the leader`;
+    const hadSynced = now
+      .before(takeover)
+      .first(
+        "recordsDurable",
+        (one) =>
+          one.node === to &&
+          one.id > appended.id &&
+          isAbout(one.event, this.#facts) &&
+          one.event.toOffset > baseOffset,
+      );
+    const lie =
+      hadSynced && logEndOffset <= baseOffset
+        ? now.faults.onNode(to, ["lyingDisk"], hadSynced.atUs)
+        : null;
+    if (lie !== null)
+      drawFault(
+        ladder,
+        { fault: lie, message: null },
+        say`Its fsync reported success but persisted nothing.`,
+      );
     const stale =
       takeover.id < appended.id && say`${n} did not know yet that it had been replaced.`;
-    return ladder.finish("lost", title, paragraph(say`${promise} ${gap}.`, change, stale));
+    return ladder.finish(
+      "lost",
+      title,
+      paragraph(say`${promise} ${gap}${because(lie && { fault: lie })}.`, change, stale),
+    );
   }
 
   /** Adds the leader's append or, for a retry that it recognized, the original one. */
@@ -525,6 +571,15 @@ export class ProducedRecord implements Handling {
       "highWatermarkAdvanced",
       (one) => one.id > id && this.#isHere(one) && one.event.to > event.lastOffset,
     );
+  }
+
+  /** The partition's leader epoch as a node knew it, or -1. */
+  #epoch(past: Past, node: number): number {
+    const known = past.last(
+      "partitionLeaderChanged",
+      (one) => one.node === node && isAbout(one.event, this.#facts),
+    );
+    return known?.event.leaderEpoch ?? -1;
   }
 
   /** The ISR as the request's broker knew it. */

@@ -1,38 +1,19 @@
-import type { CausedEvent, Delivery, RequestRecord } from "../../sim/index.ts";
+import type { Delivery, RequestRecord } from "../../sim/index.ts";
 import { describeHit } from "../../sim/requests/faultText.ts";
 import { errorName } from "../../wire/index.ts";
 import { clientName } from "../cluster/eventContext.ts";
 import { flightView, messageNoun } from "../cluster/flightView.ts";
 import type { RichText } from "../model/text.ts";
 import { errorReason } from "../narration/errorReason.ts";
-import { asSentence, entryNoun, nodeName, nodeNoun, say, seconds } from "../narration/richText.ts";
+import { asSentence, entryNoun, nodeNoun, say, seconds } from "../narration/richText.ts";
 import { because, duration, forgotten, Ladder, paragraph } from "./answer.ts";
 import type { Answer } from "./answer.ts";
 import { commitOf, drawCommit } from "./entry.ts";
+import { findExchange } from "./exchange.ts";
+import type { Exchange, Handling } from "./exchange.ts";
 import type { EventOf, Past } from "./past.ts";
 import { ProducedRecord } from "./record.ts";
 import { drawFault } from "./silence.ts";
-
-/** A request's way to its broker and back. */
-export interface Exchange {
-  readonly request: RequestRecord;
-  readonly sent: CausedEvent;
-  /** The request's message or, if the client never got to send that, its handshake. */
-  readonly message: Delivery | null;
-  /** False if `message` is only the handshake. */
-  readonly isSent: boolean;
-  readonly response: Delivery | null;
-  /** The injected fault that hit the request. */
-  readonly hit: EventOf<"requestFaultHit"> | null;
-}
-
-/** What a broker did with a request that it has handled. */
-export interface Handling {
-  /** Draws and tells why the broker had not responded by the end of `past`. */
-  waiting(past: Past): RichText;
-  /** Draws and tells why the broker responded as it did. `past` ends with its response. */
-  responded(past: Past, error: string | null): RichText;
-}
 
 /** Explains why a request is still waiting, or why it ended as it did. */
 export function explainRequest(past: Past, request: RequestRecord): Answer {
@@ -82,13 +63,15 @@ export function explainRequest(past: Past, request: RequestRecord): Answer {
   const operation = past.world.history.operations[request.operation - 1];
   const hasGivenUp =
     operation?.state === "gaveUp" && (operation.endedAtUs ?? Infinity) <= past.atUs;
-  const next = hasGivenUp && say`${actor} has given up.`;
+  const isRetrying = operation !== undefined && (operation.endedAtUs ?? Infinity) > past.atUs;
+  const next = hasGivenUp ? say`${actor} has given up.` : isRetrying && say`${actor} keeps trying.`;
   if (outcome.kind !== "answered") {
     const isTimeout = outcome.kind === "unanswered" && outcome.reason === "timedOut";
+    const isRefused = outcome.kind === "unanswered" && outcome.reason === "refused";
     const cause = unanswered(ladder, past.before(ended), exchange, handling);
     const end = isTimeout
       ? say`${actor} timed out after ${duration(ended.atUs - sentAtUs)}.`
-      : say`The connection to ${n} failed.`;
+      : say`The connection to ${n} was ${isRefused ? "refused" : "closed"}.`;
     ladder.event(ended, end, say`It got no response.`, {
       ...last,
       kind: isTimeout ? "timeout" : "response",
@@ -130,52 +113,7 @@ export function explainRequest(past: Past, request: RequestRecord): Answer {
   return ladder.finish("acknowledged", `Why did ${name} succeed?`, answer);
 }
 
-function findExchange(past: Past, request: RequestRecord, sent: CausedEvent): Exchange {
-  const { facts, frames, operation } = request;
-  const [client, node] = [clientName(request.client), nodeName(request.node)];
-  const api = "api" in facts ? facts.api : facts.kind;
-  const ended = past.last("requestEnded", ({ event }) => event.request === request.id);
-  const own = past.between(
-    client,
-    node,
-    ({ flight, sentIn }) =>
-      flight.payload.kind !== "connectionClosed" && sentIn.id <= (ended?.turn.id ?? Infinity),
-  );
-  const message = own.find(({ flight: { payload }, sentIn }) => {
-    if (sentIn.id < sent.turn.id) return false;
-    if (facts.kind === "admin")
-      return payload.kind === "adminRequest" && payload.request.command === facts.command;
-    // Only the frames of the interactive client are recorded.
-    return (
-      payload.kind === "clientFrame" &&
-      (operation === 0 ? payload.api === api : payload.frame === frames?.request)
-    );
-  });
-  const shown = message ?? own.at(-1) ?? null;
-  const payload = shown?.flight.payload;
-  const [response] = past.between(
-    node,
-    client,
-    ({ flight: { payload: other } }) =>
-      payload !== undefined &&
-      "connection" in payload &&
-      "correlationId" in payload &&
-      (other.kind === "serverFrame" || other.kind === "adminResponse") &&
-      other.connection === payload.connection &&
-      other.correlationId === payload.correlationId,
-  );
-  const hit = past.last("requestFaultHit", ({ turn }) => shown !== null && turn.message === shown);
-  return {
-    request,
-    sent,
-    message: shown,
-    isSent: message !== undefined,
-    response: response ?? null,
-    hit,
-  };
-}
-
-/** Draws and tells where a request without a response had got to by the end of `past`. */
+/** Draws and describes where a request without a response had got to by the end of `past`. */
 function unanswered(ladder: Ladder, past: Past, exchange: Exchange, handling: Handling): RichText {
   const { request, message, isSent, response, hit } = exchange;
   const { faults, atUs } = past;
@@ -183,11 +121,18 @@ function unanswered(ladder: Ladder, past: Past, exchange: Exchange, handling: Ha
   const travel = (one: Delivery, subject: RichText, goal: RichText): RichText => {
     const fault = faults.of(one, atUs);
     const isLost = (one.flight.lostAtUs ?? Infinity) <= atUs;
-    const state = isLost
-      ? say`${subject} never reached ${goal}`
-      : fault === null
-        ? say`${subject} is on its way to ${goal}`
-        : say`${subject} has not been handled by ${goal}`;
+    const isMoving = fault === null && one.flight.arrivesAtUs > atUs;
+    const state = say`${subject} ${isLost ? "never reached" : isMoving ? "is on its way to" : "has not been read by"} ${goal}`;
+    const muted =
+      !isLost &&
+      !isMoving &&
+      fault === null &&
+      past.last(
+        "clientMuted",
+        ({ node, event }) => node === one.flight.to.id && event.clientId === one.flight.from.name,
+      );
+    if (muted)
+      return say`${state}, which has muted the connection until its ${muted.event.waitsFor === "disk" ? "disk catches up" : "earlier requests complete"}.`;
     ladder.message(one);
     if (fault !== null) drawFault(ladder, { fault, message: one }, say`${state}.`);
     return say`${state}${because(fault && { fault })}.`;
@@ -205,7 +150,6 @@ function unanswered(ladder: Ladder, past: Past, exchange: Exchange, handling: Ha
   }
   const crash = faults.onNode(request.node, ["down"], message.handledIn.atUs, atUs);
   if (crash !== null) {
-    if (isSent && hit === null) handling.waiting(past.before(crash.event));
     drawFault(ladder, { fault: crash, message: null }, say`${n} had not responded yet.`);
     return say`${n} had received the request but did not respond${because({ fault: crash })}.`;
   }

@@ -46,7 +46,7 @@ export function blameSince(past: Past, expected: Expectation, fromUs: number): B
   return past.faults.blame(from, stalls, messages, fromUs, past.atUs);
 }
 
-/** Draws a silence with its last message and its fault. `role` tells why the silent node mattered. */
+/** Draws a silence with its last message and its fault. `role` describes why the silent node mattered. */
 export function drawSilence(
   ladder: Ladder,
   past: Past,
@@ -76,7 +76,7 @@ export interface Confirmation extends Expectation {
   readonly confirms: (one: Delivery) => boolean;
 }
 
-/** Tells how far a missing confirmation had come, and draws the fault that held it up. */
+/** Describes how far a missing confirmation had come, and draws the fault that held it up. */
 export function missingConfirmation(
   ladder: Ladder,
   past: Past,
@@ -90,7 +90,7 @@ export function missingConfirmation(
   const received = sent.find((one) => past.isHandled(one));
   const response = past.between(nodeName(from), nodeName(to), (one) => isNew(one) && confirms(one));
   const node = nodeNoun(from);
-  const tell = (state: RichText, blame: Blame | null): RichText => {
+  const describe = (state: RichText, blame: Blame | null): RichText => {
     if (blame !== null) drawFault(ladder, blame, say`${state}.`);
     return say`${state}${because(blame)}.`;
   };
@@ -105,7 +105,7 @@ export function missingConfirmation(
     const blame = blameFor(last);
     const isLost = (last.flight.lostAtUs ?? Infinity) <= atUs;
     const fate = isLost ? "was lost" : blame === null ? "is on its way" : "is held up";
-    if (!past.isHandled(last)) return tell(say`${node}'s confirmation ${fate}`, blame);
+    if (!past.isHandled(last)) return describe(say`${node}'s confirmation ${fate}`, blame);
     return say`${node}'s confirmation has not been counted.`;
   }
   if (received !== undefined) {
@@ -114,7 +114,7 @@ export function missingConfirmation(
       faults.onNode(from, kinds, atUs) ??
       faults.onNode(from, ["down"], received.handledIn.atUs, atUs);
     const state = say`${node} has received ${subject} but not confirmed it`;
-    if (fault !== null) return tell(state, { fault, message: null });
+    if (fault !== null) return describe(state, { fault, message: null });
     return say`${node} has received ${subject}, and must sync it to disk before it confirms.`;
   }
   const attempt = sent.at(-1);
@@ -124,8 +124,8 @@ export function missingConfirmation(
   const cut = faults.cutBetween(from, to, atUs);
   const current = stall ?? cut;
   const blame =
+    blameSince(past, awaited, sinceUs) ??
     (attempt && blameFor(attempt)) ??
-    (current && { fault: current, message: null }) ??
-    blameSince(past, awaited, sinceUs);
-  return tell(say`${node} has not received ${subject}`, blame);
+    (current && { fault: current, message: null });
+  return describe(say`${node} has not received ${subject}`, blame);
 }

@@ -1,0 +1,83 @@
+import type { CausedEvent, Delivery, RequestRecord } from "../../sim/index.ts";
+import { valueName } from "../../sim/client/records.ts";
+import type { ClientRequest } from "../../wire/index.ts";
+import { RecordReader } from "../cluster/recordReader.ts";
+import { clientName } from "../cluster/eventContext.ts";
+import type { RichText } from "../model/text.ts";
+import { nodeName } from "../narration/richText.ts";
+import type { EventOf, Past } from "./past.ts";
+
+/** A request's way to its broker and back. */
+export interface Exchange {
+  readonly request: RequestRecord;
+  readonly sent: CausedEvent;
+  /** The request's message or, if the client never got to send that, its handshake. */
+  readonly message: Delivery | null;
+  /** False if `message` is only the handshake. */
+  readonly isSent: boolean;
+  readonly response: Delivery | null;
+  /** The injected fault that hit the request. */
+  readonly hit: EventOf<"requestFaultHit"> | null;
+}
+
+/** What a broker did with a request that it has handled. */
+export interface Handling {
+  /** Draws and describes why the broker had not responded by the end of `past`. */
+  waiting(past: Past): RichText;
+  /** Draws and describes why the broker responded as it did. `past` ends with its response. */
+  responded(past: Past, error: string | null): RichText;
+}
+
+/** Finds the messages of a request that the client began with the event `sent`. */
+export function findExchange(past: Past, request: RequestRecord, sent: CausedEvent): Exchange {
+  const { facts, frames, operation } = request;
+  const [client, node] = [clientName(request.client), nodeName(request.node)];
+  const api = "api" in facts ? facts.api : facts.kind;
+  const ended = past.last("requestEnded", ({ event }) => event.request === request.id);
+  const own = past.between(
+    client,
+    node,
+    ({ flight, sentIn }) =>
+      flight.payload.kind !== "connectionClosed" && sentIn.id <= (ended?.turn.id ?? Infinity),
+  );
+  const message = own.find(({ flight: { payload }, sentIn }) => {
+    if (sentIn.id < sent.turn.id) return false;
+    if (facts.kind === "admin")
+      return payload.kind === "adminRequest" && payload.request.command === facts.command;
+    if (payload.kind !== "clientFrame") return false;
+    // Only the frames of the interactive client are recorded.
+    if (operation > 0) return payload.frame === frames?.request;
+    return (
+      payload.api === api &&
+      (facts.kind !== "produce" || firstValue(payload.request) === facts.value)
+    );
+  });
+  const shown = message ?? own.at(-1) ?? null;
+  const payload = shown?.flight.payload;
+  const [response] = past.between(
+    node,
+    client,
+    ({ flight: { payload: other } }) =>
+      payload !== undefined &&
+      "connection" in payload &&
+      "correlationId" in payload &&
+      (other.kind === "serverFrame" || other.kind === "adminResponse") &&
+      other.connection === payload.connection &&
+      other.correlationId === payload.correlationId,
+  );
+  const hit = past.last("requestFaultHit", ({ turn }) => shown !== null && turn.message === shown);
+  return {
+    request,
+    sent,
+    message: shown,
+    isSent: message !== undefined,
+    response: response ?? null,
+    hit,
+  };
+}
+
+function firstValue(request: ClientRequest): string | null {
+  const records = request.api === "produce" ? request.partitions[0]?.records : null;
+  const [first] = records == null ? [] : new RecordReader().recordsOf(records, true);
+  return first === undefined ? null : valueName(first.value);
+}
