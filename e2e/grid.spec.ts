@@ -36,13 +36,11 @@ test("at every width, all controls are clickable and text fields are readable", 
     const dismiss = page.getByRole("button", { name: "Dismiss" });
     if (width < 760 && (await dismiss.isVisible())) await dismiss.click();
     await page.setViewportSize({ width, height });
-    const tab = page.getByRole("tab", { name: "Partitions" });
-    if (width < 1120 && (width < 760 || height < 960)) await tab.click();
-    for (const panel of PANELS) {
-      await cluster.showPanel(panel);
-      if (panel === "Partitions") {
+    for (const panel of [...PANELS, "Scene"] as const) {
+      if (panel === "Scene") {
+        await cluster.runCommand("Show the Partition scene");
         await page.getByRole("textbox", { name: "Key" }).fill("order-007");
-      }
+      } else await cluster.showPanel(panel);
       const found = await page.locator("button, select, input").evaluateAll(outOfReach);
       faults.push(...found.map((fault) => `${width} px, ${panel}: ${fault}`));
       const isWide = await cluster
@@ -61,18 +59,19 @@ test("at every width, all controls are clickable and text fields are readable", 
 function outOfReach(controls: readonly Element[]): string[] {
   const TEXT_WIDTH = 56;
   return controls.flatMap((control) => {
-    // Buttons inside a sentence can be truncated along with it.
-    const isWord = control.closest("h1, p") !== null;
+    // Buttons inside a sentence can be truncated along with it, and hidden ones are for screen readers.
+    const isWord = control.closest("h1, p, .hidden-text") !== null;
     if (isWord || !control.checkVisibility({ visibilityProperty: true })) return [];
     // A radio button is visually hidden, so its label is the click target.
     const target = control.matches("[type=radio]") ? control.closest("label")! : control;
     const name =
       control.getAttribute("aria-label") ?? target.closest("label, button")?.textContent ?? "";
     for (let panel = target.parentElement; panel !== null; panel = panel.parentElement) {
-      if (!/auto|scroll/.test(getComputedStyle(panel).overflowY)) continue;
-      const { top, height } = target.getBoundingClientRect();
+      if (!/auto|scroll/.test(getComputedStyle(panel).overflow)) continue;
+      const { left, top, width, height } = target.getBoundingClientRect();
       const frame = panel.getBoundingClientRect();
       panel.scrollTop += top + height / 2 - frame.top - frame.height / 2;
+      panel.scrollLeft += left + width / 2 - frame.left - frame.width / 2;
     }
     const { left, top, width, height } = target.getBoundingClientRect();
     const hit = document.elementFromPoint(left + width / 2, top + height / 2);

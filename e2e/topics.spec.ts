@@ -4,7 +4,7 @@ import { expectReplayed } from "./replayed.ts";
 
 const ADDRESS = "?seed=1042&paused=1";
 
-test("produces a record and reads it back in the Partitions panel", async ({ cluster }) => {
+test("produces a record and reads it back", async ({ cluster }) => {
   await cluster.open(ADDRESS);
   await cluster.produce({ partition: "orders-1", key: "k1", value: "paid" });
   await cluster.runUntil(async () =>

@@ -9,23 +9,17 @@ test("all panels agree on a five-broker cluster with two failed nodes", async ({
 }) => {
   await cluster.open(ADDRESS);
 
-  // The quorum meter in the middle of the diagram shows the uncommitted entry.
-  const meter = cluster.region("Cluster").getByRole("img", { name: /^Entry \d+ is on/ });
-  const said = await labelOf(meter);
-  const last = Number(/^Entry (\d+) is on 2 disks and needs 3$/.exec(said)?.[1]);
-  expect(said).toMatch(/^Entry \d+ is on 2 disks and needs 3$/);
+  // The board counts the disks that have the uncommitted entry.
+  const quorum = cluster.region("Log").getByText(/^Entry \d+ is on 2 disks and needs 3$/);
+  const last = Number(/\d+/.exec((await quorum.textContent()) ?? "")?.[0]);
   const committed = last - 1;
+  await expect(cluster.region("Log")).toContainText(`Commit ${committed}`);
 
-  // The top bar and the status line.
+  // The top bar and the headline.
   const bar = page.getByRole("banner");
-  await expect(bar).toContainText(/Term\s*3/);
-  await expect(bar).toContainText(/Controller\s*n2/);
-  await expect(bar).toContainText(new RegExp(`Commit\\s*${committed}\\s*of ${last}`));
   await expect(bar.getByRole("button", { name: /^\d+ invariants hold$/ })).toBeVisible();
-  const picture = cluster.region("Cluster");
-  await expect(picture).toContainText(`Entry ${last} is one fsync away from being committed.`);
-  await expect(picture).toContainText(
-    "With n4 down and n5 unreachable, n1 must be the third, and its disk is slow.",
+  await expect(page.getByRole("heading", { level: 1 })).toContainText(
+    `Entry ${last} is one fsync away from being committed.`,
   );
 
   // The diagram.
@@ -52,35 +46,27 @@ test("all panels agree on a five-broker cluster with two failed nodes", async ({
   await expect(cluster.region("Log")).toContainText(`${committed} is torn`);
 
   // The Ready loop of the node whose fsync is pending.
-  await page.keyboard.press("1");
-  const ready = cluster.region("Ready");
-  await expect(ready).toContainText("must sync");
-  await expect(ready).toContainText(/ack to n2/);
-  await expect(ready).toContainText("held");
+  const ready = cluster.region("Ready").getByRole("button", { name: /^Ready \d+ of n1, / });
+  await expect(ready).toHaveAccessibleName(/waiting for the fsync/);
+  await expect(ready).toContainText(/ack to n2\s*held/);
 
   // The partitions and the pending request.
   await expect(cluster.partition("orders-1")).toHaveAccessibleName(
     "orders-1, led by n2, in sync n2, n3, n4",
   );
   await cluster.partition("orders-1").click();
-  const partitions = cluster.region("Partitions");
-  await expect(partitions).toContainText("ISR {n2, n3, n4}");
-  await expect(partitions).toContainText(`proposed {n2, n3} in entry ${last}`);
-  const watermark = partitions.getByRole("group", { name: /^orders-1, high watermark \d+$/ });
+  const scene = cluster.region("Scene");
+  await expect(scene).toContainText("ISR {n2, n3, n4}");
+  await expect(scene).toContainText(`proposed {n2, n3} in entry ${last}`);
+  const watermark = scene.getByRole("group", { name: /^orders-1, high watermark \d+$/ });
   const high = Number(/\d+$/.exec(await labelOf(watermark))?.[0]);
   for (const [node, end] of [
     ["n2", high + 1],
     ["n3", high + 1],
     ["n4", high],
   ] as const) {
-    await expect(
-      partitions
-        .getByRole("button", { name: new RegExp(`^${node}: log end offset ${end}, `) })
-        .or(partitions.getByRole("img", { name: new RegExp(`^${node}: log end offset ${end}, `) }))
-        .or(
-          partitions.getByRole("group", { name: new RegExp(`^${node}: log end offset ${end}, `) }),
-        ),
-    ).toBeVisible();
+    const name = new RegExp(`^${node}: log end offset ${end}, `);
+    await expect(scene.getByRole("group", { name })).toBeVisible();
   }
   await expect(cluster.requests().first()).toContainText("acks=all");
   await expect(cluster.requests().first()).toContainText(
@@ -93,9 +79,16 @@ test("all panels agree on a five-broker cluster with two failed nodes", async ({
     await expect(cluster.events().filter({ hasText: text })).not.toHaveCount(0);
   }
   const listedCount = await cluster.events().count();
-  await page.getByRole("checkbox", { name: "show routine events" }).uncheck();
+  await page.getByRole("button", { name: "Events", exact: true }).click();
+  await page.getByRole("switch", { name: "Routine" }).uncheck();
   await expect(cluster.events().filter({ hasText: "n4 lost power." })).toHaveCount(1);
   expect(await cluster.events().count()).toBeLessThan(listedCount);
+
+  await page.keyboard.press("Escape");
+
+  // The headline's reason is behind its Why? button.
+  await page.getByRole("button", { name: `Why? Entry ${last} is one fsync away` }).click();
+  await expect(page.getByRole("heading", { level: 1 })).toContainText(`entry ${last}`);
 
   // The disk with the torn write.
   await cluster.showDisk("n4");

@@ -9,7 +9,7 @@ test("a lying disk causes an invariant violation, and the page shows which invar
   await cluster.open("?scenario=lying-disk");
   const chip = page.getByRole("button", { name: `Violated: ${RULE}` });
   await expect(chip).toBeVisible();
-  const picture = cluster.region("Cluster");
+  const picture = page.getByRole("main");
   await expect(picture).toContainText(`The invariant “${RULE}” was violated.`);
   const reason =
     "n1 acknowledged offset 0 of orders-0, but n1, its leader in epoch 0, has nothing there.";
@@ -19,7 +19,10 @@ test("a lying disk causes an invariant violation, and the page shows which invar
 
   // The partition's logs show the violation.
   const copy = (name: string, end: number) =>
-    cluster.region("Partitions").getByLabel(new RegExp(`^${name}: log end offset ${end}, `));
+    cluster
+      .region("Partitions")
+      .getByRole("group", { name: /^orders-0, / })
+      .getByLabel(new RegExp(`^${name}: log end offset ${end}, `));
   await expect(copy("n1", 0)).toBeVisible();
   await expect(copy("n2", 1)).toBeVisible();
 
