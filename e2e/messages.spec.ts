@@ -54,6 +54,24 @@ test("duplicates a message with a shortcut, and nothing is written twice", async
   await expectReplayed(cluster);
 });
 
+test("a routine message that is not drawn can still be held with the mouse", async ({
+  cluster,
+  page,
+}) => {
+  await cluster.open("?seed=1042&paused=1");
+  await page.getByRole("button", { name: "Events", exact: true }).click();
+  await page.getByRole("switch", { name: "Routine" }).uncheck();
+  await page.keyboard.press("Escape");
+  const fetch = cluster.message(/^fetch of orders-\d from n\d to n\d$/).first();
+  while ((await fetch.count()) === 0) await cluster.runFor(0.04);
+  const label = await labelOf(fetch);
+  await expect(fetch.locator("path")).toHaveCount(0);
+  cluster.way = "mouse";
+  await cluster.holdMessage(label);
+  await page.mouse.move(0, 0);
+  await expect(cluster.message(`${label}, held`).locator("path").first()).toBeVisible();
+});
+
 /**
  * Opens the default run plus one topic, at a time when a matching message is halfway delivered. Returns the
  * message's accessible name.

@@ -1,4 +1,5 @@
 import { expect, test } from "./cluster.ts";
+import { middleOf } from "./input.ts";
 import { expectReplayed } from "./replayed.ts";
 
 const ADDRESS = "?seed=1042&paused=1";
@@ -123,4 +124,34 @@ test("metadata hashes match once all nodes have applied the same entries", async
   await expect(hashes).toHaveCount(3);
   const [first = ""] = await hashes.allTextContents();
   await expect(hashes).toHaveText([first, first, first]);
+});
+
+test("a drag around a node isolates it, and Heal and Restart appear at the faults", async ({
+  cluster,
+  page,
+}) => {
+  await cluster.open(ADDRESS);
+  const ring = cluster.region("Cluster");
+  const [top, left] = [await middleOf(cluster.node("n1")), await middleOf(cluster.node("n3"))];
+  const y = (top.y + left.y) / 2;
+  const dragAcross = async (): Promise<void> => {
+    await page.mouse.move(left.x, y);
+    await page.mouse.down();
+    await page.mouse.move(2 * top.x - left.x, y, { steps: 2 });
+  };
+  await dragAcross();
+  await page.keyboard.press("Escape");
+  await page.mouse.up();
+  await cluster.kill("n3");
+  await expect(cluster.cutLine()).toHaveCount(0);
+  await dragAcross();
+  await page.mouse.up();
+  await expect(cluster.cutLine()).toHaveAccessibleName(/between n1 and/);
+
+  await ring.getByRole("button", { name: "Heal" }).click();
+  await expect(cluster.cutLine()).toHaveCount(0);
+  await ring.getByRole("button", { name: "Restart n3" }).click();
+  await expect(cluster.node("n3")).toHaveAccessibleName(/follower/);
+  await cluster.node("n3").click();
+  await expect(page).toHaveURL(/select=log(:|%3A)n3/);
 });

@@ -5,6 +5,11 @@ import { expect, test } from "./cluster.ts";
 const headline = (page: Page) => page.getByRole("heading", { level: 1 });
 const slowly = { timeout: 60_000 };
 
+async function backToStory(page: Page): Promise<void> {
+  await page.getByRole("button", { name: "Menu", exact: true }).click();
+  await page.getByRole("button", { name: "Back to the Story" }).click();
+}
+
 test(
   "a first-time visitor predicts the election, sends a record and sees it acknowledged",
   { tag: "@quick" },
@@ -33,10 +38,10 @@ test("switching to the Lab keeps the current time and the open question", async 
   const clock = page.getByRole("timer", { name: "Simulated time" });
   const moment = await clock.textContent();
   await page.keyboard.press("o");
-  await expect(page.getByRole("region", { name: "Details" })).toBeVisible();
+  await expect(page.getByRole("region", { name: "Partitions" })).toBeVisible();
   await expect(question).toBeVisible();
   await expect(clock).toHaveText(moment ?? "");
-  await page.getByRole("button", { name: "Back to the Story" }).click();
+  await backToStory(page);
   await expect(headline(page)).toHaveText("Both replicas are down.");
   await expect(clock).toHaveText(moment ?? "");
 });
@@ -46,7 +51,7 @@ test("without a lesson, a node has a short menu, and “More…” opens the ful
   page,
 }) => {
   await page.goto("/?seed=1042");
-  await page.getByRole("button", { name: "Back to the Story" }).click();
+  await backToStory(page);
   await expect(page.getByRole("region", { name: "What you can do" })).toBeVisible();
   await cluster.node("n3").click();
   await expect(page.getByRole("menuitem").last()).toHaveText("More…");

@@ -45,7 +45,7 @@ test("a real broker can be watched but not modified", async ({ cluster, page }, 
   await admin.createTopics({ topics: [{ topic: "orders", replicationFactor: 1 }] });
   await admin.disconnect();
   await expect(cluster.partition("orders-0")).toBeVisible();
-  await expect(page.getByRole("button", { name: "Send", exact: true })).toBeDisabled();
+  await expect(page.getByRole("button", { name: "Send a record", exact: true })).toBeDisabled();
 
   await page.keyboard.press("k");
   await expect(page.getByText("These brokers can only be watched.")).toBeVisible();
@@ -130,7 +130,10 @@ test("the demo page kills, restarts and pauses real processes, and they all exit
   await expect(node).toHaveAccessibleName(/killed at/);
   await expect.poll(async () => (await cluster.leader()).term).toBeGreaterThan(first.term);
 
-  await page.getByRole("button", { name: `Restart ${first.name}` }).click();
+  await cluster
+    .region("Cluster")
+    .getByRole("button", { name: `Restart ${first.name}` })
+    .click();
   await expect(node).toHaveAccessibleName(/follower/, PROCESS_START);
   const second = await cluster.leader();
   await cluster.pause(second.name);

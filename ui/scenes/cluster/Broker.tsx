@@ -1,3 +1,4 @@
+import type { NodeView } from "@chronik/core/view";
 import { memo } from "react";
 import type { ReactNode } from "react";
 import { unsupportedReason } from "../../controls/command/realBrokers.ts";
@@ -25,6 +26,7 @@ interface BrokerProps {
   readonly partition: string | null;
   /** Draws the broker in its role for that partition, instead of as a Raft node. */
   readonly isReplica: boolean;
+  readonly isSelected: boolean;
 }
 
 /** A node in the Lab. A click selects it, or opens its menu where there is no selection. */
@@ -34,9 +36,6 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
   const act = useAct();
   const node = useView(({ world }) => world?.nodes[name]);
   const isPressed = useView(({ selectedNode }) => selectedNode === name);
-  const isSelected = useView(
-    ({ selection }) => selection !== null && "node" in selection && selection.node === name,
-  );
   const isInLab = useView(({ density, embed }) => density === "lab" && embed === null);
   const canRestart = useView((state) => offers(state, "restart"));
   const leads = useView(({ world }) => world?.partitions[partition ?? ""]?.leader === name);
@@ -58,29 +57,10 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
         Restart
       </button>
     ) : null;
-  const { radius, outline, isCrowded, isLow } = layout;
+  const { radius, outline, isLow, lineCount } = layout;
   const isButtonApart = isLow && seat.side === "below";
-
-  const role: Wording =
-    isReplica && isUp(node)
-      ? { texts: leads ? ["Partition leader", "Leader"] : ["Follower"], tone: "ink" }
-      : roleLine(node, ["Raft leader", "Leader"]);
-  const hasTerm =
-    !isReplica && node.membership !== "standalone" && (!isCrowded || node.role === "leader");
-  const led: Wording | null =
-    leads && isUp(node)
-      ? { texts: [`${isReplica ? "of" : "leads"} ${partition}`, partition ?? ""], tone: "quiet" }
-      : null;
-  const state = stateLine(node);
-  const isTroubled = state !== null && state.tone !== "quiet";
-  const isPlain = isUp(node) && isVoter(node) && node.role === "follower" && !isTroubled && !leads;
-  const term = hasTerm ? termLine(node, []) : null;
-  const room =
-    layout.lineCount - (restart !== null && !isButtonApart && layout.lineCount !== 2 ? 1 : 0);
-  // A fault matters more than the term, which the node's color also shows.
-  const rest = isTroubled && room < 3 ? [state, term] : [term, isTroubled ? state : (led ?? state)];
-  const lines =
-    isCrowded && isPlain && !isSelected ? [] : [role, ...rest].filter((line) => line !== null);
+  // The button takes the place of a third line, or of the only one.
+  const room = lineCount - (restart !== null && !isButtonApart && lineCount !== 2 ? 1 : 0);
   const outward = seat.x > layout.ring.width / 2 ? 1 : -1;
   const isTop = seat === layout.seats[0];
   return (
@@ -88,7 +68,7 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
       node={node}
       seat={seat}
       layout={layout}
-      lines={lines.slice(0, room)}
+      lines={linesOf(node, leads, room, props)}
       footer={isButtonApart ? null : restart}
       showsTimer={!isReplica}
       figure={
@@ -126,3 +106,31 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
     </RingNode>
   );
 });
+
+/** At most `room` lines. In a crowded ring, only the leader has a term, and a plain follower has no label. */
+function linesOf(
+  node: NodeView,
+  leads: boolean,
+  room: number,
+  props: BrokerProps,
+): readonly Wording[] {
+  const { layout, partition, isReplica, isSelected } = props;
+  const state = stateLine(node);
+  const isTroubled = state !== null && state.tone !== "quiet";
+  const isPlain = isUp(node) && isVoter(node) && node.role === "follower" && !isTroubled;
+  if (layout.isCrowded && isPlain && !leads && !isSelected) return [];
+  const role: Wording =
+    isReplica && isUp(node)
+      ? { texts: leads ? ["Partition leader", "Leader"] : ["Follower"], tone: "ink" }
+      : roleLine(node, ["Raft leader", "Leader"]);
+  const hasTerm =
+    !isReplica && node.membership !== "standalone" && (!layout.isCrowded || node.role === "leader");
+  const term = hasTerm ? termLine(node, []) : null;
+  const led: Wording | null =
+    leads && isUp(node)
+      ? { texts: [`${isReplica ? "of" : "leads"} ${partition}`, partition ?? ""], tone: "quiet" }
+      : null;
+  // A fault matters more than the term, which the node's color also shows.
+  const rest = isTroubled && room < 3 ? [state, term] : [term, isTroubled ? state : (led ?? state)];
+  return [role, ...rest].filter((line) => line !== null).slice(0, room);
+}

@@ -1,6 +1,6 @@
 import type { FlightView } from "@chronik/core/view";
 import { extent } from "d3-array";
-import { useLayoutEffect, useRef } from "react";
+import { useRef } from "react";
 import type { ReactNode } from "react";
 import { flightProgress } from "../../shared/geometry/flightProgress.ts";
 import { messageHue } from "../../shared/glyph/hues.ts";
@@ -26,38 +26,32 @@ export function Dots({ ends, flights, routeOf }: DotsProps): ReactNode {
   const [left, width] = spanOf(ends.map(({ x }) => x));
   const [top, height] = spanOf(ends.map(({ y }) => y));
   const canvas = useRef<HTMLCanvasElement>(null);
-  const colors = useRef<Record<string, string>>({});
+  const palette = useRef({ look: "", colors: new Map<string, string>() });
   const drawn = useRef("");
   const theme = useView((state) => state.theme);
   const isDark = useMedia("(prefers-color-scheme: dark)");
   const scale = Math.ceil(globalThis.devicePixelRatio ?? 1);
-  useLayoutEffect(() => {
-    // Only a computed style resolves a token for the current theme.
-    const samples = [...canvas.current!.querySelectorAll("path")];
-    colors.current = Object.fromEntries(
-      PAINTS.map((paint, at) => [paint, getComputedStyle(samples[at]!).fill]),
-    );
-    drawn.current = "stale";
-  }, [theme, isDark, left, top, width, height, scale]);
-
+  const look = [theme, isDark, left, top, width, height, scale].join();
   const routes = flights.map(routeOf);
   useMotion((nowUs) => {
     const dots = flights.flatMap((flight, at) => {
       const progress = flightProgress(flight, nowUs, Infinity);
       return progress === null ? [] : { flight, ...progress, ...routes[at]!(progress.fraction) };
     });
-    const picture = dots.map(({ x, y, lost }) => `${x} ${y} ${lost}`).join();
+    const picture = [look, ...dots.map(({ x, y, lost }) => `${x} ${y} ${lost}`)].join();
     const context = canvas.current?.getContext("2d");
     if (picture === drawn.current || !context) return;
     drawn.current = picture;
+    if (palette.current.look !== look) palette.current = { look, colors: colorsIn(context.canvas) };
+    const { colors } = palette.current;
     context.reset();
     for (const { flight, x, y, lost } of dots) {
       const hue = messageHue(flight.kind);
-      const shape = new Path2D(lost ? CROSS : shapeOf(hue));
+      const shape = parsed(lost ? CROSS : shapeOf(hue));
       context.setTransform(scale, 0, 0, scale, scale * (x - left), scale * (y - top));
       context.lineWidth = lost ? 2 : 1.5;
-      context.fillStyle = colors.current[flight.answer ? "stage" : hue]!;
-      context.strokeStyle = colors.current[lost || flight.refused ? "bad" : hue]!;
+      context.fillStyle = colors.get(flight.answer ? "stage" : hue)!;
+      context.strokeStyle = colors.get(lost || flight.refused ? "bad" : hue)!;
       if (!lost) context.fill(shape);
       if (lost || flight.answer) context.stroke(shape);
     }
@@ -78,6 +72,19 @@ export function Dots({ ends, flights, routeOf }: DotsProps): ReactNode {
       </svg>
     </canvas>
   );
+}
+
+/** Only a computed style resolves a token for the current theme, so the canvas contains a sample of each. */
+function colorsIn(canvas: HTMLCanvasElement): Map<string, string> {
+  const samples = canvas.querySelectorAll("path");
+  return new Map(PAINTS.map((paint, at) => [paint, getComputedStyle(samples[at]!).fill]));
+}
+
+const paths = new Map<string, Path2D>();
+
+function parsed(d: string): Path2D {
+  if (!paths.has(d)) paths.set(d, new Path2D(d));
+  return paths.get(d)!;
 }
 
 function spanOf(values: readonly number[]): readonly [start: number, length: number] {

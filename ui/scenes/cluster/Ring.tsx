@@ -71,7 +71,12 @@ function RingDrawing({ width, height, replicasOf }: Size & RingProps): ReactNode
         <HealableCuts layout={layout} names={names} canHeal={canCut} />
         <Clients layout={layout} names={names} ends={ends} />
         {layout.seats.map((seat, at) => (
-          <Broker key={names[at]} name={names[at]!} {...{ seat, layout, partition, isReplica }} />
+          <Broker
+            key={names[at]}
+            name={names[at]!}
+            isSelected={names[at] === selected}
+            {...{ seat, layout, partition, isReplica }}
+          />
         ))}
         {canCut ? <CutGesture seats={layout.seats} names={names} /> : null}
       </Drawing>

@@ -38,6 +38,7 @@ export function RingNode(props: RingNodeProps): ReactNode {
   const { name, role, term } = node;
   const isDrafted = useView(({ cutDraft }) => cutDraft?.includes(name) ?? false);
   const hasTimer = showsTimer && (node.timer ?? node.pausedTimer) !== null;
+  const isRoomy = layout.seats.every(({ labelWidth }) => labelWidth >= 7 * large);
   const reach = layout.outline + 4;
   return (
     <g className="cluster-node mark-moves" style={placed(seat.x, seat.y)}>
@@ -78,7 +79,7 @@ export function RingNode(props: RingNodeProps): ReactNode {
               tone={tone}
               mark={mark}
               isStrong={at === 0}
-              size={at === 0 && seat.labelWidth >= 7 * large ? large : text}
+              size={at === 0 && isRoomy ? large : text}
             >
               <Fitting texts={texts} />
             </Line>

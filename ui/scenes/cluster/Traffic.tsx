@@ -56,7 +56,11 @@ export const Traffic = memo(function Traffic(props: TrafficProps): ReactNode {
         : lostAtUs + playback.speed * CROSS_WALL_US > world!.nowUs,
     ),
   );
-  const wayOf = useWays(layout, names, clients);
+  const cuts = useWalls(layout, names);
+  const wayOf = useMemo(
+    () => waysOf({ layout, names, clients }, cuts),
+    [layout, names, clients, cuts],
+  );
   const isReduced = useReducedMotion();
 
   const isEnd = (name: string): boolean => name in clients || names.includes(name);
@@ -80,14 +84,12 @@ export const Traffic = memo(function Traffic(props: TrafficProps): ReactNode {
   const recordIn = ({ id, batch }: FlightView): string =>
     (batch && carried.find((trip) => trip.id === id && trip.look === "record")?.text) ?? "";
 
-  // The drawn messages come last, so that they are on top.
   const isFew = flights.length <= MOVING_MAX;
+  // The drawn messages come last, so that they are on top and the last to lose their elements.
   const elements = isPaused
-    ? [
-        ...flights.filter((one) => !isDrawn(one)),
-        ...drawn.filter((one) => !isTampered(one)),
-        ...drawn.filter(isTampered),
-      ].slice(-ELEMENTS_MAX)
+    ? [...flights.filter((one) => !isDrawn(one)), ...drawn].filter(
+        (one, at) => at >= flights.length - ELEMENTS_MAX || isTampered(one),
+      )
     : drawn
         .filter((one) => (isSlow && isFew) || isTampered(one) || named.has(one.id) || recordIn(one))
         .slice(-MOVING_MAX);
@@ -158,29 +160,25 @@ interface Way {
   readonly route: Route;
 }
 
-function useWays(
-  layout: LabLayout,
-  names: readonly string[],
-  clients: TrafficProps["clients"],
+/** Returns a cached lookup, so that a message keeps its way while in flight. A client that is not drawn is at the left edge. */
+function waysOf(
+  { layout: { seats }, names, clients }: Omit<TrafficProps, "isForClients">,
+  cuts: ReturnType<typeof useWalls>,
 ): (flight: FlightView) => Way {
-  const cuts = useWalls(layout, names);
-  return useMemo(() => {
-    const known = new Map<string, Way>();
-    const endOf = (name: string): End =>
-      layout.seats[names.indexOf(name)] ??
-      clients[name] ?? { x: 0, y: layout.seats[0]!.y, gap: 12 };
-    return ({ from, to }) => {
-      const key = `${from}>${to}`;
-      if (!known.has(key)) {
-        const lane = laneOf(endOf(from), endOf(to), 6, LANES_APART);
-        const walls = cuts
-          .filter(({ nodes }) => nodes.includes(from) !== nodes.includes(to))
-          .map(({ wall }) => wall);
-        known.set(key, { lane, route: routeOf(lane, walls) });
-      }
-      return known.get(key)!;
-    };
-  }, [layout, names, clients, cuts]);
+  const known = new Map<string, Way>();
+  const endOf = (name: string): End =>
+    seats[names.indexOf(name)] ?? clients[name] ?? { x: 0, y: seats[0]!.y, gap: 12 };
+  return ({ from, to }) => {
+    const key = `${from}>${to}`;
+    if (!known.has(key)) {
+      const lane = laneOf(endOf(from), endOf(to), 6, LANES_APART);
+      const walls = cuts
+        .filter(({ nodes }) => nodes.includes(from) !== nodes.includes(to))
+        .map(({ wall }) => wall);
+      known.set(key, { lane, route: routeOf(lane, walls) });
+    }
+    return known.get(key)!;
+  };
 }
 
 interface FlightProps {
