@@ -75,6 +75,7 @@ test("a failed test's report explains why the client had to wait", async ({
   await page.setViewportSize({ width: 1440, height: 900 });
   await page.getByRole("button", { name: "See what your-service sent" }).click();
   await expect(cluster.region("Request")).toContainText("Produce");
+  await page.getByRole("button", { name: "Menu", exact: true }).click();
   await page.getByRole("button", { name: "Back to the Story" }).click();
   await page.getByRole("button", { name: "Play from the power failure" }).click();
   await expect(page.getByRole("button", { name: "Pause" })).toBeVisible();
