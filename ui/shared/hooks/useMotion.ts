@@ -1,4 +1,4 @@
-import { useEffect, useLayoutEffect, useMemo, useRef, useSyncExternalStore } from "react";
+import { useCallback, useEffect, useLayoutEffect, useRef, useSyncExternalStore } from "react";
 import { usePage } from "../../pageContext.ts";
 import type { FramePace } from "../../pageContext.ts";
 
@@ -28,20 +28,22 @@ function useFrames(write: (nowUs: number) => void, pace: FramePace): void {
   useEffect(() => frames.subscribe((nowUs) => latest.current(nowUs), pace), [frames, pace]);
 }
 
+/** `matchMedia` parses its query, which is too slow for every render. */
+const mediaLists: Partial<Record<string, MediaQueryList>> = {};
+const mediaList = (query: string): MediaQueryList => (mediaLists[query] ??= matchMedia(query));
+
 /** Whether a media query matches. */
 export function useMedia(query: string): boolean {
-  const [subscribe, matches] = useMemo(() => {
-    let list: MediaQueryList | undefined;
-    const media = (): MediaQueryList => (list ??= matchMedia(query));
-    const listen = (listener: () => void): (() => void) => {
-      media().addEventListener("change", listener);
-      return () => media().removeEventListener("change", listener);
-    };
-    return [listen, (): boolean => media().matches] as const;
-  }, [query]);
+  const subscribe = useCallback(
+    (listener: () => void) => {
+      mediaList(query).addEventListener("change", listener);
+      return () => mediaList(query).removeEventListener("change", listener);
+    },
+    [query],
+  );
   return useSyncExternalStore(
     subscribe,
-    matches,
+    () => mediaList(query).matches,
     // Outside a browser, no query matches.
     () => false,
   );
