@@ -39,8 +39,8 @@ export function Dots({ ends, flights, routeOf }: DotsProps): ReactNode {
       return progress === null ? [] : { flight, ...progress, ...routes[at]!(progress.fraction) };
     });
     const picture = [look, ...dots.map(({ x, y, lost }) => `${x} ${y} ${lost}`)].join();
-    const context = canvas.current?.getContext("2d");
-    if (picture === drawn.current || !context) return;
+    const context = picture === drawn.current ? null : canvas.current?.getContext("2d");
+    if (!context) return;
     drawn.current = picture;
     if (palette.current.look !== look) palette.current = { look, colors: colorsIn(context.canvas) };
     const { colors } = palette.current;

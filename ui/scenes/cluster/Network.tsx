@@ -171,14 +171,14 @@ export function HealableCuts({
     const wall = own[0]![0]!.y > own[0]!.at(-1)!.y + 1 ? own[0]!.toReversed() : own[0]!;
     const [scissors, end] = [wall[1]!, wall.at(-1)!];
     const isDownward = direction(wall.at(-2)!, end).y > -0.3;
-    // The labels of many nodes leave no room around the ring.
-    const isInside =
-      isCrowded(names.length) || (names.length > 3 && layout.seats[1]!.side === "right");
+    // Labels leave no room beside the top node, or around many nodes.
+    const hasLabelsBeside = names.length > 3 && layout.seats[1]!.side === "right";
+    const isInside = !isDownward || isCrowded(names.length) || hasLabelsBeside;
     const apex = wall[(wall.length - 1) / 2]!;
     const inward = direction(pointAt([wall[0]!, end], 0.5), apex);
     const button = isInside
-      ? { x: apex.x + 22 * inward.x, y: apex.y + 10 * inward.y }
-      : { x: end.x, y: Math.max(16, Math.min(height - 16, end.y + (isDownward ? 22 : -16))) };
+      ? { x: apex.x + 22 * inward.x, y: apex.y + 14 * inward.y }
+      : { x: end.x, y: Math.min(height - 16, end.y + 22) };
     const heal = (): void => {
       const { world } = store.getState();
       act({ kind: "heal", nodes: nodes.flatMap((name) => world?.nodes[name]?.id ?? []) });
@@ -215,7 +215,7 @@ export function HealableCuts({
 
 /** Shows where to drag: across the link at the bottom of the ring. */
 export function CutHint({ layout: { seats } }: { layout: RingLayout }): ReactNode {
-  const { small } = useSceneBox();
+  const { height, small } = useSceneBox();
   const hasFault = useView(
     ({ world }) => world !== null && world.cuts.length + world.links.length > 0,
   );
@@ -230,6 +230,7 @@ export function CutHint({ layout: { seats } }: { layout: RingLayout }): ReactNod
     gap: 0,
   });
   const { x, y } = outward(42);
+  if (y + 32 > height) return null;
   return (
     <g className="mark-quiet cluster-note" aria-hidden="true">
       <path className="mark-stroke dash w15" d={pathOf([outward(-28), outward(26)])} />

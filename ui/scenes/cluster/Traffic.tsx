@@ -77,7 +77,9 @@ export const Traffic = memo(function Traffic(props: TrafficProps): ReactNode {
   const { world } = store.getState();
   const isCalm = world !== null && !layout.isCrowded && drawn.length <= CAPTIONED_MAX;
   const named = namedFlights(
-    isCalm ? world.flights.filter((one) => captionOf(one) !== "" && isDrawn(one)) : [],
+    isCalm && drawn.some(captionOf)
+      ? world.flights.filter((one) => captionOf(one) !== "" && isDrawn(one))
+      : [],
   );
   const carried =
     isCalm && drawn.some(({ batch }) => batch) ? trips(world, world.partitionNames) : [];

@@ -156,7 +156,10 @@ interface Seating extends Pick<RingLayout, "radius" | "labelRise" | "lineCount">
 /** Places the first node at the top and the others clockwise. */
 function seated(ring: Area, em: number, seating: Seating): RingLayout {
   const { nodeCount, labelHeight, labelRise, lineCount, isStacked } = seating;
-  const turns = Array.from({ length: nodeCount }, (_, at) => (2 * Math.PI * at) / nodeCount);
+  // Negative angles on the left make both sides round alike.
+  const turnOf = (at: number): number =>
+    (2 * Math.PI * (2 * at > nodeCount ? at - nodeCount : at)) / nodeCount;
+  const turns = Array.from({ length: nodeCount }, (_, at) => turnOf(at));
   const radius = Math.round(seating.radius);
   const outline = radius + Math.max(5, radius / 5);
   const gap = LABEL_GAP * em;
