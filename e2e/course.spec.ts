@@ -72,8 +72,13 @@ test("the audit reports each kind of fault", async ({ cluster: { page } }) => {
     add("under a box", "left: 850px; top: 2px");
     add("", "left: 840px; top: 0; width: 120px; height: 24px; background: red");
     const svg = document.querySelector("[data-scene] svg")!;
-    const label = [...svg.querySelectorAll("text")].find((one) => one.textContent === "Disk")!;
-    const { x, y, width, height } = label.getBBox();
+    const boxOf = (text: string): HTMLElement =>
+      [...svg.querySelectorAll<HTMLElement>(".mark-label *, .mark-label")].find(
+        (one) => one.textContent === text && one.childElementCount === 0,
+      )!;
+    const { left, top, width, height } = boxOf("Disk").getBoundingClientRect();
+    const origin = svg.getBoundingClientRect();
+    const [x, y] = [left - origin.left, top - origin.top];
     const line = svg.appendChild(document.createElementNS(svg.namespaceURI, "line"));
     const ends = { x1: x - 9, x2: x + width + 9, y1: y + height / 2, y2: y + height / 2 };
     for (const [name, value] of Object.entries({ ...ends, stroke: "red" })) {

@@ -10,8 +10,7 @@ import { setText } from "../../shared/setText.ts";
 import { Fitting, Label, Line, Span } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import { entryWords, nodeWords } from "./labWords.ts";
-import type { LogParts } from "./LogGuides.tsx";
-import type { RowParts } from "./NodeRow.tsx";
+import type { LogParts, RowParts } from "./LogGuides.tsx";
 import type { Note } from "./notes.ts";
 import type { Row } from "./picture.ts";
 

@@ -15,6 +15,12 @@ export interface LogParts {
   readonly layout: LogLayout;
 }
 
+export interface RowParts extends LogParts {
+  readonly row: Row;
+  /** Set in the Lab, where an entry can be picked. */
+  readonly onPick?: ((node: string, index: number) => void) | undefined;
+}
+
 /** The indexes, and a band behind the one in question. */
 export function Head({ picture, layout }: LogParts): ReactNode {
   const { small, text, large } = useSceneBox();

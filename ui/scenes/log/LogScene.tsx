@@ -11,7 +11,6 @@ import { EmptyScene } from "../marks/EmptyScene.tsx";
 import { Footed } from "../marks/Footed.tsx";
 import { LabHead, LogFacts } from "./LabDetails.tsx";
 import type { Picked } from "./LabDetails.tsx";
-import type { RowParts } from "./NodeRow.tsx";
 import { EarlierStrip, stripHeight } from "./EarlierStrip.tsx";
 import { asksFor } from "./facts.ts";
 import type { LogInput } from "./facts.ts";
@@ -26,7 +25,7 @@ import type { LogSpec } from "./spec.ts";
 import { Actionable } from "../marks/Actionable.tsx";
 import { ClientPill } from "../marks/ClientPill.tsx";
 import { Label, Line, Span } from "../marks/Label.tsx";
-import type { LogParts } from "./LogGuides.tsx";
+import type { LogParts, RowParts } from "./LogGuides.tsx";
 
 /** The Raft log, with one row per node, below a strip of earlier states. */
 export function LogScene(props: SceneProps<LogSpec>): ReactNode {

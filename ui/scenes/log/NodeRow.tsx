@@ -7,16 +7,10 @@ import { useSceneBox } from "../sceneBox.ts";
 import { Countdown, Progress, progressNote } from "./LabDetails.tsx";
 import { spanOf } from "./layout.ts";
 import type { LogLayout } from "./layout.ts";
-import type { LogParts } from "./LogGuides.tsx";
+import type { RowParts } from "./LogGuides.tsx";
 import type { Note } from "./notes.ts";
 import type { Row } from "./picture.ts";
 import { RowCells } from "./RowCells.tsx";
-
-export interface RowParts extends LogParts {
-  readonly row: Row;
-  /** Set in the Lab, where an entry can be picked. */
-  readonly onPick?: ((node: string, index: number) => void) | undefined;
-}
 
 /** A node with its log, its note and its state machine. The origin is at the top of its cells. */
 export function NodeRow({ y, ...parts }: RowParts & { readonly y: number }): ReactNode {

@@ -7,7 +7,7 @@ import { rangeText } from "./facts.ts";
 import type { LostEntry } from "./facts.ts";
 import { spanOf } from "./layout.ts";
 import type { LogLayout } from "./layout.ts";
-import type { RowParts } from "./NodeRow.tsx";
+import type { RowParts } from "./LogGuides.tsx";
 import type { Row } from "./picture.ts";
 
 /** A node's snapshot and entries. An overwritten entry stays visible below the one that replaced it. */
@@ -19,7 +19,11 @@ export function RowCells({ row, picture, layout, onPick }: RowParts): ReactNode 
   const lost = row.lost.filter(({ index }) =>
     layout.columns.some(({ first, isContext }) => first === index && !isContext),
   );
-  const pickable = ({ first, last, entry }: Piece): SVGProps<SVGGElement> | null =>
+  const pickable = ({
+    first,
+    last,
+    entry,
+  }: Piece): (SVGProps<SVGGElement> & { "data-ref": string }) | null =>
     onPick === undefined || entry === undefined || first !== last
       ? null
       : {
@@ -27,7 +31,7 @@ export function RowCells({ row, picture, layout, onPick }: RowParts): ReactNode 
           "aria-label": `entry ${first} of term ${entry.term} on ${row.name}: ${entry.label}`,
           tabIndex: -1,
           onFocus: () => onPick(row.name, first),
-          ...{ "data-ref": `entry:${first}` },
+          "data-ref": `entry:${first}`,
         };
   return (
     <g
@@ -135,6 +139,7 @@ function Entry({ piece, layout, height, showsCommand, isFaded }: EntryProps): Re
   const notes = showsCommand && !isPale ? commandNames(entry) : [];
   const size = Math.min(
     2.1 * small,
+    Math.max(large, span.width * 0.36),
     notes.length === 0 ? height * 0.55 : Math.max(small, height - 1.2 * small - 20),
   );
   return (

@@ -1,6 +1,7 @@
 import type { LogRowView, NodeView, WorldView } from "@chronik/core/view";
 import { describe, expect, test } from "vitest";
 import { sceneBox } from "../sceneBox.ts";
+import { entryWords } from "./labWords.ts";
 import { columnsMax, logLayout } from "./layout.ts";
 import { shownMessages } from "./messages.ts";
 import { logPicture } from "./picture.ts";
@@ -163,6 +164,19 @@ test.each([
   expect(last.width).toBeGreaterThanOrEqual(2 * box.small);
   expect(layout.rowYs.at(-1)! + layout.cellHeight).toBeLessThanOrEqual(height);
   expect(layout.cellHeight).toBeGreaterThanOrEqual(box.small);
+});
+
+test("the Lab counts only voters' disks for an entry, and tells rival entries apart", () => {
+  const world = worldOf([
+    ["13", {}, { role: "leader" }],
+    ["13", { persistedIndex: 1 }],
+    ["13", {}, { membership: "learner" }],
+    ["12"],
+  ]);
+  expect(entryWords(world, 2, "n2")?.fate).toBe("It is on 1 disk and needs 2.");
+  expect(entryWords(world, 2, "n4")?.contents).toMatch(/^of term 2/);
+  expect(entryWords(world, 1, "n4")?.fate).toBe("It is committed.");
+  expect(entryWords(world, 3, "n1")).toBeNull();
 });
 
 test("shows one message per pair of nodes, and prefers entries to heartbeats", () => {

@@ -51,9 +51,8 @@ function lagOf(log: ReplicaLogView, { world, partition }: Subject): Phrase[] {
   const records = `${count} ${behind === 1 ? "record" : "records"} behind`;
   const distance =
     behind === 0 ? phrase("ink", "not behind") : phrase("ink", records, `${count} behind`);
-  const fetchedAtUs = (log as { lastFetchAtUs?: number }).lastFetchAtUs;
-  if (fetchedAtUs == null) return [distance];
-  const ago = `${((world.nowUs - fetchedAtUs) / 1e6).toFixed(1)} s ago`;
+  if (log.lastFetchAtUs === undefined) return [distance];
+  const ago = `${(Math.max(0, world.nowUs - log.lastFetchAtUs) / 1e6).toFixed(1)} s ago`;
   return [distance, phrase("quiet", `last fetch ${ago}`, `fetch ${ago}`)];
 }
 
@@ -65,7 +64,7 @@ function withRecordDetails(cell: CellPicture, log: ReplicaLogView, partition: st
   return {
     ...cell,
     look: !log.alive && cell.look === "solid" ? "pale" : cell.look,
-    note: cell.note || (key === "" ? "" : value),
+    note: cell.note || (key === "" ? "" : `= ${value}`),
     details: { ref: `record:${partition}:${offset}`, title },
   };
 }

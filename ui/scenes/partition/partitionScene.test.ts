@@ -308,6 +308,30 @@ test("the epoch exchange is drawn only if the partition leader's log explains th
   expect(exchangeIn(0)).toBeNull();
 });
 
+test("the Lab names the former ISR, and how far the replica that left it is behind", () => {
+  const world = worldOf(
+    [
+      ["abc", "leader"],
+      ["a", "outOfIsr"],
+    ],
+    {
+      partition: { proposedIsr: null },
+      detail: { decision: { kind: "isr", added: [], removed: ["n2"] } },
+      world: { nowUs: 2_600_000 },
+    },
+  );
+  Object.assign(world.partitions[NAME]!.replicaLogs[1]!, { lastFetchAtUs: 500_000 });
+  const focus = focusOf({ kind: "partition" }, false, null, true);
+  const { isr, replicas } = partitionPicture(world, NAME, focus)!;
+  expect(isr.remark.texts[0]).toBe("was {n1, n2}");
+  expect(isr.why).toEqual({ subject: "replica:orders-0:n2", fact: "n2 left the ISR" });
+  expect(replicas.map(({ lab }) => lab?.lag.map(({ texts }) => texts[0]))).toEqual([
+    [],
+    ["2 records behind", "last fetch 2.1 s ago"],
+  ]);
+  expect(pictureOf(world).replicas[1]?.lab).toBeNull();
+});
+
 describe.each([
   ["desktop", sceneBox(968, 715)],
   ["embed", sceneBox(776, 344)],
