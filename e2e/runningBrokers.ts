@@ -7,6 +7,7 @@ export interface RunningBrokers {
   /** The URL of the attached page. */
   readonly address: string;
   readonly kafka: Kafka;
+  readonly bootstrapBrokers: string[];
   /** Writes a command such as "kill n2" to the process's standard input. */
   act(line: string): void;
   /** Resolves once the run file has been written. */
@@ -27,6 +28,7 @@ export async function startBrokers(file: string, clientId: string): Promise<Runn
   const [, address = ""] = /^Watch it at (.*)$/.exec(await next()) ?? [];
   return {
     address,
+    bootstrapBrokers: brokers.split(","),
     kafka: new Kafka({ clientId, brokers: brokers.split(","), logLevel: logLevel.NOTHING }),
     act: (line) => void started.stdin.write(`${line}\n`),
     stop() {
