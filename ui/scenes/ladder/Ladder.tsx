@@ -48,7 +48,7 @@ export const Ladder = memo(function Ladder({ model, frame, borders, lit }: Ladde
   return (
     <g className="ladder">
       {rules.map((rule, at) => (
-        <RuleLine key={rule.kind === "tick" ? `tick ${rule.at}` : at} rule={rule} frame={frame} />
+        <RuleLine key={at} rule={rule} frame={frame} />
       ))}
       {spans.map((span, at) => (
         <Stretch key={span.id ?? at} span={span} frame={frame} isLit={isLit(span.ref)} />
@@ -230,7 +230,7 @@ function SideLabels({ rules, frame: { start, end, size } }: RulesProps): ReactNo
   return rules.toReversed().map(({ kind, at, label, tone, isStrong }, index) => {
     if (kind !== "event")
       return (
-        <Label key={at} x={0} y={at} tone={isStrong ? "ink" : "quiet"} isStrong={isStrong}>
+        <Label key={index} x={0} y={at} tone={isStrong ? "ink" : "quiet"} isStrong={isStrong}>
           {label}
         </Label>
       );
@@ -238,7 +238,7 @@ function SideLabels({ rules, frame: { start, end, size } }: RulesProps): ReactNo
     y = Math.min(at, y - LINE_HEIGHT);
     const x = end < size ? end + CONNECTOR_WIDTH : start;
     return (
-      <g key={`event ${rules.length - index}`}>
+      <g key={index}>
         {end < size ? (
           <path
             className="stroke-line none"

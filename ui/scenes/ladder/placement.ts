@@ -150,7 +150,7 @@ export function place(
     // An arrow to a pill aims at its top.
     const aim = to[0] === end[0] ? to : end;
     const places = [...shares, 0.5 / lanes].map((share) => between(start, aim, share));
-    const fallback = message.label ? null : between(start, aim, lastGap);
+    const fallback = message.label === undefined ? between(start, aim, lastGap) : null;
     const glyph = hasArrived ? (freePlace(places) ?? fallback) : end;
     if (glyph !== null) taken.push(square(glyph, GLYPH_HALF));
     return { message, from, to, glyph, label };
