@@ -49,30 +49,28 @@ function replay(
 ): () => void {
   const times = steps.map(({ atUs }) => atUs);
   const leadUs = (): number => LEAD_US * store.getState().playback.speed;
-  /** The step that playback has been asked to jump to, until it gets there. */
-  let awaitedUs: number | null = null;
-  const playUpTo = (atUs: number): void => {
-    awaitedUs = atUs;
-    dispatch({ kind: "seek", atUs: atUs - leadUs() });
+  const shownUs = (): number => store.getState().world?.nowUs ?? 0;
+  /** A seek takes a few frames, in which the page still shows the old time. */
+  let hasArrived: (() => boolean) | null = null;
+  const playUpTo = (stepUs: number): void => {
+    const [fromUs, atUs] = [shownUs(), Math.max(0, Math.round(stepUs - leadUs()))];
+    hasArrived = atUs < fromUs ? () => shownUs() < fromUs : () => shownUs() >= atUs;
+    dispatch({ kind: "seek", atUs });
     dispatch({ kind: "play" });
   };
   playUpTo(times[0] ?? 0);
-  let shownUs = store.getState().world?.nowUs ?? 0;
-  const stop = store.subscribe(({ world, playback }) => {
-    const nowUs = world?.nowUs ?? 0;
-    const hasJumped = nowUs !== shownUs && Math.abs(nowUs - (awaitedUs ?? 0)) <= 2 * leadUs();
-    shownUs = nowUs;
-    if (hasJumped) awaitedUs = null;
+  const stop = store.subscribe(({ playback: { mode } }) => {
+    if (hasArrived?.()) hasArrived = null;
+    const isPaused = mode === "paused" || mode === "scrubbing";
+    if (hasArrived !== null && !isPaused) return;
+    const nowUs = shownUs();
+    const lastUs = times.findLast((atUs) => atUs <= nowUs) ?? nowUs;
     const nextUs = times.find((atUs) => atUs > nowUs);
-    const isPaused = playback.mode === "paused" || playback.mode === "scrubbing";
-    if (isPaused || (awaitedUs === null && nextUs === undefined)) {
+    if (isPaused || nextUs === undefined) {
       stop();
       onEnd();
-      if (!isPaused) dispatch({ kind: "seek", atUs: times.at(-1) ?? 0 });
-    } else if (awaitedUs === null && nextUs !== undefined && nextUs - nowUs > 4 * leadUs()) {
-      const lastUs = times.findLast((atUs) => atUs <= nowUs) ?? nowUs;
-      if (nowUs - lastUs > leadUs()) playUpTo(nextUs);
-    }
+      if (!isPaused) dispatch({ kind: "seek", atUs: lastUs });
+    } else if (nowUs - lastUs > leadUs() && nextUs - nowUs > 4 * leadUs()) playUpTo(nextUs);
   });
   return stop;
 }
