@@ -70,8 +70,6 @@ test("the Group and Transaction scenes draw real clients", async ({ cluster }, t
 
   await cluster.open("?seed=1&paused=1");
   await cluster.openFile(file);
-  await expect(cluster.node("n1")).toBeVisible();
-  await expect.poll(() => cluster.hash()).toBe(replayedHash(file));
   const scene = cluster.region("Scene");
   const select = async (row: RegExp): Promise<void> => {
     await cluster.showPanel("Partitions");

@@ -29,10 +29,11 @@ test("follows members with one client id through a rebalance, a departure and an
   ]);
 });
 
-test("lists only the offsets that a consumer has fetched", () => {
+test("lists only the offsets that a consumer has fetched, even if it fetches some again", () => {
   const run = new ScriptedRun();
   run.client("shop").send("orders", "a", "b", "c");
   run.client("billing").fetch(1);
+  run.client("billing").fetch(2);
   expect(viewOf(run).consumers).toEqual([
     {
       clientId: "billing",

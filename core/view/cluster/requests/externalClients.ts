@@ -94,11 +94,14 @@ export class ExternalClientViews {
       for (const batch of split.ok ? split.batches : []) {
         const header = readBatchHeader(batch);
         if (header === null) continue;
-        const continues = header.baseOffset === range.lastOffset + 1;
-        const firstOffset = continues ? range.firstOffset : header.baseOffset;
-        range = { firstOffset, lastOffset: header.lastOffset };
+        const { baseOffset, lastOffset } = header;
+        // A client may fetch a batch again, as kafkajs does with a trailing marker.
+        const continues = baseOffset >= range.firstOffset && baseOffset <= range.lastOffset + 1;
+        range = continues
+          ? { ...range, lastOffset: Math.max(lastOffset, range.lastOffset) }
+          : { firstOffset: baseOffset, lastOffset };
       }
-      fetched.set(key, { topic, topicId, partition, ...range });
+      fetched.set(key, { ...range, topic, topicId, partition });
     }
   }
 }
