@@ -3,7 +3,7 @@ import { expect, test } from "./cluster.ts";
 test("a glossary term shows its definition on click and on Enter", async ({ cluster, page }) => {
   await cluster.open("?seed=1042&paused=1");
   const definition = page.getByRole("status", { name: "Definition" });
-  const term = page.getByRole("heading").getByRole("button", { name: "term 1", exact: true });
+  const term = cluster.region("Cluster").getByRole("button", { name: "term 1", exact: true });
   await term.click();
   await expect(definition).toHaveText(
     "term A numbered period that begins with an election and has at most one leader; each node shows the highest term that it has seen.",
@@ -12,7 +12,9 @@ test("a glossary term shows its definition on click and on Enter", async ({ clus
   await expect(definition).toBeEmpty();
 
   // The focus stays on the term.
-  const leader = page.getByRole("heading").getByRole("button", { name: "Raft leader" });
+  const leader = cluster
+    .region("Cluster")
+    .getByRole("button", { name: "Raft leader", exact: true });
   await leader.focus();
   await page.keyboard.press("Enter");
   await expect(definition).toContainText("metadata");
@@ -30,9 +32,9 @@ test("a glossary term shows its definition on click and on Enter", async ({ clus
 test.describe("on a touchscreen", () => {
   test.use({ hasTouch: true, viewport: { width: 390, height: 844 } });
 
-  test("the first tap on a glossary term shows its definition", async ({ page }) => {
+  test("the first tap on a glossary term shows its definition", async ({ cluster, page }) => {
     await page.goto("/?seed=1042&paused=1");
-    await page.getByRole("heading").getByRole("button", { name: "term 1", exact: true }).tap();
+    await cluster.region("Cluster").getByRole("button", { name: "term 1", exact: true }).tap();
     await expect(page.getByRole("status", { name: "Definition" })).toContainText(
       "begins with an election",
     );

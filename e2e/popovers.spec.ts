@@ -7,7 +7,7 @@ test("a click outside closes a popover, the palette, a menu or a definition", as
 }) => {
   await cluster.open("?seed=1042&paused=1");
   const outside = page.getByRole("banner");
-  const term = page.getByRole("heading").getByRole("button", { name: "term 1", exact: true });
+  const term = cluster.region("Cluster").getByRole("button", { name: "term 1", exact: true });
   const popovers = [
     [() => page.getByRole("button", { name: /^Scenario: / }).click(), page.getByRole("dialog")],
     [() => page.keyboard.press("Control+k"), page.getByRole("dialog")],

@@ -9,7 +9,7 @@ test("a lying disk causes an invariant violation, and the page shows which invar
   await cluster.open("?scenario=lying-disk");
   const chip = page.getByRole("button", { name: `Violated: ${RULE}` });
   await expect(chip).toBeVisible();
-  const picture = page.getByRole("main");
+  const picture = cluster.region("Cluster");
   await expect(picture).toContainText(`The invariant “${RULE}” was violated.`);
   const reason =
     "n1 acknowledged offset 0 of orders-0, but n1, its leader in epoch 0, has nothing there.";

@@ -17,14 +17,16 @@ import { Traffic } from "./Traffic.tsx";
 interface RingProps {
   /** Draws the cluster as the clients of this partition see it: brokers are its replicas, not Raft nodes. */
   readonly replicasOf?: string | undefined;
+  /** False if the parent is the region "Cluster". */
+  readonly isRegion?: boolean;
 }
 
 /** The whole cluster: its brokers, clients, links and messages. It fills its parent, which must have a size. */
-export function Ring(props: RingProps): ReactNode {
+export function Ring({ isRegion = true, ...props }: RingProps): ReactNode {
   const [ref, size] = useSize<HTMLDivElement>({ width: 0, height: 0 });
   const hasNodes = useView(({ world }) => (world?.nodeNames.length ?? 0) > 0);
   return (
-    <section className="ring" aria-label="Cluster">
+    <section className="ring" aria-label={isRegion ? "Cluster" : undefined}>
       <div className="scene-view" ref={ref}>
         {hasNodes && size.width > 0 ? <RingDrawing {...size} {...props} /> : null}
       </div>

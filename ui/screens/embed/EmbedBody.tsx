@@ -7,12 +7,10 @@ import type { PageState, PanelName } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
 import { withCaption } from "../../panels/share/caption.ts";
 import type { BoardPart } from "../../scenes/board/Board.tsx";
-import { Ring } from "../../scenes/cluster/Ring.tsx";
 import { Actions } from "../lab/Actions.tsx";
 import { Announcer } from "../lab/Announcer.tsx";
-import { Headline } from "../lab/Headline.tsx";
+import { Cluster } from "../lab/Cluster.tsx";
 import { Subject } from "../lab/Subject.tsx";
-import { WhyText } from "../lab/why/WhyText.tsx";
 
 const BOARD_PARTS: Partial<Record<PanelName, readonly BoardPart[]>> = {
   log: ["log"],
@@ -36,12 +34,7 @@ export function EmbedBody({ panels }: { readonly panels: readonly PanelName[] })
         </a>
       </header>
       <main className="embed-panels">
-        <div className="lab-words">{isWhy ? <WhyText /> : <Headline />}</div>
-        {has("cluster") ? (
-          <div className="lab-ring">
-            <Ring />
-          </div>
-        ) : null}
+        <Cluster hasRing={has("cluster")} />
         {parts.length > 0 || isSelected ? <Subject parts={parts} /> : null}
         {has("partitions") && !isWhy ? <Actions /> : null}
         {has("events") ? <Events /> : null}

@@ -2,14 +2,11 @@ import type { ReactNode } from "react";
 import { TopBar } from "../../controls/bar/TopBar.tsx";
 import { TimePanel } from "../../controls/time/TimePanel.tsx";
 import { useView } from "../../pageContext.ts";
-import { Ring } from "../../scenes/cluster/Ring.tsx";
 import { Actions } from "./Actions.tsx";
 import { Announcer } from "./Announcer.tsx";
-import { Headline } from "./Headline.tsx";
-import { LessonTask } from "./LessonTask.tsx";
+import { Cluster } from "./Cluster.tsx";
 import { Subject } from "./Subject.tsx";
 import { WhyActions } from "./why/WhyActions.tsx";
-import { WhyText } from "./why/WhyText.tsx";
 
 /** The Lab: a headline, the ring and actions, beside the board or a selection. lab.css arranges them. */
 export function Lab(): ReactNode {
@@ -19,13 +16,7 @@ export function Lab(): ReactNode {
     <>
       <TopBar />
       <main className={isSelected ? "lab-body has-selection" : "lab-body"}>
-        <div className="lab-words">
-          {isWhy ? <WhyText /> : <Headline />}
-          <LessonTask />
-        </div>
-        <div className="lab-ring">
-          <Ring />
-        </div>
+        <Cluster hasRing />
         <div className="lab-controls">{isWhy ? <WhyActions /> : <Actions />}</div>
         <Subject />
       </main>
