@@ -19,15 +19,7 @@ import { defaultOpening } from "./share/opening.ts";
 const PROSE_FIELDS =
   /^(?:text|title|caption|label|predicate|activity|note|word|command|what|detail|error|waitsFor)$/;
 
-/** The characters in each group have the same width, so a scrambled text needs the same room. */
-const ALPHABETS = [
-  "ijl",
-  "ftr",
-  "mwMW",
-  "0123456789",
-  "abcdeghknopqsuvxyz",
-  "ABCDEFGHJKLNOPQRSTUVXYZ",
-];
+const ALPHABETS = ["0123456789", "abcdefghijklmnopqrstuvwxyz", "ABCDEFGHIJKLMNOPQRSTUVWXYZ"];
 
 function nextCharacter(character: string): string {
   const alphabet = ALPHABETS.find((one) => one.includes(character)) ?? character;

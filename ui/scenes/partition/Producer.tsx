@@ -106,7 +106,14 @@ function List({
             </Label>
           ) : null}
           <RecordCell record={record} x={0} y={0} width={width} height={height} />
-          <Fate {...record} x={indent} y={height / 2} width={area.width - indent} size={em} />
+          <Fate
+            fate={record.fate}
+            why={record.why}
+            x={indent}
+            y={height / 2}
+            width={area.width - indent}
+            size={em}
+          />
           {record.detail === null ? null : (
             <Fitted
               phrase={record.detail}
