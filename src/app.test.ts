@@ -60,6 +60,7 @@ beforeEach(() => {
   workers.length = 0;
   copied.length = 0;
   vi.stubGlobal("document", { documentElement: { dataset: {} } });
+  vi.stubGlobal("addEventListener", () => {});
   // A returning user who chose Lab mode.
   const stored = (key: string): string | null => (key === "density" ? "lab" : null);
   vi.stubGlobal("localStorage", { getItem: stored, setItem() {}, removeItem() {} });
