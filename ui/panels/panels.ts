@@ -1,5 +1,0 @@
-import type { ReactNode } from "react";
-
-export interface PanelProps {
-  readonly head: ReactNode;
-}
