@@ -25,7 +25,7 @@ export function RunMarks({ scale, marks }: RunMarksProps): ReactNode {
     const observer = new ResizeObserver(() => {
       const sizes = labels.map(({ offsetWidth }, at) => ({ x: xs[at]!, width: offsetWidth }));
       placeLabels(sizes, scale(Infinity)).forEach((left, at) => {
-        labels[at]!.style.visibility = left === null ? "hidden" : "";
+        labels[at]!.toggleAttribute("data-crowded", left === null);
         labels[at]!.style.translate = `${Math.round((left ?? 0) - xs[at]!)}px`;
       });
     });
