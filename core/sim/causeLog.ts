@@ -41,7 +41,7 @@ export type HistoryKind = "routine" | "records" | "control";
 const HISTORY_KINDS: readonly HistoryKind[] = ["routine", "records", "control"];
 /** An index into `HISTORY_KINDS`. Faults are never dropped, because they stay in force. */
 const [ROUTINE, RECORDS, CONTROL, FAULT] = [0, 1, 2, 3];
-const BYTES_MAX = { routine: 3_000_000, records: 8_000_000, control: 8_000_000 };
+const BYTES_MAX = { routine: 2_000_000, records: 4_000_000, control: 8_000_000 };
 const EVENT_BYTES = 200;
 const MESSAGE_BYTES = 400;
 const PARTITION_BYTES = 100;
@@ -87,7 +87,7 @@ export class CauseLog {
   /** `bytesMax` limits the estimated size of each kind of history, separately for events and for messages. */
   constructor(bytesMax: Readonly<Record<HistoryKind, number>> = BYTES_MAX) {
     this.#bytesMax = HISTORY_KINDS.map((kind) => bytesMax[kind]);
-    this.#trimAfterBytes = Math.max(...this.#bytesMax) / 2;
+    this.#trimAfterBytes = Math.min(...this.#bytesMax) / 2;
   }
 
   /** Oldest first. Omits the steps of the Ready loop and of the disk, which the turns imply. */
@@ -161,6 +161,14 @@ export class CauseLog {
       if (lost.rank < CONTROL) return;
     } else if (IMPLIED.has(event.kind)) return;
     const turn = this.#turn;
+    // Only a request that has waited behind others on its connection is served in a turn that is not its own.
+    const payload = turn.message?.flight.payload;
+    if (
+      event.kind === "requestReceived" &&
+      payload?.kind === "clientFrame" &&
+      payload.frame === event.frame
+    )
+      return;
     const rank = rankOfEvent(event);
     const bytes = EVENT_BYTES + ("frame" in event ? (event.frame?.length ?? 0) : 0);
     this.#events.push({ id, atUs, node, event, turn, rank, bytes });
@@ -239,7 +247,6 @@ const IMPLIED: ReadonlySet<EventKind> = new Set<EventKind>([
   "readyAdvanced",
   "writeStarted",
   "writeCompleted",
-  "requestReceived",
   "requestAnswered",
   "produceWaiting",
 ]);

@@ -163,7 +163,7 @@ function drawProposal(ladder: Ladder, proposal: EventOf<"entryProposed">): RichT
 /** The proposal of the entry that a node has at this index. Several terms may have proposed one. */
 function proposalIn(past: Past, node: number, index: number): EventOf<"entryProposed"> | null {
   const own = past.last("entryProposed", (one) => one.node === node && one.event.index === index);
-  const copy = past.messages.findLast(
+  const copy = past.messagesWithEntries.findLast(
     (one) =>
       carries(0, index)(one) &&
       one.flight.sentAtUs >= (own?.atUs ?? 0) &&

@@ -16,6 +16,8 @@ export interface Exchange {
   /** False if `message` is only the handshake. */
   readonly isSent: boolean;
   readonly response: Delivery | null;
+  /** Whether the broker emitted an event when it began to serve the request. */
+  readonly caused: (one: CausedEvent) => boolean;
   /** The injected fault that hit the request. */
   readonly hit: EventOf<"requestFaultHit"> | null;
 }
@@ -73,7 +75,18 @@ export function findExchange(past: Past, request: RequestRecord, sent: CausedEve
     isSent: message !== undefined,
     response: response ?? null,
     hit,
+    caused: causedBy(past, message),
   };
+}
+
+/** A broker serves a request on arrival, unless it has to wait for earlier ones on its connection. */
+function causedBy(past: Past, message: Delivery | undefined): Exchange["caused"] {
+  const payload = message?.flight.payload;
+  const frame = payload?.kind === "clientFrame" ? payload.frame : null;
+  const deferred = past.first("requestReceived", ({ event }) => event.frame === frame);
+  if (deferred === null) return ({ turn }) => turn === message?.handledIn;
+  const nextId = past.first("requestReceived", ({ id }) => id > deferred.id)?.id ?? Infinity;
+  return ({ id, turn }) => turn === deferred.turn && id > deferred.id && id < nextId;
 }
 
 function firstValue(request: ClientRequest): string | null {

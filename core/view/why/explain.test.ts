@@ -214,6 +214,15 @@ const CASES: readonly Case[] = [
     fact: "waiting",
     faults: [expect.stringMatching(/^requestFaultHit/) as string],
   },
+  {
+    name: "a record is acknowledged after it has waited behind another request",
+    script:
+      "produce orders 0 key=a value=x; run 50ms; consume orders 0 node=n1; produce orders 0 key=b value=x; run 1s",
+    ref: "record",
+    fact: "acknowledged",
+    faults: [],
+    steps: ["recordsAppended n1", "highWatermarkAdvanced n1"],
+  },
 ];
 
 describe("a scripted run with a known cause", () => {

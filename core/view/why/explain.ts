@@ -24,7 +24,7 @@ import {
   explainSessionEnd,
   findPartition,
 } from "./partition.ts";
-import { isKind, Past } from "./past.ts";
+import { isKind, Past, RunIndex } from "./past.ts";
 import { explainRequest } from "./request.ts";
 
 /** The recorded run that `explain` reads. */
@@ -48,7 +48,7 @@ export function explain(question: Question, run: ExplainedRun): Explanation {
           "The run has not reached that time.",
           `It ends at ${seconds(world.nowUs)}, and the question is about ${seconds(question.atUs)}.`,
         )
-      : answerTo(question.ref, new Past(causes, world, question.atUs), events);
+      : answerTo(question.ref, new Past(new RunIndex(causes, world), question.atUs), events);
   if (narration === "explained" || answer.steps.length === 0) return { question, ...answer };
   const steps = answer.steps.map((step) => ({ ...step, why: [] }));
   const note = say`The code is edited, so the steps show only what happened, and not the rules that correct code follows.`;
@@ -111,11 +111,11 @@ function answerTo(ref: string, past: Past, events: readonly EventView[]): Answer
     return { ...inner, fact, title: "Why has the record not been sent?", answer };
   }
   if (kind === "event" && isNumber) {
-    const event = past.events.find((one) => one.id === id);
+    const event = past.event(id);
     const view = events.find((one) => one.id === id && one.atUs <= past.atUs);
-    if (event !== undefined) return explainEvent(past, event, view);
+    if (event !== null) return explainEvent(past, event, view);
     const isOld =
-      id < (past.events.at(-1)?.id ?? 0) && !(past.keeps("records") && past.keeps("control"));
+      id <= (events.at(-1)?.id ?? Infinity) && !(past.keeps("records") && past.keeps("control"));
     if (view === undefined)
       return isOld ? forgotten("Why did this happen?") : missing(`event ${id} to explain`);
     return plainAnswer("event", "Why did this happen?", paragraph(view.what, view.why));

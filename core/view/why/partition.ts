@@ -78,7 +78,7 @@ export function findPartition(past: Past, name: string): Partition | null {
   let isRaftMode = (current?.group ?? 0) > 0;
   let applied: Applied | null = null;
   let appliedIndex = 0;
-  for (const one of past.events) {
+  for (const one of past.events("commandApplied", "isrChanged", "partitionLeaderChanged")) {
     if (isKind(one, "commandApplied")) {
       const { index, command, noOpReason } = one.event;
       applied = index > appliedIndex && noOpReason === null ? one : null;
@@ -377,9 +377,12 @@ function forwardedProposal(past: Past, { event }: EventOf<"entryProposed">): Del
     raftMessage(one ?? null, 0, "MsgApp")?.entries.find(
       ({ index, term }) => index === event.index && term === event.term,
     );
-  const data = entryIn(past.messages.findLast(entryIn))?.data;
+  const data = entryIn(past.messagesWithEntries.findLast(entryIn))?.data;
   return (
-    data && past.messages.find((one) => raftMessage(one, 0, "MsgProp")?.entries[0]?.data === data)
+    data &&
+    past.messagesWithEntries.find(
+      (one) => raftMessage(one, 0, "MsgProp")?.entries[0]?.data === data,
+    )
   );
 }
 

@@ -20,61 +20,101 @@ export interface Leadership {
   readonly end: CausedEvent | null;
 }
 
-const ENDS_PROCESS: ReadonlySet<EventKind> = new Set<EventKind>([
-  "powerLost",
-  "processKilled",
-  "stopped",
-  "outOfService",
-]);
+const ENDS_PROCESS = ["powerLost", "processKilled", "stopped", "outOfService"] as const;
+
+/** A run's recorded history, sorted into lists that are short enough to search many times. */
+export class RunIndex {
+  readonly log: CauseLog;
+  readonly world: WorldSource;
+  readonly byKind = new Map<EventKind, CausedEvent[]>();
+  /** Keyed by the names of the sender and the receiver. */
+  readonly byLink = new Map<string, Map<string, Delivery[]>>();
+  /** The messages that carry entries of the metadata log. */
+  readonly withEntries: Delivery[] = [];
+
+  constructor(log: CauseLog, world: WorldSource) {
+    this.log = log;
+    this.world = world;
+    for (const one of log.events) valueOf(this.byKind, one.event.kind, newList).push(one);
+    for (const one of log.messages) {
+      const { from, to, payload } = one.flight;
+      valueOf(valueOf(this.byLink, from.name, newMap), to.name, newList).push(one);
+      const isMetadata = payload.kind === "raft" && payload.group === 0;
+      if (isMetadata && payload.message.entries.length > 0) this.withEntries.push(one);
+    }
+  }
+}
 
 /** A run's recorded history up to a point in time. Everything later is hidden. */
 export class Past {
   readonly world: WorldSource;
   readonly atUs: number;
-  readonly events: readonly CausedEvent[];
-  readonly messages: readonly Delivery[];
-  readonly #log: CauseLog;
+  readonly #index: RunIndex;
+  readonly #lastEventId: number;
   #faults: Faults | null = null;
 
-  constructor(log: CauseLog, world: WorldSource, atUs: number, lastEventId = Infinity) {
-    this.#log = log;
-    this.world = world;
+  constructor(index: RunIndex, atUs: number, lastEventId = Infinity) {
+    this.#index = index;
+    this.world = index.world;
     this.atUs = atUs;
-    this.events = upTo(log.events, (one) => one.atUs <= atUs && one.id <= lastEventId);
-    this.messages = upTo(log.messages, ({ flight }) => flight.sentAtUs <= atUs);
+    this.#lastEventId = lastEventId;
   }
 
   /** The history up to an earlier time. */
   at(atUs: number): Past {
-    return new Past(this.#log, this.world, atUs);
+    return new Past(this.#index, atUs);
   }
 
   /** The history just before an event. */
   before({ id, atUs }: CausedEvent): Past {
-    return new Past(this.#log, this.world, atUs, id - 1);
+    return new Past(this.#index, atUs, id - 1);
+  }
+
+  /** The events of these kinds, oldest first. */
+  events(...kinds: readonly EventKind[]): readonly CausedEvent[] {
+    const isPast = (one: CausedEvent): boolean =>
+      one.atUs <= this.atUs && one.id <= this.#lastEventId;
+    const [first = [], ...others] = kinds.map((kind) =>
+      upTo(this.#index.byKind.get(kind) ?? [], isPast),
+    );
+    return others.length === 0
+      ? first
+      : first.concat(...others).sort((one, other) => one.id - other.id);
+  }
+
+  event(id: number): CausedEvent | null {
+    return this.#index.log.events.find((one) => one.id === id && one.atUs <= this.atUs) ?? null;
+  }
+
+  /** The messages that carry entries of the metadata log. */
+  get messagesWithEntries(): readonly Delivery[] {
+    return upTo(this.#index.withEntries, ({ flight }) => flight.sentAtUs <= this.atUs);
   }
 
   get faults(): Faults {
-    return (this.#faults ??= new Faults(this.events, this.world.options));
+    return (this.#faults ??= new Faults(
+      this.events("actionTaken", "processStarted", ...ENDS_PROCESS),
+      this.world.options,
+    ));
   }
 
   /** Whether nothing of this kind has been dropped since `fromUs`. */
   keeps(kind: HistoryKind, fromUs = 0): boolean {
-    return this.#log.keptFromUs[kind] <= Math.max(0, fromUs);
+    return this.#index.log.keptFromUs[kind] <= Math.max(0, fromUs);
   }
 
   last<Kind extends EventKind>(
     kind: Kind,
     matches: (one: EventOf<Kind>) => boolean = () => true,
   ): EventOf<Kind> | null {
-    return (this.events.findLast((one) => isKind(one, kind) && matches(one)) as never) ?? null;
+    return (this.events(kind) as readonly EventOf<Kind>[]).findLast(matches) ?? null;
   }
 
   first<Kind extends EventKind>(
     kind: Kind,
     matches: (one: EventOf<Kind>) => boolean,
   ): EventOf<Kind> | null {
-    return (this.events.find((one) => isKind(one, kind) && matches(one)) as never) ?? null;
+    return (this.events(kind) as readonly EventOf<Kind>[]).find(matches) ?? null;
   }
 
   isHandled(message: Delivery): message is Handled {
@@ -83,9 +123,8 @@ export class Past {
 
   /** The messages between two nodes or clients, by name. */
   between(from: string, to: string, matches: (one: Delivery) => boolean): Delivery[] {
-    return this.messages.filter(
-      (one) => one.flight.from.name === from && one.flight.to.name === to && matches(one),
-    );
+    const all = this.#index.byLink.get(from)?.get(to) ?? [];
+    return all.filter((one) => one.flight.sentAtUs <= this.atUs && matches(one));
   }
 
   /** The handled messages between two nodes, in the order in which they were handled. */
@@ -97,7 +136,7 @@ export class Past {
 
   /** The ids of all nodes that have started. */
   get nodes(): readonly number[] {
-    const started = this.events.filter((one) => isKind(one, "processStarted"));
+    const started = this.events("processStarted");
     return [...new Set(started.map(({ node }) => node))].sort((a, b) => a - b);
   }
 
@@ -110,17 +149,14 @@ export class Past {
   /** The latest leadership among those that match. */
   leadership(matches: (elected: Leadership["elected"]) => boolean = () => true): Leadership | null {
     let elected: Leadership["elected"] | null = null;
-    for (const one of this.events) {
+    for (const one of this.events("roleChanged")) {
       if (!isKind(one, "roleChanged") || one.event.to !== "leader" || !matches(one)) continue;
       if (elected === null || one.event.term >= elected.event.term) elected = one;
     }
     if (elected === null) return null;
     const { id, node } = elected;
-    const end = this.events.find(
-      (one) =>
-        one.id > id &&
-        one.node === node &&
-        (one.event.kind === "roleChanged" || ENDS_PROCESS.has(one.event.kind)),
+    const end = this.events("roleChanged", ...ENDS_PROCESS).find(
+      (one) => one.id > id && one.node === node,
     );
     return { elected, end: end ?? null };
   }
@@ -157,7 +193,17 @@ export const isRaft =
   (one: Delivery): boolean =>
     raftMessage(one, group, ...types) !== null;
 
+const newList = <Item>(): Item[] => [];
+const newMap = <Key, Value>(): Map<Key, Value> => new Map();
+
+function valueOf<Key, Value>(map: Map<Key, Value>, key: Key, create: () => NoInfer<Value>): Value {
+  let value = map.get(key);
+  if (value === undefined) map.set(key, (value = create()));
+  return value;
+}
+
 /** The leading items for which `isIncluded` holds. */
 function upTo<Item>(items: readonly Item[], isIncluded: (item: Item) => boolean): readonly Item[] {
-  return items.slice(0, items.findLastIndex(isIncluded) + 1);
+  const length = items.findLastIndex(isIncluded) + 1;
+  return length === items.length ? items : items.slice(0, length);
 }

@@ -70,6 +70,10 @@ export class ProducedRecord implements Handling {
 
   waiting(past: Past): RichText {
     const [ladder, n] = [this.#ladder, nodeNoun(this.#node)];
+    const decided = this.#own("produceDecided");
+    if (decided === null || decided.atUs > past.atUs) {
+      return say`${n} has received ${this.name}, but has not begun to append it. It serves a connection's requests in order, and verifies a transactional batch first.`;
+    }
     const proposal = this.#proposal();
     const partition = this.#partition(past);
     if (proposal !== null && partition !== null) {
@@ -78,7 +82,7 @@ export class ProducedRecord implements Handling {
         missingAcks(ladder, past, this.#replication(proposal, partition), proposal),
       );
     }
-    const errorCode = this.#own("produceDecided")?.event.errorCode ?? 0;
+    const { errorCode } = decided.event;
     if (errorCode !== 0)
       return say`${n} has rejected ${this.name} with ${errorName(errorCode)}, but responds to a connection's requests in order.`;
     const appended = this.#drawAppend(past);
@@ -131,7 +135,7 @@ export class ProducedRecord implements Handling {
     const appended = this.#drawAppend(past);
     if (appended === null || partition === null)
       return this.#drawForward() ?? say`${n} accepted ${this.name}.`;
-    if (appended.turn !== this.#exchange.message?.handledIn) {
+    if (!this.#exchange.caused(appended)) {
       return say`${n} already had ${this.name} at offset ${appended.event.baseOffset}. The producer is idempotent, so the retry was acknowledged without being stored again.`;
     }
     if (this.#facts.acks === 1) {
@@ -530,21 +534,17 @@ export class ProducedRecord implements Handling {
     };
   }
 
-  /** An event about the record's partition, from the turn in which the broker handled the request. */
+  /** An event about the record's partition, from when the broker began to serve the request. */
   #own<Kind extends "produceDecided" | "recordsAppended" | "duplicateFound" | "produceForwarded">(
     kind: Kind,
   ): EventOf<Kind> | null {
-    const { message, isSent } = this.#exchange;
-    return isSent
-      ? this.#now.first(kind, (one) => one.turn === message?.handledIn && this.#isHere(one))
-      : null;
+    return this.#now.first(kind, (one) => this.#exchange.caused(one) && this.#isHere(one));
   }
 
   #proposal(): EventOf<"partitionEntryReached"> | null {
-    const turn = this.#exchange.isSent ? this.#exchange.message?.handledIn : null;
     return this.#now.first(
       "partitionEntryReached",
-      (one) => one.turn === turn && one.event.stage === "proposed" && this.#isHere(one),
+      (one) => this.#exchange.caused(one) && one.event.stage === "proposed" && this.#isHere(one),
     );
   }
 
@@ -617,7 +617,13 @@ function lostAt(past: Past, appended: Appended): EventOf<"partitionLeaderChanged
     );
   let epoch = own?.event.leaderEpoch ?? 0;
   let lost: EventOf<"partitionLeaderChanged"> | null = null;
-  for (const one of past.events) {
+  const kinds = [
+    "commandApplied",
+    "recordsAppended",
+    "replicaTruncated",
+    "partitionLeaderChanged",
+  ] as const;
+  for (const one of past.events(...kinds)) {
     if (one.id <= (own?.id ?? appended.id - 1)) continue;
     if (isKind(one, "commandApplied") && one.id > appended.id) {
       const { command, noOpReason } = one.event;

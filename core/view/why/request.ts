@@ -199,10 +199,10 @@ function drawEarlierAttempt(ladder: Ladder, past: Past, request: RequestRecord):
 }
 
 /** A request other than Produce waits, if at all, for an entry of the metadata log. */
-function otherRequest(ladder: Ladder, { message, request }: Exchange): Handling {
+function otherRequest(ladder: Ladder, { request, caused }: Exchange): Handling {
   const n = nodeNoun(request.node);
   const drawProposal = (past: Past): number | null => {
-    const proposal = past.first("entryProposed", ({ turn }) => turn === message?.handledIn);
+    const proposal = past.first("entryProposed", caused);
     if (proposal === null) return null;
     const { index } = proposal.event;
     const question =
