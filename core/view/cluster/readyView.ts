@@ -40,6 +40,7 @@ export function readyView(
   const last = broker?.lastReady ?? null;
   const shown = open ?? broker?.lastSyncedReady ?? last;
   const hardState = (process.broker ?? process.remains)?.storage?.initialState?.().hardState;
+  const queued = open === null ? [] : (broker?.raft?.queuedMessages ?? []);
   const number = shown?.ready.number ?? 0;
   return {
     node: nodeName(process.node),
@@ -55,7 +56,8 @@ export function readyView(
     gate: shown === null ? null : gateView(shown, writes, process),
     syncHistoryUs,
     waitingEntries: broker === null ? 0 : waitingEntries(broker, open),
-    waitingMessages: open === null ? [] : waitingMessages(broker?.raft?.queuedMessages ?? []),
+    waitingMessages: waitingMessages(queued),
+    waitingMessageCount: queued.length,
     durableVote: hardState == null ? null : voteView(hardState),
     interrupted: interruptedView(process, writes, commands, stages),
   };

@@ -22,6 +22,8 @@ export interface ReadyView {
   readonly waitingEntries: number;
   /** The messages waiting for the next Ready: the newest of each type for each receiver. */
   readonly waitingMessages: readonly ReadyItemView[];
+  /** The number of all messages waiting for the next Ready. */
+  readonly waitingMessageCount?: number;
   /** The term and vote on disk; null if they are unknown. */
   readonly durableVote: VoteView | null;
   /** While the node is down after a crash, the Ready that was open at that time; otherwise null. */

@@ -112,8 +112,8 @@ const restarted = (picture: ReadyPicture): ReadyPicture =>
     ? picture
     : { ...picture, status: ["restarted after a crash", "restarted"] };
 
-function waitingText({ waitingEntries: entries, waitingMessages }: ReadyView): string | null {
-  const messages = waitingMessages.length;
+function waitingText(ready: ReadyView): string | null {
+  const { waitingEntries: entries, waitingMessageCount: messages = 0 } = ready;
   const counts = [
     ...(entries === 0 ? [] : [`${entries} ${entries === 1 ? "entry" : "entries"}`]),
     ...(messages === 0 ? [] : [`${messages} ${messages === 1 ? "message" : "messages"}`]),

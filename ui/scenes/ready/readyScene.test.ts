@@ -82,6 +82,8 @@ describe("the picture", () => {
       "entries 8, 9",
       "Ack of entry 9 to n1",
     ]);
+    const { waitingMessageCount, waitingMessages } = held.view.readies["n2"]!;
+    expect(waitingMessageCount).toBeGreaterThan(waitingMessages.length);
     expect(held.picture.wouldPanic).toBe(true);
     expect(held.picture.status[0]).toBe("held before Advance");
   });
