@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { plainText } from "../../base/richText.ts";
 import { IS_FULL_SCALE, scaled } from "../../base/testScale.contract.ts";
+import type { ClusterMetadata } from "../../metadata/index.ts";
 import { Driver, SECOND_US } from "../../sim/chaos/driver.ts";
 import type { Moves } from "../../sim/chaos/driver.ts";
 import * as faults from "../../sim/chaos/faults.ts";
@@ -69,10 +70,13 @@ function play(seed: number): Played {
   const driver = new Driver({ run: randomRun(seed), modes: [] }, hooks);
   const { world, chance } = driver;
   const asked: Asked[] = [];
+  let applied = NO_METADATA;
   const step = (): void => {
+    // The only node that has applied the newest metadata may crash.
+    applied = newestMetadata(world.processes, applied);
     for (const flight of world.flights()) flights.add(flight);
     if (driver.oneIn(7)) {
-      for (const [ref, allowed] of questionsAbout(world)) {
+      for (const [ref, allowed] of questionsAbout(world, applied.metadata)) {
         asked.push({ answer: explain({ ref, atUs: world.nowUs }, { world, causes }), allowed });
       }
     } else if (driver.oneIn(2)) driver.inject(FAULTS);
@@ -90,7 +94,10 @@ function play(seed: number): Played {
 }
 
 /** Asks about every kind of object, and reads the possible facts from the world's state. */
-function* questionsAbout(world: World): Generator<readonly [string, readonly ExplainedFact[]]> {
+function* questionsAbout(
+  world: World,
+  metadata: ClusterMetadata,
+): Generator<readonly [string, readonly ExplainedFact[]]> {
   const roles = world.processes.map(({ state, broker }) =>
     state === "running" ? broker?.raft?.role : null,
   );
@@ -112,7 +119,6 @@ function* questionsAbout(world: World): Generator<readonly [string, readonly Exp
   if (rafts.some(({ role, lastIndex }) => role === "leader" && lastIndex > commit) && isAllUp) {
     yield [`entry:${commit + 1}`, ["uncommitted", "unknown", "committed"]];
   }
-  const { metadata } = newestMetadata(world.processes, NO_METADATA);
   for (const [name, { isr, replicas, leader, group }] of metadata.partitions) {
     yield [
       `partition:${name}`,
@@ -131,7 +137,7 @@ function* questionsAbout(world: World): Generator<readonly [string, readonly Exp
   const produced = world.history.requests.filter(({ facts }) => facts.kind === "produce");
   for (const { id, facts, outcome } of produced.slice(-4)) {
     if (facts.kind !== "produce") continue;
-    const isStored = isOnLeader(world, `${facts.topic}-${facts.partition}`, facts.value);
+    const isStored = isOnLeader(world, metadata, `${facts.topic}-${facts.partition}`, facts.value);
     const ref = `request:${id}`;
     if (outcome.kind === "waiting" || outcome.kind === "unanswered") yield [ref, [outcome.kind]];
     else if (outcome.kind === "sent")
@@ -152,8 +158,13 @@ function* questionsAbout(world: World): Generator<readonly [string, readonly Exp
 }
 
 /** Whether the partition's newest leader has a record; null if that leader is not at work. */
-function isOnLeader(world: World, name: string, value: string): boolean | null {
-  const partition = newestMetadata(world.processes, NO_METADATA).metadata.partitions.get(name);
+function isOnLeader(
+  world: World,
+  metadata: ClusterMetadata,
+  name: string,
+  value: string,
+): boolean | null {
+  const partition = metadata.partitions.get(name);
   const broker = world.processes[(partition?.leader ?? 0) - 1]?.broker;
   const led = broker?.led.get(name);
   if (led === undefined || led.leaderEpoch !== partition?.leaderEpoch) return null;
