@@ -22,7 +22,8 @@ function viewsOf(lesson: Lesson, step: number): readonly [WorldView, WorldView, 
   return [viewAt(start), viewAt(narration.at(-1) ?? start), viewAt(end)];
 }
 
-const pictureOf = (world: WorldView) => transactionPicture(world, "orders", false, null)!;
+const pictureOf = (world: WorldView) =>
+  transactionPicture(world, { topic: "orders", showsEpochs: false }, null)!;
 
 function firstRow(world: WorldView): string {
   const { cells, stableOffset } = pictureOf(world).rows[0]!;
@@ -65,8 +66,8 @@ test("a replaced producer is drawn as a zombie, with its rejected record", () =>
 
 test("the timeline has a gap wherever a partition had no reader", () => {
   const [question, , result] = viewsOf(rebalances, 0);
-  const readers = groupsPicture(result, "orders", question.nowUs).groups.map(({ lanes }) =>
-    lanes.map(({ spans }) => spans.map(({ reader }) => reader ?? "gap").join(" ")),
+  const readers = groupsPicture(result, { topic: "orders" }, question.nowUs).groups.map(
+    ({ lanes }) => lanes.map(({ spans }) => spans.map(({ reader }) => reader ?? "gap").join(" ")),
   );
   expect(readers).toEqual([
     ["c2 gap c2", "c2 gap c3", "c3 gap c6"],
