@@ -37,6 +37,8 @@ const LAB_EM = { fixed: 10.6, consumer: 5, row: 2.4, stackedRow: 3.4 };
 
 function LabPartition({ picture }: { readonly picture: PartitionPicture }): ReactNode {
   const { width, text } = useSceneBox();
+  // Adds each follower's last fetch to the view.
+  useDetails("partition", picture.name);
   const { fixed, consumer, row, stackedRow } = LAB_EM;
   const rows = picture.replicas.length * (width < 40 * text ? stackedRow : row);
   return (
