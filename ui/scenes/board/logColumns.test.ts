@@ -4,7 +4,7 @@ import { collapsedColumns, edgeOf, lastColumns } from "./logColumns.ts";
 
 /** A log with one digit per entry, which is its term; 0 stands for an entry outside the view. */
 function columnsOf(terms: string): string {
-  const row = { cells: [], earlyTerms: [...terms].map(Number) } as unknown as LogRowView;
+  const row = { cells: [], earlyTerms: Array.from(terms, Number) } as unknown as LogRowView;
   return collapsedColumns(terms.length, row)
     .map(({ from, to }) => (from === to ? from : `${from}-${to}`))
     .join(" ");

@@ -64,6 +64,6 @@ export function recordText({
   readonly key: string;
   readonly value: string;
 }): string {
-  const letters = [...(key === "" ? value : key)];
+  const letters = Array.from(key === "" ? value : key);
   return letters.slice(letters.length > 3 ? -2 : 0).join("");
 }
