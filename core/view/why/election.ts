@@ -523,7 +523,7 @@ const REJECTIONS = {
 } as const;
 
 /** Draws and describes how the last leader left, and why no other node has been elected. */
-export function noLeader(ladder: Ladder, past: Past): RichText {
+function noLeader(ladder: Ladder, past: Past): RichText {
   const leadership = past.leadership();
   const lost =
     leadership?.end == null
