@@ -141,10 +141,6 @@ function PlaybackOptions(): ReactNode {
         textOf={(unit) => STEP_NAMES[unit]}
         onChoose={(unit) => dispatch({ kind: "setStepBy", unit })}
       />
-      <div className="phone-steps">
-        <StepButton to="previous" />
-        <StepButton to="next" />
-      </div>
       <label className="toggle" title="Slow down for elections, data loss and invariant violations">
         Auto-slow
         <input
