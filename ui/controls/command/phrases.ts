@@ -1,6 +1,6 @@
 import { fieldError } from "@chronik/core/view";
 import { ACKS } from "../form/acks.ts";
-import { SPEEDS, speedText } from "../../shared/geometry/speedSteps.ts";
+import { SPEEDS, speedText } from "../time/speedSteps.ts";
 import type { PageState } from "../../page.ts";
 import { playDisabledReason } from "../time/playButton.ts";
 import { formatSeconds } from "../../shared/timeText.ts";

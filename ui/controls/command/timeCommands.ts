@@ -1,5 +1,5 @@
 import type { EventView } from "@chronik/core/view";
-import { speedAtStep, SPEEDS, speedStep } from "../../shared/geometry/speedSteps.ts";
+import { speedAtStep, SPEEDS, speedStep } from "../time/speedSteps.ts";
 import type { PageState, StepUnit } from "../../page.ts";
 import { playDisabledReason, playIntent } from "../time/playButton.ts";
 import { formatSeconds } from "../../shared/timeText.ts";

@@ -4,7 +4,7 @@ import { select } from "d3-selection";
 import { memo, useEffect, useEffectEvent, useMemo, useRef } from "react";
 import type { ReactNode } from "react";
 import { usePage, useView } from "../../pageContext.ts";
-import { termClass } from "../../shared/glyph/hues.ts";
+import { termClass } from "../../scenes/marks/hues.ts";
 import { useReadout } from "../../shared/hooks/useMotion.ts";
 import { useSize } from "../../shared/hooks/useSize.ts";
 import { formatSeconds } from "../../shared/timeText.ts";

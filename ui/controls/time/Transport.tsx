@@ -2,7 +2,7 @@ import { useRef } from "react";
 import type { ReactNode } from "react";
 import type { PageState, StepUnit } from "../../page.ts";
 import { usePage, useView } from "../../pageContext.ts";
-import { SPEEDS, speedAtStep, speedStep, speedText } from "../../shared/geometry/speedSteps.ts";
+import { SPEEDS, speedAtStep, speedStep, speedText } from "./speedSteps.ts";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import { Popover } from "../bar/Popover.tsx";
 import { Clock } from "./Clock.tsx";

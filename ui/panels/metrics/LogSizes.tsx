@@ -1,5 +1,5 @@
 import type { WrittenSizesView } from "@chronik/core/view";
-import { sizeLine } from "../../shared/geometry/sizeLine.ts";
+import { sizeLine } from "./sizeLine.ts";
 import { useView } from "../../pageContext.ts";
 import { bytesText } from "../../shared/timeText.ts";
 

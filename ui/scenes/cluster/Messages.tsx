@@ -1,6 +1,6 @@
 import type { FlightView } from "@chronik/core/view";
 import type { ReactNode } from "react";
-import { messageHue } from "../../shared/glyph/hues.ts";
+import { messageHue } from "../marks/hues.ts";
 import { useList } from "../../shared/hooks/useList.ts";
 import { useReducedMotion } from "../../shared/hooks/useMotion.ts";
 import { usePage } from "../../pageContext.ts";

@@ -1,7 +1,7 @@
 import type { FlightView } from "@chronik/core/view";
 import { useRef } from "react";
 import type { ReactNode, SVGProps } from "react";
-import { flightProgress } from "../../shared/geometry/flightProgress.ts";
+import { flightProgress } from "../marks/flightProgress.ts";
 import { useMotion } from "../../shared/hooks/useMotion.ts";
 import { Cell } from "../marks/Cell.tsx";
 import type { Route } from "./lanes.ts";

@@ -2,7 +2,7 @@ import { flightLabel } from "@chronik/core/view";
 import type { FlightView } from "@chronik/core/view";
 import { memo, useMemo } from "react";
 import type { ReactNode } from "react";
-import { messageHue } from "../../shared/glyph/hues.ts";
+import { messageHue } from "../marks/hues.ts";
 import { useList } from "../../shared/hooks/useList.ts";
 import { useReducedMotion } from "../../shared/hooks/useMotion.ts";
 import { isScrubbing } from "../../shared/isScrubbing.ts";

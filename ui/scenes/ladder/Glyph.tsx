@@ -1,6 +1,6 @@
 import type { LogCell } from "@chronik/core/workshop";
 import type { ReactNode } from "react";
-import { Crown } from "../../shared/glyph/Crown.tsx";
+import { Crown } from "../marks/Crown.tsx";
 import { Cell } from "../marks/Cell.tsx";
 import type { CellLook } from "../marks/Cell.tsx";
 import { Label, ShapeText } from "../marks/Label.tsx";

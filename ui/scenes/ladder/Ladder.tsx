@@ -1,7 +1,7 @@
 import { line, linkHorizontal } from "d3-shape";
 import { memo, useMemo } from "react";
 import type { ReactNode } from "react";
-import { messageHue } from "../../shared/glyph/hues.ts";
+import { messageHue } from "../marks/hues.ts";
 import { ClientPill } from "../marks/ClientPill.tsx";
 import { Fitting, Label } from "../marks/Label.tsx";
 import { Message } from "../marks/Message.tsx";

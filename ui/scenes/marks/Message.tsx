@@ -1,7 +1,7 @@
 import type { FlightKind } from "@chronik/core/view";
 import type { ReactNode } from "react";
-import { messageHue } from "../../shared/glyph/hues.ts";
-import type { MessageHue } from "../../shared/glyph/hues.ts";
+import { messageHue } from "./hues.ts";
+import type { MessageHue } from "./hues.ts";
 import { ShapeText } from "./Label.tsx";
 
 interface MessageProps {

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { Crown } from "../../shared/glyph/Crown.tsx";
+import { Crown } from "./Crown.tsx";
 import type { Condition } from "./condition.ts";
 import { NodeFace } from "./NodeFace.tsx";
 import { hueStyle, placed } from "./paint.ts";

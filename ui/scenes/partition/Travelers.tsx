@@ -1,7 +1,7 @@
 import type { FlightView, WorldView } from "@chronik/core/view";
 import { useRef } from "react";
 import type { ReactNode } from "react";
-import { flightProgress } from "../../shared/geometry/flightProgress.ts";
+import { flightProgress } from "../marks/flightProgress.ts";
 import { useMotion, useReducedMotion } from "../../shared/hooks/useMotion.ts";
 import { Label } from "../marks/Label.tsx";
 import type { Point } from "./layout.ts";

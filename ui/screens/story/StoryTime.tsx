@@ -5,7 +5,7 @@ import { BranchMarks } from "../../controls/time/RunMarks.tsx";
 import { RunTrack } from "../../controls/time/RunTrack.tsx";
 import { PlayButton } from "../../controls/time/Transport.tsx";
 import { LessonRun } from "./LessonRun.tsx";
-import { speedText } from "../../shared/geometry/speedSteps.ts";
+import { speedText } from "../../controls/time/speedSteps.ts";
 import type { PageState } from "../../page.ts";
 
 const MIN_SPAN_US = 4_000_000;

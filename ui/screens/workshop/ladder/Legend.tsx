@@ -1,6 +1,6 @@
 import type { Comparison, LadderArrow, LadderGlyph, LogCell } from "@chronik/core/workshop";
 import type { ReactNode } from "react";
-import { Crown } from "../../../shared/glyph/Crown.tsx";
+import { Crown } from "../../../scenes/marks/Crown.tsx";
 import { Pennant } from "../../../scenes/marks/Pennant.tsx";
 import { Glyph, TermCell } from "../../../scenes/ladder/Glyph.tsx";
 import { Message } from "../../../scenes/marks/Message.tsx";

@@ -1,6 +1,6 @@
 import type { WorkshopTask } from "@chronik/core/workshop";
 import type { CSSProperties } from "react";
-import { termClass } from "../../../shared/glyph/hues.ts";
+import { termClass } from "../../../scenes/marks/hues.ts";
 import { EXAMPLES } from "./examples.ts";
 import type { Example, ExampleRow } from "./examples.ts";
 import { Heading } from "./Heading.tsx";
