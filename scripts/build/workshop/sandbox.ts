@@ -44,7 +44,7 @@ export function workshopSandbox(root: string): Plugin {
 function workshopFiles(root: string, bundle: Rolldown.OutputBundle): string[] {
   const chunks = Object.values(bundle).filter((file) => file.type === "chunk");
   const isEntrance = ({ facadeModuleId, moduleIds }: Rolldown.OutputChunk): boolean =>
-    /^(?:src|ui|core)[\\/]workshop[\\/]/.test(
+    /^(?:src|ui[\\/]screens|core)[\\/]workshop[\\/]/.test(
       relative(root, facadeModuleId ?? moduleIds.at(-1) ?? root),
     );
   const outside = new Set(chunks.filter(({ isEntry }) => isEntry));
