@@ -162,11 +162,14 @@ function findUnreadableText(minTextPx: number): string[] {
     inner.top >= outer.top - SLACK_PX &&
     inner.bottom <= outer.bottom + SLACK_PX;
 
+  const grown = ({ x, y, width, height }: DOMRect, by: number): DOMRect =>
+    new DOMRect(x - by, y - by, width + 2 * by, height + 2 * by);
+
   const intersect = (a: DOMRect, b: DOMRect): boolean =>
     Math.min(a.right, b.right) - Math.max(a.left, b.left) > SLACK_PX &&
     Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > SLACK_PX;
 
-  function isFilled(element: Element): boolean {
+  function hasFill(element: Element): boolean {
     const style = getComputedStyle(element);
     const isShape = element instanceof SVGGeometryElement && !element.matches("line");
     const color = isShape ? style.fill : style.backgroundColor;
@@ -175,12 +178,31 @@ function findUnreadableText(minTextPx: number): string[] {
     return !isClear && opacity >= 0.5 && element.closest("[data-moving]") === null;
   }
 
+  /** The elements that can cover a text or lie behind it, with their boxes. */
+  const filled = new Map(
+    [...document.querySelectorAll("*")]
+      .filter(hasFill)
+      .map((element) => [element, element.getBoundingClientRect()]),
+  );
+  const isFilled = (element: Element): boolean => filled.has(element);
+
+  /** Whether only the text's own ancestors are near it, and enclose it. That spares the slow hit tests. */
+  const isApart = ({ element, box }: Omit<Line, "text">): boolean =>
+    [...filled].every(([each, bounds]) =>
+      each.contains(element) ? contains(bounds, box) : !intersect(grown(bounds, 4), box),
+    );
+
   function sizeOf(element: Element): number {
     const drawn = element.closest("foreignObject") ?? element;
     const matrix = drawn instanceof SVGGraphicsElement ? drawn.getScreenCTM() : null;
     const scale = matrix === null ? 1 : Math.hypot(matrix.a, matrix.b);
     return Number.parseFloat(getComputedStyle(element).fontSize) * scale;
   }
+
+  // Hit testing skips elements that ignore the pointer, although they can cover text.
+  const hitEverything = new CSSStyleSheet();
+  hitEverything.replaceSync("* { pointer-events: auto !important }");
+  document.adoptedStyleSheets.push(hitEverything);
 
   function faultOf({ element, box }: Line): string | null {
     if (box.bottom > innerHeight + SLACK_PX) return "below the fold";
@@ -189,6 +211,7 @@ function findUnreadableText(minTextPx: number): string[] {
     const bounded = element.closest(".is-bounded .mark-row, .is-bounded");
     if (bounded !== null && bounded.scrollWidth > bounded.clientWidth) return "cut short";
     if (sizeOf(element) < minTextPx - 0.05) return `only ${sizeOf(element).toFixed(1)} px`;
+    if (isApart({ element, box })) return null;
     const xs = [box.left + SLACK_PX, box.left + box.width / 2, box.right - SLACK_PX];
     const stacks = xs.map((x) => document.elementsFromPoint(x, box.top + box.height / 2));
     const isCovered = stacks.some((stack) => {
@@ -200,38 +223,45 @@ function findUnreadableText(minTextPx: number): string[] {
     return backdrops.size > 1 ? "crosses the edge of a shape" : null;
   }
 
+  interface Stroke {
+    readonly shape: SVGGeometryElement;
+    readonly bounds: DOMRect;
+    points?: readonly DOMPoint[];
+  }
+
+  function pointsOf(shape: SVGGeometryElement): DOMPoint[] {
+    const matrix = shape.getScreenCTM() ?? undefined;
+    return Array.from({ length: Math.floor(shape.getTotalLength() / 3) + 1 }, (_, at) =>
+      DOMPoint.fromPoint(shape.getPointAtLength(3 * at)).matrixTransform(matrix),
+    );
+  }
+
   /** Whether a line of the scene runs through the text, with no label background in between. */
-  function isStruck({ element, box }: Line, stroke: SVGGeometryElement): boolean {
-    const bounds = stroke.getBoundingClientRect();
-    const grown = new DOMRect(bounds.x - 1, bounds.y - 1, bounds.width + 2, bounds.height + 2);
-    const hasHalo = getComputedStyle(element).paintOrder.startsWith("stroke");
-    if (hasHalo || !intersect(grown, box)) return false;
-    const matrix = stroke.getScreenCTM() ?? undefined;
-    for (let at = 0, length = stroke.getTotalLength(); at <= length; at += 3) {
-      const { x, y } = DOMPoint.fromPoint(stroke.getPointAtLength(at)).matrixTransform(matrix);
+  function isStruck({ element, box }: Line, stroke: Stroke): boolean {
+    if (!intersect(stroke.bounds, box)) return false;
+    if (getComputedStyle(element).paintOrder.startsWith("stroke")) return false;
+    stroke.points ??= pointsOf(stroke.shape);
+    for (const { x, y } of stroke.points) {
       if (!contains(box, new DOMRect(x - 3, y - 2, 6, 4))) continue;
       // Hit testing misses thin and dashed lines, but SVG paints in document order.
       const isHidden = document
         .elementsFromPoint(x, y)
         .filter(isFilled)
         .some(
-          (shape) => stroke.compareDocumentPosition(shape) === Node.DOCUMENT_POSITION_FOLLOWING,
+          (shape) =>
+            stroke.shape.compareDocumentPosition(shape) === Node.DOCUMENT_POSITION_FOLLOWING,
         );
       if (!isHidden) return true;
     }
     return false;
   }
 
-  // Hit testing skips elements that ignore the pointer, although they can cover text.
-  const hitEverything = new CSSStyleSheet();
-  hitEverything.replaceSync("* { pointer-events: auto !important }");
-  document.adoptedStyleSheets.push(hitEverything);
-
   const strokes = [...document.querySelectorAll("[data-scene] :is(line, path, polyline)")]
     .filter((each) => each instanceof SVGGeometryElement)
     .filter((each) => each.closest("[data-moving]") === null && !isFilled(each))
     .filter((each) => each.checkVisibility({ opacityProperty: true }))
-    .filter((each) => !/^none|^rgba\(.*, 0\)$/.test(getComputedStyle(each).stroke));
+    .filter((each) => !/^none|^rgba\(.*, 0\)$/.test(getComputedStyle(each).stroke))
+    .map((shape): Stroke => ({ shape, bounds: grown(shape.getBoundingClientRect(), 1) }));
   const lines = visibleLines();
   const findings = lines.flatMap((line, index) => {
     const fault = faultOf(line);

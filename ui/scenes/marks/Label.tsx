@@ -141,9 +141,7 @@ interface FittingProps {
 
 /** The first of `texts` with which the enclosing line or label does not overflow, or else the last one. */
 export function Fitting(props: FittingProps): ReactNode {
-  const room = useContext(Room);
-  const fonts = useSyncExternalStore(onFontsLoaded, fontStatus, () => "loaded");
-  return <Attempts key={[room, fonts, ...props.texts].join("\n")} {...props} />;
+  return props.texts.length <= 1 ? props.texts[0] : <Attempts {...props} />;
 }
 
 const fontStatus = (): string => document.fonts.status;
@@ -155,7 +153,11 @@ function onFontsLoaded(notify: () => void): () => void {
 
 /** React renders each attempt before the browser paints, and all labels share one layout per attempt. */
 function Attempts({ texts, after = 0 }: FittingProps): ReactNode {
-  const [step, setStep] = useState(0);
+  const room = useContext(Room);
+  const fonts = useSyncExternalStore(onFontsLoaded, fontStatus, () => "loaded");
+  const task = [room, fonts, ...texts].join("\n");
+  const [tried, setTried] = useState({ task, step: 0 });
+  const step = tried.task === task ? tried.step : 0;
   const span = useRef<HTMLSpanElement>(null);
   const isLast = step - after >= texts.length - 1;
   useLayoutEffect(() => {
@@ -163,8 +165,8 @@ function Attempts({ texts, after = 0 }: FittingProps): ReactNode {
     if (!label) return;
     const line = span.current?.closest(".mark-row") ?? label;
     const isTooHigh = label.style.maxHeight !== "" && label.scrollHeight > label.clientHeight + 1;
-    if (isTooHigh || line.scrollWidth > line.clientWidth) setStep(step + 1);
-  }, [step, isLast]);
+    if (isTooHigh || line.scrollWidth > line.clientWidth) setTried({ task, step: step + 1 });
+  }, [task, step, isLast]);
   return (
     <span ref={span} className={isLast ? undefined : "mark-fitted"}>
       {texts[Math.max(0, step - after)]}
