@@ -173,3 +173,17 @@ test("the names of earlier releases still work", async ({ cluster, page }) => {
   await cluster.command("list-nodes");
   await expect(page.getByRole("table", { name: "Response to list nodes" })).toBeVisible();
 });
+
+test("a scene can be shown before its object exists, and then follows the first one", async ({
+  cluster,
+  page,
+}) => {
+  await cluster.open("?seed=1042&paused=1");
+  await cluster.runCommand("Close a dialog or leave a field");
+  await cluster.runCommand("Show the Transaction scene");
+  await cluster.runCommand("Show the Group scene");
+  await cluster.runCommand("Start a consumer for orders");
+  await expect(page.getByRole("heading", { name: "Group readers" })).toBeVisible();
+  await cluster.runCommand("Show the Cluster scene");
+  await expect(page.getByRole("group", { name: "Overview" })).toBeVisible();
+});

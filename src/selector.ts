@@ -1,5 +1,5 @@
 import type { PageState, Selection } from "../ui/page.ts";
-import { missingReason } from "../ui/screens/lab/selection.ts";
+import { missingReason, withName } from "../ui/screens/lab/selection.ts";
 import type { HistoryMethod } from "./course.ts";
 import { shorten } from "./share/parsed.ts";
 import { formatSelection, parseSelection, withSelection } from "./share/selectionParameter.ts";
@@ -26,6 +26,8 @@ export class Selector {
     store.subscribe((state, previous) => {
       const hasEnded = previous.comparison !== null && state.comparison === null;
       if (hasEnded && state.selection?.kind === "compare") this.select(null, "replaceState");
+      const named = state.selection && withName(state.selection, state);
+      if (named !== state.selection) this.select(named, "replaceState");
       const isAnswered = state.explanation !== null && state.explanation !== previous.explanation;
       if (isAnswered && state.selection?.kind === "why") this.check();
     });

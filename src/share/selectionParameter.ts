@@ -26,12 +26,12 @@ export function formatSelection(selection: Selection): string {
 export function parseSelection(text: string): Selection | null {
   const panel = PANELS.find((kind) => kind === text);
   if (panel !== undefined) return { kind: panel };
-  const [, kind, name = ""] = /^(\w+):(.+)$/s.exec(text) ?? [];
+  const [, kind, name = ""] = /^(\w+):(.*)$/s.exec(text) ?? [];
   switch (kind) {
     case "log":
     case "ready":
     case "disk":
-      return { kind, node: name };
+      return name === "" ? null : { kind, node: name };
     case "partition":
       return { kind, partition: name };
     case "group":

@@ -1,5 +1,5 @@
 import type { PageState, Selection } from "../../page.ts";
-import { groupNames, transactionalIds } from "../../screens/lab/selection.ts";
+import { withName } from "../../screens/lab/selection.ts";
 import { EVENT_SEARCH, PRODUCE_KEY } from "../focusTargets.ts";
 import { does, firstReason } from "./command.ts";
 import type { Command, Effect, Submenu } from "./command.ts";
@@ -76,20 +76,14 @@ const PANEL_COMMANDS: readonly Command[] = [
 /** The commands that show a panel, or a scene of the selected node or partition. */
 export function panelCommands(state: PageState): readonly Command[] {
   const { selection, selectedNode: node, selectedPartition: partition, sentence } = state;
-  const [group, transactionalId] = [groupNames(state)[0], transactionalIds(state).at(-1)];
-  const noTopic = firstReason([partition === null, "There is no topic yet."]);
   const ofPartition = { kind: "partition", partition: partition ?? "" } as const;
-  const scene = (
-    title: string,
-    shown: Selection,
-    disabledReason: string | null = null,
-  ): Command => ({
+  const scene = (title: string, shown: Selection): Command => ({
     id: `scene:${shown.kind}`,
     name: `Show the ${title} scene`,
     words: "select view",
     section: "scene",
-    disabledReason,
-    does: selects(shown),
+    disabledReason: null,
+    does: selects(withName(shown, state)),
   });
   return [
     {
@@ -115,24 +109,15 @@ export function panelCommands(state: PageState): readonly Command[] {
       name: "Produce a record",
       words: "write send partitions panel",
       key: "N",
-      disabledReason: noTopic,
       does: selects(ofPartition, PRODUCE_KEY),
     },
     ...PANEL_COMMANDS,
     scene("Log", { kind: "log", node }),
     scene("Ready", { kind: "ready", node }),
     scene("Disk", { kind: "disk", node }),
-    scene("Partition", ofPartition, noTopic),
-    scene(
-      "Transaction",
-      { kind: "transaction", transactionalId: transactionalId ?? "" },
-      firstReason([transactionalId === undefined, "Start a transactional producer first."]),
-    ),
-    scene(
-      "Group",
-      { kind: "group", group: group ?? "" },
-      firstReason([group === undefined, "Start a consumer first."]),
-    ),
+    scene("Partition", ofPartition),
+    scene("Transaction", { kind: "transaction", transactionalId: "" }),
+    scene("Group", { kind: "group", group: "" }),
   ];
 }
 

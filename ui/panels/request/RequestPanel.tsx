@@ -1,4 +1,5 @@
 import type { LookupView, RecordStepView, RequestView } from "@chronik/core/view";
+import { leaveSelection } from "../../controls/command/perform.ts";
 import { usePage, useView } from "../../pageContext.ts";
 import type { PageState } from "../../page.ts";
 import { pendingOf, waitText } from "./pendingText.ts";
@@ -9,7 +10,7 @@ import { Received } from "./Received.tsx";
 
 /** One request with its outcome, its record's timeline and its bytes; or a list of requests. */
 export function RequestPanel() {
-  const { dispatch } = usePage();
+  const page = usePage();
   const request = useView(inspectedRequest);
   const lookup = useView(lookupOfInspected);
   const list = useView(listTitle);
@@ -23,7 +24,7 @@ export function RequestPanel() {
         type="button"
         className="button small-button close-request"
         aria-label="Close the request"
-        onClick={() => dispatch({ kind: "inspect", what: null })}
+        onClick={() => leaveSelection(page)}
       >
         Close
       </button>

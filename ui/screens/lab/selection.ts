@@ -16,7 +16,7 @@ const PANEL_TITLES = {
 export function selectionTitle(selection: Selection | null): string {
   if (selection === null) return "Overview";
   if ("node" in selection) return `${selection.node}’s ${NODE_SCENES[selection.kind]}`;
-  if (selection.kind === "partition") return selection.partition;
+  if (selection.kind === "partition") return selection.partition || "Partition";
   if (selection.kind === "group") return `Group ${selection.group}`;
   if (selection.kind === "transaction") return `Transaction ${selection.transactionalId}`;
   return PANEL_TITLES[selection.kind];
@@ -50,6 +50,21 @@ export function missingReason(selection: Selection, state: PageState): string | 
     default:
       return null;
   }
+}
+
+/** A scene can be selected before it has an object, with "" as its name. This names the object once one exists. */
+export function withName(selection: Selection, state: PageState): Selection {
+  if (selection.kind === "partition" && selection.partition === "") {
+    const partition = state.world?.partitionNames[0];
+    if (partition !== undefined) return { ...selection, partition };
+  } else if (selection.kind === "group" && selection.group === "") {
+    const [group] = groupNames(state);
+    if (group !== undefined) return { ...selection, group };
+  } else if (selection.kind === "transaction" && selection.transactionalId === "") {
+    const transactionalId = transactionalIds(state).at(-1);
+    if (transactionalId !== undefined) return { ...selection, transactionalId };
+  }
+  return selection;
 }
 
 /** A group still has its consumers while its coordinator is down. */
