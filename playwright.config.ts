@@ -11,7 +11,8 @@ const PORT = Number(process.env["CHRONIK_PORT"] ?? 4199);
 /** Browser tests against the production build, which `npm test` creates. */
 export default defineConfig<ClusterOptions>({
   testDir: "e2e",
-  timeout: 90_000,
+  // The timeout only catches hangs: auditing a lesson takes over a minute on a slow machine.
+  timeout: 240_000,
   expect: { timeout: 15_000 },
   fullyParallel: true,
   // One more than the cores of a small machine, because tests often wait for the page.
