@@ -87,8 +87,10 @@ test("all panels agree on a five-broker cluster with two failed nodes", async ({
   await page.keyboard.press("Escape");
 
   // The headline's reason is behind its Why? button.
-  await page.getByRole("button", { name: `Why? Entry ${last} is one fsync away` }).click();
-  await expect(page.getByRole("heading", { level: 1 })).toContainText(`entry ${last}`);
+  await page.getByRole("button", { name: "Why? Explain the headline" }).click();
+  await expect(page.getByRole("heading", { level: 1 })).toContainText(
+    `Why is entry ${last} not committed yet?`,
+  );
 
   // The disk with the torn write.
   await cluster.showDisk("n4");
