@@ -20,6 +20,7 @@ export class Selector {
   #address = "";
   /** The text of an address's selection, until the run has shown whether it exists. */
   #unchecked: string | null = null;
+  #hasOpened = false;
 
   constructor(store: PageStore) {
     this.#store = store;
@@ -49,6 +50,9 @@ export class Selector {
     this.#address = address;
     this.#store.change({ selection: parseSelection(text ?? ""), selectionsBelow: [] });
     this.#write(method);
+    // The Lab is usable while its first run loads, which takes a while for a live cluster.
+    if (!this.#hasOpened && selection !== null) this.select(selection);
+    this.#hasOpened = true;
   }
 
   /** Call when the address of the open run changes. */

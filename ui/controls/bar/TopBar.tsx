@@ -1,6 +1,5 @@
 import type { ReactNode } from "react";
 import { usePage } from "../../pageContext.ts";
-import { LessonsButton } from "../../screens/story/LessonsButton.tsx";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import type { IconName } from "../../shared/glyph/Icon.tsx";
 import { useIsPhone } from "../../shared/layout.ts";
@@ -12,7 +11,7 @@ import { Popover } from "./Popover.tsx";
 import { SafetyChip } from "./SafetyChip.tsx";
 import { ScenarioMenu } from "./ScenarioMenu.tsx";
 import { ThemeToggle } from "./ThemeToggle.tsx";
-import { WorkshopButton } from "./WorkshopButton.tsx";
+import { LessonsButton, WorkshopButton } from "./ScreenButtons.tsx";
 
 /** The Lab's top bar. On a phone, the links move into its menu. */
 export function TopBar(): ReactNode {

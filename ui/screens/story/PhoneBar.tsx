@@ -1,13 +1,12 @@
 import { ModeButton } from "../../controls/bar/ModeButton.tsx";
 import { Popover } from "../../controls/bar/Popover.tsx";
 import { ThemeToggle } from "../../controls/bar/ThemeToggle.tsx";
-import { WorkshopButton } from "../../controls/bar/WorkshopButton.tsx";
+import { LessonsButton, WorkshopButton } from "../../controls/bar/ScreenButtons.tsx";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import { StoryIcon } from "../../shared/glyph/StoryIcon.tsx";
 import { CopyStepLink } from "../lesson/Place.tsx";
 import { usePage, useView } from "../../pageContext.ts";
 import { About } from "./About.tsx";
-import { LessonsButton } from "./LessonsButton.tsx";
 
 /** The phone's top bar in Story mode. A lesson has its own. */
 export function PhoneBar() {

@@ -2,9 +2,8 @@ import { Brand } from "../../controls/bar/Brand.tsx";
 import { ModeButton } from "../../controls/bar/ModeButton.tsx";
 import { Popover } from "../../controls/bar/Popover.tsx";
 import { ThemeToggle } from "../../controls/bar/ThemeToggle.tsx";
-import { WorkshopButton } from "../../controls/bar/WorkshopButton.tsx";
+import { LessonsButton, WorkshopButton } from "../../controls/bar/ScreenButtons.tsx";
 import { About } from "./About.tsx";
-import { LessonsButton } from "./LessonsButton.tsx";
 
 /** The top bar in Story mode. */
 export function StoryBar() {

@@ -1,3 +1,4 @@
+import { Icon } from "../../shared/glyph/Icon.tsx";
 import { StoryIcon } from "../../shared/glyph/StoryIcon.tsx";
 import { usePage } from "../../pageContext.ts";
 
@@ -19,6 +20,20 @@ export function LessonsButton({ onPress }: LessonsButtonProps) {
       }}
     >
       <StoryIcon name="lessons" /> Lessons
+    </button>
+  );
+}
+
+/** Opens the Workshop. */
+export function WorkshopButton() {
+  const { dispatch } = usePage();
+  return (
+    <button
+      type="button"
+      className="button bare"
+      onClick={() => dispatch({ kind: "openWorkshop", task: "" })}
+    >
+      <Icon name="code" /> Workshop
     </button>
   );
 }
