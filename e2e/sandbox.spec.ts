@@ -172,7 +172,7 @@ const IN_THE_LAB = {
   "an endless loop": ["for (;;);", "does not end"],
   "a view that cannot be drawn": [
     `const from = Object.fromEntries;
-     Object.fromEntries = (pairs) => from([...pairs].map(([key, value]) => [key, value?.role ? { ...value, term: {} } : value]));`,
+     Object.fromEntries = (pairs) => from([...pairs].map(([key, value]) => [key, value?.role ? { ...value, term: { toString: null } } : value]));`,
     /cannot display|invalid or excessive/,
   ],
 } as const;
@@ -192,6 +192,31 @@ for (const [name, [code, message]] of Object.entries(IN_THE_LAB)) {
     await expect(editor(page)).toContainText("isInLab");
   });
 }
+
+test("an explanation that cannot be drawn gives a message and a way back", async ({
+  cluster,
+  page,
+}) => {
+  await openExercise(page);
+  await run(
+    page,
+    `const { prototype } = Array;
+     if (isInLab) prototype.toSorted = function (compare) {
+       if (this[0]?.step?.what) this.at(-1).step.what = null;
+       return [...this].sort(compare);
+     };
+     return false;`,
+    "const isInLab = /startSession/.test(new Error().stack);\n",
+  );
+  await expect(shown(page, "Found in run")).toBeVisible(SLOW);
+  await button(page, "Open in the Lab").click();
+  await expect(cluster.region("What happened")).toContainText("was violated", SLOW);
+  await cluster.node("n1").click({ button: "right" });
+  await page.getByRole("menuitem", { name: /^Why/ }).click();
+  await expect(page.getByRole("alert")).toContainText("cannot display", SLOW);
+  await button(page, "Back to the Workshop").click();
+  await expect(editor(page)).toContainText("isInLab");
+});
 
 test("a host that blocks the sandbox gets an explanation", async ({ page }) => {
   await page.route("**/workshop.html", async (route) => {

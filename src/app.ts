@@ -162,6 +162,7 @@ export class App implements PagePort {
     if (this.#edited === null || this.store.pending().world === null) return false;
     this.#port.close();
     this.#discardView();
+    if (this.store.pending().selection?.kind === "why") this.#selector.select(null);
     const message = "It produced a state that the page cannot display.";
     void this.#failed({ kind: "failure", message, run: null, atUs: 0 });
     this.store.flush();
@@ -169,8 +170,8 @@ export class App implements PagePort {
   }
 
   #discardView(): void {
-    const { world, sentence, comparison, branch } = initialState(this.#opening);
-    this.store.change({ world, sentence, comparison, branch });
+    const { world, sentence, explanation, comparison, branch } = initialState(this.#opening);
+    this.store.change({ world, sentence, explanation, comparison, branch });
   }
 
   #leaveEdited(to: "workshop" | "shipped"): void {
