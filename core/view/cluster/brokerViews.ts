@@ -154,6 +154,7 @@ export class BrokerViews {
       this.#partitions.isDrawn(one.name, one),
     );
     const changes = history.assignments ?? [];
+    const external = this.#external.of(world, scene.metadata);
     return {
       pending,
       pendingCount: pending.length,
@@ -164,7 +165,7 @@ export class BrokerViews {
       groups: groupViews(processes, scene.partitions, this.#commits),
       assignments: this.#assignments.of([changes.at(-1)], () => recentAssignments(changes)),
       transactions: this.#transactions?.of(world, scene.partitions) ?? null,
-      external: this.#external.of(world, scene.metadata),
+      ...(external && { external }),
       clients: this.#clients.of(clients),
       requestFaults: requestFaultViews(world.requestFaults ?? [], this.served),
       adminAnswers: this.#lastCommands

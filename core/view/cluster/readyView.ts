@@ -57,7 +57,7 @@ export function readyView(
     syncHistoryUs,
     waitingEntries: broker === null ? 0 : waitingEntries(broker, open),
     waitingMessages: waitingMessages(queued),
-    waitingMessageCount: queued.length,
+    ...(queued.length > 0 && { waitingMessageCount: queued.length }),
     durableVote: hardState == null ? null : voteView(hardState),
     interrupted: interruptedView(process, writes, commands, stages),
   };

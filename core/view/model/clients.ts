@@ -23,8 +23,8 @@ export interface BrokerPartView {
   readonly assignments?: readonly AssignmentView[];
   /** Null until the run uses transactions. */
   readonly transactions?: TransactionsView | null;
-  /** Null unless an external client has connected. */
-  readonly external?: ExternalClientsView | null;
+  /** Absent unless an external client has connected. */
+  readonly external?: ExternalClientsView;
   /** Running producers, consumers and external clients. */
   readonly clients: readonly ClientView[];
   /** The active request faults and the most recent others, oldest first. */

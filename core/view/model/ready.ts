@@ -22,7 +22,7 @@ export interface ReadyView {
   readonly waitingEntries: number;
   /** The messages waiting for the next Ready: the newest of each type for each receiver. */
   readonly waitingMessages: readonly ReadyItemView[];
-  /** The number of all messages waiting for the next Ready. */
+  /** The number of all messages waiting for the next Ready; absent if there are none. */
   readonly waitingMessageCount?: number;
   /** The term and vote on disk; null if they are unknown. */
   readonly durableVote: VoteView | null;
