@@ -212,7 +212,10 @@ describe("the view of a run", () => {
     expect(unseen.replicaLogs).toEqual(replicaLogs.map((log) => ({ ...log, records: [] })));
     stage.projector.lookAt({ disk: null, partition: "orders-0" });
     const seen = stage.projector.project(stage.world).partitions["orders-0"]!;
-    expect(seen.replicaLogs).toEqual(replicaLogs);
+    const lastFetch = { lastFetchAtUs: expect.any(Number) };
+    expect(seen.replicaLogs).toEqual(
+      replicaLogs.map((log) => (log.node === seen.leader ? log : { ...log, ...lastFetch })),
+    );
     stage.projector.lookAt({ disk: null, partition: null, overview: true });
     const overview = stage.projector.project(stage.world).partitions["orders-0"]!;
     expect(overview.replicaLogs).toEqual(replicaLogs);
