@@ -108,7 +108,7 @@ export const Logs = memo(function Logs({ nodes, count, isFull }: LogsProps): Rea
         <div className="board-indexes" aria-hidden="true">
           {isFull ? <small>index</small> : null}
           {columns.map((column) => (
-            <span key={column.to}>{rangeText(column)}</span>
+            <Range key={column.to} {...column} />
           ))}
         </div>
       </div>
@@ -153,9 +153,15 @@ function Quorum(): ReactNode {
 const edge = (columns: readonly LogColumn[], index: number): CSSProperties =>
   ({ "--edge": edgeOf(columns, index) }) as CSSProperties;
 
-function rangeText({ from, to }: LogColumn): string {
-  if (from === to) return countText(to);
-  return to < 100 ? `${from}–${to}` : `≤${countText(to)}`;
+/** A column's indexes. A narrow column drops the first one. */
+function Range({ from, to }: LogColumn): ReactNode {
+  if (from === to) return <span>{countText(to)}</span>;
+  if (to >= 100) return <span>≤{countText(to)}</span>;
+  return (
+    <span>
+      <span className="board-spare">{from}</span>–{to}
+    </span>
+  );
 }
 
 interface RowProps {
@@ -310,7 +316,8 @@ function Terms({ row, columns }: Pick<RowProps, "row" | "columns">): ReactNode {
             key={term}
             style={{ gridColumn: `${terms.indexOf(term) + 1} / ${terms.lastIndexOf(term) + 2}` }}
           >
-            term {term}
+            <span className="board-spare">term&nbsp;</span>
+            {term}
           </span>
         ))}
     </div>

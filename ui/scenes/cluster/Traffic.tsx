@@ -87,11 +87,12 @@ export const Traffic = memo(function Traffic(props: TrafficProps): ReactNode {
     (batch && carried.find((trip) => trip.id === id && trip.look === "record")?.text) ?? "";
 
   const isFew = flights.length <= MOVING_MAX;
-  // The drawn messages come last, so that they are on top and the last to lose their elements.
+  const layer = (one: FlightView): number => (recordIn(one) ? 2 : Number(isDrawn(one)));
+  // Drawn messages and records come last, so that they are on top and the last to lose their elements.
   const elements = isPaused
-    ? [...flights.filter((one) => !isDrawn(one)), ...drawn].filter(
-        (one, at) => at >= flights.length - ELEMENTS_MAX || isTampered(one),
-      )
+    ? flights
+        .toSorted((one, other) => layer(one) - layer(other))
+        .filter((one, at) => at >= flights.length - ELEMENTS_MAX || isTampered(one))
     : drawn
         .filter((one) => (isSlow && isFew) || isTampered(one) || named.has(one.id) || recordIn(one))
         .slice(-MOVING_MAX);
