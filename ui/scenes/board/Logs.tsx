@@ -153,13 +153,14 @@ function Quorum(): ReactNode {
 const edge = (columns: readonly LogColumn[], index: number): CSSProperties =>
   ({ "--edge": edgeOf(columns, index) }) as CSSProperties;
 
-/** A column's indexes. A narrow column drops the first one. */
+/** A column's indexes. A narrow column shows only the last one. */
 function Range({ from, to }: LogColumn): ReactNode {
   if (from === to) return <span>{countText(to)}</span>;
   if (to >= 100) return <span>≤{countText(to)}</span>;
   return (
     <span>
-      <span className="board-spare">{from}</span>–{to}
+      <span className="board-spare">{from}–</span>
+      {to}
     </span>
   );
 }
