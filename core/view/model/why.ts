@@ -72,7 +72,7 @@ export interface ExplanationStep {
   readonly tone: Tone;
   readonly what: RichText;
   readonly why: RichText;
-  /** Set if the step stands for a side chain, which this question explains. */
+  /** Set if the step summarizes a side chain, which this question explains. */
   readonly question: Question | null;
 }
 

@@ -24,7 +24,7 @@ export type Answer = Omit<Explanation, "question">;
 interface StepOptions extends Partial<
   Pick<ExplanationStep, "kind" | "tone" | "lane" | "question">
 > {
-  /** Whether the step stands for a side chain, which a question about its event explains. */
+  /** Whether the step summarizes a side chain, which a question about its event explains. */
   readonly isFolded?: boolean;
   /** Such steps are the first to go if there are too many. */
   readonly isMinor?: boolean;

@@ -22,7 +22,7 @@ export interface Exchange {
   readonly hit: EventOf<"requestFaultHit"> | null;
 }
 
-/** What a broker did with a request that it has handled. */
+/** Explains a broker's handling of a request. */
 export interface Handling {
   /** Draws and describes why the broker had not responded by the end of `past`. */
   waiting(past: Past): RichText;

@@ -68,7 +68,7 @@ export function findPartition(past: Past, name: string): Partition | null {
   const place = { topic: name.slice(0, cut), partition: Number(name.slice(cut + 1)) };
   if (partitionName(place.topic, place.partition) !== name) return null;
   const { metadata } = newestMetadata(past.world.processes, NO_METADATA);
-  // The current state stands in for commands that have been forgotten.
+  // Commands that were dropped from the history are inferred from the current state.
   const current = metadata.partitions.get(name);
   let replicas = past.keeps("control") ? undefined : current?.replicas;
   let minIsr = metadata.topics.get(place.topic)?.config.minInsyncReplicas ?? 1;

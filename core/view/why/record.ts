@@ -62,7 +62,7 @@ export class ProducedRecord implements Handling {
     this.#node = exchange.request.node;
   }
 
-  /** What the producer asked for. */
+  /** Describes the guarantee that the producer requested. */
   get promise(): RichText {
     const { acks } = this.#facts;
     return say`It is for ${partitionNoun(this.#facts)}, with acks=${acks === -1 ? "all" : acks}.`;

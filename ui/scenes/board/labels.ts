@@ -92,7 +92,7 @@ interface StageSummary {
   readonly verb: string;
   readonly noun: string;
   readonly subject: string;
-  /** The item that stands for the step. */
+  /** The item that represents the step. */
   readonly item: ReadyItemView;
 }
 

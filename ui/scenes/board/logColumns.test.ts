@@ -2,7 +2,7 @@ import type { LogRowView } from "@chronik/core/view";
 import { expect, test } from "vitest";
 import { collapsedColumns, edgeOf, lastColumns } from "./logColumns.ts";
 
-/** A log with one digit per entry, which is its term; 0 stands for an entry outside the view. */
+/** A log with one digit per entry, which is its term; 0 means an entry outside the view. */
 function columnsOf(terms: string): string {
   const row = { cells: [], earlyTerms: Array.from(terms, Number) } as unknown as LogRowView;
   return collapsedColumns(terms.length, row)

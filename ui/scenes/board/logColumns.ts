@@ -1,6 +1,6 @@
 import type { LogRowView } from "@chronik/core/view";
 
-/** The indexes that one column of the board's logs stands for. */
+/** The indexes that one column of the board's logs covers. */
 export interface LogColumn {
   readonly from: number;
   readonly to: number;

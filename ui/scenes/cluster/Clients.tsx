@@ -61,7 +61,7 @@ interface PillProps {
   readonly name: string;
   readonly at: End;
   readonly em: number;
-  /** The number of other clients that the pill stands for. */
+  /** The number of other clients that the pill represents. */
   readonly more: number;
 }
 
