@@ -13,6 +13,7 @@ export default {
         "scripts/{,stress/}*.ts",
         "scripts/compat/recordWorkshopNames.ts",
         "scripts/stress/jobs/worker.ts",
+        "scripts/bench/*/*Process.ts",
         "scripts/oracle/cases/**/*.ts",
       ],
       project: [

@@ -36,6 +36,7 @@ These benchmarks have their own options (npm run bench -- NAME --help):
   page     load time, frame rate and memory usage of the built page
   workshop how quickly the Workshop finds the mistakes in wrong solutions and famous bugs
   mutants  how many one-line bugs the explorer finds on its own
+  coverage which branches of Raft, the log and the broker the explorer takes
 `;
 
 /** Benchmarks that manage their own processes and options. */
@@ -48,6 +49,7 @@ const OTHERS: Readonly<Record<string, (args: readonly string[]) => Promise<void>
   replays: async (args) => (await import("./bench/core/replays.ts")).measureReplays(args),
   workshop: async (args) => (await import("./bench/workshop.ts")).measureWorkshop(args),
   mutants: async (args) => (await import("./bench/mutants/measureMutants.ts")).measureMutants(args),
+  coverage: async (args) => (await import("./bench/explorer/coverage.ts")).measureCoverage(args),
 };
 
 const [other = "", ...argsOfOther] = process.argv.slice(2);

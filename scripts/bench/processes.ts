@@ -4,14 +4,31 @@ import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "vite";
 
+interface Program {
+  /** A temporary directory with the layout of the repository. */
+  readonly folder: string;
+  readonly path: string;
+  readonly remove: () => void;
+}
+
 /**
  * Compiles a program like a release, with one file per module. Running it through tsx would rename functions
  * and inflate the memory measurements. `workers` are additional entry points that the program starts.
  */
-export async function compile(
+export async function compile(entry: URL, ...workers: readonly URL[]): Promise<Program> {
+  return await compileProgram(entry, workers, false);
+}
+
+/** Also keeps all unused code of the program and of `modules`, and writes source maps. */
+export async function compileForCoverage(entry: URL, modules: readonly URL[]): Promise<Program> {
+  return await compileProgram(entry, modules, true);
+}
+
+async function compileProgram(
   entry: URL,
-  ...workers: readonly URL[]
-): Promise<{ readonly path: string; readonly remove: () => void }> {
+  others: readonly URL[],
+  isForCoverage: boolean,
+): Promise<Program> {
   const folder = mkdtempSync(join(tmpdir(), "chronik-bench-"));
   const root = fileURLToPath(new URL("../..", import.meta.url));
   await build({
@@ -26,8 +43,10 @@ export async function compile(
       emptyOutDir: true,
       target: "node20",
       minify: false,
+      sourcemap: isForCoverage,
       rolldownOptions: {
-        input: [entry, ...workers].map((url) => fileURLToPath(url)),
+        treeshake: !isForCoverage,
+        input: [entry, ...others].map((url) => fileURLToPath(url)),
         output: { format: "es", preserveModules: true, entryFileNames: "[name].mjs" },
       },
     },
@@ -43,6 +62,7 @@ export async function compile(
     "junction",
   );
   return {
+    folder,
     path: join(folder, relative(root, fileURLToPath(entry)).replace(/ts$/, "mjs")),
     remove: () => rmSync(folder, { recursive: true, force: true }),
   };

@@ -6,6 +6,7 @@ import type { Engine } from "../build/workshop/loadEngine.ts";
 import { sourcesOf } from "../build/workshop/regionSources.ts";
 import { STORED_ACTIONS_MAX } from "../build/workshop/storedRuns.ts";
 import { readOptions, refuse } from "../options.mjs";
+import { cpuStopwatch } from "./cpuStopwatch.ts";
 
 const WARM_UP_RUNS = 200;
 const TARGET_SECONDS = [2, 15];
@@ -140,15 +141,6 @@ function measure(
   return { result, searchSeconds: searchSeconds!, totalSeconds: seconds() };
 }
 
-/** Returns a function that reports the CPU seconds used since this call. */
-export function cpuStopwatch(): () => number {
-  const start = process.cpuUsage();
-  return () => {
-    const { user, system } = process.cpuUsage(start);
-    return (user + system) / 1e6;
-  };
-}
-
 function outcomeOf(result: JobUpdate): string {
   if (result.kind === "failed") return result.counterexample.verdict.rule;
   return "message" in result ? result.message : result.kind;
@@ -159,7 +151,7 @@ function taskOf(id: string): WorkshopTask {
   return TASKS.find((task) => task.id === id) ?? fail(`Unknown task "${id}". Use one of: ${ids}.`);
 }
 
-export function countOf(option: string, text: string, usage: string): number {
+function countOf(option: string, text: string, usage: string): number {
   return /^[1-9]\d*$/.test(text)
     ? Number(text)
     : refuse(`${option} must be a positive integer, got "${text}".`, usage);

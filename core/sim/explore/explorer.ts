@@ -52,6 +52,7 @@ export class Explorer {
   readonly #prefixes: Prefix[] = [];
   readonly #unreached: Map<string, Profile["milestones"][string]>;
   #runs = 0;
+  #traceHash = "";
 
   /** @throws RangeError if the profile does not exist. */
   constructor(search: Search) {
@@ -63,6 +64,11 @@ export class Explorer {
   /** The number of runs played. */
   get runs(): number {
     return this.#runs;
+  }
+
+  /** The trace hash of the last run. */
+  get traceHash(): string {
+    return this.#traceHash;
   }
 
   /** The number of distinct patterns of roles and logs reached. */
@@ -81,7 +87,8 @@ export class Explorer {
     const search = this.#search;
     const chance = splitChance(search.seed, "explore", this.#runs, 0);
     const isFirst = this.#runs++ === 0;
-    const { run, steps, verdict } = this.#play(chance, isFirst);
+    const { run, steps, verdict, traceHash } = this.#play(chance, isFirst);
+    this.#traceHash = traceHash;
     return verdict === null ? null : { run, verdict, steps, search };
   }
 

@@ -17,6 +17,7 @@ export interface Played {
   readonly run: Run;
   readonly steps: readonly Step[];
   readonly verdict: Verdict | null;
+  readonly traceHash: string;
 }
 
 /** Ends a run in which faulty code multiplies its messages. Ordinary runs have a few thousand timestamps. */
@@ -43,9 +44,14 @@ export function play(start: Start, triggers: Triggers, script: (player: Player) 
   } catch (error) {
     if (error !== RUN_OVER) verdict = verdictOfError(error, player?.world ?? null);
   }
-  if (player === null) return { run: empty, steps: [], verdict };
+  if (player === null) return { run: empty, steps: [], verdict, traceHash: "" };
   const { world, steps } = player;
-  return { run: world.run, steps, verdict: verdict ?? verdictOf(world) };
+  return {
+    run: world.run,
+    steps,
+    verdict: verdict ?? verdictOf(world),
+    traceHash: world.traceHash(),
+  };
 }
 
 /** Drives a world by waits and actions, and records them as steps that repeat the run exactly. */

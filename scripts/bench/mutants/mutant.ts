@@ -10,3 +10,12 @@ export interface Mutant {
   /** The harm, and the schedule that causes it. This is derived from the code, not from a run. */
   readonly harm: string;
 }
+
+/** A listed mutant, a generated one or a famous bug. */
+export interface Bug {
+  readonly id: string;
+  readonly area: ProfileName;
+  readonly hunks: readonly Hunk[];
+  /** The place and the edit of a generated mutant. */
+  readonly change?: string;
+}

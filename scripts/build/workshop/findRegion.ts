@@ -14,6 +14,8 @@ export interface FoundRegion {
   /** Without `export`, lesson marks and the common indentation. */
   readonly text: string;
   readonly firstLine: number;
+  /** The whole declaration in the file. */
+  readonly range: ESTree.Span;
 }
 
 /** @throws Error unless the region names exactly one function. */
@@ -31,11 +33,12 @@ export function findRegion(region: Region): FoundRegion {
   throw new Error(`Region ${region} ${problem}. Use one of: ${choices}.`);
 }
 
-function qualifiedName({ owner, name }: FoundRegion): string {
+export function qualifiedName({ owner, name }: FoundRegion): string {
   return owner === null ? name : `${owner.id?.name}.${name}`;
 }
 
-function functionsOf(file: SourceFile): readonly FoundRegion[] {
+/** Every function of the file that can be a region. */
+export function functionsOf(file: SourceFile): readonly FoundRegion[] {
   return [...file.declared].flatMap(([name, { node, statement }]): FoundRegion[] => {
     if (node.type === "ClassDeclaration") return methodsOf(file, node);
     const value = node.type === "VariableDeclarator" ? node.init : node;
@@ -54,12 +57,15 @@ function methodsOf(file: SourceFile, owner: ESTree.Class): FoundRegion[] {
   });
 }
 
-function excerpt(file: SourceFile, range: ESTree.Span): Pick<FoundRegion, "text" | "firstLine"> {
+function excerpt(
+  file: SourceFile,
+  range: ESTree.Span,
+): Pick<FoundRegion, "text" | "firstLine" | "range"> {
   const linesBefore = file.text.slice(0, range.start).split("\n");
   const text = file
     .textOf(range)
     .replace(/^export /, "")
     .replace(/^ *\/\/ lesson .*\n/gm, "")
     .replaceAll(`\n${linesBefore.at(-1)}`, "\n");
-  return { text, firstLine: linesBefore.length };
+  return { text, firstLine: linesBefore.length, range };
 }

@@ -19,12 +19,17 @@ const NOT_BUNDLED = /^(dist|host|node_modules)\b|\.(test|contract)\.ts$/;
  * bundle is built again only if a source file has changed.
  */
 export async function loadEngine(regions: readonly Region[] = []): Promise<Engine> {
+  return import(/* @vite-ignore */ await engineUrl(regions));
+}
+
+/** The same bundle, for another process to import. */
+export async function engineUrl(regions: readonly Region[]): Promise<string> {
   const path = join(CACHE, `${hashOf(regions)}.mjs`);
   if (!fs.existsSync(path)) {
     const entry = join(ROOT, "core/workshop/engine/index.ts");
     store(path, await bundleEngine({ entry, format: "es", regions }));
   }
-  return import(/* @vite-ignore */ pathToFileURL(path).href);
+  return pathToFileURL(path).href;
 }
 
 function hashOf(regions: readonly Region[]): string {

@@ -1,0 +1,48 @@
+import { createContext, Script } from "node:vm";
+import type { Explorer, Finding, ProfileName } from "../../../core/sim/explore/index.ts";
+import { cpuStopwatch } from "../cpuStopwatch.ts";
+
+export const RUN_TIMEOUT_SECONDS = 10;
+/** Runs allocate many short-lived objects, so a large young generation saves time. */
+export const HEAP_FLAGS = ["--min-semi-space-size=32", "--max-semi-space-size=64"];
+
+/** The search of one profile in a mix. */
+export interface Turn {
+  readonly profile: ProfileName;
+  readonly explorer: Explorer;
+  /** The CPU time of its runs so far. */
+  seconds: number;
+}
+
+export function turnsOf(
+  Search: typeof Explorer,
+  profiles: readonly ProfileName[],
+  seed: number,
+): readonly Turn[] {
+  return profiles.map((profile) => {
+    return { profile, explorer: new Search({ profile, seed }), seconds: 0 };
+  });
+}
+
+/** Plays one run of the search that has had the least CPU time. */
+export function takeTurn(turns: readonly Turn[]): [Turn, Finding | "hung" | null] {
+  const turn = turns.reduce((least, one) => (one.seconds < least.seconds ? one : least));
+  const elapsed = cpuStopwatch();
+  const finding = withTimeout(() => turn.explorer.next());
+  turn.seconds += elapsed();
+  return [turn, finding];
+}
+
+const CALL = new Script("act()");
+const CONTEXT = createContext();
+
+/** A script's timeout also interrupts the functions that it calls, and they cannot catch it. */
+function withTimeout<Result>(act: () => Result): Result | "hung" {
+  CONTEXT["act"] = act;
+  try {
+    return CALL.runInContext(CONTEXT, { timeout: RUN_TIMEOUT_SECONDS * 1_000 }) as Result;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ERR_SCRIPT_EXECUTION_TIMEOUT") return "hung";
+    throw error;
+  }
+}
