@@ -1,6 +1,8 @@
 /** Finds, shrinks and stores the shortest run of each famous bug. */
 import { changedOptions } from "../core/sim/run/runText.ts";
-import type { Finding } from "../core/sim/explore/index.ts";
+import { isOfCluster } from "../core/sim/explore/search.ts";
+import type { Finding } from "../core/sim/explore/search.ts";
+import type { Run } from "../core/sim/run/run.ts";
 import { editOf, regionsOf } from "../core/workshop/index.ts";
 import type { Counterexample, Edit, FamousBug } from "../core/workshop/index.ts";
 import { loadEngine } from "./build/workshop/loadEngine.ts";
@@ -71,7 +73,7 @@ async function regenerate(bug: FamousBug): Promise<void> {
   }
 }
 
-async function replayStored(bug: FamousBug, notes: string[]): Promise<Finding | null> {
+async function replayStored(bug: FamousBug, notes: string[]): Promise<Finding<Run> | null> {
   const stored = await readStoredRun(bug.id);
   if (stored === null) return null;
   const { run, untilUs } = stored;
@@ -84,7 +86,7 @@ async function replayStored(bug: FamousBug, notes: string[]): Promise<Finding | 
 }
 
 /** Continues past violations of other invariants, and notes the first of each. */
-function search({ check, rule }: FamousBug, seed: number, notes: string[]): Finding | null {
+function search({ check, rule }: FamousBug, seed: number, notes: string[]): Finding<Run> | null {
   const explorer = new engine.Explorer({ ...check, seed });
   const start = process.cpuUsage();
   const seconds = (): number => {
@@ -98,7 +100,7 @@ function search({ check, rule }: FamousBug, seed: number, notes: string[]): Find
     const { verdict } = finding;
     const when = `seed ${seed}, run ${explorer.runs}, ${seconds().toFixed(1)} s`;
     notes.push(`${when}: ${verdict.rule}${verdict.rule === rule ? "" : `: ${verdict.text}`}`);
-    if (verdict.rule === rule) return finding;
+    if (verdict.rule === rule && isOfCluster(finding)) return finding;
     seen.add(verdict.rule);
   }
   notes.push(`seed ${seed}: gave up after ${explorer.runs} runs`);

@@ -74,6 +74,10 @@ export class Driver extends Actor {
     return mostUpToDateBroker(this.world.processes)?.metadata ?? EMPTY_METADATA;
   }
 
+  isLeader(node: Process): boolean {
+    return isLeader(node);
+  }
+
   /** The nodes that consider themselves the leader of the metadata group. */
   get leaders(): readonly Process[] {
     return this.world.processes.filter(isLeader);

@@ -2,59 +2,57 @@ import { weighted } from "../chance.ts";
 import type { Chance, Weights } from "../chance.ts";
 import { Actor } from "../faults/actor.ts";
 import type { Move as ActorMove, MessageActionKind, PlainAction } from "../faults/actor.ts";
-import { isHeld, remediesOf } from "../faults/remedies.ts";
+import { isHeld } from "../faults/remedies.ts";
 import type { Remedy } from "../faults/remedies.ts";
+import type { CallOf, NodeOf, SimWorld } from "../faults/simWorld.ts";
 import type { Flight } from "../network/network.ts";
-import type { Process } from "../process.ts";
-import type { RunOptions } from "../run/runOptions.ts";
 import type { World } from "../world.ts";
-import type { Player } from "./player.ts";
+import type { Player, Stage } from "./player.ts";
 import { onMessage } from "./step.ts";
-import type { Patience, Trigger } from "./step.ts";
+import type { Patience } from "./step.ts";
 
 /** The options, moves and situations with which the explorer exercises one subsystem. */
-export interface Profile {
+export interface Profile<W extends SimWorld = World> extends Stage<W> {
   /** Each run draws one choice from every row. The first run of a search takes the first choices. */
-  readonly options: readonly (readonly Partial<RunOptions>[])[];
+  readonly options: readonly (readonly Partial<W["options"]>[])[];
   /** Brings a new cluster into the state from which faults start. Injects no faults. */
-  readonly setup: (director: Director) => void;
+  readonly setup: (director: Director<W>) => void;
   /** Plays one term or epoch: chooses a leader, lets it get some way, and ends it. */
-  readonly round: (director: Director) => void;
+  readonly round: (director: Director<W>) => void;
   /** The work that a healthy cluster must complete. */
-  readonly requests: Weights<Move>;
-  readonly faults: Weights<Move>;
-  /** The events at which faults strike. */
-  readonly triggers: Readonly<Record<string, Trigger>>;
+  readonly requests: Weights<Move<W>>;
+  readonly faults: Weights<Move<W>>;
   /** The types of the messages that are worth delaying. Each must also name a trigger (see `sendTriggers`). */
   readonly messages: readonly string[];
   /** A coarse pattern of the cluster's state. A run that reaches a new one is continued by later runs. */
-  readonly situation: (world: World) => string;
+  readonly situation: (world: W) => string;
   /** Named situations, which show what a search has and has not covered. */
-  readonly milestones: Readonly<Record<string, (world: World) => boolean>>;
+  readonly milestones: Readonly<Record<string, (world: W) => boolean>>;
 }
 
 /** A move that may also wait. */
-export type Move = ActorMove<Director>;
+export type Move<W extends SimWorld = World> = ActorMove<Director<W>>;
 
 /** Lets the timeouts of elections, sessions and requests expire. */
-export const linger: Move = (director) => director.calm("election");
+export const linger = <W extends SimWorld>(director: Director<W>): void =>
+  director.calm("election");
 
 /**
  * Plays the moves of one run as steps. Each run uses only some of the profile's requests, faults and
  * triggers, with weights of its own (swarm testing), so that rare combinations get runs to themselves.
  */
-export class Director extends Actor {
-  readonly player: Player;
-  readonly profile: Profile;
+export class Director<W extends SimWorld = World> extends Actor<W> {
+  readonly player: Player<W>;
+  readonly profile: Profile<W>;
   /** Called after each wait, when the run has reached a state that may be worth returning to. */
   afterWait: (() => void) | null = null;
-  readonly #requests: Weights<Move>;
-  readonly #faults: Weights<Move>;
+  readonly #requests: Weights<Move<W>>;
+  readonly #faults: Weights<Move<W>>;
   readonly #triggers: Weights<string>;
   /** After each wait, one held message is released with a probability of one in this many. */
   readonly #releaseOdds: number;
 
-  constructor(player: Player, chance: Chance, profile: Profile) {
+  constructor(player: Player<W>, chance: Chance, profile: Profile<W>) {
     super(player.world, chance);
     this.player = player;
     this.profile = profile;
@@ -68,7 +66,7 @@ export class Director extends Actor {
     this.#releaseOdds = this.pick([2, 4, 8, 16]);
   }
 
-  act(action: PlainAction): boolean {
+  act(action: PlainAction | CallOf<W>): boolean {
     return this.player.act(action);
   }
 
@@ -76,9 +74,13 @@ export class Director extends Actor {
     return this.player.act(onMessage(kind, flight, this.world));
   }
 
+  isLeader(node: NodeOf<W>): boolean {
+    return this.player.kind.isLeader(node);
+  }
+
   /** Omits held messages, which the waits release, and disk faults that only decide what a crash loses. */
   remedies(): Remedy<PlainAction>[] {
-    return [...remediesOf(this.world)].filter(
+    return [...this.player.kind.remedies(this.world)].filter(
       (remedy): remedy is Remedy<PlainAction> =>
         !("message" in remedy.action) &&
         (remedy.action.kind !== "diskFault" || ["slow", "full"].includes(remedy.action.fault)),
@@ -100,24 +102,24 @@ export class Director extends Actor {
     triggers: readonly string[],
     patience?: Patience,
     nodes?: readonly number[],
-  ): Process | null {
+  ): NodeOf<W> | null {
     const fired = this.player.until(triggers, patience, nodes);
     this.#waited();
     return fired;
   }
 
   /** Waits for one or two of this run's triggers. */
-  untilAnything(patience?: Patience): Process | null {
+  untilAnything(patience?: Patience): NodeOf<W> | null {
     const count = this.chance.between(1, 2);
     const triggers = Array.from({ length: count }, () => weighted(this.chance, this.#triggers));
     return this.until(triggers, patience);
   }
 
-  request(at: Process = this.oftenTheLeader()): void {
+  request(at: NodeOf<W> = this.oftenTheLeader()): void {
     weighted(this.chance, this.#requests)(this, at);
   }
 
-  fault(at: Process = this.oftenTheLeader()): void {
+  fault(at: NodeOf<W> = this.oftenTheLeader()): void {
     weighted(this.chance, this.#faults)(this, at);
   }
 

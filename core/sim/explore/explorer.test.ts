@@ -3,9 +3,9 @@ import { IS_FULL_SCALE } from "../../base/testScale.contract.ts";
 import { RaftLog } from "../../raft/log/log.ts";
 import { changedOptions } from "../run/runText.ts";
 import { Explorer, judge, PROFILE_NAMES, shrink } from "./index.ts";
-import type { Counterexample, Finding, ProfileName, Search } from "./index.ts";
+import type { Failure, Finding, ProfileName, Search } from "./index.ts";
 import { play } from "./player.ts";
-import { RAFT } from "./profiles/raft.ts";
+import { profileOf } from "./profiles/profiles.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -18,7 +18,7 @@ function find(search: Search, runs: number): Finding | null {
   return null;
 }
 
-const shortest = (finding: Finding): Counterexample => [...shrink(finding)].at(-1) ?? finding;
+const shortest = (finding: Finding): Failure => [...shrink(finding)].at(-1) ?? finding;
 
 function voteByLogLength(): void {
   vi.spyOn(RaftLog.prototype, "isUpToDate").mockImplementation(function (this: RaftLog, lastIndex) {
@@ -44,7 +44,9 @@ describe("on faulty code", () => {
     () => {
       voteByLogLength();
       const finding = find({ profile: "raft", seed: 1 }, 1_000)!;
-      const repeated = play(finding.run, RAFT.triggers, (player) => player.repeat(finding.steps));
+      const repeated = play(finding.run, profileOf("raft"), (player) =>
+        player.repeat(finding.steps),
+      );
       expect(repeated.run).toEqual(finding.run);
       expect(repeated.verdict).toEqual(finding.verdict);
 

@@ -1,5 +1,6 @@
 import { splitChance, weighted } from "../chance.ts";
 import type { Chance, Weights } from "../chance.ts";
+import type { SimWorld } from "../faults/simWorld.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import { Director } from "./director.ts";
@@ -46,11 +47,11 @@ interface Prefix extends Start {
 /** Searches for a run that violates an invariant. The same search plays the same runs in the same order. */
 export class Explorer {
   readonly #search: Search;
-  readonly #profile: Profile;
+  readonly #profile: Profile<SimWorld>;
   readonly #situations = new Set<string>();
   /** Oldest first. */
   readonly #prefixes: Prefix[] = [];
-  readonly #unreached: Map<string, Profile["milestones"][string]>;
+  readonly #unreached: Map<string, (world: SimWorld) => boolean>;
   #runs = 0;
   #traceHash = "";
 
@@ -100,7 +101,7 @@ export class Explorer {
       seed: chance.below(1_000_000),
       options: this.#drawOptions((row) => (isFirst ? 0 : chance.below(row.length))),
     };
-    return play(start, profile.triggers, (player) => {
+    return play(start, profile, (player) => {
       const director = new Director(player, chance, profile);
       if (prefix !== undefined) player.repeat(prefix.steps);
       else profile.setup(director);
@@ -126,7 +127,7 @@ export class Explorer {
     return this.#prefixes[Math.max(chance.below(length), chance.below(length))];
   }
 
-  #noteSituation({ seed, options }: Start, { world, steps }: Player): void {
+  #noteSituation({ seed, options }: Start, { world, steps }: Player<SimWorld>): void {
     const situation = this.#profile.situation(world);
     if (this.#situations.has(situation)) return;
     this.#situations.add(situation);
@@ -135,7 +136,7 @@ export class Explorer {
     this.#prefixes.push({ seed, options, steps: [...steps] });
   }
 
-  #noteMilestones({ world }: Player): void {
+  #noteMilestones({ world }: Player<SimWorld>): void {
     for (const [name, isReached] of this.#unreached) {
       if (isReached(world)) this.#unreached.delete(name);
     }

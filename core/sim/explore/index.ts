@@ -2,5 +2,6 @@
 export { Explorer } from "./explorer.ts";
 export { judge } from "./judge.ts";
 export { PROFILE_NAMES } from "./profiles/profiles.ts";
-export type { Counterexample, Finding, ProfileName, Search } from "./search.ts";
+export { isOfCluster } from "./search.ts";
+export type { Counterexample, Failure, Finding, ProfileName, Search } from "./search.ts";
 export { shrink } from "./shrink.ts";

@@ -1,17 +1,17 @@
-import type { Run } from "../run/run.ts";
-import { World } from "../world.ts";
+import type { SimRun, SimWorld } from "../faults/simWorld.ts";
 import type { WorldHooks } from "../world.ts";
 import type { Verdict } from "./search.ts";
+import { kindOf } from "./worlds.ts";
 
 /** Replays a run until `untilUs`. An exception becomes a verdict, like a violated invariant. */
 export function judge(
-  run: Run,
+  run: SimRun,
   untilUs: number,
   hooks: WorldHooks = {},
 ): { verdict: Verdict | null; traceHash: string } {
-  let world: World | null = null;
+  let world: SimWorld | null = null;
   try {
-    world = new World(run, { keepRecent: false, haltsAtAnomaly: true, ...hooks });
+    world = kindOf(run).create(run, hooks);
     world.runUntil(untilUs);
     return { verdict: verdictOf(world), traceHash: world.traceHash() };
   } catch (error) {
@@ -19,7 +19,7 @@ export function judge(
   }
 }
 
-export function verdictOf({ violation, rules }: World): Verdict | null {
+export function verdictOf({ violation, rules }: SimWorld): Verdict | null {
   if (violation === null) return null;
   const { isLiveness, isAnomaly, ...facts } = violation;
   const meaning = rules.find(({ name }) => name === violation.rule)?.meaning ?? "";
@@ -27,7 +27,7 @@ export function verdictOf({ violation, rules }: World): Verdict | null {
 }
 
 /** `world` is null if its constructor threw. */
-export function verdictOfError(error: unknown, world: World | null): Verdict {
+export function verdictOfError(error: unknown, world: SimWorld | null): Verdict {
   const isError = error instanceof Error;
   return {
     kind: "exception",

@@ -1,20 +1,27 @@
 import { requestTimeoutUs } from "../../broker/timeouts.ts";
-import type { Process } from "../process.ts";
-import type { Run } from "../run/run.ts";
+import type { NodeOf, SimRun, SimWorld } from "../faults/simWorld.ts";
 import type { RunOptions } from "../run/runOptions.ts";
-import { World } from "../world.ts";
+import type { World } from "../world.ts";
 import { verdictOf, verdictOfError } from "./judge.ts";
 import type { Verdict } from "./search.ts";
 import { resolveAction, NOW } from "./step.ts";
 import type { Patience, Step, StepAction, Trigger, Wait } from "./step.ts";
+import { CLUSTER } from "./worlds.ts";
+import type { WorldKind } from "./worlds.ts";
 
 /** A run without its actions. */
-export type Start = Pick<Run, "seed" | "options">;
+export type Start = Pick<SimRun, "seed" | "options">;
 
-type Triggers = Readonly<Record<string, Trigger>>;
+/** The part of a profile that recorded steps depend on. */
+export interface Stage<W extends SimWorld> {
+  /** Default: `CLUSTER`. */
+  readonly kind?: WorldKind<W>;
+  /** The events at which faults strike. */
+  readonly triggers: Readonly<Record<string, Trigger<W>>>;
+}
 
 export interface Played {
-  readonly run: Run;
+  readonly run: SimRun;
   readonly steps: readonly Step[];
   readonly verdict: Verdict | null;
   readonly traceHash: string;
@@ -34,12 +41,17 @@ class RunOver extends Error {}
 const RUN_OVER = new RunOver();
 
 /** Plays one run. The script ends early if an invariant is violated or the code throws. */
-export function play(start: Start, triggers: Triggers, script: (player: Player) => void): Played {
+export function play(
+  start: Start,
+  stage: Stage<SimWorld>,
+  script: (player: Player<SimWorld>) => void,
+): Played {
+  const { kind = CLUSTER, triggers } = stage;
   const empty = { seed: start.seed, options: start.options, actions: [] };
-  let player: Player | null = null;
+  let player: Player<SimWorld> | null = null;
   let verdict: Verdict | null = null;
   try {
-    player = new Player(new World(empty, { keepRecent: false, haltsAtAnomaly: true }), triggers);
+    player = new Player<SimWorld>(kind.create(empty), kind, triggers);
     if (player.world.violation === null) script(player);
   } catch (error) {
     if (error !== RUN_OVER) verdict = verdictOfError(error, player?.world ?? null);
@@ -55,16 +67,18 @@ export function play(start: Start, triggers: Triggers, script: (player: Player) 
 }
 
 /** Drives a world by waits and actions, and records them as steps that repeat the run exactly. */
-export class Player {
-  readonly world: World;
+export class Player<W extends SimWorld = World> {
+  readonly world: W;
+  readonly kind: WorldKind<W>;
   readonly steps: Step[] = [];
   /** Called after each timestamp that has changed a node's state. */
   onChange: (() => void) | null = null;
-  readonly #triggers: Triggers;
+  readonly #triggers: Stage<W>["triggers"];
   #timestamps = 0;
 
-  constructor(world: World, triggers: Triggers) {
+  constructor(world: W, kind: WorldKind<W>, triggers: Stage<W>["triggers"]) {
     this.world = world;
+    this.kind = kind;
     this.#triggers = triggers;
   }
 
@@ -111,7 +125,7 @@ export class Player {
     triggers: readonly string[],
     patience: Patience = "roundTrip",
     nodes?: readonly number[],
-  ): Process | null {
+  ): NodeOf<W> | null {
     const { world, steps } = this;
     const watches = world.processes
       .filter(({ node }) => nodes?.includes(node) ?? true)
@@ -121,7 +135,7 @@ export class Player {
           return { trigger, process, read, value: read(process, world) };
         }),
       );
-    let fired: Process | null = null;
+    let fired: NodeOf<W> | null = null;
     steps.push({ wait: { kind: "calm", patience }, action: null });
     this.#runUntilCalm(patience, () => {
       for (const watch of watches) {
@@ -143,10 +157,10 @@ export class Player {
     const quietUs = patienceUs(patience, world.options);
     const limitUs = world.nowUs + RESTLESS_TIMEOUTS * electionUs(world.options);
     let endUs = world.nowUs + quietUs;
-    let state = fingerprint(world);
+    let state = this.kind.fingerprint(world);
     while (this.#stepUpTo(endUs)) {
       const before = state;
-      state = fingerprint(world);
+      state = this.kind.fingerprint(world);
       if (state !== before) {
         endUs = Math.min(world.nowUs + quietUs, limitUs);
         this.onChange?.();
@@ -195,18 +209,4 @@ function patienceUs(patience: Patience, options: RunOptions): number {
   if (patience === "roundTrip") return roundTripUs;
   if (patience === "heartbeat") return roundTripUs + options.heartbeatTicks * options.tickUs;
   return roundTripUs + 2 * electionUs(options);
-}
-
-/** Changes when a node makes progress, but not with heartbeats and empty fetches. */
-function fingerprint({ processes }: World): number {
-  let hash = 0;
-  for (const { broker } of processes) {
-    hash = Math.imul(hash, 1_000_003);
-    if (broker === null) continue;
-    const { raft, wal } = broker;
-    hash += broker.appliedIndex + (broker.snapshotSaving === null ? 1 : 2);
-    if (wal !== null) hash += 61 * wal.lastSequence + 3_719 * wal.durableSequence;
-    if (raft !== null) hash += 7 * raft.term + 131 * raft.lastIndex + 8_191 * raft.lead;
-  }
-  return hash | 0;
 }

@@ -1,4 +1,5 @@
 import type { ViolationSite } from "../checkers/checker.ts";
+import type { SimRun } from "../faults/simWorld.ts";
 import type { Run } from "../run/run.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import type { Step } from "./step.ts";
@@ -44,8 +45,19 @@ export interface Counterexample {
   readonly verdict: Verdict;
 }
 
+/** A counterexample in any kind of world. */
+export interface Failure<R extends SimRun = SimRun> {
+  readonly run: R;
+  readonly verdict: Verdict;
+}
+
 /** A failed run as the explorer found it, with what `shrink` needs. */
-export interface Finding extends Counterexample {
+export interface Finding<R extends SimRun = SimRun> extends Failure<R> {
   readonly search: Search;
   readonly steps: readonly Step[];
+}
+
+/** Whether the run is one of brokers, which the page and run files can hold. */
+export function isOfCluster<F extends Failure>(failure: F): failure is F & Counterexample {
+  return failure.run.world === undefined;
 }

@@ -1,11 +1,11 @@
-import type { Action } from "../actions/actions.ts";
+import type { SimAction, SimRun } from "../faults/simWorld.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import { changedOptions } from "../run/runText.ts";
 import { judge } from "./judge.ts";
 import { electionUs, play } from "./player.ts";
 import { profileOf } from "./profiles/profiles.ts";
-import type { Counterexample, Finding } from "./search.ts";
+import type { Failure, Finding } from "./search.ts";
 import { NOW } from "./step.ts";
 import type { Step, StepAction } from "./step.ts";
 
@@ -27,10 +27,10 @@ interface StepList {
  * Shortens a failed run, and yields the best run so far after every replay. The same invariant must be
  * violated. Steps are shrunk first, because removing a timed action shifts everything after it.
  */
-export function* shrink(finding: Finding): Generator<Counterexample, void> {
+export function* shrink<R extends SimRun>(finding: Finding<R>): Generator<Failure<R>, void> {
   const { search, verdict } = finding;
   const profile = profileOf(search.profile);
-  let best: Counterexample = { run: finding.run, verdict };
+  let best: Failure<R> = { run: finding.run, verdict };
   const isShort = (): boolean => best.run.actions.length <= SHORT_ACTIONS;
   const fewerOptions = <Variant extends { options: RunOptions }>(variant: Variant) =>
     withFewerOptions(variant, search.options ?? {});
@@ -39,7 +39,7 @@ export function* shrink(finding: Finding): Generator<Counterexample, void> {
     current: Variant,
     passes: readonly Pass<Variant>[],
     attempt: (variant: Variant, current: Variant) => Variant | null,
-  ): Generator<Counterexample, void> {
+  ): Generator<Failure<R>, void> {
     let replays = 0;
     for (let failedPasses = 0, next = 0; failedPasses < passes.length; next++) {
       const pass = passes[next % passes.length]!;
@@ -65,7 +65,7 @@ export function* shrink(finding: Finding): Generator<Counterexample, void> {
   }
 
   function trySteps(variant: StepList, current: StepList): StepList | null {
-    const played = play(variant, profile.triggers, (player) => {
+    const played = play(variant, profile, (player) => {
       player.repeat(variant.steps);
       if (verdict.kind === "liveness") player.wait({ kind: "settled" });
       else player.calm("heartbeat");
@@ -73,11 +73,11 @@ export function* shrink(finding: Finding): Generator<Counterexample, void> {
     if (played.verdict?.rule !== verdict.rule) return null;
     const found = { ...variant, steps: played.steps };
     if (!isLower(costOfSteps(found), costOfSteps(current))) return null;
-    best = { run: played.run, verdict: played.verdict };
+    best = { run: played.run as R, verdict: played.verdict };
     return found;
   }
 
-  function tryActions(run: Counterexample["run"]): Counterexample["run"] | null {
+  function tryActions(run: R): R | null {
     const found = judge(run, best.verdict.atUs + electionUs(run.options)).verdict;
     if (found?.rule !== verdict.rule) return null;
     const actions = run.actions.filter(({ atUs }) => atUs <= found.atUs);
@@ -94,7 +94,7 @@ export function* shrink(finding: Finding): Generator<Counterexample, void> {
     (variant) =>
       mapped(pass(variant.steps), (steps) => ({ ...variant, steps }));
   const onActions =
-    (pass: Pass<readonly Action[]>): Pass<Counterexample["run"]> =>
+    (pass: Pass<readonly SimAction[]>): Pass<R> =>
     (run) =>
       mapped(pass(run.actions), (actions) => ({ ...run, actions }));
 
@@ -175,13 +175,13 @@ function* withoutActionPairs(steps: readonly Step[]): Iterable<readonly Step[]> 
 }
 
 /** Whether two actions concern the same node or message, or no particular one. */
-function areRelated(a: StepAction | Action, b: StepAction | Action): boolean {
+function areRelated(a: StepAction | SimAction, b: StepAction | SimAction): boolean {
   const [ofA, ofB] = [nodesOf(a), nodesOf(b)];
   if (ofA.length === 0) return ofB.length === 0 || b.kind === "restart";
   return b.kind === "heal" || ofA.some((node) => ofB.includes(node));
 }
 
-function nodesOf(action: StepAction | Action): readonly number[] {
+function nodesOf(action: StepAction | SimAction): readonly number[] {
   if ("nodes" in action) return action.nodes ?? [];
   if ("from" in action) return [action.from, action.to];
   return "node" in action && action.node != null ? [action.node] : [];
@@ -219,7 +219,7 @@ function* withFewerOptions<Variant extends { options: RunOptions }>(
   }
 }
 
-function* withoutOneOrTwo(actions: readonly Action[]): Iterable<readonly Action[]> {
+function* withoutOneOrTwo(actions: readonly SimAction[]): Iterable<readonly SimAction[]> {
   for (const at of actions.keys()) yield actions.toSpliced(at, 1);
   for (const [first, action] of actions.entries()) {
     for (let second = first + 1; second < actions.length; second++) {
@@ -229,7 +229,7 @@ function* withoutOneOrTwo(actions: readonly Action[]): Iterable<readonly Action[
   }
 }
 
-function* withSimplerActions(actions: readonly Action[]): Iterable<readonly Action[]> {
+function* withSimplerActions(actions: readonly SimAction[]): Iterable<readonly SimAction[]> {
   for (const [at, action] of actions.entries()) {
     const { atUs } = action;
     if (action.kind === "holdMessage") {
@@ -247,7 +247,7 @@ function* withSimplerActions(actions: readonly Action[]): Iterable<readonly Acti
 }
 
 /** The same action with lower arguments, or a plainer action with a similar effect. */
-function* simplerActions(action: Action): Iterable<Action> {
+function* simplerActions(action: SimAction): Iterable<SimAction> {
   const { atUs } = action;
   switch (action.kind) {
     case "heal":

@@ -1,8 +1,8 @@
 import type { ActionBody } from "../actions/actions.ts";
 import type { MessageActionKind, PlainAction } from "../faults/actor.ts";
 import { isHeld } from "../faults/remedies.ts";
+import type { Call, NodeOf, SimWorld } from "../faults/simWorld.ts";
 import type { Flight } from "../network/network.ts";
-import type { Process } from "../process.ts";
 import type { World } from "../world.ts";
 import { payloadName } from "../network/payloadName.ts";
 
@@ -30,7 +30,7 @@ export type Wait =
   | { readonly kind: "settled" };
 
 /** Reads a number from a node. The trigger fires when that number rises. */
-export type Trigger = (process: Process, world: World) => number;
+export type Trigger<W extends SimWorld = World> = (process: NodeOf<W>, world: W) => number;
 
 /** The slowest cause of change that a wait allows for. */
 export type Patience = "roundTrip" | "heartbeat" | "election";
@@ -38,7 +38,7 @@ export type Patience = "roundTrip" | "heartbeat" | "election";
 export const NOW: Wait = { kind: "time", us: 0 };
 
 /** An action, with any message named by its description, because message numbers shift. */
-export type StepAction = PlainAction | MessageStepAction;
+export type StepAction = PlainAction | Call | MessageStepAction;
 
 export interface MessageStepAction {
   readonly kind: MessageActionKind;
@@ -64,7 +64,7 @@ export function messageType({ payload }: Flight): string {
 export function onMessage(
   kind: MessageActionKind,
   flight: Flight,
-  world: World,
+  world: SimWorld,
 ): MessageStepAction {
   const name = { type: messageType(flight), from: flight.from.name, to: flight.to.name };
   const position = similarFlights(kind, name, world).indexOf(flight);
@@ -72,7 +72,7 @@ export function onMessage(
 }
 
 /** Returns null if no message fits the description. */
-export function resolveAction(action: StepAction, world: World): ActionBody | null {
+export function resolveAction(action: StepAction, world: SimWorld): ActionBody | Call | null {
   if (!("message" in action)) return action;
   const flights = similarFlights(action.kind, action.message, world);
   const flight = flights[action.message.position] ?? flights.at(-1);
@@ -83,7 +83,7 @@ export function resolveAction(action: StepAction, world: World): ActionBody | nu
 function similarFlights(
   kind: MessageActionKind,
   { type, from, to }: Omit<MessageName, "position">,
-  world: World,
+  world: SimWorld,
 ): Flight[] {
   return world
     .flights()

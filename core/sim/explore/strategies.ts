@@ -1,16 +1,17 @@
 /** The scripts of the portfolio. Each plays the part of a run that follows the setup. */
 import { isHeld } from "../faults/remedies.ts";
+import type { SimWorld } from "../faults/simWorld.ts";
 import type { Director } from "./director.ts";
 import { electionUs } from "./player.ts";
 import { messageType } from "./step.ts";
 
-export type Strategy = (director: Director) => void;
+export type Strategy = (director: Director<SimWorld>) => void;
 
 /** Long enough for the invariants about needless elections and proposals. */
 export const IDLE_TIMEOUTS = 13;
 
 /** Many wrong implementations break no safety invariant: they just never get anything done. */
-export function withoutFaults(director: Director): void {
+export function withoutFaults(director: Director<SimWorld>): void {
   const { player, world, profile } = director;
   player.wait({ kind: "settled" });
   for (const [request] of [...profile.requests, ...profile.requests]) {
@@ -21,16 +22,16 @@ export function withoutFaults(director: Director): void {
   director.sleep(IDLE_TIMEOUTS * electionUs(world.options));
 }
 
-export function rounds(director: Director): void {
+export function rounds(director: Director<SimWorld>): void {
   for (let left = director.chance.between(2, 4); left > 0; left--) director.profile.round(director);
 }
 
-export function reactions(director: Director): void {
+export function reactions(director: Director<SimWorld>): void {
   for (let left = director.chance.between(2, 5); left > 0; left--) react(director);
 }
 
 /** Messages from the past arrive among rounds and reactions. */
-export function lateMessages(director: Director): void {
+export function lateMessages(director: Director<SimWorld>): void {
   const { world, profile, chance } = director;
   const types = [director.pick(profile.messages)!, director.pick(profile.messages)!];
   const isRepeated = director.oneIn(3);
@@ -60,13 +61,13 @@ export function lateMessages(director: Director): void {
 }
 
 /** Continues a run that has reached a new situation. */
-export function continuation(director: Director): void {
+export function continuation(director: Director<SimWorld>): void {
   if (director.oneIn(2)) director.fault();
   for (let left = director.chance.between(1, 2); left > 0; left--) improvise(director);
 }
 
 /** Ends all faults, because lost data and stuck nodes show only when the cluster tries to recover. */
-export function recover(director: Director): void {
+export function recover(director: Director<SimWorld>): void {
   const { world, player } = director;
   if (director.oneIn(4)) director.act({ kind: "powerCut" });
   for (const { action } of director.remedies()) director.act(action);
@@ -88,7 +89,7 @@ export function recover(director: Director): void {
 }
 
 /** Leaves one node down or cut off, because the others must make progress without it. */
-export function endure(director: Director): void {
+export function endure(director: Director<SimWorld>): void {
   const { player } = director;
   const { node } = director.anyNode();
   for (const { action } of director.remedies()) director.act(action);
@@ -99,13 +100,13 @@ export function endure(director: Director): void {
   player.wait({ kind: "settled" });
 }
 
-function improvise(director: Director): void {
+function improvise(director: Director<SimWorld>): void {
   if (director.oneIn(2)) director.profile.round(director);
   else react(director);
 }
 
 /** Sets something in motion, and injects a fault where one of its consequences shows. */
-function react(director: Director): void {
+function react(director: Director<SimWorld>): void {
   stir(director);
   do {
     const at = director.untilAnything(director.oneIn(12) ? "election" : "roundTrip");
@@ -115,7 +116,7 @@ function react(director: Director): void {
 }
 
 /** Ends a fault, starts an election or sends a request. */
-function stir(director: Director): void {
+function stir(director: Director<SimWorld>): void {
   const remedies = director.remedies();
   const remedy = director.oneIn(remedies.length + 1) ? undefined : director.pick(remedies);
   if (remedy !== undefined) director.act(remedy.action);

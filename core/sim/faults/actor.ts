@@ -7,9 +7,13 @@ import type { Chance } from "../chance.ts";
 import type { Flight } from "../network/network.ts";
 import type { Process } from "../process.ts";
 import type { World } from "../world.ts";
+import type { NodeOf, SimWorld } from "./simWorld.ts";
 
 /** Takes the actions of one request or fault, at the given node if it needs one. */
-export type Move<By extends Actor = Actor> = (actor: By, at: Process) => void;
+export type Move<By extends Actor<SimWorld> = Actor> = (actor: By, at: NodeOf<By["world"]>) => void;
+
+/** A move that works in every kind of world. */
+export type AnyMove = Move<Actor<SimWorld>>;
 
 /** An action that names no message. Those go through `Actor.actOn`. */
 export type PlainAction = Exclude<ActionBody, { message: number }>;
@@ -23,11 +27,11 @@ export type MessageActionKind =
 const CLIENT_ID = "explorer";
 
 /** Makes the random choices of one run. The explorer and chaos runs each add their own way to pass time. */
-export abstract class Actor {
-  readonly world: World;
+export abstract class Actor<W extends SimWorld = World> {
+  readonly world: W;
   readonly chance: Chance;
 
-  constructor(world: World, chance: Chance) {
+  constructor(world: W, chance: Chance) {
     this.world = world;
     this.chance = chance;
   }
@@ -36,6 +40,9 @@ export abstract class Actor {
   abstract act(action: PlainAction): boolean;
 
   abstract actOn(kind: MessageActionKind, flight: Flight): boolean;
+
+  /** Whether the node considers itself the leader. */
+  abstract isLeader(node: NodeOf<W>): boolean;
 
   /**
    * Sends a request as an external client, and connects first unless the socket is open. Nothing reads the
@@ -62,7 +69,7 @@ export abstract class Actor {
     return items.length === 0 ? undefined : items[this.chance.below(items.length)];
   }
 
-  anyNode(): Process {
+  anyNode(): NodeOf<W> {
     return this.pick(this.world.processes)!;
   }
 
@@ -75,16 +82,16 @@ export abstract class Actor {
   }
 
   /** Any node other than this one, unless it is the only one. */
-  otherThan(process: Process): Process {
+  otherThan(process: NodeOf<W>): NodeOf<W> {
     return this.pick(this.world.processes.filter((other) => other !== process)) ?? process;
   }
 
   /** Includes a deposed leader that still believes that it leads. */
-  anyLeader(): Process | undefined {
-    return this.pick(this.world.processes.filter(isLeader));
+  anyLeader(): NodeOf<W> | undefined {
+    return this.pick(this.world.processes.filter((node) => this.isLeader(node)));
   }
 
-  oftenTheLeader(): Process {
+  oftenTheLeader(): NodeOf<W> {
     return (this.oneIn(3) ? undefined : this.anyLeader()) ?? this.anyNode();
   }
 }

@@ -5,9 +5,9 @@ import type { DiskFault, DiskFile } from "../disk/diskFaults.ts";
 import { HEALTHY_LINK } from "../network/linkFaults.ts";
 import type { LinkChange } from "../network/linkFaults.ts";
 import type { Flight } from "../network/network.ts";
-import type { Process } from "../process.ts";
-import type { Actor, MessageActionKind, Move } from "./actor.ts";
+import type { Actor, AnyMove, MessageActionKind, Move } from "./actor.ts";
 import { isHeld } from "./remedies.ts";
+import type { SimNode, SimWorld } from "./simWorld.ts";
 
 const NODE_COUNT_MAX = 6;
 const CLOCK_PERCENTS = [10, 50, 80, 100, 100, 125, 200, 500] as const;
@@ -19,46 +19,48 @@ const LENGTH_AT = 1;
 
 /** An action whose only field is the node. */
 export const plain =
-  (kind: "kill" | "killProcess" | "timeOut" | "pause" | "tear" | "failSync" | "snapshot"): Move =>
+  (
+    kind: "kill" | "killProcess" | "timeOut" | "pause" | "tear" | "failSync" | "snapshot",
+  ): AnyMove =>
   (actor, { node }) =>
     actor.act({ kind, node });
 
 /** An action without fields, which applies to all nodes. */
 export const everywhere =
-  (kind: "powerCut" | "powerOn" | "heal"): Move =>
+  (kind: "powerCut" | "powerOn" | "heal"): AnyMove =>
   (actor) =>
     actor.act({ kind });
 
 /** Restarts the node before the others notice, so that it meets the messages that were on their way. */
-export const reboot: Move = (actor, { node }) => {
+export const reboot: AnyMove = (actor, { node }) => {
   actor.act({ kind: actor.oneIn(4) ? "killProcess" : "kill", node });
   actor.act({ kind: "restart", node });
 };
 
-export const rebootAll: Move = (actor) => {
+export const rebootAll: AnyMove = (actor) => {
   actor.act({ kind: "powerCut" });
   actor.act({ kind: "powerOn" });
 };
 
-export const holdStage: Move = (actor, { node }) =>
+export const holdStage: AnyMove = (actor, { node }) =>
   actor.act({ kind: "holdStage", node, stage: actor.pick(READY_STAGES)!, on: true });
 
-export const skewClock: Move = (actor, { node }) =>
+export const skewClock: AnyMove = (actor, { node }) =>
   actor.act({ kind: "skewClock", node, percent: actor.pick(CLOCK_PERCENTS) });
 
 export const add =
-  (kind: "addNode" | "addLearner"): Move =>
+  (kind: "addNode" | "addLearner"): AnyMove =>
   (actor) => {
     if (actor.world.processes.length < NODE_COUNT_MAX) actor.act({ kind });
   };
 
 // The network.
 
-export const isolate: Move = (actor, { node }) => actor.act({ kind: "cut", nodes: [node] });
+export const isolate: AnyMove = (actor, { node }) => actor.act({ kind: "cut", nodes: [node] });
 
 /** Changes one link of the node, in one direction or both. */
 const linkFault =
-  (draw: (actor: Actor) => Partial<LinkChange>): Move =>
+  (draw: (actor: Actor<SimWorld>) => Partial<LinkChange>): AnyMove =>
   (actor, at) => {
     const ends = [at.node, actor.otherThan(at).node];
     const [from, to] = actor.oneIn(2) ? ends : ends.reverse();
@@ -66,15 +68,17 @@ const linkFault =
     actor.act({ kind: "setLink", ...link, ...draw(actor) });
   };
 
-export const cutLink: Move = linkFault(() => ({ isCut: true }));
+export const cutLink: AnyMove = linkFault(() => ({ isCut: true }));
 
-export const lossyLink: Move = linkFault(({ chance }) => ({ lossPercent: chance.between(1, 100) }));
+export const lossyLink: AnyMove = linkFault(({ chance }) => ({
+  lossPercent: chance.between(1, 100),
+}));
 
-export const slowLink: Move = linkFault(({ chance }) => ({
+export const slowLink: AnyMove = linkFault(({ chance }) => ({
   extraLatencyUs: chance.between(1, 300_000),
 }));
 
-export const setNetwork: Move = (actor) => {
+export const setNetwork: AnyMove = (actor) => {
   const { chance } = actor;
   const latencyMinUs = chance.between(2, LATENCY_MAX_US);
   const latencyMaxUs = chance.between(latencyMinUs, LATENCY_MAX_US);
@@ -83,14 +87,14 @@ export const setNetwork: Move = (actor) => {
 };
 
 export const disturb =
-  (kind: MessageActionKind): Move =>
+  (kind: MessageActionKind): AnyMove =>
   (actor, at) => {
     const flight = anyFlight(actor, at);
     if (flight !== undefined) actor.actOn(kind, flight);
   };
 
 /** A message to or from the node that is not held, usually the newest. */
-export function anyFlight(actor: Actor, { node }: Process): Flight | undefined {
+export function anyFlight(actor: Actor<SimWorld>, { node }: SimNode): Flight | undefined {
   const name = `n${node}`;
   const flights = actor.world
     .flights()

@@ -1,5 +1,7 @@
-import { judge, shrink } from "../../sim/explore/index.ts";
+import { assert } from "../../base/assert.ts";
+import { isOfCluster, judge, shrink } from "../../sim/explore/index.ts";
 import type { Counterexample } from "../../sim/explore/index.ts";
+import type { Run } from "../../sim/run/run.ts";
 import { compare } from "../comparison/compare.ts";
 import { record, REFERENCE_EXTRA_US } from "../comparison/record.ts";
 import type { Job, JobResult, JobUpdate, Tally } from "../job.ts";
@@ -34,9 +36,11 @@ export function* runJob(job: Job): Generator<JobUpdate, void> {
 function* search({ edit, search, runs }: Job & { kind: "search" }): Steps<JobResult> {
   const { finding, tally } = yield* findCounterexample(search, runs);
   if (finding === null) return { kind: "passed", ...tally };
+  assert(isOfCluster(finding), "the Workshop searches only clusters of brokers");
   let counterexample: Counterexample = { run: finding.run, verdict: finding.verdict };
   yield { kind: "shrinking", counterexample, ...tally };
-  for (counterexample of shrink(finding)) yield { kind: "shrinking", counterexample, ...tally };
+  for (counterexample of shrink<Run>(finding))
+    yield { kind: "shrinking", counterexample, ...tally };
   const { run, verdict } = counterexample;
   applyEdit({});
   if (Object.keys(edit).length > 0 && judge(run, verdict.atUs).verdict?.rule === verdict.rule) {

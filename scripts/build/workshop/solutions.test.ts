@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from "vitest";
+import type { Finding } from "../../../core/sim/explore/index.ts";
 import { solve, SOLUTIONS } from "../../../core/workshop/exercises/solutions.ts";
 import { EXERCISES } from "../../../core/workshop/index.ts";
-import type { Counterexample } from "../../../core/workshop/index.ts";
 import { loadEngine } from "./loadEngine.ts";
 
 /** `npm run bench -- workshop` gives the right solutions all runs of their check. */
@@ -14,10 +14,10 @@ afterEach(() => void engine.applyEdit({}));
 describe.each(EXERCISES)("$id", (exercise) => {
   const { right, wrong } = SOLUTIONS[exercise.id]!;
 
-  function search(body: string, runs: number): Counterexample | null {
+  function search(body: string, runs: number): Finding | null {
     expect(engine.applyEdit(solve(exercise, body))).toBeNull();
     const explorer = new engine.Explorer({ ...exercise.check, seed: 1 });
-    let finding: Counterexample | null = null;
+    let finding: Finding | null = null;
     while (finding === null && explorer.runs < runs) finding = explorer.next();
     return finding;
   }

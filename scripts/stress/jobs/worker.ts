@@ -1,8 +1,8 @@
 /** A worker thread that plays each chaos run or search that it is sent. */
 import { parentPort } from "node:worker_threads";
 import { playSeed, RANDOM_RUNS } from "../../../core/sim/chaos/randomRuns.ts";
-import { Explorer, judge, shrink } from "../../../core/sim/explore/index.ts";
-import type { Counterexample, Finding } from "../../../core/sim/explore/index.ts";
+import { Explorer, isOfCluster, judge, shrink } from "../../../core/sim/explore/index.ts";
+import type { Failure, Finding } from "../../../core/sim/explore/index.ts";
 import { formatRun } from "../../../core/sim/run/runText.ts";
 import type { ChaosJob, Outcome, SearchJob } from "./job.ts";
 
@@ -33,10 +33,12 @@ function search(job: SearchJob): Outcome {
     Object.entries(milestones).map(([name, isReached]) => [name, Number(isReached)]),
   );
   if (finding === null) return { runs, counts, failure: null };
-  let shortest: Counterexample = finding;
+  let shortest: Failure = finding;
   for (shortest of shrink(finding)) send("replayed");
-  const { run, verdict } = shortest;
-  const failure = `${verdict.rule}: ${verdict.text}\nFound in run ${runs}, and shrunk to ${run.actions.length} actions.`;
+  const { verdict } = shortest;
+  const failure = `${verdict.rule}: ${verdict.text}\nFound in run ${runs}, and shrunk to ${shortest.run.actions.length} actions.`;
+  if (!isOfCluster(shortest)) return { runs, counts, failure };
+  const { run } = shortest;
   // The page cannot show the time of an exception, so the file opens just before it.
   const viewAtUs = Math.max(0, verdict.atUs - Number(verdict.kind === "exception"));
   const { traceHash } = judge(run, viewAtUs);

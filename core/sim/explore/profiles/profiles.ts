@@ -1,3 +1,4 @@
+import type { SimWorld } from "../../faults/simWorld.ts";
 import type { Profile } from "../director.ts";
 import type { ProfileName } from "../search.ts";
 import { COORDINATORS } from "./coordinators.ts";
@@ -28,7 +29,8 @@ const PROFILES: Readonly<Record<ProfileName, Profile>> = {
 
 export const PROFILE_NAMES = Object.keys(PROFILES) as readonly ProfileName[];
 
-export function profileOf(name: ProfileName): Profile {
-  if (PROFILE_NAMES.includes(name)) return PROFILES[name];
+/** A profile only ever meets the worlds that it creates, so callers need not know their type. */
+export function profileOf(name: ProfileName): Profile<SimWorld> {
+  if (PROFILE_NAMES.includes(name)) return PROFILES[name] as unknown as Profile<SimWorld>;
   throw new RangeError(`Unknown profile "${name}". Use one of ${PROFILE_NAMES.join(", ")}.`);
 }

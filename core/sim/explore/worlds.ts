@@ -1,0 +1,40 @@
+import { isLeader } from "../faults/actor.ts";
+import { remediesOf } from "../faults/remedies.ts";
+import type { Remedy } from "../faults/remedies.ts";
+import type { NodeOf, SimRun, SimWorld } from "../faults/simWorld.ts";
+import { World } from "../world.ts";
+import type { WorldHooks } from "../world.ts";
+
+/** Creates one kind of world, and reads the state of its nodes. */
+export interface WorldKind<W extends SimWorld = SimWorld> {
+  create(run: W["run"], hooks?: WorldHooks): W;
+  /** Changes when a node makes progress, but not with heartbeats and empty fetches. */
+  fingerprint(world: W): number;
+  isLeader(node: NodeOf<W>): boolean;
+  remedies(world: W): Iterable<Remedy>;
+}
+
+/** Brokers with their disks and clients. */
+export const CLUSTER: WorldKind<World> = {
+  create: (run, hooks) => new World(run, { keepRecent: false, haltsAtAnomaly: true, ...hooks }),
+  fingerprint,
+  isLeader,
+  remedies: remediesOf,
+};
+
+export function kindOf(_: SimRun): WorldKind {
+  return CLUSTER;
+}
+
+function fingerprint({ processes }: World): number {
+  let hash = 0;
+  for (const { broker } of processes) {
+    hash = Math.imul(hash, 1_000_003);
+    if (broker === null) continue;
+    const { raft, wal } = broker;
+    hash += broker.appliedIndex + (broker.snapshotSaving === null ? 1 : 2);
+    if (wal !== null) hash += 61 * wal.lastSequence + 3_719 * wal.durableSequence;
+    if (raft !== null) hash += 7 * raft.term + 131 * raft.lastIndex + 8_191 * raft.lead;
+  }
+  return hash | 0;
+}
