@@ -190,6 +190,7 @@ export class Nodes {
     const host = this.#host;
     causes?.handling(input, host.nowUs);
     host.checkers.protocol.stepping(process.node, input);
+    if (this.#settings.isChecked) host.checkers.requests.stepping(broker, input);
     const { raft } = broker;
     broker.step(input, process.clock.shownUs(host.nowUs));
     // Check before the outputs leave the node, because the invariants compare them with its current state.
@@ -206,7 +207,11 @@ export class Nodes {
   }
 
   #release(process: NodeProcess, outputs: readonly BrokerOutput[]): void {
-    if (this.#settings.isChecked) this.#host.checkers.releasing(process.node, outputs);
+    const { checkers, nowUs } = this.#host;
+    if (this.#settings.isChecked) {
+      checkers.releasing(process.node, outputs);
+      checkers.requests.stepped(process, outputs, nowUs);
+    }
     this.#host.handleOutputs(process, outputs);
   }
 

@@ -20,6 +20,9 @@ import type { InvariantId } from "./invariantIds.ts";
 import type { Loss } from "./partition/partitionHistory.ts";
 import { Cost } from "./progress/cost.ts";
 import { ProtocolRules } from "./protocol/protocolRules.ts";
+import { CoordinatorClaims } from "./requests/coordinatorClaims.ts";
+import { ResponseDeadlines } from "./requests/responseDeadlines.ts";
+import { ServedRequests } from "./requests/servedRequests.ts";
 import {
   COORDINATOR_RULES,
   HEALTHY_BROKER_RUNS,
@@ -41,6 +44,8 @@ export class Checkers {
   readonly #report: Report = (rule, text, site) => this.found({ rule, text, ...site }, this.#nowUs);
   /** Nodes report their disks' events and their inputs directly to these checkers. */
   readonly protocol = new ProtocolRules(this.#report);
+  /** Nodes report their inputs and outputs directly to these checkers. */
+  readonly requests: ServedRequests;
   /** Null without `checkProgress`. */
   readonly #cost: Cost | null;
   readonly rules: readonly Rule[];
@@ -57,6 +62,14 @@ export class Checkers {
     this.#brokerRules = brokerRules;
     brokerRules.isChecked = this.#isChecked;
     this.#cost = checkProgress ? new Cost(this.#report) : null;
+    this.requests = new ServedRequests(
+      [
+        // The checkers of clients' requests, in the order in which they report.
+        new CoordinatorClaims(),
+        ...(checkProgress ? [new ResponseDeadlines()] : []),
+      ],
+      (breach, atUs) => this.found(breach, atUs),
+    );
     const safety = [
       ...this.#metadataRules.rules,
       HEALTHY_BROKER_RUNS,

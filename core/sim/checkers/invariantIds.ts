@@ -43,11 +43,13 @@ const FROZEN_TITLES = {
   "one-owner": "One owner per partition",
   "coordinators-match-logs": "Coordinators match their logs",
   "offsets-kept": "Committed offsets are kept",
+  "group-protocol": null,
   "leader-elected": "A leader is elected",
   "entries-applied": "Entries are committed and applied",
   "partitions-recover": "Partitions recover",
   "writes-acknowledged": "Writes are acknowledged",
   "reads-served": "Reads are served",
+  "requests-answered": null,
   "logs-bounded": "Snapshots keep the log short",
   "no-needless-work": "A stable cluster stays quiet",
 } as const satisfies Record<string, string | null>;

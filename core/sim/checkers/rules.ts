@@ -150,14 +150,20 @@ export const ONE_OWNER = safety(
 export const COORDINATORS_MATCH_LOGS = safety(
   "coordinators-match-logs",
   "Coordinators match their logs",
-  "A coordinator's state equals the state that it would load from its own log.",
+  "A coordinator responds only from a log that it leads and has committed, and would load the same state from it.",
 );
 export const OFFSETS_KEPT = safety(
   "offsets-kept",
   "Committed offsets are kept",
   "A group resumes from the offset that it last committed, and commits only what it has read.",
 );
+export const GROUP_PROTOCOL = safety(
+  "group-protocol",
+  "Groups follow their protocol",
+  "A coordinator admits, answers, rejects and removes a group's members as the group's protocol specifies.",
+);
 export const COORDINATOR_RULES: readonly Rule[] = [
+  GROUP_PROTOCOL,
   ONE_OWNER,
   OFFSETS_KEPT,
   COORDINATORS_MATCH_LOGS,
@@ -195,6 +201,11 @@ export const READS_SERVED = liveness(
   "Reads are served",
   "A healthy cluster serves a linearizable read before it times out.",
 );
+export const REQUESTS_ANSWERED = liveness(
+  "requests-answered",
+  "Every request gets a response",
+  "A running broker responds to each request within its timeout, if only with an error.",
+);
 export const LOGS_BOUNDED = liveness(
   "logs-bounded",
   "Snapshots keep the log short",
@@ -211,6 +222,7 @@ export const PROGRESS_RULES: readonly Rule[] = [
   PARTITIONS_RECOVER,
   WRITES_ACKNOWLEDGED,
   READS_SERVED,
+  REQUESTS_ANSWERED,
   LOGS_BOUNDED,
   NO_NEEDLESS_WORK,
 ];

@@ -135,6 +135,10 @@ export const RUN_OPTIONS = {
   groupForcedSessionTimeoutMs: optional(wireMs(1)),
   /** The rebalance timeout of every member, whatever it asks for. Default what it asks for. */
   groupForcedRebalanceTimeoutMs: optional(wireMs(0)),
+  /** How long a group coordinator waits for its records. Default as long as replication may take, at least 5 s. */
+  offsetsCommitTimeoutUs: optional(atLeast(0)),
+  /** How long the committed offsets of an unused group are kept. Default 7 days, as in Kafka. */
+  offsetsRetentionMs: optional(atLeast(1)),
   /** How often a member of a KIP-848 group sends a heartbeat. Default 5 s, as in Kafka. */
   groupConsumerHeartbeatIntervalMs: optional(wireMs(1)),
   /** Such a member is removed after this long without a heartbeat. Default 45 s, as in Kafka. */

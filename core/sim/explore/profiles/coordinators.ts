@@ -1,6 +1,6 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
-import { diskFault, isolate, plain, reboot, rebootAll } from "../../faults/moves.ts";
-import type { Director, Move, Profile } from "../director.ts";
+import { reboot, rebootAll } from "../../faults/moves.ts";
+import type { Move, Profile } from "../director.ts";
 import {
   approachTriggers,
   atLeaderOf,
@@ -15,15 +15,13 @@ import {
 } from "./coordinatorMoves.ts";
 import * as requests from "./coordinatorRequests.ts";
 import { GROUP, groupOf, transactionsOf } from "./coordinatorRequests.ts";
-import { endFaults } from "./isr.ts";
 import { TOPIC } from "./partitionMoves.ts";
-import { electLeader } from "./raft.ts";
+import { boot, coordinatorFaults, RAW_OPTIONS, rawRound } from "./rawRequests.ts";
 import { RAFT_TRIGGERS } from "./triggers.ts";
 
 const MESSAGES = ["consumerGroupHeartbeat", "offsetCommit", "endTxn", "writeTxnMarkers"];
 const DAY_MS = 86_400_000;
 
-const atGroupCoordinator = atLeaderOf(OFFSETS_KEY);
 const atTransactionCoordinator = atLeaderOf(TRANSACTIONS_KEY);
 
 const growTopic: Move = (director) => {
@@ -51,31 +49,17 @@ const formClassicGroup: Move = (director, at) => {
   requests.syncGroup(director, at);
 };
 
-/** Most requests see the result of the one before, and some race with it. */
-function round(director: Director): void {
-  endFaults(director, 1);
-  for (let left = director.chance.between(4, 12); left > 0; left--) {
-    director.request();
-    if (!director.oneIn(4)) director.calm();
-  }
-  if (director.oneIn(2)) director.fault();
-}
-
 /** Arbitrary requests for one group and two transactional ids: static members, migration and expiry. */
 export const COORDINATORS: Profile = {
-  options: [
-    ...COORDINATOR_OPTIONS,
-    COMPACTION,
-    [{ advertisedAddresses: ["n1:9092", "n2:9092", "n3:9092", "n4:9092"] }],
-  ],
+  options: [...COORDINATOR_OPTIONS, COMPACTION, ...RAW_OPTIONS],
   setup(director) {
-    electLeader(director);
+    boot(director);
     createTopic(director, TOPIC, 2);
     createTopic(director, OFFSETS_TOPIC, 1);
     createTopic(director, TRANSACTIONS_TOPIC, 1);
     director.calm("heartbeat");
   },
-  round,
+  round: rawRound,
   requests: [
     [formClassicGroup, 4],
     [requests.joinGroup, 3],
@@ -98,10 +82,7 @@ export const COORDINATORS: Profile = {
     [createOrDeleteTopic, 2],
   ],
   faults: [
-    [atGroupCoordinator(reboot), 4],
-    [atGroupCoordinator(plain("kill")), 2],
-    [atGroupCoordinator(isolate), 2],
-    [atGroupCoordinator(diskFault("full")), 2],
+    ...coordinatorFaults(OFFSETS_KEY),
     [atTransactionCoordinator(reboot), 2],
     [rebootAll, 1],
     [(director) => director.act({ kind: "rebalance", group: GROUP }), 1],

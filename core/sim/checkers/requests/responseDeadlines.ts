@@ -1,0 +1,57 @@
+import { formatSeconds, nodeName } from "../../../base/format.ts";
+import type { BrokerConfig } from "../../../broker/index.ts";
+import {
+  markersTimeoutUs,
+  offsetsCommitTimeoutUs,
+  replicationTimeoutUs,
+  requestTimeoutUs,
+} from "../../../broker/timeouts.ts";
+import { apiName } from "../../../wire/index.ts";
+import type { Breach } from "../checker.ts";
+import { REQUESTS_ANSWERED } from "../rules.ts";
+import type { RequestChecker, Served, ServedStep } from "./servedRequests.ts";
+
+/** A broker notices a timeout on a tick, and may need another one for a second timeout that follows it. */
+const SLACK_TICKS = 3;
+
+/** Checks that a broker responds to each request, if only with an error, whatever happens to the other brokers. */
+export class ResponseDeadlines implements RequestChecker {
+  /** Counting ticks leaves out the time for which the broker was paused. */
+  readonly #tickCounts = new WeakMap<Served, number>();
+
+  stepped({ broker: { id, config }, input, open }: ServedStep): Breach | null {
+    if (input.kind !== "tick") return null;
+    for (const served of open) {
+      const tickCount = (this.#tickCounts.get(served) ?? 0) + 1;
+      this.#tickCounts.set(served, tickCount);
+      if ((tickCount - SLACK_TICKS) * config.tickUs <= longestWaitUs(served, config)) continue;
+      const text = `${nodeName(id)} has not responded to a request of type ${apiName(served.api)} for ${formatSeconds(tickCount * config.tickUs)}.`;
+      return { rule: REQUESTS_ANSWERED, text, nodes: [id] };
+    }
+    return null;
+  }
+}
+
+function longestWaitUs({ request }: Served, config: BrokerConfig): number {
+  switch (request.api) {
+    case "offsetCommit":
+    case "offsetDelete":
+    case "deleteGroups":
+    case "consumerGroupHeartbeat":
+      return offsetsCommitTimeoutUs(config);
+    // These wait for other members, or for a read from a disk that may be arbitrarily slow.
+    case "joinGroup":
+    case "syncGroup":
+    case "fetch":
+    case "listOffsets":
+      return Infinity;
+    case "writeTxnMarkers":
+      return markersTimeoutUs(config);
+    default: {
+      // A request may wait for another broker, for an earlier write and for its own.
+      const ownUs = "timeoutMs" in request ? Math.max(request.timeoutMs ?? 0, 0) * 1_000 : 0;
+      const writeUs = Math.max(replicationTimeoutUs(config), offsetsCommitTimeoutUs(config));
+      return ownUs + requestTimeoutUs(config) + 2 * writeUs;
+    }
+  }
+}
