@@ -144,7 +144,7 @@ export class BrokerNode {
     serving = createServing(parts);
     this.serving = serving;
     this.#lifecycle = new BrokerLifecycle(
-      { ...context, partitions },
+      { partitions, ...context },
       controller,
       () => !this.context.wal.isFull && !this.#isStalled,
       () => diskGuard?.marks.all ?? [],

@@ -125,7 +125,8 @@ export class Serving {
         this.#handle,
       ));
     const verifier: Verifier = { verify: (request, done) => transactions().verify(request, done) };
-    const context = { ...parts.context, partitions, raftPartitions, leadershipSources, verifier };
+    // With a leading spread, V8 would give each broker's context its own hidden class.
+    const context = { partitions, raftPartitions, leadershipSources, verifier, ...parts.context };
     this.#flusher = new SegmentFlusher({
       config,
       wal,
@@ -169,12 +170,12 @@ export class Serving {
     this.quorum = new DescribeQuorum(context, readyLoop);
     const markers = (): WriteTxnMarkers => (this.#markers ??= new WriteTxnMarkers(context, groups));
     this.#context = {
-      ...context,
-      ...handlers,
       quorum: this.quorum,
       members: this.#members,
       transactions,
       markers,
+      ...context,
+      ...handlers,
     };
   }
 

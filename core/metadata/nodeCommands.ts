@@ -30,8 +30,8 @@ export function addNode(state: ClusterMetadata, command: AddNode): CommandApplie
   if (current?.state === "member" && current.address === address) {
     return noOp(state, `node ${node} is already a member`);
   }
-  const before = current ?? UNREGISTERED;
-  return changeNode(state, { ...before, node, address, generation, state: "member" });
+  const member = { node, address, generation, state: "member" } as const;
+  return changeNode(state, Object.assign({}, current ?? UNREGISTERED, member));
 }
 
 export function removeNode(

@@ -81,8 +81,7 @@ export class NodeProcess implements Process {
     this.disk = disk;
     this.#hasDiskIds = options.shippedConfig === true;
     this.#keepsDiskMarks = options.keepDiskMarks ?? true;
-    const wallClockOffsetUs = (): number => this.clock.wallOffsetUs;
-    this.#config = { ...brokerConfig(setup, seed, options), wallClockOffsetUs };
+    this.#config = brokerConfig(setup, this.clock, seed, options);
     this.#tickChance = splitChance(seed, "tick", node, 0);
   }
 
@@ -239,15 +238,14 @@ export class NodeProcess implements Process {
 /** A run option with the same name as a broker setting is passed through to it. */
 function brokerConfig(
   { node, peers, config, events, shareBatch }: NodeSetup,
+  clock: NodeClock,
   seed: number,
   options: RunOptions,
 ): BrokerConfig {
   const election = splitChance(seed, "election", node, 0);
   const rack = rackOf(node, options.rackCount);
-  return {
-    ...DEFAULT_BROKER_CONFIG,
-    ...options,
-    ...config,
+  // Spreading this many fields takes Node.js 20 over ten times as long.
+  return Object.assign({}, DEFAULT_BROKER_CONFIG, options, config, {
     id: node,
     peers,
     events,
@@ -260,5 +258,6 @@ function brokerConfig(
     random: (n) => election.below(n),
     segmentBytesMax: options.segmentBytes,
     contract: options.contractChecker === false ? "off" : "on",
-  };
+    wallClockOffsetUs: () => clock.wallOffsetUs,
+  } satisfies Partial<BrokerConfig>);
 }

@@ -421,7 +421,7 @@ export function valueIn(config: Defaults, option: BrokerOption): string | null {
     return factor === 1 ? text : String(Math.floor(Number(text) / factor));
   }
   if (option.defaultIn !== undefined && config[option.field] === undefined) {
-    const derived = option.defaultIn({ ...DEFAULT_BROKER_CONFIG, ...config });
+    const derived = option.defaultIn(Object.assign({}, DEFAULT_BROKER_CONFIG, config));
     return String(Math.min(Math.ceil(derived / factor), INT_MAX));
   }
   const value = (config[option.field] as ConfigValue | undefined) ?? option.defaultValue;

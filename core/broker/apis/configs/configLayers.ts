@@ -15,14 +15,13 @@ export type Synonym = DescribedConfig["synonyms"][number];
 export type ConfigLayers = readonly (readonly [ConfigSource, OtherOptions])[];
 
 const MIN_ISR = "min.insync.replicas";
+const SPELLINGS = Object.values(BROKER_SYNONYMS);
+const STRICT_DEFAULTS = { ...DEFAULT_BROKER_CONFIG, ...KAFKA_DEFAULTS };
 
 export function configLayers(config: BrokerConfig, metadata: ClusterMetadata): ConfigLayers {
   const ofBroker = dynamicConfigsOf(metadata, "broker", String(config.id));
   const ofCluster = dynamicConfigsOf(metadata, "broker", "");
-  const installed = {
-    ...DEFAULT_BROKER_CONFIG,
-    ...(config.strictConfigs === true && KAFKA_DEFAULTS),
-  };
+  const installed = config.strictConfigs === true ? STRICT_DEFAULTS : DEFAULT_BROKER_CONFIG;
   const given: Record<string, string> = { ...config.properties };
   const defaults: Record<string, string> = {};
   for (const option of BROKER_OPTIONS) {
@@ -55,12 +54,14 @@ export function configLayers(config: BrokerConfig, metadata: ClusterMetadata): C
 /** All values of a broker config and of its other spellings, in order of precedence. */
 export function findSynonyms(layers: ConfigLayers, brokerOption: string): Synonym[] {
   const names = findSpellings(brokerOption);
-  return layers.flatMap(([source, values]) =>
-    names.flatMap((name) => {
+  const synonyms: Synonym[] = [];
+  for (const [source, values] of layers) {
+    for (const name of names) {
       const value = values[name];
-      return value === undefined ? [] : { name, value, source };
-    }),
-  );
+      if (value !== undefined) synonyms.push({ name, value, source });
+    }
+  }
+  return synonyms;
 }
 
 /** Like Kafka, starts the list at the first value of the config itself, so it is empty if there is none. */
@@ -72,8 +73,7 @@ export function synonymsOf(layers: ConfigLayers, brokerOption: string): Synonym[
 
 /** The spellings of a broker config, such as log.roll.ms and log.roll.hours. */
 function findSpellings(brokerOption: string): readonly string[] {
-  const all = Object.values(BROKER_SYNONYMS);
-  return all.find((names) => names?.includes(brokerOption)) ?? [brokerOption];
+  return SPELLINGS.find((names) => names?.includes(brokerOption)) ?? [brokerOption];
 }
 
 function isSettable(option: BrokerOption): boolean {
@@ -88,5 +88,6 @@ export function described(
 ): DescribedConfig {
   const configSource = config.synonyms[0]?.source ?? ConfigSource.DEFAULT;
   const isDefault = configSource === ConfigSource.DEFAULT;
-  return { ...config, readOnly, isDefault, configSource, documentation };
+  const { name, value, configType, synonyms } = config;
+  return { name, value, configType, synonyms, readOnly, isDefault, configSource, documentation };
 }
