@@ -8,7 +8,7 @@ import type { CallOf, NodeOf, SimWorld } from "../faults/simWorld.ts";
 import type { Flight } from "../network/network.ts";
 import type { World } from "../world.ts";
 import type { Player, Stage } from "./player.ts";
-import { onMessage } from "./step.ts";
+import { messageType, onMessage } from "./step.ts";
 import type { Patience } from "./step.ts";
 
 /** The options, moves and situations with which the explorer exercises one subsystem. */
@@ -22,8 +22,7 @@ export interface Profile<W extends SimWorld = World> extends Stage<W> {
   /** The work that a healthy cluster must complete. */
   readonly requests: Weights<Move<W>>;
   readonly faults: Weights<Move<W>>;
-  /** The types of the messages that are worth delaying. Each must also name a trigger (see `sendTriggers`). */
-  readonly messages: readonly string[];
+  readonly messages?: readonly string[] | undefined;
   /** A coarse pattern of the cluster's state. A run that reaches a new one is continued by later runs. */
   readonly situation: (world: W) => string;
   /** Named situations, which show what a search has and has not covered. */
@@ -46,6 +45,9 @@ export class Director<W extends SimWorld = World> extends Actor<W> {
   readonly profile: Profile<W>;
   /** Called after each wait, when the run has reached a state that may be worth returning to. */
   afterWait: (() => void) | null = null;
+  /** The number of messages that may still be held back, to arrive some terms or faults later. */
+  lateMessagesLeft = 0;
+  readonly #isLate = this.#someTypes(3);
   readonly #requests: Weights<Move<W>>;
   readonly #faults: Weights<Move<W>>;
   readonly #triggers: Weights<string>;
@@ -58,11 +60,10 @@ export class Director<W extends SimWorld = World> extends Actor<W> {
     this.profile = profile;
     this.#requests = this.#swarm(profile.requests);
     this.#faults = this.#swarm(profile.faults);
-    const events = Object.keys(profile.triggers).filter((name) => !profile.messages.includes(name));
-    this.#triggers = this.#swarm([
-      ...events.map((name) => [name, 3] as const),
-      ...profile.messages.map((name) => [name, 1] as const),
-    ]);
+    const events = Object.keys(profile.triggers).filter(
+      (name) => !profile.messages?.includes(name),
+    );
+    this.#triggers = this.#swarm(events.map((name) => [name, 1]));
     this.#releaseOdds = this.pick([2, 4, 8, 16]);
   }
 
@@ -88,7 +89,13 @@ export class Director<W extends SimWorld = World> extends Actor<W> {
   }
 
   calm(patience?: Patience): void {
-    this.player.calm(patience);
+    // No message is in flight once the cluster is calm, so a late one must be caught on the way.
+    const catches = this.lateMessagesLeft > 0 && this.oneIn(2);
+    if (!catches) this.player.calm(patience);
+    else if (this.player.until([], patience, undefined, this.#isLate) !== null) {
+      this.#holdLateMessage();
+      this.player.calm(patience);
+    }
     this.#waited();
   }
 
@@ -108,11 +115,14 @@ export class Director<W extends SimWorld = World> extends Actor<W> {
     return fired;
   }
 
-  /** Waits for one or two of this run's triggers. */
+  /** Waits for one or two of this run's triggers, or for a message of some type. */
   untilAnything(patience?: Patience): NodeOf<W> | null {
-    const count = this.chance.between(1, 2);
+    const count = this.chance.between(0, 2);
     const triggers = Array.from({ length: count }, () => weighted(this.chance, this.#triggers));
-    return this.until(triggers, patience);
+    const isAwaited = count === 0 ? this.#someTypes(3) : undefined;
+    const fired = this.player.until(triggers, patience, undefined, isAwaited);
+    this.#waited();
+    return fired;
   }
 
   request(at: NodeOf<W> = this.oftenTheLeader()): void {
@@ -127,6 +137,25 @@ export class Director<W extends SimWorld = World> extends Actor<W> {
     this.afterWait?.();
     const held = this.pick(this.world.flights().filter(isHeld));
     if (held !== undefined && this.oneIn(this.#releaseOdds)) this.actOn("releaseMessage", held);
+    if (this.lateMessagesLeft > 0 && this.oneIn(2)) this.#holdLateMessage();
+  }
+
+  /** Holds a message, or a copy of it, which leaves the run on its course until the copy arrives. */
+  #holdLateMessage(): void {
+    const flights = this.world.flights();
+    const flight = this.pick(
+      flights.filter((one) => !isHeld(one) && this.#isLate(messageType(one))),
+    );
+    if (flight === undefined) return;
+    this.lateMessagesLeft--;
+    if (this.oneIn(2)) this.actOn("duplicateMessage", flight);
+    this.actOn("holdMessage", flight);
+  }
+
+  /** Draws a set that has each message type with a probability of one in `odds`, however often it is sent. */
+  #someTypes(odds: number): (type: string) => boolean {
+    const drawn: Record<string, boolean> = {};
+    return (type) => (drawn[type] ??= this.oneIn(odds));
   }
 
   #swarm<Choice>(weights: Weights<Choice>): Weights<Choice> {

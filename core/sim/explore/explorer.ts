@@ -10,23 +10,14 @@ import type { Played, Player, Start } from "./player.ts";
 import { profileOf } from "./profiles/profiles.ts";
 import type { Finding, Search } from "./search.ts";
 import type { Step } from "./step.ts";
-import {
-  continuation,
-  endure,
-  lateMessages,
-  reactions,
-  recover,
-  rounds,
-  withoutFaults,
-} from "./strategies.ts";
+import { continuation, endure, reactions, recover, rounds, withoutFaults } from "./strategies.ts";
 import type { Strategy } from "./strategies.ts";
 
 const PORTFOLIO: Weights<Strategy> = [
   [withoutFaults, 1],
-  [rounds, 55],
-  [reactions, 55],
-  [lateMessages, 30],
-  [continuation, 60],
+  [rounds, 75],
+  [reactions, 75],
+  [continuation, 50],
 ];
 
 const ENDINGS: Weights<Strategy> = [
@@ -34,6 +25,11 @@ const ENDINGS: Weights<Strategy> = [
   [recover, 3],
   [endure, 1],
 ];
+
+/** The number of messages that a run may delay for long. */
+const LATE_MESSAGES = [0, 0, 0, 0, 1, 2, 4, 8] as const;
+/** A run continues this often while it reaches new situations, which saves a boot and a replay each time. */
+const EXTENSIONS_MAX = 2;
 
 /** Longer prefixes cost more to repeat than a new situation is worth. */
 const PREFIX_STEPS_MAX = 20;
@@ -107,9 +103,16 @@ export class Explorer {
       else profile.setup(director);
       if (this.#unreached.size > 0) player.onChange = () => this.#noteMilestones(player);
       director.afterWait = () => this.#noteSituation(start, player);
+      if (strategy === withoutFaults) return strategy(director);
+      director.lateMessagesLeft = director.pick(LATE_MESSAGES);
+      let known = this.situations;
       strategy(director);
-      if (strategy === withoutFaults) return;
+      for (let left = EXTENSIONS_MAX; left > 0 && this.situations > known; left--) {
+        known = this.situations;
+        continuation(director);
+      }
       director.afterWait = null;
+      director.lateMessagesLeft = 0;
       weighted(chance, ENDINGS)(director);
     });
   }

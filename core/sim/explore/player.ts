@@ -6,6 +6,7 @@ import { verdictOf, verdictOfError } from "./judge.ts";
 import type { Verdict } from "./search.ts";
 import { resolveAction, NOW } from "./step.ts";
 import type { Patience, Step, StepAction, Trigger, Wait } from "./step.ts";
+import { watchMessages, watchState } from "./watches.ts";
 import { CLUSTER } from "./worlds.ts";
 import type { WorldKind } from "./worlds.ts";
 
@@ -16,7 +17,7 @@ export type Start = Pick<SimRun, "seed" | "options">;
 export interface Stage<W extends SimWorld> {
   /** Default: `CLUSTER`. */
   readonly kind?: WorldKind<W>;
-  /** The events at which faults strike. */
+  /** The changes of state at which faults strike. They also strike at messages of any type. */
   readonly triggers: Readonly<Record<string, Trigger<W>>>;
 }
 
@@ -120,30 +121,38 @@ export class Player<W extends SimWorld = World> {
     this.wait({ kind: "calm", patience });
   }
 
-  /** Waits for any of the triggers. Returns the node on which one fired, or null if all became calm first. */
+  /**
+   * Waits for any of the triggers, or for a message whose type `isAwaited`. A trigger that the profile does not
+   * define is a message type. Returns the node on which one fired, or null if all became calm first.
+   */
   until(
     triggers: readonly string[],
     patience: Patience = "roundTrip",
     nodes?: readonly number[],
+    isAwaited?: (type: string) => boolean,
   ): NodeOf<W> | null {
     const { world, steps } = this;
-    const watches = world.processes
-      .filter(({ node }) => nodes?.includes(node) ?? true)
-      .flatMap((process) =>
-        triggers.map((trigger) => {
-          const read = this.#triggers[trigger]!;
-          return { trigger, process, read, value: read(process, world) };
-        }),
-      );
+    const watched = world.processes.filter(({ node }) => nodes?.includes(node) ?? true);
+    const types = triggers.filter((trigger) => !(trigger in this.#triggers));
+    const watches = watched.flatMap((process) =>
+      triggers.flatMap((trigger) => {
+        const read = this.#triggers[trigger];
+        return read === undefined ? [] : watchState(trigger, process, () => read(process, world));
+      }),
+    );
+    if (types.length > 0 || isAwaited !== undefined) {
+      const isWanted = (type: string): boolean =>
+        types.includes(type) || isAwaited?.(type) === true;
+      watches.push(watchMessages(world, watched, isWanted));
+    }
     let fired: NodeOf<W> | null = null;
     steps.push({ wait: { kind: "calm", patience }, action: null });
     this.#runUntilCalm(patience, () => {
       for (const watch of watches) {
-        const { trigger, process, read, value } = watch;
-        watch.value = read(process, world);
-        if (!(watch.value > value)) continue;
-        fired = process;
-        const wait = { kind: "trigger", trigger, node: process.node, patience } as const;
+        const hit = watch();
+        if (hit === null) continue;
+        fired = hit.process;
+        const wait = { kind: "trigger", trigger: hit.trigger, node: fired.node, patience } as const;
         steps[steps.length - 1] = { wait, action: null };
         return true;
       }

@@ -19,7 +19,7 @@ export type Wait =
   | { readonly kind: "time"; readonly us: number }
   /** Until no node's state has changed for a while. */
   | { readonly kind: "calm"; readonly patience: Patience }
-  /** Until one of the profile's triggers fires on the node, or until all is calm. */
+  /** Until one of the profile's triggers, or a message of this type, fires on the node, or until all is calm. */
   | {
       readonly kind: "trigger";
       readonly trigger: string;

@@ -3,7 +3,6 @@ import { isHeld } from "../faults/remedies.ts";
 import type { SimWorld } from "../faults/simWorld.ts";
 import type { Director } from "./director.ts";
 import { electionUs } from "./player.ts";
-import { messageType } from "./step.ts";
 
 export type Strategy = (director: Director<SimWorld>) => void;
 
@@ -28,36 +27,6 @@ export function rounds(director: Director<SimWorld>): void {
 
 export function reactions(director: Director<SimWorld>): void {
   for (let left = director.chance.between(2, 5); left > 0; left--) react(director);
-}
-
-/** Messages from the past arrive among rounds and reactions. */
-export function lateMessages(director: Director<SimWorld>): void {
-  const { world, profile, chance } = director;
-  const types = [director.pick(profile.messages)!, director.pick(profile.messages)!];
-  const isRepeated = director.oneIn(3);
-  let left = chance.between(1, 4);
-  const remember = director.afterWait;
-  const holdOne = (): void => {
-    const flights = world
-      .flights()
-      .filter((each) => !isHeld(each) && types.includes(messageType(each)));
-    const flight = left > 0 ? director.pick(flights) : undefined;
-    if (flight === undefined) return;
-    left--;
-    if (isRepeated) director.actOn("duplicateMessage", flight);
-    director.actOn("holdMessage", flight);
-  };
-  director.afterWait = () => {
-    remember?.();
-    if (director.oneIn(2)) holdOne();
-  };
-  for (let episodes = chance.between(2, 3); episodes > 0; episodes--) {
-    if (left > 0 && director.oneIn(2)) {
-      stir(director);
-      if (director.until(types, "heartbeat") !== null) holdOne();
-    }
-    improvise(director);
-  }
 }
 
 /** Continues a run that has reached a new situation. */
