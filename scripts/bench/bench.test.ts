@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -59,4 +59,51 @@ describe("npm run bench", () => {
     expect(files).toEqual(["raft-b1.cpuprofile"]);
     expect(stdout).toMatch(/^ +\d+\.\d %  \S.* \w+\.mjs:\d+$/m);
   });
+});
+
+describe("npm run bench -- mutants", () => {
+  test("draws the same sample for a seed, and accepts its IDs", () => {
+    const sample = bench("mutants", "--sample", "4", "--in", "core/raft/log", "--list").stdout;
+    const [heading, ...lines] = sample.trimEnd().split("\n");
+    expect(heading).toMatch(/^Drew 4 mutants from \d+ sites/);
+    expect(lines).toHaveLength(4);
+    const again = bench("mutants", ...lines.map((line) => line.split(" ")[0]!), "--list");
+    expect(again.stdout.trimEnd().split("\n")).toEqual(lines);
+  });
+
+  test("sorts the mutants of a file, and continues after those that cannot be searched", () => {
+    const edits = {
+      syntax: "const ours = ;",
+      loop: "for (;;); const ours =",
+      memory: "for (const all = []; ; ) all.push(Array(1e6).fill(0.5)); const ours =",
+      crash: "const ours = this.missing() +",
+      same: "const ours = 0 +",
+      never: "const ours = Infinity +",
+    };
+    const list = Object.entries(edits).map(([id, text]) => {
+      return { id, area: "raft", hunk: ["core/raft/log/log.ts#isUpToDate", "const ours =", text] };
+    });
+    const folder = mkdtempSync(join(tmpdir(), "chronik-mutants-"));
+    const path = join(folder, "list.mjs");
+    writeFileSync(path, `export const LIST = ${JSON.stringify(list)};`);
+    const { status, stdout } = bench("mutants", path, "--own", "--seconds", "4", "--cores", "1");
+    rmSync(folder, { recursive: true });
+    expect(status).toBe(0);
+    expect(stdout).toMatch(/^syntax +does not compile /m);
+    expect(stdout).toMatch(/^loop +loops forever /m);
+    expect(stdout).toMatch(/^memory +exhausts memory /m);
+    expect(stdout).toMatch(/^crash +crashes at startup /m);
+    expect(stdout).toMatch(/^never differed: 1\n {2}same /m);
+    expect(stdout).toMatch(/^never +found .* raft: A leader is elected$/m);
+    expect(stdout).toContain("Found 1 of 4 within 4 s");
+  });
+});
+
+test("npm run bench -- coverage lists the branches that no run took", () => {
+  const options = ["--in", "core/raft/election.ts", "--profile", "raft", "--minutes", "0.02"];
+  const { status, stdout } = bench("coverage", ...options, "--cores", "1");
+  expect(status).toBe(0);
+  // Brokers do not set `commitInVotes`.
+  expect(stdout).toMatch(/^core\/raft\/election.ts#withCommitInfo\n {2}\d+ else: /m);
+  expect(stdout).toMatch(/^ +[1-9]\d\.\d% in total: \d+ of \d+ branches$/m);
 });

@@ -8,6 +8,9 @@ import type { WorkerMessage } from "./worker.ts";
 /** A search's run takes milliseconds and a chaos run seconds, so a longer silence means an endless loop. */
 const SILENCE_MAX_SECONDS = { search: 60, chaos: 600 };
 
+/** Runs allocate many short-lived objects, so a large young generation saves time. */
+const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 192 };
+
 /** Bundles the worker, because tsx's helper for function names makes the simulator much slower. */
 export async function bundleWorker(plugins: Plugin[] = []): Promise<string> {
   const [{ output }] = (await build({
@@ -31,7 +34,7 @@ export class Thread {
   readonly #worker: Worker;
 
   constructor(code: string) {
-    this.#worker = new Worker(code, { eval: true, execArgv: [] });
+    this.#worker = new Worker(code, { eval: true, execArgv: [], resourceLimits: RESOURCE_LIMITS });
   }
 
   /** Rejects if the thread hangs or crashes. */
