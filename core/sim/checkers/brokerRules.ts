@@ -34,6 +34,7 @@ import { MemberWatch } from "./raft/raftGroupRules.ts";
 import { ReplicaWatch } from "./partition/replicaWatch.ts";
 import { policyOf } from "./partition/topicPolicy.ts";
 import type { TopicPolicy } from "./partition/topicPolicy.ts";
+import { TransactionLog } from "./transactions/transactionLog.ts";
 import { TransactionRules } from "./transactions/transactionRules.ts";
 import { WallClocks } from "./partition/wallClocks.ts";
 
@@ -92,6 +93,7 @@ export class BrokerRules {
   /** Each pending fetch with the partitions that its session implies. */
   readonly #fullFetches = new WeakMap<FetchRequest, FetchRequest>();
   readonly #clocks = new WallClocks();
+  readonly transactionLog: TransactionLog = new TransactionLog(this, this.#clocks);
 
   /** The records lost in unclean elections so far, oldest first. */
   get losses(): readonly Loss[] {
@@ -256,7 +258,8 @@ export class BrokerRules {
         topic && this.#partitions.get(partitionKey(topic.topic, requested.partition))?.history;
       if (history === undefined || history.topicId !== topic?.topicId) continue;
       this.#offsets?.fetched(request, history.key, returned.records);
-      const evidence = fetchProblem(by, history, requested.fetchOffset, returned);
+      const log = this.#live.get(by)?.broker.replicas.get(history.key);
+      const evidence = fetchProblem(by, history, requested.fetchOffset, returned, log);
       if (evidence !== null) return { rule: READS_COMMITTED, ...evidence };
       if (request.isolationLevel !== 1 || !history.hasTransactions) continue;
       const breach = this.#transactions.fetched(by, history, requested.fetchOffset, returned);
@@ -388,7 +391,8 @@ export class BrokerRules {
       (hasChanged ? this.#offsets?.check(replica) : null) ??
       rules.checkDeletions(replica, policy, requestedStart(live, rules.history.key)) ??
       (hasChanged ? this.#checkKept(rules, replica.node) : null) ??
-      (hasChanged && rules.history.hasTransactions ? this.#transactions.check(replica) : null)
+      (hasChanged && rules.history.hasTransactions ? this.#transactions.check(replica) : null) ??
+      (hasChanged ? this.transactionLog.check(replica) : null)
     );
   }
 

@@ -32,6 +32,8 @@ import {
 } from "./rules.ts";
 import { MemberWatch, RaftGroupRules } from "./raft/raftGroupRules.ts";
 import type { RaftProbe } from "./raft/raftStep.ts";
+import { TransactionDeadlines } from "./transactions/transactionDeadlines.ts";
+import { TransactionResponses } from "./transactions/transactionResponses.ts";
 
 /** All invariant checkers of one world. After every step of a node, they check the state that it changed. */
 export class Checkers {
@@ -66,6 +68,8 @@ export class Checkers {
       [
         // The checkers of clients' requests, in the order in which they report.
         new CoordinatorClaims(),
+        new TransactionResponses(brokerRules.transactionLog),
+        ...(checkProgress ? [new TransactionDeadlines(brokerRules.transactionLog)] : []),
         ...(checkProgress ? [new ResponseDeadlines()] : []),
       ],
       (breach, atUs) => this.found(breach, atUs),

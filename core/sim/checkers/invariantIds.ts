@@ -35,6 +35,7 @@ const FROZEN_TITLES = {
   "high-watermark-waits": "The high watermark waits for the ISR",
   "epochs-fenced": "Stale leader epochs are fenced",
   "reads-committed": "Consumers read committed records",
+  "transaction-protocol": null,
   "transactions-atomic": "Transactions are atomic",
   "transactions-isolated": "read_committed reads only committed transactions",
   "producers-fenced": "Fenced producers write nothing",

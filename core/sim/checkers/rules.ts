@@ -93,6 +93,12 @@ export const READS_COMMITTED = safety(
   "A fetch returns only committed records, in order and without gaps.",
 );
 
+export const TRANSACTION_PROTOCOL = safety(
+  "transaction-protocol",
+  "Transactions follow their protocol",
+  "Each state of a transaction has a cause, and responses, batches and markers match the committed state.",
+);
+
 /** Invariants about the protocols' steps. A bug usually violates one of them before it does any harm. */
 export const EARLY_RULES: readonly Invariant[] = [
   PERSIST_FIRST,
@@ -108,6 +114,7 @@ export const EARLY_RULES: readonly Invariant[] = [
   ASSIGNMENTS_VALID,
   HIGH_WATERMARK_WAITS,
   EPOCHS_FENCED,
+  TRANSACTION_PROTOCOL,
 ];
 /** Pass these as `skippedInvariants` to let a run continue to the harm. */
 export const EARLY_INVARIANTS: readonly InvariantId[] = EARLY_RULES.map(({ id }) => id);

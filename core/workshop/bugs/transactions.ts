@@ -1,5 +1,10 @@
-import { ATOMIC, FENCED, STABLE_OFFSET_ADVANCES } from "../../sim/checkers/rules.ts";
-import type { FamousBug, Source } from "../task.ts";
+import {
+  ATOMIC,
+  FENCED,
+  STABLE_OFFSET_ADVANCES,
+  TRANSACTION_PROTOCOL,
+} from "../../sim/checkers/rules.ts";
+import type { Check, FamousBug, Source } from "../task.ts";
 import { firstViolation } from "./checks.ts";
 import { GROUPS } from "./groups.ts";
 
@@ -8,6 +13,12 @@ const TRANSACTIONS = {
   group: GROUPS.transactions,
   lessons: ["transactions"],
 } as const;
+
+/** Continues past the coordinator's or leader's mistake, to the harm that a simulated producer suffers. */
+function harmToProducer(...alsoSkipped: readonly string[]): Check {
+  const skippedInvariants = [TRANSACTION_PROTOCOL.id, ...alsoSkipped];
+  return firstViolation("transactions", { skippedInvariants, standalone: false });
+}
 
 const KIP_890: Source = {
   title: "KIP-890",
@@ -32,7 +43,7 @@ export const TRANSACTION_BUGS: readonly FamousBug[] = [
     note: "The coordinator does not know this transaction, so no timeout aborts it. The reference has KIP-890’s fix for older clients: before a transaction’s first record, the leader verifies with the coordinator that the transaction is still open.",
     rule: STABLE_OFFSET_ADVANCES.name,
     // The late record has a stale epoch, which would end the run before the transaction hangs.
-    check: { ...firstViolation("transactions", { skippedInvariants: [FENCED.id] }), runs: 500 },
+    check: { ...harmToProducer(FENCED.id), runs: 500 },
     sources: [
       KIP_890,
       {
@@ -67,7 +78,7 @@ export const TRANSACTION_BUGS: readonly FamousBug[] = [
     ],
     note: "The coordinator keeps the epoch, and the producer falls back to the older protocol, which older clients still use. The reference has KIP-890’s fix: each `EndTxn` bumps the producer’s epoch, so the coordinator rejects the late request.",
     rule: ATOMIC.name,
-    check: firstViolation("transactions"),
+    check: harmToProducer(),
     sources: [
       {
         title: "Jepsen: Bufstream 0.1.0",

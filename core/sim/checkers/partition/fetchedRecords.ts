@@ -3,6 +3,7 @@ import { nodeName } from "../../../base/format.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import { readBatchHeader } from "../../../wire/index.ts";
 import type { FetchPartitionResponse } from "../../../wire/index.ts";
+import type { ReplicaProbe } from "../brokerProbe.ts";
 import { crcOf } from "./committedBatches.ts";
 import type { PartitionHistory } from "./partitionHistory.ts";
 
@@ -15,6 +16,7 @@ export function fetchProblem(
   history: PartitionHistory,
   fetchOffset: number,
   { records, highWatermark }: FetchPartitionResponse,
+  log: ReplicaProbe | undefined,
 ): Evidence | null {
   const { key, committed, wasCompacted } = history;
   const view = new DataView(records.buffer, records.byteOffset, records.byteLength);
@@ -31,12 +33,15 @@ export function fetchProblem(
     const isSame =
       known?.batch.leaderEpoch === leaderEpoch &&
       (wasCompacted || known.crc === null || known.crc === crcOf(bytes));
+    // A read from the disk may omit the batches that compaction has emptied.
+    const isEmptied = (one: ReplicaProbe["batches"][number]): boolean =>
+      one.baseOffset < next || one.lastOffset >= baseOffset || one.recordCount === 0;
+    const isSkipping = baseOffset > next && !(wasCompacted && log?.batches.every(isEmptied));
     let problem: string | null = null;
     if (lastOffset >= highWatermark) problem = `its high watermark is ${highWatermark}`;
     // After an unclean election, a deposed leader may still serve records that were lost.
     else if (!isSame && history.isClean) problem = "that record is not committed";
-    else if (baseOffset > next || lastOffset < next)
-      problem = `the consumer's next offset is ${next}`;
+    else if (isSkipping || lastOffset < next) problem = `the consumer's next offset is ${next}`;
     if (problem !== null) {
       const text = `${nodeName(by)} returned offset ${lastOffset} of ${key} to a consumer, but ${problem}.`;
       return { text, nodes: [by], partition: key, position: lastOffset };

@@ -3,12 +3,14 @@ import { WriteTxnMarkers } from "../../../broker/apis/transactions/writeTxnMarke
 import { GroupCoordinator } from "../../../broker/groups/groupCoordinator.ts";
 import { ProducerStates } from "../../../broker/replicas/producerStates.ts";
 import { TransactionIndex } from "../../../broker/replicas/transactionIndex.ts";
+import { MarkerSender } from "../../../broker/transactions/markerSender.ts";
+import { TransactionCoordinator } from "../../../broker/transactions/transactionCoordinator.ts";
 import { TransactionShard } from "../../../broker/transactions/transactionShard.ts";
 import { ErrorCode } from "../../../wire/index.ts";
 import type { ActionBody } from "../../actions/actions.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../run/runOptions.ts";
 import { World } from "../../world.ts";
-import { COORDINATORS_MATCH_LOGS, OFFSETS_KEPT } from "../rules.ts";
+import { COORDINATORS_MATCH_LOGS, OFFSETS_KEPT, TRANSACTION_PROTOCOL } from "../rules.ts";
 
 const SETTINGS = { transactionalId: "shop", transactionVersion: 2, timeoutMs: 20_000 } as const;
 const START = { kind: "startTransactionalProducer", client: 2, ...SETTINGS } as const;
@@ -95,7 +97,14 @@ test.each([
   [[0, 1], ABORT, /was committed, but c2 never asked to commit it/],
 ])("atomicity fails if partitions %j get the wrong marker after %j", (partitions, end, text) => {
   flipMarkers(...partitions);
-  const violation = new Cluster().play(4, START, BEGIN, write(0), write(1), end);
+  const violation = new Cluster([TRANSACTION_PROTOCOL.id]).play(
+    4,
+    START,
+    BEGIN,
+    write(0),
+    write(1),
+    end,
+  );
   expect(violation).toMatch(/^Transactions are atomic/);
   expect(violation).toMatch(text);
 });
@@ -153,7 +162,13 @@ test("the last stable offset must pass a marker", () => {
 });
 
 test("an abandoned transaction must be aborted after its timeout", () => {
-  const abandon = () => new Cluster().play(16, { ...START, timeoutMs: 1_000 }, BEGIN, write(0));
+  const abandon = () =>
+    new Cluster([TRANSACTION_PROTOCOL.id]).play(
+      16,
+      { ...START, timeoutMs: 1_000 },
+      BEGIN,
+      write(0),
+    );
   expect(abandon()).toBeNull();
   vi.spyOn(TransactionShard.prototype, "expire").mockReturnValue(false);
   expect(abandon()).toMatch(/^The last stable offset advances: .* of orders-0 has stayed open for/);
@@ -207,4 +222,59 @@ test("a step that does not fit the producer's state is rejected", () => {
     'Topic "orders" has partitions 0 to 1, not 2.',
     "A processor cannot write to the topic that it reads.",
   ]);
+});
+
+const startMarkers: MarkerSender["start"] = Reflect.get(MarkerSender.prototype, "start");
+const writeState: TransactionShard["write"] = Reflect.get(TransactionShard.prototype, "write");
+
+test.each([
+  [
+    "a marker contradicts the decision",
+    () => flipMarkers(0),
+    /is an abort marker .* is PrepareCommit/,
+  ],
+  [
+    "a transaction completes without its markers",
+    () =>
+      vi.spyOn(MarkerSender.prototype, "start").mockImplementation(function (
+        this: MarkerSender,
+        decided,
+        ...rest
+      ) {
+        return startMarkers.call(this, { ...decided, partitions: [] }, ...rest);
+      }),
+    /to CompleteCommit .* orders-0 has no committed marker/,
+  ],
+  [
+    "a record differs from its request",
+    () =>
+      vi.spyOn(TransactionShard.prototype, "write").mockImplementation(function (
+        this: TransactionShard,
+        change,
+        done,
+      ) {
+        return writeState.call(this, { ...change, next: { ...change.next, timeoutMs: 1 } }, done);
+      }),
+    /from unknown to Empty .* no request calls for that record/,
+  ],
+  [
+    "a valid request is rejected",
+    () =>
+      vi
+        .spyOn(TransactionCoordinator.prototype, "handle")
+        .mockImplementation(({ done }) => done(ErrorCode.PRODUCER_FENCED)),
+    /responded to InitProducerId .* with PRODUCER_FENCED, although "shop" was unknown/,
+  ],
+])("the protocol is violated if %s", (_, plantBug, text) => {
+  plantBug();
+  const violation = new Cluster().play(2, START, BEGIN, write(0), COMMIT);
+  expect(violation).toMatch(/^Transactions follow their protocol/);
+  expect(violation).toMatch(text);
+});
+
+test("the protocol is violated if a coordinator misses a timeout", () => {
+  vi.spyOn(TransactionShard.prototype, "expire").mockReturnValue(false);
+  expect(new Cluster().play(3, { ...START, timeoutMs: 500 }, BEGIN, write(0))).toMatch(
+    /^Transactions follow their protocol: n1 has kept "shop" Ongoing .* after its timeout/,
+  );
 });

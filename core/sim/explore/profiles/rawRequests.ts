@@ -63,7 +63,7 @@ export function sometimes<Value>(director: Director, value: Value): Value | null
 }
 
 /** Sends some of the profile's requests. Most see the result of the one before, and some race with its write. */
-function burst(director: Director, count: number): void {
+export function burst(director: Director, count: number): void {
   for (let left = count; left > 0; left--) {
     director.request();
     if (director.oneIn(3)) director.sleep(director.world.options.clientLatencyMaxUs);

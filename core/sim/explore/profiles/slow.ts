@@ -3,7 +3,7 @@ import { diskFault, disturb, isolate, plain, reboot } from "../../faults/moves.t
 import { HEALTHY_LINK } from "../../network/linkFaults.ts";
 import type { World } from "../../world.ts";
 import type { Director, Move, Profile } from "../director.ts";
-import { approachTriggers, createTopic } from "./coordinatorMoves.ts";
+import { createTopic } from "./coordinatorMoves.ts";
 import { endFaults, ISR } from "./isr.ts";
 import { CONFIGS, nodeCounts } from "./options.ts";
 import { produce, TOPIC } from "./partitionMoves.ts";
@@ -11,7 +11,6 @@ import { electLeader } from "./raft.ts";
 import { transact } from "./transactions.ts";
 
 const MEMBERS = [4, 5] as const;
-const MESSAGES = ["writeTxnMarkers", "writeTxnMarkersResponse", "addPartitionsToTxn"];
 
 /** Kafka's limits, and clients that wait for as long as they allow. Long ticks make a minute cheap. */
 const LONG_LIMITS = {
@@ -30,6 +29,14 @@ const LONG_LIMITS = {
   groupSessionTimeoutMs: 45_000,
   groupInitialRebalanceDelayMs: 0,
   consumerCommitIntervalUs: 5_000_000,
+};
+
+/** The same limits with half as many heartbeats and empty fetches, which are most of a run's cost. */
+const FEW_HEARTBEATS = {
+  tickUs: 1_000_000,
+  electionTicks: 2,
+  fetchMaxWaitMs: 2_000,
+  brokerHeartbeatIntervalUs: 2_000_000,
 };
 
 const slowLinks: Move = (director, at) => {
@@ -88,6 +95,7 @@ const isEndingSlowly = (world: World): boolean =>
 export const SLOW: Profile = {
   options: [
     [LONG_LIMITS],
+    [FEW_HEARTBEATS, FEW_HEARTBEATS, FEW_HEARTBEATS, {}],
     nodeCounts(3, 3, 4),
     // The slow fault turns these milliseconds into seconds.
     [3_500, 1_500, 6_000].map((syncUs) => ({ syncMinUs: syncUs - 500, syncMaxUs: syncUs })),
@@ -116,8 +124,7 @@ export const SLOW: Profile = {
     [isolate, 1],
     [disturb("dropMessage"), 1],
   ],
-  triggers: { ...ISR.triggers, ...approachTriggers(MESSAGES) },
-  messages: MESSAGES,
+  triggers: ISR.triggers,
   situation: (world) =>
     [
       slowCount(world),

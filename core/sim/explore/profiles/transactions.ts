@@ -1,13 +1,15 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
 import type { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
 import { weighted } from "../../chance.ts";
+import type { Weights } from "../../chance.ts";
+import { TRANSACTION_PROTOCOL } from "../../checkers/rules.ts";
 import { isolate, plain, reboot, rebootAll } from "../../faults/moves.ts";
+import type { Flight } from "../../network/network.ts";
 import type { Process } from "../../process.ts";
 import type { World } from "../../world.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import {
   anyTransactionSettings,
-  approachTriggers,
   atLeaderOf,
   COORDINATOR_OPTIONS,
   createTopic,
@@ -23,13 +25,15 @@ import { endFaults, ISR } from "./isr.ts";
 import {
   anyPartitionLeader,
   handOver,
+  KEY,
   logOf,
   partitionSituation,
   produce,
   shrinkIsr,
   TOPIC,
 } from "./partitionMoves.ts";
-import { electLeader } from "./raft.ts";
+import { boot, burst, coordinatorFaults, rawRound } from "./rawRequests.ts";
+import { RAW_REQUESTS, transactionsOf } from "./transactionRequests.ts";
 
 /** Both use the same transactional id, so each fences the other. */
 const PRODUCERS = [2, 3] as const;
@@ -38,12 +42,35 @@ const READER = 6;
 /** Each has its own transactional id. */
 const NEIGHBORS: readonly number[] = [7, 8];
 const CLIENT_REQUESTS = ["produce", "addPartitionsToTxn", "txnOffsetCommit", "endTxn"];
-const MESSAGES = [
-  ...CLIENT_REQUESTS,
+const BROKER_MESSAGES = [
   "writeTxnMarkers",
   "addPartitionsToTxnResponse",
   "writeTxnMarkersResponse",
-];
+] as const;
+const MESSAGES = [...CLIENT_REQUESTS, ...BROKER_MESSAGES];
+
+const DAY_MS = 86_400_000;
+
+const RAW = { advertisedAddresses: ["n1:9092", "n2:9092", "n3:9092", "n4:9092"] };
+const RAW_ALONE = { ...RAW, nodeCount: 1, standalone: true };
+const RAW_REPLICATED = { ...RAW, nodeCount: 3 };
+
+/** Most runs send raw requests, which need the protocol's invariant to judge them. The others have clients. */
+const isRaw = ({ options, rules }: World): boolean =>
+  options.advertisedAddresses !== undefined && rules.includes(TRANSACTION_PROTOCOL);
+
+/** Joins the moves of both kinds of runs. A run that draws one of the other kind draws again from its own. */
+function eitherKind(raw: Weights<Move>, withClients: Weights<Move>): Weights<Move> {
+  return [raw, withClients].flatMap((kind) =>
+    kind.map(([move, weight]): Weights<Move>[number] => [
+      (director, at) => {
+        const own = isRaw(director.world) ? raw : withClients;
+        (own === kind ? move : weighted(director.chance, own))(director, at);
+      },
+      weight,
+    ]),
+  );
+}
 
 const atCoordinator = atLeaderOf(TRANSACTIONS_KEY);
 
@@ -219,6 +246,72 @@ function lagRound(director: Director): void {
   director.calm("election");
 }
 
+/** Passes the timeouts of transactions, and sometimes the expiration time of their ids. */
+const skipTime: Move = (director) => {
+  director.act({ kind: "advanceTime", ms: director.pick([1_000, 4 * DAY_MS, 8 * DAY_MS]) });
+  if (director.oneIn(2)) director.act({ kind: "cleanLogs" });
+  else director.sleep(EXPIRY_US);
+};
+
+/** A timeout must not depend on the wall clock alone. */
+const setClockBack: Move = (director, { node }) => {
+  director.act({ kind: "moveWallClock", node, byMs: -DAY_MS });
+  director.sleep(2 * EXPIRY_US);
+};
+
+/** A transaction's partitions disappear, and may come back empty before it ends. */
+const recreateTopic: Move = (director) => {
+  director.act({ kind: "admin", command: { kind: "deleteTopic", topic: TOPIC } });
+  director.calm();
+  for (let left = director.chance.below(4); left > 0; left--) director.request();
+  director.calm();
+  createTopic(director, TOPIC, 2);
+  director.calm();
+};
+
+/** A message between a coordinator and a leader is lost, or arrives after later requests. */
+const disturbCall: Move = (director) => {
+  if (director.world.processes.length === 1) return director.sleep(EXPIRY_US);
+  const type = director.pick(BROKER_MESSAGES);
+  let flight: Flight | undefined;
+  for (let left = 4; left > 0 && flight === undefined; left--) {
+    director.request();
+    flight = holdNext(director, type, "roundTrip");
+  }
+  if (flight !== undefined && director.oneIn(3)) director.actOn("dropMessage", flight);
+};
+
+/** Replication makes a request several times as expensive, so these runs spend their time on faults. */
+function replicatedRound(director: Director): void {
+  const { chance } = director;
+  endFaults(director, 1);
+  burst(director, chance.between(1, 4));
+  if (director.oneIn(4)) weighted(chance, ISR.faults)(director, director.anyNode());
+  else director.fault();
+  burst(director, chance.between(0, 4));
+  if (director.oneIn(3)) director.calm("election");
+  endFaults(director, 1);
+  director.calm("heartbeat");
+}
+
+const CLIENT_FAULTS: Weights<Move> = [
+  ...ISR.faults,
+  [atCoordinator(plain("kill")), 4],
+  [atCoordinator(isolate), 4],
+  [atCoordinator(reboot), 4],
+  [takeOver, 4],
+  [crashClient, 3],
+];
+
+const RAW_FAULTS: Weights<Move> = [
+  ...coordinatorFaults(TRANSACTIONS_KEY),
+  ...coordinatorFaults(KEY),
+  [disturbCall, 12],
+  [skipTime, 8],
+  [atCoordinator(setClockBack), 4],
+  [recreateTopic, 4],
+];
+
 const stateLogOf = ({ broker }: Process): ReplicaLog | undefined =>
   broker?.replicas.get(TRANSACTIONS_KEY);
 
@@ -234,23 +327,34 @@ const outcomesOf = ({ history }: World): readonly string[] =>
 export const TRANSACTIONS: Profile = {
   options: [
     ...COORDINATOR_OPTIONS,
+    [...Array<typeof RAW>(8).fill(RAW_ALONE), ...Array<typeof RAW>(3).fill(RAW_REPLICATED), {}, {}],
     // A producer that gives up on a batch aborts while that batch may still arrive.
     [{}, { clientDeliveryTimeoutUs: 600_000 }],
-    [{}, {}, {}, { partitionMemoryBytes: 0, partitionFlushBytes: 100, segmentBytes: 2_048 }],
+    [
+      {},
+      {},
+      { partitionFlushBytes: 100 },
+      { partitionMemoryBytes: 0, partitionFlushBytes: 100, segmentBytes: 2_048 },
+    ],
     [{}, {}, {}, { snapshotEntries: 6, snapshotTrailingEntries: 1 }],
-    [{}, {}, { logRetentionCheckIntervalMs: 200 }],
+    [{}, { logRetentionCheckIntervalMs: 200 }],
     [{}, { indexSegments: true }],
     [{}, {}, { forwardProduce: true }],
+    [{}, {}, {}, {}, {}, {}, {}, { transactionalIdsBytesMax: 1 }],
+    [{ wallClockStartMs: 10 * DAY_MS }, {}],
   ],
   setup(director) {
-    electLeader(director);
+    boot(director);
     createTopic(director, TOPIC, 2);
     createTopic(director, TRANSACTIONS_TOPIC, 1);
     director.calm("heartbeat");
+    if (isRaw(director.world)) return burst(director, director.chance.below(8));
     startProducer(director, PRODUCERS[0]);
     director.calm("heartbeat");
   },
-  round: (director) =>
+  round(director) {
+    const { world } = director;
+    if (isRaw(world)) return (world.processes.length === 1 ? rawRound : replicatedRound)(director);
     weighted(director.chance, [
       [failoverRound, 3],
       [lateRequestRound, 6],
@@ -258,33 +362,28 @@ export const TRANSACTIONS: Profile = {
       [zombieRound, 2],
       [overlapRound, 2],
       [lagRound, 1],
-    ])(director),
-  requests: [
+    ])(director);
+  },
+  requests: eitherKind(RAW_REQUESTS, [
     [(director) => transact(director), 6],
     [(director) => write(director), 2],
     [read, 3],
     [addProcessor, 1],
     [takeOver, 1],
     [produce(-1), 1],
-  ],
-  faults: [
-    ...ISR.faults,
-    [atCoordinator(plain("kill")), 4],
-    [atCoordinator(isolate), 4],
-    [atCoordinator(reboot), 4],
-    [takeOver, 4],
-    [crashClient, 3],
-  ],
+  ]),
+  faults: eitherKind(RAW_FAULTS, CLIENT_FAULTS),
   triggers: {
     ...ISR.triggers,
-    ...approachTriggers(MESSAGES),
     stateAppended: (process) => stateLogOf(process)?.logEndOffset ?? 0,
     stateCommitted: (process) => stateLogOf(process)?.highWatermark ?? 0,
   },
-  messages: MESSAGES,
   situation: (world) =>
     [
       outcomesOf(world).slice(-2),
+      transactionsOf(world)
+        .map(({ state }) => state)
+        .sort(),
       leadersOf(world, TRANSACTIONS_KEY).length,
       world.processes.filter(isUnstable).length,
       partitionSituation(world),
