@@ -7,6 +7,7 @@ import {
   SESSION_TIMEOUT_MIN_MS,
 } from "../../broker/groups/groupTimeouts.ts";
 import type { BrokerConfig } from "../../broker/index.ts";
+import { advanceCheckpoint, joinFlushed } from "../../broker/segments/joinedBatches.ts";
 import { segmentIndexes } from "../../broker/segments/segmentIndexes.ts";
 import { SHIPPED_TUNING } from "../../broker/productionConfig.ts";
 import { compress, decodeCompressedBatch, decompress } from "../../wire/codecs.ts";
@@ -30,10 +31,14 @@ export function brokerSettings(
   codecs: Codecs = CODECS,
 ): Partial<BrokerConfig> {
   const { segmentIndexes: joinedIndexes, ...shipped } = SHIPPED_TUNING;
-  const { shippedConfig = false, indexSegments = shippedConfig } = options;
+  const { shippedConfig = false, indexSegments = shippedConfig, producerCheckpointBytes } = options;
+  const joinBatches: BrokerConfig["joinBatches"] = (log, before) => {
+    joinFlushed(log, before);
+    if (producerCheckpointBytes !== undefined) advanceCheckpoint(log, producerCheckpointBytes);
+  };
   return {
     groupMinSessionTimeoutMs: minSessionTimeoutMs(options),
-    ...(shippedConfig && { ...shipped, ...changedOptions(options) }),
+    ...(shippedConfig && { ...shipped, joinBatches, ...changedOptions(options) }),
     ...(indexSegments && { segmentIndexes: shippedConfig ? joinedIndexes : segmentIndexes }),
     decodeBatch: codecs.decodeCompressedBatch,
     decompress: codecs.decompress,

@@ -169,6 +169,14 @@ export const RUN_OPTIONS = {
   fetchBackoffUs: optional(atLeast(0)),
   /** How long a follower waits for a response before it fetches again. Default 1.2 s. */
   fetchTimeoutUs: optional(atLeast(0)),
+  /** The most bytes of one partition that a follower fetches at a time. Default 1 MiB. */
+  fetchMaxBytes: optional(integer(0, 2 ** 31 - 1)),
+  /** How long a broker waits for a change of the metadata before it proposes it again. Default 1 s. */
+  proposalRetryUs: optional(atLeast(1)),
+  /** How long a partition remembers an idle producer, if retention is applied. Default 1 day, as in Kafka. */
+  producerIdExpirationMs: optional(atLeast(1)),
+  /** With `shippedConfig`, a smaller step by which a log's producer checkpoint advances. Default 1 MiB. */
+  producerCheckpointBytes: optional(atLeast(1)),
   /**
    * The interval at which brokers apply retention and compaction. By default they never do, and topics keep
    * all records.
