@@ -45,7 +45,7 @@ export class Checkers {
   readonly #coordinators = new CoordinatorState();
   readonly #report: Report = (rule, text, site) => this.found({ rule, text, ...site }, this.#nowUs);
   /** Nodes report their disks' events and their inputs directly to these checkers. */
-  readonly protocol = new ProtocolRules(this.#report);
+  readonly protocol: ProtocolRules;
   /** Nodes report their inputs and outputs directly to these checkers. */
   readonly requests: ServedRequests;
   /** Null without `checkProgress`. */
@@ -63,6 +63,7 @@ export class Checkers {
     this.#metadataRules = new RaftGroupRules("metadata", this.#isChecked);
     this.#brokerRules = brokerRules;
     brokerRules.isChecked = this.#isChecked;
+    this.protocol = new ProtocolRules(this.#report, checkProgress ?? false);
     this.#cost = checkProgress ? new Cost(this.#report) : null;
     this.requests = new ServedRequests(
       [

@@ -51,6 +51,7 @@ const FROZEN_TITLES = {
   "writes-acknowledged": "Writes are acknowledged",
   "reads-served": "Reads are served",
   "requests-answered": null,
+  "raft-on-time": null,
   "logs-bounded": "Snapshots keep the log short",
   "no-needless-work": "A stable cluster stays quiet",
 } as const satisfies Record<string, string | null>;

@@ -117,7 +117,10 @@ export const EARLY_RULES: readonly Invariant[] = [
   TRANSACTION_PROTOCOL,
 ];
 /** Pass these as `skippedInvariants` to let a run continue to the harm. */
-export const EARLY_INVARIANTS: readonly InvariantId[] = EARLY_RULES.map(({ id }) => id);
+export const EARLY_INVARIANTS: readonly InvariantId[] = [
+  ...EARLY_RULES.map(({ id }) => id),
+  "raft-on-time",
+];
 export const PROTOCOL_RULES: readonly Rule[] = [
   ...EARLY_RULES,
   READS_LINEARIZABLE,
@@ -213,6 +216,11 @@ export const REQUESTS_ANSWERED = liveness(
   "Every request gets a response",
   "A running broker responds to each request within its timeout, if only with an error.",
 );
+export const RAFT_ON_TIME = liveness(
+  "raft-on-time",
+  "Raft acts on time",
+  "A node responds, votes, replicates, commits and times out as soon as Raft's rules require it, and no sooner.",
+);
 export const LOGS_BOUNDED = liveness(
   "logs-bounded",
   "Snapshots keep the log short",
@@ -224,6 +232,7 @@ export const NO_NEEDLESS_WORK = liveness(
   "Without a fault or a request, there are no elections and no controller proposals.",
 );
 export const PROGRESS_RULES: readonly Rule[] = [
+  RAFT_ON_TIME,
   LEADER_ELECTED,
   ENTRIES_APPLIED,
   PARTITIONS_RECOVER,

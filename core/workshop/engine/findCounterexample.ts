@@ -1,6 +1,6 @@
 import type { Invariant } from "../../sim/checkers/checker.ts";
 import { HardStateKept } from "../../sim/checkers/raft/hardStateKept.ts";
-import { EARLY_RULES, HEALTHY_BROKER_RUNS } from "../../sim/checkers/rules.ts";
+import { EARLY_RULES, HEALTHY_BROKER_RUNS, RAFT_ON_TIME } from "../../sim/checkers/rules.ts";
 import { Explorer } from "../../sim/explore/index.ts";
 import type { Finding, Search } from "../../sim/explore/index.ts";
 import type { JobUpdate, Tally } from "../job.ts";
@@ -11,7 +11,7 @@ interface Outcome {
 }
 
 /** The invariants that a mistake violates before it does any harm. */
-const CAUSE_RULES: readonly Invariant[] = [...EARLY_RULES, new HardStateKept().rule];
+const CAUSE_RULES: readonly Invariant[] = [...EARLY_RULES, RAFT_ON_TIME, new HardStateKept().rule];
 export const CAUSES: readonly string[] = CAUSE_RULES.map(({ id }) => id);
 
 /** About one second. */

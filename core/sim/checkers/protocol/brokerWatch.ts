@@ -1,17 +1,14 @@
 import { nodeName } from "../../../base/format.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import type { Broker, BrokerInput, PeerMessage, ReplicaLog } from "../../../broker/index.ts";
-import { memberId } from "../../../broker/multiraft/memberId.ts";
 import { partitionKey, withTopicNames } from "../../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata, PartitionKey } from "../../../metadata/clusterMetadata.ts";
 import { ErrorCode } from "../../../wire/errorCode.ts";
 import type { FetchRequest, FetchResponse, ProduceResponse } from "../../../wire/index.ts";
 import type { Report, Rule, ViolationSite } from "../checker.ts";
 import { EPOCHS_FENCED, FAILED_SYNC_STOPS, PERSIST_FIRST, RECOVERY_COMPLETE } from "../rules.ts";
+import type { BrokerRaft } from "./brokerRaft.ts";
 import { PartitionLeader } from "./partitionLeader.ts";
-import { RaftMember } from "./raftMember.ts";
-import type { GroupHistory, MemberSource } from "./raftMember.ts";
-import { ReadQuorum } from "./readQuorum.ts";
 import type { SyncedLog } from "./syncedLog.ts";
 
 /** The number of unanswered fetches to remember. */
@@ -20,12 +17,9 @@ const FETCHES_KEPT = 64;
 /** Checks one incarnation of a broker against its inputs and its disk. */
 export class BrokerWatch {
   readonly broker: Broker;
-  readonly readQuorum: ReadQuorum;
-  /** By group number. */
-  members = new Map<number, RaftMember>();
+  readonly raft: BrokerRaft;
   #leaders = new Map<PartitionKey, PartitionLeader>();
   readonly #synced: SyncedLog;
-  readonly #historyOf: (group: number) => GroupHistory;
   readonly #report: Report;
   /** By correlation ID. */
   readonly #fetches = new Map<number, FetchRequest>();
@@ -33,16 +27,10 @@ export class BrokerWatch {
   #fenced: { readonly log: ReplicaLog; readonly end: number; readonly epoch: number }[] = [];
   #appliedIndex = -1;
 
-  constructor(
-    broker: Broker,
-    synced: SyncedLog,
-    historyOf: (group: number) => GroupHistory,
-    report: Report,
-  ) {
+  constructor(broker: Broker, synced: SyncedLog, raft: BrokerRaft, report: Report) {
     this.broker = broker;
-    this.readQuorum = new ReadQuorum(broker, report);
+    this.raft = raft;
     this.#synced = synced;
-    this.#historyOf = historyOf;
     this.#report = report;
     for (const log of broker.replicas.values()) {
       const end = synced.endOf(log);
@@ -55,10 +43,8 @@ export class BrokerWatch {
 
   /** Called before the broker handles a message. */
   receiving(from: NodeId, message: PeerMessage): void {
-    if (message.kind === "raft") {
-      const sender = message.group === 0 ? from : memberId(from, message.generation);
-      this.members.get(message.group)?.receiving(sender, message.message);
-    } else if (message.kind === "request") {
+    if (message.kind === "raft") return;
+    if (message.kind === "request") {
       if (message.request.api !== "fetch") return;
       for (const one of message.request.partitions)
         this.#leaders.get(partitionKey(one.topic, one.partition))?.fetching(from, one);
@@ -71,7 +57,6 @@ export class BrokerWatch {
   stepped(input: BrokerInput | null, newest: ClusterMetadata): void {
     const { broker } = this;
     if (broker.appliedIndex !== this.#appliedIndex) this.#findRoles();
-    for (const member of this.members.values()) member.stepped();
     for (const leader of this.#leaders.values()) leader.stepped(newest, this.#synced);
     if (this.#fenced.length > 0) this.#checkFenced();
     if (input?.kind !== "diskCompletion") return;
@@ -141,47 +126,16 @@ export class BrokerWatch {
     this.#fenced = [];
   }
 
-  /** A broker's groups and leaderships change only when it applies metadata. */
+  /** A broker's leaderships change only when it applies metadata. */
   #findRoles(): void {
     const { broker } = this;
-    const { raft, storage, config } = broker;
     this.#appliedIndex = broker.appliedIndex;
-    const members = new Map<number, RaftMember>();
-    const add = (group: number, own: MemberSource): void => {
-      const known = this.members.get(group);
-      members.set(group, known?.raft === own.raft ? known : this.#watch(group, own));
-    };
-    if (raft !== null && storage !== null)
-      add(0, {
-        key: null,
-        raft,
-        state: broker,
-        storage,
-        hasFirstConfig: config.peers.includes(broker.id),
-      });
-    for (const { group, key, raft, state, loop } of broker.raftPartitions?.groups.values() ?? [])
-      add(group, { key, raft, state, storage: loop.storage, hasFirstConfig: true });
-    this.members = members;
     const leaders = new Map<PartitionKey, PartitionLeader>();
     for (const [key, led] of broker.led) {
       const known = this.#leaders.get(key);
       leaders.set(key, known?.led === led ? known : new PartitionLeader(broker, led, this.#report));
     }
     this.#leaders = leaders;
-  }
-
-  #watch(group: number, source: MemberSource): RaftMember {
-    const { id: node, generation } = this.broker;
-    const member = new RaftMember({
-      ...source,
-      node,
-      generation,
-      synced: this.#synced.group(group),
-      history: this.#historyOf(group),
-      report: this.#report,
-    });
-    member.recovered();
-    return member;
   }
 
   #fail(rule: Rule, text: string, site: ViolationSite = {}): void {

@@ -2,11 +2,13 @@ import type { NodeId } from "../../../base/ids.ts";
 import type { Broker, BrokerInput, BrokerOutput } from "../../../broker/index.ts";
 import { EMPTY_METADATA } from "../../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata } from "../../../metadata/clusterMetadata.ts";
+import type { RawNode } from "../../../raft/index.ts";
 import type { ProduceResponse } from "../../../wire/index.ts";
 import type { NodeProcess } from "../../process.ts";
 import type { Report, Rule } from "../checker.ts";
 import { COMMIT_QUORUM, PERSIST_FIRST, RECOVERY_COMPLETE } from "../rules.ts";
 import { checkAssignments } from "./assignments.ts";
+import { BrokerRaft } from "./brokerRaft.ts";
 import { BrokerWatch } from "./brokerWatch.ts";
 import { LinearizableReads } from "./linearizableReads.ts";
 import { GroupHistory } from "./raftMember.ts";
@@ -18,6 +20,7 @@ const DISK_RULES: readonly Rule[] = [PERSIST_FIRST, COMMIT_QUORUM, RECOVERY_COMP
 /** Checks what brokers send and decide against what they have received and what their disks have synced. */
 export class ProtocolRules {
   readonly #report: Report;
+  readonly #checkProgress: boolean;
   readonly #synced = new Map<NodeId, SyncedLog>();
   /** The logs that cannot be read any further, because a bit flipped before its record was synced. */
   readonly #unreadable = new WeakSet<SyncedLog>();
@@ -28,7 +31,8 @@ export class ProtocolRules {
   #metadata = EMPTY_METADATA;
   #appliedIndex = 0;
 
-  constructor(report: Report) {
+  constructor(report: Report, checkProgress: boolean) {
+    this.#checkProgress = checkProgress;
     this.#report = report;
     this.#reads = new LinearizableReads(report);
   }
@@ -41,7 +45,10 @@ export class ProtocolRules {
       if (!this.#unreadable.has(synced) || !DISK_RULES.includes(rule))
         this.#report(rule, text, site);
     };
-    const watch = new BrokerWatch(broker, synced, (group) => this.#historyOf(group), report);
+    const historyOf = (group: number): GroupHistory => this.#historyOf(group);
+    const checkProgress = this.#checkProgress;
+    const raft = new BrokerRaft({ broker, synced, historyOf, report, checkProgress });
+    const watch = new BrokerWatch(broker, synced, raft, report);
     this.#watches.set(node, watch);
     if (nowUs > 0) this.#reads.voidLeases(broker, nowUs);
     this.#adopt(broker);
@@ -69,7 +76,9 @@ export class ProtocolRules {
   }
 
   stepping(node: NodeId, input: BrokerInput): void {
-    if (input.kind === "peerMessage") this.#watches.get(node)?.receiving(input.from, input.message);
+    const watch = this.#watches.get(node);
+    watch?.raft.stepping(input);
+    if (input.kind === "peerMessage") watch?.receiving(input.from, input.message);
   }
 
   stepped({ node, clock }: NodeProcess, input: BrokerInput, nowUs: number): void {
@@ -78,22 +87,20 @@ export class ProtocolRules {
     const { broker } = watch;
     if (clock.percent !== 100) this.#reads.voidLeases(broker, nowUs);
     this.#reads.stepped(broker, input, this.#appliedIndex, nowUs);
-    watch.readQuorum.stepped(input, nowUs, this.#reads.areLeasesValid(nowUs));
+    watch.raft.readQuorum.stepped(input, nowUs, this.#reads.areLeasesValid(nowUs));
     this.#adopt(broker);
+    watch.raft.stepped(input, clock.shownUs(nowUs));
     watch.stepped(input, this.#metadata);
   }
 
   /** Checks the messages that are about to leave a node. */
   releasing(node: NodeId, outputs: readonly BrokerOutput[]): void {
+    const watch = this.#watches.get(node);
+    watch?.raft.releasing(outputs, this.#memberOf);
     for (const output of outputs) {
       if (output.kind !== "send") continue;
-      const { to, message } = output;
-      const watch = this.#watches.get(node);
-      if (message.kind === "raft") {
-        const receiver = this.#watches.get(to)?.members.get(message.group)?.raft;
-        watch?.members.get(message.group)?.sending(to, message.message, receiver);
-        if (message.group === 0) watch?.readQuorum.sending(message.message);
-      } else if (message.kind === "request" && message.request.api === "fetch") {
+      const { message } = output;
+      if (message.kind === "request" && message.request.api === "fetch") {
         watch?.fetching(message.correlationId, message.request);
       }
     }
@@ -110,6 +117,9 @@ export class ProtocolRules {
     this.#metadata = metadata;
     this.#appliedIndex = appliedIndex;
   }
+
+  readonly #memberOf = (node: NodeId, group: number): RawNode | undefined =>
+    this.#watches.get(node)?.raft.members.get(group)?.raft;
 
   #historyOf(group: number): GroupHistory {
     const history = this.#groups.get(group) ?? new GroupHistory();

@@ -1,23 +1,25 @@
 import { nodeName, nodeNames } from "../../../base/format.ts";
-import { index } from "../../../base/ids.ts";
+import { index, NO_NODE } from "../../../base/ids.ts";
 import type { Index, NodeId } from "../../../base/ids.ts";
 import { nodeOfMember } from "../../../broker/multiraft/memberId.ts";
 import { asV2, decodeConfChange, describeConfState } from "../../../raft/index.ts";
 import type { ConfState, Entry, Message, RawNode } from "../../../raft/index.ts";
-import type { Report, Rule, ViolationSite } from "../checker.ts";
-import { isQuorum } from "../raft/quorum.ts";
+import type { Report } from "../checker.ts";
+import { RaftDuties } from "../duties/raftDuties.ts";
+import type { Fail, RaftHost } from "../duties/raftHost.ts";
+import { isQuorum, memberName } from "../raft/quorum.ts";
 import type { SnapshotProbe, StorageProbe } from "../raft/storageProbe.ts";
 import {
   COMMIT_QUORUM,
   ELECTION_QUORUM,
   ELECTION_RESTRICTION,
-  LEADER_ELECTED,
   LOGS_FOLLOW_LEADER,
   MEMBERSHIP_SAFE,
   ONE_VOTE,
   PERSIST_FIRST,
   RECOVERY_COMPLETE,
 } from "../rules.ts";
+import { FollowerClaims } from "./followerClaims.ts";
 import type { SyncedGroup } from "./syncedLog.ts";
 
 /** The facts about one Raft group that outlive its members' crashes. */
@@ -28,6 +30,10 @@ export class GroupHistory {
   readonly changes: number[] = [0];
   /** The first configuration that any node had after each change. */
   readonly configs = new Map<number, { readonly node: NodeId; readonly text: string }>();
+  /** See `ElectionDuties`. */
+  readonly transfers = new Set<string>();
+  /** The highest commit index of any member. */
+  commit = 0;
 }
 
 /** A Raft node and its state machine. */
@@ -47,12 +53,16 @@ interface MemberParts extends MemberSource {
   readonly synced: SyncedGroup;
   readonly history: GroupHistory;
   readonly report: Report;
+  /** Absent unless the node's duties are checked too. */
+  readonly host?: RaftHost | undefined;
 }
 
 /** Checks one incarnation of a Raft node against the messages that it has received, and against its disk. */
 export class RaftMember {
   readonly raft: RawNode;
   readonly #parts: MemberParts;
+  readonly #claims: FollowerClaims;
+  readonly #duties: RaftDuties | undefined;
   #config: ConfState;
   #term: number;
   #commit: number;
@@ -63,14 +73,14 @@ export class RaftMember {
   readonly #acknowledged = new Map<NodeId, number>();
   /** The vote request that the current step handles, if it may get a new vote. */
   #request: Message | null = null;
-  /** The rejected vote or pre-vote that the current step handles, if it has a higher term. */
-  #rejection: Message | null = null;
   #snapshot: SnapshotProbe | null = null;
 
   constructor(parts: MemberParts) {
-    const { raft } = parts;
+    const { raft, host, history } = parts;
     this.raft = raft;
     this.#parts = parts;
+    this.#claims = new FollowerClaims(raft, this.#report);
+    this.#duties = host && new RaftDuties(raft, host, history.transfers, this.#report);
     this.#config = raft.status().confState;
     this.#term = raft.term;
     this.#commit = raft.commit;
@@ -102,20 +112,34 @@ export class RaftMember {
     }
   }
 
-  /** Called before the node handles a message. `from` is the sender's ID in the group. */
-  receiving(from: NodeId, message: Message): void {
+  /** Called before the node ticks. */
+  ticking(): void {
+    if (this.#duties) this.#duties.inputs.isTick = true;
+  }
+
+  /** Called before the host makes the node campaign, or gives it another command. */
+  commanding(): void {
+    if (this.#duties) this.#duties.inputs.isCommand = true;
+  }
+
+  /**
+   * Called before the node handles a message. `from` is the sender's ID in the group. `isCertain` is false if the
+   * host may drop the message.
+   */
+  receiving(from: NodeId, message: Message, isCertain = true): void {
     const { type, term, reject } = message;
     const { raft } = this;
+    this.#claims.receiving(message);
+    this.#duties?.receiving(from === message.from ? message : { ...message, from }, isCertain);
     if (type === "MsgVote" && (term > raft.term || raft.vote !== from)) this.#request = message;
-    const isVote = type === "MsgVoteResp" || type === "MsgPreVoteResp";
-    if (isVote && reject && term > raft.term) this.#rejection = message;
     if (reject || term !== raft.term) return;
     if (type === "MsgVoteResp") this.#votes.add(from);
     if (type === "MsgAppResp" && message.index > (this.#acknowledged.get(from) ?? 0))
       this.#acknowledged.set(from, message.index);
   }
 
-  stepped(): void {
+  /** `isRunning` is false if a failure has cut the step short. */
+  stepped(isRunning = true): void {
     const { raft } = this;
     const { term, commit } = raft;
     const { appliedIndex } = this.#parts.state;
@@ -129,20 +153,51 @@ export class RaftMember {
       this.#isLeader = false;
     }
     if (this.#request !== null) this.#checkVote(this.#request);
-    if (this.#rejection !== null) this.#checkRejection(this.#rejection);
     if (appliedIndex !== this.#applied) this.#checkApplied(appliedIndex);
     if (this.#parts.storage.snapshot() !== this.#snapshot) this.#checkSnapshot();
     if (isLeader && !this.#isLeader) this.#checkElection();
     else if (isLeader && commit > this.#commit) this.#checkCommit(before);
-    this.#request = this.#rejection = null;
+    else if (!this.#isLeader && commit > this.#commit) this.#claims.checkCommit();
+    if (isRunning) this.#duties?.stepped();
+    const { history } = this.#parts;
+    history.commit = Math.max(history.commit, commit);
+    this.#request = null;
     this.#term = term;
     this.#commit = commit;
     this.#applied = appliedIndex;
     this.#isLeader = isLeader;
   }
 
-  /** Checks a message as it leaves the node. `receiver` is the Raft node that it is for, if that is running. */
-  sending(to: NodeId, message: Message, receiver: RawNode | undefined): void {
+  /** Checks a message as it leaves the node. `receiver` is the Raft node of `member`, if that is running. */
+  sending(member: NodeId, message: Message, receiver: RawNode | undefined): void {
+    this.#checkSent(nodeOfMember(member), message, receiver);
+    this.#claims.sending(member, message);
+    if (this.#isLeader && message.term === this.#term) this.#checkReplicated(member, message);
+    this.#duties?.sending(member, message);
+  }
+
+  /** Called once the messages of a step have left. */
+  released(): void {
+    this.#duties?.released();
+  }
+
+  #checkReplicated(to: NodeId, { type, index: previous, logTerm, commit }: Message): void {
+    const { raft } = this;
+    const acknowledged = this.#acknowledged.get(to) ?? 0;
+    const own = type === "MsgApp" ? raft.termAt(previous) : "compacted";
+    if (own !== "compacted" && own !== logTerm) {
+      const text = `sent ${memberName(to)} an append after entry ${previous} of term ${logTerm}, which is not in its log`;
+      this.#report(LOGS_FOLLOW_LEADER, text, { position: previous });
+    } else if (commit > raft.commit) {
+      const text = `sent ${memberName(to)} commit index ${commit}, but its own is ${raft.commit}`;
+      this.#report(COMMIT_QUORUM, text, { position: commit });
+    } else if (type === "MsgHeartbeat" && commit > acknowledged) {
+      const text = `sent ${memberName(to)} a heartbeat with commit index ${commit}, but that node has acknowledged only entry ${acknowledged}`;
+      this.#report(COMMIT_QUORUM, text, { position: commit });
+    }
+  }
+
+  #checkSent(to: NodeId, message: Message, receiver: RawNode | undefined): void {
     const { type, term, reject } = message;
     const { raft, synced, key, node } = this.#parts;
     // A pre-vote is about a term that has not started.
@@ -216,20 +271,11 @@ export class RaftMember {
     const { raft } = this;
     if (raft.term !== term || nodeOfMember(raft.vote) !== nodeOfMember(from)) return;
     if ((logTerm - this.#lastTerm || lastIndex - raft.lastIndex) >= 0) return;
-    const text = `voted for ${nodeName(nodeOfMember(from))}, whose log ends with entry ${lastIndex} of term ${logTerm}, but ${this.#ownEnd}`;
+    const text = `voted for ${memberName(from)}, whose log ends with entry ${lastIndex} of term ${logTerm}, but ${this.#ownEnd}`;
     this.#report(ELECTION_RESTRICTION, text, {
       term,
       position: Math.max(lastIndex, raft.lastIndex),
     });
-  }
-
-  /** A candidate that keeps its old term is rejected forever, even if it has the only up-to-date log. */
-  #checkRejection({ from, term }: Message): void {
-    const { raft, key, history } = this.#parts;
-    // Responses from nodes that have left or been replaced are ignored.
-    if (raft.term >= term || key !== null || history.changes.length > 1) return;
-    const text = `stayed in term ${raft.term} after ${nodeName(from)} had rejected it with term ${term}`;
-    this.#report(LEADER_ELECTED, text, { term });
   }
 
   #checkElection(): void {
@@ -238,7 +284,7 @@ export class RaftMember {
     this.#config = confState;
     const assumed = progress.find(({ id, match }) => id !== raft.id && match > 0);
     if (assumed !== undefined) {
-      const text = `started term ${raft.term} with match index ${assumed.match} for ${nodeName(nodeOfMember(assumed.id))}, which has acknowledged nothing in that term`;
+      const text = `started term ${raft.term} with match index ${assumed.match} for ${memberName(assumed.id)}, which has acknowledged nothing in that term`;
       this.#report(COMMIT_QUORUM, text, { position: assumed.match });
     }
     this.#votes.add(raft.id);
@@ -292,10 +338,11 @@ export class RaftMember {
   #checkEffect(entry: Entry): void {
     const decoded = decodeConfChange(entry);
     const changes = "error" in decoded ? [] : asV2(decoded).changes;
-    if (changes.length !== 1) return;
+    if (changes.length !== 1 || changes[0]!.nodeId === NO_NODE) return;
     const { type, nodeId } = changes[0]!;
-    const isVoter = this.#config.voters.includes(nodeId);
-    const isLearner = this.#config.learners.includes(nodeId);
+    const { voters, learners, learnersNext } = this.#config;
+    const isVoter = voters.includes(nodeId);
+    const isLearner = learners.includes(nodeId) || learnersNext.includes(nodeId);
     const hasEffect = {
       ConfChangeAddNode: isVoter && !isLearner,
       ConfChangeAddLearnerNode: isLearner && !isVoter,
@@ -303,7 +350,7 @@ export class RaftMember {
       ConfChangeUpdateNode: true,
     }[type];
     if (hasEffect) return;
-    const text = `applied ${type} for ${nodeName(nodeOfMember(nodeId))}, but has the configuration ${describeConfState(this.#config)}`;
+    const text = `applied ${type} for ${memberName(nodeId)}, but has the configuration ${describeConfState(this.#config)}`;
     this.#report(MEMBERSHIP_SAFE, text);
   }
 
@@ -352,15 +399,15 @@ export class RaftMember {
     return `${some.length} of ${voters.length} voters${some.length > 0 ? ` (${nodeNames(some)})` : ""}`;
   }
 
-  #report(rule: Rule, text: string, site: ViolationSite = {}): void {
+  readonly #report: Fail = (rule, text, site = {}) => {
     const { key, node, report } = this.#parts;
     const sentence = `${key === null ? "" : `In ${key}, `}${nodeName(node)} ${text}.`;
     // An index in a partition's Raft log is not an offset.
     const place = key === null ? site : { ...site, partition: key, position: undefined };
     report(rule, sentence, { nodes: [node], ...place });
-  }
+  };
 }
 
 function describeVote(term: number, vote: number): string {
-  return `term ${term} and ${vote === 0 ? "no vote" : `a vote for ${nodeName(nodeOfMember(vote as NodeId))}`}`;
+  return `term ${term} and ${vote === 0 ? "no vote" : `a vote for ${memberName(vote as NodeId)}`}`;
 }

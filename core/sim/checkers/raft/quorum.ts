@@ -1,5 +1,10 @@
+import { nodeName } from "../../../base/format.ts";
 import type { NodeId } from "../../../base/ids.ts";
+import { nodeOfMember } from "../../../broker/multiraft/memberId.ts";
 import type { ConfState } from "../../../raft/index.ts";
+
+/** Names the node of a group's member, whose ID may include a disk generation. */
+export const memberName = (id: NodeId): string => nodeName(nodeOfMember(id));
 
 /** Counts independently of Raft's own quorum code, which is under test. */
 export function isQuorum(

@@ -1,0 +1,248 @@
+import { nodeName } from "../../../base/format.ts";
+import type { NodeId } from "../../../base/ids.ts";
+import type { Broker, BrokerInput, BrokerOutput, PeerMessage } from "../../../broker/index.ts";
+import { generationOfMember, memberId, nodeOfMember } from "../../../broker/multiraft/memberId.ts";
+import type { Message, RawNode } from "../../../raft/index.ts";
+import type { Report } from "../checker.ts";
+import type { Fail, RaftHost } from "../duties/raftHost.ts";
+import { ReadDuties } from "../duties/readDuties.ts";
+import { SnapshotDuties } from "../duties/snapshotDuties.ts";
+import { ENTRIES_APPLIED, LOGS_FOLLOW_LEADER, PERSIST_FIRST } from "../rules.ts";
+import { RaftMember } from "./raftMember.ts";
+import type { GroupHistory, MemberSource } from "./raftMember.ts";
+import { ReadQuorum } from "./readQuorum.ts";
+import type { SyncedLog } from "./syncedLog.ts";
+
+type RaftEnvelope = Extract<PeerMessage, { kind: "raft" }>;
+
+interface BrokerRaftParts {
+  readonly broker: Broker;
+  readonly synced: SyncedLog;
+  readonly historyOf: (group: number) => GroupHistory;
+  readonly report: Report;
+  readonly checkProgress: boolean;
+}
+
+/** Checks the Raft groups of one incarnation of a broker. It decides on its own which inputs they must handle. */
+export class BrokerRaft {
+  /** By group number. */
+  members = new Map<number, RaftMember>();
+  readonly readQuorum: ReadQuorum;
+  readonly #parts: BrokerRaftParts;
+  readonly #broker: Broker;
+  readonly #reads: ReadDuties | null = null;
+  readonly #snapshots: SnapshotDuties | null = null;
+  /** The newest disk from which each node has sent a message. */
+  readonly #generations = new Map<NodeId, number>();
+  #appliedIndex = -1;
+
+  constructor(parts: BrokerRaftParts) {
+    const { broker, report, checkProgress } = parts;
+    const { raft } = broker;
+    this.#parts = parts;
+    this.#broker = broker;
+    this.readQuorum = new ReadQuorum(broker, parts.historyOf(0), report);
+    if (checkProgress) {
+      this.#snapshots = new SnapshotDuties(broker, this.#fail);
+      this.#reads = raft && new ReadDuties(broker, raft, this.#hostOf(raft), this.#fail);
+    }
+    this.#checkGroups();
+  }
+
+  readonly #fail: Fail = (rule, text, site) => {
+    const { id } = this.#broker;
+    this.#parts.report(rule, `${nodeName(id)} ${text}.`, { nodes: [id], ...site });
+  };
+
+  /** Called before the broker handles an input. */
+  stepping(input: BrokerInput): void {
+    if (input.kind === "peerMessage") return this.#receiving(input.from, input.message);
+    const member = this.#canVote ? this.members.get(0) : undefined;
+    if (input.kind === "timeOut") member?.commanding();
+    if (input.kind !== "tick") return;
+    member?.ticking();
+    for (const { group, campaignTicks } of this.#broker.raftPartitions?.groups.values() ?? []) {
+      this.members.get(group)?.ticking();
+      if (campaignTicks > 0) this.members.get(group)?.commanding();
+    }
+  }
+
+  /** `nowUs` is the broker's own time. */
+  stepped(input: BrokerInput, nowUs: number): void {
+    this.#checkGroups();
+    if (this.#broker.stopped !== null) return;
+    this.#reads?.stepped(input, nowUs);
+    this.#snapshots?.stepped(input, nowUs);
+  }
+
+  /** `memberOf` returns the Raft node that a message is for, if that is running. */
+  releasing(
+    outputs: readonly BrokerOutput[],
+    memberOf: (node: NodeId, group: number) => RawNode | undefined,
+  ): void {
+    for (const output of outputs) {
+      if (output.kind === "disk") this.#snapshots?.submitted();
+      if (output.kind !== "send" || output.message.kind !== "raft") continue;
+      const { group, message, toGeneration } = output.message;
+      const to = group === 0 ? output.to : memberId(output.to, toGeneration);
+      this.members.get(group)?.sending(to, message, memberOf(output.to, group));
+      this.#snapshots?.sending(group, output.to, message);
+      if (group > 0) continue;
+      this.readQuorum.sending(message);
+      this.#reads?.sending(message);
+    }
+    for (const member of this.members.values()) member.released();
+    this.#reads?.released();
+  }
+
+  /** A message that is withheld from the checkers here must have no effect. */
+  #receiving(from: NodeId, envelope: PeerMessage): void {
+    if (envelope.kind === "response") return;
+    const { metadata, generation: own } = this.#broker;
+    const { generation } = envelope;
+    const agreed = metadata.nodes.get(from)?.generation ?? 0;
+    if (generation < Math.max(agreed, this.#generations.get(from) ?? 0)) return;
+    if (generation > 0) this.#generations.set(from, generation);
+    if (envelope.kind !== "raft" || envelope.toGeneration < own) return;
+    const { group, message } = envelope;
+    if (group > 0) {
+      const isCertain = !this.#mayDrop(envelope);
+      return this.members.get(group)?.receiving(memberId(from, generation), message, isCertain);
+    }
+    if (!this.#canVote && concernsVoters(message)) return;
+    this.members.get(0)?.receiving(from, message);
+    this.readQuorum.receiving(from, message);
+    this.#reads?.receiving(message);
+  }
+
+  /** A partition's snapshot may not fit its segments, and a broker that is short of space takes no records. */
+  #mayDrop({ message }: RaftEnvelope): boolean {
+    const isShort = this.#broker.wal?.isOnReserve === true;
+    return message.snapshot !== null || (isShort && message.entries.length > 0);
+  }
+
+  /** A new disk has lost its votes, so it must stay out of elections until the cluster has removed the old one. */
+  get #canVote(): boolean {
+    const { id, generation, metadata } = this.#broker;
+    return generation === 0 || metadata.nodes.get(id)?.generation === generation;
+  }
+
+  #checkGroups(): void {
+    const { appliedIndex, raft, stopped } = this.#broker;
+    if (appliedIndex !== this.#appliedIndex) this.#findGroups();
+    for (const member of this.members.values()) member.stepped(stopped === null);
+    if (raft === null && stopped === null) this.#checkStandalone();
+  }
+
+  /** Without Raft, an entry is committed once it is durable. */
+  #checkStandalone(): void {
+    const { appliedIndex, wal } = this.#broker;
+    const { lastIndex } = this.#parts.synced.group(0);
+    if (appliedIndex > lastIndex) {
+      const text = `applied entry ${appliedIndex}, but the log on its disk ends at ${lastIndex}`;
+      this.#fail(PERSIST_FIRST, text, { position: appliedIndex });
+    } else if (appliedIndex < lastIndex && wal?.durableSequence === wal?.lastSequence) {
+      const text = `has not applied entry ${appliedIndex + 1}, although it is on its disk`;
+      this.#fail(ENTRIES_APPLIED, text, { position: appliedIndex + 1 });
+    }
+  }
+
+  /** A broker's groups change only when it applies metadata. */
+  #findGroups(): void {
+    const broker = this.#broker;
+    const { raft, storage, config } = broker;
+    const isRestored = (broker.lastSnapshot?.index ?? 0) > this.#appliedIndex;
+    if (isRestored && broker.generation === 0 && broker.brokerEpoch !== null) this.#checkRoles();
+    this.#appliedIndex = broker.appliedIndex;
+    const members = new Map<number, RaftMember>();
+    const add = (group: number, own: MemberSource): void => {
+      const known = this.members.get(group);
+      members.set(group, known?.raft === own.raft ? known : this.#watch(group, own));
+    };
+    const hasFirstConfig = config.peers.includes(broker.id);
+    if (raft !== null && storage !== null)
+      add(0, { key: null, raft, state: broker, storage, hasFirstConfig });
+    for (const { group, key, raft, state, loop } of broker.raftPartitions?.groups.values() ?? [])
+      add(group, { key, raft, state, storage: loop.storage, hasFirstConfig: true });
+    this.members = members;
+  }
+
+  /** A snapshot skips the commands that would have changed the broker's replicas. */
+  #checkRoles(): void {
+    const { id, metadata, replicas, led } = this.#broker;
+    for (const key of new Set([...metadata.partitions.keys(), ...replicas.keys()])) {
+      const partition = metadata.partitions.get(key);
+      const topic = partition?.replicas.includes(id) ? metadata.topics.get(partition.topic) : null;
+      const role = led.get(key);
+      const isCurrent =
+        role === undefined ||
+        (role.metadata.leaderEpoch === partition?.leaderEpoch &&
+          role.metadata.partitionEpoch === partition.partitionEpoch &&
+          role.minInsyncReplicas === topic?.config.minInsyncReplicas);
+      if (isCurrent && replicas.get(key)?.topicId === topic?.topicId) continue;
+      const text = `installed a snapshot, but did not bring its replica of ${key} in line with it`;
+      return this.#fail(LOGS_FOLLOW_LEADER, text, { partition: key });
+    }
+  }
+
+  #watch(group: number, source: MemberSource): RaftMember {
+    const { broker, synced, historyOf, report, checkProgress } = this.#parts;
+    const member = new RaftMember({
+      ...source,
+      node: broker.id,
+      generation: broker.generation,
+      synced: synced.group(group),
+      history: historyOf(group),
+      report,
+      host: checkProgress ? this.#hostOf(source.raft) : undefined,
+    });
+    member.recovered();
+    return member;
+  }
+
+  #hostOf(raft: RawNode): RaftHost {
+    return new BrokerHost(this.#broker, raft);
+  }
+}
+
+class BrokerHost implements RaftHost {
+  readonly electionTicks: number;
+  readonly maxElectionTicks: number;
+  readonly heartbeatTicks: number;
+  readonly checkQuorum: boolean;
+  readonly #broker: Broker;
+  readonly #raft: RawNode;
+
+  constructor(broker: Broker, raft: RawNode) {
+    const { electionTicks, heartbeatTicks, checkQuorum } = broker.config;
+    this.electionTicks = electionTicks;
+    this.maxElectionTicks = 2 * electionTicks;
+    this.heartbeatTicks = heartbeatTicks;
+    this.checkQuorum = checkQuorum;
+    this.#broker = broker;
+    this.#raft = raft;
+  }
+
+  get preVote(): boolean {
+    const { controls, preVote } = this.#broker.config;
+    return controls?.preVote ?? preVote;
+  }
+
+  get isIdle(): boolean {
+    return !this.#raft.isReadyOpen && !this.#raft.hasReady() && this.#broker.stopped === null;
+  }
+
+  get mustHandOver(): boolean {
+    return this.#broker.wal?.isFull === true;
+  }
+
+  /** A broker drops its messages to a node for a while after that node's disk was removed. */
+  reaches(id: NodeId): boolean {
+    const known = this.#broker.metadata.nodes.get(nodeOfMember(id));
+    return generationOfMember(id) === 0 && (known?.generation ?? 0) === 0;
+  }
+}
+
+function concernsVoters({ type }: Message): boolean {
+  return type === "MsgVote" || type === "MsgPreVote" || type === "MsgTimeoutNow";
+}
