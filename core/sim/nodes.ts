@@ -198,6 +198,7 @@ export class Nodes {
     else if (this.#settings.isChecked) host.checkers.stepped(process, input, host.nowUs);
     process.saveDiskMarks(broker);
     this.#release(process, broker.takeOutputs());
+    host.checkers.released(process, input, host.nowUs);
     this.#noteStop(process);
     if (broker.nextGeneration === null) return;
     // Like a real broker process, restart with an empty disk once the cluster has removed the lost one.

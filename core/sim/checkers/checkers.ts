@@ -28,10 +28,12 @@ import {
   HEALTHY_BROKER_RUNS,
   PROGRESS_RULES,
   PROTOCOL_RULES,
+  RECOVERY_COMPLETE,
   TRANSACTION_RULES,
 } from "./rules.ts";
 import { MemberWatch, RaftGroupRules } from "./raft/raftGroupRules.ts";
 import type { RaftProbe } from "./raft/raftStep.ts";
+import { RecoveryChecks } from "./recovery/recoveryChecks.ts";
 import { TransactionDeadlines } from "./transactions/transactionDeadlines.ts";
 import { TransactionResponses } from "./transactions/transactionResponses.ts";
 
@@ -50,6 +52,8 @@ export class Checkers {
   readonly requests: ServedRequests;
   /** Null without `checkProgress`. */
   readonly #cost: Cost | null;
+  /** Null without `recoveryCheckBytes`. */
+  readonly #recovery: RecoveryChecks | null;
   readonly rules: readonly Rule[];
   #violation: Violation | null = null;
   /** The time of the current step. */
@@ -87,6 +91,9 @@ export class Checkers {
     this.rules = [...safety, ...(checkProgress ? PROGRESS_RULES : [])].filter(({ id }) =>
       onlyStateMachineSafety ? id === "state-machine-safety" : !skipped.has(id),
     );
+    const { recoveryCheckBytes = 0 } = options;
+    const checksRecovery = recoveryCheckBytes > 0 && this.#isChecked(RECOVERY_COMPLETE);
+    this.#recovery = checksRecovery ? new RecoveryChecks(recoveryCheckBytes) : null;
   }
 
   /** The first violation. */
@@ -177,6 +184,15 @@ export class Checkers {
   releasing(node: NodeId, outputs: readonly BrokerOutput[]): void {
     this.protocol.releasing(node, outputs);
     this.#cost?.releasing(node, outputs);
+  }
+
+  /** Called once the outputs of a step have left the node. */
+  released(process: NodeProcess, input: BrokerInput, nowUs: number): void {
+    const { node, broker } = process;
+    if (this.#recovery === null || !this.#members.has(node) || broker?.stopped !== null) return;
+    if (!this.#disks.areSound || !this.#disks.isHealthy(node)) return;
+    const synced = this.protocol.syncedLogOf(node)!;
+    this.found(this.#recovery.stepped(process, input, synced, nowUs), nowUs);
   }
 
   /** Called when a broker responds to one of the `CHECKED_APIS`, unless `acknowledged` applies. */

@@ -42,12 +42,16 @@ export class Disks {
     this.#diskOf(node).harms.delete("failed");
   }
 
+  isHealthy(node: NodeId): boolean {
+    return this.#diskOf(node).harms.size === 0;
+  }
+
   isLost(node: NodeId): boolean {
     return this.#diskOf(node).harms.has("lost");
   }
 
   stopped(node: NodeId, reason: string): Breach | null {
-    if (this.#diskOf(node).harms.size > 0) return null;
+    if (!this.isHealthy(node)) return null;
     return {
       rule: HEALTHY_BROKER_RUNS,
       nodes: [node],

@@ -152,6 +152,11 @@ export class Disk implements DiskProbe {
     return this.#files.list();
   }
 
+  /** The files under the names that the last directory sync has covered. */
+  get durableFiles(): readonly DiskFile[] {
+    return this.#files.list(true);
+  }
+
   get lastCrash(): DiskCrash | undefined {
     return this.#lastCrash;
   }

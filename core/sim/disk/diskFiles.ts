@@ -188,8 +188,9 @@ export class DiskFiles {
     return image;
   }
 
-  list(): readonly DiskFile[] {
-    const files = [...this.#names].map(([name, file]) => ({
+  /** With `isDurable`, lists the directory as of its last sync. */
+  list(isDurable = false): readonly DiskFile[] {
+    const files = [...(isDurable ? this.#durableNames : this.#names)].map(([name, file]) => ({
       name,
       get bytes() {
         return readContents(file);
@@ -254,7 +255,7 @@ export function copyContents(
 
 /** Picks a random subset of the sectors with unsynced bytes, because a disk may write them in any order. */
 export function randomSectors(
-  { durableBytes, sizeBytes }: FileImage,
+  { durableBytes, sizeBytes }: Pick<FileImage, "durableBytes" | "sizeBytes">,
   isKept: () => boolean,
 ): readonly ByteRange[] {
   const kept: ByteRange[] = [];

@@ -221,6 +221,11 @@ export const RUN_OPTIONS = {
    * fault is active. Default false.
    */
   checkProgress: optional(boolean),
+  /**
+   * The number of bytes per disk operation that the checkers may read to recover copies of the disks, as a crash or
+   * a corruption would leave them. With `checkProgress`, they also look for obsolete files. Default 0, which does neither.
+   */
+  recoveryCheckBytes: optional(atLeast(0)),
   /** Raft's contract checker stops a broker whose Ready loop takes a step out of order. Default true. */
   contractChecker: optional(boolean),
   /** A Raft leader sends one entry per append, as Figure 8 of the Raft paper requires. Default false. */

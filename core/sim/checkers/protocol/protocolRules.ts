@@ -59,6 +59,11 @@ export class ProtocolRules {
     this.#watches.delete(node);
   }
 
+  /** Undefined until the node has started on its current disk. */
+  syncedLogOf(node: NodeId): SyncedLog | undefined {
+    return this.#synced.get(node);
+  }
+
   wiped(node: NodeId): void {
     this.#synced.delete(node);
   }

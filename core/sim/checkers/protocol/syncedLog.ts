@@ -70,6 +70,10 @@ export class SyncedLog {
     this.#disk = disk;
   }
 
+  get groups(): Iterable<number> {
+    return this.#groups.keys();
+  }
+
   group(group: number): SyncedGroup {
     let synced = this.#groups.get(group);
     if (synced === undefined) this.#groups.set(group, (synced = new SyncedGroup()));

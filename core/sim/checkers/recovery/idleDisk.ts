@@ -1,0 +1,83 @@
+import type { Broker } from "../../../broker/index.ts";
+import { UNFINISHED } from "../../../broker/segments/segmentFile.ts";
+import { segmentOfFileName, snapshotOfFileName } from "../../../wal/index.ts";
+import type { DiskFile } from "../../disk/diskFaults.ts";
+import type { Breach } from "../checker.ts";
+import { LOGS_BOUNDED, PARTITIONS_RECOVER } from "../rules.ts";
+import { isSegment, isWal } from "./diskCopies.ts";
+
+/** Twice the number of WAL segments at which a broker flushes its partitions and takes snapshots. */
+const SEGMENTS_MAX = 8;
+
+/**
+ * Finds work that is left although the disk has space and has been idle for a while. The text of the result
+ * follows the broker's name.
+ */
+export function unfinishedWork(
+  broker: Broker,
+  files: readonly DiskFile[],
+  incarnation: number,
+): Breach | null {
+  const wal = broker.wal!;
+  if (wal.isOnReserve) return null;
+  if (broker.isDiskFull)
+    return {
+      rule: PARTITIONS_RECOVER,
+      text: "still considers its disk full, although it has space",
+    };
+  const names = files.map(({ name }) => name);
+  const obsolete =
+    names.find((name) => isObsolete(name, names, broker, incarnation)) ??
+    broker.config.segmentIndexes?.leftovers(names)[0];
+  if (obsolete !== undefined)
+    return { rule: LOGS_BOUNDED, text: `has not removed the obsolete file ${obsolete}` };
+  const { segmentBytesMax, snapshotEntries } = broker.config;
+  const walFiles = files.filter(({ name }) => isWal(name));
+  const count = Math.max(walFiles.length, wal.segments.length);
+  const isLong =
+    count > SEGMENTS_MAX + 2 * recentTerms(broker) &&
+    wal.closedBytes > SEGMENTS_MAX * segmentBytesMax;
+  if (!isLong || snapshotEntries === 0 || !isAllCommitted(broker)) return null;
+  return { rule: LOGS_BOUNDED, text: `has kept ${count} WAL segments of committed records` };
+}
+
+function isObsolete(
+  name: string,
+  names: readonly string[],
+  { wal, replicas, metadata, isInService }: Broker,
+  incarnation: number,
+): boolean {
+  if (isWal(name)) return segmentOfFileName(name)! < wal!.segments[0]!.segment;
+  if (isSegment(name))
+    return ![...replicas.values()].some(({ flushed }) =>
+      flushed.files.some(({ file }) => file === name),
+    );
+  const group = snapshotOfFileName(name)?.group;
+  if (group === undefined) return name.endsWith(".tmp") || name.endsWith(`.log${UNFINISHED}`);
+  // Each crash may leave an older snapshot, which the group's next one removes.
+  const count = names.filter((other) => snapshotOfFileName(other)?.group === group).length;
+  const isAssigned = [...metadata.partitions.values()].some((one) => one.group === group);
+  const isDropped = group > 0 && group < metadata.nextGroup && !isAssigned;
+  return count > incarnation || (isDropped && isInService);
+}
+
+/** A record stays in the WAL until it is committed, and keeps all later segments. */
+function isAllCommitted(broker: Broker): boolean {
+  const { raft, appliedIndex, replicas, raftPartitions, isInService } = broker;
+  return (
+    isInService &&
+    appliedIndex >= (raft?.lastIndex ?? 0) &&
+    [...replicas.values()].every((log) => log.highWatermark === log.logEndOffset) &&
+    [...(raftPartitions?.groups.values() ?? [])].every(
+      ({ raft, state }) => state.appliedIndex === raft.lastIndex,
+    )
+  );
+}
+
+/** An election writes hard states, which fill segments but make no snapshot due. */
+function recentTerms({ raft, storage, raftPartitions }: Broker): number {
+  let count = (raft?.term ?? 0) - (storage?.snapshot().metadata.term ?? 0);
+  for (const { raft, loop } of raftPartitions?.groups.values() ?? [])
+    count += raft.term - loop.storage.snapshot().metadata.term;
+  return count;
+}
