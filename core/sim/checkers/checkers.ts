@@ -12,6 +12,7 @@ import type { RunOptions } from "../run/runOptions.ts";
 import type { BrokerProbe } from "./brokerProbe.ts";
 import type { BrokerRules } from "./brokerRules.ts";
 import type { Breach, Report, Rule, RuleFilter, Violation, Waiver } from "./checker.ts";
+import { ConsumerGroupRules } from "./consumerGroups/consumerGroupRules.ts";
 import { CoordinatorState } from "./coordinatorState.ts";
 import { Disks } from "./disks.ts";
 import type { DiskHarm } from "./disks.ts";
@@ -73,6 +74,7 @@ export class Checkers {
       [
         // The checkers of clients' requests, in the order in which they report.
         new CoordinatorClaims(),
+        new ConsumerGroupRules(brokerRules),
         new TransactionResponses(brokerRules.transactionLog),
         ...(checkProgress ? [new TransactionDeadlines(brokerRules.transactionLog)] : []),
         ...(checkProgress ? [new ResponseDeadlines()] : []),

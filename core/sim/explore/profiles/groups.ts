@@ -1,10 +1,10 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
-import { cutLink, disturb, isolate, plain, reboot, rebootAll } from "../../faults/moves.ts";
+import { disturb, isolate, plain, reboot } from "../../faults/moves.ts";
 import type { World } from "../../world.ts";
 import type { Director, Move, Profile } from "../director.ts";
+import * as raw from "./consumerRequests.ts";
 import {
   anyGroupProtocol,
-  approachTriggers,
   atLeaderOf,
   COMPACTION,
   COORDINATOR_OPTIONS,
@@ -19,17 +19,23 @@ import {
 } from "./coordinatorMoves.ts";
 import { endFaults } from "./isr.ts";
 import { TOPIC } from "./partitionMoves.ts";
-import { electLeader } from "./raft.ts";
+import { boot, coordinatorFaults, RAW_OPTIONS, rawRound } from "./rawRequests.ts";
 import { RAFT_TRIGGERS } from "./triggers.ts";
 
 const PARTITIONS = [0, 1] as const;
 const MEMBERS = [2, 3, 4] as const;
 const HEARTBEAT = "consumerGroupHeartbeat";
-const CONSUMER_REQUESTS = [HEARTBEAT, "offsetCommit"] as const;
+const MEMBER_REQUESTS = [HEARTBEAT, "offsetCommit"] as const;
 const PROCESSOR_REQUESTS = ["txnOffsetCommit", "endTxn"] as const;
-const MESSAGES = [...CONSUMER_REQUESTS, ...PROCESSOR_REQUESTS, "offsetFetch", "writeTxnMarkers"];
+
+const CLIENTS = { consumerCommitIntervalUs: 100_000 };
+const ALONE = { nodeCount: 1, standalone: true };
 
 const atCoordinator = atLeaderOf(OFFSETS_KEY);
+
+/** A run has either simulated consumers and processors, or the much cheaper requests of external clients. */
+const isRaw = ({ options }: World): boolean =>
+  options.consumerCommitIntervalUs !== CLIENTS.consumerCommitIntervalUs;
 
 const membersOf = ({ clients }: World) => clients.filter((one) => one.kind === "consumer");
 
@@ -42,7 +48,7 @@ function join(director: Director): void {
   if (client === undefined) return;
   if (hasTopic(world, OUTPUT)) return startProcessor(director, client);
   const groupProtocol = anyGroupProtocol(director);
-  director.act({ kind: "startConsumer", client, topic: TOPIC, group: "billing", groupProtocol });
+  director.act({ kind: "startConsumer", client, topic: TOPIC, group: raw.GROUP, groupProtocol });
 }
 
 const leave: Move = (director) => {
@@ -63,7 +69,7 @@ function slowMemberRound(director: Director): void {
   endFaults(director, 1);
   produce(director);
   const type = director.pick<string>(
-    hasTopic(world, OUTPUT) ? PROCESSOR_REQUESTS : CONSUMER_REQUESTS,
+    hasTopic(world, OUTPUT) ? PROCESSOR_REQUESTS : MEMBER_REQUESTS,
   );
   const flight = holdNext(director, type, "heartbeat");
   join(director);
@@ -93,55 +99,101 @@ function failoverRound(director: Director): void {
   director.calm("heartbeat");
 }
 
-/** One group of consumers or processors: incremental rebalances (KIP-848), migration and failover. */
+function startClients(director: Director): void {
+  createTopic(director, TOPIC, PARTITIONS.length);
+  createTopic(director, OFFSETS_TOPIC, 1);
+  if (!director.oneIn(3)) {
+    createTopic(director, OUTPUT, PARTITIONS.length);
+    createTopic(director, TRANSACTIONS_TOPIC, 1);
+  }
+  director.calm("heartbeat");
+  join(director);
+  director.calm("heartbeat");
+}
+
+/** A request changes the group at once, so several can share one write to the disk, which costs more than they do. */
+function flood(director: Director): void {
+  for (let left = director.chance.between(8, 40); left > 0; left--) {
+    director.request();
+    if (director.oneIn(8)) director.calm();
+    else director.player.wait({ kind: "time", us: director.world.options.clientLatencyMaxUs });
+  }
+}
+
+function startRawGroup(director: Director): void {
+  const { chance } = director;
+  for (const topic of raw.TOPICS.slice(0, chance.between(1, 2)))
+    createTopic(director, topic, chance.between(2, 5));
+  createTopic(director, OFFSETS_TOPIC, 1);
+  if (director.oneIn(4)) createTopic(director, TRANSACTIONS_TOPIC, 1);
+  director.calm("heartbeat");
+  if (director.oneIn(3)) raw.configure(director, director.anyNode());
+  const first = director.pick([raw.join, raw.join, raw.formClassicGroup]);
+  for (const move of [first, first, raw.join]) {
+    move(director, director.anyNode());
+    director.calm();
+  }
+  flood(director);
+}
+
+const orClients =
+  (move: Move): Move =>
+  (director, at) =>
+    (isRaw(director.world) ? move : director.pick([produce, join, join, leave]))(director, at);
+
+/** One group that uses KIP-848: rebalances, patterns, static and classic members, migration and failover. */
 export const GROUPS: Profile = {
-  options: [...COORDINATOR_OPTIONS, [{ consumerCommitIntervalUs: 100_000 }], COMPACTION],
-  setup(director) {
-    electLeader(director);
-    createTopic(director, TOPIC, PARTITIONS.length);
-    createTopic(director, OFFSETS_TOPIC, 1);
-    if (director.oneIn(2)) {
-      createTopic(director, OUTPUT, PARTITIONS.length);
-      createTopic(director, TRANSACTIONS_TOPIC, 1);
-    }
-    director.calm("heartbeat");
-    join(director);
-    director.calm("heartbeat");
-  },
-  round: (director) => director.pick([slowMemberRound, slowMemberRound, failoverRound])(director),
-  requests: [
-    [produce, 3],
-    [join, 4],
-    [leave, 2],
+  options: [
+    ...COORDINATOR_OPTIONS,
+    ...RAW_OPTIONS.slice(1),
+    [...Array.from({ length: 7 }, () => ALONE), {}],
+    [...Array.from({ length: 15 }, () => ({})), CLIENTS],
+    [{}, {}, ...COMPACTION],
+    [{ groupMinSessionTimeoutMs: 0 }],
+    [
+      { groupConsumerSessionTimeoutMs: 3_000 },
+      {},
+      {},
+      { groupForcedSessionTimeoutMs: 900, groupForcedRebalanceTimeoutMs: 400 },
+    ],
   ],
+  setup(director) {
+    boot(director);
+    (isRaw(director.world) ? startRawGroup : startClients)(director);
+  },
+  round(director) {
+    if (!isRaw(director.world))
+      return director.pick([slowMemberRound, slowMemberRound, failoverRound])(director);
+    rawRound(director);
+    flood(director);
+  },
+  requests: raw.CONSUMER_REQUESTS.map(([move, weight]) => [orClients(move), weight]),
   faults: [
-    [atCoordinator(plain("kill")), 3],
-    [atCoordinator(isolate), 3],
-    [atCoordinator(reboot), 5],
-    [atCoordinator(plain("pause")), 2],
-    [atCoordinator(disturb("dropMessage")), 3],
-    [atCoordinator(disturb("holdMessage")), 3],
-    [rebootAll, 1],
-    [cutLink, 1],
-    [leave, 4],
-    [(director) => director.sleep(EXPIRY_US), 4],
+    ...coordinatorFaults(OFFSETS_KEY),
+    [atCoordinator(disturb("dropMessage")), 1],
+    [atCoordinator(disturb("holdMessage")), 2],
+    [(director) => director.sleep(director.chance.below(EXPIRY_US)), 4],
   ],
   triggers: {
-    ...approachTriggers(MESSAGES),
     elected: RAFT_TRIGGERS["elected"]!,
+    generationFormed: ({ broker }) => broker?.groups[0]?.generation ?? 0,
     groupAppended: ({ broker }) => broker?.replicas.get(OFFSETS_KEY)?.logEndOffset ?? 0,
     groupCommitted: ({ broker }) => broker?.led.get(OFFSETS_KEY)?.log.highWatermark ?? 0,
   },
-  messages: MESSAGES,
+  // Runs with simulated clients cost too much to be continued.
   situation: (world) =>
-    [
-      hasTopic(world, OUTPUT),
-      leadersOf(world, OFFSETS_KEY).length,
-      membersOf(world)
-        .map(({ state, assigned }) => `${state} ${assigned.length}`)
-        .sort(),
-    ].join(),
+    (isRaw(world) ? raw.rosterOf(world) : [])
+      .map(
+        ({ metadata, current }) =>
+          `${current.state} ${metadata.classic === null} ${current.assigned.size}`,
+      )
+      .sort()
+      .join(),
   milestones: {
+    "a classic member that must revoke a partition": (world) =>
+      raw
+        .rosterOf(world)
+        .some(({ metadata, current }) => metadata.classic && current.revoking.size > 0),
     "two members with a partition each": (world) =>
       membersOf(world).filter(({ assigned }) => assigned.length === 1).length > 1,
     "a removed member that still reads": (world) =>

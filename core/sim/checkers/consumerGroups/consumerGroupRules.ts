@@ -1,0 +1,395 @@
+import { nodeName } from "../../../base/format.ts";
+import type { ConsumerGroup } from "../../../broker/groups/consumer/consumerGroup.ts";
+import type { AnyGroup } from "../../../broker/groups/shard.ts";
+import type { Group } from "../../../broker/groups/group.ts";
+import type { Broker, BrokerInput } from "../../../broker/index.ts";
+import { OFFSETS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
+import { otherOptionOf } from "../../../broker/topicDefaults.ts";
+import { dynamicConfigsOf } from "../../../metadata/dynamicConfigs.ts";
+import { partitionKey } from "../../../metadata/index.ts";
+import type { ClusterMetadata } from "../../../metadata/index.ts";
+import { apiName, ErrorCode, errorName } from "../../../wire/index.ts";
+import type { ClientApi, ClientResponse } from "../../../wire/index.ts";
+import type { Breach } from "../checker.ts";
+import { coordinatorPartition } from "../requests/coordinatorClaims.ts";
+import type { Answered, RequestChecker, Served, ServedStep } from "../requests/servedRequests.ts";
+import { GROUP_PROTOCOL } from "../rules.ts";
+import { converted, EMPTY_STATE, renewed, withNames } from "./groupState.ts";
+import type { GroupState, Member, Setting } from "./groupState.ts";
+import { GroupWatch } from "./groupWatch.ts";
+import { heartbeatErrors, outcomeOf } from "./outcomes.ts";
+import type { Context, Outcome } from "./outcomes.ts";
+
+/** One broker's groups, and its metadata before the step. */
+interface Coordinator {
+  readonly watches: Map<string, GroupWatch>;
+  metadata: ClusterMetadata;
+}
+
+/** A request that is about to be handled. */
+interface Arrival {
+  readonly served: Served;
+  readonly groupId: string;
+  readonly logEndOffset: number;
+  /** The classic group that a heartbeat finds, and the state into which it may convert that group. */
+  readonly classic: Group | undefined;
+  readonly blank: GroupState | null;
+}
+
+/** What the step that handled a request has left for its response to be checked against. */
+interface Verdict {
+  readonly groupId: string;
+  readonly outcome: Outcome;
+  readonly problem: string | null;
+  readonly sender?: Member | undefined;
+  /** The group's state after the step. */
+  readonly state?: GroupState;
+  /** A success must wait until this offset is committed. */
+  readonly writtenAt?: number | undefined;
+  readonly metadata?: ClusterMetadata;
+}
+
+/** These reveal a member's epoch or assignment, which must be replicated first. */
+const REVEALING: ReadonlySet<ClientApi> = new Set([
+  "consumerGroupHeartbeat",
+  "joinGroup",
+  "syncGroup",
+]);
+const COORDINATOR_ERRORS: readonly ErrorCode[] = [
+  ErrorCode.NOT_COORDINATOR,
+  ErrorCode.COORDINATOR_NOT_AVAILABLE,
+  ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+];
+/** The errors of a JoinGroup request that never reaches its group. */
+const JOIN_ERRORS: readonly ErrorCode[] = [
+  ErrorCode.INVALID_GROUP_ID,
+  ErrorCode.INVALID_SESSION_TIMEOUT,
+];
+/** The results of a commit that concern its sender. */
+const SENDER_RESULTS: readonly ErrorCode[] = [
+  ErrorCode.NONE,
+  ErrorCode.UNKNOWN_MEMBER_ID,
+  ErrorCode.STALE_MEMBER_EPOCH,
+  ErrorCode.ILLEGAL_GENERATION,
+  ErrorCode.UNSUPPORTED_VERSION,
+];
+
+/**
+ * Checks each step of a KIP-848 group against the request or timeout that caused it, and each response against
+ * that step. Another invariant ensures that a new coordinator continues from the same state.
+ */
+export class ConsumerGroupRules implements RequestChecker {
+  readonly #cluster: { readonly isClean: boolean };
+  readonly #coordinators = new WeakMap<Broker, Coordinator>();
+  readonly #verdicts = new WeakMap<Served, Verdict>();
+  /** The offset of the last records that a request wrote for each group. */
+  readonly #writtenAt = new WeakMap<ConsumerGroup, number>();
+  #arrival: Arrival | null = null;
+
+  constructor(cluster: { readonly isClean: boolean }) {
+    this.#cluster = cluster;
+  }
+
+  arriving(broker: Broker, served: Served): void {
+    const groupId = groupIdOf(served);
+    const coordinator = this.#coordinators.get(broker);
+    if (groupId === undefined || coordinator === undefined) return;
+    const isWatched = watchOf(broker, coordinator, groupId) !== undefined;
+    if (!isWatched && served.api !== "consumerGroupHeartbeat") return;
+    const group = isWatched ? undefined : findGroup(broker, groupId);
+    if (group?.type === "consumer") coordinator.watches.set(groupId, new GroupWatch(group));
+    const classic = group?.type === "consumer" ? undefined : group;
+    const logEndOffset = logOf(broker, groupId)?.logEndOffset ?? -1;
+    const blank = classic
+      ? converted(classic, broker.metadata.topics)
+      : logEndOffset === 0
+        ? EMPTY_STATE
+        : null;
+    this.#arrival = { served, groupId, logEndOffset, classic, blank };
+  }
+
+  stepped(step: ServedStep): Breach | null {
+    const { broker, input, begun, answered } = step;
+    const coordinator = this.#coordinators.get(broker) ?? {
+      watches: new Map(),
+      metadata: broker.metadata,
+    };
+    this.#coordinators.set(broker, coordinator);
+    const arrival = this.#arrival;
+    this.#arrival = null;
+    // An unclean election can leave a group with records from different times.
+    if (!this.#cluster.isClean) return null;
+    // The state between two requests of one step is unknown.
+    const blurred = begun.filter(({ isQueued }) => isQueued).map(groupIdOf);
+    for (const groupId of blurred) if (groupId !== undefined) coordinator.watches.delete(groupId);
+    if (arrival !== null && begun[0] === arrival.served && !blurred.includes(arrival.groupId))
+      this.#verdicts.set(arrival.served, this.#handled(step, coordinator, arrival));
+    let breach: Breach | null = null;
+    if (input.kind === "tick" || input.kind === "cleanLogs") breach = tick(step, coordinator);
+    else if ("groupId" in input) breach = unrequested(step, coordinator, input.groupId);
+    coordinator.metadata = broker.metadata;
+    for (const served of answered) breach ??= this.#responded(step, coordinator, served);
+    return breach;
+  }
+
+  #handled(step: ServedStep, coordinator: Coordinator, arrival: Arrival): Verdict {
+    const { broker, input, begun } = step;
+    const { served, groupId, classic, blank } = arrival;
+    const { request, apiVersion, clientId } = served;
+    const setting = settingOf(step, coordinator, groupId);
+    let watch = coordinator.watches.get(groupId);
+    const group = watch?.group ?? findGroup(broker, groupId);
+    const known = watch?.state.members ?? blank?.members;
+    const successor = group?.type === "consumer" ? group.shard.groups.get(groupId) : undefined;
+    const ids = [
+      ...((successor?.type === "consumer" ? successor.roster : successor?.members)?.keys() ?? []),
+    ];
+    const newMemberId = ids.find((one) => !known?.has(one)) || "a member with a new id";
+    const clientHost = input.kind === "clientFrame" && input.address ? `/${input.address}` : "";
+    const context: Context = { ...setting, apiVersion, clientId, clientHost, newMemberId };
+    if (watch === undefined) {
+      const errors =
+        served.api === "consumerGroupHeartbeat" ? heartbeatErrors(served.request, context) : [];
+      const isJoin = served.api === "consumerGroupHeartbeat" && served.request.memberEpoch === 0;
+      if (!isJoin || (classic && !blank)) errors.push(ErrorCode.GROUP_ID_NOT_FOUND);
+      const outcome = { errors: errors.length > 0 ? errors : [ErrorCode.NONE] };
+      // Without a classic group, this step may have loaded the group.
+      if (group?.type !== "consumer")
+        return { groupId, outcome: classic || !group ? outcome : ANY, problem: null };
+      if (classic === undefined && blank === null) return { groupId, outcome: ANY, problem: null };
+      if (errors.length > 0 || blank === null)
+        return { groupId, outcome, problem: "the group was converted" };
+      if (
+        classic &&
+        (classic.offsetStore !== group.offsetStore ||
+          [...classic.roster].some((one) => one.joining ?? one.syncing))
+      )
+        return {
+          groupId,
+          outcome,
+          problem: "the classic group's offsets or pending requests were lost",
+        };
+      watch = new GroupWatch(group, withSessions(blank, setting));
+      coordinator.watches.set(groupId, watch);
+    }
+    const before = watch.state;
+    // A classic member replaces an empty group with one of its own kind.
+    if (served.api === "joinGroup" && before.members.size === 0)
+      return { groupId, outcome: ANY, problem: null };
+    let outcome = outcomeOf(before, request, context);
+    // A member that advanced twice without a response would be fenced.
+    const isBlocked = !before.isSaved && !watch.group.records.isSaved;
+    if (isBlocked && (served.api === "consumerGroupHeartbeat" || served.api === "joinGroup"))
+      outcome = { errors: [...(outcome.errors ?? []), ErrorCode.COORDINATOR_NOT_AVAILABLE] };
+    const problem = watch.step(outcome, setting, false);
+    const { state } = watch;
+    const hasWritten = (logOf(broker, groupId)?.logEndOffset ?? -1) > arrival.logEndOffset;
+    if (hasWritten && begun.length === 1 && (outcome.mover ?? outcome.removed?.[0]))
+      this.#writtenAt.set(watch.group, arrival.logEndOffset);
+    const isConverted = watchOf(broker, coordinator, groupId) === undefined;
+    const sender = isConverted
+      ? undefined
+      : state.members.get(outcome.mover?.member.memberId ?? "");
+    const writtenAt = this.#writtenAt.get(watch.group);
+    return { groupId, outcome, problem, sender, state, writtenAt, metadata: coordinator.metadata };
+  }
+
+  #responded(
+    { broker, begun }: ServedStep,
+    coordinator: Coordinator,
+    served: Answered,
+  ): Breach | null {
+    const verdict = this.#verdicts.get(served);
+    if (verdict === undefined || verdict.outcome === ANY) return null;
+    const { groupId, outcome, state, writtenAt = -1 } = verdict;
+    // A transactional commit is checked against the group only once its transaction has been verified.
+    if (
+      served.api === "txnOffsetCommit" &&
+      !isUnchanged(verdict, watchOf(broker, coordinator, groupId), broker)
+    )
+      return null;
+    const errorCode = resultOf(served.response);
+    if (served.api === "joinGroup" && JOIN_ERRORS.includes(errorCode!)) return null;
+    const cause = `${apiName(served.api)} was handled`;
+    const fail = (problem: string): Breach => breachOf(broker, groupId, cause, problem);
+    const { errors = [ErrorCode.NONE] } = outcome;
+    const mayFail = !state?.isSaved || !begun.includes(served);
+    const isExcused =
+      errorCode === undefined || (mayFail && COORDINATOR_ERRORS.includes(errorCode));
+    if (!isExcused && !errors.includes(errorCode))
+      return fail(`the result was ${errorName(errorCode)} instead of ${errorName(errors[0]!)}`);
+    if (verdict.problem !== null) return fail(verdict.problem);
+    if (errorCode !== ErrorCode.NONE) return null;
+    const isReplicated =
+      state?.isSaved && writtenAt < (logOf(broker, groupId)?.highWatermark ?? Infinity);
+    if (REVEALING.has(served.api) && !isReplicated)
+      return fail("the response left before the group's records were committed");
+    const problem = outcome.check?.(served.response, verdict.sender) ?? null;
+    return problem === null ? null : fail(problem);
+  }
+}
+
+/** The outcome of a request that met a state which is not known. */
+const ANY: Outcome = {};
+
+function tick(step: ServedStep, coordinator: Coordinator): Breach | null {
+  const { broker } = step;
+  const { watches } = coordinator;
+  let breach: Breach | null = null;
+  for (const groupId of watches.keys()) breach ??= unrequested(step, coordinator, groupId);
+  for (const group of broker.groups as readonly AnyGroup[]) {
+    if (group.type !== "consumer" || watches.has(group.groupId) || !isServed(broker, group))
+      continue;
+    watches.set(group.groupId, new GroupWatch(group));
+    const immortal = [...group.roster.values()].find(
+      ({ metadata, current, sessionDeadlineUs, rebalanceDeadlineUs }) =>
+        sessionDeadlineUs === Infinity ||
+        (rebalanceDeadlineUs === Infinity &&
+          current.revoking.size > 0 &&
+          metadata.classic === null),
+    );
+    if (immortal)
+      breach ??= breachOf(
+        broker,
+        group.groupId,
+        "the group was loaded",
+        `${immortal.memberId} can never time out`,
+      );
+  }
+  return breach;
+}
+
+/** Checks a step that a tick or an action has caused. */
+function unrequested(step: ServedStep, coordinator: Coordinator, groupId: string): Breach | null {
+  const { broker, input } = step;
+  const watch = coordinator.watches.get(groupId);
+  if (watch === undefined) return null;
+  let problem: string | null = null;
+  if (isCurrent(broker, watch.group)) {
+    const setting = settingOf(step, coordinator, groupId);
+    const hasNewTopics = broker.metadata.topics !== setting.topics;
+    problem = watch.step(outcomeOfInput(watch, input, setting), setting, hasNewTopics);
+  }
+  watchOf(broker, coordinator, groupId);
+  const cause = "groupId" in input ? "a fault was injected" : "the timeouts were checked";
+  return problem === null ? null : breachOf(broker, groupId, cause, problem);
+}
+
+function outcomeOfInput(watch: GroupWatch, input: BrokerInput, setting: Setting): Outcome {
+  const { members } = watch.state;
+  if (input.kind === "rebalanceGroup") return { isRequested: members.size > 0 };
+  if (!("memberId" in input)) return watch.tick(setting);
+  const member = members.get(input.memberId);
+  if (member === undefined) return {};
+  if (input.kind === "expireMember") return { removed: [member] };
+  return watch.tick(setting, {
+    ...member,
+    sessionDeadlineUs: member.sessionDeadlineUs - input.byUs,
+  });
+}
+
+/** Forgets a group that has been replaced, deleted or unloaded. */
+function watchOf(
+  broker: Broker,
+  { watches }: Coordinator,
+  groupId: string,
+): GroupWatch | undefined {
+  const watch = watches.get(groupId);
+  if (watch === undefined || isServed(broker, watch.group)) return watch;
+  watches.delete(groupId);
+  return undefined;
+}
+
+function isServed(broker: Broker, group: ConsumerGroup): boolean {
+  return group.shard.groups.get(group.groupId) === group && isCurrent(broker, group);
+}
+
+/** Whether requests for the group still reach its shard. */
+function isCurrent(broker: Broker, { groupId, shard: { log } }: ConsumerGroup): boolean {
+  const partition = coordinatorPartition(broker, OFFSETS_TOPIC, groupId);
+  return log.isCurrent && partition === partitionKey(OFFSETS_TOPIC, log.partition);
+}
+
+function findGroup(broker: Broker, groupId: string): AnyGroup | undefined {
+  const group = broker.groups.find((one) => one.groupId === groupId) as AnyGroup | undefined;
+  return group?.type !== "consumer" || isServed(broker, group) ? group : undefined;
+}
+
+function logOf(
+  broker: Broker,
+  groupId: string,
+): { readonly logEndOffset: number; readonly highWatermark: number } | undefined {
+  const partition = coordinatorPartition(broker, OFFSETS_TOPIC, groupId);
+  return partition === null ? undefined : broker.led.get(partition)?.log;
+}
+
+function settingOf(
+  { broker: { config }, nowUs }: ServedStep,
+  { metadata }: Coordinator,
+  groupId: string,
+): Setting {
+  const limit = otherOptionOf(metadata.topics.get(OFFSETS_TOPIC), config, "max.message.bytes");
+  const groupConfigs = dynamicConfigsOf(metadata, "group", groupId);
+  return {
+    nowUs,
+    topics: metadata.topics,
+    config,
+    groupConfigs,
+    batchBytesMax: Number(limit ?? config.messageBytesMax),
+  };
+}
+
+function withSessions(state: GroupState, setting: Setting): GroupState {
+  const members = Array.from(
+    state.members,
+    ([id, member]) => [id, renewed(member, setting)] as const,
+  );
+  return { ...state, members: new Map(members) };
+}
+
+function isUnchanged(
+  { state, metadata }: Verdict,
+  watch: GroupWatch | undefined,
+  broker: Broker,
+): boolean {
+  if (watch === undefined || state === undefined || metadata !== broker.metadata) return false;
+  const { epoch, members } = watch.state;
+  const isSame = ({ memberId, current }: Member): boolean =>
+    members.get(memberId)?.current === current;
+  return (
+    epoch === state.epoch &&
+    members.size === state.members.size &&
+    [...state.members.values()].every(isSame)
+  );
+}
+
+/** A request that names several groups is checked for the first one. */
+function groupIdOf({ request }: Served): string | undefined {
+  if (request.api === "consumerGroupDescribe") return request.groups[0];
+  if (request.api === "offsetFetch") return request.groups[0]?.groupId;
+  return "groupId" in request && request.api !== "addOffsetsToTxn" && request.api !== "offsetDelete"
+    ? request.groupId
+    : undefined;
+}
+
+/** Undefined if the response says nothing about the group and its members. */
+function resultOf(response: ClientResponse): ErrorCode | undefined {
+  switch (response.api) {
+    case "offsetCommit":
+    case "txnOffsetCommit":
+      return response.partitions.find(({ errorCode }) => SENDER_RESULTS.includes(errorCode))
+        ?.errorCode;
+    case "consumerGroupDescribe":
+    case "offsetFetch":
+      return response.groups[0]?.errorCode;
+    default:
+      return "errorCode" in response ? response.errorCode : undefined;
+  }
+}
+
+function breachOf(broker: Broker, groupId: string, cause: string, problem: string): Breach {
+  const { id, metadata } = broker;
+  const text = `After ${cause} in group ${groupId} on ${nodeName(id)}, ${withNames(problem, metadata.topics)}.`;
+  const partition = coordinatorPartition(broker, OFFSETS_TOPIC, groupId) ?? undefined;
+  return { rule: GROUP_PROTOCOL, text, nodes: [id], partition };
+}
