@@ -13,11 +13,13 @@ import type { BrokerProbe } from "./brokerProbe.ts";
 import type { BrokerRules } from "./brokerRules.ts";
 import type { Breach, Report, Rule, RuleFilter, Violation, Waiver } from "./checker.ts";
 import { ConsumerGroupRules } from "./consumerGroups/consumerGroupRules.ts";
+import { ClassicGroups } from "./classicGroups/classicGroups.ts";
 import { CoordinatorState } from "./coordinatorState.ts";
 import { Disks } from "./disks.ts";
 import type { DiskHarm } from "./disks.ts";
 import { findInvariantId, INVARIANT_NOUN } from "./invariantIds.ts";
 import type { InvariantId } from "./invariantIds.ts";
+import { ExpiryRules } from "./offsets/expiryRules.ts";
 import type { Loss } from "./partition/partitionHistory.ts";
 import { Cost } from "./progress/cost.ts";
 import { ProtocolRules } from "./protocol/protocolRules.ts";
@@ -77,7 +79,8 @@ export class Checkers {
         new ConsumerGroupRules(brokerRules),
         new TransactionResponses(brokerRules.transactionLog),
         ...(checkProgress ? [new TransactionDeadlines(brokerRules.transactionLog)] : []),
-        ...(checkProgress ? [new ResponseDeadlines()] : []),
+        new ClassicGroups(checkProgress === true),
+        ...(checkProgress ? [new ExpiryRules(), new ResponseDeadlines()] : []),
       ],
       (breach, atUs) => this.found(breach, atUs),
     );

@@ -55,7 +55,7 @@ function describe(node: string, partition: string, { path, held, loaded }: Misma
   return `${node} has ${show(held)} for ${name}, but would load ${show(loaded)} from ${partition}.`;
 }
 
-function show(value: unknown): string {
+export function show(value: unknown): string {
   if (value === undefined) return "nothing";
   const text = JSON.stringify(value, (_, one: unknown) => {
     if (one instanceof Map) return Object.fromEntries(one) as unknown;

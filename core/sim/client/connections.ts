@@ -219,6 +219,8 @@ const CHECKED_APIS: ReadonlySet<ClientApi> = new Set([
   "offsetCommit",
   "txnOffsetCommit",
   "offsetFetch",
+  "offsetDelete",
+  "deleteGroups",
 ]);
 
 /** A request whose response has not been sent yet. */

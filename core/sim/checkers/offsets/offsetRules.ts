@@ -19,7 +19,7 @@ import type { Partitions } from "./consumedOffsets.ts";
 import { LoggedOffsets } from "./loggedOffsets.ts";
 import type { LoggedOffset, OffsetHistory } from "./loggedOffsets.ts";
 import { SentOffsets } from "./sentOffsets.ts";
-import type { Commit } from "./sentOffsets.ts";
+import type { Commit, Deletion } from "./sentOffsets.ts";
 
 interface Cluster extends Partitions {
   /** The most recent metadata that any broker has applied, and its index. */
@@ -38,6 +38,7 @@ interface Arrival {
 }
 
 const NO_OFFSET = -1;
+const NOT_COMMITTED = { committedOffset: NO_OFFSET, committedLeaderEpoch: -1, metadata: "" };
 
 /**
  * Checks committed offsets against the clients' requests and the committed batches of the offsets topic. It reads
@@ -100,9 +101,10 @@ export class OffsetRules {
       if (bytes === null) this.#isLogKnown = false;
       return bytes === null ? [] : this.#logged.replay(batch, bytes);
     });
-    const unsent = records.find((one) => one.value !== null && !this.#sent.sourceOf(one));
+    const unsent = records.find((one) => one.value !== null && !this.#sent.wasSent(one));
     if (unsent === undefined) return null;
-    const text = `${history.key} has ${offsetText(unsent)}, but no client committed it.`;
+    const details = this.#sent.sourceOf(unsent) ? " with this metadata, epoch and retention" : "";
+    const text = `${history.key} has ${offsetText(unsent)}, but no client committed it${details}.`;
     return { rule: OFFSETS_KEPT, text, partition: history.key, position: unsent.position };
   }
 
@@ -111,6 +113,8 @@ export class OffsetRules {
     if (arrival === undefined || !this.#isChecked) return null;
     if (request.api === "offsetFetch" && response.api === request.api)
       return breachOf(this.#fetchProblem(broker, arrival, request, response));
+    if (request.api === "deleteGroups" || request.api === "offsetDelete")
+      return breachOf(this.#deletionProblem(broker, arrival, request, response));
     const isCommit = request.api === "offsetCommit" || request.api === "txnOffsetCommit";
     if (!isCommit || (response.api !== "offsetCommit" && response.api !== "txnOffsetCommit"))
       return null;
@@ -163,6 +167,35 @@ export class OffsetRules {
     return null;
   }
 
+  /** After an acknowledged deletion, the committed log must have no offset that it had before the request. */
+  #deletionProblem(
+    broker: BrokerProbe,
+    { batchCount, isBehind }: Arrival,
+    request: Deletion,
+    response: ClientResponse,
+  ): Evidence | null {
+    const isDone = ({ errorCode }: { errorCode: ErrorCode }): boolean =>
+      errorCode === ErrorCode.NONE;
+    const histories =
+      response.api === "deleteGroups"
+        ? response.groups
+            .filter(isDone)
+            .flatMap(({ groupId }) => [...this.#logged.ofGroup(groupId)])
+        : request.api === "offsetDelete" && response.api === request.api
+          ? response.partitions
+              .filter(isDone)
+              .map((one) => this.#logged.of(request.groupId, one.topic, one.partition))
+          : [];
+    for (const { current } of isBehind ? [] : histories) {
+      const kept = current.at(-1);
+      if (!kept?.value || kept.loggedAt >= batchCount || this.#mayHaveLapsed(broker, kept))
+        continue;
+      const text = `${nodeName(broker.id)} acknowledged the deletion of ${offsetText(kept)}, but ${OFFSETS_TOPIC} has not committed it.`;
+      return { text, nodes: [broker.id], partition: partitionKey(kept.topic, kept.partition) };
+    }
+    return null;
+  }
+
   #fetchProblem(
     broker: BrokerProbe,
     arrival: Arrival,
@@ -177,14 +210,18 @@ export class OffsetRules {
       const omitted = [...(requested === null ? this.#logged.ofGroup(groupId) : [])]
         .flatMap(({ logged }) => logged.slice(0, 1))
         .filter((a) => !results.some((b) => a.topic === b.topic && a.partition === b.partition))
-        .map((one) => ({ ...one, committedOffset: NO_OFFSET, errorCode: ErrorCode.NONE }));
-      for (const { topic, partition, committedOffset, errorCode } of [...results, ...omitted]) {
-        if (errorCode !== ErrorCode.NONE || !topics.has(topic)) continue;
+        .map((one) => ({ ...one, ...NOT_COMMITTED, errorCode: ErrorCode.NONE }));
+      for (const result of [...results, ...omitted]) {
+        const { topic, partition, committedOffset, errorCode } = result;
+        const isUnstable = errorCode === ErrorCode.UNSTABLE_OFFSET_COMMIT;
+        if ((errorCode !== ErrorCode.NONE && !isUnstable) || !topics.has(topic)) continue;
         const history = this.#logged.of(groupId, topic, partition);
         const isStable = request.requireStable === true && requested !== null;
-        const reason =
-          this.#valueProblem(broker, arrival, history, committedOffset) ??
-          (isStable ? this.#stabilityProblem(broker, arrival, history) : null);
+        const reason = isUnstable
+          ? instabilityProblem(broker, arrival, request, history)
+          : (this.#valueProblem(broker, arrival, history, committedOffset) ??
+            detailsProblem(history, result) ??
+            (isStable ? this.#stabilityProblem(broker, arrival, history) : null));
         if (reason === null) continue;
         const value = committedOffset === NO_OFFSET ? "no offset" : `offset ${committedOffset}`;
         const key = partitionKey(topic, partition);
@@ -235,7 +272,14 @@ export class OffsetRules {
   }
 
   /** Whether a request, the deletion of its topic or its age may have removed an offset. */
-  #mayBeGone({ config }: BrokerProbe, record: LoggedOffset): boolean {
+  #mayBeGone(broker: BrokerProbe, record: LoggedOffset): boolean {
+    const source = record.value === null ? undefined : this.#sent.sourceOf(record);
+    if (source === undefined) return false;
+    return this.#sent.isDeletedSince(record, source.atMs) || this.#mayHaveLapsed(broker, record);
+  }
+
+  /** The same without requests. */
+  #mayHaveLapsed({ config }: BrokerProbe, record: LoggedOffset): boolean {
     const { topic, value } = record;
     const source = this.#sent.sourceOf(record);
     if (value === null || source === undefined) return false;
@@ -245,11 +289,44 @@ export class OffsetRules {
         ? (config.offsetsRetentionMs ?? OFFSETS_RETENTION_MS)
         : expireTimestampMs - commitTimestampMs;
     return (
-      this.#sent.isDeletedSince(record, source.atMs) ||
       this.#cluster.metadata.topics.get(topic)?.topicId !== (topicId ?? source.topicId) ||
       this.#clocks.longestSinceMs(source.atMs) >= retentionMs
     );
   }
+}
+
+/** An offset comes with the metadata and leader epoch of its record. Older versions return no epoch. */
+function detailsProblem(
+  { logged }: OffsetHistory,
+  { committedOffset, committedLeaderEpoch, metadata }: Commit["partitions"][number],
+): string | null {
+  const isSource = ({ value }: LoggedOffset): boolean =>
+    value?.committedOffset === committedOffset &&
+    value.metadata === metadata &&
+    [-1, value.committedLeaderEpoch].includes(committedLeaderEpoch ?? -1);
+  return committedOffset === NO_OFFSET || logged.findLast(isSource) !== undefined
+    ? null
+    : "its metadata or leader epoch is not the committed one";
+}
+
+/** Only a transaction makes an offset unstable, and its records may still be uncommitted. */
+function instabilityProblem(
+  { replicas, led }: BrokerProbe,
+  { isBehind }: Arrival,
+  { requireStable }: RequestOf<"offsetFetch">,
+  { logged }: OffsetHistory,
+): string | null {
+  const isWriting = [...led.keys()].some((key) => {
+    const log = replicas.get(key);
+    return (
+      key.startsWith(OFFSETS_TOPIC) && log !== undefined && log.highWatermark < log.logEndOffset
+    );
+  });
+  const isOpen = ({ transaction }: LoggedOffset): boolean => transaction?.outcome === "open";
+  const mayBeUnstable = isBehind || isWriting || logged.findLast(isOpen) !== undefined;
+  return requireStable === true && mayBeUnstable
+    ? null
+    : "it had no reason to report the offset as unstable";
 }
 
 function offsetText({ groupId, topic, partition, value }: LoggedOffset): string {

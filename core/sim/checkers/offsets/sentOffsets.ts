@@ -10,6 +10,8 @@ interface SentOffset {
   readonly atMs: number;
   /** The topic that had the name at that time. */
   readonly topicId: string | undefined;
+  /** The metadata, leader epoch and retention of each request for this offset. */
+  readonly details: Set<string>;
 }
 
 /** The requests to delete a group, or one of its offsets. */
@@ -24,12 +26,28 @@ export class SentOffsets {
   readonly #commits = new Map<string, SentOffset>();
   readonly #deletions = new Map<string, Deletions>();
 
-  committing({ groupId, partitions }: Commit, { topics }: ClusterMetadata, atMs: number): void {
-    for (const { topic, topicId, partition, committedOffset } of partitions) {
-      const key = keyOf(groupId, topic || topicId, partition, committedOffset);
-      if (!this.#commits.has(key))
-        this.#commits.set(key, { atMs, topicId: topics.get(topic)?.topicId ?? topicId });
+  committing(request: Commit, { topics }: ClusterMetadata, atMs: number): void {
+    const { groupId, partitions } = request;
+    const hasRetention = request.api === "offsetCommit" && (request.retentionTimeMs ?? -1) !== -1;
+    for (const one of partitions) {
+      const { topic, partition, committedOffset, committedLeaderEpoch = -1, metadata } = one;
+      const key = keyOf(groupId, topic || one.topicId, partition, committedOffset);
+      const topicId = topics.get(topic)?.topicId ?? one.topicId;
+      const sent = this.#commits.get(key) ?? { atMs, topicId, details: new Set() };
+      sent.details.add(keyOf(metadata ?? "", committedLeaderEpoch, hasRetention));
+      this.#commits.set(key, sent);
     }
+  }
+
+  /** Whether a request has asked for exactly this record. */
+  wasSent({ groupId, topic, partition, value }: OffsetRecord): boolean {
+    const hasRetention = value?.expireTimestampMs !== undefined;
+    const details = keyOf(value?.metadata, value?.committedLeaderEpoch, hasRetention);
+    return [topic, value?.topicId].some((name) =>
+      this.#commits
+        .get(keyOf(groupId, name, partition, value?.committedOffset))
+        ?.details.has(details),
+    );
   }
 
   /** Called when the request reaches a broker, and again with its response. */

@@ -3,6 +3,7 @@ import type { Broker } from "../../../broker/index.ts";
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
 import type { LedPartition } from "../../../broker/replicas/ledPartition.ts";
 import { offsetsCommitTimeoutUs } from "../../../broker/timeouts.ts";
+import { otherOptionOf } from "../../../broker/topicDefaults.ts";
 import { partitionKey } from "../../../metadata/index.ts";
 import type { PartitionKey } from "../../../metadata/index.ts";
 import { apiName, ErrorCode, errorName } from "../../../wire/index.ts";
@@ -14,9 +15,8 @@ import type { Answered, RequestChecker, Served, ServedStep } from "./servedReque
 /** The partition of a group or transactional id when a request for it arrived. */
 interface Arrival {
   readonly partition: PartitionKey;
-  /** Undefined unless the broker led the partition. */
+  /** Undefined unless the broker led the partition. Each epoch has its own object. */
   readonly led: LedPartition | undefined;
-  readonly leaderEpoch: number;
   readonly logEndOffset: number;
   /** Whether the log was committed to its end, and no earlier leader could have committed more. */
   readonly isComplete: boolean;
@@ -61,7 +61,6 @@ export class CoordinatorClaims implements RequestChecker {
       return {
         partition,
         led,
-        leaderEpoch: led?.leaderEpoch ?? -1,
         logEndOffset,
         isComplete: led?.isHighWatermarkKnown === true && highWatermark >= logEndOffset,
         isWritable: isWritable(broker, led),
@@ -98,13 +97,13 @@ export class CoordinatorClaims implements RequestChecker {
 /** The reason ends where the partition's name belongs. */
 function problemOf(
   { broker, nowUs }: ServedStep,
-  { api, beganAtUs }: Served,
+  { api, request, beganAtUs }: Served,
   arrival: Arrival,
   errorCode: ErrorCode,
 ): string | null {
   const { led, hasWritten } = arrival;
   const current = broker.led.get(arrival.partition);
-  const isLeader = current?.log === led?.log && current?.leaderEpoch === arrival.leaderEpoch;
+  const isLeader = current !== undefined && current === led;
   // TxnOffsetCommit also passes on the errors of the transaction coordinator.
   const isOwnError = api !== "txnOffsetCommit" && isLeader;
   switch (errorCode) {
@@ -132,13 +131,37 @@ function problemOf(
         ? "the write had not timed out, and it could append to"
         : null;
     }
+    case ErrorCode.UNKNOWN_SERVER_ERROR: {
+      // Each offset's record repeats the group id, and tombstones have no size limit.
+      const records =
+        request.api === "offsetCommit" && request.partitions.map((one) => [request.groupId, one]);
+      const isTooLarge = records !== false && !hasWritten && mayBeTooLarge(broker, records);
+      return PLAIN_WRITES.has(api) && !isTooLarge ? "the records were not too large for" : null;
+    }
     default:
       return null;
   }
 }
 
-function isWritable({ isDiskFull }: Broker, led: LedPartition | undefined): boolean {
+export function isWritable({ isDiskFull }: Broker, led: LedPartition | undefined): boolean {
   return !isDiskFull && led?.isUnderMinIsr === false;
+}
+
+/** Whether a batch of the offsets topic with the strings, bytes and numbers in `content` may exceed its limit. */
+export function mayBeTooLarge({ config, metadata }: Broker, content: unknown): boolean {
+  const sizeOf = (value: unknown): number => {
+    if (typeof value === "string") return 3 * value.length + 32;
+    if (value instanceof Uint8Array) return value.length + 32;
+    return Object.values(value ?? {}).reduce((sum: number, one) => sum + sizeOf(one), 32);
+  };
+  const limit = otherOptionOf(metadata.topics.get(OFFSETS_TOPIC), config, "max.message.bytes");
+  return sizeOf(content) + 256 > Number(limit ?? config.messageBytesMax);
+}
+
+/** The group's partition of the offsets topic, if the broker leads it. */
+export function ledOfGroup(broker: Broker, groupId: string): LedPartition | undefined {
+  const partition = coordinatorPartition(broker, OFFSETS_TOPIC, groupId);
+  return partition === null ? undefined : broker.led.get(partition);
 }
 
 /** The partition of a group or transactional id, computed as in Kafka. Null until the topic exists. */
@@ -156,7 +179,7 @@ export function coordinatorPartition(
 }
 
 /** The topic of the request's coordinator, and the groups or transactional ids that the request names. */
-function keysOf({ request }: Served): readonly [topic: string, keys: readonly string[]] {
+export function keysOf({ request }: Served): readonly [topic: string, keys: readonly string[]] {
   switch (request.api) {
     case "offsetFetch":
       return [OFFSETS_TOPIC, request.groups.map(({ groupId }) => groupId)];

@@ -43,6 +43,8 @@ export interface ServedStep {
 
 /** Checks the requests of all brokers. A request whose connection closes just leaves `open`, and may still apply. */
 export interface RequestChecker {
+  /** Called before every step. */
+  stepping?(broker: Broker, input: BrokerInput): void;
   /** Called before the step that handles a request, unless the request is queued. */
   arriving?(broker: Broker, served: Served): void;
   /** Called after every step, before its outputs leave the broker. */
@@ -80,6 +82,7 @@ export class ServedRequests {
   stepping(broker: Broker, input: BrokerInput): void {
     this.#input = input;
     this.#arrived = null;
+    for (const checker of this.#checkers) checker.stepping?.(broker, input);
     if (input.kind === "clientDisconnected") {
       const connections = this.#connectionsOf(broker);
       forget(connections, input.connection);

@@ -1,237 +1,344 @@
 /**
- * Requests for both coordinators in any order, from clients that follow no protocol. Each request takes its ids and
- * epochs from the coordinator's state, so that it usually applies, and omits optional fields at random.
+ * Requests of the classic group protocol and for offsets, from clients that follow no protocol. Each takes its ids and
+ * generation from the coordinator's state, so that it usually applies, and now and then gets one field wrong.
  */
 import { ASSIGNMENT, SUBSCRIPTION } from "../../../broker/groups/consumer/classicFormats.ts";
-import { partitionId, toTopics } from "../../../broker/groups/consumer/member.ts";
-import type { GroupView, MemberView } from "../../../broker/index.ts";
-import type { PartitionKey } from "../../../metadata/index.ts";
-import type { ClientRequest } from "../../../wire/index.ts";
+import type { Sender } from "../../../broker/groups/group.ts";
+import type { AnyGroup } from "../../../broker/groups/shard.ts";
+import type { MemberView } from "../../../broker/index.ts";
+import { OFFSETS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
+import { NO_TOPIC_ID } from "../../../wire/index.ts";
+import type { ClientRequest, JoinGroupRequest, OffsetCommitRequest } from "../../../wire/index.ts";
+import { coordinatorPartition } from "../../checkers/requests/coordinatorClaims.ts";
 import type { World } from "../../world.ts";
 import type { Director, Move } from "../director.ts";
-import { leadersOf, OFFSETS_KEY, OUTPUT, TRANSACTIONS_KEY } from "./coordinatorMoves.ts";
+import { hasTopic, leadersOf, OFFSETS_KEY, OUTPUT, TRANSACTIONS_KEY } from "./coordinatorMoves.ts";
 import { TOPIC } from "./partitionMoves.ts";
+import { send, sometimes, usually } from "./rawRequests.ts";
 
+/** Their hashes are negative, and select different ones of three partitions. */
 export const GROUP = "billing";
+const OTHER_GROUP = "analytics";
 const INSTANCE_IDS = ["a", "b"] as const;
-const TRANSACTIONAL_IDS = ["x", "x", "y"] as const;
 const SUBSCRIPTIONS = [[TOPIC], [TOPIC], [TOPIC], [OUTPUT], [TOPIC, OUTPUT], []] as const;
-const TIMEOUT_MS = 1_000;
+const ASSIGNORS = [
+  ["range"],
+  ["range", "sticky"],
+  ["sticky", "range"],
+  ["sticky", "range"],
+] as const;
+/** None is a multiple of the tick, so that a tick rarely falls on a deadline. */
+export const SESSION_MIN_MS = 150;
+export const SESSION_MAX_MS = 2_050;
+const TIMEOUTS_MS = [SESSION_MIN_MS, 350, 850, SESSION_MAX_MS, SESSION_MAX_MS] as const;
+/** A member id that starts with this would not fit into a record. */
+const LONG_NAME = "é".repeat(16_380);
 
-export const groupOf = (world: World): GroupView | undefined =>
-  leadersOf(world, OFFSETS_KEY)[0]?.broker?.groups[0];
+export function groupOf(world: World, groupId: string = GROUP): AnyGroup | undefined {
+  const groups = world.processes.flatMap(({ broker }) => broker?.groups ?? []);
+  return groups.findLast((one) => one.groupId === groupId) as AnyGroup | undefined;
+}
 
-export const transactionsOf = (world: World) =>
-  leadersOf(world, TRANSACTIONS_KEY)[0]?.broker?.transactions ?? [];
-
-/** Each request has its own connection, so that a pending join delays no other request. */
-function send(
+function toGroup(
   director: Director,
-  to: PartitionKey,
-  versions: readonly [number, ...number[]],
+  groupId: string,
   request: ClientRequest,
+  versions?: readonly [from?: number, upTo?: number],
 ): void {
-  const { node } = director.pick(leadersOf(director.world, to)) ?? director.anyNode();
-  const socket = director.player.steps.length + 1;
-  director.send(socket, node, request, { apiVersion: director.pick(versions), correlationId: 1 });
+  const { broker } = director.anyNode();
+  const key = broker && coordinatorPartition(broker, OFFSETS_TOPIC, groupId);
+  send(director, key ?? OFFSETS_KEY, request, versions);
+  // A retry meets the write of the first attempt.
+  if (director.oneIn(10)) send(director, key ?? OFFSETS_KEY, request, versions);
 }
 
-function sometimes<Value>(director: Director, value: Value): Value | null {
-  return director.oneIn(3) ? value : null;
+const anyGroupId = (director: Director): string => usually(director, GROUP, OTHER_GROUP);
+
+/** Usually a member that `isDue`, if there is one. */
+function anyMember(
+  director: Director,
+  isDue: (member: MemberView) => boolean = () => true,
+): MemberView | undefined {
+  const members = [...(groupOf(director.world)?.members.values() ?? [])];
+  const due = director.oneIn(4) ? undefined : director.pick(members.filter(isDue));
+  return due ?? director.pick(members);
 }
 
-function anyMember(director: Director): MemberView | undefined {
-  return director.pick([...(groupOf(director.world)?.members.values() ?? [])]);
-}
-
-/** Usually a member in its current generation or epoch. */
-function anySender(director: Director, member = anyMember(director)) {
-  const generationId = member?.memberEpoch ?? groupOf(director.world)?.generation ?? 0;
+function anySender(director: Director, member: MemberView | undefined): Sender {
+  const generation = member?.memberEpoch ?? groupOf(director.world)?.generation ?? 0;
+  const { memberId = "", groupInstanceId = null } = member ?? {};
   return {
-    groupId: GROUP,
-    generationId: member === undefined ? -1 : generationId - (director.oneIn(8) ? 1 : 0),
-    memberId: member?.memberId ?? "",
-    groupInstanceId: member?.groupInstanceId ?? null,
+    generationId: usually(
+      director,
+      member ? generation : -1,
+      generation - 1,
+      generation + 1,
+      0,
+      -1,
+    ),
+    memberId: usually(director, memberId, "", "gone"),
+    groupInstanceId: usually(director, groupInstanceId, null, ...INSTANCE_IDS),
   };
 }
 
-function anyPartition(director: Director) {
-  return { topic: director.pick([TOPIC, TOPIC, OUTPUT]), partition: director.chance.below(2) };
+function anyPartition(director: Director): { topic: string; topicId: string; partition: number } {
+  const topic = director.oneIn(hasTopic(director.world, OUTPUT) ? 3 : 12) ? OUTPUT : TOPIC;
+  const { topicId = NO_TOPIC_ID } = director.anyNode().broker?.metadata.topics.get(topic) ?? {};
+  return { topic, topicId, partition: usually<number>(director, 0, 1, 1, 2) };
 }
 
-function anyOffsets(director: Director) {
-  const committedOffset = director.player.steps.length;
-  const metadata = sometimes(director, "note");
-  return [{ ...anyPartition(director), committedOffset, committedLeaderEpoch: -1, metadata }];
+function some<Item>(director: Director, draw: (director: Director) => Item): Item[] {
+  return Array.from({ length: director.pick([1, 1, 2]) }, () => draw(director));
+}
+
+function anyOffsets(director: Director): OffsetCommitRequest["partitions"] {
+  return some(director, anyPartition).map((partition, at) => ({
+    ...partition,
+    committedOffset: 2 * director.player.steps.length + at,
+    committedLeaderEpoch: director.pick([-1, 3]),
+    metadata: usually(director, sometimes(director, "noté"), "x".repeat(700), "x".repeat(4_097)),
+  }));
 }
 
 // The classic protocol.
 
-/** A new member, a static member that has restarted, or a member that rejoins. */
-export const joinGroup: Move = (director) => {
-  const member = director.oneIn(2) ? anyMember(director) : undefined;
+function anyProtocols(director: Director): JoinGroupRequest["protocols"] {
   const topicNames = director.pick(SUBSCRIPTIONS);
-  const subscription = { topicNames, owned: [], rackId: sometimes(director, "east") };
-  const metadata = SUBSCRIPTION.encode(subscription, director.pick([0, 3]));
-  const names = director.pick([["range"], ["range"], ["sticky", "range"]]);
-  const groupInstanceId = member ? member.groupInstanceId : director.pick([null, ...INSTANCE_IDS]);
-  // Before version 4, a new member needs no second request.
-  send(director, OFFSETS_KEY, groupInstanceId === null ? [3, 3, 3, 9] : [5, 9], {
-    api: "joinGroup",
-    groupId: GROUP,
-    sessionTimeoutMs: TIMEOUT_MS,
-    rebalanceTimeoutMs: director.pick([100, TIMEOUT_MS]),
-    memberId: member?.memberId ?? "",
-    groupInstanceId,
-    protocolType: director.oneIn(16) ? "connect" : "consumer",
-    protocols: names.map((name) => ({ name, metadata })),
-    reason: null,
+  return usually<readonly string[]>(
+    director,
+    director.pick<readonly string[]>(ASSIGNORS),
+    ["sticky"],
+    [],
+  ).map((name) => {
+    const valid = SUBSCRIPTION.encode(
+      { topicNames, owned: [], rackId: name },
+      director.pick([0, 3]),
+    );
+    const malformed = [valid.slice(0, 9), Uint8Array.of(0, 0, 255, 0, 0, 0)] as const;
+    return { name, metadata: usually(director, valid, ...malformed) };
   });
+}
+
+function join(
+  director: Director,
+  { memberId, groupInstanceId }: Omit<Sender, "generationId">,
+  protocols: JoinGroupRequest["protocols"] = anyProtocols(director),
+): void {
+  const groupId = anyGroupId(director);
+  const protocolType =
+    groupOf(director.world)?.protocolType || usually(director, "consumer", "connect");
+  const sessionTimeoutMs = director.pick(TIMEOUTS_MS);
+  const request = {
+    api: "joinGroup",
+    groupId,
+    sessionTimeoutMs: usually(director, sessionTimeoutMs, SESSION_MIN_MS - 1, SESSION_MAX_MS + 1),
+    rebalanceTimeoutMs: director.pick(TIMEOUTS_MS),
+    memberId,
+    groupInstanceId,
+    protocolType: usually(director, protocolType, "connect", "consumer", ""),
+    protocols,
+    reason: null,
+  } as const;
+  const isDirect = memberId === "" && director.oneIn(2);
+  // Before version 4, a new member needs no second request.
+  toGroup(director, groupId, request, groupInstanceId !== null ? [5] : isDirect ? [0, 3] : []);
+}
+
+/** A member with an issued id, a new member, or a static member that has restarted. */
+export const joinGroup: Move = (director) => {
+  const group = groupOf(director.world);
+  const issued = director.pick(
+    group?.type === "consumer" ? [] : [...(group?.roster.pending.keys() ?? [])],
+  );
+  const memberId = issued ?? "";
+  const groupInstanceId = issued
+    ? usually(director, null, "a")
+    : director.pick([null, null, ...INSTANCE_IDS]);
+  join(director, { memberId, groupInstanceId: director.oneIn(64) ? LONG_NAME : groupInstanceId });
+};
+
+/** A member joins again, often with the same protocols, and a static one often after a restart. */
+export const rejoinGroup: Move = (director) => {
+  const group = groupOf(director.world);
+  const member = anyMember(director, ({ joining }) => joining === null);
+  const sender = anySender(director, member);
+  const known = group?.type === "consumer" ? undefined : group?.roster.byId.get(sender.memberId);
+  const hasRestarted =
+    sender.groupInstanceId !== null && director.oneIn(group?.state === "stable" ? 2 : 6);
+  const protocols = director.oneIn(3) ? undefined : known?.protocols;
+  join(director, hasRestarted ? { ...sender, memberId: "" } : sender, protocols);
 };
 
 export const syncGroup: Move = (director) => {
   const group = groupOf(director.world);
-  const assignments = [...(group?.members.keys() ?? [])].map((memberId) => {
-    const { topic, partition } = anyPartition(director);
-    const topics = [{ topic, partitions: director.oneIn(2) ? [partition] : [0, 1] }];
+  const members = [...(group?.members.keys() ?? [])].filter(() => !director.oneIn(8));
+  const assignments = members.map((memberId) => {
+    const topics = [
+      { topic: TOPIC, partitions: [director.player.steps.length, members.indexOf(memberId)] },
+    ];
     return { memberId, assignment: ASSIGNMENT.encode({ topics, userData: null }) };
   });
-  const sender = anySender(director, group?.members.get(group.leader ?? ""));
-  const protocol = { protocolType: null, protocolName: null };
-  send(director, OFFSETS_KEY, [3], { api: "syncGroup", ...sender, ...protocol, assignments });
+  toGroup(director, GROUP, {
+    api: "syncGroup",
+    groupId: GROUP,
+    ...anySender(
+      director,
+      anyMember(director, ({ syncing }) => syncing === null),
+    ),
+    protocolType: usually(director, group?.protocolType ?? null, null, "other"),
+    protocolName: usually(director, group?.protocolName ?? null, null, "other"),
+    assignments,
+  });
 };
 
-export const heartbeat: Move = (director) =>
-  send(director, OFFSETS_KEY, [4], { api: "heartbeat", ...anySender(director) });
+export const heartbeat: Move = (director) => {
+  const groupId = anyGroupId(director);
+  toGroup(director, groupId, {
+    api: "heartbeat",
+    groupId,
+    ...anySender(director, anyMember(director)),
+  });
+};
 
 export const leaveGroup: Move = (director) => {
-  const { memberId, groupInstanceId } = anySender(director);
-  const members = [{ memberId, groupInstanceId, reason: null }];
-  send(director, OFFSETS_KEY, [5], { api: "leaveGroup", groupId: GROUP, members });
+  const group = groupOf(director.world);
+  const issued = group?.type === "consumer" ? [] : [...(group?.roster.pending.keys() ?? [])];
+  const members = some(director, () => {
+    const { memberId, groupInstanceId } = anySender(director, anyMember(director));
+    const others = [...issued, ...(groupInstanceId === null ? [] : [""])];
+    return { memberId: director.pick([memberId, ...others]), groupInstanceId, reason: null };
+  });
+  toGroup(
+    director,
+    GROUP,
+    { api: "leaveGroup", groupId: GROUP, members },
+    members.length > 1 ? [3] : [],
+  );
 };
 
-// The consumer protocol.
+/** Sends what the group is waiting for, so that rebalances complete and later requests meet a stable group. */
+export const advanceGroup: Move = (director, at) => {
+  for (let left = 6; left > 0; left--) {
+    const group = groupOf(director.world);
+    if (group?.type === "consumer" || group?.state === "stable") return;
+    const isAwaited = [...(group?.members.values() ?? [])].some(({ joining }) => joining === null);
+    if (group?.state === "completingRebalance") syncGroup(director, at);
+    else if (isAwaited) rejoinGroup(director, at);
+    else if (group?.state !== "preparingRebalance" || group.roster.pending.size > 0)
+      joinGroup(director, at);
+    else director.sleep(director.world.options.tickUs);
+    if (director.oneIn(6)) return;
+    director.calm();
+  }
+};
 
-function consumerHeartbeat(director: Director, member: MemberView | undefined) {
-  const { memberId, groupInstanceId, generationId } = anySender(director, member);
-  return {
+/** A member of the consumer protocol converts the group, and often leaves it again at once. */
+export const convertGroup: Move = (director) => {
+  const request = {
     api: "consumerGroupHeartbeat",
     groupId: GROUP,
-    memberId,
-    memberEpoch: generationId,
-    instanceId: sometimes(director, groupInstanceId),
-    rackId: sometimes(director, "east"),
-    rebalanceTimeoutMs: sometimes(director, TIMEOUT_MS) ?? -1,
-    subscribedTopicNames: sometimes(director, director.pick(SUBSCRIPTIONS)),
-    subscribedTopicRegex: director.oneIn(6) ? director.pick(["", "o.*", "[io].*s"]) : null,
-    serverAssignor: director.oneIn(6) ? director.pick(["range", "uniform"]) : null,
-    topicPartitions: null,
-  } as const;
-}
-
-export const joinConsumerGroup: Move = (director) =>
-  send(director, OFFSETS_KEY, [1], {
-    ...consumerHeartbeat(director, undefined),
-    memberId: `m${director.player.steps.length}`,
-    memberEpoch: 0,
-    instanceId: director.pick([null, ...INSTANCE_IDS]),
-    rebalanceTimeoutMs: TIMEOUT_MS,
+    memberId: "modern",
+    instanceId: null,
+    rackId: null,
+    rebalanceTimeoutMs: SESSION_MAX_MS,
     subscribedTopicNames: director.pick(SUBSCRIPTIONS),
+    subscribedTopicRegex: null,
+    serverAssignor: null,
     topicPartitions: [],
-  });
+  } as const;
+  toGroup(director, GROUP, { ...request, memberEpoch: 0 });
+  director.calm();
+  if (!director.oneIn(3)) toGroup(director, GROUP, { ...request, memberEpoch: -1 });
+};
 
-/** The member reports all of its partitions, none of them, or nothing. */
-export const consumerGroupHeartbeat: Move = (director) => {
-  const member = anyMember(director);
-  const owned = toTopics(
-    member?.owned?.map((one) => partitionId(one.topicId, one.partition)) ?? [],
+export const describeGroups: Move = (director) =>
+  toGroup(
+    director,
+    GROUP,
+    director.oneIn(2)
+      ? { api: "describeGroups", groups: [GROUP, OTHER_GROUP] }
+      : { api: "listGroups", statesFilter: [], typesFilter: [] },
   );
-  const topicPartitions = director.pick([owned, [], null]);
-  send(director, OFFSETS_KEY, [1], { ...consumerHeartbeat(director, member), topicPartitions });
-};
 
-export const leaveConsumerGroup: Move = (director) => {
-  const member = anyMember(director);
-  const instanceId = member?.groupInstanceId ?? null;
-  const memberEpoch = instanceId !== null && director.oneIn(2) ? -2 : -1;
-  const request = { ...consumerHeartbeat(director, member), instanceId, memberEpoch };
-  send(director, OFFSETS_KEY, [1], request);
-};
+export const deleteGroups: Move = (director) =>
+  toGroup(director, GROUP, { api: "deleteGroups", groups: some(director, anyGroupId) });
 
 // Offsets.
 
-/** Version 4 is the last one with a retention time. */
-export const offsetCommit: Move = (director) =>
-  send(director, OFFSETS_KEY, [4, 9, 9], {
-    api: "offsetCommit",
-    ...anySender(director),
-    retentionTimeMs: director.pick([-1, 3_600_000]),
-    partitions: anyOffsets(director),
-  });
-
-export const offsetFetch: Move = (director) =>
-  send(director, OFFSETS_KEY, [8], {
-    api: "offsetFetch",
-    groups: [{ groupId: GROUP, partitions: director.oneIn(2) ? null : [anyPartition(director)] }],
-  });
-
-export const offsetDelete: Move = (director) =>
-  send(director, OFFSETS_KEY, [0], {
-    api: "offsetDelete",
-    groupId: GROUP,
-    partitions: [anyPartition(director)],
-  });
-
-export const deleteGroup: Move = (director) =>
-  send(director, OFFSETS_KEY, [2], { api: "deleteGroups", groups: [GROUP] });
-
-// Transactions.
-
-/** Usually a producer in its current epoch. */
-function anyProducer(director: Director) {
-  const known = director.pick(transactionsOf(director.world));
-  const { transactionalId = "x", producerId = 0, producerEpoch = 0 } = known ?? {};
-  const isBehind = producerEpoch > 0 && director.oneIn(8);
-  return { transactionalId, producerId, producerEpoch: producerEpoch - (isBehind ? 1 : 0) };
+/** The other group never has members for long, so that its offsets come from consumers outside a group. */
+function anyCommitter(director: Director): Sender & { readonly groupId: string } {
+  const groupId = director.pick([GROUP, GROUP, OTHER_GROUP]);
+  const member = groupId === GROUP && !director.oneIn(8) ? anyMember(director) : undefined;
+  return { groupId, ...anySender(director, member) };
 }
 
-export const initProducerId: Move = (director) => {
-  const transactionalId = director.pick(TRANSACTIONAL_IDS);
-  const producer = director.oneIn(3)
-    ? anyProducer(director)
-    : { transactionalId, producerId: -1, producerEpoch: -1 };
-  const transactionTimeoutMs = director.pick([300, TIMEOUT_MS]);
-  const request = { api: "initProducerId", ...producer, transactionTimeoutMs } as const;
-  send(director, TRANSACTIONS_KEY, [4], request);
+/** Version 4 is the last one with a retention time. */
+export const offsetCommit: Move = (director) => {
+  const committer = anyCommitter(director);
+  const retentionTimeMs = director.pick([-1, -1, 0, 3_600_000]);
+  const partitions = anyOffsets(director);
+  toGroup(director, committer.groupId, {
+    api: "offsetCommit",
+    ...committer,
+    retentionTimeMs,
+    partitions,
+  });
 };
 
-export const addPartitionsToTxn: Move = (director) =>
-  send(director, TRANSACTIONS_KEY, [3], {
-    api: "addPartitionsToTxn",
-    ...anyProducer(director),
-    partitions: [anyPartition(director)],
-  });
+export const offsetFetch: Move = (director) => {
+  const groupId = director.pick([GROUP, GROUP, OTHER_GROUP]);
+  const groups = [{ groupId, partitions: director.oneIn(2) ? null : some(director, anyPartition) }];
+  toGroup(director, groupId, { api: "offsetFetch", groups, requireStable: director.oneIn(2) });
+};
 
-export const addOffsetsToTxn: Move = (director) =>
-  send(director, TRANSACTIONS_KEY, [3], {
-    api: "addOffsetsToTxn",
-    ...anyProducer(director),
-    groupId: GROUP,
+export const offsetDelete: Move = (director) => {
+  const groupId = director.pick([GROUP, GROUP, OTHER_GROUP]);
+  toGroup(director, groupId, {
+    api: "offsetDelete",
+    groupId,
+    partitions: some(director, anyPartition),
   });
+};
+
+/** One of two producers, which gets its id first if it has none. Null if that fails. */
+function anyProducer(
+  director: Director,
+): { transactionalId: string; producerId: number; producerEpoch: number } | null {
+  const transactionalId = director.pick(["x", "y"]);
+  const find = (): { producerId: number; producerEpoch: number } | undefined =>
+    leadersOf(director.world, TRANSACTIONS_KEY)[0]?.broker?.transactions.find(
+      (one) => one.transactionalId === transactionalId,
+    );
+  if (leadersOf(director.world, TRANSACTIONS_KEY).length > 0 && find() === undefined) {
+    const unknown = { producerId: -1, producerEpoch: -1, transactionTimeoutMs: 3_000 };
+    send(director, TRANSACTIONS_KEY, { api: "initProducerId", transactionalId, ...unknown });
+    director.calm();
+  }
+  const known = find();
+  return known
+    ? { transactionalId, producerId: known.producerId, producerEpoch: known.producerEpoch }
+    : null;
+}
 
 /** From version 5 on, the request adds the offsets topic to the transaction by itself. */
-export const txnOffsetCommit: Move = (director) =>
-  send(director, OFFSETS_KEY, [2, 4, 5, 5], {
-    api: "txnOffsetCommit",
-    ...anyProducer(director),
-    ...anySender(director),
-    partitions: anyOffsets(director),
-  });
+export const txnOffsetCommit: Move = (director, at) => {
+  const producer = anyProducer(director);
+  if (producer === null) return;
+  const committer = anyCommitter(director);
+  const request = { ...producer, ...committer, partitions: anyOffsets(director) };
+  toGroup(director, committer.groupId, { api: "txnOffsetCommit", ...request }, [5]);
+  if (director.oneIn(2)) return;
+  director.until(["groupAppended"]);
+  director.pick([offsetFetch, offsetCommit, txnOffsetCommit, offsetDelete])(director, at);
+};
 
-/** From version 5 on, the request bumps the epoch. */
-export const endTxn: Move = (director) =>
-  send(director, TRANSACTIONS_KEY, [3, 5], {
-    api: "endTxn",
-    ...anyProducer(director),
-    committed: !director.oneIn(3),
-  });
+export const endTxn: Move = (director) => {
+  const producer = anyProducer(director);
+  if (producer === null) return;
+  send(
+    director,
+    TRANSACTIONS_KEY,
+    { api: "endTxn", ...producer, committed: !director.oneIn(3) },
+    [5],
+  );
+};

@@ -1,101 +1,152 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
-import { reboot, rebootAll } from "../../faults/moves.ts";
-import type { Move, Profile } from "../director.ts";
+import { weighted } from "../../chance.ts";
+import type { PlainAction } from "../../faults/actor.ts";
+import { diskFault, rebootAll } from "../../faults/moves.ts";
+import type { Director, Move, Profile } from "../director.ts";
 import {
-  approachTriggers,
   atLeaderOf,
   COMPACTION,
   COORDINATOR_OPTIONS,
   createTopic,
-  EXPIRY_US,
   hasTopic,
   OFFSETS_KEY,
   OUTPUT,
-  TRANSACTIONS_KEY,
 } from "./coordinatorMoves.ts";
 import * as requests from "./coordinatorRequests.ts";
-import { GROUP, groupOf, transactionsOf } from "./coordinatorRequests.ts";
+import { GROUP, groupOf, SESSION_MAX_MS, SESSION_MIN_MS } from "./coordinatorRequests.ts";
 import { TOPIC } from "./partitionMoves.ts";
-import { boot, coordinatorFaults, RAW_OPTIONS, rawRound } from "./rawRequests.ts";
+import {
+  boot,
+  burst,
+  coordinatorFaults,
+  failOver,
+  RAW_OPTIONS,
+  rawRound,
+  STANDALONE,
+} from "./rawRequests.ts";
 import { RAFT_TRIGGERS } from "./triggers.ts";
 
-const MESSAGES = ["consumerGroupHeartbeat", "offsetCommit", "endTxn", "writeTxnMarkers"];
+const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
-
-const atTransactionCoordinator = atLeaderOf(TRANSACTIONS_KEY);
-
-const growTopic: Move = (director) => {
-  const partitionCount = director.chance.between(3, 4);
-  director.act({
-    kind: "admin",
-    command: { kind: "createPartitions", topic: TOPIC, partitionCount },
-  });
-};
+const YEAR_2020_MS = 1_577_836_800_000;
 
 const createOrDeleteTopic: Move = (director) => {
   if (!hasTopic(director.world, OUTPUT)) return createTopic(director, OUTPUT, 2);
   director.act({ kind: "admin", command: { kind: "deleteTopic", topic: OUTPUT } });
 };
 
-/** Passes the retention times of unused groups, of offsets or of transactional ids. */
+/** Gets close to or past the retention times of unused groups and of offsets, or sets an unset clock. */
 const skipTime: Move = (director) => {
-  director.act({ kind: "advanceTime", ms: director.pick([DAY_MS, 4 * DAY_MS, 8 * DAY_MS]) });
+  const ms = director.pick([6 * MINUTE_MS, 11 * MINUTE_MS, 61 * MINUTE_MS, 4 * DAY_MS, 8 * DAY_MS]);
+  const isUnset = director.world.wallClockMs < YEAR_2020_MS;
+  director.act({ kind: "advanceTime", ms: isUnset && director.oneIn(8) ? YEAR_2020_MS : ms });
   director.act({ kind: "cleanLogs" });
 };
 
-const formClassicGroup: Move = (director, at) => {
-  requests.joinGroup(director, at);
-  director.until(["generationFormed"], "heartbeat");
-  requests.syncGroup(director, at);
+/** Lets some sessions and rebalances time out. */
+const idle: Move = (director) => director.sleep(director.pick([100_000, 200_000, 400_000]));
+
+const disturbGroup: Move = (director) => {
+  const memberId = director.pick([...(groupOf(director.world)?.members.keys() ?? [])]) ?? "gone";
+  director.act(
+    director.pick<PlainAction>([
+      { kind: "rebalance", group: GROUP },
+      { kind: "expireMember", group: GROUP, member: memberId },
+      { kind: "ageSession", group: GROUP, memberId, ms: 500 },
+    ]),
+  );
 };
 
-/** Arbitrary requests for one group and two transactional ids: static members, migration and expiry. */
+/** A broker finds out that its disk is full from a write, and then rejects the next ones. */
+const fillDisk: Move = atLeaderOf(OFFSETS_KEY)((director, at) => {
+  if (director.oneIn(2)) createOrDeleteTopic(director, at);
+  director.calm();
+  diskFault("full")(director, at);
+  requests.offsetCommit(director, at);
+  director.calm();
+  burst(director, director.chance.between(2, 8));
+  director.pick([skipTime, idle])(director, at);
+});
+
+/** With three partitions, requests must find the right one. With a size limit, some records are rejected. */
+function createOffsetsTopic(director: Director): void {
+  const { nodeCount } = director.world.options;
+  director.act({
+    kind: "createTopic",
+    topic: OFFSETS_TOPIC,
+    partitionCount: nodeCount === 1 ? director.pick([1, 3]) : 1,
+    replicationFactor: Math.min(nodeCount, 3),
+    minInsyncReplicas: Math.min(nodeCount, director.pick([2, 2, 3])),
+    ...(director.oneIn(6) && { configs: "max.message.bytes=400" }),
+  });
+}
+
+/** Arbitrary requests for two groups: the classic protocol, static members, offsets and their expiry. */
 export const COORDINATORS: Profile = {
-  options: [...COORDINATOR_OPTIONS, COMPACTION, ...RAW_OPTIONS],
+  options: [
+    ...COORDINATOR_OPTIONS,
+    COMPACTION,
+    ...RAW_OPTIONS,
+    // A request costs several times as much with Raft and replication, which only failovers need.
+    [...Array.from({ length: 7 }, () => STANDALONE), { nodeCount: 3, standalone: false }],
+    [{ groupMinSessionTimeoutMs: SESSION_MIN_MS, groupMaxSessionTimeoutMs: SESSION_MAX_MS }],
+    [50, 0, 0, 130].map((groupInitialRebalanceDelayMs) => ({ groupInitialRebalanceDelayMs })),
+    [
+      {},
+      {},
+      {},
+      {},
+      {},
+      {},
+      { groupForcedSessionTimeoutMs: 450, groupForcedRebalanceTimeoutMs: 250 },
+    ],
+    [{}, {}, { offsetsRetentionMs: 350 }, { offsetsRetentionMs: 30 * MINUTE_MS }],
+    [{}, { wallClockStartMs: YEAR_2020_MS }],
+    [{}, { minIsrHoldsHighWatermark: false }],
+  ],
   setup(director) {
     boot(director);
     createTopic(director, TOPIC, 2);
-    createTopic(director, OFFSETS_TOPIC, 1);
-    createTopic(director, TRANSACTIONS_TOPIC, 1);
-    director.calm("heartbeat");
+    createOffsetsTopic(director);
+    const isAlone = director.world.options.nodeCount === 1;
+    if (isAlone) createTopic(director, OUTPUT, 2);
+    if (director.oneIn(2)) createTopic(director, TRANSACTIONS_TOPIC, 1);
+    director.calm(isAlone ? "roundTrip" : "heartbeat");
+    // Most states take several kinds of request to reach, so these are drawn from all kinds.
+    const request = (): void =>
+      weighted(director.chance, COORDINATORS.requests)(director, director.anyNode());
+    burst(director, director.chance.between(5, isAlone ? 60 : 15), request);
   },
-  round: rawRound,
+  round(director) {
+    if (director.world.options.nodeCount > 1) failOver(OFFSETS_KEY)(director, director.anyNode());
+    rawRound(director);
+  },
   requests: [
-    [formClassicGroup, 4],
+    [requests.advanceGroup, 6],
     [requests.joinGroup, 3],
+    [requests.rejoinGroup, 5],
     [requests.syncGroup, 3],
-    [requests.heartbeat, 1],
+    [requests.heartbeat, 2],
     [requests.leaveGroup, 2],
-    [requests.joinConsumerGroup, 4],
-    [requests.consumerGroupHeartbeat, 6],
-    [requests.leaveConsumerGroup, 2],
-    [requests.offsetCommit, 3],
-    [requests.offsetFetch, 2],
-    [requests.offsetDelete, 1],
-    [requests.deleteGroup, 1],
-    [requests.initProducerId, 3],
-    [requests.addPartitionsToTxn, 1],
-    [requests.addOffsetsToTxn, 1],
-    [requests.txnOffsetCommit, 3],
+    [requests.convertGroup, 1],
+    [requests.describeGroups, 1],
+    [requests.deleteGroups, 1],
+    [requests.offsetCommit, 6],
+    [requests.offsetFetch, 4],
+    [requests.offsetDelete, 2],
+    [requests.txnOffsetCommit, 4],
     [requests.endTxn, 2],
-    [growTopic, 1],
-    [createOrDeleteTopic, 2],
-  ],
-  faults: [
-    ...coordinatorFaults(OFFSETS_KEY),
-    [atTransactionCoordinator(reboot), 2],
-    [rebootAll, 1],
-    [(director) => director.act({ kind: "rebalance", group: GROUP }), 1],
-    [(director) => director.sleep(EXPIRY_US), 3],
+    [createOrDeleteTopic, 1],
     [skipTime, 2],
+    [idle, 2],
+    [disturbGroup, 1],
   ],
+  faults: [...coordinatorFaults(OFFSETS_KEY), [fillDisk, 6], [rebootAll, 1]],
   triggers: {
-    ...approachTriggers(MESSAGES),
     elected: RAFT_TRIGGERS["elected"]!,
     generationFormed: ({ broker }) => broker?.groups[0]?.generation ?? 0,
     groupAppended: ({ broker }) => broker?.replicas.get(OFFSETS_KEY)?.logEndOffset ?? 0,
   },
-  messages: MESSAGES,
   situation(world) {
     const group = groupOf(world);
     const members = [...(group?.members.values() ?? [])];
@@ -104,7 +155,7 @@ export const COORDINATORS: Profile = {
       group?.state,
       members.map(({ groupInstanceId }) => groupInstanceId ?? "").sort(),
       (group?.offsets.size ?? 0) > 0,
-      transactionsOf(world).map(({ state }) => state),
+      group?.offsetStore.producerIds.length,
     ].join();
   },
   milestones: {
@@ -113,10 +164,9 @@ export const COORDINATORS: Profile = {
       const isStable = group?.type === undefined && group?.state === "stable";
       return isStable && [...group.members.values()].some((one) => one.groupInstanceId !== null);
     },
-    "a consumer group that is reconciling": (world) =>
-      groupOf(world)?.type === "consumer" && groupOf(world)?.state === "completingRebalance",
-    "a committed transaction beside committed offsets": (world) =>
-      transactionsOf(world).some(({ state }) => state === "CompleteCommit") &&
-      (groupOf(world)?.offsets.size ?? 0) > 0,
+    "a transaction's offsets beside committed ones": (world) => {
+      const store = groupOf(world)?.offsetStore;
+      return store !== undefined && store.producerIds.length > 0 && store.committed.size > 0;
+    },
   },
 };

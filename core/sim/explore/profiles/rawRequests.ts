@@ -4,6 +4,7 @@ import { ALL_API_VERSIONS } from "../../../wire/index.ts";
 import type { ClientRequest } from "../../../wire/index.ts";
 import type { Weights } from "../../chance.ts";
 import { diskFault, electPreferredLeaders, isolate, plain, reboot } from "../../faults/moves.ts";
+import type { RunOptions } from "../../run/runOptions.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { atLeaderOf, leadersOf } from "./coordinatorMoves.ts";
 import { endFaults } from "./isr.ts";
@@ -12,7 +13,7 @@ import { electLeader } from "./raft.ts";
 /** A write times out after this long, and a slow disk usually takes longer. */
 const WRITE_TIMEOUT_US = 200_000;
 
-const STANDALONE = { nodeCount: 1, standalone: true };
+export const STANDALONE: Partial<RunOptions> = { nodeCount: 1, standalone: true };
 
 /** Rows to append to `COORDINATOR_OPTIONS`. Most runs have one broker without Raft, which costs the least. */
 export const RAW_OPTIONS: Profile["options"] = [
@@ -63,9 +64,13 @@ export function sometimes<Value>(director: Director, value: Value): Value | null
 }
 
 /** Sends some of the profile's requests. Most see the result of the one before, and some race with its write. */
-export function burst(director: Director, count: number): void {
+export function burst(
+  director: Director,
+  count: number,
+  request = (): void => director.request(),
+): void {
   for (let left = count; left > 0; left--) {
-    director.request();
+    request();
     if (director.oneIn(3)) director.sleep(director.world.options.clientLatencyMaxUs);
     else director.calm();
   }
@@ -78,7 +83,7 @@ export function rawRound(director: Director): void {
   burst(director, chance.between(4, 20));
   if (director.oneIn(4)) return;
   director.fault();
-  burst(director, chance.between(0, 4));
+  burst(director, chance.between(0, 8));
   if (director.oneIn(2)) director.fault();
   endFaults(director, 1);
   director.calm("heartbeat");
@@ -119,12 +124,16 @@ const amidWrites =
   (key: PartitionKey, fault: Move): Move =>
   (director, at) => {
     stallWrites(key)(director, at);
-    for (let left = director.chance.between(1, 4); left > 0; left--) {
+    for (let left = director.chance.between(2, 6); left > 0; left--) {
       director.request();
       director.sleep(director.world.options.clientLatencyMaxUs);
     }
     fault(director, at);
   };
+
+/** Moves the partition to another broker while its coordinator has writes in progress. */
+export const failOver = (key: PartitionKey): Move =>
+  atLeaderOf(key)(amidWrites(key, moveLeader(key)));
 
 const outlastWrites: Move = (director) =>
   director.sleep(WRITE_TIMEOUT_US + director.chance.below(2 * WRITE_TIMEOUT_US));
@@ -138,7 +147,7 @@ export function coordinatorFaults(key: PartitionKey): Weights<Move> {
     [diskFault("full"), 3],
     [stallWrites(key), 2],
     [moveLeader(key), 1],
-    [amidWrites(key, moveLeader(key)), 4],
+    [failOver(key), 4],
     [amidWrites(key, outlastWrites), 3],
     [amidWrites(key, reboot), 1],
   ];
