@@ -69,6 +69,8 @@ export class NodeProcess implements Process {
   interruptedReady: OpenReady | null = null;
   nextTickAtUs = 0;
   readonly clock = new NodeClock();
+  /** Whether the running broker has begun a controlled shutdown. */
+  isShuttingDown = false;
   /** The inputs that arrived during a pause, in order. Null unless paused. */
   #inbox: BrokerInput[] | null = null;
   /** The inputs that arrived on connections that the broker has muted, in order. */
@@ -112,6 +114,7 @@ export class NodeProcess implements Process {
     this.#remains = null;
     this.state = "running";
     this.hasPower = true;
+    this.isShuttingDown = false;
     this.sinceUs = nowUs;
     this.incarnation++;
     this.nextTickAtUs = nowUs + this.#tickChance.between(1, this.#tickUs);

@@ -33,13 +33,13 @@ test("a soak starts with every profile, and its shards share the jobs", () => {
     const { jobs } = soakPlan(["--from", "1", "--shard", shard]);
     return Array.from({ length: count }, () => jobs.next().value!);
   };
-  const all = firstJobs(44, "0/1");
+  const all = firstJobs(46, "0/1");
   const profiles = (kind: Job["kind"]) =>
     new Set(all.flatMap((job) => (job.kind === kind && "profile" in job ? job.profile : [])));
   expect(profiles("chaos")).toEqual(new Set(Object.keys(RANDOM_RUNS)));
   expect(profiles("search")).toEqual(new Set(PROFILE_NAMES));
   expect(all.filter(({ kind }) => kind === "process")).toHaveLength(3);
-  expect(firstJobs(22, "1/2")).toEqual(all.filter((_, number) => number % 2 === 1));
+  expect(firstJobs(23, "1/2")).toEqual(all.filter((_, number) => number % 2 === 1));
 });
 
 test("rejects a range of seeds that is empty", () => {

@@ -17,7 +17,7 @@ import { diskActions } from "./diskActions.ts";
 import { externalClientActions } from "./externalClientActions.ts";
 import { groupActions } from "./groupActions.ts";
 import { networkActions } from "./networkActions.ts";
-import { nodeActions } from "./nodeActions.ts";
+import { handOver, nodeActions } from "./nodeActions.ts";
 import { raftActions } from "./raftActions.ts";
 import { requestFaultActions } from "./requestFaultActions.ts";
 import { transactionActions } from "./transactionActions.ts";
@@ -25,6 +25,7 @@ import { transactionActions } from "./transactionActions.ts";
 /** All action definitions, by kind. */
 export const ACTIONS = {
   ...nodeActions,
+  handOver,
   ...diskActions,
   ...networkActions,
   ...clientActions,

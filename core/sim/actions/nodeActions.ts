@@ -42,6 +42,23 @@ const killProcess: ActionTable<NodeAction<"killProcess">> = {
   command: label("Kill process", "on"),
 };
 
+/** Begins a controlled shutdown. The broker keeps running, fenced, until its process is killed. */
+export const handOver: ActionTable<NodeAction<"handOver">> = {
+  fields: { node },
+  isTraced: true,
+  check: (action, world) => mustStep(action.node, world, "shut down"),
+  take: (action, world) => {
+    const process = processOf(action.node, world);
+    process.isShuttingDown = true;
+    world.step(process, { kind: "handOver" });
+  },
+  describe: (_, { name }) => ({
+    did: say`began a controlled shutdown of ${name}`,
+    effect: say`${name} is shutting down`,
+    note: "The controller fences it and moves its leaderships to other brokers.",
+  }),
+};
+
 /** Starts a new broker that recovers from the node's disk. */
 const restart: ActionTable<NodeAction<"restart">> = {
   fields: { node },

@@ -14,6 +14,7 @@ import type { BrokerRules } from "./brokerRules.ts";
 import type { Breach, Report, Rule, RuleFilter, Violation, Waiver } from "./checker.ts";
 import { ConsumerGroupRules } from "./consumerGroups/consumerGroupRules.ts";
 import { ClassicGroups } from "./classicGroups/classicGroups.ts";
+import { ControllerRules } from "./controller/controllerRules.ts";
 import { CoordinatorState } from "./coordinatorState.ts";
 import { Disks } from "./disks.ts";
 import type { DiskHarm } from "./disks.ts";
@@ -76,6 +77,7 @@ export class Checkers {
       [
         // The checkers of clients' requests, in the order in which they report.
         new CoordinatorClaims(),
+        new ControllerRules(checkProgress === true),
         new ConsumerGroupRules(brokerRules),
         new TransactionResponses(brokerRules.transactionLog),
         ...(checkProgress ? [new TransactionDeadlines(brokerRules.transactionLog)] : []),

@@ -32,6 +32,8 @@ const FROZEN_TITLES = {
   "read-quorum": "Reads need a majority",
   "reads-linearizable": "Reads are linearizable",
   "assignments-valid": "Assignments and elections are valid",
+  "broker-lifecycle": null,
+  "admin-responses": null,
   "high-watermark-waits": "The high watermark waits for the ISR",
   "epochs-fenced": "Stale leader epochs are fenced",
   "reads-committed": "Consumers read committed records",

@@ -77,6 +77,19 @@ export const ASSIGNMENTS_VALID = safety(
   "Assignments and elections are valid",
   "A partition's replicas are distinct brokers, and a clean election picks a member of the ISR.",
 );
+/** These two compare a broker only with its own metadata and inputs, so they hold even if a disk was lost. */
+export const BROKER_LIFECYCLE: Invariant = {
+  id: "broker-lifecycle",
+  name: "Brokers join and leave safely",
+  meaning:
+    "The controller fences a broker when its session ends, removes only one that is not needed, and promotes only one that has caught up.",
+};
+export const ADMIN_RESPONSES: Invariant = {
+  id: "admin-responses",
+  name: "Admin responses match the metadata",
+  meaning:
+    "A request to change the metadata succeeds with exactly its effect, or is rejected for a true reason.",
+};
 export const HIGH_WATERMARK_WAITS = safety(
   "high-watermark-waits",
   "The high watermark waits for the ISR",
@@ -112,6 +125,7 @@ export const EARLY_RULES: readonly Invariant[] = [
   MEMBERSHIP_SAFE,
   READ_QUORUM,
   ASSIGNMENTS_VALID,
+  BROKER_LIFECYCLE,
   HIGH_WATERMARK_WAITS,
   EPOCHS_FENCED,
   TRANSACTION_PROTOCOL,
@@ -125,6 +139,7 @@ export const PROTOCOL_RULES: readonly Rule[] = [
   ...EARLY_RULES,
   READS_LINEARIZABLE,
   READS_COMMITTED,
+  ADMIN_RESPONSES,
 ];
 
 export const ATOMIC = safety(

@@ -13,6 +13,7 @@ export type ProfileName =
   | "reads"
   | "isr"
   | "topics"
+  | "controller"
   | "transactions"
   | "groups"
   | "coordinators"

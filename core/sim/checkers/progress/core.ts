@@ -33,9 +33,9 @@ export function toleratedCoreOf(world: ActionWorld): Core {
   const running: Broker[] = [];
   const slow = new Set<NodeId>();
   let slowHopUs = 0;
-  for (const { node, state, broker, disk, clock, isPaused } of processes) {
+  for (const { node, state, broker, disk, clock, isPaused, isShuttingDown } of processes) {
     if (state !== "running" || broker === null) continue;
-    const isHeld = isPaused || broker.heldStages.size > 0;
+    const isHeld = isPaused || isShuttingDown || broker.heldStages.size > 0;
     if (isHeld || clock.percent !== 100 || disk.faults.full) return NO_CORE;
     const factor = disk.faults.slow ? options.slowDiskFactor : 1;
     const writeUs = factor * (options.syncMaxUs + options.writeMaxUs);

@@ -29,6 +29,7 @@ export interface ServedStep {
   /** Each incarnation is a new object, so a WeakMap can hold a checker's state for it. */
   readonly broker: Broker;
   readonly input: BrokerInput;
+  readonly outputs: readonly BrokerOutput[];
   /** The broker's monotonic clock. */
   readonly nowUs: number;
   /** The machine's wall clock, whose jumps the broker sees only on its next tick. */
@@ -132,7 +133,7 @@ export class ServedRequests {
       else begin(queue[0]);
     }
     const wallClockMs = clock.wallClockMs(worldUs);
-    const step = { broker, input, nowUs, wallClockMs, begun, answered, open };
+    const step = { broker, input, outputs, nowUs, wallClockMs, begun, answered, open };
     for (const checker of this.#checkers) this.#found(checker.stepped(step), worldUs);
   }
 

@@ -1,6 +1,7 @@
 import type { SimWorld } from "../../faults/simWorld.ts";
 import type { Profile } from "../director.ts";
 import type { ProfileName } from "../search.ts";
+import { CONTROLLER } from "./controller.ts";
 import { COORDINATORS } from "./coordinators.ts";
 import { DISK } from "./disk.ts";
 import { GROUPS } from "./groups.ts";
@@ -21,6 +22,7 @@ const PROFILES: Readonly<Record<ProfileName, Profile>> = {
   reads: READS,
   isr: ISR,
   topics: TOPICS,
+  controller: CONTROLLER,
   transactions: TRANSACTIONS,
   groups: GROUPS,
   coordinators: COORDINATORS,
