@@ -51,4 +51,12 @@ export class Generations {
   isReachable(node: NodeId): boolean {
     return this.#state.metadata.nodes.get(node)?.state !== "removed";
   }
+
+  /**
+   * Whether a message has come from the node's current disk. The cluster may have admitted that disk, and even
+   * elected it, while this node's metadata still lists it as removed.
+   */
+  hasReturned(node: NodeId): boolean {
+    return this.#received.get(node) === this.of(node);
+  }
 }

@@ -1,13 +1,20 @@
 import type { NodeId } from "../../base/ids.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
 import { encodeCommand, withTopicId } from "../../metadata/index.ts";
-import type { ConfState } from "../../raft/index.ts";
+import type { ConfState, Message } from "../../raft/index.ts";
 import type { Outbox } from "../outbox.ts";
 import { METADATA_GROUP } from "../storage/walStorage.ts";
 import type { Generations } from "./generations.ts";
 import type { MetadataLog } from "./metadataLog.ts";
 import type { MetadataState } from "./metadataState.ts";
 import type { GroupPeers, ReadyLoop } from "./readyLoop.ts";
+
+const RESPONSES: ReadonlySet<Message["type"]> = new Set([
+  "MsgAppResp",
+  "MsgHeartbeatResp",
+  "MsgVoteResp",
+  "MsgPreVoteResp",
+]);
 
 /** The metadata log of a cluster, replicated by Raft. */
 export class RaftMetadataLog implements MetadataLog {
@@ -61,7 +68,9 @@ export class RaftMetadataLog implements MetadataLog {
 export function metadataPeers(generations: Generations, out: Outbox): GroupPeers {
   return {
     canVote: () => generations.canVote,
-    isReachable: (to) => generations.isReachable(to),
+    // A node that has missed a disk's admission learns of it only if it responds to that disk's requests.
+    isReachable: (to, { type }) =>
+      generations.isReachable(to) || (RESPONSES.has(type) && generations.hasReturned(to)),
     send: (message) => out.sendRaft(METADATA_GROUP, message, generations.of(message.to)),
   };
 }

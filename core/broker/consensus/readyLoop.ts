@@ -37,8 +37,8 @@ export interface GroupPeers {
    * nor leads.
    */
   readonly canVote: () => boolean;
-  /** False for a removed member, even if it is still in the group's configuration. */
-  readonly isReachable: (member: NodeId) => boolean;
+  /** False if the message is for a removed member, even if that is still in the group's configuration. */
+  readonly isReachable: (member: NodeId, message: Message) => boolean;
   readonly send: (message: Message) => void;
 }
 
@@ -234,7 +234,7 @@ export class ReadyLoop {
 
   #send(message: Message): void {
     const { to, snapshot } = message;
-    if (!this.#peers.isReachable(to)) return;
+    if (!this.#peers.isReachable(to, message)) return;
     this.#checked?.noteSent(message);
     if (snapshot !== null) this.#snapshotSends.sent(to, snapshot);
     this.#peers.send(message);
