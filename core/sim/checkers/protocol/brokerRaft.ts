@@ -4,6 +4,7 @@ import type { Broker, BrokerInput, BrokerOutput, PeerMessage } from "../../../br
 import { generationOfMember, memberId, nodeOfMember } from "../../../broker/multiraft/memberId.ts";
 import type { Message, RawNode } from "../../../raft/index.ts";
 import type { Report } from "../checker.ts";
+import { ProposalRetries } from "../duties/proposalRetries.ts";
 import type { Fail, RaftHost } from "../duties/raftHost.ts";
 import { ReadDuties } from "../duties/readDuties.ts";
 import { SnapshotDuties } from "../duties/snapshotDuties.ts";
@@ -32,6 +33,7 @@ export class BrokerRaft {
   readonly #broker: Broker;
   readonly #reads: ReadDuties | null = null;
   readonly #snapshots: SnapshotDuties | null = null;
+  readonly #retries: ProposalRetries | null = null;
   /** The newest disk from which each node has sent a message. */
   readonly #generations = new Map<NodeId, number>();
   #appliedIndex = -1;
@@ -44,6 +46,7 @@ export class BrokerRaft {
     this.readQuorum = new ReadQuorum(broker, parts.historyOf(0), report);
     if (checkProgress) {
       this.#snapshots = new SnapshotDuties(broker, this.#fail);
+      this.#retries = new ProposalRetries(broker, this.#fail);
       this.#reads = raft && new ReadDuties(broker, raft, this.#hostOf(raft), this.#fail);
     }
     this.#checkGroups();
@@ -73,6 +76,7 @@ export class BrokerRaft {
     if (this.#broker.stopped !== null) return;
     this.#reads?.stepped(input, nowUs);
     this.#snapshots?.stepped(input, nowUs);
+    this.#retries?.stepped(nowUs);
   }
 
   /** `memberOf` returns the Raft node that a message is for, if that is running. */
