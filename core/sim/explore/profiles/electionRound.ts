@@ -1,9 +1,9 @@
 import { weighted } from "../../chance.ts";
 import { isLeader } from "../../faults/actor.ts";
-import { diskFault } from "../../faults/moves.ts";
+import { createTopic, diskFault } from "../../faults/moves.ts";
 import { isHeld } from "../../faults/remedies.ts";
 import type { Process } from "../../process.ts";
-import type { Director } from "../director.ts";
+import type { Director, Move } from "../director.ts";
 
 /** One term of the metadata group: who stands, who is left out, how far the leader gets, and how it ends. */
 export function electionRound(director: Director): void {
@@ -122,13 +122,14 @@ function echo(director: Director): void {
 
 function end(director: Director, leader: Process): void {
   const { node } = leader;
-  if (director.oneIn(40)) return failTransfer(director, leader);
   const ending = weighted(director.chance, [
     ["isolation", 5],
     ["crash", 1],
     ["fault", 3],
+    ["transfer", 1],
     ["none", 1],
   ] as const);
+  if (ending === "transfer") return transfer(director, leader);
   if (ending === "crash") director.act({ kind: "kill", node });
   if (ending === "fault") director.fault(leader);
   if (ending === "isolation") director.act({ kind: "cut", nodes: [node] });
@@ -136,13 +137,18 @@ function end(director: Director, leader: Process): void {
   if (ending === "isolation" || director.oneIn(2)) director.calm();
 }
 
-/** A leader with a full disk starts to hand over, but its successor is cut off and the disk recovers. */
-function failTransfer(director: Director, leader: Process): void {
+/** A leader with a full disk hands over. Its successor may be cut off, and its disk may recover meanwhile. */
+export const transfer: Move = (director, leader) => {
   const { node } = leader;
+  if (!isLeader(leader)) return;
   diskFault("full")(director, leader);
-  director.request(leader);
+  createTopic(1)(director, leader);
   if (director.until(["transferring"], "heartbeat", [node]) === null) return;
-  director.act({ kind: "cut", nodes: [leader.broker!.raft!.status().leadTransferee] });
-  director.act({ kind: "diskFault", node, fault: "full", on: false });
-  director.player.wait({ kind: "settled" });
-}
+  const successor = leader.broker?.raft?.status().leadTransferee ?? 0;
+  const fails = director.oneIn(2);
+  if (fails) director.act({ kind: "cut", nodes: [successor] });
+  else if (director.oneIn(2)) director.fault();
+  if (!director.oneIn(3)) director.act({ kind: "diskFault", node, fault: "full", on: false });
+  director.request(leader);
+  director.calm(fails ? "election" : "heartbeat");
+};

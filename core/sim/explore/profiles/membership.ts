@@ -1,9 +1,11 @@
 import type { RawNode } from "../../../raft/index.ts";
-import { add, createTopic, plain } from "../../faults/moves.ts";
+import { add, createTopic, disturb, plain } from "../../faults/moves.ts";
+import type { Process } from "../../process.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { electionRound } from "./electionRound.ts";
-import { CONFIGS, ELECTION_RULES, MESSAGE_SIZES, nodeCounts, TIMING } from "./options.ts";
-import { anyPair, electLeader, RAFT, raftSituation, raftsOf } from "./raft.ts";
+import { CONFIGS, ELECTION_RULES, MESSAGE_SIZES, nodeCounts } from "./options.ts";
+import { SESSION_TIMING } from "./partitionMoves.ts";
+import { anyPair, electLeaders, grow, lag, RAFT, raftSituation, raftsOf } from "./raft.ts";
 import { ofRaft } from "./triggers.ts";
 
 const promote: Move = (director) => {
@@ -28,19 +30,21 @@ const replace: Move = (director, { node }) => {
 export const MEMBERSHIP: Profile = {
   options: [
     nodeCounts(3, 3, 3, 3, 4, 4, 1, 5),
-    TIMING,
+    // A node is removed only once its session has expired.
+    [...SESSION_TIMING.slice(1), ...SESSION_TIMING],
     ELECTION_RULES,
     MESSAGE_SIZES,
     CONFIGS,
-    [{}, {}, { snapshotEntries: 4, snapshotTrailingEntries: 0 }],
+    [{}, { snapshotEntries: 4, snapshotTrailingEntries: 0 }],
   ],
-  setup: electLeader,
+  setup: electLeaders,
   round: (director) => (director.oneIn(2) ? changeRound(director) : electionRound(director)),
   requests: [
     [add("addNode"), 3],
     [add("addLearner"), 1],
     [promote, 2],
     [createTopic(2), 1],
+    [grow(1), 1],
   ],
   faults: [...RAFT.faults, [remove, 4], [replace, 2], [add("addNode"), 3], [plain("snapshot"), 1]],
   triggers: {
@@ -51,7 +55,6 @@ export const MEMBERSHIP: Profile = {
       return entries.findLast(({ type }) => type !== "EntryNormal")?.index ?? 0;
     },
   },
-  messages: RAFT.messages,
   situation: (world) =>
     raftSituation(world, (raft) => `${votersOf(raft).length} ${pendingChange(raft) > 0}`),
   milestones: {
@@ -82,6 +85,7 @@ function changeRound(director: Director): void {
   const leader = director.anyLeader();
   if (leader === undefined) return electionRound(director);
   if (director.oneIn(6)) return removeLearner(director);
+  if (director.oneIn(4)) return replaceDisk(director, director.otherThan(leader));
   for (let left = director.chance.between(1, 2); left > 0; left--) {
     const change = director.pick([add("addNode"), add("addNode"), remove, replace]);
     change(director, director.otherThan(leader));
@@ -90,7 +94,26 @@ function changeRound(director: Director): void {
     const at = director.until([director.pick(["changeAppended", "changeApplied"])], "election");
     if (at === null) return;
     if (director.oneIn(2)) director.fault(at);
+    else if (director.oneIn(2)) lag(director, director.otherThan(at));
   }
+}
+
+/** The new disk meets the messages of the old one, and stands for election among nodes that may not know of it. */
+function replaceDisk(director: Director, at: Process): void {
+  const { node } = at;
+  director.request();
+  director.until([director.pick(["MsgApp", "MsgAppResp"])]);
+  disturb("holdMessage")(director, at);
+  replace(director, at);
+  for (const moment of ["changeAppended", "changeApplied", "changeApplied", "changeApplied"]) {
+    const other = director.otherThan(at);
+    director.until([moment], "election", [other.node]);
+    if (director.oneIn(5)) director.fault(other);
+    else if (director.oneIn(5)) director.act({ kind: "timeOut", node });
+  }
+  director.calm("election");
+  director.act({ kind: "timeOut", node });
+  director.calm();
 }
 
 function removeLearner(director: Director): void {

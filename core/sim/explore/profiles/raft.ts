@@ -13,25 +13,48 @@ import {
 } from "../../faults/moves.ts";
 import type { World } from "../../world.ts";
 import { linger } from "../director.ts";
-import type { Director, Profile } from "../director.ts";
-import { electionRound } from "./electionRound.ts";
+import type { Director, Move, Profile } from "../director.ts";
+import { electionRound, transfer } from "./electionRound.ts";
 import { CONFIGS, ELECTION_RULES, MESSAGE_SIZES, nodeCounts, TIMING } from "./options.ts";
-import { RAFT_TRIGGERS, sendTriggers } from "./triggers.ts";
+import { partitionOf, produce, TOPIC } from "./partitionMoves.ts";
+import { RAFT_TRIGGERS } from "./triggers.ts";
 
-const MESSAGES = [
-  "MsgVote",
-  "MsgVoteResp",
-  "MsgPreVoteResp",
-  "MsgApp",
-  "MsgAppResp",
-  "MsgHeartbeat",
+/** Short timeouts make an election cheap, and an odd ratio to the heartbeat tests the bounds of both timers. */
+const TICKS = [
+  { electionTicks: 5 },
+  { electionTicks: 4, heartbeatTicks: 3 },
+  { electionTicks: 3, heartbeatTicks: 1 },
+  { electionTicks: 4 },
 ];
+
+/** The other Raft profiles start with a cheaper choice than the defaults. */
+export const FAST_TIMING: Profile["options"][number] = [
+  ...TICKS.map((ticks) => ({ ...TIMING[1], ...ticks })),
+  TIMING[0]!,
+  TIMING.at(-1)!,
+];
+
+const switchPreVote: Move = (director) =>
+  director.act({ kind: "setPreVote", on: director.oneIn(2) });
+
+/** A node keeps receiving and ticking while its Ready is held, and then works off all that has piled up. */
+export const lag: Move = (director, at) => {
+  const stage = director.pick(["persist", "sendAfter", "apply", "apply", "advance"]);
+  const hold = { kind: "holdStage", node: at.node, stage } as const;
+  director.act({ ...hold, on: true });
+  director.request();
+  director.calm("heartbeat");
+  if (director.oneIn(2)) director.act({ kind: "timeOut", node: director.anyNode().node });
+  else director.fault();
+  director.calm();
+  director.act({ ...hold, on: false });
+};
 
 /** Elections and replication in the metadata group. The other Raft profiles extend this one. */
 export const RAFT: Profile = {
   options: [
     nodeCounts(3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 1, 4, 5, 5),
-    TIMING,
+    [{}, ...FAST_TIMING.filter((timing) => timing !== TIMING[0])],
     ELECTION_RULES,
     MESSAGE_SIZES,
     CONFIGS,
@@ -51,16 +74,17 @@ export const RAFT: Profile = {
     [cutLink, 2],
     [plain("pause"), 1],
     [holdStage, 2],
+    [lag, 2],
+    [switchPreVote, 1],
     [diskFault("slow"), 1],
-    // The leader hands over to another node when its disk is full.
     [diskFault("full"), 1],
+    [transfer, 1],
     [disturb("dropMessage"), 3],
     [disturb("holdMessage"), 2],
     [disturb("duplicateMessage"), 2],
     [linger, 1],
   ],
-  triggers: { ...RAFT_TRIGGERS, ...sendTriggers(MESSAGES) },
-  messages: MESSAGES,
+  triggers: RAFT_TRIGGERS,
   situation: raftSituation,
   milestones: {
     "two leaders of different terms": ({ processes }) => processes.filter(isLeader).length > 1,
@@ -87,6 +111,31 @@ export function electLeader(director: Director): void {
   director.until(["elected"], "election");
   director.calm();
 }
+
+/** Some runs get a partition in "raft" mode, which is a second Raft group with the same faults. */
+export function electLeaders(director: Director): void {
+  electLeader(director);
+  if (director.world.processes.length < 3 || !director.oneIn(5)) return;
+  director.act({ kind: "createTopic", ...RAFT_TOPIC, node: director.oftenTheLeader().node });
+  director.calm();
+}
+
+const RAFT_TOPIC = {
+  topic: TOPIC,
+  partitionCount: 1,
+  replicationFactor: 3,
+  minInsyncReplicas: 1,
+  replicationMode: "raft",
+} as const;
+
+/** Appends entries to the metadata log, and as many to the partition in "raft" mode if the run has one. */
+export const grow =
+  (count: number): Move =>
+  (director, at) => {
+    createTopic(1, count)(director, at);
+    if (partitionOf(director.world) === undefined) return;
+    for (let left = count; left > 0; left--) produce(-1)(director, at);
+  };
 
 /** The running members of the metadata group. */
 export function raftsOf({ processes }: World): RawNode[] {

@@ -1,13 +1,11 @@
 import type { MetadataRead, ReadMode } from "../../../broker/consensus/metadataRead.ts";
-import { createTopic } from "../../faults/moves.ts";
+import { createTopic, isolate, plain } from "../../faults/moves.ts";
 import type { Process } from "../../process.ts";
 import type { World } from "../../world.ts";
 import type { Director, Move, Profile } from "../director.ts";
-import { electionRound } from "./electionRound.ts";
-import { anyPair, RAFT, raftSituation } from "./raft.ts";
-import { sendTriggers } from "./triggers.ts";
-
-const MESSAGES = ["MsgHeartbeat", "MsgHeartbeatResp", "MsgReadIndex", "MsgReadIndexResp", "MsgApp"];
+import { electionRound, transfer } from "./electionRound.ts";
+import { CONFIGS, MESSAGE_SIZES, nodeCounts } from "./options.ts";
+import { anyPair, FAST_TIMING, RAFT, raftSituation } from "./raft.ts";
 
 const read =
   (mode: ReadMode): Move =>
@@ -23,8 +21,17 @@ const readEverywhere: Move = (director) => {
 /** Linearizable reads of the metadata, on new leaders, deposed leaders and followers. */
 export const READS: Profile = {
   ...RAFT,
+  options: [
+    nodeCounts(3, 3, 3, 3, 3, 3, 1, 4, 5),
+    FAST_TIMING,
+    // Leases need CheckQuorum, and a deposed leader lasts longer without it.
+    [{}, { preVote: false }, { checkQuorum: false }, { preVote: false, checkQuorum: false }],
+    MESSAGE_SIZES,
+    CONFIGS,
+  ],
   round(director) {
-    if (director.oneIn(4)) return readOnLaggard(director);
+    if (director.oneIn(5)) return readOnLaggard(director);
+    if (director.oneIn(4)) return readAgain(director, director.oftenTheLeader());
     electionRound(director);
     if (director.oneIn(2)) readEverywhere(director, director.anyNode());
   },
@@ -32,15 +39,15 @@ export const READS: Profile = {
     [createTopic(1), 2],
     [read("readIndex"), 2],
     [read("lease"), 1],
+    [read("local"), 1],
+    [readEverywhere, 1],
   ],
   // A read is most likely to go wrong at the same moments as a fault.
   faults: [...RAFT.faults, [read("readIndex"), 12], [read("lease"), 6], [readEverywhere, 8]],
   triggers: {
     ...RAFT.triggers,
-    ...sendTriggers(MESSAGES),
     served: ({ broker }) => (broker?.lastRead?.state === "served" ? broker.lastRead.number : 0),
   },
-  messages: MESSAGES,
   situation: (world) =>
     raftSituation(world, ({ id }) => String(isPending(world.processes[id - 1]!))),
   milestones: {
@@ -73,6 +80,24 @@ function readOnLaggard(director: Director): void {
   read("readIndex")(director, follower);
   director.calm();
 }
+
+/** A second read meets the lease of the first, or the responses to it, after the node has lost its right to them. */
+function readAgain(director: Director, at: Process): void {
+  const { tickUs, electionTicks } = director.world.options;
+  read("readIndex")(director, at);
+  if (director.oneIn(3)) director.untilAnything();
+  else director.calm();
+  const change = director.pick([null, isolate, transfer, plain("timeOut"), anyFault]);
+  change?.(director, director.oneIn(3) ? director.otherThan(at) : at);
+  for (let left = director.chance.between(1, 3); left > 0; left--) {
+    director.sleep(director.chance.between(0, director.oneIn(2) ? 1 : electionTicks) * tickUs);
+    read(director.oneIn(3) ? "readIndex" : "lease")(director, at);
+  }
+  // A read that nobody confirms must fail in the end.
+  if (isPending(at) && director.oneIn(2)) director.sleep(3 * electionTicks * tickUs + tickUs);
+}
+
+const anyFault: Move = (director, at) => director.fault(at);
 
 const isPending = ({ broker }: Process): boolean => broker?.lastRead?.state === "confirming";
 

@@ -1,41 +1,93 @@
+import { nodeId } from "../../../base/ids.ts";
 import type { Snapshot } from "../../../raft/index.ts";
 import { createTopic, diskFault, isolate, plain, reboot } from "../../faults/moves.ts";
 import { isHeld } from "../../faults/remedies.ts";
 import type { Flight } from "../../network/network.ts";
 import type { Process } from "../../process.ts";
 import type { World } from "../../world.ts";
-import type { Director, Profile } from "../director.ts";
+import type { Director, Move, Profile } from "../director.ts";
 import { messageType } from "../step.ts";
 import { electionRound } from "./electionRound.ts";
-import { anyPair, electLeader, RAFT, raftSituation } from "./raft.ts";
-import { diskStarts, sendTriggers } from "./triggers.ts";
+import { CONFIGS, ELECTION_RULES, MESSAGE_SIZES, nodeCounts } from "./options.ts";
+import { anyPair, electLeaders, FAST_TIMING, grow, RAFT, raftSituation } from "./raft.ts";
+import { diskStarts } from "./triggers.ts";
 
-const MESSAGES = ["MsgSnap", "MsgApp", "MsgAppResp"];
 /** Enough waits for an election to outlast the leader's timeout for a snapshot. */
 const RESEND_WAITS_MAX = 4;
+
+const STANDALONE = { nodeCount: 1, standalone: true };
+const CHANGED = { topic: "changed", partitionCount: 3, minInsyncReplicas: 1 } as const;
+
+/** Changes one topic again and again. A snapshot shows only the result to a node that has missed the steps. */
+const changeTopic: Move = (director) => {
+  const { broker } = director.anyLeader() ?? director.anyNode();
+  const { topic } = CHANGED;
+  const known = broker?.metadata.topics.get(topic);
+  const {
+    partition,
+    leader = 0,
+    isr = [],
+  } = broker?.metadata.partitions.get(`${topic}-${director.chance.below(3)}`) ?? {};
+  if (known !== undefined && !director.oneIn(3)) {
+    const minInsyncReplicas = known.config.minInsyncReplicas === 1 ? known.replicationFactor : 1;
+    const command =
+      partition !== undefined && isr.length > 1 && director.oneIn(2)
+        ? ({ kind: "alterIsr", topic, partition, replicas: [nodeId(leader)] } as const)
+        : ({ kind: "alterTopic", topic, minInsyncReplicas, uncleanLeaderElection: false } as const);
+    return void director.act({ kind: "admin", command });
+  }
+  if (known !== undefined) director.act({ kind: "deleteTopic", topic });
+  if (known !== undefined) director.calm();
+  const replicationFactor = Math.min(2, director.world.options.nodeCount);
+  director.act({ kind: "createTopic", ...CHANGED, replicationFactor });
+};
+
+/** A snapshot that finds no space must be taken, or installed, once there is some. */
+const fillDisk: Move = (director, at) => {
+  diskFault("full")(director, at);
+  plain("snapshot")(director, at);
+  director.calm("heartbeat");
+  director.act({ kind: "diskFault", node: at.node, fault: "full", on: false });
+  director.calm("election");
+};
 
 /** Taking, sending and installing snapshots of the metadata. */
 export const SNAPSHOTS: Profile = {
   options: [
-    ...RAFT.options,
+    [...nodeCounts(3, 3, 3, 3, 3, 3, 3, 3, 1, 5), STANDALONE],
+    FAST_TIMING,
+    ELECTION_RULES,
+    MESSAGE_SIZES,
+    CONFIGS,
     [4, 2, 3, 7, 1_000].map((snapshotEntries) => ({ snapshotEntries })),
     [0, 0, 0, 1, 3].map((snapshotTrailingEntries) => ({ snapshotTrailingEntries })),
     [{}, { segmentBytes: 512 }],
   ],
-  setup: electLeader,
+  setup(director) {
+    electLeaders(director);
+    if (!director.oneIn(3)) return;
+    changeTopic(director, director.anyNode());
+    director.calm();
+  },
   round: (director) =>
     director.pick([catchUpRound, catchUpRound, electionRound, electionRound, deposedRound])(
       director,
     ),
   requests: [
-    [createTopic(1), 2],
-    [createTopic(1, 3), 2],
+    [grow(1), 2],
+    [grow(3), 2],
+    [changeTopic, 1],
     [plain("snapshot"), 1],
   ],
-  faults: [...RAFT.faults, [plain("snapshot"), 4], [plain("tear"), 2], [diskFault("lostNames"), 2]],
+  faults: [
+    ...RAFT.faults,
+    [plain("snapshot"), 4],
+    [fillDisk, 2],
+    [plain("tear"), 2],
+    [diskFault("lostNames"), 2],
+  ],
   triggers: {
     ...RAFT.triggers,
-    ...sendTriggers(MESSAGES),
     saving: ({ broker }) => broker?.snapshotSaving?.index ?? 0,
     saved: ({ broker }) => broker?.lastSnapshot?.index ?? 0,
     installing: (process) => installing(process)?.metadata.index ?? 0,
@@ -43,7 +95,6 @@ export const SNAPSHOTS: Profile = {
     syncingDirectory: diskStarts("syncDirectory"),
     removing: diskStarts("remove"),
   },
-  messages: MESSAGES,
   situation: (world) =>
     raftSituation(world, ({ id }) => {
       const process = world.processes[id - 1]!;
@@ -73,15 +124,18 @@ function catchUpRound(director: Director): void {
   const leader = director.anyLeader();
   if (leader === undefined) return electionRound(director);
   const follower = director.otherThan(leader);
-  const grow = (): void => createTopic(1, chance.between(1, 4))(director, leader);
-  grow();
+  const append = (): void => grow(chance.between(1, 4))(director, leader);
+  append();
   if (director.oneIn(2)) director.until(["committed"], "roundTrip", [leader.node]);
   // The follower may have the entries already, without the leader knowing it.
   if (director.oneIn(2))
     director.until([director.pick(["appended", "stored"])], "roundTrip", [follower.node]);
   (director.oneIn(3) ? plain("kill") : isolate)(director, follower);
   director.calm();
-  if (director.oneIn(2)) plain("snapshot")(director, leader);
+  if (leader.broker?.metadata.topics.has(CHANGED.topic)) changeTopic(director, leader);
+  else if (director.oneIn(2)) append();
+  director.calm();
+  if (!director.oneIn(3)) plain("snapshot")(director, leader);
   director.calm();
   for (const { action } of director.remedies()) director.act(action);
   director.until(["MsgSnap"], "heartbeat");
@@ -91,9 +145,11 @@ function catchUpRound(director: Director): void {
     director.actOn("holdMessage", flight);
     if (director.oneIn(3)) return overlapSnapshots(director, leader, follower, flight);
   }
-  if (director.oneIn(2)) grow();
+  if (director.oneIn(2)) append();
+  if (director.oneIn(4)) plain("snapshot")(director, follower);
   const moment = director.pick(["installing", "renaming", "syncingDirectory", "saved", "applied"]);
-  if (director.until([moment], "roundTrip", [follower.node]) !== null) director.fault(follower);
+  if (director.until([moment], "roundTrip", [follower.node]) === null) return;
+  if (!director.oneIn(3)) director.fault(follower);
 }
 
 /** The leader gives up on a delayed snapshot and sends a newer one, and both arrive together. */
