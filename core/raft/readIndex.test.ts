@@ -7,7 +7,7 @@ import { from, hardState, TestNode } from "./testing/testNode.ts";
 
 /** The confirmed reads of a node, as "context@index". */
 function readsOf(cluster: Cluster, id: number): string[] {
-  return cluster.member(id).reads.map((read) => `${text(read.requestContext)}@${read.index}`);
+  return cluster.reads.get(id)!.map((read) => `${text(read.requestContext)}@${read.index}`);
 }
 
 /** Creates the leader of a three-node group that has committed an entry in its term. */

@@ -3,7 +3,13 @@ import { NO_INDEX, NO_TERM } from "../base/ids.ts";
 import type { Index, NodeId, Term } from "../base/ids.ts";
 import { entriesApplied, stableTo } from "./acknowledge.ts";
 import type { RaftConfig, StorageWrites } from "./config.ts";
-import { LOCAL_APPEND_THREAD, LOCAL_APPLY_THREAD, message, NO_MESSAGES } from "./message.ts";
+import {
+  isConfChange,
+  LOCAL_APPEND_THREAD,
+  LOCAL_APPLY_THREAD,
+  message,
+  NO_MESSAGES,
+} from "./message.ts";
 import type { Draft, Entry, HardState, Message, Snapshot } from "./message.ts";
 import type { Raft } from "./raft.ts";
 import type { LightReady, Ready } from "./ready.ts";
@@ -45,6 +51,8 @@ export class ReadyCycle {
   readonly #applying: (readonly Entry[])[] = [];
   /** Pipelined: index of the last snapshot restored while entries were being applied. */
   #restoredIndex: Index = NO_INDEX;
+  /** Pipelined: true while only a LightReady has reported the commit index, which the host need not store. */
+  #isCommitUnstored = false;
   // State as of the last Ready, kept field by field so that comparing it allocates nothing.
   #prevLead: NodeId;
   #prevRole: Role;
@@ -89,7 +97,11 @@ export class ReadyCycle {
     const { unstable } = r.log;
     const entries = unstable.nextEntries();
     const snapshot = unstable.nextSnapshot();
-    const hardState = this.#isHardStateNew() ? this.#hardState() : null;
+    // A node that restarts without knowing that the previous change is committed would fall two configurations
+    // behind, and could win an election without any current voter.
+    const needsCommit = this.#isCommitUnstored && entries.some(isConfChange);
+    const hardState = this.#isHardStateNew() || needsCommit ? this.#hardState() : null;
+    if (hardState !== null) this.#isCommitUnstored = false;
     const committedEntries = r.log.nextCommittedEntries();
     const { readStates } = r;
     const mustSync = mustWait(entries, snapshot, r.term, this.#prevTerm, r.vote, this.#prevVote);
@@ -152,6 +164,7 @@ export class ReadyCycle {
     this.#acceptApplying(committedEntries);
     const commit = r.log.committed === this.#prevCommit ? null : r.log.committed;
     this.#prevCommit = r.log.committed;
+    if (commit !== null) this.#isCommitUnstored = true;
     // A follower's messages wait for the write of the next Ready.
     const messages = r.role === "leader" ? r.takeMessages() : NO_MESSAGES;
     return { commit, committedEntries, messages };
@@ -269,7 +282,10 @@ export class ReadyCycle {
     committedEntries: readonly Entry[],
   ): readonly Message[] {
     const r = this.#raft;
-    const messages: Message[] = [...r.messages];
+    // A vote that is granted for entries that a crash then loses could elect the restarted node in the same term.
+    const isUnstable = r.log.unstable.entries.length > 0 || r.log.hasPendingSnapshot();
+    const requests = isUnstable ? r.messages.filter(({ type }) => type === "MsgVote") : NO_MESSAGES;
+    const messages: Message[] = r.messages.filter((m) => !requests.includes(m));
     if (
       entries.length > 0 ||
       hardState !== null ||
@@ -288,8 +304,7 @@ export class ReadyCycle {
       // The node's own MsgAppResp must come first, because handling it looks up terms in the unstable log,
       // which MsgStorageAppendResp truncates.
       const stored = this.#storageAppendResp(snapshot);
-      append.responses =
-        stored === null ? r.messagesAfterAppend : [...r.messagesAfterAppend, stored];
+      append.responses = requests.concat(r.messagesAfterAppend, stored ?? []);
       messages.push(append);
     }
     if (committedEntries.length > 0) {

@@ -50,6 +50,23 @@ describe("async storage writes (etcd)", () => {
     ]);
   });
 
+  test("delay the vote requests of a candidate until the entries that they name are durable", () => {
+    const testNode = new TestNode(3, {}, options);
+    const { node } = testNode;
+    node.step(from(2, "MsgApp", { term: 1, entries: logOfTerms(1) }));
+    const first = to(node.ready(), LOCAL_APPEND_THREAD);
+    node.campaign();
+    const ready = node.ready();
+    expect(ready.messages.map((m) => m.type)).toEqual(["MsgStorageAppend"]);
+    append(testNode, first);
+    expect(append(testNode, to(ready, LOCAL_APPEND_THREAD))).toMatchObject([
+      { type: "MsgVote", to: 2, index: 1 },
+      { type: "MsgVote", to: 3, index: 1 },
+    ]);
+    node.campaign();
+    expect(node.ready().messages.filter((m) => m.type === "MsgVote")).toHaveLength(2);
+  });
+
   test("allow the next Ready before they complete", () => {
     const { node } = new TestNode(3, {}, options);
     node.step(from(2, "MsgApp", { term: 1, entries: logOfTerms(1) }));
@@ -349,4 +366,29 @@ describe("maxInflightBytes", () => {
     testNode.node.step(from(2, "MsgHeartbeatResp", { term: 1 }));
     expect(testNode.work()).toHaveLength(1);
   });
+});
+
+test("a pipelined Ready stores a LightReady's commit index with the next membership change", () => {
+  const { node, storage } = new TestNode(1, {}, { storageWrites: "pipelined" });
+  const work = (): void => {
+    while (node.hasReady()) {
+      const ready = node.ready();
+      write(storage, ready);
+      node.advanceAppend(ready);
+      node.advanceApply();
+    }
+  };
+  node.campaign();
+  work();
+  for (const id of [1, 2]) {
+    node.proposeConfChange({
+      id,
+      type: "ConfChangeUpdateNode",
+      nodeId: node.id,
+      context: bytes(""),
+    });
+    work();
+  }
+  expect(storage.lastIndex()).toBe(3);
+  expect(storage.initialState().hardState?.commit).toBe(2);
 });

@@ -7,7 +7,7 @@ import type { ConfState } from "../message.ts";
 import { RawNode } from "../rawNode.ts";
 import type { RaftEvent } from "../trace.ts";
 import { bytes, Cluster, text } from "../testing/cluster.ts";
-import { from, hardState, TestNode } from "../testing/testNode.ts";
+import { configOf, from, hardState, TestNode } from "../testing/testNode.ts";
 
 /** A membership change such as "v1 l2 r3": add voter 1, add learner 2, remove 3. */
 function change(words: string, transition: ConfChangeTransition = "auto"): ConfChangeV2 {
@@ -336,7 +336,7 @@ describe("a leader that removes itself (thesis, section 4.2.2)", () => {
     expect(cluster.node(1).role).toBe("leader");
     cluster.node(1).readIndex(bytes("r"));
     cluster.settle(all);
-    expect(cluster.member(1).reads).toEqual([]);
+    expect(cluster.reads.get(1)).toEqual([]);
   });
 });
 
@@ -370,6 +370,6 @@ test("a node fails to start with an impossible ConfState", () => {
     learnersNext: [],
     autoLeave: false,
   };
-  const config = new Cluster(1).configOf(nodeId(1), new MemoryStorage(confState));
+  const config = configOf(new MemoryStorage(confState));
   expect(() => new RawNode(config)).toThrow(/^unable to restore config .*: removed all voters$/);
 });

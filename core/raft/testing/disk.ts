@@ -12,7 +12,9 @@ export interface Write {
 }
 
 export function write(storage: MemoryStorage, { snapshot, entries, hardState }: Write): void {
-  if (snapshot !== null) storage.applySnapshot(snapshot);
+  // A requested snapshot may be no newer than the node's own.
+  if (snapshot !== null && storage.applySnapshot(snapshot) !== "ok")
+    storage.compact(snapshot.metadata.index);
   storage.append(entries);
   if (hardState !== null) storage.setHardState(hardState);
 }
@@ -29,14 +31,15 @@ export class Disk {
   /** The node's view of the disk, including unsynced writes. */
   storage: MemoryStorage;
   saved: SavedState | null = null;
-  #durable: MemoryStorage;
+  /** The contents that survive a crash. */
+  durable: MemoryStorage;
+  /** Called for each write when it becomes durable. */
+  onDurable: ((write: Write) => void) | null = null;
   readonly #unsynced: Write[] = [];
-  /** This index is known to be committed, because the persisted state machine or snapshot includes it. */
-  #applied: Index = NO_INDEX;
 
   constructor(storage: MemoryStorage) {
     this.storage = storage;
-    this.#durable = copyOf(storage);
+    this.durable = copyOf(storage);
   }
 
   write(each: Write): void {
@@ -44,29 +47,32 @@ export class Disk {
     this.#unsynced.push(each);
   }
 
-  /** Makes the first `count` writes durable. */
-  sync(count: number = this.#unsynced.length): void {
-    for (const each of this.#unsynced.splice(0, count)) write(this.#durable, each);
-    this.#raiseCommit();
+  /** Makes all but the last `laterWrites` writes durable. */
+  sync(laterWrites = 0): void {
+    for (const each of this.#unsynced.splice(0, this.#unsynced.length - laterWrites)) {
+      write(this.durable, each);
+      this.onDurable?.(each);
+    }
   }
 
   /** True if the entry is durable. */
-  holds({ index: i, term }: Entry): boolean {
-    const held = this.#durable.term(i);
+  holds({ index: i, term }: Pick<Entry, "index" | "term">): boolean {
+    const held = this.durable.term(i);
     return held === term || held === "compacted";
   }
 
-  /** Loses unsynced writes, except for a prefix that the cache may have flushed. */
-  crash(survivingWrites: number): void {
-    this.sync(survivingWrites % (this.#unsynced.length + 1));
+  /** Loses the last `lostWrites` unsynced writes. The cache has flushed the others. */
+  crash(lostWrites: number): void {
+    this.sync(lostWrites);
+    this.#raiseCommit();
     this.#unsynced.length = 0;
-    this.storage = copyOf(this.#durable);
+    this.storage = copyOf(this.durable);
   }
 
   /** Reloads the storage, so that a restarting node sees any changes a test has made. */
   reopen(): void {
     this.storage = copyOf(this.storage);
-    this.#durable = copyOf(this.storage);
+    this.durable = copyOf(this.storage);
     const { saved } = this;
     if (saved === null || saved.index <= this.storage.snapshot().metadata.index) this.saved = null;
     else this.storage.setConfState(saved.confState);
@@ -74,22 +80,15 @@ export class Disk {
 
   save(state: SavedState): void {
     this.saved = state;
-    this.#applied = state.index;
-    this.#raiseCommit();
   }
 
   /** Creates a snapshot, for members that need compacted entries. */
   snapshot(i: Index, data: Uint8Array, confState: ConfState): void {
-    this.#applied = i;
-    for (const storage of [this.storage, this.#durable]) storage.createSnapshot(i, data, confState);
-    this.#raiseCommit();
+    for (const storage of [this.storage, this.durable]) storage.createSnapshot(i, data, confState);
   }
 
-  /** Compacts the log up to the snapshot. */
-  compact(): void {
-    for (const storage of [this.storage, this.#durable]) {
-      storage.compact(storage.snapshot().metadata.index);
-    }
+  compact(i: Index): void {
+    for (const storage of [this.storage, this.durable]) storage.compact(i);
   }
 
   /**
@@ -97,13 +96,14 @@ export class Disk {
    * applied index. A host must correct this before restarting the node.
    */
   #raiseCommit(): void {
-    const { hardState } = this.#durable.initialState();
-    if (hardState === null || hardState.commit >= this.#applied) return;
-    this.#durable.setHardState({ ...hardState, commit: this.#applied });
+    const { hardState } = this.durable.initialState();
+    const applied = this.saved?.index ?? NO_INDEX;
+    if (hardState === null || hardState.commit >= applied) return;
+    this.durable.setHardState({ ...hardState, commit: applied });
   }
 }
 
-/** A deep copy, so that no memory of a crashed node is shared with the restarted one. */
+/** Leaves out the entries that the snapshot covers, as a restart does. */
 function copyOf(storage: MemoryStorage): MemoryStorage {
   const lo = storage.firstIndex();
   const hi = index(storage.lastIndex() + 1);
@@ -113,7 +113,7 @@ function copyOf(storage: MemoryStorage): MemoryStorage {
   const copy = new MemoryStorage(confState);
   const snapshot = storage.snapshot();
   if (snapshot.metadata.index > 0) copy.applySnapshot(snapshot);
-  copy.append(entries.map((entry) => ({ ...entry, data: entry.data.slice() })));
+  copy.append(entries);
   if (hardState !== null) copy.setHardState(hardState);
   return copy;
 }

@@ -1,40 +1,52 @@
+import { NO_INDEX } from "../../base/ids.ts";
 import type { Index } from "../../base/ids.ts";
+import type { StorageWrites } from "../config.ts";
 import { isLocalThread, LOCAL_APPEND_THREAD } from "../message.ts";
 import type { Entry, Message, Snapshot } from "../message.ts";
 import type { RawNode } from "../rawNode.ts";
-import type { Ready, ReadState } from "../ready.ts";
+import type { LightReady, Ready } from "../ready.ts";
 import type { Disk } from "./disk.ts";
+
+/** The stages of a Ready, in order. "advance" reports to the node that its entries are applied. */
+export const STAGES = ["take", "write", "sync", "apply", "advance"] as const;
+export type Stage = (typeof STAGES)[number];
 
 /** The dependencies of a host other than its node. */
 export interface HostContext {
   readonly disk: Disk;
+  /** Decides between the ways of working that the contract allows. Returns an integer in [0, n). */
+  choose(n: number): number;
+  took(ready: Ready | LightReady): void;
   send(messages: readonly Message[]): void;
-  serveReads(reads: readonly ReadState[]): void;
   restore(snapshot: Snapshot): void;
   apply(entries: readonly Entry[]): void;
 }
 
-/** Processes one node's Readys in small steps, so that a test can intervene between them. */
+/** Processes one node's Readys in stages, so that a test can delay each one or crash between them. */
 export interface Host {
-  /** Runs a step of the given kind, modulo the number of kinds. Returns false if there was nothing to do. */
-  work(kind: number): boolean;
+  /** The work that waits at a stage. "quick" work needs neither the disk nor the state machine. */
+  workAt(stage: Stage): "none" | "quick" | "slow";
+  /** Work must be waiting at the stage. */
+  run(stage: Stage): void;
   /** True if no Ready is open or being written. */
   readonly isIdle: boolean;
 }
 
-export function hostOf(mode: string, node: RawNode, context: HostContext): Host {
+type Work = ReturnType<Host["workAt"]>;
+
+export function hostOf(mode: StorageWrites, node: RawNode, context: HostContext): Host {
   if (mode === "async") return new AsyncHost(node, context);
   return mode === "pipelined" ? new PipelinedHost(node, context) : new SyncHost(node, context);
 }
 
-/** The largest number of step kinds that any host has. */
-export const STEP_KINDS = 5;
+const slowIf = (isSlow: boolean): Work => (isSlow ? "slow" : "quick");
+const waiting = (hasWork: boolean): Work => (hasWork ? "slow" : "none");
 
-/** A host for "sync" mode: one Ready at a time, in four stages. */
+/** A host for "sync" mode: one Ready at a time. */
 class SyncHost implements Host {
   readonly #node: RawNode;
   readonly #context: HostContext;
-  #stage: "idle" | "taken" | "written" | "sent" = "idle";
+  #stage: Stage = "take";
   #ready: Ready | null = null;
 
   constructor(node: RawNode, context: HostContext) {
@@ -43,35 +55,43 @@ class SyncHost implements Host {
   }
 
   get isIdle(): boolean {
-    return this.#stage === "idle";
+    return this.#ready === null;
   }
 
-  work(): boolean {
+  workAt(stage: Stage): Work {
+    if (stage !== this.#stage) return "none";
+    if (this.#ready === null) return waiting(this.#node.hasReady());
+    const { mustSync, committedEntries } = this.#ready;
+    return slowIf(stage === "write" || stage === "sync" ? mustSync : committedEntries.length > 0);
+  }
+
+  run(stage: Stage): void {
     const context = this.#context;
-    switch (this.#stage) {
-      case "idle":
-        if (!this.#node.hasReady()) return false;
-        this.#ready = this.#node.ready();
-        context.serveReads(this.#ready.readStates);
-        context.send(this.#ready.messages);
-        this.#stage = "taken";
-        return true;
-      case "taken":
-        context.disk.write(this.#ready!);
-        context.disk.sync();
-        this.#stage = "written";
-        return true;
-      case "written":
-        context.send(this.#ready!.persistedMessages);
-        this.#stage = "sent";
-        return true;
-      case "sent":
-        if (this.#ready!.snapshot !== null) context.restore(this.#ready!.snapshot);
-        context.apply(this.#ready!.committedEntries);
-        this.#node.advance(this.#ready!);
+    const ready = (this.#ready ??= this.#node.ready());
+    switch (stage) {
+      case "take":
+        context.took(ready);
+        context.send(ready.messages);
+        this.#stage = ready.mustSync || ready.hardState !== null ? "write" : "sync";
+        return;
+      case "write":
+        context.disk.write(ready);
+        this.#stage = "sync";
+        return;
+      case "sync":
+        if (ready.mustSync) context.disk.sync();
+        context.send(ready.persistedMessages);
+        this.#stage = ready.snapshot || ready.committedEntries.length > 0 ? "apply" : "advance";
+        return;
+      case "apply":
+        if (ready.snapshot !== null) context.restore(ready.snapshot);
+        context.apply(ready.committedEntries);
+        this.#stage = "advance";
+        return;
+      case "advance":
+        this.#node.advance(ready);
         this.#ready = null;
-        this.#stage = "idle";
-        return true;
+        this.#stage = "take";
     }
   }
 }
@@ -80,9 +100,14 @@ class SyncHost implements Host {
 class AsyncHost implements Host {
   readonly #node: RawNode;
   readonly #context: HostContext;
-  readonly #toWrite: Message[] = [];
-  readonly #toSync: Message[] = [];
-  readonly #toApply: Message[] = [];
+  readonly #queues: Record<Exclude<Stage, "take">, Message[]> = {
+    write: [],
+    sync: [],
+    apply: [],
+    advance: [],
+  };
+  /** The number of writes that are synced, or whose responses wait only to be delivered. */
+  #syncedCount = 0;
 
   constructor(node: RawNode, context: HostContext) {
     this.#node = node;
@@ -90,67 +115,57 @@ class AsyncHost implements Host {
   }
 
   get isIdle(): boolean {
-    return this.#toWrite.length === 0 && this.#toSync.length === 0;
+    return this.#queues.write.length === 0 && this.#queues.sync.length === 0;
   }
 
-  work(kind: number): boolean {
-    switch (kind % STEP_KINDS) {
-      case 0:
-      case 1:
-        return this.#take();
-      case 2:
-        return this.#write();
-      case 3:
-        return this.#sync();
-      default:
-        return this.#apply();
+  workAt(stage: Stage): Work {
+    if (stage === "sync" && this.#syncedCount > 0) return "quick";
+    return waiting(stage === "take" ? this.#node.hasReady() : this.#queues[stage].length > 0);
+  }
+
+  run(stage: Stage): void {
+    if (stage === "take") return this.#take();
+    const context = this.#context;
+    const queues = this.#queues;
+    const m = queues[stage].shift()!;
+    switch (stage) {
+      case "write": {
+        const { term, vote, commit, entries, snapshot } = m;
+        const hardState = term > 0 ? { term, vote, commit } : null;
+        context.disk.write({ snapshot, entries, hardState });
+        queues.sync.push(m);
+        return;
+      }
+      case "sync":
+        if (this.#syncedCount > 0) this.#syncedCount--;
+        else if (m.responses.length > 0) {
+          this.#syncedCount = context.choose(queues.sync.length + 1);
+          context.disk.sync(queues.sync.length - this.#syncedCount);
+        }
+        if (m.snapshot !== null) context.restore(m.snapshot);
+        return this.#deliver(m.responses);
+      case "apply":
+        context.apply(m.entries);
+        queues.advance.push(m);
+        return;
+      case "advance":
+        return this.#deliver(m.responses);
     }
   }
 
-  #take(): boolean {
-    if (!this.#node.hasReady()) return false;
+  #take(): void {
     const ready = this.#node.ready();
-    this.#context.serveReads(ready.readStates);
+    this.#context.took(ready);
     for (const m of ready.messages) {
       if (!isLocalThread(m.to)) this.#context.send([m]);
-      else if (m.to === LOCAL_APPEND_THREAD) this.#toWrite.push(m);
-      else this.#toApply.push(m);
+      else this.#queues[m.to === LOCAL_APPEND_THREAD ? "write" : "apply"].push(m);
     }
-    return true;
-  }
-
-  #write(): boolean {
-    const m = this.#toWrite.shift();
-    if (m === undefined) return false;
-    const { term, vote, commit, entries, snapshot } = m;
-    const hardState = term > 0 ? { term, vote, commit } : null;
-    this.#context.disk.write({ snapshot, entries, hardState });
-    this.#toSync.push(m);
-    return true;
-  }
-
-  #sync(): boolean {
-    if (this.#toSync.length === 0) return false;
-    this.#context.disk.sync();
-    for (const m of this.#toSync.splice(0)) {
-      if (m.snapshot !== null) this.#context.restore(m.snapshot);
-      this.#deliver(m.responses);
-    }
-    return true;
-  }
-
-  #apply(): boolean {
-    const m = this.#toApply.shift();
-    if (m === undefined) return false;
-    this.#context.apply(m.entries);
-    this.#deliver(m.responses);
-    return true;
   }
 
   #deliver(responses: readonly Message[]): void {
     for (const m of responses) {
-      if (m.to === this.#node.id) this.#node.step(m);
-      else this.#context.send([m]);
+      if (m.to !== this.#node.id) this.#context.send([m]);
+      else if (this.#node.step(m) === "stepMalformed") throw new Error(this.#node.malformedReason!);
     }
   }
 }
@@ -162,6 +177,8 @@ class PipelinedHost implements Host {
   #open: Ready | null = null;
   readonly #writing: Ready[] = [];
   readonly #toApply: (Snapshot | readonly Entry[])[] = [];
+  /** The last applied entry, until it is reported. */
+  #unreported: Index = NO_INDEX;
 
   constructor(node: RawNode, context: HostContext) {
     this.#node = node;
@@ -172,78 +189,79 @@ class PipelinedHost implements Host {
     return this.#open === null && this.#writing.length === 0;
   }
 
-  work(kind: number): boolean {
-    switch (kind % STEP_KINDS) {
-      case 0:
-        return this.#open === null ? this.#take() : this.#write();
-      case 1:
-        // Write and sync in one step, like a host with no other work.
-        return this.#writing.length === 0 && this.#open !== null ? this.#writeNow() : this.#take();
-      case 2:
-        return this.#persist(1);
-      case 3:
-        return this.#persist(this.#writing.length);
-      default:
-        return this.#apply();
+  workAt(stage: Stage): Work {
+    switch (stage) {
+      case "take":
+        return waiting(this.#open === null && this.#node.hasReady());
+      case "write":
+        return this.#open === null ? "none" : slowIf(this.#open.mustSync);
+      case "sync":
+        return this.#writing.length === 0 ? "none" : slowIf(this.#writing[0]!.mustSync);
+      case "apply":
+        return waiting(this.#toApply.length > 0);
+      case "advance":
+        return waiting(this.#unreported !== NO_INDEX);
     }
   }
 
-  #take(): boolean {
-    if (this.#open !== null || !this.#node.hasReady()) return false;
-    this.#open = this.#node.ready();
-    this.#context.serveReads(this.#open.readStates);
-    this.#context.send(this.#open.messages);
-    return true;
+  run(stage: Stage): void {
+    switch (stage) {
+      case "take":
+        this.#open = this.#node.ready();
+        this.#context.took(this.#open);
+        return this.#context.send(this.#open.messages);
+      case "write":
+        return this.#write(this.#open!);
+      case "sync":
+        return this.#sync(1 + this.#context.choose(this.#writing.length));
+      case "apply":
+        return this.#apply(this.#toApply.shift()!);
+      case "advance":
+        if (this.#toApply.length === 0 && this.#open === null) this.#node.advanceApply();
+        else this.#node.advanceApplyTo(this.#unreported);
+        this.#unreported = NO_INDEX;
+    }
   }
 
-  #write(): boolean {
-    const ready = this.#open!;
-    this.#context.disk.write(ready);
+  #write(ready: Ready): void {
+    const context = this.#context;
+    context.disk.write(ready);
     this.#open = null;
-    this.#node.advanceAppendAsync(ready);
     this.#writing.push(ready);
-    this.#toApply.push(ready.committedEntries);
-    return true;
-  }
-
-  #writeNow(): boolean {
-    const ready = this.#open!;
-    this.#context.disk.write(ready);
-    this.#context.disk.sync();
-    this.#open = null;
-    this.#context.send(ready.persistedMessages);
-    if (ready.snapshot !== null) this.#toApply.push(ready.snapshot);
+    this.#applyLater(ready.committedEntries);
+    if (context.choose(4) < 3) return this.#node.advanceAppendAsync(ready);
+    this.#finishWrites(this.#writing.length);
     const light = this.#node.advanceAppend(ready);
-    this.#context.send(light.messages);
-    this.#toApply.push(ready.committedEntries, light.committedEntries);
-    return true;
+    context.took(light);
+    context.send(light.messages);
+    this.#applyLater(light.committedEntries);
   }
 
-  #persist(count: number): boolean {
-    if (this.#writing.length === 0) return false;
-    this.#context.disk.sync(count);
-    const durable = this.#writing.splice(0, count);
-    for (const ready of durable) {
-      this.#context.send(ready.persistedMessages);
-      if (ready.snapshot !== null) this.#toApply.push(ready.snapshot);
-    }
-    this.#node.onPersistReady(durable.at(-1)!.number);
-    return true;
+  #sync(count: number): void {
+    const { number } = this.#writing[count - 1]!;
+    this.#finishWrites(count);
+    this.#node.onPersistReady(number);
   }
 
-  #apply(): boolean {
-    const next = this.#toApply.shift();
-    if (next === undefined) return false;
-    if ("metadata" in next) {
-      this.#context.restore(next);
-      return true;
+  #finishWrites(count: number): void {
+    const done = this.#writing.splice(0, count);
+    if (done.some(({ mustSync }) => mustSync)) this.#context.disk.sync(this.#writing.length);
+    for (const { persistedMessages, snapshot } of done) {
+      this.#context.send(persistedMessages);
+      if (snapshot !== null) this.#toApply.push(snapshot);
     }
-    // Apply in two halves, to test that a batch may be applied in parts.
-    const half = next.slice(0, Math.ceil(next.length / 2));
-    if (half.length < next.length) this.#toApply.unshift(next.slice(half.length));
-    this.#context.apply(half);
-    const last: Index | undefined = half.at(-1)?.index;
-    if (last !== undefined && last > this.#node.applied) this.#node.advanceApplyTo(last);
-    return true;
+  }
+
+  #applyLater(entries: readonly Entry[]): void {
+    if (entries.length > 0) this.#toApply.push(entries);
+  }
+
+  /** A batch may be applied in parts. */
+  #apply(next: Snapshot | readonly Entry[]): void {
+    if ("metadata" in next) return this.#context.restore(next);
+    const part = next.slice(0, next.length - this.#context.choose(next.length));
+    if (part.length < next.length) this.#toApply.unshift(next.slice(part.length));
+    this.#context.apply(part);
+    this.#unreported = part.at(-1)!.index;
   }
 }

@@ -6,15 +6,12 @@ import { message } from "../message.ts";
 import type { Draft, Entry, HardState, Message, MessageType } from "../message.ts";
 import { RawNode } from "../rawNode.ts";
 import type { Options } from "./cluster.ts";
-import { bytes } from "./cluster.ts";
+import { bytes, DEFAULTS } from "./cluster.ts";
 import { write } from "./disk.ts";
 
 /** The configuration of node 1, with the minimum election timeout. */
 export const configOf = (storage: MemoryStorage, options: Options = {}): RaftConfig => ({
-  electionTicks: 10,
-  heartbeatTicks: 1,
-  maxSizePerMsgBytes: 1 << 20,
-  maxInflightMessages: 256,
+  ...DEFAULTS,
   random: () => 0,
   ...options,
   id: nodeId(1),

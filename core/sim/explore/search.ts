@@ -7,6 +7,8 @@ import type { Step } from "./step.ts";
 /** The part of the system that a search exercises. */
 export type ProfileName =
   | "raft"
+  /** Bare Raft nodes without brokers. The Workshop cannot show such runs, and rejects this profile. */
+  | "library"
   | "disk"
   | "snapshots"
   | "membership"

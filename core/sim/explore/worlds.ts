@@ -2,6 +2,8 @@ import { isLeader } from "../faults/actor.ts";
 import { remediesOf } from "../faults/remedies.ts";
 import type { Remedy } from "../faults/remedies.ts";
 import type { NodeOf, SimRun, SimWorld } from "../faults/simWorld.ts";
+import { LibraryWorld } from "../library/libraryWorld.ts";
+import { stateOf } from "../library/liveness.ts";
 import { World } from "../world.ts";
 import type { WorldHooks } from "../world.ts";
 
@@ -22,8 +24,16 @@ export const CLUSTER: WorldKind<World> = {
   remedies: remediesOf,
 };
 
-export function kindOf(_: SimRun): WorldKind {
-  return CLUSTER;
+/** Bare Raft nodes, whose hosts make every call of the library. */
+export const BARE_NODES: WorldKind<LibraryWorld> = {
+  create: (run) => new LibraryWorld(run),
+  fingerprint: stateOf,
+  isLeader: ({ life }) => life?.raft.role === "leader",
+  remedies: (world) => world.remedies(),
+};
+
+export function kindOf({ world }: SimRun): WorldKind {
+  return world === "library" ? BARE_NODES : CLUSTER;
 }
 
 function fingerprint({ processes }: World): number {

@@ -41,15 +41,22 @@ export function* remediesOf(world: World): Generator<Remedy, void> {
   }
 }
 
+export function* linkRemedies(
+  node: NodeId,
+  faults: Pick<World, "cuts" | "links">,
+): Generator<ActionBody, void> {
+  if (faults.cuts.some(({ nodes }) => nodes.includes(node))) yield { kind: "heal", nodes: [node] };
+  for (const { from, to } of faults.links) {
+    if (from === node) yield { kind: "setLink", from, to, ...HEALTHY_LINK };
+  }
+}
+
 function* nodeRemedies(process: Process, world: World): Generator<ActionBody, void> {
   const { node, clock } = process;
   for (const fault of DISK_FAULTS) {
     if (world.disk(node).faults[fault]) yield { kind: "diskFault", node, fault, on: false };
   }
-  if (world.cuts.some(({ nodes }) => nodes.includes(node))) yield { kind: "heal", nodes: [node] };
-  for (const { from, to } of world.links) {
-    if (from === node) yield { kind: "setLink", from, to, ...HEALTHY_LINK };
-  }
+  yield* linkRemedies(node, world);
   if (clock.percent !== 100) yield { kind: "skewClock", node, percent: 100 };
   const byMs = world.wallClockMs - clock.wallClockMs(world.nowUs);
   if (Math.abs(byMs) > CLOCK_ERROR_MS) yield { kind: "moveWallClock", node, byMs };

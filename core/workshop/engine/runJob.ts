@@ -21,6 +21,13 @@ const NOT_DETERMINISTIC: JobResult = {
     "A run failed, but had a different outcome when it was replayed. The code must be deterministic: remove any use of Math.random, the clock, or variables that outlive a call.",
 };
 
+const NO_BROKERS: JobResult = {
+  kind: "aborted",
+  cause: "engine",
+  message:
+    'The Workshop cannot show runs of the profile "library", which has no brokers. Use the profile "raft" instead.',
+};
+
 /**
  * Yields after every run that it plays; the last update is the result. Only one job can run at a time. When it
  * ends or is abandoned with `return()`, the shipped code is active again.
@@ -34,6 +41,7 @@ export function* runJob(job: Job): Generator<JobUpdate, void> {
 }
 
 function* search({ edit, search, runs }: Job & { kind: "search" }): Steps<JobResult> {
+  if (search.profile === "library") return NO_BROKERS;
   const { finding, tally } = yield* findCounterexample(search, runs);
   if (finding === null) return { kind: "passed", ...tally };
   assert(isOfCluster(finding), "the Workshop searches only clusters of brokers");

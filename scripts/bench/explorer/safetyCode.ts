@@ -8,7 +8,7 @@ import { ROOT } from "../../build/workshop/sourceFile.ts";
 
 /** Each folder, and the profile that is most concerned with it. */
 const FOLDERS: Readonly<Record<string, ProfileName>> = {
-  "core/raft": "raft",
+  "core/raft": "library",
   "core/wal": "disk",
   "core/broker/storage": "disk",
   "core/broker/consensus": "snapshots",

@@ -13,7 +13,9 @@ const engine = await loadEngine();
 const bugs = PLAYABLE_BUGS.slice(0, scaled(PLAYABLE_BUGS.length));
 const sources = sourcesOf(PLAYABLE_BUGS.flatMap(regionsOf));
 
-test.each(PROFILE_NAMES)("the page accepts every option of the %s profile", (name) => {
+const OFFERED = PROFILE_NAMES.filter((name) => name !== "library");
+
+test.each(OFFERED)("the page accepts every option of the %s profile", (name) => {
   const results = profileOf(name)
     .options.flat()
     .map((options) => runOptionsError(options));

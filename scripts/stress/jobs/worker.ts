@@ -3,7 +3,8 @@ import { parentPort } from "node:worker_threads";
 import { playSeed, RANDOM_RUNS } from "../../../core/sim/chaos/randomRuns.ts";
 import { Explorer, isOfCluster, judge, shrink } from "../../../core/sim/explore/index.ts";
 import type { Failure, Finding } from "../../../core/sim/explore/index.ts";
-import { formatRun } from "../../../core/sim/run/runText.ts";
+import type { SimRun } from "../../../core/sim/faults/simWorld.ts";
+import { changedOptions, formatRun } from "../../../core/sim/run/runText.ts";
 import type { ChaosJob, Outcome, SearchJob } from "./job.ts";
 
 /** "played" is sent after every run, and "replayed" after every attempt to shrink one. */
@@ -37,11 +38,25 @@ function search(job: SearchJob): Outcome {
   for (shortest of shrink(finding)) send("replayed");
   const { verdict } = shortest;
   const failure = `${verdict.rule}: ${verdict.text}\nFound in run ${runs}, and shrunk to ${shortest.run.actions.length} actions.`;
-  if (!isOfCluster(shortest)) return { runs, counts, failure };
+  if (!isOfCluster(shortest))
+    return { runs, counts, failure: `${failure}\n${listRun(shortest.run)}` };
   const { run } = shortest;
   // The page cannot show the time of an exception, so the file opens just before it.
   const viewAtUs = Math.max(0, verdict.atUs - Number(verdict.kind === "exception"));
   const { traceHash } = judge(run, viewAtUs);
   const runFile = formatRun(run, { viewAtUs, traceHash, caption: verdict.rule });
   return { runs, counts, failure, runFile };
+}
+
+/** The page opens only runs of brokers, so other runs are printed instead of written to a file. */
+function listRun({ seed, options, actions }: SimRun): string {
+  const lines = actions.map(({ atUs, ...body }) => `${atUs} µs: ${listFields(body)}`);
+  return [`Seed ${seed}, ${listFields(changedOptions(options))}`, ...lines].join("\n");
+}
+
+function listFields(fields: object): string {
+  const words = Object.entries(fields).map(([name, value]) =>
+    name === "kind" ? String(value) : `${name}=${JSON.stringify(value)}`,
+  );
+  return words.join(" ");
 }

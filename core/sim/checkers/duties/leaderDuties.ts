@@ -132,8 +132,10 @@ export class LeaderDuties {
     if (link === undefined || (type !== "MsgAppResp" && type !== "MsgHeartbeatResp")) return;
     link.heardAtTick = this.#ticks;
     if (type !== "MsgAppResp") return;
+    // A host that reports a follower as unreachable makes the leader start over.
+    const isLatest = wasIdle && at === link.previous && this.#commands === 0;
     if (!reject) link.acknowledged = Math.max(link.acknowledged, at);
-    else if (wasIdle && at === link.previous && at > link.acknowledged && firstIndex === 1) {
+    else if (isLatest && at > link.acknowledged && firstIndex === 1) {
       const retries = (sent: Message): boolean => sent.type === "MsgApp" && sent.index < at;
       this.#owe(from, `the entries up to ${at}, which that node has reported as missing`, retries);
     }

@@ -74,8 +74,9 @@ export class RaftDuties {
   }
 
   sending(to: NodeId, message: Message): void {
-    const at = this.#owed.findIndex((owed) => owed.to === to && owed.fits(message));
-    if (at >= 0) this.#owed.splice(at, 1);
+    // A message may fit several debts, and nothing tells which of them it was meant for.
+    if (this.#owed.length > 0)
+      this.#owed = this.#owed.filter((owed) => owed.to !== to || !owed.fits(message));
     this.#election.sending(to, message, this.inputs);
     if (message.term === this.#status.term) this.#leader?.sending(to, message);
   }

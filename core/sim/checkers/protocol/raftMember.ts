@@ -168,9 +168,12 @@ export class RaftMember {
     this.#isLeader = isLeader;
   }
 
-  /** Checks a message as it leaves the node. `receiver` is the Raft node of `member`, if that is running. */
-  sending(member: NodeId, message: Message, receiver: RawNode | undefined): void {
-    this.#checkSent(nodeOfMember(member), message, receiver);
+  /**
+   * Checks a message as it leaves the node. `receiver` is the Raft node of `member`, if that is running. `isEarly`
+   * is true if the storage mode lets this message leave before its term is durable.
+   */
+  sending(member: NodeId, message: Message, receiver: RawNode | undefined, isEarly = false): void {
+    if (!isEarly) this.#checkSent(nodeOfMember(member), message, receiver);
     this.#claims.sending(member, message);
     if (this.#isLeader && message.term === this.#term) this.#checkReplicated(member, message);
     this.#duties?.sending(member, message);

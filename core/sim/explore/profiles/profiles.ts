@@ -6,6 +6,7 @@ import { COORDINATORS } from "./coordinators.ts";
 import { DISK } from "./disk.ts";
 import { GROUPS } from "./groups.ts";
 import { ISR } from "./isr.ts";
+import { LIBRARY } from "./library.ts";
 import { MEMBERSHIP } from "./membership.ts";
 import { RAFT } from "./raft.ts";
 import { READS } from "./reads.ts";
@@ -14,8 +15,9 @@ import { SNAPSHOTS } from "./snapshots.ts";
 import { TOPICS } from "./topics.ts";
 import { TRANSACTIONS } from "./transactions.ts";
 
-const PROFILES: Readonly<Record<ProfileName, Profile>> = {
+const PROFILES: Readonly<Record<ProfileName, Profile | typeof LIBRARY>> = {
   raft: RAFT,
+  library: LIBRARY,
   disk: DISK,
   snapshots: SNAPSHOTS,
   membership: MEMBERSHIP,

@@ -1,0 +1,293 @@
+import type { RawNode } from "../../../raft/index.ts";
+import { weighted } from "../../chance.ts";
+import { isMember } from "../../checkers/duties/raftHost.ts";
+import {
+  cutLink,
+  disturb,
+  holdStage,
+  isolate,
+  lossyLink,
+  plain,
+  reboot,
+  rebootAll,
+} from "../../faults/moves.ts";
+import { SWITCHES } from "../../library/calls.ts";
+import type { Method } from "../../library/calls.ts";
+import type { LibraryNode } from "../../library/libraryNode.ts";
+import type { LibraryWorld } from "../../library/libraryWorld.ts";
+import { linger } from "../director.ts";
+import type { Director, Move, Profile } from "../director.ts";
+import type { Trigger } from "../step.ts";
+import { BARE_NODES } from "../worlds.ts";
+
+type Host = Director<LibraryWorld>;
+type Row = Profile<LibraryWorld>["options"][number];
+
+// Moves.
+
+const call =
+  (draw: (host: Host, at: LibraryNode) => Method): Move<LibraryWorld> =>
+  (host, at) =>
+    host.act({ kind: "call", node: at.node, ...draw(host, at) });
+
+const SIZES = [0, 1, 1, 2, 6, 6, 16, 40] as const;
+
+const propose = call((host) => ({
+  method: "propose",
+  sizes: Array.from({ length: host.pick([1, 1, 1, 2, 3, 7]) }, () => host.pick(SIZES)),
+  ...(host.oneIn(6) && { context: true }),
+}));
+
+const change = call((host, { life }) => {
+  if (life?.member.confState.votersOutgoing.length && !host.oneIn(3))
+    return { method: "change", changes: "", transition: "auto" };
+  const step = (): string =>
+    host.pick(["v", "v", "v", "l", "l", "r", "r", "u"]) +
+    (host.oneIn(16) ? 0 : host.anyNode().node);
+  if (host.oneIn(4)) return { method: "change", changes: step() };
+  const changes = Array.from({ length: host.pick([0, 1, 1, 1, 2, 2, 3, 4]) }, step).join(" ");
+  const transition = host.pick(["auto", "auto", "jointImplicit", "jointExplicit"]);
+  return { method: "change", changes, transition };
+});
+
+const simply = (
+  method: "readIndex" | "ping" | "save" | "snapshot" | "requestSnapshot" | "forgetLeader",
+): Move<LibraryWorld> => call(() => ({ method }));
+
+const withPeer = (method: "transferLeader" | "reportUnreachable"): Move<LibraryWorld> =>
+  call((host) => ({ method, peer: host.anyNode().node }));
+
+const elsewhere =
+  (move: Move<LibraryWorld>): Move<LibraryWorld> =>
+  (host, at) =>
+    move(host, host.otherThan(at));
+
+const compact = call((host) => ({ method: "compact", trailing: host.pick([0, 0, 0, 1, 3]) }));
+
+const assignGroups = call((host) => ({
+  method: "assignCommitGroups",
+  groups: host.world.processes.map(() => host.pick([0, 1, 1, 1, 2, 2, 3])),
+}));
+
+/** The calls that only runs with `usesExtensions` take. */
+const EXTENSIONS = [
+  [elsewhere(simply("requestSnapshot")), 4],
+  [simply("requestSnapshot"), 1],
+  [elsewhere(simply("forgetLeader")), 1],
+  [simply("forgetLeader"), 1],
+  [call((host) => ({ method: "switch", option: host.pick(SWITCHES)! })), 3],
+  [elsewhere(call((host) => ({ method: "setPriority", priority: host.pick([-1, 0, 1, 2]) }))), 1],
+  [assignGroups, 3],
+] as const;
+
+const useExtension: Move<LibraryWorld> = (host, at) =>
+  (host.world.options.usesExtensions ? weighted(host.chance, EXTENSIONS) : propose)(host, at);
+
+/** Lets a node's clock run ahead, which also ends its lease. */
+const hurry = call((host) => ({
+  method: "tick",
+  count: host.pick([1, 1, 2]) * host.world.options.electionTicks - host.pick([0, 0, 1]),
+}));
+
+function elect(host: Host, { node }: LibraryNode): void {
+  const { options, processes } = host.world;
+  for (let attempt = 0; attempt < 2; attempt++) {
+    // The voters may still trust their leader, and time passes faster by calls than by waiting.
+    if (attempt > 0 && options.checkQuorum) {
+      const tick = { method: "tick", count: options.electionTicks } as const;
+      for (const each of processes) host.act({ kind: "call", node: each.node, ...tick });
+    }
+    host.act({ kind: "timeOut", node });
+    if (host.until(["elected"]) !== null) return;
+  }
+  if (host.oneIn(3)) host.until(["elected"], "election");
+}
+
+/** One term: an election unless the leader stays, then calls and faults in quick succession. */
+function round(host: Host): void {
+  const previous = host.anyLeader();
+  if (previous === undefined || host.oneIn(2)) {
+    for (const { action } of host.remedies()) if (!host.oneIn(5)) host.act(action);
+    if (previous !== undefined && !host.oneIn(4)) {
+      isolate(host, previous);
+      if (host.oneIn(2)) propose(host, previous);
+    }
+    elect(host, host.otherThan(previous ?? host.anyNode()));
+  }
+  if (host.oneIn(3)) host.fault(host.otherThan(host.oftenTheLeader()));
+  for (let left = host.chance.between(2, 8); left > 0; left--) {
+    const at = host.oftenTheLeader();
+    const remedy = host.oneIn(6) ? host.pick(host.remedies()) : undefined;
+    if (remedy !== undefined) host.act(remedy.action);
+    if (host.oneIn(6)) host.fault(at);
+    else if (host.oneIn(4)) propose(host, at);
+    else host.request(at);
+    const { latencyMaxUs } = host.world.options;
+    if (host.oneIn(3)) host.calm();
+    else if (host.oneIn(2)) host.sleep(host.chance.between(1, 2 * latencyMaxUs));
+  }
+}
+
+// Options.
+
+/** The default, which a search's first run takes, and then these values. */
+const oneOf = <Name extends keyof Row[number]>(name: Name, ...values: Row[number][Name][]): Row => [
+  {},
+  ...values.map((value) => (value === undefined ? {} : { [name]: value })),
+];
+
+const FAST = {
+  tickUs: 100_000,
+  electionTicks: 4,
+  heartbeatTicks: 2,
+  latencyMinUs: 300,
+  latencyMaxUs: 1_000,
+  // A host has no clients, but waits allow this long for its stages.
+  clientLatencyMaxUs: 1_000,
+  syncMinUs: 100,
+  syncMaxUs: 900,
+};
+
+const TIMING: Row = [
+  FAST,
+  FAST,
+  FAST,
+  { ...FAST, latencyMinUs: 20, latencyMaxUs: 200 },
+  { ...FAST, electionTicks: 3, heartbeatTicks: 1, maxElectionTicks: 7 },
+  { ...FAST, electionTicks: 5, heartbeatTicks: 3, tickUs: 15_000 },
+  // Ticks fall between the stages of a Ready, and timeouts are fixed.
+  { ...FAST, tickUs: 4_000, maxElectionTicks: 5 },
+];
+
+const EXTENDED = { usesExtensions: true };
+const ALL_EXTENSIONS = {
+  ...EXTENDED,
+  batchAppend: true,
+  skipBroadcastCommit: true,
+  commitInVotes: true,
+  maxUncommittedSizeBytes: 12,
+};
+
+const OPTIONS: readonly Row[] = [
+  [3, 3, 3, 3, 3, 3, 1, 2, 2, 4, 5].map((nodeCount) => ({ nodeCount })),
+  oneOf("spareCount", 0, 0, 1, 1, 2),
+  TIMING,
+  oneOf("storageWrites", "async", "pipelined"),
+  oneOf("preVote", true),
+  oneOf("checkQuorum", false, true),
+  oneOf("readOnly", "safe", undefined, undefined, "leaseBased"),
+  oneOf("maxSizePerMsgBytes", 0, 50, 60, 100),
+  oneOf("maxCommittedSizePerReadyBytes", undefined, 1, 50, 80),
+  oneOf("maxInflightMessages", 1, 2, 5, 9),
+  oneOf("maxInflightBytes", undefined, 1, 60),
+  oneOf("disableProposalForwarding", false, undefined, true),
+  oneOf("disableConfChangeValidation", false, undefined, undefined, undefined, true),
+  oneOf("stepDownOnRemoval", true),
+  // Half of the runs have none of these, and so get all of the brokers' checks.
+  [
+    ...Array.from({ length: 8 }, () => ({})),
+    EXTENDED,
+    ALL_EXTENSIONS,
+    { ...EXTENDED, batchAppend: true },
+    { ...EXTENDED, groupCommit: true },
+    { ...EXTENDED, priority: 1, commitInVotes: true },
+    { commitInVotes: true, maxUncommittedSizeBytes: 0 },
+    { skipBroadcastCommit: true, maxUncommittedSizeBytes: 8 },
+    { ...ALL_EXTENSIONS, groupCommit: true, priority: -1 },
+  ],
+  oneOf("slowTakes", false, true),
+  oneOf("slowWrites", false, true),
+  oneOf("slowApplies", true),
+  oneOf("reordersMessages", false, true),
+  [...Array.from({ length: 22 }, () => ({})), { usesCodec: true }, { contractChecker: true }],
+];
+
+// Triggers and situations.
+
+const ofRaft =
+  (read: (raft: RawNode) => number): Trigger<LibraryWorld> =>
+  ({ life }) =>
+    life === null ? 0 : read(life.raft);
+
+/** Equal nodes count once. */
+function situation({ processes, options }: LibraryWorld): string {
+  const lives = processes.flatMap(({ life }) => life ?? []);
+  const patterns = lives.map(({ raft, member }) => {
+    const isBehind = lives.some((other) => other.raft.lastIndex > raft.lastIndex);
+    const flags = [
+      isBehind,
+      raft.termAt(raft.lastIndex) !== raft.term,
+      raft.commit < raft.lastIndex,
+      raft.applied < raft.commit,
+      raft.firstIndex > 1,
+      member.confState.votersOutgoing.length > 0,
+    ];
+    return flags.reduce((bits, flag) => 2 * bits + Number(flag), Number(raft.role === "leader"));
+  });
+  return `${options.storageWrites} ${[...new Set(patterns)].sort().join()}`;
+}
+
+const anyNode =
+  (test: (life: NonNullable<LibraryNode["life"]>) => boolean) =>
+  ({ processes }: LibraryWorld): boolean =>
+    processes.some(({ life }) => life !== null && test(life));
+
+/** The Raft library without brokers: every option, call and storage mode. */
+export const LIBRARY: Profile<LibraryWorld> = {
+  kind: BARE_NODES,
+  options: OPTIONS,
+  setup: (host) => elect(host, host.world.processes[0]!),
+  round,
+  requests: [
+    [propose, 8],
+    [simply("readIndex"), 3],
+    [compact, 4],
+    [useExtension, 6],
+    [withPeer("transferLeader"), 2],
+    [change, 6],
+    [simply("ping"), 1],
+    [simply("save"), 1],
+    [simply("snapshot"), 1],
+    [call((host) => ({ method: "setApplyLimit", bytes: host.pick([1, 50, 1_000]) })), 1],
+    [call(({ chance }) => ({ method: "badInput", seed: chance.below(1_000) })), 1],
+  ],
+  faults: [
+    [isolate, 6],
+    [plain("kill"), 3],
+    [reboot, 6],
+    [rebootAll, 1],
+    [plain("timeOut"), 4],
+    [hurry, 3],
+    [cutLink, 2],
+    [lossyLink, 1],
+    [holdStage, 6],
+    [withPeer("reportUnreachable"), 2],
+    [disturb("dropMessage"), 3],
+    [disturb("holdMessage"), 2],
+    [disturb("duplicateMessage"), 2],
+    [linger, 1],
+  ],
+  triggers: {
+    newTerm: ofRaft((raft) => raft.term),
+    elected: ofRaft((raft) => (raft.role === "leader" ? raft.term : 0)),
+    appended: ofRaft((raft) => raft.lastIndex),
+    stored: ({ synced }) => synced.lastIndex,
+    committed: ofRaft((raft) => raft.commit),
+    applied: ({ life }) => life?.member.appliedIndex ?? 0,
+    compacted: ofRaft((raft) => raft.firstIndex),
+  },
+  situation,
+  milestones: {
+    "a joint configuration that demotes a voter": ({ config }) => config.learnersNext.length > 0,
+    "a leader that is no longer a member": anyNode(
+      ({ raft, member }) => raft.role === "leader" && !isMember(member.confState, raft.id),
+    ),
+    "a snapshot that waits for its write": anyNode(
+      ({ raft }) => raft.applied < raft.firstIndex - 1,
+    ),
+    "a requested snapshot": anyNode(({ requests }) => requests.requestedSnapshot > 0),
+    "a new term during a write": anyNode(({ raft, member }) => {
+      return raft.term > 1 + (member.disk.durable.initialState().hardState?.term ?? 0);
+    }),
+  },
+};

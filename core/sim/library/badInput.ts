@@ -1,0 +1,257 @@
+/** Input that no correct peer or host sends. The library must reject it, so none of it changes a node. */
+import { NO_BYTES } from "../../base/bytes.ts";
+import { index, nodeId, term } from "../../base/ids.ts";
+import {
+  confChangesFromString,
+  confChangesToString,
+  decodeConfChange,
+  decodeMessage,
+  encodeConfChange,
+  encodeMessage,
+  LOCAL_APPEND_THREAD,
+  message,
+} from "../../raft/index.ts";
+import type { ConfChange, Entry, MemoryStorage, Message, RawNode } from "../../raft/index.ts";
+import { MESSAGE_TYPES } from "../../raft/message.ts";
+import type { Chance } from "../chance.ts";
+import { BAD_INPUT_REJECTED, CALLS_KEPT } from "./rules.ts";
+import type { Fail } from "./rules.ts";
+import { isEqual, sizeOf } from "./spec.ts";
+
+interface Target {
+  readonly raft: RawNode;
+  readonly storage: MemoryStorage;
+  readonly chance: Chance;
+  readonly fail: Fail;
+}
+
+const STRANGER = nodeId(99);
+const COUNT_MAX = 2 ** 52 - 1;
+
+export function tryBadInput(target: Target): void {
+  const { raft, chance, fail } = target;
+  const before = [raft.status(), raft.queuedMessages];
+  const attempts = [badFields, badMessages, badEncodings, badChanges, badRanges];
+  attempts[chance.below(attempts.length)]!(target);
+  if (!isEqual([raft.status(), raft.queuedMessages], before))
+    fail(BAD_INPUT_REJECTED, "changed its state in response to invalid input");
+}
+
+/** A valid message that has every field, with values that would visibly change the node. */
+function fullMessage({ raft, chance }: Target): Message {
+  const count = (): never => [1, 2, 300, 2 ** 32, COUNT_MAX - 2][chance.below(5)] as never;
+  const data = Uint8Array.of(1, 2);
+  const at = count();
+  const entry = { term: count(), index: index(at + 1), type: "EntryNormal", data } as const;
+  const entries = [
+    { ...entry, context: data },
+    { ...entry, index: index(at + 2) },
+  ];
+  const lists = { voters: [count()], learners: [count()], votersOutgoing: [count()] };
+  const confState = { ...lists, learnersNext: [count()], autoLeave: true };
+  const snapshot = { metadata: { confState, index: count(), term: count() }, data };
+  const counts = { from: count(), logTerm: count(), commit: count(), vote: count() };
+  const extras = { priority: -count(), commitTerm: count(), requestSnapshot: count() };
+  const base = { ...message("MsgApp", raft.id), ...counts, ...extras, rejectHint: count() };
+  const common = { ...base, term: term(raft.term + 1), index: at, context: data };
+  return chance.below(2) === 0 ? { ...common, entries } : { ...common, type: "MsgSnap", snapshot };
+}
+
+/** Yields copies of `value` in which one part has an invalid value, each with the path of that part. */
+function* spoiled(value: unknown, path: string, chance: Chance): Generator<[string, unknown]> {
+  if (value === null || path === ".to" || path === ".responses") return;
+  const numbers = path === ".priority" ? [1.5, "1"] : [NaN, -3, 1.5, COUNT_MAX + 1, "1", 1n, null];
+  const bad = typeof value === "number" ? numbers : [7, "text"];
+  yield [path, bad[chance.below(bad.length)]];
+  if (typeof value !== "object") return;
+  if (value instanceof Uint8Array) return yield [path, { ...value }];
+  if (!path.endsWith("context")) yield [path, null];
+  for (const [key, part] of Object.entries(value)) {
+    const isList = Array.isArray(value);
+    for (const [at, other] of spoiled(part, isList ? `${path}[${key}]` : `${path}.${key}`, chance))
+      yield [at, isList ? value.with(Number(key), other) : { ...value, [key]: other }];
+  }
+}
+
+function badFields(target: Target): void {
+  const valid = fullMessage(target);
+  const { entries, snapshot } = valid;
+  const cases = [...spoiled(valid, "", target.chance)];
+  if (snapshot === null) cases.push([".entries[0].index", { ...valid, entries: entries.slice(1) }]);
+  else {
+    const confState = { ...snapshot.metadata.confState, voters: [0] };
+    const metadata = { ...snapshot.metadata, confState };
+    cases.push(
+      [".snapshot.metadata.confState.voters[0]", { ...valid, snapshot: { ...snapshot, metadata } }],
+      [".snapshot", { ...valid, type: "MsgHeartbeat" }],
+      [".entries", { ...valid, type: "MsgProp", snapshot: null }],
+    );
+  }
+  for (const [path, m] of cases)
+    expectMalformed(target, m as Message, path.slice(1) || "the message");
+}
+
+function expectMalformed({ raft, fail }: Target, m: Message, field: string): void {
+  if (raft.step(m) !== "stepMalformed" || !raft.malformedReason?.startsWith(`${field} must`))
+    fail(BAD_INPUT_REJECTED, `did not reject a message for its invalid field ${field}`);
+}
+
+const LOCAL_TYPE = /^Msg(Hup|Beat|Unreachable|SnapStatus|CheckQuorum|Storage)/;
+const FORWARDED_TYPE = /^Msg(Prop|ReadIndex|TransferLeader|ForgetLeader)$/;
+
+/** Messages without a term, local messages from a peer, responses from a stranger, and malformed requests. */
+function badMessages(target: Target): void {
+  const { raft, fail } = target;
+  const expect = (m: Message, expected: string): void => {
+    const result = raft.step(m);
+    if (result !== expected)
+      fail(BAD_INPUT_REJECTED, `returned "${result}" instead of "${expected}" for a ${m.type}`);
+  };
+  for (const type of MESSAGE_TYPES) {
+    const m = { ...message(type, raft.id), from: STRANGER };
+    if (LOCAL_TYPE.test(type)) expect(m, "stepLocalMessage");
+    else if (!FORWARDED_TYPE.test(type)) {
+      expectMalformed(target, m, "term");
+      if (type.endsWith("Resp")) expect({ ...m, term: term(raft.term + 1) }, "stepPeerNotFound");
+    }
+  }
+  expect({ ...message("MsgHup", raft.id), from: LOCAL_APPEND_THREAD }, "stepLocalMessage");
+  const from = raft.lead;
+  if (raft.role === "leader") {
+    const entry = { term: term(0), index: index(0), data: Uint8Array.of(8) };
+    const entries: Entry[] = [{ ...entry, type: "EntryConfChangeV2" }];
+    expect({ ...message("MsgProp", raft.id), from, entries }, "proposalDropped");
+    expect({ ...message("MsgReadIndex", raft.id), from }, "readIndexDropped");
+  } else if (raft.status().confState.voters.includes(from)) {
+    expect({ ...message("MsgReadIndexResp", raft.id), from, term: raft.term }, "readIndexDropped");
+  }
+}
+
+function badEncodings(target: Target): void {
+  const { chance, fail } = target;
+  const valid = fullMessage(target);
+  const bytes = encodeMessage(valid);
+  if (!isEqual(decodeMessage(bytes), valid)) fail(CALLS_KEPT, "decoded a different message");
+  const cut = bytes.subarray(0, chance.below(bytes.length));
+  // The first letter of the type follows the format and the length.
+  const spoilt = [
+    cut,
+    bytes.with(0, 123),
+    bytes.with(2, 120),
+    Uint8Array.of(...bytes, 0),
+    [...bytes],
+  ];
+  if (!spoilt.every((each) => "error" in decodeMessage(each as Uint8Array)))
+    fail(BAD_INPUT_REJECTED, "decoded bytes that are not a message");
+  const local = { type: "MsgStorageApply", snapshot: null } as const;
+  const changes = [local, { from: LOCAL_APPEND_THREAD }, { to: nodeId(-1) }, { term: term(-1) }];
+  try {
+    encodeMessage({ ...valid, ...changes[chance.below(changes.length)] });
+  } catch (error) {
+    if (error instanceof TypeError) return;
+  }
+  fail(BAD_INPUT_REJECTED, "encoded a message that must not leave its node");
+}
+
+const SINGLE = { type: "ConfChangeAddLearnerNode", nodeId: nodeId(5) } as const;
+const CONTEXT = Uint8Array.of(9);
+/** Changes and their fields in etcd's raftpb. */
+const ENCODED: readonly (readonly [ConfChange, readonly number[]])[] = [
+  [{ id: 7, ...SINGLE, context: CONTEXT }, [8, 7, 16, 3, 24, 5, 34, 1, 9]],
+  [{ id: 0, type: "ConfChangeAddNode", nodeId: nodeId(0), context: NO_BYTES }, []],
+  [
+    { transition: "jointExplicit", changes: [SINGLE], context: CONTEXT },
+    [8, 2, 18, 4, 8, 3, 16, 5, 26, 1, 9],
+  ],
+  [{ transition: "auto", changes: [], context: NO_BYTES }, []],
+];
+/** Field 5 in each wire type, which a decoder must skip. */
+const UNKNOWN_FIELDS = [40, 1, 41, 8, 8, 8, 8, 8, 8, 8, 8, 42, 1, 8, 45, 8, 8, 8, 8];
+/** Truncated fields, field 0, an unknown wire type, and a wrong wire type for field 1. */
+const BROKEN = [[8], [18, 3, 8], [0, 1], [43], [10, 0]];
+const BROKEN_BY_TYPE = {
+  EntryConfChange: [
+    [16, 4],
+    [26, 0],
+    [32, 1],
+  ],
+  EntryConfChangeV2: [
+    [8, 3],
+    [16, 1],
+    [24, 1],
+    [18, 2, 8, 4],
+    [18, 2, 18, 0],
+    [18, 1, 8],
+  ],
+};
+
+function badChanges({ fail }: Target): void {
+  for (const [change, fields] of ENCODED) {
+    const type = "changes" in change ? "EntryConfChangeV2" : "EntryConfChange";
+    const decode = (...bytes: number[]): object =>
+      decodeConfChange({ type, data: Uint8Array.from(bytes) });
+    const isRight =
+      isEqual(encodeConfChange(change), { type, data: Uint8Array.from(fields) }) &&
+      isEqual(decode(...fields, ...UNKNOWN_FIELDS), change);
+    if (!isRight) fail(CALLS_KEPT, `does not encode or decode an ${type} as etcd does`);
+    for (const broken of [...BROKEN, ...BROKEN_BY_TYPE[type]]) {
+      const result = decode(...fields, ...broken);
+      if (!("offset" in result) || result.offset !== fields.length)
+        fail(BAD_INPUT_REJECTED, `did not reject the bytes ${broken.join()} in an ${type}`);
+    }
+  }
+  const nested = decodeConfChange({
+    type: "EntryConfChangeV2",
+    data: Uint8Array.of(18, 6, 8, 3, 16, 5, 24, 1),
+  });
+  const parsed = confChangesFromString(" v1 l20 r3 u4 ");
+  if (!("changes" in nested) || !isEqual(nested.changes, [SINGLE]))
+    fail(CALLS_KEPT, "does not skip an unknown field in a step of a change");
+  if ("error" in parsed || confChangesToString(parsed) !== "v1 l20 r3 u4")
+    fail(CALLS_KEPT, "does not print a change as it was parsed");
+  for (const text of ["v", "x1", "v1x", "v-1", `v${2 ** 60}`]) {
+    if (!("error" in confChangesFromString(text)))
+      fail(BAD_INPUT_REJECTED, `parsed "${text}" as a change`);
+  }
+}
+
+/** Reads around the ends of the log, and makes writes that are out of date. */
+function badRanges({ raft, storage, chance, fail }: Target): void {
+  const expect = (what: string, actual: unknown, expected: unknown): void => {
+    if (!isEqual(actual, expected)) fail(CALLS_KEPT, `returned a wrong result for ${what}`);
+  };
+  const logs = [
+    [raft.firstIndex, raft.lastIndex, raft.termAt.bind(raft), raft.entries.bind(raft)],
+    [
+      storage.firstIndex(),
+      storage.lastIndex(),
+      storage.term.bind(storage),
+      storage.entries.bind(storage),
+    ],
+  ] as const;
+  for (const [first, last, termAt, entries] of logs) {
+    expect("the term after its log", termAt(index(last + 1)), "unavailable");
+    expect("a compacted entry", entries(index(first - 1), first, 0), "compacted");
+    if (first > 1) expect("a compacted term", termAt(index(first - 2)), "compacted");
+    if (last < first) continue;
+    const lo = index(chance.between(first, last));
+    const hi = index(chance.between(lo, last) + 1);
+    const all = Array.from(
+      { length: hi - lo },
+      (_, at) => entries(index(lo + at), index(lo + at + 1), 0)[0] as Entry,
+    );
+    const limit = sizeOf(all.slice(0, chance.between(1, all.length))) - chance.below(2);
+    const fitting = all.filter((_, at) => at === 0 || sizeOf(all.slice(0, at + 1)) <= limit);
+    expect(`the entries from ${lo} within ${limit} bytes`, entries(lo, hi, limit), fitting);
+  }
+  const snapshot = storage.snapshot();
+  const at = snapshot.metadata.index;
+  const compacted = index(storage.firstIndex() - 1);
+  const last = storage.lastIndex();
+  expect("a repeated compaction", storage.compact(compacted), "compacted");
+  expect("a repeated snapshot", storage.createSnapshot(at, NO_BYTES), "snapshotOutOfDate");
+  expect("a future snapshot", storage.snapshot(index(at + 1)), "snapshotTemporarilyUnavailable");
+  if (at > 0) expect("an old snapshot", storage.applySnapshot(snapshot), "snapshotOutOfDate");
+  storage.append([{ term: term(1), index: compacted, type: "EntryNormal", data: NO_BYTES }]);
+  expect("its last index after a compacted entry was appended", storage.lastIndex(), last);
+}

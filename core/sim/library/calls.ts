@@ -1,0 +1,211 @@
+import { NO_BYTES } from "../../base/bytes.ts";
+import { index, nodeId, NO_NODE, term } from "../../base/ids.ts";
+import { asV2, confChangesFromString, encodeConfChange, message } from "../../raft/index.ts";
+import type {
+  ConfChange,
+  ConfChangeTransition,
+  Entry,
+  Message,
+  RawNode,
+} from "../../raft/index.ts";
+import { splitChance } from "../chance.ts";
+import type { Call } from "../faults/simWorld.ts";
+import { tryBadInput } from "./badInput.ts";
+import type { Incarnation } from "./incarnation.ts";
+import { CALLS_KEPT } from "./rules.ts";
+import { changed, countGroups, storedIndex } from "./spec.ts";
+import type { CommitGroups } from "./spec.ts";
+
+const SETTERS = {
+  preVote: "setPreVote",
+  checkQuorum: "setCheckQuorum",
+  batchAppend: "setBatchAppend",
+  skipBroadcastCommit: "setSkipBroadcastCommit",
+  groupCommit: "enableGroupCommit",
+} as const;
+export const SWITCHES = Object.keys(SETTERS) as readonly (keyof typeof SETTERS)[];
+
+/** The calls that need the run option `usesExtensions`. */
+type Extension =
+  | { readonly method: "requestSnapshot" | "forgetLeader" }
+  | { readonly method: "switch"; readonly option: keyof typeof SETTERS }
+  | { readonly method: "setPriority"; readonly priority: number }
+  | { readonly method: "assignCommitGroups"; readonly groups: CommitGroups };
+
+/** Something that a host does with its node, other than processing messages and Readys. */
+export type Method =
+  | Extension
+  /** One command of each size. */
+  | { readonly method: "propose"; readonly sizes: readonly number[]; readonly context?: true }
+  /** `changes` is text such as "v4 r1". Without a transition, the change has the legacy format. */
+  | {
+      readonly method: "change";
+      readonly changes: string;
+      readonly transition?: ConfChangeTransition;
+    }
+  | { readonly method: "readIndex" | "ping" }
+  | { readonly method: "save" | "snapshot" }
+  | { readonly method: "transferLeader" | "reportUnreachable"; readonly peer: number }
+  | { readonly method: "tick"; readonly count: number }
+  | { readonly method: "compact"; readonly trailing: number }
+  | { readonly method: "setApplyLimit"; readonly bytes: number }
+  | { readonly method: "badInput"; readonly seed: number };
+
+export type LibraryCall = Call & Method;
+
+/** Returns false if the host does not make this call now. */
+export function makeCall(host: Incarnation, call: Method): boolean {
+  const { raft, member, settings, fail, world } = host;
+  switch (call.method) {
+    case "propose":
+      propose(host, call.sizes, call.context ?? false);
+      return true;
+    case "change":
+      return proposeChange(host, call.changes, call.transition);
+    case "readIndex": {
+      const data = world.reads.start(raft, settings.readOnly === "leaseBased");
+      host.handle(requestOf(raft, "MsgReadIndex", [entryOf(data)]), () => raft.readIndex(data));
+      return true;
+    }
+    case "transferLeader": {
+      const from = nodeId(call.peer);
+      host.commanding();
+      host.handle({ ...requestOf(raft, "MsgTransferLeader", []), from }, () => {
+        raft.transferLeader(from);
+        return "ok";
+      });
+      return true;
+    }
+    case "reportUnreachable":
+      host.command(() => {
+        raft.reportUnreachable(nodeId(call.peer));
+        const peer = raft.status().progress.find(({ id }) => id === call.peer);
+        if (peer?.state === "replicate") fail(CALLS_KEPT, "does not probe an unreachable peer");
+      });
+      return true;
+    case "ping":
+      host.command(() => {
+        const { length } = raft.queuedMessages;
+        raft.ping();
+        const peers = raft.status().progress.filter(({ id }) => id !== raft.id);
+        if (raft.queuedMessages.length - length !== peers.length)
+          fail(CALLS_KEPT, "did not ping exactly the members that it leads");
+      });
+      return true;
+    case "tick":
+      for (let left = call.count; left > 0; left--) host.tick();
+      return true;
+    case "compact":
+      host.command(() => member.compact(call.trailing));
+      return true;
+    case "save":
+    case "snapshot":
+      host.command(() => member[call.method]());
+      return true;
+    case "setApplyLimit":
+      settings.maxCommittedSizePerReadyBytes = call.bytes;
+      host.command(() => raft.setMaxCommittedSizePerReadyBytes(call.bytes));
+      return true;
+    case "badInput": {
+      // The contract checker objects to some of this input before the node sees it.
+      if (world.options.contractChecker) return false;
+      const chance = splitChance(call.seed, "bad input", 0, 0);
+      tryBadInput({ raft, storage: member.storage, chance, fail });
+      return true;
+    }
+    default:
+      return world.options.usesExtensions === true && useExtension(host, call);
+  }
+}
+
+function useExtension(host: Incarnation, call: Extension): boolean {
+  const { raft, settings, fail } = host;
+  const isLeased = settings.readOnly === "leaseBased";
+  switch (call.method) {
+    case "requestSnapshot":
+      host.command(() => host.requests.requestSnapshot());
+      return true;
+    case "forgetLeader": {
+      const expected = raft.role === "follower" && !isLeased ? NO_NODE : raft.lead;
+      host.command(() => {
+        if (raft.forgetLeader() !== "ok" || raft.lead !== expected)
+          fail(CALLS_KEPT, `has leader ${raft.lead} instead of ${expected} after forgetLeader`);
+      });
+      return true;
+    }
+    case "switch": {
+      const { option } = call;
+      if (option === "checkQuorum" && isLeased) return false;
+      const isOn = (settings[option] = !settings[option]);
+      host.command(() => raft[SETTERS[option]](isOn), option === "groupCommit");
+      return true;
+    }
+    case "setPriority":
+      settings.priority = call.priority;
+      host.command(() => raft.setPriority(call.priority));
+      return true;
+    case "assignCommitGroups":
+      host.assignGroups(call.groups);
+      checkConsistency(host, call.groups);
+      return true;
+  }
+}
+
+function checkConsistency({ raft, fail }: Incarnation, groups: CommitGroups): void {
+  const { role, confState, progress, commit, applied } = raft.status();
+  const halves = [confState.voters, confState.votersOutgoing];
+  const expected =
+    role === "leader" && raft.termAt(applied) === raft.term
+      ? halves.every((ids) => ids.length === 0 || countGroups(ids, groups) > 1) &&
+        storedIndex(confState, progress, groups) === commit
+      : null;
+  if (raft.checkGroupCommitConsistent() !== expected)
+    fail(CALLS_KEPT, `did not return ${expected} from checkGroupCommitConsistent`);
+}
+
+function propose(host: Incarnation, sizes: readonly number[], hasContext: boolean): void {
+  const { raft, world } = host;
+  const batch = sizes.map((size) => world.newCommand(size));
+  const [data = NO_BYTES] = batch;
+  const context = hasContext && batch.length === 1 ? world.newCommand(3) : undefined;
+  const entries = batch.map((each) => (context ? { context, ...entryOf(each) } : entryOf(each)));
+  host.handle(requestOf(raft, "MsgProp", entries), () =>
+    batch.length === 1 ? raft.propose(data, context) : raft.proposeBatch(batch),
+  );
+}
+
+function proposeChange(
+  host: Incarnation,
+  text: string,
+  transition?: ConfChangeTransition,
+): boolean {
+  const { raft, world } = host;
+  const changes = confChangesFromString(text);
+  if ("error" in changes) throw new Error(changes.error);
+  const context = world.newCommand(changes.length % 2);
+  const change: ConfChange =
+    transition === undefined
+      ? { id: 1, ...changes[0]!, context }
+      : { transition, changes, context };
+  if (world.options.disableConfChangeValidation) {
+    // This host validates in the library's place.
+    const { role, pendingConfIndex, applied, confState } = raft.status();
+    if (role !== "leader" || pendingConfIndex > applied) return false;
+    if (changed(confState, asV2(change)) === null) return false;
+  }
+  const entries = [{ ...entryOf(NO_BYTES), ...encodeConfChange(change) }];
+  host.handle(requestOf(raft, "MsgProp", entries), () => raft.proposeConfChange(change));
+  return true;
+}
+
+/** Describes a host's own request as the message that a follower would forward. */
+function requestOf({ id }: RawNode, type: Message["type"], entries: readonly Entry[]): Message {
+  const m = message(type, id);
+  m.from = id;
+  m.entries = entries;
+  return m;
+}
+
+function entryOf(data: Uint8Array): Entry {
+  return { term: term(0), index: index(0), type: "EntryNormal", data };
+}

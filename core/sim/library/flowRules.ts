@@ -1,0 +1,187 @@
+import { nodeName } from "../../base/format.ts";
+import { index } from "../../base/ids.ts";
+import type { NodeId } from "../../base/ids.ts";
+import type { Message, ProgressStatus, RaftStatus, RawNode } from "../../raft/index.ts";
+import type { Settings } from "./options.ts";
+import { CALLS_KEPT, LIMITS_KEPT } from "./rules.ts";
+import type { Fail } from "./rules.ts";
+import { payloadOf, sizeOf, storedIndex } from "./spec.ts";
+import type { CommitGroups } from "./spec.ts";
+
+/** An append that has not been acknowledged. */
+interface Inflight {
+  readonly lastIndex: number;
+  readonly bytes: number;
+}
+
+/** One step of a leader, which leaves it the leader. */
+interface LeaderStep {
+  readonly input: Message | null;
+  readonly before: RaftStatus;
+  readonly after: RaftStatus;
+  /** The appends that wait for the next Ready. */
+  readonly queued: readonly Message[];
+}
+
+/** Checks how one incarnation commits and sends entries while it leads. */
+export class FlowRules {
+  /** The commit groups that the host has assigned. */
+  groups: CommitGroups = [];
+  /** The highest snapshot index that each follower has requested. */
+  readonly snapshotRequests = new Map<NodeId, number>();
+  readonly #raft: RawNode;
+  readonly #settings: Settings;
+  readonly #fail: Fail;
+  #before: RaftStatus | null = null;
+  /** The number of entries that each queued append had after the last step. */
+  readonly #queued = new Map<Message, number>();
+  readonly #windows = new Map<NodeId, readonly Inflight[]>();
+  /** An append that has grown takes several places in the window, which only the node can count. */
+  #hasBatched = false;
+
+  constructor(raft: RawNode, settings: Settings, fail: Fail) {
+    this.#raft = raft;
+    this.#settings = settings;
+    this.#fail = fail;
+  }
+
+  /** `input` is the message or proposal that the step handled, if any. */
+  stepped(input: Message | null): void {
+    const raft = this.#raft;
+    if (raft.role !== "leader") {
+      this.#before = null;
+      return;
+    }
+    if (input?.requestSnapshot !== undefined) {
+      const known = this.snapshotRequests.get(input.from) ?? 0;
+      this.snapshotRequests.set(input.from, Math.max(known, input.requestSnapshot));
+    }
+    const queued = raft.queuedMessages;
+    const isRoutine = input === null || input.type === "MsgHeartbeatResp";
+    if (!isRoutine || raft.commit !== this.#before?.commit || queued.some(isAppend))
+      this.#check(input, queued, false);
+  }
+
+  /** Called after any call but a proposal. `taken` are the messages that it has returned. */
+  called(mayCommit: boolean, taken: readonly Message[] = []): void {
+    const raft = this.#raft;
+    if (raft.role === "leader") this.#check(null, taken.concat(raft.queuedMessages), mayCommit);
+  }
+
+  #check(input: Message | null, messages: readonly Message[], mayCommit: boolean): void {
+    const raft = this.#raft;
+    const before = this.#before;
+    const queued = messages.filter((m) => isAppend(m) && m.term === raft.term);
+    const after = (this.#before = raft.status());
+    this.#hasBatched ||= this.#settings.batchAppend === true;
+    if (before?.term === after.term) {
+      const step = { input, before, after, queued };
+      this.#checkCommit(step, mayCommit);
+      for (const peer of after.progress) if (peer.id !== after.id) this.#checkPeer(step, peer);
+    } else this.#windows.clear();
+    this.#queued.clear();
+    for (const m of queued) this.#queued.set(m, m.entries.length);
+  }
+
+  #checkCommit({ input, before, after }: LeaderStep, mayCommit: boolean): void {
+    const { commit, confState, progress, term } = after;
+    const isAck = input?.type === "MsgAppResp" && hasMatchRisen(input.from, before, after);
+    if (!isAck && !mayCommit && commit === before.commit) return;
+    // The host assigns the groups again after a membership change, which has reset some of them.
+    if (before.confState.voters !== confState.voters) return;
+    const stored = storedIndex(
+      confState,
+      progress,
+      this.#settings.groupCommit ? this.groups : null,
+    );
+    const isDue = (isAck || mayCommit) && this.#raft.termAt(index(stored)) === term;
+    if (commit > Math.max(stored, before.commit) || (isDue && commit < stored))
+      this.#fail(CALLS_KEPT, `has commit index ${commit}, but its quorum has stored ${stored}`);
+  }
+
+  #checkPeer(step: LeaderStep, peer: ProgressStatus): void {
+    const { input, before, after } = step;
+    const was = before.progress.find(({ id }) => id === peer.id);
+    const isSame = was?.match === peer.match && was.next === peer.next && was.state === peer.state;
+    if (isSame && step.queued.length === 0 && after.commit === before.commit) return;
+    const queued = step.queued.filter(({ to }) => to === peer.id);
+    const fresh = queued.filter((m) => !this.#queued.has(m));
+    this.#checkPacking(queued, fresh, before.lastIndex);
+    this.#checkWindow(peer, was?.state === "replicate", fresh);
+    const needsSnapshot = this.snapshotRequests.has(peer.id) || peer.next < after.firstIndex;
+    if (was?.state !== "replicate" || peer.state !== "replicate" || needsSnapshot) return;
+    const name = nodeName(peer.id);
+    if (peer.next > was.next && peer.next > peer.match + 1 && !queued.some(endsAt(peer.next - 1)))
+      this.#fail(
+        CALLS_KEPT,
+        `counts entry ${peer.next - 1} as sent to ${name}, but did not send it`,
+      );
+    if (peer.match > was.match && !peer.inflightFull && peer.next <= after.lastIndex)
+      this.#fail(LIMITS_KEPT, `held back entry ${peer.next} from ${name}, whose window has room`);
+    if (input?.type !== "MsgAppResp" || after.commit === before.commit || was.paused) return;
+    const isDue = !this.#settings.skipBroadcastCommit || after.pendingConfIndex > after.applied;
+    if (isDue && !queued.some(({ commit }) => commit === after.commit))
+      this.#fail(CALLS_KEPT, `did not send its new commit index ${after.commit} to ${name}`);
+    if (!isDue && fresh.some(({ entries }) => entries.length === 0))
+      this.#fail(CALLS_KEPT, `sent ${name} only a commit index, despite skipBroadcastCommit`);
+  }
+
+  /** Appends carry as many entries as fit, and with `batchAppend` the first queued one is filled up. */
+  #checkPacking(queued: readonly Message[], fresh: readonly Message[], lastIndex: number): void {
+    const { batchAppend, maxSizePerMsgBytes } = this.#settings;
+    const [first] = queued;
+    if (first === undefined) return;
+    const name = nodeName(first.to);
+    if (!batchAppend && (this.#queued.get(first) ?? Infinity) < first.entries.length)
+      this.#fail(CALLS_KEPT, `added entries to a queued message for ${name} without batchAppend`);
+    for (const m of fresh) {
+      const size = sizeOf(m.entries);
+      const end = m.index + m.entries.length;
+      const fitsFirst =
+        endsAt(m.index)(first) && sizeOf(first.entries) + size <= maxSizePerMsgBytes;
+      if (batchAppend && m !== first && (size === 0 || fitsFirst))
+        this.#fail(CALLS_KEPT, `queued a second message for ${name}, despite batchAppend`);
+      if (size === 0 || end >= lastIndex) continue;
+      const next = this.#raft.entries(index(end + 1), index(end + 2));
+      if (typeof next !== "string" && size + sizeOf(next) <= maxSizePerMsgBytes)
+        this.#fail(LIMITS_KEPT, `left entry ${end + 1} out of a message to ${name} that had room`);
+    }
+  }
+
+  #checkWindow(peer: ProgressStatus, wasReplicating: boolean, fresh: readonly Message[]): void {
+    if (peer.state !== "replicate") return;
+    const { maxInflightMessages, maxInflightBytes } = this.#settings;
+    const earlier = (wasReplicating && this.#windows.get(peer.id)) || [];
+    const window = earlier.filter(({ lastIndex }) => lastIndex > peer.match);
+    const isFull = (): boolean =>
+      window.length >= maxInflightMessages ||
+      window.reduce((sum, { bytes }) => sum + bytes, 0) >= (maxInflightBytes || Infinity);
+    const name = nodeName(peer.id);
+    for (const { index: from, entries } of fresh) {
+      if (entries.length === 0) continue;
+      if (!this.#hasBatched && isFull())
+        this.#fail(LIMITS_KEPT, `sent entry ${from + 1} to ${name}, whose window is full`);
+      window.push({ lastIndex: from + entries.length, bytes: payloadOf(entries) });
+    }
+    this.#windows.set(peer.id, window);
+    const isRight = this.#hasBatched
+      ? peer.inflightMessages <= maxInflightMessages
+      : peer.inflightMessages === window.length && peer.inflightFull === isFull();
+    if (isRight) return;
+    const text = `counts ${peer.inflightMessages} messages in a${peer.inflightFull ? " full" : "n open"} window to ${name}, but ${window.length} are unacknowledged`;
+    this.#fail(LIMITS_KEPT, text);
+  }
+}
+
+const isAppend = ({ type }: Message): boolean => type === "MsgApp";
+
+const endsAt =
+  (last: number) =>
+  (m: Message): boolean =>
+    m.index + m.entries.length === last;
+
+function hasMatchRisen(id: NodeId, before: RaftStatus, after: RaftStatus): boolean {
+  const matchIn = ({ progress }: RaftStatus): number =>
+    progress.find((peer) => peer.id === id)?.match ?? 0;
+  return matchIn(after) > Math.max(matchIn(before), before.commit);
+}

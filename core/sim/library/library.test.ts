@@ -1,0 +1,107 @@
+import { afterEach, describe, expect, test, vi } from "vitest";
+import { scaled } from "../../base/testScale.contract.ts";
+import { RawNode } from "../../raft/index.ts";
+import { Inflights } from "../../raft/inflights.ts";
+import { RaftLog } from "../../raft/log/log.ts";
+import { Progress } from "../../raft/progress.ts";
+import { Raft } from "../../raft/raft.ts";
+import { Explorer, judge, shrink } from "../explore/index.ts";
+import type { Finding } from "../explore/index.ts";
+import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
+import type { Method } from "./calls.ts";
+import { LibraryWorld } from "./libraryWorld.ts";
+import type { LibraryOptions } from "./options.ts";
+
+afterEach(() => void vi.restoreAllMocks());
+
+function find(options: Partial<LibraryOptions>, runs: number): Finding | null {
+  const explorer = new Explorer({ profile: "library", seed: 1, options });
+  let finding: Finding | null = null;
+  while (finding === null && explorer.runs < runs) finding = explorer.next();
+  return finding;
+}
+
+const ELECTION_RULES = { preVote: true, checkQuorum: true };
+const SMALL_WINDOW = { maxSizePerMsgBytes: 0, maxInflightMessages: 2 };
+
+test.each<Partial<LibraryOptions>>([
+  { nodeCount: 3, usesExtensions: true },
+  { nodeCount: 5, ...SMALL_WINDOW },
+  { nodeCount: 5, commitInVotes: true, preVote: true },
+  { batchAppend: true, skipBroadcastCommit: true, maxInflightBytes: 1 << 20 },
+  { spareCount: 3, ...ELECTION_RULES },
+  { spareCount: 3, stepDownOnRemoval: true, ...SMALL_WINDOW },
+  { storageWrites: "async", maxCommittedSizePerReadyBytes: 1, usesExtensions: true },
+  { storageWrites: "async", spareCount: 3, commitInVotes: true, ...ELECTION_RULES },
+  { storageWrites: "pipelined", maxCommittedSizePerReadyBytes: 1, usesExtensions: true },
+  { storageWrites: "pipelined", spareCount: 3, ...ELECTION_RULES },
+])("a search with %j finds no violation, and every host keeps the contract", (options) => {
+  const all = { nodeCount: 3, contractChecker: true, reordersMessages: true, ...options };
+  expect(find(all, scaled(120))?.verdict).toBeUndefined();
+});
+
+describe("on faulty code", () => {
+  /** Makes the calls on n1 once it leads, and returns the violated invariant. */
+  function ruleAfter(
+    options: Partial<LibraryOptions>,
+    calls: readonly Method[],
+  ): string | undefined {
+    const all = { ...DEFAULT_RUN_OPTIONS, checkProgress: true, ...options };
+    const world = new LibraryWorld({ seed: 1, options: all, actions: [] });
+    world.act({ kind: "timeOut", node: 1 });
+    world.runUntil(800_000);
+    for (const call of calls) world.act({ kind: "call", node: 1, ...call });
+    world.runUntil(20_000_000);
+    return world.violation?.rule;
+  }
+
+  const PROPOSE: Method = { method: "propose", sizes: [1] };
+  const BAD_INPUT = Array.from({ length: 20 }, (_, seed): Method => ({ method: "badInput", seed }));
+
+  test.each<[string, () => void, Partial<LibraryOptions>, readonly Method[]]>([
+    [
+      "Size limits are kept",
+      () => vi.spyOn(Inflights.prototype, "isFull").mockReturnValue(false),
+      { maxInflightMessages: 1 },
+      [PROPOSE],
+    ],
+    [
+      "Readys are complete",
+      () => vi.spyOn(RawNode.prototype, "advanceApply").mockReturnValue(),
+      { storageWrites: "pipelined", usesExtensions: true },
+      [],
+    ],
+    [
+      "Calls and options work as documented",
+      () => vi.spyOn(Raft.prototype, "broadcastsCommit").mockReturnValue(true),
+      { skipBroadcastCommit: true },
+      [PROPOSE],
+    ],
+    [
+      "Invalid input is rejected",
+      () => vi.spyOn(RawNode.prototype, "malformedReason", "get").mockReturnValue(null),
+      {},
+      BAD_INPUT,
+    ],
+    [
+      "Entries are committed and applied",
+      () => vi.spyOn(Progress.prototype, "isPaused").mockReturnValue(true),
+      { usesExtensions: true },
+      [],
+    ],
+  ])('a planted bug violates "%s"', (rule, plant, options, calls) => {
+    expect(ruleAfter(options, calls)).toBeUndefined();
+    plant();
+    expect(ruleAfter(options, calls)).toBe(rule);
+  });
+
+  test("a finding is shrunk to a run that replays, and that the shipped code passes", () => {
+    vi.spyOn(RaftLog.prototype, "isUpToDate").mockReturnValue(false);
+    const finding = find({}, 1)!;
+    const { run, verdict } = [...shrink(finding)].at(-1)!;
+    expect(run.world).toBe("library");
+    expect(judge(run, verdict.atUs).verdict).toEqual(verdict);
+    vi.restoreAllMocks();
+    expect(judge(run, verdict.atUs).verdict).toBeNull();
+  });
+});

@@ -1,0 +1,115 @@
+import { nodeName } from "../../base/format.ts";
+import { index } from "../../base/ids.ts";
+import type { NodeId } from "../../base/ids.ts";
+import { READY_STAGES } from "../../broker/io.ts";
+import { MemoryStorage, NO_LIMIT_BYTES } from "../../raft/index.ts";
+import type { ConfState, Message } from "../../raft/index.ts";
+import { isConfChange } from "../../raft/message.ts";
+import { Disk } from "../../raft/testing/disk.ts";
+import { STAGES } from "../../raft/testing/host.ts";
+import type { ActionBody } from "../actions/actions.ts";
+import { splitChance } from "../chance.ts";
+import type { Chance } from "../chance.ts";
+import { SyncedGroup } from "../checkers/protocol/syncedLog.ts";
+import { MEMBERSHIP_SAFE } from "../checkers/rules.ts";
+import { makeCall } from "./calls.ts";
+import type { LibraryCall } from "./calls.ts";
+import { Incarnation } from "./incarnation.ts";
+import type { Machine } from "./incarnation.ts";
+import type { LibraryWorld } from "./libraryWorld.ts";
+import type { WorldNode } from "./nodeWorld.ts";
+import { CALLS_KEPT } from "./rules.ts";
+
+/** A machine that runs a bare `RawNode`. `holdStage` holds the host's stage at the position of the broker's. */
+export class LibraryNode implements WorldNode<LibraryCall>, Machine {
+  readonly node: NodeId;
+  readonly disk: Disk;
+  readonly synced = new SyncedGroup();
+  readonly chance: Chance;
+  /** Null while the node is down. */
+  life: Incarnation | null = null;
+  readonly #world: LibraryWorld;
+
+  constructor(node: NodeId, confState: ConfState, world: LibraryWorld) {
+    const { synced } = this;
+    this.node = node;
+    this.disk = new Disk(new MemoryStorage(confState));
+    this.chance = splitChance(world.seed, "host", node, 0);
+    this.#world = world;
+    this.disk.onDurable = ({ snapshot, entries, hardState }) => {
+      if (snapshot !== null) synced.startAfter(snapshot.metadata.index, true);
+      for (const { index, term } of entries) synced.append(index, term);
+      if (entries.some(isConfChange)) this.#checkChanges();
+      if (hardState === null) return;
+      synced.term = hardState.term;
+      synced.vote = hardState.vote;
+    };
+  }
+
+  /** A node that restarts two configurations behind could win an election without any current voter. */
+  #checkChanges(): void {
+    const { durable } = this.disk;
+    const commit = durable.initialState().hardState?.commit ?? 0;
+    const from = index(Math.max(commit + 1, durable.firstIndex()));
+    const entries = durable.entries(from, index(durable.lastIndex() + 1), NO_LIMIT_BYTES);
+    const [first, second] = typeof entries === "string" ? [] : entries.filter(isConfChange);
+    if (first === undefined || second === undefined) return;
+    const text = `${nodeName(this.node)} stored the membership change ${second.index} without storing that change ${first.index} is committed.`;
+    this.#world.report(MEMBERSHIP_SAFE, text, { nodes: [this.node], position: second.index });
+  }
+
+  get isRunning(): boolean {
+    return this.life !== null;
+  }
+
+  receive(message: Message): void {
+    this.life?.receive(message);
+  }
+
+  sent({ type, to }: Message, hasArrived: boolean): void {
+    const { life } = this;
+    if (type !== "MsgSnap" || life === null) return;
+    life.command(() => life.raft.reportSnapshot(to, hasArrived ? "finished" : "failed"));
+  }
+
+  act(action: ActionBody | LibraryCall): boolean {
+    const { life } = this;
+    if (life === null) {
+      if (action.kind !== "restart") return false;
+      this.life = new Incarnation(this, this.#world);
+      this.life.start();
+      return true;
+    }
+    switch (action.kind) {
+      case "call":
+        return makeCall(life, action);
+      case "kill":
+      case "killProcess":
+        life.member.crash(
+          action.kind === "kill" ? [1, 2, Infinity, Infinity][this.chance.below(4)] : 0,
+        );
+        this.life = null;
+        return true;
+      case "timeOut":
+        life.command(() => campaign(life));
+        return true;
+      case "holdStage": {
+        const stage = STAGES[READY_STAGES.indexOf(action.stage)]!;
+        if (life.heldStages.has(stage) === action.on) return false;
+        life.heldStages[action.on ? "add" : "delete"](stage);
+        life.work();
+        return true;
+      }
+      default:
+        return false;
+    }
+  }
+}
+
+function campaign({ raft, settings, fail }: Incarnation): void {
+  const { role, term } = raft;
+  raft.campaign();
+  const isPreVote = raft.term === term;
+  if ((raft.role !== role || !isPreVote) && isPreVote !== (settings.preVote ?? false))
+    fail(CALLS_KEPT, `became a ${raft.role}, although preVote is ${isPreVote ? "off" : "on"}`);
+}

@@ -1,0 +1,97 @@
+import { nodeId } from "../../base/ids.ts";
+import { READY_STAGES } from "../../broker/io.ts";
+import { confStateOf } from "../../raft/index.ts";
+import type { ConfState } from "../../raft/index.ts";
+import { STAGES } from "../../raft/testing/host.ts";
+import type { ActionBody } from "../actions/actions.ts";
+import type { Rule } from "../checkers/checker.ts";
+import { isMember } from "../checkers/duties/raftHost.ts";
+import { GroupHistory } from "../checkers/protocol/raftMember.ts";
+import { RaftGroupRules } from "../checkers/raft/raftGroupRules.ts";
+import type { MemberWatch } from "../checkers/raft/raftGroupRules.ts";
+import { PROGRESS_RULES, PROTOCOL_RULES } from "../checkers/rules.ts";
+import { linkRemedies } from "../faults/remedies.ts";
+import type { Remedy } from "../faults/remedies.ts";
+import type { SimRun } from "../faults/simWorld.ts";
+import type { LibraryCall } from "./calls.ts";
+import { LibraryNode } from "./libraryNode.ts";
+import { isDisruptive, Liveness } from "./liveness.ts";
+import { NodeWorld } from "./nodeWorld.ts";
+import type { LibraryOptions } from "./options.ts";
+import { Reads } from "./reads.ts";
+import { LIBRARY_RULES } from "./rules.ts";
+
+/** One group of bare `RawNode`s, checked by the brokers' Raft invariants and by those in `rules.ts`. */
+export class LibraryWorld extends NodeWorld<LibraryCall> {
+  readonly options: LibraryOptions;
+  readonly processes: readonly LibraryNode[];
+  readonly rules: readonly Rule[];
+  readonly history = new GroupHistory();
+  readonly reads = new Reads(this.report);
+  /** The latest configuration that any node has applied. */
+  config: ConfState;
+  readonly #group = new RaftGroupRules("state", (rule) => this.rules.includes(rule));
+  readonly #liveness: Liveness;
+  #appliedIndex = 0;
+  #commandCount = 0;
+
+  constructor(run: SimRun) {
+    super({ world: "library", ...run });
+    this.options = run.options;
+    const { nodeCount, spareCount = 0, checkProgress, skippedInvariants = [] } = this.options;
+    const all = [...this.#group.rules, ...PROTOCOL_RULES, ...LIBRARY_RULES];
+    this.rules = [...all, ...(checkProgress ? PROGRESS_RULES : [])].filter(
+      ({ id, name }) => !skippedInvariants.includes(id ?? name),
+    );
+    const ids = Array.from({ length: nodeCount + spareCount }, (_, at) => nodeId(at + 1));
+    this.config = confStateOf(ids.slice(0, nodeCount));
+    this.processes = ids.map((id) => new LibraryNode(id, this.config, this));
+    this.#liveness = new Liveness(this);
+    for (const each of this.processes) each.act({ kind: "restart", node: each.node });
+  }
+
+  get isSettled(): boolean {
+    return this.#liveness.debt() === null;
+  }
+
+  /** A node that has been removed is stopped instead of restarted. */
+  *remedies(): Iterable<Remedy> {
+    for (const { node, life } of this.processes) {
+      for (const action of linkRemedies(node, this.faults)) yield { node, action };
+      if (life === null) {
+        if (isMember(this.config, node)) yield { node, action: { kind: "restart", node } };
+      } else if (isDisruptive(life, this)) yield { node, action: { kind: "kill", node } };
+      else {
+        for (const held of life.heldStages) {
+          const stage = READY_STAGES[STAGES.indexOf(held)]!;
+          yield { node, action: { kind: "holdStage", node, stage, on: false } };
+        }
+      }
+    }
+  }
+
+  /** Bytes that differ from those of the commands before and after. */
+  newCommand(sizeBytes: number): Uint8Array {
+    return new Uint8Array(sizeBytes).fill(++this.#commandCount);
+  }
+
+  /** Called after each step of a node. */
+  check(watch: MemberWatch): void {
+    const breach = this.#group.check(watch);
+    if (breach !== null)
+      this.report(breach.rule, breach.text, {
+        nodes: breach.nodes,
+        position: breach.position,
+        term: breach.term,
+      });
+    const { step, state } = watch;
+    if (step.commit > this.reads.commit) this.reads.commit = step.commit;
+    if (state.appliedIndex <= this.#appliedIndex) return;
+    this.#appliedIndex = state.appliedIndex;
+    this.config = this.processes[step.node - 1]!.life!.member.confState;
+  }
+
+  protected acted(action: ActionBody | LibraryCall): void {
+    this.#liveness.acted(action);
+  }
+}

@@ -1,0 +1,77 @@
+/** What the library's documentation says about sizes, configurations and commits, stated without its code. */
+import { equalBytes } from "../../base/bytes.ts";
+import type { NodeId } from "../../base/ids.ts";
+import type { ConfChangeV2, ConfState, Entry, ProgressStatus } from "../../raft/index.ts";
+
+export const payloadOf = (entries: readonly Entry[]): number =>
+  entries.reduce((sum, { data }) => sum + data.length, 0);
+
+export const sizeOf = (entries: readonly Entry[]): number =>
+  entries.reduce((sum, { data, context }) => sum + 24 + data.length + (context?.length ?? 0), 0);
+
+/** The configuration after a change, or null if the change is illegal (Raft thesis, section 4.3). */
+export function changed(
+  config: ConfState,
+  { transition, changes }: ConfChangeV2,
+): ConfState | null {
+  const wasJoint = config.votersOutgoing.length > 0;
+  if (wasJoint !== (changes.length === 0) || (wasJoint && transition !== "auto")) return null;
+  const isJoint = transition !== "auto" || changes.length > 1;
+  const voters = new Set(config.voters);
+  const learners = new Set([...config.learners, ...config.learnersNext]);
+  for (const { type, nodeId } of changes) {
+    if (nodeId === 0 || type === "ConfChangeUpdateNode") continue;
+    voters.delete(nodeId);
+    learners.delete(nodeId);
+    if (type === "ConfChangeAddNode") voters.add(nodeId);
+    if (type === "ConfChangeAddLearnerNode") learners.add(nodeId);
+  }
+  if (voters.size === 0) return null;
+  const votersOutgoing = isJoint ? config.voters : [];
+  return {
+    voters: sorted(voters),
+    learners: sorted(learners).filter((id) => !votersOutgoing.includes(id)),
+    votersOutgoing,
+    learnersNext: sorted(learners).filter((id) => votersOutgoing.includes(id)),
+    autoLeave: isJoint && transition !== "jointExplicit",
+  };
+}
+
+const sorted = (ids: ReadonlySet<NodeId>): NodeId[] => [...ids].sort((a, b) => a - b);
+
+/** Each node's commit group, by node ID minus 1. A missing or zero entry means none. */
+export type CommitGroups = readonly number[];
+
+export const countGroups = (ids: readonly NodeId[], groups: CommitGroups): number =>
+  new Set(ids.map((id) => groups[id - 1] ?? 0).filter((group) => group > 0)).size;
+
+/** The highest index that is stored widely enough to commit. `groups` is null without group commit. */
+export function storedIndex(
+  { voters, votersOutgoing }: ConfState,
+  progress: readonly ProgressStatus[],
+  groups: CommitGroups | null,
+): number {
+  const isEnough = (ids: readonly NodeId[], at: number): boolean => {
+    const having = ids.filter((id) => progress.some((one) => one.id === id && one.match >= at));
+    if (having.length === ids.length) return true;
+    if (2 * having.length <= ids.length) return false;
+    if (groups === null) return true;
+    if (countGroups(ids, groups) > 1) return countGroups(having, groups) > 1;
+    return ids.every((id) => (groups[id - 1] ?? 0) > 0);
+  };
+  const stored = progress.filter(
+    ({ match }) => isEnough(voters, match) && isEnough(votersOutgoing, match),
+  );
+  return Math.max(0, ...stored.map(({ match }) => match));
+}
+
+/** Compares plain data, in which bytes, arrays and absent fields count by their contents. */
+export function isEqual(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
+  if (a instanceof Uint8Array) return b instanceof Uint8Array && equalBytes(a, b);
+  const [ofA, ofB] = [a, b] as Record<string, unknown>[];
+  for (const key in a) if (!isEqual(ofA![key], ofB![key])) return false;
+  for (const key in b) if (!(key in a)) return false;
+  return true;
+}
