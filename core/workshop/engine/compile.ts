@@ -164,7 +164,8 @@ function mainOf(definitions: readonly Definition[], name: string): string {
 
 /** Without this check, a misspelled name could resolve to a variable of another file in the bundle. */
 function checkNames(code: string, text: string, slot: Slot): void {
-  const defined = new Set(["arguments", ...Object.keys(slot.bindings())]);
+  // The parser takes a `yield` without a value for a variable.
+  const defined = new Set(["arguments", "yield", ...Object.keys(slot.bindings())]);
   const used: { readonly name: string; readonly from: number }[] = [];
   parser.parse(code).iterate({
     enter({ name: kind, from, to, node }) {

@@ -51,6 +51,7 @@ describe("applyEdit", () => {
     "const YES: boolean = true\nisUpToDate() { return yes(); }\nfunction yes() { return YES; }",
     "isUpToDate() { return this.#a(1) && this.b(); }\n#a(n: number) { return n > 0; }\nprivate b(): boolean { return this.#node > 0; }",
     "// isUpToDate() {\nexport function isUpToDate(\na, b) {\nassert(true, '}');\nreturn this.committed >= 0; } // end",
+    "function* steps() { yield; }\nisUpToDate() { return [...steps()].length === 1; }",
     "const isUpToDate = (...args: number[]): boolean => { const { length } = args; return length === 2; };",
   ])("accepts helpers and other forms of the function: %j", (text) => {
     expect(hashOf({ [UP_TO_DATE]: text })).toBe(SHIPPED_HASH);
