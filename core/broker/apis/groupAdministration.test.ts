@@ -152,6 +152,15 @@ describe("OffsetDelete", () => {
     expect([committed(coordinators), committed(coordinators, 1)]).toEqual([-1, 8]);
   });
 
+  test("a retry succeeds only once the first attempt's tombstones are replicated", () => {
+    const coordinators = withOffsets();
+    coordinators.ask(FORGET);
+    const retry = coordinators.ask(FORGET);
+    expect(retry.response).toBeNull();
+    coordinators.replicate();
+    expect(retry.response).toMatchObject({ errorCode: ErrorCode.NONE });
+  });
+
   test("is rejected for an unknown group", () => {
     const { response } = new TestCoordinators().ask(FORGET);
     expect(response).toMatchObject({ errorCode: ErrorCode.GROUP_ID_NOT_FOUND, partitions: [] });

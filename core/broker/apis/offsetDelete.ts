@@ -41,6 +41,7 @@ export function offsetDelete(
   const deleted = results
     .filter(({ errorCode }) => errorCode === ErrorCode.NONE)
     .flatMap(({ topic, partition }) => committed.get(partitionKey(topic, partition)) ?? []);
-  if (deleted.length === 0) complete(ErrorCode.NONE);
+  // The tombstones of an earlier request may not be replicated yet.
+  if (deleted.length === 0) shard.log.afterWrites(complete);
   else shard.write(group, tombstones(groupId, new Set(deleted)), complete);
 }

@@ -19,7 +19,7 @@ import {
   stateProblem,
 } from "./comparisons.ts";
 import { SpecifiedGroup } from "./specifiedGroup.ts";
-import type { Member, Observed, Outcome } from "./specifiedGroup.ts";
+import type { Observed, Outcome } from "./specifiedGroup.ts";
 import { commit, heartbeat, join, leave, sync, transactionalCommit } from "./specifiedRequests.ts";
 
 /** A longer name may not fit into a record, and so may be rejected. */
@@ -64,6 +64,7 @@ export class ClassicGroups implements RequestChecker {
   readonly #isTimed: boolean;
   readonly #coordinators = new WeakMap<Broker, Coordinator>();
   readonly #seen = new WeakSet<GroupView>();
+  readonly #usedIds = new Set<string>();
   /** The groups of ended epochs, which a broker may list until its next tick. */
   readonly #stale = new WeakSet<GroupView>();
   /** The end of the group's partition before the request that the current step handles. */
@@ -142,7 +143,7 @@ export class ClassicGroups implements RequestChecker {
         : "dropped the members";
     }
 
-    const observed = this.#observe(known, step);
+    const observed = this.#observe(step, actual, this.#storeOf(known, step));
     group.step = observed;
     if (isTick(input)) {
       endWrites(known, ErrorCode.COORDINATOR_NOT_AVAILABLE, (one) =>
@@ -206,7 +207,7 @@ export class ClassicGroups implements RequestChecker {
     if (led === undefined || (view !== undefined && this.#stale.has(view))) return null;
     const isLoaded = view !== undefined || led.log.highWatermark >= led.log.logEndOffset;
     if (!isLoaded || !led.isHighWatermarkKnown) return null;
-    return followedOf(new SpecifiedGroup(idle(step, view)), view, led);
+    return followedOf(new SpecifiedGroup(this.#observe(step, view)), view, led);
   }
 
   #adopt(
@@ -219,7 +220,7 @@ export class ClassicGroups implements RequestChecker {
     if (led === undefined) return null;
     const isFirstSight = !this.#seen.has(view);
     this.#seen.add(view);
-    const group = SpecifiedGroup.adopt(idle(step, view), view as Group);
+    const group = SpecifiedGroup.adopt(this.#observe(step, view), view as Group);
     if (group === null) return null;
     followed.set(view.groupId, followedOf(group, view, led));
     if (
@@ -239,10 +240,21 @@ export class ClassicGroups implements RequestChecker {
       : `did not start a full session when it loaded ${wrong.memberId}`;
   }
 
-  #observe(known: Followed, step: ServedStep): Observed {
+  #observe(
+    { broker: { config }, nowUs }: ServedStep,
+    view: GroupView | undefined,
+    store: Observed["store"] = () => {},
+  ): Observed {
+    const actual = view as Group | undefined;
+    const usedIds = this.#usedIds;
+    return { config, nowUs, actual, usedIds, owed: new Map(), isAmbiguous: false, store };
+  }
+
+  /** A write may be rejected only for a reason, and otherwise ends with the high watermark or its timeout. */
+  #storeOf(known: Followed, step: ServedStep): Observed["store"] {
     const { broker, nowUs } = step;
     const { led, group } = known;
-    const store = ({ memberId }: Member, done: Write["done"]): void => {
+    return ({ memberId }, done) => {
       const endOffset = led.log.logEndOffset;
       const deadlineUs = nowUs + offsetsCommitTimeoutUs(broker.config);
       const hasWritten = endOffset > this.#endBefore;
@@ -258,7 +270,6 @@ export class ClassicGroups implements RequestChecker {
           done,
         });
     };
-    return { ...idle(step, known.actual), store };
   }
 
   #checkOrphans({ orphans }: Coordinator, step: ServedStep): Breach | null {
@@ -375,11 +386,6 @@ function hasOddName({ request, clientId }: Served): boolean {
       ...request.protocols.map(({ name }) => name),
     );
   return request.groupId === "" || names.some(({ length }) => length > NAME_CHARS_MAX);
-}
-
-function idle({ broker: { config }, nowUs }: ServedStep, view: GroupView | undefined): Observed {
-  const actual = view as Group | undefined;
-  return { config, nowUs, actual, owed: new Map(), isAmbiguous: false, store: () => {} };
 }
 
 function followedOf(

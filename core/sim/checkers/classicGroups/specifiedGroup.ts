@@ -34,6 +34,8 @@ export interface Observed {
   readonly nowUs: number;
   /** The coordinator's group after the step, which shows the choices that the protocol leaves to it. */
   readonly actual: Group | undefined;
+  /** The member ids that any coordinator has issued recently. */
+  readonly usedIds: Set<string>;
   /** Collects the responses that the step must send. */
   readonly owed: Map<Served, Outcome>;
   /** Set if the protocol allows more than one result, of which the group has taken one. */

@@ -10,6 +10,7 @@ import type { Member, Outcome, Protocols, SpecifiedGroup } from "./specifiedGrou
 const FIRST_JOIN_US = 300_000_000;
 /** A subscription without topics and user data has this size. */
 const SUBSCRIPTION_BYTES_MIN = 10;
+const USED_IDS_MAX = 1_000;
 
 export function join(group: SpecifiedGroup, served: Served<"joinGroup">): Outcome | null {
   const { request, apiVersion, clientId } = served;
@@ -190,19 +191,25 @@ export function isSubscribed(group: SpecifiedGroup, topic: string): boolean | un
   if (state === "preparingRebalance") return undefined;
   if (protocolType !== "consumer") return false;
   const subscriptions = members.map((member) => group.metadataOf(member));
-  if (subscriptions.some(({ length }) => length < SUBSCRIPTION_BYTES_MIN)) return true;
+  // The number of topics follows the version, and must not be negative.
+  const isMalformed = (bytes: Uint8Array): boolean =>
+    bytes.length < SUBSCRIPTION_BYTES_MIN || bytes[2]! >= 0x80;
+  if (subscriptions.some(isMalformed)) return true;
   const decoded = subscriptions.map((bytes) => SUBSCRIPTION.decode(bytes));
   return decoded.includes(null)
     ? undefined
     : decoded.some((one) => one?.topicNames.includes(topic));
 }
 
-/** The coordinator chooses the id, which must not be in use. */
-function newMemberId({ step: { actual }, members, issued }: SpecifiedGroup): string {
+/** The coordinator chooses the id, which no other member may have had, even under an earlier coordinator. */
+function newMemberId({ step: { actual, usedIds }, members, issued }: SpecifiedGroup): string {
   const ids = [...(actual?.members.keys() ?? []), ...(actual?.roster.pending.keys() ?? [])];
   const isNew = (id: string): boolean =>
-    !issued.has(id) && members.every(({ memberId }) => memberId !== id);
-  return ids.find(isNew) ?? "a new member";
+    !usedIds.has(id) && !issued.has(id) && members.every(({ memberId }) => memberId !== id);
+  const newId = ids.find(isNew) ?? "an unused id";
+  if (usedIds.size === USED_IDS_MAX) usedIds.clear();
+  usedIds.add(newId);
+  return newId;
 }
 
 function byInstance({ members }: SpecifiedGroup, instanceId: string): Member | undefined {

@@ -170,6 +170,14 @@ test("a deleted offset must not return", () => {
   expect(cluster.problem).toMatch(/returned offset 5 .* but it was deleted/);
 });
 
+test("a deletion must not be acknowledged without its tombstone", () => {
+  const cluster = new Cluster();
+  cluster.commit(5);
+  vi.spyOn(OffsetStore.prototype, "latest").mockReturnValue(new Map());
+  cluster.send({ api: "offsetDelete", groupId: "g", partitions: [ORDERS_0] }, 0);
+  expect(cluster.problem).toMatch(/acknowledged the deletion of offset 5 .* has not committed it/);
+});
+
 test("a commit must not be acknowledged before it is replicated", () => {
   const cluster = new Cluster();
   vi.spyOn(ShardLog.prototype, "track").mockImplementation((_, { complete }) =>

@@ -114,7 +114,7 @@ function anyProtocols(director: Director): JoinGroupRequest["protocols"] {
       { topicNames, owned: [], rackId: name },
       director.pick([0, 3]),
     );
-    const malformed = [valid.slice(0, 9), Uint8Array.of(0, 0, 255, 0, 0, 0)] as const;
+    const malformed = [valid.slice(0, 9), valid.with(2, 0xff)] as const;
     return { name, metadata: usually(director, valid, ...malformed) };
   });
 }

@@ -35,8 +35,12 @@ const createOrDeleteTopic: Move = (director) => {
   director.act({ kind: "admin", command: { kind: "deleteTopic", topic: OUTPUT } });
 };
 
-/** Gets close to or past the retention times of unused groups and of offsets, or sets an unset clock. */
-const skipTime: Move = (director) => {
+/** Gets close to or past the retention times of unused groups and of offsets, or sets an unset clock, often during a write. */
+const skipTime: Move = (director, at) => {
+  if (director.oneIn(2)) {
+    director.pick([requests.offsetCommit, requests.offsetCommit, requests.joinGroup])(director, at);
+    director.sleep(director.world.options.clientLatencyMaxUs);
+  }
   const ms = director.pick([6 * MINUTE_MS, 11 * MINUTE_MS, 61 * MINUTE_MS, 4 * DAY_MS, 8 * DAY_MS]);
   const isUnset = director.world.wallClockMs < YEAR_2020_MS;
   director.act({ kind: "advanceTime", ms: isUnset && director.oneIn(8) ? YEAR_2020_MS : ms });
