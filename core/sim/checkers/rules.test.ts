@@ -3,6 +3,7 @@ import { assert } from "../../base/assert.ts";
 import { index, NO_NODE, nodeId, offset } from "../../base/ids.ts";
 import { Fetch } from "../../broker/apis/fetch.ts";
 import { Produce } from "../../broker/apis/produce.ts";
+import { Proposer } from "../../broker/consensus/proposer.ts";
 import { Snapshots } from "../../broker/consensus/snapshots.ts";
 import { Controller } from "../../broker/controller/controller.ts";
 import { LedPartition } from "../../broker/replicas/ledPartition.ts";
@@ -14,6 +15,9 @@ import { BrokerNode } from "../../broker/node.ts";
 import { EMPTY_METADATA } from "../../metadata/index.ts";
 import { partitionFixture } from "../../broker/testing/fixtures.ts";
 import { RaftLog } from "../../raft/log/log.ts";
+import { Progress } from "../../raft/progress.ts";
+import { Raft } from "../../raft/raft.ts";
+import { RawNode } from "../../raft/rawNode.ts";
 import { ProgressTracker } from "../../raft/membership/tracker.ts";
 import { WalWriter } from "../../wal/index.ts";
 import type { ActionBody } from "../actions/actions.ts";
@@ -212,7 +216,7 @@ test("a node must not vote twice in a term", () => {
 });
 
 test.each([
-  ["checked", [], /^Election restriction: n\d voted for n\d, whose log ends/],
+  ["checked", ["raft-on-time"], /^Election restriction: n\d voted for n\d, whose log ends/],
   ["skipped", EARLY_INVARIANTS, /^Leader Completeness/],
 ])(
   "a vote for a stale log is reported when the early invariants are %s",
@@ -230,7 +234,9 @@ test.each([
 
 test("a leader needs a majority of the votes", () => {
   mutate(ProgressTracker.prototype, "tallyVotes", (_, tally) => ({ ...tally(), result: "won" }));
-  expect(new Cluster().play(0)).toMatch(/^Elections need a majority: .* votes of 1 of 3 voters/);
+  expect(new Cluster({ preVote: false }).play(0)).toMatch(
+    /^Elections need a majority: .* votes of 1 of 3 voters/,
+  );
 });
 
 test("a commit needs a majority of the disks", () => {
@@ -358,8 +364,68 @@ test.each([
   ],
 ])("%s: a broken cluster violates it without any fault", (rule, plant) => {
   plant();
-  const { world } = new Cluster({}, 15);
+  const { world } = new Cluster({ skippedInvariants: ["raft-on-time"] }, 15);
   expect(world.violation).toMatchObject({ rule, isLiveness: true });
+});
+
+test.each([
+  [/owes n\d its pre-vote for term 1/, () => mutate(RaftLog.prototype, "isUpToDate", () => false)],
+  [
+    /started an election only 1 ticks/,
+    () => mutate(Raft.prototype, "isPastElectionTimeout", () => true),
+  ],
+  [
+    /started no election in 20 ticks/,
+    () => mutate(Raft.prototype, "isPastElectionTimeout", () => false),
+  ],
+  [
+    /has not committed entry 1, which a majority/,
+    () => mutate(Raft.prototype, "maybeCommit", () => false),
+  ],
+  [
+    /stepped down, although/,
+    () => mutate(ProgressTracker.prototype, "isQuorumActive", () => false),
+  ],
+  [
+    /appends that carry nothing new/,
+    () =>
+      mutate(
+        Progress.prototype,
+        "maybeUpdate",
+        (self, update, at) => update(at) || (self.sentCommit(index(0)), true),
+      ),
+  ],
+])("a step that comes too early or too late is reported immediately: %s", (text, plant) => {
+  plant();
+  const { violation } = new Cluster().world;
+  expect(violation).toMatchObject({ rule: "Raft acts on time", text: expect.stringMatching(text) });
+});
+
+test("a heartbeat must not commit entries that the follower has not acknowledged", () => {
+  const cluster = new Cluster();
+  const { leader, follower } = cluster;
+  mutate(Raft.prototype, "send", (raft, send, message) =>
+    send(Object.assign(message, message.type === "MsgHeartbeat" && { commit: raft.log.committed })),
+  );
+  expect(
+    cluster.play(0.9, { kind: "kill", node: follower }, { ...CREATE, node: leader } as ActionBody),
+  ).toMatch(/^Commits need a majority: n\d sent n\d a heartbeat with commit index/);
+});
+
+test("the controller must wait before it repeats a proposal", () => {
+  const cluster = new Cluster({ checkQuorum: false });
+  vi.spyOn(Proposer.prototype, "attempt").mockImplementation((_, act) => act());
+  expect(cluster.play(3, { kind: "cut", nodes: [cluster.leader] })).toMatch(
+    /^Raft acts on time: n\d proposed the same fenceBroker again after only/,
+  );
+});
+
+test("a read must be served once it is confirmed", () => {
+  const cluster = new Cluster();
+  mutate(RawNode.prototype, "ready", (_, take) => Object.assign(take(), { readStates: [] }));
+  expect(
+    cluster.play(0.5, { kind: "readMetadata", node: cluster.follower, mode: "readIndex" }),
+  ).toMatch(/^Raft acts on time: n\d has not acted on the confirmation of a read/);
 });
 
 test("a snapshot that is due must be taken", () => {
@@ -391,7 +457,7 @@ test("a healthy cluster must acknowledge a record", () => {
 });
 
 test("a stable leader must not be replaced without a cause", () => {
-  const cluster = new Cluster({}, 8);
+  const cluster = new Cluster({ skippedInvariants: ["raft-on-time"] }, 8);
   cluster.world.processes[cluster.leader - 1]!.broker!.raft!.transferLeader(
     nodeId(cluster.follower),
   );

@@ -6,6 +6,8 @@ import { COMMIT_QUORUM, RAFT_ON_TIME } from "../rules.ts";
 import { isFromLeader, isMember, isVoter } from "./raftHost.ts";
 import type { Fail, Owe, RaftHost, Turn } from "./raftHost.ts";
 
+const REPEATS_MAX = 8;
+
 /** The messages between a leader and one follower. Times are the leader's ticks in its term. */
 class Link {
   acknowledged = 0;
@@ -18,6 +20,10 @@ class Link {
   heardAtTick = -Infinity;
   /** The heartbeats that no read asked for. */
   heartbeats = 0;
+  /** The appends that carried nothing new, less those that the follower's responses called for. */
+  repeats = 0;
+  /** When the follower responded to a heartbeat while it lacked entries, unless some were sent since. */
+  behindAtTick = Infinity;
   /** The end of the log when a transfer to this follower started. */
   transferIndex = Infinity;
 
@@ -85,11 +91,16 @@ export class LeaderDuties {
     }
     if (!isFromLeader(message)) return;
     const snapshotIndex = snapshot?.metadata.index ?? 0;
+    const isRepeat = type === "MsgApp" && entries.length === 0 && commit <= link.sentCommit;
+    if (isRepeat && ++link.repeats > REPEATS_MAX + this.#ticks + this.#commands)
+      this.#late(`keeps sending ${memberName(to)} appends that carry nothing new`);
     link.sentAtTick = this.#ticks;
     link.sentIndex = Math.max(link.sentIndex, previous + entries.length, snapshotIndex);
     link.sentCommit = Math.max(link.sentCommit, commit, snapshotIndex);
-    if (type !== "MsgHeartbeat") link.previous = previous;
-    else if (context === null) {
+    if (type !== "MsgHeartbeat") {
+      link.previous = previous;
+      link.behindAtTick = Infinity;
+    } else if (context === null) {
       const allowed = 1 + this.#commands + this.#ticks / this.#host.heartbeatTicks;
       if (++link.heartbeats > allowed)
         this.#late(`sent ${memberName(to)} ${link.heartbeats} heartbeats in ${this.#ticks} ticks`);
@@ -118,6 +129,8 @@ export class LeaderDuties {
     const { firstIndex, lastIndex, commit, leadTransferee } = status;
     const silentTicks = this.#ticks - sentAtTick;
     if (silentTicks >= this.#host.heartbeatTicks) return `a heartbeat for ${silentTicks} ticks`;
+    const isForgotten = this.#ticks - link.behindAtTick > this.#host.heartbeatTicks;
+    if (isForgotten) return `entry ${acknowledged + 1} again, which that node still lacks`;
     // A leader may wait while a message is unanswered, or while it has no snapshot to send.
     if (acknowledged < sentIndex || acknowledged + 1 < firstIndex) return null;
     if (acknowledged < lastIndex)
@@ -126,12 +139,19 @@ export class LeaderDuties {
     return to === leadTransferee && !this.#isTransfereeCalled ? "the call to campaign" : null;
   }
 
-  #receive(message: Message, { progress, firstIndex }: RaftStatus, wasIdle: boolean): void {
+  #receive(message: Message, status: RaftStatus, wasIdle: boolean): void {
+    const { progress, firstIndex, lastIndex } = status;
     const { type, from, index: at, reject } = message;
     const link = this.#links.get(from);
     if (link === undefined || (type !== "MsgAppResp" && type !== "MsgHeartbeatResp")) return;
     link.heardAtTick = this.#ticks;
-    if (type !== "MsgAppResp") return;
+    if (type === "MsgHeartbeatResp" || reject || at > link.acknowledged) link.repeats--;
+    if (type === "MsgHeartbeatResp") {
+      if (link.acknowledged < lastIndex && link.acknowledged + 1 >= firstIndex)
+        link.behindAtTick = Math.min(link.behindAtTick, this.#ticks);
+      return;
+    }
+    link.behindAtTick = Infinity;
     // A host that reports a follower as unreachable makes the leader start over.
     const isLatest = wasIdle && at === link.previous && this.#commands === 0;
     if (!reject) link.acknowledged = Math.max(link.acknowledged, at);
