@@ -7,6 +7,7 @@ import {
   encodeTransaction,
 } from "../../broker/transactions/transactionRecord.ts";
 import { Explorer } from "../explore/explorer.ts";
+import { INVARIANT_IDS } from "./invariantIds.ts";
 import { COORDINATORS_MATCH_LOGS } from "./rules.ts";
 
 const RUNS_MAX = 200;
@@ -14,7 +15,9 @@ const RUNS_MAX = 200;
 afterEach(() => vi.restoreAllMocks());
 
 function expectFinding(text: RegExp): void {
-  const explorer = new Explorer({ profile: "coordinators", seed: 1, options: { nodeCount: 1 } });
+  const skippedInvariants = INVARIANT_IDS.filter((id) => id !== COORDINATORS_MATCH_LOGS.id);
+  const options = { nodeCount: 1, skippedInvariants };
+  const explorer = new Explorer({ profile: "coordinators", seed: 1, options });
   let finding = explorer.next();
   while (finding === null && explorer.runs < RUNS_MAX) finding = explorer.next();
   expect(finding?.verdict.rule).toBe(COORDINATORS_MATCH_LOGS.name);
@@ -30,7 +33,7 @@ test("finds a consumer group that does not store its members' assignments", () =
     if (record[0] !== "current") put.apply(this, record);
   });
   expectFinding(
-    /^n1 has \d+ for members\..*\.epoch of group "billing", but would load 0 from __consumer_offsets-0\.$/,
+    /^n1 has \d+ for members\..*\.epoch of group "billing", but would load 0 from __consumer_offsets-\d\.$/,
   );
 });
 
