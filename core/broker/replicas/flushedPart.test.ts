@@ -20,3 +20,18 @@ test.each([5, 10, 20])(
     expect(flushed.endOffset).toBe(at);
   },
 );
+
+test("the WAL keeps the record that restarted a log during a write to its segment", () => {
+  const log = { firstOffset: offset(0), bytesBetween: () => 0, sequenceAt: () => 0 };
+  const flushed = new FlushedPart(log);
+  flushed.begun({ file: "first", baseOffset: offset(0), headerBytes: 10 });
+  flushed.start(offset(10), 100);
+  flushed.cut(offset(0));
+  flushed.noteCut(7);
+  log.firstOffset = offset(20);
+  flushed.noteBegin(7);
+  flushed.finish(true);
+  flushed.carriedOut({ kind: "remove", file: "first" });
+  flushed.cutDone();
+  expect(flushed.neededSequence).toBe(7);
+});

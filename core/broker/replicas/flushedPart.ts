@@ -228,7 +228,9 @@ export class FlushedPart {
     if (isWritten) {
       const endOffset = this.#flushingEnd;
       this.#change((last) => ({ ...last, endOffset }));
-      this.#emptyFor = this.#startSequence = Number.POSITIVE_INFINITY;
+      this.#emptyFor = Number.POSITIVE_INFINITY;
+      // If the log was restarted during the write, the file does not record its new start.
+      if (endOffset > this.lastFile.baseOffset) this.#startSequence = Number.POSITIVE_INFINITY;
     }
     // A log truncation during the write may have left extra data in the files.
     if (this.nextCut() === null) this.cutDone();
