@@ -26,6 +26,8 @@ import { Cost } from "./progress/cost.ts";
 import { ProtocolRules } from "./protocol/protocolRules.ts";
 import { CoordinatorClaims } from "./requests/coordinatorClaims.ts";
 import { ResponseDeadlines } from "./requests/responseDeadlines.ts";
+import { PartitionClaims } from "./replication/partitionClaims.ts";
+import { ReplicationRules } from "./replication/replicationRules.ts";
 import { ServedRequests } from "./requests/servedRequests.ts";
 import {
   COORDINATOR_RULES,
@@ -54,6 +56,7 @@ export class Checkers {
   readonly protocol: ProtocolRules;
   /** Nodes report their inputs and outputs directly to these checkers. */
   readonly requests: ServedRequests;
+  readonly replication: ReplicationRules;
   /** Null without `checkProgress`. */
   readonly #cost: Cost | null;
   /** Null without `recoveryCheckBytes`. */
@@ -73,9 +76,15 @@ export class Checkers {
     brokerRules.isChecked = this.#isChecked;
     this.protocol = new ProtocolRules(this.#report, checkProgress ?? false);
     this.#cost = checkProgress ? new Cost(this.#report) : null;
+    this.replication = new ReplicationRules(
+      (key) => brokerRules.historyOf(key),
+      checkProgress === true,
+      (breach, atUs) => this.found(breach, atUs),
+    );
     this.requests = new ServedRequests(
       [
         // The checkers of clients' requests, in the order in which they report.
+        new PartitionClaims(),
         new CoordinatorClaims(),
         new ControllerRules(checkProgress === true),
         new ConsumerGroupRules(brokerRules),

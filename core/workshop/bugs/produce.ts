@@ -5,6 +5,8 @@ import { GROUPS } from "./groups.ts";
 
 const BUG = { kind: "bug", group: GROUPS.produce, lessons: [] } as const;
 const PRODUCE = "core/broker/apis/produce.ts";
+/** The page cannot narrate their encoded requests. */
+const WITHOUT_EXTERNAL_CLIENTS = { advertisedAddresses: [] };
 
 export const PRODUCE_BUGS: readonly FamousBug[] = [
   {
@@ -80,7 +82,7 @@ export const PRODUCE_BUGS: readonly FamousBug[] = [
     ],
     note: "With Raft, the Raft log is the write-ahead log, so a second copy gives recovery two sources for one record. The edit also removes the assertion that would notice.",
     rule: "State Machine Safety",
-    check: harm("topics"),
+    check: harm("topics", WITHOUT_EXTERNAL_CLIENTS),
     sources: [
       writePath("A record goes to the local WAL, then through Raft, and then to a segment."),
     ],
@@ -128,7 +130,7 @@ export const PRODUCE_BUGS: readonly FamousBug[] = [
     ],
     note: "Chronik’s handlers never block, so the edit pauses the partitions’ Ready loops for as long as a produce request is pending.",
     rule: "Writes are acknowledged",
-    check: firstViolation("topics"),
+    check: firstViolation("topics", WITHOUT_EXTERNAL_CLIENTS),
     sources: [
       deadlock(
         "Requests with acks=all hung for 30 seconds, waiting for a proposal that their own handler blocked.",

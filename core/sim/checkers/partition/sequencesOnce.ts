@@ -29,7 +29,9 @@ export class SequencesOnce implements ReplicaChecker {
         if (!isSequenced(batch, history.metadata.topic)) continue;
         const producers = this.#producersOf(log);
         const last = producers.get(producerId);
-        if (last !== undefined && !isLater(batch, last)) {
+        // A leader accepts any sequence number once it has forgotten the producer.
+        const knownFrom = Math.max(history.deletableTo, history.expiredTo);
+        if (last !== undefined && last.baseOffset >= knownFrom && !isLater(batch, last)) {
           const text = `${nodeName(node)}'s log of ${history.key} has ${describeBatch(last)}, followed by ${describeBatch(batch)}.`;
           return { text, nodes: [node], partition: history.key, position: baseOffset };
         }

@@ -1,18 +1,15 @@
 import { nodeName } from "../../../base/format.ts";
 import type { NodeId } from "../../../base/ids.ts";
-import type { Broker, BrokerInput, PeerMessage, ReplicaLog } from "../../../broker/index.ts";
+import type { Broker, BrokerInput, PeerMessage } from "../../../broker/index.ts";
 import { partitionKey, withTopicNames } from "../../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata, PartitionKey } from "../../../metadata/clusterMetadata.ts";
 import { ErrorCode } from "../../../wire/errorCode.ts";
-import type { FetchRequest, FetchResponse, ProduceResponse } from "../../../wire/index.ts";
+import type { FetchRequest, ProduceResponse } from "../../../wire/index.ts";
 import type { Report, Rule, ViolationSite } from "../checker.ts";
-import { EPOCHS_FENCED, FAILED_SYNC_STOPS, PERSIST_FIRST, RECOVERY_COMPLETE } from "../rules.ts";
+import { FAILED_SYNC_STOPS, PERSIST_FIRST, RECOVERY_COMPLETE } from "../rules.ts";
 import type { BrokerRaft } from "./brokerRaft.ts";
 import { PartitionLeader } from "./partitionLeader.ts";
 import type { SyncedLog } from "./syncedLog.ts";
-
-/** The number of unanswered fetches to remember. */
-const FETCHES_KEPT = 64;
 
 /** Checks one incarnation of a broker against its inputs and its disk. */
 export class BrokerWatch {
@@ -21,10 +18,6 @@ export class BrokerWatch {
   #leaders = new Map<PartitionKey, PartitionLeader>();
   readonly #synced: SyncedLog;
   readonly #report: Report;
-  /** By correlation ID. */
-  readonly #fetches = new Map<number, FetchRequest>();
-  /** The logs that the response in the current step must not change. */
-  #fenced: { readonly log: ReplicaLog; readonly end: number; readonly epoch: number }[] = [];
   #appliedIndex = -1;
 
   constructor(broker: Broker, synced: SyncedLog, raft: BrokerRaft, report: Report) {
@@ -43,14 +36,9 @@ export class BrokerWatch {
 
   /** Called before the broker handles a message. */
   receiving(from: NodeId, message: PeerMessage): void {
-    if (message.kind === "raft") return;
-    if (message.kind === "request") {
-      if (message.request.api !== "fetch") return;
-      for (const one of message.request.partitions)
-        this.#leaders.get(partitionKey(one.topic, one.partition))?.fetching(from, one);
-    } else if (message.response.api === "fetch") {
-      this.#noteFenced(message.correlationId, message.response);
-    }
+    if (message.kind !== "request" || message.request.api !== "fetch") return;
+    for (const one of message.request.partitions)
+      this.#leaders.get(partitionKey(one.topic, one.partition))?.fetching(from, one);
   }
 
   /** `input` is null after the broker has started. */
@@ -58,7 +46,6 @@ export class BrokerWatch {
     const { broker } = this;
     if (broker.appliedIndex !== this.#appliedIndex) this.#findRoles();
     for (const leader of this.#leaders.values()) leader.stepped(newest, this.#synced);
-    if (this.#fenced.length > 0) this.#checkFenced();
     if (input?.kind !== "diskCompletion") return;
     if (input.completion.error?.message.startsWith("fsync") && broker.stopped === null)
       this.#fail(FAILED_SYNC_STOPS, "kept running after an fsync had failed");
@@ -72,10 +59,7 @@ export class BrokerWatch {
   }
 
   /** A follower's fetch acknowledges all records before its offset. */
-  fetching(correlationId: number, request: FetchRequest): void {
-    const fetches = this.#fetches;
-    fetches.set(correlationId, request);
-    if (fetches.size > FETCHES_KEPT) fetches.delete(fetches.keys().next().value!);
+  fetching(request: FetchRequest): void {
     for (const { topic, partition, fetchOffset } of request.partitions) {
       if (fetchOffset > 0)
         this.#checkSynced(partitionKey(topic, partition), fetchOffset - 1, "its leader");
@@ -100,30 +84,6 @@ export class BrokerWatch {
     if (offset < end || log.batches.at(-1)?.recordCount === 0) return;
     const text = `acknowledged offset ${offset} of ${key} to ${to}, but the log on its disk ends before offset ${end}`;
     this.#fail(PERSIST_FIRST, text, { partition: key, position: end });
-  }
-
-  #noteFenced(correlationId: number, { partitions }: FetchResponse): void {
-    const request = this.#fetches.get(correlationId);
-    this.#fetches.delete(correlationId);
-    for (const [at, { records, divergingEpoch }] of partitions.entries()) {
-      const requested = request?.partitions[at];
-      if (requested === undefined || (records.length === 0 && divergingEpoch === null)) continue;
-      const key = partitionKey(requested.topic, requested.partition);
-      const log = this.broker.replicas.get(key);
-      const epoch = requested.currentLeaderEpoch;
-      if (log !== undefined && this.broker.metadata.partitions.get(key)?.leaderEpoch !== epoch)
-        this.#fenced.push({ log, end: log.logEndOffset, epoch });
-    }
-  }
-
-  #checkFenced(): void {
-    for (const { log, end, epoch } of this.#fenced) {
-      if (log.logEndOffset === end) continue;
-      const current = this.broker.metadata.partitions.get(log.key)?.leaderEpoch;
-      const text = `changed its log of ${log.key} in leader epoch ${current} after a fetch from epoch ${epoch}`;
-      this.#fail(EPOCHS_FENCED, text, { partition: log.key });
-    }
-    this.#fenced = [];
   }
 
   /** A broker's leaderships change only when it applies metadata. */

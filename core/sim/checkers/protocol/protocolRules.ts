@@ -106,7 +106,7 @@ export class ProtocolRules {
       if (output.kind !== "send") continue;
       const { message } = output;
       if (message.kind === "request" && message.request.api === "fetch") {
-        watch?.fetching(message.correlationId, message.request);
+        watch?.fetching(message.request);
       }
     }
   }

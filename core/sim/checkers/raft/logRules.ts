@@ -1,6 +1,6 @@
 import { nodeName } from "../../../base/format.ts";
 import { index } from "../../../base/ids.ts";
-import type { Term } from "../../../base/ids.ts";
+import type { NodeId, Term } from "../../../base/ids.ts";
 import type { Entry } from "../../../raft/message.ts";
 import type { Evidence, RaftChecker } from "../checker.ts";
 import { COMMIT_QUORUM, LOGS_FOLLOW_LEADER, MEMBERSHIP_SAFE } from "../rules.ts";
@@ -16,9 +16,16 @@ export class LogsFollowLeader implements RaftChecker {
   readonly rule = LOGS_FOLLOW_LEADER;
   /** The last index that the leader of each term has created. */
   readonly #ends = new Map<Term, number>();
+  /** The term in which each node was the leader after its last step. */
+  readonly #leading = new Map<NodeId, Term | null>();
 
   check(step: RaftStep): Evidence | null {
     const { node, role, term, added, removed } = step;
+    // A leader may append an entry and step down within one tick.
+    const own = added.findLast((entry) => entry.term === this.#leading.get(node));
+    if (own !== undefined && own.index > (this.#ends.get(own.term) ?? 0))
+      this.#ends.set(own.term, own.index);
+    this.#leading.set(node, role === "leader" ? term : null);
     if (role === "leader") this.#ends.set(term, step.lastIndex);
     const lost = removed[0];
     if (lost !== undefined) {

@@ -1,6 +1,7 @@
 import { formatSeconds, nodeName } from "../../../base/format.ts";
 import type { BrokerConfig } from "../../../broker/index.ts";
 import {
+  diskTimeoutUs,
   markersTimeoutUs,
   offsetsCommitTimeoutUs,
   replicationTimeoutUs,
@@ -45,6 +46,8 @@ function longestWaitUs({ request }: Served, config: BrokerConfig): number {
     case "fetch":
     case "listOffsets":
       return Infinity;
+    case "produce":
+      return Math.max(request.timeoutMs * 1_000, request.acks === -1 ? 0 : diskTimeoutUs(config));
     case "writeTxnMarkers":
       return markersTimeoutUs(config);
     default: {

@@ -39,25 +39,51 @@ import {
   TOPIC,
 } from "./partitionMoves.ts";
 import { electLeader } from "./raft.ts";
-import { RAFT_TRIGGERS, sendTriggers } from "./triggers.ts";
+import { RAFT_TRIGGERS } from "./triggers.ts";
 
-const MESSAGES = ["fetch", "fetchResponse", "produceResponse"];
+/** Most of a run is spent waiting for a session or a follower's lag to run out. */
+const SHORT_LIMITS = {
+  brokerSessionTimeoutUs: 500_000,
+  fetchTimeoutUs: 0,
+  proposalRetryUs: 300_000,
+};
+
+/** The first row has the latencies, and starts with the defaults. */
+export const REPLICATION_OPTIONS: Profile["options"] = [
+  SESSION_TIMING.flatMap((timing) =>
+    timing.electionTicks === undefined
+      ? timing
+      : [500_000, 1_000_000].map((replicaLagTimeMaxUs) => ({
+          ...timing,
+          ...SHORT_LIMITS,
+          replicaLagTimeMaxUs,
+        })),
+  ),
+  [{}, {}, { fetchMaxBytes: 1 }, { fetchMaxBytes: 200 }],
+  [{}, {}, { syncTogether: true }],
+  [{}, {}, { followAtOnce: true, partialFetches: true }],
+  [{}, {}, {}, { minIsrHoldsHighWatermark: false }],
+];
 
 /** Stops the leader's responses, but leaves the follower alive in the eyes of the controller. */
-const starve: Move = (director, { node }) => {
+export const starve: Move = (director, { node }) => {
   const from = anyPartitionLeader(director)?.node ?? node;
   director.act({ kind: "setLink", from, to: node, ...HEALTHY_LINK, isCut: true });
+};
+
+const changeMinIsr: Move = (director, { broker }) => {
+  const { uncleanLeaderElection = false } = broker?.metadata.topics.get(TOPIC)?.config ?? {};
+  const config = { minInsyncReplicas: director.pick([1, 2]), uncleanLeaderElection };
+  director.act({ kind: "admin", command: { kind: "alterTopic", topic: TOPIC, ...config } });
 };
 
 /** One partition with Kafka's replication: high watermark, ISR changes, elections and truncation. */
 export const ISR: Profile = {
   options: [
     nodeCounts(3, 3, 3, 3, 3, 3, 4, 5),
-    SESSION_TIMING,
+    ...REPLICATION_OPTIONS,
     CONFIGS,
     [{ snapshotTrailingEntries: 0 }],
-    [{}, {}, { syncTogether: true }],
-    [{}, {}, {}, { minIsrHoldsHighWatermark: false }],
   ],
   setup(director) {
     electLeader(director);
@@ -94,6 +120,8 @@ export const ISR: Profile = {
     [diskFault("slow"), 1],
     [reassign, 3],
     [electPreferredLeaders, 1],
+    [changeMinIsr, 1],
+    [oftenAtLeader(shrinkIsr), 2],
     [disturb("dropMessage"), 3],
     [disturb("holdMessage"), 2],
     [disturb("duplicateMessage"), 1],
@@ -101,10 +129,8 @@ export const ISR: Profile = {
   ],
   triggers: {
     ...PARTITION_TRIGGERS,
-    ...sendTriggers(MESSAGES),
     elected: RAFT_TRIGGERS["elected"]!,
   },
-  messages: MESSAGES,
   situation: partitionSituation,
   milestones: {
     "two leaders of different epochs": ({ processes }) =>
@@ -138,7 +164,7 @@ function epochRound(director: Director): void {
     if (left > 1) director.calm();
   }
   // Only a long wait takes the lagging followers out of the ISR.
-  if (lagging.length > 0 && director.oneIn(3)) director.calm("election");
+  if (lagging.length > 0 && director.oneIn(3)) director.until(["partitionChanged"], "election");
   else if (director.oneIn(3)) director.calm();
   else
     director.until([director.pick(["recordSynced", "recordCommitted"])], "roundTrip", [

@@ -1,43 +1,51 @@
 import type { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
-import type { ActionOf } from "../../actions/actions.ts";
-import { isolate, plain, reboot } from "../../faults/moves.ts";
+import { weighted } from "../../chance.ts";
+import { isLeader } from "../../faults/actor.ts";
+import { diskFault, isolate, plain, reboot } from "../../faults/moves.ts";
 import type { World } from "../../world.ts";
-import { linger } from "../director.ts";
 import type { Director, Move, Profile } from "../director.ts";
-import { ISR } from "./isr.ts";
-import { CONFIGS, nodeCounts } from "./options.ts";
+import { endFaults, ISR, REPLICATION_OPTIONS, starve } from "./isr.ts";
 import {
   anyPartitionLeader,
   consume,
   logOf,
+  oftenAtLeader,
   partitionOf,
   partitionSituation,
   produce,
-  SESSION_TIMING,
+  reassign,
+  shrinkIsr,
   TOPIC,
 } from "./partitionMoves.ts";
-import { electLeader } from "./raft.ts";
+import * as requests from "./partitionRequests.ts";
+import { boot } from "./rawRequests.ts";
 
+const COMPACTED = "segment.bytes=300 cleanup.policy=compact,delete min.cleanable.dirty.ratio=0.01";
 const CLEANING = [
   "segment.bytes=300",
   "segment.bytes=300 retention.bytes=600",
-  "segment.bytes=300 retention.ms=1000",
-  "segment.bytes=300 cleanup.policy=compact min.cleanable.dirty.ratio=0.1",
+  "segment.ms=200 retention.ms=600",
+  COMPACTED,
+  `${COMPACTED} delete.retention.ms=1`,
 ] as const;
 
 function createOrders(director: Director): void {
   const { nodeCount, logRetentionCheckIntervalMs } = director.world.options;
-  const action: ActionOf<"createTopic"> = {
+  const replicationFactor = Math.min(nodeCount, director.pick([2, 2, 3]));
+  director.act({
     kind: "createTopic",
     topic: TOPIC,
-    partitionCount: director.pick([1, 1, 2]),
-    replicationFactor: Math.min(nodeCount, 3),
-    minInsyncReplicas: Math.min(nodeCount, 2),
-    ...(director.oneIn(2) && { replicationMode: "raft" }),
+    // With four partitions, a follower fetches two from one leader.
+    partitionCount: director.pick([1, 1, 1, nodeCount === 1 ? 2 : 4]),
+    replicationFactor,
+    minInsyncReplicas: Math.min(replicationFactor, director.pick([1, 1, 1, 2])),
+    ...(director.oneIn(4)
+      ? { replicationMode: "raft" }
+      : { uncleanLeaderElection: !director.oneIn(3) }),
     ...(logRetentionCheckIntervalMs !== undefined && { configs: director.pick(CLEANING) }),
-  };
-  director.act(action);
-  director.calm("heartbeat");
+  });
+  director.until(["leadsPartition"], "heartbeat");
+  director.calm();
 }
 
 /** A record must be acknowledged only if the cluster was settled and nothing happens meanwhile. */
@@ -47,29 +55,50 @@ function produceUndisturbed(director: Director): void {
   director.player.wait({ kind: "settled" });
 }
 
-/** A producer that fills several segments, with batches in flight when the next fault strikes. */
+/** The Workshop's searches have no external clients, whose requests a student could not read. */
+const external =
+  (move: Move, instead: Move): Move =>
+  (director, at) =>
+    (director.world.options.advertisedAddresses?.length ? move : instead)(director, at);
+
+const write = external(requests.rawProduce, produce(-1, true));
+
+/** Repeats a request. Each one sees the log that the previous one left, but does not wait for its replication. */
+const several =
+  (move: Move): Move =>
+  (director, at) => {
+    for (let left = director.pick([1, 2, 4, 7]); left > 0; left--) {
+      move(director, at);
+      director.player.wait({ kind: "time", us: director.world.options.clientLatencyMaxUs });
+    }
+  };
+
+/** Brokers flush, evict and clean on their ticks. */
+function passTicks(director: Director): void {
+  director.sleep(director.pick([1, 1, 2, 4]) * director.world.options.tickUs);
+}
+
+/** Writes a few batches, and gives the replicas time to move them to their segments. */
+const fill: Move = (director, at) => {
+  several(write)(director, at);
+  passTicks(director);
+};
+
+/** A producer that retries and pipelines, with batches in flight when the next fault strikes. */
 const burst: Move = (director) => {
   const client = 2;
+  const load = { recordsPerSecond: 50, keyCount: 3, valueBytes: 100 };
   director.act({
     kind: "startProducer",
     client,
     topic: TOPIC,
     acks: -1,
-    recordsPerSecond: 50,
-    idempotent: !director.oneIn(4),
-    keyCount: 3,
-    valueBytes: 100,
+    idempotent: true,
+    ...load,
   });
-  director.sleep(director.chance.between(100_000, 400_000));
+  // A run must not be continued from a point at which the producer is running.
+  director.player.wait({ kind: "time", us: director.chance.between(100_000, 200_000) });
   director.act({ kind: "stopClient", client, crash: false });
-};
-
-/** Starts or stops a consumer, which rebalances its group. */
-const toggleConsumer: Move = (director) => {
-  const client = director.pick([3, 4]);
-  const group = director.oneIn(3) ? null : "billing";
-  if (director.act({ kind: "startConsumer", client, topic: TOPIC, group })) return;
-  director.act({ kind: "stopClient", client, crash: director.oneIn(2) });
 };
 
 const recreate: Move = (director) => {
@@ -78,60 +107,122 @@ const recreate: Move = (director) => {
   createOrders(director);
 };
 
-const addPartition: Move = (director) =>
-  director.act({
-    kind: "admin",
-    command: { kind: "createPartitions", topic: TOPIC, partitionCount: 3 },
-  });
-
-/** A follower misses several segments, catches up, and then has to recover from what it stored. */
-function lagRound(director: Director): void {
-  const follower = director.otherThan(anyPartitionLeader(director) ?? director.anyNode());
-  if (director.oneIn(2)) burst(director, follower);
-  isolate(director, follower);
-  burst(director, follower);
-  director.calm();
-  director.act({ kind: "heal" });
-  director.until(["recordAppended"], "heartbeat", [follower.node]);
-  if (director.oneIn(2)) director.calm();
-  reboot(director, follower);
+/** Many requests with little idle time, and sometimes a fault. */
+function requestRound(director: Director): void {
+  endFaults(director, 1);
+  for (let left = director.chance.between(3, 8); left > 0; left--) {
+    director.request();
+    if (director.oneIn(2)) director.calm();
+  }
+  if (director.oneIn(2)) director.fault();
 }
 
-/** The rest of a topic's life in both replication modes: segments, cleaning, producers, groups and deletion. */
+/**
+ * Followers leave the ISR while the leader's log moves on. Either they catch up, or one of them takes over in an
+ * unclean election, and the old leader has to remove what it had committed.
+ */
+function lagRound(director: Director): void {
+  const { world } = director;
+  endFaults(director, 1);
+  if (anyPartitionLeader(director) === undefined) director.until(["leadsPartition"], "election");
+  const leader = anyPartitionLeader(director);
+  const { replicas = [] } = partitionOf(world) ?? {};
+  const followers = world.processes.filter(
+    (each) => each !== leader && replicas.includes(each.node),
+  );
+  const follower = director.pick(followers);
+  if (leader === undefined || follower === undefined) return requestRound(director);
+  if (!director.oneIn(4)) fill(director, leader);
+  // A controller that cannot reach its followers would lose its majority.
+  if (isLeader(leader)) director.pick([isolate, plain("kill")])(director, follower);
+  else for (const each of followers) starve(director, each);
+  shrinkIsr(director, leader);
+  director.until(["partitionChanged"], "heartbeat", [leader.node]);
+  for (let left = director.chance.between(1, 3); left > 0; left--) fill(director, leader);
+  const isFailover = director.oneIn(2);
+  if (!isFailover || director.oneIn(3)) {
+    director.pick([deleteRecords, deleteRecords, deleteRecords, recreate, reassign])(
+      director,
+      leader,
+    );
+    fill(director, leader);
+  }
+  endFaults(director, 1);
+  if (isFailover) {
+    director.pick([isolate, isolate, plain("kill")])(director, leader);
+    director.until(["leadsPartition"], "election");
+    if (!director.oneIn(4)) fill(director, follower);
+    endFaults(director, 1);
+  }
+  const returning = isFailover ? leader : follower;
+  director.until(["truncated", "recordAppended"], "election", [returning.node]);
+  if (!director.oneIn(3)) fill(director, returning);
+  if (director.oneIn(2)) reboot(director, returning);
+}
+
+const deleteRecords = external(requests.deleteRecords, consume);
+const FLUSHING = [0, 0, 512].map((partitionMemoryBytes) => ({ partitionMemoryBytes }));
+
+/** The rest of a partition's life in both replication modes: any request, segments, cleaning and deletion. */
 export const TOPICS: Profile = {
   ...ISR,
   options: [
-    nodeCounts(3, 3, 3, 3, 1, 4),
-    SESSION_TIMING,
-    CONFIGS,
-    [{ groupInitialRebalanceDelayMs: 100, consumerCommitIntervalUs: 300_000 }],
+    [...[3, 3, 3, 3, 3, 1].map((nodeCount) => ({ nodeCount })), { nodeCount: 1, standalone: true }],
+    ...REPLICATION_OPTIONS.map((row, at) => (at === 0 ? row.slice(1) : row)),
+    [{ advertisedAddresses: ["n1:9092", "n2:9092", "n3:9092"] }],
     [
       {},
-      ...[0, 0, 512].map((partitionMemoryBytes) => ({
-        partitionMemoryBytes,
-        partitionFlushBytes: 200,
-        segmentBytes: 2_048,
-      })),
+      {},
+      { shippedConfig: true },
+      { shippedConfig: true, producerCheckpointBytes: 100 },
+      { shippedConfig: true, producerCheckpointBytes: 100 },
     ],
+    FLUSHING,
+    [100, 100, 1, 600].map((partitionFlushBytes) => ({ partitionFlushBytes })),
+    [{ segmentBytes: 2_048 }, { segmentBytes: 600 }, {}],
     [{}, { snapshotEntries: 6, snapshotTrailingEntries: 1 }],
-    [{}, { logRetentionCheckIntervalMs: 200 }],
+    [
+      {},
+      { logRetentionCheckIntervalMs: 100 },
+      { logRetentionCheckIntervalMs: 100 },
+      { logRetentionCheckIntervalMs: 100, producerIdExpirationMs: 200 },
+    ],
     [{}, { indexSegments: true }],
-    [{}, {}, { forwardProduce: true }, { classicClients: true }],
+    [{}, {}, {}, { forwardProduce: true }, { classicClients: true }],
   ],
   setup(director) {
-    electLeader(director);
+    boot(director);
     createOrders(director);
     if (director.oneIn(4)) produceUndisturbed(director);
   },
-  round: (director) => (director.oneIn(4) ? lagRound(director) : ISR.round(director)),
+  round: (director) =>
+    weighted(director.chance, [
+      [requestRound, 3],
+      [lagRound, 4],
+      [director.world.options.nodeCount === 1 ? requestRound : ISR.round, 2],
+    ])(director),
   requests: [
-    [burst, 4],
-    [produce(-1), 2],
-    [produce(-1, true), 2],
-    [consume, 3],
-    [toggleConsumer, 2],
+    [fill, 4],
+    [several(write), 6],
+    [external(several(requests.rawFetch), consume), 4],
+    [external(several(requests.listOffsets), consume), 2],
+    [external(several(requests.offsetForLeaderEpoch), consume), 1],
+    [deleteRecords, 2],
+    [produce(-1), 1],
+    [burst, 1],
   ],
-  faults: [...ISR.faults, [plain("tear"), 3], [recreate, 3], [addPartition, 1], [linger, 2]],
+  faults: [
+    ...ISR.faults,
+    [oftenAtLeader(reboot), 4],
+    [plain("tear"), 3],
+    [oftenAtLeader(diskFault("full")), 3],
+    [recreate, 4],
+  ],
+  triggers: {
+    ...ISR.triggers,
+    flushed: (process) => logOf(process)?.flushedEndOffset ?? 0,
+    segmentCreated: (process) => logOf(process)?.flushed.files.length ?? 0,
+  },
   situation: (world) =>
     [
       partitionOf(world)?.group === 0,
@@ -143,8 +234,9 @@ export const TOPICS: Profile = {
     "a partition replicated by Raft": (world) => (partitionOf(world)?.group ?? 0) > 0,
     "records flushed to a segment": (world) => anyLog(world, (log) => log.flushedEndOffset),
     "records deleted by retention": (world) => anyLog(world, (log) => log.firstOffset),
-    "a group that has rebalanced twice": ({ processes }) =>
-      processes.some(({ broker }) => broker?.groups.some(({ generation }) => generation > 1)),
+    "a truncated segment": (world) =>
+      anyLog(world, ({ flushed }) => Number(flushed.files.at(-1)?.isCut)),
+    "a producer checkpoint": (world) => anyLog(world, (log) => log.producerCheckpoint?.offset ?? 0),
   },
 };
 
