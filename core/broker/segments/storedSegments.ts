@@ -131,6 +131,8 @@ function* readFile(
   const expected = before === undefined && isFirstFile(file) ? baseOffset : offsetAfter(before);
   const mistake = misplaced(header, log, owner);
   if (mistake !== null) return mistake;
+  const name = partitionFileName({ ...header, group: found.group }, baseOffset, isFirstFile(file));
+  if (name !== file) return `it has the header of ${name}`;
   if (baseOffset !== expected) {
     return `it starts at offset ${baseOffset}, not ${expected}, so ${missingFile(found)}`;
   }

@@ -81,6 +81,15 @@ describe.each([
     }
   });
 
+  test("names a first segment that holds another partition's records", () => {
+    const other = [...whole.keys()].filter((file) => prefixOfFileName(file)?.startsWith("other"));
+    const broker = start((files) => {
+      for (const file of segments.slice(1)) files.delete(file);
+      files.set(segments[0]!, whole.get(other.toSorted()[0]!)!);
+    });
+    expect(broker.damage?.sentence).toContain(`${segments[0]}: it has the header of other-0`);
+  });
+
   test("reports that all segments are missing", () => {
     const broker = start((files) => segments.forEach((file) => files.delete(file)));
     expect(broker.damage?.sentence).toMatch(/all segment files \(.+\.log\) are missing/);
