@@ -6,9 +6,16 @@ import type { Check } from "../task.ts";
 /** A run with partitions takes several times as long. */
 const SLOW_PROFILES: readonly ProfileName[] = ["isr", "topics", "transactions", "groups"];
 
+/** A run can show a real crash, but not the recovery of a disk's copy. */
+export const REAL_CRASHES = { recoveryCheckBytes: 0 };
+
 /** Stops at the first violation of any invariant, or of Raft's contract. */
 export function firstViolation(profile: ProfileName, options: Partial<RunOptions> = {}): Check {
-  return { profile, options, runs: SLOW_PROFILES.includes(profile) ? 300 : 1_000 };
+  return {
+    profile,
+    options: { ...REAL_CRASHES, ...options },
+    runs: SLOW_PROFILES.includes(profile) ? 300 : 1_000,
+  };
 }
 
 /** Continues past the broken step of a protocol, to the harm that it does. */

@@ -1,10 +1,11 @@
+import { REAL_CRASHES } from "../bugs/checks.ts";
 import type { Check, Exercise, Source } from "../task.ts";
 
 const RAFT = { kind: "exercise", group: "Build Raft" } as const;
 const KAFKA = { kind: "exercise", group: "Build Kafka" } as const;
 
 /** The contract checker would stop a node before its mistake does any harm. */
-const OPTIONS = { contractChecker: false };
+const OPTIONS = { ...REAL_CRASHES, contractChecker: false };
 const RAFT_CHECK: Check = { profile: "raft", options: OPTIONS, runs: 700 };
 /** Disk marks would notice the records that a wrong recovery drops, and hide the mistake. */
 const DISK_CHECK: Check = {

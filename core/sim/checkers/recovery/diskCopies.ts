@@ -212,7 +212,7 @@ const CONTRADICTIONS: readonly (readonly [string, readonly WalRecord[], number?,
   ["a gap between offsets", [truncation(1), batch(2), truncation(2)]],
 ];
 
-function recordsOf(file: string, bytes: Uint8Array): PlacedRecord[] {
+export function recordsOf(file: string, bytes: Uint8Array): PlacedRecord[] {
   const place = { segment: segmentOfFileName(file)!, version: FORMAT_VERSION } as const;
   const records: PlacedRecord[] = [];
   for (let position = SEGMENT_HEADER_BYTES; ;) {

@@ -133,12 +133,13 @@ function wrongBatches(found: ReplicaLog | undefined, own: ReplicaLog, end: numbe
     while ((batches[at]?.lastOffset ?? Infinity) < lastOffset) at++;
     const other = batches[at];
     if (other === undefined || other.baseOffset > lastOffset) return `without offset ${lastOffset}`;
-    if (!agree(batch, other)) return `with a different batch at offset ${lastOffset}`;
+    const isSame = agree(batch, other, lastOffset < own.flushedEndOffset);
+    if (!isSame) return `with a different batch at offset ${lastOffset}`;
   }
   return null;
 }
 
-function agree(one: StoredBatch, other: StoredBatch): boolean {
+function agree(one: StoredBatch, other: StoredBatch, isFlushed: boolean): boolean {
   if (one.leaderEpoch !== other.leaderEpoch) return false;
   const isWhole = ({
     baseOffset,
@@ -149,8 +150,10 @@ function agree(one: StoredBatch, other: StoredBatch): boolean {
     producerBatches === undefined && recordCount > lastOffset - baseOffset;
   if (!isWhole(one) || !isWhole(other)) return true;
   if (sequenceOf(one) !== sequenceOf(other)) return false;
-  // Compaction changes a batch when it gives its tombstones a delete horizon.
-  return one.bytes === null || other.bytes === null || equalBytes(one.bytes, other.bytes);
+  // Compaction changes a flushed batch when it gives its tombstones a delete horizon.
+  return (
+    isFlushed || one.bytes === null || other.bytes === null || equalBytes(one.bytes, other.bytes)
+  );
 }
 
 function sequenceOf(batch: SequencedBatch): string {

@@ -13,7 +13,7 @@ import type { SyncedLog } from "../protocol/syncedLog.ts";
 import { RECOVERY_COMPLETE } from "../rules.ts";
 import { corruptedCopy, crashedCopy } from "./diskCopies.ts";
 import type { DiskCopy } from "./diskCopies.ts";
-import { unfinishedWork } from "./idleDisk.ts";
+import { STILL_FULL, unfinishedWork, wrongLeftover } from "./leftovers.ts";
 import { wrongRecovery } from "./recoveredState.ts";
 
 /** The fixed cost of a recovery, and of each file, as a number of bytes that take as long to read. */
@@ -23,20 +23,26 @@ const FILE_BYTES = 256;
 const START_ODDS = 4;
 /** A broker starts its background work at a tick, and one piece of work may wait for another. */
 const IDLE_TICKS = 5;
+/** Far more operations than a WAL needs to repeat a write that has failed on a full disk. */
+const RETRY_OPERATIONS_MAX = 20;
+/** Limits the cost of one step. */
+const COPIES_MAX = 8;
 
 interface DiskActivity {
   write: DiskWrite | null;
   idleTicks: number;
+  /** The operations since the WAL's last failed write, during which the disk has had space. */
+  retryCount: number;
 }
 
 /**
- * Checks recovery without waiting for a crash. When a disk starts or ends an operation, it recovers a copy of that
- * disk, as a power failure or a corruption would leave it.
+ * Checks recovery without waiting for a crash. It recovers copies of a disk: as a power failure would leave it, when
+ * an operation starts or ends, and as a corruption would leave it, when the disk is idle.
  */
 export class RecoveryChecks {
   readonly #bytesPerOperation: number;
   readonly #disks = new Map<NodeId, DiskActivity>();
-  #creditBytes = 0;
+  readonly #creditBytes = { crash: 0, corruption: 0 };
 
   /** See `RunOptions.recoveryCheckBytes`. */
   constructor(bytesPerOperation: number) {
@@ -52,37 +58,46 @@ export class RecoveryChecks {
   ): Breach | null {
     const { node, disk, incarnation } = process;
     const broker = process.broker!;
-    const activity = this.#disks.get(node) ?? { write: null, idleTicks: 0 };
+    const activity = this.#disks.get(node) ?? { write: null, idleTicks: 0, retryCount: 0 };
     this.#disks.set(node, activity);
     const isChanged = activity.write !== disk.current;
     activity.write = disk.current;
-    if (isChanged) {
-      activity.idleTicks = 0;
-      return this.#checkCopy(process, synced, nowUs);
-    }
-    const isIdle = disk.current === null && !disk.faults.full && broker.heldStages.size === 0;
-    if (!isIdle || process.sinceUs + broker.config.tickUs >= nowUs) activity.idleTicks = 0;
-    if (input.kind !== "tick" || ++activity.idleTicks !== IDLE_TICKS) return null;
-    const work = unfinishedWork(broker, disk.files, incarnation);
-    return work && { ...work, text: `${nodeName(node)} ${work.text}.`, nodes: [node] };
+    const isBusy = isChanged || disk.current !== null || disk.faults.full;
+    const isNew = process.sinceUs + broker.config.tickUs >= nowUs;
+    if (isBusy || isNew || broker.heldStages.size > 0) activity.idleTicks = 0;
+    const wal = broker.wal!;
+    if (disk.faults.full || !wal.isFull || wal.isReleasing) activity.retryCount = 0;
+    let work: Breach | null = null;
+    if (wal.inFlight !== null && disk.current?.operation.id === wal.inFlight.id && isChanged)
+      work = ++activity.retryCount > RETRY_OPERATIONS_MAX ? STILL_FULL : null;
+    else if (input.kind === "tick" && ++activity.idleTicks === IDLE_TICKS)
+      work = unfinishedWork(broker, disk.files, incarnation);
+    if (work !== null) return { ...work, text: `${nodeName(node)} ${work.text}.`, nodes: [node] };
+    return isChanged ? this.#checkCopies(process, synced, nowUs) : null;
   }
 
-  #checkCopy(process: NodeProcess, synced: SyncedLog, nowUs: number): Breach | null {
+  #checkCopies(process: NodeProcess, synced: SyncedLog, nowUs: number): Breach | null {
     const { node, disk } = process;
     const broker = process.broker!;
-    this.#creditBytes = Math.min(0, this.#creditBytes) + this.#bytesPerOperation;
-    if (this.#creditBytes <= 0) return null;
-    const chance = splitChance(nowUs, "recovery", node, 0);
+    const credit = this.#creditBytes;
+    credit.crash = Math.min(0, credit.crash) + this.#bytesPerOperation / 2;
+    credit.corruption += this.#bytesPerOperation / 2;
     const isIdle = disk.current === null && !broker.isDiskFull;
-    const copy =
-      (isIdle && chance.below(4) > 0 ? corruptedCopy(disk, broker.config, chance) : null) ??
-      crashedCopy(disk, chance);
-    this.#creditBytes -= RECOVERY_BYTES;
-    for (const { length } of copy.files.values()) this.#creditBytes -= FILE_BYTES + length;
-    const wrong = wrongStart(copy, broker, synced, chance.below(START_ODDS) === 0);
-    if (wrong === null) return null;
-    const text = `If ${copy.cause}, ${nodeName(node)} would ${wrong.text}`;
-    return { rule: RECOVERY_COMPLETE, ...wrong, text, nodes: [node] };
+    const chance = splitChance(nowUs, "recovery", node, 0);
+    for (let left = COPIES_MAX; left > 0; left--) {
+      const kind = isIdle && credit.corruption > 0 ? "corruption" : "crash";
+      if (credit[kind] <= 0) break;
+      const copy =
+        kind === "crash" ? crashedCopy(disk, chance) : corruptedCopy(disk, broker.config, chance);
+      if (copy === null) continue;
+      credit[kind] -= RECOVERY_BYTES;
+      for (const { length } of copy.files.values()) credit[kind] -= FILE_BYTES + length;
+      const wrong = wrongStart(copy, broker, synced, chance.below(START_ODDS) === 0);
+      if (wrong === null) continue;
+      const text = `If ${copy.cause}, ${nodeName(node)} would ${wrong.text}`;
+      return { rule: RECOVERY_COMPLETE, ...wrong, text, nodes: [node] };
+    }
+    return null;
   }
 }
 
@@ -105,6 +120,8 @@ function wrongStart(
   const wrong =
     lastSequence === durableSequence ? wrongRecovery(recovery.recovered, broker, synced) : null;
   if (wrong !== null) return { ...wrong, text: `recover ${wrong.text}.` };
+  const leftover = starts === "always" ? wrongLeftover(recovery.recovered, files, config) : null;
+  if (leftover !== null) return { text: leftover };
   if (!isStarted) return null;
   const { stopped, appliedIndex, metadata } = new Broker(config, recovery, 0);
   if (stopped !== null) return { text: `stop while it starts: ${stopped}` };

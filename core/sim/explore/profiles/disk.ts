@@ -1,7 +1,9 @@
+import { weighted } from "../../chance.ts";
+import { SECTOR_BYTES } from "../../disk/diskFiles.ts";
 import {
+  add,
   createTopic,
   diskFault,
-  flipBit,
   isolate,
   plain,
   reboot,
@@ -9,87 +11,101 @@ import {
 } from "../../faults/moves.ts";
 import type { Process } from "../../process.ts";
 import type { World } from "../../world.ts";
-import { linger } from "../director.ts";
-import type { Director, Move, Profile } from "../director.ts";
-import { CONFIGS, ELECTION_RULES, nodeCounts, TIMING } from "./options.ts";
-import { TOPIC } from "./partitionMoves.ts";
+import type { Profile } from "../director.ts";
+import {
+  absenceRound,
+  awaitTick,
+  burst,
+  corruptionRound,
+  crashRound,
+  createOrders,
+  flipBitOnce,
+  fullRound,
+  produce,
+  recreate,
+  rest,
+  tornSectorsRound,
+  transact,
+} from "./diskMoves.ts";
+import { CONFIGS, ELECTION_RULES } from "./options.ts";
+import { consume, PARTITION_TRIGGERS, SESSION_TIMING } from "./partitionMoves.ts";
 import { electLeader } from "./raft.ts";
-import { diskStarts, RAFT_TRIGGERS, sendTriggers } from "./triggers.ts";
+import { diskStarts, RAFT_TRIGGERS } from "./triggers.ts";
 
-const MESSAGES = ["MsgVoteResp", "MsgAppResp"];
-const SECTOR_BYTES = 512;
-
-/** A long value spans several sectors. */
-const produce: Move = (director) => produceBytes(director, director.pick([1, 1, 200, 900]));
-
-function produceBytes(director: Director, length: number): void {
-  const value = `${director.world.history.operations.length}`.padEnd(length, ".");
-  director.act({
-    kind: "produce",
-    topic: TOPIC,
-    partition: 0,
-    key: "k",
-    value,
-    acks: -1,
-    node: null,
-  });
-}
-
-/** No cluster survives the loss of every replica, so one disk at most is corrupted. */
-const flipBitOnce: Move = (director, at) => {
-  const hasFlipped = director.world.run.actions.some(({ kind }) => kind === "flipBit");
-  (hasFlipped ? reboot : flipBit)(director, at);
-};
+const segmentSizes = (nodeCount: number, sizes: readonly number[]): Profile["options"][number] =>
+  sizes.map((segmentBytes) => ({ nodeCount, segmentBytes }));
 
 /** The write-ahead log, snapshot files and partition segments under crashes and disk faults. */
 export const DISK: Profile = {
   options: [
-    nodeCounts(3, 3, 3, 1, 1),
-    TIMING,
+    // One node is enough for most crashes, and small segments make a cluster's runs expensive.
+    [
+      ...segmentSizes(1, [16_384, 16_384, 300, 512, 512, 1_024, 1_024, 2_048]),
+      ...segmentSizes(3, [16_384, 512, 1_024, 2_048]),
+      { nodeCount: 1, standalone: true, segmentBytes: 512 },
+    ],
+    SESSION_TIMING,
     ELECTION_RULES,
     CONFIGS,
-    [{}, { segmentBytes: 512 }, { segmentBytes: 1_024 }, { segmentBytes: 2_048 }],
-    [{}, {}, { snapshotEntries: 3, snapshotTrailingEntries: 0 }, { snapshotEntries: 8 }],
-    [{}, { partitionFlushBytes: 200, partitionMemoryBytes: 0 }],
+    [{ recoveryCheckBytes: 3_000, producerDeliveryTimeoutUs: 1_000_000 }],
+    [
+      {},
+      { snapshotEntries: 2, snapshotTrailingEntries: 0 },
+      { snapshotEntries: 4, snapshotTrailingEntries: 1 },
+      { snapshotEntries: 8, snapshotTrailingEntries: 0 },
+    ],
+    [{}, { partitionFlushBytes: 1 }, { partitionFlushBytes: 200, partitionMemoryBytes: 0 }],
+    [{}, {}, { logRetentionCheckIntervalMs: 100 }],
+    [{}, {}, { indexSegments: true }],
     [{}, {}, {}, { tornTails: false }],
   ],
   setup(director) {
-    const { nodeCount } = director.world.options;
-    electLeader(director);
-    director.act({
-      kind: "createTopic",
-      topic: TOPIC,
-      partitionCount: 1,
-      replicationFactor: Math.min(nodeCount, 3),
-      minInsyncReplicas: Math.min(nodeCount, 2),
-      ...(director.oneIn(4) && { replicationMode: "raft" }),
-    });
-    director.calm();
+    if (!director.world.options.standalone) electLeader(director);
+    createOrders(director);
   },
-  round: (director) =>
-    director.pick([crashRound, crashRound, tornSectorsRound, corruptionRound])(director),
+  round(director) {
+    const isCluster = director.world.processes.length > 1;
+    weighted(director.chance, [
+      [crashRound, 6],
+      [fullRound, 2],
+      [tornSectorsRound, 2],
+      [corruptionRound, isCluster ? 3 : 1],
+      [absenceRound, isCluster ? 8 : 0],
+    ])(director);
+  },
   requests: [
-    [produce, 4],
+    [produce, 8],
+    [burst, 6],
     [createTopic(3), 1],
-    [plain("snapshot"), 1],
+    [plain("snapshot"), 2],
+    [recreate, 2],
+    [transact, 1],
+    [consume, 1],
+    [awaitTick, 2],
   ],
   faults: [
-    [reboot, 6],
+    [reboot, 10],
     [rebootAll, 2],
     [plain("kill"), 2],
     [plain("killProcess"), 2],
     [plain("tear"), 5],
     [plain("failSync"), 3],
-    [flipBitOnce, 4],
+    [flipBitOnce, 2],
     [diskFault("full"), 3],
     [diskFault("slow"), 1],
     [plain("timeOut"), 1],
     [isolate, 1],
-    [linger, 1],
+    [add("addLearner"), 1],
+    [rest, 1],
   ],
   triggers: {
     ...RAFT_TRIGGERS,
-    ...sendTriggers(MESSAGES),
+    ...PARTITION_TRIGGERS,
+    snapshotting: ({ broker }) => broker?.snapshotSaving?.index ?? 0,
+    installing: ({ broker }) => {
+      const groups = [broker, ...(broker?.raftPartitions?.groups.values() ?? [])];
+      return groups.filter((group) => group?.openReady?.ready.snapshot != null).length;
+    },
     synced: ({ broker }) => broker?.wal?.durableSequence ?? 0,
     appending: diskStarts("append"),
     appendingSectors: ({ node }, world) => {
@@ -102,7 +118,6 @@ export const DISK: Profile = {
     removing: diskStarts("remove"),
     truncating: diskStarts("truncate"),
   },
-  messages: MESSAGES,
   situation: (world) =>
     [...new Set(world.processes.map((each) => diskSituation(each, world)))].sort().join(" "),
   milestones: {
@@ -124,57 +139,6 @@ export const DISK: Profile = {
       processes.some(({ broker }) => (broker?.generation ?? 0) > 0),
   },
 };
-
-/** One node writes, fails in a disk operation, and restarts, possibly to fail again while it recovers. */
-function crashRound(director: Director): void {
-  const { world } = director;
-  const victim = director.oftenTheLeader();
-  const { node } = victim;
-  const leniency = director.pick(["lostCache", "tornSectors", "lostNames", null] as const);
-  if (leniency !== null) diskFault(leniency)(director, victim);
-  if (director.anyLeader() === undefined) electLeader(director);
-  for (let left = director.chance.between(1, 4); left > 0; left--) director.request(victim);
-  do {
-    const moment = director.pick([
-      "appending",
-      "appending",
-      "synced",
-      "creating",
-      "syncingDirectory",
-      "renaming",
-      "removing",
-      "truncating",
-    ]);
-    for (let left = director.pick([1, 1, 2, 3]); left > 0; left--) {
-      if (director.until([moment], "roundTrip", [node]) === null) break;
-    }
-    director.fault(victim);
-    if (victim.state === "running" && victim.sinceUs < world.nowUs) director.calm();
-    for (const remedy of director.remedies()) director.act(remedy.action);
-  } while (director.oneIn(3));
-  director.calm();
-}
-
-/** The power fails during a write of several sectors, of which any may survive. */
-function tornSectorsRound(director: Director): void {
-  for (const process of director.world.processes) diskFault("tornSectors")(director, process);
-  produceBytes(director, 1_000);
-  const writer = director.until(["appendingSectors"], "heartbeat");
-  if (writer === null) return;
-  director.act({ kind: director.oneIn(2) ? "tear" : "kill", node: writer.node });
-  director.calm();
-  director.act({ kind: "restart", node: writer.node });
-  director.calm();
-}
-
-/** A bit flips right after an fsync, while the last record in the log is one that others rely on. */
-function corruptionRound(director: Director): void {
-  if (director.oneIn(3)) plain("timeOut")(director, director.anyNode());
-  else director.request();
-  const writer = director.until(["synced"], "heartbeat");
-  if (writer !== null) flipBitOnce(director, writer);
-  director.calm();
-}
 
 function diskSituation({ node, state, incarnation, broker }: Process, world: World): string {
   const { files, faults } = world.disk(node);

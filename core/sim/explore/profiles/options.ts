@@ -29,4 +29,4 @@ export const ELECTION_RULES: Row = [
 
 export const MESSAGE_SIZES: Row = [{}, { oneEntryPerMessage: true }];
 
-export const CONFIGS: Row = [{}, {}, {}, { shippedConfig: true }];
+export const CONFIGS: Row = [{}, {}, { recoveryCheckBytes: 2_000 }, { shippedConfig: true }];

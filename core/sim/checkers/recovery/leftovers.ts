@@ -1,13 +1,21 @@
-import type { Broker } from "../../../broker/index.ts";
+/** Finds the files that a broker keeps without need, and the work that it leaves undone. */
+import type { Broker, BrokerConfig } from "../../../broker/index.ts";
 import { UNFINISHED } from "../../../broker/segments/segmentFile.ts";
 import { segmentOfFileName, snapshotOfFileName } from "../../../wal/index.ts";
+import type { Recovered } from "../../../broker/storage/recover.ts";
+import type { DiskImage } from "../../../wal/index.ts";
 import type { DiskFile } from "../../disk/diskFaults.ts";
 import type { Breach } from "../checker.ts";
 import { LOGS_BOUNDED, PARTITIONS_RECOVER } from "../rules.ts";
-import { isSegment, isWal } from "./diskCopies.ts";
+import { isSegment, isWal, recordsOf } from "./diskCopies.ts";
 
 /** Twice the number of WAL segments at which a broker flushes its partitions and takes snapshots. */
 const SEGMENTS_MAX = 8;
+
+export const STILL_FULL: Breach = {
+  rule: PARTITIONS_RECOVER,
+  text: "has not resumed writing, although its disk has space again",
+};
 
 /**
  * Finds work that is left although the disk has space and has been idle for a while. The text of the result
@@ -20,11 +28,7 @@ export function unfinishedWork(
 ): Breach | null {
   const wal = broker.wal!;
   if (wal.isOnReserve) return null;
-  if (broker.isDiskFull)
-    return {
-      rule: PARTITIONS_RECOVER,
-      text: "still considers its disk full, although it has space",
-    };
+  if (broker.isDiskFull) return STILL_FULL;
   const names = files.map(({ name }) => name);
   const obsolete =
     names.find((name) => isObsolete(name, names, broker, incarnation)) ??
@@ -33,6 +37,14 @@ export function unfinishedWork(
     return { rule: LOGS_BOUNDED, text: `has not removed the obsolete file ${obsolete}` };
   const { segmentBytesMax, snapshotEntries } = broker.config;
   const walFiles = files.filter(({ name }) => isWal(name));
+  const last = walFiles.at(-1);
+  const records = last === undefined ? [] : recordsOf(last.name, last.bytes);
+  // The records that a segment starts with may fill it, and one more follows them.
+  const excess = records.filter(
+    ({ kind, position }) => position > segmentBytesMax && (kind === "entry" || kind === "produce"),
+  );
+  if (excess.length > 1)
+    return { rule: LOGS_BOUNDED, text: `has kept appending to the full segment ${last!.name}` };
   const count = Math.max(walFiles.length, wal.segments.length);
   const isLong =
     count > SEGMENTS_MAX + 2 * recentTerms(broker) &&
@@ -53,12 +65,38 @@ function isObsolete(
       flushed.files.some(({ file }) => file === name),
     );
   const group = snapshotOfFileName(name)?.group;
-  if (group === undefined) return name.endsWith(".tmp") || name.endsWith(`.log${UNFINISHED}`);
+  if (group === undefined) return isTemporary(name);
   // Each crash may leave an older snapshot, which the group's next one removes.
   const count = names.filter((other) => snapshotOfFileName(other)?.group === group).length;
   const isAssigned = [...metadata.partitions.values()].some((one) => one.group === group);
   const isDropped = group > 0 && group < metadata.nextGroup && !isAssigned;
   return count > incarnation || (isDropped && isInService);
+}
+
+/** Recovery must list exactly the files that it does not use. The result completes "the broker would ...". */
+export function wrongLeftover(
+  { logs, leftovers, snapshots, walStart, groups }: Recovered,
+  files: DiskImage,
+  { segmentIndexes }: BrokerConfig,
+): string | null {
+  const listed = new Set([...leftovers, ...snapshots.leftovers, ...walStart.leftovers]);
+  const parts = [...logs.values()].flatMap(({ flushed }) => flushed.files);
+  const used = new Set([...parts, ...walStart.segments].map(({ file }) => file));
+  const orphans = segmentIndexes?.leftovers(files.keys()) ?? [];
+  for (const name of files.keys()) {
+    if (used.has(name)) {
+      if (listed.has(name)) return `remove ${name}, which it needs.`;
+    } else if (!listed.has(name)) {
+      const isOwned = groups.has(snapshotOfFileName(name)?.group ?? 0);
+      if (!isOwned || isWal(name) || isSegment(name) || isTemporary(name) || orphans.includes(name))
+        return `keep the obsolete file ${name}.`;
+    }
+  }
+  return null;
+}
+
+function isTemporary(name: string): boolean {
+  return name.endsWith(".snap.tmp") || name.endsWith(`.log${UNFINISHED}`);
 }
 
 /** A record stays in the WAL until it is committed, and keeps all later segments. */
