@@ -97,6 +97,20 @@ describe("when the epochs are exhausted", () => {
     expect(initProducer(replaced, last, environment)).toBe(ErrorCode.PRODUCER_FENCED);
   });
 
+  test("only the last epoch of the previous id counts as a retry", () => {
+    const done = completed(endInOwnEpoch(ongoing(32_766), last, environment));
+    for (const other of [{ producerId: 6 }, { producerEpoch: 32_765 }]) {
+      expect(endInOwnEpoch(done, { ...last, ...other }, environment)).toBe(
+        ErrorCode.INVALID_PRODUCER_ID_MAPPING,
+      );
+    }
+    const next = { ...last, producerId: 8, producerEpoch: 0, committed: false };
+    const later = completed(endInOwnEpoch(done, next, environment));
+    expect(endInOwnEpoch(later, { ...last, committed: false }, environment)).toBe(
+      ErrorCode.INVALID_PRODUCER_ID_MAPPING,
+    );
+  });
+
   test("a new producer fences the open transaction and gets a new id", () => {
     const aborted = completed(initProducer(ongoing(32_766), NEW, environment));
     expect(stored(initProducer(aborted, NEW, environment))).toMatchObject({

@@ -1,4 +1,5 @@
 import type { Index, LeaderEpoch, NodeId, Offset } from "../../base/ids.ts";
+import type { LogRead } from "../../broker/replicas/replicaLog.ts";
 import type { ClusterMetadata, PartitionKey } from "../../metadata/clusterMetadata.ts";
 import type { RaftProbe } from "./raft/raftStep.ts";
 import type { StorageProbe } from "./raft/storageProbe.ts";
@@ -46,6 +47,8 @@ export interface ReplicaProbe {
   readonly lastStableOffset?: Offset;
   /** The size of the batches from the one that contains `from` up to offset `end`. */
   bytesBetween(from: number, end: number): number;
+  /** Plans a read, without doing it. Only a log with transactions needs this. */
+  read?(from: Offset, end: Offset, maxBytes: number): Pick<LogRead, "aborted">;
 }
 
 export interface BatchProbe {

@@ -145,6 +145,8 @@ export const RUN_OPTIONS = {
   groupConsumerSessionTimeoutMs: optional(atLeast(1)),
   /** The interval at which coordinators abort the transactions that have timed out. Default 10 s, as in Kafka. */
   transactionAbortIntervalMs: optional(atLeast(0)),
+  /** How long a broker waits for the response of another. Default as long as replication may take, at least 3 s. */
+  requestTimeoutUs: optional(atLeast(0)),
   /** The estimated size of all transactional ids at which new ones are rejected. Default 128 MiB. */
   transactionalIdsBytesMax: optional(atLeast(0)),
   /** Whether leaders verify the partitions of older transactional producers (KIP-890). Default true. */

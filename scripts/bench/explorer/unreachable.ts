@@ -13,4 +13,18 @@ export const UNREACHABLE: Readonly<Record<string, string>> = {
     "Only earlier releases wrote offsets without a topic id, and recovery stops at a corrupt batch.",
   "core/broker/groups/groupResponses.ts":
     "A group that has formed a generation has a leader and a protocol.",
+  "core/broker/transactions/transitions.ts":
+    "A producer ID changes only after 32,767 epochs, each of which takes a request and a write; a run ends before that.",
+  "core/broker/transactions/transactionRecord.ts":
+    "Only the coordinator writes to its topic, so no record has another format.",
+  "core/broker/transactions/transactionShard.ts#load":
+    "Loading takes several ticks only beyond 4,000 records, and only the coordinator writes to its topic.",
+  "core/broker/transactions/transactionShard.ts#expire":
+    "An abort needs a new producer ID only after 32,767 epochs.",
+  "core/broker/transactions/transactionCoordinator.ts":
+    "Loading and expiry take several ticks only beyond 4,000 records or 2,000 ids, which no run has time to write.",
+  "core/broker/transactions/markerSender.ts##send":
+    "A broker that leads a partition is in the metadata.",
+  "core/broker/replicas/transactionIndex.ts##abortedAt": "The index is inside the array.",
+  "core/broker/replicas/transactionIndex.ts#firstOffsetOf": "The collection is not empty.",
 };

@@ -5,9 +5,13 @@ import { readBatchHeader, splitBatches } from "../../../wire/index.ts";
 import type { FetchPartitionResponse } from "../../../wire/index.ts";
 import { deliveryFilter } from "../../client/isolation.ts";
 import type { Breach } from "../checker.ts";
+import { isCompacted, positionIn } from "../partition/committedBatches.ts";
 import type { PartitionHistory } from "../partition/partitionHistory.ts";
 import type { ReplicaStep } from "../partition/replicaWatch.ts";
 import { ISOLATED, STABLE_OFFSET_ADVANCES } from "../rules.ts";
+
+/** Bounds the cost of a step. The logs of a search are rarely longer. */
+const CHECKED_ENTRIES_MAX = 48;
 
 /** Filters a response as a consumer does, so that a wrong list of aborted transactions shows by its effect. */
 export function checkCommittedRead(
@@ -29,6 +33,35 @@ export function checkCommittedRead(
     const effect = outcome === "committed" ? "hid" : "returned";
     const text = `${nodeName(by)} ${effect} offset ${lastOffset} of ${history.key} in a read_committed fetch, but the transaction of that record is ${outcome}.`;
     return { rule: ISOLATED, text, nodes: [by], partition: history.key, position: lastOffset };
+  }
+  return null;
+}
+
+/** A read that ends before a transaction's marker relies on the index to learn that the transaction is aborted. */
+export function checkAbortedIndex({ node, history, log, isServing }: ReplicaStep): Breach | null {
+  const { batches, logStartOffset, highWatermark, lastStableOffset = highWatermark } = log;
+  const end = isServing ? positionIn(batches, lastStableOffset) : 0;
+  for (const entry of batches.slice(Math.max(0, end - CHECKED_ENTRIES_MAX), end)) {
+    const { baseOffset, lastOffset } = entry;
+    if (baseOffset < logStartOffset || isCompacted(entry)) continue;
+    const covered = history.committed.slice(
+      history.positionFrom(baseOffset),
+      history.positionFrom(lastOffset + 1),
+    );
+    for (const { transaction, lastOffset: position } of covered) {
+      if (transaction?.outcome !== "aborted") continue;
+      if (covered.some((one) => one.transaction === transaction && one.marker !== undefined))
+        continue;
+      const listed = log.read?.(baseOffset, lastStableOffset, 0).aborted ?? [];
+      if (
+        listed.some(
+          (one) => one.producerId === transaction.producerId && one.firstOffset <= position,
+        )
+      )
+        continue;
+      const text = `${nodeName(node)} would return offset ${position} of ${history.key} in a read_committed fetch, but the transaction of that record is aborted.`;
+      return { rule: ISOLATED, text, nodes: [node], partition: history.key, position };
+    }
   }
   return null;
 }

@@ -1,12 +1,15 @@
-import { nodeName } from "../../../base/format.ts";
+import { formatSeconds, nodeName } from "../../../base/format.ts";
 import type { Broker } from "../../../broker/index.ts";
 import { TRANSACTION_DEFAULTS } from "../../../broker/transactions/transactionConfig.ts";
+import { apiName } from "../../../wire/index.ts";
 import type { Breach } from "../checker.ts";
 import type { RequestChecker, ServedStep } from "../requests/servedRequests.ts";
-import { TRANSACTION_PROTOCOL } from "../rules.ts";
+import { REQUESTS_ANSWERED, TRANSACTION_PROTOCOL } from "../rules.ts";
+import { callsOf } from "./commands.ts";
+import type { Call } from "./commands.ts";
 import type { TransactionLog } from "./transactionLog.ts";
-import { isSettled } from "./transactionResponses.ts";
-import { isDecided, stateText } from "./transactionSpec.ts";
+import { isSettled, ledFor } from "./transactionResponses.ts";
+import { EPOCH_MAX, isDecided, stateText } from "./transactionSpec.ts";
 
 /** Times on a coordinator's monotonic clock. */
 interface Watch {
@@ -17,8 +20,10 @@ interface Watch {
 }
 
 const IN_TIME = { ...TRANSACTION_PROTOCOL, isLiveness: true };
+/** The longest time for which a coordinator may hold a request instead of asking for a retry. */
+const HOLD_MAX_US = 1_000_000;
 
-/** Checks that a coordinator aborts transactions and removes ids once their time has passed on its own clocks. */
+/** Checks on its own clocks that a coordinator responds, aborts transactions and removes ids in time. */
 export class TransactionDeadlines implements RequestChecker {
   readonly #log: TransactionLog;
   readonly #watches = new WeakMap<Broker, ReadonlyMap<string, Watch>>();
@@ -27,10 +32,35 @@ export class TransactionDeadlines implements RequestChecker {
     this.#log = log;
   }
 
-  stepped({ broker, input: { kind }, nowUs, wallClockMs }: ServedStep): Breach | null {
+  stepped(step: ServedStep): Breach | null {
+    const { kind } = step.input;
+    if (kind !== "tick" && kind !== "cleanLogs") return null;
+    if (this.#log.ids.size === 0 || !this.#log.isChecked) return null;
+    return this.#checkExpiry(step) ?? this.#checkWaits(step);
+  }
+
+  /** With all its records committed, a coordinator can only wait for markers or for producer IDs. */
+  #checkWaits({ broker, open, nowUs }: ServedStep): Breach | null {
+    for (const { api, request, apiVersion, beganAtUs } of open) {
+      const calls = callsOf(broker, request, apiVersion);
+      const hasReason = ({ transactionalId, command, isRelayed }: Call): boolean => {
+        const led = ledFor(broker, transactionalId);
+        if (isRelayed || led === undefined || !isSettled(led)) return true;
+        const known = this.#log.ids.get(transactionalId)?.since(led.log.highWatermark)?.[0];
+        const mayHold = known
+          ? isDecided(known) || known.producerEpoch >= EPOCH_MAX
+          : command.kind === "init";
+        return mayHold && nowUs <= beganAtUs + HOLD_MAX_US;
+      };
+      if (calls.length === 0 || calls.some(hasReason)) continue;
+      const text = `${nodeName(broker.id)} has not responded to ${apiName(api)} for ${formatSeconds(nowUs - beganAtUs)}, although its records are committed.`;
+      return { rule: REQUESTS_ANSWERED, text, nodes: [broker.id] };
+    }
+    return null;
+  }
+
+  #checkExpiry({ broker, input: { kind }, nowUs, wallClockMs }: ServedStep): Breach | null {
     const log = this.#log;
-    if ((kind !== "tick" && kind !== "cleanLogs") || log.ids.size === 0 || !log.isChecked)
-      return null;
     const {
       tickUs,
       transactionAbortIntervalMs: intervalMs = TRANSACTION_DEFAULTS.transactionAbortIntervalMs,

@@ -16,6 +16,7 @@ import { TRANSACTION_PROTOCOL } from "../rules.ts";
 import { TransactionalId } from "./transactionalId.ts";
 import {
   completion,
+  EPOCH_MAX,
   fencingAbort,
   isDecided,
   producerText,
@@ -32,9 +33,6 @@ interface Cluster {
   historyOf(key: PartitionKey): PartitionHistory | undefined;
   wasDeleted(key: PartitionKey): boolean;
 }
-
-/** The highest epoch that a producer can get. */
-const EPOCH_MAX = 32_766;
 
 /**
  * Replays the committed records of the state topic, each of which needs a cause, and compares the transactional

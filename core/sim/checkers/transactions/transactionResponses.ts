@@ -12,7 +12,14 @@ import { callsOf, producerOf } from "./commands.ts";
 import type { Call } from "./commands.ts";
 import { keysOf } from "./transactionLog.ts";
 import type { TransactionLog } from "./transactionLog.ts";
-import { effectsOf, isDecided, producerText, stateText, writes } from "./transactionSpec.ts";
+import {
+  effectsOf,
+  EPOCH_MAX,
+  isDecided,
+  producerText,
+  stateText,
+  writes,
+} from "./transactionSpec.ts";
 import type { State } from "./transactionSpec.ts";
 
 /** A call, and its coordinator's log when it began. */
@@ -131,7 +138,7 @@ export class TransactionResponses implements RequestChecker {
       led === undefined ||
       states === null ||
       id.isExhausted ||
-      id.latest?.producerEpoch === 32_766
+      id.latest?.producerEpoch === EPOCH_MAX
     )
       return null;
     const current = ledFor(broker, transactionalId);
@@ -247,7 +254,7 @@ export class TransactionResponses implements RequestChecker {
   }
 }
 
-function ledFor(broker: Broker, transactionalId: string): LedPartition | undefined {
+export function ledFor(broker: Broker, transactionalId: string): LedPartition | undefined {
   const key = coordinatorPartition(broker, TRANSACTIONS_TOPIC, transactionalId);
   return key === null ? undefined : broker.led.get(key);
 }

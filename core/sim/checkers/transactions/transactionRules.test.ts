@@ -1,6 +1,7 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { WriteTxnMarkers } from "../../../broker/apis/transactions/writeTxnMarkers.ts";
 import { GroupCoordinator } from "../../../broker/groups/groupCoordinator.ts";
+import { Outbox } from "../../../broker/outbox.ts";
 import { ProducerStates } from "../../../broker/replicas/producerStates.ts";
 import { TransactionIndex } from "../../../broker/replicas/transactionIndex.ts";
 import { MarkerSender } from "../../../broker/transactions/markerSender.ts";
@@ -130,7 +131,16 @@ test.each([
 );
 
 test("isolation fails if a fetch omits an aborted transaction", () => {
-  vi.spyOn(TransactionIndex.prototype, "abortedBetween").mockReturnValue([]);
+  const respond: Outbox["respond"] = Reflect.get(Outbox.prototype, "respond");
+  vi.spyOn(Outbox.prototype, "respond").mockImplementation(function (
+    this: Outbox,
+    origin,
+    response,
+  ) {
+    if (response.api !== "fetch") return respond.call(this, origin, response);
+    const partitions = response.partitions.map((one) => ({ ...one, abortedTransactions: [] }));
+    respond.call(this, origin, { ...response, partitions });
+  });
   expect(new Cluster().play(4, READ, START, BEGIN, write(0), ABORT)).toMatch(
     /^read_committed .*: n1 returned offset 0 of orders-0 .* is aborted/,
   );
@@ -276,5 +286,17 @@ test("the protocol is violated if a coordinator misses a timeout", () => {
   vi.spyOn(TransactionShard.prototype, "expire").mockReturnValue(false);
   expect(new Cluster().play(3, { ...START, timeoutMs: 500 }, BEGIN, write(0))).toMatch(
     /^Transactions follow their protocol: n1 has kept "shop" Ongoing .* after its timeout/,
+  );
+});
+
+test("a coordinator whose records are committed must respond", () => {
+  vi.spyOn(TransactionCoordinator.prototype, "handle").mockReturnValue();
+  expect(new Cluster().play(3, START)).toMatch(/has not responded to InitProducerId for 1/);
+});
+
+test("isolation fails without a fetch if the index loses an aborted transaction", () => {
+  vi.spyOn(TransactionIndex.prototype, "abortedBetween").mockReturnValue([]);
+  expect(new Cluster().play(2, START, BEGIN, write(0), ABORT)).toMatch(
+    /would return offset 0 of orders-0/,
   );
 });

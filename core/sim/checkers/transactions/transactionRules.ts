@@ -16,7 +16,7 @@ import {
 import { Atomicity } from "./atomicity.ts";
 import type { TransactionProblem } from "./atomicity.ts";
 import { ExactlyOnce } from "./exactlyOnce.ts";
-import { checkCommittedRead, checkStableOffset } from "./isolation.ts";
+import { checkAbortedIndex, checkCommittedRead, checkStableOffset } from "./isolation.ts";
 
 export interface ClusterHistory {
   /** The simulated producers' transactions. */
@@ -84,7 +84,7 @@ export class TransactionRules {
           : this.#checkMarker(history.key, batch, watch);
       breach ??= found;
     }
-    return breach ?? checkStableOffset(step);
+    return breach ?? checkStableOffset(step) ?? checkAbortedIndex(step);
   }
 
   /** Checks the outcomes that simulated producers have learned since the last call. */

@@ -51,6 +51,7 @@ const CLEANING = [
   "segment.bytes=200 retention.bytes=300",
   COMPACTED,
   `${COMPACTED} delete.retention.ms=100`,
+  `${COMPACTED.replace("compact", "compact,delete")} delete.retention.ms=100 retention.bytes=600`,
 ] as const;
 
 export function createTopic(director: Director, topic: string, partitionCount: number): void {

@@ -12,6 +12,7 @@ import { partitionKey } from "../../../metadata/index.ts";
 import { encodeRecordBatch } from "../../../wire/index.ts";
 import type { ClientRequest, TransactionPartition } from "../../../wire/index.ts";
 import type { Weights } from "../../chance.ts";
+import { EPOCH_MAX } from "../../checkers/transactions/transactionSpec.ts";
 import type { Process } from "../../process.ts";
 import type { World } from "../../world.ts";
 import type { Director, Move } from "../director.ts";
@@ -22,9 +23,9 @@ import { send, usually } from "./rawRequests.ts";
 type Producer = Pick<Transaction, "transactionalId" | "producerId" | "producerEpoch">;
 
 const IDS = ["x", "y", "z"] as const;
+/** Its size in bytes must be computed to know that it is valid. */
+const LONG_ID = "w".repeat(11_000);
 const NEW_PRODUCER = { producerId: -1, producerEpoch: -1 };
-/** The last epoch of a producer ID. */
-const EPOCH_MAX = 32_766;
 
 export const transactionsOf = (world: World): readonly Transaction[] =>
   leadersOf(world, TRANSACTIONS_KEY).at(-1)?.broker?.transactions ?? [];
@@ -67,14 +68,14 @@ function currentProducer(
 function anyProducer(director: Director): Producer {
   const { transactionalId, producerId, producerEpoch } = currentProducer(director);
   const epoch = Math.max(0, producerEpoch - director.pick([0, 0, 0, 0, 0, 1, 1, 2]));
-  if (director.oneIn(16))
+  if (director.oneIn(10))
     return {
       transactionalId,
       producerId: producerId + 1,
       producerEpoch: director.pick([epoch, EPOCH_MAX]),
     };
   return {
-    transactionalId: director.oneIn(24) ? director.pick(["", "w"]) : transactionalId,
+    transactionalId: director.oneIn(24) ? director.pick(["", "w", LONG_ID]) : transactionalId,
     producerId,
     producerEpoch: usually(director, epoch, producerEpoch + 1, EPOCH_MAX),
   };
@@ -169,7 +170,7 @@ function end(director: Director, producer: Producer): void {
 }
 
 /** The end may race with the last batch, and may be repeated with either outcome. */
-const transact: Move = (director) => {
+export const rawTransaction: Move = (director) => {
   const producer = currentProducer(director);
   for (let left = director.pick([1, 1, 2]); left > 0; left--) {
     write(director, producer);
@@ -287,7 +288,7 @@ const deleteRecords: Move = (director) => {
 };
 
 export const RAW_REQUESTS: Weights<Move> = [
-  [transact, 8],
+  [rawTransaction, 8],
   [(director) => write(director, currentProducer(director)), 6],
   [(director) => write(director, anyProducer(director)), 2],
   [(director) => end(director, anyProducer(director)), 6],

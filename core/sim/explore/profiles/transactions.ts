@@ -33,7 +33,7 @@ import {
   TOPIC,
 } from "./partitionMoves.ts";
 import { boot, burst, coordinatorFaults, rawRound } from "./rawRequests.ts";
-import { RAW_REQUESTS, transactionsOf } from "./transactionRequests.ts";
+import { RAW_REQUESTS, rawTransaction, transactionsOf } from "./transactionRequests.ts";
 
 /** Both use the same transactional id, so each fences the other. */
 const PRODUCERS = [2, 3] as const;
@@ -269,16 +269,38 @@ const recreateTopic: Move = (director) => {
   director.calm();
 };
 
-/** A message between a coordinator and a leader is lost, or arrives after later requests. */
-const disturbCall: Move = (director) => {
+const faultAtCoordinator: Move = (director, at) =>
+  weighted(director.chance, coordinatorFaults(TRANSACTIONS_KEY))(director, at);
+
+/** The coordinator fails at some stage of a transaction's end, and requests for its id pile up. */
+const interruptEnd: Move = (director, at) => {
+  rawTransaction(director, at);
+  director.until([director.pick(["stateCommitted", "recordAppended", "recordCommitted"])]);
+  faultAtCoordinator(director, at);
+  burst(director, director.chance.below(6));
+  if (director.oneIn(4)) director.sleep(2 * EXPIRY_US);
+};
+
+/** Idle time is cheap only on a single broker, so replicated runs interrupt a transaction instead. */
+const ifAlone =
+  (move: Move): Move =>
+  (director, at) =>
+    (director.world.processes.length === 1 ? move : interruptEnd)(director, at);
+
+/** A message between a coordinator and a leader is lost or late, while the producers continue. */
+const disturbCall: Move = (director, at) => {
   if (director.world.processes.length === 1) return director.sleep(EXPIRY_US);
   const type = director.pick(BROKER_MESSAGES);
   let flight: Flight | undefined;
-  for (let left = 4; left > 0 && flight === undefined; left--) {
-    director.request();
+  for (let left = 3; left > 0 && flight === undefined; left--) {
+    rawTransaction(director, at);
     flight = holdNext(director, type, "roundTrip");
   }
-  if (flight !== undefined && director.oneIn(3)) director.actOn("dropMessage", flight);
+  if (flight === undefined) return;
+  if (director.oneIn(2)) director.actOn("dropMessage", flight);
+  else if (director.oneIn(2)) faultAtCoordinator(director, at);
+  burst(director, director.chance.below(6));
+  if (director.oneIn(2)) director.player.wait({ kind: "settled" });
 };
 
 /** Replication makes a request several times as expensive, so these runs spend their time on faults. */
@@ -287,6 +309,7 @@ function replicatedRound(director: Director): void {
   endFaults(director, 1);
   burst(director, chance.between(1, 4));
   if (director.oneIn(4)) weighted(chance, ISR.faults)(director, director.anyNode());
+  else if (director.oneIn(3)) disturbCall(director, director.anyNode());
   else director.fault();
   burst(director, chance.between(0, 4));
   if (director.oneIn(3)) director.calm("election");
@@ -306,9 +329,10 @@ const CLIENT_FAULTS: Weights<Move> = [
 const RAW_FAULTS: Weights<Move> = [
   ...coordinatorFaults(TRANSACTIONS_KEY),
   ...coordinatorFaults(KEY),
-  [disturbCall, 12],
-  [skipTime, 8],
-  [atCoordinator(setClockBack), 4],
+  [interruptEnd, 12],
+  [disturbCall, 6],
+  [ifAlone(skipTime), 8],
+  [ifAlone(setClockBack), 4],
   [recreateTopic, 4],
 ];
 
@@ -338,13 +362,16 @@ export const TRANSACTIONS: Profile = {
     ],
     [{}, {}, {}, { snapshotEntries: 6, snapshotTrailingEntries: 1 }],
     [{}, { logRetentionCheckIntervalMs: 200 }],
-    [{}, { indexSegments: true }],
+    [{}, { indexSegments: true }, { shippedConfig: true }],
+    [{}, { requestTimeoutUs: 1_000_000 }, { requestTimeoutUs: 1_000_000 }],
     [{}, {}, { forwardProduce: true }],
     [{}, {}, {}, {}, {}, {}, {}, { transactionalIdsBytesMax: 1 }],
     [{ wallClockStartMs: 10 * DAY_MS }, {}],
   ],
   setup(director) {
     boot(director);
+    // Some requests arrive before the state topic exists.
+    if (isRaw(director.world) && director.oneIn(8)) burst(director, 3);
     createTopic(director, TOPIC, 2);
     createTopic(director, TRANSACTIONS_TOPIC, 1);
     director.calm("heartbeat");
@@ -381,9 +408,7 @@ export const TRANSACTIONS: Profile = {
   situation: (world) =>
     [
       outcomesOf(world).slice(-2),
-      transactionsOf(world)
-        .map(({ state }) => state)
-        .sort(),
+      transactionsOf(world).some(({ state }) => state.startsWith("Prepare")),
       leadersOf(world, TRANSACTIONS_KEY).length,
       world.processes.filter(isUnstable).length,
       partitionSituation(world),
