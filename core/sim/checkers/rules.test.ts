@@ -451,7 +451,7 @@ test("a record must be committed", () => {
 });
 
 test("a healthy cluster must acknowledge a record", () => {
-  const cluster = new Cluster();
+  const cluster = new Cluster({ skippedInvariants: ["requests-answered"] });
   mutate(Produce.prototype, "completePending", () => {});
   expect(cluster.play(10, PRODUCE)).toMatch(/^Writes are acknowledged/);
 });
