@@ -10,7 +10,7 @@ import type { Forwarded, ForwardedCreation } from "../../../wire/interBroker.ts"
 import type { Served, ServedStep } from "../requests/servedRequests.ts";
 import { ADMIN_RESPONSES, REQUESTS_ANSWERED } from "../rules.ts";
 import { expectationsOf, outcomesOf } from "./expectations.ts";
-import type { Expectation } from "./expectations.ts";
+import type { Expectation, Outcome } from "./expectations.ts";
 import type { Sessions } from "./sessions.ts";
 import { isDefaultTopic } from "./topicSpecs.ts";
 import type { Watch } from "./watch.ts";
@@ -145,7 +145,7 @@ export class AdminRequests {
     const { topics } = this.#watch.broker.metadata;
     const items = expectations.map((one): Item => {
       const topicId = topics.get(one.topic ?? "")?.topicId;
-      return { ...one, allowed: new Set(), topicId, wasValid: false, wasDone: false };
+      return { allowed: new Set(), topicId, wasValid: false, wasDone: false, ...one };
     });
     const timeoutMs = "timeoutMs" in request ? request.timeoutMs : undefined;
     const pending = {
@@ -207,7 +207,7 @@ export class AdminRequests {
       if (item.key === "") continue;
       const subject = `${nameOf(pending.request)} for ${item.key.slice(0, 60)}`;
       const outcome = outcomes(item.key);
-      const problem = outcome && this.#problem(pending, item, outcome.errorCode, nowUs);
+      const problem = outcome && this.#problem(pending, item, outcome, nowUs);
       if (problem === null) continue;
       const text = outcome
         ? `responded to ${subject} with ${errorName(outcome.errorCode)}, although ${problem}`
@@ -216,7 +216,8 @@ export class AdminRequests {
     }
   }
 
-  #problem(pending: Pending, item: Item, errorCode: ErrorCode, nowUs: number): string | null {
+  #problem(pending: Pending, item: Item, outcome: Outcome, nowUs: number): string | null {
+    const { errorCode, partitionCount = -1 } = outcome;
     const watch = this.#watch;
     const { metadata, config } = watch.broker;
     const { request, timeoutUs } = pending;
@@ -226,6 +227,8 @@ export class AdminRequests {
       : `the metadata calls for ${[...item.allowed].map(errorName).join(" or ")}`;
     if (errorCode === ErrorCode.NONE) {
       if (!item.wasValid) return verdict;
+      if (partitionCount !== -1 && partitionCount !== item.partitionCount)
+        return `it reports ${partitionCount} partitions instead of ${item.partitionCount}`;
       return item.wasDone || isDryRun(request) ? null : "the metadata does not have its effect";
     }
     if (item.allowed.has(errorCode) || item.mayRefuse?.(metadata) === errorCode) return null;

@@ -55,10 +55,17 @@ export interface Expectation {
   readonly errors: (metadata: ClusterMetadata) => Errors;
   readonly isDone: (metadata: ClusterMetadata) => boolean;
   readonly asksFor: (command: MetadataCommand) => boolean;
+  /** The partition count that a success must report, if its version has one. */
+  readonly partitionCount?: number;
   /** An error that the broker may return now, but need not. */
   readonly mayRefuse?: (metadata: ClusterMetadata) => ErrorCode | false;
   /** Whether an idle controller may let it time out. Default: if a partition of its topic is unsettled. */
   readonly mayWait?: (metadata: ClusterMetadata) => boolean;
+}
+
+export interface Outcome {
+  readonly errorCode: ErrorCode;
+  readonly partitionCount?: number;
 }
 
 interface Target {
@@ -177,10 +184,8 @@ function adminExpectation(
 }
 
 /** Finds an item's outcome in a response by its key. */
-export function outcomesOf(
-  response: Response,
-): (key: string) => { readonly errorCode: ErrorCode } | undefined {
-  const outcomes = new Map<string | null, { readonly errorCode: ErrorCode }>();
+export function outcomesOf(response: Response): (key: string) => Outcome | undefined {
+  const outcomes = new Map<string | null, Outcome>();
   switch (response.api) {
     case "createTopics":
     case "createPartitions":
@@ -247,6 +252,7 @@ function creation(one: CreatableTopic, broker: Broker, isStrict: boolean): Expec
   let ledCount = 0;
   return {
     key: topic,
+    partitionCount: partitionCountOf(one, broker.config),
     errors: ({ topics }) => [
       topics.has(topic) &&
         !ownIds.has(topics.get(topic)!.topicId) &&

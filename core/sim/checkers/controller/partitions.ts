@@ -157,7 +157,7 @@ function loadProblem(
   // The controller also counts the assignments that it proposed in earlier steps.
   if (missingCount > commands.filter(({ kind }) => kind === "assignPartition").length) return null;
   const lists = [
-    ...[...metadata.partitions.values()].map((of) => ({ ...of, replicas: targetOf(of) })),
+    ...[...metadata.partitions.values()].map((of) => ({ topic: of.topic, replicas: targetOf(of) })),
     ...earlier,
   ].flatMap((one) => (isInternalTopic(one.topic) ? [] : [one.replicas]));
   const led = (node: NodeId): number => lists.filter((nodes) => nodes[0] === node).length;

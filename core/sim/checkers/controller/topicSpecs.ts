@@ -123,6 +123,8 @@ export function creationErrors(one: CreatableTopic, broker: Broker, isStrict: bo
   const collides = (other: string): boolean =>
     other !== topic && other.length === topic.length && other.replaceAll(".", "_") === unified;
   const mode = configs.get("replication.mode") ?? defaultTopicConfig(config).replicationMode;
+  // A new cluster must not judge replicas before it knows its brokers.
+  const areKnown = metadata.nodes.size > 0 && config.peers.every((id) => metadata.nodes.has(id));
   const numbers = new Set(assignments.map(({ partition }) => partition));
   return [
     topic === "__cluster_metadata" && ErrorCode.INVALID_REQUEST,
@@ -134,14 +136,17 @@ export function creationErrors(one: CreatableTopic, broker: Broker, isStrict: bo
       (mode === "raft" && (isInternalTopic(topic) || broker.raft === null))) &&
       ErrorCode.INVALID_CONFIG,
     partitionCountOf(one, config) < 1 && ErrorCode.INVALID_PARTITIONS,
-    !isManual &&
+    !areKnown && ErrorCode.REQUEST_TIMED_OUT,
+    areKnown &&
+      !isManual &&
       (factor < 1 || factor > memberIds(metadata).length) &&
       ErrorCode.INVALID_REPLICATION_FACTOR,
     isManual &&
       (one.partitionCount !== -1 || one.replicationFactor !== -1) &&
       ErrorCode.INVALID_REQUEST,
-    (!assignments.every((_, at) => numbers.has(at)) ||
-      !isAssignment(metadata, assignments, factor)) &&
+    areKnown &&
+      (!assignments.every((_, at) => numbers.has(at)) ||
+        !isAssignment(metadata, assignments, factor)) &&
       ErrorCode.INVALID_REPLICA_ASSIGNMENT,
   ];
 }
@@ -171,13 +176,10 @@ export function isDefaultTopic(command: MetadataCommand, broker: Broker): boolea
   if (command.kind !== "createTopic") return false;
   const { topic, config } = command;
   const one = { topic, partitionCount: -1, replicationFactor: -1, assignments: [], configs: [] };
-  const { INVALID_REQUEST, INVALID_TOPIC_EXCEPTION } = ErrorCode;
   const errors = creationErrors(one, broker, false);
   return (
     (broker.config.autoCreateTopics || isInternalTopic(topic)) &&
-    !errors.includes(INVALID_REQUEST) &&
-    !errors.includes(INVALID_TOPIC_EXCEPTION) &&
-    broker.config.peers.every((id) => broker.metadata.nodes.has(id)) &&
+    !errors.some((error) => error !== false && error !== ErrorCode.INVALID_CONFIG) &&
     !(topic === TRANSACTIONS_TOPIC && config.uncleanLeaderElection) &&
     isCreationOf(command, one, broker)
   );

@@ -8,7 +8,7 @@ import type { Director, Move, Profile } from "../director.ts";
 import * as requests from "./controllerRequests.ts";
 import { metadataOf, TIMEOUT_MS } from "./controllerRequests.ts";
 import { endFaults } from "./isr.ts";
-import { CONFIGS, nodeCounts, TIMING } from "./options.ts";
+import { CONFIGS, MESSAGE_SIZES, nodeCounts, TIMING } from "./options.ts";
 import { RAFT_TRIGGERS } from "./triggers.ts";
 
 const NODE_COUNT_MAX = 5;
@@ -20,6 +20,16 @@ function burst(director: Director, countMax: number): void {
     if (!director.oneIn(3)) director.calm();
   }
 }
+
+/** Tries each kind of change in the current state, whichever requests the run favors. */
+const sweep: Move = (director, at) => {
+  const { createTopic, createTopics, createPartitions, reassign, electEverywhere } = requests;
+  for (const request of [electEverywhere, createTopic, createTopics, createPartitions, reassign]) {
+    request(director, at);
+    if (!director.oneIn(3)) director.calm();
+  }
+  burst(director, 2);
+};
 
 /** Lets the sessions of the brokers that have just failed expire. */
 function outlastSessions(director: Director): void {
@@ -44,15 +54,20 @@ const fence: Move = (director, at) => {
     at,
   );
   outlastSessions(director);
-  burst(director, 6);
+  sweep(director, at);
 };
 
-const shutDown: Move = (director, { node }) => {
+/** The heartbeat that announces the shutdown may arrive after the restart. */
+const shutDown: Move = (director, at) => {
+  const { node } = at;
   if (!director.act({ kind: "handOver", node })) return;
+  const late = director.oneIn(2) ? director.world.flights().at(-1) : undefined;
+  if (late !== undefined) director.actOn("holdMessage", late);
   director.calm("heartbeat");
   burst(director, 4);
-  director.act({ kind: "killProcess", node });
-  if (director.oneIn(2)) director.act({ kind: "restart", node });
+  reboot(director, at);
+  director.calm("heartbeat");
+  if (late !== undefined) director.actOn("releaseMessage", late);
 };
 
 /** Fails two brokers in turn, so that the ISR shrinks to the one that then fails. */
@@ -64,8 +79,7 @@ const failInTurn: Move = (director, at) => {
   director.act({ kind: "kill", node: next.node });
   director.act({ kind: "restart", node: at.node });
   outlastSessions(director);
-  requests.electLeaders(director, at);
-  burst(director, 6);
+  sweep(director, at);
 };
 
 const addNode: Move = (director) => {
@@ -90,8 +104,8 @@ const release: Move = (director, { node }) => {
 /** The controller must refuse while the broker is running or a partition depends on it. */
 const removeNode: Move = (director, at) => {
   const { node } = at;
-  if (director.oneIn(2)) release(director, at);
-  if (!director.oneIn(4)) fence(director, at);
+  if (!director.oneIn(6)) fence(director, at);
+  if (!director.oneIn(3)) release(director, at);
   if (director.oneIn(2)) requests.unregisterBroker(director, at);
   else if (!director.oneIn(2) || !director.act({ kind: "repair", node }))
     director.act({ kind: "admin", command: { kind: "removeNode", node } });
@@ -113,16 +127,23 @@ const loseDisk: Move = (director, at) => {
   if (!director.oneIn(3)) release(director, at);
   if (director.oneIn(4)) removeNode(director, at);
   director.act({ kind: director.pick(["wipeDisk", "restoreDisk"]), node });
-  if (director.oneIn(2)) isolate(director, director.otherThan(at));
-  if (director.oneIn(2))
-    director.sleep(director.chance.below(world.options.brokerSessionTimeoutUs));
+  if (director.oneIn(3)) outlastSessions(director);
   director.act({ kind: "restart", node });
+  director.calm("heartbeat");
+  // A broker that shuts down is fenced, but still votes.
+  if (director.oneIn(2)) shutDown(director, director.otherThan(at));
+  outlastRequests(director, at);
+  // The new disk must count like any other.
+  if (!director.oneIn(3)) return;
+  requests.createTopic(director, at);
+  director.player.wait({ kind: "settled" });
+  plain("kill")(director, director.otherThan(at));
   outlastSessions(director);
-  if (director.oneIn(2)) outlastRequests(director, at);
+  outlastRequests(director, at);
 };
 
 const flood: Move = (director) => {
-  if (director.world.processes.length > 1 || !director.oneIn(8)) return;
+  if (director.world.processes.length > 1 || director.oneIn(2)) return;
   if (director.oneIn(2)) requests.flood(director, 1, CREATIONS_IN_FLIGHT_MAX + 1);
   else requests.flood(director, CREATIONS_IN_FLIGHT_MAX + 1, 1);
 };
@@ -132,17 +153,19 @@ function setup(director: Director): void {
   const at = director.anyNode();
   director.calm();
   if (director.act({ kind: "timeOut", node: at.node })) director.until(["elected"], "election");
-  if (director.oneIn(2)) director.calm("heartbeat");
-  for (let left = 2; left > 0; left--) requests.createTopic(director, at);
-  director.calm("heartbeat");
+  for (let left = 3; left > 0; left--) {
+    requests.createTopic(director, at);
+    director.sleep(director.world.options.tickUs);
+  }
   requests.validateTopics(director, at);
   // One broker handles requests several times as fast as three.
-  burst(director, director.world.processes.length === 1 ? 40 : 6);
+  burst(director, director.world.processes.length === 1 ? 32 : 4);
 }
 
 function round(director: Director): void {
   endFaults(director, 2);
-  burst(director, 4);
+  if (director.oneIn(2)) sweep(director, director.anyNode());
+  else burst(director, 6);
   director.fault();
 }
 
@@ -159,6 +182,7 @@ export const CONTROLLER: Profile = {
     [...nodeCounts(1, 3, 3, 3, 3, 3, 3, 4, 2, 1), { nodeCount: 1, standalone: true }],
     TIMING.slice(1),
     CONFIGS,
+    [{}, ...MESSAGE_SIZES],
     [{ strictConfigs: true }, { strictConfigs: true }, {}],
     [{}, {}, { rackCount: 2 }, { rackCount: 2 }, { rackCount: 3 }],
     [{}, { preferredLeaderCheckUs: 0 }, { preferredLeaderCheckUs: 500_000 }],
@@ -193,11 +217,11 @@ export const CONTROLLER: Profile = {
     [requests.reassign, 5],
     [requests.electLeaders, 4],
     [requests.adminCommand, 3],
-    [addNode, 1],
+    [addNode, 2],
     [promote, 1],
   ],
   faults: [
-    [atFollower(fence), 5],
+    [atFollower(fence), 6],
     [atFollower(failInTurn), 4],
     [atFollower(removeNode), 4],
     [atFollower(loseDisk), 4],
@@ -205,9 +229,9 @@ export const CONTROLLER: Profile = {
     [outlastRequests, 4],
     [fence, 1],
     [removeNode, 1],
-    [reboot, 3],
+    [reboot, 2],
     [rebootAll, 1],
-    [plain("timeOut"), 2],
+    [plain("timeOut"), 1],
     [diskFault("slow"), 1],
     [skewClock, 1],
     [flood, 1],

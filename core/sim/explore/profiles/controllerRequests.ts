@@ -30,18 +30,21 @@ export const TIMEOUT_MS = 2_000;
 
 /** Values at and around the limits of each kind of config, of which some are invalid only for strict clients. */
 const CONFIGS: readonly (readonly [name: string, ...values: (string | null)[]])[] = [
-  ["min.insync.replicas", "1", "2", " +02 ", "3", "0", "x"],
+  ["min.insync.replicas", "1", "2", " +02 ", "3", "0", "x", null],
   ["unclean.leader.election.enable", "true", "TRUE", "false", "1"],
   ["replication.mode", "raft", "raft", "isr", "paxos"],
+  ["min.compaction.lag.ms", "5", "9", "0"],
   ["segment.bytes", "1048576", "1048575", "14", "13"],
   ["compression.gzip.level", "0", "1", "-1", "10"],
   ["leader.replication.throttled.replicas", "*", "0:1,1:2", "", "0:1,*", "x"],
   ["message.downconversion.enable", "true"],
-  ["min.compaction.lag.ms", "0", "5", "9"],
   ["max.compaction.lag.ms", "5", "4"],
   ["cleanup.policy", "compact", "delete, compact", "x", null],
   ["retention.minutes", "1"],
 ];
+
+/** The first two values of these are valid. */
+const COMMON_CONFIGS = CONFIGS.slice(0, 4);
 
 export const metadataOf = ({ processes }: World): ClusterMetadata =>
   mostUpToDateBroker(processes)?.metadata ?? EMPTY_METADATA;
@@ -106,7 +109,7 @@ function anyReplicas(director: Director, count = anyFactor(director)): NodeId[] 
 
 function anyConfigs(director: Director, countMax: number): CreatableTopic["configs"] {
   return Array.from({ length: director.chance.between(0, countMax) }, () => {
-    const [name, ...values] = director.pick(director.oneIn(2) ? CONFIGS.slice(0, 3) : CONFIGS)!;
+    const [name, ...values] = director.pick(director.oneIn(2) ? COMMON_CONFIGS : CONFIGS)!;
     return { name, value: director.pick(values) as string | null };
   });
 }
@@ -152,6 +155,7 @@ export const validateTopics: Move = (director) => {
     send(director, { api: "createTopics", topics, validateOnly: true, ...timeout(director) }, 1);
   const fresh = Array.from({ length: 16 }, (_, at) => `v${at}`);
   validate([...NAMES, ...ODD_NAMES, ...fresh].map((topic) => anyCreatable(director, topic)));
+  validate(ODD_NAMES.map((topic) => ({ ...plainTopic(topic), partitionCount: -1 })));
   const others = some(director, () => anyCreatable(director));
   const partitionCount = PARTITIONS_MAX - director.chance.below(2 * others.length + 1);
   validate([...others, { ...plainTopic("large"), partitionCount }]);
@@ -161,15 +165,18 @@ function plainTopic(topic: string): CreatableTopic {
   return { topic, partitionCount: 1, replicationFactor: -1, assignments: [], configs: [] };
 }
 
-/** Creates a topic whose counts and configs are valid. */
-export const createTopic: Move = (director) => {
-  if (isCrowded(director)) return;
-  const { topics } = metadataOf(director.world);
-  const configs = CONFIGS.slice(0, 3).flatMap(([name, first, second]) =>
-    director.oneIn(4) ? { name, value: director.pick([first!, second!]) } : [],
+/** Creates a topic whose counts and configs are valid, and makes room for it if necessary. */
+export const createTopic: Move = (director, at) => {
+  if (isCrowded(director)) deleteTopics(director, at);
+  const { topics, partitions } = metadataOf(director.world);
+  if (partitions.size >= 2 * PARTITIONS_KEPT) return;
+  const configs = COMMON_CONFIGS.flatMap(([name, first, second]) =>
+    director.oneIn(3) ? { name, value: director.pick([first!, second!]) } : [],
   );
   const topic = {
-    ...plainTopic(director.pick(NAMES.filter((name) => !topics.has(name))) ?? "a"),
+    ...plainTopic(
+      director.pick([...NAMES, OFFSETS_TOPIC].filter((name) => !topics.has(name))) ?? "a",
+    ),
     partitionCount: director.pick([1, 1, 1, 2, 4]),
     replicationFactor: director.pick([-1, anyFactor(director)]),
     configs,
@@ -192,11 +199,18 @@ export function flood(director: Director, topicCount: number, partitionCount: nu
   send(director, { api: "deleteTopics", topics: targets, timeoutMs: TIMEOUT_MS });
 }
 
-/** Creates a topic on first use, or the internal topic of a coordinator. */
+/** Creates a topic on first use, if the brokers allow that, in a race with an explicit creation. */
 export const useTopic: Move = (director) => {
   if (isCrowded(director)) return;
-  const topics = [{ topic: anyName(director), topicId: NO_TOPIC_ID }];
+  const topics = some(director, () => ({ topic: anyName(director), topicId: NO_TOPIC_ID }));
   send(director, { api: "metadata", topics, allowAutoTopicCreation: true }, 1);
+  const rivals = topics.slice(1).map(({ topic }) => plainTopic(topic));
+  send(director, {
+    api: "createTopics",
+    topics: rivals,
+    validateOnly: false,
+    ...timeout(director),
+  });
 };
 
 export const createPartitions: Move = (director) => {
@@ -253,7 +267,7 @@ export const alterConfigs: Move = (director) => {
 };
 
 /** Changes a default, which may put the configs of existing topics in conflict. */
-export const alterDefaults: Move = (director) => {
+export const alterDefaults: Move = (director, at) => {
   const [name, value] = director.pick([
     ["min.insync.replicas", "2"],
     ["unclean.leader.election.enable", "true"],
@@ -262,6 +276,8 @@ export const alterDefaults: Move = (director) => {
   const configs = [{ name, value, configOperation: ConfigOperation.SET }];
   const resources = [{ resourceType: ConfigResourceType.BROKER, resourceName: "", configs }];
   send(director, { api: "incrementalAlterConfigs", resources, validateOnly: false });
+  director.calm();
+  alterConfigs(director, at);
 };
 
 export const reassign: Move = (director) => {
@@ -278,6 +294,13 @@ export const electLeaders: Move = (director) => {
   const named = some(director, () => anyPartition(director, (of) => of.leader !== of.replicas[0]));
   const options = { electionType: director.chance.below(2), ...timeout(director) };
   send(director, { api: "electLeaders", partitions: director.oneIn(8) ? null : named, ...options });
+};
+
+/** Requests both types of election for every partition, most of which need none. */
+export const electEverywhere: Move = (director) => {
+  const partitions = [...metadataOf(director.world).partitions.values()];
+  for (const electionType of [0, 1])
+    send(director, { api: "electLeaders", partitions, electionType, timeoutMs: TIMEOUT_MS }, 1);
 };
 
 export const unregisterBroker: Move = (director, { node }) =>
@@ -300,6 +323,7 @@ export const adminCommand: Move = (director) => {
     { kind: "reassign", ...target, replicas },
     { kind: "alterIsr", ...target, replicas },
     { kind: "rebalance" },
+    { kind: "removeNode", node },
     { kind: "electPreferredLeaders", topic: director.oneIn(2) ? topic : null },
     { kind: "addNode", node, address: `n${node}:9092` },
   ]);
