@@ -436,7 +436,7 @@ test("a snapshot that is due must be taken", () => {
 });
 
 test("a dead partition leader must be replaced", () => {
-  const cluster = new Cluster();
+  const cluster = new Cluster({ skippedInvariants: ["broker-lifecycle"] });
   mutate(Controller.prototype, "tick", () => {});
   expect(cluster.play(15, { kind: "kill", node: 1 })).toMatch(
     /^Partitions recover: Although n2 is up and in its ISR, orders-0 has had no working leader/,
