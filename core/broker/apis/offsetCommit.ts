@@ -48,7 +48,7 @@ export function offsetCommit(
   commitOffsets(context.groups, { ...request, partitions, hasMemberEpochs }, respond);
 }
 
-/** Returns the partitions that exist, and a function that responds with the result of committing them. */
+/** Returns the partitions that exist, with their topic ids, and a function that responds with the result of committing them. */
 export function prepareCommit(
   { groups: coordinator, out }: GroupApiContext,
   origin: Origin,
@@ -69,7 +69,14 @@ export function prepareCommit(
     });
     out.respond(origin, { api, partitions: withUnknownFirst(unknown, results), emptyTopics });
   };
-  return { partitions: known, respond };
+  // A topic may be deleted or recreated while a transaction is verified, and must not pass the offset on.
+  const partitions = known.map((one) => {
+    return {
+      ...one,
+      topicId: coordinator.topic.topicIdOf(one.topic, one.partition) ?? NO_TOPIC_ID,
+    };
+  });
+  return { partitions, respond };
 }
 
 /** Checks that the sender may commit for the group, and writes the offsets. */
@@ -95,7 +102,7 @@ export function commitOffsets(
       committedOffset,
       committedLeaderEpoch,
       metadata: metadata ?? "",
-      topicId: coordinator.topic.topicIdOf(topic, partition),
+      topicId: one.topicId ?? null,
       ...timestampsOf(commit, shard.nowMs),
     };
   });

@@ -56,6 +56,17 @@ test("a marker does not end the producer's next transaction", () => {
   expect(stableOffset(coordinators)).toBe(5);
 });
 
+test("a topic that is recreated during the verification does not inherit the offset", () => {
+  const coordinators = new TestCoordinators();
+  coordinators.verify = (done) => {
+    coordinators.topicId = "f".repeat(32);
+    done(ErrorCode.NONE);
+  };
+  send(coordinators, 7, 5);
+  end(coordinators, 7, true);
+  expect(stableOffset(coordinators)).toBe(-1);
+});
+
 const STEPS: Record<string, (coordinators: TestCoordinators) => unknown> = {
   a5: (all) => send(all, 1, 5),
   a6: (all) => send(all, 1, 6),
