@@ -4,6 +4,7 @@ import type { AnyGroup } from "../../../broker/groups/shard.ts";
 import type { Group } from "../../../broker/groups/group.ts";
 import type { Broker, BrokerInput } from "../../../broker/index.ts";
 import { OFFSETS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
+import type { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
 import { otherOptionOf } from "../../../broker/topicDefaults.ts";
 import { dynamicConfigsOf } from "../../../metadata/dynamicConfigs.ts";
 import { partitionKey } from "../../../metadata/index.ts";
@@ -95,11 +96,12 @@ export class ConsumerGroupRules implements RequestChecker {
     const coordinator = this.#coordinators.get(broker);
     if (groupId === undefined || coordinator === undefined) return;
     const isWatched = watchOf(broker, coordinator, groupId) !== undefined;
+    const { logStartOffset = 0, logEndOffset = -1 } = logOf(broker, groupId) ?? {};
+    if (logStartOffset > 0) return;
     if (!isWatched && served.api !== "consumerGroupHeartbeat") return;
     const group = isWatched ? undefined : findGroup(broker, groupId);
     if (group?.type === "consumer") coordinator.watches.set(groupId, new GroupWatch(group));
     const classic = group?.type === "consumer" ? undefined : group;
-    const logEndOffset = logOf(broker, groupId)?.logEndOffset ?? -1;
     const blank = classic
       ? converted(classic, broker.metadata.topics)
       : logEndOffset === 0
@@ -134,44 +136,19 @@ export class ConsumerGroupRules implements RequestChecker {
 
   #handled(step: ServedStep, coordinator: Coordinator, arrival: Arrival): Verdict {
     const { broker, input, begun } = step;
-    const { served, groupId, classic, blank } = arrival;
+    const { served, groupId } = arrival;
     const { request, apiVersion, clientId } = served;
     const setting = settingOf(step, coordinator, groupId);
-    let watch = coordinator.watches.get(groupId);
-    const group = watch?.group ?? findGroup(broker, groupId);
-    const known = watch?.state.members ?? blank?.members;
-    const successor = group?.type === "consumer" ? group.shard.groups.get(groupId) : undefined;
-    const ids = [
-      ...((successor?.type === "consumer" ? successor.roster : successor?.members)?.keys() ?? []),
-    ];
-    const newMemberId = ids.find((one) => !known?.has(one)) || "a member with a new id";
+    const known = coordinator.watches.get(groupId);
+    const group = known?.group.shard.groups.get(groupId) ?? findGroup(broker, groupId);
+    const ids = (group?.type === "consumer" ? group.roster : group?.members)?.keys() ?? [];
+    const { members } = known?.state ?? arrival.blank ?? EMPTY_STATE;
+    const newMemberId = [...ids].find((one) => !members.has(one)) || "a member with a new id";
     const clientHost = input.kind === "clientFrame" && input.address ? `/${input.address}` : "";
-    const context: Context = { ...setting, apiVersion, clientId, clientHost, newMemberId };
-    if (watch === undefined) {
-      const errors =
-        served.api === "consumerGroupHeartbeat" ? heartbeatErrors(served.request, context) : [];
-      const isJoin = served.api === "consumerGroupHeartbeat" && served.request.memberEpoch === 0;
-      if (!isJoin || (classic && !blank)) errors.push(ErrorCode.GROUP_ID_NOT_FOUND);
-      const outcome = { errors: errors.length > 0 ? errors : [ErrorCode.NONE] };
-      // Without a classic group, this step may have loaded the group.
-      if (group?.type !== "consumer")
-        return { groupId, outcome: classic || !group ? outcome : ANY, problem: null };
-      if (classic === undefined && blank === null) return { groupId, outcome: ANY, problem: null };
-      if (errors.length > 0 || blank === null)
-        return { groupId, outcome, problem: "the group was converted" };
-      if (
-        classic &&
-        (classic.offsetStore !== group.offsetStore ||
-          [...classic.roster].some((one) => one.joining ?? one.syncing))
-      )
-        return {
-          groupId,
-          outcome,
-          problem: "the classic group's offsets or pending requests were lost",
-        };
-      watch = new GroupWatch(group, withSessions(blank, setting));
-      coordinator.watches.set(groupId, watch);
-    }
+    const context: Context = { apiVersion, clientId, clientHost, newMemberId, ...setting };
+    const watch = known ?? opened(arrival, group, context);
+    if (!(watch instanceof GroupWatch)) return watch;
+    coordinator.watches.set(groupId, watch);
     const before = watch.state;
     // A classic member replaces an empty group with one of its own kind.
     if (served.api === "joinGroup" && before.members.size === 0)
@@ -213,16 +190,17 @@ export class ConsumerGroupRules implements RequestChecker {
     const cause = `${apiName(served.api)} was handled`;
     const fail = (problem: string): Breach => breachOf(broker, groupId, cause, problem);
     const { errors = [ErrorCode.NONE] } = outcome;
-    const mayFail = !state?.isSaved || !begun.includes(served);
+    const mayFail =
+      !state?.isSaved || !begun.includes(served) || errorCode === ErrorCode.NOT_COORDINATOR;
     const isExcused =
       errorCode === undefined || (mayFail && COORDINATOR_ERRORS.includes(errorCode));
     if (!isExcused && !errors.includes(errorCode))
       return fail(`the result was ${errorName(errorCode)} instead of ${errorName(errors[0]!)}`);
     if (verdict.problem !== null) return fail(verdict.problem);
-    if (errorCode !== ErrorCode.NONE) return null;
+    if (isExcused) return null;
     const isReplicated =
       state?.isSaved && writtenAt < (logOf(broker, groupId)?.highWatermark ?? Infinity);
-    if (REVEALING.has(served.api) && !isReplicated)
+    if (errorCode === ErrorCode.NONE && REVEALING.has(served.api) && !isReplicated)
       return fail("the response left before the group's records were committed");
     const problem = outcome.check?.(served.response, verdict.sender) ?? null;
     return problem === null ? null : fail(problem);
@@ -231,6 +209,29 @@ export class ConsumerGroupRules implements RequestChecker {
 
 /** The outcome of a request that met a state which is not known. */
 const ANY: Outcome = {};
+
+/** A heartbeat that finds no consumer group must create one, convert the classic one, or be rejected. */
+function opened(
+  { served, groupId, classic, blank }: Arrival,
+  group: AnyGroup | undefined,
+  context: Context,
+): GroupWatch | Verdict {
+  // The step may have loaded the group.
+  const isKnown = classic ? classic.offsetStore === group?.offsetStore : !group || blank !== null;
+  if (!isKnown || served.api !== "consumerGroupHeartbeat")
+    return { groupId, outcome: ANY, problem: null };
+  const errors = heartbeatErrors(served.request, context);
+  if (served.request.memberEpoch !== 0 || (classic && !blank))
+    errors.push(ErrorCode.GROUP_ID_NOT_FOUND);
+  const outcome = errors.length > 0 ? { errors } : {};
+  if (group?.type !== "consumer") return { groupId, outcome, problem: null };
+  if (errors.length > 0)
+    return { groupId, outcome, problem: "the group uses the consumer protocol" };
+  if ([...(classic?.roster ?? [])].some(({ joining, syncing }) => joining ?? syncing))
+    return { groupId, outcome, problem: "a classic member still waits for a response" };
+  const members = Array.from(blank!.members, ([id, one]) => [id, renewed(one, context)] as const);
+  return new GroupWatch(group, { ...blank!, members: new Map(members) });
+}
 
 function tick(step: ServedStep, coordinator: Coordinator): Breach | null {
   const { broker } = step;
@@ -304,21 +305,21 @@ function isServed(broker: Broker, group: ConsumerGroup): boolean {
   return group.shard.groups.get(group.groupId) === group && isCurrent(broker, group);
 }
 
-/** Whether requests for the group still reach its shard. */
+/** Whether requests for the group still reach its shard, and no records have been deleted from its log. */
 function isCurrent(broker: Broker, { groupId, shard: { log } }: ConsumerGroup): boolean {
   const partition = coordinatorPartition(broker, OFFSETS_TOPIC, groupId);
-  return log.isCurrent && partition === partitionKey(OFFSETS_TOPIC, log.partition);
+  const isWhole = logOf(broker, groupId)?.logStartOffset === 0;
+  return log.isCurrent && isWhole && partition === partitionKey(OFFSETS_TOPIC, log.partition);
 }
 
+/** A broker may still hold the group in a shard that it no longer uses for it. */
 function findGroup(broker: Broker, groupId: string): AnyGroup | undefined {
-  const group = broker.groups.find((one) => one.groupId === groupId) as AnyGroup | undefined;
-  return group?.type !== "consumer" || isServed(broker, group) ? group : undefined;
+  const all = (broker.groups as readonly AnyGroup[]).filter((one) => one.groupId === groupId);
+  const served = all.find((one) => one.type === "consumer" && isServed(broker, one));
+  return served ?? all.find((one) => one.type !== "consumer");
 }
 
-function logOf(
-  broker: Broker,
-  groupId: string,
-): { readonly logEndOffset: number; readonly highWatermark: number } | undefined {
+function logOf(broker: Broker, groupId: string): ReplicaLog | undefined {
   const partition = coordinatorPartition(broker, OFFSETS_TOPIC, groupId);
   return partition === null ? undefined : broker.led.get(partition)?.log;
 }
@@ -337,14 +338,6 @@ function settingOf(
     groupConfigs,
     batchBytesMax: Number(limit ?? config.messageBytesMax),
   };
-}
-
-function withSessions(state: GroupState, setting: Setting): GroupState {
-  const members = Array.from(
-    state.members,
-    ([id, member]) => [id, renewed(member, setting)] as const,
-  );
-  return { ...state, members: new Map(members) };
 }
 
 function isUnchanged(

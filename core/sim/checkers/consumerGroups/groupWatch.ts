@@ -37,6 +37,8 @@ export class GroupWatch {
     const isClassic = members.length > 0 && members.every(({ metadata }) => metadata.classic);
     if (isClassic && after.isSaved && (mover !== undefined || removed.length > 0))
       return "the group did not become a classic one, although all its members use that protocol";
+    if (members.length === 0 && removed.length > 0 && group.emptySinceMs !== group.shard.nowMs)
+      return "the retention time of the offsets did not start when the last member left";
     const isExhausted = group.shard.context.patternBudget.steps <= 0;
     const hasPatterns = members.some(({ metadata }) => metadata.pattern !== "");
     const isLagging = hasPatterns && (this.#mayLag || isExhausted);

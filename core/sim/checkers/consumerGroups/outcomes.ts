@@ -20,7 +20,7 @@ export interface Outcome<Response = ClientResponse> {
   readonly mover?: Mover;
   /** Whether the group must rebalance although nothing has changed. */
   readonly isRequested?: boolean;
-  /** Checks a successful response. `sender` is the mover as it was after the step, unless the group was converted. */
+  /** Checks the rest of the response. `sender` is the mover as it was after the step, unless the group was converted. */
   check?(response: Response, sender: Member | undefined): string | null;
 }
 
@@ -300,7 +300,15 @@ function joinGroup(
     [isNew && instanceId === null && apiVersion >= 4, ErrorCode.MEMBER_ID_REQUIRED],
     [size > context.batchBytesMax, ErrorCode.UNKNOWN_SERVER_ERROR],
   ).concat(typeof sender === "number" ? sender : []);
-  if (errors.length > 0 || !subscription) return { errors };
+  if (errors.length > 0 || !subscription) {
+    return {
+      errors,
+      check: ({ errorCode, memberId }) =>
+        errorCode === ErrorCode.MEMBER_ID_REQUIRED && memberId === ""
+          ? "the response has no member id"
+          : null,
+    };
+  }
   const memberId = request.memberId || context.newMemberId;
   const origin = state.members.get(memberId) ??
     byInstance(state, instanceId) ?? { ...NEW_MEMBER, memberId };
@@ -323,7 +331,8 @@ function joinGroup(
     mover: { origin, member, reported: namedIds(topics, subscription.owned) },
     check: (response, after) => {
       const { protocolName } = response;
-      const expected = { ...response, memberId, leader: "", members: [] };
+      const protocolType = apiVersion < 7 ? null : "consumer";
+      const expected = { ...response, memberId, protocolType, leader: "", members: [] };
       const own = after && { generationId: after.current.epoch, protocolName: protocols[0]!.name };
       if (!protocols.some(({ name }) => name === protocolName))
         return `the response has the protocol ${protocolName}, which the member does not support`;

@@ -29,7 +29,7 @@ export const GROUP = "billing";
 export const TOPICS = [TOPIC, "items", "offers"] as const;
 const MEMBERS_MAX = 4;
 const INSTANCE_IDS = [null, null, "a", "b"] as const;
-const TIMEOUTS_MS = [150, 600, 5_000] as const;
+const TIMEOUTS_MS = [150, 600, 5_000, 5_000] as const;
 /** Compiling the last one takes all the time that a tick has for patterns. */
 const PATTERNS = ["", "", "o.*", "i.*", "[io].*s", "order", `[${"o".repeat(2_000)}].*`] as const;
 /** The first is too long for a record, and the second for a small batch. */
@@ -50,11 +50,12 @@ export function rosterOf(world: World): ConsumerMember[] {
   return group?.type === "consumer" ? [...group.roster.values()] : [];
 }
 
-/** Usually a member that uses this protocol. */
+/** Usually a member that uses this protocol, and often one that is revoking partitions. */
 function anyMember(director: Director, isClassic: boolean): ConsumerMember | undefined {
   const members = rosterOf(director.world);
   const fitting = members.filter(({ metadata }) => (metadata.classic !== null) === isClassic);
-  return director.pick(director.oneIn(16) ? members : fitting);
+  const revoking = fitting.filter(({ current }) => current.revoking.size > 0 && director.oneIn(2));
+  return director.pick(revoking) ?? director.pick(director.oneIn(16) ? members : fitting);
 }
 
 function senderOf(director: Director, { memberId, metadata, current }: ConsumerMember) {
@@ -130,13 +131,15 @@ function sendHeartbeat(director: Director, fields: Partial<Heartbeat>): void {
 /** A new member, a member that was fenced, or the next incarnation of a static member. */
 export const join: Move = (director, at) => {
   const members = [...(groupOf(director.world)?.members.values() ?? [])];
-  const known = director.oneIn(2) ? director.pick(members) : undefined;
+  const away = members.find(({ memberEpoch = 0 }) => memberEpoch < 0 && director.oneIn(2));
+  const known = away ?? (director.oneIn(2) ? director.pick(members) : undefined);
   if (known === undefined && members.length >= MEMBERS_MAX) return leave(director, at);
   const instanceId = usually(director, known?.groupInstanceId ?? null, "a", "b");
   sendHeartbeat(director, {
     instanceId: known ? instanceId : director.pick(INSTANCE_IDS),
     subscribedTopicNames: known?.subscribedTopics ?? anySubscription(director),
-    ...(known && (instanceId === null || director.oneIn(4)) && { memberId: known.memberId }),
+    ...(known && instanceId === null && { memberId: known.memberId }),
+    ...(known && director.oneIn(3) && { memberId: director.pick(members)!.memberId }),
     ...(director.oneIn(6) && {
       subscribedTopicNames: null,
       subscribedTopicRegex: director.pick(PATTERNS),
@@ -156,6 +159,8 @@ const heartbeat: Move = (director, at) => {
     topicPartitions: director.oneIn(4) ? null : toTopics(anyOwned(director, member)),
     ...(director.oneIn(2) && { rebalanceTimeoutMs: -1 }),
     ...(director.oneIn(4) && { subscribedTopicNames: member.metadata.topicNames }),
+    ...(member.current.revoking.size > 0 &&
+      director.oneIn(4) && { subscribedTopicNames: anySubscription(director) }),
   });
 };
 
@@ -228,17 +233,17 @@ function joinAsClassic(
   const request = {
     api: "joinGroup",
     groupId: GROUP,
-    sessionTimeoutMs: director.pick([600, 5_000]),
+    sessionTimeoutMs: director.pick([600, 5_000, 5_000]),
     rebalanceTimeoutMs: director.pick(TIMEOUTS_MS),
     memberId: director.oneIn(40) ? LONG_NAMES[0] : memberId,
     groupInstanceId,
-    protocolType: director.oneIn(24) ? "connect" : "consumer",
+    protocolType: director.oneIn(groupOf(director.world) ? 24 : 8) ? "connect" : "consumer",
     protocols,
     reason: null,
   } as const;
   // Before version 4, a new dynamic member needs no second request. Long names need version 6.
   const isNew = request.memberId === "" && groupInstanceId === null;
-  send(director, OFFSETS_KEY, request, isNew ? [0, usually(director, 3, 4, 9)] : [6]);
+  send(director, OFFSETS_KEY, request, isNew ? [0, director.pick([3, 3, 3, 4, 9])] : [6]);
 }
 
 /** A new member, a member that rejoins, or a static member that restarts with the classic protocol. */
@@ -297,9 +302,12 @@ export const formClassicGroup: Move = (director, at) => {
   assignAsLeader(director);
 };
 
-const classicSync: Move = (director) => {
+const addClassicMember: Move = (director, at) =>
+  (rosterOf(director.world).length > 0 ? classicJoin : join)(director, at);
+
+const classicSync: Move = (director, at) => {
   const member = anyMember(director, true);
-  if (member === undefined) return assignAsLeader(director);
+  if (member === undefined) return addClassicMember(director, at);
   const name = member.metadata.classic?.protocols[0]?.name ?? null;
   send(director, OFFSETS_KEY, {
     api: "syncGroup",
@@ -312,7 +320,7 @@ const classicSync: Move = (director) => {
 
 const classicHeartbeat: Move = (director, at) => {
   const member = anyMember(director, true);
-  if (member === undefined) return heartbeat(director, at);
+  if (member === undefined) return addClassicMember(director, at);
   send(director, OFFSETS_KEY, { api: "heartbeat", ...senderOf(director, member) });
 };
 
@@ -349,13 +357,12 @@ function anyCommit(director: Director) {
     ? [...member.current.assigned.values(), ...member.current.revoking.values()]
     : [];
   const generationId = director.oneIn(2) ? director.pick(since) : undefined;
-  const own = named(director, member ? anyOwned(director, member) : []).slice(-2);
-  const first = {
-    topic: TOPIC,
-    topicId: topicsOf(director.world).get(TOPIC)?.topicId ?? "1".repeat(32),
-    partition: 0,
-  };
-  const partitions = (own.length > 0 ? own : [first]).map((one) => {
+  const topics = topicsOf(director.world);
+  const any = TOPICS.flatMap((name) => topics.get(name) ?? []).map(({ topicId }) => `${topicId}0`);
+  const own = member ? anyOwned(director, member) : [];
+  const ids =
+    own.length > 0 && !director.oneIn(6) ? own.slice(-2) : [...own.slice(0, 1), ...any.slice(0, 1)];
+  const partitions = named(director, ids).map((one) => {
     return {
       ...one,
       committedOffset: director.player.steps.length,
@@ -367,10 +374,10 @@ function anyCommit(director: Director) {
 }
 
 const offsetCommit: Move = (director) =>
-  send(director, OFFSETS_KEY, { api: "offsetCommit", ...anyCommit(director) }, [7]);
+  send(director, OFFSETS_KEY, { api: "offsetCommit", ...anyCommit(director) }, [8]);
 
 /** From version 5 on, the request starts the transaction by itself. */
-const txnOffsetCommit: Move = (director, at) => {
+export const txnOffsetCommit: Move = (director, at) => {
   const [coordinator] = leadersOf(director.world, TRANSACTIONS_KEY);
   if (coordinator === undefined) return offsetCommit(director, at);
   const { producerId = -1, producerEpoch = -1 } = coordinator.broker?.transactions[0] ?? {};
@@ -447,12 +454,12 @@ export const CONSUMER_REQUESTS: Weights<Move> = [
   [heartbeat, 12],
   [settle, 3],
   [describe, 4],
-  [offsetCommit, 6],
-  [txnOffsetCommit, 3],
-  [offsetFetch, 2],
+  [offsetCommit, 10],
+  [txnOffsetCommit, 5],
+  [offsetFetch, 3],
   [classicJoin, 8],
   [classicSync, 6],
-  [classicHeartbeat, 6],
+  [classicHeartbeat, 10],
   [changeTopic, 4],
   [leave, 5],
   [classicLeave, 2],

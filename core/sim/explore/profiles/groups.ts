@@ -1,5 +1,5 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
-import { disturb, isolate, plain, reboot } from "../../faults/moves.ts";
+import { diskFault, disturb, isolate, plain, reboot } from "../../faults/moves.ts";
 import type { World } from "../../world.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import * as raw from "./consumerRequests.ts";
@@ -113,23 +113,35 @@ function startClients(director: Director): void {
 
 /** A request changes the group at once, so several can share one write to the disk, which costs more than they do. */
 function flood(director: Director): void {
-  for (let left = director.chance.between(8, 40); left > 0; left--) {
+  const countMax = director.world.processes.length === 1 ? 40 : 12;
+  for (let left = director.chance.between(8, countMax); left > 0; left--) {
     director.request();
     if (director.oneIn(8)) director.calm();
     else director.player.wait({ kind: "time", us: director.world.options.clientLatencyMaxUs });
   }
 }
 
+/** The group goes on changing while its log rejects the records. */
+const fillDisk: Move = (director, at) => {
+  diskFault("full")(director, at);
+  orClients(raw.join)(director, at);
+  for (let left = director.chance.between(2, 6); left > 0; left--) {
+    director.calm(director.pick(["roundTrip", "roundTrip", "heartbeat"]));
+    director.request();
+  }
+  director.calm("heartbeat");
+};
+
 function startRawGroup(director: Director): void {
   const { chance } = director;
   for (const topic of raw.TOPICS.slice(0, chance.between(1, 2)))
     createTopic(director, topic, chance.between(2, 5));
   createTopic(director, OFFSETS_TOPIC, 1);
-  if (director.oneIn(4)) createTopic(director, TRANSACTIONS_TOPIC, 1);
+  if (director.oneIn(3)) createTopic(director, TRANSACTIONS_TOPIC, 1);
   director.calm("heartbeat");
   if (director.oneIn(3)) raw.configure(director, director.anyNode());
   const first = director.pick([raw.join, raw.join, raw.formClassicGroup]);
-  for (const move of [first, first, raw.join]) {
+  for (const move of [raw.txnOffsetCommit, first, first, raw.join]) {
     move(director, director.anyNode());
     director.calm();
   }
@@ -170,6 +182,7 @@ export const GROUPS: Profile = {
   requests: raw.CONSUMER_REQUESTS.map(([move, weight]) => [orClients(move), weight]),
   faults: [
     ...coordinatorFaults(OFFSETS_KEY),
+    [atCoordinator(fillDisk), 5],
     [atCoordinator(disturb("dropMessage")), 1],
     [atCoordinator(disturb("holdMessage")), 2],
     [(director) => director.sleep(director.chance.below(EXPIRY_US)), 4],
