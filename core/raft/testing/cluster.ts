@@ -60,10 +60,11 @@ export class Cluster {
       }
       const reads: ReadState[] = [];
       this.reads.set(id, reads);
-      const member = new Member(new Disk(storage), {
+      const member: Member = new Member(new Disk(storage), {
         config: { ...DEFAULTS, ...options, random, id },
         isChecked: true,
         choose: () => 0,
+        changed: () => member.renewSnapshot(),
         took: (ready) => reads.push(...("readStates" in ready ? ready.readStates : [])),
         send: (messages) => this.inFlight.push(...messages),
       });

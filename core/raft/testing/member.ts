@@ -18,7 +18,7 @@ export interface Surroundings extends Pick<HostContext, "choose" | "took" | "sen
   /** Whether the node is a `CheckedRawNode`. */
   readonly isChecked: boolean;
   /** Called after the node has applied a membership change to the configuration `before`. */
-  changed?(before: ConfState, change: ConfChange): void;
+  changed(before: ConfState, change: ConfChange): void;
 }
 
 /** One node with its host, its disk and a state machine that hashes all entries. It starts as crashed. */
@@ -102,6 +102,12 @@ export class Member {
     this.disk.save({ index: appliedIndex, confState, digest });
   }
 
+  /** A new member cannot use a snapshot whose ConfState lacks it, so this must follow a membership change. */
+  renewSnapshot(): void {
+    const { index: at, confState } = this.storage.snapshot().metadata;
+    if (at > 0 && confState !== this.confState) this.snapshot();
+  }
+
   snapshot(): void {
     this.disk.snapshot(this.appliedIndex, bytes(String(this.digest)), this.confState);
   }
@@ -143,9 +149,7 @@ export class Member {
     if ("error" in change) throw new Error(change.error);
     const before = this.confState;
     this.confState = this.running.applyConfChange(change);
-    this.#surroundings.changed?.(before, change);
-    // A new member cannot use a snapshot whose ConfState lacks it.
-    if (this.storage.snapshot().metadata.index > 0) this.snapshot();
+    this.#surroundings.changed(before, change);
   }
 }
 

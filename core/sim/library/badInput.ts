@@ -28,17 +28,25 @@ interface Target {
 const STRANGER = nodeId(99);
 const COUNT_MAX = 2 ** 52 - 1;
 
-export function tryBadInput(target: Target): void {
-  const { raft, chance, fail } = target;
+/** `isThorough` adds the input whose rejection does not depend on the node's state. */
+export function tryBadInput(target: Target, isThorough: boolean): void {
+  const { raft, fail } = target;
   const before = [raft.status(), raft.queuedMessages];
-  const attempts = [badFields, badMessages, badEncodings, badChanges, badRanges];
-  attempts[chance.below(attempts.length)]!(target);
+  badRanges(target);
+  if (isThorough) {
+    badMessages(target);
+    badChanges(target);
+    for (const valid of fullMessages(target)) {
+      badFields(target, valid);
+      badEncodings(target, valid);
+    }
+  }
   if (!isEqual([raft.status(), raft.queuedMessages], before))
     fail(BAD_INPUT_REJECTED, "changed its state in response to invalid input");
 }
 
-/** A valid message that has every field, with values that would visibly change the node. */
-function fullMessage({ raft, chance }: Target): Message {
+/** Valid messages that have every field, with values that would visibly change the node. */
+function fullMessages({ raft, chance }: Target): readonly Message[] {
   const count = (): never => [1, 2, 300, 2 ** 32, COUNT_MAX - 2][chance.below(5)] as never;
   const data = Uint8Array.of(1, 2);
   const at = count();
@@ -54,29 +62,31 @@ function fullMessage({ raft, chance }: Target): Message {
   const extras = { priority: -count(), commitTerm: count(), requestSnapshot: count() };
   const base = { ...message("MsgApp", raft.id), ...counts, ...extras, rejectHint: count() };
   const common = { ...base, term: term(raft.term + 1), index: at, context: data };
-  return chance.below(2) === 0 ? { ...common, entries } : { ...common, type: "MsgSnap", snapshot };
+  return [
+    { ...common, entries },
+    { ...common, type: "MsgSnap", snapshot },
+  ];
 }
 
 /** Yields copies of `value` in which one part has an invalid value, each with the path of that part. */
-function* spoiled(value: unknown, path: string, chance: Chance): Generator<[string, unknown]> {
+function* spoiled(value: unknown, path: string): Generator<[string, unknown]> {
   if (value === null || path === ".to" || path === ".responses") return;
   const numbers = path === ".priority" ? [1.5, "1"] : [NaN, -3, 1.5, COUNT_MAX + 1, "1", 1n, null];
   const bad = typeof value === "number" ? numbers : [7, "text"];
-  yield [path, bad[chance.below(bad.length)]];
+  for (const other of bad) yield [path, other];
   if (typeof value !== "object") return;
   if (value instanceof Uint8Array) return yield [path, { ...value }];
   if (!path.endsWith("context")) yield [path, null];
   for (const [key, part] of Object.entries(value)) {
     const isList = Array.isArray(value);
-    for (const [at, other] of spoiled(part, isList ? `${path}[${key}]` : `${path}.${key}`, chance))
+    for (const [at, other] of spoiled(part, isList ? `${path}[${key}]` : `${path}.${key}`))
       yield [at, isList ? value.with(Number(key), other) : { ...value, [key]: other }];
   }
 }
 
-function badFields(target: Target): void {
-  const valid = fullMessage(target);
+function badFields(target: Target, valid: Message): void {
   const { entries, snapshot } = valid;
-  const cases = [...spoiled(valid, "", target.chance)];
+  const cases = [...spoiled(valid, "")];
   if (snapshot === null) cases.push([".entries[0].index", { ...valid, entries: entries.slice(1) }]);
   else {
     const confState = { ...snapshot.metadata.confState, voters: [0] };
@@ -127,9 +137,7 @@ function badMessages(target: Target): void {
   }
 }
 
-function badEncodings(target: Target): void {
-  const { chance, fail } = target;
-  const valid = fullMessage(target);
+function badEncodings({ chance, fail }: Target, valid: Message): void {
   const bytes = encodeMessage(valid);
   if (!isEqual(decodeMessage(bytes), valid)) fail(CALLS_KEPT, "decoded a different message");
   const cut = bytes.subarray(0, chance.below(bytes.length));
@@ -145,12 +153,14 @@ function badEncodings(target: Target): void {
     fail(BAD_INPUT_REJECTED, "decoded bytes that are not a message");
   const local = { type: "MsgStorageApply", snapshot: null } as const;
   const changes = [local, { from: LOCAL_APPEND_THREAD }, { to: nodeId(-1) }, { term: term(-1) }];
-  try {
-    encodeMessage({ ...valid, ...changes[chance.below(changes.length)] });
-  } catch (error) {
-    if (error instanceof TypeError) return;
+  for (const change of changes) {
+    try {
+      encodeMessage({ ...valid, ...change });
+    } catch (error) {
+      if (error instanceof TypeError) continue;
+    }
+    fail(BAD_INPUT_REJECTED, "encoded a message that must not leave its node");
   }
-  fail(BAD_INPUT_REJECTED, "encoded a message that must not leave its node");
 }
 
 const SINGLE = { type: "ConfChangeAddLearnerNode", nodeId: nodeId(5) } as const;

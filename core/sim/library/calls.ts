@@ -110,7 +110,10 @@ export function makeCall(host: Incarnation, call: Method): boolean {
       // The contract checker objects to some of this input before the node sees it.
       if (world.options.contractChecker) return false;
       const chance = splitChance(call.seed, "bad input", 0, 0);
-      tryBadInput({ raft, storage: member.storage, chance, fail });
+      tryBadInput(
+        { raft, storage: member.storage, chance, fail },
+        world.options.sendsBadInput ?? false,
+      );
       return true;
     }
     default:

@@ -38,6 +38,8 @@ export class FlowRules {
   readonly #windows = new Map<NodeId, readonly Inflight[]>();
   /** An append that has grown takes several places in the window, which only the node can count. */
   #hasBatched = false;
+  /** Whether a response to a heartbeat could end a pause. */
+  #isPaused = false;
 
   constructor(raft: RawNode, settings: Settings, fail: Fail) {
     this.#raft = raft;
@@ -57,7 +59,7 @@ export class FlowRules {
       this.snapshotRequests.set(input.from, Math.max(known, input.requestSnapshot));
     }
     const queued = raft.queuedMessages;
-    const isRoutine = input === null || input.type === "MsgHeartbeatResp";
+    const isRoutine = input === null || (input.type === "MsgHeartbeatResp" && !this.#isPaused);
     if (!isRoutine || raft.commit !== this.#before?.commit || queued.some(isAppend))
       this.#check(input, queued, false);
   }
@@ -73,6 +75,7 @@ export class FlowRules {
     const before = this.#before;
     const queued = messages.filter((m) => isAppend(m) && m.term === raft.term);
     const after = (this.#before = raft.status());
+    this.#isPaused = after.progress.some(({ paused }) => paused);
     this.#hasBatched ||= this.#settings.batchAppend === true;
     if (before?.term === after.term) {
       const step = { input, before, after, queued };
@@ -102,14 +105,17 @@ export class FlowRules {
   #checkPeer(step: LeaderStep, peer: ProgressStatus): void {
     const { input, before, after } = step;
     const was = before.progress.find(({ id }) => id === peer.id);
+    if (was?.state === "snapshot" && peer.state === "snapshot")
+      this.#checkSnapshot(step, was, peer);
     const isSame = was?.match === peer.match && was.next === peer.next && was.state === peer.state;
     if (isSame && step.queued.length === 0 && after.commit === before.commit) return;
     const queued = step.queued.filter(({ to }) => to === peer.id);
     const fresh = queued.filter((m) => !this.#queued.has(m));
     this.#checkPacking(queued, fresh, before.lastIndex);
     this.#checkWindow(peer, was?.state === "replicate", fresh);
+    if (peer.state !== "replicate") return this.#checkPause(step, was, peer, fresh);
     const needsSnapshot = this.snapshotRequests.has(peer.id) || peer.next < after.firstIndex;
-    if (was?.state !== "replicate" || peer.state !== "replicate" || needsSnapshot) return;
+    if (was?.state !== "replicate" || needsSnapshot) return;
     const name = nodeName(peer.id);
     if (peer.next > was.next && peer.next > peer.match + 1 && !queued.some(endsAt(peer.next - 1)))
       this.#fail(
@@ -124,6 +130,32 @@ export class FlowRules {
       this.#fail(CALLS_KEPT, `did not send its new commit index ${after.commit} to ${name}`);
     if (!isDue && fresh.some(({ entries }) => entries.length === 0))
       this.#fail(CALLS_KEPT, `sent ${name} only a commit index, despite skipBroadcastCommit`);
+  }
+
+  /** An acknowledgment ends the wait for a snapshot, if the leader has the entries that follow it. */
+  #checkSnapshot({ input, after }: LeaderStep, was: ProgressStatus, peer: ProgressStatus): void {
+    if (input?.type !== "MsgAppResp" || input.from !== peer.id || input.term !== after.term) return;
+    const isEnough = input.index >= was.pendingSnapshot || peer.match > was.match;
+    if (!input.reject && isEnough && peer.match + 1 >= after.firstIndex)
+      this.#fail(
+        CALLS_KEPT,
+        `still waits for a snapshot that ${nodeName(peer.id)} no longer needs`,
+      );
+  }
+
+  /** A follower whose log is unknown gets one append at a time, and none while a snapshot is on its way. */
+  #checkPause(
+    { input, before, after }: LeaderStep,
+    was: ProgressStatus | undefined,
+    peer: ProgressStatus,
+    fresh: readonly Message[],
+  ): void {
+    // A membership change may have started the follower over.
+    if (before.confState.voters !== after.confState.voters) return;
+    const count = fresh.filter(({ entries }) => entries.length > 0).length;
+    const isWaiting = was?.paused && was.state === peer.state && input?.from !== peer.id;
+    if (count > (isWaiting ? 0 : 1) || (!peer.paused && (count > 0 || peer.state === "snapshot")))
+      this.#fail(LIMITS_KEPT, `did not wait for ${nodeName(peer.id)} in the state "${peer.state}"`);
   }
 
   /** Appends carry as many entries as fit, and with `batchAppend` the first queued one is filled up. */

@@ -1,7 +1,14 @@
 import { nodeName } from "../../base/format.ts";
 import { nodeId } from "../../base/ids.ts";
 import { decodeMessage, encodeMessage } from "../../raft/index.ts";
-import type { LightReady, Message, RawNode, Ready, StepResult } from "../../raft/index.ts";
+import type {
+  ConfState,
+  LightReady,
+  Message,
+  RawNode,
+  Ready,
+  StepResult,
+} from "../../raft/index.ts";
 import type { Disk } from "../../raft/testing/disk.ts";
 import { STAGES } from "../../raft/testing/host.ts";
 import type { Host, Stage } from "../../raft/testing/host.ts";
@@ -9,12 +16,15 @@ import { Member } from "../../raft/testing/member.ts";
 import type { Chance } from "../chance.ts";
 import type { RaftHost } from "../checkers/duties/raftHost.ts";
 import { RaftMember } from "../checkers/protocol/raftMember.ts";
+import type { GroupHistory } from "../checkers/protocol/raftMember.ts";
 import type { SyncedGroup } from "../checkers/protocol/syncedLog.ts";
 import { MemberWatch } from "../checkers/raft/raftGroupRules.ts";
+import type { Call } from "../faults/simWorld.ts";
 import { FlowRules } from "./flowRules.ts";
-import type { LibraryWorld } from "./libraryWorld.ts";
+import type { NodeWorld } from "./nodeWorld.ts";
 import { hasDuties, settingsOf } from "./options.ts";
-import type { Settings } from "./options.ts";
+import type { LibraryOptions, Settings } from "./options.ts";
+import type { Reads } from "./reads.ts";
 import { ReadyRules } from "./readyRules.ts";
 import { RequestRules } from "./requestRules.ts";
 import { CALLS_KEPT, READYS_COMPLETE } from "./rules.ts";
@@ -30,12 +40,27 @@ export interface Machine {
   readonly chance: Chance;
 }
 
+/** The world of one Raft group, as its nodes and their checks see it. */
+export interface Group extends Omit<NodeWorld<Call>, "processes" | "act"> {
+  readonly options: LibraryOptions;
+  /** Sorted by node ID. `life` is null while a node is down. */
+  readonly processes: readonly (Machine & { readonly life: Incarnation | null })[];
+  /** The latest configuration that any node has applied. */
+  readonly config: ConfState;
+  readonly history: GroupHistory;
+  readonly reads: Reads;
+  /** Returns bytes that differ from those of the commands before and after. */
+  newCommand(sizeBytes: number): Uint8Array;
+  /** Called after each step of a node. */
+  check(watch: MemberWatch): void;
+}
+
 /** A node that has more Readys than this at one time has them forever. */
 const STAGES_IN_A_ROW_MAX = 5_000;
 
 /** One life of a node: it feeds the `RawNode`, times its host's stages, and checks every step. */
 export class Incarnation {
-  readonly world: LibraryWorld;
+  readonly world: Group;
   readonly settings: Settings;
   readonly member: Member;
   readonly raft: RawNode;
@@ -61,7 +86,7 @@ export class Incarnation {
     this.world.report(rule, `${nodeName(node)} ${text}.`, { nodes: [node] });
   };
 
-  constructor(machine: Machine, world: LibraryWorld) {
+  constructor(machine: Machine, world: Group) {
     const { node, disk, synced, chance } = machine;
     const settings = settingsOf(node, world.options);
     const member = new Member(disk, {
@@ -132,7 +157,8 @@ export class Incarnation {
     this.#protocol.ticking();
     raft.tick();
     this.#stepped(null);
-    // The host creates the snapshots that followers have requested.
+    // The host creates the snapshots that new members and requesting followers need.
+    member.renewSnapshot();
     for (const requested of this.flow.snapshotRequests.values())
       if (member.storage.snapshot().metadata.index < requested) member.snapshot();
     this.work();

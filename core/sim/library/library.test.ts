@@ -56,7 +56,6 @@ describe("on faulty code", () => {
   }
 
   const PROPOSE: Method = { method: "propose", sizes: [1] };
-  const BAD_INPUT = Array.from({ length: 20 }, (_, seed): Method => ({ method: "badInput", seed }));
 
   test.each<[string, () => void, Partial<LibraryOptions>, readonly Method[]]>([
     [
@@ -80,8 +79,8 @@ describe("on faulty code", () => {
     [
       "Invalid input is rejected",
       () => vi.spyOn(RawNode.prototype, "malformedReason", "get").mockReturnValue(null),
-      {},
-      BAD_INPUT,
+      { sendsBadInput: true },
+      [{ method: "badInput", seed: 1 }],
     ],
     [
       "Entries are committed and applied",

@@ -3,7 +3,7 @@ import { index } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { READY_STAGES } from "../../broker/io.ts";
 import { MemoryStorage, NO_LIMIT_BYTES } from "../../raft/index.ts";
-import type { ConfState, Message } from "../../raft/index.ts";
+import type { ConfState, Message, ProgressStatus } from "../../raft/index.ts";
 import { isConfChange } from "../../raft/message.ts";
 import { Disk } from "../../raft/testing/disk.ts";
 import { STAGES } from "../../raft/testing/host.ts";
@@ -15,10 +15,10 @@ import { MEMBERSHIP_SAFE } from "../checkers/rules.ts";
 import { makeCall } from "./calls.ts";
 import type { LibraryCall } from "./calls.ts";
 import { Incarnation } from "./incarnation.ts";
-import type { Machine } from "./incarnation.ts";
-import type { LibraryWorld } from "./libraryWorld.ts";
+import type { Group, Machine } from "./incarnation.ts";
 import type { WorldNode } from "./nodeWorld.ts";
 import { CALLS_KEPT } from "./rules.ts";
+import { isEqual } from "./spec.ts";
 
 /** A machine that runs a bare `RawNode`. `holdStage` holds the host's stage at the position of the broker's. */
 export class LibraryNode implements WorldNode<LibraryCall>, Machine {
@@ -28,9 +28,9 @@ export class LibraryNode implements WorldNode<LibraryCall>, Machine {
   readonly chance: Chance;
   /** Null while the node is down. */
   life: Incarnation | null = null;
-  readonly #world: LibraryWorld;
+  readonly #world: Group;
 
-  constructor(node: NodeId, confState: ConfState, world: LibraryWorld) {
+  constructor(node: NodeId, confState: ConfState, world: Group) {
     const { synced } = this;
     this.node = node;
     this.disk = new Disk(new MemoryStorage(confState));
@@ -69,7 +69,10 @@ export class LibraryNode implements WorldNode<LibraryCall>, Machine {
   sent({ type, to }: Message, hasArrived: boolean): void {
     const { life } = this;
     if (type !== "MsgSnap" || life === null) return;
-    life.command(() => life.raft.reportSnapshot(to, hasArrived ? "finished" : "failed"));
+    // The follower's response may arrive before the report.
+    this.#world.startTimer(this.chance.between(1, 4 * this.#world.options.latencyMaxUs), () => {
+      if (this.life === life) life.command(() => reportSnapshot(life, to, hasArrived));
+    });
   }
 
   act(action: ActionBody | LibraryCall): boolean {
@@ -104,6 +107,21 @@ export class LibraryNode implements WorldNode<LibraryCall>, Machine {
         return false;
     }
   }
+}
+
+function reportSnapshot({ raft, fail }: Incarnation, to: NodeId, hasArrived: boolean): void {
+  const progress = (): ProgressStatus | undefined =>
+    raft.status().progress.find(({ id }) => id === to);
+  const was = progress();
+  raft.reportSnapshot(to, hasArrived ? "finished" : "failed");
+  const is = progress();
+  if (was === undefined || is === undefined) return;
+  const next = 1 + Math.max(was.match, hasArrived ? was.pendingSnapshot : 0);
+  const isRight =
+    was.state === "snapshot"
+      ? is.state === "probe" && is.paused && is.next === next
+      : isEqual(is, was);
+  if (!isRight) fail(CALLS_KEPT, `mishandled the report of its snapshot for ${nodeName(to)}`);
 }
 
 function campaign({ raft, settings, fail }: Incarnation): void {

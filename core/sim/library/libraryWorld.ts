@@ -14,6 +14,7 @@ import { linkRemedies } from "../faults/remedies.ts";
 import type { Remedy } from "../faults/remedies.ts";
 import type { SimRun } from "../faults/simWorld.ts";
 import type { LibraryCall } from "./calls.ts";
+import type { Group } from "./incarnation.ts";
 import { LibraryNode } from "./libraryNode.ts";
 import { isDisruptive, Liveness } from "./liveness.ts";
 import { NodeWorld } from "./nodeWorld.ts";
@@ -22,13 +23,12 @@ import { Reads } from "./reads.ts";
 import { LIBRARY_RULES } from "./rules.ts";
 
 /** One group of bare `RawNode`s, checked by the brokers' Raft invariants and by those in `rules.ts`. */
-export class LibraryWorld extends NodeWorld<LibraryCall> {
+export class LibraryWorld extends NodeWorld<LibraryCall> implements Group {
   readonly options: LibraryOptions;
   readonly processes: readonly LibraryNode[];
   readonly rules: readonly Rule[];
   readonly history = new GroupHistory();
   readonly reads = new Reads(this.report);
-  /** The latest configuration that any node has applied. */
   config: ConfState;
   readonly #group = new RaftGroupRules("state", (rule) => this.rules.includes(rule));
   readonly #liveness: Liveness;
@@ -70,12 +70,10 @@ export class LibraryWorld extends NodeWorld<LibraryCall> {
     }
   }
 
-  /** Bytes that differ from those of the commands before and after. */
   newCommand(sizeBytes: number): Uint8Array {
     return new Uint8Array(sizeBytes).fill(++this.#commandCount);
   }
 
-  /** Called after each step of a node. */
   check(watch: MemberWatch): void {
     const breach = this.#group.check(watch);
     if (breach !== null)

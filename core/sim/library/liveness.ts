@@ -11,8 +11,7 @@ import {
   READS_SERVED,
 } from "../checkers/rules.ts";
 import type { LibraryCall } from "./calls.ts";
-import type { Incarnation } from "./incarnation.ts";
-import type { LibraryWorld } from "./libraryWorld.ts";
+import type { Group, Incarnation } from "./incarnation.ts";
 import type { LibraryOptions } from "./options.ts";
 import { isEqual } from "./spec.ts";
 
@@ -30,7 +29,7 @@ const AFTERMATH_TIMEOUTS = 5;
 
 /** Checks that the nodes that are up and connected do all that Raft and their options allow. */
 export class Liveness {
-  readonly #world: LibraryWorld;
+  readonly #world: Group;
   readonly #isTimely: boolean;
   /** The election timeouts since the last action, since the last change of state, and without a debt. */
   #sinceAction = 0;
@@ -40,7 +39,7 @@ export class Liveness {
   /** Whether the last action was a read that a settled group must serve. */
   #owesRead = false;
 
-  constructor(world: LibraryWorld) {
+  constructor(world: Group) {
     const { electionTicks, tickUs, checkProgress } = world.options;
     this.#world = world;
     this.#isTimely = isTimely(world.options);
@@ -105,12 +104,8 @@ export class Liveness {
     const world = this.#world;
     const { config, faults } = world;
     if (!this.#isTimely || faults.links.length > 0) return [];
-    if (
-      world
-        .flights()
-        .some(({ heldAtUs, movesFromFraction }) => heldAtUs !== null || movesFromFraction > 0)
-    )
-      return [];
+    const lateUs = world.nowUs + world.options.latencyMaxUs + world.options.tickUs;
+    if (world.flights().some((one) => one.heldAtUs !== null || one.arrivesAtUs > lateUs)) return [];
     const lives = world.processes.flatMap(({ node, life }) =>
       life === null || faults.cuts.some(({ nodes }) => nodes.includes(node)) ? [] : life,
     );
@@ -156,7 +151,7 @@ export class Liveness {
 }
 
 /** Changes when a node makes progress, but not with heartbeats. */
-export function stateOf({ processes }: LibraryWorld): number {
+export function stateOf({ processes }: Group): number {
   let hash = 0;
   for (const { life, synced } of processes) {
     hash = Math.imul(hash, 1_000_003);
@@ -169,7 +164,7 @@ export function stateOf({ processes }: LibraryWorld): number {
 }
 
 /** A node that is no longer a voter, but does not know it or still leads. An operator must stop it. */
-export function isDisruptive({ raft, member }: Incarnation, { config }: LibraryWorld): boolean {
+export function isDisruptive({ raft, member }: Incarnation, { config }: Group): boolean {
   if (raft.role === "leader") return !isVoter(config, raft.id);
   return !isMember(config, raft.id) && isVoter(member.confState, raft.id);
 }
@@ -182,7 +177,7 @@ function isTimely(options: LibraryOptions): boolean {
   return isRandom && roundTripUs < (electionTicks - heartbeatTicks - 1) * tickUs;
 }
 
-function canElect(core: readonly Incarnation[], { config, options }: LibraryWorld): boolean {
+function canElect(core: readonly Incarnation[], { config, options }: Group): boolean {
   const voters = core.filter(({ raft }) => isVoter(config, raft.id));
   const knowing = voters.filter(({ member }) => isEqual(member.confState, config));
   // A voter that does not know the configuration may wait for the votes of removed nodes (etcd#12359).

@@ -15,6 +15,8 @@ export interface LibraryOptions extends RunOptions, Partial<Omit<NodeOptions, ke
   readonly usesExtensions?: boolean;
   /** Hosts send messages through `encodeMessage` and `decodeMessage`. */
   readonly usesCodec?: boolean;
+  /** Hosts also try invalid messages and encodings, which is slow. */
+  readonly sendsBadInput?: boolean;
   /** A message may overtake earlier ones on its link. */
   readonly reordersMessages?: boolean;
   /** Hosts take as long as an fsync to collect a Ready, to write it, or to apply and report its entries. */

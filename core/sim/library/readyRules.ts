@@ -1,8 +1,9 @@
 import { nodeName } from "../../base/format.ts";
 import { index } from "../../base/ids.ts";
 import type { Entry, LightReady, Message, RawNode, Ready, Storage } from "../../raft/index.ts";
+import { isMember } from "../checkers/duties/raftHost.ts";
 import type { Settings } from "./options.ts";
-import { LIMITS_KEPT, READYS_COMPLETE } from "./rules.ts";
+import { CALLS_KEPT, LIMITS_KEPT, READYS_COMPLETE } from "./rules.ts";
 import type { Fail } from "./rules.ts";
 import { sizeOf } from "./spec.ts";
 
@@ -59,9 +60,11 @@ export class ReadyRules {
     this.#checkCommitted(committedEntries, false);
   }
 
-  sending({ type, to, entries }: Message): void {
+  sending({ type, to, entries, snapshot }: Message): void {
     const { id, maxSizePerMsgBytes } = this.#settings;
     if (to === id) this.#fail(READYS_COMPLETE, `asked its host to send it its own ${type}`);
+    if (snapshot !== null && !isMember(snapshot.metadata.confState, to))
+      this.#fail(CALLS_KEPT, `sent ${nodeName(to)} a snapshot from before it was a member`);
     if (type !== "MsgApp" || entries.length < 2 || sizeOf(entries) <= maxSizePerMsgBytes) return;
     const text = `sent ${nodeName(to)} ${sizeOf(entries)} bytes of entries in one message, but the limit is ${maxSizePerMsgBytes}`;
     this.#fail(LIMITS_KEPT, text);

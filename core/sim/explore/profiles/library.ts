@@ -199,6 +199,7 @@ const OPTIONS: readonly Row[] = [
   oneOf("slowWrites", false, true),
   oneOf("slowApplies", true),
   oneOf("reordersMessages", false, true),
+  [{ sendsBadInput: true }, ...Array.from({ length: 24 }, () => ({}))],
   [...Array.from({ length: 22 }, () => ({})), { usesCodec: true }, { contractChecker: true }],
 ];
 
