@@ -102,6 +102,7 @@ class BrokerReplicas implements Machine {
   readonly #waitedTicks = new WeakMap<object, number>();
   #metadata: ClusterMetadata | null = null;
   #areFilesChecked = false;
+  #tickAtUs = 0;
   /** The ticks since a log last changed, at which the broker had nothing to write. */
   #quietTicks = 0;
 
@@ -169,6 +170,9 @@ class BrokerReplicas implements Machine {
     for (const output of outputs) if (output.kind === "send") this.#sending(output, fetch, nowUs);
     if (!isTick || !cluster.checksProgress) return;
     this.#checkPending();
+    // A broker that was paused starts its back-off only now.
+    if (nowUs - this.#tickAtUs > broker.config.tickUs + 1) this.#follower.postpone(nowUs);
+    this.#tickAtUs = nowUs;
     const isWriting = this.disk.current !== null || outputs.some(({ kind }) => kind === "disk");
     if (isWriting || broker.isDiskFull || broker.brokerEpoch === null)
       this.#follower.postpone(nowUs);
