@@ -28,7 +28,7 @@ const changeTopic: Move = (director) => {
     leader = 0,
     isr = [],
   } = broker?.metadata.partitions.get(`${topic}-${director.chance.below(3)}`) ?? {};
-  if (known !== undefined && !director.oneIn(3)) {
+  if (known !== undefined && director.oneIn(2)) {
     const minInsyncReplicas = known.config.minInsyncReplicas === 1 ? known.replicationFactor : 1;
     const command =
       partition !== undefined && isr.length > 1 && director.oneIn(2)
@@ -54,7 +54,7 @@ const fillDisk: Move = (director, at) => {
 /** Taking, sending and installing snapshots of the metadata. */
 export const SNAPSHOTS: Profile = {
   options: [
-    [...nodeCounts(3, 3, 3, 3, 3, 3, 3, 3, 1, 5), STANDALONE],
+    [...nodeCounts(3, 3, 3, 3, 3, 3, 3, 3, 1, 5), STANDALONE, STANDALONE],
     FAST_TIMING,
     ELECTION_RULES,
     MESSAGE_SIZES,
@@ -70,9 +70,11 @@ export const SNAPSHOTS: Profile = {
     director.calm();
   },
   round: (director) =>
-    director.pick([catchUpRound, catchUpRound, electionRound, electionRound, deposedRound])(
-      director,
-    ),
+    director.world.processes.length === 1
+      ? restartRound(director)
+      : director.pick([catchUpRound, catchUpRound, electionRound, electionRound, deposedRound])(
+          director,
+        ),
   requests: [
     [grow(1), 2],
     [grow(3), 2],
@@ -118,6 +120,22 @@ export const SNAPSHOTS: Profile = {
   },
 };
 
+/** A single node restarts with any number of entries before and after its snapshot. */
+function restartRound(director: Director): void {
+  const at = director.anyNode();
+  for (const { action } of director.remedies()) director.act(action);
+  for (let left = director.chance.between(2, 4); left > 0; left--) {
+    director.act({ kind: "timeOut", node: at.node });
+    director.calm();
+    if (director.oneIn(2)) plain("snapshot")(director, at);
+    if (director.oneIn(2)) director.calm();
+    director.request(at);
+    if (director.oneIn(2)) director.untilAnything();
+    else director.calm();
+    reboot(director, at);
+  }
+}
+
 /** A follower falls behind the leader's snapshot and returns, and its catching up is disturbed. */
 function catchUpRound(director: Director): void {
   const { world, chance } = director;
@@ -132,10 +150,11 @@ function catchUpRound(director: Director): void {
     director.until([director.pick(["appended", "stored"])], "roundTrip", [follower.node]);
   (director.oneIn(3) ? plain("kill") : isolate)(director, follower);
   director.calm();
-  if (leader.broker?.metadata.topics.has(CHANGED.topic)) changeTopic(director, leader);
+  const isChanging = leader.broker?.metadata.topics.has(CHANGED.topic) ?? false;
+  if (isChanging) changeTopic(director, leader);
   else if (director.oneIn(2)) append();
   director.calm();
-  if (!director.oneIn(3)) plain("snapshot")(director, leader);
+  if (isChanging || director.oneIn(2)) plain("snapshot")(director, leader);
   director.calm();
   for (const { action } of director.remedies()) director.act(action);
   director.until(["MsgSnap"], "heartbeat");
