@@ -27,4 +27,10 @@ export const UNREACHABLE: Readonly<Record<string, string>> = {
     "A broker that leads a partition is in the metadata.",
   "core/broker/replicas/transactionIndex.ts##abortedAt": "The index is inside the array.",
   "core/broker/replicas/transactionIndex.ts#firstOffsetOf": "The collection is not empty.",
+  "core/broker/controller/brokerLifecycle.ts":
+    "A node always passes its disk marks, and a simulated monotonic clock never restarts below a registered incarnation.",
+  "core/broker/controller/controller.ts##areRacksKnown":
+    "Every member has an entry in the metadata.",
+  "core/broker/controller/elector.ts#smallerIsr": "Every ISR member has an entry in the metadata.",
+  "core/broker/controller/members.ts##isHeld": "The simulator always gives its brokers controls.",
 };
