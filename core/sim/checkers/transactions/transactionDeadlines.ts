@@ -3,7 +3,7 @@ import type { Broker } from "../../../broker/index.ts";
 import { TRANSACTION_DEFAULTS } from "../../../broker/transactions/transactionConfig.ts";
 import { apiName } from "../../../wire/index.ts";
 import type { Breach } from "../checker.ts";
-import type { RequestChecker, ServedStep } from "../requests/servedRequests.ts";
+import type { RequestChecker, Served, ServedStep } from "../requests/servedRequests.ts";
 import { REQUESTS_ANSWERED, TRANSACTION_PROTOCOL } from "../rules.ts";
 import { callsOf } from "./commands.ts";
 import type { Call } from "./commands.ts";
@@ -27,6 +27,7 @@ const HOLD_MAX_US = 1_000_000;
 export class TransactionDeadlines implements RequestChecker {
   readonly #log: TransactionLog;
   readonly #watches = new WeakMap<Broker, ReadonlyMap<string, Watch>>();
+  readonly #overdue = new WeakSet<Served>();
 
   constructor(log: TransactionLog) {
     this.#log = log;
@@ -41,11 +42,13 @@ export class TransactionDeadlines implements RequestChecker {
 
   /** With all its records committed, a coordinator can only wait for markers or for producer IDs. */
   #checkWaits({ broker, open, nowUs }: ServedStep): Breach | null {
-    for (const { api, request, apiVersion, beganAtUs } of open) {
+    for (const served of open) {
+      const { api, request, apiVersion, beganAtUs } = served;
       const calls = callsOf(broker, request, apiVersion);
       const hasReason = ({ transactionalId, command, isRelayed }: Call): boolean => {
         const led = ledFor(broker, transactionalId);
-        if (isRelayed || led === undefined || !isSettled(led)) return true;
+        if (isRelayed || led === undefined) return isRelayed === true;
+        if (!isSettled(led)) return true;
         const known = this.#log.ids.get(transactionalId)?.since(led.log.highWatermark)?.[0];
         const mayHold = known
           ? isDecided(known) || known.producerEpoch >= EPOCH_MAX
@@ -53,7 +56,11 @@ export class TransactionDeadlines implements RequestChecker {
         return mayHold && nowUs <= beganAtUs + HOLD_MAX_US;
       };
       if (calls.length === 0 || calls.some(hasReason)) continue;
-      const text = `${nodeName(broker.id)} has not responded to ${apiName(api)} for ${formatSeconds(nowUs - beganAtUs)}, although its records are committed.`;
+      // The reason may have ended in this very step.
+      const isFirstTime = !this.#overdue.has(served);
+      this.#overdue.add(served);
+      if (isFirstTime) continue;
+      const text = `${nodeName(broker.id)} has not responded to ${apiName(api)} for ${formatSeconds(nowUs - beganAtUs)}, although it has nothing to wait for.`;
       return { rule: REQUESTS_ANSWERED, text, nodes: [broker.id] };
     }
     return null;

@@ -55,14 +55,14 @@ const CLEANING = [
 ] as const;
 
 export function createTopic(director: Director, topic: string, partitionCount: number): void {
-  const { nodeCount, logRetentionCheckIntervalMs } = director.world.options;
+  const { nodeCount, standalone, logRetentionCheckIntervalMs } = director.world.options;
   director.act({
     kind: "createTopic",
     topic,
     partitionCount,
     replicationFactor: Math.min(nodeCount, 3),
     minInsyncReplicas: Math.min(nodeCount, 2),
-    ...(partitionCount > 1 && director.oneIn(2) && { replicationMode: "raft" }),
+    ...(partitionCount > 1 && !standalone && director.oneIn(2) && { replicationMode: "raft" }),
     ...(topic === TOPIC &&
       logRetentionCheckIntervalMs !== undefined && { configs: director.pick(CLEANING) }),
   });

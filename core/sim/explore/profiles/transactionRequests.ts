@@ -215,7 +215,7 @@ const add: Move = (director) => {
 const addAsBroker: Move = (director) => {
   const transactions = Array.from({ length: usually(director, director.pick([1, 2]), 0) }, () => ({
     ...anyProducer(director),
-    verifyOnly: !director.oneIn(3),
+    verifyOnly: !director.oneIn(4),
     partitions: anyPartitions(director),
   }));
   send(
@@ -296,7 +296,7 @@ export const RAW_REQUESTS: Weights<Move> = [
   [restartProducer, 2],
   [initIdempotent, 1],
   [add, 3],
-  [addAsBroker, 3],
+  [addAsBroker, 5],
   [repeat, 5],
   [read, 6],
   [describe, 2],

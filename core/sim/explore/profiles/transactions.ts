@@ -361,7 +361,7 @@ export const TRANSACTIONS: Profile = {
       { partitionMemoryBytes: 0, partitionFlushBytes: 100, segmentBytes: 2_048 },
     ],
     [{}, {}, {}, { snapshotEntries: 6, snapshotTrailingEntries: 1 }],
-    [{}, { logRetentionCheckIntervalMs: 200 }],
+    [{ logRetentionCheckIntervalMs: 100 }, { logRetentionCheckIntervalMs: 200 }, {}],
     [{}, { indexSegments: true }, { shippedConfig: true }],
     [{}, { requestTimeoutUs: 1_000_000 }, { requestTimeoutUs: 1_000_000 }],
     [{}, {}, { forwardProduce: true }],
