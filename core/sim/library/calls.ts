@@ -9,11 +9,12 @@ import type {
   RawNode,
 } from "../../raft/index.ts";
 import { splitChance } from "../chance.ts";
+import { isVoter } from "../checkers/duties/raftHost.ts";
 import type { Call } from "../faults/simWorld.ts";
 import { tryBadInput } from "./badInput.ts";
 import type { Incarnation } from "./incarnation.ts";
 import { CALLS_KEPT } from "./rules.ts";
-import { changed, countGroups, storedIndex } from "./spec.ts";
+import { changed, countGroups, isEqual, storedIndex } from "./spec.ts";
 import type { CommitGroups } from "./spec.ts";
 
 const SETTERS = {
@@ -93,7 +94,11 @@ export function makeCall(host: Incarnation, call: Method): boolean {
       });
       return true;
     case "tick":
-      for (let left = call.count; left > 0; left--) host.tick();
+      for (let left = call.count; left > 0; left--) {
+        const wasIdle = raft.applied === raft.commit && !host.requests.mayBeRestoring;
+        host.tick();
+        checkTimer(host, wasIdle);
+      }
       return true;
     case "compact":
       host.command(() => member.compact(call.trailing));
@@ -152,6 +157,20 @@ function useExtension(host: Incarnation, call: Extension): boolean {
       checkConsistency(host, call.groups);
       return true;
   }
+}
+
+function checkTimer({ raft, settings, fail }: Incarnation, wasIdle: boolean): void {
+  const status = raft.status();
+  const { id, vote, commit, applied, lead, role, confState } = status;
+  const { electionTicks, maxElectionTicks = 2 * electionTicks } = settings;
+  const timeout = status.randomizedElectionTimeoutTicks;
+  const mustStand = role !== "leader" && applied === commit && isVoter(confState, id);
+  if (timeout < electionTicks || timeout >= maxElectionTicks)
+    fail(CALLS_KEPT, `drew an election timeout of ${timeout} ticks`);
+  if (wasIdle && mustStand && status.electionElapsedTicks >= timeout)
+    fail(CALLS_KEPT, `started no election after its timeout of ${timeout} ticks`);
+  if (!isEqual(raft.basicStatus(), { id, term: status.term, vote, commit, applied, lead, role }))
+    fail(CALLS_KEPT, "has a basic status that differs from its status");
 }
 
 function checkConsistency({ raft, fail }: Incarnation, groups: CommitGroups): void {

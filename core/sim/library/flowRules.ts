@@ -1,7 +1,14 @@
 import { nodeName } from "../../base/format.ts";
 import { index } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
-import type { Message, ProgressStatus, RaftStatus, RawNode } from "../../raft/index.ts";
+import type {
+  MemoryStorage,
+  Message,
+  ProgressStatus,
+  RaftStatus,
+  RawNode,
+} from "../../raft/index.ts";
+import { isMember } from "../checkers/duties/raftHost.ts";
 import type { Settings } from "./options.ts";
 import { CALLS_KEPT, LIMITS_KEPT } from "./rules.ts";
 import type { Fail } from "./rules.ts";
@@ -30,6 +37,7 @@ export class FlowRules {
   /** The highest snapshot index that each follower has requested. */
   readonly snapshotRequests = new Map<NodeId, number>();
   readonly #raft: RawNode;
+  readonly #storage: MemoryStorage;
   readonly #settings: Settings;
   readonly #fail: Fail;
   #before: RaftStatus | null = null;
@@ -41,8 +49,9 @@ export class FlowRules {
   /** Whether a response to a heartbeat could end a pause. */
   #isPaused = false;
 
-  constructor(raft: RawNode, settings: Settings, fail: Fail) {
+  constructor(raft: RawNode, storage: MemoryStorage, settings: Settings, fail: Fail) {
     this.#raft = raft;
+    this.#storage = storage;
     this.#settings = settings;
     this.#fail = fail;
   }
@@ -107,6 +116,8 @@ export class FlowRules {
     const was = before.progress.find(({ id }) => id === peer.id);
     if (was?.state === "snapshot" && peer.state === "snapshot")
       this.#checkSnapshot(step, was, peer);
+    if (input?.requestSnapshot !== undefined && input.from === peer.id)
+      this.#checkRequest(input, peer);
     const isSame = was?.match === peer.match && was.next === peer.next && was.state === peer.state;
     if (isSame && step.queued.length === 0 && after.commit === before.commit) return;
     const queued = step.queued.filter(({ to }) => to === peer.id);
@@ -130,6 +141,14 @@ export class FlowRules {
       this.#fail(CALLS_KEPT, `did not send its new commit index ${after.commit} to ${name}`);
     if (!isDue && fresh.some(({ entries }) => entries.length === 0))
       this.#fail(CALLS_KEPT, `sent ${name} only a commit index, despite skipBroadcastCommit`);
+  }
+
+  #checkRequest({ term, index: commit }: Message, peer: ProgressStatus): void {
+    const { index: at, confState } = this.#storage.snapshot().metadata;
+    const isStale = term !== this.#raft.term || (peer.state === "replicate" && commit < peer.match);
+    const isAvailable = at >= this.snapshotRequests.get(peer.id)! && isMember(confState, peer.id);
+    if (!isStale && isAvailable && peer.state !== "snapshot")
+      this.#fail(CALLS_KEPT, `did not send ${nodeName(peer.id)} the snapshot that it requested`);
   }
 
   /** An acknowledgment ends the wait for a snapshot, if the leader has the entries that follow it. */

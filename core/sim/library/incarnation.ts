@@ -107,7 +107,7 @@ export class Incarnation {
     this.member = member;
     this.raft = raft;
     this.requests = new RequestRules(raft, settings, this.fail);
-    this.flow = new FlowRules(raft, settings, this.fail);
+    this.flow = new FlowRules(raft, member.storage, settings, this.fail);
     this.#machine = machine;
     this.#host = member.host!;
     this.#readys = new ReadyRules(raft, settings, this.fail);
@@ -222,7 +222,11 @@ export class Incarnation {
     }
     if (!isIdle) return;
     this.requests.mayBeRestoring = false;
-    this.#readys.idle(this.member.storage);
+    const { member, raft } = this;
+    this.#readys.idle(member.storage);
+    if (!this.world.options.compactsAlways || raft.applied < raft.firstIndex) return;
+    member.compact();
+    this.#stepped(null);
   }
 
   #isSlow(stage: Stage): boolean {

@@ -17,6 +17,8 @@ export interface LibraryOptions extends RunOptions, Partial<Omit<NodeOptions, ke
   readonly usesCodec?: boolean;
   /** Hosts also try invalid messages and encodings, which is slow. */
   readonly sendsBadInput?: boolean;
+  /** Hosts compact their logs whenever they are idle, so that any follower that lags needs a snapshot. */
+  readonly compactsAlways?: boolean;
   /** A message may overtake earlier ones on its link. */
   readonly reordersMessages?: boolean;
   /** Hosts take as long as an fsync to collect a Ready, to write it, or to apply and report its entries. */

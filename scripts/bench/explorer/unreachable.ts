@@ -3,6 +3,18 @@
  * count against the coverage.
  */
 export const UNREACHABLE: Readonly<Record<string, string>> = {
+  "core/raft/membership/changer.ts":
+    "A leader validates each change before it appends it, and a host stores only valid configurations.",
+  "core/raft/membership/quorum.ts#describe": "Only etcd's data files print this chart.",
+  "core/raft/log/log.ts#maybeAppend":
+    "Only a broken leader sends an entry that conflicts with a committed one.",
+  "core/raft/log/log.ts#appliedTo": "Only a host that breaks the contract reports such an index.",
+  "core/raft/log/log.ts#nextCommittedEntries": "The branch is an assertion.",
+  "core/raft/log/log.ts#acceptApplying": "The branch is an assertion.",
+  "core/raft/log/unstable.ts#slice": "The branch is an assertion.",
+  "core/raft/raft.ts":
+    "Only a corrupt Storage has an invalid configuration, or commits beyond its log.",
+  "core/raft/readOnly.ts": "A follower returns only the contexts that its leader has sent.",
   "core/broker/coordinator/partitionOfKey.ts":
     "Only an earlier release creates an offsets topic without a hash, and only a crafted id has the lowest hash.",
   "core/broker/coordinator/shardLog.ts#coordinatorError":

@@ -69,13 +69,15 @@ const assignGroups = call((host) => ({
   groups: host.world.processes.map(() => host.pick([0, 1, 1, 1, 2, 2, 3])),
 }));
 
+const flipSwitch = call((host) => ({ method: "switch", option: host.pick(SWITCHES)! }));
+
 /** The calls that only runs with `usesExtensions` take. */
 const EXTENSIONS = [
   [elsewhere(simply("requestSnapshot")), 4],
   [simply("requestSnapshot"), 1],
   [elsewhere(simply("forgetLeader")), 1],
   [simply("forgetLeader"), 1],
-  [call((host) => ({ method: "switch", option: host.pick(SWITCHES)! })), 3],
+  [flipSwitch, 3],
   [elsewhere(call((host) => ({ method: "setPriority", priority: host.pick([-1, 0, 1, 2]) }))), 1],
   [assignGroups, 3],
 ] as const;
@@ -103,6 +105,15 @@ function elect(host: Host, { node }: LibraryNode): void {
   if (host.oneIn(3)) host.until(["elected"], "election");
 }
 
+function setup(host: Host): void {
+  const { options, processes } = host.world;
+  const first = processes[0]!;
+  elect(host, first);
+  if (!options.usesExtensions) return;
+  if (options.groupCommit && !host.oneIn(4)) assignGroups(host, first);
+  if (host.oneIn(2)) flipSwitch(host, first);
+}
+
 /** One term: an election unless the leader stays, then calls and faults in quick succession. */
 function round(host: Host): void {
   const previous = host.anyLeader();
@@ -115,7 +126,7 @@ function round(host: Host): void {
     elect(host, host.otherThan(previous ?? host.anyNode()));
   }
   if (host.oneIn(3)) host.fault(host.otherThan(host.oftenTheLeader()));
-  for (let left = host.chance.between(2, 8); left > 0; left--) {
+  for (let left = host.chance.between(1, 6); left > 0; left--) {
     const at = host.oftenTheLeader();
     const remedy = host.oneIn(6) ? host.pick(host.remedies()) : undefined;
     if (remedy !== undefined) host.act(remedy.action);
@@ -199,6 +210,7 @@ const OPTIONS: readonly Row[] = [
   oneOf("slowWrites", false, true),
   oneOf("slowApplies", true),
   oneOf("reordersMessages", false, true),
+  oneOf("compactsAlways", false, true),
   [{ sendsBadInput: true }, ...Array.from({ length: 24 }, () => ({}))],
   [...Array.from({ length: 22 }, () => ({})), { usesCodec: true }, { contractChecker: true }],
 ];
@@ -211,21 +223,18 @@ const ofRaft =
     life === null ? 0 : read(life.raft);
 
 /** Equal nodes count once. */
-function situation({ processes, options }: LibraryWorld): string {
+function situation({ processes, config }: LibraryWorld): string {
   const lives = processes.flatMap(({ life }) => life ?? []);
-  const patterns = lives.map(({ raft, member }) => {
+  const patterns = lives.map(({ raft }) => {
     const isBehind = lives.some((other) => other.raft.lastIndex > raft.lastIndex);
     const flags = [
       isBehind,
       raft.termAt(raft.lastIndex) !== raft.term,
       raft.commit < raft.lastIndex,
-      raft.applied < raft.commit,
-      raft.firstIndex > 1,
-      member.confState.votersOutgoing.length > 0,
     ];
     return flags.reduce((bits, flag) => 2 * bits + Number(flag), Number(raft.role === "leader"));
   });
-  return `${options.storageWrites} ${[...new Set(patterns)].sort().join()}`;
+  return `${config.votersOutgoing.length > 0} ${[...new Set(patterns)].sort().join()}`;
 }
 
 const anyNode =
@@ -237,7 +246,7 @@ const anyNode =
 export const LIBRARY: Profile<LibraryWorld> = {
   kind: BARE_NODES,
   options: OPTIONS,
-  setup: (host) => elect(host, host.world.processes[0]!),
+  setup,
   round,
   requests: [
     [propose, 8],
