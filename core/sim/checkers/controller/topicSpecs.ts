@@ -85,7 +85,7 @@ export function hasConfig(
   broker: BrokerConfig | null,
 ): boolean {
   const field = TOPIC_OPTIONS.find((one) => one.name === name)?.field;
-  if (field === undefined) return otherOptions?.[name] === value;
+  if (field === undefined) return new Map(Object.entries(otherOptions ?? {})).get(name) === value;
   if (broker === null) return value === undefined || String(config[field]) === value;
   const fallback = String(defaultTopicConfig(broker)[field]);
   if (String(config[field]) !== (value ?? fallback)) return false;

@@ -11,11 +11,19 @@ import { endFaults } from "./isr.ts";
 import { CONFIGS, MESSAGE_SIZES, nodeCounts, TIMING } from "./options.ts";
 import { RAFT_TRIGGERS } from "./triggers.ts";
 
-const NODE_COUNT_MAX = 5;
+const NODE_COUNT_MAX = 4;
+/** A run sends no more bursts after this many steps, because a new cluster is worth more than a long history. */
+const STEPS_MAX = 200;
+
+const isLong = ({ player }: Director): boolean => player.steps.length > STEPS_MAX;
 
 /** Most requests see the result of the one before, and some race with it. */
 function burst(director: Director, countMax: number): void {
-  for (let left = director.chance.between(countMax >> 2, countMax); left > 0; left--) {
+  for (
+    let left = director.chance.between(countMax >> 2, countMax);
+    left > 0 && !isLong(director);
+    left--
+  ) {
     director.request();
     if (!director.oneIn(3)) director.calm();
   }
@@ -23,6 +31,7 @@ function burst(director: Director, countMax: number): void {
 
 /** Tries each kind of change in the current state, whichever requests the run favors. */
 const sweep: Move = (director, at) => {
+  if (isLong(director)) return;
   const { createTopic, createTopics, createPartitions, reassign, electEverywhere } = requests;
   for (const request of [electEverywhere, createTopic, createTopics, createPartitions, reassign]) {
     request(director, at);
@@ -163,6 +172,7 @@ function setup(director: Director): void {
 }
 
 function round(director: Director): void {
+  if (isLong(director)) return;
   endFaults(director, 2);
   if (director.oneIn(2)) sweep(director, director.anyNode());
   else burst(director, 6);

@@ -24,7 +24,7 @@ const ODD_NAMES = [
   "x".repeat(250),
 ];
 /** Beyond this, requests only validate, because idle partitions make a run slow. */
-const PARTITIONS_KEPT = 7;
+const PARTITIONS_KEPT = 6;
 /** Longer than a controller takes to repeat a proposal. */
 export const TIMEOUT_MS = 2_000;
 
@@ -169,7 +169,7 @@ function plainTopic(topic: string): CreatableTopic {
 export const createTopic: Move = (director, at) => {
   if (isCrowded(director)) deleteTopics(director, at);
   const { topics, partitions } = metadataOf(director.world);
-  if (partitions.size >= 2 * PARTITIONS_KEPT) return;
+  if (partitions.size > PARTITIONS_KEPT + 2) return;
   const configs = COMMON_CONFIGS.flatMap(([name, first, second]) =>
     director.oneIn(3) ? { name, value: director.pick([first!, second!]) } : [],
   );
@@ -177,7 +177,7 @@ export const createTopic: Move = (director, at) => {
     ...plainTopic(
       director.pick([...NAMES, OFFSETS_TOPIC].filter((name) => !topics.has(name))) ?? "a",
     ),
-    partitionCount: director.pick([1, 1, 1, 2, 4]),
+    partitionCount: director.pick([1, 1, 1, 1, 2, 2, 4]),
     replicationFactor: director.pick([-1, anyFactor(director)]),
     configs,
   };
