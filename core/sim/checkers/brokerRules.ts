@@ -189,6 +189,7 @@ export class BrokerRules {
     if (live === undefined) return null;
     if (isPending && request.api === "consumerGroupHeartbeat")
       (this.#owners ??= new OneOwner()).arrived(request);
+    if (isPending && request.api === "joinGroup") this.#owners?.forget(request);
     if (isPending && startsTransactions(request)) this.#transactions.observe(request, null);
     if (isPending && (request.api === "produce" || request.api === "fetch"))
       this.#atArrival.set(request, live.broker.metadata);

@@ -9,8 +9,7 @@ const TOPIC = topicFixture();
 const METADATA = { ...EMPTY_METADATA, topics: new Map([["orders", TOPIC]]) };
 
 /** A group in which member "a" owns partitions 0 and 1 in epoch 1. */
-function startGroup() {
-  const checker = new OneOwner();
+function startGroup(checker = new OneOwner()) {
   const listOf = (partitions: readonly number[]) => [{ topicId: TOPIC.topicId, partitions }];
   const heartbeat = (
     memberId: string,
@@ -61,6 +60,14 @@ test("a partition may move once its owner has been removed", () => {
   heartbeat("b", [0, 2], [], [0, 1]);
   expect(heartbeat("a", [1, 0], [0, 1], [], ErrorCode.UNKNOWN_MEMBER_ID)).toBeUndefined();
   expect(heartbeat("a", [0, 3], [], [])).toBeUndefined();
+});
+
+test("a partition may move once its owner has rejoined with the classic protocol", () => {
+  const checker = new OneOwner();
+  const heartbeat = startGroup(checker);
+  checker.forget({ groupId: "billing", memberId: "a" });
+  heartbeat("b", [0, 2], [], [1]);
+  expect(heartbeat("a", [2, 2], [0], [0])).toBeUndefined();
 });
 
 test("a partition must not move before its owner learns that it is fenced", () => {

@@ -39,19 +39,26 @@ export class OneOwner {
   readonly #groups = new Map<string, Map<string, Claim>>();
   readonly #arrivals = new WeakMap<Heartbeat, number>();
   #arrivalCount = 0;
+  /** The arrival count when a claim was last dropped. Responses to earlier heartbeats must not bring it back. */
+  #forgottenAt = 0;
 
   /** A member releases a partition by sending a heartbeat without it, whatever the response is. */
   arrived(request: Heartbeat): void {
     const { groupId, memberId, memberEpoch, topicPartitions } = request;
+    if (memberEpoch <= 0) this.forget(request);
     this.#arrivals.set(request, ++this.#arrivalCount);
-    const members = this.#groups.get(groupId);
-    const claim = members?.get(memberId);
+    const claim = this.#groups.get(groupId)?.get(memberId);
     if (claim === undefined) return;
-    if (memberEpoch <= 0) return void members!.delete(memberId);
     claim.lastArrival = this.#arrivalCount;
     claim.epoch = Math.max(claim.epoch, memberEpoch);
     if (topicPartitions !== null)
       claim.owned = new Set(namesOf(topicPartitions).filter((name) => claim.owned.has(name)));
+  }
+
+  /** A member that leaves or joins, also with the classic protocol, no longer claims what it has reported. */
+  forget({ groupId, memberId }: Pick<Heartbeat, "groupId" | "memberId">): void {
+    this.#groups.get(groupId)?.delete(memberId);
+    this.#forgottenAt = ++this.#arrivalCount;
   }
 
   responded(
@@ -66,6 +73,8 @@ export class OneOwner {
     if (!isAccepted && errorCode !== ErrorCode.FENCED_MEMBER_EPOCH) return null;
     const members = this.#groups.get(groupId) ?? new Map<string, Claim>();
     this.#groups.set(groupId, members);
+    const arrival = this.#arrivals.get(request)!;
+    if (arrival < this.#forgottenAt && !members.has(memberId)) return null;
     const claim = members.get(memberId) ?? {
       epoch: 0,
       lastArrival: 0,
@@ -74,7 +83,7 @@ export class OneOwner {
       owned: new Set(),
     };
     const { lost } = claim;
-    if (lost?.by === by && this.#arrivals.get(request)! > lost.arrivalCount)
+    if (lost?.by === by && arrival > lost.arrivalCount)
       return {
         rule: ONE_OWNER,
         text: `${nodeName(by)} assigned ${lost.key} to ${lost.to} in group ${groupId}, although ${memberId} had not released it and is still a member.`,
@@ -87,7 +96,7 @@ export class OneOwner {
     // A member cannot claim a partition that it was not given, or has released in a later heartbeat.
     if (assignment !== null) claim.latest = namesOf(assignment.topicPartitions);
     for (const name of claim.latest) claim.assigned.add(name);
-    if (topicPartitions !== null && this.#arrivals.get(request) === claim.lastArrival) {
+    if (topicPartitions !== null && arrival === claim.lastArrival) {
       claim.owned = new Set(namesOf(topicPartitions).filter((name) => claim.assigned.has(name)));
       claim.assigned = new Set([...claim.owned, ...claim.latest]);
     }

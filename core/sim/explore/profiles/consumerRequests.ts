@@ -134,7 +134,9 @@ export const join: Move = (director, at) => {
   const away = members.find(({ memberEpoch = 0 }) => memberEpoch < 0 && director.oneIn(2));
   const known = away ?? (director.oneIn(2) ? director.pick(members) : undefined);
   if (known === undefined && members.length >= MEMBERS_MAX) return leave(director, at);
-  const instanceId = usually(director, known?.groupInstanceId ?? null, "a", "b");
+  const instanceId = director.oneIn(6)
+    ? director.pick(["a", "b", "c"])
+    : (known?.groupInstanceId ?? null);
   sendHeartbeat(director, {
     instanceId: known ? instanceId : director.pick(INSTANCE_IDS),
     subscribedTopicNames: known?.subscribedTopics ?? anySubscription(director),
@@ -223,7 +225,7 @@ function joinAsClassic(
   );
   const protocols = names.map((name) => {
     const bytes = SUBSCRIPTION.encode(subscription, director.pick([0, 1, 3, 3, 4]));
-    const isIntact = !director.oneIn(24);
+    const isIntact = !director.oneIn(16);
     const large = Uint8Array.from([...bytes, ...(isIntact ? [] : new Uint8Array(4_000))]);
     return {
       name,
@@ -272,11 +274,15 @@ function assignAsLeader(director: Director): void {
     (topic) => topicsOf(director.world).get(topic)?.partitionCount ?? 1,
   );
   const topics = [{ topic: director.pick(TOPICS), partitions: [0, 0, 1] }];
-  const faulty = ASSIGNMENT.encode({ topics, userData: director.pick([null, Uint8Array.of(1)]) });
+  const faulty = ASSIGNMENT.encode({
+    topics,
+    userData: director.pick([null, null, Uint8Array.of(1)]),
+  });
+  const isFaulty = director.oneIn(4);
   const assignments = Array.from(ranges, ([memberId, own]) => {
     return {
       memberId,
-      assignment: usually(director, encodeAssignment(own), faulty, faulty, faulty.slice(0, 4)),
+      assignment: isFaulty ? usually(director, faulty, faulty.slice(0, 4)) : encodeAssignment(own),
     };
   });
   const { generation: generationId, leader: memberId, protocolType, protocolName } = group;
@@ -305,9 +311,15 @@ export const formClassicGroup: Move = (director, at) => {
 const addClassicMember: Move = (director, at) =>
   (rosterOf(director.world).length > 0 ? classicJoin : join)(director, at);
 
+/** Often follows a join whose records are not committed yet. */
 const classicSync: Move = (director, at) => {
   const member = anyMember(director, true);
   if (member === undefined) return addClassicMember(director, at);
+  if (director.oneIn(2)) {
+    const { instanceId, topicNames } = member.metadata;
+    joinAsClassic(director, member.memberId, instanceId, topicNames);
+    director.player.wait({ kind: "time", us: director.world.options.clientLatencyMaxUs });
+  }
   const name = member.metadata.classic?.protocols[0]?.name ?? null;
   send(director, OFFSETS_KEY, {
     api: "syncGroup",
