@@ -9,11 +9,14 @@ const SLOW_PROFILES: readonly ProfileName[] = ["isr", "topics", "transactions", 
 /** A run can show a real crash, but not the recovery of a disk's copy. */
 export const REAL_CRASHES = { recoveryCheckBytes: 0 };
 
+/** The cheapest runs that show a mistake in writing or recovering one WAL segment. */
+const ONE_SEGMENT = { nodeCount: 1, segmentBytes: 16_384, snapshotEntries: 1_000 };
+
 /** Stops at the first violation of any invariant, or of Raft's contract. */
 export function firstViolation(profile: ProfileName, options: Partial<RunOptions> = {}): Check {
   return {
     profile,
-    options: { ...REAL_CRASHES, ...options },
+    options: { ...REAL_CRASHES, ...(profile === "disk" && ONE_SEGMENT), ...options },
     runs: SLOW_PROFILES.includes(profile) ? 300 : 1_000,
   };
 }

@@ -10,7 +10,7 @@ const RAFT_CHECK: Check = { profile: "raft", options: OPTIONS, runs: 700 };
 /** Disk marks would notice the records that a wrong recovery drops, and hide the mistake. */
 const DISK_CHECK: Check = {
   profile: "disk",
-  options: { ...OPTIONS, keepDiskMarks: false },
+  options: { ...OPTIONS, keepDiskMarks: false, nodeCount: 1 },
   runs: 500,
 };
 const ISR_CHECK: Check = { profile: "isr", options: OPTIONS, runs: 300 };

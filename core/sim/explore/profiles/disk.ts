@@ -64,13 +64,15 @@ export const DISK: Profile = {
     createOrders(director);
   },
   round(director) {
-    const isCluster = director.world.processes.length > 1;
+    const { processes, options } = director.world;
+    // Without the checks of copies, only a real torn write or corruption tests how recovery tells them apart.
+    const realWeight = options.recoveryCheckBytes === 0 ? 16 : 1;
     weighted(director.chance, [
       [crashRound, 6],
       [fullRound, 2],
-      [tornSectorsRound, 2],
-      [corruptionRound, isCluster ? 3 : 1],
-      [absenceRound, isCluster ? 8 : 0],
+      [tornSectorsRound, realWeight],
+      [corruptionRound, realWeight],
+      [absenceRound, processes.length > 1 ? 8 : 0],
     ])(director);
   },
   requests: [
@@ -90,7 +92,7 @@ export const DISK: Profile = {
     [plain("killProcess"), 2],
     [plain("tear"), 5],
     [plain("failSync"), 3],
-    [flipBitOnce, 2],
+    [flipBitOnce, 1],
     [diskFault("full"), 3],
     [diskFault("slow"), 1],
     [plain("timeOut"), 1],

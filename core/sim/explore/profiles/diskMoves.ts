@@ -196,6 +196,7 @@ export function absenceRound(director: Director): void {
 
 /** The power fails during a write of several sectors, of which any may survive. */
 export function tornSectorsRound(director: Director): void {
+  resume(director);
   for (const process of director.world.processes) diskFault("tornSectors")(director, process);
   produceBytes(director, 1_000);
   const writer = director.until(["appendingSectors"], "heartbeat");
@@ -203,14 +204,17 @@ export function tornSectorsRound(director: Director): void {
   director.act({ kind: director.oneIn(2) ? "tear" : "kill", node: writer.node });
   director.calm();
   director.act({ kind: "restart", node: writer.node });
-  director.calm();
+  resume(director);
+  // Only the next recovery reads what the node has appended after the torn write.
+  if (director.oneIn(2)) reboot(director, writer);
 }
 
 /** A bit flips right after an fsync, while the last record in the log is one that others rely on. */
 export function corruptionRound(director: Director): void {
-  if (director.oneIn(3)) plain("timeOut")(director, director.anyNode());
-  else director.request();
-  const writer = director.until(["synced"], "heartbeat");
+  resume(director);
+  const isVote = director.world.processes.length > 1 && director.oneIn(3);
+  (isVote ? plain("timeOut") : produce)(director, director.anyNode());
+  const writer = director.until([isVote ? "synced" : "recordCommitted"], "heartbeat");
   if (writer !== null) flipBitOnce(director, writer);
   director.calm();
 }
