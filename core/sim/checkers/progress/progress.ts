@@ -22,6 +22,9 @@ const DEADLINE_MIN_US = 6_000_000;
 /** The longest work, the end of a transaction, has three steps, and a slow broker delays each by four hops. */
 const SLOW_HOPS = 12;
 
+/** The deadlines allow for writing this many WAL segments, each of which needs several fsyncs. */
+const BACKLOG_SEGMENTS_MAX = 4;
+
 /** A period in which no fault starts or ends. */
 interface Calm {
   /** The brokers of the core, and their configuration. */
@@ -114,7 +117,7 @@ export class Progress {
     if (nowUs < this.#nextCheckUs) return null;
     this.#nextCheckUs = nowUs + this.#timeoutUs / 2;
     const core = toleratedCoreOf(world);
-    if (core.brokers.length === 0 || this.#hasLateMessage(false)) {
+    if (core.brokers.length === 0 || this.#hasLateMessage(false) || core.brokers.some(hasBacklog)) {
       this.#calm = this.#write = this.#reader = null;
       return null;
     }
@@ -284,4 +287,9 @@ export class Progress {
     }
     return false;
   }
+}
+
+/** With small segments, one fetch response can keep a healthy disk busy for longer than any deadline. */
+function hasBacklog({ wal, config }: Broker): boolean {
+  return wal?.inFlight != null && wal.pendingBytes > BACKLOG_SEGMENTS_MAX * config.segmentBytesMax;
 }
