@@ -45,4 +45,29 @@ export const UNREACHABLE: Readonly<Record<string, string>> = {
     "Every member has an entry in the metadata.",
   "core/broker/controller/elector.ts#smallerIsr": "Every ISR member has an entry in the metadata.",
   "core/broker/controller/members.ts##isHeld": "The simulator always gives its brokers controls.",
+  "core/wal/logScan.ts#read":
+    "Only other releases write these headers, and a run's segments are too short for recovery to pause in one.",
+  "core/wal/logScan.ts##segmentMismatch":
+    "Only version 1 of the format has segments without an owner.",
+  "core/wal/logScan.ts##readRecord": "Only other releases write records in these formats.",
+  "core/wal/logScan.ts##recordMismatch":
+    "Only a faulty writer starts a segment without a valid logStart record.",
+  "core/wal/recoverWal.ts#readLogStart":
+    "Only version 1 of the format starts a segment without a valid logStart record.",
+  "core/wal/recordFormat.ts":
+    "Only other releases write these formats, and a header's bytes are within the file.",
+  "core/wal/recordPayload.ts":
+    "Only other releases write these formats, and a broker's entries have no context.",
+  "core/wal/segmentHeader.ts":
+    "Only other releases and programs write these headers and file names.",
+  "core/wal/snapshotFile.ts#decodeSnapshot":
+    "Only other releases and programs write such a file with a valid checksum.",
+  "core/wal/snapshotFile.ts#findSnapshots": "A broker reads the snapshots of all groups.",
+  "core/wal/walIndex.ts#firstIndex": "Only the library's users call it.",
+  "core/broker/storage/partitionSnapshot.ts":
+    "Only earlier releases wrote snapshots without producers.",
+  "core/broker/storage/recoveredGroup.ts#entry":
+    "The WAL's scan rejects a gap first, and a broker's entries have no context.",
+  "core/broker/storage/walStorage.ts##lastBeforeTrailing":
+    "The entries up to a new snapshot are in memory, and a run's entries total less than 4 MiB.",
 };
