@@ -98,12 +98,12 @@ export const HIGH_WATERMARK_WAITS = safety(
 export const EPOCHS_FENCED = safety(
   "epochs-fenced",
   "Stale leader epochs are fenced",
-  "A follower ignores the response to a fetch from an earlier leader epoch.",
+  "A broker leads, follows and serves a partition only in its current leader epoch.",
 );
 export const READS_COMMITTED = safety(
   "reads-committed",
   "Consumers read committed records",
-  "A fetch returns only committed records, in order and without gaps.",
+  "A fetch returns only committed records, in order and without gaps, and offset lookups agree with them.",
 );
 
 export const TRANSACTION_PROTOCOL = safety(

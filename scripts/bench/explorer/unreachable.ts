@@ -70,4 +70,17 @@ export const UNREACHABLE: Readonly<Record<string, string>> = {
     "The WAL's scan rejects a gap first, and a broker's entries have no context.",
   "core/broker/storage/walStorage.ts##lastBeforeTrailing":
     "The entries up to a new snapshot are in memory, and a run's entries total less than 4 MiB.",
+  "core/broker/replicas/replicaLog.ts#batchSince":
+    "Only the deprecated lookups by time call it, which no request uses.",
+  "core/broker/replicas/replicaLog.ts#batchWithMaxTimestamp":
+    "Only the deprecated lookups by time call it, which no request uses.",
+  "core/broker/replicas/replicaLog.ts##readable":
+    "Only the deprecated lookups by time call it, which no request uses.",
+  "core/broker/replicas/replicaLog.ts#offsetForTimestamp":
+    "Only the deprecated lookups by time call it, which no request uses.",
+  "core/broker/replicas/replicaLog.ts#maxTimestamp":
+    "Only the deprecated lookups by time call it, which no request uses.",
+  "core/broker/replicas/replicaLog.ts#firstSince":
+    "Only the deprecated lookups by time call it, which no request uses.",
+  "core/broker/replicas/replicaLog.ts##checkReplacement": "The branches are assertions.",
 };
