@@ -45,7 +45,11 @@ export function stateProblem(
   });
   const { state, generation, protocolType, protocolName, phaseDeadlineUs } = group;
   const expected = {
-    ...{ state, generation, protocolType, protocolName, members },
+    state,
+    generation,
+    protocolType,
+    protocolName,
+    members,
     ...(isFormed && { leader: group.leader?.memberId ?? null }),
     ...(isTimed && { phaseDeadlineUs }),
     subscribed: topics.filter((one) => isSubscribed(group, one) ?? subscribed.includes(one)),

@@ -291,6 +291,12 @@ export const offsetFetch: Move = (director) => {
   toGroup(director, groupId, { api: "offsetFetch", groups, requireStable: director.oneIn(2) });
 };
 
+/** Shows the checkers what the last requests or faults have left. */
+export const fetchAllOffsets: Move = (director) => {
+  const groups = [GROUP, OTHER_GROUP].map((groupId) => ({ groupId, partitions: null }));
+  toGroup(director, GROUP, { api: "offsetFetch", groups }, [8]);
+};
+
 export const offsetDelete: Move = (director) => {
   const groupId = director.pick([GROUP, GROUP, OTHER_GROUP]);
   toGroup(director, groupId, {
@@ -327,12 +333,19 @@ export const txnOffsetCommit: Move = (director, at) => {
   const committer = anyCommitter(director);
   const request = { ...producer, ...committer, partitions: anyOffsets(director) };
   toGroup(director, committer.groupId, { api: "txnOffsetCommit", ...request }, [5]);
-  if (director.oneIn(2)) return;
+  if (director.oneIn(3)) return;
+  // The next request meets the pending offsets.
   director.until(["groupAppended"]);
-  director.pick([offsetFetch, offsetCommit, txnOffsetCommit, offsetDelete])(director, at);
+  if (director.oneIn(2)) {
+    const partitions = request.partitions.map((one) => ({
+      ...one,
+      committedOffset: one.committedOffset + 1e6,
+    }));
+    toGroup(director, committer.groupId, { api: "offsetCommit", ...committer, partitions });
+  } else director.pick([offsetFetch, txnOffsetCommit, offsetDelete])(director, at);
 };
 
-export const endTxn: Move = (director) => {
+export const endTxn: Move = (director, at) => {
   const producer = anyProducer(director);
   if (producer === null) return;
   send(
@@ -341,4 +354,7 @@ export const endTxn: Move = (director) => {
     { api: "endTxn", ...producer, committed: !director.oneIn(3) },
     [5],
   );
+  if (director.oneIn(3)) return;
+  director.calm();
+  fetchAllOffsets(director, at);
 };

@@ -14,14 +14,16 @@ import {
 } from "./coordinatorMoves.ts";
 import * as requests from "./coordinatorRequests.ts";
 import { GROUP, groupOf, SESSION_MAX_MS, SESSION_MIN_MS } from "./coordinatorRequests.ts";
+import { endFaults } from "./isr.ts";
 import { TOPIC } from "./partitionMoves.ts";
 import {
   boot,
-  burst,
   coordinatorFaults,
   failOver,
+  isWriting,
   RAW_OPTIONS,
   rawRound,
+  shutDown,
   STANDALONE,
 } from "./rawRequests.ts";
 import { RAFT_TRIGGERS } from "./triggers.ts";
@@ -35,20 +37,29 @@ const createOrDeleteTopic: Move = (director) => {
   director.act({ kind: "admin", command: { kind: "deleteTopic", topic: OUTPUT } });
 };
 
-/** Gets close to or past the retention times of unused groups and of offsets, or sets an unset clock, often during a write. */
+/** Nears or passes the retention of groups and offsets, or sets an unset clock, often during a write. */
 const skipTime: Move = (director, at) => {
   if (director.oneIn(2)) {
-    director.pick([requests.offsetCommit, requests.offsetCommit, requests.joinGroup])(director, at);
+    for (const move of [requests.offsetCommit, requests.offsetCommit, requests.joinGroup])
+      if (!director.oneIn(3)) move(director, at);
     director.sleep(director.world.options.clientLatencyMaxUs);
   }
-  const ms = director.pick([6 * MINUTE_MS, 11 * MINUTE_MS, 61 * MINUTE_MS, 4 * DAY_MS, 8 * DAY_MS]);
+  const ms = director.pick([
+    6 * MINUTE_MS,
+    11 * MINUTE_MS,
+    61 * MINUTE_MS,
+    4 * DAY_MS,
+    8 * DAY_MS,
+    8 * DAY_MS,
+  ]);
   const isUnset = director.world.wallClockMs < YEAR_2020_MS;
   director.act({ kind: "advanceTime", ms: isUnset && director.oneIn(8) ? YEAR_2020_MS : ms });
   director.act({ kind: "cleanLogs" });
 };
 
 /** Lets some sessions and rebalances time out. */
-const idle: Move = (director) => director.sleep(director.pick([100_000, 200_000, 400_000]));
+const idle: Move = (director) =>
+  director.sleep(director.pick([120_000, 210_000, 390_000]) / director.world.options.nodeCount);
 
 const disturbGroup: Move = (director) => {
   const memberId = director.pick([...(groupOf(director.world)?.members.keys() ?? [])]) ?? "gone";
@@ -68,9 +79,34 @@ const fillDisk: Move = atLeaderOf(OFFSETS_KEY)((director, at) => {
   diskFault("full")(director, at);
   requests.offsetCommit(director, at);
   director.calm();
-  burst(director, director.chance.between(2, 8));
+  flurry(director, director.chance.between(2, 12));
   director.pick([skipTime, idle])(director, at);
 });
+
+/** Draws from all requests, because most states take several kinds. Each write usually meets the next request. */
+function flurry(director: Director, count: number): void {
+  const { world, chance } = director;
+  for (let left = count; left > 0; left--) {
+    weighted(chance, COORDINATORS.requests)(director, director.anyNode());
+    director.sleep(world.options.clientLatencyMaxUs);
+    if (world.processes.some(isWriting) && director.oneIn(3)) director.calm();
+  }
+}
+
+/** With three brokers, a round is short and mostly a failover, which is all that one broker cannot play. */
+function round(director: Director): void {
+  const at = director.anyNode();
+  if (director.world.options.nodeCount === 1) {
+    if (director.oneIn(2)) shutDown(OFFSETS_KEY)(director, at);
+    rawRound(director);
+  } else {
+    if (director.oneIn(3)) director.fault();
+    else failOver(OFFSETS_KEY)(director, at);
+    endFaults(director, 1);
+    director.calm();
+  }
+  requests.fetchAllOffsets(director, at);
+}
 
 /** With three partitions, requests must find the right one. With a size limit, some records are rejected. */
 function createOffsetsTopic(director: Director): void {
@@ -92,7 +128,7 @@ export const COORDINATORS: Profile = {
     COMPACTION,
     ...RAW_OPTIONS,
     // A request costs several times as much with Raft and replication, which only failovers need.
-    [...Array.from({ length: 7 }, () => STANDALONE), { nodeCount: 3, standalone: false }],
+    [...Array.from({ length: 19 }, () => STANDALONE), { nodeCount: 3, standalone: false }],
     [{ groupMinSessionTimeoutMs: SESSION_MIN_MS, groupMaxSessionTimeoutMs: SESSION_MAX_MS }],
     [50, 0, 0, 130].map((groupInitialRebalanceDelayMs) => ({ groupInitialRebalanceDelayMs })),
     [
@@ -116,15 +152,9 @@ export const COORDINATORS: Profile = {
     if (isAlone) createTopic(director, OUTPUT, 2);
     if (director.oneIn(2)) createTopic(director, TRANSACTIONS_TOPIC, 1);
     director.calm(isAlone ? "roundTrip" : "heartbeat");
-    // Most states take several kinds of request to reach, so these are drawn from all kinds.
-    const request = (): void =>
-      weighted(director.chance, COORDINATORS.requests)(director, director.anyNode());
-    burst(director, director.chance.between(5, isAlone ? 60 : 15), request);
+    flurry(director, director.chance.between(5, isAlone ? 80 : 10));
   },
-  round(director) {
-    if (director.world.options.nodeCount > 1) failOver(OFFSETS_KEY)(director, director.anyNode());
-    rawRound(director);
-  },
+  round,
   requests: [
     [requests.advanceGroup, 6],
     [requests.joinGroup, 3],
@@ -145,13 +175,20 @@ export const COORDINATORS: Profile = {
     [idle, 2],
     [disturbGroup, 1],
   ],
-  faults: [...coordinatorFaults(OFFSETS_KEY), [fillDisk, 6], [rebootAll, 1]],
+  faults: [
+    ...coordinatorFaults(OFFSETS_KEY),
+    [shutDown(OFFSETS_KEY), 6],
+    [fillDisk, 6],
+    [rebootAll, 1],
+  ],
   triggers: {
     elected: RAFT_TRIGGERS["elected"]!,
     generationFormed: ({ broker }) => broker?.groups[0]?.generation ?? 0,
     groupAppended: ({ broker }) => broker?.replicas.get(OFFSETS_KEY)?.logEndOffset ?? 0,
   },
   situation(world) {
+    // A new situation extends the run, which is too costly with three brokers.
+    if (world.options.nodeCount > 1) return "replicated";
     const group = groupOf(world);
     const members = [...(group?.members.values() ?? [])];
     return [

@@ -4,6 +4,7 @@ import { ALL_API_VERSIONS } from "../../../wire/index.ts";
 import type { ClientRequest } from "../../../wire/index.ts";
 import type { Weights } from "../../chance.ts";
 import { diskFault, electPreferredLeaders, isolate, plain, reboot } from "../../faults/moves.ts";
+import type { Process } from "../../process.ts";
 import type { RunOptions } from "../../run/runOptions.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { atLeaderOf, leadersOf } from "./coordinatorMoves.ts";
@@ -64,13 +65,9 @@ export function sometimes<Value>(director: Director, value: Value): Value | null
 }
 
 /** Sends some of the profile's requests. Most see the result of the one before, and some race with its write. */
-export function burst(
-  director: Director,
-  count: number,
-  request = (): void => director.request(),
-): void {
+export function burst(director: Director, count: number): void {
   for (let left = count; left > 0; left--) {
-    request();
+    director.request();
     if (director.oneIn(3)) director.sleep(director.world.options.clientLatencyMaxUs);
     else director.calm();
   }
@@ -119,12 +116,17 @@ const moveLeader =
     director.calm();
   };
 
+/** Whether a broker leads a partition whose last records are not committed. */
+export const isWriting = ({ broker }: Process): boolean =>
+  [...(broker?.led.values() ?? [])].some(({ log }) => log.highWatermark < log.logEndOffset);
+
 /** Takes a fault while some requests wait for their writes. */
 const amidWrites =
   (key: PartitionKey, fault: Move): Move =>
   (director, at) => {
     stallWrites(key)(director, at);
-    for (let left = director.chance.between(2, 6); left > 0; left--) {
+    // Requests that write nothing do not count, up to a limit.
+    for (let left = director.chance.between(2, 6); left > (isWriting(at) ? 0 : -12); left--) {
       director.request();
       director.sleep(director.world.options.clientLatencyMaxUs);
     }
@@ -134,6 +136,19 @@ const amidWrites =
 /** Moves the partition to another broker while its coordinator has writes in progress. */
 export const failOver = (key: PartitionKey): Move =>
   atLeaderOf(key)(amidWrites(key, moveLeader(key)));
+
+/** A controlled shutdown ends the epoch even on a single broker, while requests keep arriving. */
+export const shutDown = (key: PartitionKey): Move =>
+  atLeaderOf(key)((director, at) => {
+    if (!director.act({ kind: "handOver", node: at.node })) return;
+    const leads = (): boolean => at.broker?.led.has(key) === true;
+    for (let left = 12; left > 0 && leads(); left--) {
+      for (let count = 0; count < 3; count++) director.request();
+      director.sleep(director.world.options.clientLatencyMaxUs);
+    }
+    director.calm("heartbeat");
+    reboot(director, at);
+  });
 
 const outlastWrites: Move = (director) =>
   director.sleep(WRITE_TIMEOUT_US + director.chance.below(2 * WRITE_TIMEOUT_US));
