@@ -122,14 +122,13 @@ function echo(director: Director): void {
 
 function end(director: Director, leader: Process): void {
   const { node } = leader;
+  if (director.oneIn(25)) return transfer(director, leader);
   const ending = weighted(director.chance, [
     ["isolation", 5],
     ["crash", 1],
     ["fault", 3],
-    ["transfer", 1],
     ["none", 1],
   ] as const);
-  if (ending === "transfer") return transfer(director, leader);
   if (ending === "crash") director.act({ kind: "kill", node });
   if (ending === "fault") director.fault(leader);
   if (ending === "isolation") director.act({ kind: "cut", nodes: [node] });
@@ -150,5 +149,7 @@ export const transfer: Move = (director, leader) => {
   else if (director.oneIn(2)) director.fault();
   if (!director.oneIn(3)) director.act({ kind: "diskFault", node, fault: "full", on: false });
   director.request(leader);
-  director.calm(fails ? "election" : "heartbeat");
+  const { electionTicks, tickUs } = director.world.options;
+  if (fails) director.sleep((electionTicks + 2) * tickUs);
+  else director.calm();
 };

@@ -31,7 +31,8 @@ export const READS: Profile = {
   ],
   round(director) {
     if (director.oneIn(5)) return readOnLaggard(director);
-    if (director.oneIn(4)) return readAgain(director, director.oftenTheLeader());
+    if (director.oneIn(5)) return readOnSuccessor(director);
+    if (director.oneIn(5)) return readAgain(director, director.oftenTheLeader());
     electionRound(director);
     if (director.oneIn(2)) readEverywhere(director, director.anyNode());
   },
@@ -78,6 +79,19 @@ function readOnLaggard(director: Director): void {
   director.calm();
   director.act({ kind: "heal" });
   read("readIndex")(director, follower);
+  director.calm();
+}
+
+/** A new leader may not know yet what its predecessor has committed. */
+function readOnSuccessor(director: Director): void {
+  const leader = director.anyLeader();
+  if (leader === undefined) return electionRound(director);
+  createTopic(1)(director, leader);
+  director.until(["applied"], "roundTrip", [leader.node]);
+  isolate(director, leader);
+  director.act({ kind: "timeOut", node: director.otherThan(leader).node });
+  if (director.until(["elected"], "election") === null) return;
+  readEverywhere(director, leader);
   director.calm();
 }
 

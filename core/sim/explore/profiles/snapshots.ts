@@ -46,9 +46,9 @@ const changeTopic: Move = (director) => {
 const fillDisk: Move = (director, at) => {
   diskFault("full")(director, at);
   plain("snapshot")(director, at);
-  director.calm("heartbeat");
+  director.calm();
   director.act({ kind: "diskFault", node: at.node, fault: "full", on: false });
-  director.calm("election");
+  director.sleep(4 * director.world.options.tickUs);
 };
 
 /** Taking, sending and installing snapshots of the metadata. */
@@ -65,7 +65,7 @@ export const SNAPSHOTS: Profile = {
   ],
   setup(director) {
     electLeaders(director);
-    if (!director.oneIn(3)) return;
+    if (!director.oneIn(4)) return;
     changeTopic(director, director.anyNode());
     director.calm();
   },
@@ -84,7 +84,7 @@ export const SNAPSHOTS: Profile = {
   faults: [
     ...RAFT.faults,
     [plain("snapshot"), 4],
-    [fillDisk, 2],
+    [fillDisk, 1],
     [plain("tear"), 2],
     [diskFault("lostNames"), 2],
   ],
