@@ -16,8 +16,10 @@ export interface ArrivedFetch {
   readonly request: FetchRequest;
   /** A consumer may read from a follower (KIP-392). */
   readonly acceptsFollower: boolean;
-  /** A log that had records for it. */
-  readonly readable: ReplicaLog | undefined;
+  /** For each of its partitions. */
+  readonly highWatermarks: readonly number[];
+  /** A partition that had records for it. */
+  readonly readable: FetchPartition | undefined;
 }
 
 export function fetchArrived(
@@ -25,8 +27,9 @@ export function fetchArrived(
   request: FetchRequest,
   acceptsFollower: boolean,
 ): ArrivedFetch {
-  const one = request.partitions.find((each) => readableBytes(broker, request, each) > 0);
-  return { request, acceptsFollower, readable: one && logOf(broker, one) };
+  const readable = request.partitions.find((one) => readableBytes(broker, request, one) > 0);
+  const highWatermarks = request.partitions.map((one) => logOf(broker, one)?.highWatermark ?? 0);
+  return { request, acceptsFollower, highWatermarks, readable };
 }
 
 /** The size of the records that the fetch is entitled to. */
@@ -41,7 +44,7 @@ export function readableBytes(broker: Broker, request: FetchRequest, one: FetchP
 /** `isImmediate` is true if the fetch has not waited. */
 export function checkFetchResponse(
   broker: Broker,
-  { request, acceptsFollower, readable }: ArrivedFetch,
+  { request, acceptsFollower, highWatermarks, readable }: ArrivedFetch,
   { partitions: results }: FetchResponse,
   facts: { readonly isImmediate: boolean; wasCompacted(key: PartitionKey): boolean },
   fail: Fail,
@@ -73,7 +76,7 @@ export function checkFetchResponse(
     const problem = isTooLarge
       ? `${records.length} bytes, which exceed its limit`
       : replicaId < 0
-        ? consumerProblem(broker, log, one, result)
+        ? consumerProblem(broker, log, one, result, highWatermarks[at] ?? 0)
         : followerProblem(broker, log, one, result, facts.wasCompacted(key));
     const asked = `${fetcher}'s fetch of ${key} from offset ${one.fetchOffset}`;
     if (problem !== null) fail(rule, key, `responded to ${asked} with ${problem}`, one.fetchOffset);
@@ -82,8 +85,9 @@ export function checkFetchResponse(
   }
   const [first] = quiet;
   if (first === undefined || quiet.length < results.length) return;
-  if (readable !== undefined && quiet.includes(readable)) {
-    fail(rule, readable.key, `returned no records of ${readable.key} to ${fetcher}, but has some`);
+  if (readable !== undefined && readableBytes(broker, request, readable) > 0) {
+    const { key } = logOf(broker, readable)!;
+    fail(rule, key, `returned no records of ${key} to ${fetcher}, but has some`);
   } else if (facts.isImmediate && Math.min(request.maxWaitMs, request.minBytes, leftBytes) > 0) {
     const text = `responded to ${fetcher}'s fetch of ${first.key} without waiting for records`;
     fail(NO_NEEDLESS_WORK, first.key, text);
@@ -131,6 +135,7 @@ function consumerProblem(
   log: ReplicaLog,
   one: FetchPartition,
   result: FetchPartitionResponse,
+  leastHighWatermark: number,
 ): string | null {
   const { fetchOffset, lastFetchedEpoch } = one;
   const { errorCode, divergingEpoch } = result;
@@ -158,7 +163,8 @@ function consumerProblem(
     return `${epochEndText(divergingEpoch)} instead of ${epochEndText(expected)}`;
   // Version 4 has no log start offset.
   if (
-    result.highWatermark === highWatermark &&
+    result.highWatermark <= highWatermark &&
+    result.highWatermark >= Math.min(highWatermark, leastHighWatermark) &&
     [-1, logStartOffset].includes(result.logStartOffset)
   )
     return null;

@@ -33,7 +33,13 @@ export function headersOf(records: Uint8Array): readonly BatchHeader[] {
 
 /** The latest epoch in the log that does not exceed `epoch`, and where it ends (KIP-101). */
 export function epochEndIn({ batches }: ReplicaLog, epoch: number): EpochEnd {
-  const last = batches.findLast(({ leaderEpoch }) => leaderEpoch <= epoch);
+  let [low, high] = [0, batches.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (batches[middle]!.leaderEpoch <= epoch) low = middle + 1;
+    else high = middle;
+  }
+  const last = batches[low - 1];
   return { epoch: last?.leaderEpoch ?? -1, endOffset: (last?.lastOffset ?? -1) + 1 };
 }
 

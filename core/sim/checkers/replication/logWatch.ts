@@ -75,6 +75,10 @@ export class LogWatch {
     this.#files = log.flushed.files;
   }
 
+  get hasStaleFiles(): boolean {
+    return this.#stale.length > 0;
+  }
+
   /** Returns true if the log or its files have changed. */
   stepped(): boolean {
     const { batches, logEndOffset, producers, flushed } = this.log;

@@ -95,6 +95,8 @@ class BrokerReplicas implements Machine {
   readonly #cluster: Cluster;
   readonly #follower: FollowerWatch;
   #logs = new Map<PartitionKey, LogWatch>();
+  /** The logs that the broker has deleted, until their files are gone. */
+  #deleted: LogWatch[] = [];
   #leaders = new Map<PartitionKey, IsrWatch>();
   /** By follower and correlation ID. */
   readonly #fetches = new Map<string, ArrivedFetch>();
@@ -162,6 +164,8 @@ class BrokerReplicas implements Machine {
     const isTick = input?.kind === "tick";
     this.#follower.stepped();
     for (const leader of this.#leaders.values()) leader.stepped(isTick, nowUs);
+    for (const log of this.#deleted) log.stepped();
+    if (this.#deleted.length > 0) this.#deleted = this.#deleted.filter((log) => log.hasStaleFiles);
     for (const log of this.#logs.values()) {
       if (!log.stepped()) continue;
       this.#areFilesChecked = false;
@@ -268,6 +272,7 @@ class BrokerReplicas implements Machine {
         );
       ledEpochs.set(history, epochs.set(id, leaderEpoch));
     }
+    for (const [key, watch] of this.#logs) if (logs.get(key) !== watch) this.#deleted.push(watch);
     this.#logs = logs;
     this.#leaders = leaders;
   }
