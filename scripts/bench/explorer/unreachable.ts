@@ -21,6 +21,10 @@ export const UNREACHABLE: Readonly<Record<string, string>> = {
     "The internal topics return none of the other errors of a produce request.",
   "core/broker/groups/offsetsRecord.ts":
     "Only earlier releases wrote the other formats, and no client can write a malformed record to the offsets topic.",
+  "core/broker/groups/consumer/records.ts":
+    "Only the coordinator writes these records, so each has a known type and all of its fields.",
+  "core/broker/groups/consumer/downgrade.ts":
+    "A classic member is admitted only if it shares a protocol with all others.",
   "core/broker/groups/loadGroups.ts":
     "Only earlier releases wrote offsets without a topic id, and recovery stops at a corrupt batch.",
   "core/broker/groups/groupResponses.ts":
