@@ -168,6 +168,14 @@ describe("runJob", () => {
     expect(engine.judge(RUN, UNTIL_US).traceHash).toBe(SHIPPED_HASH);
   });
 
+  test("rejects a search with the profile that has no brokers", () => {
+    const search = { profile: "library", seed: 1 } as const;
+    expect(resultOf({ kind: "search", edit: {}, search, runs: 9 })).toMatchObject({
+      kind: "aborted",
+      message: expect.stringContaining('cannot show runs of the profile "library"'),
+    });
+  });
+
   test.each([
     ["persist", "send", "sendAfter", "apply", "advance"],
     ["send", "persist", "apply", "sendAfter", "advance"],
