@@ -36,6 +36,7 @@ export class Sessions {
   #leader: NodeId = NO_NODE;
   /** The time of this broker's last heartbeat to that leader. */
   #sentAtUs = -Infinity;
+  #sentIncarnation: number | null = null;
 
   constructor(watch: Watch) {
     this.#watch = watch;
@@ -93,7 +94,7 @@ export class Sessions {
 
   #checkSent({ outputs, input, nowUs }: ServedStep): void {
     const watch = this.#watch;
-    const { raft, wal, config } = watch.broker;
+    const { id, raft, wal, config, metadata } = watch.broker;
     const leader = raft?.lead ?? NO_NODE;
     if (leader !== this.#leader || input.kind === "handOver") this.#sentAtUs = -Infinity;
     this.#leader = leader;
@@ -109,7 +110,11 @@ export class Sessions {
         watch.fail(BROKER_LIFECYCLE, "sent a heartbeat that misreports its rack or its shutdown");
       if (nowUs - this.#sentAtUs < config.brokerHeartbeatIntervalUs / 2)
         watch.fail(NO_NEEDLESS_WORK, "sent two heartbeats within half of their interval");
+      const last = this.#sentIncarnation ?? request.incarnation;
+      if (request.incarnation !== last && (metadata.nodes.get(id)?.incarnation ?? -1) <= last)
+        watch.fail(BROKER_LIFECYCLE, "announced a new incarnation, although it has not restarted");
       this.#sentAtUs = nowUs;
+      this.#sentIncarnation = request.incarnation;
     }
   }
 
