@@ -14,10 +14,10 @@ const TRANSACTIONS = {
   lessons: ["transactions"],
 } as const;
 
-/** Continues past the coordinator's or leader's mistake, to the harm that a simulated producer suffers. */
+/** Continues past the coordinator's or leader's mistake, to a simulated producer's harm. One broker is enough. */
 function harmToProducer(...alsoSkipped: readonly string[]): Check {
   const skippedInvariants = [TRANSACTION_PROTOCOL.id, ...alsoSkipped];
-  return firstViolation("transactions", { skippedInvariants, standalone: false });
+  return firstViolation("transactions", { skippedInvariants, nodeCount: 1, standalone: false });
 }
 
 const KIP_890: Source = {

@@ -32,7 +32,7 @@ import {
   shrinkIsr,
   TOPIC,
 } from "./partitionMoves.ts";
-import { boot, burst, coordinatorFaults, rawRound } from "./rawRequests.ts";
+import { boot, burst, coordinatorFaults, rawRound, shutDown } from "./rawRequests.ts";
 import { RAW_REQUESTS, rawTransaction, transactionsOf } from "./transactionRequests.ts";
 
 /** Both use the same transactional id, so each fences the other. */
@@ -99,7 +99,7 @@ function write(director: Director, client: number = PRODUCERS[0]): void {
 
 export function transact(director: Director, client: number = PRODUCERS[0]): void {
   write(director, client);
-  director.act({ kind: director.oneIn(3) ? "abortTransaction" : "commitTransaction", client });
+  director.act({ kind: director.oneIn(2) ? "abortTransaction" : "commitTransaction", client });
 }
 
 const takeOver: Move = (director) => transact(director, PRODUCERS[1]);
@@ -184,16 +184,16 @@ function newLeaderRound(director: Director): void {
 function lateRequestRound(director: Director): void {
   const { world } = director;
   const types = world.processes.length > 1 ? MESSAGES : CLIENT_REQUESTS;
-  const type = director.pick(director.oneIn(2) ? types : ["produce", "endTxn"])!;
+  const type = director.pick(director.oneIn(4) ? types : ["produce", "endTxn"])!;
   if (type === "txnOffsetCommit") addProcessor(director, director.anyNode());
   transact(director);
   const flight = holdNext(director, type, type === "txnOffsetCommit" ? "election" : "heartbeat");
   if (flight === undefined) return;
-  if (director.oneIn(3)) write(director, PRODUCERS[1]);
+  if (director.oneIn(type === "endTxn" ? 8 : 3)) write(director, PRODUCERS[1]);
   else director.player.wait({ kind: "time", us: EXPIRY_US });
   if (director.oneIn(4)) atCoordinator(reboot)(director, director.anyNode());
   // A later transaction could be harmed by the request, but its marker would also hide a hanging one.
-  const isLast = director.oneIn(2);
+  const isLast = type !== "endTxn" && director.oneIn(2);
   if (!isLast) write(director);
   director.player.calm(director.oneIn(3) ? "election" : "heartbeat");
   director.actOn("releaseMessage", flight);
@@ -297,8 +297,9 @@ const disturbCall: Move = (director, at) => {
     flight = holdNext(director, type, "roundTrip");
   }
   if (flight === undefined) return;
-  if (director.oneIn(2)) director.actOn("dropMessage", flight);
-  else if (director.oneIn(2)) faultAtCoordinator(director, at);
+  const fate = director.pick(["lost", "lost", "late", "outlivesCoordinator"]);
+  if (fate === "lost") director.actOn("dropMessage", flight);
+  if (fate === "outlivesCoordinator") faultAtCoordinator(director, at);
   burst(director, director.chance.below(6));
   if (director.oneIn(2)) director.player.wait({ kind: "settled" });
 };
@@ -324,6 +325,7 @@ const CLIENT_FAULTS: Weights<Move> = [
   [atCoordinator(reboot), 4],
   [takeOver, 4],
   [crashClient, 3],
+  [lateRequestRound, 12],
 ];
 
 const RAW_FAULTS: Weights<Move> = [
@@ -334,6 +336,7 @@ const RAW_FAULTS: Weights<Move> = [
   [ifAlone(skipTime), 8],
   [ifAlone(setClockBack), 4],
   [recreateTopic, 4],
+  [ifAlone(shutDown(TRANSACTIONS_KEY)), 4],
 ];
 
 const stateLogOf = ({ broker }: Process): ReplicaLog | undefined =>
@@ -351,9 +354,16 @@ const outcomesOf = ({ history }: World): readonly string[] =>
 export const TRANSACTIONS: Profile = {
   options: [
     ...COORDINATOR_OPTIONS,
-    [...Array<typeof RAW>(8).fill(RAW_ALONE), ...Array<typeof RAW>(3).fill(RAW_REPLICATED), {}, {}],
+    [
+      ...Array.from({ length: 8 }, () => RAW_ALONE),
+      RAW_REPLICATED,
+      RAW_REPLICATED,
+      RAW_REPLICATED,
+      {},
+      {},
+    ],
     // A producer that gives up on a batch aborts while that batch may still arrive.
-    [{}, { clientDeliveryTimeoutUs: 600_000 }],
+    [{}, { clientDeliveryTimeoutUs: 600_000 }, { clientDeliveryTimeoutUs: 600_000 }],
     [
       {},
       {},
@@ -380,8 +390,10 @@ export const TRANSACTIONS: Profile = {
     director.calm("heartbeat");
   },
   round(director) {
-    const { world } = director;
-    if (isRaw(world)) return (world.processes.length === 1 ? rawRound : replicatedRound)(director);
+    const isAlone = director.world.processes.length === 1;
+    if (isRaw(director.world)) return (isAlone ? rawRound : replicatedRound)(director);
+    // On a single broker, raw requests cover everything but a producer's reaction to a late request.
+    if (isAlone && !director.oneIn(6)) return lateRequestRound(director);
     weighted(director.chance, [
       [failoverRound, 3],
       [lateRequestRound, 6],
