@@ -192,7 +192,8 @@ describe("runJob", () => {
   });
 
   test("knows the causes by the ids of their invariants", () => {
-    expect(new World(RUN).rules.map(({ id }) => id)).toEqual(expect.arrayContaining([...CAUSES]));
+    const { rules } = new World({ ...RUN, options: { ...RUN.options, checkProgress: true } });
+    expect(rules.map(({ id }) => id)).toEqual(expect.arrayContaining([...CAUSES]));
   });
 });
 
