@@ -2,7 +2,7 @@ import { createContext, Script } from "node:vm";
 import type { Explorer, Finding, ProfileName } from "../../../core/sim/explore/index.ts";
 import { cpuStopwatch } from "../cpuStopwatch.ts";
 
-export const RUN_TIMEOUT_SECONDS = 10;
+export const RUN_TIMEOUT_SECONDS = 20;
 /** Runs allocate many short-lived objects, so a large young generation saves time. */
 export const HEAP_FLAGS = ["--min-semi-space-size=32", "--max-semi-space-size=64"];
 

@@ -13,7 +13,7 @@ const FOLDERS: Readonly<Record<string, ProfileName>> = {
   "core/broker/storage": "disk",
   "core/broker/consensus": "snapshots",
   "core/broker/replicas": "isr",
-  "core/broker/controller": "topics",
+  "core/broker/controller": "controller",
   "core/broker/coordinator": "coordinators",
   "core/broker/groups": "coordinators",
   "core/broker/transactions": "transactions",
