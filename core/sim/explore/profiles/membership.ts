@@ -94,7 +94,7 @@ function changeRound(director: Director): void {
     const at = director.until([director.pick(["changeAppended", "changeApplied"])], "election");
     if (at === null) return;
     if (director.oneIn(2)) director.fault(at);
-    else if (director.oneIn(2)) lag(director, director.otherThan(at));
+    else if (director.oneIn(3)) lag(director, director.otherThan(at));
   }
 }
 
@@ -109,7 +109,7 @@ function replaceDisk(director: Director, at: Process): void {
     const other = director.otherThan(at);
     director.until([moment], "election", [other.node]);
     if (director.oneIn(5)) director.fault(other);
-    else if (director.oneIn(5)) director.act({ kind: "timeOut", node });
+    else if (director.oneIn(4)) director.act({ kind: "timeOut", node });
   }
   director.calm("election");
   director.act({ kind: "timeOut", node });
