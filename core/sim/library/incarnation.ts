@@ -19,6 +19,7 @@ import { RaftMember } from "../checkers/protocol/raftMember.ts";
 import type { GroupHistory } from "../checkers/protocol/raftMember.ts";
 import type { SyncedGroup } from "../checkers/protocol/syncedLog.ts";
 import { MemberWatch } from "../checkers/raft/raftGroupRules.ts";
+import { PERSIST_FIRST } from "../checkers/rules.ts";
 import type { Call } from "../faults/simWorld.ts";
 import { FlowRules } from "./flowRules.ts";
 import type { NodeWorld } from "./nodeWorld.ts";
@@ -249,6 +250,7 @@ export class Incarnation {
   #run(stage: Stage): void {
     if (stage === "take") this.#wasIdle = this.#host.isIdle && !this.#isApplying;
     this.#host.run(stage);
+    if (stage === "sync" && this.raft.role === "leader" && !this.#host.isIdle) this.#checkOwnCopy();
     const isUnchanged =
       stage === "take" || (stage === "write" && this.settings.storageWrites !== "pipelined");
     if (isUnchanged && this.#outbox.length === 0) return;
@@ -257,6 +259,15 @@ export class Incarnation {
     this.#hasNewMembers = false;
     this.flow.called(false);
     if (this.flow.groups.length > 0) this.assignGroups(this.flow.groups);
+  }
+
+  /** Called while a later write is in progress, whose entries must not count yet. */
+  #checkOwnCopy(): void {
+    const { node, synced } = this.#machine;
+    if (this.raft.lastIndex === synced.lastIndex) return;
+    const match = this.raft.status().progress.find(({ id }) => id === node)?.match ?? 0;
+    if (match > synced.lastIndex)
+      this.fail(PERSIST_FIRST, `counts its own copy of entry ${match}, which it has not synced`);
   }
 
   get #isApplying(): boolean {

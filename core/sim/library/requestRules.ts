@@ -42,6 +42,8 @@ export class RequestRules {
   #last = { term: 0, role: "follower", applied: 0, lastIndex: 0 };
   /** The term in which every unapplied entry counts toward the limit, because the leader inherited none. */
   #exactTerm = 0;
+  /** The context of the latest read that the node handled as the leader. */
+  #read: Uint8Array | null = null;
 
   constructor(raft: RawNode, settings: Settings, fail: Fail) {
     this.#raft = raft;
@@ -81,6 +83,8 @@ export class RequestRules {
     const isSameRole = term === last.term && role === last.role;
     if (isSameRole && applied === last.applied && lastIndex === last.lastIndex) return;
     this.#last = { term, role, applied, lastIndex };
+    if (role !== "leader" && this.#read !== null && raft.pendingRead(this.#read) !== null)
+      this.#fail(CALLS_KEPT, "kept a pending read after it had lost its leadership");
     if (role === "candidate") this.requestedSnapshot = 0;
     if (!isSameRole && (role === "candidate" || role === "preCandidate")) this.#checkCampaign();
     if (role !== "leader" || isProposal) return;
@@ -199,7 +203,8 @@ export class RequestRules {
     const isAlone = isEqual([...confState.voters, ...confState.votersOutgoing], [id]);
     const isKnown = this.#raft.termAt(commit) === term;
     const mustConfirm = isKnown && !isAlone && this.#settings.readOnly !== "leaseBased";
-    const pending = this.#raft.pendingRead(m.entries[0]!.data);
+    this.#read = m.entries[0]!.data;
+    const pending = this.#raft.pendingRead(this.#read);
     const hasAsked = sent.some(({ type }) => type === "MsgHeartbeat");
     // A duplicate of a forwarded request finds its original.
     const isNew = m.from === id && m.to === id;
