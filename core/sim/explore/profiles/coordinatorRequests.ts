@@ -288,7 +288,9 @@ export const offsetCommit: Move = (director) => {
 export const offsetFetch: Move = (director) => {
   const groupId = director.pick([GROUP, GROUP, OTHER_GROUP]);
   const groups = [{ groupId, partitions: director.oneIn(2) ? null : some(director, anyPartition) }];
-  toGroup(director, groupId, { api: "offsetFetch", groups, requireStable: director.oneIn(2) });
+  const request = { api: "offsetFetch", groups, requireStable: director.oneIn(2) } as const;
+  // The first version cannot request all offsets, and has no error for the group.
+  toGroup(director, groupId, request, groups[0]?.partitions === null ? [2] : []);
 };
 
 /** Shows the checkers what the last requests or faults have left. */
