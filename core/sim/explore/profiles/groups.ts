@@ -19,7 +19,7 @@ import {
 } from "./coordinatorMoves.ts";
 import { endFaults } from "./isr.ts";
 import { TOPIC } from "./partitionMoves.ts";
-import { boot, coordinatorFaults, RAW_OPTIONS, rawRound } from "./rawRequests.ts";
+import { boot, coordinatorFaults, RAW_OPTIONS, rawRound, shutDown } from "./rawRequests.ts";
 import { RAFT_TRIGGERS } from "./triggers.ts";
 
 const PARTITIONS = [0, 1] as const;
@@ -183,6 +183,7 @@ export const GROUPS: Profile = {
   faults: [
     ...coordinatorFaults(OFFSETS_KEY),
     [atCoordinator(fillDisk), 5],
+    [shutDown(OFFSETS_KEY), 3],
     [atCoordinator(disturb("dropMessage")), 1],
     [atCoordinator(disturb("holdMessage")), 2],
     [(director) => director.sleep(director.chance.below(EXPIRY_US)), 4],
