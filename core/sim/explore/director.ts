@@ -22,7 +22,6 @@ export interface Profile<W extends SimWorld = World> extends Stage<W> {
   /** The work that a healthy cluster must complete. */
   readonly requests: Weights<Move<W>>;
   readonly faults: Weights<Move<W>>;
-  readonly messages?: readonly string[] | undefined;
   /** A coarse pattern of the cluster's state. A run that reaches a new one is continued by later runs. */
   readonly situation: (world: W) => string;
   /** Named situations, which show what a search has and has not covered. */
@@ -60,10 +59,7 @@ export class Director<W extends SimWorld = World> extends Actor<W> {
     this.profile = profile;
     this.#requests = this.#swarm(profile.requests);
     this.#faults = this.#swarm(profile.faults);
-    const events = Object.keys(profile.triggers).filter(
-      (name) => !profile.messages?.includes(name),
-    );
-    this.#triggers = this.#swarm(events.map((name) => [name, 1]));
+    this.#triggers = this.#swarm(Object.keys(profile.triggers).map((name) => [name, 1]));
     this.#releaseOdds = this.pick([2, 4, 8, 16]);
   }
 

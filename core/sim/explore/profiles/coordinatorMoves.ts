@@ -1,4 +1,4 @@
-/** The options, moves and triggers that the profiles of the two coordinators share. */
+/** The options and moves that the profiles of the two coordinators share. */
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
 import { partitionKey } from "../../../metadata/index.ts";
 import type { PartitionKey } from "../../../metadata/index.ts";
@@ -8,7 +8,7 @@ import type { Process } from "../../process.ts";
 import type { World } from "../../world.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { messageType } from "../step.ts";
-import type { Patience, Trigger } from "../step.ts";
+import type { Patience } from "../step.ts";
 import { CONFIGS, nodeCounts } from "./options.ts";
 import { SESSION_TIMING, TOPIC } from "./partitionMoves.ts";
 
@@ -104,16 +104,6 @@ export const atLeaderOf =
   (move: Move): Move =>
   (director, at) =>
     move(director, director.pick(leadersOf(director.world, key)) ?? at);
-
-/** A trigger for each message type, which fires on the broker that such a message is heading for. */
-export function approachTriggers(types: readonly string[]): Record<string, Trigger> {
-  const approaching =
-    (type: string): Trigger =>
-    ({ node }, world) =>
-      world.flights().findLast((one) => messageType(one) === type && one.to.name === `n${node}`)
-        ?.id ?? 0;
-  return Object.fromEntries(types.map((type) => [type, approaching(type)]));
-}
 
 /** Holds the next message of this type. The director's waits may release it, whereas the player's do not. */
 export function holdNext(director: Director, type: string, patience: Patience): Flight | undefined {

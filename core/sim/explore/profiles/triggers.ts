@@ -1,7 +1,6 @@
 import { NO_NODE } from "../../../base/ids.ts";
 import type { RawNode } from "../../../raft/index.ts";
 import type { DiskOperation } from "../../../wal/disk.ts";
-import { messageType } from "../step.ts";
 import type { Trigger } from "../step.ts";
 
 /** Reads a node's member of the metadata group. */
@@ -22,20 +21,6 @@ export const RAFT_TRIGGERS: Readonly<Record<string, Trigger>> = {
   committed: ofRaft((raft) => raft.commit),
   applied: ({ broker }) => broker?.appliedIndex ?? 0,
 };
-
-/** A trigger for each message type, which fires on the node that sends such a message. */
-export function sendTriggers(types: readonly string[]): Record<string, Trigger> {
-  const sending =
-    (type: string): Trigger =>
-    ({ node }, world) =>
-      world
-        .flights()
-        .findLast(
-          (each) =>
-            each.from.kind === "node" && each.from.id === node && messageType(each) === type,
-        )?.id ?? 0;
-  return Object.fromEntries(types.map((type) => [type, sending(type)]));
-}
 
 /** Fires when the node's disk starts an operation of this kind. */
 export const diskStarts =
