@@ -6,7 +6,7 @@ export interface Chance {
   /** A uniformly random integer from `min` to `max`, inclusive. */
   between(min: number, max: number): number;
   /** A uniformly random integer in [0, n). */
-  below(n: number): number;
+  readonly below: (n: number) => number;
 }
 
 /**

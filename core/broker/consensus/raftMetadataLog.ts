@@ -9,7 +9,7 @@ import type { MetadataLog } from "./metadataLog.ts";
 import type { MetadataState } from "./metadataState.ts";
 import type { GroupPeers, ReadyLoop } from "./readyLoop.ts";
 
-const RESPONSES: ReadonlySet<Message["type"]> = new Set([
+const RESPONSES: ReadonlySet<Message["type"] | undefined> = new Set([
   "MsgAppResp",
   "MsgHeartbeatResp",
   "MsgVoteResp",
@@ -69,8 +69,8 @@ export function metadataPeers(generations: Generations, out: Outbox): GroupPeers
   return {
     canVote: () => generations.canVote,
     // A node that has missed a disk's admission learns of it only if it responds to that disk's requests.
-    isReachable: (to, { type }) =>
-      generations.isReachable(to) || (RESPONSES.has(type) && generations.hasReturned(to)),
+    isReachable: (to, message) =>
+      generations.isReachable(to) || (RESPONSES.has(message?.type) && generations.hasReturned(to)),
     send: (message) => out.sendRaft(METADATA_GROUP, message, generations.of(message.to)),
   };
 }

@@ -38,7 +38,7 @@ export interface GroupPeers {
    */
   readonly canVote: () => boolean;
   /** False if the message is for a removed member, even if that is still in the group's configuration. */
-  readonly isReachable: (member: NodeId, message: Message) => boolean;
+  readonly isReachable: (member: NodeId, message?: Message) => boolean;
   readonly send: (message: Message) => void;
 }
 

@@ -69,12 +69,11 @@ describe("on faulty code", () => {
 
   test("reports a lack of progress in the first run, and keeps the search's options", () => {
     vi.spyOn(RaftLog.prototype, "isUpToDate").mockReturnValue(false);
-    const { run, verdict } = shortest(
-      find({ profile: "raft", seed: 1, options: { preVote: false } }, 1)!,
-    );
+    const options = { preVote: false, skippedInvariants: ["raft-on-time"] };
+    const { run, verdict } = shortest(find({ profile: "raft", seed: 1, options }, 1)!);
     expect(verdict).toMatchObject({ kind: "liveness", rule: "A leader is elected" });
     expect(run.actions).toEqual([]);
-    expect(changedOptions(run.options)).toEqual({ checkProgress: true, preVote: false });
+    expect(changedOptions(run.options)).toEqual({ checkProgress: true, ...options });
   });
 
   test("turns an exception into a verdict that replays", () => {

@@ -75,7 +75,7 @@ function* spoiled(value: unknown, path: string): Generator<[string, unknown]> {
   const bad = typeof value === "number" ? numbers : [7, "text"];
   for (const other of bad) yield [path, other];
   if (typeof value !== "object") return;
-  if (value instanceof Uint8Array) return yield [path, { ...value }];
+  if (value instanceof Uint8Array) return yield [path, Object.fromEntries(value.entries())];
   if (!path.endsWith("context")) yield [path, null];
   for (const [key, part] of Object.entries(value)) {
     const isList = Array.isArray(value);

@@ -32,10 +32,13 @@ export function brokerSettings(
 ): Partial<BrokerConfig> {
   const { segmentIndexes: joinedIndexes, ...shipped } = SHIPPED_TUNING;
   const { shippedConfig = false, indexSegments = shippedConfig, producerCheckpointBytes } = options;
-  const joinBatches: BrokerConfig["joinBatches"] = (log, before) => {
-    joinFlushed(log, before);
-    if (producerCheckpointBytes !== undefined) advanceCheckpoint(log, producerCheckpointBytes);
-  };
+  const joinBatches: BrokerConfig["joinBatches"] =
+    producerCheckpointBytes === undefined
+      ? joinFlushed
+      : (log, before) => {
+          joinFlushed(log, before);
+          advanceCheckpoint(log, producerCheckpointBytes);
+        };
   return {
     groupMinSessionTimeoutMs: minSessionTimeoutMs(options),
     ...(shippedConfig && { ...shipped, joinBatches, ...changedOptions(options) }),

@@ -51,7 +51,7 @@ function play(): string | undefined {
     skippedInvariants: ["coordinators-match-logs"],
   };
   const world = new World({ seed: 1, options, actions: [] }, { keepRecent: false });
-  const wait = (us: number): void => void world.runUntil(world.nowUs + us);
+  const wait = (us: number): void => world.runUntil(world.nowUs + us);
   for (const [topic, partitionCount] of [
     ["orders", 2],
     [OFFSETS_TOPIC, 1],

@@ -203,7 +203,8 @@ export function difference(subject: string, actual: object, expected: object): s
 }
 
 function show(value: unknown): string {
-  if (typeof value !== "object") return value === undefined ? "nothing" : `${value as string}`;
+  if (typeof value !== "object")
+    return value === undefined ? "nothing" : String(value as string | number | boolean);
   return JSON.stringify(value, (_, one: unknown) =>
     one instanceof Set || one instanceof Map ? [...one.keys()] : one,
   ).slice(0, 200);

@@ -32,7 +32,7 @@ export interface Machine {
   /** The simulated time. */
   nowMs(): number;
   /** Whether a producer that has been idle since this time may have expired. */
-  mayHaveExpired(atMs: number): boolean;
+  readonly mayHaveExpired: (atMs: number) => boolean;
 }
 
 /** Bytes in a segment file that a truncation has made obsolete. */

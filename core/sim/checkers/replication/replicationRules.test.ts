@@ -44,6 +44,7 @@ test("a lagging follower must leave the ISR", () => {
 });
 
 test("a leader must not report a divergence of logs that match", () => {
+  // oxlint-disable-next-line typescript/unbound-method -- It is called with its receiver.
   const { handle } = Fetch.prototype;
   const plant = () =>
     vi.spyOn(Fetch.prototype, "handle").mockImplementation(function (this: Fetch, origin, request) {
@@ -57,6 +58,7 @@ test("a leader must not report a divergence of logs that match", () => {
 });
 
 test("a follower must not raise its high watermark above its leader's", () => {
+  // oxlint-disable-next-line typescript/unbound-method -- It is called with its receiver.
   const { handleResponse } = ReplicaFetcher.prototype;
   const plant = () =>
     vi.spyOn(ReplicaFetcher.prototype, "handleResponse").mockImplementation(function (

@@ -25,7 +25,7 @@ const FETCHES_KEPT = 64;
 interface Cluster {
   readonly clocks: WallClocks;
   readonly checksProgress: boolean;
-  historyOf(key: PartitionKey): PartitionHistory | undefined;
+  readonly historyOf: (key: PartitionKey) => PartitionHistory | undefined;
   /** The last epoch in which a broker has led each partition. */
   readonly ledEpochs: WeakMap<PartitionHistory, Map<NodeId, number>>;
   /** False while no wall clock has run for as long as it takes a producer to expire. */

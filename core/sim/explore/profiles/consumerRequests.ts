@@ -39,7 +39,7 @@ const GROUP_RESOURCE = 32;
 
 const brokerOf = (world: World) => leadersOf(world, OFFSETS_KEY)[0]?.broker;
 
-export const groupOf = (world: World): AnyGroup | undefined =>
+const groupOf = (world: World): AnyGroup | undefined =>
   brokerOf(world)?.groups.find(({ groupId }) => groupId === GROUP) as AnyGroup | undefined;
 
 const topicsOf = (world: World): ClusterMetadata["topics"] =>

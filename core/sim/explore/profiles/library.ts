@@ -234,7 +234,7 @@ function situation({ processes, config }: LibraryWorld): string {
     ];
     return flags.reduce((bits, flag) => 2 * bits + Number(flag), Number(raft.role === "leader"));
   });
-  return `${config.votersOutgoing.length > 0} ${[...new Set(patterns)].sort().join()}`;
+  return `${config.votersOutgoing.length > 0} ${[...new Set(patterns)].sort((a, b) => a - b).join()}`;
 }
 
 const anyNode =

@@ -17,7 +17,7 @@ const FIRST_PRODUCER_ID = 1_000_000;
 interface Target {
   readonly logs: readonly [ReplicaLog, ...ReplicaLog[]];
   /** The value of `currentLeaderEpoch` for a log, which is sometimes wrong or absent. */
-  epochOf(log: ReplicaLog): LeaderEpoch | -1;
+  readonly epochOf: (log: ReplicaLog) => LeaderEpoch | -1;
 }
 
 /** Sends a request on a connection of its own, usually to the partition's leader. */

@@ -35,6 +35,7 @@ const LONG_LIMITS = {
 const FEW_HEARTBEATS = {
   tickUs: 1_000_000,
   electionTicks: 2,
+  heartbeatTicks: 1,
   fetchMaxWaitMs: 2_000,
   brokerHeartbeatIntervalUs: 2_000_000,
 };
