@@ -190,7 +190,7 @@ export class Nodes {
     const host = this.#host;
     causes?.handling(input, host.nowUs);
     host.checkers.protocol.stepping(process.node, input);
-    if (this.#settings.isChecked) host.checkers.requests.stepping(broker, input);
+    if (this.#settings.isChecked) host.checkers.requests?.stepping(broker, input);
     if (this.#settings.isChecked) host.checkers.replication.stepping(process, input, host.nowUs);
     const { raft } = broker;
     broker.step(input, process.clock.shownUs(host.nowUs));
@@ -213,7 +213,7 @@ export class Nodes {
     if (this.#settings.isChecked) {
       checkers.releasing(process.node, outputs);
       checkers.replication.stepped(process, outputs, nowUs);
-      checkers.requests.stepped(process, outputs, nowUs);
+      checkers.requests?.stepped(process, outputs, nowUs);
     }
     this.#host.handleOutputs(process, outputs);
   }

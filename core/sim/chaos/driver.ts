@@ -64,7 +64,8 @@ export class Driver extends Actor {
   #sentCount = 0;
 
   constructor({ run, modes, topicConfigs }: Setup, hooks: WorldHooks) {
-    super(createWorld(run, hooks), splitChance(run.seed, "episodes", 0, 0));
+    const options = { checkSpecifications: true, ...run.options };
+    super(createWorld({ ...run, options }, hooks), splitChance(run.seed, "episodes", 0, 0));
     this.modes = modes;
     this.topicConfigs = topicConfigs;
   }

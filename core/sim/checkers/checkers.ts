@@ -29,12 +29,14 @@ import { ResponseDeadlines } from "./requests/responseDeadlines.ts";
 import { PartitionClaims } from "./replication/partitionClaims.ts";
 import { ReplicationRules } from "./replication/replicationRules.ts";
 import { ServedRequests } from "./requests/servedRequests.ts";
+import type { RequestChecker } from "./requests/servedRequests.ts";
 import {
   COORDINATOR_RULES,
   HEALTHY_BROKER_RUNS,
   PROGRESS_RULES,
   PROTOCOL_RULES,
   RECOVERY_COMPLETE,
+  SPECIFICATION_RULES,
   TRANSACTION_RULES,
 } from "./rules.ts";
 import { MemberWatch, RaftGroupRules } from "./raft/raftGroupRules.ts";
@@ -55,8 +57,9 @@ export class Checkers {
   /** Nodes report their disks' events and their inputs directly to these checkers. */
   readonly protocol: ProtocolRules;
   /** Nodes report their inputs and outputs directly to these checkers. */
-  readonly requests: ServedRequests;
   readonly replication: ReplicationRules;
+  /** The same; null without `checkSpecifications`. */
+  readonly requests: ServedRequests | null;
   /** Null without `checkProgress`. */
   readonly #cost: Cost | null;
   /** Null without `recoveryCheckBytes`. */
@@ -70,31 +73,22 @@ export class Checkers {
     (!needsSoundDisks || this.#disks.areSound) && this.rules.some((rule) => rule.name === name);
 
   constructor(brokerRules: BrokerRules, options: RunOptions) {
-    const { onlyStateMachineSafety, skippedInvariants = [], checkProgress } = options;
+    const { onlyStateMachineSafety, skippedInvariants = [] } = options;
+    const { checkProgress = false, checkSpecifications = false } = options;
     this.#metadataRules = new RaftGroupRules("metadata", this.#isChecked);
     this.#brokerRules = brokerRules;
     brokerRules.isChecked = this.#isChecked;
-    this.protocol = new ProtocolRules(this.#report, checkProgress ?? false);
+    this.protocol = new ProtocolRules(this.#report, checkProgress && checkSpecifications);
     this.#cost = checkProgress ? new Cost(this.#report) : null;
+    const found = (breach: Breach | null, atUs: number): void => this.found(breach, atUs);
     this.replication = new ReplicationRules(
       (key) => brokerRules.historyOf(key),
-      checkProgress === true,
-      (breach, atUs) => this.found(breach, atUs),
+      checkProgress,
+      found,
     );
-    this.requests = new ServedRequests(
-      [
-        // The checkers of clients' requests, in the order in which they report.
-        new PartitionClaims(),
-        new CoordinatorClaims(),
-        new ControllerRules(checkProgress === true),
-        new ConsumerGroupRules(brokerRules),
-        new TransactionResponses(brokerRules.transactionLog),
-        ...(checkProgress ? [new TransactionDeadlines(brokerRules.transactionLog)] : []),
-        new ClassicGroups(checkProgress === true),
-        ...(checkProgress ? [new ExpiryRules(), new ResponseDeadlines()] : []),
-      ],
-      (breach, atUs) => this.found(breach, atUs),
-    );
+    this.requests = checkSpecifications
+      ? new ServedRequests(requestCheckers(brokerRules, checkProgress), found)
+      : null;
     const safety = [
       ...this.#metadataRules.rules,
       HEALTHY_BROKER_RUNS,
@@ -104,6 +98,7 @@ export class Checkers {
       ...COORDINATOR_RULES,
     ];
     const skipped = new Set<string | undefined>(skippedInvariants.map(knownInvariantId));
+    if (!checkSpecifications) for (const { id } of SPECIFICATION_RULES) skipped.add(id);
     this.rules = [...safety, ...(checkProgress ? PROGRESS_RULES : [])].filter(({ id }) =>
       onlyStateMachineSafety ? id === "state-machine-safety" : !skipped.has(id),
     );
@@ -250,6 +245,20 @@ export class Checkers {
       ...(isLiveness && { isLiveness }),
     };
   }
+}
+
+/** In the order in which they report. */
+function requestCheckers(rules: BrokerRules, checkProgress: boolean): readonly RequestChecker[] {
+  return [
+    new PartitionClaims(),
+    new CoordinatorClaims(),
+    new ControllerRules(checkProgress),
+    new ConsumerGroupRules(rules),
+    new TransactionResponses(rules.transactionLog),
+    ...(checkProgress ? [new TransactionDeadlines(rules.transactionLog)] : []),
+    new ClassicGroups(checkProgress),
+    ...(checkProgress ? [new ExpiryRules(), new ResponseDeadlines()] : []),
+  ];
 }
 
 /** `World` does not validate its options, but must not ignore a misspelled one. */

@@ -48,7 +48,13 @@ class Cluster {
 
   constructor(options: Partial<RunOptions> = {}, seconds = 4) {
     const run = threeBrokers(1);
-    const all = { ...run.options, checkProgress: true, contractChecker: false, ...options };
+    const all = {
+      ...run.options,
+      checkProgress: true,
+      checkSpecifications: true,
+      contractChecker: false,
+      ...options,
+    };
     this.world = new World({ ...run, options: all }, { keepRecent: false });
     this.play(seconds);
   }

@@ -257,3 +257,13 @@ export const PROGRESS_RULES: readonly Rule[] = [
   LOGS_BOUNDED,
   NO_NEEDLESS_WORK,
 ];
+
+/** Only a run with `checkSpecifications` checks these. */
+export const SPECIFICATION_RULES: readonly Invariant[] = [
+  BROKER_LIFECYCLE,
+  ADMIN_RESPONSES,
+  TRANSACTION_PROTOCOL,
+  GROUP_PROTOCOL,
+  RAFT_ON_TIME,
+  REQUESTS_ANSWERED,
+];

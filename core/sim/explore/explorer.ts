@@ -119,7 +119,7 @@ export class Explorer {
 
   #drawOptions(choose: (row: readonly unknown[]) => number): RunOptions {
     const drawn = this.#profile.options.map((row) => row[choose(row)]);
-    const base = { ...DEFAULT_RUN_OPTIONS, checkProgress: true };
+    const base = { checkProgress: true, checkSpecifications: true, ...DEFAULT_RUN_OPTIONS };
     return Object.assign(base, ...drawn, this.#search.options) as RunOptions;
   }
 

@@ -224,6 +224,11 @@ export const RUN_OPTIONS = {
    */
   checkProgress: optional(boolean),
   /**
+   * Also compares every response, and every decision of the controller, with its protocol's specification. With
+   * `checkProgress`, it does the same for every step of Raft. This slows a run down. Default false.
+   */
+  checkSpecifications: optional(boolean),
+  /**
    * The number of bytes per disk operation that the checkers may read to recover copies of the disks, as a crash or
    * a corruption would leave them. With `checkProgress`, they also look for obsolete files. Default 0, which does neither.
    */

@@ -192,7 +192,8 @@ describe("runJob", () => {
   });
 
   test("knows the causes by the ids of their invariants", () => {
-    const { rules } = new World({ ...RUN, options: { ...RUN.options, checkProgress: true } });
+    const options = { ...RUN.options, checkProgress: true, checkSpecifications: true };
+    const { rules } = new World({ ...RUN, options });
     expect(rules.map(({ id }) => id)).toEqual(expect.arrayContaining([...CAUSES]));
   });
 });

@@ -29,6 +29,7 @@ function play(): World {
     nodeCount: 1,
     standalone: true,
     checkProgress: true,
+    checkSpecifications: true,
     groupInitialRebalanceDelayMs: 0,
     groupForcedSessionTimeoutMs: 1_050,
     offsetsCommitTimeoutUs: 200_000,

@@ -44,6 +44,7 @@ const CLASSIC_JOIN: ClientRequest = {
 function play(): string | undefined {
   const options = {
     ...DEFAULT_RUN_OPTIONS,
+    checkSpecifications: true,
     nodeCount: 1,
     standalone: true,
     advertisedAddresses: ["n1:9092"],

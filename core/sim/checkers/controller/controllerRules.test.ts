@@ -20,7 +20,12 @@ afterEach(() => void vi.restoreAllMocks());
 
 /** Three registered brokers, of which n1 is the controller. */
 function cluster(): World {
-  const options = { ...DEFAULT_RUN_OPTIONS, checkProgress: true, strictConfigs: true };
+  const options = {
+    ...DEFAULT_RUN_OPTIONS,
+    checkProgress: true,
+    checkSpecifications: true,
+    strictConfigs: true,
+  };
   const world = new World({ seed: 1, options, actions: [] }, { keepRecent: false });
   play(world, 1.2, { kind: "timeOut", node: 1 });
   return world;

@@ -44,6 +44,7 @@ class Cluster {
   constructor() {
     const options = {
       ...DEFAULT_RUN_OPTIONS,
+      checkSpecifications: true,
       nodeCount: 1,
       groupInitialRebalanceDelayMs: 0,
       advertisedAddresses: ["n1:9092"],

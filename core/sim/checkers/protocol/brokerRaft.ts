@@ -21,7 +21,7 @@ interface BrokerRaftParts {
   readonly synced: SyncedLog;
   readonly historyOf: (group: number) => GroupHistory;
   readonly report: Report;
-  readonly checkProgress: boolean;
+  readonly checksDuties: boolean;
 }
 
 /** Checks the Raft groups of one incarnation of a broker. It decides on its own which inputs they must handle. */
@@ -39,12 +39,12 @@ export class BrokerRaft {
   #appliedIndex = -1;
 
   constructor(parts: BrokerRaftParts) {
-    const { broker, report, checkProgress } = parts;
+    const { broker, report, checksDuties } = parts;
     const { raft } = broker;
     this.#parts = parts;
     this.#broker = broker;
     this.readQuorum = new ReadQuorum(broker, parts.historyOf(0), report);
-    if (checkProgress) {
+    if (checksDuties) {
       this.#snapshots = new SnapshotDuties(broker, this.#fail);
       this.#retries = new ProposalRetries(broker, this.#fail);
       this.#reads = raft && new ReadDuties(broker, raft, this.#hostOf(raft), this.#fail);
@@ -190,7 +190,7 @@ export class BrokerRaft {
   }
 
   #watch(group: number, source: MemberSource): RaftMember {
-    const { broker, synced, historyOf, report, checkProgress } = this.#parts;
+    const { broker, synced, historyOf, report, checksDuties } = this.#parts;
     const member = new RaftMember({
       ...source,
       node: broker.id,
@@ -198,7 +198,7 @@ export class BrokerRaft {
       synced: synced.group(group),
       history: historyOf(group),
       report,
-      host: checkProgress ? this.#hostOf(source.raft) : undefined,
+      host: checksDuties ? this.#hostOf(source.raft) : undefined,
     });
     member.recovered();
     return member;

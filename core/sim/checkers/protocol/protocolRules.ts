@@ -20,7 +20,7 @@ const DISK_RULES: readonly Rule[] = [PERSIST_FIRST, COMMIT_QUORUM, RECOVERY_COMP
 /** Checks what brokers send and decide against what they have received and what their disks have synced. */
 export class ProtocolRules {
   readonly #report: Report;
-  readonly #checkProgress: boolean;
+  readonly #checksDuties: boolean;
   readonly #synced = new Map<NodeId, SyncedLog>();
   /** The logs that cannot be read any further, because a bit flipped before its record was synced. */
   readonly #unreadable = new WeakSet<SyncedLog>();
@@ -31,8 +31,8 @@ export class ProtocolRules {
   #metadata = EMPTY_METADATA;
   #appliedIndex = 0;
 
-  constructor(report: Report, checkProgress: boolean) {
-    this.#checkProgress = checkProgress;
+  constructor(report: Report, checksDuties: boolean) {
+    this.#checksDuties = checksDuties;
     this.#report = report;
     this.#reads = new LinearizableReads(report);
   }
@@ -46,8 +46,8 @@ export class ProtocolRules {
         this.#report(rule, text, site);
     };
     const historyOf = (group: number): GroupHistory => this.#historyOf(group);
-    const checkProgress = this.#checkProgress;
-    const raft = new BrokerRaft({ broker, synced, historyOf, report, checkProgress });
+    const checksDuties = this.#checksDuties;
+    const raft = new BrokerRaft({ broker, synced, historyOf, report, checksDuties });
     const watch = new BrokerWatch(broker, synced, raft, report);
     this.#watches.set(node, watch);
     if (nowUs > 0) this.#reads.voidLeases(broker, nowUs);

@@ -26,7 +26,7 @@ afterEach(() => void vi.restoreAllMocks());
 /** Plants a bug in a cluster whose partition n1 leads, takes the actions, and returns the violation's text. */
 function violationOf(plant: () => unknown, ...actions: ActionBody[]): string | undefined {
   const run = threeBrokers(1);
-  const options = { ...run.options, checkProgress: true };
+  const options = { ...run.options, checkProgress: true, checkSpecifications: true };
   const world = new World({ ...run, options }, { keepRecent: false });
   world.runUntil(4_000_000);
   plant();

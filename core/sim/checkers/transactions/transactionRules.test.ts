@@ -51,7 +51,13 @@ class Cluster {
 
   constructor(skippedInvariants: readonly string[] = []) {
     const fast = { transactionAbortIntervalMs: 500, groupInitialRebalanceDelayMs: 0 };
-    const options = { ...DEFAULT_RUN_OPTIONS, ...fast, nodeCount: 1, checkProgress: true };
+    const options = {
+      ...DEFAULT_RUN_OPTIONS,
+      ...fast,
+      nodeCount: 1,
+      checkProgress: true,
+      checkSpecifications: true,
+    };
     this.world = new World({ seed: 1, options: { ...options, skippedInvariants }, actions: [] });
     const sizes = { partitionCount: 2, replicationFactor: 1, minInsyncReplicas: 1 };
     this.play(
