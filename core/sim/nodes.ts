@@ -191,7 +191,7 @@ export class Nodes {
     causes?.handling(input, host.nowUs);
     host.checkers.protocol.stepping(process.node, input);
     if (this.#settings.isChecked) host.checkers.requests?.stepping(broker, input);
-    if (this.#settings.isChecked) host.checkers.replication.stepping(process, input, host.nowUs);
+    if (this.#settings.isChecked) host.checkers.replication?.stepping(process, input, host.nowUs);
     const { raft } = broker;
     broker.step(input, process.clock.shownUs(host.nowUs));
     // Check before the outputs leave the node, because the invariants compare them with its current state.
@@ -212,7 +212,7 @@ export class Nodes {
     const { checkers, nowUs } = this.#host;
     if (this.#settings.isChecked) {
       checkers.releasing(process.node, outputs);
-      checkers.replication.stepped(process, outputs, nowUs);
+      checkers.replication?.stepped(process, outputs, nowUs);
       checkers.requests?.stepped(process, outputs, nowUs);
     }
     this.#host.handleOutputs(process, outputs);

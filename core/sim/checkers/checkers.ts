@@ -32,6 +32,7 @@ import { ServedRequests } from "./requests/servedRequests.ts";
 import type { RequestChecker } from "./requests/servedRequests.ts";
 import {
   COORDINATOR_RULES,
+  EARLY_RULES,
   HEALTHY_BROKER_RUNS,
   PROGRESS_RULES,
   PROTOCOL_RULES,
@@ -56,8 +57,8 @@ export class Checkers {
   readonly #report: Report = (rule, text, site) => this.found({ rule, text, ...site }, this.#nowUs);
   /** Nodes report their disks' events and their inputs directly to these checkers. */
   readonly protocol: ProtocolRules;
-  /** Nodes report their inputs and outputs directly to these checkers. */
-  readonly replication: ReplicationRules;
+  /** Nodes report their inputs and outputs directly to these checkers. Null in a search for the harm. */
+  readonly replication: ReplicationRules | null;
   /** The same; null without `checkSpecifications`. */
   readonly requests: ServedRequests | null;
   /** Null without `checkProgress`. */
@@ -78,17 +79,6 @@ export class Checkers {
     this.#metadataRules = new RaftGroupRules("metadata", this.#isChecked);
     this.#brokerRules = brokerRules;
     brokerRules.isChecked = this.#isChecked;
-    this.protocol = new ProtocolRules(this.#report, checkProgress && checkSpecifications);
-    this.#cost = checkProgress ? new Cost(this.#report) : null;
-    const found = (breach: Breach | null, atUs: number): void => this.found(breach, atUs);
-    this.replication = new ReplicationRules(
-      (key) => brokerRules.historyOf(key),
-      checkProgress,
-      found,
-    );
-    this.requests = checkSpecifications
-      ? new ServedRequests(requestCheckers(brokerRules, checkProgress), found)
-      : null;
     const safety = [
       ...this.#metadataRules.rules,
       HEALTHY_BROKER_RUNS,
@@ -102,6 +92,18 @@ export class Checkers {
     this.rules = [...safety, ...(checkProgress ? PROGRESS_RULES : [])].filter(({ id }) =>
       onlyStateMachineSafety ? id === "state-machine-safety" : !skipped.has(id),
     );
+    // A search for the harm skips all invariants about steps, and should not pay for their checkers.
+    const checksSteps = checkSpecifications || EARLY_RULES.some(this.#isChecked);
+    const checksDuties = checkProgress && checkSpecifications;
+    this.protocol = new ProtocolRules(this.#report, { checksSteps, checksDuties });
+    this.#cost = checkProgress ? new Cost(this.#report) : null;
+    const found = (breach: Breach | null, atUs: number): void => this.found(breach, atUs);
+    this.replication = checksSteps
+      ? new ReplicationRules((key) => brokerRules.historyOf(key), checkProgress, found)
+      : null;
+    this.requests = checkSpecifications
+      ? new ServedRequests(requestCheckers(brokerRules, checkProgress), found)
+      : null;
     const { recoveryCheckBytes = 0 } = options;
     const checksRecovery = recoveryCheckBytes > 0 && this.#isChecked(RECOVERY_COMPLETE);
     this.#recovery = checksRecovery ? new RecoveryChecks(recoveryCheckBytes) : null;

@@ -30,6 +30,8 @@ const ENDINGS: Weights<Strategy> = [
 const LATE_MESSAGES = [0, 0, 0, 0, 1, 2, 4, 8] as const;
 /** A run continues this often while it reaches new situations, which saves a boot and a replay each time. */
 const EXTENSIONS_MAX = 2;
+/** A run that has played this many timestamps since its setup has little left to save. */
+const EXTENDED_TIMESTAMPS_MAX = 500;
 
 /** Longer prefixes cost more to repeat than a new situation is worth. */
 const PREFIX_STEPS_MAX = 20;
@@ -105,9 +107,11 @@ export class Explorer {
       director.afterWait = () => this.#noteSituation(start, player);
       if (strategy === withoutFaults) return strategy(director);
       director.lateMessagesLeft = director.pick(LATE_MESSAGES);
+      const limit = player.timestamps + EXTENDED_TIMESTAMPS_MAX;
       let known = this.situations;
       strategy(director);
       for (let left = EXTENSIONS_MAX; left > 0 && this.situations > known; left--) {
+        if (player.timestamps > limit) break;
         known = this.situations;
         continuation(director);
       }

@@ -30,6 +30,8 @@ export interface Played {
 
 /** Ends a run in which faulty code multiplies its messages. Ordinary runs have a few thousand timestamps. */
 const TIMESTAMPS_MAX = 40_000;
+/** Without `checkProgress`, no deadline can report such code, so there is no reason to wait for one. */
+const UNTIMED_TIMESTAMPS_MAX = 3_000;
 /** A wait for calm ends after this many election timeouts, because a cluster may never calm down. */
 const RESTLESS_TIMEOUTS = 5;
 /** Longer than every deadline of the liveness invariants. */
@@ -75,12 +77,19 @@ export class Player<W extends SimWorld = World> {
   /** Called after each timestamp that has changed a node's state. */
   onChange: (() => void) | null = null;
   readonly #triggers: Stage<W>["triggers"];
+  readonly #timestampsMax: number;
   #timestamps = 0;
 
   constructor(world: W, kind: WorldKind<W>, triggers: Stage<W>["triggers"]) {
     this.world = world;
     this.kind = kind;
     this.#triggers = triggers;
+    this.#timestampsMax = world.options.checkProgress ? TIMESTAMPS_MAX : UNTIMED_TIMESTAMPS_MAX;
+  }
+
+  /** The number of timestamps played, which is a deterministic measure of the run's cost. */
+  get timestamps(): number {
+    return this.#timestamps;
   }
 
   /** Repeats recorded steps. An action that no longer applies is skipped. */
@@ -205,7 +214,7 @@ export class Player<W extends SimWorld = World> {
       return false;
     }
     world.stepTimestamp();
-    if (world.violation !== null || ++this.#timestamps > TIMESTAMPS_MAX) throw RUN_OVER;
+    if (world.violation !== null || ++this.#timestamps > this.#timestampsMax) throw RUN_OVER;
     return true;
   }
 }

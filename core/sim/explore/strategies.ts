@@ -8,6 +8,8 @@ export type Strategy = (director: Director<SimWorld>) => void;
 
 /** Long enough for the invariants about needless elections and proposals. */
 export const IDLE_TIMEOUTS = 13;
+/** A strategy starts nothing new after this many timestamps, because a long run is slow to shrink. */
+const STRATEGY_TIMESTAMPS = 1_000;
 
 /** Many wrong implementations break no safety invariant: they just never get anything done. */
 export function withoutFaults(director: Director<SimWorld>): void {
@@ -22,17 +24,17 @@ export function withoutFaults(director: Director<SimWorld>): void {
 }
 
 export function rounds(director: Director<SimWorld>): void {
-  for (let left = director.chance.between(2, 4); left > 0; left--) director.profile.round(director);
+  repeat(director, director.chance.between(2, 4), director.profile.round);
 }
 
 export function reactions(director: Director<SimWorld>): void {
-  for (let left = director.chance.between(2, 5); left > 0; left--) react(director);
+  repeat(director, director.chance.between(2, 5), react);
 }
 
 /** Continues a run that has reached a new situation. */
 export function continuation(director: Director<SimWorld>): void {
   if (director.oneIn(2)) director.fault();
-  for (let left = director.chance.between(1, 2); left > 0; left--) improvise(director);
+  repeat(director, director.chance.between(1, 2), improvise);
 }
 
 /** Ends all faults, because lost data and stuck nodes show only when the cluster tries to recover. */
@@ -67,6 +69,12 @@ export function endure(director: Director<SimWorld>): void {
   director.request(director.anyLeader());
   director.calm();
   player.wait({ kind: "settled" });
+}
+
+function repeat(director: Director<SimWorld>, count: number, part: Strategy): void {
+  const { player } = director;
+  const limit = player.timestamps + STRATEGY_TIMESTAMPS;
+  for (let left = count; left > 0 && player.timestamps < limit; left--) part(director);
 }
 
 function improvise(director: Director<SimWorld>): void {

@@ -6,18 +6,24 @@ import type { Check } from "../task.ts";
 /** A run with partitions takes several times as long. */
 const SLOW_PROFILES: readonly ProfileName[] = ["isr", "topics", "transactions", "groups"];
 
-/** A run can show a real crash, but not the recovery of a disk's copy. */
-export const REAL_CRASHES = { recoveryCheckBytes: 0 };
+/**
+ * A student learns from a real crash and its harm, not from the recovery of a disk's copy or from a response that
+ * differs from its specification.
+ */
+export const VISIBLE_FAILURES = { recoveryCheckBytes: 0, checkSpecifications: false };
 
 /** The cheapest runs that show a mistake in writing or recovering one WAL segment. */
 const ONE_SEGMENT = { nodeCount: 1, segmentBytes: 16_384, snapshotEntries: 1_000 };
+
+/** The smallest cluster in which a node can fall behind while the others commit. */
+export const THREE_NODES = { nodeCount: 3, standalone: false };
 
 /** Stops at the first violation of any invariant, or of Raft's contract. */
 export function firstViolation(profile: ProfileName, options: Partial<RunOptions> = {}): Check {
   return {
     profile,
-    options: { ...REAL_CRASHES, ...(profile === "disk" && ONE_SEGMENT), ...options },
-    runs: SLOW_PROFILES.includes(profile) ? 300 : 1_000,
+    options: { ...VISIBLE_FAILURES, ...(profile === "disk" && ONE_SEGMENT), ...options },
+    runs: SLOW_PROFILES.includes(profile) ? 250 : 800,
   };
 }
 

@@ -1,5 +1,5 @@
 import type { FamousBug } from "../task.ts";
-import { firstViolation, harm } from "./checks.ts";
+import { firstViolation, harm, THREE_NODES } from "./checks.ts";
 import { GROUPS } from "./groups.ts";
 import { issue, paper } from "./classicsSources.ts";
 
@@ -95,7 +95,7 @@ export const STORAGE_CLASSICS: readonly FamousBug[] = [
     ],
     note: "A log that contains the snapshot’s last entry matches the leader’s up to there, so the follower must keep the entries that follow.",
     rule: "Logs follow the leader",
-    check: firstViolation("snapshots"),
+    check: firstViolation("snapshots", THREE_NODES),
     sources: [
       paper("section 7 and figure 13"),
       issue(
@@ -121,7 +121,7 @@ export const STORAGE_CLASSICS: readonly FamousBug[] = [
     ],
     note: "The other two nodes still commit, so clients notice nothing until one of those fails.",
     rule: "Entries are committed and applied",
-    check: firstViolation("snapshots"),
+    check: firstViolation("snapshots", THREE_NODES),
     sources: [paper("section 7")],
     lessons: ["snapshots"],
   },

@@ -122,7 +122,7 @@ export const READY_LOOP_BUGS: readonly (FamousBug | DescribedBug)[] = [
     hunks: [[`${LOOP}##send`, "\n  this.#peers.send(message);", ""]],
     note: "A single node needs no messages, so only a test with a cluster shows the bug.",
     rule: "A leader is elected",
-    check: harm("raft"),
+    check: firstViolation("raft"),
     sources: [loopPlan("The first version of the loop only logs the messages for its peers.")],
   },
   {

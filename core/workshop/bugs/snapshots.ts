@@ -1,5 +1,5 @@
 import type { FamousBug } from "../task.ts";
-import { firstViolation, harm } from "./checks.ts";
+import { firstViolation, harm, THREE_NODES } from "./checks.ts";
 import { clusterPlan, fourFixes, loopPlan, stormFix, votersFix } from "./chronikStream.ts";
 import { GROUPS } from "./groups.ts";
 
@@ -22,7 +22,7 @@ export const SNAPSHOT_BUGS: readonly FamousBug[] = [
     ],
     note: "The snapshot’s file must be durable before the log refers to it, and before the follower acknowledges it.",
     rule: "A broker with a healthy disk never stops",
-    check: harm("snapshots"),
+    check: harm("snapshots", THREE_NODES),
     sources: [
       loopPlan("The loop logs that a snapshot is available, and leaves persisting it for later."),
     ],

@@ -1,9 +1,4 @@
-import {
-  ATOMIC,
-  FENCED,
-  STABLE_OFFSET_ADVANCES,
-  TRANSACTION_PROTOCOL,
-} from "../../sim/checkers/rules.ts";
+import { ATOMIC, FENCED, STABLE_OFFSET_ADVANCES } from "../../sim/checkers/rules.ts";
 import type { Check, FamousBug, Source } from "../task.ts";
 import { firstViolation } from "./checks.ts";
 import { GROUPS } from "./groups.ts";
@@ -14,9 +9,8 @@ const TRANSACTIONS = {
   lessons: ["transactions"],
 } as const;
 
-/** Continues past the coordinator's or leader's mistake, to a simulated producer's harm. One broker is enough. */
-function harmToProducer(...alsoSkipped: readonly string[]): Check {
-  const skippedInvariants = [TRANSACTION_PROTOCOL.id, ...alsoSkipped];
+/** One broker is enough to harm a producer. */
+function harmToProducer(...skippedInvariants: readonly string[]): Check {
   return firstViolation("transactions", { skippedInvariants, nodeCount: 1, standalone: false });
 }
 

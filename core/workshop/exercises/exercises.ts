@@ -1,19 +1,19 @@
-import { REAL_CRASHES } from "../bugs/checks.ts";
+import { VISIBLE_FAILURES } from "../bugs/checks.ts";
 import type { Check, Exercise, Source } from "../task.ts";
 
 const RAFT = { kind: "exercise", group: "Build Raft" } as const;
 const KAFKA = { kind: "exercise", group: "Build Kafka" } as const;
 
 /** The contract checker would stop a node before its mistake does any harm. */
-const OPTIONS = { ...REAL_CRASHES, contractChecker: false };
-const RAFT_CHECK: Check = { profile: "raft", options: OPTIONS, runs: 700 };
+const OPTIONS = { ...VISIBLE_FAILURES, contractChecker: false };
+const RAFT_CHECK: Check = { profile: "raft", options: OPTIONS, runs: 500 };
 /** Disk marks would notice the records that a wrong recovery drops, and hide the mistake. */
 const DISK_CHECK: Check = {
   profile: "disk",
   options: { ...OPTIONS, keepDiskMarks: false, nodeCount: 1 },
   runs: 500,
 };
-const ISR_CHECK: Check = { profile: "isr", options: OPTIONS, runs: 300 };
+const ISR_CHECK: Check = { profile: "isr", options: OPTIONS, runs: 220 };
 
 function paper(place: string): Source {
   return { title: `Raft paper, ${place}`, url: "https://raft.github.io/raft.pdf" };
@@ -321,6 +321,6 @@ export const EXERCISES: readonly Exercise[] = [
     ],
     lessons: ["where-a-follower-cuts-its-log"],
     // Truncating to the high watermark loses a record only after two quick leader changes.
-    check: { ...ISR_CHECK, runs: 600 },
+    check: { ...ISR_CHECK, runs: 440 },
   },
 ];

@@ -17,10 +17,17 @@ import { SyncedLog } from "./syncedLog.ts";
 /** The invariants that read a disk's synced records. */
 const DISK_RULES: readonly Rule[] = [PERSIST_FIRST, COMMIT_QUORUM, RECOVERY_COMPLETE];
 
+interface Scope {
+  /** Without this, only reads and assignments are checked. */
+  readonly checksSteps: boolean;
+  /** See `RaftDuties`. */
+  readonly checksDuties: boolean;
+}
+
 /** Checks what brokers send and decide against what they have received and what their disks have synced. */
 export class ProtocolRules {
   readonly #report: Report;
-  readonly #checksDuties: boolean;
+  readonly #scope: Scope;
   readonly #synced = new Map<NodeId, SyncedLog>();
   /** The logs that cannot be read any further, because a bit flipped before its record was synced. */
   readonly #unreadable = new WeakSet<SyncedLog>();
@@ -31,13 +38,17 @@ export class ProtocolRules {
   #metadata = EMPTY_METADATA;
   #appliedIndex = 0;
 
-  constructor(report: Report, checksDuties: boolean) {
-    this.#checksDuties = checksDuties;
+  constructor(report: Report, scope: Scope) {
+    this.#scope = scope;
     this.#report = report;
     this.#reads = new LinearizableReads(report);
   }
 
   started({ node, disk }: NodeProcess, broker: Broker, nowUs: number): void {
+    const { checksSteps, checksDuties } = this.#scope;
+    if (nowUs > 0) this.#reads.voidLeases(broker, nowUs);
+    this.#adopt(broker);
+    if (!checksSteps) return;
     const synced = this.#synced.get(node) ?? new SyncedLog(disk);
     this.#synced.set(node, synced);
     synced.catchUp();
@@ -46,12 +57,9 @@ export class ProtocolRules {
         this.#report(rule, text, site);
     };
     const historyOf = (group: number): GroupHistory => this.#historyOf(group);
-    const checksDuties = this.#checksDuties;
     const raft = new BrokerRaft({ broker, synced, historyOf, report, checksDuties });
     const watch = new BrokerWatch(broker, synced, raft, report);
     this.#watches.set(node, watch);
-    if (nowUs > 0) this.#reads.voidLeases(broker, nowUs);
-    this.#adopt(broker);
     watch.stepped(null, this.#metadata);
   }
 
@@ -86,16 +94,15 @@ export class ProtocolRules {
     if (input.kind === "peerMessage") watch?.receiving(input.from, input.message);
   }
 
-  stepped({ node, clock }: NodeProcess, input: BrokerInput, nowUs: number): void {
+  stepped({ node, clock, broker }: NodeProcess, input: BrokerInput, nowUs: number): void {
+    if (broker === null) return;
     const watch = this.#watches.get(node);
-    if (watch === undefined) return;
-    const { broker } = watch;
     if (clock.percent !== 100) this.#reads.voidLeases(broker, nowUs);
     this.#reads.stepped(broker, input, this.#appliedIndex, nowUs);
-    watch.raft.readQuorum.stepped(input, nowUs, this.#reads.areLeasesValid(nowUs));
+    watch?.raft.readQuorum.stepped(input, nowUs, this.#reads.areLeasesValid(nowUs));
     this.#adopt(broker);
-    watch.raft.stepped(input, clock.shownUs(nowUs));
-    watch.stepped(input, this.#metadata);
+    watch?.raft.stepped(input, clock.shownUs(nowUs));
+    watch?.stepped(input, this.#metadata);
   }
 
   /** Checks the messages that are about to leave a node. */
