@@ -22,8 +22,8 @@ const DAY_MS = 86_400_000;
 
 afterEach(() => void vi.restoreAllMocks());
 
-/** A member joins, commits an offset and falls silent, and then the offset expires. */
-function play(): World {
+/** Starts one broker with an offsets topic. */
+function start() {
   const options = {
     ...DEFAULT_RUN_OPTIONS,
     nodeCount: 1,
@@ -38,8 +38,8 @@ function play(): World {
   const world = new World({ seed: 1, options, actions: [] });
   const wait = (ms: number): void => world.runUntil(world.nowUs + ms * 1_000);
   let socket = 0;
-  const send = (request: ClientRequest): void => {
-    const frame = encodeRequest(request, { apiVersion: 3, correlationId: 1, clientId: "app" });
+  const send = (request: ClientRequest, apiVersion = 3): void => {
+    const frame = encodeRequest(request, { apiVersion, correlationId: 1, clientId: "app" });
     world.act({ kind: "connect", socket: ++socket, node: 1, clientId: "app" });
     world.act({ kind: "send", socket, frame: encodeBase64(frame) });
     wait(200);
@@ -47,6 +47,12 @@ function play(): World {
   for (const topic of ["orders", "__consumer_offsets"])
     world.act({ kind: "createTopic", topic, ...SIZES });
   wait(1_000);
+  return { world, wait, send };
+}
+
+/** A member joins, commits an offset and falls silent, and then the offset expires. */
+function play(): World {
+  const { world, wait, send } = start();
   send(join());
   const [memberId = ""] = world.processes[0]!.broker!.groups[0]?.members.keys() ?? [];
   send(sync(1, memberId));
@@ -64,6 +70,22 @@ test("a correct coordinator passes, and deletes the group in the end", () => {
   const world = play();
   expect(world.violation).toBeNull();
   expect(world.processes[0]!.broker!.groups).toEqual([]);
+});
+
+test("sessions that end in the same tick may end in any order", () => {
+  const { world, send } = start();
+  const joinAs = (groupInstanceId: string, rebalanceTimeoutMs: number): void =>
+    send(join("", { groupInstanceId, rebalanceTimeoutMs }), 5);
+  joinAs("a", 9_000);
+  joinAs("b", 5_000);
+  joinAs("c", 2_000);
+  // The restart of "a" forms a generation, in which the coordinator lists that member last.
+  joinAs("a", 9_000);
+  const group = world.processes[0]!.broker!.groups[0]!;
+  const [, memberId = ""] = group.members.keys();
+  for (let left = 7; left > 0; left--) send(heartbeat(group.generation, memberId));
+  expect(world.violation).toBeNull();
+  expect([...group.members.keys()]).toEqual([memberId]);
 });
 
 test.each([

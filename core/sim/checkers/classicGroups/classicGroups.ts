@@ -83,6 +83,16 @@ export class ClassicGroups implements RequestChecker {
   stepped(step: ServedStep): Breach | null {
     const { broker, input } = step;
     const coordinator = this.#coordinatorOf(broker);
+    const { followed, orphans } = coordinator;
+    const mayHaveGroups =
+      followed.size + orphans.size > 0 || broker.metadata.topics.has(OFFSETS_TOPIC);
+    const breach = mayHaveGroups ? this.#followAll(coordinator, step) : null;
+    if (isTick(input)) coordinator.tickAtUs = step.nowUs;
+    return breach;
+  }
+
+  #followAll(coordinator: Coordinator, step: ServedStep): Breach | null {
+    const { broker, input } = step;
     const { followed, busy } = coordinator;
     const hasApplied = broker.appliedIndex !== coordinator.appliedIndex;
     if (hasApplied) this.#noteEpochs(coordinator, broker);
@@ -103,7 +113,6 @@ export class ClassicGroups implements RequestChecker {
       if (!followed.has(groupId)) text ??= this.#adopt(coordinator, step, view);
       breach ??= breachOf(broker, groupId, text);
     }
-    if (isTick(input)) coordinator.tickAtUs = step.nowUs;
     return breach ?? this.#checkOrphans(coordinator, step);
   }
 
@@ -178,6 +187,7 @@ export class ClassicGroups implements RequestChecker {
     const isIdle =
       request === undefined &&
       !("groupId" in input) &&
+      !observed.isAmbiguous &&
       isAlike &&
       actual.generation === group.generation &&
       observed.owed.size === 0;

@@ -86,10 +86,14 @@ export class SpecifiedGroup {
       this.issued.delete(memberId);
       this.#advance();
     }
-    for (const member of this.members) {
-      const isExcused = !member.isNew && (member.join ?? member.sync) !== null;
-      if (!isExcused && this.hasPassed(member.sessionDeadlineUs)) this.expel([member]);
-    }
+    const isDue = ({ isNew, join, sync, sessionDeadlineUs }: Member): boolean =>
+      (isNew || (join ?? sync) === null) && this.hasPassed(sessionDeadlineUs);
+    const [first, ...others] = this.members.filter(isDue);
+    // Sessions may end in any order. The first one decides the rebalance's timeout, or may end a new member's wait.
+    this.step.isAmbiguous ||= others.some(
+      (one) => one.isNew !== first?.isNew || one.rebalanceTimeoutMs !== first.rebalanceTimeoutMs,
+    );
+    for (const member of this.members) if (isDue(member)) this.expel([member]);
     if (!this.hasPassed(this.phaseDeadlineUs)) return;
     const { nowUs, config } = this.step;
     const wait = this.initialWait;
