@@ -46,6 +46,9 @@ export type Method =
     }
   | { readonly method: "readIndex" | "ping" }
   | { readonly method: "save" | "snapshot" }
+  | { readonly method: "offerSnapshot" }
+  /** Up to `count` entries, starting `back` entries before the end of the log. */
+  | { readonly method: "offerEntries"; readonly back: number; readonly count: number }
   | { readonly method: "transferLeader" | "reportUnreachable"; readonly peer: number }
   | { readonly method: "tick"; readonly count: number }
   | { readonly method: "compact"; readonly trailing: number }
@@ -107,6 +110,12 @@ export function makeCall(host: Incarnation, call: Method): boolean {
     case "snapshot":
       host.command(() => member[call.method]());
       return true;
+    case "offerSnapshot": {
+      const snapshot = member.storage.snapshot();
+      return snapshot.metadata.index > 0 && offer(host, "MsgSnap", { snapshot });
+    }
+    case "offerEntries":
+      return offerEntries(host, call.back, call.count);
     case "setApplyLimit":
       settings.maxCommittedSizePerReadyBytes = call.bytes;
       host.command(() => raft.setMaxCommittedSizePerReadyBytes(call.bytes));
@@ -157,6 +166,30 @@ function useExtension(host: Incarnation, call: Extension): boolean {
       checkConsistency(host, call.groups);
       return true;
   }
+}
+
+function offerEntries(host: Incarnation, back: number, count: number): boolean {
+  const { raft } = host;
+  const previous = index(Math.max(raft.firstIndex - 1, raft.lastIndex - back));
+  const last = Math.min(previous + count, raft.lastIndex);
+  const logTerm = raft.termAt(previous);
+  const entries = last > previous ? raft.entries(index(previous + 1), index(last + 1)) : [];
+  if (typeof logTerm === "string" || typeof entries === "string") return false;
+  return offer(host, "MsgApp", { index: previous, logTerm, entries, commit: raft.commit });
+}
+
+/**
+ * Sends all followers a message in their leader's name. Raft lets a leader send any part of its log, or its snapshot,
+ * at any time, but this library's leaders rarely send a follower anything other than what it needs next.
+ */
+function offer(host: Incarnation, type: Message["type"], fields: Partial<Message>): boolean {
+  const { id: from, term, role, progress } = host.raft.status();
+  if (role !== "leader") return false;
+  host.command(() => {
+    for (const { id } of progress)
+      if (id !== from) host.world.send(from, { ...message(type, id), from, term, ...fields }, true);
+  });
+  return true;
 }
 
 function checkTimer({ raft, settings, fail }: Incarnation, wasIdle: boolean): void {

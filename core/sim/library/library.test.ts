@@ -94,6 +94,29 @@ describe("on faulty code", () => {
     expect(ruleAfter(options, calls)).toBe(rule);
   });
 
+  test("offered entries expose a follower that acknowledges its stale suffix", () => {
+    const play = (): string | undefined => {
+      const world = new LibraryWorld({ seed: 1, options: DEFAULT_RUN_OPTIONS, actions: [] });
+      world.act({ kind: "timeOut", node: 1 });
+      world.runUntil(800_000);
+      world.act({ kind: "cut", nodes: [1] });
+      world.act({ kind: "call", node: 1, ...PROPOSE });
+      world.runUntil(10_000_000);
+      world.act({ kind: "heal" });
+      for (const node of [2, 3])
+        world.act({ kind: "call", node, method: "offerEntries", back: 100, count: 1 });
+      world.runUntil(11_000_000);
+      return world.violation?.text;
+    };
+    expect(play()).toBeUndefined();
+    const send = Reflect.get(Raft.prototype, "send");
+    vi.spyOn(Raft.prototype, "send").mockImplementation(function (this: Raft, m) {
+      if (m.type === "MsgAppResp" && !m.reject) m.index = this.log.lastIndex();
+      send.call(this, m);
+    });
+    expect(play()).toMatch(/n1 acknowledged entry 2/);
+  });
+
   test("a finding is shrunk to a run that replays, and that the shipped code passes", () => {
     vi.spyOn(RaftLog.prototype, "isUpToDate").mockReturnValue(false);
     const finding = find({}, 1)!;

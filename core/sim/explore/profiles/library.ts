@@ -51,7 +51,14 @@ const change = call((host, { life }) => {
 });
 
 const simply = (
-  method: "readIndex" | "ping" | "save" | "snapshot" | "requestSnapshot" | "forgetLeader",
+  method:
+    | "readIndex"
+    | "ping"
+    | "save"
+    | "snapshot"
+    | "offerSnapshot"
+    | "requestSnapshot"
+    | "forgetLeader",
 ): Move<LibraryWorld> => call(() => ({ method }));
 
 const withPeer = (method: "transferLeader" | "reportUnreachable"): Move<LibraryWorld> =>
@@ -63,6 +70,41 @@ const elsewhere =
     move(host, host.otherThan(at));
 
 const compact = call((host) => ({ method: "compact", trailing: host.pick([0, 0, 0, 1, 3]) }));
+
+const offerEntries = call((host) => ({
+  method: "offerEntries",
+  back: host.pick([0, 1, 2, 3, 5, 8, 100]),
+  count: host.pick([0, 1, 1, 2, 100]),
+}));
+
+/** Ends most faults first, so that the move meets followers that lag or have a stale suffix. */
+const onReturn =
+  (move: Move<LibraryWorld>): Move<LibraryWorld> =>
+  (host, at) => {
+    endMostFaults(host);
+    move(host, at);
+  };
+
+function endMostFaults(host: Host): void {
+  for (const { action } of host.remedies()) if (!host.oneIn(5)) host.act(action);
+}
+
+/** Leaves a node behind and sends it a snapshot, several times, so that it may still be storing the previous one. */
+function outrun(host: Host): void {
+  const leader = host.anyLeader();
+  if (leader === undefined) return;
+  const follower = host.otherThan(leader);
+  if (host.oneIn(2)) holdStage(host, follower);
+  for (let left = host.chance.between(1, 3); left > 0; left--) {
+    isolate(host, follower);
+    propose(host, leader);
+    if (host.until(["applied"], "roundTrip", [leader.node]) === null) return;
+    host.act({ kind: "heal" });
+    simply("snapshot")(host, leader);
+    simply("offerSnapshot")(host, leader);
+    host.until(["compacted"], "roundTrip", [follower.node]);
+  }
+}
 
 const assignGroups = call((host) => ({
   method: "assignCommitGroups",
@@ -118,10 +160,10 @@ function setup(host: Host): void {
 function round(host: Host): void {
   const previous = host.anyLeader();
   if (previous === undefined || host.oneIn(2)) {
-    for (const { action } of host.remedies()) if (!host.oneIn(5)) host.act(action);
+    endMostFaults(host);
     if (previous !== undefined && !host.oneIn(4)) {
       isolate(host, previous);
-      if (host.oneIn(2)) propose(host, previous);
+      if (!host.oneIn(4)) propose(host, previous);
     }
     elect(host, host.otherThan(previous ?? host.anyNode()));
   }
@@ -252,6 +294,9 @@ export const LIBRARY: Profile<LibraryWorld> = {
     [propose, 8],
     [simply("readIndex"), 3],
     [compact, 4],
+    [offerEntries, 1],
+    [onReturn(offerEntries), 4],
+    [onReturn(simply("offerSnapshot")), 1],
     [useExtension, 6],
     [withPeer("transferLeader"), 2],
     [change, 6],
@@ -271,6 +316,7 @@ export const LIBRARY: Profile<LibraryWorld> = {
     [cutLink, 2],
     [lossyLink, 1],
     [holdStage, 6],
+    [outrun, 3],
     [withPeer("reportUnreachable"), 2],
     [disturb("dropMessage"), 3],
     [disturb("holdMessage"), 2],
