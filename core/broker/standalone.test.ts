@@ -72,6 +72,26 @@ test("topics and records survive a restart", () => {
   expect(String.fromCharCode(...records)).toContain("a");
 });
 
+test("a restart applies a single entry that follows the snapshot", () => {
+  // The broker writes two entries when it starts, and the topic takes three.
+  const cluster = new TestCluster(1, { peers: [], snapshotEntries: 4 });
+  cluster.run(10_000);
+  create(cluster);
+  cluster.run(100_000);
+  const taken = cluster.events.filter(({ event }) => event.kind === "snapshotTaken");
+  expect(taken).toMatchObject([{ event: { index: 4 } }]);
+  cluster.restart(1);
+  expect(cluster.broker(1).appliedIndex).toBe(5);
+});
+
+test("a broker registers once, however many heartbeats it sends", () => {
+  const cluster = standalone();
+  const { brokerEpoch } = cluster.broker(1);
+  expect(brokerEpoch).not.toBeNull();
+  cluster.run(5 * cluster.broker(1).config.brokerHeartbeatIntervalUs);
+  expect(cluster.broker(1).brokerEpoch).toBe(brokerEpoch);
+});
+
 test("a topic whose creation was not persisted does not exist after a restart", () => {
   const cluster = standalone();
   cluster.diskUs.set(1, 50_000);

@@ -144,6 +144,13 @@ describe("a follower (Raft paper, section 5.3)", () => {
     expect(testNode.node.lastIndex).toBe(3);
   });
 
+  test("does not acknowledge a stale suffix in response to an append below its commit index", () => {
+    const testNode = new TestNode(3, { log: [1, 1, 2, 2], hardState: hardState(2, 0, 2) });
+    const entries = logOfTerms(1, 1).slice(1);
+    const m = from(2, "MsgApp", { term: 3, index: 1, logTerm: 1, entries });
+    expect(answerTo(testNode, m)).toMatchObject({ reject: false, index: 2 });
+  });
+
   test("writes only new entries", () => {
     const testNode = new TestNode(3, { log: [1, 1] });
     testNode.node.step(from(2, "MsgApp", { term: 1, entries: logOfTerms(1, 1, 1) }));

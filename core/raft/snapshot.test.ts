@@ -52,6 +52,16 @@ test("a new snapshot replaces one that is not stored yet", () => {
   expect(node.ready().snapshot?.metadata.index).toBe(9);
 });
 
+test("a snapshot that arrives during the write of an earlier one gets its own Ready", () => {
+  const { node, storage } = new TestNode(3);
+  node.step(from(2, "MsgSnap", { term: 1, snapshot: snapshotAt(5) }));
+  const ready = node.ready();
+  node.step(from(2, "MsgSnap", { term: 1, snapshot: snapshotAt(9) }));
+  write(storage, ready);
+  node.advance(ready);
+  expect(node.ready().snapshot?.metadata.index).toBe(9);
+});
+
 test("pipelined: entries replaced by a snapshot no longer count toward the apply limit", () => {
   const options = { storageWrites: "pipelined", maxCommittedSizePerReadyBytes: 1 } as const;
   const { node, storage } = new TestNode(3, {}, options);
@@ -103,4 +113,15 @@ test("a leader does not send a snapshot that predates the recipient's membership
   storage.createSnapshot(index(4), new Uint8Array(0), node.status().confState);
   node.step(heartbeat);
   expect(types()).toContain("MsgSnap");
+});
+
+test("a leader responds to a follower's snapshot request with a snapshot", () => {
+  const leader = new TestNode(3, { log: [1, 1, 1], hardState: hardState(1, 0, 3) });
+  leader.work();
+  leader.storage.createSnapshot(index(3), new Uint8Array(0));
+  leader.lead();
+  leader.work();
+  const rejection = from(2, "MsgAppResp", { term: 2, index: 3, reject: true, rejectHint: 3 });
+  leader.node.step({ ...rejection, requestSnapshot: index(3) });
+  expect(leader.work()).toMatchObject([{ type: "MsgSnap", to: 2 }]);
 });

@@ -78,3 +78,15 @@ test("a snapshot emits no events for unchanged partitions", () => {
   expect(after[0]).toBe(before[0]);
   expect(after[1]!.metadata.partitionEpoch).toBe(1);
 });
+
+test("a snapshot in which a topic was recreated replaces its replicas, although their epochs are the same", () => {
+  const { metadataState, partitions } = state();
+  metadataState.restore(snapshot(7, [2, 0, 0]));
+  const old = partitions.logs.get("orders-0");
+  const topicId = "f".repeat(32);
+  const topics = new Map([["orders", topicFixture({ topicId })]]);
+  const data = encodeMetadata({ ...metadataState.metadata, topics });
+  metadataState.restore({ ...snapshot(9), data });
+  expect(partitions.dropped).toEqual([old]);
+  expect(partitions.logs.get("orders-0")?.topicId).toBe(topicId);
+});

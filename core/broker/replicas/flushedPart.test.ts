@@ -35,3 +35,15 @@ test("the WAL keeps the record that restarted a log during a write to its segmen
   flushed.cutDone();
   expect(flushed.neededSequence).toBe(7);
 });
+
+test("the WAL keeps the record that deletes a log until the removal of its files is durable", () => {
+  const log = { firstOffset: offset(0), bytesBetween: () => 90, sequenceAt: () => 0 };
+  const flushed = new FlushedPart(log);
+  const first = { file: "first", baseOffset: offset(0), endOffset: offset(10) };
+  flushed.recover([{ ...first, headerBytes: 10, sizeBytes: 100 }], offset(10));
+  flushed.discard(7);
+  flushed.carriedOut({ kind: "remove", file: "first" });
+  expect([flushed.isCutOpen, flushed.neededSequence]).toEqual([true, 7]);
+  flushed.cutDone();
+  expect([flushed.isCutOpen, flushed.neededSequence]).toEqual([false, Infinity]);
+});
