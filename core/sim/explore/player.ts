@@ -31,7 +31,7 @@ export interface Played {
 /** Ends a run in which faulty code multiplies its messages. Ordinary runs have a few thousand timestamps. */
 const TIMESTAMPS_MAX = 40_000;
 /** Without `checkProgress`, no deadline can report such code, so there is no reason to wait for one. */
-const UNTIMED_TIMESTAMPS_MAX = 3_000;
+const UNTIMED_TIMESTAMPS_MAX = 2_000;
 /** A wait for calm ends after this many election timeouts, because a cluster may never calm down. */
 const RESTLESS_TIMEOUTS = 5;
 /** Longer than every deadline of the liveness invariants. */

@@ -26,21 +26,28 @@ export function* findCounterexample(search: Search, runs: number): Generator<Job
   const isCause = CAUSE_RULES.some(({ name }) => name === first.finding?.verdict.rule);
   if (!isCause || search.options?.contractChecker !== false) return first;
   const skippedInvariants = [...new Set([...(search.options.skippedInvariants ?? []), ...CAUSES])];
-  const options = { ...search.options, skippedInvariants };
-  const harm = yield* explore({ ...search, options }, HARM_RUNS_MAX, first.tally);
-  const verdict = harm.finding?.verdict;
-  // A broker that stops on one of its own assertions explains less than the cause does.
-  return verdict?.kind === "safety" && verdict.rule !== HEALTHY_BROKER_RUNS.name ? harm : first;
+  const options = { ...search.options, skippedInvariants, checkProgress: false };
+  const harm = yield* explore({ ...search, options }, HARM_RUNS_MAX, first.tally, isHarm);
+  return harm.finding === null ? first : harm;
 }
 
-function* explore(search: Search, runs: number, before: Tally): Generator<JobUpdate, Outcome> {
+/** A broker that stops on one of its own assertions explains less than the cause does. */
+const isHarm = ({ verdict }: Finding): boolean =>
+  verdict.kind === "safety" && verdict.rule !== HEALTHY_BROKER_RUNS.name;
+
+function* explore(
+  search: Search,
+  runs: number,
+  before: Tally,
+  isWanted: (finding: Finding) => boolean = () => true,
+): Generator<JobUpdate, Outcome> {
   const explorer = new Explorer(search);
   let tally = before;
   while (explorer.runs < runs) {
     const finding = explorer.next();
     const situations = Math.max(before.situations, explorer.situations);
     tally = { runs: before.runs + explorer.runs, situations };
-    if (finding !== null) return { finding, tally };
+    if (finding !== null && isWanted(finding)) return { finding, tally };
     yield { kind: "searching", ...tally };
   }
   return { finding: null, tally };

@@ -13,7 +13,12 @@ const DISK_CHECK: Check = {
   options: { ...OPTIONS, keepDiskMarks: false, nodeCount: 1 },
   runs: 500,
 };
-const ISR_CHECK: Check = { profile: "isr", options: OPTIONS, runs: 220 };
+/** A wrong truncation would be reported at once, before the follower diverges or falls behind. */
+const ISR_CHECK: Check = {
+  profile: "isr",
+  options: { ...OPTIONS, skippedInvariants: ["logs-follow-leader"] },
+  runs: 220,
+};
 
 function paper(place: string): Source {
   return { title: `Raft paper, ${place}`, url: "https://raft.github.io/raft.pdf" };
