@@ -18,8 +18,9 @@ export function join(group: SpecifiedGroup, served: Served<"joinGroup">): Outcom
   const { config, nowUs, actual } = group.step;
   const { groupMinSessionTimeoutMs = 6_000, groupMaxSessionTimeoutMs = 1_800_000 } = config;
   const sessionTimeoutMs = config.groupForcedSessionTimeoutMs ?? request.sessionTimeoutMs;
-  const isAllowed =
-    sessionTimeoutMs >= groupMinSessionTimeoutMs && sessionTimeoutMs <= groupMaxSessionTimeoutMs;
+  // A maximum below the minimum takes precedence.
+  const minMs = Math.min(groupMinSessionTimeoutMs, groupMaxSessionTimeoutMs);
+  const isAllowed = sessionTimeoutMs >= minMs && sessionTimeoutMs <= groupMaxSessionTimeoutMs;
   if (!isAllowed && config.groupForcedSessionTimeoutMs === undefined)
     return { errorCode: ErrorCode.INVALID_SESSION_TIMEOUT };
   if (actual === undefined && memberId !== "") return { errorCode: ErrorCode.UNKNOWN_MEMBER_ID };
