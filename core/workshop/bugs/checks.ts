@@ -23,7 +23,7 @@ export function firstViolation(profile: ProfileName, options: Partial<RunOptions
   return {
     profile,
     options: { ...VISIBLE_FAILURES, ...(profile === "disk" && ONE_SEGMENT), ...options },
-    runs: SLOW_PROFILES.includes(profile) ? 250 : 800,
+    runs: SLOW_PROFILES.includes(profile) ? 300 : 1_000,
   };
 }
 

@@ -6,7 +6,7 @@ const KAFKA = { kind: "exercise", group: "Build Kafka" } as const;
 
 /** The contract checker would stop a node before its mistake does any harm. */
 const OPTIONS = { ...VISIBLE_FAILURES, contractChecker: false };
-const RAFT_CHECK: Check = { profile: "raft", options: OPTIONS, runs: 500 };
+const RAFT_CHECK: Check = { profile: "raft", options: OPTIONS, runs: 700 };
 /** Disk marks would notice the records that a wrong recovery drops, and hide the mistake. */
 const DISK_CHECK: Check = {
   profile: "disk",
@@ -17,7 +17,7 @@ const DISK_CHECK: Check = {
 const ISR_CHECK: Check = {
   profile: "isr",
   options: { ...OPTIONS, skippedInvariants: ["logs-follow-leader"] },
-  runs: 220,
+  runs: 300,
 };
 
 function paper(place: string): Source {
@@ -326,6 +326,6 @@ export const EXERCISES: readonly Exercise[] = [
     ],
     lessons: ["where-a-follower-cuts-its-log"],
     // Truncating to the high watermark loses a record only after two quick leader changes.
-    check: { ...ISR_CHECK, runs: 440 },
+    check: { ...ISR_CHECK, runs: 600 },
   },
 ];
