@@ -49,7 +49,8 @@ test.each([
   const explorer = new Explorer({
     profile: "slow",
     seed: 1,
-    options: { syncMinUs: 5_500, syncMaxUs: 6_000 },
+    // The specifications would report an early timeout before it stalls a client.
+    options: { syncMinUs: 5_500, syncMaxUs: 6_000, checkSpecifications: false },
   });
   let finding = explorer.next();
   while (finding === null && explorer.runs < 400) finding = explorer.next();
