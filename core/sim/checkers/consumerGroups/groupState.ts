@@ -203,8 +203,8 @@ export function difference(subject: string, actual: object, expected: object): s
 }
 
 function show(value: unknown): string {
-  if (typeof value !== "object")
-    return value === undefined ? "nothing" : String(value as string | number | boolean);
+  if (value === undefined) return "nothing";
+  if (typeof value === "string" || typeof value === "number") return `${value}`;
   return JSON.stringify(value, (_, one: unknown) =>
     one instanceof Set || one instanceof Map ? [...one.keys()] : one,
   ).slice(0, 200);
