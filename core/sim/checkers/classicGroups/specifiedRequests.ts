@@ -1,4 +1,4 @@
-/** The effect of each request on a classic group, and its outcome. Null stands for a request that has to wait. */
+/** The effect of each request on a classic group, and its outcome. Null means that the request has to wait. */
 import { equalBytes, NO_BYTES } from "../../../base/bytes.ts";
 import { SUBSCRIPTION } from "../../../broker/groups/consumer/classicFormats.ts";
 import type { Sender } from "../../../broker/groups/group.ts";

@@ -30,7 +30,7 @@ import type { CreatableTopic } from "../../../wire/index.ts";
 
 /** The errors that apply to a request, among `false` for those that do not. */
 export type Errors = readonly (ErrorCode | false)[];
-/** Stored values by config name. Null stands for an invalid value, and undefined for a reset. */
+/** Stored values by config name. An invalid value is null, and a reset is undefined. */
 export type Configs = ReadonlyMap<string, string | null | undefined>;
 type Configured = Pick<TopicMetadata, "config" | "otherOptions">;
 

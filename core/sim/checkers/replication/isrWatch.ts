@@ -166,7 +166,7 @@ export class IsrWatch {
           NO_NEEDLESS_WORK,
         );
     }
-    // A proposal without a change stands for a new leader epoch, which cancels the earlier proposals.
+    // A proposal without a change starts a new leader epoch, which cancels the earlier proposals.
     if (!isChanged && this.#laggingMember(nowUs) === undefined)
       this.#report("gave up its epoch, although no follower is lagging", NO_NEEDLESS_WORK);
     for (const id of proposal.isr) this.#maximalIsr.add(id);

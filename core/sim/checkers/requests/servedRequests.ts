@@ -54,7 +54,7 @@ export interface RequestChecker {
 
 /** The client connections of one broker. */
 interface Connections {
-  /** The unanswered requests, oldest first. Null stands for a frame that cannot be decoded. */
+  /** The unanswered requests, oldest first. A frame that cannot be decoded is null. */
   readonly queues: Map<number, (Served | null)[]>;
   /** The broker ignores further frames on the connections that it has closed. */
   readonly closed: Set<number>;
