@@ -83,7 +83,7 @@ export class Liveness {
     world.report(debt.rule, text, { nodes: debt.nodes });
   }
 
-  /** Whether every member follows one leader, so that nothing may happen by itself. */
+  /** Whether every member follows one leader, so that no change may occur without an action. */
   #isWhole(): boolean {
     const { processes, config } = this.#world;
     const core = this.#core();

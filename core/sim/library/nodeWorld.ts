@@ -28,7 +28,7 @@ export interface WorldNode<C extends Call> extends SimNode {
 type Event = NetworkEvent | { readonly kind: "timer"; readonly fire: () => void };
 
 const REFUSED: ActionResult = { ok: false, message: "The action does not apply now." };
-/** The actions that stand for one action on every node. */
+/** Each of these actions applies another action to every node. */
 const ON_EVERY_NODE = { powerCut: "kill", powerOn: "restart" } as const;
 
 /**

@@ -1,4 +1,4 @@
-/** What the library's documentation says about sizes, configurations and commits, stated without its code. */
+/** The library's documented rules for sizes, configurations and commits, independent of its code. */
 import { equalBytes } from "../../base/bytes.ts";
 import type { NodeId } from "../../base/ids.ts";
 import type { ConfChangeV2, ConfState, Entry, ProgressStatus } from "../../raft/index.ts";

@@ -35,7 +35,7 @@ export class Searcher {
   }
 }
 
-/** Rejects if the process ends for another reason than memory. */
+/** Rejects if the process exits for any reason other than memory exhaustion. */
 function ask(child: ChildProcess, request: SearchRequest): Promise<Outcome> {
   let stderr = "";
   return new Promise<Outcome>((resolve, reject) => {

@@ -37,7 +37,7 @@ interface Arrival {
   readonly blank: GroupState | null;
 }
 
-/** What the step that handled a request has left for its response to be checked against. */
+/** The expectations for a response, recorded in the step that handled its request. */
 interface Verdict {
   readonly groupId: string;
   readonly outcome: Outcome;

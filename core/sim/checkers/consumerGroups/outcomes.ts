@@ -1,4 +1,4 @@
-/** What each request must do in a KIP-848 group, apart from the assignments, which the coordinator chooses. */
+/** The required effect of each request on a KIP-848 group, apart from the assignments, which the coordinator chooses. */
 import { utf8Encode } from "../../../base/utf8.ts";
 import { SUBSCRIPTION } from "../../../broker/groups/consumer/classicFormats.ts";
 import type { PartitionId } from "../../../broker/groups/consumer/member.ts";

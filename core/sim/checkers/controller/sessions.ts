@@ -9,7 +9,7 @@ import type { Watch } from "./watch.ts";
 
 export const LIFECYCLE_ADVANCES = { ...BROKER_LIFECYCLE, isLiveness: true };
 
-/** What the active controller knows about another broker. */
+/** The active controller's view of another broker. */
 interface Session {
   /** The time of the last heartbeat, or else when the controller first knew the broker. */
   readonly atUs: number;

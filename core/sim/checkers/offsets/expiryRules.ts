@@ -31,7 +31,7 @@ interface Before {
   readonly usage: string;
 }
 
-/** What earlier ticks have shown of a group in one leader epoch. The times are on the broker's wall clock. */
+/** A group's state at earlier ticks of one leader epoch. The times are on the broker's wall clock. */
 interface Past {
   readonly led: LedPartition;
   usage: string;

@@ -63,7 +63,7 @@ export class ProducerWatch {
     if (dropped !== undefined) this.#from = dropped.baseOffset + 1;
   }
 
-  /** Of the deleted batches, a truncation keeps only those that the replica still remembered. */
+  /** After a truncation, only the deleted batches that the replica still remembered are kept. */
   truncated(): void {
     const { firstOffset, logEndOffset, producerCheckpoint } = this.#log;
     if (producerCheckpoint !== null) this.#from = Math.max(this.#from, firstOffset);

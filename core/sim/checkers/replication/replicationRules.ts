@@ -21,7 +21,7 @@ import type { Machine } from "./logWatch.ts";
 /** The number of followers' unanswered fetches to remember. */
 const FETCHES_KEPT = 64;
 
-/** What the watches of all brokers share. */
+/** The state that the watches of all brokers share. */
 interface Cluster {
   readonly clocks: WallClocks;
   readonly checksProgress: boolean;

@@ -1,4 +1,4 @@
-/** What KIP-98, KIP-360 and KIP-890 let a coordinator do with a request, in each state of a transactional id. */
+/** The effects that KIP-98, KIP-360 and KIP-890 allow for a request, in each state of a transactional id. */
 import type { Transaction } from "../../../broker/transactions/transaction.ts";
 import type { PartitionKey } from "../../../metadata/index.ts";
 import { ErrorCode } from "../../../wire/index.ts";

@@ -388,7 +388,7 @@ function anyCommit(director: Director) {
 const offsetCommit: Move = (director) =>
   send(director, OFFSETS_KEY, { api: "offsetCommit", ...anyCommit(director) }, [8]);
 
-/** From version 5 on, the request starts the transaction by itself. */
+/** From version 5 on, the request starts the transaction implicitly. */
 export const txnOffsetCommit: Move = (director, at) => {
   const [coordinator] = leadersOf(director.world, TRANSACTIONS_KEY);
   if (coordinator === undefined) return offsetCommit(director, at);

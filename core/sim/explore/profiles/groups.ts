@@ -121,7 +121,7 @@ function flood(director: Director): void {
   }
 }
 
-/** The group goes on changing while its log rejects the records. */
+/** The group keeps changing while its log rejects the records. */
 const fillDisk: Move = (director, at) => {
   diskFault("full")(director, at);
   orClients(raw.join)(director, at);

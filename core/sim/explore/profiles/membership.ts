@@ -98,7 +98,7 @@ function changeRound(director: Director): void {
   }
 }
 
-/** The new disk meets the messages of the old one, and stands for election among nodes that may not know of it. */
+/** The new disk receives messages for the old one, and campaigns among nodes that may not know of it. */
 function replaceDisk(director: Director, at: Process): void {
   const { node } = at;
   director.request();
