@@ -1,3 +1,5 @@
+import { PROFILE_NAMES } from "../../core/sim/explore/index.ts";
+import type { ProfileName } from "../../core/sim/explore/index.ts";
 import { refuse } from "../options.mjs";
 
 /** Selects the items whose number modulo `of` is `index`. */
@@ -59,5 +61,12 @@ export function parseChoice<const Choice extends string>(
   return (
     choices.find((choice) => choice === text) ??
     refuse(`Unknown --${option} "${text}": expected one of ${choices.join(", ")}.`, usage)
+  );
+}
+
+/** Parses the value of `--profile`, and exits if it names an unknown profile. */
+export function parseProfiles(text: string, usage: string): readonly ProfileName[] {
+  return [...new Set(text.split(","))].map((name) =>
+    parseChoice("profile", name, PROFILE_NAMES, usage),
   );
 }

@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { PROFILE_NAMES } from "../../../core/sim/explore/index.ts";
 import type { ProfileName } from "../../../core/sim/explore/index.ts";
 import { refuse } from "../../options.mjs";
-import { parseChoice, parseInteger } from "../../stress/jobOptions.ts";
+import { parseInteger, parseProfiles } from "../../stress/jobOptions.ts";
 import { safetyFiles } from "./safetyCode.ts";
 import type { SafetyFile } from "./safetyCode.ts";
 
@@ -29,9 +29,7 @@ export function readSharedOptions(
   values: { readonly in?: string; readonly profile: string; readonly cores: string },
   usage: string,
 ): Shared {
-  const profiles = [...new Set(values.profile.split(","))].map((name) =>
-    parseChoice("profile", name, PROFILE_NAMES, usage),
-  );
+  const profiles = parseProfiles(values.profile, usage);
   const cores = parseInteger("cores", values.cores, 1, 1_024, usage);
   try {
     return { files: safetyFiles(values.in?.split(",")), profiles, cores };

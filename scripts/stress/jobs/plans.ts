@@ -10,6 +10,7 @@ import {
   parseChoice,
   parseInteger,
   parseMinutes,
+  parseProfiles,
   parseSeeds,
   parseShard,
   SEED_MAX,
@@ -90,9 +91,7 @@ export function explorePlan(args: string[]): Plan {
   const { values } = readOptions(usage, { args, options });
   const { shard, minutes, seeds = `1..${minutes === undefined ? 1 : SEED_MAX}` } = values;
   const runs = parseInteger("runs", values.runs, 1, 1e9, usage);
-  const profiles = [...new Set(values.profile.split(","))].map((name) =>
-    parseChoice("profile", name, PROFILE_NAMES, usage),
-  );
+  const profiles = parseProfiles(values.profile, usage);
   const jobs = forEachSeed({ seeds, shard }, usage, (seed) =>
     profiles.map((profile) => ({ kind: "search", profile, seed, runs })),
   );
