@@ -13,7 +13,7 @@ import { MetadataReads } from "./consensus/metadataReads.ts";
 import { MetadataState } from "./consensus/metadataState.ts";
 import { metadataPeers, RaftMetadataLog } from "./consensus/raftMetadataLog.ts";
 import { ReadyLoop } from "./consensus/readyLoop.ts";
-import { Snapshots } from "./consensus/snapshots.ts";
+import { KEPT_SEGMENTS_MAX, Snapshots } from "./consensus/snapshots.ts";
 import type { BrokerContext } from "./context.ts";
 import { BrokerLifecycle } from "./controller/brokerLifecycle.ts";
 import { Controller } from "./controller/controller.ts";
@@ -207,12 +207,14 @@ export class BrokerNode {
 
   tick(): void {
     this.#diskGuard?.tick();
-    this.context.wal.retry();
-    if (this.context.wal.isOnReserve) {
-      this.snapshots.take();
-      // Each release starts a segment, and a full disk would queue one for every tick.
-      if (!this.context.wal.isReleasing) this.store.release();
-    }
+    const { wal, config } = this.context;
+    wal.retry();
+    if (wal.isOnReserve) this.snapshots.take();
+    // A truncation also frees records, and on an idle node no snapshot or flush follows to release them.
+    const isIdleAndLong =
+      wal.inFlight === null && wal.closedBytes >= KEPT_SEGMENTS_MAX * config.segmentBytesMax;
+    // Each release starts a segment, and a full disk would queue one for every tick.
+    if ((wal.isOnReserve || isIdleAndLong) && !wal.isReleasing) this.store.release();
     const mustNotLead = this.#hasFailedWrite || this.#isStalled || this.#lifecycle.wantShutDown;
     if (mustNotLead) this.readyLoop?.transferLeadership();
     this.snapshots.tick();

@@ -8,7 +8,7 @@ import type { WalStorage } from "../storage/walStorage.ts";
 import type { StateMachine } from "./stateMachine.ts";
 
 /** A snapshot is taken early if a group's entries prevent this many full WAL segments from being deleted. */
-const KEPT_SEGMENTS_MAX = 4;
+export const KEPT_SEGMENTS_MAX = 4;
 
 /** The dependencies of one Raft group's `Snapshots`. */
 export interface SnapshotParts {

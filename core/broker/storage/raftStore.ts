@@ -135,10 +135,9 @@ export class RaftStore implements DiskUser {
    */
   writeCompleted(): void {
     const durable = this.#wal.durableSequence;
-    let hasReplaced = false;
-    for (const storage of this.#storages.values()) if (storage.writeCompleted()) hasReplaced = true;
+    for (const storage of this.#storages.values()) storage.writeCompleted();
     this.#forget();
-    if (!hasReplaced && (this.#markers[0] ?? Infinity) > durable) return;
+    if ((this.#markers[0] ?? Infinity) > durable) return;
     while ((this.#markers[0] ?? Infinity) <= durable) this.#markers.shift();
     this.release();
   }

@@ -38,8 +38,6 @@ export class WalStorage implements Storage {
   #lastHardState: HardState | null;
   #lastMarker: SnapshotMetadata | null;
   #wantsSnapshot = false;
-  /** The sequence number of the last write that replaced entries, until that write is durable. */
-  #replacementSequence: number | null = null;
   /**
    * Converts a local snapshot for another node, or reports that it is not ready yet. If null, snapshots are
    * sent unchanged.
@@ -162,11 +160,8 @@ export class WalStorage implements Storage {
    */
   write({ snapshot, entries, hardState, mustSync }: Ready): void {
     if (snapshot !== null) this.writeMarker(snapshot.metadata, true);
-    const [first] = entries;
-    const isReplacing = first !== undefined && first.index <= this.lastIndex();
     for (const entry of entries) this.writeEntry(entry);
     if (hardState !== null) this.#writeHardState(hardState);
-    if (isReplacing) this.#replacementSequence = this.#wal.lastSequence;
     if (mustSync) this.#wal.requestSync();
   }
 
@@ -243,11 +238,8 @@ export class WalStorage implements Storage {
 
   // Durability notifications
 
-  /**
-   * Called when a WAL write completes. A hard state can become durable without an open Ready. Returns true if
-   * the write replaced entries, whose records are then no longer needed.
-   */
-  writeCompleted(): boolean {
+  /** Called when a WAL write completes. A hard state can become durable without an open Ready. */
+  writeCompleted(): void {
     const durable = this.#wal.durableSequence;
     let count = 0;
     for (const { hardState, sequence } of this.#hardStates) {
@@ -256,9 +248,6 @@ export class WalStorage implements Storage {
       count++;
     }
     if (count > 0) this.#hardStates.splice(0, count);
-    if (this.#replacementSequence === null || this.#replacementSequence > durable) return false;
-    this.#replacementSequence = null;
-    return true;
   }
 
   /** Called when the records that `write` appended are durable. */
