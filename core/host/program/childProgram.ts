@@ -1,8 +1,9 @@
 /** The search thread's side of the transport: JSON lines over the pipes that `supervisor.ts` opens. */
 import { isUtf8 } from "node:buffer";
 import { fstatSync, ftruncateSync, readSync, writeSync } from "node:fs";
-import { crashReply, ProgramError, STEP_LINES_MAX } from "../../sim/program/protocol.ts";
-import type { Input, Program, Reply } from "../../sim/program/protocol.ts";
+import { stepError } from "../../sim/program/exchange.ts";
+import { crashReply, STEP_LINES_MAX } from "../../sim/program/protocol.ts";
+import type { Input, Program, ProgramError, Reply } from "../../sim/program/protocol.ts";
 import { END_MARK, STEP_BYTES_MAX } from "./supervisor.ts";
 import type { Connection, Ending } from "./supervisor.ts";
 
@@ -161,10 +162,6 @@ export class ChildProgram implements Program {
   #lineError(input: Input, line: string, problem: string, fix: string): ProgramError {
     return stepError(input, `Line ${this.#lineNumber} of stdout ${problem}:${quote(line)}${fix}`);
   }
-}
-
-function stepError({ step, dest, body }: Input, text: string): ProgramError {
-  return new ProgramError(`Step ${step} (${body.type} for ${dest}): ${text}`);
 }
 
 const quote = (line: string): string =>

@@ -66,6 +66,10 @@ export const failureIn = (out: readonly unknown[]): Output | undefined =>
     (output): output is Output => output?.dest === "host" && output.body?.type === "fail",
   );
 
+export function stepError({ step, dest, body }: Input, problem: string): ProgramError {
+  return new ProgramError(`Step ${step} (${excerpt(body.type)} for ${dest}): ${problem}`);
+}
+
 /**
  * Takes one step, and validates its outputs. `names` are the run's nodes and clients.
  *
@@ -74,8 +78,7 @@ export const failureIn = (out: readonly unknown[]): Output | undefined =>
 export function exchange(program: Program, input: Input, names: ReadonlySet<string>): Exchange {
   const { out: written, stderr = "" } = program.step(input);
   const reject = (problem: string): never => {
-    const step = `Step ${input.step} (${excerpt(input.body.type)} for ${input.dest})`;
-    throw new ProgramError(`${step}: ${problem}`);
+    throw stepError(input, problem);
   };
   const failure = failureIn(written);
   if (failure !== undefined && input.dest === "all")
