@@ -3,7 +3,7 @@ import { disturb, isolate, reboot, rebootAll } from "../../faults/moves.ts";
 import { isHeld } from "../../faults/remedies.ts";
 import { HEALTHY_LINK } from "../../network/linkFaults.ts";
 import type { Flight } from "../../network/network.ts";
-import { compareLogs, matchIndex } from "../../program/nodeState.ts";
+import { compareLogs, lastIndex, matchIndex, snapshotIndex } from "../../program/nodeState.ts";
 import type { ProgramNode } from "../../program/programNode.ts";
 import type { ProgramWorld } from "../../program/programWorld.ts";
 import { includesStage } from "../../program/protocol.ts";
@@ -76,7 +76,10 @@ function holdResponses(
   twice = false,
 ): void {
   const responses = (): Flight[] =>
-    moving(host, ({ from, to }) => from.kind === "node" && to.name === name);
+    moving(
+      host,
+      ({ from, to }) => from.kind === "node" && senders.includes(from.id) && to.name === name,
+    );
   for (let left = count; left > 0 && host.until(["sent"], "heartbeat", senders) !== null; left--) {
     if (twice) for (const flight of responses()) host.actOn("duplicateMessage", flight);
     for (const flight of responses()) host.actOn("holdMessage", flight);
@@ -276,14 +279,28 @@ export const catchUp: NodeMove = (host, first) => {
   if (host.oneIn(3)) elect(host, behind);
 };
 
-/** A follower's acknowledgments are late, so the leader sends it what it already has, and that arrives late too. */
+/** Writes until the next entry makes the leader's snapshot due. */
+function approachSnapshot(host: Host, leader: ProgramNode): void {
+  if (!has(host, "snapshots")) return;
+  const kept = lastIndex(leader.state) - snapshotIndex(leader.state);
+  for (let left = host.world.options.snapshotEntries - kept - 1; left > 0; left--) {
+    write(host, leader);
+    untilServed(host, leader);
+    host.calm();
+  }
+}
+
+/**
+ * A follower's acknowledgments are late, so the leader sends it what it already has, and that arrives late too.
+ * The bursts get shorter, which puts the follower's own snapshots between the leader's.
+ */
 export const resend: NodeMove = (host, leader) => {
   const follower = host.otherThan(leader);
   partition(host, []);
-  for (let left = host.chance.between(1, 3); left > 0; left--) {
-    const count = host.chance.between(1, 3);
+  for (let count = host.pick([1, 3]); count > 0; count--) {
+    approachSnapshot(host, leader);
     for (let sent = 0; sent < count; sent++) write(host, leader);
-    const isNeeded = left === 1 && host.oneIn(2);
+    const isNeeded = count === 1 && !host.oneIn(3);
     if (isNeeded) {
       // One more entry reaches only a bare majority, which includes this follower.
       host.until(["saving"], "heartbeat", [follower.node]);
@@ -297,7 +314,7 @@ export const resend: NodeMove = (host, leader) => {
     host.until(["sent"], "heartbeat", [leader.node]);
     const resent = moving(host, ({ to }) => to.name === follower.name);
     releaseAll(host);
-    if (isNeeded || host.oneIn(3)) continue;
+    if (isNeeded) continue;
     for (const flight of resent) host.actOn("holdMessage", flight);
     host.calm();
     if (host.oneIn(2)) write(host, leader);
