@@ -125,6 +125,18 @@ test.each<[string, StageName, ...Hunk]>([
   ],
   ["Snapshots keep the log short", "snapshots", "every > 0 &&", "false &&"],
   ["The program does not crash", "snapshots", "if (prev < snapshot.index)", "if (false)"],
+  [
+    "Committed entries are applied in order",
+    "snapshots",
+    "if (index > this.commit) {\n      this.log",
+    "if (index > this.snapshot.index) {\n      this.log",
+  ],
+  [
+    "Leader Completeness",
+    "snapshots",
+    "this.matches(index, term) ? this.entriesAfter",
+    "false ? this.entriesAfter",
+  ],
 ])("finds a violation of: %s", (rule, stage, ...hunk) => {
   const search = new ProgramSearch(programWith(hunk), { stage, seed: 1 });
   expect(find(search, 500)?.verdict.rule).toBe(rule);
