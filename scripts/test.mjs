@@ -1,6 +1,6 @@
 /**
- * `npm test` and `npm run test:full`: installs missing packages and browsers, then runs the unit tests, the
- * production build with its size check, and the browser tests. CONTRIBUTING.md describes the two tiers.
+ * `npm test` and `npm run test:full`: installs missing packages and browsers, then runs the production build
+ * with its size check, the unit tests and the browser tests. CONTRIBUTING.md describes the two tiers.
  */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -32,11 +32,14 @@ const environment = {
 };
 const failedSteps = [];
 
-const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${unitReport}`];
-step("unit tests", tool("vitest"), ["run", ...reporters, ...patterns]);
+// The build comes first, because the commands that some unit tests start serve the page.
 if (patterns.length === 0) {
   step("build", tool("vite"), ["build", "--logLevel", "warn"]);
   step("size check", "node", ["scripts/build/size.mjs"]);
+}
+const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${unitReport}`];
+step("unit tests", tool("vitest"), ["run", ...reporters, ...patterns]);
+if (patterns.length === 0) {
   const selection = scale === "full" ? [] : ["--grep=@quick", "--no-deps"];
   browserStep("browser tests", selection);
   // This configuration installs its browsers.
