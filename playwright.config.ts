@@ -1,3 +1,4 @@
+import { availableParallelism } from "node:os";
 import { defineConfig } from "@playwright/test";
 import type { ClusterOptions } from "./e2e/cluster.ts";
 import { ensureChromium } from "./scripts/install.mjs";
@@ -15,8 +16,8 @@ export default defineConfig<ClusterOptions>({
   timeout: 240_000,
   expect: { timeout: 15_000 },
   fullyParallel: true,
-  // One more than the cores of a small machine, because tests often wait for the page.
-  workers: 3,
+  // A playing page keeps a core busy, so more workers than cores only draw more frames per test.
+  workers: Math.min(3, availableParallelism()),
   retries: 0,
   reporter: "list",
   // Timing tests run first, with no other tests competing for the CPU.
