@@ -126,9 +126,11 @@ function dispatch(host: Incarnation, call: Method): boolean {
       host.command(() => member[call.method]());
       return true;
     case "offerSnapshot": {
+      if (raft.role !== "leader" || member.appliedIndex === 0) return false;
       if (member.storage.snapshot().metadata.index === 0) host.command(() => member.snapshot());
       const snapshot = member.storage.snapshot();
-      return snapshot.metadata.index > 0 && offer(host, "MsgSnap", { snapshot });
+      if (snapshot.metadata.index > 0) offer(host, "MsgSnap", { snapshot });
+      return true;
     }
     case "offerEntries":
       return offerEntries(host, call.back, call.count);
@@ -250,7 +252,8 @@ function proposeChange(
   const { raft, world } = host;
   const changes = confChangesFromString(text);
   if ("error" in changes) throw new Error(changes.error);
-  const context = world.newCommand(changes.length % 2);
+  // A rejected call must not use up a command, or the run would not replay.
+  const context = new Uint8Array(changes.length % 2).fill(changes.length);
   const change: ConfChange =
     transition === undefined
       ? { id: 1, ...changes[0]!, context }

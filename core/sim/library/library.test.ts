@@ -42,6 +42,21 @@ test.each<Partial<LibraryOptions>>([
   expect(find(all, scaled(120))?.verdict).toBeUndefined();
 });
 
+test.each<[Partial<LibraryOptions>, Method]>([
+  [{}, { method: "offerSnapshot" }],
+  [{ disableConfChangeValidation: true }, { method: "change", changes: "l2" }],
+])("with %j, a follower's rejected call %j leaves the run replayable", (options, call) => {
+  const all = { ...DEFAULT_RUN_OPTIONS, ...options };
+  const world = new LibraryWorld({ seed: 1, options: all, actions: [] });
+  world.act({ kind: "timeOut", node: 1 });
+  world.runUntil(800_000);
+  expect(world.act({ kind: "call", node: 2, ...call }).ok).toBe(false);
+  world.act({ kind: "call", node: 1, method: "propose", sizes: [1] });
+  world.runUntil(1_600_000);
+  expect(judge(world.run, 1_600_000).traceHash).toBe(world.traceHash());
+  expect(world.processes[1]!.disk.durable.snapshot().metadata.index).toBe(0);
+});
+
 describe("on faulty code", () => {
   /** Makes the calls on n1 once it leads, and returns the violated invariant. */
   function ruleAfter(
