@@ -2,9 +2,11 @@ import { afterEach, describe, expect, test, vi } from "vitest";
 import { IS_FULL_SCALE } from "../../base/testScale.contract.ts";
 import { RaftLog } from "../../raft/log/log.ts";
 import { splitChance } from "../chance.ts";
+import type { SimWorld } from "../faults/simWorld.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import { changedOptions } from "../run/runText.ts";
 import { Director } from "./director.ts";
+import type { Profile } from "./director.ts";
 import { Explorer, judge, PROFILE_NAMES, shrink } from "./index.ts";
 import type { Failure, Finding, ProfileName, Search } from "./index.ts";
 import { play } from "./player.ts";
@@ -51,6 +53,20 @@ describe("on the shipped code", () => {
     expect(lost.length).toBeGreaterThan(1);
     expect(lost).toEqual([...new Set(lost)]);
     expect(play(start, profile, (player) => player.repeat(steps)).run).toEqual(run);
+  });
+
+  test("repeats no choice of an option before every other one has had a run", () => {
+    const counts = [1, 2, 3, 4, 5];
+    const drawn: number[] = [];
+    const profile: Profile<SimWorld> = {
+      ...profileOf("library"),
+      options: [counts.map((nodeCount) => ({ nodeCount }))],
+      setup: ({ world }) => void drawn.push(world.options.nodeCount),
+    };
+    const explorer = new Explorer({ profile, seed: 1 });
+    while (drawn.length < 2 * counts.length) explorer.next();
+    expect(new Set(drawn.slice(0, counts.length))).toEqual(new Set(counts));
+    expect(new Set(drawn.slice(counts.length))).toEqual(new Set(counts));
   });
 
   test("rejects an unknown profile", () => {

@@ -59,6 +59,8 @@ export class Explorer {
   readonly #situations = new Set<string>();
   /** Oldest first. */
   readonly #prefixes: Prefix[] = [];
+  /** The remaining choices of each row of options. */
+  readonly #undrawn: Partial<RunOptions>[][] = [];
   readonly #unreached: Map<string, (world: SimWorld) => boolean>;
   #runs = 0;
   #traceHash = "";
@@ -107,7 +109,7 @@ export class Explorer {
     const prefix = strategy === continuation ? this.#drawPrefix(chance) : undefined;
     const start = prefix ?? {
       seed: chance.below(1_000_000),
-      options: this.#drawOptions((row) => (isFirst ? 0 : chance.below(row.length))),
+      options: this.#drawOptions(chance, isFirst),
     };
     return play(start, profile, (player) => {
       const director = new Director(player, chance, profile);
@@ -134,8 +136,12 @@ export class Explorer {
     });
   }
 
-  #drawOptions(choose: (row: readonly unknown[]) => number): RunOptions {
-    const drawn = this.#profile.options.map((row) => row[choose(row)]);
+  /** Repeats no choice before all of its row have had a run, because a short search would miss the rare ones. */
+  #drawOptions(chance: Chance, isFirst: boolean): RunOptions {
+    const drawn = this.#profile.options.map((row, at) => {
+      const left = this.#undrawn[at]?.length ? this.#undrawn[at] : (this.#undrawn[at] = [...row]);
+      return left.splice(isFirst ? 0 : chance.below(left.length), 1)[0];
+    });
     const base = { checkProgress: true, checkSpecifications: true, ...DEFAULT_RUN_OPTIONS };
     return Object.assign(base, ...drawn, this.#search.options) as RunOptions;
   }
