@@ -68,43 +68,68 @@ function fullMessages({ raft, chance }: Target): readonly Message[] {
   ];
 }
 
-/** Yields copies of `value` in which one part has an invalid value, each with the path of that part. */
-function* spoiled(value: unknown, path: string): Generator<[string, unknown]> {
+/** A value in which the part at `path` is invalid. The reason for its rejection must mention the `facts`. */
+interface Spoiled {
+  readonly path: string;
+  readonly value: unknown;
+  readonly facts?: readonly string[];
+}
+
+/** Yields copies of `value` in which one part has an invalid value. */
+function* spoiled(value: unknown, path: string): Generator<Spoiled> {
   if (value === null || path === ".to" || path === ".responses") return;
   const numbers =
     path === ".priority" ? [1.5, "1"] : [NaN, -3, 1.5, COUNT_MAX + 1, "1", 1n, null, []];
-  const bad = typeof value === "number" ? numbers : [7, "text"];
-  for (const other of bad) yield [path, other];
-  if (typeof value !== "object") return;
-  if (value instanceof Uint8Array) return yield [path, Object.fromEntries(value.entries())];
-  if (!path.endsWith("context")) yield [path, null];
+  const bad: unknown[] = typeof value === "number" ? numbers : [7, "text"];
+  if (value instanceof Uint8Array) bad.push(Object.fromEntries(value.entries()));
+  else if (typeof value === "object") bad.push(null);
+  for (const other of bad)
+    yield { path, value: other, facts: [kindOf(value), `, not ${textOf(other)}`] };
+  if (typeof value !== "object" || value instanceof Uint8Array) return;
   for (const [key, part] of Object.entries(value)) {
     const isList = Array.isArray(value);
-    for (const [at, other] of spoiled(part, isList ? `${path}[${key}]` : `${path}.${key}`))
-      yield [at, isList ? value.with(Number(key), other) : { ...value, [key]: other }];
+    for (const one of spoiled(part, isList ? `${path}[${key}]` : `${path}.${key}`)) {
+      const whole = isList ? value.with(Number(key), one.value) : { ...value, [key]: one.value };
+      yield { ...one, value: whole };
+    }
   }
+}
+
+/** Strings are types of messages and entries. */
+function kindOf(value: unknown): string {
+  if (value instanceof Uint8Array) return "Uint8Array";
+  if (Array.isArray(value)) return "array";
+  return { number: "integer", string: "type" }[typeof value as string] ?? typeof value;
+}
+
+function textOf(value: unknown): string {
+  if (typeof value === "object" && value !== null) return `an ${kindOf(value)}`;
+  return typeof value === "string" ? `"${value}"` : `${value}`;
 }
 
 function badFields(target: Target, valid: Message): void {
   const { entries, snapshot } = valid;
   const cases = [...spoiled(valid, "")];
-  if (snapshot === null) cases.push([".entries[0].index", { ...valid, entries: entries.slice(1) }]);
+  if (snapshot === null)
+    cases.push({ path: ".entries[0].index", value: { ...valid, entries: entries.slice(1) } });
   else {
     const confState = { ...snapshot.metadata.confState, voters: [0] };
     const metadata = { ...snapshot.metadata, confState };
     cases.push(
-      [".snapshot.metadata.confState.voters[0]", { ...valid, snapshot: { ...snapshot, metadata } }],
-      [".snapshot", { ...valid, type: "MsgHeartbeat" }],
-      [".entries", { ...valid, type: "MsgProp", snapshot: null }],
+      {
+        path: ".snapshot.metadata.confState.voters[0]",
+        value: { ...valid, snapshot: { ...snapshot, metadata } },
+      },
+      { path: ".snapshot", value: { ...valid, type: "MsgHeartbeat" } },
+      { path: ".entries", value: { ...valid, type: "MsgProp", snapshot: null } },
     );
   }
-  let last: string | null = null;
-  for (const [path, m] of cases) {
-    expectMalformed(target, m as Message, path.slice(1) || "the message");
-    // Consecutive cases differ in their field or value, and the reason must name both.
-    const reason = target.raft.malformedReason;
-    if (reason === last) target.fail(BAD_INPUT_REJECTED, `left the value out of "${reason}"`);
-    last = reason;
+  for (const { path, value, facts = [] } of cases) {
+    expectMalformed(target, value as Message, path.slice(1) || "the message");
+    const reason = target.raft.malformedReason ?? "";
+    const missing = facts.find((fact) => !reason.split(" must ")[1]?.includes(fact));
+    if (missing !== undefined)
+      target.fail(BAD_INPUT_REJECTED, `left "${missing}" out of "${reason}"`);
   }
 }
 

@@ -132,6 +132,9 @@ export class TransactionResponses implements RequestChecker {
     const log = this.#log;
     if (invalid.length > 0)
       return isRelayed || invalid.includes(errorCode) ? null : "the request is invalid";
+    const current = ledFor(broker, transactionalId);
+    if (led === undefined && current === undefined && !isRelayed && !served.isQueued)
+      return "it is not the coordinator";
     const id = log.idOf(transactionalId);
     const states = id.since(highWatermark);
     if (
@@ -141,7 +144,6 @@ export class TransactionResponses implements RequestChecker {
       id.latest?.producerEpoch === EPOCH_MAX
     )
       return null;
-    const current = ledFor(broker, transactionalId);
     const isSameEpoch = current === led && led.leaderEpoch === begun.leaderEpoch;
     const isWriting = !isSameEpoch || !isSettled(led);
     const facts = `"${transactionalId}" was ${states.map(stateText).join(", and then ")}`;

@@ -24,8 +24,8 @@ import { send, usually } from "./rawRequests.ts";
 type Producer = Pick<Transaction, "transactionalId" | "producerId" | "producerEpoch">;
 
 const IDS = ["x", "y", "z"] as const;
-/** Its size in bytes must be computed to know that it is valid. */
-const LONG_ID = "w".repeat(11_000);
+/** The longest valid id. */
+const LONG_ID = "w".repeat(32_767);
 const NEW_PRODUCER = { producerId: -1, producerEpoch: -1 };
 
 export const transactionsOf = (world: World): readonly Transaction[] =>

@@ -1,9 +1,10 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
+import { replicationTimeoutUs, requestTimeoutUs } from "../../../broker/timeouts.ts";
 import type { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
 import { weighted } from "../../chance.ts";
 import type { Weights } from "../../chance.ts";
 import { TRANSACTION_PROTOCOL } from "../../checkers/rules.ts";
-import { isolate, plain, reboot, rebootAll } from "../../faults/moves.ts";
+import { diskFault, isolate, plain, reboot, rebootAll } from "../../faults/moves.ts";
 import type { Flight } from "../../network/network.ts";
 import type { Process } from "../../process.ts";
 import type { World } from "../../world.ts";
@@ -262,6 +263,14 @@ const setClockBack: Move = (director, { node }) => {
   director.sleep(2 * EXPIRY_US);
 };
 
+/** The state topic's writes wait for space until they have timed out. */
+const outlastFullDisk: Move = (director, at) => {
+  const { options } = director.world;
+  diskFault("full")(director, at);
+  burst(director, director.chance.between(2, 8));
+  director.sleep(requestTimeoutUs(options) + 3 * replicationTimeoutUs(options));
+};
+
 /** A transaction's partitions disappear, and may come back empty before it ends. */
 const recreateTopic: Move = (director) => {
   director.act({ kind: "admin", command: { kind: "deleteTopic", topic: TOPIC } });
@@ -338,6 +347,7 @@ const RAW_FAULTS: Weights<Move> = [
   [disturbCall, 6],
   [ifAlone(skipTime), 8],
   [ifAlone(setClockBack), 4],
+  [ifAlone(outlastFullDisk), 4],
   [recreateTopic, 4],
   [ifAlone(shutDown(TRANSACTIONS_KEY)), 4],
 ];
