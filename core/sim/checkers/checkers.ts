@@ -25,6 +25,7 @@ import type { Loss } from "./partition/partitionHistory.ts";
 import { Cost } from "./progress/cost.ts";
 import { ProtocolRules } from "./protocol/protocolRules.ts";
 import { CoordinatorClaims } from "./requests/coordinatorClaims.ts";
+import { RecordQueries } from "./requests/recordQueries.ts";
 import { ResponseDeadlines } from "./requests/responseDeadlines.ts";
 import { PartitionClaims } from "./replication/partitionClaims.ts";
 import { ReplicationRules } from "./replication/replicationRules.ts";
@@ -254,6 +255,7 @@ function requestCheckers(rules: BrokerRules, checkProgress: boolean): readonly R
   return [
     new PartitionClaims(),
     new CoordinatorClaims(),
+    new RecordQueries(),
     new ControllerRules(checkProgress),
     new ConsumerGroupRules(rules),
     new TransactionResponses(rules.transactionLog),

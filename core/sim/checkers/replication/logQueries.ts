@@ -18,7 +18,7 @@ import type { Outcome, Sequenced } from "./producerSpec.ts";
 const WINDOW = 32;
 const BATCHES_PER_CHANGE = 3;
 
-interface Asker {
+export interface Asker {
   readonly broker: Broker;
   readonly chance: Chance;
   readonly fail: Fail;

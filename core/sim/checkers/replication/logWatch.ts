@@ -9,6 +9,7 @@ import type { PartitionHistory } from "../partition/partitionHistory.ts";
 import { LOGS_BOUNDED, LOGS_FOLLOW_LEADER, PERSIST_FIRST, RECOVERY_COMPLETE } from "../rules.ts";
 import { entryAt } from "./logFacts.ts";
 import type { Fail } from "./logFacts.ts";
+import { playFuture } from "./logFutures.ts";
 import { queryLog } from "./logQueries.ts";
 import { ProducerWatch } from "./producerWatch.ts";
 
@@ -172,7 +173,9 @@ export class LogWatch {
     }
     this.#checkProducers();
     this.#checkIndexes();
-    if (this.#machine.checksSpecifications) queryLog(log, this.#machine);
+    if (!this.#machine.checksSpecifications) return;
+    queryLog(log, this.#machine);
+    playFuture(log, this.#machine);
   }
 
   #checkProducers(): void {

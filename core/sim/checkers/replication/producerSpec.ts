@@ -7,6 +7,8 @@ import { spanOf } from "../partition/committedBatches.ts";
 import { EPOCH_MAX } from "../transactions/transactionSpec.ts";
 
 export const SEQUENCE_END = 2 ** 31;
+/** A producer may have this many batches in flight (KIP-98). */
+export const IN_FLIGHT_MAX = 5;
 
 export type Sequenced = Pick<
   BatchHeader,
@@ -52,7 +54,7 @@ export function isStaleMarker(
   const { producerId, producerEpoch, coordinatorEpoch } = marker;
   const { epoch = -1, marker: last } = producers.states.get(producerId) ?? {};
   const isOwnEpoch = producers.transactions.open.get(producerId)?.producerEpoch === epoch;
-  const isBumped = bumpsEpoch && isOwnEpoch && epoch < EPOCH_MAX;
+  const isBumped = bumpsEpoch && isOwnEpoch && epoch <= EPOCH_MAX;
   const known = typeof last?.transaction === "object" ? last.transaction : marker;
   return producerEpoch < epoch + Number(isBumped) || coordinatorEpoch < known.coordinatorEpoch;
 }

@@ -5,9 +5,8 @@ import { positionIn } from "../partition/committedBatches.ts";
 import { SequencesOnce } from "../partition/sequencesOnce.ts";
 import { entryAt } from "./logFacts.ts";
 import type { Fail } from "./logFacts.ts";
+import { IN_FLIGHT_MAX } from "./producerSpec.ts";
 
-/** A producer may have this many batches in flight (KIP-98). */
-const IN_FLIGHT_MAX = 5;
 /** Only the end of a log is compared, so that the cost does not grow with the log. */
 const WINDOW = 64;
 

@@ -20,7 +20,7 @@ export class TransactionalId {
   readonly unmarked = new Set<PartitionKey>();
   /** The partition of the state topic that has the id's records. */
   partition: PartitionKey | null = null;
-  /** True once its epochs have run out. The change of the producer ID is not specified here. */
+  /** True once its epochs have run out. Only `transactionFutures.ts` checks the change of the producer ID. */
   isExhausted = false;
   /** True once a producer has mixed both protocols in one epoch, so that neither fences its late batches. */
   isMixed = false;
