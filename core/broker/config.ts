@@ -54,6 +54,11 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
   /** Run a pre-vote before incrementing the term (Raft thesis, 9.6). Default: true. */
   readonly preVote: boolean;
   /**
+   * See `RaftConfig.commitInVotes`. Without it, a majority may be unable to elect a leader while its most up-to-date
+   * node has not learned of its own promotion. Default false.
+   */
+  readonly commitInVotes?: boolean;
+  /**
    * A leader that loses its quorum steps down, and followers in contact with a leader ignore vote
    * requests. Default: true.
    */

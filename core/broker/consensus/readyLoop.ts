@@ -109,6 +109,7 @@ export class ReadyLoop {
       heartbeatTicks,
       preVote,
       checkQuorum,
+      commitInVotes: config.commitInVotes ?? false,
       random,
       storage,
       maxSizePerMsgBytes: config.oneEntryPerMessage ? 0 : (parts.maxMessageBytes ?? NO_LIMIT_BYTES),

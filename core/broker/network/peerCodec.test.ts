@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { joinBytes } from "../../base/bytes.ts";
-import { nodeId } from "../../base/ids.ts";
+import { index, nodeId, term } from "../../base/ids.ts";
 import { memberId } from "../multiraft/memberId.ts";
 import type { PeerMessage } from "../index.ts";
 import { TestCluster, topicRequest } from "../testing/testCluster.ts";
@@ -73,7 +73,7 @@ test("round-trips every kind of message that brokers send", () => {
 });
 
 test("the format hash changes only deliberately, because brokers with different hashes cannot connect", () => {
-  expect(PEER_FORMAT).toMatchInlineSnapshot(`"ac8d91e8"`);
+  expect(PEER_FORMAT).toMatchInlineSnapshot(`"ec2b9677"`);
 });
 
 test("a forwarded request keeps the topic ids added by the forwarding broker", () => {
@@ -118,6 +118,15 @@ test("a snapshot can list members whose disks were replaced", () => {
   const snapshot = { metadata: { ...metadata, confState }, data };
   const message = { ...sent, message: { ...sent.message, snapshot } };
   expect(decodePeerMessage(encodePeerMessage(message))).toMatchObject({ ok: true, message });
+});
+
+test("a request for a vote keeps its commit index and the term of that entry", () => {
+  const sent = SENT.get("MsgPreVote") as Extract<PeerMessage, { kind: "raft" }>;
+  const message = { ...sent, message: { ...sent.message, commit: index(3), commitTerm: term(1) } };
+  expect(decodePeerMessage(encodePeerMessage(message))).toMatchObject({ ok: true, message });
+  expect(decodePeerMessage(encodePeerMessage(sent))).not.toHaveProperty(
+    "message.message.commitTerm",
+  );
 });
 
 test("sends large records without copying them", () => {

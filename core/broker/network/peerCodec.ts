@@ -118,6 +118,7 @@ export function decodePeerMessage(frame: Uint8Array): PeerMessageDecoded {
     return rejected(`In ${kind} ${api}${path}: ${problem}.`);
   }
   if (kind === "raft") {
+    if (body["commitTerm"] === null) delete body["commitTerm"];
     // `responses` is used only within a node.
     body["responses"] = [];
     const problem = messageProblem(body as unknown as RaftMessage);

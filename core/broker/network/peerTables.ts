@@ -90,12 +90,7 @@ export const DISK_STAMP: Field<DiskStamp> = struct({
 });
 
 const { context: _context, ...entryFields } = ENTRY_FIELDS;
-const {
-  priority: _priority,
-  commitTerm: _commitTerm,
-  requestSnapshot: _requestSnapshot,
-  ...messageFields
-} = MESSAGE_FIELDS;
+const { priority: _priority, requestSnapshot: _requestSnapshot, ...messageFields } = MESSAGE_FIELDS;
 
 /** Brokers omit the fields of Raft options that they do not use, and their node ids have 32 bits. */
 export const RAFT_MESSAGE: Table = {

@@ -118,7 +118,12 @@ export class ElectionDuties {
     const phase = role === "candidate" ? "election" : "pre-vote";
     if (isQuorum(confState, counts))
       this.#fail(RAFT_ON_TIME, `did not act on the majority in its ${phase}`, { term });
-    else if (after.role === "follower" && isQuorum(confState, mayWin))
+    // A rejection may show that a membership change is committed, which ends the campaign.
+    else if (
+      after.role === "follower" &&
+      after.commit === before.commit &&
+      isQuorum(confState, mayWin)
+    )
       this.#fail(RAFT_ON_TIME, `gave up its ${phase}, which it could still win`, { term });
   }
 

@@ -35,6 +35,7 @@ export const MEMBERSHIP: Profile = {
     ELECTION_RULES,
     MESSAGE_SIZES,
     CONFIGS,
+    [{ commitInVotes: true }],
     [{}, { snapshotEntries: 4, snapshotTrailingEntries: 0 }],
   ],
   setup: electLeaders,

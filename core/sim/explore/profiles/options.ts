@@ -29,7 +29,7 @@ export const ELECTION_RULES: Row = [
 
 export const MESSAGE_SIZES: Row = [{}, { oneEntryPerMessage: true }];
 
-export const CONFIGS: Row = [{}, {}, {}, { shippedConfig: true }];
+export const CONFIGS: Row = [{}, {}, {}, { shippedConfig: true, commitInVotes: true }];
 
 /** For the profiles that vary what a disk holds, because recovering its copies makes a run a third slower. */
 export const STORAGE_CONFIGS: Row = CONFIGS.with(2, { recoveryCheckBytes: 2_000 });
