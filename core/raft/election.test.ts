@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
+import { encodeConfChange } from "./membership/confChange.ts";
 import { Cluster, bytes } from "./testing/cluster.ts";
-import { from, hardState, TestNode } from "./testing/testNode.ts";
+import { from, hardState, logOfTerms, TestNode } from "./testing/testNode.ts";
 
 describe("an election (Raft paper, section 5.2)", () => {
   test("starts only once the randomized election timeout has expired", () => {
@@ -255,4 +256,20 @@ describe("a single node", () => {
         .progress.map((p) => p.match),
     ).toEqual([2, 1, 1]);
   });
+});
+
+test("the status lists votes by node ID, whatever their order of arrival", () => {
+  const { node } = new TestNode(7);
+  node.campaign();
+  for (const voter of [5, 2, 4]) node.step(from(voter, "MsgVoteResp", { term: 1, reject: true }));
+  expect(node.status().votes.rejected).toEqual([2, 4, 5]);
+});
+
+test("a follower keeps its leader when a vote request shows that a membership change is committed", () => {
+  const { node } = new TestNode(3);
+  const change = encodeConfChange({ transition: "auto", changes: [], context: bytes("") });
+  const entries = [{ ...logOfTerms(1)[0]!, ...change }];
+  node.step(from(2, "MsgApp", { term: 1, entries }));
+  node.step(from(3, "MsgVote", { term: 1, commit: 1, commitTerm: 1 }));
+  expect(node.status()).toMatchObject({ commit: 1, lead: 2 });
 });

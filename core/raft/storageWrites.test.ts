@@ -50,6 +50,11 @@ describe("async storage writes (etcd)", () => {
     ]);
   });
 
+  test("ignore a response of the apply thread without entries", () => {
+    const { node } = new TestNode(3, {}, options);
+    expect(node.step(from(LOCAL_APPLY_THREAD, "MsgStorageApplyResp", {}))).toBe("ok");
+  });
+
   test("delay the vote requests of a candidate until the entries that they name are durable", () => {
     const testNode = new TestNode(3, {}, options);
     const { node } = testNode;

@@ -77,3 +77,15 @@ test("continues in a new segment of the current version after truncating a torn 
     start: { node: NODE, closed: false, segment: 2 },
   });
 });
+
+test("releases a segment with a single record after a switch to the reserve", () => {
+  const disk = new PlainDisk();
+  const file = segmentFileName(1);
+  disk.start({ kind: "create", id: 1, file });
+  disk.start({ kind: "append", id: 2, file, bytes: BYTES.subarray(0, 88), sync: true });
+  disk.finishAll();
+  const { writer } = openWal(disk);
+  writer.isOnReserve = true;
+  writer.releaseBefore(Infinity);
+  expect(writer.isReleasing).toBe(true);
+});

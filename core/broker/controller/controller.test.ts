@@ -546,6 +546,8 @@ describe("an administrator", () => {
       rows: [["t", 1, "n2", "not in sync or not alive"]],
     });
     cluster.rejoin("t", 1);
+    // An interval of 0 turns the automatic elections off.
+    cluster.run(1_000_000);
     expect(elect().result).toMatchObject({
       facts: [{ name: "leaders elected", value: 1 }],
       rows: [["t", 1, "n2", "elected"]],

@@ -214,3 +214,12 @@ test("automatically created topics inherit unclean elections, except the transac
     false,
   ]);
 });
+
+test("a standalone node says why it rejects a topic that needs Raft", () => {
+  const counts = { partitionCount: 1, replicationFactor: 1, assignments: [] };
+  const requested = { topic: "t", ...counts, ...withConfig("replication.mode", "raft") };
+  expect(readCreatableTopic(requested, nodesOf(1), { ...config, peers: [] })).toEqual({
+    errorCode: ErrorCode.INVALID_CONFIG,
+    errorMessage: expect.stringContaining("this node is standalone"),
+  });
+});

@@ -42,6 +42,16 @@ test("a new coordinator does not reset the expiry of committed offsets", () => {
   expect(committed(coordinators)).toBe(-1);
 });
 
+test("a commit at the first instant of the year 2000 has a real age", () => {
+  const coordinators = new TestCoordinators();
+  coordinators.clock.wallOffsetUs = Date.UTC(2000, 0) * 1_000 - coordinators.clock.nowUs;
+  commitNow(coordinators, [5]);
+  pass(coordinators, 5);
+  coordinators.move(2);
+  pass(coordinators, 2);
+  expect(committed(coordinators)).toBe(-1);
+});
+
 test("offsets are kept while the group has members, and for 7 days after the last member leaves", () => {
   const { coordinators, ids } = stable(1, today());
   commitNow(coordinators, [5], { memberId: ids[0]!, generationId: 1 });

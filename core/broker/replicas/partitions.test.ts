@@ -4,6 +4,7 @@ import type { Index } from "../../base/ids.ts";
 import { Outbox } from "../outbox.ts";
 import { partitionFixture, topicFixture } from "../testing/fixtures.ts";
 import { Partitions } from "./partitions.ts";
+import { ReplicaLog } from "./replicaLog.ts";
 
 const LED_BY_1 = partitionFixture({
   leaderEpoch: leaderEpoch(3),
@@ -46,4 +47,24 @@ test("a metadata update does not restore records that expired on a full disk, un
   log.truncate(offset(0), true);
   partitions.changed({ ...LED_BY_1, leaderEpoch: leaderEpoch(4) }, topic, 3 as Index);
   expect(log.logStartOffset).toBe(0);
+});
+
+function restarted(node: number, recoveredIndex: number): Partitions {
+  const log = new ReplicaLog("orders", 0, topicFixture().topicId);
+  const logs = new Map([[log.key, log]]);
+  const out = new Outbox(false, 0);
+  return new Partitions(nodeId(node), logs, recoveredIndex as Index, () => true, { nowUs: 0 }, out);
+}
+
+test("a restarted node follows nothing while it replays its metadata", () => {
+  const partitions = restarted(2, 5);
+  partitions.changed(LED_BY_1, topicFixture(), 1 as Index);
+  expect(partitions.followedOf("orders-0")).toBeUndefined();
+});
+
+test("a node that has caught up leads an epoch that a snapshot gives it", () => {
+  const partitions = restarted(1, 0);
+  partitions.changed({ ...LED_BY_1, leader: nodeId(2) }, topicFixture(), 1 as Index);
+  partitions.changed({ ...LED_BY_1, leaderEpoch: leaderEpoch(4) }, topicFixture(), null);
+  expect([...partitions.led.keys()]).toEqual(["orders-0"]);
 });

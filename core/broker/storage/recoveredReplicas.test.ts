@@ -309,3 +309,9 @@ describe("a Raft group's log", () => {
     expect(earlier).toMatchObject({ leftovers: [[...both.keys()][1]] });
   });
 });
+
+test("a truncation does not hide the loss of flushed records before its offset", () => {
+  const flushed = { ...open(1), flushedEndOffset: offset(3) };
+  const result = replay([flushed, batch(1), cut(3)], new Map([segment(1, 0, 1)]));
+  expect(found(result)).toContain("is missing");
+});
