@@ -1,13 +1,40 @@
 /** Generated mutants that break no promise, by ID, with the reason. A language model labelled them. */
 export const HARMLESS: Readonly<Record<string, string>> = {
+  "0336995a":
+    "Only a direct call sees the requested epoch instead of -1; the one caller makes that substitution anyway.",
   "2f871951": "The lagging replicas are followers, so the leader is never among them.",
+  "3049585f":
+    "Kept join requests are real and still expire after the session timeout, so a node is at most admitted sooner.",
+  "32e3108c":
+    "An unused group is deleted at most one tick later, and only if a tick falls on the exact millisecond.",
   "343ffeaf": "The next tick or request unloads the shard, with the same error for its waiters.",
+  "3928597a":
+    "A request retried exactly at its internal hold deadline waits at most one more tick.",
+  "3f35041e":
+    "When the two offsets are equal, the assignment stores the value that is already there.",
+  "535b5734":
+    "Old attempts only delay a proposal by at most the retry interval, and later attempts still prune them.",
   "6216f617": "If the offsets are equal, the assignment changes nothing.",
+  "734a93de":
+    "A dropped membership change counts as proposed, so it is retried after the documented retry interval.",
+  "746604b8":
+    "The stale list entry is read only for its log and leader epoch, and neither changes within an epoch.",
+  "870b2901":
+    "The first records are synced later, but before any vote or acknowledgment; if lost, bootstrap runs again.",
+  "8c0cd150":
+    "A budget of exactly zero allows one more topic test, and the overdraft is charged to the next tick.",
   "90cfdc73": "If the offsets are equal, both branches return the same value.",
   a116b6a4: "Reporting exactly the restored index changes nothing.",
+  ac46d81e:
+    "It differs only after a bogus ack or storage answer, and then resumes on an ack that covers the snapshot.",
   aeb303a6: "It narrows a fast path, and the binary search finds the same batch.",
+  af9a587d: "A call whose deadline falls exactly on a tick times out one tick later.",
   b355022d: "Generation 0 is the default, and a removed node's generation is at least 1.",
   b90d74a0: "It narrows a fast path, and the loop also counts one entry.",
+  bec59d90:
+    "A new object with the same offset can only abort a compaction or copy, which is safe to start again.",
+  d5659b1b:
+    "A batch of exactly 2,048 bytes is checksummed again like smaller ones; valid batches give the same WAL bytes.",
   d75b0648: "The shared batch and the original have the same bytes.",
   f7406f5d: "A lower bound makes the search look further, with the same result.",
   f7b75ae1: "It adds attempts to commit, which commit only what a quorum has stored.",
