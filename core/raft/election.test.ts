@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { term } from "../base/ids.ts";
 import { encodeConfChange } from "./membership/confChange.ts";
 import { Cluster, bytes } from "./testing/cluster.ts";
 import { from, hardState, logOfTerms, TestNode } from "./testing/testNode.ts";
@@ -270,6 +271,6 @@ test("a follower keeps its leader when a vote request shows that a membership ch
   const change = encodeConfChange({ transition: "auto", changes: [], context: bytes("") });
   const entries = [{ ...logOfTerms(1)[0]!, ...change }];
   node.step(from(2, "MsgApp", { term: 1, entries }));
-  node.step(from(3, "MsgVote", { term: 1, commit: 1, commitTerm: 1 }));
+  node.step(from(3, "MsgVote", { term: 1, commit: 1, commitTerm: term(1) }));
   expect(node.status()).toMatchObject({ commit: 1, lead: 2 });
 });
