@@ -24,7 +24,7 @@ const ODDS = 40;
 const BATCHES_MAX = 12;
 const STEP_COUNT = 80;
 
-/** Each future draws one weight for each step. Compaction and deletion rule out most truncations, so many have none. */
+/** The possible weights of each step. Compaction and deletion often have weight 0, because they prevent most truncations. */
 const STEPS = [
   ["write", [12, 24]],
   ["commit", [3, 8]],
@@ -166,7 +166,7 @@ function wrongRead(scratch: ScratchLog, chance: Chance): string | null {
   return isListed ? null : `the wrong aborted transactions for offsets ${from} to ${end - 1}`;
 }
 
-/** A reader finds the transactions within one entry by itself. */
+/** A transaction within one entry need not be indexed, because a read scans that entry. */
 function areAbortsListed(
   { log, spans, deletedEnd }: ScratchLog,
   listed: NonNullable<ReturnType<ReplicaLog["read"]>["aborted"]>,

@@ -8,7 +8,7 @@ import type { Environment, Outcome } from "../../../broker/transactions/transiti
 import { ErrorCode, errorName } from "../../../wire/index.ts";
 import { pick } from "../../chance.ts";
 import type { Chance } from "../../chance.ts";
-import { keysOf } from "./transactionLog.ts";
+import { keysOf, stateOf } from "./transactionLog.ts";
 import {
   completion,
   effectsOf,
@@ -145,5 +145,3 @@ function completionOf(known: State): Effect {
   const producer = producerId >= 0 && { producerId, producerEpoch: 0, nextProducerId: -1 };
   return { ...completion(known), ...producer };
 }
-
-const stateOf = (known: Transaction): State => ({ ...known, partitions: keysOf(known.partitions) });

@@ -1,6 +1,7 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
 import { TRANSACTION_DEFAULTS } from "../../../broker/transactions/transactionConfig.ts";
 import type { TransactionConfig } from "../../../broker/transactions/transactionConfig.ts";
+import type { Transaction } from "../../../broker/transactions/transaction.ts";
 import { decodeTransaction } from "../../../broker/transactions/transactionRecord.ts";
 import { partitionKey } from "../../../metadata/index.ts";
 import type { ClusterMetadata, PartitionKey, TopicMetadata } from "../../../metadata/index.ts";
@@ -137,8 +138,7 @@ export class TransactionLog {
       if (value === null)
         return `Offset ${record.offset} of ${key} is not the record of a transactional id.`;
       const id = this.idOf(typeof value === "string" ? value : value.transactionalId);
-      const next =
-        typeof value === "string" ? null : { ...value, partitions: keysOf(value.partitions) };
+      const next = typeof value === "string" ? null : stateOf(value);
       const known = id.latest;
       id.isExhausted ||= (known?.producerEpoch ?? 0) >= EPOCH_MAX;
       const objection = id.isExhausted ? null : this.#objection(id, next, batch.maxTimestampMs);
@@ -228,6 +228,10 @@ export class TransactionLog {
       return facts(marker.isCommit ? "a commit marker" : "an abort marker");
     return null;
   }
+}
+
+export function stateOf(known: Transaction): State {
+  return { ...known, partitions: keysOf(known.partitions) };
 }
 
 export function keysOf(partitions: readonly TransactionPartition[]): PartitionKey[] {
