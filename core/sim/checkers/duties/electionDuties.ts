@@ -118,13 +118,21 @@ export class ElectionDuties {
     const phase = role === "candidate" ? "election" : "pre-vote";
     if (isQuorum(confState, counts))
       this.#fail(RAFT_ON_TIME, `did not act on the majority in its ${phase}`, { term });
-    // A rejection may show that a membership change is committed, which ends the campaign.
     else if (
       after.role === "follower" &&
-      after.commit === before.commit &&
+      !this.#hasLearnedChange(before, after) &&
       isQuorum(confState, mayWin)
     )
       this.#fail(RAFT_ON_TIME, `gave up its ${phase}, which it could still win`, { term });
+  }
+
+  /** A rejection may show that a membership change is committed, which the host may apply in the same step. */
+  #hasLearnedChange(before: RaftStatus, after: RaftStatus): boolean {
+    if (after.commit === before.commit) return false;
+    const isCompacted = after.firstIndex > Math.max(before.firstIndex, before.applied + 1);
+    return (
+      isCompacted || this.#unappliedChange({ ...after, applied: before.applied }) !== undefined
+    );
   }
 
   /** Returns the term that the node may adopt from the request, or 0. */
@@ -208,17 +216,23 @@ export class ElectionDuties {
   }
 
   /** A change takes effect when it is applied, so a candidate that has not applied one counts the wrong voters. */
-  #checkEligible({ id, role, term, confState, applied, commit, firstIndex }: RaftStatus): void {
+  #checkEligible(status: RaftStatus): void {
+    const { id, role, term, confState } = status;
     if (role === "leader") return;
     if (!isVoter(confState, id))
       return this.#fail(MEMBERSHIP_SAFE, "started an election, although it is no voter", { term });
-    const from = index(Math.max(applied + 1, firstIndex));
-    const entries = from <= commit ? this.#raft.entries(from, index(commit + 1)) : [];
-    if (typeof entries === "string") return;
-    const position = entries.find(({ type }) => type !== "EntryNormal")?.index;
+    const position = this.#unappliedChange(status);
     if (position === undefined) return;
     const text = `started an election before it had applied the committed membership change ${position}`;
     this.#fail(MEMBERSHIP_SAFE, text, { position });
+  }
+
+  /** The index of the first membership change that is committed, but not applied. */
+  #unappliedChange({ applied, commit, firstIndex }: RaftStatus): number | undefined {
+    const from = index(Math.max(applied + 1, firstIndex));
+    const entries = from <= commit ? this.#raft.entries(from, index(commit + 1)) : [];
+    if (typeof entries === "string") return undefined;
+    return entries.find(({ type }) => type !== "EntryNormal")?.index;
   }
 }
 
