@@ -14,6 +14,7 @@ import {
 import type { ConfChange, Entry, MemoryStorage, Message, RawNode } from "../../raft/index.ts";
 import { MESSAGE_TYPES } from "../../raft/message.ts";
 import type { Chance } from "../chance.ts";
+import { checkComponents } from "./components.ts";
 import { BAD_INPUT_REJECTED, CALLS_KEPT } from "./rules.ts";
 import type { Fail } from "./rules.ts";
 import { isEqual, sizeOf } from "./spec.ts";
@@ -36,6 +37,7 @@ export function tryBadInput(target: Target, isThorough: boolean): void {
   if (isThorough) {
     badMessages(target);
     badChanges(target);
+    checkComponents(target.chance, fail);
     for (const valid of fullMessages(target)) {
       badFields(target, valid);
       badEncodings(target, valid);
@@ -104,7 +106,9 @@ function kindOf(value: unknown): string {
 
 function textOf(value: unknown): string {
   if (typeof value === "object" && value !== null) return `an ${kindOf(value)}`;
-  return typeof value === "string" ? `"${value}"` : `${value}`;
+  return typeof value === "string"
+    ? `"${value}"`
+    : `${value}${typeof value === "bigint" ? "n" : ""}`;
 }
 
 function badFields(target: Target, valid: Message): void {
@@ -200,6 +204,8 @@ const CONTEXT = Uint8Array.of(9);
 /** Changes and their fields in etcd's raftpb. */
 const ENCODED: readonly (readonly [ConfChange, readonly number[]])[] = [
   [{ id: 7, ...SINGLE, context: CONTEXT }, [8, 7, 16, 3, 24, 5, 34, 1, 9]],
+  [{ id: 0, ...SINGLE, context: CONTEXT }, [16, 3, 24, 5, 34, 1, 9]],
+  [{ id: 7, ...SINGLE, context: NO_BYTES }, [8, 7, 16, 3, 24, 5]],
   [{ id: 0, type: "ConfChangeAddNode", nodeId: nodeId(0), context: NO_BYTES }, []],
   [
     { transition: "jointExplicit", changes: [SINGLE], context: CONTEXT },
@@ -210,7 +216,7 @@ const ENCODED: readonly (readonly [ConfChange, readonly number[]])[] = [
 /** Field 5 in each wire type, which a decoder must skip. */
 const UNKNOWN_FIELDS = [40, 1, 41, 8, 8, 8, 8, 8, 8, 8, 8, 42, 1, 8, 45, 8, 8, 8, 8];
 /** Truncated fields, field 0, an unknown wire type, and a wrong wire type for field 1. */
-const BROKEN = [[8], [18, 3, 8], [0, 1], [43], [10, 0]];
+const BROKEN = [[8], [18, 3, 8], [0, 1], [43], [43, 8, 0, 8, 0], [10, 0]];
 const BROKEN_BY_TYPE = {
   EntryConfChange: [
     [16, 4],
@@ -244,7 +250,7 @@ function badChanges({ fail }: Target): void {
   }
   const nested = decodeConfChange({
     type: "EntryConfChangeV2",
-    data: Uint8Array.of(18, 6, 8, 3, 16, 5, 24, 1),
+    data: Uint8Array.of(18, 8, 8, 3, 16, 5, 24, 1, 26, 0),
   });
   const parsed = confChangesFromString(" v1 l20 r3 u4 ");
   if (!("changes" in nested) || !isEqual(nested.changes, [SINGLE]))

@@ -2,7 +2,7 @@ import { nodeName } from "../../base/format.ts";
 import { index } from "../../base/ids.ts";
 import type { Entry, LightReady, Message, RawNode, Ready, Storage } from "../../raft/index.ts";
 import { isLocalThread, LOCAL_APPEND_THREAD } from "../../raft/message.ts";
-import { isMember } from "../checkers/duties/raftHost.ts";
+import { isFromLeader, isMember } from "../checkers/duties/raftHost.ts";
 import type { Settings } from "./options.ts";
 import { CALLS_KEPT, LIMITS_KEPT, READYS_COMPLETE } from "./rules.ts";
 import type { Fail } from "./rules.ts";
@@ -60,13 +60,17 @@ export class ReadyRules {
     this.#checkCommitted(committedEntries, isAllStable && snapshot === null);
     for (const m of ready.messages) if (isLocalThread(m.to)) this.#checkLocal(m, ready);
     for (const { type } of ready.persistedMessages) {
+      if (this.#settings.storageWrites === "async")
+        this.#fail(READYS_COMPLETE, `handed out a ${type} beside the messages for its threads`);
       if (this.#raft.role === "leader" && (type === "MsgApp" || type === "MsgHeartbeat"))
         this.#fail(READYS_COMPLETE, `made a ${type} wait for its own write, although it leads`);
     }
   }
 
-  tookLight({ commit, committedEntries }: LightReady): void {
-    const actual = this.#raft.commit;
+  tookLight({ commit, committedEntries, messages }: LightReady): void {
+    const { commit: actual, role, queuedMessages } = this.#raft;
+    if (role === "leader" ? queuedMessages.some(isFromLeader) : messages.length > 0)
+      this.#fail(READYS_COMPLETE, `returned the wrong messages from advanceAppend as a ${role}`);
     if (commit !== (actual === this.#seen.commit ? null : actual))
       this.#fail(READYS_COMPLETE, `reported commit index ${commit} instead of ${actual}`);
     this.#seen.commit = actual;
@@ -105,10 +109,12 @@ export class ReadyRules {
     const hasWork =
       m.entries.length > 0 ||
       (isAppend && (m.term > 0 || m.snapshot !== null || m.responses.length > 0));
-    if (m.type !== (isAppend ? "MsgStorageAppend" : "MsgStorageApply"))
-      this.#fail(READYS_COMPLETE, `addressed a ${m.type} to the wrong thread`);
+    if (m.type !== (isAppend ? "MsgStorageAppend" : "MsgStorageApply") || m.from !== this.#raft.id)
+      this.#fail(READYS_COMPLETE, `addressed a ${m.type} from or to the wrong thread`);
     else if (!hasWork || !isEqual(m.entries, isAppend ? ready.entries : ready.committedEntries))
       this.#fail(READYS_COMPLETE, `sent its host a ${m.type} without the work of its Ready`);
+    else if (new Set(m.responses).size < m.responses.length)
+      this.#fail(READYS_COMPLETE, `repeated a response in a ${m.type}`);
   }
 
   #checkState({ hardState, softState, mustSync, entries, snapshot }: Ready): void {
@@ -122,10 +128,11 @@ export class ReadyRules {
     if (soft.lead !== lead || soft.role !== role)
       this.#fail(READYS_COMPLETE, `left its role or leader out of a Ready`);
     const isChanging = entries.some(({ type }) => type !== "EntryNormal");
+    const mayRepeat = isChanging && this.#isCommitUnstored;
     this.#isCommitUnstored &&= hardState === null;
     if (isChanging && this.#isCommitUnstored)
       this.#fail(READYS_COMPLETE, "handed out a membership change without its commit index");
-    const isHardSame = !isVoteNew && commit === seen.commit && !isChanging;
+    const isHardSame = !isVoteNew && commit === seen.commit && !mayRepeat;
     if ((hardState && isHardSame) || (softState && lead === seen.lead && role === seen.role))
       this.#fail(READYS_COMPLETE, `repeated its unchanged state in a Ready`);
     if (mustSync !== (isVoteNew || entries.length > 0 || snapshot !== null))

@@ -48,7 +48,7 @@ export const countGroups = (ids: readonly NodeId[], groups: CommitGroups): numbe
 /** The highest index that is stored widely enough to commit. `groups` is null without group commit. */
 export function storedIndex(
   { voters, votersOutgoing }: ConfState,
-  progress: readonly ProgressStatus[],
+  progress: readonly Pick<ProgressStatus, "id" | "match">[],
   groups: CommitGroups | null,
 ): number {
   const isEnough = (ids: readonly NodeId[], at: number): boolean => {
