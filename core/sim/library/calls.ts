@@ -14,17 +14,12 @@ import { isVoter } from "../checkers/duties/raftHost.ts";
 import type { Call } from "../faults/simWorld.ts";
 import { tryBadInput } from "./badInput.ts";
 import type { Incarnation } from "./incarnation.ts";
+import { SETTERS } from "./options.ts";
 import { CALLS_KEPT } from "./rules.ts";
+import { SoloRun } from "./solo/soloRun.ts";
 import { changed, countGroups, isEqual, storedIndex } from "./spec.ts";
 import type { CommitGroups } from "./spec.ts";
 
-const SETTERS = {
-  preVote: "setPreVote",
-  checkQuorum: "setCheckQuorum",
-  batchAppend: "setBatchAppend",
-  skipBroadcastCommit: "setSkipBroadcastCommit",
-  groupCommit: "enableGroupCommit",
-} as const;
 export const SWITCHES = Object.keys(SETTERS) as readonly (keyof typeof SETTERS)[];
 
 /** The calls that need the run option `usesExtensions`. */
@@ -56,7 +51,9 @@ export type Method =
   | { readonly method: "tick"; readonly count: number }
   | { readonly method: "compact"; readonly trailing: number }
   | { readonly method: "setApplyLimit"; readonly bytes: number }
-  | { readonly method: "badInput"; readonly seed: number };
+  | { readonly method: "badInput"; readonly seed: number }
+  /** Checks a fresh node with the same options, and leaves this one alone. */
+  | { readonly method: "soloRun"; readonly seed: number };
 
 export type LibraryCall = Call & Method;
 
@@ -148,6 +145,9 @@ function dispatch(host: Incarnation, call: Method): boolean {
       );
       return true;
     }
+    case "soloRun":
+      new SoloRun(world.options, splitChance(call.seed, "solo run", 0, 0), fail).play();
+      return true;
     default:
       return world.options.usesExtensions === true && useExtension(host, call);
   }

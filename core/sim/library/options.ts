@@ -32,6 +32,15 @@ export interface LibraryOptions extends RunOptions, Partial<Omit<NodeOptions, ke
 /** A node's options, including the changes that its host has made since it started. */
 export type Settings = Draft<NodeOptions> & { readonly id: NodeId };
 
+/** The options that a host can switch while its node runs. */
+export const SETTERS = {
+  preVote: "setPreVote",
+  checkQuorum: "setCheckQuorum",
+  batchAppend: "setBatchAppend",
+  skipBroadcastCommit: "setSkipBroadcastCommit",
+  groupCommit: "enableGroupCommit",
+} as const;
+
 export function settingsOf(id: NodeId, options: LibraryOptions): Settings {
   const { maxSizePerMsgBytes = 1 << 20, maxInflightBytes, maxInflightMessages = 256 } = options;
   const settings: Settings = {

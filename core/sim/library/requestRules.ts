@@ -17,7 +17,7 @@ import { MEMBERSHIP_SAFE } from "../checkers/rules.ts";
 import type { Settings } from "./options.ts";
 import { CALLS_KEPT, LIMITS_KEPT } from "./rules.ts";
 import type { Fail } from "./rules.ts";
-import { changed, isEqual, payloadOf } from "./spec.ts";
+import { changed, isEqual, isLeased, payloadOf } from "./spec.ts";
 
 /** A handled request, the state that it met, and the messages that it caused. */
 interface Handled {
@@ -271,10 +271,9 @@ export class RequestRules {
   #checkVote(handled: Handled): void {
     const { m, before, sent } = handled;
     if (m.term < before.term) return;
-    const { priority = 0, checkQuorum, electionTicks } = this.#settings;
+    const { priority = 0 } = this.#settings;
     const isLater = m.term > before.term;
-    const isLeased = before.lead !== NO_NODE && before.electionElapsedTicks < electionTicks;
-    const isIgnored = isLater && checkQuorum === true && isLeased && m.context === null;
+    const isIgnored = isLater && isLeased(m, before, this.#settings);
     const lastTerm = Number(this.#raft.termAt(before.lastIndex));
     const isDue =
       !isIgnored &&

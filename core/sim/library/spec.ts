@@ -1,7 +1,31 @@
 /** The library's documented rules for sizes, configurations and commits, independent of its code. */
 import { equalBytes } from "../../base/bytes.ts";
 import type { NodeId } from "../../base/ids.ts";
-import type { ConfChangeV2, ConfState, Entry, ProgressStatus } from "../../raft/index.ts";
+import { utf8Encode } from "../../base/utf8.ts";
+import type {
+  ConfChangeV2,
+  ConfState,
+  Entry,
+  Message,
+  ProgressStatus,
+  RaftStatus,
+} from "../../raft/index.ts";
+import type { Settings } from "./options.ts";
+
+/** etcd's mark on the vote requests of a leadership transfer. */
+export const TRANSFER_CONTEXT: Uint8Array = utf8Encode("CampaignTransfer");
+
+/** Whether a node ignores a vote request for a later term, because it still trusts its leader. */
+export function isLeased(
+  { context }: Message,
+  { lead, electionElapsedTicks }: RaftStatus,
+  { checkQuorum = false, electionTicks }: Settings,
+): boolean {
+  const hasLeader = lead !== 0 && electionElapsedTicks < electionTicks;
+  return checkQuorum && hasLeader && !isEqual(context, TRANSFER_CONTEXT);
+}
+
+export const isChange = ({ type }: Entry): boolean => type !== "EntryNormal";
 
 export const payloadOf = (entries: readonly Entry[]): number =>
   entries.reduce((sum, { data }) => sum + data.length, 0);
@@ -37,7 +61,7 @@ export function changed(
   };
 }
 
-const sorted = (ids: ReadonlySet<NodeId>): NodeId[] => [...ids].sort((a, b) => a - b);
+export const sorted = (ids: Iterable<NodeId>): NodeId[] => [...ids].sort((a, b) => a - b);
 
 /** Each node's commit group, by node ID minus 1. A missing or zero entry means none. */
 export type CommitGroups = readonly number[];
@@ -70,8 +94,11 @@ export function isEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
   if (a instanceof Uint8Array) return b instanceof Uint8Array && equalBytes(a, b);
-  const [ofA, ofB] = [a, b] as Record<string, unknown>[];
-  for (const key in a) if (!isEqual(ofA![key], ofB![key])) return false;
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.length === b.length && a.every((item, at) => isEqual(item, b[at]));
+  const ofA = a as Record<string, unknown>;
+  const ofB = b as Record<string, unknown>;
+  for (const key in ofA) if (ofA[key] !== ofB[key] && !isEqual(ofA[key], ofB[key])) return false;
   for (const key in b) if (!(key in a)) return false;
   return true;
 }

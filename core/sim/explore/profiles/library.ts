@@ -386,6 +386,7 @@ export const LIBRARY: Profile<LibraryWorld> = {
     [simply("snapshot"), 1],
     [call((host) => ({ method: "setApplyLimit", bytes: host.pick([1, 25, 50, 1_000]) })), 1],
     [call(({ chance }) => ({ method: "badInput", seed: chance.below(1_000) })), 1],
+    [call(({ chance }) => ({ method: "soloRun", seed: chance.below(1_000_000) })), 3],
   ],
   faults: [
     [isolate, 6],
