@@ -4,9 +4,11 @@ import { EMPTY_METADATA } from "../../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata } from "../../../metadata/clusterMetadata.ts";
 import type { RawNode } from "../../../raft/index.ts";
 import type { ProduceResponse } from "../../../wire/index.ts";
+import { splitChance } from "../../chance.ts";
 import type { NodeProcess } from "../../process.ts";
 import type { Report, Rule } from "../checker.ts";
 import { COMMIT_QUORUM, PERSIST_FIRST, RECOVERY_COMPLETE } from "../rules.ts";
+import { playScratchRuns } from "../scratch/scratchRuns.ts";
 import { checkAssignments } from "./assignments.ts";
 import { BrokerRaft } from "./brokerRaft.ts";
 import { BrokerWatch } from "./brokerWatch.ts";
@@ -16,6 +18,8 @@ import { SyncedLog } from "./syncedLog.ts";
 
 /** The invariants that read a disk's synced records. */
 const DISK_RULES: readonly Rule[] = [PERSIST_FIRST, COMMIT_QUORUM, RECOVERY_COMPLETE];
+/** This many requests for a snapshot start scratch runs, so that only the runs about storage pay for them. */
+const SCRATCH_STARTS_MAX = 3;
 
 interface Scope {
   /** Without this, only reads and assignments are checked. */
@@ -37,6 +41,7 @@ export class ProtocolRules {
   /** The most recent metadata that any broker has applied. */
   #metadata = EMPTY_METADATA;
   #appliedIndex = 0;
+  #snapshotRequests = 0;
 
   constructor(report: Report, scope: Scope) {
     this.#scope = scope;
@@ -103,6 +108,7 @@ export class ProtocolRules {
     this.#adopt(broker);
     watch?.raft.stepped(input, clock.shownUs(nowUs));
     watch?.stepped(input, this.#metadata);
+    if (input.kind === "takeSnapshot" && this.#scope.checksDuties) this.#playScratch(node, nowUs);
   }
 
   /** Checks the messages that are about to leave a node. */
@@ -121,6 +127,12 @@ export class ProtocolRules {
   /** See `BrokerWatch.produced`. */
   produced(node: NodeId, response: ProduceResponse, atArrival: ClusterMetadata): void {
     this.#watches.get(node)?.produced(response, atArrival);
+  }
+
+  #playScratch(node: NodeId, nowUs: number): void {
+    if (++this.#snapshotRequests > SCRATCH_STARTS_MAX) return;
+    const breach = playScratchRuns(splitChance(nowUs, "scratch", node, this.#snapshotRequests));
+    if (breach !== null) this.#report(breach.rule, breach.text, {});
   }
 
   #adopt({ metadata, appliedIndex }: Broker): void {

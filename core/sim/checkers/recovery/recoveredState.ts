@@ -159,7 +159,7 @@ function agree(one: StoredBatch, other: StoredBatch, isFlushed: boolean): boolea
   );
 }
 
-function sequenceOf(batch: SequencedBatch): string {
+export function sequenceOf(batch: SequencedBatch): string {
   const { producerId, producerEpoch, baseSequence, baseOffset, lastOffset, transaction } = batch;
   const part =
     typeof transaction === "object"
