@@ -166,6 +166,12 @@ describe("the oldest WAL record that a group needs", () => {
     expect(storage.neededSequence).toBe(wal.index.sequenceOf(0, index(6)));
   });
 
+  test("is the one for the first entry after a leader's snapshot that is still being written", () => {
+    const { storage, wal } = withTen();
+    storage.write(ready({ snapshot: snapshot(20, 3), entries: entries(21, 30, 3) }));
+    expect(storage.neededSequence).toBe(wal.index.sequenceOf(0, index(21)));
+  });
+
   test("is the next record to be written if there are no entries", () => {
     const { wal, storage } = withTen();
     storage.keepSnapshot(snapshot(10), 5);

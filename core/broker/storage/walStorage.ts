@@ -217,7 +217,9 @@ export class WalStorage implements Storage {
 
   /** The oldest WAL record that this group needs. */
   get neededSequence(): number {
-    const first = (this.snapshot().metadata.index + 1) as Index;
+    // The entries that follow a leader's snapshot are in the WAL before that snapshot becomes readable.
+    const firstInWal = this.#wal.index.firstIndex(this.group) ?? NO_INDEX;
+    const first = Math.max(this.snapshot().metadata.index + 1, firstInWal) as Index;
     return this.sequenceOf(first) ?? this.#wal.lastSequence + 1;
   }
 
