@@ -18,14 +18,14 @@ import { SyncedLog } from "./syncedLog.ts";
 
 /** The invariants that read a disk's synced records. */
 const DISK_RULES: readonly Rule[] = [PERSIST_FIRST, COMMIT_QUORUM, RECOVERY_COMPLETE];
-/** This many requests for a snapshot start scratch runs, so that only the runs about storage pay for them. */
-const SCRATCH_STARTS_MAX = 3;
 
 interface Scope {
   /** Without this, only reads and assignments are checked. */
   readonly checksSteps: boolean;
   /** See `RaftDuties`. */
   readonly checksDuties: boolean;
+  /** If set, the first snapshot starts the scratch runs, so that only the runs about storage pay for them. */
+  readonly playsScratch?: boolean;
 }
 
 /** Checks what brokers send and decide against what they have received and what their disks have synced. */
@@ -41,7 +41,7 @@ export class ProtocolRules {
   /** The most recent metadata that any broker has applied. */
   #metadata = EMPTY_METADATA;
   #appliedIndex = 0;
-  #snapshotRequests = 0;
+  #hasPlayedScratch = false;
 
   constructor(report: Report, scope: Scope) {
     this.#scope = scope;
@@ -108,7 +108,7 @@ export class ProtocolRules {
     this.#adopt(broker);
     watch?.raft.stepped(input, clock.shownUs(nowUs));
     watch?.stepped(input, this.#metadata);
-    if (input.kind === "takeSnapshot" && this.#scope.checksDuties) this.#playScratch(node, nowUs);
+    if (this.#scope.playsScratch && broker.snapshotSaving !== null) this.#playScratch(node, nowUs);
   }
 
   /** Checks the messages that are about to leave a node. */
@@ -130,8 +130,9 @@ export class ProtocolRules {
   }
 
   #playScratch(node: NodeId, nowUs: number): void {
-    if (++this.#snapshotRequests > SCRATCH_STARTS_MAX) return;
-    const breach = playScratchRuns(splitChance(nowUs, "scratch", node, this.#snapshotRequests));
+    if (this.#hasPlayedScratch) return;
+    this.#hasPlayedScratch = true;
+    const breach = playScratchRuns(splitChance(nowUs, "scratch", node, 0));
     if (breach !== null) this.#report(breach.rule, breach.text, {});
   }
 

@@ -1,7 +1,7 @@
 /** Data with correct checksums that recovery must reject, as a faulty writer or a later release would leave it. */
 import { ByteWriter, joinBytes, NO_BYTES } from "../../../base/bytes.ts";
 import { crc32c } from "../../../base/crc32c.ts";
-import { index, term } from "../../../base/ids.ts";
+import { index, offset, term } from "../../../base/ids.ts";
 import {
   FORMAT_VERSION,
   payloadChecksum,
@@ -108,6 +108,15 @@ const droppedGroup: WalRecord = {
   installed: true,
 };
 
+/** No run has a topic with this name. */
+const FLUSHED_REPLICA: WalRecord = {
+  kind: "openReplica",
+  topic: "?",
+  partition: 0,
+  topicId: "1".repeat(32),
+  flushedEndOffset: offset(1),
+};
+
 const logStart = (segment: number): WalRecord => ({ kind: "logStart", segment, carriedCount: 0 });
 
 const ENDINGS: readonly (Ending & { readonly description: string })[] = [
@@ -119,5 +128,6 @@ const ENDINGS: readonly (Ending & { readonly description: string })[] = [
   { description: "a record of an unknown kind", records: [ENTRY], patch: [0, 0xef] },
   { description: "an entry of an unknown type", records: [ENTRY], patch: [ENTRY_TYPE_AT, 3] },
   { description: "a record without its end mark", records: [ENTRY], patch: [-1, 1] },
+  { description: "a flushed batch that no segment has", records: [FLUSHED_REPLICA] },
   { description: "a flag that is neither 0 nor 1", records: [droppedGroup], patch: [-2, 2] },
 ];

@@ -120,6 +120,11 @@ function wrongReplica(
   const isRestarted = due === 0 && end <= own.logStartOffset;
   if (end !== due && !isRestarted) return `up to offset ${end} instead of ${due}`;
   const highWatermark = found?.highWatermark ?? 0;
+  const { durableEndOffset = 0, flushedEndOffset = 0 } = found ?? {};
+  if (durableEndOffset !== end)
+    return `as durable up to offset ${durableEndOffset} instead of ${end}`;
+  if (highWatermark !== flushedEndOffset)
+    return `with high watermark ${highWatermark}, although its segments end at ${flushedEndOffset}`;
   const isWhole = own.durableEndOffset === end && end > own.firstOffset;
   if (isWhole && highWatermark > own.highWatermark)
     return `with high watermark ${highWatermark}, although its own is ${own.highWatermark}`;

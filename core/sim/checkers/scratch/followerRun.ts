@@ -9,12 +9,11 @@ import { pick, weighted } from "../../chance.ts";
 import type { Chance, Weights } from "../../chance.ts";
 import { RECOVERY_COMPLETE } from "../rules.ts";
 import { expecting } from "./mismatch.ts";
-import { ScratchMember, STATE } from "./scratchMember.ts";
-import { CONFIG, ScratchNode } from "./scratchNode.ts";
+import { CONFIG, ScratchMember, ScratchNode, STATE } from "./scratchNode.ts";
 
 const expect = expecting(RECOVERY_COMPLETE);
 
-const STEP_COUNT = 250;
+const STEP_COUNT = 150;
 const LEADER = 2;
 const LEARNER = nodeId(4);
 
@@ -34,9 +33,9 @@ class ScriptedLeader {
   });
 
   /** Appends and commits entries, sometimes as a successor that lacks the uncommitted ones. */
-  advance(chance: Chance): void {
+  #advance(chance: Chance): void {
     const { log } = this;
-    if (chance.below(3) === 0) {
+    if (chance.below(2) === 0) {
       this.term++;
       log.length = this.commit;
       this.ackedIndex = Math.min(this.ackedIndex, this.commit);
@@ -51,17 +50,19 @@ class ScriptedLeader {
       else
         log.push({ ...place, ...change("ConfChangeAddLearnerNode", LEARNER), learners: [LEARNER] });
     }
-    this.commit = index(chance.between(this.commit, log.length));
+    this.commit = index(pick(chance, [this.commit, this.commit + 1, log.length]));
   }
 
-  sendEntries(member: ScratchMember): void {
+  sendEntries(member: ScratchMember, chance: Chance): void {
+    this.#advance(chance);
     const { commit: after } = member.loop.raft;
     const { log, commit } = this;
     const fields = { index: after, logTerm: term(log[after - 1]?.term ?? 0), commit };
     member.receive("MsgApp", LEADER, { ...fields, term: this.term, entries: log.slice(after) });
   }
 
-  sendSnapshot(member: ScratchMember): void {
+  sendSnapshot(member: ScratchMember, chance: Chance): void {
+    this.#advance(chance);
     const last = this.log[this.commit - 1]!;
     const confState = { ...confStateOf(CONFIG.peers), learners: last.learners };
     const metadata = { index: last.index, term: last.term, confState };
@@ -82,13 +83,22 @@ class ScriptedLeader {
     expect(`the recovered term of acknowledged entry ${kept}`, storage.term(kept), due);
     const lastTerm = Number(storage.term(storage.lastIndex()));
     expect("the recovered log's last term", lastTerm, Math.max(lastTerm, metadata.term));
-    const isPartial = storage.initialState().hardState === null && lastTerm === 1;
+    const { hardState, confState } = storage.initialState();
+    const voterCount = storage.group === 0 ? CONFIG.peers.length : 0;
+    if (metadata.index === 0)
+      expect("the number of initial voters", confState.voters.length, voterCount);
+    const isPartial = hardState === null && lastTerm === 1;
     expect("the report of a partial bootstrap", storage.isPartlyBootstrapped, isPartial);
   }
 }
 
 export function playFollower(chance: Chance): void {
-  const leaders = new Map([0, 1, 2].map((group) => [group, new ScriptedLeader()]));
+  const leaders = new Map(
+    pick(chance, [
+      [0, 1],
+      [0, 1, 2],
+    ]).map((group) => [group, new ScriptedLeader()]),
+  );
   let node = new ScratchNode(new Map());
   let nextGroup = leaders.size;
 
@@ -113,6 +123,7 @@ export function playFollower(chance: Chance): void {
     open(nextGroup++);
   };
   const restart = (): void => {
+    if (chance.below(2) === 0) node.writeSnapshot(true);
     node.losePower(chance);
     node = new ScratchNode(node.files);
     for (const group of node.store.groups) if (!leaders.has(group)) node.store.drop(group, null);
@@ -123,17 +134,19 @@ export function playFollower(chance: Chance): void {
     for (const member of node.members.values()) member.tickSnapshots();
   };
   const steps: Weights<(member: ScratchMember, leader: ScriptedLeader) => unknown> = [
-    [(_, leader) => leader.advance(chance), 10],
-    [(member, leader) => leader.sendEntries(member), 8],
-    [(member, leader) => leader.sendSnapshot(member), pick(chance, [1, 5])],
-    [(member) => member.takeSnapshot(), pick(chance, [0, 3])],
-    [(member) => member.requestSnapshot(index(member.snapshotIndex + chance.below(2))), 2],
-    [() => node.writeWal(), pick(chance, [12, 30])],
-    [() => node.writeSnapshot(chance.below(4) > 0), pick(chance, [12, 30])],
+    [(member, leader) => leader.sendEntries(member, chance), 12],
+    [(member, leader) => leader.sendSnapshot(member, chance), pick(chance, [2, 8])],
+    [(member) => member.takeSnapshot(), pick(chance, [1, 6])],
+    [
+      (member) => member.requestSnapshot(index(member.snapshotIndex + chance.below(2))),
+      pick(chance, [0, 3]),
+    ],
+    [() => node.writeWal(), pick(chance, [8, 20])],
+    [() => node.writeSnapshot(chance.below(3) > 0), 10],
     [() => node.settle(), 3],
-    [tick, 5],
+    [tick, 7],
     [replaceGroup, 2],
-    [restart, pick(chance, [1, 3])],
+    [restart, 3],
   ];
 
   for (const group of leaders.keys()) open(group);

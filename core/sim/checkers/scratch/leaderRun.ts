@@ -8,8 +8,7 @@ import { pick, weighted } from "../../chance.ts";
 import type { Chance, Weights } from "../../chance.ts";
 import { RAFT_ON_TIME } from "../rules.ts";
 import { expecting } from "./mismatch.ts";
-import { ScratchMember, STATE } from "./scratchMember.ts";
-import { CONFIG, ScratchNode } from "./scratchNode.ts";
+import { CONFIG, ScratchMember, ScratchNode, STATE } from "./scratchNode.ts";
 
 const expect = expecting(RAFT_ON_TIME);
 
@@ -50,12 +49,15 @@ function follow(node: ScratchNode, member: ScratchMember, chance: Chance): void 
   const { loop } = member;
   const isHeld = chance.below(2) === 0;
   member.canVote = chance.below(2) === 0;
-  loop.hold("send", isHeld);
+  loop.hold("persist", isHeld);
   member.receive("MsgHeartbeat", 2, { term: term(loop.raft.term + 1) });
   loop.run();
   node.clock.nowUs += CONFIG.tickUs;
   expect("the time in a held stage", loop.heldUs, isHeld ? CONFIG.tickUs : 0);
-  loop.hold("send", false);
+  loop.hold("persist", false);
+  loop.run();
+  for (const id of [0, 1, 2]) loop.writeStarted(id, node.wal.lastSequence - 1 + id, 0);
+  expect("the write that a Ready reports", loop.openReady?.write?.operation, 1);
   node.settle();
   expect("the response to a heartbeat", member.sent.splice(0).at(-1)?.type, "MsgHeartbeatResp");
 }
@@ -133,12 +135,17 @@ function lead(node: ScratchNode, member: ScratchMember, chance: Chance): void {
       Math.max(...fit.map(({ match }) => match)),
     );
   };
+  const compact = (): void => {
+    member.receive("MsgAppResp", 3, { index: raft.lastIndex });
+    node.settle();
+    member.takeSnapshot();
+  };
   const steps: Weights<() => unknown> = [
     [respond, 8],
     [tick, 6],
     [() => loop.propose(STATE), 3],
-    [() => member.takeSnapshot(), 3],
-    [handOver, pick(chance, [0, 4])],
+    [compact, pick(chance, [0, 4])],
+    [handOver, 3],
   ];
 
   for (let left = STEP_COUNT; left > 0; left--) {
@@ -147,4 +154,7 @@ function lead(node: ScratchNode, member: ScratchMember, chance: Chance): void {
     for (const { to, snapshot } of member.sent.splice(0))
       if (snapshot !== null) sentAtUs.set(to, node.clock.nowUs);
   }
+  member.controls.checkQuorum = true;
+  for (let left = 2 * CONFIG.electionTicks; left > 0; left--) loop.tick();
+  expect("the leadership without a quorum", raft.role === "leader", false);
 }

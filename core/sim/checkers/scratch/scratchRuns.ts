@@ -19,18 +19,15 @@ import { HEALTHY_BROKER_RUNS, LOGS_BOUNDED, RECOVERY_COMPLETE } from "../rules.t
 import { playFollower } from "./followerRun.ts";
 import { playLeader } from "./leaderRun.ts";
 import { expecting, Mismatch } from "./mismatch.ts";
-import { playReplica } from "./replicaRun.ts";
-import { STATE } from "./scratchMember.ts";
-import { ScratchNode } from "./scratchNode.ts";
+import { ScratchNode, STATE } from "./scratchNode.ts";
 
 const TRAILING_BYTES_MAX = 4 * 2 ** 20;
 
 /** Each run, and how often it is played. */
 const RUNS = [
-  [playFollower, 1],
-  [playLeader, 1],
-  [playReplica, 12],
-  [playPartitionSnapshot, 4],
+  [playFollower, 2],
+  [playLeader, 2],
+  [playPartitionSnapshot, 8],
   [playTrailingEntries, 1],
 ] as const;
 
