@@ -96,7 +96,8 @@ export class Checkers {
     // A search for the harm skips all invariants about steps, and should not pay for their checkers.
     const checksSteps = checkSpecifications || EARLY_RULES.some(this.#isChecked);
     const checksDuties = checkProgress && checkSpecifications;
-    this.protocol = new ProtocolRules(this.#report, { checksSteps, checksDuties });
+    const playsScratch = checksDuties && (options.recoveryCheckBytes ?? 0) > 0;
+    this.protocol = new ProtocolRules(this.#report, { checksSteps, checksDuties, playsScratch });
     this.#cost = checkProgress ? new Cost(this.#report) : null;
     const found = (breach: Breach | null, atUs: number): void => this.found(breach, atUs);
     this.replication = checksSteps
