@@ -1,7 +1,6 @@
 import { nodeName } from "../../../base/format.ts";
 import type { ConsumerGroup } from "../../../broker/groups/consumer/consumerGroup.ts";
 import type { AnyGroup } from "../../../broker/groups/shard.ts";
-import type { Group } from "../../../broker/groups/group.ts";
 import type { Broker, BrokerInput } from "../../../broker/index.ts";
 import { OFFSETS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
 import type { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
@@ -10,16 +9,19 @@ import { dynamicConfigsOf } from "../../../metadata/dynamicConfigs.ts";
 import { partitionKey } from "../../../metadata/index.ts";
 import type { ClusterMetadata } from "../../../metadata/index.ts";
 import { apiName, ErrorCode, errorName } from "../../../wire/index.ts";
-import type { ClientApi, ClientResponse } from "../../../wire/index.ts";
+import { splitChance } from "../../chance.ts";
 import type { Breach } from "../checker.ts";
 import { coordinatorPartition } from "../requests/coordinatorClaims.ts";
 import type { Answered, RequestChecker, Served, ServedStep } from "../requests/servedRequests.ts";
 import { GROUP_PROTOCOL } from "../rules.ts";
-import { converted, EMPTY_STATE, renewed, withNames } from "./groupState.ts";
-import type { GroupState, Member, Setting } from "./groupState.ts";
+import { groupFutureProblem } from "./groupFutures.ts";
+import { converted, EMPTY_STATE, withNames } from "./groupState.ts";
+import type { Member, Setting } from "./groupState.ts";
 import { GroupWatch } from "./groupWatch.ts";
-import { heartbeatErrors, outcomeOf } from "./outcomes.ts";
-import type { Context, Outcome } from "./outcomes.ts";
+import type { Outcome } from "./outcomes.ts";
+import { patternFutureProblem } from "./patternFutures.ts";
+import { ANY, resultOf, REVEALING, verdictOf } from "./verdicts.ts";
+import type { Predecessor, Verdict } from "./verdicts.ts";
 
 /** One broker's groups, and its metadata before the step. */
 interface Coordinator {
@@ -28,34 +30,22 @@ interface Coordinator {
 }
 
 /** A request that is about to be handled. */
-interface Arrival {
+interface Arrival extends Predecessor {
   readonly served: Served;
   readonly groupId: string;
   readonly logEndOffset: number;
-  /** The classic group that a heartbeat finds, and the state into which it may convert that group. */
-  readonly classic: Group | undefined;
-  readonly blank: GroupState | null;
 }
 
 /** The expectations for a response, recorded in the step that handled its request. */
-interface Verdict {
+interface Expectation extends Verdict {
   readonly groupId: string;
-  readonly outcome: Outcome;
-  readonly problem: string | null;
-  readonly sender?: Member | undefined;
-  /** The group's state after the step. */
-  readonly state?: GroupState;
   /** A success must wait until this offset is committed. */
   readonly writtenAt?: number | undefined;
   readonly metadata?: ClusterMetadata;
 }
 
-/** These reveal a member's epoch or assignment, which must be replicated first. */
-const REVEALING: ReadonlySet<ClientApi> = new Set([
-  "consumerGroupHeartbeat",
-  "joinGroup",
-  "syncGroup",
-]);
+/** Per run. They take about a third of its time. */
+const FUTURE_COUNT = 16;
 const COORDINATOR_ERRORS: readonly ErrorCode[] = [
   ErrorCode.NOT_COORDINATOR,
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
@@ -66,14 +56,6 @@ const JOIN_ERRORS: readonly ErrorCode[] = [
   ErrorCode.INVALID_GROUP_ID,
   ErrorCode.INVALID_SESSION_TIMEOUT,
 ];
-/** The results of a commit that concern its sender. */
-const SENDER_RESULTS: readonly ErrorCode[] = [
-  ErrorCode.NONE,
-  ErrorCode.UNKNOWN_MEMBER_ID,
-  ErrorCode.STALE_MEMBER_EPOCH,
-  ErrorCode.ILLEGAL_GENERATION,
-  ErrorCode.UNSUPPORTED_VERSION,
-];
 
 /**
  * Checks each step of a KIP-848 group against the request or timeout that caused it, and each response against
@@ -82,10 +64,11 @@ const SENDER_RESULTS: readonly ErrorCode[] = [
 export class ConsumerGroupRules implements RequestChecker {
   readonly #cluster: { readonly isClean: boolean };
   readonly #coordinators = new WeakMap<Broker, Coordinator>();
-  readonly #verdicts = new WeakMap<Served, Verdict>();
+  readonly #verdicts = new WeakMap<Served, Expectation>();
   /** The offset of the last records that a request wrote for each group. */
   readonly #writtenAt = new WeakMap<ConsumerGroup, number>();
   #arrival: Arrival | null = null;
+  #hasPlayed = false;
 
   constructor(cluster: { readonly isClean: boolean }) {
     this.#cluster = cluster;
@@ -131,44 +114,39 @@ export class ConsumerGroupRules implements RequestChecker {
     else if ("groupId" in input) breach = unrequested(step, coordinator, input.groupId);
     coordinator.metadata = broker.metadata;
     for (const served of answered) breach ??= this.#responded(step, coordinator, served);
-    return breach;
+    return breach ?? this.#playFutures(step);
   }
 
-  #handled(step: ServedStep, coordinator: Coordinator, arrival: Arrival): Verdict {
+  /** The futures are too slow for every run with a group, so only a client that inspects the group starts them. */
+  #playFutures({ broker, begun, nowUs }: ServedStep): Breach | null {
+    if (this.#hasPlayed || !begun.some(({ api }) => api === "consumerGroupDescribe")) return null;
+    this.#hasPlayed = true;
+    const chance = splitChance(nowUs, "groups", broker.id, 0);
+    const problem = groupFutureProblem(chance, FUTURE_COUNT) ?? patternFutureProblem(chance);
+    if (problem === null) return null;
+    const text = `${nodeName(broker.id)} would mishandle a group: ${problem}.`;
+    return { rule: GROUP_PROTOCOL, text, nodes: [broker.id] };
+  }
+
+  #handled(step: ServedStep, coordinator: Coordinator, arrival: Arrival): Expectation {
     const { broker, input, begun } = step;
     const { served, groupId } = arrival;
     const { request, apiVersion, clientId } = served;
     const setting = settingOf(step, coordinator, groupId);
     const known = coordinator.watches.get(groupId);
     const group = known?.group.shard.groups.get(groupId) ?? findGroup(broker, groupId);
-    const ids = (group?.type === "consumer" ? group.roster : group?.members)?.keys() ?? [];
-    const { members } = known?.state ?? arrival.blank ?? EMPTY_STATE;
-    const newMemberId = [...ids].find((one) => !members.has(one)) || "a member with a new id";
     const clientHost = input.kind === "clientFrame" && input.address ? `/${input.address}` : "";
-    const context: Context = { apiVersion, clientId, clientHost, newMemberId, ...setting };
-    const watch = known ?? opened(arrival, group, context);
-    if (!(watch instanceof GroupWatch)) return watch;
+    const context = { apiVersion, clientId, clientHost, ...setting };
+    const verdict = verdictOf(request, known, arrival, group, context);
+    const { watch, outcome } = verdict;
+    if (watch === undefined) return { ...verdict, groupId };
     coordinator.watches.set(groupId, watch);
-    const before = watch.state;
-    // A classic member replaces an empty group with one of its own kind.
-    if (served.api === "joinGroup" && before.members.size === 0)
-      return { groupId, outcome: ANY, problem: null };
-    let outcome = outcomeOf(before, request, context);
-    // A member that advanced twice without a response would be fenced.
-    const isBlocked = !before.isSaved && !watch.group.records.isSaved;
-    if (isBlocked && (served.api === "consumerGroupHeartbeat" || served.api === "joinGroup"))
-      outcome = { errors: [...(outcome.errors ?? []), ErrorCode.COORDINATOR_NOT_AVAILABLE] };
-    const problem = watch.step(outcome, setting, false);
-    const { state } = watch;
+    watchOf(broker, coordinator, groupId);
     const hasWritten = (logOf(broker, groupId)?.logEndOffset ?? -1) > arrival.logEndOffset;
     if (hasWritten && begun.length === 1 && (outcome.mover ?? outcome.removed?.[0]))
       this.#writtenAt.set(watch.group, arrival.logEndOffset);
-    const isConverted = watchOf(broker, coordinator, groupId) === undefined;
-    const sender = isConverted
-      ? undefined
-      : state.members.get(outcome.mover?.member.memberId ?? "");
     const writtenAt = this.#writtenAt.get(watch.group);
-    return { groupId, outcome, problem, sender, state, writtenAt, metadata: coordinator.metadata };
+    return { ...verdict, groupId, writtenAt, metadata: coordinator.metadata };
   }
 
   #responded(
@@ -205,32 +183,6 @@ export class ConsumerGroupRules implements RequestChecker {
     const problem = outcome.check?.(served.response, verdict.sender) ?? null;
     return problem === null ? null : fail(problem);
   }
-}
-
-/** The outcome of a request that met a state which is not known. */
-const ANY: Outcome = {};
-
-/** A heartbeat that finds no consumer group must create one, convert the classic one, or be rejected. */
-function opened(
-  { served, groupId, classic, blank }: Arrival,
-  group: AnyGroup | undefined,
-  context: Context,
-): GroupWatch | Verdict {
-  // The step may have loaded the group.
-  const isKnown = classic ? classic.offsetStore === group?.offsetStore : !group || blank !== null;
-  if (!isKnown || served.api !== "consumerGroupHeartbeat")
-    return { groupId, outcome: ANY, problem: null };
-  const errors = heartbeatErrors(served.request, context);
-  if (served.request.memberEpoch !== 0 || (classic && !blank))
-    errors.push(ErrorCode.GROUP_ID_NOT_FOUND);
-  const outcome = errors.length > 0 ? { errors } : {};
-  if (group?.type !== "consumer") return { groupId, outcome, problem: null };
-  if (errors.length > 0)
-    return { groupId, outcome, problem: "the group uses the consumer protocol" };
-  if ([...(classic?.roster ?? [])].some(({ joining, syncing }) => joining ?? syncing))
-    return { groupId, outcome, problem: "a classic member still waits for a response" };
-  const members = Array.from(blank!.members, ([id, one]) => [id, renewed(one, context)] as const);
-  return new GroupWatch(group, { ...blank!, members: new Map(members) });
 }
 
 function tick(step: ServedStep, coordinator: Coordinator): Breach | null {
@@ -341,7 +293,7 @@ function settingOf(
 }
 
 function isUnchanged(
-  { state, metadata }: Verdict,
+  { state, metadata }: Expectation,
   watch: GroupWatch | undefined,
   broker: Broker,
 ): boolean {
@@ -366,21 +318,6 @@ function groupIdOf({ request }: Served): string | undefined {
   return "groupId" in request && request.api !== "addOffsetsToTxn" && request.api !== "offsetDelete"
     ? request.groupId
     : undefined;
-}
-
-/** Undefined if the response says nothing about the group and its members. */
-function resultOf(response: ClientResponse): ErrorCode | undefined {
-  switch (response.api) {
-    case "offsetCommit":
-    case "txnOffsetCommit":
-      return response.partitions.find(({ errorCode }) => SENDER_RESULTS.includes(errorCode))
-        ?.errorCode;
-    case "consumerGroupDescribe":
-    case "offsetFetch":
-      return response.groups[0]?.errorCode;
-    default:
-      return "errorCode" in response ? response.errorCode : undefined;
-  }
 }
 
 function breachOf(broker: Broker, groupId: string, cause: string, problem: string): Breach {

@@ -4,8 +4,7 @@ import { ASSIGNMENT, SUBSCRIPTION } from "../../../broker/groups/consumer/classi
 import type { Subscription } from "../../../broker/groups/consumer/classicFormats.ts";
 import type { ConsumerGroup } from "../../../broker/groups/consumer/consumerGroup.ts";
 import type { ConsumerMember, PartitionId } from "../../../broker/groups/consumer/member.ts";
-import type { Group } from "../../../broker/groups/group.ts";
-import type { BrokerConfig } from "../../../broker/index.ts";
+import type { Group, GroupContext } from "../../../broker/groups/group.ts";
 import { topicOfId } from "../../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata, OtherOptions } from "../../../metadata/index.ts";
 import type { TopicPartitions } from "../../../wire/index.ts";
@@ -27,7 +26,7 @@ export interface GroupState {
 export interface Setting {
   readonly nowUs: number;
   readonly topics: Topics;
-  readonly config: BrokerConfig;
+  readonly config: GroupContext["timeouts"];
   readonly groupConfigs: OtherOptions;
   readonly batchBytesMax: number;
 }
@@ -131,6 +130,13 @@ export function renewed(member: Member, setting: Setting): Member {
 /** The deadline of a rebalance timeout that starts now. */
 export function rebalanceDeadlineUs({ metadata }: Member, { config, nowUs }: Setting): number {
   return nowUs + (config.groupForcedRebalanceTimeoutMs ?? metadata.rebalanceTimeoutMs) * 1_000;
+}
+
+/** The member with full timeouts. */
+export function restarted(member: Member, setting: Setting): Member {
+  const isRevoking = member.current.revoking.size > 0;
+  const deadlineUs = isRevoking ? rebalanceDeadlineUs(member, setting) : Infinity;
+  return { ...renewed(member, setting), rebalanceDeadlineUs: deadlineUs };
 }
 
 export function owns({ current }: Member, partition: PartitionId): boolean {

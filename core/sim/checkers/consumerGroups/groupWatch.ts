@@ -1,5 +1,5 @@
 import type { ConsumerGroup } from "../../../broker/groups/consumer/consumerGroup.ts";
-import { distinct, rebalanceDeadlineUs, renewed, stateOf } from "./groupState.ts";
+import { distinct, restarted, stateOf } from "./groupState.ts";
 import type { GroupState, Member, Members, Setting, Topics } from "./groupState.ts";
 import type { Outcome } from "./outcomes.ts";
 import { subscribersOf, targetProblem } from "./targets.ts";
@@ -18,6 +18,19 @@ export class GroupWatch {
   constructor(group: ConsumerGroup, state: GroupState = stateOf(group)) {
     this.group = group;
     this.state = state;
+  }
+
+  /** Whether a pattern may still match other topics than it should. */
+  get mayLag(): boolean {
+    return this.#mayLag;
+  }
+
+  /** A converted group has no cause to rebalance if its leader has assigned all partitions. */
+  keepTargets(topics: Topics): void {
+    const subscribers = subscribersOf(this.state.members, topics);
+    if (targetProblem(this.state, subscribers, topics, null) !== null) return;
+    const names = distinct(subscribers.flatMap((one) => one.topics));
+    this.#seen = { topics, key: keyOf(names, topics) };
   }
 
   /** Describes how the last step has deviated from its outcome; null if it has not. */
@@ -83,9 +96,7 @@ export class GroupWatch {
     if (isLagging || !isNews) return null;
     const subscribers = subscribersOf(after.members, topics);
     const names = distinct(subscribers.flatMap((one) => one.topics));
-    const key = names
-      .map((name) => `${topics.get(name)!.topicId}${topics.get(name)!.partitionCount}`)
-      .join();
+    const key = keyOf(names, topics);
     const seenKey = this.#seen?.key;
     this.#seen = { topics, key };
     if (seenKey !== undefined && !mustBump && isBumped === (key === seenKey))
@@ -107,21 +118,19 @@ export class GroupWatch {
     const members = [...state.members.values()].map((one) =>
       one.memberId === aged?.memberId ? aged : one,
     );
-    if (!state.isSaved && !group.records.isSaved) {
-      const restarted = (one: Member): Member => ({
-        ...renewed(one, setting),
-        rebalanceDeadlineUs:
-          one.current.revoking.size > 0 ? rebalanceDeadlineUs(one, setting) : Infinity,
-      });
-      return { changed: members.map(restarted) };
-    }
+    if (!state.isSaved && !group.records.isSaved)
+      return { changed: members.map((one) => restarted(one, setting)) };
     // A conversion that was overdue starts new sessions.
     const isConverted = group.shard.groups.get(group.groupId) !== group;
     if (isConverted && members.every(({ metadata }) => metadata.classic)) return {};
-    const isLate = (one: Member): boolean => {
-      const deadlineUs = Math.min(one.sessionDeadlineUs, one.rebalanceDeadlineUs);
-      return deadlineUs < nowUs || (deadlineUs === nowUs && !group.roster.has(one.memberId));
-    };
+    const isLate = (one: Member): boolean =>
+      Math.min(one.sessionDeadlineUs, one.rebalanceDeadlineUs) <= nowUs;
     return { removed: members.filter(isLate), changed: aged && !isLate(aged) ? [aged] : [] };
   }
+}
+
+function keyOf(names: readonly string[], topics: Topics): string {
+  return names
+    .map((name) => `${topics.get(name)!.topicId}${topics.get(name)!.partitionCount}`)
+    .join();
 }

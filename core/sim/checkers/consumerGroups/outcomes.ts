@@ -4,6 +4,7 @@ import { SUBSCRIPTION } from "../../../broker/groups/consumer/classicFormats.ts"
 import type { PartitionId } from "../../../broker/groups/consumer/member.ts";
 import { compilePattern } from "../../../broker/patterns.ts";
 import { topicOfId } from "../../../metadata/clusterMetadata.ts";
+import { FrameReader } from "../../../wire/frameReader.ts";
 import { ErrorCode } from "../../../wire/index.ts";
 import type { ClientRequest, ClientResponse, RequestOf, ResponseOf } from "../../../wire/index.ts";
 import { decodedIds, difference, distinct, existing, idsOf, isSettled } from "./groupState.ts";
@@ -76,6 +77,18 @@ function errorsIf(...reasons: (readonly [unknown, ErrorCode])[]): ErrorCode[] {
 const isTooLong = (name: string): boolean =>
   name.length > 8_000 && utf8Encode(name).length > 32_767;
 
+function namesOf(request: Heartbeat, clientId: string): string[] {
+  const { groupId, memberId, instanceId, rackId, subscribedTopicNames: topics } = request;
+  return [groupId, memberId, instanceId ?? "", rackId ?? "", clientId, ...(topics ?? [])];
+}
+
+/** The size of a member's subscription, which must not exceed that of a batch. */
+export function limitedSize(request: Heartbeat | RequestOf<"joinGroup">, clientId: string): number {
+  return request.api === "joinGroup"
+    ? request.protocols.reduce((sum, one) => sum + one.name.length + one.metadata.length, 0)
+    : namesOf(request, clientId).join().length + 1;
+}
+
 function byInstance({ members }: GroupState, instanceId: string | null): Member | undefined {
   if (instanceId === null) return undefined;
   return [...members.values()].find(({ metadata }) => metadata.instanceId === instanceId);
@@ -106,7 +119,7 @@ type HeartbeatOutcome = Outcome<ResponseOf<"consumerGroupHeartbeat">>;
 export function heartbeatErrors(request: Heartbeat, context: Context): ErrorCode[] {
   const { groupId, memberId, memberEpoch: epoch, instanceId, rackId, serverAssignor } = request;
   const { subscribedTopicNames: topics, subscribedTopicRegex: pattern } = request;
-  const names = [groupId, memberId, instanceId, rackId, context.clientId, ...(topics ?? [])];
+  const names = namesOf(request, context.clientId);
   const needsId = context.apiVersion > 0 || epoch > 0 || epoch === -1;
   const isIncomplete =
     request.rebalanceTimeoutMs === -1 ||
@@ -114,8 +127,8 @@ export function heartbeatErrors(request: Heartbeat, context: Context): ErrorCode
     (topics === null && pattern === null);
   const isInvalid =
     [groupId, instanceId, rackId, needsId ? memberId : null].some((one) => one?.trim() === "") ||
-    names.some((name) => isTooLong(name ?? "")) ||
-    names.join().length >= context.batchBytesMax ||
+    names.some(isTooLong) ||
+    limitedSize(request, context.clientId) > context.batchBytesMax ||
     epoch < (instanceId === null ? -1 : -2) ||
     (epoch === 0 && isIncomplete);
   return errorsIf(
@@ -277,6 +290,11 @@ function describe(
 
 // Members that use the classic protocol.
 
+/** The last version of ConsumerProtocolSubscription and ConsumerProtocolAssignment. */
+const FORMAT_VERSION_MAX = 3;
+
+const versionOf = (bytes: Uint8Array): number => new FrameReader(bytes).i16();
+
 function joinGroup(
   state: GroupState,
   request: RequestOf<"joinGroup">,
@@ -284,12 +302,12 @@ function joinGroup(
 ): Outcome<ResponseOf<"joinGroup">> {
   const { groupInstanceId: instanceId, protocols } = request;
   const { config, topics, apiVersion } = context;
-  const subscription = protocols[0] && SUBSCRIPTION.decode(protocols[0].metadata);
+  const bytes = protocols[0]?.metadata;
+  const subscription = bytes && versionOf(bytes) >= 0 ? SUBSCRIPTION.decode(bytes) : null;
   const lists = [...state.members.values()].map(({ metadata }) => metadata.classic?.protocols);
   const isShared = protocols.some(({ name }) =>
     lists.every((list) => list?.some((one) => one.name === name) ?? true),
   );
-  const size = protocols.reduce((sum, one) => sum + one.name.length + one.metadata.length, 0);
   const isNew = request.memberId === "";
   const sender =
     isNew || instanceId === null ? null : identify(state, request.memberId, instanceId);
@@ -300,7 +318,10 @@ function joinGroup(
     ],
     [isTooLong(request.memberId), ErrorCode.UNKNOWN_MEMBER_ID],
     [isNew && instanceId === null && apiVersion >= 4, ErrorCode.MEMBER_ID_REQUIRED],
-    [size > context.batchBytesMax, ErrorCode.UNKNOWN_SERVER_ERROR],
+    [
+      limitedSize(request, context.clientId) > context.batchBytesMax,
+      ErrorCode.UNKNOWN_SERVER_ERROR,
+    ],
   ).concat(typeof sender === "number" ? sender : []);
   if (errors.length > 0 || !subscription) {
     return {
@@ -378,13 +399,16 @@ function syncGroup(
   if (current.epoch < state.assignmentEpoch && current.state !== "unrevoked")
     return mustRejoin(member, context);
   const { topics } = context;
+  // A consumer can read an assignment in the version of its subscription.
+  const ownVersion = versionOf(metadata.classic!.protocols[0]!.metadata);
+  const version = Math.max(0, Math.min(ownVersion, FORMAT_VERSION_MAX));
   return {
     changed: [{ ...renewed(member, context), rebalanceDeadlineUs: Infinity }],
     check: ({ assignment }) =>
       difference(
         "the response",
-        decodedIds(topics, assignment),
-        existing(topics, current.assigned.keys()),
+        { version: versionOf(assignment), assignment: decodedIds(topics, assignment) },
+        { version, assignment: existing(topics, current.assigned.keys()) },
       ),
   };
 }

@@ -114,21 +114,19 @@ export function reconciliationProblem(
   const assigned = new Map([...last.assigned].filter(([one]) => kept.has(one)));
   const lost = [...last.assigned].filter(([one]) => !kept.has(one));
   const revoking = new Map([...(wasRevoking ? last.revoking : []), ...lost]);
-  if (mayHold(revoking.keys())) {
-    const expected = { ...current, epoch: last.epoch, state: "unrevoked", assigned, revoking };
-    return difference(memberId, current, expected);
-  }
+  const compare = (next: Omit<Member["current"], "previousEpoch">): string | null => {
+    // Only a change replaces the epoch that a member may repeat after a lost response.
+    const isSame = difference("", { ...last, ...next }, last) === null;
+    const previousEpoch = isSame ? last.previousEpoch : last.epoch;
+    return difference(memberId, current, { ...next, previousEpoch });
+  };
+  if (mayHold(revoking.keys()))
+    return compare({ epoch: last.epoch, state: "unrevoked", assigned, revoking });
   for (const one of kept) {
     if (!assigned.has(one) && !otherOwner(members, member, one)) assigned.set(one, assignmentEpoch);
   }
-  return difference(memberId, current, {
-    epoch: assignmentEpoch,
-    previousEpoch:
-      last.epoch < assignmentEpoch || current !== last ? last.epoch : last.previousEpoch,
-    state: assigned.size < kept.size ? "unreleased" : "stable",
-    assigned,
-    revoking: new Map(),
-  });
+  const state = assigned.size < kept.size ? "unreleased" : "stable";
+  return compare({ epoch: assignmentEpoch, state, assigned, revoking: new Map() });
 }
 
 /** A classic group must take over the members as they are, and rebalances exactly if something is due. `isCurrent` means that the group has seen these topics. */

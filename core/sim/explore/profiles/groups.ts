@@ -1,4 +1,5 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
+import { GROUP, TOPICS } from "../../checkers/consumerGroups/groupRequests.ts";
 import { diskFault, disturb, isolate, plain, reboot } from "../../faults/moves.ts";
 import type { World } from "../../world.ts";
 import type { Director, Move, Profile } from "../director.ts";
@@ -48,7 +49,7 @@ function join(director: Director): void {
   if (client === undefined) return;
   if (hasTopic(world, OUTPUT)) return startProcessor(director, client);
   const groupProtocol = anyGroupProtocol(director);
-  director.act({ kind: "startConsumer", client, topic: TOPIC, group: raw.GROUP, groupProtocol });
+  director.act({ kind: "startConsumer", client, topic: TOPIC, group: GROUP, groupProtocol });
 }
 
 const leave: Move = (director) => {
@@ -134,14 +135,14 @@ const fillDisk: Move = (director, at) => {
 
 function startRawGroup(director: Director): void {
   const { chance } = director;
-  for (const topic of raw.TOPICS.slice(0, chance.between(1, 2)))
+  for (const topic of TOPICS.slice(0, chance.between(1, 2)))
     createTopic(director, topic, chance.between(2, 5));
   createTopic(director, OFFSETS_TOPIC, 1);
   if (director.oneIn(3)) createTopic(director, TRANSACTIONS_TOPIC, 1);
   director.calm("heartbeat");
   if (director.oneIn(3)) raw.configure(director, director.anyNode());
   const first = director.pick([raw.join, raw.join, raw.formClassicGroup]);
-  for (const move of [raw.txnOffsetCommit, first, first, raw.join]) {
+  for (const move of [raw.txnOffsetCommit, first, first, raw.join, raw.describe]) {
     move(director, director.anyNode());
     director.calm();
   }
