@@ -49,6 +49,7 @@ const TIMEOUTS: readonly Setting["config"][] = [
   { groupConsumerSessionTimeoutMs: 900, groupConsumerHeartbeatIntervalMs: 600 },
   { groupConsumerSessionTimeoutMs: 900, groupConsumerHeartbeatIntervalMs: 900 },
   { groupForcedSessionTimeoutMs: 900, groupForcedRebalanceTimeoutMs: 400 },
+  { groupForcedSessionTimeoutMs: 900, groupConsumerHeartbeatIntervalMs: 100 },
 ];
 const GROUP_CONFIGS = ["consumer.heartbeat.interval.ms", "consumer.session.timeout.ms"] as const;
 
@@ -147,7 +148,8 @@ class Future extends GroupClients {
 
   send(sent: ClientRequest, [from, upTo]: Versions = []): void {
     const { minVersion, maxVersion } = wire.ALL_API_VERSIONS.find(({ api }) => api === sent.api)!;
-    const apiVersion = this.chance.between(from ?? minVersion, upTo ?? maxVersion);
+    const last = upTo ?? maxVersion;
+    const apiVersion = this.oneIn(2) ? last : this.chance.between(from ?? minVersion, last);
     const clientId = this.usually<string>("client", "another client");
     const frame = wire.encodeRequest(sent, { apiVersion, clientId, correlationId: 1 });
     const decoded = wire.decodeRequest(frame);
@@ -278,6 +280,7 @@ class Future extends GroupClients {
     this.#log.isFull = true;
     this.pick([requests.leave, requests.classicJoin])(this);
     this.#playMoves(this.chance.below(4));
+    if (this.oneIn(2)) this.tick();
     this.#log.isFull = false;
   }
 

@@ -189,6 +189,12 @@ const heartbeat: GroupMove = (clients) => {
     memberEpoch: generationId,
     instanceId: groupInstanceId,
     topicPartitions: clients.oneIn(4) ? null : toTopics(anyOwned(clients, member)),
+    // The member has missed a response, and may claim anyone's partitions.
+    ...(member.current.previousEpoch > 0 &&
+      clients.oneIn(6) && {
+        memberEpoch: member.current.previousEpoch,
+        topicPartitions: toTopics(ownedBy(clients.pick(clients.roster)!)),
+      }),
     ...(clients.oneIn(2) && { rebalanceTimeoutMs: -1 }),
     ...(clients.oneIn(4) && { subscribedTopicNames: member.metadata.topicNames }),
     ...(member.current.revoking.size > 0 &&
