@@ -4,7 +4,6 @@ import { index, leaderEpoch, nodeId, offset, term } from "../../../base/ids.ts";
 import type { Recovered } from "../../../broker/storage/recover.ts";
 import { partitionKey } from "../../../metadata/index.ts";
 import type { Entry, HardState } from "../../../raft/index.ts";
-import { segmentFileName } from "../../../wal/index.ts";
 import type { WalRecord } from "../../../wal/index.ts";
 import { encodeRecordBatch } from "../../../wire/index.ts";
 import { pick } from "../../chance.ts";
@@ -12,8 +11,8 @@ import type { Chance } from "../../chance.ts";
 import { show } from "../coordinatorState.ts";
 import type { Corruption } from "./diskCopy.ts";
 import { appendRecords, UNUSED_GROUP } from "./invalidData.ts";
+import { ENTRY_TYPES, filesOf, PlainLog } from "./plainLog.ts";
 import { entriesOf, isSameEntry } from "./recoveredState.ts";
-import { ENTRY_TYPES, version1Segment } from "./version1.ts";
 
 /** No run has a topic with this name. */
 const REPLICA = { topic: "?", partition: 0 };
@@ -32,11 +31,13 @@ export const appendRandomRecords: Corruption = (original, chance) => {
   const history = chance.below(2) === 0 ? ofGroup(chance, !isOld) : ofReplica(chance);
   const { records, phrases, isConsistent, isRecovered } = history;
   if (isOld) {
+    const log = new PlainLog();
+    for (const record of [null, ...records]) log.add(record, 1);
     original.files.clear();
-    original.files.set(segmentFileName(1), version1Segment(records));
+    for (const [file, bytes] of filesOf(log.parts)) original.files.set(file, bytes);
   } else if (!appendRecords(original, { records })) return null;
   const cause = `its WAL ${isOld ? "had version 1 and " : ""}ended with ${phrases.join(", ")}`;
-  return { cause, starts: isConsistent ? "always" : "never", isRecovered, intact: null };
+  return { cause, starts: isConsistent ? "always" : "never", isRecovered };
 };
 
 function ofGroup(chance: Chance, hasContexts: boolean): History {
@@ -80,7 +81,7 @@ function ofGroup(chance: Chance, hasContexts: boolean): History {
   return { records, phrases, isConsistent, isRecovered };
 }
 
-function hardStateAfter(before: HardState | null, chance: Chance): HardState {
+export function hardStateAfter(before: HardState | null, chance: Chance): HardState {
   const after = (value = 2): number => Math.max(0, value + pick(chance, [0, 0, 0, 0, 1, 1, -1]));
   return {
     term: term(after(before?.term)),
@@ -89,7 +90,7 @@ function hardStateAfter(before: HardState | null, chance: Chance): HardState {
   };
 }
 
-function mayFollow(next: HardState, { term, vote, commit }: HardState): boolean {
+export function mayFollow(next: HardState, { term, vote, commit }: HardState): boolean {
   const keepsVote = next.term === term && [0, next.vote].includes(vote);
   return (next.term > term || keepsVote) && next.commit >= commit;
 }

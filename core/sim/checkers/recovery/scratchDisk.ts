@@ -1,0 +1,119 @@
+/** The disk of the futures that drive a WAL or a snapshot store, and the way in which they fail. */
+import { assert, InvariantError } from "../../../base/assert.ts";
+import { equalBytes, joinBytes, NO_BYTES } from "../../../base/bytes.ts";
+import type { DiskCompletion, DiskError, DiskOperation } from "../../../wal/index.ts";
+import { pick, weighted } from "../../chance.ts";
+import type { Chance } from "../../chance.ts";
+import { randomSectors } from "../../disk/diskFiles.ts";
+import { show } from "../coordinatorState.ts";
+
+const FULL: DiskError = { kind: "full", message: "no space left" };
+const FAILED: DiskError = { kind: "failed", message: "input/output error" };
+
+interface ScratchFile {
+  bytes: Uint8Array;
+  durableBytes: number;
+}
+
+/** A disk without latency, whose operations fail at random. */
+export class ScratchDisk {
+  readonly files = new Map<string, ScratchFile>();
+  /** The directory as of its last sync. */
+  durableFiles: ReadonlyMap<string, ScratchFile>;
+
+  constructor(image: ReadonlyMap<string, Uint8Array>) {
+    for (const [name, bytes] of image) this.files.set(name, { bytes, durableBytes: bytes.length });
+    this.durableFiles = new Map(this.files);
+  }
+
+  execute(operation: DiskOperation, chance: Chance): DiskCompletion {
+    const error = weighted(chance, [
+      [null, 60],
+      [FULL, needsSpace(operation) ? 12 : 2],
+      [FAILED, 1],
+    ]);
+    if (error === null) this.#apply(operation);
+    else if (operation.kind === "append") {
+      const bytes = operation.bytes.subarray(0, chance.between(0, operation.bytes.length));
+      this.#apply({ ...operation, bytes, sync: false });
+    }
+    return { id: operation.id, error, bytes: null };
+  }
+
+  /** The files after a power failure, which any unsynced name and sector may survive. */
+  crashed(chance: Chance): Map<string, Uint8Array> {
+    const image = new Map<string, Uint8Array>();
+    for (const name of new Set([...this.files.keys(), ...this.durableFiles.keys()])) {
+      const file = pick(chance, [this.files, this.durableFiles]).get(name);
+      if (file === undefined) continue;
+      const { durableBytes } = file;
+      const bytes = file.bytes.slice(0, chance.between(durableBytes, file.bytes.length));
+      const unsynced = { durableBytes, sizeBytes: bytes.length };
+      for (const { from, to } of randomSectors(unsynced, () => chance.below(3) === 0))
+        bytes.fill(0, from, to);
+      image.set(name, bytes);
+    }
+    return image;
+  }
+
+  #apply(operation: DiskOperation): void {
+    const { kind } = operation;
+    if (kind === "syncDirectory") return void (this.durableFiles = new Map(this.files));
+    if (kind === "remove") return void this.files.delete(operation.file);
+    assert(
+      this.files.has(operation.file) !== (kind === "create"),
+      `cannot ${kind} ${operation.file}`,
+    );
+    const file = this.files.get(operation.file) ?? { bytes: NO_BYTES, durableBytes: 0 };
+    if (kind === "rename") this.files.delete(operation.file);
+    this.files.set(kind === "rename" ? operation.to : operation.file, file);
+    if (kind === "append") file.bytes = joinBytes([file.bytes, operation.bytes]);
+    if (kind === "truncate") file.bytes = file.bytes.subarray(0, operation.sizeBytes);
+    if (isSyncing(operation)) file.durableBytes = file.bytes.length;
+  }
+}
+
+/** Only these operations may be retried after the disk was full. */
+export function needsSpace({ kind }: DiskOperation): boolean {
+  return kind === "create" || kind === "append";
+}
+
+export function isSyncing(operation: DiskOperation): boolean {
+  const { kind } = operation;
+  return kind === "append" ? operation.sync : kind === "sync" || kind === "truncate";
+}
+
+/** Plays a future, which lists its steps in `played`. Returns the first failed assertion, its own or the code's. */
+export function failureOf(
+  play: (chance: Chance, played: string[]) => void,
+  chance: Chance,
+): string | null {
+  const played: string[] = [];
+  try {
+    play(chance, played);
+    return null;
+  } catch (error) {
+    if (!(error instanceof InvariantError)) throw error;
+    return `On a scratch disk, ${error.message} after these steps: ${played.join(", ")}.`;
+  }
+}
+
+/** Asserts that `found` has every field of `due`, at any depth. */
+export function assertMatches(subject: string, found: unknown, due: unknown): void {
+  const wrong = mismatch(found, due);
+  if (wrong !== null) assert(false, subject + wrong);
+}
+
+function mismatch(found: unknown, due: unknown): string | null {
+  if (found === due) return null;
+  if (found instanceof Uint8Array && due instanceof Uint8Array && equalBytes(found, due))
+    return null;
+  const isComparable = found instanceof Object && due instanceof Object;
+  if (!isComparable || Reflect.get(found, "length") !== Reflect.get(due, "length"))
+    return ` would be ${show(found)} instead of ${show(due)}`;
+  for (const key in due) {
+    const wrong = mismatch(Reflect.get(found, key), Reflect.get(due, key));
+    if (wrong !== null) return `.${key}${wrong}`;
+  }
+  return null;
+}
