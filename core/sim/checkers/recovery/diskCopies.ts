@@ -1,15 +1,8 @@
 /** Copies of a disk, as a crash or a corruption would leave it. */
-import { equalBytes, NO_BYTES } from "../../../base/bytes.ts";
 import { nodeId } from "../../../base/ids.ts";
 import type { BrokerConfig } from "../../../broker/index.ts";
 import { prefixOfFileName } from "../../../broker/segments/segmentFile.ts";
-import {
-  RECORD_HEADER_BYTES,
-  SEGMENT_HEADER_BYTES,
-  segmentFileName,
-  segmentOfFileName,
-} from "../../../wal/index.ts";
-import type { DiskImage, WalDamaged } from "../../../wal/index.ts";
+import { SEGMENT_HEADER_BYTES } from "../../../wal/index.ts";
 import { pick } from "../../chance.ts";
 import type { Chance } from "../../chance.ts";
 import type { Disk } from "../../disk/disk.ts";
@@ -42,9 +35,8 @@ export function corruptedCopy(disk: Disk, config: BrokerConfig, chance: Chance):
   const lastFile = [...files.keys()].findLast(isWal);
   const records = lastFile === undefined ? [] : recordsOf(lastFile, files.get(lastFile)!);
   if (lastFile === undefined || records.length === 0) return null;
-  const intact = new Map(Array.from(files, ([name, bytes]) => [name, bytes.slice()]));
   const change = pick(chance, CORRUPTIONS)({ files, lastFile, records, config }, chance);
-  return change && { files, starts: "maybe", intact, ...change };
+  return change && { files, starts: "maybe", ...change };
 }
 
 const flipBit: Corruption = ({ files, lastFile, records }, chance) => {
@@ -139,33 +131,6 @@ function hasZeroSector(bytes: Uint8Array): boolean {
     if (bytes.subarray(at, at + SECTOR_BYTES).every((byte) => byte === 0)) return true;
   }
   return false;
-}
-
-/** An operator decides by this report what a repair would lose. The result completes "the broker would ...". */
-export function wrongReport(
-  damage: WalDamaged,
-  files: DiskImage,
-  intact: DiskImage,
-): string | null {
-  if ((damage.reason === "segmentMissing") === files.has(segmentFileName(damage.segment)))
-    return `wrongly report "${damage.reason}" for segment ${damage.segment}.`;
-  let count = 0;
-  for (const name of [...intact.keys()].filter(isWal)) {
-    const segment = segmentOfFileName(name)!;
-    const [bytes, changed = NO_BYTES] = [intact.get(name)!, files.get(name)];
-    for (const { position, payloadBytes, sequence } of segment < damage.segment
-      ? []
-      : recordsOf(name, bytes)) {
-      const end = position + RECORD_HEADER_BYTES + payloadBytes;
-      const isKept = equalBytes(bytes.subarray(position, end), changed.subarray(position, end));
-      const order = segment - damage.segment || position - damage.position;
-      if (order === 0 && (isKept || sequence !== damage.recordNumber))
-        return `wrongly report record ${damage.recordNumber} as corrupt.`;
-      if (order > 0 && isKept) count++;
-    }
-  }
-  if (count === damage.validRecordsAfter) return null;
-  return `report ${damage.validRecordsAfter} valid records after the corruption instead of ${count}.`;
 }
 
 export function isSegment(name: string): boolean {

@@ -1,6 +1,5 @@
 import type { BrokerConfig } from "../../../broker/index.ts";
 import type { Recovered } from "../../../broker/storage/recover.ts";
-import type { DiskImage } from "../../../wal/index.ts";
 import type { Chance } from "../../chance.ts";
 import type { PlacedRecord } from "../../disk/walFiles.ts";
 
@@ -14,8 +13,6 @@ export interface DiskCopy {
   readonly config?: Partial<BrokerConfig>;
   /** For records that no broker wrote: whether recovery returns them. It replaces all other checks. */
   readonly isRecovered?: (recovered: Recovered) => boolean;
-  /** The files before the corruption; null if it added records. */
-  readonly intact?: DiskImage | null;
 }
 
 /** The synced bytes of an idle disk, and the position of its WAL's last record. */

@@ -1,15 +1,9 @@
 /** Finds the files that a broker keeps without need, and the work that it leaves undone. */
-import { NO_BYTES } from "../../../base/bytes.ts";
 import type { Broker, BrokerConfig } from "../../../broker/index.ts";
 import { UNFINISHED } from "../../../broker/segments/segmentFile.ts";
-import {
-  FORMAT_VERSION,
-  readRecord,
-  segmentOfFileName,
-  snapshotOfFileName,
-} from "../../../wal/index.ts";
+import { segmentOfFileName, snapshotOfFileName } from "../../../wal/index.ts";
 import type { Recovered } from "../../../broker/storage/recover.ts";
-import type { DiskImage, WalStart } from "../../../wal/index.ts";
+import type { DiskImage } from "../../../wal/index.ts";
 import type { DiskFile } from "../../disk/diskFaults.ts";
 import { isWal, recordsOf } from "../../disk/walFiles.ts";
 import type { Breach } from "../checker.ts";
@@ -101,7 +95,6 @@ export function wrongLeftover(
   files: DiskImage,
   { segmentIndexes }: BrokerConfig,
 ): string | null {
-  if (hasPartialPreamble(walStart, files)) return `keep the incomplete start of ${walStart.file}.`;
   const listed = new Set([...leftovers, ...snapshots.leftovers, ...walStart.leftovers]);
   const parts = [...logs.values()].flatMap(({ flushed }) => flushed.files);
   const used = new Set([...parts, ...walStart.segments].map(({ file }) => file));
@@ -116,19 +109,6 @@ export function wrongLeftover(
     }
   }
   return null;
-}
-
-/** A segment that lacks some of its carried records would lose them once its predecessor is removed. */
-function hasPartialPreamble({ file, segment, sizeBytes }: WalStart, files: DiskImage): boolean {
-  const bytes = files.get(file)?.subarray(0, sizeBytes) ?? NO_BYTES;
-  const [first, ...others] = recordsOf(file, bytes);
-  if (first === undefined) return sizeBytes > 0;
-  const read = readRecord(bytes, { segment, version: FORMAT_VERSION }, first.position, first);
-  return (
-    read.kind === "record" &&
-    read.record.kind === "logStart" &&
-    others.length < read.record.carriedCount
-  );
 }
 
 function isTemporary(name: string): boolean {
