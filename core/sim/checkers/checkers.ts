@@ -108,7 +108,9 @@ export class Checkers {
       : null;
     const { recoveryCheckBytes = 0 } = options;
     const checksRecovery = recoveryCheckBytes > 0 && this.#isChecked(RECOVERY_COMPLETE);
-    this.#recovery = checksRecovery ? new RecoveryChecks(recoveryCheckBytes) : null;
+    this.#recovery = checksRecovery
+      ? new RecoveryChecks(recoveryCheckBytes, checkSpecifications)
+      : null;
   }
 
   /** The first violation. */

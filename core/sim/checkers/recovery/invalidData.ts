@@ -36,7 +36,7 @@ interface Ending {
 export const appendInvalidRecords: Corruption = (original, chance) => {
   const { description, ...ending } = pick(chance, ENDINGS);
   const cause = `its WAL ended with ${description}`;
-  return appendRecords(original, ending) ? { cause, starts: "never", intact: null } : null;
+  return appendRecords(original, ending) ? { cause, starts: "never" } : null;
 };
 
 /** Returns false if the last segment has an older format. */
