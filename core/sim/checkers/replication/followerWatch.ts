@@ -18,6 +18,12 @@ import type { Fail } from "./logFacts.ts";
 
 /** The number of fetches to remember, for late and repeated responses. */
 const FETCHES_KEPT = 64;
+/** A partition without news stays in the partial fetches for at most this many. */
+const ACTIVE_FETCHES_MAX = 10;
+
+type Follower = Pick<Broker, "config" | "metadata" | "replicas" | "brokerEpoch"> & {
+  readonly wal: { readonly isOnReserve: boolean } | null;
+};
 
 /** The changes to a log that a response allows. The follower may also ignore the response. */
 interface Allowed {
@@ -39,20 +45,28 @@ interface Pace {
   fullAtUs: number;
   /** The follower's metadata at its last fetch. */
   metadata: ClusterMetadata;
-  /** The partitions for which the last response had records, or announced some. */
+  /** The partitions for which the last response had records, or announced some. With `isExact`, also errors. */
   active: readonly PartitionKey[];
+  /** For each of the latest fetches, the partitions for which its response had any news. */
+  readonly news: PartitionKey[][];
+  /** When the leader must respond to the last fetch. */
+  readonly waitsUntilUs: number;
+  roundTripUs: number;
 }
 
 /** Checks the fetches that a follower sends, and what it does with their responses. */
 export class FollowerWatch {
-  readonly #broker: Broker;
+  readonly #broker: Follower;
   readonly #fail: Fail;
+  /** True if the broker handles every response and never pauses, so that its fetches can be predicted. */
+  readonly #isExact: boolean;
   /** By correlation ID. */
-  readonly #fetches = new Map<number, FetchRequest>();
+  readonly #fetches = new Map<number, { request: FetchRequest; sentAtUs: number }>();
   readonly #paces = new Map<NodeId, Pace>();
   #allowed: Allowed[] = [];
 
-  constructor(broker: Broker, fail: Fail) {
+  constructor(broker: Follower, fail: Fail, isExact = false) {
+    this.#isExact = isExact;
     this.#broker = broker;
     this.#fail = fail;
   }
@@ -60,14 +74,15 @@ export class FollowerWatch {
   /** Called before the broker handles the response. */
   receiving(from: NodeId, id: number, { partitions }: FetchResponse, nowUs: number): void {
     const { replicas, metadata, config } = this.#broker;
-    const request = this.#fetches.get(id);
+    const { request, sentAtUs = 0 } = this.#fetches.get(id) ?? {};
     if (request === undefined) return;
     let hasError = false;
     const active: PartitionKey[] = [];
     for (const [at, result] of partitions.entries()) {
       const one = request.partitions[at];
       const key = partitionKey(result.topic, result.partition);
-      if (one === undefined || result.records.length > 0) active.push(key);
+      const hasFailed = this.#isExact && result.errorCode !== ErrorCode.NONE;
+      if (one === undefined || result.records.length > 0 || hasFailed) active.push(key);
       const log = replicas.get(key);
       if (one === undefined || log?.group !== 0) continue;
       const { logEndOffset: end, highWatermark } = log;
@@ -99,6 +114,8 @@ export class FollowerWatch {
     pace.earliestUs = nowUs + (hasError ? config.fetchBackoffUs : 0);
     pace.latestUs = pace.earliestUs;
     pace.active = active;
+    pace.news.at(-1)?.push(...active);
+    pace.roundTripUs = nowUs - sentAtUs;
   }
 
   stepped(): void {
@@ -123,7 +140,7 @@ export class FollowerWatch {
 
   sending(to: NodeId, id: number, request: FetchRequest, nowUs: number): void {
     const { replicas, metadata, brokerEpoch } = this.#broker;
-    this.#fetches.set(id, request);
+    this.#fetches.set(id, { request, sentAtUs: nowUs });
     if (this.#fetches.size > FETCHES_KEPT) this.#fetches.delete(this.#fetches.keys().next().value!);
     const keys = new Set<PartitionKey>();
     for (const one of request.partitions) {
@@ -149,7 +166,31 @@ export class FollowerWatch {
       const text = `${sent} at offset ${one.fetchOffset} after epoch ${one.lastFetchedEpoch}, but its log ends at ${log.logEndOffset} in epoch ${epoch}`;
       this.#fail(LOGS_FOLLOW_LEADER, key, text, one.fetchOffset);
     }
-    this.#checkPace(to, id, keys, nowUs);
+    if (this.#isExact) this.#checkRequest(to, request, keys, nowUs);
+    this.#checkPace(to, id, keys, nowUs, request.maxWaitMs);
+  }
+
+  /** A fetch carries the configured limits, and leaves out the idle partitions when it may. */
+  #checkRequest(to: NodeId, request: FetchRequest, keys: Set<PartitionKey>, nowUs: number): void {
+    const { partialFetches = false, fetchMaxWaitMs, fetchMaxBytes } = this.#broker.config;
+    const { maxWaitMs, isPartial = false, partitions } = request;
+    const followed = this.#followedFrom(to);
+    const { news = [], active = [], waitsUntilUs = 0 } = this.#paces.get(to) ?? {};
+    const recent = news.flat();
+    const mayOmit = partialFetches && active.length > 0 && nowUs < waitsUntilUs;
+    const mustOmit = mayOmit && recent.every((key) => followed.includes(key));
+    const idle = mustOmit ? [...keys].find((key) => !recent.includes(key)) : undefined;
+    if (idle !== undefined) this.#fail(NO_NEEDLESS_WORK, idle, `fetched the idle ${idle}`);
+    const isWaitOver = !partialFetches || nowUs >= waitsUntilUs;
+    const isRestOfWait = !isWaitOver && nowUs + maxWaitMs * 1_000 === waitsUntilUs;
+    const omits = keys.size < followed.length;
+    const isValid =
+      (maxWaitMs === fetchMaxWaitMs || isRestOfWait) &&
+      isPartial === omits &&
+      (!omits || active.every((key) => keys.has(key))) &&
+      partitions[0]?.maxBytes === fetchMaxBytes;
+    if (isValid) return;
+    this.#fail(PARTITIONS_RECOVER, undefined, `sent the invalid fetch ${JSON.stringify(request)}`);
   }
 
   /** Called on a tick at which the broker is registered and does not wait for its disk. */
@@ -200,7 +241,7 @@ export class FollowerWatch {
     return fetchBackoffUs + 2 * tickUs;
   }
 
-  #checkPace(to: NodeId, id: number, keys: ReadonlySet<PartitionKey>, nowUs: number): void {
+  #checkPace(to: NodeId, id: number, keys: Set<PartitionKey>, nowUs: number, waitMs: number): void {
     const { config, metadata } = this.#broker;
     const pace = this.#paces.get(to);
     const omitted = this.#followedFrom(to).filter((key) => !keys.has(key));
@@ -219,6 +260,8 @@ export class FollowerWatch {
       const text = `repeated its fetch from ${nodeName(to)} ${formatSeconds(pace.earliestUs - nowUs)} before its timeout or back-off ended`;
       this.#fail(NO_NEEDLESS_WORK, key, text);
     }
+    const { news = [], roundTripUs = 0 } = pace ?? {};
+    const retryAtUs = nowUs + fetchTimeoutUs(config, roundTripUs) + config.fetchBackoffUs;
     this.#paces.set(to, {
       pendingFrom: Math.min(pace?.pendingFrom ?? id, id),
       earliestUs: nowUs + fetchTimeoutUs(config),
@@ -226,6 +269,10 @@ export class FollowerWatch {
       fullAtUs: omitted.length === 0 ? nowUs : (pace?.fullAtUs ?? nowUs),
       metadata,
       active: [],
+      news: this.#isExact ? [...news.slice(1 - ACTIVE_FETCHES_MAX), []] : news,
+      waitsUntilUs: nowUs + waitMs * 1_000,
+      roundTripUs,
+      ...(this.#isExact && { earliestUs: retryAtUs, latestUs: retryAtUs }),
     });
   }
 

@@ -1,10 +1,10 @@
 import { formatSeconds, nodeName } from "../../../base/format.ts";
-import { NO_NODE } from "../../../base/ids.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import type { Broker } from "../../../broker/index.ts";
 import type { LedPartition, ProposedIsr } from "../../../broker/replicas/ledPartition.ts";
-import type { PartitionMetadata } from "../../../metadata/index.ts";
+import type { MetadataCommand, PartitionMetadata } from "../../../metadata/index.ts";
 import type { FetchPartition } from "../../../wire/index.ts";
+import { isEqual } from "../../library/spec.ts";
 import type { Rule } from "../checker.ts";
 import { HIGH_WATERMARK_WAITS, NO_NEEDLESS_WORK, PARTITIONS_RECOVER } from "../rules.ts";
 import { diverges, epochEndIn } from "./logFacts.ts";
@@ -29,8 +29,9 @@ export class IsrWatch {
   readonly led: LedPartition;
   /** The log end offset when this broker became the leader. */
   readonly startOffset: number;
-  readonly #broker: Broker;
+  readonly #broker: Pick<Broker, "config" | "metadata">;
   readonly #fail: Fail;
+  readonly #canPropose: () => boolean;
   readonly #followers = new Map<NodeId, Follower>();
   /** The ISR, and the replicas that a proposal may have added to it. */
   #maximalIsr = new Set<NodeId>();
@@ -44,11 +45,18 @@ export class IsrWatch {
   #fetcher: NodeId | null = null;
   #overdueTicks = 0;
 
-  constructor(broker: Broker, led: LedPartition, startOffset: number, fail: Fail) {
+  constructor(
+    broker: Pick<Broker, "config" | "metadata">,
+    led: LedPartition,
+    startOffset: number,
+    fail: Fail,
+    canPropose: () => boolean,
+  ) {
     this.led = led;
     this.startOffset = startOffset;
     this.#broker = broker;
     this.#fail = fail;
+    this.#canPropose = canPropose;
     this.#highWatermark = led.log.highWatermark;
     this.#durableEnd = led.log.durableEndOffset;
   }
@@ -101,6 +109,40 @@ export class IsrWatch {
     this.#highWatermark = highWatermark;
     this.#durableEnd = durableEndOffset;
     this.#wasUnderMinIsr = isUnderMinIsr;
+  }
+
+  /** Replaces `stepped` if the step had a single cause, so that its proposals and high watermark can be predicted. */
+  steppedAlone(isTick: boolean, nowUs: number, commands: readonly MetadataCommand[]): void {
+    const { log, metadata, followers, proposals } = this.led;
+    const [hasRisen, known] = [log.highWatermark > this.#highWatermark, this.#proposal];
+    for (const [id, { identity }] of this.#followers) {
+      if ((followers.get(id) ?? identity) !== identity)
+        this.#report(`has forgotten the progress of ${nodeName(id)}`, NO_NEEDLESS_WORK);
+    }
+    this.stepped(isTick, nowUs);
+    // No controller has appeared during this tick, so a second one is not needed.
+    if (isTick) this.#checkLeaving(nowUs);
+    const isr = this.#proposal === known ? undefined : this.#proposal?.isr;
+    const { nodes } = this.#broker.metadata;
+    for (const [id, follower] of this.#followers) {
+      const isRecent = nowUs - follower.caughtUpAtUs <= this.#broker.config.replicaLagTimeMaxUs;
+      const { isFenced, brokerEpoch } = nodes.get(id)!;
+      const isAlive = !isFenced && brokerEpoch === follower.brokerEpoch;
+      if (hasRisen && isRecent && isAlive && follower.offset < log.highWatermark)
+        this.#report(`has not waited for ${nodeName(id)} to rejoin the ISR`, PARTITIONS_RECOVER);
+      if (isr?.includes(id) && !metadata.isr.includes(id) && this.#isLagging(follower, nowUs))
+        this.#report(`proposed the lagging ${nodeName(id)} for the ISR`, NO_NEEDLESS_WORK);
+    }
+    const { topic, partition, leader, leaderEpoch, partitionEpoch } = metadata;
+    const brokerEpochs = isr?.map((id) => nodes.get(id)?.brokerEpoch ?? 0);
+    const change =
+      isEqual(isr, metadata.isr) && proposals.length > 1
+        ? { kind: "setPartitionLeader", leader, unclean: false }
+        : { kind: "updateIsr", isr, brokerEpochs };
+    const due = isr && { ...change, topic, partition, leaderEpoch, partitionEpoch };
+    const sent = commands.find((command) => "topic" in command && command.topic === topic);
+    if (!isEqual(sent, due))
+      this.#report(`proposed ${JSON.stringify(sent)} instead of ${JSON.stringify(due)}`);
   }
 
   /** A new partition epoch invalidates all proposals. */
@@ -194,7 +236,7 @@ export class IsrWatch {
     const follower = this.#followers.get(id)!;
     const { metadata, log } = this.led;
     if (metadata.isr.includes(id) || follower.offset < log.logEndOffset) return;
-    if (this.#obstacleTo(id, follower) !== null || !this.#mayRetry(nowUs) || !this.#canPropose)
+    if (this.#obstacleTo(id, follower) !== null || !this.#mayRetry(nowUs) || !this.#canPropose())
       return;
     this.#report(
       `has not proposed ${nodeName(id)} for the ISR, although it has caught up`,
@@ -205,7 +247,7 @@ export class IsrWatch {
   /** A leader may first learn of a controller during a tick, and so gets a second one. */
   #checkLeaving(nowUs: number): void {
     const id = this.#laggingMember(nowUs);
-    const isOverdue = id !== undefined && this.#mayRetry(nowUs) && this.#canPropose;
+    const isOverdue = id !== undefined && this.#mayRetry(nowUs) && this.#canPropose();
     this.#overdueTicks = isOverdue ? this.#overdueTicks + 1 : 0;
     if (id === undefined || this.#overdueTicks < 2) return;
     this.#report(
@@ -228,12 +270,6 @@ export class IsrWatch {
 
   #mayRetry(nowUs: number): boolean {
     return nowUs - this.#proposedAtUs >= this.#broker.config.proposalRetryUs;
-  }
-
-  get #canPropose(): boolean {
-    const { raft, isInService } = this.#broker;
-    if (raft === null || raft.lead === NO_NODE || !isInService) return false;
-    return raft.status().leadTransferee === NO_NODE;
   }
 
   get #isUnderMinIsr(): boolean {
