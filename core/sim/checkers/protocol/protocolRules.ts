@@ -46,7 +46,7 @@ export class ProtocolRules {
   constructor(report: Report, scope: Scope) {
     this.#scope = scope;
     this.#report = report;
-    this.#reads = new LinearizableReads(report);
+    this.#reads = new LinearizableReads(report, scope.checksDuties);
   }
 
   started({ node, disk }: NodeProcess, broker: Broker, nowUs: number): void {
