@@ -156,8 +156,8 @@ class ReplicaFuture {
     const [led] = this.#scratch.context.partitions.led.values();
     if (led === undefined) return;
     const batch = batchAt(0, 0);
+    const due = (led.log.logEndOffset + 1 - led.log.highWatermark) * batch.length;
     appendAsLeader(this.#scratch.context, led, headerOf(batch), batch);
-    const due = (led.log.logEndOffset - led.log.highWatermark) * batch.length;
     this.#expect("its uncommitted bytes", led.uncommittedBytes, due);
   }
 
