@@ -19,5 +19,5 @@ function violation(): string | undefined {
 test("a served read must name the quorum that confirmed it", () => {
   expect(violation()).toBeUndefined();
   vi.spyOn(MetadataReads.prototype, "messageHandled").mockReturnValue();
-  expect(violation()).toMatch(/^n\d reported that n\d confirmed a read that is served/);
+  expect(violation()).toMatch(/^n\d would report /);
 });

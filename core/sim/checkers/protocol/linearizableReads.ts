@@ -1,18 +1,13 @@
-import { nodeName, nodeNames } from "../../../base/format.ts";
+import { nodeName } from "../../../base/format.ts";
 import { hasCheckQuorum } from "../../../broker/config.ts";
-import type { MetadataRead } from "../../../broker/consensus/metadataRead.ts";
 import type { Broker, BrokerInput } from "../../../broker/index.ts";
-import type { ConfState } from "../../../raft/index.ts";
-import { isEqual } from "../../library/spec.ts";
+import { splitChance } from "../../chance.ts";
 import type { Report } from "../checker.ts";
-import { isQuorum } from "../raft/quorum.ts";
 import { RAFT_ON_TIME, READS_LINEARIZABLE } from "../rules.ts";
+import { wrongReadFuture } from "./readFutures.ts";
 
-/** A read as it was last reported, and the membership when it started. */
-interface Reported {
-  readonly read: MetadataRead;
-  readonly confState: ConfState;
-}
+/** Each of the first few reads of a run starts a future. */
+const FUTURES_MAX = 3;
 
 /** Raft thesis, section 6.4. A "local" read promises nothing. */
 export class LinearizableReads {
@@ -23,11 +18,10 @@ export class LinearizableReads {
   #leasesVoidUntilUs = 0;
   /** The setting at the previous step of any broker. */
   #checkQuorum: boolean | null = null;
-  /** Each broker's latest read after its previous step; null if these reports are not checked. */
-  readonly #reported: WeakMap<Broker, Reported> | null;
+  #futuresLeft: number;
 
-  constructor(report: Report, checksReports: boolean) {
-    this.#reported = checksReports ? new WeakMap() : null;
+  constructor(report: Report, playsFutures: boolean) {
+    this.#futuresLeft = playsFutures ? FUTURES_MAX : 0;
     this.#report = report;
   }
 
@@ -54,10 +48,10 @@ export class LinearizableReads {
     this.#checkQuorum = checkQuorum;
     if (isForced || isSwitched) this.voidLeases(broker, nowUs);
     if (read === null) return;
-    if (this.#reported !== null) this.#checkReport(broker, read, this.#reported);
     if (input.kind === "readMetadata") {
       const isVoid = read.leaseLeftUs !== undefined && !this.areLeasesValid(nowUs);
       this.#floors.set(broker, read.mode === "local" || isVoid ? 0 : applied);
+      if (this.#futuresLeft-- > 0) this.#playFuture(broker, nowUs);
     }
     const floor = this.#floors.get(broker) ?? 0;
     if (read.state !== "served" || read.appliedIndex! >= floor) return;
@@ -68,27 +62,9 @@ export class LinearizableReads {
     );
   }
 
-  /** Each report of a read must bring progress, and name the nodes that have confirmed it. */
-  #checkReport(broker: Broker, read: MetadataRead, reported: WeakMap<Broker, Reported>): void {
-    const { read: before, confState: started } = reported.get(broker) ?? {};
-    if (read === before || broker.raft === null) return;
-    const { role, confState } = broker.raft.status();
-    const isNew = before?.number !== read.number;
-    reported.set(broker, { read, confState: isNew ? confState : started! });
-    if (isNew) return;
-    const { state, confirmedBy, failure } = read;
-    const fail = (text: string): void =>
-      this.#report(RAFT_ON_TIME, `${nodeName(broker.id)} ${text}.`, { nodes: [broker.id] });
-    if (before.state === "served" || before.state === "failed" || isEqual(before, read))
-      return fail(`reported a read again that was already ${before.state}`);
-    const wasConfirmed = before.state === "applying";
-    if (wasConfirmed && failure === "leaderChanged") return fail("gave up a confirmed read");
-    if (confirmedBy.length === 0 || !isEqual(confState, started)) return;
-    const mayGrow = !wasConfirmed && role === "leader";
-    const isValid =
-      new Set(confirmedBy).size === confirmedBy.length &&
-      (mayGrow || isEqual(confirmedBy, before.confirmedBy)) &&
-      (state !== "served" || isQuorum(confState, (voter) => confirmedBy.includes(voter)));
-    if (!isValid) fail(`reported that ${nodeNames(confirmedBy)} confirmed a read that is ${state}`);
+  #playFuture({ id }: Broker, nowUs: number): void {
+    const wrong = wrongReadFuture(splitChance(nowUs, "reads", id, this.#futuresLeft));
+    if (wrong !== null)
+      this.#report(RAFT_ON_TIME, `${nodeName(id)} would report ${wrong}.`, { nodes: [id] });
   }
 }
