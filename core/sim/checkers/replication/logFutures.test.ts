@@ -14,7 +14,7 @@ afterEach(() => void vi.restoreAllMocks());
 function firstFailure(changeCount: number): string | undefined {
   const texts: string[] = [];
   const asker = {
-    broker: { config: {} } as Broker,
+    broker: { config: {}, led: new Map() } as unknown as Broker,
     chance: splitChance(1, "queries", 0, 0),
     fail: (_rule: unknown, _key: unknown, text: string) => void texts.push(text),
   };
@@ -33,7 +33,13 @@ test.each<[string, () => { mockImplementation(replacement: () => never): unknown
   ["last batches", () => vi.spyOn(ProducerStates.prototype, "appended"), null],
   ["expired producers", () => vi.spyOn(ProducerStates.prototype, "forgetOldest"), null],
   ["flushed end", () => vi.spyOn(FlushedPart.prototype, "finish"), null],
-  ["contents for the segment", () => vi.spyOn(FlushedPart.prototype, "nextCut"), null],
+  ["truncation of its files", () => vi.spyOn(FlushedPart.prototype, "nextCut"), null],
+  ["oldest needed WAL record", () => vi.spyOn(FlushedPart.prototype, "noteBegin"), null],
+  ["after its deletion", () => vi.spyOn(FlushedPart.prototype, "discard"), null],
+  ["batches within", () => vi.spyOn(ReplicaLog.prototype, "dropFromMemory"), null],
+  ["producer checkpoint", () => vi.spyOn(ReplicaLog.prototype, "checkpointProducers"), null],
+  ["needless index entry", () => vi.spyOn(TransactionIndex.prototype, "keepOnly"), null],
+  ["snapshot of producer", () => vi.spyOn(TransactionIndex.prototype, "restoreOpen"), null],
 ])('a broken log fails with "%s"', (text, spy, result) => {
   spy().mockImplementation(() => result as never);
   expect(firstFailure(4_000)).toContain(text);

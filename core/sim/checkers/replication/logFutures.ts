@@ -2,8 +2,10 @@
  * Plays a random future of a log on a copy, because few runs combine transactions, segments, cleaning and truncation.
  * After each step, the copy must report what follows from the plain list of its batches.
  */
-import { offset } from "../../../base/ids.ts";
+import { leaderEpoch, offset } from "../../../base/ids.ts";
+import { endOfEpochIn } from "../../../broker/apis/partitions/ledLog.ts";
 import type { ReplicaLog } from "../../../broker/index.ts";
+import { FlushedPart } from "../../../broker/replicas/flushedPart.ts";
 import type { StoredBatch } from "../../../broker/replicas/replicaLog.ts";
 import { pick, weighted } from "../../chance.ts";
 import type { Chance } from "../../chance.ts";
@@ -11,18 +13,23 @@ import type { Rule } from "../checker.ts";
 import { isCompacted } from "../partition/committedBatches.ts";
 import { SequencesOnce } from "../partition/sequencesOnce.ts";
 import { ISOLATED, LOGS_FOLLOW_LEADER, READS_COMMITTED, RECOVERY_COMPLETE } from "../rules.ts";
-import { entryAt, epochEndIn } from "./logFacts.ts";
+import { entryAt, epochEndIn, epochEndText, visibleEpochEnd } from "./logFacts.ts";
 import type { Fail } from "./logFacts.ts";
 import { queryLog } from "./logQueries.ts";
 import type { Asker } from "./logQueries.ts";
 import { IN_FLIGHT_MAX } from "./producerSpec.ts";
+import { wronglyRestored } from "./producerWatch.ts";
 import { bytesOf, isAbort, ScratchLog, UNIT_BYTES } from "./scratchLog.ts";
 import type { Span } from "./scratchLog.ts";
 
 /** One of this many changes of a short log starts a future, so that the cost does not grow with the run. */
-const ODDS = 40;
+const ODDS = 50;
+/** The same for a leader's batches of a transaction, which few profiles have. */
+const TRANSACTION_ODDS = 2;
 const BATCHES_MAX = 12;
 const STEP_COUNT = 80;
+/** Later than any WAL record of a future. */
+const DELETION_SEQUENCE = 1_000;
 
 /** The possible weights of each step. Compaction and deletion often have weight 0, because they prevent most truncations. */
 const STEPS = [
@@ -30,7 +37,9 @@ const STEPS = [
   ["commit", [3, 8]],
   ["flush", [8, 20]],
   ["evict", [0, 3, 8, 8]],
+  ["checkpoint", [0, 4, 8]],
   ["truncate", [1, 3, 6]],
+  ["restart", [0, 0, 2]],
   ["deleteRecords", [0, 1, 4]],
   ["compact", [0, 0, 3]],
   ["loseMarker", [0, 0, 2]],
@@ -41,16 +50,21 @@ type Check = (scratch: ScratchLog, chance: Chance) => string | null;
 
 const CHECKS: readonly (readonly [Rule, Check])[] = [
   [LOGS_FOLLOW_LEADER, wrongOffsets],
+  [LOGS_FOLLOW_LEADER, wrongTruncation],
   [RECOVERY_COMPLETE, wrongFiles],
+  [RECOVERY_COMPLETE, wrongKeptRecords],
   [ISOLATED, wrongStableOffset],
   [READS_COMMITTED, wrongRead],
+  [READS_COMMITTED, wrongAbortedIndex],
   [SequencesOnce.rule, wrongProducer],
 ];
 
 /** Called after each change of the log. */
 export function playFuture(log: ReplicaLog, { broker, chance, fail }: Asker): void {
   const isShort = log.batches.length <= BATCHES_MAX && log.firstOffset === 0;
-  if (!isShort || chance.below(ODDS) > 0 || !log.batches.every(isPlain)) return;
+  const isTransactional = log.batches.at(-1)?.transaction !== undefined && broker.led.has(log.key);
+  const odds = isTransactional ? TRANSACTION_ODDS : ODDS;
+  if (!isShort || chance.below(odds) > 0 || !log.batches.every(isPlain)) return;
 
   const scratch = new ScratchLog(log, chance);
   const played: string[] = [];
@@ -69,7 +83,10 @@ export function playFuture(log: ReplicaLog, { broker, chance, fail }: Asker): vo
     played.push(step);
     scratch[step]();
     for (const [rule, wrong] of CHECKS) check(rule, wrong(scratch, chance));
-    if (chance.below(4) === 0) queryLog(scratch.log, { broker, chance, fail: failLater });
+    if (chance.below(4) > 0) continue;
+    queryLog(scratch.log, { broker, chance, fail: failLater });
+    check(RECOVERY_COMPLETE, wrongRecovery(scratch, chance));
+    check(SequencesOnce.rule, wrongSnapshot(scratch));
   }
   check(SequencesOnce.rule, wrongExpiry(scratch, chance));
 }
@@ -83,26 +100,58 @@ function isPlain(batch: StoredBatch, at: number, all: readonly StoredBatch[]): b
 
 function wrongOffsets(scratch: ScratchLog, chance: Chance): string | null {
   const { log, batches, committedEnd, deletedEnd, flushedEnd } = scratch;
-  const endOffset = (batches.at(-1)?.lastOffset ?? -1) + 1;
-  if (log.logEndOffset !== endOffset || log.durableEndOffset !== endOffset) return "the wrong end";
+  if (scratch.wrong !== null) return scratch.wrong;
+  const endOffset = (batches.at(-1)?.lastOffset ?? deletedEnd - 1) + 1;
+  if (log.logEndOffset !== endOffset) return "the wrong end";
+  if (log.durableEndOffset !== scratch.durableEnd) return "the wrong durable end";
+  if (log.flushed.compactedTo !== scratch.compactedEnd) return "the wrong compacted end";
+  if (log.tombstoneRemoval.endOffset !== scratch.tombstonesEnd) return "the wrong lost tombstones";
   if (log.highWatermark !== committedEnd) return "the wrong high watermark";
   if (log.logStartOffset !== deletedEnd) return "the wrong start";
   if (log.flushedEndOffset !== flushedEnd) return "the wrong flushed end";
   const checkpoint = log.producerCheckpoint?.offset ?? 0;
   if (checkpoint > committedEnd) return "an uncommitted producer checkpoint";
-  const [evicted, held] = [log.batches[log.droppedCount - 1], log.batches[log.droppedCount]];
-  if (evicted?.bytes || held?.bytes === null) return "the wrong batches in memory";
+  if (log.batches.some(({ bytes }, at) => (bytes === null) !== at < log.droppedCount))
+    return "the wrong batches in memory";
   if (batches.length === 0) return null;
-  const epoch = pick(chance, batches).leaderEpoch;
-  const [indexed, due] = [log.endOfEpoch(epoch), epochEndIn(log, epoch)];
-  const isRight = indexed.epoch === due.epoch && indexed.endOffset === due.endOffset;
+  const epoch = leaderEpoch(Math.max(0, pick(chance, batches).leaderEpoch - chance.below(2)));
+  const latest = leaderEpoch(epoch + 1);
+  const served = {
+    log,
+    leaderEpoch: latest,
+    isLeader: true,
+    led: null,
+    isHighWatermarkKnown: true,
+  };
+  const isRight =
+    epochEndText(log.endOfEpoch(epoch)) === epochEndText(epochEndIn(log, epoch)) &&
+    epochEndText(endOfEpochIn(served, epoch)) === epochEndText(visibleEpochEnd(log, epoch, latest));
   return isRight ? null : `the wrong end for epoch ${epoch}`;
 }
 
+/** A truncation goes back further than asked only to a checkpoint, or to the start of a compacted log. */
+function wrongTruncation(scratch: ScratchLog, chance: Chance): string | null {
+  const { log, committedEnd, checkpoints } = scratch;
+  if (log.batches.length === 0) return null;
+  const { baseOffset: to, lastOffset, producerBatches } = pick(chance, log.batches);
+  if (log.isBoundary(lastOffset) !== (lastOffset === to || producerBatches !== undefined))
+    return `the wrong batch boundaries at offset ${lastOffset}`;
+  const end = log.truncationOffset(to);
+  let lowest: number = to;
+  if (to < committedEnd && log.batches.some(isCompacted)) lowest = 0;
+  else if (to < (log.producerCheckpoint?.offset ?? 0))
+    lowest = checkpoints.findLast((at) => log.firstOffset < at && at <= to) ?? 0;
+  const isBoundary = end === 0 || entryAt(log, end)?.baseOffset === end;
+  const isRight = lowest <= end && end <= to && isBoundary;
+  return isRight ? null : `${end} as the end after a truncation to offset ${to}`;
+}
+
 function wrongFiles(scratch: ScratchLog, chance: Chance): string | null {
-  const { log, flushedEnd, committedEnd } = scratch;
+  const { log, flushedEnd, committedEnd, durableEnd } = scratch;
   const bytesMax = chance.below(24) * UNIT_BYTES;
-  const due = fitting(scratch.between(flushedEnd, committedEnd), bytesMax);
+  const flushable = scratch.between(flushedEnd, Math.min(committedEnd, durableEnd));
+  if (log.flushableBytes !== bytesOf(flushable)) return "the wrong size to flush";
+  const due = fitting(flushable, bytesMax);
   if (due.length > 0 && log.nextFlush(bytesMax).length !== due.length)
     return "the wrong batches to flush";
   if (!scratch.areFilesIdle) return null;
@@ -114,6 +163,41 @@ function wrongFiles(scratch: ScratchLog, chance: Chance): string | null {
     next = endOffset;
   }
   return null;
+}
+
+/** The WAL must keep exactly the records whose effect the files do not show. */
+function wrongKeptRecords(scratch: ScratchLog): string | null {
+  const { log, flushedEnd, cutSequences, restartSequence, emptyFileSequence } = scratch;
+  const { neededSequence, cutSequence, isCutOpen } = log.flushed;
+  const unflushed = scratch.between(flushedEnd, Infinity)[0]?.sequence ?? Infinity;
+  const due = Math.min(unflushed, restartSequence, emptyFileSequence, ...cutSequences);
+  if (neededSequence !== due)
+    return `${neededSequence} instead of ${due} as the oldest needed WAL record`;
+  const isRight =
+    isCutOpen === (cutSequences.length > 0 || scratch.hasExtraData()) &&
+    cutSequence >= (cutSequences.at(-1) ?? 0);
+  return isRight ? null : "the wrong state for the truncation of its files";
+}
+
+/** Recovers the files up to any flushed offset, as if the WAL had a truncation there, and then deletes the log. */
+function wrongRecovery(scratch: ScratchLog, chance: Chance): string | null {
+  const { log, flushedEnd } = scratch;
+  if (!scratch.areFilesIdle) return null;
+  const starts = log.batches.map(({ baseOffset }) => baseOffset);
+  const end = offset(Math.min(flushedEnd, pick(chance, [...starts, flushedEnd])));
+  const files = log.flushed.files.filter(({ baseOffset }) => baseOffset <= end);
+  const part = new FlushedPart(log);
+  part.recover(files, end);
+  const needsAll = files.length === 0 ? end > 0 : scratch.hasExtraData(files, end);
+  const isRight =
+    part.endOffset === end &&
+    (part.neededSequence === 0) === needsAll &&
+    files.every((one, at) => part.files[at]?.isCut === (one.endOffset > end || one.isCut));
+  if (!isRight) return `the wrong segments after a recovery up to offset ${end}`;
+  part.discard(DELETION_SEQUENCE);
+  for (let cut = part.nextCut(); cut?.kind === "remove"; cut = part.nextCut()) part.carriedOut(cut);
+  const isDeleted = part.files.length === 0 && part.cutSequence === DELETION_SEQUENCE;
+  return isDeleted && part.isCutOpen ? null : "the wrong segments after its deletion";
 }
 
 /** The first batches that fit, but at least one. */
@@ -144,12 +228,16 @@ function wrongRead(scratch: ScratchLog, chance: Chance): string | null {
   if (deletedEnd >= committedEnd) return null;
   const from = chance.between(deletedEnd, committedEnd - 1);
   const bytesMax = chance.below(24) * UNIT_BYTES;
-  const read = log.read(offset(from), offset(committedEnd), bytesMax);
+  const later = scratch.between(from, committedEnd).map(({ baseOffset }) => baseOffset);
+  const readableEnd = chance.below(2) === 0 ? committedEnd : pick(chance, [...later, committedEnd]);
+  const read = log.read(offset(from), offset(readableEnd), bytesMax);
+  if (readableEnd === from)
+    return read.kind === "bytes" && read.bytes.length === 0 ? null : `bytes past offset ${from}`;
   const start = entryAt(log, from)!.baseOffset;
   const file = log.flushed.files.findLast(({ baseOffset }) => baseOffset <= start);
   const heldFrom = log.batches[log.droppedCount]?.baseOffset ?? log.logEndOffset;
   const isOnDisk = start < heldFrom;
-  const limit = isOnDisk ? Math.min(heldFrom, file!.endOffset) : committedEnd;
+  const limit = isOnDisk ? Math.min(heldFrom, file!.endOffset, readableEnd) : readableEnd;
   const entries = log.batches.filter(({ baseOffset }) => start <= baseOffset && baseOffset < limit);
   const end = fitting(entries, bytesMax).at(-1)!.lastOffset + 1;
   const bytesBetween = (first: number, past: number): number =>
@@ -162,7 +250,8 @@ function wrongRead(scratch: ScratchLog, chance: Chance): string | null {
         read.position === file!.headerBytes + bytesBetween(file!.baseOffset, start) &&
         read.sizeBytes === bytesBetween(start, end);
   if (!isRight) return `the wrong bytes for offset ${from}`;
-  const isListed = areAbortsListed(scratch, read.aborted ?? [], from, end);
+  const isListed =
+    read.aborted?.length !== 0 && areAbortsListed(scratch, read.aborted ?? [], from, end);
   return isListed ? null : `the wrong aborted transactions for offsets ${from} to ${end - 1}`;
 }
 
@@ -191,6 +280,26 @@ function areAbortsListed(
   );
 }
 
+/** The index drops a transaction that is deleted or lies within one entry, unless a truncation has listed it again. */
+function wrongAbortedIndex({ log, hasTruncated }: ScratchLog): string | null {
+  const end = hasTruncated ? (log.producerCheckpoint?.offset ?? log.firstOffset) : Infinity;
+  const needless = log.producers.transactions
+    .abortedBetween(offset(0), end)
+    .find(
+      ({ firstOffset, lastOffset }) =>
+        lastOffset < end &&
+        (lastOffset < log.firstOffset || entryAt(log, lastOffset)!.baseOffset <= firstOffset),
+    );
+  return needless ? `a needless index entry for the marker at offset ${needless.lastOffset}` : null;
+}
+
+/** Only a Raft group has snapshots, and its replicas never lose a marker or forget a batch. */
+function wrongSnapshot({ log, tombstonesEnd, rememberedFrom }: ScratchLog): string | null {
+  if (tombstonesEnd > 0 || rememberedFrom > 0 || log.batches.some(isCompacted)) return null;
+  const wrong = wronglyRestored(log.producers);
+  return wrong === undefined ? null : `the wrong snapshot of producer ${wrong}`;
+}
+
 function wrongProducer(scratch: ScratchLog, chance: Chance): string | null {
   const { log, batches, spans, rememberedFrom, deletedEnd } = scratch;
   const producerId = pick(chance, [-1, ...batches.map((batch) => batch.producerId)]);
@@ -208,21 +317,26 @@ function wrongProducer(scratch: ScratchLog, chance: Chance): string | null {
     (last.baseOffset < rememberedFrom || state?.epoch === last.producerEpoch) &&
     remembered(state?.batches ?? []) === remembered(sequenced.slice(-IN_FLIGHT_MAX)) &&
     remembered(state?.marker ? [state.marker] : []) === remembered(markers.slice(-1));
-  if (!isKnown) return `the wrong last batches for producer ${producerId}`;
+  const asked = pick(chance, own);
+  const isKept = asked === markers.at(-1) || sequenced.slice(-IN_FLIGHT_MAX).includes(asked);
+  const isFound = asked.baseOffset < rememberedFrom || log.producers.has(asked) === isKept;
+  if (!isKnown || !isFound) return `the wrong last batches for producer ${producerId}`;
   const span = spans.find((one) => one.producerId === producerId && !one.marker);
   const open = log.producers.transactions.open.get(producerId);
+  // A deleted transaction stays open while it has a segment, unless compaction may have removed its marker.
+  const forgettableEnd = Math.max(log.firstOffset, Math.min(deletedEnd, scratch.tombstonesEnd));
   const isRight =
     open === undefined
-      ? (span?.data.at(-1)!.lastOffset ?? -1) < deletedEnd
-      : span !== undefined && open.lastOffset === last.lastOffset;
+      ? span === undefined || last.lastOffset < forgettableEnd
+      : span !== undefined &&
+        open.lastOffset === last.lastOffset &&
+        open.producerEpoch === last.producerEpoch;
   return isRight ? null : `the wrong open transaction for producer ${producerId}`;
 }
 
 /** The longest idle producers expire first, unless they have an open transaction. Each batch arrived at its offset. */
-function wrongExpiry(
-  { log: { producers, logEndOffset } }: ScratchLog,
-  chance: Chance,
-): string | null {
+function wrongExpiry({ log, batches, spans }: ScratchLog, chance: Chance): string | null {
+  const { producers, producerCheckpoint, logEndOffset } = log;
   const lastOffsets = (): number[] =>
     [...producers.states]
       .filter(([producerId]) => !producers.transactions.open.has(producerId))
@@ -238,5 +352,15 @@ function wrongExpiry(
   const due = before.filter((arrivedMs) => arrivedMs > sinceMs).slice(1);
   const isRight =
     lastOffsets().join() === due.join() && producers.states.size === due.length + openCount;
-  return isRight ? null : "the wrong expired producers";
+  if (!isRight) return "the wrong expired producers";
+  // A truncation replays only the batches after the checkpoint, and the transactions that are open there.
+  producerCheckpoint?.keepOnly(producers);
+  const { offset: checkpoint = 0 } = producerCheckpoint ?? {};
+  const kept = new Set(producers.states.keys());
+  log.truncate(logEndOffset);
+  for (const { producerId, baseOffset } of batches)
+    if (baseOffset >= checkpoint) kept.add(producerId);
+  for (const { producerId, marker } of spans) if (!marker?.transaction) kept.add(producerId);
+  const isBack = [...producers.states.keys()].some((producerId) => !kept.has(producerId));
+  return isBack ? "an expired producer after a truncation" : null;
 }

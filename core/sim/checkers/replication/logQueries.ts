@@ -111,10 +111,16 @@ function queryMarker(log: ReplicaLog, { chance, fail }: Asker): void {
   const coordinatorEpoch = near(chance, coordinatorEpochOf(state));
   const marker = { producerId, producerEpoch, coordinatorEpoch, isCommit: true };
   const bumpsEpoch = chance.below(2) === 0;
-  const isRejected = producers.checkMarker(marker, bumpsEpoch).kind === "refused";
-  if (isRejected === isStaleMarker(log, marker, bumpsEpoch)) return;
-  const verdict = isRejected ? "reject a valid" : "accept a stale";
-  fail(FENCED, key, `would ${verdict} marker of producer ${producerId} in ${key}`);
+  const check = producers.checkMarker(marker, bumpsEpoch);
+  const got = check.kind === "refused" ? check.errorCode : ErrorCode.NONE;
+  let due: ErrorCode = ErrorCode.NONE;
+  if (isStaleMarker(log, { ...marker, coordinatorEpoch: Infinity }, bumpsEpoch))
+    due = ErrorCode.INVALID_PRODUCER_EPOCH;
+  else if (isStaleMarker(log, marker, bumpsEpoch)) due = ErrorCode.TRANSACTION_COORDINATOR_FENCED;
+  if (got === due) return;
+  const verdict = due === ErrorCode.NONE ? "reject a valid" : "mishandle a stale";
+  const text = `would ${verdict} marker of producer ${producerId} in ${key} with ${errorName(got)}`;
+  fail(FENCED, key, text);
 }
 
 /** A truncation must end between entries, lose no more than it has to, and leave no gap in a compacted log. */

@@ -53,8 +53,8 @@ export function isStaleMarker(
 ): boolean {
   const { producerId, producerEpoch, coordinatorEpoch } = marker;
   const { epoch = -1, marker: last } = producers.states.get(producerId) ?? {};
-  const isOwnEpoch = producers.transactions.open.get(producerId)?.producerEpoch === epoch;
-  const isBumped = bumpsEpoch && isOwnEpoch && epoch <= EPOCH_MAX;
+  const isOwnEpoch = producers.transactions.open.get(producerId)?.producerEpoch === producerEpoch;
+  const endsNext = bumpsEpoch && isOwnEpoch && producerEpoch <= EPOCH_MAX;
   const known = typeof last?.transaction === "object" ? last.transaction : marker;
-  return producerEpoch < epoch + Number(isBumped) || coordinatorEpoch < known.coordinatorEpoch;
+  return producerEpoch < epoch || endsNext || coordinatorEpoch < known.coordinatorEpoch;
 }

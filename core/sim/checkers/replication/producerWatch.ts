@@ -101,15 +101,10 @@ export class ProducerWatch {
     }
   }
 
-  /** A snapshot lists the producers' batches, which must yield the same state again. */
   checkRestored(): void {
     const { key, producers } = this.#log;
     if (producers.transactions.open.size === 0 || producers.states.size > WINDOW) return;
-    const restored = new ProducerStates();
-    restored.restore(producers.batches);
-    const wrong = [...producers.states.keys(), ...producers.transactions.open.keys()].find(
-      (id) => summaryOf(producers, id) !== summaryOf(restored, id),
-    );
+    const wrong = wronglyRestored(producers);
     if (wrong === undefined) return;
     this.#fail(SequencesOnce.rule, key, `would restore producer ${wrong} of ${key} differently`);
   }
@@ -144,6 +139,15 @@ export class ProducerWatch {
     }
     return latest;
   }
+}
+
+/** A snapshot lists the producers' batches, which must yield the same state again. Returns a producer ID. */
+export function wronglyRestored(producers: ProducerStates): number | undefined {
+  const restored = new ProducerStates();
+  restored.restore(producers.batches);
+  return [...producers.states.keys(), ...producers.transactions.open.keys()].find(
+    (id) => summaryOf(producers, id) !== summaryOf(restored, id),
+  );
 }
 
 function summaryOf({ states, transactions }: ProducerStates, id: number): string {
