@@ -44,6 +44,7 @@ import {
 import { MemberWatch, RaftGroupRules } from "./raft/raftGroupRules.ts";
 import type { RaftProbe } from "./raft/raftStep.ts";
 import { RecoveryChecks } from "./recovery/recoveryChecks.ts";
+import { ComponentFutures } from "./transactions/componentFutures.ts";
 import { TransactionDeadlines } from "./transactions/transactionDeadlines.ts";
 import { TransactionResponses } from "./transactions/transactionResponses.ts";
 
@@ -265,6 +266,7 @@ function requestCheckers(rules: BrokerRules, checkProgress: boolean): readonly R
     ...(checkProgress ? [new TransactionDeadlines(rules.transactionLog)] : []),
     new ClassicGroups(checkProgress),
     ...(checkProgress ? [new ExpiryRules(), new ResponseDeadlines()] : []),
+    new ComponentFutures(rules.transactionLog),
   ];
 }
 
