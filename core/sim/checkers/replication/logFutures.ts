@@ -24,8 +24,8 @@ import type { Span } from "./scratchLog.ts";
 
 /** One of this many changes of a short log starts a future, so that the cost does not grow with the run. */
 const ODDS = 50;
-/** The same for a leader's batches of a transaction, which few profiles have. */
-const TRANSACTION_ODDS = 2;
+/** Few profiles have transactions, so each of a leader's transactional batches after this many starts one. */
+const FIRST_BATCHES = 2;
 const BATCHES_MAX = 12;
 const STEP_COUNT = 80;
 /** Later than any WAL record of a future. */
@@ -62,9 +62,10 @@ const CHECKS: readonly (readonly [Rule, Check])[] = [
 /** Called after each change of the log. */
 export function playFuture(log: ReplicaLog, { broker, chance, fail }: Asker): void {
   const isShort = log.batches.length <= BATCHES_MAX && log.firstOffset === 0;
-  const isTransactional = log.batches.at(-1)?.transaction !== undefined && broker.led.has(log.key);
-  const odds = isTransactional ? TRANSACTION_ODDS : ODDS;
-  if (!isShort || chance.below(odds) > 0 || !log.batches.every(isPlain)) return;
+  if (!isShort) return;
+  const isTransactional = log.batches.slice(FIRST_BATCHES).at(-1)?.transaction !== undefined;
+  const isDrawn = chance.below(ODDS) === 0 || (isTransactional && broker.led.has(log.key));
+  if (!isDrawn || !log.batches.every(isPlain)) return;
 
   const scratch = new ScratchLog(log, chance);
   const played: string[] = [];

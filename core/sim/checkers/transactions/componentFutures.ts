@@ -7,23 +7,23 @@ import { TRANSACTION_PROTOCOL } from "../rules.ts";
 import { MarkerFuture } from "./markerFuture.ts";
 import type { TransactionLog } from "./transactionLog.ts";
 
-/** Only a run's first transactions start futures, so that the cost does not grow with the run. */
-const FUTURES_MAX = 2;
+/** The EndTxn responses of a run that start futures. A bug that harms the first transaction is reported as such. */
+const STARTING_ENDS = [2, 3];
 const STEP_COUNT = 120;
 
 /** Plays futures of a coordinator's components, because few runs reach their timeouts and retries. */
 export class ComponentFutures implements RequestChecker {
   readonly #log: TransactionLog;
-  #left = FUTURES_MAX;
+  #endCount = 0;
 
   constructor(log: TransactionLog) {
     this.#log = log;
   }
 
   stepped({ broker, answered, nowUs }: ServedStep): Breach | null {
-    const hasEnded = this.#left > 0 && answered.some(({ api }) => api === "endTxn");
-    if (!hasEnded || !this.#log.isChecked) return null;
-    const wrong = wrongComponent(splitChance(nowUs, "components", broker.id, this.#left--));
+    if (!answered.some(({ api }) => api === "endTxn")) return null;
+    if (!STARTING_ENDS.includes(++this.#endCount) || !this.#log.isChecked) return null;
+    const wrong = wrongComponent(splitChance(nowUs, "components", broker.id, this.#endCount));
     if (wrong === null) return null;
     const text = `${nodeName(broker.id)} would ${wrong}.`;
     return { rule: TRANSACTION_PROTOCOL, text, nodes: [broker.id] };
