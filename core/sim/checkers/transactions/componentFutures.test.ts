@@ -2,6 +2,8 @@ import { afterEach, expect, test, vi } from "vitest";
 import { scaled } from "../../../base/testScale.contract.ts";
 import { BrokerCalls } from "../../../broker/transactions/brokerCalls.ts";
 import { MarkerSender } from "../../../broker/transactions/markerSender.ts";
+import { TransactionCoordinator } from "../../../broker/transactions/transactionCoordinator.ts";
+import { TransactionShard } from "../../../broker/transactions/transactionShard.ts";
 import { splitChance } from "../../chance.ts";
 import { wrongComponent } from "./componentFutures.ts";
 
@@ -21,6 +23,8 @@ test("the shipped components pass", () => {
 test.each<[RegExp, () => { mockImplementation(replacement: () => never): unknown }]>([
   [/^not send the marker/, () => vi.spyOn(BrokerCalls.prototype, "tick")],
   [/needlessly|as a zombie/, () => vi.spyOn(MarkerSender.prototype, "stop")],
+  [/^hold request/, () => vi.spyOn(TransactionCoordinator.prototype, "resumeAll")],
+  [/^have \d+ records/, () => vi.spyOn(TransactionShard.prototype, "expire")],
 ])("a broken component fails with %s", (text, spy) => {
   spy().mockImplementation(() => undefined as never);
   expect(firstFailure(20)).toMatch(text);
