@@ -207,7 +207,8 @@ export class AdminRequests {
       if (item.key === "") continue;
       const subject = `${nameOf(pending.request)} for ${item.key.slice(0, 60)}`;
       const outcome = outcomes(item.key);
-      const problem = outcome && this.#problem(pending, item, outcome, nowUs);
+      const problem =
+        outcome && (this.#problem(pending, item, outcome, nowUs) ?? messageProblem(outcome));
       if (problem === null) continue;
       const text = outcome
         ? `responded to ${subject} with ${errorName(outcome.errorCode)}, although ${problem}`
@@ -245,7 +246,14 @@ export class AdminRequests {
   }
 }
 
-const isDryRun = (request: Request): boolean => "validateOnly" in request && request.validateOnly;
+/** A single word, such as a name or a code, does not tell the client what is wrong. */
+function messageProblem({ errorMessage }: Outcome): string | null {
+  const isWord = errorMessage && !errorMessage.includes(" ");
+  return isWord ? `its message is only "${errorMessage}"` : null;
+}
+
+export const isDryRun = (request: Request): boolean =>
+  "validateOnly" in request && request.validateOnly;
 
 const nameOf = (request: Request): string =>
   request.api === "admin" ? request.command.kind : request.api;

@@ -68,6 +68,15 @@ test("the controller must spread the leaders of a new topic", () => {
   );
 });
 
+test("the controller must start a topic on a broker with the least load", () => {
+  const world = cluster();
+  vi.spyOn(Placement.prototype, "place").mockReturnValue([[nodeId(1)]]);
+  expect(play(world, 0.5, { ...CREATE, partitionCount: 1 })).toBeNull();
+  expect(play(world, 0.5, { ...CREATE, partitionCount: 1, topic: "bills" })).toContain(
+    "proposed for bills-0 the replicas n1, although it is the turn of n2 to lead",
+  );
+});
+
 test.each([
   [ErrorCode.NONE, "NONE, although the metadata does not have its effect"],
   [ErrorCode.INVALID_CONFIG, "INVALID_CONFIG, although the request is valid"],

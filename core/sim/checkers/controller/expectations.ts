@@ -65,6 +65,7 @@ export interface Expectation {
 
 export interface Outcome {
   readonly errorCode: ErrorCode;
+  readonly errorMessage?: string | null;
   readonly partitionCount?: number;
 }
 

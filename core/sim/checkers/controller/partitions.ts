@@ -5,6 +5,7 @@ import type { NodeId } from "../../../base/ids.ts";
 import { isInternalTopic } from "../../../broker/replicas/internalTopic.ts";
 import {
   aliveIds,
+  assignReplicas,
   isAlive,
   isMember,
   isReassigned,
@@ -64,13 +65,15 @@ export function checkPartitions(
 }
 
 function electionProblem(
-  { leader, isForced }: SetPartitionLeader,
+  { leader, unclean, isForced = false }: SetPartitionLeader,
   of: PartitionMetadata,
   { broker: { id, metadata, config }, activeSinceUs }: Watch,
   isRequested: boolean,
   nowUs: number,
 ): string | null {
-  if (isForced === true && !isRequested) return "in a forced election that nobody requested";
+  if (isForced && !isRequested) return "in a forced election that nobody requested";
+  if (unclean !== (leader !== NO_NODE && !of.isr.includes(leader)))
+    return `in ${unclean ? "an unclean" : "a clean"} election, with the ISR ${nodeNames(of.isr)}`;
   if (!isAlive(metadata, of.leader)) {
     const isAdded = (node: NodeId): boolean => of.addingReplicas.includes(node);
     const hasOlder = of.replicas.some((node) => isAlive(metadata, node) && !isAdded(node));
@@ -110,8 +113,8 @@ function placementProblem(
     return "but there is no such partition";
   const live = replicas.filter((node) => isAlive(metadata, node));
   const isRaft = topic.config.replicationMode === "raft";
-  const inSync = isRaft || live.length === 0 ? replicas : live;
-  if (isr.join() !== inSync.join() && (config.strictConfigs === true || isr !== replicas))
+  const inSync = isRaft || live.length === 0 || config.strictConfigs !== true ? replicas : live;
+  if (isr.join() !== inSync.join())
     return `with ${nodeNames(isr)} in sync instead of ${nodeNames(inSync)}`;
   const chosen = chosenReplicas(topic, partition);
   if (chosen.length > 0)
@@ -139,16 +142,18 @@ function placementProblem(
     (one) => one.replicas[0] === replicas[0] && (partition - one.partition) % leaders.length !== 0,
   );
   if (twin !== undefined) return `out of turn, with the same leader as partition ${twin.partition}`;
-  const isSingle = topic.partitionCount === 1 && !isInternalTopic(topic.topic);
-  return isAdaptive && isSingle ? loadProblem(command, earlier, watch) : null;
+  return isAdaptive && placed.length === 0 ? startProblem(command, earlier, watch) : null;
 }
 
 const chosenReplicas = (topic: TopicMetadata, partition: number): readonly NodeId[] =>
   topic.assignment?.[partition] ?? [];
 
-/** A topic's only partition goes to a broker that leads the fewest, and then to one with the fewest replicas. */
-function loadProblem(
-  { replicas }: AssignPartition,
+/**
+ * A topic goes round-robin from the leader of its partition 0, and an internal topic from the first broker. Any other
+ * starts where its leaders, and then its replicas, meet the least load.
+ */
+function startProblem(
+  { topic, partition, replicas }: AssignPartition,
   earlier: readonly AssignPartition[],
   { broker: { metadata }, commands }: Watch,
 ): string | null {
@@ -160,14 +165,24 @@ function loadProblem(
     ...[...metadata.partitions.values()].map((of) => ({ topic: of.topic, replicas: targetOf(of) })),
     ...earlier,
   ].flatMap((one) => (isInternalTopic(one.topic) ? [] : [one.replicas]));
-  const led = (node: NodeId): number => lists.filter((nodes) => nodes[0] === node).length;
-  const stored = (node: NodeId): number =>
-    replicas.length > 1 ? 0 : lists.filter((nodes) => nodes.includes(node)).length;
-  const leader = replicas[0]!;
-  const better = aliveIds(metadata).find(
-    (node) => (led(node) - led(leader) || stored(node) - stored(leader)) < 0,
+  const [members, alive] = [memberIds(metadata), aliveIds(metadata)];
+  const fenced = members.filter((node) => !alive.includes(node));
+  const rackOf = (node: NodeId): string | undefined => metadata.nodes.get(node)?.rack;
+  const { partitionCount } = metadata.topics.get(topic)!;
+  const first = metadata.partitions.get(partitionKey(topic, 0))?.replicas[0] ?? NO_NODE;
+  const starts = alive.includes(first) ? [first] : isInternalTopic(topic) ? [alive[0]!] : alive;
+  const choices = starts.map((firstLeader) => {
+    const options = { firstLeader, fenced };
+    const layout = assignReplicas(members, partitionCount, replicas.length, rackOf, options);
+    const led = layout.flatMap(([leader]) => lists.filter((nodes) => nodes[0] === leader));
+    const stored = layout.flat().flatMap((node) => lists.filter((nodes) => nodes.includes(node)));
+    return { due: layout[partition]!, led: led.length, stored: stored.length };
+  });
+  const best = choices.toSorted((a, b) => a.led - b.led || a.stored - b.stored)[0]!;
+  const isBest = choices.some(
+    ({ due, led, stored }) => due[0] === replicas[0] && led === best.led && stored === best.stored,
   );
-  return better === undefined ? null : `although ${nodeName(better)} has less load`;
+  return isBest ? null : `although it is the turn of ${nodeName(best.due[0]!)} to lead`;
 }
 
 /** An idle controller must have nothing left to propose. */
@@ -181,12 +196,14 @@ function checkOwed(watch: Watch, sessions: Sessions): void {
   const isPreferredDue = intervalUs > 0 && watch.isIdle(intervalUs);
   for (const [key, of] of metadata.partitions) {
     if (of.group > 0) continue;
-    const work = sessions.lostDisks.has(of.leader) ? null : owedWork(metadata, of);
+    const work = owedWork(metadata, of, sessions);
     if (work !== null) fail(work, key);
     if (isPreferredDue && canPreferredLead(metadata, of)) fail("its preferred leader", key);
   }
   const members = memberIds(metadata);
-  const areRacksKnown = aliveIds(metadata).every((id) => metadata.nodes.get(id)!.brokerEpoch > 0);
+  const areRacksKnown =
+    config.rack === undefined ||
+    aliveIds(metadata).every((id) => metadata.nodes.get(id)!.brokerEpoch > 0);
   for (const topic of metadata.topics.values()) {
     for (let partition = 0; partition < topic.partitionCount; partition++) {
       const key = partitionKey(topic.topic, partition);
@@ -202,10 +219,15 @@ function checkOwed(watch: Watch, sessions: Sessions): void {
   }
 }
 
-function owedWork(metadata: ClusterMetadata, of: PartitionMetadata): string | null {
+function owedWork(
+  metadata: ClusterMetadata,
+  of: PartitionMetadata,
+  { lostDisks }: Sessions,
+): string | null {
   const lives = (node: NodeId): boolean => isAlive(metadata, node);
   if (lives(of.leader)) {
-    if (!of.isr.every(lives)) return "an ISR without fenced brokers";
+    if (!of.isr.every(lives))
+      return lostDisks.has(of.leader) ? null : "an ISR without fenced brokers";
     return isReassigned(metadata, of) ? "the end of its reassignment" : null;
   }
   const { uncleanLeaderElection } = metadata.topics.get(of.topic)!.config;

@@ -91,7 +91,7 @@ export class Sessions {
     const session = this.#sessions.get(node);
     if (session === undefined) return this.#activeSinceUs !== null;
     const { brokerSessionTimeoutUs } = this.#watch.broker.config;
-    return session.isClosed || atUs - session.atUs >= brokerSessionTimeoutUs;
+    return session.isClosed || atUs - session.atUs > brokerSessionTimeoutUs;
   }
 
   #checkSent({ outputs, input, nowUs }: ServedStep): void {

@@ -135,7 +135,7 @@ export function creationErrors(one: CreatableTopic, broker: Broker, isStrict: bo
       conflictWith(configs, {}, config) !== null ||
       (mode === "raft" && (isInternalTopic(topic) || broker.raft === null))) &&
       ErrorCode.INVALID_CONFIG,
-    partitionCountOf(one, config) < 1 && ErrorCode.INVALID_PARTITIONS,
+    partitionCountOf(one, config) < 1 && factor >= 1 && ErrorCode.INVALID_PARTITIONS,
     !areKnown && ErrorCode.REQUEST_TIMED_OUT,
     areKnown &&
       !isManual &&
