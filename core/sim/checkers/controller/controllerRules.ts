@@ -34,7 +34,8 @@ export class ControllerRules implements RequestChecker {
   }
 }
 
-class ControllerWatch implements Watch {
+/** Runs all checks of one incarnation of a broker. */
+export class ControllerWatch implements Watch {
   readonly broker: Broker;
   readonly checksProgress: boolean;
   readonly sessions: Sessions = new Sessions(this);
@@ -77,9 +78,8 @@ class ControllerWatch implements Watch {
   }
 
   stepped(step: ServedStep): Breach | null {
-    const { raft } = this.broker;
     this.#breach = null;
-    if (raft !== null) this.#follow(raft, step);
+    this.follow(step);
     this.sessions.stepped(step);
     this.requests.observe(step);
     if (this.isLeader) {
@@ -90,8 +90,10 @@ class ControllerWatch implements Watch {
     return this.#breach;
   }
 
-  #follow(raft: RawNode, step: ServedStep): void {
-    const { appliedIndex, metadata, config } = this.broker;
+  /** Finds the proposals of the step, and since when the controller has been active and idle. */
+  protected follow(step: ServedStep): void {
+    const { raft, appliedIndex, metadata, config } = this.broker;
+    if (raft === null) return;
     const { isLeader } = this;
     const hasGrown = raft.lastIndex > this.#lastIndex;
     this.commands = this.confChanges = NONE;

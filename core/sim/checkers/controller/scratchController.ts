@@ -1,0 +1,169 @@
+import { NO_NODE } from "../../../base/ids.ts";
+import type { NodeId } from "../../../base/ids.ts";
+import type { ApiContext } from "../../../broker/apis/apiContext.ts";
+import type { ReadyLoop } from "../../../broker/consensus/readyLoop.ts";
+import { Changes } from "../../../broker/console/changes.ts";
+import { Controller } from "../../../broker/controller/controller.ts";
+import { Members } from "../../../broker/controller/members.ts";
+import { Topics } from "../../../broker/controller/topics.ts";
+import type { Broker, BrokerConfig, BrokerInput } from "../../../broker/index.ts";
+import { Outbox } from "../../../broker/outbox.ts";
+import { applyCommand, EMPTY_METADATA, withTopicId } from "../../../metadata/index.ts";
+import type { ClusterMetadata, MetadataCommand } from "../../../metadata/index.ts";
+import type { ConfChangeSingle } from "../../../raft/index.ts";
+import type { Breach, Rule } from "../checker.ts";
+import { ASSIGNMENTS_VALID } from "../rules.ts";
+import { ControllerWatch } from "./controllerRules.ts";
+
+/** Every interval and timeout of a future is a few ticks, so that ticks fall exactly on deadlines. */
+export const TICK_US = 1_000;
+export const TIMEOUT_MS_MAX = 4;
+
+/** Stands for any input after which a broker only advances its pending work. */
+const OTHER_INPUT: BrokerInput = { kind: "takeSnapshot" };
+
+/**
+ * The components of a controller on a metadata log without Raft, under the checks of a real one. The log shows
+ * exactly which proposals were lost, so the checks allow no slack.
+ */
+export class ScratchController extends ControllerWatch {
+  /** Has only what the controller's own APIs use. */
+  readonly context: ApiContext;
+  readonly controller: Controller;
+  readonly members: Members;
+  /** The proposals that are neither committed nor lost. */
+  readonly uncommitted: (MetadataCommand | ConfChangeSingle)[] = [];
+  /** Whether the log drops proposals, as it does during a leadership transfer. */
+  isDropping = false;
+  /** The match index of every learner, of 1 committed entry. */
+  match = 0;
+  breach: Breach | null = null;
+  readonly #loop;
+  readonly #state;
+  #hasTried = false;
+  /** The time from which no earlier proposal or change excuses a delay. */
+  #idleFromUs = 0;
+
+  constructor(config: BrokerConfig) {
+    const confState = { voters: config.peers, learners: [] as NodeId[] };
+    const progress = () =>
+      [...confState.voters, ...confState.learners].map((id) => {
+        return { id, state: "replicate", match: confState.voters.includes(id) ? 1 : this.match };
+      });
+    const status = () => ({ confState, commit: 1, progress: progress() });
+    const raft = { role: "follower", status };
+    const state = { id: config.id, config, raft, metadata: EMPTY_METADATA, appliedIndex: 0 };
+    super(state as unknown as Broker, true);
+    this.#state = state;
+    this.#loop = {
+      raft,
+      confState,
+      isActiveLeader: false,
+      leader: NO_NODE,
+      propose: (command: MetadataCommand) => this.#append(withTopicId(state.metadata, command)),
+      proposeConfChange: ({ changes }: { changes: [ConfChangeSingle] }) => this.#append(changes[0]),
+    };
+    const out = new Outbox(false, 0);
+    const parts = { config, clock: { nowUs: 0 }, out, state, metadataLog: this.#loop };
+    const context = parts as unknown as ApiContext;
+    this.controller = new Controller(context);
+    this.members = new Members(context, this.#loop as unknown as ReadyLoop, this.controller);
+    const topics = new Topics(context, this.controller);
+    this.context = { ...context, topics, changes: new Changes(context, this.controller) };
+  }
+
+  get metadata(): ClusterMetadata {
+    return this.context.state.metadata;
+  }
+
+  override get slackUs(): number {
+    return 0;
+  }
+
+  override isIdle(extraUs = 0): boolean {
+    return this.idleUs >= extraUs;
+  }
+
+  override fail(rule: Rule, text: string): void {
+    this.breach ??= { rule, text, nodes: [this.broker.id] };
+  }
+
+  protected override follow(): void {
+    if (this.#hasTried) this.#excuse(0);
+    const isBusy = this.#hasTried || this.uncommitted.length > 0 || this.activeSinceUs === null;
+    this.idleUs = isBusy ? -1 : this.context.clock.nowUs - this.#idleFromUs;
+  }
+
+  /** Handles an input with `handle`, lets all components advance, and checks the result. */
+  step(handle: () => void, input = OTHER_INPUT): void {
+    const { clock, out, topics, changes } = this.context;
+    this.commands = this.confChanges = [];
+    this.#hasTried = false;
+    handle();
+    this.controller.run();
+    this.members.run();
+    topics.completePending();
+    changes.completePending();
+    const outputs = out.take();
+    const requests = { begun: [], answered: [], open: new Set<never>() };
+    this.stepped({ broker: this.broker, input, outputs, wallClockMs: 0, ...clock, ...requests });
+  }
+
+  /** A leader becomes the active controller once it has applied the entries of earlier terms. */
+  become(role: "follower" | "leader" | "controller"): void {
+    const { raft } = this.#loop;
+    raft.role = role === "follower" ? role : "leader";
+    this.#loop.leader = role === "follower" ? NO_NODE : this.broker.id;
+    this.#loop.isActiveLeader = role === "controller";
+    this.#idleFromUs = this.context.clock.nowUs;
+    this.activeSinceUs = role === "controller" ? this.#idleFromUs : null;
+    this.uncommitted.length = 0;
+    this.step(() => {});
+  }
+
+  /** Commits or loses all proposals. */
+  finish(areLost: boolean): void {
+    this.step(() => {
+      for (const next of this.uncommitted.splice(0)) {
+        const before = this.metadata;
+        if (!areLost) this.apply(next);
+        if (!areLost && ("type" in next || this.metadata !== before)) continue;
+        // A creation is not retried, and so times out.
+        const isCreation = "kind" in next && next.kind === "createTopic";
+        this.#excuse(isCreation ? TIMEOUT_MS_MAX * 1_000 + 1 : this.broker.config.proposalRetryUs);
+      }
+    });
+  }
+
+  /** Applies a committed change. */
+  apply(next: MetadataCommand | ConfChangeSingle): void {
+    this.#excuse(0);
+    this.#state.appliedIndex++;
+    if ("type" in next) {
+      const { confState } = this.#loop;
+      confState.voters = confState.voters.filter((id) => id !== next.nodeId);
+      confState.learners = confState.learners.filter((id) => id !== next.nodeId);
+      if (next.type === "ConfChangeAddNode") confState.voters = [...confState.voters, next.nodeId];
+      if (next.type === "ConfChangeAddLearnerNode") confState.learners.push(next.nodeId);
+    } else this.#state.metadata = applyCommand(this.metadata, next).state;
+  }
+
+  #excuse(forUs: number): void {
+    this.#idleFromUs = Math.max(this.#idleFromUs, this.context.clock.nowUs + forUs);
+  }
+
+  /** A proposal must fit the metadata from which it was derived. */
+  #append(next: MetadataCommand | ConfChangeSingle): boolean {
+    this.#hasTried = true;
+    if (this.isDropping || !this.isLeader) return false;
+    this.uncommitted.push(next);
+    if ("type" in next) this.confChanges = [...this.confChanges, next];
+    else {
+      this.commands = [...this.commands, next];
+      const { noOpReason } = applyCommand(this.metadata, next);
+      if (noOpReason !== null)
+        this.fail(ASSIGNMENTS_VALID, `proposed ${next.kind}, although ${noOpReason}`);
+    }
+    return true;
+  }
+}
