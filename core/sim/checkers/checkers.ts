@@ -14,6 +14,7 @@ import type { BrokerRules } from "./brokerRules.ts";
 import type { Breach, Report, Rule, RuleFilter, Violation, Waiver } from "./checker.ts";
 import { ConsumerGroupRules } from "./consumerGroups/consumerGroupRules.ts";
 import { ClassicGroups } from "./classicGroups/classicGroups.ts";
+import { ControllerFutures } from "./controller/controllerFutures.ts";
 import { ControllerRules } from "./controller/controllerRules.ts";
 import { CoordinatorState } from "./coordinatorState.ts";
 import { Disks } from "./disks.ts";
@@ -261,6 +262,7 @@ function requestCheckers(rules: BrokerRules, checkProgress: boolean): readonly R
     new CoordinatorClaims(),
     new RecordQueries(),
     new ControllerRules(checkProgress),
+    new ControllerFutures(),
     new ConsumerGroupRules(rules),
     new TransactionResponses(rules.transactionLog),
     ...(checkProgress ? [new TransactionDeadlines(rules.transactionLog)] : []),
