@@ -11,6 +11,12 @@ import type { Chance } from "../../chance.ts";
 export const PEERS: readonly NodeId[] = [1, 2, 3].map(nodeId);
 export const INTERNAL_TOPICS: readonly string[] = [OFFSETS_TOPIC, TRANSACTIONS_TOPIC];
 export const TOPICS: readonly string[] = ["a", "b", "_.consumer_offsets", ...INTERNAL_TOPICS];
+/** Only a topic from an earlier release can have these. */
+export const LEGACY_CONFIGS: Readonly<Record<string, string>> = {
+  "segment.bytes": "14",
+  "leader.replication.throttled.replicas": "x",
+  "min.compaction.lag.ms": "9",
+};
 
 export function anyChange(metadata: ClusterMetadata, chance: Chance): MetadataCommand[] {
   const of = pick(chance, [undefined, ...metadata.partitions.values()]);
@@ -22,6 +28,7 @@ export function anyChange(metadata: ClusterMetadata, chance: Chance): MetadataCo
   const isr = of.replicas.filter((id) => id === of.leader || chance.below(2) === 0);
   const elected = { leader: pick(chance, of.isr), leaderEpoch: leaderEpoch(of.leaderEpoch + 1) };
   const report = { kind: "reportPartitionLeader", ...target, ...elected } as const;
+  const configs = { name: pick(chance, ["", null]) };
   const command = weighted<MetadataCommand>(chance, [
     [of.group > 0 ? report : smallerIsr(metadata, of, isr), 4],
     [of.group > 0 ? report : leadBy(of, elected.leader, false), 4],
@@ -29,35 +36,49 @@ export function anyChange(metadata: ClusterMetadata, chance: Chance): MetadataCo
     [{ kind: "fenceBroker", node, brokerEpoch }, 1],
     [{ kind: "removeNode", node, generation: generation + 1 }, 1],
     [{ kind: "createPartitions", topic, topicId, partitionCount: partitionCount + 1 }, 2],
+    [{ kind: "alterTopic", topic, topicId, minInsyncReplicas: chance.between(1, 3) }, 2],
+    [{ kind: "alterConfigs", resource: "group g", configs }, 1],
     [{ kind: "deleteTopic", topic, topicId }, 1],
   ]);
   return [command];
 }
 
 /** Creates a topic, after deleting any other of that name. */
-function replacement(
+export function replacement(
   topic: string,
   { topics }: ClusterMetadata,
   chance: Chance,
 ): MetadataCommand[] {
   const replicas = anyReplicas(chance);
-  const partitionCount = pick(chance, [1, 1, 2]);
+  return [
+    { kind: "deleteTopic", topic, topicId: topics.get(topic)?.topicId ?? NO_TOPIC_ID },
+    creation(topic, pick(chance, [1, 1, 2]), replicas, chance),
+    { kind: "assignPartition", topic, partition: chance.below(4) === 0 ? 1 : 0, replicas },
+  ];
+}
+
+export function creation(
+  topic: string,
+  partitionCount: number,
+  replicas: NodeId[],
+  chance: Chance,
+): CreateTopic {
   const replicationMode = pick(chance, ["isr", "isr", "raft"] as const);
-  const uncleanLeaderElection = chance.below(3) === 0;
-  const creation: CreateTopic = {
+  return {
     kind: "createTopic",
     topic,
     topicId: `${chance.between(1, 2 ** 30)}`.padStart(NO_TOPIC_ID.length, "0"),
     partitionCount,
     replicationFactor: replicas.length,
-    assignment: partitionCount === 1 && chance.below(2) === 0 ? [replicas] : null,
-    config: { ...DEFAULT_TOPIC_CONFIG, replicationMode, uncleanLeaderElection },
+    assignment:
+      chance.below(4) === 0 ? Array.from({ length: partitionCount }, () => replicas) : null,
+    config: {
+      ...DEFAULT_TOPIC_CONFIG,
+      replicationMode,
+      uncleanLeaderElection: chance.below(3) === 0,
+    },
+    ...(chance.below(2) === 0 && { otherOptions: LEGACY_CONFIGS }),
   };
-  return [
-    { kind: "deleteTopic", topic, topicId: topics.get(topic)?.topicId ?? NO_TOPIC_ID },
-    creation,
-    { kind: "assignPartition", topic, partition: chance.below(4) === 0 ? 1 : 0, replicas },
-  ];
 }
 
 function anyReplicas(chance: Chance): NodeId[] {

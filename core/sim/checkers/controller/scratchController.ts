@@ -1,19 +1,21 @@
 import { NO_NODE } from "../../../base/ids.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import type { ApiContext } from "../../../broker/apis/apiContext.ts";
+import { RaftMetadataLog } from "../../../broker/consensus/raftMetadataLog.ts";
 import type { ReadyLoop } from "../../../broker/consensus/readyLoop.ts";
 import { Changes } from "../../../broker/console/changes.ts";
 import { Controller } from "../../../broker/controller/controller.ts";
 import { Members } from "../../../broker/controller/members.ts";
 import { Topics } from "../../../broker/controller/topics.ts";
-import type { Broker, BrokerConfig, BrokerInput } from "../../../broker/index.ts";
+import type { Broker, BrokerConfig, BrokerInput, BrokerOutput } from "../../../broker/index.ts";
 import { Outbox } from "../../../broker/outbox.ts";
-import { applyCommand, EMPTY_METADATA, withTopicId } from "../../../metadata/index.ts";
+import { applyCommand, decodeCommand } from "../../../metadata/index.ts";
 import type { ClusterMetadata, MetadataCommand } from "../../../metadata/index.ts";
 import type { ConfChangeSingle } from "../../../raft/index.ts";
 import type { Breach, Rule } from "../checker.ts";
-import { ASSIGNMENTS_VALID } from "../rules.ts";
+import { ASSIGNMENTS_VALID, RAFT_ON_TIME } from "../rules.ts";
 import { ControllerWatch } from "./controllerRules.ts";
+import { MetadataMirror } from "./metadataMirror.ts";
 
 /** Every interval and timeout of a future is a few ticks, so that ticks fall exactly on deadlines. */
 export const TICK_US = 1_000;
@@ -39,10 +41,13 @@ export class ScratchController extends ControllerWatch {
   match = 0;
   breach: Breach | null = null;
   readonly #loop;
-  readonly #state;
+  readonly #mirror: MetadataMirror;
+  #readyCount = 0;
   #hasTried = false;
   /** The time from which no earlier proposal or change excuses a delay. */
   #idleFromUs = 0;
+  /** When each command was last proposed for the current metadata, and behind which open Ready. */
+  readonly #proposed = new Map<string, { atUs: number; behind: number }>();
 
   constructor(config: BrokerConfig) {
     const confState = { voters: config.peers, learners: [] as NodeId[] };
@@ -51,25 +56,38 @@ export class ScratchController extends ControllerWatch {
         return { id, state: "replicate", match: confState.voters.includes(id) ? 1 : this.match };
       });
     const status = () => ({ confState, commit: 1, progress: progress() });
-    const raft = { role: "follower", status };
-    const state = { id: config.id, config, raft, metadata: EMPTY_METADATA, appliedIndex: 0 };
-    super(state as unknown as Broker, true);
-    this.#state = state;
+    const raft = { lead: NO_NODE, role: "follower", status };
+    super({ id: config.id, generation: 0, config, raft } as unknown as Broker, true);
     this.#loop = {
       raft,
       confState,
       isActiveLeader: false,
-      leader: NO_NODE,
-      propose: (command: MetadataCommand) => this.#append(withTopicId(state.metadata, command)),
+      openReady: null as { ready: { number: number } } | null,
+      propose: (data: Uint8Array) => {
+        const decoded = decodeCommand(data);
+        return decoded.ok && this.#append(decoded.command);
+      },
       proposeConfChange: ({ changes }: { changes: [ConfChangeSingle] }) => this.#append(changes[0]),
     };
+    const loop = this.#loop as unknown as ReadyLoop;
     const out = new Outbox(false, 0);
-    const parts = { config, clock: { nowUs: 0 }, out, state, metadataLog: this.#loop };
-    const context = parts as unknown as ApiContext;
+    out.clients = {
+      respond: ({ connection }, response) =>
+        out.respond({ kind: "peer", from: config.id, correlationId: connection }, response),
+      refuse: () => {},
+    };
+    this.#mirror = new MetadataMirror(out);
+    const { state } = this.#mirror;
+    const metadataLog = new RaftMetadataLog(loop, state);
+    const context = { config, clock: { nowUs: 0 }, out, state, metadataLog, wal: null! };
     this.controller = new Controller(context);
-    this.members = new Members(context, this.#loop as unknown as ReadyLoop, this.controller);
+    this.members = new Members(context, loop, this.controller);
     const topics = new Topics(context, this.controller);
-    this.context = { ...context, topics, changes: new Changes(context, this.controller) };
+    this.context = {
+      ...context,
+      topics,
+      changes: new Changes(context, this.controller),
+    } as unknown as ApiContext;
   }
 
   get metadata(): ClusterMetadata {
@@ -89,13 +107,15 @@ export class ScratchController extends ControllerWatch {
   }
 
   protected override follow(): void {
+    const { clock, state } = this.context;
+    Object.assign(this.broker, { metadata: state.metadata, appliedIndex: state.appliedIndex });
     if (this.#hasTried) this.#excuse(0);
     const isBusy = this.#hasTried || this.uncommitted.length > 0 || this.activeSinceUs === null;
-    this.idleUs = isBusy ? -1 : this.context.clock.nowUs - this.#idleFromUs;
+    this.idleUs = isBusy ? -1 : clock.nowUs - this.#idleFromUs;
   }
 
   /** Handles an input with `handle`, lets all components advance, and checks the result. */
-  step(handle: () => void, input = OTHER_INPUT): void {
+  step(handle: () => void, input = OTHER_INPUT): readonly BrokerOutput[] {
     const { clock, out, topics, changes } = this.context;
     this.commands = this.confChanges = [];
     this.#hasTried = false;
@@ -107,22 +127,26 @@ export class ScratchController extends ControllerWatch {
     const outputs = out.take();
     const requests = { begun: [], answered: [], open: new Set<never>() };
     this.stepped({ broker: this.broker, input, outputs, wallClockMs: 0, ...clock, ...requests });
+    return outputs;
   }
 
   /** A leader becomes the active controller once it has applied the entries of earlier terms. */
   become(role: "follower" | "leader" | "controller"): void {
     const { raft } = this.#loop;
     raft.role = role === "follower" ? role : "leader";
-    this.#loop.leader = role === "follower" ? NO_NODE : this.broker.id;
+    raft.lead = role === "follower" ? NO_NODE : this.broker.id;
     this.#loop.isActiveLeader = role === "controller";
     this.#idleFromUs = this.context.clock.nowUs;
     this.activeSinceUs = role === "controller" ? this.#idleFromUs : null;
     this.uncommitted.length = 0;
+    this.#proposed.clear();
+    this.#loop.openReady = null;
     this.step(() => {});
   }
 
-  /** Commits or loses all proposals. */
-  finish(areLost: boolean): void {
+  /** Commits or loses all proposals. With `isWriting`, the next ones wait behind an open Ready. */
+  finish(areLost: boolean, isWriting: boolean): void {
+    this.#loop.openReady = isWriting ? { ready: { number: ++this.#readyCount } } : null;
     this.step(() => {
       for (const next of this.uncommitted.splice(0)) {
         const before = this.metadata;
@@ -135,34 +159,47 @@ export class ScratchController extends ControllerWatch {
     });
   }
 
-  /** Applies a committed change. */
-  apply(next: MetadataCommand | ConfChangeSingle): void {
+  /** Applies a committed change, or installs a snapshot. */
+  apply(next: MetadataCommand | ConfChangeSingle | ClusterMetadata): void {
     this.#excuse(0);
-    this.#state.appliedIndex++;
+    this.#proposed.clear();
     if ("type" in next) {
       const { confState } = this.#loop;
       confState.voters = confState.voters.filter((id) => id !== next.nodeId);
       confState.learners = confState.learners.filter((id) => id !== next.nodeId);
       if (next.type === "ConfChangeAddNode") confState.voters = [...confState.voters, next.nodeId];
       if (next.type === "ConfChangeAddLearnerNode") confState.learners.push(next.nodeId);
-    } else this.#state.metadata = applyCommand(this.metadata, next).state;
+      return this.#mirror.skip();
+    }
+    const stale = this.#mirror.advance(next);
+    if (stale !== null) this.fail(ASSIGNMENTS_VALID, `left its components with ${stale} outdated`);
   }
 
   #excuse(forUs: number): void {
     this.#idleFromUs = Math.max(this.#idleFromUs, this.context.clock.nowUs + forUs);
   }
 
-  /** A proposal must fit the metadata from which it was derived. */
+  /** A proposal must fit the metadata from which it was derived, and may be repeated only after a timeout. */
   #append(next: MetadataCommand | ConfChangeSingle): boolean {
     this.#hasTried = true;
     if (this.isDropping || !this.isLeader) return false;
+    const key = JSON.stringify(next);
+    const [atUs, behind] = [this.context.clock.nowUs, this.#loop.openReady?.ready.number ?? NaN];
+    const last = this.#proposed.get(key);
+    const kind = "kind" in next ? next.kind : null;
+    const isQueued = kind !== null && last?.behind === behind;
+    const isRecent = last !== undefined && atUs - last.atUs < this.broker.config.proposalRetryUs;
+    // A client may request an election that the controller has started by itself.
+    if (isQueued || (isRecent && kind !== "setPartitionLeader"))
+      this.fail(RAFT_ON_TIME, `repeated ${key} too early`);
+    this.#proposed.set(key, { atUs, behind });
     this.uncommitted.push(next);
     if ("type" in next) this.confChanges = [...this.confChanges, next];
     else {
       this.commands = [...this.commands, next];
       const { noOpReason } = applyCommand(this.metadata, next);
       if (noOpReason !== null)
-        this.fail(ASSIGNMENTS_VALID, `proposed ${next.kind}, although ${noOpReason}`);
+        this.fail(ASSIGNMENTS_VALID, `proposed ${key}, although ${noOpReason}`);
     }
     return true;
   }

@@ -24,6 +24,8 @@ export class Sessions {
   readonly lostDisks: Set<NodeId> = new Set();
   /** The join request that this step responded to. */
   join: { readonly request: JoinRequest; readonly response: JoinResponse } | null = null;
+  /** Whether the last heartbeat that the active controller received was from a removed or restarted broker. */
+  wasHeartbeatStale = false;
   readonly #watch: Watch;
   readonly #sessions = new Map<NodeId, Session>();
   readonly #joinedAtUs = new Map<NodeId, number>();
@@ -157,7 +159,8 @@ export class Sessions {
     const known = this.#watch.broker.metadata.nodes.get(brokerId);
     const heard = this.#sessions.get(brokerId)?.heartbeat;
     const latest = Math.max(known?.incarnation ?? -1, heard?.incarnation ?? -1);
-    if (known?.state === "removed" || incarnation < latest) return;
+    this.wasHeartbeatStale = known?.state === "removed" || incarnation < latest;
+    if (this.wasHeartbeatStale) return;
     this.#sessions.set(brokerId, { atUs: nowUs, heartbeat: request, isClosed: wantShutDown });
     this.lostDisks.delete(brokerId);
   }
