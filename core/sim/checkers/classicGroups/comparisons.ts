@@ -33,7 +33,8 @@ export function stateProblem(
   isTimed: boolean,
 ): string | null {
   const isFormed = group.state !== "preparingRebalance";
-  const topics = [...new Set(Array.from(actual.offsets.values(), ({ topic }) => topic))];
+  // Only a malformed subscription keeps the offsets of a topic that nobody has named.
+  const topics = [...new Set(["", ...Array.from(actual.offsets.values(), ({ topic }) => topic)])];
   const subscribed = topics.filter((one) => actual.isSubscribedTo(one));
   const members = group.members.map((member) => {
     const { memberId, groupInstanceId, clientId, assignment, join, sync } = member;
@@ -49,20 +50,38 @@ export function stateProblem(
     generation,
     protocolType,
     protocolName,
-    members,
     ...(isFormed && { leader: group.leader?.memberId ?? null }),
     ...(isTimed && { phaseDeadlineUs }),
+  };
+  const derived = {
+    members,
     subscribed: topics.filter((one) => isSubscribed(group, one) ?? subscribed.includes(one)),
   };
   const found = Array.from(actual.members.values(), (member) => {
-    return { ...member, isJoining: member.joining !== null, isSyncing: member.syncing !== null };
+    const { memberId, groupInstanceId, clientId, assignment, sessionDeadlineUs } = member;
+    const [isJoining, isSyncing] = [member.joining !== null, member.syncing !== null];
+    return {
+      memberId,
+      groupInstanceId,
+      clientId,
+      assignment,
+      isJoining,
+      isSyncing,
+      sessionDeadlineUs,
+    };
   });
-  return difference("has", expected, { ...pick(actual, expected), members: found, subscribed });
+  return (
+    difference("has", derived, { members: found, subscribed }) ??
+    difference("has", expected, actual)
+  );
 }
 
-export function responseProblem(served: Answered, expected: Outcome): string | null {
+export function responseProblem(
+  served: Answered,
+  expected: Outcome,
+  found: Outcome = outcomeOf(served),
+): string | null {
   const { api, apiVersion } = served;
-  const found = outcomeOf(served);
   const verb = `responded to ${apiName(api)} with`;
   if (found.errorCode !== expected.errorCode)
     return `${verb} ${resultName(found.errorCode)} instead of ${resultName(expected.errorCode)}`;
@@ -90,7 +109,9 @@ export function reportProblem(
     case "describeGroups": {
       const isStable = state === "stable";
       const describe = (member: Member): object => ({
-        ...pick(member, { memberId: "", groupInstanceId: "", clientId: "" }),
+        memberId: member.memberId,
+        groupInstanceId: member.groupInstanceId,
+        clientId: member.clientId,
         memberMetadata: isStable ? group.metadataOf(member) : NO_BYTES,
         memberAssignment: member.assignment,
       });
@@ -148,27 +169,31 @@ function difference(
   expected: object,
   found: object | undefined,
   hasField: (field: string) => boolean = () => true,
+  prefix = "",
 ): string | null {
-  type Members = readonly { readonly memberId: string }[];
-  const shapes = new Map((expected as { members?: Members }).members?.map((m) => [m.memberId, m]));
-  const comparable = (value: object | undefined): Map<string, object> => {
-    const { members, ...fields } = pick(value, expected, hasField) as { members?: Members };
-    const byId = members?.map(
-      (one) => [one.memberId, pick(one, shapes.get(one.memberId) ?? {}, hasField)] as const,
-    );
-    return new Map([["", { members: byId && new Map(byId), ...fields }]]);
-  };
-  const mismatch = findMismatch(comparable(found), comparable(expected));
-  if (mismatch === null) return null;
-  const { path, held, loaded } = mismatch;
-  return `${verb} ${show(held)} instead of ${show(loaded)} as ${path.slice(1).join(".")}`;
+  for (const [field, due] of Object.entries(expected)) {
+    const value: unknown = found && Reflect.get(found, field);
+    if (value === due || !hasField(field)) continue;
+    if (field === "members" && value !== undefined) {
+      const [ours, theirs] = [byMemberId(due), byMemberId(value)];
+      for (const id of new Set([...theirs.keys(), ...ours.keys()])) {
+        const [member, other] = [ours.get(id), theirs.get(id)];
+        const text =
+          member && other
+            ? difference(verb, member, other, hasField, `members.${id}.`)
+            : `${verb} ${show(other)} instead of ${show(member)} as members.${id}`;
+        if (text !== null) return text;
+      }
+      continue;
+    }
+    const mismatch = findMismatch(new Map([["", { value }]]), new Map([["", { value: due }]]));
+    if (mismatch === null) continue;
+    const path = [field, ...mismatch.path.slice(2)].join(".");
+    return `${verb} ${show(mismatch.held)} instead of ${show(mismatch.loaded)} as ${prefix}${path}`;
+  }
+  return null;
 }
 
-function pick(
-  value: object | undefined,
-  shape: object,
-  hasField: (field: string) => boolean = () => true,
-): object {
-  const fields = Object.keys(shape).filter(hasField);
-  return Object.fromEntries(fields.map((field) => [field, value && Reflect.get(value, field)]));
+function byMemberId(members: unknown): ReadonlyMap<string, object> {
+  return new Map((members as readonly Member[]).map((one) => [one.memberId, one]));
 }

@@ -1,5 +1,6 @@
 import { NO_BYTES } from "../../../base/bytes.ts";
 import type { Group } from "../../../broker/groups/group.ts";
+import type { GroupTimeouts } from "../../../broker/groups/groupTimeouts.ts";
 import type { GroupState } from "../../../broker/groups/groupView.ts";
 import type { BrokerConfig } from "../../../broker/index.ts";
 import { ErrorCode } from "../../../wire/index.ts";
@@ -30,7 +31,7 @@ export type Outcome = { readonly errorCode: ErrorCode } & Readonly<Record<string
 
 /** The step that a group is following. */
 export interface Observed {
-  readonly config: BrokerConfig;
+  readonly config: GroupTimeouts & Pick<BrokerConfig, "groupInitialRebalanceDelayMs">;
   readonly nowUs: number;
   /** The coordinator's group after the step, which shows the choices that the protocol leaves to it. */
   readonly actual: Group | undefined;
@@ -188,7 +189,8 @@ export class SpecifiedGroup {
 
   /** Fails a member's pending requests. */
   dismiss(member: Member, errorCode: ErrorCode): void {
-    this.respond(member, "join", { errorCode });
+    const memberId = errorCode === ErrorCode.UNKNOWN_MEMBER_ID ? "" : member.memberId;
+    this.respond(member, "join", { errorCode, memberId });
     this.respond(member, "sync", { errorCode });
   }
 

@@ -22,12 +22,13 @@ export function join(group: SpecifiedGroup, served: Served<"joinGroup">): Outcom
   const minMs = Math.min(groupMinSessionTimeoutMs, groupMaxSessionTimeoutMs);
   const isAllowed = sessionTimeoutMs >= minMs && sessionTimeoutMs <= groupMaxSessionTimeoutMs;
   if (!isAllowed && config.groupForcedSessionTimeoutMs === undefined)
-    return { errorCode: ErrorCode.INVALID_SESSION_TIMEOUT };
-  if (actual === undefined && memberId !== "") return { errorCode: ErrorCode.UNKNOWN_MEMBER_ID };
+    return { errorCode: ErrorCode.INVALID_SESSION_TIMEOUT, memberId };
+  if (actual === undefined && memberId !== "")
+    return { errorCode: ErrorCode.UNKNOWN_MEMBER_ID, memberId };
   const hasType =
     group.state === "empty" ? protocolType !== "" : protocolType === group.protocolType;
   if (!hasType || !protocols.some((one) => group.supports(one)))
-    return { errorCode: ErrorCode.INCONSISTENT_GROUP_PROTOCOL };
+    return { errorCode: ErrorCode.INCONSISTENT_GROUP_PROTOCOL, memberId };
 
   const wantedMs = request.rebalanceTimeoutMs < 0 ? sessionTimeoutMs : request.rebalanceTimeoutMs;
   const rebalanceTimeoutMs = config.groupForcedRebalanceTimeoutMs ?? wantedMs;
@@ -58,16 +59,17 @@ export function join(group: SpecifiedGroup, served: Served<"joinGroup">): Outcom
     return { errorCode: ErrorCode.MEMBER_ID_REQUIRED, memberId: newId };
   }
   if (group.issued.has(memberId)) {
-    if (groupInstanceId !== null) return { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR };
+    if (groupInstanceId !== null)
+      return { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, memberId: "" };
     group.issued.delete(memberId);
     return admit(memberId);
   }
   const member = identify(group, request);
-  if (typeof member === "number") return { errorCode: member };
+  if (typeof member === "number") return { errorCode: member, memberId };
   const isRepeat =
     group.state === "stable" ? member !== group.leader : group.state === "completingRebalance";
   if (isRepeat && areSame(member.protocols, protocols)) return group.joined(member);
-  group.respond(member, "join", { errorCode: ErrorCode.REBALANCE_IN_PROGRESS });
+  group.respond(member, "join", { errorCode: ErrorCode.REBALANCE_IN_PROGRESS, memberId });
   Object.assign(member, joining);
   group.rebalance();
   return null;
