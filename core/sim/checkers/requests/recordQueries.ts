@@ -2,9 +2,14 @@ import { ByteWriter } from "../../../base/bytes.ts";
 import { nodeName } from "../../../base/format.ts";
 import { utf8Encode } from "../../../base/utf8.ts";
 import { writeUnsignedVarint } from "../../../base/varint.ts";
+import { partitionOfKey } from "../../../broker/coordinator/partitionOfKey.ts";
 import { replayConsumerRecord } from "../../../broker/groups/consumer/records.ts";
 import type { StoredGroup } from "../../../broker/groups/consumer/records.ts";
-import { decodeOffsetsRecord } from "../../../broker/groups/offsetsRecord.ts";
+import {
+  decodeOffsetsRecord,
+  encodeOffsetsRecord,
+  isStorable,
+} from "../../../broker/groups/offsetsRecord.ts";
 import type { OffsetValue } from "../../../broker/groups/offsetsRecord.ts";
 import type { ReplicaLog } from "../../../broker/index.ts";
 import { isInternalTopic, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
@@ -16,13 +21,19 @@ import { pick, splitChance } from "../../chance.ts";
 import type { Chance } from "../../chance.ts";
 import type { Breach } from "../checker.ts";
 import { show } from "../coordinatorState.ts";
+import type { OffsetRecord } from "../offsets/loggedOffsets.ts";
 import { wrongOffsetStore } from "../offsets/offsetFutures.ts";
 import { COORDINATORS_MATCH_LOGS } from "../rules.ts";
 import { wrongTransition } from "../transactions/transactionFutures.ts";
 import type { RequestChecker, ServedStep } from "./servedRequests.ts";
+import { wrongShard } from "./shardFutures.ts";
 
 /** Only a run's first records are asked about, so that the cost does not grow with the run. */
 const RECORDS_MAX = 24;
+/** The number of futures of the group coordinator that a request to delete offsets starts, and their limit in a run. */
+const FUTURES_PER_REQUEST = 6;
+const FUTURES_MAX = 12;
+const NAME_BYTES_MAX = 32_767;
 const UNKNOWN_VERSION = 99;
 /** The tagged fields of an offset: its topic ID, and the retention time that earlier releases stored. */
 const TOPIC_ID = { tag: 0, sizeBytes: 16 };
@@ -35,13 +46,28 @@ interface StoredRecord {
 
 /**
  * Asks how a coordinator would load variants of its records that it never writes: damaged ones, and those of an
- * earlier or a later release. The record of an offset or a transaction also starts a future.
+ * earlier or a later release. The record of an offset or a transaction also starts a future, and so does OffsetDelete.
  */
 export class RecordQueries implements RequestChecker {
   readonly #askedEnds = new WeakMap<ReplicaLog, number>();
   #left = RECORDS_MAX;
+  #futuresLeft = FUTURES_MAX;
 
-  stepped({ broker, answered, nowUs }: ServedStep): Breach | null {
+  stepped(step: ServedStep): Breach | null {
+    return this.#queryRecords(step) ?? this.#playCoordinator(step);
+  }
+
+  /** Only a workload that is aimed at the group coordinator deletes offsets, so no other run pays for these futures. */
+  #playCoordinator({ broker, answered, nowUs }: ServedStep): Breach | null {
+    if (this.#futuresLeft <= 0 || !answered.some(({ api }) => api === "offsetDelete")) return null;
+    const chance = splitChance(nowUs, "coordinator", broker.id, this.#futuresLeft);
+    this.#futuresLeft -= FUTURES_PER_REQUEST;
+    const wrong = wrongName(chance) ?? wrongShard(chance);
+    const text = wrong && `${nodeName(broker.id)} would ${wrong}.`;
+    return text === null ? null : { rule: COORDINATORS_MATCH_LOGS, text, nodes: [broker.id] };
+  }
+
+  #queryRecords({ broker, answered, nowUs }: ServedStep): Breach | null {
     if (this.#left <= 0 || answered.length === 0) return null;
     for (const { log } of broker.led.values()) {
       const { topic, key: partition, logEndOffset, batches } = log;
@@ -80,8 +106,37 @@ function wrongLoad(topic: string, record: StoredRecord, chance: Chance): string 
   return (
     wrongDamage(topic, record, chance, { optionalBytes }) ??
     wrongOffset(record.key, stored.value, chance) ??
+    wrongRoundTrip(stored, stored.value, chance) ??
     wrongOffsetStore(stored, chance)
   );
+}
+
+/** An offset keeps its fields in both formats, with and without a topic ID. */
+function wrongRoundTrip(record: OffsetRecord, offset: OffsetValue, chance: Chance): string | null {
+  const expiry = { committedLeaderEpoch: -1, expireTimestampMs: offset.commitTimestampMs + 1 };
+  const topicId = pick(chance, [offset.topicId, null]);
+  const due = { ...offset, topicId, ...pick(chance, [{}, expiry]) };
+  const { key, value } = encodeOffsetsRecord({ ...record, value: due });
+  return wrongFields(decodeOffsetsRecord(key, value)?.value, due, "that it has written");
+}
+
+/** A name must fit into a record, and select the partition that Kafka or an early release selects. */
+function wrongName(chance: Chance): string | null {
+  const suffixBytes = pick(chance, [0, 37]);
+  for (const [letter, letterBytes] of [
+    ["a", 1],
+    ["€", 3],
+  ] as const) {
+    const freeBytes = NAME_BYTES_MAX - suffixBytes;
+    const longest = letter.repeat(freeBytes / letterBytes) + "a".repeat(freeBytes % letterBytes);
+    if (!isStorable(longest, suffixBytes) || isStorable(`${longest}a`, suffixBytes))
+      return `misjudge whether a name of about ${freeBytes} bytes fits into a record`;
+  }
+  // Java's hashes of these names are -109829509 and Integer.MIN_VALUE.
+  const found = ["billing", "polygenelubricants"]
+    .flatMap((name) => [partitionOfKey(name, 50), partitionOfKey(name, 50, null)])
+    .join();
+  return found === "9,39,0,0" ? null : `select the partitions ${found} instead of 9,39,0,0`;
 }
 
 function wrongDamage(
@@ -141,10 +196,15 @@ function wrongOffset(key: Uint8Array, offset: OffsetValue, chance: Chance): stri
     topicId: has(TOPIC_ID) ? "7".padStart(2 * sizeBytes, "0") : null,
     ...(has(RETENTION) && { retentionMs: 7 }),
   };
-  const loaded = decodeOffsetsRecord(key, writer.take())?.value;
+  return wrongFields(decodeOffsetsRecord(key, writer.take())?.value, due, `in version ${version}`);
+}
+
+function wrongFields(
+  loaded: object | null | undefined,
+  due: OffsetValue,
+  where: string,
+): string | null {
   const names = Object.keys({ ...loaded, ...due }) as (keyof OffsetValue)[];
   const isSame = names.every((name) => (loaded as OffsetValue | undefined)?.[name] === due[name]);
-  return isSame
-    ? null
-    : `load ${show(loaded)} instead of the offset ${show(due)} in version ${version}`;
+  return isSame ? null : `load ${show(loaded)} instead of the offset ${show(due)} ${where}`;
 }
