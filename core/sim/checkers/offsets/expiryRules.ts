@@ -1,6 +1,7 @@
 import { nodeName } from "../../../base/format.ts";
 import { UNSAVED } from "../../../broker/coordinator/shardState.ts";
 import type { CommittedOffset } from "../../../broker/groups/groupView.ts";
+import type { OffsetValue } from "../../../broker/groups/offsetsRecord.ts";
 import type { AnyGroup } from "../../../broker/groups/shard.ts";
 import type { Broker, BrokerInput } from "../../../broker/index.ts";
 import { TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
@@ -13,9 +14,9 @@ import { OFFSETS_KEPT } from "../rules.ts";
 
 const RETENTION_MS = 7 * 86_400_000;
 /** How long an empty group without offsets is kept, and the shortest retention that a client can request. */
-const CHECK_INTERVAL_MS = 600_000;
+export const CHECK_INTERVAL_MS = 600_000;
 /** The retention of an earlier timestamp starts when a coordinator's clock has passed this one. */
-const YEAR_2000_MS = 946_684_800_000;
+export const YEAR_2000_MS = 946_684_800_000;
 const IDLE_WRITES_MAX = 5;
 
 /** A group just before a tick. */
@@ -156,7 +157,7 @@ function earlyProblem(
     if (!mayExpire(group, key, offset)) return `deleted the offset of ${key} while it was in use`;
     const countsFromCommit = offset.expireTimestampMs !== undefined || !isUnused(group);
     const sinceMs = Math.max(offset.commitTimestampMs, countsFromCommit ? -1 : emptySinceMs);
-    const leftMs = retentionMs(broker, offset) - ageMs(sinceMs);
+    const leftMs = retentionMs(offset, broker.config.offsetsRetentionMs) - ageMs(sinceMs);
     if (leftMs > 0) return `deleted the offset of ${key} ${leftMs} ms before its expiry`;
   }
   if (!isGone) return null;
@@ -186,7 +187,10 @@ function lateProblem(
   for (const [key, offset] of group.offsets) {
     if (mustDeleteStale && earlierStale.includes(offset))
       return `keeps the offset of ${key}, whose topic was deleted`;
-    const keptMs = Math.max(retentionMs(broker, offset), CHECK_INTERVAL_MS);
+    const keptMs = Math.max(
+      retentionMs(offset, broker.config.offsetsRetentionMs),
+      CHECK_INTERVAL_MS,
+    );
     if (mayExpire(group, key, offset) && isOverdue(offset.commitTimestampMs, keptMs))
       return `keeps the offset of ${key} after its expiry`;
   }
@@ -199,9 +203,9 @@ function lateProblem(
     : null;
 }
 
-function retentionMs({ config }: Broker, offset: CommittedOffset): number {
+export function retentionMs(offset: OffsetValue, defaultMs: number = RETENTION_MS): number {
   const { commitTimestampMs, expireTimestampMs } = offset;
-  if (expireTimestampMs === undefined) return config.offsetsRetentionMs ?? RETENTION_MS;
+  if (expireTimestampMs === undefined) return defaultMs;
   return Math.max(expireTimestampMs - commitTimestampMs, CHECK_INTERVAL_MS);
 }
 

@@ -11,7 +11,7 @@ import type { OffsetRecord } from "./loggedOffsets.ts";
 const STEP_COUNT = 32;
 
 /** A record in the log. The outcome of one outside a transaction is known once it is replicated. */
-interface Logged {
+export interface Logged {
   readonly record: OffsetRecord;
   readonly producerId: number | undefined;
   state: "unreplicated" | "open" | "committed" | "aborted";
@@ -45,27 +45,31 @@ export function wrongOffsetStore(first: OffsetRecord, chance: Chance): string | 
   return null;
 }
 
-/** The last record for a partition wins, and a deletion also ends the offsets of open transactions. */
+/** The records that still count for a partition. The last one wins, and a deletion also ends those of open transactions. */
+export function keptOf(log: readonly Logged[], partition: number): readonly Logged[] {
+  const own = log.filter(
+    ({ record, state }) => record.partition === partition && state !== "aborted",
+  );
+  const deletedAt = own.findLastIndex(
+    ({ record, state }) => !record.value && state === "committed",
+  );
+  return own.slice(deletedAt + 1);
+}
+
+export const unstableIn = (kept: readonly Logged[]): boolean =>
+  kept.some((one) => one.producerId !== undefined && one.state !== "committed");
+
 function wrongState(store: OffsetStore, log: readonly Logged[], topic: string): string | null {
   let isEmpty = true;
   for (const partition of [0, 1]) {
     const key = partitionKey(topic, partition);
-    const own = log.filter(
-      ({ record, state }) => record.partition === partition && state !== "aborted",
-    );
-    const deletedAt = own.findLastIndex(
-      ({ record, state }) => !record.value && state === "committed",
-    );
-    const kept = own.slice(deletedAt + 1);
+    const kept = keptOf(log, partition);
     const committed = kept.findLast(({ state }) => state === "committed");
     if (store.committed.get(key)?.committedOffset !== committed?.record.value?.committedOffset)
       return `report the wrong offset for ${key}`;
     if (store.latest().get(key)?.committedOffset !== kept.at(-1)?.record.value?.committedOffset)
       return `overlook the latest offset for ${key}`;
-    const isUnstable = kept.some(
-      (one) => one.producerId !== undefined && one.state !== "committed",
-    );
-    if (store.isUnstable(key) !== isUnstable)
+    if (store.isUnstable(key) !== unstableIn(kept))
       return `misjudge whether the offset for ${key} is stable`;
     isEmpty &&= kept.every(({ state }) => state === "unreplicated");
   }

@@ -20,6 +20,7 @@ import { isControl } from "../../../wire/recordBatch.ts";
 import { pick, splitChance } from "../../chance.ts";
 import type { Chance } from "../../chance.ts";
 import type { Breach } from "../checker.ts";
+import { groupFutureProblem } from "../classicGroups/groupFutures.ts";
 import { show } from "../coordinatorState.ts";
 import type { OffsetRecord } from "../offsets/loggedOffsets.ts";
 import { wrongOffsetStore } from "../offsets/offsetFutures.ts";
@@ -63,7 +64,11 @@ export class RecordQueries implements RequestChecker {
     const chance = splitChance(nowUs, "coordinator", broker.id, this.#futuresLeft);
     this.#futuresLeft -= FUTURES_PER_REQUEST;
     const wrong = wrongName(chance) ?? wrongShard(chance);
-    const text = wrong && `${nodeName(broker.id)} would ${wrong}.`;
+    let text = wrong && `${nodeName(broker.id)} would ${wrong}.`;
+    for (let left = FUTURES_PER_REQUEST; left > 0 && text === null; left--) {
+      const problem = groupFutureProblem(chance);
+      text = problem && `In a possible future of a group, ${nodeName(broker.id)} ${problem}.`;
+    }
     return text === null ? null : { rule: COORDINATORS_MATCH_LOGS, text, nodes: [broker.id] };
   }
 
