@@ -34,11 +34,11 @@ const STEPS = [
   ["rejoin", [8, 2, 0]],
   ["sync", [2, 1, 0]],
   ["leave", [4, 2, 1]],
-  ["commit", [0, 8, 10]],
-  ["endTransaction", [0, 2, 3]],
+  ["commit", [0, 7, 8]],
+  ["endTransaction", [0, 2, 4]],
   ["deleteGroup", [0, 1, 3]],
   ["recreateTopic", [0, 1, 2]],
-  ["age", [0, 7, 7]],
+  ["age", [0, 8, 10]],
   ["tick", [8, 2, 2]],
   ["replicate", [6, 12, 16]],
   ["rejectWrites", [6, 4, 4]],
@@ -212,7 +212,7 @@ class Future {
     const { clock, topic } = this.#real;
     while (!topic.isReplicated && this.#chance.below(6) > 0) this.replicate();
     const isSet = clock.wallOffsetUs < YEAR_2000_MS * 1_000 && this.#chance.below(3) === 0;
-    clock.wallOffsetUs += pick(this.#chance, [4, 7, 11, 31]) * MINUTE_US;
+    clock.wallOffsetUs += pick(this.#chance, [4, 7, 13, 16]) * MINUTE_US;
     if (isSet) {
       clock.wallOffsetUs += 1.5 * YEAR_2000_MS * 1_000;
       this.#offsets.realSinceMs = wallClockMs(clock);

@@ -55,7 +55,7 @@ export class ScratchCoordinator implements GroupApiContext {
       isQueued: false,
       beganAtUs: 0,
     };
-    const connection = this.#connections.push(served) - 1;
+    const connection = this.#connections.push(served as Served) - 1;
     this.#handle({ kind: "client", connection, clientId, apiVersion }, request);
     return served as unknown as Served<Request["api"]>;
   }

@@ -32,8 +32,8 @@ import { wrongShard } from "./shardFutures.ts";
 /** Only a run's first records are asked about, so that the cost does not grow with the run. */
 const RECORDS_MAX = 24;
 /** The number of futures of the group coordinator that a request to delete offsets starts, and their limit in a run. */
-const FUTURES_PER_REQUEST = 6;
-const FUTURES_MAX = 12;
+const FUTURES_PER_REQUEST = 9;
+const FUTURES_MAX = 18;
 const NAME_BYTES_MAX = 32_767;
 const UNKNOWN_VERSION = 99;
 /** The tagged fields of an offset: its topic ID, and the retention time that earlier releases stored. */

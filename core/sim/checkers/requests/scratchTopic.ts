@@ -11,7 +11,7 @@ export class ScratchTopic implements OffsetsTopic {
   readonly groupHash = "absolute";
   readonly batchBytesMax = Infinity;
   readonly writeTimeoutUs = 450_000;
-  readonly retentionMs = 1_800_000;
+  readonly retentionMs = 720_000;
   readonly batches: Uint8Array[] = [];
   /** The results of the first batches. The others are still being replicated. */
   readonly results: ErrorCode[] = [];
