@@ -14,7 +14,6 @@ import type { BrokerRules } from "./brokerRules.ts";
 import type { Breach, Report, Rule, RuleFilter, Violation, Waiver } from "./checker.ts";
 import { ConsumerGroupRules } from "./consumerGroups/consumerGroupRules.ts";
 import { ClassicGroups } from "./classicGroups/classicGroups.ts";
-import { ControllerFutures } from "./controller/controllerFutures.ts";
 import { ControllerRules } from "./controller/controllerRules.ts";
 import { CoordinatorState } from "./coordinatorState.ts";
 import { Disks } from "./disks.ts";
@@ -45,7 +44,6 @@ import {
 import { MemberWatch, RaftGroupRules } from "./raft/raftGroupRules.ts";
 import type { RaftProbe } from "./raft/raftStep.ts";
 import { RecoveryChecks } from "./recovery/recoveryChecks.ts";
-import { ComponentFutures } from "./transactions/componentFutures.ts";
 import { TransactionDeadlines } from "./transactions/transactionDeadlines.ts";
 import { TransactionResponses } from "./transactions/transactionResponses.ts";
 
@@ -98,8 +96,7 @@ export class Checkers {
     // A search for the harm skips all invariants about steps, and should not pay for their checkers.
     const checksSteps = checkSpecifications || EARLY_RULES.some(this.#isChecked);
     const checksDuties = checkProgress && checkSpecifications;
-    const playsScratch = checksDuties && (options.recoveryCheckBytes ?? 0) > 0;
-    this.protocol = new ProtocolRules(this.#report, { checksSteps, checksDuties, playsScratch });
+    this.protocol = new ProtocolRules(this.#report, { checksSteps, checksDuties });
     this.#cost = checkProgress ? new Cost(this.#report) : null;
     const found = (breach: Breach | null, atUs: number): void => this.found(breach, atUs);
     this.replication = checksSteps
@@ -110,9 +107,7 @@ export class Checkers {
       : null;
     const { recoveryCheckBytes = 0 } = options;
     const checksRecovery = recoveryCheckBytes > 0 && this.#isChecked(RECOVERY_COMPLETE);
-    this.#recovery = checksRecovery
-      ? new RecoveryChecks(recoveryCheckBytes, checkSpecifications)
-      : null;
+    this.#recovery = checksRecovery ? new RecoveryChecks(recoveryCheckBytes) : null;
   }
 
   /** The first violation. */
@@ -262,13 +257,11 @@ function requestCheckers(rules: BrokerRules, checkProgress: boolean): readonly R
     new CoordinatorClaims(),
     new RecordQueries(),
     new ControllerRules(checkProgress),
-    new ControllerFutures(),
     new ConsumerGroupRules(rules),
     new TransactionResponses(rules.transactionLog),
     ...(checkProgress ? [new TransactionDeadlines(rules.transactionLog)] : []),
     new ClassicGroups(checkProgress),
     ...(checkProgress ? [new ExpiryRules(), new ResponseDeadlines()] : []),
-    new ComponentFutures(rules.transactionLog),
   ];
 }
 

@@ -15,6 +15,8 @@ import type { Patience } from "./step.ts";
 export interface Profile<W extends SimWorld = World> extends Stage<W> {
   /** Each run draws one choice from every row. The first run of a search takes the first choices. */
   readonly options: readonly (readonly Partial<W["options"]>[])[];
+  /** Replaces the usual portfolio, for a world in which nothing happens between the requests. */
+  readonly strategies?: Weights<(director: Director<SimWorld>) => void>;
   /** Brings a new cluster into the state from which faults start. Injects no faults. */
   readonly setup: (director: Director<W>) => void;
   /** Plays one term or epoch: chooses a leader, lets it get some way, and ends it. */

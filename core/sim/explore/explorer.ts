@@ -105,7 +105,7 @@ export class Explorer {
 
   #play(chance: Chance, isFirst: boolean): Played {
     const profile = this.#profile;
-    const strategy = isFirst ? withoutFaults : weighted(chance, PORTFOLIO);
+    const strategy = isFirst ? withoutFaults : weighted(chance, profile.strategies ?? PORTFOLIO);
     const prefix = strategy === continuation ? this.#drawPrefix(chance) : undefined;
     const start = prefix ?? {
       seed: chance.below(1_000_000),

@@ -20,7 +20,9 @@ export type ProfileName =
   | "transactions"
   | "groups"
   | "coordinators"
-  | "slow";
+  | "slow"
+  /** Single components without a cluster. The Workshop rejects this profile too. */
+  | "components";
 
 /** The profile and seed to explore. The same search plays the same runs in the same order. */
 export interface Search {

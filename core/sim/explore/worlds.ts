@@ -1,3 +1,4 @@
+import { ComponentWorld } from "../components/componentWorld.ts";
 import { isLeader } from "../faults/actor.ts";
 import { remediesOf } from "../faults/remedies.ts";
 import type { Remedy } from "../faults/remedies.ts";
@@ -43,7 +44,16 @@ export const BARE_NODES: WorldKind<LibraryWorld> = {
   remedies: (world) => world.remedies(),
 };
 
+/** Single components, which keep no state between their runs. */
+export const FRESH_COMPONENTS: WorldKind<ComponentWorld> = {
+  create: (run) => new ComponentWorld(run),
+  fingerprint: () => 0,
+  isLeader: () => false,
+  remedies: () => [],
+};
+
 export function kindOf({ world }: SimRun): WorldKind {
+  if (world === "components") return FRESH_COMPONENTS;
   return world === "library" ? BARE_NODES : CLUSTER;
 }
 

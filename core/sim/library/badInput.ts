@@ -14,7 +14,6 @@ import {
 import type { ConfChange, Entry, MemoryStorage, Message, RawNode } from "../../raft/index.ts";
 import { MESSAGE_TYPES } from "../../raft/message.ts";
 import type { Chance } from "../chance.ts";
-import { checkComponents } from "./components.ts";
 import { BAD_INPUT_REJECTED, CALLS_KEPT } from "./rules.ts";
 import type { Fail } from "./rules.ts";
 import { isEqual, sizeOf } from "./spec.ts";
@@ -37,7 +36,6 @@ export function tryBadInput(target: Target, isThorough: boolean): void {
   if (isThorough) {
     badMessages(target);
     badChanges(target);
-    checkComponents(target.chance, fail);
     for (const valid of fullMessages(target)) {
       badFields(target, valid);
       badEncodings(target, valid);

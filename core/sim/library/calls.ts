@@ -16,7 +16,6 @@ import { tryBadInput } from "./badInput.ts";
 import type { Incarnation } from "./incarnation.ts";
 import { SETTERS } from "./options.ts";
 import { CALLS_KEPT } from "./rules.ts";
-import { SoloRun } from "./solo/soloRun.ts";
 import { changed, countGroups, isEqual, storedIndex } from "./spec.ts";
 import type { CommitGroups } from "./spec.ts";
 
@@ -51,9 +50,7 @@ export type Method =
   | { readonly method: "tick"; readonly count: number }
   | { readonly method: "compact"; readonly trailing: number }
   | { readonly method: "setApplyLimit"; readonly bytes: number }
-  | { readonly method: "badInput"; readonly seed: number }
-  /** Checks a fresh node with the same options, and leaves this one alone. */
-  | { readonly method: "soloRun"; readonly seed: number };
+  | { readonly method: "badInput"; readonly seed: number };
 
 export type LibraryCall = Call & Method;
 
@@ -145,9 +142,6 @@ function dispatch(host: Incarnation, call: Method): boolean {
       );
       return true;
     }
-    case "soloRun":
-      new SoloRun(world.options, splitChance(call.seed, "solo run", 0, 0), fail).play();
-      return true;
     default:
       return world.options.usesExtensions === true && useExtension(host, call);
   }

@@ -1,5 +1,11 @@
 import { assert } from "../../base/assert.ts";
-import { isOfCluster, judge, shrink } from "../../sim/explore/index.ts";
+import {
+  CLUSTER_PROFILES,
+  isOfCluster,
+  judge,
+  PROFILE_NAMES,
+  shrink,
+} from "../../sim/explore/index.ts";
 import type { Counterexample } from "../../sim/explore/index.ts";
 import type { Run } from "../../sim/run/run.ts";
 import { compare } from "../comparison/compare.ts";
@@ -23,12 +29,11 @@ const NOT_DETERMINISTIC: JobResult = {
     "A run failed, but had a different outcome when it was replayed. The code must be deterministic: remove any use of Math.random, the clock, or variables that outlive a call.",
 };
 
-const NO_BROKERS: JobResult = {
+const noBrokers = (profile: string): JobResult => ({
   kind: "aborted",
   cause: "engine",
-  message:
-    'The Workshop cannot show runs of the profile "library", which has no brokers. Use the profile "raft" instead.',
-};
+  message: `The Workshop cannot show runs of the profile "${profile}", which has no brokers. Use the profile "raft" instead.`,
+});
 
 /**
  * Yields after every run that it plays; the last update is the result. Only one job can run at a time. When it
@@ -61,7 +66,9 @@ function* search(
   { edit, search, runs }: Job & { kind: "search" },
   isUnsafe: boolean,
 ): Steps<JobResult> {
-  if (search.profile === "library") return NO_BROKERS;
+  const { profile } = search;
+  if (PROFILE_NAMES.includes(profile) && !CLUSTER_PROFILES.includes(profile))
+    return noBrokers(profile);
   const { finding, tally } = yield* findCounterexample(search, runs, isUnsafe);
   if (finding === null) return { kind: "passed", ...tally };
   assert(isOfCluster(finding), "the Workshop searches only clusters of brokers");

@@ -21,6 +21,7 @@ const SHARES: Readonly<Record<ProfileName, number>> = {
   groups: 3,
   coordinators: 3,
   slow: 1,
+  components: 9,
 };
 
 /** The search of one profile in a mix. */

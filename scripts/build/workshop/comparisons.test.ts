@@ -1,7 +1,7 @@
 import * as v from "valibot";
 import { expect, test } from "vitest";
 import { scaled } from "../../../core/base/testScale.contract.ts";
-import { PROFILE_NAMES, profileOf } from "../../../core/sim/explore/profiles/profiles.ts";
+import { CLUSTER_PROFILES, profileOf } from "../../../core/sim/explore/profiles/profiles.ts";
 import { runOptionsError } from "../../../core/sim/run/runSchema.ts";
 import { editOf, regionsOf } from "../../../core/workshop/index.ts";
 import { comparisonSchema } from "../../../src/workshop/sandbox/comparisonSchema.ts";
@@ -13,9 +13,7 @@ const engine = await loadEngine();
 const bugs = PLAYABLE_BUGS.slice(0, scaled(PLAYABLE_BUGS.length));
 const sources = sourcesOf(PLAYABLE_BUGS.flatMap(regionsOf));
 
-const OFFERED = PROFILE_NAMES.filter((name) => name !== "library");
-
-test.each(OFFERED)("the page accepts every option of the %s profile", (name) => {
+test.each(CLUSTER_PROFILES)("the page accepts every option of the %s profile", (name) => {
   const results = profileOf(name)
     .options.flat()
     .map((options) => runOptionsError(options));

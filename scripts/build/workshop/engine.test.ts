@@ -169,13 +169,16 @@ describe("runJob", () => {
     expect(engine.judge(RUN, UNTIL_US).traceHash).toBe(SHIPPED_HASH);
   });
 
-  test("rejects a search with the profile that has no brokers", () => {
-    const search = { profile: "library", seed: 1 } as const;
-    expect(resultOf({ kind: "search", edit: {}, search, runs: 9 })).toMatchObject({
-      kind: "aborted",
-      message: expect.stringContaining('cannot show runs of the profile "library"'),
-    });
-  });
+  test.each(["library", "components"] as const)(
+    "rejects the profile %s, which has no brokers",
+    (profile) => {
+      const search = { profile, seed: 1 };
+      expect(resultOf({ kind: "search", edit: {}, search, runs: 9 })).toMatchObject({
+        kind: "aborted",
+        message: expect.stringContaining(`cannot show runs of the profile "${profile}"`),
+      });
+    },
+  );
 
   test.each([
     ["persist", "send", "sendAfter", "apply", "advance"],

@@ -166,17 +166,3 @@ test("a classic member learns its epoch only once that is committed", () => {
   });
   expect(play()).toMatch(/^After JoinGroup .* before the group's records were committed/);
 });
-
-test("describing a group starts the futures, which convert classic groups that the run does not have", () => {
-  vi.spyOn(GroupRecords.prototype, "deleteClassicGroup").mockReturnValue();
-  const world = cluster();
-  send(world, {
-    api: "consumerGroupDescribe",
-    groups: ["billing"],
-    includeAuthorizedOperations: false,
-  });
-  wait(world, 100_000);
-  expect(world.violation?.text).toMatch(
-    /^n1 would mishandle a group: after ConsumerGroupHeartbeat/,
-  );
-});

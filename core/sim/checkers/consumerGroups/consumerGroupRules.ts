@@ -9,17 +9,14 @@ import { dynamicConfigsOf } from "../../../metadata/dynamicConfigs.ts";
 import { partitionKey } from "../../../metadata/index.ts";
 import type { ClusterMetadata } from "../../../metadata/index.ts";
 import { apiName, ErrorCode, errorName } from "../../../wire/index.ts";
-import { splitChance } from "../../chance.ts";
 import type { Breach } from "../checker.ts";
 import { coordinatorPartition } from "../requests/coordinatorClaims.ts";
 import type { Answered, RequestChecker, Served, ServedStep } from "../requests/servedRequests.ts";
 import { GROUP_PROTOCOL } from "../rules.ts";
-import { groupFutureProblem } from "./groupFutures.ts";
 import { converted, EMPTY_STATE, withNames } from "./groupState.ts";
 import type { Member, Setting } from "./groupState.ts";
 import { GroupWatch } from "./groupWatch.ts";
 import type { Outcome } from "./outcomes.ts";
-import { patternFutureProblem } from "./patternFutures.ts";
 import { ANY, resultOf, REVEALING, verdictOf } from "./verdicts.ts";
 import type { Predecessor, Verdict } from "./verdicts.ts";
 
@@ -44,8 +41,6 @@ interface Expectation extends Verdict {
   readonly metadata?: ClusterMetadata;
 }
 
-/** Per run. They take about a third of its time. */
-const FUTURE_COUNT = 16;
 const COORDINATOR_ERRORS: readonly ErrorCode[] = [
   ErrorCode.NOT_COORDINATOR,
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
@@ -68,7 +63,6 @@ export class ConsumerGroupRules implements RequestChecker {
   /** The offset of the last records that a request wrote for each group. */
   readonly #writtenAt = new WeakMap<ConsumerGroup, number>();
   #arrival: Arrival | null = null;
-  #hasPlayed = false;
 
   constructor(cluster: { readonly isClean: boolean }) {
     this.#cluster = cluster;
@@ -114,18 +108,7 @@ export class ConsumerGroupRules implements RequestChecker {
     else if ("groupId" in input) breach = unrequested(step, coordinator, input.groupId);
     coordinator.metadata = broker.metadata;
     for (const served of answered) breach ??= this.#responded(step, coordinator, served);
-    return breach ?? this.#playFutures(step);
-  }
-
-  /** The futures are too slow for every run with a group, so only a client that inspects the group starts them. */
-  #playFutures({ broker, begun, nowUs }: ServedStep): Breach | null {
-    if (this.#hasPlayed || !begun.some(({ api }) => api === "consumerGroupDescribe")) return null;
-    this.#hasPlayed = true;
-    const chance = splitChance(nowUs, "groups", broker.id, 0);
-    const problem = groupFutureProblem(chance, FUTURE_COUNT) ?? patternFutureProblem(chance);
-    if (problem === null) return null;
-    const text = `${nodeName(broker.id)} would mishandle a group: ${problem}.`;
-    return { rule: GROUP_PROTOCOL, text, nodes: [broker.id] };
+    return breach;
   }
 
   #handled(step: ServedStep, coordinator: Coordinator, arrival: Arrival): Expectation {

@@ -1,4 +1,4 @@
-/** Judges one request to a KIP-848 group, whose coordinator is in a simulated cluster or in a future. */
+/** Judges one request to a KIP-848 group, whose coordinator is in a simulated cluster or in a component run. */
 import type { Group } from "../../../broker/groups/group.ts";
 import type { AnyGroup } from "../../../broker/groups/shard.ts";
 import { ErrorCode } from "../../../wire/index.ts";

@@ -252,8 +252,7 @@ function messageProblem({ errorMessage }: Outcome): string | null {
   return isWord ? `its message is only "${errorMessage}"` : null;
 }
 
-export const isDryRun = (request: Request): boolean =>
-  "validateOnly" in request && request.validateOnly;
+const isDryRun = (request: Request): boolean => "validateOnly" in request && request.validateOnly;
 
 const nameOf = (request: Request): string =>
   request.api === "admin" ? request.command.kind : request.api;

@@ -1,13 +1,8 @@
 import { nodeName } from "../../../base/format.ts";
 import { hasCheckQuorum } from "../../../broker/config.ts";
 import type { Broker, BrokerInput } from "../../../broker/index.ts";
-import { splitChance } from "../../chance.ts";
 import type { Report } from "../checker.ts";
-import { RAFT_ON_TIME, READS_LINEARIZABLE } from "../rules.ts";
-import { wrongReadFuture } from "./readFutures.ts";
-
-/** Each of the first few reads of a run starts a future. */
-const FUTURES_MAX = 3;
+import { READS_LINEARIZABLE } from "../rules.ts";
 
 /** Raft thesis, section 6.4. A "local" read promises nothing. */
 export class LinearizableReads {
@@ -18,10 +13,8 @@ export class LinearizableReads {
   #leasesVoidUntilUs = 0;
   /** The setting at the previous step of any broker. */
   #checkQuorum: boolean | null = null;
-  #futuresLeft: number;
 
-  constructor(report: Report, playsFutures: boolean) {
-    this.#futuresLeft = playsFutures ? FUTURES_MAX : 0;
+  constructor(report: Report) {
     this.#report = report;
   }
 
@@ -51,7 +44,6 @@ export class LinearizableReads {
     if (input.kind === "readMetadata") {
       const isVoid = read.leaseLeftUs !== undefined && !this.areLeasesValid(nowUs);
       this.#floors.set(broker, read.mode === "local" || isVoid ? 0 : applied);
-      if (this.#futuresLeft-- > 0) this.#playFuture(broker, nowUs);
     }
     const floor = this.#floors.get(broker) ?? 0;
     if (read.state !== "served" || read.appliedIndex! >= floor) return;
@@ -60,11 +52,5 @@ export class LinearizableReads {
       `${nodeName(broker.id)} served a read from its state at index ${read.appliedIndex}, but another node had applied entry ${floor} before the read started.`,
       { nodes: [broker.id], position: floor },
     );
-  }
-
-  #playFuture({ id }: Broker, nowUs: number): void {
-    const wrong = wrongReadFuture(splitChance(nowUs, "reads", id, this.#futuresLeft));
-    if (wrong !== null)
-      this.#report(RAFT_ON_TIME, `${nodeName(id)} would report ${wrong}.`, { nodes: [id] });
   }
 }

@@ -4,11 +4,9 @@ import { EMPTY_METADATA } from "../../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata } from "../../../metadata/clusterMetadata.ts";
 import type { RawNode } from "../../../raft/index.ts";
 import type { ProduceResponse } from "../../../wire/index.ts";
-import { splitChance } from "../../chance.ts";
 import type { NodeProcess } from "../../process.ts";
 import type { Report, Rule } from "../checker.ts";
 import { COMMIT_QUORUM, PERSIST_FIRST, RECOVERY_COMPLETE } from "../rules.ts";
-import { playScratchRuns } from "../scratch/scratchRuns.ts";
 import { checkAssignments } from "./assignments.ts";
 import { BrokerRaft } from "./brokerRaft.ts";
 import { BrokerWatch } from "./brokerWatch.ts";
@@ -24,8 +22,6 @@ interface Scope {
   readonly checksSteps: boolean;
   /** See `RaftDuties`. */
   readonly checksDuties: boolean;
-  /** If set, the first snapshot starts the scratch runs, so that only the runs about storage pay for them. */
-  readonly playsScratch?: boolean;
 }
 
 /** Checks what brokers send and decide against what they have received and what their disks have synced. */
@@ -41,12 +37,11 @@ export class ProtocolRules {
   /** The most recent metadata that any broker has applied. */
   #metadata = EMPTY_METADATA;
   #appliedIndex = 0;
-  #hasPlayedScratch = false;
 
   constructor(report: Report, scope: Scope) {
     this.#scope = scope;
     this.#report = report;
-    this.#reads = new LinearizableReads(report, scope.checksDuties);
+    this.#reads = new LinearizableReads(report);
   }
 
   started({ node, disk }: NodeProcess, broker: Broker, nowUs: number): void {
@@ -108,7 +103,6 @@ export class ProtocolRules {
     this.#adopt(broker);
     watch?.raft.stepped(input, clock.shownUs(nowUs));
     watch?.stepped(input, this.#metadata);
-    if (this.#scope.playsScratch && broker.snapshotSaving !== null) this.#playScratch(node, nowUs);
   }
 
   /** Checks the messages that are about to leave a node. */
@@ -127,13 +121,6 @@ export class ProtocolRules {
   /** See `BrokerWatch.produced`. */
   produced(node: NodeId, response: ProduceResponse, atArrival: ClusterMetadata): void {
     this.#watches.get(node)?.produced(response, atArrival);
-  }
-
-  #playScratch(node: NodeId, nowUs: number): void {
-    if (this.#hasPlayedScratch) return;
-    this.#hasPlayedScratch = true;
-    const breach = playScratchRuns(splitChance(nowUs, "scratch", node, 0));
-    if (breach !== null) this.#report(breach.rule, breach.text, {});
   }
 
   #adopt({ metadata, appliedIndex }: Broker): void {

@@ -16,9 +16,6 @@ import { corruptedCopy, crashedCopy } from "./diskCopies.ts";
 import type { DiskCopy } from "./diskCopy.ts";
 import { NOT_FULL, STILL_FULL, unfinishedWork, wrongLeftover } from "./leftovers.ts";
 import { wrongRecovery } from "./recoveredState.ts";
-import { failureOf } from "./scratchDisk.ts";
-import { playSnapshots } from "./snapshotFutures.ts";
-import { playWal } from "./walFutures.ts";
 
 /** The fixed cost of a recovery, and of each file, as a number of bytes that take as long to read. */
 const RECOVERY_BYTES = 4_096;
@@ -31,9 +28,6 @@ const IDLE_TICKS = 5;
 const RETRY_OPERATIONS_MAX = 20;
 /** Limits the cost of one step. */
 const COPIES_MAX = 8;
-/** Futures do not depend on the run, so only runs that spend this much on recovery play them, at their first operations. */
-const FUTURES_BYTES_MIN = 3_000;
-const FUTURE_COUNT = 8;
 
 interface DiskActivity {
   write: DiskWrite | null;
@@ -50,13 +44,10 @@ export class RecoveryChecks {
   readonly #bytesPerOperation: number;
   readonly #disks = new Map<NodeId, DiskActivity>();
   readonly #creditBytes = { crash: 0, corruption: 0 };
-  #futuresLeft: number;
 
   /** See `RunOptions.recoveryCheckBytes`. */
-  constructor(bytesPerOperation: number, checkSpecifications: boolean) {
+  constructor(bytesPerOperation: number) {
     this.#bytesPerOperation = bytesPerOperation;
-    const playsFutures = checkSpecifications && bytesPerOperation >= FUTURES_BYTES_MIN;
-    this.#futuresLeft = playsFutures ? FUTURE_COUNT : 0;
   }
 
   /** Called after a step of a broker with a healthy disk, once the disk has received its operations. */
@@ -84,16 +75,7 @@ export class RecoveryChecks {
     else if (input.kind === "tick" && ++activity.idleTicks === IDLE_TICKS)
       work = unfinishedWork(broker, disk.files, incarnation);
     if (work !== null) return { ...work, text: `${nodeName(node)} ${work.text}.`, nodes: [node] };
-    const breach = isChanged ? this.#checkCopies(process, synced, nowUs) : null;
-    // The time of a completion differs between runs, so it can seed a future.
-    return breach ?? (input.kind === "diskCompletion" ? this.#playFutures(node, nowUs) : null);
-  }
-
-  #playFutures(node: NodeId, nowUs: number): Breach | null {
-    if (this.#futuresLeft === 0) return null;
-    const chance = splitChance(nowUs, "futures", node, this.#futuresLeft--);
-    const text = failureOf(playWal, chance) ?? failureOf(playSnapshots, chance);
-    return text === null ? null : { rule: RECOVERY_COMPLETE, text, nodes: [node] };
+    return isChanged ? this.#checkCopies(process, synced, nowUs) : null;
   }
 
   #checkCopies(process: NodeProcess, synced: SyncedLog, nowUs: number): Breach | null {

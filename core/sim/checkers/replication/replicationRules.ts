@@ -29,12 +29,9 @@ import { entryAt } from "./logFacts.ts";
 import type { Fail } from "./logFacts.ts";
 import { LogWatch } from "./logWatch.ts";
 import type { Machine } from "./logWatch.ts";
-import { playReplicaFutures } from "./replicaFutures.ts";
 
 /** The number of followers' unanswered fetches to remember. */
 const FETCHES_KEPT = 64;
-/** The number of times that a run may play the futures of a broker's replicas. */
-const FUTURES_MAX = 3;
 
 /** The state that the watches of all brokers share. */
 interface Cluster {
@@ -46,7 +43,6 @@ interface Cluster {
   readonly ledEpochs: WeakMap<PartitionHistory, Map<NodeId, number>>;
   /** False while no wall clock has run for as long as it takes a producer to expire. */
   mayExpire: boolean;
-  futuresLeft: number;
 }
 
 /** Checks each step of Kafka's replication when it is taken, on the leader and on its followers. */
@@ -70,7 +66,6 @@ export class ReplicationRules {
       historyOf,
       ledEpochs: new WeakMap(),
       mayExpire: false,
-      futuresLeft: checkSpecifications ? FUTURES_MAX : 0,
     };
     this.#found = found;
   }
@@ -313,9 +308,6 @@ class BrokerReplicas implements Machine {
       const start =
         before?.led.log === log ? before.startOffset : (inherited?.lastOffset ?? -1) + 1;
       leaders.set(key, new IsrWatch(broker, led, start, this.fail, this.#canPropose));
-      // Only the runs that are about the failover of one topic pay for these futures.
-      const isFailover = start > 0 && led.followers.size > 0 && metadata.topics.size === 1;
-      if (isFailover && this.#cluster.futuresLeft-- > 0) playReplicaFutures(this.chance, this.fail);
     }
     for (const [key, watch] of this.#logs) if (logs.get(key) !== watch) this.#deleted.push(watch);
     this.#logs = logs;

@@ -52,8 +52,3 @@ test("finds a coordinator that keeps a producer ID whose epochs are exhausted", 
   );
   expect(firstFailure("transactions")).toMatch(/in epoch 32767.* after its last marker\.$/);
 });
-
-test("finds a coordinator that rejects a name which fits into a record", () => {
-  vi.spyOn(offsets, "isStorable").mockImplementation((name) => name.length < 16_000);
-  expect(firstFailure("coordinators")).toMatch(/^n1 would misjudge whether a name/);
-});

@@ -2,14 +2,9 @@ import { ByteWriter } from "../../../base/bytes.ts";
 import { nodeName } from "../../../base/format.ts";
 import { utf8Encode } from "../../../base/utf8.ts";
 import { writeUnsignedVarint } from "../../../base/varint.ts";
-import { partitionOfKey } from "../../../broker/coordinator/partitionOfKey.ts";
 import { replayConsumerRecord } from "../../../broker/groups/consumer/records.ts";
 import type { StoredGroup } from "../../../broker/groups/consumer/records.ts";
-import {
-  decodeOffsetsRecord,
-  encodeOffsetsRecord,
-  isStorable,
-} from "../../../broker/groups/offsetsRecord.ts";
+import { decodeOffsetsRecord, encodeOffsetsRecord } from "../../../broker/groups/offsetsRecord.ts";
 import type { OffsetValue } from "../../../broker/groups/offsetsRecord.ts";
 import type { ReplicaLog } from "../../../broker/index.ts";
 import { isInternalTopic, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
@@ -20,21 +15,15 @@ import { isControl } from "../../../wire/recordBatch.ts";
 import { pick, splitChance } from "../../chance.ts";
 import type { Chance } from "../../chance.ts";
 import type { Breach } from "../checker.ts";
-import { groupFutureProblem } from "../classicGroups/groupFutures.ts";
 import { show } from "../coordinatorState.ts";
 import type { OffsetRecord } from "../offsets/loggedOffsets.ts";
 import { wrongOffsetStore } from "../offsets/offsetFutures.ts";
 import { COORDINATORS_MATCH_LOGS } from "../rules.ts";
 import { wrongTransition } from "../transactions/transactionFutures.ts";
 import type { RequestChecker, ServedStep } from "./servedRequests.ts";
-import { wrongShard } from "./shardFutures.ts";
 
 /** Only a run's first records are asked about, so that the cost does not grow with the run. */
 const RECORDS_MAX = 24;
-/** The number of futures of the group coordinator that a request to delete offsets starts, and their limit in a run. */
-const FUTURES_PER_REQUEST = 9;
-const FUTURES_MAX = 18;
-const NAME_BYTES_MAX = 32_767;
 const UNKNOWN_VERSION = 99;
 /** The tagged fields of an offset: its topic ID, and the retention time that earlier releases stored. */
 const TOPIC_ID = { tag: 0, sizeBytes: 16 };
@@ -47,32 +36,13 @@ interface StoredRecord {
 
 /**
  * Asks how a coordinator would load variants of its records that it never writes: damaged ones, and those of an
- * earlier or a later release. The record of an offset or a transaction also starts a future, and so does OffsetDelete.
+ * earlier or a later release. The record of an offset or a transaction also starts a future.
  */
 export class RecordQueries implements RequestChecker {
   readonly #askedEnds = new WeakMap<ReplicaLog, number>();
   #left = RECORDS_MAX;
-  #futuresLeft = FUTURES_MAX;
 
-  stepped(step: ServedStep): Breach | null {
-    return this.#queryRecords(step) ?? this.#playCoordinator(step);
-  }
-
-  /** Only a workload that is aimed at the group coordinator deletes offsets, so no other run pays for these futures. */
-  #playCoordinator({ broker, answered, nowUs }: ServedStep): Breach | null {
-    if (this.#futuresLeft <= 0 || !answered.some(({ api }) => api === "offsetDelete")) return null;
-    const chance = splitChance(nowUs, "coordinator", broker.id, this.#futuresLeft);
-    this.#futuresLeft -= FUTURES_PER_REQUEST;
-    const wrong = wrongName(chance) ?? wrongShard(chance);
-    let text = wrong && `${nodeName(broker.id)} would ${wrong}.`;
-    for (let left = FUTURES_PER_REQUEST; left > 0 && text === null; left--) {
-      const problem = groupFutureProblem(chance);
-      text = problem && `In a possible future of a group, ${nodeName(broker.id)} ${problem}.`;
-    }
-    return text === null ? null : { rule: COORDINATORS_MATCH_LOGS, text, nodes: [broker.id] };
-  }
-
-  #queryRecords({ broker, answered, nowUs }: ServedStep): Breach | null {
+  stepped({ broker, answered, nowUs }: ServedStep): Breach | null {
     if (this.#left <= 0 || answered.length === 0) return null;
     for (const { log } of broker.led.values()) {
       const { topic, key: partition, logEndOffset, batches } = log;
@@ -123,25 +93,6 @@ function wrongRoundTrip(record: OffsetRecord, offset: OffsetValue, chance: Chanc
   const due = { ...offset, topicId, ...pick(chance, [{}, expiry]) };
   const { key, value } = encodeOffsetsRecord({ ...record, value: due });
   return wrongFields(decodeOffsetsRecord(key, value)?.value, due, "that it has written");
-}
-
-/** A name must fit into a record, and select the partition that Kafka or an early release selects. */
-function wrongName(chance: Chance): string | null {
-  const suffixBytes = pick(chance, [0, 37]);
-  for (const [letter, letterBytes] of [
-    ["a", 1],
-    ["€", 3],
-  ] as const) {
-    const freeBytes = NAME_BYTES_MAX - suffixBytes;
-    const longest = letter.repeat(freeBytes / letterBytes) + "a".repeat(freeBytes % letterBytes);
-    if (!isStorable(longest, suffixBytes) || isStorable(`${longest}a`, suffixBytes))
-      return `misjudge whether a name of about ${freeBytes} bytes fits into a record`;
-  }
-  // Java's hashes of these names are -109829509 and Integer.MIN_VALUE.
-  const found = ["billing", "polygenelubricants"]
-    .flatMap((name) => [partitionOfKey(name, 50), partitionOfKey(name, 50, null)])
-    .join();
-  return found === "9,39,0,0" ? null : `select the partitions ${found} instead of 9,39,0,0`;
 }
 
 function wrongDamage(

@@ -7,7 +7,6 @@ import type { RequestChecker, Served, ServedStep } from "../requests/servedReque
 import { REQUESTS_ANSWERED, TRANSACTION_PROTOCOL } from "../rules.ts";
 import { callsOf } from "./commands.ts";
 import type { Call } from "./commands.ts";
-import { HOLD_MAX_US } from "./coordinatorFuture.ts";
 import type { TransactionLog } from "./transactionLog.ts";
 import { isSettled, ledFor } from "./transactionResponses.ts";
 import { EPOCH_MAX, isDecided, stateText } from "./transactionSpec.ts";
@@ -21,6 +20,8 @@ interface Watch {
 }
 
 const IN_TIME = { ...TRANSACTION_PROTOCOL, isLiveness: true };
+/** The longest time for which a coordinator may hold a request instead of asking for a retry. */
+export const HOLD_MAX_US = 1_000_000;
 
 /** Checks on its own clocks that a coordinator responds, aborts transactions and removes ids in time. */
 export class TransactionDeadlines implements RequestChecker {

@@ -5,9 +5,9 @@ import { OFFSETS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
 import type { ClusterMetadata } from "../../../metadata/index.ts";
 import type { ClientRequest } from "../../../wire/index.ts";
 import type { Weights } from "../../chance.ts";
-import * as requests from "../../checkers/consumerGroups/groupRequests.ts";
-import { GROUP, GroupClients, TOPICS } from "../../checkers/consumerGroups/groupRequests.ts";
-import type { GroupMove, Versions } from "../../checkers/consumerGroups/groupRequests.ts";
+import * as requests from "../../components/consumerGroups/groupRequests.ts";
+import { GROUP, GroupClients, TOPICS } from "../../components/consumerGroups/groupRequests.ts";
+import type { GroupMove, Versions } from "../../components/consumerGroups/groupRequests.ts";
 import type { PlainAction } from "../../faults/actor.ts";
 import type { World } from "../../world.ts";
 import type { Director, Move } from "../director.ts";
@@ -68,7 +68,7 @@ const external =
     move(new ExternalClients(director));
 
 export const join: Move = external(requests.join);
-export const describe: Move = external(requests.describe);
+const describe: Move = external(requests.describe);
 export const formClassicGroup: Move = external(requests.formClassicGroup);
 const offsetCommit: Move = external(requests.offsetCommit);
 const offsetFetch: Move = external(requests.offsetFetch);

@@ -8,7 +8,7 @@ import type { Director, Move, Profile } from "../director.ts";
 import * as requests from "./controllerRequests.ts";
 import { metadataOf, TIMEOUT_MS } from "./controllerRequests.ts";
 import { endFaults } from "./isr.ts";
-import { KAFKA_CONFIGS, MESSAGE_SIZES, nodeCounts, TIMING } from "./options.ts";
+import { COMMIT_IN_VOTES, KAFKA_CONFIGS, MESSAGE_SIZES, nodeCounts, TIMING } from "./options.ts";
 import { RAFT_TRIGGERS } from "./triggers.ts";
 
 const NODE_COUNT_MAX = 4;
@@ -211,6 +211,7 @@ export const CONTROLLER: Profile = {
     [...nodeCounts(1, 3, 3, 3, 3, 3, 3, 4, 2, 1), { nodeCount: 1, standalone: true }],
     TIMING.slice(1),
     KAFKA_CONFIGS,
+    COMMIT_IN_VOTES,
     [{}, ...MESSAGE_SIZES],
     [{ strictConfigs: true }, { strictConfigs: true }, {}],
     [{}, {}, { rackCount: 2 }, { rackCount: 2 }, { rackCount: 3 }],

@@ -1,5 +1,5 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
-import { GROUP, TOPICS } from "../../checkers/consumerGroups/groupRequests.ts";
+import { GROUP, TOPICS } from "../../components/consumerGroups/groupRequests.ts";
 import { diskFault, disturb, isolate, plain, reboot } from "../../faults/moves.ts";
 import type { World } from "../../world.ts";
 import type { Director, Move, Profile } from "../director.ts";
@@ -142,7 +142,7 @@ function startRawGroup(director: Director): void {
   director.calm("heartbeat");
   if (director.oneIn(3)) raw.configure(director, director.anyNode());
   const first = director.pick([raw.join, raw.join, raw.formClassicGroup]);
-  for (const move of [raw.txnOffsetCommit, first, first, raw.join, raw.describe]) {
+  for (const move of [raw.txnOffsetCommit, first, first, raw.join]) {
     move(director, director.anyNode());
     director.calm();
   }

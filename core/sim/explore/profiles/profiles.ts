@@ -1,6 +1,7 @@
 import type { SimWorld } from "../../faults/simWorld.ts";
 import type { Profile } from "../director.ts";
 import type { AnySearch, ProfileName } from "../search.ts";
+import { COMPONENT_RUNS } from "./components.ts";
 import { CONTROLLER } from "./controller.ts";
 import { COORDINATORS } from "./coordinators.ts";
 import { DISK } from "./disk.ts";
@@ -15,7 +16,7 @@ import { SNAPSHOTS } from "./snapshots.ts";
 import { TOPICS } from "./topics.ts";
 import { TRANSACTIONS } from "./transactions.ts";
 
-const PROFILES: Readonly<Record<ProfileName, Profile | typeof LIBRARY>> = {
+const PROFILES: Readonly<Record<ProfileName, Profile | typeof LIBRARY | typeof COMPONENT_RUNS>> = {
   raft: RAFT,
   library: LIBRARY,
   disk: DISK,
@@ -29,9 +30,15 @@ const PROFILES: Readonly<Record<ProfileName, Profile | typeof LIBRARY>> = {
   groups: GROUPS,
   coordinators: COORDINATORS,
   slow: SLOW,
+  components: COMPONENT_RUNS,
 };
 
 export const PROFILE_NAMES = Object.keys(PROFILES) as readonly ProfileName[];
+
+/** The page can show only the runs of these. */
+export const CLUSTER_PROFILES: readonly ProfileName[] = PROFILE_NAMES.filter(
+  (name) => PROFILES[name].kind === undefined,
+);
 
 /** A profile only ever meets the worlds that it creates, so callers need not know their type. */
 export function profileOf(name: AnySearch["profile"]): Profile<SimWorld> {
