@@ -2,6 +2,12 @@
 export const HARMLESS: Readonly<Record<string, string>> = {
   "0336995a":
     "Only a direct call sees the requested epoch instead of -1; the one caller makes that substitution anyway.",
+  "1fd61f8f":
+    "A join request counts as stale one microsecond earlier, and no promise fixes that boundary.",
+  "22bbb47c":
+    "With covered at 0 it only copies the private entry array and sets the base to the value it already has.",
+  "2ba0d570":
+    "It can only propose an extra admitNode for a node that is not removed, which is applied as a no-op.",
   "2f871951": "The lagging replicas are followers, so the leader is never among them.",
   "3049585f":
     "Kept join requests are real and still expire after the session timeout, so a node is at most admitted sooner.",
@@ -12,19 +18,33 @@ export const HARMLESS: Readonly<Record<string, string>> = {
     "A request retried exactly at its internal hold deadline waits at most one more tick.",
   "3f35041e":
     "When the two offsets are equal, the assignment stores the value that is already there.",
+  "456cc3ef":
+    "Only a leader calls this, and a node with a pending snapshot cannot campaign, so the snapshot is null.",
   "535b5734":
     "Old attempts only delay a proposal by at most the retry interval, and later attempts still prune them.",
+  "5d88faf8":
+    "A non-leader's status has no progress entries, so the method finds no target and returns anyway.",
   "6216f617": "If the offsets are equal, the assignment changes nothing.",
   "734a93de":
     "A dropped membership change counts as proposed, so it is retried after the documented retry interval.",
   "746604b8":
     "The stale list entry is read only for its log and leader epoch, and neither changes within an epoch.",
+  "74f9b7bd":
+    "Non-default values get a redundant pin, but they already count as the topic's own and pins stay hidden.",
+  "7683a7f7":
+    "A stale shard only tracks the marker and is unloaded a little sooner, without ever applying it.",
+  "7cc0cede":
+    "A re-elected controller at most waits out the documented retry timeout before repeating a proposal.",
+  "8625ec2c":
+    "It drops an internal bound check that cannot fire, since both callers keep hi at or below the end.",
   "870b2901":
     "The first records are synced later, but before any vote or acknowledgment; if lost, bootstrap runs again.",
   "8c0cd150":
     "A budget of exactly zero allows one more topic test, and the overdraft is charged to the next tick.",
   "90cfdc73": "If the offsets are equal, both branches return the same value.",
   a116b6a4: "Reporting exactly the restored index changes nothing.",
+  a9846856:
+    "A snapshot send fails exactly at its deadline instead of a tick later, which still honors the timeout.",
   ac46d81e:
     "It differs only after a bogus ack or storage answer, and then resumes on an ack that covers the snapshot.",
   aeb303a6: "It narrows a fast path, and the binary search finds the same batch.",
@@ -36,6 +56,7 @@ export const HARMLESS: Readonly<Record<string, string>> = {
   d5659b1b:
     "A batch of exactly 2,048 bytes is checksummed again like smaller ones; valid batches give the same WAL bytes.",
   d75b0648: "The shared batch and the original have the same bytes.",
+  df0dff30: "When hi equals offset, both branches give the same value.",
   f7406f5d: "A lower bound makes the search look further, with the same result.",
   f7b75ae1: "It adds attempts to commit, which commit only what a quorum has stored.",
 };
