@@ -24,7 +24,7 @@ import {
   stateText,
   writes,
 } from "./transactionSpec.ts";
-import type { State } from "./transactionSpec.ts";
+import type { Producer, State } from "./transactionSpec.ts";
 
 interface Cluster {
   readonly metadata: ClusterMetadata;
@@ -89,12 +89,15 @@ export class TransactionLog {
     return isVerified && !isMixed && !isExhausted && !this.overridden.has(producerId);
   }
 
-  /** A partition rejects a producer's batches and markers once a client has written to it with a later epoch. */
-  isFencedBy(key: PartitionKey, producer: Pick<State, "producerId" | "producerEpoch">): boolean {
-    return (this.#cluster.historyOf(key)?.committed ?? []).some(
-      ({ batch }) =>
-        batch.producerId === producer.producerId && batch.producerEpoch > producer.producerEpoch,
-    );
+  /**
+   * A partition rejects a producer's batches and markers once a client has written to it with a later epoch. That
+   * includes its leader's uncommitted `batches`.
+   */
+  isFencedBy(key: PartitionKey, producer: Producer, batches: readonly Producer[] = []): boolean {
+    const isLater = ({ producerId, producerEpoch }: Producer): boolean =>
+      producerId === producer.producerId && producerEpoch > producer.producerEpoch;
+    const committed = this.#cluster.historyOf(key)?.committed ?? [];
+    return batches.some(isLater) || committed.some(({ batch }) => isLater(batch));
   }
 
   /** Returns a problem if the producer ID is in use. */

@@ -2,6 +2,7 @@ import { nodeName } from "../../../base/format.ts";
 import type { Broker } from "../../../broker/index.ts";
 import { TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
 import type { LedPartition } from "../../../broker/replicas/ledPartition.ts";
+import type { PartitionKey } from "../../../metadata/index.ts";
 import { apiName, decodeRequest, ErrorCode, errorName } from "../../../wire/index.ts";
 import type { ClientApi, ClientRequest } from "../../../wire/index.ts";
 import type { Breach } from "../checker.ts";
@@ -154,8 +155,9 @@ export class TransactionResponses implements RequestChecker {
       const isLocal = isSameEpoch && !served.isQueued && !broker.config.forwardProduce;
       if (!FATAL.has(errorCode) || !isLocal || isWriting || !log.isCoordinated(command.producerId))
         return null;
-      if ("partitions" in command && command.partitions.some((key) => log.isFencedBy(key, command)))
-        return null;
+      const isFenced = (key: PartitionKey): boolean =>
+        log.isFencedBy(key, command, broker.replicas.get(key)?.batches);
+      if ("partitions" in command && command.partitions.some(isFenced)) return null;
       const isRejection = (effect: unknown): boolean =>
         typeof effect === "number" && effect !== NONE;
       return effects.flat().some(isRejection) ? null : facts;
