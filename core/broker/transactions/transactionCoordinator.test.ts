@@ -36,7 +36,9 @@ function coordinatorOf(idCount: number, idOf: (at: number) => string) {
     resultOf: () => ErrorCode.NONE,
   };
   const markers = { start: () => null!, stop: () => {} };
-  const parts = { topic, config: {}, clock: { nowUs: 0 }, environment, markers, emit: null };
+  const events: object[] = [];
+  const emit = (event: object): void => void events.push(event);
+  const parts = { topic, config: {}, clock: { nowUs: 0 }, environment, markers, emit };
   const coordinator = new TransactionCoordinator(parts);
   /** Returns the id's new state, or the error. */
   const init = (transactionalId: string): Transaction | ErrorCode | undefined => {
@@ -50,7 +52,7 @@ function coordinatorOf(idCount: number, idOf: (at: number) => string) {
     coordinator.completePending();
     return result;
   };
-  return { coordinator, environment, init, led, clock: parts.clock };
+  return { coordinator, environment, init, led, events, clock: parts.clock };
 }
 
 test("the longest unused id still fences its zombie after 10 MiB of other ids", () => {
@@ -72,6 +74,14 @@ test("many ids are loaded over several ticks, and expire over several ticks", ()
     return coordinator.all.length;
   });
   expect(counts).toEqual([2_100, 100, 0]);
+});
+
+test("a coordinator that is deposed while it loads does not finish loading", () => {
+  const { coordinator, init, led, events } = coordinatorOf(4_100, String);
+  expect(init("0")).toBe(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+  Object.assign(led, { leaderEpoch: leaderEpoch(1), isComplete: false });
+  coordinator.tick(false);
+  expect(events).toEqual([{ kind: "transactionsUnloaded", partition: 0 }]);
 });
 
 test("ListTransactions fails until the log is loaded, also after the load has timed out", () => {

@@ -391,3 +391,37 @@ test("a producer that has expired after its marker may use any epoch and sequenc
     cluster.world.processes[0]!.broker!.replicas.get(partitionKey("orders", 0))!.logEndOffset,
   ).toBe(3);
 });
+
+test("a partition may fence a producer because of a batch that is not committed yet", () => {
+  const cluster = new Cluster([], "cleanup.policy=delete");
+  cluster.play(3, START);
+  const produce = (socket: number, producerEpoch: number, transactionalId: string | null) => {
+    const records = encodeRecordBatch({
+      baseOffset: 0,
+      leaderEpoch: -1,
+      firstTimestampMs: cluster.world.wallClockMs,
+      producerId: 0,
+      producerEpoch,
+      baseSequence: 0,
+      isTransactional: transactionalId !== null,
+      records: [{ key: null, value: null }],
+    });
+    const partitions = [{ topic: "orders", partition: 0, records }];
+    const request = {
+      api: "produce",
+      transactionalId,
+      acks: -1,
+      timeoutMs: 500,
+      partitions,
+    } as const;
+    const frame = encodeRequest(request, { apiVersion: 12, correlationId: 1, clientId: "app" });
+    return [
+      { kind: "connect", socket, node: 1, clientId: "app" },
+      { kind: "send", socket, frame: encodeBase64(frame) },
+    ] as const;
+  };
+  const slowDisk = { kind: "diskFault", node: 1, fault: "slow", on: true } as const;
+  cluster.play(0.01, slowDisk, ...produce(1, 1, null));
+  expect(cluster.play(1, ...produce(2, 0, SETTINGS.transactionalId))).toBeNull();
+  expect(cluster.world.processes[0]!.broker!.replicas.get("orders-0")!.logEndOffset).toBe(1);
+});
