@@ -5,23 +5,18 @@
 const REASONS: Readonly<Record<string, readonly string[]>> = {
   "The branch is an assertion.": [
     "raft/log/log.ts#maybeAppend",
-    "raft/log/log.ts#appliedTo",
     "raft/log/log.ts#nextCommittedEntries",
     "raft/log/log.ts#acceptApplying",
-    "raft/log/log.ts#slice",
-    "raft/log/memoryStorage.ts#append",
     "raft/log/unstable.ts#slice",
     "raft/progress.ts#sentEntries",
-    "raft/readyCycle.ts#advanceApplyTo",
     "broker/consensus/readyLoop.ts##runStage",
     "broker/replicas/replicaLog.ts#append",
     "broker/replicas/replicaLog.ts##checkReplacement",
     "broker/storage/recover.ts#replay",
+    "broker/replicas/replicaLog.ts#truncate",
   ],
   "The branch handles a value that its type allows to be missing, but that is always present here.":
     [
-      "raft/log/log.ts#termOrZero",
-      "raft/membership/quorum.ts#groupCommittedIndex",
       "raft/membership/tracker.ts#groupCommitted",
       "wal/recordFormat.ts#u32At",
       "wal/snapshotStore.ts#constructor",
@@ -41,26 +36,21 @@ const REASONS: Readonly<Record<string, readonly string[]>> = {
       "broker/groups/groupMembers.ts#load",
       "broker/groups/groupMembers.ts#selectProtocol",
       "broker/groups/groupResponses.ts",
-      "broker/replicas/isr.ts##propose",
       "broker/replicas/transactionIndex.ts##abortedAt",
       "broker/replicas/transactionIndex.ts#firstOffsetOf",
       "broker/transactions/markerSender.ts##send",
+      "broker/replicas/partitions.ts#applied",
+      "broker/replicas/partitions.ts##drop",
+      "broker/replicas/producerCheckpoint.ts#truncate",
     ],
   "The callers rule this case out first.": [
-    "raft/acknowledge.ts#stepStorage",
     "raft/log/log.ts#append",
     "raft/membership/changer.ts",
-    "raft/membership/quorum.ts#committedIndex",
-    "broker/groups/consumer/patternMatches.ts##matches",
-    "broker/replicas/isr.ts#followerFetched",
     "broker/storage/recoveredGroup.ts#entry",
   ],
   "Only other releases or programs write such files.": [
-    "wal/logScan.ts##segmentMismatch",
     "wal/recordFormat.ts",
-    "wal/recordPayload.ts",
-    "wal/segmentHeader.ts",
-    "broker/storage/partitionSnapshot.ts",
+    "broker/replicas/replicaLog.ts#storedBatch",
   ],
   "Only other releases write such records, because no client can write to an internal topic.": [
     "broker/groups/consumer/records.ts",
@@ -69,22 +59,14 @@ const REASONS: Readonly<Record<string, readonly string[]>> = {
     "broker/transactions/transactionRecord.ts",
   ],
   "Only a program that calls the library directly does this.": [
-    "raft/membership/membership.ts#validateConfChanges",
-    "raft/membership/quorum.ts#describe",
     "wal/logScan.ts#generation",
-    "wal/snapshotFile.ts#encodeSnapshot",
-    "wal/snapshotFile.ts#findSnapshots",
-    "wal/walIndex.ts#firstIndex",
     "broker/replicas/producerStates.ts#constructor",
   ],
   "The simulator always passes its controls, disk marks and shared bytes, and never a Raft trace.":
     [
       "broker/consensus/readyLoop.ts#constructor",
       "broker/consensus/readyLoop.ts##readControls",
-      "broker/consensus/readyLoop.ts##readCheckQuorum",
-      "broker/controller/brokerLifecycle.ts",
       "broker/controller/members.ts##isHeld",
-      "broker/replicas/replica.ts#appendToReplica",
     ],
   "The simulator rejects an action for a member or group that does not exist.": [
     "broker/groups/consumer/consumerGroup.ts#expire",
@@ -95,12 +77,9 @@ const REASONS: Readonly<Record<string, readonly string[]>> = {
   ],
   "A producer ID changes only after 32,767 epochs, each of which takes a request and a write.": [
     "broker/transactions/transactionShard.ts#expire",
-    "broker/transactions/transitions.ts",
   ],
   "This takes thousands of records, ids or producers, or megabytes of log, which no run has time to write.":
     [
-      "wal/logScan.ts#read",
-      "broker/replicas/producerStates.ts#forgetOldest",
       "broker/storage/walStorage.ts##lastBeforeTrailing",
       "broker/transactions/transactionCoordinator.ts",
       "broker/transactions/transactionShard.ts#load",
@@ -112,9 +91,6 @@ const REASONS: Readonly<Record<string, readonly string[]>> = {
   "Only a leader calls it, and a node cannot campaign while a snapshot is pending.": [
     "raft/log/log.ts#snapshot",
   ],
-  "A follower returns only the contexts that its leader has sent.": ["raft/readOnly.ts"],
-  "Only an earlier release creates an offsets topic without a hash, and only a crafted id has the lowest hash.":
-    ["broker/coordinator/partitionOfKey.ts"],
   "The internal topics return none of the other errors of a produce request.": [
     "broker/coordinator/shardLog.ts",
   ],
