@@ -243,7 +243,7 @@ class ControllerRun extends ScratchController {
     if (changeCount > 0) this.step(() => this.apply(metadata));
   }
 
-  /** Requests more topics and partitions than may be uncommitted. The other checks would be slow on so many. */
+  /** Requests more topics and partitions than may be uncommitted. The other checks would be slow at that size. */
   flood(): void {
     const { topics } = this.context;
     const length = CREATIONS_IN_FLIGHT_MAX + 1;

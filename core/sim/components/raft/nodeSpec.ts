@@ -48,7 +48,7 @@ export class NodeSpec {
     if (result !== "stepPeerNotFound" && this.#acceptsTerm(m)) this.#react(turn);
     if (status.role === "leader") this.#lead(turn);
     status.lastIndex = index(this.log.length - 1);
-    // A timeout of 0 stands for a new random one.
+    // A timeout of 0 means that the node has drawn a new one.
     status.randomizedElectionTimeoutTicks ||= after.randomizedElectionTimeoutTicks;
     if (!isEqual(after, status)) this.#differ("the status", after, status);
     const isRight =
