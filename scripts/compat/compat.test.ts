@@ -9,6 +9,7 @@ import { nodeId } from "@chronik/core/base";
 import { replay } from "@chronik/core/sim/clients";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { Users } from "../../core/host/broker/security/users.ts";
+import { readNodeRun } from "../../core/sim/program/index.ts";
 import { entryPoints } from "../build/entryPoints.mjs";
 import { readReleases } from "../build/releases.mjs";
 import { root } from "../install.mjs";
@@ -67,6 +68,17 @@ test("the users file from release 0.2.0 accepts the original passwords and no ot
   expect(await users.isPassword("alice", "made-up password 1")).toBe(true);
   expect(await users.isPassword("alice", "an earlier made-up password")).toBe(false);
 });
+
+test.each(["no-leader", "nothing-saved"])(
+  "the node run file %s from release 0.4.0 replays",
+  (name) => {
+    const text = readFileSync(
+      join(import.meta.dirname, "0.4.0", "failures", `${name}.jsonl`),
+      "utf8",
+    );
+    expect(readNodeRun(text)).toMatchObject({ ok: true });
+  },
+);
 
 function isExported(module: Record<string, unknown>, path: string): boolean {
   const [name = "", member] = path.split(".");

@@ -1,6 +1,6 @@
 /**
- * Opens the directories that release 0.3.0 wrote: those of two brokers out of three, and one of
- * `@chronik/core/storage`. The early transactions are in segments and snapshots, and the late ones only in the log.
+ * Opens the directories that releases wrote. From 0.3.0, these are those of two brokers out of three, and one of
+ * `@chronik/core/storage`. Its early transactions are in segments and snapshots, and the late ones only in the log.
  */
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -172,4 +172,22 @@ test("a Raft node resumes from the storage directory of 0.3.0", async () => {
     node.advance(ready);
   }
   expect(replayed.filter((command) => command !== "")).toEqual(commands.slice(18));
+});
+
+test("brokers load the producer entries and the offsets with a topic id that 0.4.0 stored", () => {
+  const stoppedAtMs = 1_767_225_634_700;
+  const cluster = startBrokersOn(
+    ["n1", "n2"].map((name) => join(import.meta.dirname, "0.4.0", "data", name)),
+    { ...SHIPPED_BROKER_CONFIG, wallClockOffsetUs: () => stoppedAtMs * 1_000 },
+  );
+  const logOf = (key: string) => cluster.broker(leaderOf(cluster, key)).replicas.get(key)!;
+  expect(logOf("expired-0").logEndOffset).toBe(2);
+  expect(logOf("crowded-0").logEndOffset).toBe(10_002);
+  expect(logOf("crowded-0").producers.states.has(1_000_000)).toBe(true);
+  const groups = [{ groupId: "billing", partitions: null }];
+  const request = { api: "offsetFetch", groups, requireStable: false } as const;
+  const [group] = responseTo(cluster, request, leaderOf(cluster, "__consumer_offsets-0"), 8).groups;
+  expect(group!.partitions).toMatchObject([
+    { topic: "crowded", committedOffset: 7, metadata: "kept" },
+  ]);
 });

@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { brotliDecompressSync } from "node:zlib";
 import { offset } from "@chronik/core/base";
 import type { BrokerConfig, ReplicaLog } from "@chronik/core/broker";
 import { readBatchHeader, splitBatches } from "@chronik/core/wire";
@@ -20,8 +21,11 @@ export function startBrokersOn(
   for (const id of cluster.aliveIds) cluster.wipe(id, 0);
   for (const [at, directory] of directories.entries()) {
     const disk = cluster.disk(at + 1);
-    for (const file of readdirSync(directory)) {
-      const bytes = new Uint8Array(readFileSync(join(directory, file)));
+    for (const name of readdirSync(directory)) {
+      // Large files are compressed in the repository.
+      const file = name.replace(/\.br$/, "");
+      const stored = readFileSync(join(directory, name));
+      const bytes = new Uint8Array(file === name ? stored : brotliDecompressSync(stored));
       disk.complete({ kind: "create", id: 0, file });
       disk.complete({ kind: "append", id: 0, file, bytes, sync: false });
     }
