@@ -8,17 +8,19 @@ import viteConfig from "./vite.config.ts";
 /** Test files that only `npm run test:full` runs. */
 const SLOW_TESTS = [
   // These pack the project or start processes.
-  "scripts/{conformance,installs,package,readme,replay}.test.ts",
+  "verify/package/{installs,package,readme}.test.ts",
+  "verify/{conformance,explore,fuzz}/main.test.ts",
+  "verify/fuzz/socketFuzz.test.ts",
   "core/examples/keyValueStore.test.ts",
   "scripts/build/releases.test.ts",
   "scripts/build/workshop/{editedFile,solutions}.test.ts",
-  "scripts/bench/mutants/mutants.test.ts",
-  "scripts/nodes/command.test.ts",
-  "scripts/services/*.test.ts",
-  "scripts/oracle/sockets.test.ts",
+  "verify/mutants/mutants.test.ts",
+  "verify/nodes/command.test.ts",
+  "verify/services/*.test.ts",
+  "verify/oracle/sockets.test.ts",
   "core/host/vitest.test.ts",
   "core/host/cluster/{explore/nodeTest,recipe}.test.ts",
-  "scripts/{bench/bench,stress/explore,stress/fuzz,stress/fuzz/socketFuzz}.test.ts",
+  "scripts/{bench/bench,replay}.test.ts",
   "core/host/cli/{clientCommands,commandFailures}.test.ts",
   "core/host/cli/commands/{broker,demo,dev,runbooks,workshop}.test.ts",
   "core/host/broker/{compaction,dataDirectory,net/backPressure,security/security}.test.ts",
@@ -26,7 +28,8 @@ const SLOW_TESTS = [
   // These enumerate crash points or simulate long runs.
   "core/broker/multiraft/{deletedRecords,segmentCrash}.test.ts",
   "core/broker/{consensus/snapshots,segments/compactionCheckpoint}.test.ts",
-  "core/sim/{client/programs,disk/lostDisk,explore/slow,growing}.test.ts",
+  "core/sim/{client/programs,disk/lostDisk,world/growing}.test.ts",
+  "verify/explore/profiles/slow.test.ts",
   "core/view/project.test.ts",
   "src/session/time.test.ts",
 ];
@@ -49,7 +52,7 @@ export default defineConfig({
       "core/**/*.test.ts",
       "ui/**/*.test.ts",
       "src/**/*.test.ts",
-      "scripts/**/*.test.{ts,mjs}",
+      "{scripts,verify}/**/*.test.ts",
     ],
     exclude: ["**/node_modules/**", "**/dist/**", "e2e/**", ...(IS_FULL_SCALE ? [] : SLOW_TESTS)],
     // A thread that spawns a process briefly duplicates every socket, so another thread cannot reuse its port.
@@ -70,11 +73,7 @@ export default defineConfig({
     coverage: {
       provider: "v8",
       include: ["core/raft/**/*.ts"],
-      exclude: [
-        "core/raft/{conformance,testing,simulated,contract,example}/**",
-        "**/*.test.ts",
-        "**/*.contract.ts",
-      ],
+      exclude: ["core/raft/{testing,contract,example}/**", "**/*.test.ts", "**/*.contract.ts"],
       thresholds: { lines: 95, branches: 95 },
       reporter: ["text"],
     },

@@ -12,7 +12,7 @@ import type { Suite, Workload } from "./bench/suite.ts";
 import { suites } from "./bench/suites.ts";
 import { outputFolder } from "./callerFolder.ts";
 import { readOptions } from "./options.mjs";
-import { showProgress } from "./stress/showProgress.ts";
+import { showProgress } from "./showProgress.ts";
 
 const RUNS_DEFAULT = 9;
 const HOTTEST_COUNT = 25;
@@ -52,8 +52,10 @@ const OTHERS: Readonly<Record<string, (args: readonly string[]) => Promise<void>
   elections: async (args) => (await import("./bench/core/figure16.ts")).measureFigure16(args),
   workshop: async (args) => (await import("./bench/workshop.ts")).measureWorkshop(args),
   nodes: async (args) => (await import("./bench/nodeMistakes.ts")).measureNodes(args),
-  mutants: async (args) => (await import("./bench/mutants/measureMutants.ts")).measureMutants(args),
-  coverage: async (args) => (await import("./bench/explorer/coverage.ts")).measureCoverage(args),
+  mutants: async (args) =>
+    (await import("../verify/mutants/measureMutants.ts")).measureMutants(args),
+  coverage: async (args) =>
+    (await import("../verify/explore/measure/coverage.ts")).measureCoverage(args),
 };
 
 const [other = "", ...argsOfOther] = process.argv.slice(2);

@@ -46,3 +46,4 @@ export type { Index, LeaderEpoch, NodeId, Offset, PartitionEpoch, Term } from ".
 export { utf8Decode, utf8Encode } from "./utf8.ts";
 export { readVarint, writeVarint } from "./varint.ts";
 export type { Branded } from "./ids.ts";
+export { isEqual } from "./isEqual.ts";

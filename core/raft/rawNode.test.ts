@@ -3,7 +3,7 @@ import { index, term } from "../base/ids.ts";
 import type { RaftTrace } from "./trace.ts";
 import { describeTrace, traceLevel } from "./traceText.ts";
 import { bytes, Cluster, text } from "./testing/cluster.ts";
-import { write } from "./simulated/disk.ts";
+import { write } from "./testing/disk.ts";
 import { from, hardState, logOfTerms, TestNode } from "./testing/testNode.ts";
 
 describe("Ready and advance", () => {

@@ -3,7 +3,7 @@ import { InvariantError } from "../base/assert.ts";
 import { nodeId } from "../base/ids.ts";
 import { entrySizeBytes } from "./log/entrySize.ts";
 import { bytes, Cluster } from "./testing/cluster.ts";
-import { write } from "./simulated/disk.ts";
+import { write } from "./testing/disk.ts";
 import { from, logOfTerms, TestNode } from "./testing/testNode.ts";
 
 describe("the election timeout", () => {

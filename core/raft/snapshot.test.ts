@@ -4,7 +4,7 @@ import { decodeConfChange, encodeConfChange } from "./membership/confChange.ts";
 import { confStateOf } from "./log/memoryStorage.ts";
 import type { Entry, Snapshot } from "./message.ts";
 import { RawNode } from "./rawNode.ts";
-import { write } from "./simulated/disk.ts";
+import { write } from "./testing/disk.ts";
 import { configOf, from, hardState, logOfTerms, TestNode } from "./testing/testNode.ts";
 
 const snapshotAt = (i: number): Snapshot => ({

@@ -6,7 +6,7 @@ import type { Message } from "./message.ts";
 import type { Ready } from "./ready.ts";
 import { bytes, text } from "./testing/cluster.ts";
 import type { Options } from "./testing/cluster.ts";
-import { write } from "./simulated/disk.ts";
+import { write } from "./testing/disk.ts";
 import { from, hardState, logOfTerms, TestNode } from "./testing/testNode.ts";
 
 const to = (ready: Ready, thread: number): Message => {

@@ -4,7 +4,7 @@
  * @module
  */
 
-export { createWorld, replay } from "./createWorld.ts";
+export { createWorld, replay } from "./world/createWorld.ts";
 export { refusalOf, takeAction } from "./actions/actions.ts";
 export { createClients } from "./client/clients.ts";
 export type { SocketAnswer } from "./client/clientSide.ts";
@@ -32,4 +32,4 @@ export type { LaterParts } from "./deprecated.ts";
 export type {
   /** @deprecated Use `WorldHooks`. */
   WorldHooks as GuestHooks,
-} from "./world.ts";
+} from "./world/world.ts";

@@ -26,12 +26,12 @@ import { SharedBytes } from "./disk/sharedBytes.ts";
 import type { Sharing } from "./disk/sharedBytes.ts";
 import { createNetworkFaults } from "./network/networkFaults.ts";
 import type { FaultyNetworkHost, NetworkFaults } from "./network/networkFaults.ts";
-import type { Process } from "./process.ts";
+import type { Process } from "./node/process.ts";
 import { brokerSettings } from "./run/brokerSettings.ts";
 import type { Run } from "./run/run.ts";
 import { DEFAULT_RUN_OPTIONS } from "./run/runOptions.ts";
 import type { RunOptions } from "./run/runOptions.ts";
-import type { Trace } from "./trace.ts";
+import type { Trace } from "./world/trace.ts";
 
 /** @deprecated `new World(run, hooks)` is complete without parts. */
 export interface WorldParts {

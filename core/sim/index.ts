@@ -14,8 +14,8 @@ export type {
   SendAction,
   SyncWallClockAction,
 } from "./actions/externalClientActions.ts";
-export { CauseLog } from "./causeLog.ts";
-export type { CausedEvent, Delivery, HistoryKind, Turn } from "./causeLog.ts";
+export { CauseLog } from "./world/causeLog.ts";
+export type { CausedEvent, Delivery, HistoryKind, Turn } from "./world/causeLog.ts";
 export type { ClientHost, Program } from "./client/clientSide.ts";
 export type {
   ClientProbe,
@@ -76,9 +76,9 @@ export type {
   Payload,
   ProgramPayload,
 } from "./network/network.ts";
-export type { NodeClock } from "./nodeClock.ts";
-export type { Process } from "./process.ts";
-export { RECENT_US } from "./recent.ts";
+export type { NodeClock } from "./node/nodeClock.ts";
+export type { Process } from "./node/process.ts";
+export { RECENT_US } from "./world/recent.ts";
 export { FIRST_RELEASE, RELEASE } from "./run/release.ts";
 export {
   CLIENTS_MAX,
@@ -93,14 +93,14 @@ export type { ActionResult, Run } from "./run/run.ts";
 export type { RunOptions } from "./run/runOptions.ts";
 export type { Recording } from "./run/run.ts";
 export { firstVisit, threeBrokers } from "./run/scenario.ts";
-export { World } from "./world.ts";
-export type { WorldHooks } from "./world.ts";
+export { World } from "./world/world.ts";
+export type { WorldHooks } from "./world/world.ts";
 export type {
   /** @deprecated Use `SimulationEvent`. */
   SimulationEvent as Happening,
   SimulationEvent,
   WorldEvent,
-} from "./worldEvent.ts";
+} from "./world/worldEvent.ts";
 export type * from "./opaque.ts";
 export type {
   AdminAction,
@@ -152,20 +152,20 @@ export type {
   InjectFaultAction,
   RemoveFaultAction,
 } from "./actions/requestFaultActions.ts";
-export { OWN_CLIENT_ID } from "./requests/exchange.ts";
-export type { ClientConnection, Exchange, ExchangeOutcome } from "./requests/exchange.ts";
-export { FAULT_APIS, FAULT_EFFECTS } from "./requests/faultSpec.ts";
+export { OWN_CLIENT_ID } from "./client/requests/exchange.ts";
+export type { ClientConnection, Exchange, ExchangeOutcome } from "./client/requests/exchange.ts";
+export { FAULT_APIS, FAULT_EFFECTS } from "./client/requests/faultSpec.ts";
 export type {
   FaultEffect,
   FaultSpec,
   RequestFault,
   RequestFaultHit,
   RequestMatch,
-} from "./requests/faultSpec.ts";
-export { describeFault, describeHit } from "./requests/faultText.ts";
-export { rejectionsOf } from "./requests/rejections.ts";
-export type { Rejection } from "./requests/rejections.ts";
-export type { Target } from "./requests/targets.ts";
+} from "./client/requests/faultSpec.ts";
+export { describeFault, describeHit } from "./client/requests/faultText.ts";
+export { rejectionsOf } from "./client/requests/rejections.ts";
+export type { Rejection } from "./client/requests/rejections.ts";
+export type { Target } from "./client/requests/targets.ts";
 export type { ExpireMemberAction, RebalanceAction } from "./actions/groupActions.ts";
 export type { RejectClientAction, StartTestAction } from "./actions/reportActions.ts";
 export type { AdvanceTimeAction, AgeSessionAction } from "./actions/timeActions.ts";

@@ -12,7 +12,7 @@ export type { TransactionStep } from "./client/clientSide.ts";
 export type { ClientParts } from "./client/networkClient.ts";
 export type { MaxVersions } from "./client/versions.ts";
 export type { FaultyNetworkHost, NetworkFaults } from "./network/networkFaults.ts";
-export type { Trace } from "./trace.ts";
+export type { Trace } from "./world/trace.ts";
 export type { Tables } from "./actions/actions.ts";
 export type { CreateAdmin } from "../broker/deprecated.ts";
 export type {

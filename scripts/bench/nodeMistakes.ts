@@ -6,10 +6,10 @@ import { join } from "node:path";
 import type { Report } from "../../core/host/program/report.ts";
 import { STAGES } from "../../core/sim/program/protocol.ts";
 import type { StageName } from "../../core/sim/program/protocol.ts";
-import { CORRECT_SOURCE, MISTAKES, sourceWith } from "../nodes/python/mistakes.ts";
-import type { Mistake } from "../nodes/python/mistakes.ts";
+import { CORRECT_SOURCE, MISTAKES, sourceWith } from "../../verify/nodes/python/mistakes.ts";
+import type { Mistake } from "../../verify/nodes/python/mistakes.ts";
 import { readOptions, refuse } from "../options.mjs";
-import { parseInteger } from "../stress/jobOptions.ts";
+import { parseInteger } from "../../verify/options.ts";
 import { machine } from "./machine.ts";
 import { compile } from "./processes.ts";
 

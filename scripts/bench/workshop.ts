@@ -7,7 +7,7 @@ import { sourcesOf } from "../build/workshop/regionSources.ts";
 import { STORED_ACTIONS_MAX } from "../build/workshop/storedRuns.ts";
 import { readOptions, refuse } from "../options.mjs";
 import { cpuStopwatch } from "./cpuStopwatch.ts";
-import { measureExerciseMutants } from "./exerciseMutants.ts";
+import { measureExerciseMutants } from "../../verify/mutants/exerciseMutants.ts";
 
 const WARM_UP_RUNS = 200;
 const TARGET_SECONDS = [2, 15];

@@ -1,6 +1,6 @@
 import { formatSeconds, nodeName } from "@chronik/core/base";
 import type { Flight } from "@chronik/core/sim";
-import { describeNodeAction, entryAt, isSameJson, snapshotIndex } from "@chronik/core/sim/program";
+import { describeNodeAction, entryAt, snapshotIndex } from "@chronik/core/sim/program";
 import type {
   NodeRun,
   NodeStep,
@@ -15,6 +15,7 @@ import type {
   ExplanationStep,
   RichText,
 } from "@chronik/core/view";
+import { isEqual } from "@chronik/core/base";
 import { crashesOf } from "./projectNodes.ts";
 import { becameLeader, effectText, hasVoted, inputText, isStart, messageFacts } from "./wording.ts";
 
@@ -122,7 +123,7 @@ function rankedSteps(verdict: NodeVerdict, world: ProgramWorld): NodeStep[] {
   const changesEntry = ({ before, state }: NodeStep): boolean =>
     position !== undefined &&
     position > snapshotIndex(state) &&
-    !isSameJson(entryAt(before, position), entryAt(state, position));
+    !isEqual(entryAt(before, position), entryAt(state, position));
   const commitsEntry = ({ before, state }: NodeStep): boolean =>
     position !== undefined && (before.commit ?? 0) < position && (state.commit ?? 0) >= position;
   const ranked = [

@@ -2,7 +2,6 @@ import { nodeName } from "@chronik/core/base";
 import {
   describeNodeAction,
   entryAt,
-  isSameJson,
   readNodeRun,
   replayNodeRun,
   snapshotIndex,
@@ -16,6 +15,7 @@ import type {
 } from "@chronik/core/sim/program";
 import type { RunView, WorldView } from "@chronik/core/view";
 import { runMark } from "@chronik/core/view/parts";
+import { isEqual } from "@chronik/core/base";
 import type {
   NodeRunPort,
   NodeRunSummary,
@@ -133,7 +133,7 @@ function isCountable(index: number, processes: ProgramWorld["processes"]): boole
   const entries = processes.flatMap(({ state }) => entryAt(state, index) ?? []);
   return (
     processes.every(({ state }) => snapshotIndex(state) < index) &&
-    entries.every((a) => entries.every((b) => a.term !== b.term || isSameJson(a.op, b.op)))
+    entries.every((a) => entries.every((b) => a.term !== b.term || isEqual(a.op, b.op)))
   );
 }
 

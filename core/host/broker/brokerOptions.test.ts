@@ -29,13 +29,13 @@ async function defaultsIn(folder: string, config: Partial<BrokerConfig> = {}) {
 test("a new data directory gets Kafka's defaults, and keeps them once it has data", async () => {
   const folder = newFolder();
   expect(await defaultsIn(folder)).toEqual([true, "3600000"]);
-  cpSync(new URL("scripts/compat/0.2.0/data", ROOT), folder, { recursive: true });
+  cpSync(new URL("verify/compat/0.2.0/data", ROOT), folder, { recursive: true });
   expect(await defaultsIn(folder)).toEqual([true, "3600000"]);
 });
 
 test("a data directory of 0.2.0 keeps its defaults until they are set", async () => {
   const folder = newFolder();
-  cpSync(new URL("scripts/compat/0.2.0/data", ROOT), folder, { recursive: true });
+  cpSync(new URL("verify/compat/0.2.0/data", ROOT), folder, { recursive: true });
   expect(await defaultsIn(folder)).toEqual([false, LONG_MAX_DIGITS]);
   expect(await defaultsIn(folder)).toEqual([false, LONG_MAX_DIGITS]);
   const topicDefaults = { "message.timestamp.after.max.ms": "5" };

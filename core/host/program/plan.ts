@@ -1,5 +1,5 @@
 /** Divides a search among threads. Every run has a rank, and the failure with the lowest one is reported, whichever came first. */
-import { splitChance } from "../../sim/chance.ts";
+import { splitChance } from "../../sim/world/chance.ts";
 import type { StageName } from "../../sim/program/protocol.ts";
 
 /** A fixed number of runs is split into batches of this size, so that the result does not depend on the cores. */

@@ -5,8 +5,8 @@ import { confStateOf, MemoryStorage } from "../log/memoryStorage.ts";
 import type { Message } from "../message.ts";
 import type { RawNode } from "../rawNode.ts";
 import type { ReadState } from "../ready.ts";
-import { Disk } from "../simulated/disk.ts";
-import { bytes, Member, text } from "../simulated/member.ts";
+import { Disk } from "./disk.ts";
+import { bytes, Member, text } from "./member.ts";
 
 export { bytes, text };
 

@@ -7,7 +7,7 @@ import type { Draft, Entry, HardState, Message, MessageType } from "../message.t
 import { RawNode } from "../rawNode.ts";
 import type { Options } from "./cluster.ts";
 import { bytes, DEFAULTS } from "./cluster.ts";
-import { write } from "../simulated/disk.ts";
+import { write } from "./disk.ts";
 
 /** The configuration of node 1, with the minimum election timeout. */
 export const configOf = (storage: MemoryStorage, options: Options = {}): RaftConfig => ({

@@ -5,9 +5,9 @@ import type { BrokerInput } from "../../broker/index.ts";
 import type { ClientSide } from "../client/clientSide.ts";
 import type { DiskBackup } from "../disk/diskFaults.ts";
 import type { Network } from "../network/network.ts";
-import type { NodeProcess } from "../process.ts";
+import type { NodeProcess } from "../node/process.ts";
 import type { NetworkFaults } from "../network/networkFaults.ts";
-import type { RequestFaults } from "../requests/requestFaults.ts";
+import type { RequestFaults } from "../client/requests/requestFaults.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 
 /**

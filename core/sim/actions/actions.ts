@@ -3,7 +3,7 @@ import { validationError, variantError, integer } from "../../base/field.ts";
 import type { AnyField, FieldTable } from "../../base/field.ts";
 import { nodeList, plainText, say } from "../../base/richText.ts";
 import type { RichText } from "../../base/richText.ts";
-import type { Trace } from "../trace.ts";
+import type { Trace } from "../world/trace.ts";
 import type {
   ActionTable,
   ActionTarget,

@@ -22,7 +22,7 @@ import type {
   ProduceOperation,
   ProducerSettings,
 } from "../client/clientSide.ts";
-import { mostUpToDateBroker } from "../mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../node/mostUpToDateBroker.ts";
 import { NODES_MAX } from "../run/runOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import { label } from "./action.ts";

@@ -1,6 +1,6 @@
 import { nullable, text } from "../../base/field.ts";
 import type { GroupView, MemberView } from "../../broker/groups/groupView.ts";
-import type { Process } from "../process.ts";
+import type { Process } from "../node/process.ts";
 import type { ActionTable, ActionWorld } from "./action.ts";
 
 /** Actions on consumer groups. The group's coordinator carries them out. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { ActionBody } from "./actions.ts";
-import { testNetwork } from "../testing/testNetwork.ts";
+import { testNetwork } from "../network/testing/testNetwork.ts";
 
 const LINK = {
   kind: "setLink",

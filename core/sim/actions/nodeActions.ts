@@ -6,7 +6,7 @@ import { NODES_MAX, WALL_CLOCK_MAX_MS } from "../run/runOptions.ts";
 import { label } from "./action.ts";
 import type { ActionWorld, ActionTable } from "./action.ts";
 import { node, onOff } from "./fields.ts";
-import type { NodeProcess } from "../process.ts";
+import type { NodeProcess } from "../node/process.ts";
 
 /** Actions on a node's process, clocks and power. */
 

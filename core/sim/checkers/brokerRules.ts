@@ -34,7 +34,7 @@ import { MemberWatch } from "./raft/raftGroupRules.ts";
 import { ReplicaWatch } from "./partition/replicaWatch.ts";
 import { policyOf } from "./partition/topicPolicy.ts";
 import type { TopicPolicy } from "./partition/topicPolicy.ts";
-import { TransactionLog } from "./transactions/transactionLog.ts";
+import { TransactionLog } from "../audits/transactions/transactionLog.ts";
 import { TransactionRules } from "./transactions/transactionRules.ts";
 import { WallClocks } from "./partition/wallClocks.ts";
 

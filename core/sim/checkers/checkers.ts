@@ -7,30 +7,30 @@ import type {
   ProduceRequest,
   ProduceResponse,
 } from "../../wire/index.ts";
-import type { NodeProcess } from "../process.ts";
+import type { NodeProcess } from "../node/process.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import type { BrokerProbe } from "./brokerProbe.ts";
 import type { BrokerRules } from "./brokerRules.ts";
 import type { Breach, Report, Rule, RuleFilter, Violation, Waiver } from "./checker.ts";
-import { ConsumerGroupRules } from "./consumerGroups/consumerGroupRules.ts";
-import { ClassicGroups } from "./classicGroups/classicGroups.ts";
-import { ControllerRules } from "./controller/controllerRules.ts";
+import { ConsumerGroupRules } from "../audits/consumerGroups/consumerGroupRules.ts";
+import { ClassicGroups } from "../audits/classicGroups/classicGroups.ts";
+import { ControllerRules } from "../audits/controller/controllerRules.ts";
 import { CoordinatorState } from "./coordinatorState.ts";
 import { Disks } from "./disks.ts";
 import type { DiskHarm } from "./disks.ts";
 import { findInvariantId, INVARIANT_NOUN } from "./invariantIds.ts";
 import type { InvariantId } from "./invariantIds.ts";
-import { ExpiryRules } from "./offsets/expiryRules.ts";
+import { ExpiryRules } from "../audits/offsets/expiryRules.ts";
 import type { Loss } from "./partition/partitionHistory.ts";
 import { Cost } from "./progress/cost.ts";
 import { ProtocolRules } from "./protocol/protocolRules.ts";
-import { CoordinatorClaims } from "./requests/coordinatorClaims.ts";
-import { RecordQueries } from "./requests/recordQueries.ts";
-import { ResponseDeadlines } from "./requests/responseDeadlines.ts";
-import { PartitionClaims } from "./replication/partitionClaims.ts";
-import { ReplicationRules } from "./replication/replicationRules.ts";
-import { ServedRequests } from "./requests/servedRequests.ts";
-import type { RequestChecker } from "./requests/servedRequests.ts";
+import { CoordinatorClaims } from "../audits/requests/coordinatorClaims.ts";
+import { RecordQueries } from "../audits/requests/recordQueries.ts";
+import { ResponseDeadlines } from "../audits/requests/responseDeadlines.ts";
+import { PartitionClaims } from "../audits/replication/partitionClaims.ts";
+import { ReplicationRules } from "../audits/replication/replicationRules.ts";
+import { ServedRequests } from "../audits/requests/servedRequests.ts";
+import type { RequestChecker } from "../audits/requests/servedRequests.ts";
 import {
   COORDINATOR_RULES,
   EARLY_RULES,
@@ -43,9 +43,9 @@ import {
 } from "./rules.ts";
 import { MemberWatch, RaftGroupRules } from "./raft/raftGroupRules.ts";
 import type { RaftProbe } from "./raft/raftStep.ts";
-import { RecoveryChecks } from "./recovery/recoveryChecks.ts";
-import { TransactionDeadlines } from "./transactions/transactionDeadlines.ts";
-import { TransactionResponses } from "./transactions/transactionResponses.ts";
+import { RecoveryChecks } from "../audits/recovery/recoveryChecks.ts";
+import { TransactionDeadlines } from "../audits/transactions/transactionDeadlines.ts";
+import { TransactionResponses } from "../audits/transactions/transactionResponses.ts";
 
 /** All invariant checkers of one world. After every step of a node, they check the state that it changed. */
 export class Checkers {

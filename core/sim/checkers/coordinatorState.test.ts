@@ -1,4 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
+import { explorerOf } from "../../../verify/explore/profiles/profiles.ts";
 import { ShardLog } from "../../broker/coordinator/shardLog.ts";
 import { GroupRecords } from "../../broker/groups/consumer/groupRecords.ts";
 import { GroupMembers } from "../../broker/groups/groupMembers.ts";
@@ -6,7 +7,6 @@ import {
   decodeTransaction,
   encodeTransaction,
 } from "../../broker/transactions/transactionRecord.ts";
-import { Explorer } from "../explore/explorer.ts";
 import { INVARIANT_IDS } from "./invariantIds.ts";
 import { COORDINATORS_MATCH_LOGS } from "./rules.ts";
 
@@ -17,7 +17,7 @@ afterEach(() => vi.restoreAllMocks());
 function expectFinding(text: RegExp): void {
   const skippedInvariants = INVARIANT_IDS.filter((id) => id !== COORDINATORS_MATCH_LOGS.id);
   const options = { nodeCount: 1, skippedInvariants };
-  const explorer = new Explorer({ profile: "coordinators", seed: 1, options });
+  const explorer = explorerOf({ profile: "coordinators", seed: 1, options });
   let finding = explorer.next();
   while (finding === null && explorer.runs < RUNS_MAX) finding = explorer.next();
   expect(finding?.verdict.rule).toBe(COORDINATORS_MATCH_LOGS.name);

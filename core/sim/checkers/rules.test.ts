@@ -23,7 +23,7 @@ import { WalWriter } from "../../wal/index.ts";
 import type { ActionBody } from "../actions/actions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import { threeBrokers } from "../run/scenario.ts";
-import { World } from "../world.ts";
+import { World } from "../world/world.ts";
 import { checkAssignments } from "./protocol/assignments.ts";
 import { INVARIANT_IDS } from "./invariantIds.ts";
 import { EARLY_INVARIANTS } from "./rules.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { scriptedRun } from "../story/scriptedRun.ts";
-import { World } from "../world.ts";
+import { World } from "../world/world.ts";
 import { TopicHistory } from "./topicHistory.ts";
 
 /** The result of each operation, after n3 has missed the creation of a topic. */

@@ -1,5 +1,5 @@
 import type { MetadataRead, ReadMode } from "../../broker/consensus/metadataRead.ts";
-import type { WorldEvent } from "../worldEvent.ts";
+import type { WorldEvent } from "../world/worldEvent.ts";
 import { KeyHistory } from "./linearizability.ts";
 import type { KeyOperation } from "./linearizability.ts";
 

@@ -13,9 +13,9 @@ import type { CommittedOffset, InputRecord } from "./history.ts";
 import type { HistoryLog } from "./historyLog.ts";
 import type { IsolationLevel } from "./isolation.ts";
 import type { ClientPayload } from "../network/network.ts";
-import type { Process } from "../process.ts";
-import type { ClientConnection } from "../requests/exchange.ts";
-import type { Interceptor } from "../requests/interceptor.ts";
+import type { Process } from "../node/process.ts";
+import type { ClientConnection } from "./requests/exchange.ts";
+import type { Interceptor } from "./requests/interceptor.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 
 /** The clients of a world, and their connections to brokers. */

@@ -14,11 +14,11 @@ import {
 import type { ClientApi, ClientRequest, ClientResponse } from "../../wire/index.ts";
 import { hasResponse } from "../network/network.ts";
 import type { ClientFrame, ClientPayload } from "../network/network.ts";
-import type { ClientConnection } from "../requests/exchange.ts";
-import type { Intercepted, RequestPayload } from "../requests/interceptor.ts";
-import type { Hit } from "../requests/requestFaults.ts";
+import type { ClientConnection } from "./requests/exchange.ts";
+import type { Intercepted, RequestPayload } from "./requests/interceptor.ts";
+import type { Hit } from "./requests/requestFaults.ts";
 import { CLIENTS_MAX } from "../run/runOptions.ts";
-import { timed } from "../timed.ts";
+import { timed } from "../world/timed.ts";
 import type { ClientHost, ClientOutput, ClientWorld, Guests, GuestsWorld } from "./clientSide.ts";
 import type { Unanswered } from "./history.ts";
 import { NetworkClient } from "./networkClient.ts";

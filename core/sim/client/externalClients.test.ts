@@ -2,10 +2,10 @@ import { describe, expect, test } from "vitest";
 import { encodeRecordBatch, encodeRequest, decodeResponse } from "../../wire/index.ts";
 import type { ClientApi, ClientRequest, ResponseOf } from "../../wire/index.ts";
 import type { SocketAnswer } from "./clientSide.ts";
-import { createWorld, replay } from "../createWorld.ts";
+import { createWorld, replay } from "../world/createWorld.ts";
 import type { Run } from "../run/run.ts";
 import { threeBrokers } from "../run/scenario.ts";
-import type { World } from "../world.ts";
+import type { World } from "../world/world.ts";
 
 const READY_US = 5_000_000;
 const END = { topic: "orders", partition: 0, currentLeaderEpoch: -1, timestampMs: -1 } as const;

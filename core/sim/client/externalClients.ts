@@ -3,7 +3,7 @@ import { decodeBase64 } from "../../base/base64.ts";
 import { decodeRequest } from "../../wire/index.ts";
 import type { Guests, GuestsWorld, SocketAnswer } from "./clientSide.ts";
 import type { ClientPayload } from "../network/network.ts";
-import type { Process } from "../process.ts";
+import type { Process } from "../node/process.ts";
 import { CLIENTS_MAX } from "../run/runOptions.ts";
 import type { GuestProbe } from "./clientProbe.ts";
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { createWorld } from "../createWorld.ts";
+import { createWorld } from "../world/createWorld.ts";
 import { scriptedRun } from "../story/scriptedRun.ts";
-import type { World } from "../world.ts";
+import type { World } from "../world/world.ts";
 
 /** n1 leads orders-0, and n3 is the controller. */
 function worldAfter(script: string): World {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { ClientFrame } from "../network/network.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
-import { World } from "../world.ts";
+import { World } from "../world/world.ts";
 
 /** The recent requests of a member that has its assignment. */
 function steadyRequests(): readonly ClientFrame[] {

@@ -7,7 +7,7 @@ import { Disk } from "./disk.ts";
 import type { DiskTimer, DiskWrite } from "./disk.ts";
 import type { DiskFault } from "./diskFaults.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
-import { Scheduler } from "../scheduler.ts";
+import { Scheduler } from "../world/scheduler.ts";
 import { SharedBytes } from "./sharedBytes.ts";
 
 /** A reference model of a disk, with two full copies of its files: the visible and the durable state. */

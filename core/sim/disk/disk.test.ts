@@ -7,7 +7,7 @@ import type { DiskResult, DiskTimer, DiskWrite, PowerLoss } from "./disk.ts";
 import { DISK_FAULTS } from "./diskFaults.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
-import { Scheduler } from "../scheduler.ts";
+import { Scheduler } from "../world/scheduler.ts";
 import { SharedBytes } from "./sharedBytes.ts";
 
 const FILE = "wal";

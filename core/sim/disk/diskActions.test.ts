@@ -3,14 +3,14 @@ import { sampled } from "../../base/testScale.contract.ts";
 import { nodeId } from "../../base/ids.ts";
 import { DISK_FAULTS } from "./diskFaults.ts";
 import type { DiskFile } from "./diskFaults.ts";
-import type { Process } from "../process.ts";
+import type { Process } from "../node/process.ts";
 import type { Action, ActionBody } from "../actions/actions.ts";
 import type { Run } from "../run/run.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import { threeBrokers } from "../run/scenario.ts";
-import { createWorld, replay } from "../createWorld.ts";
-import type { World } from "../world.ts";
-import type { WorldEvent } from "../worldEvent.ts";
+import { createWorld, replay } from "../world/createWorld.ts";
+import type { World } from "../world/world.ts";
+import type { WorldEvent } from "../world/worldEvent.ts";
 
 const READY_US = 4_000_000;
 const PRODUCE: ActionBody = {

@@ -3,10 +3,10 @@ import { nodeId } from "../../base/ids.ts";
 import type { Broker } from "../../broker/index.ts";
 import type { ReplicationMode } from "../../metadata/topicOptions.ts";
 import type { ActionBody } from "../actions/actions.ts";
-import { createWorld } from "../createWorld.ts";
+import { createWorld } from "../world/createWorld.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
-import type { World } from "../world.ts";
+import type { World } from "../world/world.ts";
 
 const NODES = [1, 2, 3];
 

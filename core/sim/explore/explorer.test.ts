@@ -1,13 +1,14 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
+import { findProfile } from "../../../verify/explore/profiles/profiles.ts";
 import { IS_FULL_SCALE } from "../../base/testScale.contract.ts";
 import { RaftLog } from "../../raft/log/log.ts";
-import { splitChance } from "../chance.ts";
-import type { SimWorld } from "../faults/simWorld.ts";
+import { splitChance } from "../world/chance.ts";
+import type { SimWorld } from "./faults/simWorld.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import { changedOptions } from "../run/runText.ts";
 import { Director } from "./director.ts";
 import type { Profile } from "./director.ts";
-import { Explorer, judge, PROFILE_NAMES, shrink } from "./index.ts";
+import { Explorer, judge, shrink } from "./index.ts";
 import type { Failure, Finding, ProfileName, Search } from "./index.ts";
 import { play } from "./player.ts";
 import { profileOf } from "./profiles/profiles.ts";
@@ -33,10 +34,6 @@ function voteByLogLength(): void {
 }
 
 describe("on the shipped code", () => {
-  test.each(PROFILE_NAMES)("the %s profile finds no violation", (profile) => {
-    expect(find({ profile, seed: 1 }, IS_FULL_SCALE ? 50 : 2)?.verdict).toBeUndefined();
-  });
-
   test("a run that loses messages by type loses each type once, and repeats from its steps", () => {
     const profile = profileOf("raft");
     const start = { seed: 1, options: { ...DEFAULT_RUN_OPTIONS, checkProgress: true } };
@@ -59,7 +56,7 @@ describe("on the shipped code", () => {
     const counts = [1, 2, 3, 4, 5];
     const drawn: number[] = [];
     const profile: Profile<SimWorld> = {
-      ...profileOf("library"),
+      ...findProfile("library"),
       options: [counts.map((nodeCount) => ({ nodeCount }))],
       setup: ({ world }) => void drawn.push(world.options.nodeCount),
     };

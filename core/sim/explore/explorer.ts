@@ -1,6 +1,6 @@
-import { splitChance, weighted } from "../chance.ts";
-import type { Chance, Weights } from "../chance.ts";
-import type { SimWorld } from "../faults/simWorld.ts";
+import { splitChance, weighted } from "../world/chance.ts";
+import type { Chance, Weights } from "../world/chance.ts";
+import type { SimWorld } from "./faults/simWorld.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import { Director } from "./director.ts";

@@ -1,8 +1,8 @@
-import type { SimRun, SimWorld } from "../faults/simWorld.ts";
-import type { WorldHooks } from "../world.ts";
+import type { SimRun, SimWorld } from "./faults/simWorld.ts";
+import type { WorldHooks } from "../world/world.ts";
 import { verdictOf, verdictOfError } from "./verdict.ts";
 import type { Verdict } from "./verdict.ts";
-import { kindOf } from "./worlds.ts";
+import { CLUSTER } from "./worlds.ts";
 import type { WorldKind } from "./worlds.ts";
 
 /** Replays a run until `untilUs`. An exception becomes a verdict, like a violated invariant. */
@@ -10,7 +10,7 @@ export function judge(
   run: SimRun,
   untilUs: number,
   hooks: WorldHooks = {},
-  kind: WorldKind = kindOf(run),
+  kind: WorldKind = CLUSTER,
 ): { verdict: Verdict | null; traceHash: string } {
   let world: SimWorld | null = null;
   try {

@@ -1,7 +1,7 @@
 import { requestTimeoutUs } from "../../broker/timeouts.ts";
-import type { NodeOf, SimRun, SimWorld } from "../faults/simWorld.ts";
+import type { NodeOf, SimRun, SimWorld } from "./faults/simWorld.ts";
 import type { RunOptions } from "../run/runOptions.ts";
-import type { World } from "../world.ts";
+import type { World } from "../world/world.ts";
 import { resolveAction, NOW } from "./step.ts";
 import type { Patience, Step, StepAction, Trigger, Wait } from "./step.ts";
 import { verdictOf, verdictOfError } from "./verdict.ts";

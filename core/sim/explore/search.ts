@@ -1,27 +1,26 @@
-import type { SimRun, SimWorld } from "../faults/simWorld.ts";
+import type { SimRun, SimWorld } from "./faults/simWorld.ts";
 import type { Run } from "../run/run.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import type { Profile } from "./director.ts";
 import type { Step } from "./step.ts";
 import type { Verdict } from "./verdict.ts";
 
-/** The part of the system that a search exercises. */
+/** The part of the system that a search exercises. The Workshop has the profiles up to "transactions". */
 export type ProfileName =
   | "raft"
-  /** Bare Raft nodes without brokers. The Workshop cannot show such runs, and rejects this profile. */
-  | "library"
   | "disk"
   | "snapshots"
   | "membership"
   | "reads"
   | "isr"
   | "topics"
-  | "controller"
   | "transactions"
+  | "library"
+  | "controller"
   | "groups"
   | "coordinators"
   | "slow"
-  /** Single components without a cluster. The Workshop rejects this profile too. */
+  /** No search has this profile; the name remains so that programs for release 0.4.0 compile. */
   | "components";
 
 /** The profile and seed to explore. The same search plays the same runs in the same order. */

@@ -1,4 +1,4 @@
-import type { SimAction, SimRun } from "../faults/simWorld.ts";
+import type { SimAction, SimRun } from "./faults/simWorld.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import { changedOptions } from "../run/runText.ts";

@@ -1,9 +1,9 @@
 import type { ActionBody } from "../actions/actions.ts";
-import type { MessageActionKind, PlainAction } from "../faults/actor.ts";
-import { isHeld } from "../faults/remedies.ts";
-import type { Call, NodeOf, SimWorld } from "../faults/simWorld.ts";
+import type { MessageActionKind, PlainAction } from "./faults/actor.ts";
+import { isHeld } from "./faults/remedies.ts";
+import type { Call, NodeOf, SimWorld } from "./faults/simWorld.ts";
 import type { Flight } from "../network/network.ts";
-import type { World } from "../world.ts";
+import type { World } from "../world/world.ts";
 import { payloadName } from "../network/payloadName.ts";
 
 /**

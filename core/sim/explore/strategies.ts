@@ -1,6 +1,6 @@
 /** The scripts of the portfolio. Each plays the part of a run that follows the setup. */
-import { isHeld } from "../faults/remedies.ts";
-import type { SimWorld } from "../faults/simWorld.ts";
+import { isHeld } from "./faults/remedies.ts";
+import type { SimWorld } from "./faults/simWorld.ts";
 import type { Director } from "./director.ts";
 import { electionUs } from "./player.ts";
 

@@ -1,5 +1,5 @@
 import type { ViolationSite } from "../checkers/checker.ts";
-import type { SimWorld } from "../faults/simWorld.ts";
+import type { SimWorld } from "./faults/simWorld.ts";
 
 /** Why a run failed. */
 export interface Verdict extends ViolationSite {

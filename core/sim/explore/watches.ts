@@ -1,4 +1,4 @@
-import type { SimNode, SimWorld } from "../faults/simWorld.ts";
+import type { SimNode, SimWorld } from "./faults/simWorld.ts";
 import { messageType } from "./step.ts";
 
 /** Is called after each timestamp of a wait, and reports the trigger that has fired, if any. */

@@ -1,12 +1,9 @@
-import { ComponentWorld } from "../components/componentWorld.ts";
-import { isLeader } from "../faults/actor.ts";
-import { remediesOf } from "../faults/remedies.ts";
-import type { Remedy } from "../faults/remedies.ts";
-import type { NodeOf, SimRun, SimWorld } from "../faults/simWorld.ts";
-import { LibraryWorld } from "../library/libraryWorld.ts";
-import { stateOf } from "../library/liveness.ts";
-import { World } from "../world.ts";
-import type { WorldHooks } from "../world.ts";
+import { isLeader } from "./faults/actor.ts";
+import { remediesOf } from "./faults/remedies.ts";
+import type { Remedy } from "./faults/remedies.ts";
+import type { NodeOf, SimWorld } from "./faults/simWorld.ts";
+import { World } from "../world/world.ts";
+import type { WorldHooks } from "../world/world.ts";
 
 /** Creates one kind of world, and reads the state of its nodes. */
 export interface WorldKind<W extends SimWorld = SimWorld> {
@@ -35,27 +32,6 @@ export const CLUSTER: WorldKind<World> = {
   isLeader,
   remedies: remediesOf,
 };
-
-/** Bare Raft nodes, whose hosts make every call of the library. */
-export const BARE_NODES: WorldKind<LibraryWorld> = {
-  create: (run) => new LibraryWorld(run),
-  fingerprint: stateOf,
-  isLeader: ({ life }) => life?.raft.role === "leader",
-  remedies: (world) => world.remedies(),
-};
-
-/** Single components, which keep no state between their runs. */
-export const FRESH_COMPONENTS: WorldKind<ComponentWorld> = {
-  create: (run) => new ComponentWorld(run),
-  fingerprint: () => 0,
-  isLeader: () => false,
-  remedies: () => [],
-};
-
-export function kindOf({ world }: SimRun): WorldKind {
-  if (world === "components") return FRESH_COMPONENTS;
-  return world === "library" ? BARE_NODES : CLUSTER;
-}
 
 function fingerprint({ processes }: World): number {
   let hash = 0;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import type { ActionBody, ActionOf } from "../actions/actions.ts";
-import { testNetwork } from "../testing/testNetwork.ts";
+import { testNetwork } from "./testing/testNetwork.ts";
 
 const CUT_N1: ActionBody = { kind: "cut", nodes: [1] };
 

@@ -1,7 +1,7 @@
 import { nodeId } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
-import { splitChance } from "../chance.ts";
-import type { Chance } from "../chance.ts";
+import { splitChance } from "../world/chance.ts";
+import type { Chance } from "../world/chance.ts";
 import type { Link, Network } from "./network.ts";
 import { NODES_MAX } from "../run/runOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { coveredFraction } from "./network.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
-import { testNetwork } from "../testing/testNetwork.ts";
+import { testNetwork } from "./testing/testNetwork.ts";
 
 describe("Network", () => {
   test("never reorders messages on a link, whatever their latencies", () => {

@@ -2,11 +2,11 @@ import { assert } from "../../base/assert.ts";
 import type { NodeId } from "../../base/ids.ts";
 import type { PeerMessage } from "../../broker/io.ts";
 import type { AdminRequest, AdminResponse, ClientApi, ClientRequest } from "../../wire/index.ts";
-import { splitChance } from "../chance.ts";
-import type { Chance } from "../chance.ts";
+import { splitChance } from "../world/chance.ts";
+import type { Chance } from "../world/chance.ts";
 import { clientEndpoint, nodeEndpoint } from "./endpoint.ts";
 import type { Endpoint } from "./endpoint.ts";
-import { Recent } from "../recent.ts";
+import { Recent } from "../world/recent.ts";
 import { NODES_MAX } from "../run/runOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 

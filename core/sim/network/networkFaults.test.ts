@@ -4,7 +4,7 @@ import { scaled } from "../../base/testScale.contract.ts";
 import type { Flight } from "./network.ts";
 import { coveredFraction } from "./network.ts";
 import type { ActionBody } from "../actions/actions.ts";
-import { testNetwork } from "../testing/testNetwork.ts";
+import { testNetwork } from "./testing/testNetwork.ts";
 
 const hold = ({ id }: Flight): ActionBody => ({ kind: "holdMessage", message: id });
 const release = ({ id }: Flight): ActionBody => ({ kind: "releaseMessage", message: id });

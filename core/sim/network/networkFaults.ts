@@ -1,6 +1,6 @@
 import { assert } from "../../base/assert.ts";
-import { splitChance } from "../chance.ts";
-import type { Chance } from "../chance.ts";
+import { splitChance } from "../world/chance.ts";
+import type { Chance } from "../world/chance.ts";
 import { LinkFaults } from "./linkFaults.ts";
 import type { Cut, LinkChange, LinkFault, NetworkSettings } from "./linkFaults.ts";
 import { coveredFraction } from "./network.ts";

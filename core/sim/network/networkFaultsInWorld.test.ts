@@ -1,11 +1,11 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { scaled } from "../../base/testScale.contract.ts";
-import { createWorld, replay } from "../createWorld.ts";
+import { createWorld, replay } from "../world/createWorld.ts";
 import type { Payload } from "./network.ts";
 import type { ActionBody } from "../actions/actions.ts";
 import { threeBrokers } from "../run/scenario.ts";
-import type { World } from "../world.ts";
+import type { World } from "../world/world.ts";
 
 const READY_US = 4_000_000;
 const PRODUCE = {

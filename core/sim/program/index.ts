@@ -1,5 +1,4 @@
 /** The page's entry point for node runs. It is not published: the protocol and the file are the interface. */
-export { isSameJson } from "./json.ts";
 export { describeNodeAction, readNodeRun, replayNodeRun } from "./nodeRun.ts";
 export type { NodeRun, NodeVerdict } from "./nodeRun.ts";
 export { entryAt, lastIndex, lastTerm, matchIndex, snapshotIndex } from "./nodeState.ts";

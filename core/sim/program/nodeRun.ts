@@ -3,6 +3,7 @@ import { atLeast, boolean, custom, integer, isRecord, oneOf } from "../../base/f
 import { optional, recordError, text } from "../../base/field.ts";
 import type { FieldTable } from "../../base/field.ts";
 import { nodeName } from "../../base/format.ts";
+import { isEqual } from "../../base/isEqual.ts";
 import { plainText, say } from "../../base/richText.ts";
 import { finish } from "../../base/steps.ts";
 import { actionDescription, actionError, TIME_MAX_US } from "../actions/actions.ts";
@@ -17,7 +18,7 @@ import { RUN_HEADER_FIELDS, runOptionsError } from "../run/runSchema.ts";
 import { changedOptions, STORED_DEFAULTS } from "../run/runText.ts";
 import { diagnose } from "./figure2.ts";
 import type { Diagnosis } from "./figure2.ts";
-import { excerpt, isSameJson } from "./json.ts";
+import { excerpt } from "./json.ts";
 import type { ProgramAction, ProgramOptions, ProgramRun } from "./programRun.ts";
 import { NO_CRASH, ProgramWorld } from "./programWorld.ts";
 import { ProgramError, STAGES } from "./protocol.ts";
@@ -52,7 +53,7 @@ export function replayNodeRun({ run, tape }: Pick<NodeRun, "run" | "tape">): Pro
     restart: () => {},
     step(input) {
       const recorded = tape[input.step];
-      if (recorded !== undefined && isSameJson(input, recorded.in)) return recorded;
+      if (recorded !== undefined && isEqual(input, recorded.in)) return recorded;
       const problem = recorded === undefined ? "is missing" : "has another input";
       throw new ProgramError(
         `Step ${input.step} ${problem}, so the file is incomplete or was edited. Run the check again.`,

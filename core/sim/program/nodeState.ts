@@ -1,5 +1,5 @@
 /** Reads the state that a node reports. */
-import { isSameJson } from "./json.ts";
+import { isEqual } from "../../base/isEqual.ts";
 import type { LogEntry, NodeState, Output } from "./protocol.ts";
 
 /** Adds the fields of a step's `done` to the earlier state. Returns that same object if none has changed. */
@@ -7,7 +7,7 @@ export function stateAfter(before: NodeState, { body }: Output): NodeState {
   const reported = body["state"] as NodeState | null | undefined;
   if (body.type !== "done" || reported == null) return before;
   const fields = Object.keys(reported) as (keyof NodeState)[];
-  if (fields.every((field) => isSameJson(reported[field], before[field]))) return before;
+  if (fields.every((field) => isEqual(reported[field], before[field]))) return before;
   const state = { ...before, ...reported };
   if (state.log === null) state.log = [];
   if (state.kv === null) state.kv = {};
@@ -41,6 +41,6 @@ export function matchIndex(a: NodeState, b: NodeState): number {
     const ofA = entryAt(a, index + 1);
     const ofB = entryAt(b, index + 1);
     if (ofA === undefined || ofB === undefined) return index;
-    if (ofA.term !== ofB.term || !isSameJson(ofA.op ?? null, ofB.op ?? null)) return index;
+    if (ofA.term !== ofB.term || !isEqual(ofA.op ?? null, ofB.op ?? null)) return index;
   }
 }

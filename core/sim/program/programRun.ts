@@ -1,5 +1,5 @@
 import type { Action } from "../actions/actions.ts";
-import type { Call, SimRun } from "../faults/simWorld.ts";
+import type { Call, SimRun } from "../explore/faults/simWorld.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import type { StageName } from "./protocol.ts";
 

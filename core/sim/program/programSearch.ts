@@ -1,9 +1,10 @@
+import { isEqual } from "../../base/isEqual.ts";
 import { Explorer } from "../explore/explorer.ts";
 import { electionUs } from "../explore/player.ts";
 import { programProfile } from "../explore/profiles/program.ts";
 import type { Finding } from "../explore/search.ts";
 import { shrink } from "../explore/shrink.ts";
-import { excerpt, isSameJson } from "./json.ts";
+import { excerpt } from "./json.ts";
 import { nodeRunOf } from "./nodeRun.ts";
 import type { NodeRun, NodeVerdict } from "./nodeRun.ts";
 import type { ProgramRun } from "./programRun.ts";
@@ -135,9 +136,9 @@ function firstDifference(
   const show = (line: unknown): string => excerpt(JSON.stringify(line) ?? "nothing");
   for (const [step, { in: input, out }] of tape.entries()) {
     const [first, second] = [effects(out), effects(outputsAt(step))];
-    if (isSameJson(first, second)) continue;
+    if (isEqual(first, second)) continue;
     let at = 0;
-    while (isSameJson(first[at], second[at])) at++;
+    while (isEqual(first[at], second[at])) at++;
     return { step, input: show(input), first: show(first[at]), second: show(second[at]) };
   }
   return null;

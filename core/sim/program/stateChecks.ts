@@ -2,6 +2,7 @@ import { crc32c } from "../../base/crc32c.ts";
 import { nodeName } from "../../base/format.ts";
 import { index, nodeId, term } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
+import { isEqual } from "../../base/isEqual.ts";
 import { utf8Encode } from "../../base/utf8.ts";
 import type { Entry } from "../../raft/message.ts";
 import { firstBreach } from "../checkers/checker.ts";
@@ -15,7 +16,7 @@ import { LogMatching } from "../checkers/raft/logMatching.ts";
 import { RaftWatch } from "../checkers/raft/raftStep.ts";
 import type { RaftProbe } from "../checkers/raft/raftStep.ts";
 import { StateMachineSafety } from "../checkers/raft/stateMachineSafety.ts";
-import { canonicalJson, isSameJson } from "./json.ts";
+import { canonicalJson } from "./json.ts";
 import { entryAt, lastIndex, matchIndex, snapshotIndex, termAt } from "./nodeState.ts";
 import type { NodeState, StageName } from "./protocol.ts";
 
@@ -111,7 +112,7 @@ export class StateChecks {
 
   #checkStore(node: NodeId, before: NodeState, { applied, kv }: NodeState): Breach | null {
     if (applied === undefined || kv === undefined) return null;
-    if (applied === before.applied && isSameJson(kv, before.kv)) return null;
+    if (applied === before.applied && isEqual(kv, before.kv)) return null;
     const hash = crc32c(utf8Encode(canonicalJson(kv)));
     const evidence = this.#safety.checkState(node, index(applied), hash);
     if (evidence === null) return null;

@@ -3,10 +3,10 @@ import { encodeRecordBatch, encodeRequest, offset } from "../../wire/index.ts";
 import type { RecordBatchInput } from "../../wire/index.ts";
 import type { Action, ActionBody } from "../actions/actions.ts";
 import { INVARIANT_IDS } from "../checkers/invariantIds.ts";
-import { mostUpToDateBroker } from "../mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../node/mostUpToDateBroker.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import type { Run } from "../run/run.ts";
-import { replay } from "../createWorld.ts";
+import { replay } from "../world/createWorld.ts";
 import { reportOf } from "./report.ts";
 
 const READY_US = 6_000_000;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Action } from "../actions/actions.ts";
-import { World } from "../world.ts";
+import { World } from "../world/world.ts";
 import { DEFAULT_RUN_OPTIONS } from "./runOptions.ts";
 
 const kill = (atUs: number, node: number): Action => ({ atUs, kind: "kill", node });

@@ -3,7 +3,7 @@ import { checkHistory, logsOf, lostRecords } from "../checkers/historyCheck.ts";
 import type { HistoryReport } from "../checkers/historyCheck.ts";
 import type { AcknowledgedRecord, History } from "../client/history.ts";
 import { errorName } from "../../wire/index.ts";
-import type { World } from "../world.ts";
+import type { World } from "../world/world.ts";
 import { nameOf, namesText } from "./recordsText.ts";
 
 /** Totals over the history of all clients. */

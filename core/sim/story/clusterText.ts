@@ -1,7 +1,7 @@
 import { nodeName } from "../../base/format.ts";
 import type { ClusterMetadata } from "../../metadata/index.ts";
 import { metadataHash, partitionKey } from "../../metadata/index.ts";
-import type { World } from "../world.ts";
+import type { World } from "../world/world.ts";
 
 export const hashOf = (metadata: ClusterMetadata): string =>
   metadataHash(metadata).toString(16).padStart(8, "0");

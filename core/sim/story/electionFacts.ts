@@ -3,8 +3,8 @@ import { nodeOfMember } from "../../broker/multiraft/memberId.ts";
 import type { PartitionKey } from "../../metadata/index.ts";
 import type { RaftStatus } from "../../raft/index.ts";
 import type { KeyHistory } from "../checkers/linearizability.ts";
-import type { Process } from "../process.ts";
-import type { World } from "../world.ts";
+import type { Process } from "../node/process.ts";
+import type { World } from "../world/world.ts";
 import { names } from "./eventText.ts";
 
 type Facts = (name: string) => string | null;

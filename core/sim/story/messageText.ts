@@ -7,7 +7,7 @@ import {
 } from "../../datadriven/arguments.ts";
 import type { Directive } from "../../datadriven/dataFile.ts";
 import type { Flight, Payload } from "../network/network.ts";
-import type { World } from "../world.ts";
+import type { World } from "../world/world.ts";
 import { payloadName } from "../network/payloadName.ts";
 
 const WITHIN_US = 10_000_000;

@@ -2,8 +2,8 @@ import { nodeName } from "../../base/format.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { Index } from "../../base/ids.ts";
 import type { Broker } from "../../broker/index.ts";
-import type { Process } from "../process.ts";
-import type { World } from "../world.ts";
+import type { Process } from "../node/process.ts";
+import type { World } from "../world/world.ts";
 import { voteName } from "./eventText.ts";
 
 /** The running leader of the highest term that any running node has reached, or null. */

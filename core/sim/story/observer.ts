@@ -2,9 +2,9 @@ import { DirectiveError } from "../../datadriven/arguments.ts";
 import { parseCommandLine } from "../../datadriven/dataFile.ts";
 import type { Directive } from "../../datadriven/dataFile.ts";
 import type { Action } from "../actions/actions.ts";
-import { createWorld } from "../createWorld.ts";
+import { createWorld } from "../world/createWorld.ts";
 import type { Run } from "../run/run.ts";
-import type { World } from "../world.ts";
+import type { World } from "../world/world.ts";
 import { checkClaim, factOf } from "./claim.ts";
 import { Tally } from "./tally.ts";
 

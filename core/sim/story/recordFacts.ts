@@ -3,8 +3,8 @@ import { DirectiveError } from "../../datadriven/arguments.ts";
 import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { PartitionMetadata } from "../../metadata/index.ts";
 import { partitionOfKey } from "../client/partitioner.ts";
-import { mostUpToDateBroker } from "../mostUpToDateBroker.ts";
-import type { World } from "../world.ts";
+import { mostUpToDateBroker } from "../node/mostUpToDateBroker.ts";
+import type { World } from "../world/world.ts";
 
 /** The partition to which each key of a topic hashes. */
 export function hashFacts({ processes }: World, topic = ""): (key: string) => string {

@@ -13,10 +13,10 @@ import {
 import type { Directive } from "../../datadriven/dataFile.ts";
 import { isActionKind } from "../actions/actions.ts";
 import type { ActionBody } from "../actions/actions.ts";
-import { createWorld } from "../createWorld.ts";
+import { createWorld } from "../world/createWorld.ts";
 import type { Run } from "../run/run.ts";
-import type { World } from "../world.ts";
-import type { WorldEvent } from "../worldEvent.ts";
+import type { World } from "../world/world.ts";
+import type { WorldEvent } from "../world/worldEvent.ts";
 import { accountText } from "./accountText.ts";
 import { responseText } from "./responseText.ts";
 import { brokerEventText } from "./brokerEventText.ts";

@@ -1,7 +1,7 @@
 import { nodeName } from "../../base/format.ts";
 import { errorName } from "../../wire/index.ts";
 import { TopicHistory } from "../checkers/topicHistory.ts";
-import type { WorldEvent } from "../worldEvent.ts";
+import type { WorldEvent } from "../world/worldEvent.ts";
 
 /** Counts the events in a world. */
 export class Tally {

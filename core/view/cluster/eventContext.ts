@@ -3,7 +3,7 @@ import type { BrokerEvent } from "../../broker/event.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Role } from "../../raft/role.ts";
 import type { Action } from "../../sim/actions/actions.ts";
-import type { WorldEvent } from "../../sim/worldEvent.ts";
+import type { WorldEvent } from "../../sim/world/worldEvent.ts";
 import { noteRecords } from "./lostRecords.ts";
 import type { TakenRecords } from "./lostRecords.ts";
 import type { LogHistoryView } from "../model/log.ts";

@@ -1,6 +1,6 @@
 import { actionDescription } from "../../sim/actions/actions.ts";
 import type { Action } from "../../sim/index.ts";
-import type { WorldEvent } from "../../sim/worldEvent.ts";
+import type { WorldEvent } from "../../sim/world/worldEvent.ts";
 import { count, nodeName, plainText } from "../narration/richText.ts";
 import type { EventContext } from "./eventContext.ts";
 import type { EventView } from "../model/event.ts";

@@ -1,5 +1,5 @@
 import type { Flight, RequestRecord } from "../../sim/index.ts";
-import { describeHit } from "../../sim/requests/faultText.ts";
+import { describeHit } from "../../sim/client/requests/faultText.ts";
 import { decodeCompressedBatch } from "../../wire/codecs.ts";
 import { describeRequest, describeResponse } from "../../wire/describe.ts";
 import type { FieldDescribed, FrameDescribed } from "../../wire/describe.ts";

@@ -1,5 +1,5 @@
 import type { Delivery, RequestRecord } from "../../sim/index.ts";
-import { describeHit } from "../../sim/requests/faultText.ts";
+import { describeHit } from "../../sim/client/requests/faultText.ts";
 import { errorName } from "../../wire/index.ts";
 import { clientName } from "../cluster/eventContext.ts";
 import { flightView, messageNoun } from "../cluster/flightView.ts";

@@ -4,7 +4,7 @@ import type { RunOptions } from "../../sim/run/runOptions.ts";
 import type { Check } from "../task.ts";
 
 /** A run with partitions takes several times as long. */
-const SLOW_PROFILES: readonly ProfileName[] = ["isr", "topics", "transactions", "groups"];
+const SLOW_PROFILES: readonly ProfileName[] = ["isr", "topics", "transactions"];
 
 /**
  * A student learns from a real crash and its harm, not from the recovery of a disk's copy or from a response that

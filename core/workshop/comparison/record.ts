@@ -1,11 +1,11 @@
 import type { NodeId } from "../../base/ids.ts";
 import type { Action } from "../../sim/actions/actions.ts";
-import { createWorld } from "../../sim/createWorld.ts";
+import { createWorld } from "../../sim/world/createWorld.ts";
 import type { LinkFault } from "../../sim/network/linkFaults.ts";
 import type { Flight } from "../../sim/network/network.ts";
 import type { Run } from "../../sim/run/run.ts";
-import type { World } from "../../sim/world.ts";
-import type { WorldEvent } from "../../sim/worldEvent.ts";
+import type { World } from "../../sim/world/world.ts";
+import type { WorldEvent } from "../../sim/world/worldEvent.ts";
 import { NO_MEMBER, readMember } from "./member.ts";
 import type { Member, Subject } from "./member.ts";
 

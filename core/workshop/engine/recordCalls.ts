@@ -1,8 +1,8 @@
 import { RaftLog } from "../../raft/log/log.ts";
-import { Nodes } from "../../sim/nodes.ts";
-import { NodeProcess } from "../../sim/process.ts";
+import { Nodes } from "../../sim/node/nodes.ts";
+import { NodeProcess } from "../../sim/node/process.ts";
 import type { Run } from "../../sim/run/run.ts";
-import { World } from "../../sim/world.ts";
+import { World } from "../../sim/world/world.ts";
 import type { Edit, Region } from "../task.ts";
 import { addProbes } from "./addProbes.ts";
 import type { Probe } from "./addProbes.ts";

@@ -1,11 +1,5 @@
 import { assert } from "../../base/assert.ts";
-import {
-  CLUSTER_PROFILES,
-  isOfCluster,
-  judge,
-  PROFILE_NAMES,
-  shrink,
-} from "../../sim/explore/index.ts";
+import { isOfCluster, judge, shrink } from "../../sim/explore/index.ts";
 import type { Counterexample } from "../../sim/explore/index.ts";
 import type { Run } from "../../sim/run/run.ts";
 import { compare } from "../comparison/compare.ts";
@@ -28,12 +22,6 @@ const NOT_DETERMINISTIC: JobResult = {
   message:
     "A run failed, but had a different outcome when it was replayed. The code must be deterministic: remove any use of Math.random, the clock, or variables that outlive a call.",
 };
-
-const noBrokers = (profile: string): JobResult => ({
-  kind: "aborted",
-  cause: "engine",
-  message: `The Workshop cannot show runs of the profile "${profile}", which has no brokers. Use the profile "raft" instead.`,
-});
 
 /**
  * Yields after every run that it plays; the last update is the result. Only one job can run at a time. When it
@@ -66,9 +54,6 @@ function* search(
   { edit, search, runs }: Job & { kind: "search" },
   isUnsafe: boolean,
 ): Steps<JobResult> {
-  const { profile } = search;
-  if (PROFILE_NAMES.includes(profile) && !CLUSTER_PROFILES.includes(profile))
-    return noBrokers(profile);
   const { finding, tally } = yield* findCounterexample(search, runs, isUnsafe);
   if (finding === null) return { kind: "passed", ...tally };
   assert(isOfCluster(finding), "the Workshop searches only clusters of brokers");

@@ -1,4 +1,4 @@
-import { kafkaClient } from "../../clients/kafkajs.ts";
+import { kafkaClient } from "../../../verify/clients/kafkajs.ts";
 import type { BrokerCluster } from "./brokerCluster.ts";
 
 const PARTITIONS = 3;

@@ -1,6 +1,6 @@
 /** The explorer's searches on the shipped code, with all invariants checked. */
-import { Explorer, PROFILE_NAMES } from "../../../core/sim/explore/index.ts";
 import type { ProfileName } from "../../../core/sim/explore/index.ts";
+import { explorerOf, PROFILE_NAMES } from "../../../verify/explore/profiles/profiles.ts";
 import type { Suite, Workload } from "../suite.ts";
 
 function search(profile: ProfileName, runs: number): Workload {
@@ -11,7 +11,7 @@ function search(profile: ProfileName, runs: number): Workload {
     units: runs,
     expected: { runs, violations: 0 },
     prepare: () => () => {
-      const explorer = new Explorer({ profile, seed: 1 });
+      const explorer = explorerOf({ profile, seed: 1 });
       let violations = 0;
       while (explorer.runs < runs) violations += Number(explorer.next() !== null);
       return { runs: explorer.runs, violations };

@@ -8,7 +8,7 @@ import type { Conditions } from "../../../src/lessons/experiments/electionTimeou
 import { runTrial } from "../../../src/lessons/experiments/trial.ts";
 import { statisticOf } from "../../../ui/screens/experiment/statistics.ts";
 import { readOptions, refuse } from "../../options.mjs";
-import { showProgress } from "../../stress/showProgress.ts";
+import { showProgress } from "../../showProgress.ts";
 
 const USAGE = `Usage: npm run bench -- elections [--trials N]
 Crashes the leader of five nodes, and prints the simulated time without a leader. The results are the same on every machine.

@@ -8,7 +8,7 @@ import type { Browser } from "@playwright/test";
 import { median } from "d3-array";
 import { build } from "vite";
 import { readOptions, refuse } from "../../options.mjs";
-import { showProgress } from "../../stress/showProgress.ts";
+import { showProgress } from "../../showProgress.ts";
 import {
   heapBytes,
   launchBrowser,

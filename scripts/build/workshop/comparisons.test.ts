@@ -1,10 +1,10 @@
 import * as v from "valibot";
 import { expect, test } from "vitest";
 import { scaled } from "../../../core/base/testScale.contract.ts";
-import { CLUSTER_PROFILES, profileOf } from "../../../core/sim/explore/profiles/profiles.ts";
 import { runOptionsError } from "../../../core/sim/run/runSchema.ts";
 import { editOf, regionsOf } from "../../../core/workshop/index.ts";
 import { comparisonSchema } from "../../../src/workshop/sandbox/comparisonSchema.ts";
+import { findProfile, PROFILE_NAMES } from "../../../verify/explore/profiles/profiles.ts";
 import { loadEngine } from "./loadEngine.ts";
 import { sourcesOf } from "./regionSources.ts";
 import { PLAYABLE_BUGS, readStoredRun } from "./storedRuns.ts";
@@ -13,8 +13,10 @@ const engine = await loadEngine();
 const bugs = PLAYABLE_BUGS.slice(0, scaled(PLAYABLE_BUGS.length));
 const sources = sourcesOf(PLAYABLE_BUGS.flatMap(regionsOf));
 
+const CLUSTER_PROFILES = PROFILE_NAMES.filter((name) => findProfile(name).kind === undefined);
+
 test.each(CLUSTER_PROFILES)("the page accepts every option of the %s profile", (name) => {
-  const results = profileOf(name)
+  const results = findProfile(name)
     .options.flat()
     .map((options) => runOptionsError(options));
   expect(results.filter((error) => error !== null)).toEqual([]);

@@ -3,7 +3,7 @@ import { HEALTHY_BROKER_RUNS } from "../../../core/sim/checkers/rules.ts";
 import { judge } from "../../../core/sim/explore/index.ts";
 import type { Run } from "../../../core/sim/run/run.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../../core/sim/run/runOptions.ts";
-import { World } from "../../../core/sim/world.ts";
+import { World } from "../../../core/sim/world/world.ts";
 import { CAUSES } from "../../../core/workshop/engine/findCounterexample.ts";
 import { solve, SOLUTIONS } from "../../../core/workshop/exercises/solutions.ts";
 import { editOf, EXERCISES, regionsOf, TASKS } from "../../../core/workshop/index.ts";
@@ -170,13 +170,12 @@ describe("runJob", () => {
   });
 
   test.each(["library", "components"] as const)(
-    "rejects the profile %s, which has no brokers",
+    "rejects the profile %s, which the Workshop does not have",
     (profile) => {
       const search = { profile, seed: 1 };
-      expect(resultOf({ kind: "search", edit: {}, search, runs: 9 })).toMatchObject({
-        kind: "aborted",
-        message: expect.stringContaining(`cannot show runs of the profile "${profile}"`),
-      });
+      expect(() => resultOf({ kind: "search", edit: {}, search, runs: 9 })).toThrow(
+        `Unknown profile "${profile}". Use one of raft, `,
+      );
     },
   );
 

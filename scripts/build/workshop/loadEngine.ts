@@ -11,7 +11,7 @@ export type Engine = typeof engine;
 
 const CACHE = join(ROOT, "node_modules/.cache/chronik-engine");
 const CACHE_AGE_MAX_MS = 3_600_000;
-const SOURCE_FOLDERS = ["core", "scripts/build/workshop"];
+const SOURCE_FOLDERS = ["core", "scripts/build/workshop", "verify"];
 const NOT_BUNDLED = /^(dist|host|node_modules)\b|\.(test|contract)\.ts$/;
 
 /**
@@ -22,18 +22,20 @@ export async function loadEngine(regions: readonly Region[] = []): Promise<Engin
   return import(/* @vite-ignore */ await engineUrl(regions));
 }
 
-/** The same bundle, for another process to import. */
-export async function engineUrl(regions: readonly Region[]): Promise<string> {
-  const path = join(CACHE, `${hashOf(regions)}.mjs`);
+/** The URL of that bundle, or of one with another entry file. */
+export async function engineUrl(
+  regions: readonly Region[],
+  entry: string = "core/workshop/engine/index.ts",
+): Promise<string> {
+  const path = join(CACHE, `${hashOf(regions, entry)}.mjs`);
   if (!fs.existsSync(path)) {
-    const entry = join(ROOT, "core/workshop/engine/index.ts");
-    store(path, await bundleEngine({ entry, format: "es", regions }));
+    store(path, await bundleEngine({ entry: join(ROOT, entry), format: "es", regions }));
   }
   return pathToFileURL(path).href;
 }
 
-function hashOf(regions: readonly Region[]): string {
-  const hash = createHash("sha256").update(regions.toSorted().join());
+function hashOf(regions: readonly Region[], entry: string): string {
+  const hash = createHash("sha256").update(entry).update(regions.toSorted().join());
   hash.update(fs.readFileSync(join(ROOT, "package-lock.json")));
   for (const folder of SOURCE_FOLDERS) {
     const names = fs.readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" });

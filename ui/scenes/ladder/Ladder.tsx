@@ -1,6 +1,7 @@
 import { line, linkHorizontal } from "d3-shape";
 import { memo, useMemo } from "react";
 import type { ReactNode } from "react";
+import { isEqual } from "@chronik/core/base";
 import { messageHue } from "../marks/hues.ts";
 import { ClientPill } from "../marks/ClientPill.tsx";
 import { Fitting, Label } from "../marks/Label.tsx";
@@ -25,14 +26,6 @@ const polyline = line().digits(1);
 const connector = linkHorizontal();
 const pathOf = (...lines: readonly Point[][]): string => lines.map((one) => polyline(one)).join("");
 const translate = ([x, y]: Point): string => `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
-
-/** Callers build a new model for every redraw, so unchanged parts are recognized by value. */
-function isEqual(a: unknown, b: unknown): boolean {
-  if (a === b) return true;
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
-  const [ours, theirs] = [Object.values(a), Object.values(b)];
-  return ours.length === theirs.length && ours.every((value, at) => isEqual(value, theirs[at]));
-}
 
 /** The space-time diagram, as part of an SVG: a line per node or client, with the messages between them. */
 export const Ladder = memo(function Ladder({ model, frame, borders, lit }: LadderProps): ReactNode {

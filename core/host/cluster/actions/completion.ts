@@ -5,7 +5,7 @@ import type { Broker } from "../../../broker/index.ts";
 import { isMember } from "../../../metadata/index.ts";
 import type { PartitionMetadata } from "../../../metadata/index.ts";
 import type { Process, RequestOutcome, World } from "../../../sim/index.ts";
-import { mostUpToDateBroker } from "../../../sim/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../../../sim/node/mostUpToDateBroker.ts";
 import type { Check } from "../conditions.ts";
 
 /**

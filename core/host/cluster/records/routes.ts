@@ -9,7 +9,7 @@ import { isInternalTopic, OFFSETS_TOPIC } from "../../../broker/replicas/interna
 import { memberIds, partitionKey } from "../../../metadata/index.ts";
 import type { ClusterMetadata, PartitionKey, TopicMetadata } from "../../../metadata/index.ts";
 import type { World } from "../../../sim/index.ts";
-import { mostUpToDateBroker } from "../../../sim/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../../../sim/node/mostUpToDateBroker.ts";
 import { suggest } from "../../terminal/suggest.ts";
 import { Failure, NotYet, Outage } from "./call.ts";
 

@@ -4,7 +4,7 @@ import { partitionKey } from "../../../metadata/index.ts";
 import type { TopicMetadata } from "../../../metadata/index.ts";
 import { INIT_PRODUCER_ID } from "../../../sim/client/networkClient.ts";
 import type { World } from "../../../sim/index.ts";
-import { mostUpToDateBroker } from "../../../sim/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../../../sim/node/mostUpToDateBroker.ts";
 import { ErrorCode, isRetriable } from "../../../wire/index.ts";
 import { MESSAGE_BYTES_MAX, oversizedBytes, Producer } from "../../client/producer.ts";
 import type { Outgoing, Transport } from "../../client/producer.ts";

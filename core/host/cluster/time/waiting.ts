@@ -1,5 +1,5 @@
 import type { World } from "../../../sim/index.ts";
-import { mostUpToDateBroker } from "../../../sim/mostUpToDateBroker.ts";
+import { mostUpToDateBroker } from "../../../sim/node/mostUpToDateBroker.ts";
 import type { ClusterContext } from "../context.ts";
 
 /** Allows for a busy event loop, during which simulated time does not advance. */

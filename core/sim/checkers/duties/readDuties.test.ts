@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { MetadataReads } from "../../../broker/consensus/metadataReads.ts";
 import { threeBrokers } from "../../run/scenario.ts";
-import { World } from "../../world.ts";
+import { World } from "../../world/world.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 

@@ -9,7 +9,7 @@ import type { ClientRequest } from "../../../wire/index.ts";
 import type { ActionBody } from "../../actions/actions.ts";
 import { NetworkClient } from "../../client/networkClient.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../run/runOptions.ts";
-import { World } from "../../world.ts";
+import { World } from "../../world/world.ts";
 import { COORDINATORS_MATCH_LOGS, OFFSETS_KEPT } from "../rules.ts";
 
 const ORDERS_0 = { topic: "orders", partition: 0 } as const;

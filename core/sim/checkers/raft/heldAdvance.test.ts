@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { replay } from "../../createWorld.ts";
+import { replay } from "../../world/createWorld.ts";
 import { threeBrokers } from "../../run/scenario.ts";
-import type { WorldEvent } from "../../worldEvent.ts";
+import type { WorldEvent } from "../../world/worldEvent.ts";
 
 test("a snapshot may end at an entry that was applied while advance is held", () => {
   const applications: WorldEvent[] = [];

@@ -1,4 +1,4 @@
-import { pick, splitChance } from "../../chance.ts";
+import { pick, splitChance } from "../../world/chance.ts";
 import { KeyHistory } from "../linearizability.ts";
 import type { KeyOperation, KeyRequest, KeyResult } from "../linearizability.ts";
 

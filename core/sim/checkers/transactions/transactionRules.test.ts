@@ -12,7 +12,7 @@ import { partitionKey } from "../../../metadata/index.ts";
 import { encodeRecordBatch, encodeRequest, ErrorCode } from "../../../wire/index.ts";
 import type { ActionBody } from "../../actions/actions.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../run/runOptions.ts";
-import { World } from "../../world.ts";
+import { World } from "../../world/world.ts";
 import { COORDINATORS_MATCH_LOGS, OFFSETS_KEPT, TRANSACTION_PROTOCOL } from "../rules.ts";
 
 const SETTINGS = { transactionalId: "shop", transactionVersion: 2, timeoutMs: 20_000 } as const;

@@ -2,10 +2,10 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
 import { partitionKey } from "../../../metadata/index.ts";
 import type { PartitionKey } from "../../../metadata/index.ts";
-import { isHeld } from "../../faults/remedies.ts";
+import { isHeld } from "../faults/remedies.ts";
 import type { Flight } from "../../network/network.ts";
-import type { Process } from "../../process.ts";
-import type { World } from "../../world.ts";
+import type { Process } from "../../node/process.ts";
+import type { World } from "../../world/world.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { messageType } from "../step.ts";
 import type { Patience } from "../step.ts";

@@ -1,16 +1,8 @@
-import { weighted } from "../../chance.ts";
+import { weighted } from "../../world/chance.ts";
 import { SECTOR_BYTES } from "../../disk/diskFiles.ts";
-import {
-  add,
-  createTopic,
-  diskFault,
-  isolate,
-  plain,
-  reboot,
-  rebootAll,
-} from "../../faults/moves.ts";
-import type { Process } from "../../process.ts";
-import type { World } from "../../world.ts";
+import { add, createTopic, diskFault, isolate, plain, reboot, rebootAll } from "../faults/moves.ts";
+import type { Process } from "../../node/process.ts";
+import type { World } from "../../world/world.ts";
 import type { Profile } from "../director.ts";
 import {
   absenceRound,

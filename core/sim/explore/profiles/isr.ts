@@ -1,7 +1,7 @@
 import { NO_NODE } from "../../../base/ids.ts";
 import type { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
-import { weighted } from "../../chance.ts";
-import { isLeader } from "../../faults/actor.ts";
+import { weighted } from "../../world/chance.ts";
+import { isLeader } from "../faults/actor.ts";
 import {
   cutLink,
   diskFault,
@@ -11,10 +11,10 @@ import {
   plain,
   reboot,
   rebootAll,
-} from "../../faults/moves.ts";
+} from "../faults/moves.ts";
 import { HEALTHY_LINK } from "../../network/linkFaults.ts";
-import type { Process } from "../../process.ts";
-import type { World } from "../../world.ts";
+import type { Process } from "../../node/process.ts";
+import type { World } from "../../world/world.ts";
 import { linger } from "../director.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { electionUs } from "../player.ts";

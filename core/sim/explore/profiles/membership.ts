@@ -1,6 +1,6 @@
 import type { RawNode } from "../../../raft/index.ts";
-import { add, createTopic, disturb, plain } from "../../faults/moves.ts";
-import type { Process } from "../../process.ts";
+import { add, createTopic, disturb, plain } from "../faults/moves.ts";
+import type { Process } from "../../node/process.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { electionRound } from "./electionRound.ts";
 import { COMMIT_IN_VOTES, CONFIGS, ELECTION_RULES, MESSAGE_SIZES, nodeCounts } from "./options.ts";

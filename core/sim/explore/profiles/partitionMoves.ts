@@ -2,9 +2,9 @@
 import type { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
 import { partitionKey } from "../../../metadata/index.ts";
 import type { PartitionMetadata } from "../../../metadata/index.ts";
-import { electPreferredLeaders } from "../../faults/moves.ts";
-import type { Process } from "../../process.ts";
-import type { World } from "../../world.ts";
+import { electPreferredLeaders } from "../faults/moves.ts";
+import type { Process } from "../../node/process.ts";
+import type { World } from "../../world/world.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import type { Trigger } from "../step.ts";
 import { TIMING } from "./options.ts";

@@ -1,5 +1,5 @@
-import { weighted } from "../../chance.ts";
-import type { Weights } from "../../chance.ts";
+import { weighted } from "../../world/chance.ts";
+import type { Weights } from "../../world/chance.ts";
 import {
   cutLink,
   disturb,
@@ -9,8 +9,8 @@ import {
   reboot,
   rebootAll,
   slowLink,
-} from "../../faults/moves.ts";
-import type { SimWorld } from "../../faults/simWorld.ts";
+} from "../faults/moves.ts";
+import type { SimWorld } from "../faults/simWorld.ts";
 import { lastIndex, lastTerm, matchIndex, snapshotIndex } from "../../program/nodeState.ts";
 import type { ProgramRun } from "../../program/programRun.ts";
 import type { ProgramWorld } from "../../program/programWorld.ts";

@@ -1,5 +1,5 @@
 import type { RawNode } from "../../../raft/index.ts";
-import { isLeader } from "../../faults/actor.ts";
+import { isLeader } from "../faults/actor.ts";
 import {
   createTopic,
   cutLink,
@@ -10,8 +10,8 @@ import {
   plain,
   reboot,
   rebootAll,
-} from "../../faults/moves.ts";
-import type { World } from "../../world.ts";
+} from "../faults/moves.ts";
+import type { World } from "../../world/world.ts";
 import { linger } from "../director.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { electionRound, transfer } from "./electionRound.ts";

@@ -1,7 +1,7 @@
 import type { MetadataRead, ReadMode } from "../../../broker/consensus/metadataRead.ts";
-import { createTopic, isolate, plain } from "../../faults/moves.ts";
-import type { Process } from "../../process.ts";
-import type { World } from "../../world.ts";
+import { createTopic, isolate, plain } from "../faults/moves.ts";
+import type { Process } from "../../node/process.ts";
+import type { World } from "../../world/world.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { electionRound, startTransfer } from "./electionRound.ts";
 import { CONFIGS, MESSAGE_SIZES, nodeCounts } from "./options.ts";

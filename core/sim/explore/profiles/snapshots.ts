@@ -1,10 +1,10 @@
 import { nodeId } from "../../../base/ids.ts";
 import type { Snapshot } from "../../../raft/index.ts";
-import { createTopic, diskFault, isolate, plain, reboot } from "../../faults/moves.ts";
-import { isHeld } from "../../faults/remedies.ts";
+import { createTopic, diskFault, isolate, plain, reboot } from "../faults/moves.ts";
+import { isHeld } from "../faults/remedies.ts";
 import type { Flight } from "../../network/network.ts";
-import type { Process } from "../../process.ts";
-import type { World } from "../../world.ts";
+import type { Process } from "../../node/process.ts";
+import type { World } from "../../world/world.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { messageType } from "../step.ts";
 import { electionRound } from "./electionRound.ts";

@@ -1,8 +1,8 @@
 import type { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
-import { weighted } from "../../chance.ts";
-import { isLeader } from "../../faults/actor.ts";
-import { diskFault, isolate, plain, reboot } from "../../faults/moves.ts";
-import type { World } from "../../world.ts";
+import { weighted } from "../../world/chance.ts";
+import { isLeader } from "../faults/actor.ts";
+import { diskFault, isolate, plain, reboot } from "../faults/moves.ts";
+import type { World } from "../../world/world.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { endFaults, ISR, REPLICATION_OPTIONS, starve } from "./isr.ts";
 import {

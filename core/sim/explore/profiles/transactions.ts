@@ -1,13 +1,13 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
 import { replicationTimeoutUs, requestTimeoutUs } from "../../../broker/timeouts.ts";
 import type { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
-import { weighted } from "../../chance.ts";
-import type { Weights } from "../../chance.ts";
+import { weighted } from "../../world/chance.ts";
+import type { Weights } from "../../world/chance.ts";
 import { TRANSACTION_PROTOCOL } from "../../checkers/rules.ts";
-import { diskFault, isolate, plain, reboot, rebootAll } from "../../faults/moves.ts";
+import { diskFault, isolate, plain, reboot, rebootAll } from "../faults/moves.ts";
 import type { Flight } from "../../network/network.ts";
-import type { Process } from "../../process.ts";
-import type { World } from "../../world.ts";
+import type { Process } from "../../node/process.ts";
+import type { World } from "../../world/world.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import {
   anyTransactionSettings,

@@ -16,8 +16,8 @@ import type {
 } from "../../../wire/index.ts";
 import type { ActionOf } from "../../actions/actions.ts";
 import type { SocketAnswer } from "../../client/clientSide.ts";
-import type { FaultEffect } from "../../requests/faultSpec.ts";
-import type { WorldEvent } from "../../worldEvent.ts";
+import type { FaultEffect } from "../../client/requests/faultSpec.ts";
+import type { WorldEvent } from "../../world/worldEvent.ts";
 
 /** A request of an external client and its outcome, with times as the client saw them. */
 export interface SentRequest<Api extends ClientApi = ClientApi> {

@@ -2,9 +2,9 @@ import { NO_NODE } from "../../../base/ids.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import { isInternalTopic } from "../../../broker/replicas/internalTopic.ts";
 import type { PartitionKey } from "../../../metadata/clusterMetadata.ts";
-import { mostUpToDateBroker } from "../../mostUpToDateBroker.ts";
-import type { Process } from "../../process.ts";
-import type { World } from "../../world.ts";
+import { mostUpToDateBroker } from "../../node/mostUpToDateBroker.ts";
+import type { Process } from "../../node/process.ts";
+import type { World } from "../../world/world.ts";
 
 /** An interval in which a partition had one leader, or none. */
 export interface Lead {

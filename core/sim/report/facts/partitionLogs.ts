@@ -7,8 +7,8 @@ import type { PartitionKey } from "../../../metadata/clusterMetadata.ts";
 import { readBatchHeader, readMarker, isTransactional } from "../../../wire/recordBatch.ts";
 import type { Marker } from "../../../wire/recordBatch.ts";
 import { positionIn } from "../../checkers/partition/committedBatches.ts";
-import { mostUpToDateBroker } from "../../mostUpToDateBroker.ts";
-import type { Process } from "../../process.ts";
+import { mostUpToDateBroker } from "../../node/mostUpToDateBroker.ts";
+import type { Process } from "../../node/process.ts";
 import { union } from "../offsetRanges.ts";
 import type { Offsets } from "../offsetRanges.ts";
 

@@ -1,9 +1,9 @@
 import type { NodeId } from "../../../base/ids.ts";
 import type { PartitionKey } from "../../../metadata/clusterMetadata.ts";
 import type { Violation } from "../../checkers/checker.ts";
-import { OWN_CLIENT_ID } from "../../requests/exchange.ts";
+import { OWN_CLIENT_ID } from "../../client/requests/exchange.ts";
 import type { Run } from "../../run/run.ts";
-import type { World } from "../../world.ts";
+import type { World } from "../../world/world.ts";
 import type { ReportSpan } from "../runReport.ts";
 import { filterRequests } from "./clientRequests.ts";
 import type { SentRequest } from "./clientRequests.ts";

@@ -1,11 +1,11 @@
 import { nodeName } from "../../../base/format.ts";
-import { createWorld } from "../../createWorld.ts";
-import type { Exchange } from "../../requests/exchange.ts";
-import { affectsBroker } from "../../requests/faultSpec.ts";
-import { describeFault, describeHit } from "../../requests/faultText.ts";
+import { createWorld } from "../../world/createWorld.ts";
+import type { Exchange } from "../../client/requests/exchange.ts";
+import { affectsBroker } from "../../client/requests/faultSpec.ts";
+import { describeFault, describeHit } from "../../client/requests/faultText.ts";
 import type { Run } from "../../run/run.ts";
-import type { World } from "../../world.ts";
-import type { WorldEvent } from "../../worldEvent.ts";
+import type { World } from "../../world/world.ts";
+import type { WorldEvent } from "../../world/worldEvent.ts";
 import type { ReportSpan } from "../runReport.ts";
 import { ClientRequests } from "./clientRequests.ts";
 import { actionStep } from "./faults.ts";

@@ -12,12 +12,12 @@ import type { ClientApi, ClientRequest, RequestOf, ResponseOf } from "../../../w
 import type { ActionBody } from "../../actions/actions.ts";
 import type { SocketAnswer } from "../../client/clientSide.ts";
 import { encodeAssignment, encodeSubscription } from "../../client/consumerProtocol.ts";
-import { createWorld } from "../../createWorld.ts";
-import { mostUpToDateBroker } from "../../mostUpToDateBroker.ts";
-import type { FaultSpec } from "../../requests/faultSpec.ts";
+import { createWorld } from "../../world/createWorld.ts";
+import { mostUpToDateBroker } from "../../node/mostUpToDateBroker.ts";
+import type { FaultSpec } from "../../client/requests/faultSpec.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../run/runOptions.ts";
 import type { RunOptions } from "../../run/runOptions.ts";
-import type { World } from "../../world.ts";
+import type { World } from "../../world/world.ts";
 import { reportOf } from "../report.ts";
 import type { RunReport } from "../runReport.ts";
 

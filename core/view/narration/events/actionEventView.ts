@@ -1,5 +1,5 @@
 import { actionDescription } from "../../../sim/actions/actions.ts";
-import type { SimulationEvent } from "../../../sim/worldEvent.ts";
+import type { SimulationEvent } from "../../../sim/world/worldEvent.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
 import { flightView } from "../../cluster/flightView.ts";
 import { flightLabel } from "../flightLabel.ts";

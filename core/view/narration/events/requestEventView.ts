@@ -1,6 +1,6 @@
 import { errorName } from "../../../wire/index.ts";
 import type { RequestOutcome, RequestRecord } from "../../../sim/client/history.ts";
-import type { WorldEvent } from "../../../sim/worldEvent.ts";
+import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
 import { errorReason } from "../errorReason.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";

@@ -1,4 +1,4 @@
-import type { SimulationEvent, WorldEvent } from "../../../sim/worldEvent.ts";
+import type { SimulationEvent, WorldEvent } from "../../../sim/world/worldEvent.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
 import { asSentence, count, entryNoun, nodeNoun, say, termNoun } from "../richText.ts";

@@ -4,8 +4,8 @@ import { DEFAULT_BROKER_CONFIG } from "../../../broker/config.ts";
 import { LedPartition } from "../../../broker/replicas/ledPartition.ts";
 import { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
 import { EMPTY_METADATA } from "../../../metadata/clusterMetadata.ts";
-import { pick } from "../../../sim/chance.ts";
-import type { Chance } from "../../../sim/chance.ts";
+import { pick } from "../../../sim/world/chance.ts";
+import type { Chance } from "../../../sim/world/chance.ts";
 import { describeLog, forkedLogs, needless, sharedLength, unsafe } from "./contract.ts";
 import type { Call, Contract, Terms } from "./contract.ts";
 

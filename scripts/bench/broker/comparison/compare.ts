@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import kafkajs from "kafkajs";
 import { TRANSACTIONS_TOPIC } from "../../../../core/broker/replicas/internalTopic.ts";
-import { kafkaClient, withAdmin } from "../../../clients/kafkajs.ts";
-import { showProgress } from "../../../stress/showProgress.ts";
+import { kafkaClient, withAdmin } from "../../../../verify/clients/kafkajs.ts";
+import { showProgress } from "../../../showProgress.ts";
 import type { LoadProgram, Topic } from "./loadProgram.ts";
 import { warmUp } from "./warmUp.ts";
 import type { WarmUp } from "./warmUp.ts";

@@ -1,0 +1,100 @@
+import { afterEach, expect, test, vi } from "vitest";
+import { RecoveredGroup } from "../../../broker/storage/recoveredGroup.ts";
+import { RecoveredReplicas } from "../../../broker/storage/recoveredReplicas.ts";
+import { WalStorage } from "../../../broker/storage/walStorage.ts";
+import { WalWriter } from "../../../wal/index.ts";
+import { WalIndex } from "../../../wal/walIndex.ts";
+import type { ActionBody } from "../../actions/actions.ts";
+import { DEFAULT_RUN_OPTIONS } from "../../run/runOptions.ts";
+import type { RunOptions } from "../../run/runOptions.ts";
+import { World } from "../../world/world.ts";
+
+const SECOND_US = 1_000_000;
+const CREATE = {
+  kind: "createTopic",
+  topic: "orders",
+  partitionCount: 1,
+  replicationFactor: 1,
+  minInsyncReplicas: 1,
+} as const;
+const PRODUCE: ActionBody = {
+  kind: "produce",
+  node: null,
+  topic: "orders",
+  partition: 0,
+  key: "k",
+  value: "v".repeat(500),
+  acks: -1,
+};
+
+afterEach(() => void vi.restoreAllMocks());
+
+function cluster(options: Partial<RunOptions>): World {
+  const all = {
+    ...DEFAULT_RUN_OPTIONS,
+    checkProgress: true,
+    nodeCount: 1,
+    segmentBytes: 512,
+    ...options,
+  };
+  const world = new World({ seed: 1, options: all, actions: [] }, { keepRecent: false });
+  play(world, 3, CREATE);
+  return world;
+}
+
+function play(world: World, seconds: number, ...actions: ActionBody[]): string | undefined {
+  for (const action of actions) world.act(action);
+  world.runUntil(world.nowUs + seconds * SECOND_US);
+  return world.violation?.text;
+}
+
+/** One node that fills and releases WAL segments, and never crashes. */
+function violation(): string | undefined {
+  const world = cluster({ snapshotEntries: 4, recoveryCheckBytes: 6_000 });
+  return play(world, 3, ...Array.from({ length: 12 }, () => PRODUCE));
+}
+
+test("the shipped code recovers every copy and removes its obsolete files", () => {
+  expect(violation()).toBeUndefined();
+});
+
+test("finds lost records without a crash", () => {
+  vi.spyOn(RecoveredReplicas.prototype, "produce").mockReturnValue();
+  expect(violation()).toMatch(/^If .*, n1 would recover orders-0 up to offset \d+ instead of/);
+});
+
+test("finds a forgotten term without a crash", () => {
+  vi.spyOn(WalStorage.prototype, "carryOver").mockReturnValue();
+  expect(violation()).toMatch(/^If .*, n1 would recover the metadata log /);
+});
+
+test("finds a recovery that rejects a healthy disk", () => {
+  vi.spyOn(WalIndex.prototype, "accepts").mockReturnValue(false);
+  expect(violation()).toMatch(/^If its power failed now, n1 would not start: /);
+});
+
+test("finds a recovery that loses a field that brokers do not use", () => {
+  const entry: RecoveredGroup["entry"] = Reflect.get(RecoveredGroup.prototype, "entry");
+  vi.spyOn(RecoveredGroup.prototype, "entry").mockImplementation(function (
+    this: RecoveredGroup,
+    record,
+  ) {
+    entry.call(this, { ...record, context: null });
+  });
+  expect(violation()).toMatch(/^If its WAL ended with .*entry 1.*, n1 would recover other records/);
+});
+
+test("finds WAL segments that are never removed", () => {
+  vi.spyOn(WalWriter.prototype, "releaseBefore").mockReturnValue();
+  expect(violation()).toMatch(/^n1 has kept \d+ WAL segments/);
+});
+
+test("finds a writer that miscounts its closed segments", () => {
+  vi.spyOn(WalWriter.prototype, "closedBytes", "get").mockReturnValue(0);
+  expect(violation()).toMatch(/^n1 misjudges the size of its WAL/);
+});
+
+test("a broker that has many small WAL segments to write misses no deadline", () => {
+  const world = cluster({ segmentBytes: 100, syncMinUs: 100_000, syncMaxUs: 100_000 });
+  expect(play(world, 13, { ...CREATE, topic: "wide", partitionCount: 60 })).toBeUndefined();
+});

@@ -1,0 +1,114 @@
+/** Checks at the end of a chaos run. Each returns a description of the first problem, or null. */
+import { NO_NODE } from "../../core/base/ids.ts";
+import { partitionKey } from "../../core/metadata/clusterMetadata.ts";
+import { checkHistory, logsOf } from "../../core/sim/checkers/historyCheck.ts";
+import { settleDisks, storedBatches } from "./storedBatches.ts";
+import type { Driver } from "./driver.ts";
+
+export function downNode({ world }: Driver): string | null {
+  const down = world.processes.find(({ state }) => state !== "running");
+  return down === undefined
+    ? null
+    : `n${down.node} is ${down.state}: ${down.broker?.stopped ?? ""}`;
+}
+
+/** Expects one controller, no pending membership change, and all replicas in sync. */
+export function unhealthyCluster(driver: Driver): string | null {
+  const { leaders, metadata } = driver;
+  if (leaders.length !== 1) return `there are ${leaders.length} Raft leaders`;
+  const nonMember = [...metadata.nodes.values()].find(({ state }) => state !== "member");
+  if (nonMember !== undefined) return `n${nonMember.node} is ${nonMember.state}`;
+  return underReplicated(driver);
+}
+
+/** Expects every partition to have a leader, and all replicas in sync up to `isrSizeMax`. */
+export function underReplicated({ metadata }: Driver, isrSizeMax = Infinity): string | null {
+  for (const [key, { leader, isr, replicas }] of metadata.partitions) {
+    if (leader === NO_NODE) return `${key} has no leader`;
+    if (isr.length < Math.min(isrSizeMax, replicas.length))
+      return `the ISR of ${key} is ${isr.join(" ")}`;
+  }
+  return null;
+}
+
+/**
+ * Compares the client history with the logs. Durability is checked only for acks=all, and uniqueness only for
+ * idempotent producers.
+ */
+export function historyAnomaly(driver: Driver): string | null {
+  const { world } = driver;
+  settleDisks(world);
+  const logs = logsOf(world.processes, (log, node) => storedBatches(log, world.disk(node)));
+  const { lost, duplicates, reordered, unsafeReads, gaps, lostCommits } = checkHistory(
+    world.history,
+    logs,
+  );
+  driver.count("lostWithAcksOne", lost.filter(({ acks }) => acks === 1).length);
+  driver.count("duplicates", duplicates.length);
+  const anomalies = {
+    lost: lost.filter(({ acks }) => acks === -1),
+    duplicates: duplicates.filter(({ idempotent }) => idempotent),
+    reordered,
+    unsafeReads,
+    gaps,
+    lostCommits,
+  };
+  for (const [name, found] of Object.entries(anomalies)) {
+    if (found.length > 0) return `${found.length} ${name}: ${JSON.stringify(found[0])}`;
+  }
+  return null;
+}
+
+/** Expects all producers to have finished, and all consumers to have read everything. */
+export function laggingClient({ world }: Driver): string | null {
+  const logs = logsOf(world.processes);
+  for (const client of world.clients) {
+    const name = `c${client.client}`;
+    if (client.kind === "producer") return `${name} still has ${client.queuedCount} queued records`;
+    if (client.kind !== "consumer") continue;
+    if (client.state !== "stable") return `${name} is ${client.state}`;
+    for (const { partition, position } of client.assigned) {
+      const key = partitionKey(client.topic, partition);
+      const end = logs.get(key)?.size ?? 0;
+      if (position < end) return `${name} is at offset ${position} of ${key}, which ends at ${end}`;
+    }
+  }
+  return null;
+}
+
+/** Appends a last record to each partition of "orders", and expects to read back every acknowledged record. */
+export function unreadableRecord(driver: Driver): string | null {
+  const { world } = driver;
+  const targets = [0, 1, 2].map((partition) => ({ topic: "orders", partition, node: null }));
+  for (const target of targets) {
+    driver.act({
+      kind: "produce",
+      ...target,
+      key: "k",
+      value: `last-${target.partition}`,
+      acks: -1,
+    });
+  }
+  world.runUntil(world.nowUs + 2_000_000);
+  for (const target of targets) {
+    const { partition } = target;
+    const earlierCount = world.history.requests.length;
+    driver.act({ kind: "consume", ...target });
+    world.runUntil(world.nowUs + 1_000_000);
+    const { requests, operations } = world.history;
+    if (operations.at(-1)!.state !== "done") return `orders-${partition} cannot be read`;
+    const read = requests
+      .slice(earlierCount)
+      .flatMap(({ outcome }) => (outcome.kind === "answered" ? outcome.records : []))
+      .map(({ value, offset }) => `${value}@${offset}`);
+    for (const { facts, outcome } of requests) {
+      if (facts.kind !== "produce" || facts.acks !== -1 || facts.partition !== partition) continue;
+      if (outcome.kind !== "answered" || outcome.errorCode !== 0) continue;
+      const record = `${facts.value}@${outcome.baseOffset}`;
+      if (!read.includes(record)) return `orders-${partition} lost ${record}`;
+    }
+    const last = read.at(-1) ?? "nothing";
+    if (!last.startsWith(`last-${partition}@`)) return `orders-${partition} ends with ${last}`;
+  }
+  return null;
+}

@@ -1,0 +1,88 @@
+/**
+ * Checks the compatibility promises against what each release exported and stored. A release wrote the files in
+ * its directory, so they must never be regenerated.
+ */
+import { chmodSync, cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { nodeId } from "@chronik/core/base";
+import { replay } from "@chronik/core/sim/clients";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { Users } from "../../core/host/broker/security/users.ts";
+import { readNodeRun } from "../../core/sim/program/index.ts";
+import { entryPoints } from "../../scripts/build/entryPoints.mjs";
+import { readReleases } from "../../scripts/build/releases.mjs";
+import { root } from "../../scripts/install.mjs";
+import { startBrokersOn, summaryOf } from "./storedCluster.ts";
+import { openStoredRun } from "./storedRuns.ts";
+
+interface Expected {
+  /** Space-separated names by entry point; a member of a class is "Class.member". */
+  readonly exports: Readonly<Record<string, string>>;
+  readonly runs: Readonly<Record<string, { readonly seed: number; readonly actions: number }>>;
+  /** See `summaryOf`. */
+  readonly partitions: Readonly<Record<string, string>>;
+}
+
+const expectedOf = (release: string): Expected =>
+  JSON.parse(readFileSync(join(import.meta.dirname, release, "expected.json"), "utf8")) as Expected;
+
+describe.each(Object.keys(readReleases()))("release %s", (release) => {
+  const directory = join(import.meta.dirname, release);
+  const expected = expectedOf(release);
+
+  test.each(Object.entries(expected.exports))("%s still has its exports", async (entry, names) => {
+    const { source } = entryPoints.find(({ name }) => name === entry)!;
+    const module = (await import(join(root, "core", source))) as Record<string, unknown>;
+    expect(names.split(" ").filter((name) => !isExported(module, name))).toEqual([]);
+  });
+
+  test.each(Object.entries(expected.runs))("%s opens and replays", async (file, facts) => {
+    const { run, viewAtUs, origin } = await openStoredRun(join(directory, "runs", file));
+    expect({ seed: run.seed, actions: run.actions.length }).toEqual(facts);
+    // The site opens a run on the page of the release that it names.
+    expect(origin?.release).toBe(release);
+    expect(replay(run, viewAtUs!)).toMatchObject({ nowUs: viewAtUs, violation: null });
+  });
+});
+
+test.each([
+  // This release had no file-backed broker, so its data is the disk of a simulated one-node cluster.
+  { release: "0.1.0", peers: [nodeId(1)] },
+  { release: "0.2.0", peers: [] },
+])("a broker serves every record in the data directory of $release", ({ release, peers }) => {
+  const cluster = startBrokersOn([join(import.meta.dirname, release, "data")], { peers });
+  const logs = [...cluster.broker(1).replicas.values()].filter((log) => log.logEndOffset > 0);
+  const actual = Object.fromEntries(logs.map((log) => [log.key, summaryOf(cluster, log, 1)]));
+  expect(actual).toEqual(expectedOf(release).partitions);
+});
+
+test("the users file from release 0.2.0 accepts the original passwords and no others", async () => {
+  // Git does not keep the file mode that a broker requires.
+  const temporary = mkdtempSync(join(tmpdir(), "chronik-compat-"));
+  onTestFinished(() => rmSync(temporary, { recursive: true }));
+  const path = join(temporary, "users.json");
+  cpSync(join(import.meta.dirname, "0.2.0", "users.json"), path);
+  chmodSync(path, 0o600);
+  const users = new Users(path);
+  expect(await users.isPassword("alice", "made-up password 1")).toBe(true);
+  expect(await users.isPassword("alice", "an earlier made-up password")).toBe(false);
+});
+
+test.each(["no-leader", "nothing-saved"])(
+  "the node run file %s from release 0.4.0 replays",
+  (name) => {
+    const text = readFileSync(
+      join(import.meta.dirname, "0.4.0", "failures", `${name}.jsonl`),
+      "utf8",
+    );
+    expect(readNodeRun(text)).toMatchObject({ ok: true });
+  },
+);
+
+function isExported(module: Record<string, unknown>, path: string): boolean {
+  const [name = "", member] = path.split(".");
+  const value = module[name] as { readonly prototype?: object } | undefined;
+  if (value === undefined || member === undefined) return value !== undefined;
+  return member in (value.prototype ?? value);
+}

@@ -1,0 +1,58 @@
+/**
+ * `brokerProcess.ts ID ADDRESSES FOLDER`: a broker whose parent process can inject disk faults. Sends the
+ * parent a message when it is ready.
+ */
+import * as nodeFiles from "node:fs/promises";
+import type { FileHandle } from "node:fs/promises";
+import type { FileSystem } from "../../core/host/storage/disk/fileDisk.ts";
+import { runBroker } from "../../core/host/broker/runBroker.ts";
+
+/**
+ * "fill" makes writes fail with ENOSPC and "free" undoes that. "tear" kills the process halfway through the
+ * next write.
+ */
+export type DiskFault = "fill" | "free" | "tear";
+
+let state: DiskFault = "free";
+process.on("message", (fault: DiskFault) => (state = fault));
+
+/** Wraps a file handle so that its writes fail or tear on command. */
+function withFaults(handle: FileHandle): FileHandle {
+  const writev = async (parts: Uint8Array[], at: number) => {
+    if (state === "fill") {
+      throw Object.assign(new Error("no space left on device"), { code: "ENOSPC" });
+    }
+    if (state === "free") return await handle.writev(parts, at);
+    const bytes = Buffer.concat(parts);
+    await handle.write(bytes, 0, Math.floor(bytes.length / 2), at);
+    process.kill(process.pid, "SIGKILL");
+    return await new Promise<never>(() => {});
+  };
+  return new Proxy(handle, {
+    get: (target, key: keyof FileHandle) => {
+      if (key === "writev") return writev;
+      const value: unknown = target[key];
+      return typeof value === "function" ? value.bind(target) : value;
+    },
+  });
+}
+
+const files: FileSystem = {
+  ...nodeFiles,
+  open: async (...args) => withFaults(await nodeFiles.open(...args)),
+};
+const [id, addresses = "", folder = ""] = process.argv.slice(2);
+const log = (): void => {};
+const broker = await runBroker({
+  id: Number(id),
+  addresses: addresses.split(","),
+  folder,
+  files,
+  log,
+});
+process.once("SIGTERM", () => void broker.handOverAndStop());
+process.once("disconnect", () => process.exit(1));
+void broker.ready.then(() => process.send?.("ready"));
+const reason = await broker.stopped;
+if (reason !== null) console.error(`n${id} stopped unexpectedly. ${reason}`);
+process.exit(reason === null ? 0 : 1);

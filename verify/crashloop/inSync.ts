@@ -1,0 +1,36 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { Cluster, isTransient } from "../../core/host/client/cluster.ts";
+
+const POLL_MS = 100;
+const TIMEOUT_MS = 120_000;
+
+/** Resolves when every broker reports that all replicas of all partitions are in sync. */
+export async function allInSync(addresses: readonly string[]): Promise<void> {
+  const deadlineMs = performance.now() + TIMEOUT_MS;
+  for (;;) {
+    const problems = await Promise.all(addresses.map(problemAt));
+    const problem = problems.find((each) => each !== null);
+    if (problem === undefined) return;
+    if (performance.now() > deadlineMs) throw new Error(`The cluster did not recover: ${problem}.`);
+    await sleep(POLL_MS);
+  }
+}
+
+async function problemAt(address: string): Promise<string | null> {
+  // Use a new client so that the request goes to this specific broker.
+  const cluster = new Cluster([address]);
+  try {
+    const { topics } = await cluster.metadata(null);
+    for (const { topic, partitions } of topics) {
+      const lagging = partitions.find(({ isr, replicas }) => isr.length < replicas.length);
+      if (lagging === undefined) continue;
+      return `${address} reports the ISR of ${topic}-${lagging.partition} as ${lagging.isr.join()}`;
+    }
+    return topics.length === 0 ? `${address} reports no topics` : null;
+  } catch (error) {
+    if (!isTransient(error)) throw error;
+    return `${address} did not respond: ${error.message}`;
+  } finally {
+    cluster.close();
+  }
+}

@@ -1,0 +1,63 @@
+/** A worker thread that plays each chaos run or search that it is sent. */
+import { parentPort } from "node:worker_threads";
+import { playSeed, RANDOM_RUNS } from "../../chaos/randomRuns.ts";
+import { isOfCluster, judge, shrink } from "../../../core/sim/explore/index.ts";
+import type { Failure, Finding } from "../../../core/sim/explore/index.ts";
+import type { SimRun } from "../../../core/sim/explore/faults/simWorld.ts";
+import { changedOptions, formatRun } from "../../../core/sim/run/runText.ts";
+import { explorerOf } from "../profiles/profiles.ts";
+import type { ChaosJob, Outcome, SearchJob } from "./job.ts";
+
+/** "played" is sent after every run, and "replayed" after every attempt to shrink one. */
+export type WorkerMessage = "played" | "replayed" | Outcome;
+
+const send = (message: WorkerMessage): void => parentPort!.postMessage(message, []);
+
+parentPort!.on("message", (job: ChaosJob | SearchJob) =>
+  send(job.kind === "chaos" ? playChaos(job) : search(job)),
+);
+
+function playChaos({ profile, seed, modes }: ChaosJob): Outcome {
+  const { failures, unhealed, counts } = playSeed(RANDOM_RUNS[profile], seed, modes);
+  send("played");
+  return { runs: 1, failure: failures[0]?.text ?? null, warning: unhealed[0]?.text, counts };
+}
+
+function search(job: SearchJob): Outcome {
+  const explorer = explorerOf(job);
+  let finding: Finding | null = null;
+  while (finding === null && explorer.runs < job.runs) {
+    finding = explorer.next();
+    send("played");
+  }
+  const { runs, milestones } = explorer;
+  const counts = Object.fromEntries(
+    Object.entries(milestones).map(([name, isReached]) => [name, Number(isReached)]),
+  );
+  if (finding === null) return { runs, counts, failure: null };
+  let shortest: Failure = finding;
+  for (shortest of shrink(finding)) send("replayed");
+  const { verdict } = shortest;
+  const failure = `${verdict.rule}: ${verdict.text}\nFound in run ${runs}, and shrunk to ${shortest.run.actions.length} actions.`;
+  if (!isOfCluster(shortest))
+    return { runs, counts, failure: `${failure}\n${listRun(shortest.run)}` };
+  const { run } = shortest;
+  // The page cannot show the time of an exception, so the file opens just before it.
+  const viewAtUs = Math.max(0, verdict.atUs - Number(verdict.kind === "exception"));
+  const { traceHash } = judge(run, viewAtUs);
+  const runFile = formatRun(run, { viewAtUs, traceHash, caption: verdict.rule });
+  return { runs, counts, failure, runFile };
+}
+
+/** The page opens only runs of brokers, so other runs are printed instead of written to a file. */
+function listRun({ seed, options, actions }: SimRun): string {
+  const lines = actions.map(({ atUs, ...body }) => `${atUs} µs: ${listFields(body)}`);
+  return [`Seed ${seed}, ${listFields(changedOptions(options))}`, ...lines].join("\n");
+}
+
+function listFields(fields: object): string {
+  const words = Object.entries(fields).map(([name, value]) =>
+    name === "kind" ? String(value) : `${name}=${JSON.stringify(value)}`,
+  );
+  return words.join(" ");
+}

@@ -1,0 +1,27 @@
+import type { Profile } from "../../../core/sim/explore/director.ts";
+import type { SimWorld } from "../../../core/sim/explore/faults/simWorld.ts";
+import { Explorer, WORKSHOP_PROFILES } from "../../../core/sim/explore/index.ts";
+import type { ProfileName, Search } from "../../../core/sim/explore/index.ts";
+import { profileOf } from "../../../core/sim/explore/profiles/profiles.ts";
+import { CONTROLLER } from "./controller.ts";
+import { COORDINATORS } from "./coordinators.ts";
+import { GROUPS } from "./groups.ts";
+import { LIBRARY } from "./library.ts";
+import { SLOW } from "./slow.ts";
+
+const PROFILES = {
+  ...WORKSHOP_PROFILES,
+  library: LIBRARY,
+  controller: CONTROLLER,
+  groups: GROUPS,
+  coordinators: COORDINATORS,
+  slow: SLOW,
+};
+
+export const PROFILE_NAMES = Object.keys(PROFILES) as readonly ProfileName[];
+
+export const findProfile = (name: ProfileName): Profile<SimWorld> => profileOf(name, PROFILES);
+
+/** Unlike `new Explorer`, this also knows the profiles that the Workshop lacks. */
+export const explorerOf = (search: Search): Explorer =>
+  new Explorer({ ...search, profile: findProfile(search.profile) });

@@ -1,0 +1,318 @@
+/** Runs `chronik raft` as a process, on small programs that misbehave. */
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { build } from "vite";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { STARTERS } from "../../core/host/program/init.ts";
+import type { Report } from "../../core/host/program/report.ts";
+import { root } from "../../scripts/install.mjs";
+
+const home = mkdtempSync(join(tmpdir(), "chronik-command-"));
+const dist = join(home, "dist/host");
+const NODE = [process.execPath, "node.mjs"];
+const WAIT = { timeout: 100_000, interval: 100 };
+
+// Bundled once, because tsx would add seconds to every start.
+beforeAll(async () => {
+  const input = [
+    "host/chronik",
+    "host/program/searchThread",
+    "workshop/exercises/raftSolution",
+  ].map((path) => join(root, `core/${path}.ts`));
+  const rolldownOptions = { input, output: { chunkFileNames: "[name].js" } };
+  await build({
+    root,
+    configFile: false,
+    publicDir: false,
+    logLevel: "error",
+    build: { ssr: true, outDir: dist, rolldownOptions },
+  });
+  writeFileSync(join(home, "dist/package.json"), '{"type":"module"}');
+  symlinkSync(join(root, "node_modules"), join(home, "node_modules"));
+  symlinkSync(join(root, "core/starters"), join(home, "starters"));
+});
+afterAll(() => rmSync(home, { recursive: true }));
+
+/** Creates a folder with a correct Raft, in which `change` runs before a step's `lines` are written. */
+function project(change = ""): string {
+  const folder = mkdtempSync(join(home, "project-"));
+  mkdirSync(join(folder, "tmp"));
+  writeFileSync(
+    join(folder, "node.mjs"),
+    `import { spawn } from "node:child_process";
+    import { appendFileSync, closeSync, readSync, writeSync } from "node:fs";
+    import { step as handle } from "../dist/host/raftSolution.js";
+    const hang = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+    const buffer = Buffer.alloc(65536);
+    appendFileSync("pids", process.pid + "\\n");
+    for (let count; (count = readSync(0, buffer)) > 0; ) {
+      const input = JSON.parse(buffer.toString("utf8", 0, count));
+      const { step, body } = input;
+      const line = (body, dest = "host") => JSON.stringify({ src: input.dest, dest, body }) + "\\n";
+      let lines = handle(input).map((output) => line(output.body, output.dest)).join("");
+      ${change};
+      writeSync(1, lines);
+    }`,
+  );
+  return folder;
+}
+
+function start(cwd: string, ...args: string[]) {
+  const env = { ...process.env, TMPDIR: join(cwd, "tmp") };
+  const child = spawn(process.execPath, [join(dist, "chronik.js"), "raft", ...args], { cwd, env });
+  const ended = Promise.all([text(child.stdout), text(child.stderr), once(child, "exit")]);
+  return {
+    child,
+    ended: ended.then(([out, err, [code, signal]]) => ({ out, err, code: code ?? signal })),
+  };
+}
+
+async function raft(folder: string, ...args: string[]) {
+  const result = await start(folder, ...args).ended;
+  await expectClean(folder);
+  return result;
+}
+
+const check = (folder: string, ...options: string[]) =>
+  raft(folder, "check", "--runs=3", ...options, "--", ...NODE);
+const report = async (folder: string, ...options: string[]) =>
+  JSON.parse((await check(folder, "--json", ...options)).out) as Report;
+const linesOf = (folder: string, name: string): string[] =>
+  existsSync(join(folder, name)) ? readFileSync(join(folder, name), "utf8").trim().split("\n") : [];
+
+/** An orphan remains a zombie in a container without an init process. */
+function isRunning(pid: string): boolean {
+  if (process.platform !== "linux") return spawnSync("kill", ["-0", pid]).status === 0;
+  try {
+    return !readFileSync(`/proc/${pid}/stat`, "utf8").includes(") Z ");
+  } catch {
+    return false;
+  }
+}
+
+const expectClean = (folder: string): Promise<void> =>
+  vi.waitFor(() => {
+    expect(linesOf(folder, "pids").filter(isRunning)).toEqual([]);
+    expect(readdirSync(join(folder, "tmp"))).toEqual([]);
+  }, WAIT);
+
+describe.concurrent("a program that cannot be checked", () => {
+  test.each([
+    ["buffers its output", "continue", /Step 0 .*within 30 s\. Is stdout flushed/],
+    [
+      "hangs",
+      "if (step === 2) writeSync(2, 'waiting'), hang()",
+      /Step 2 \(init for n2\): No "done" within 10 s[^]*waiting/,
+    ],
+    [
+      "omits the newline",
+      "if (step === 2) lines = lines.trim()",
+      /Step 2 .*unterminated:\n.*"done"/,
+    ],
+    ["closes stdout", "if (step === 2) closeSync(1), hang()", /Step 2 .*closed its stdout/],
+    ["closes stdin", "closeSync(0), writeSync(1, lines), hang()", /Step 1 .*closed its stdin/],
+    ["has a syntax error", "}", /exited with code 1 before its first "done"[^]*SyntaxError/],
+    ["exits immediately", "break", /exited with code 0 before its first "done"/],
+    [
+      "prints text",
+      "if (step === 1) writeSync(1, 'hi\\x1b[2J\\n')",
+      /Step 1 .*Line 2 of stdout is not JSON:\n {2}hi\\u001b\[2J\n.*stderr/,
+    ],
+    ["prints other JSON", "writeSync(1, 'null\\n')", /Line 1 of stdout is not a message/],
+    ["writes after done", "lines += 'bye\\n'", /Line 2 of stdout follows "done":\n {2}bye/],
+    [
+      "writes late",
+      "lines = (globalThis.last ?? '') + lines; globalThis.last = lines",
+      /Step 1 .*belongs to the previous step/,
+    ],
+    [
+      "writes Latin-1",
+      "lines = Buffer.from(line({ type: 'note', text: 'ä' }), 'latin1')",
+      /Line 1 of stdout is not valid UTF-8/,
+    ],
+    [
+      "addresses an unknown node",
+      "if (step) writeSync(1, line({ type: 'hi' }, 'n8'))",
+      /Step 1 .*"n8"/,
+    ],
+    [
+      "floods stdout with messages",
+      "while (step) writeSync(1, line({ type: 'hi' }, 'n2'))",
+      /1000 lines per step/,
+    ],
+    [
+      "floods stdout with one line",
+      "for (;;) writeSync(1, 'x'.repeat(9999))",
+      /more than 4 MiB to stdout/,
+    ],
+    ["floods stderr", "for (;;) writeSync(2, 'x'.repeat(9999))", /more than 4 MiB to stderr/],
+  ])("%s", async (_, change, message) => {
+    const folder = project(change);
+    const { code, out, err } = await check(folder);
+    expect(err).toMatch(message);
+    expect(err.length).toBeLessThan(15_000);
+    expect([code, out, linesOf(folder, "raft-failure.jsonl")]).toEqual([2, "", []]);
+  });
+});
+
+test.each([
+  [["--", "./missing"], "command not found"],
+  [["--", "./node.mjs"], "not executable"],
+  [[], 'Name the program after "--"'],
+  [["--stage=elect", ...NODE], 'Did you mean "election"?'],
+  [["--runs=0", ...NODE], "--runs must be"],
+  [["--shard=3/2", ...NODE], "--shard must be"],
+  [["--out=no/run.jsonl", ...NODE], "Cannot write no/run.jsonl"],
+  [["--replay=node.mjs"], "Cannot replay node.mjs"],
+  [["--replay=run.jsonl", "--seed=2"], "--seed does not apply"],
+])("check %j exits with 2 before the search", async (args, message) => {
+  const folder = project();
+  const { code, err } = await raft(folder, "check", ...args);
+  expect(err).toContain(message);
+  expect([code, linesOf(folder, "pids")]).toEqual([2, []]);
+});
+
+test("accepts CRLF, blank lines, a byte order mark, split characters and much stderr in any encoding", async () => {
+  const folder = project(`
+    const first = step === 0 ? "\\ufeff" : line({ type: "note", text: "ä" });
+    for (const byte of Buffer.from(first)) writeSync(1, Buffer.of(byte));
+    lines = lines.replaceAll("\\n", "\\r\\n\\r\\n");
+    if (step < 3) writeSync(2, Buffer.alloc(2 << 20, 0xe4))`);
+  const { code, out } = await check(folder);
+  expect(out).toMatch(/^PASSED persistence: no violation in 3 runs .*snapshots\n$/);
+  expect(code).toBe(0);
+});
+
+test("a crash is shrunk, keeps each step's stderr, and replays", async () => {
+  const folder = project(`writeSync(2, "at " + step + "\\n");
+    if (body.type === "cas") writeSync(2, "\\x1b]0;boom\\x9b"), process.exit(7)`);
+  const { code, out } = await check(folder, "--runs=500");
+  expect(out).toMatch(
+    /exited with code 7[^]*has 1 action:\n.*cas[^]*\\u001b]0;boom\\u009b[^]*page --open raft-failure/,
+  );
+  expect(code).toBe(1);
+  const tape = linesOf(folder, "raft-failure.jsonl")
+    .slice(2, -1)
+    .map((line) => JSON.parse(line).stderr);
+  expect(tape.length).toBeGreaterThan(3);
+  expect(tape).toEqual(tape.map((_, step) => `at ${step}\n`));
+
+  const replay = ["check", "--replay", join(folder, "raft-failure.jsonl")];
+  const recorded = await raft(folder, ...replay, "--json");
+  const live = await raft(folder, ...replay, "--json", "--", ...NODE);
+  const fixed = await raft(project(), ...replay, "--", ...NODE);
+  expect([recorded.code, live.code, fixed.code]).toEqual([1, 1, 0]);
+  expect(JSON.parse(live.out).verdict).toEqual(JSON.parse(recorded.out).verdict);
+  expect(live.err).toContain("[step 2, n2] at 2");
+  expect(recorded.out + live.err).not.toMatch(/(?!\n)\p{Cc}/u);
+});
+
+test("warns of nondeterminism, and leaves the run unshrunk", async () => {
+  const folder = project(
+    "if (step === 1) writeSync(1, line({ type: 'save', data: { pid: process.pid } })); if (step === 9) break",
+  );
+  const { code, out } = await check(folder);
+  expect(out).toMatch(/not shrunk[^]*not deterministic.*step 1:[^]*"pid"[^]*a real clock/);
+  expect(code).toBe(1);
+});
+
+test("names the checks that lacked state", async () => {
+  const { out } = await check(project(`lines = lines.replace(/"state":/, '"hidden":')`));
+  expect(out).toMatch(/^PASSED[^]*Not checked[^]*: role and term/);
+});
+
+test("reports the same finding on any number of cores, and another in another shard", async () => {
+  const folder = project(
+    "if (body.seed % 9 === 0) lines = line({ type: 'fail', text: 'seed ' + body.seed }) + lines",
+  );
+  const { verdict } = await report(folder, "--runs=1500", "--cores=1");
+  expect(await report(folder, "--runs=1500", "--cores=3")).toMatchObject({
+    result: "failed",
+    cores: 3,
+    verdict,
+  });
+  expect((await report(folder, "--runs=500", "--shard=2/2")).verdict!.text).not.toBe(verdict!.text);
+});
+
+test("a timed search plays a run on every core", async () => {
+  const { code, out } = await raft(
+    project(),
+    "check",
+    "--seconds=1",
+    "--cores=2",
+    "--json",
+    "--",
+    ...NODE,
+  );
+  expect(JSON.parse(out).runs).toBeGreaterThanOrEqual(2);
+  expect(code).toBe(0);
+});
+
+test("notices a crash while a daemon holds the pipes", async () => {
+  // The daemon is outside the process group, and exits when stdin closes.
+  const folder = project(`if (step === 1) {
+    appendFileSync("pids", spawn("cat", { detached: true, stdio: [0, "ignore", 1] }).pid + "\\n");
+    process.exit(3);
+  }`);
+  expect((await report(folder)).verdict!.text).toContain("exited with code 3");
+});
+
+test.each(["SIGINT", "SIGTERM", "SIGHUP", "SIGKILL"] as const)(
+  "%s leaves no grandchild or temporary file",
+  async (signal) => {
+    const folder = project("hang()");
+    const { child, ended } = start(
+      folder,
+      "check",
+      "--cores=2",
+      "--",
+      "sh",
+      "-c",
+      '"$0" "$1"; exit',
+      ...NODE,
+    );
+    await vi.waitFor(() => expect(linesOf(folder, "pids").filter(isRunning)).toHaveLength(2), WAIT);
+    child.kill(signal);
+    expect((await ended).code).toBe(signal);
+    await expectClean(folder);
+  },
+);
+
+test("init copies a starter, and writes nothing if one of its files exists", async () => {
+  const folder = project();
+  expect((await raft(folder, "init", "go", "my raft")).out).toMatch(
+    /cd 'my raft'\n {2}go build\n.*election -- \.\/node\n/,
+  );
+  expect(readdirSync(join(folder, "my raft"))).toEqual(["go.mod", "node.go"]);
+  writeFileSync(join(folder, "node.go"), "mine");
+  expect(await raft(folder, "init", "go")).toMatchObject({
+    code: 2,
+    err: expect.stringContaining("node.go already exists"),
+  });
+  expect([linesOf(folder, "node.go"), linesOf(folder, "go.mod")]).toEqual([["mine"], []]);
+});
+
+test("the help and the manual list every starter", async () => {
+  const help = (await raft(project(), "check", "--help")).out.replace(/\s+/g, " ");
+  const manual = readFileSync(join(root, "docs/own-raft.md"), "utf8");
+  expect(help).toContain("without a sandbox");
+  expect(Object.keys(STARTERS).toSorted()).toEqual(readdirSync(join(root, "core/starters")));
+  for (const [language, starter] of Object.entries(STARTERS)) {
+    expect(help).toContain(language);
+    expect(existsSync(join(root, "core/starters", language, starter.edit))).toBe(true);
+    for (const cell of Object.values(starter)) expect(manual).toContain(`\`${cell}\``);
+  }
+});

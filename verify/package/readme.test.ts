@@ -1,0 +1,40 @@
+/**
+ * Runs `npm start` and `npm test`, each in a fresh clone with nothing installed. package.test.ts does the same for the
+ * README's `npm pack`.
+ */
+import { spawn } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
+import { root } from "../../scripts/install.mjs";
+import { cloneCheckout, freePort } from "./userFolder.ts";
+import type { UserFolder } from "./userFolder.ts";
+
+const README = readFileSync(join(root, "README.md"), "utf8");
+let clone: UserFolder;
+beforeEach(() => void (clone = cloneCheckout()));
+afterEach(() => clone.remove());
+
+test("npm start serves the page", async () => {
+  expect(README).toMatch(/^npm start /m);
+  const port = await freePort();
+  // A process group, because npm does not forward signals through its shell.
+  const server = spawn("npm", ["start", "--", "--port", `${port}`], {
+    cwd: clone.path,
+    detached: true,
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  onTestFinished(() => void process.kill(-server.pid!));
+  for await (const line of createInterface({ input: server.stdout })) {
+    if (line.includes(`http://localhost:${port}/`)) break;
+  }
+  const response = await fetch(`http://localhost:${port}/`);
+  expect(await response.text()).toContain("<title>Chronik Playground</title>");
+});
+
+test("npm test installs its tools and runs tests", () => {
+  expect(README).toMatch(/^npm test /m);
+  // One test file is enough, because CI runs the whole suite in a fresh clone.
+  expect(clone.run("npm", ["test", "--", "core/base/varint"])).toMatch(/^\d+ passed, 0 failed$/m);
+});
