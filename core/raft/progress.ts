@@ -103,6 +103,7 @@ export class Progress {
 
   /** Records that a MsgApp was sent with `count` entries, starting at `next`. */
   sentEntries(count: number, payloadBytes: number): void {
+    assert(this.match < this.next, "an append must start after the match index");
     if (this.state === "replicate") {
       if (count > 0) {
         this.next = (this.next + count) as Index;

@@ -25,8 +25,6 @@ export function isLeased(
   return checkQuorum && hasLeader && !isEqual(context, TRANSFER_CONTEXT);
 }
 
-const isChange = ({ type }: Entry): boolean => type !== "EntryNormal";
-
 export const payloadOf = (entries: readonly Entry[]): number =>
   entries.reduce((sum, { data }) => sum + data.length, 0);
 

@@ -517,3 +517,11 @@ describe("a node with an empty disk", () => {
 function bytesOf({ bytes }: { readonly bytes: Uint8Array | null }): number[] {
   return [...(bytes ?? [])];
 }
+
+test("a node can be removed while another node is the only in-sync replica of its partitions", () => {
+  const cluster = createCluster();
+  cluster.createTopic("pairs", 3, 2, 1);
+  const id = bystander(cluster);
+  cluster.damage(id);
+  expect(removeAndWipe(cluster, id)).toBe(1);
+});

@@ -85,6 +85,10 @@ export class ShardLog {
 
   /** Waits for the replication of the batch that was appended last. */
   track(lastOffset: Offset, { onCommit, complete }: Waiter): void {
+    assert(
+      lastOffset >= (this.#writes.at(-1)?.lastOffset ?? lastOffset),
+      "writes must complete in log order",
+    );
     const deadlineUs = this.#clock.nowUs + this.#topic.writeTimeoutUs;
     this.#writes.push({ lastOffset, deadlineUs, onCommit, complete });
   }

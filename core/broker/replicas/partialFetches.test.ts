@@ -35,6 +35,16 @@ test("most fetches list only the active partition", () => {
   expect(fetches.filter(({ partitions }) => partitions.length === 1).length).toBeGreaterThan(85);
 });
 
+test("a fetch is marked as partial only if it omits a partition", () => {
+  const { cluster, fetches } = withPartitions();
+  produce(cluster, 0);
+  cluster.run(2_000_000);
+  const kinds = fetches.map(
+    ({ partitions, isPartial = false }) => `${partitions.length} ${isPartial}`,
+  );
+  expect(new Set(kinds)).toEqual(new Set(["1 true", "20 false"]));
+});
+
 test("a record for an idle partition takes one extra round trip", () => {
   const { cluster } = withPartitions();
   produce(cluster, 0);

@@ -132,6 +132,7 @@ export class ReplicaFetcher {
     const first = fetch.sentCount++ % named.length;
     const inTurn = [...named.slice(first), ...named.slice(0, first)];
     const partitions = inTurn.map(({ metadata, log }): FetchPartition => {
+      assert(metadata.leader === leader, "a partition must be fetched from its leader");
       return {
         topic: log.topic,
         topicId: log.topicId,

@@ -456,4 +456,6 @@ export const GROUP_REQUESTS: Weights<GroupMove> = [
   [classicLeave, 2],
   [formClassicGroup, 2],
   [deleteGroup, 1],
+  [invalidHeartbeat, 2],
+  [rebalance, 3],
 ];

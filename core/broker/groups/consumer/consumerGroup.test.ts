@@ -230,3 +230,20 @@ test("only a static member can leave for a while", () => {
     errorMessage: "Only a member with an instance id can leave with epoch -2.",
   });
 });
+
+test("reports a new subscription in a member's first epoch as a change, not as a join", () => {
+  const { all, a } = pair();
+  a.beat({ subscribedTopicNames: ["payments"] });
+  const reasons = all.events.flatMap((event) =>
+    event.kind === "groupEpochBumped" ? event.reason : [],
+  );
+  expect(reasons).toEqual(["memberJoined", "subscriptionChanged"]);
+});
+
+test("rejects a heartbeat that is waiting for replication when the coordinator moves", () => {
+  const all = withOrders();
+  const pending = new TestConsumer(all, "a").send();
+  all.move((all.leader % 3) + 1);
+  all.run(100);
+  expect(pending.response?.errorCode).toBe(ErrorCode.NOT_COORDINATOR);
+});
