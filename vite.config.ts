@@ -1,9 +1,10 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import react from "@vitejs/plugin-react";
 import type { Plugin, Rolldown } from "vite";
 import { defineConfig, transformWithOxc } from "vite";
+import { forbidFolder } from "./scripts/build/forbidFolder.mjs";
 import { markedLines } from "./scripts/build/markedLines.ts";
 import { site, SITE_FILES } from "./scripts/build/site.ts";
 import { regionSources } from "./scripts/build/workshop/regionSources.ts";
@@ -81,6 +82,18 @@ const LESSONS: Rolldown.CodeSplittingGroup = {
   },
 };
 
+/** The components that most screens use, which would otherwise be a dozen small files. */
+const SHARED: Rolldown.CodeSplittingGroup = {
+  name: "shared",
+  test: (id) => relative(import.meta.dirname, id).startsWith("ui"),
+  minShareCount: 3,
+};
+
+const boundaries = (): Plugin[] => [
+  forbidFolder("verify"),
+  forbidFolder("core/sim/audits", "workerExtras"),
+];
+
 /** Suppresses the performance hints that the bundler prints on slow machines. */
 const QUIET = { bundlerTimings: false };
 
@@ -95,10 +108,21 @@ export default defineConfig({
     site(import.meta.dirname, process.env["CHRONIK_SITE"]),
     workshopSandbox(import.meta.dirname),
     serviceWorker(),
+    boundaries(),
   ],
   // The page imports the core's TypeScript source directly.
   resolve: { alias: { "@chronik/core": join(import.meta.dirname, "core") } },
-  worker: { format: "es", rolldownOptions: { output: { comments: false }, checks: QUIET } },
+  worker: {
+    format: "es",
+    plugins: boundaries,
+    rolldownOptions: {
+      output: {
+        comments: false,
+        codeSplitting: { groups: [{ name: "worker", tags: ["$initial"] }] },
+      },
+      checks: QUIET,
+    },
+  },
   build: {
     target: "es2023",
     // Inlining fonts or icons as data: URLs would require a looser content security policy.
@@ -108,7 +132,9 @@ export default defineConfig({
     modulePreload: { polyfill: false },
     rolldownOptions: {
       // One large initial script: with more, the render-blocking style sheet gets less of the bandwidth.
-      output: { codeSplitting: { groups: [{ name: "index", tags: ["$initial"] }, LESSONS] } },
+      output: {
+        codeSplitting: { groups: [{ name: "index", tags: ["$initial"] }, LESSONS, SHARED] },
+      },
       checks: QUIET,
     },
   },

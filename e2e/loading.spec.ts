@@ -13,6 +13,12 @@ async function backToStory(page: Page): Promise<void> {
   await page.getByRole("button", { name: "Back to the Story" }).click();
 }
 
+async function retry(page: Page): Promise<void> {
+  await page.unrouteAll();
+  await page.getByRole("button", { name: "Try again" }).click();
+  await expect(page.getByRole("alert")).toHaveCount(0);
+}
+
 test("panels and dialogs work offline, and a screen that fails to download shows an error and loads once back online", async ({
   page,
 }) => {
@@ -52,6 +58,8 @@ test("a worker that fails to download is reported", async ({ page }) => {
   await page.route("**/assets/worker-*", (route) => route.abort());
   await page.goto("/?seed=1042");
   await expect(page.getByRole("alert")).toContainText("The simulation did not start.");
+  await retry(page);
+  await expect(new Cluster(page).partition("orders-0")).toBeVisible();
 });
 
 test("a lesson that fails to download is reported, and the default scenario opens", async ({
@@ -61,6 +69,8 @@ test("a lesson that fails to download is reported, and the default scenario open
   await page.goto("/?lesson=half-a-write");
   await expect(page.getByRole("alert")).toContainText("The download failed.");
   await expect(new Cluster(page).partition("orders-0")).toBeVisible();
+  await retry(page);
+  await expect(page.getByRole("radiogroup")).toBeVisible();
 });
 
 test("after a new release, an open page offers to reload and keeps its run", async ({ page }) => {
@@ -103,4 +113,54 @@ test("the Lab needs no further download to run a topic that compresses", async (
   );
   await expect(cluster.partition("packed-0")).toBeVisible();
   await expect(page.getByRole("alert").filter({ hasText: "did not start" })).toHaveCount(0);
+});
+
+test("a scene that fails to download offers a retry, and the run is kept", async ({ page }) => {
+  await page.route("**/assets/OtherScene-*", (route) => route.abort());
+  const cluster = new Cluster(page);
+  await cluster.open("?seed=1042&select=ready:n1");
+  await expect(page.getByRole("alert")).toContainText("Could not load this part of the page.");
+  await cluster.kill("n3");
+  await retry(page);
+  await expect(page.locator("[data-scene=ready] svg").first()).toBeVisible();
+  await expect(cluster.node("n3")).toHaveAccessibleName(/without power/);
+});
+
+test("a screen whose styles fail to download gets them with the retry", async ({ page }) => {
+  await page.route("**/assets/WorkshopScreen-*.css", (route) => route.abort());
+  await page.goto("/?workshop");
+  await expect(page.getByRole("alert")).toContainText("Could not load this part of the page.");
+  await retry(page);
+  const styles = page.locator("link[rel=stylesheet][href*=WorkshopScreen]");
+  expect(
+    await styles.evaluate((link: HTMLLinkElement) => link.sheet?.cssRules.length),
+  ).toBeGreaterThan(0);
+});
+
+test("only a run that asks for further checks downloads them, and a failed download keeps that run", async ({
+  page,
+}) => {
+  const badge = page.getByRole("button", { name: /invariants hold$/ });
+  const openRun = (options: object) => {
+    const run = {
+      v: 1,
+      seed: 7,
+      options,
+      actions: [{ atUs: 3e6, kind: "kill", node: 2 }],
+      at: 4e6,
+    };
+    return page.goto(`/#run=${Buffer.from(JSON.stringify(run)).toString("base64url")}`);
+  };
+  await page.route("**/assets/workerExtras-*", (route) => route.abort());
+  await openRun({ skippedInvariants: ["Persist before responding", "group-protocol"] });
+  await expect(badge).toHaveAccessibleName(/\b26 /);
+
+  await openRun({ checkSpecifications: true, checkProgress: true, recoveryCheckBytes: 500 });
+  await expect(page.getByRole("alert")).toContainText("The download failed.");
+  await retry(page);
+  await expect(badge).toHaveAccessibleName(/\b53 /);
+  await expect(new Cluster(page).node("n2")).toHaveAccessibleName(/without power/);
+
+  await openRun({});
+  await expect(badge).toHaveAccessibleName(/\b26 /);
 });

@@ -105,7 +105,8 @@ const rules = [
         ...entryPoints.map(({ name }) => name),
         FIXTURE_ENTRY_POINT,
         "@chronik/core/workshop/engine",
-        // Only the page replays node runs.
+        // Only the page uses these.
+        "@chronik/core/sim/base",
         "@chronik/core/sim/program",
         "@chronik/core/view/parts",
       ];

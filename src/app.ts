@@ -10,7 +10,7 @@ import { Course, pageTitle } from "./course.ts";
 import type { HistoryMethod } from "./course.ts";
 import { describeAction } from "./describeAction.ts";
 import { Explanations } from "./explanations.ts";
-import { describeEditedFailure, describeFailure } from "./failure.ts";
+import { describeEditedFailure, describeFailure, downloadFailed } from "./failure.ts";
 import { createFrameBus } from "./frameBus.ts";
 import { initialState } from "./initialState.ts";
 import { createDispatch } from "./intents.ts";
@@ -96,6 +96,10 @@ export class App implements PagePort {
     nowUs: 0,
   };
   #toastCount = 0;
+  /** The request behind the open run; null for the default scenario, which the URL describes. */
+  #shownRequest: PageRequest | null = null;
+  readonly #reopen = (): void =>
+    this.#request(this.#shownRequest ?? requestFromUrl(location, "lab"), "replaceState");
 
   /** With `autoplays`, a run that opens live starts playing immediately. */
   constructor(createWorker: () => WorkerLike, autoplays: boolean) {
@@ -214,7 +218,7 @@ export class App implements PagePort {
       type: "request",
       load: async (signal) => {
         const loaded = await load(request, this.#liveRunHost()).catch(() => null);
-        if (loaded === null) return () => this.#showNotLoaded(method);
+        if (loaded === null) return () => this.#showNotLoaded(request, method);
         if (!loaded.ok) return () => this.#showRejected(request, loaded.problem, method);
         const { value } = loaded;
         if ("nodeRun" in value) return () => this.#course.showNodeRun(value, method);
@@ -224,7 +228,8 @@ export class App implements PagePort {
     });
   }
 
-  #show({ kind }: PageRequest, loaded: Loaded, method: HistoryMethod): void {
+  #show(request: PageRequest, loaded: Loaded, method: HistoryMethod): void {
+    const { kind } = request;
     const { opening, lesson, live } = loaded;
     const isIndex = kind === "openLessonIndex";
     const isRunning = this.#workerState() === "running";
@@ -234,6 +239,7 @@ export class App implements PagePort {
     const isShown = !isCovered(this.store.pending());
     const edited = loaded.edited ?? (keepsCode && isShown ? this.#edited : null);
     this.#open(opening, method, edited, lesson !== undefined);
+    this.#shownRequest = request;
     this.#live = live ?? null;
     live?.start();
     if (lesson !== undefined) this.#course.start(lesson, isIndex, method);
@@ -251,9 +257,10 @@ export class App implements PagePort {
     this.store.change({ problem });
   }
 
-  #showNotLoaded(method: HistoryMethod): void {
+  #showNotLoaded(request: PageRequest, method: HistoryMethod): void {
     if (this.#branch === null) this.#open(defaultOpening(), method);
-    this.store.change({ problem: NOT_LOADED, density: "lab", showsLessons: false });
+    const problem = downloadFailed(() => this.#request(request, method));
+    this.store.change({ problem, density: "lab", showsLessons: false });
   }
 
   #liveRunHost(): LiveRunHost {
@@ -282,6 +289,7 @@ export class App implements PagePort {
     this.#lifecycle.send({ type: "open" });
     const { run, viewAtUs, title, caption, address, presentation, shown } = opening;
     this.#opening = opening;
+    this.#shownRequest = null;
     this.#branch = null;
     // The worker cannot interrupt a rehearsal, so a lesson's run could stay under the new URL for seconds.
     if (this.#course.lesson !== null && !isLesson) this.#discardView();
@@ -308,7 +316,7 @@ export class App implements PagePort {
     if (isNewSession) this.#player.send({ kind: "lookAt", what: this.#lookedAt });
     // Only runs with external clients have advertised addresses.
     if (run.options.advertisedAddresses !== undefined && edited === null) {
-      void openReport(opening, this, () => this.#opening === opening);
+      void openReport(opening, this, () => this.#opening === opening, this.#reopen);
     }
   }
 
@@ -467,8 +475,11 @@ export class App implements PagePort {
   async #failed(failure: Failure): Promise<void> {
     this.#playback.send({ type: "halt" });
     this.#lifecycle.send({ type: "fail" });
+    // The view is still that of the previous run.
+    if (failure.isDownload) this.#discardView();
     const problem = await (this.#edited === null ? describeFailure : describeEditedFailure)(
       failure,
+      this.#reopen,
     );
     // Another run may be open by now.
     if (this.#workerState() === "failed") this.store.change({ problem });
@@ -506,11 +517,6 @@ export class App implements PagePort {
     this.#showToast(await share(what, { shared, world, title }));
   }
 }
-
-const NOT_LOADED: ProblemState = {
-  title: "The download failed.",
-  detail: "Check your network connection, then reload the page.",
-};
 
 const NO_RUN_TOAST = toast("There is no run to share.");
 

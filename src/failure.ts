@@ -4,13 +4,21 @@ import type { Failure } from "./session/protocol.ts";
 import { linkTo } from "./share/share.ts";
 import { HERE } from "./share/origin.ts";
 
+export const downloadFailed = (retry: () => void): ProblemState => ({
+  title: "The download failed.",
+  detail: "Check your network connection, then try again or reload the page.",
+  retry,
+});
+
 /** Describes a worker that failed an assertion or did not start. */
-export async function describeFailure(failure: Failure): Promise<ProblemState> {
+export async function describeFailure(failure: Failure, retry: () => void): Promise<ProblemState> {
+  if (failure.isDownload) return downloadFailed(retry);
   const reason = failure.message.replace(/\.?$/, ".");
   if (failure.run === null) {
     return {
       title: "The simulation did not start.",
       detail: `${reason} Reload the page; if that does not help, use a browser that supports module workers.`,
+      retry,
     };
   }
   const where = `Seed ${failure.run.seed}, at ${formatSeconds(failure.atUs)}.`;

@@ -3,6 +3,7 @@ import { createRoot } from "react-dom/client";
 import { loadScreen, selectScreen } from "../ui/screens/screens.ts";
 import { Page } from "../ui/Page.tsx";
 import { PageProvider } from "../ui/pageContext.ts";
+import { watchStyles } from "../ui/shared/failedStyles.ts";
 import { App } from "./app.ts";
 import { startSession } from "./session/startWorker.ts";
 import "./fonts.css";
@@ -10,6 +11,8 @@ import "./fonts.css";
 const root = document.getElementById("root");
 if (root === null) throw new Error("index.html has no element #root");
 const container = root;
+
+watchStyles();
 
 const stepsByDefault = matchMedia("(prefers-reduced-motion: reduce)").matches;
 const app = new App(startSession, !stepsByDefault);

@@ -32,6 +32,7 @@ export async function openReport(
   opening: Opening,
   { store, dispatch }: ReportPage,
   isOpen: () => boolean,
+  retry: () => void,
 ): Promise<void> {
   if (!isOpen() || !isRunOfTest(opening)) return;
   store.change({ density: "story", report: "playing" });
@@ -39,6 +40,14 @@ export async function openReport(
   const lastActionUs = run.actions.at(-1)?.atUs ?? 0;
   const report = await play(run, Math.max(viewAtUs ?? 0, lastActionUs));
   if (!isOpen()) return;
+  if (typeof report === "string") {
+    const problem = store.pending().problem ?? {
+      title: "Could not load the test report.",
+      detail: report,
+      retry,
+    };
+    return store.change({ report: null, density: "lab", problem });
+  }
   store.change(report === null ? { report, density: "lab" } : { report });
   // A test saves its run at the final time, whereas a link points to a time that the sender chose.
   const isChosen = viewAtUs !== null && viewAtUs < lastActionUs;
@@ -47,12 +56,15 @@ export async function openReport(
   }
 }
 
-async function play(run: Run, untilUs: number): Promise<RunReport | null> {
+/** Resolves to the error message if the worker fails, and to null where workers are forbidden. */
+async function play(run: Run, untilUs: number): Promise<RunReport | string | null> {
   const worker = startTask({ kind: "report", run, untilUs });
   if (worker === null) return null;
-  const report = await new Promise<RunReport | null>((resolve) => {
+  const report = await new Promise<RunReport | string>((resolve) => {
     worker.addEventListener("message", ({ data }: MessageEvent<RunReport>) => resolve(data));
-    worker.addEventListener("error", () => resolve(null));
+    worker.addEventListener("error", ({ message }) =>
+      resolve(message || "Check your network connection."),
+    );
   });
   worker.terminate();
   return report;

@@ -1,7 +1,7 @@
 import type { WorldView } from "@chronik/core/view";
 import { createElement } from "react";
 import { expect, test } from "vitest";
-import { SelectedScene } from "../ui/scenes/Scene.tsx";
+import { preloadScenes, SelectedScene } from "../ui/scenes/Scene.tsx";
 import type { SceneProps } from "../ui/scenes/scene.ts";
 import { sceneBox } from "../ui/scenes/sceneBox.ts";
 import { TimePanel } from "../ui/controls/time/TimePanel.tsx";
@@ -10,6 +10,8 @@ import { loadLesson } from "./lessons/lessons.ts";
 import { markupOf } from "./lessons/testing/drawing.ts";
 import { Prompter } from "./session/prompter.ts";
 import { Replay } from "./session/replay.ts";
+
+await preloadScenes();
 
 const PROSE_FIELDS =
   /^(?:text|title|caption|label|predicate|activity|note|word|command|what|detail|error|waitsFor)$/;

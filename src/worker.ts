@@ -2,9 +2,8 @@
  * The page's only worker script. One instance runs the session; further instances run tasks that must not delay it.
  */
 import type { Run } from "@chronik/core/sim";
-import { reportOf } from "@chronik/core/sim/report";
+import { fitsBaseWorld } from "@chronik/core/sim/base";
 import type { RunReport } from "@chronik/core/sim/report";
-import { playStory } from "@chronik/core/sim/stories";
 import type { StoryResult } from "@chronik/core/sim/stories";
 import type { LessonNotes } from "../ui/screens/learn/paper/notes.ts";
 import { runTrial } from "./lessons/experiments/trial.ts";
@@ -12,6 +11,7 @@ import type { Outcome, Trial } from "./lessons/experiments/trial.ts";
 import type { Lesson } from "./lessons/lesson.ts";
 import { ObservedViews } from "./live/observedViews.ts";
 import type { ObservedResponse, ObservedTask } from "./live/observedViews.ts";
+import { createBaseWorld } from "./session/createWorld.ts";
 import { lessonNotes, Prompter } from "./session/prompter.ts";
 import type { CommandMessage, FrameMessage } from "./session/protocol.ts";
 import { Session } from "./session/session.ts";
@@ -40,14 +40,18 @@ const SLICE_MS = 8;
 /** Set by `PageWorker` when this script runs on the main thread. */
 const { sessionPort } = globalThis as { sessionPort?: MessagePort };
 const scope = (sessionPort ?? self) as unknown as WorkerScope;
-const session = new Session(post, Prompter);
+let createWorld = createBaseWorld;
+const session = new Session(post, (run, hooks) => createWorld(run, hooks), Prompter);
+/** Requests wait behind one that needs a download. */
+let handled = Promise.resolve();
 let observed: ObservedViews | null = null;
 let hasFailed = false;
 let isScheduled = false;
 
 scope.addEventListener("message", ({ data }) => {
-  if ("command" in data) receive(data);
-  else runTask(data);
+  handled = handled
+    .then(() => ("command" in data ? receive(data) : runTask(data)))
+    .catch(reportError);
 });
 sessionPort?.start();
 
@@ -60,12 +64,16 @@ function post(message: Response): void {
   scope.postMessage(message, []);
 }
 
-function runTask(task: WorkerTask): void {
+const loadExtras = () => import("./workerExtras.ts");
+
+async function runTask(task: WorkerTask): Promise<void> {
   if (task.kind === "report") {
+    const { reportOf } = await loadExtras();
     post(reportOf(task.run, task.untilUs));
   } else if (task.kind === "trial") {
     post(runTrial(task.trial));
   } else if (task.kind === "playStories") {
+    const { playStory } = await loadExtras();
     for (const story of task.stories) post(playStory(story));
   } else if (task.kind === "writeNotes") {
     for (const [name, lesson] of task.lessons) post(lessonNotes(name, lesson));
@@ -75,8 +83,23 @@ function runTask(task: WorkerTask): void {
   }
 }
 
-function receive(message: CommandMessage): void {
+async function receive(message: CommandMessage): Promise<void> {
   if (hasFailed) return;
+  const { command } = message;
+  if (command.kind === "open" && !fitsBaseWorld(command.run.options)) {
+    try {
+      ({ createWorld } = await loadExtras());
+    } catch (error) {
+      hasFailed = true;
+      return post({
+        kind: "failure",
+        message: String(error),
+        run: null,
+        atUs: 0,
+        isDownload: true,
+      });
+    }
+  }
   session.receive(message);
   schedule();
 }

@@ -1,4 +1,3 @@
-import { Suspense } from "react";
 import { useStore } from "zustand";
 import { DIALOGS } from "./controls/bar/dialogs.ts";
 import { useScreen } from "./screens/screens.ts";
@@ -46,9 +45,7 @@ export function Page() {
       <Interaction />
       {isEdited ? <EditedCode /> : hasProblem ? <Problem /> : null}
       {hasCaption ? <Caption /> : null}
-      <Suspense>
-        {embed !== null ? <EmbedBody panels={embed} /> : Screen === undefined ? null : <Screen />}
-      </Suspense>
+      {embed !== null ? <EmbedBody panels={embed} /> : Screen === undefined ? null : <Screen />}
       {Dialog === null || isOwn ? null : <Dialog onClose={closeDialog} />}
       {hasToast ? <Toast /> : null}
     </div>

@@ -216,6 +216,8 @@ export interface ProblemState {
   readonly detail: string;
   /** A link to follow, shown as the last sentence. */
   readonly link?: { readonly text: string; readonly address: string };
+  /** Repeats the request that failed. */
+  readonly retry?: () => void;
 }
 
 /** A user's request. Every button, shortcut and gesture results in an intent. */

@@ -1,6 +1,8 @@
+import { required } from "../base/assert.ts";
 import type { TimeSkip } from "./cleaning/timeSkips.ts";
 import type { ConsumerTimingConfig } from "./groups/consumerTiming.ts";
 import type { GroupTimeouts } from "./groups/groupTimeouts.ts";
+import type { CompilePattern } from "./patterns.ts";
 import type { ReplicaLog } from "./replicas/replicaLog.ts";
 import type { DiskMark } from "./identity/diskMarks.ts";
 import type { SegmentIndexes } from "./segments/segmentIndexes.ts";
@@ -287,6 +289,8 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
   readonly decompress?: (codec: number, bytes: Uint8Array, bytesMax?: number) => Decompressed;
   /** Pass `compress` from `wire/codecs` to apply compression.type. Default: batches keep their codec. */
   readonly compress?: (codec: number, bytes: Uint8Array, level?: number) => Uint8Array;
+  /** Compiles the regular expressions in subscriptions and in ListTransactions. Default: RE2, with size limits. */
+  readonly compilePattern?: CompilePattern;
   /** Host details that Kafka's tools request. Default: a disk of unknown size, and no users. */
   readonly host?: BrokerHost;
   /** Receives the trace of the broker's Raft nodes. Default: none. */
@@ -364,3 +368,8 @@ export interface BrokerControls {
   /** Oldest first. */
   timeSkips?: TimeSkip[];
 }
+
+export const patternCompilerOf =
+  ({ compilePattern }: BrokerConfig): CompilePattern =>
+  (text) =>
+    required(compilePattern, "a broker that receives patterns must have compilePattern")(text);

@@ -90,3 +90,4 @@ export type {
 export type { TransactionConfig } from "./transactions/transactionConfig.ts";
 export type { TransactionEvent } from "./transactions/transactionEvent.ts";
 export type { Mismatch } from "./coordinator/shardState.ts";
+export type { CompilePattern, Pattern } from "./patterns.ts";

@@ -8,6 +8,9 @@ export interface Pattern {
   readonly size: number;
 }
 
+/** Compiles a client's pattern, or returns why it is rejected. */
+export type CompilePattern = (text: string) => Pattern | string;
+
 const LENGTH_MAX = 4_096;
 const SIZE_MAX = 5_000;
 /** A Unicode class has hundreds of ranges, so it takes about as long to compile as this many instructions. */

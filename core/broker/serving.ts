@@ -16,6 +16,7 @@ import { Transactions } from "./apis/transactions/transactions.ts";
 import { WriteTxnMarkers } from "./apis/transactions/writeTxnMarkers.ts";
 import { createCleaning } from "./cleaning/logCleaning.ts";
 import type { CleaningWork, LogCleaning } from "./cleaning/logCleaning.ts";
+import { patternCompilerOf } from "./config.ts";
 import type { ReadyLoop } from "./consensus/readyLoop.ts";
 import { Admin } from "./console/admin.ts";
 import { Changes } from "./console/changes.ts";
@@ -160,6 +161,7 @@ export class Serving {
       random: config.random,
       initialRebalanceDelayMs: config.groupInitialRebalanceDelayMs,
       timeouts: config,
+      compilePattern: patternCompilerOf(config),
       respond: (origin, response) => out.respond(origin, response),
       emit: out.wantsEvents ? (event) => out.event(event) : null,
     });

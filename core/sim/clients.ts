@@ -4,7 +4,7 @@
  * @module
  */
 
-export { createWorld, replay } from "./world/createWorld.ts";
+export { createWorld, replay } from "./world/world.ts";
 export { refusalOf, takeAction } from "./actions/actions.ts";
 export { createClients } from "./client/clients.ts";
 export type { SocketAnswer } from "./client/clientSide.ts";

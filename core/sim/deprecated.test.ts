@@ -4,7 +4,7 @@ import { nodeId } from "../base/ids.ts";
 import type { Serve, Serving } from "../broker/index.ts";
 import type { ActionBody } from "./actions/actions.ts";
 import type { ClientSide } from "./client/clientSide.ts";
-import { replay } from "./world/createWorld.ts";
+import { replay } from "./world/world.ts";
 import { withGuests, withShippedConfig, worldParts } from "./deprecated.ts";
 import type { CompatibleWorldParts, Situation } from "./deprecated.ts";
 import { threeBrokers } from "./run/scenario.ts";

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { scaled } from "../base/testScale.contract.ts";
-import { createWorld } from "../sim/world/createWorld.ts";
+import { createWorld } from "../sim/world/world.ts";
 import type { ActionBody, Run, World, WorldEvent } from "../sim/index.ts";
 import { threeBrokers } from "../sim/run/scenario.ts";
 import type { AdminCommand } from "../wire/index.ts";

@@ -83,6 +83,8 @@ export type JobUpdate =
 /** The result for a whole Raft node that has failed a run. */
 export interface FailedStage extends Tally {
   readonly kind: "failedStage";
+  /** The name of the stage that failed. */
+  readonly stage?: string;
   /** The text of the run file, which replays without the code. */
   readonly runFile: string;
 }

@@ -42,7 +42,9 @@ const RUN = {
   ],
   at: 20e6,
 } as const;
-const LINK = `/#run=${Buffer.from(JSON.stringify(RUN)).toString("base64url")}`;
+const linkTo = (run: object): string =>
+  `/#run=${Buffer.from(JSON.stringify(run)).toString("base64url")}`;
+const LINK = linkTo(RUN);
 
 async function hashInNode(link: string): Promise<string> {
   const args = ["--import", "tsx", "scripts/replay.ts", link];
@@ -104,4 +106,12 @@ test("the Lab shows its headline and the menus of the Send form in full", async 
   await tab.click("[aria-label=Partitions] :is(button, [role=button])", /^orders-0, /);
   await tab.see(".record-form", "acks");
   await expect.poll(() => tab.evaluate(clippedTexts)).toEqual([]);
+});
+
+test("the worker downloads the checks that a run asks for", async ({ tab }) => {
+  await expectSameTraceAsInNode(
+    tab,
+    linkTo({ ...RUN, options: { ...RUN.options, checkSpecifications: true } }),
+  );
+  await tab.see("button", /44 invariants hold/);
 });

@@ -2,7 +2,10 @@ import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { build } from "vite";
+import { build, normalizePath } from "vite";
+
+/** An entry point of its own, because it locates files relative to itself. */
+const PACKAGE_FILES = new URL("../../core/host/packageFiles.ts", import.meta.url);
 
 interface Program {
   /** A temporary directory with the layout of the repository. */
@@ -12,14 +15,14 @@ interface Program {
 }
 
 /**
- * Compiles a program like a release, with one file per module. Running it through tsx would rename functions
+ * Bundles a program like a release. Running it through tsx would rename functions
  * and inflate the memory measurements. `workers` are additional entry points that the program starts.
  */
 export async function compile(entry: URL, ...workers: readonly URL[]): Promise<Program> {
-  return await compileProgram(entry, workers, false);
+  return await compileProgram(entry, [...workers, PACKAGE_FILES], false);
 }
 
-/** Also keeps all unused code of the program and of `modules`, and writes source maps. */
+/** Keeps one file per module, with all unused code of the program and of `modules`, and writes source maps. */
 export async function compileForCoverage(entry: URL, modules: readonly URL[]): Promise<Program> {
   return await compileProgram(entry, modules, true);
 }
@@ -31,6 +34,8 @@ async function compileProgram(
 ): Promise<Program> {
   const folder = mkdtempSync(join(tmpdir(), "chronik-bench-"));
   const root = fileURLToPath(new URL("../..", import.meta.url));
+  const nameOf = (url: URL): string =>
+    normalizePath(relative(root, fileURLToPath(url))).replace(/\.ts$/, "");
   await build({
     configFile: false,
     logLevel: "warn",
@@ -46,8 +51,15 @@ async function compileProgram(
       sourcemap: isForCoverage,
       rolldownOptions: {
         treeshake: !isForCoverage,
-        input: [entry, ...others].map((url) => fileURLToPath(url)),
-        output: { format: "es", preserveModules: true, entryFileNames: "[name].mjs" },
+        input: Object.fromEntries(
+          [entry, ...others].map((url) => [nameOf(url), fileURLToPath(url)]),
+        ),
+        output: {
+          format: "es",
+          preserveModules: isForCoverage,
+          entryFileNames: "[name].mjs",
+          chunkFileNames: "core/host/chunk-[name].mjs",
+        },
       },
     },
   });
@@ -63,7 +75,7 @@ async function compileProgram(
   );
   return {
     folder,
-    path: join(folder, relative(root, fileURLToPath(entry)).replace(/ts$/, "mjs")),
+    path: join(folder, `${nameOf(entry)}.mjs`),
     remove: () => rmSync(folder, { recursive: true, force: true }),
   };
 }

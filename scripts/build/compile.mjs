@@ -1,36 +1,27 @@
-/** Compiles the sources of `@chronik/core` to JavaScript and declaration files. */
+/** Compiles the sources of `@chronik/core` to declaration files. `npm run check` checks their types. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { root, run, tool } from "../install.mjs";
 import { entryPoints } from "./entryPoints.mjs";
 
 /**
- * Replaces the directory `dist` with the compiled entry points and programs.
+ * Replaces the directory `dist` with the declarations of the entry points.
  *
  * @param {string} dist
- * @param {object} [compilerOptions] overrides those of the project
  */
-export function compilePackage(dist, compilerOptions = {}) {
+export function compileDeclarations(dist) {
   rmSync(dist, { recursive: true, force: true });
   compile({
     project: join(root, "core", "host", "tsconfig.json"),
-    files: [
-      ...entryPoints.map(({ source }) => source),
-      "host/chronik.ts",
-      "host/clusterWorker.ts",
-      "host/program/searchThread.ts",
-      "host/workshop/gradingProcess.ts",
-    ],
+    files: entryPoints.map(({ source }) => source),
     from: join(root, "core"),
     to: dist,
-    compilerOptions,
   });
   compile({
     project: join(root, "tsconfig.node.json"),
     files: ["cluster.ts"],
     from: join(root, "e2e"),
     to: join(dist, "playwright"),
-    compilerOptions,
   });
 
   // The `chronik-playground` package ships this directory without core/package.json.
@@ -40,17 +31,18 @@ export function compilePackage(dist, compilerOptions = {}) {
 }
 
 /** Compiles `files` and their imports from the directory `from` into the directory `to`. */
-function compile({ project, files, from, to, compilerOptions }) {
+function compile({ project, files, from, to }) {
   const config = join(to, "tsconfig.json");
   const settings = {
     extends: relative(to, project),
     compilerOptions: {
       declaration: true,
+      emitDeclarationOnly: true,
+      noCheck: true,
       noEmit: false,
       rootDir: from,
       outDir: to,
       typeRoots: [join(root, "node_modules", "@types")],
-      ...compilerOptions,
     },
     files: files.map((file) => join(from, file)),
     include: [],
@@ -60,7 +52,7 @@ function compile({ project, files, from, to, compilerOptions }) {
   run(tool("tsc"), ["-p", config]);
   rmSync(config);
 
-  // The compiler rewrites import extensions in JavaScript, but not in declarations.
+  // The compiler does not rewrite import extensions in declarations.
   for (const file of readdirSync(to, { recursive: true })) {
     if (!file.endsWith(".d.ts")) continue;
     const path = join(to, file);

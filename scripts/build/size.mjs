@@ -1,6 +1,6 @@
 /**
  * Fails if the built page has grown unexpectedly. The real budget is load time (`npm run bench -- page load`); these
- * limits are a few percent above the measured sizes, and may be raised while that budget is met.
+ * limits are just above the measured sizes, and may be raised while that budget is met.
  */
 import { readFileSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -8,10 +8,10 @@ import { gzipSync } from "node:zlib";
 import { fail, root, say } from "../install.mjs";
 
 /** The scripts and style sheets that index.html loads, and the worker. */
-const INITIAL_KB_MAX = 745;
-const TOTAL_KB_MAX = 1_060;
+const INITIAL_KB_MAX = 600;
+const TOTAL_KB_MAX = 1_057;
 /** Downloaded only when the Workshop is opened: the editor, the tasks and a second copy of the core. */
-const WORKSHOP_KB_MAX = 1_185;
+const WORKSHOP_KB_MAX = 1_095;
 
 const outDir = resolve(root, process.argv[2] ?? "dist");
 const html = readFileSync(join(outDir, "index.html"), "utf8");

@@ -4,7 +4,7 @@
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { compilePackage } from "../build/compile.mjs";
+import { compileDeclarations } from "../build/compile.mjs";
 import { ensurePackages, root } from "../install.mjs";
 
 const FOLDER = join(root, "scripts", "reference");
@@ -15,7 +15,7 @@ const FOLDER = join(root, "scripts", "reference");
  * @param {{ out?: string, dist?: string }} options `out` is the directory for the pages; without it, the
  *   comments are only checked. `dist` is the compiled package, if the caller has already built it.
  */
-export async function buildReference({ out, dist = compileDeclarations() }) {
+export async function buildReference({ out, dist = temporaryDeclarations() }) {
   ensurePackages(FOLDER);
   const { runTypeDoc } = await import("./typedoc.mjs");
   if (!(await runTypeDoc(dist, out))) process.exit(1);
@@ -25,9 +25,9 @@ export async function buildReference({ out, dist = compileDeclarations() }) {
  * The directory is inside the project, so that the declarations can import the types of its dependencies. The dot
  * hides it from the project's own type check.
  */
-function compileDeclarations() {
+function temporaryDeclarations() {
   const dist = join(FOLDER, "dist", `.${process.pid}`);
   process.once("exit", () => rmSync(dist, { recursive: true, force: true }));
-  compilePackage(dist, { emitDeclarationOnly: true, noCheck: true });
+  compileDeclarations(dist);
   return dist;
 }

@@ -1,5 +1,6 @@
 import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
 import { scriptedRun } from "@chronik/core/sim/actions";
+import { preloadScenes } from "../../ui/scenes/Scene.tsx";
 import { FIRST_VISIT } from "../../ui/screens/learn/firstVisit.ts";
 import type { Paper } from "../../ui/screens/learn/lessonAddress.ts";
 import type { ProblemState } from "../../ui/page.ts";
@@ -45,7 +46,11 @@ export async function openLesson(search: string): Promise<Parsed<LessonOpening>>
   }
   if (findLesson(name) === undefined) return { ok: false, problem: unknownLesson(name) };
   const isProjected = query.get("projector") === "1";
-  const written = await loadLesson(name);
+  // The first visit shows only the Cluster scene.
+  const [written] = await Promise.all([
+    loadLesson(name),
+    name !== FIRST_VISIT.name && preloadScenes(),
+  ]);
   const lesson = isProjected ? waitingForClass(written) : written;
   const position = parseStep(query.get("step"), lesson.steps.length, "experiment" in lesson);
   const classList = parseClassList(query.get("lessons"));

@@ -7,7 +7,7 @@ import { ProgramWorld } from "../../core/sim/program/programWorld.ts";
 import { functionProgram } from "../../core/sim/program/protocol.ts";
 import type { Input } from "../../core/sim/program/protocol.ts";
 import STORED from "../../e2e/nodeRun.jsonl?raw";
-import { SelectedScene } from "../../ui/scenes/Scene.tsx";
+import { preloadScenes, SelectedScene } from "../../ui/scenes/Scene.tsx";
 import { sceneBox } from "../../ui/scenes/sceneBox.ts";
 import type { NodeRunPort } from "../../ui/screens/nodeRun/nodeRun.ts";
 import { initialState } from "../initialState.ts";
@@ -16,6 +16,8 @@ import { defaultOpening } from "../share/opening.ts";
 import { nodeRunText } from "../share/runFile.ts";
 import { createNodePlayer } from "./nodePlayer.ts";
 import { openNodeRun } from "./nodeReplay.ts";
+
+await preloadScenes();
 
 const SECOND = 1_000_000;
 

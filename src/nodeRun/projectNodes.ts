@@ -9,7 +9,7 @@ import { brief, messageFacts, opText } from "./wording.ts";
 const WINDOW = 40;
 const FLIGHTS_MAX = 300;
 
-/** The parts of a view that the Cluster, Log and History scenes read, from the state that the nodes have reported. */
+/** A view for the Cluster, Log and History scenes, from the state that the nodes have reported. */
 export function projectNodes(world: ProgramWorld, position: number | undefined): WorldView {
   const { processes, options, faults } = world;
   const nodes = processes.map((process) => nodeView(process, world));
@@ -17,7 +17,8 @@ export function projectNodes(world: ProgramWorld, position: number | undefined):
   const firstIndex = Math.max(1, Math.min(last, position ?? last) - WINDOW);
   const leader = nodes.toSorted((a, b) => b.term - a.term).find(({ role }) => role === "leader");
   const flights = [...world.recentFlights(), ...world.flights()].toSorted((a, b) => a.id - b.id);
-  const view: Partial<WorldView> = {
+  return {
+    ...UNREPORTED,
     nowUs: world.nowUs,
     summary: {
       term: Math.max(...nodes.map(({ term }) => term)),
@@ -53,12 +54,46 @@ export function projectNodes(world: ProgramWorld, position: number | undefined):
       processes.map((process) => [process.name, logView(process, firstIndex)]),
     ),
     history: historyView(world.history),
-    partitionNames: [],
-    diskFaults: {},
-    writtenLogs: {},
   };
-  return view as WorldView;
 }
+
+/** The node protocol has no disks, Readys, partitions or narration. */
+const UNREPORTED = {
+  sentence: { eventId: 0, what: [], why: [] },
+  suggestion: {
+    id: "",
+    title: "",
+    text: "",
+    watchFor: "",
+    action: { kind: "seek", label: "", atUs: 0 },
+  },
+  run: { bands: [], marks: [] },
+  runDetails: [],
+  events: [],
+  writes: [],
+  partitionNames: [],
+  requests: [],
+  pending: [],
+  lookups: [],
+  losses: [],
+  sent: [],
+  groups: [],
+  clients: [],
+  requestFaults: [],
+  adminAnswers: [],
+  readies: {},
+  diskFaults: {},
+  disks: {},
+  diskBytes: {},
+  writePaths: {},
+  writtenLogs: {},
+  writtenSizes: {},
+  partitions: {},
+  partitionDetails: {},
+  pendingCount: 0,
+  quorum: null,
+  inspection: null,
+} satisfies Partial<WorldView>;
 
 const electionUs = ({ options }: ProgramWorld): number => options.electionTicks * options.tickUs;
 

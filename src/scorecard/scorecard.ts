@@ -7,25 +7,28 @@ import { startTask } from "../session/startWorker.ts";
 import { PLANNED_TESTS } from "./plannedTests.ts";
 
 const NOT_RUNNING =
-  "The tests cannot run: their worker failed to start. Reload the page to try again.";
+  "The tests cannot run: their worker failed to start. Open this dialog again to retry.";
 
-/** Cached for the lifetime of the page, so that the tests run only once. */
-let scorecard: Scorecard = {
+const NOT_STARTED: Scorecard = {
   tests: PLANNED_TESTS.map(({ title, about }) => ({ title, about, verdict: null })),
   problem: null,
 };
+/** Cached for the lifetime of the page, so that the tests run only once. */
+let scorecard = NOT_STARTED;
 let worker: Worker | null = null;
 const listeners = new Set<(scorecard: Scorecard) => void>();
 
 /** The first call starts the tests. */
 export const watchScorecard: WatchScorecard = (listener) => {
   listeners.add(listener);
-  if (worker === null) start();
+  if (worker === null || scorecard.problem !== null) start();
   listener(scorecard);
   return () => listeners.delete(listener);
 };
 
 function start(): void {
+  worker?.terminate();
+  scorecard = NOT_STARTED;
   worker = startTask({ kind: "playStories", stories: PLANNED_TESTS.map(({ story }) => story) });
   if (worker === null) {
     scorecard = { tests: [], problem: NOT_RUNNING };

@@ -1,3 +1,4 @@
+import { createWorld } from "../workerExtras.ts";
 import type { WorkerEvents, WorkerLike } from "./port.ts";
 import type { FrameMessage } from "./protocol.ts";
 import { Prompter } from "./prompter.ts";
@@ -9,7 +10,11 @@ type Listener = (event: WorkerEvents["message"]) => void;
 export class FakeWorker implements WorkerLike {
   terminated = false;
   #listener: Listener | null = null;
-  readonly #session = new Session((message) => this.emit(structuredClone(message)), Prompter);
+  readonly #session = new Session(
+    (message) => this.emit(structuredClone(message)),
+    createWorld,
+    Prompter,
+  );
 
   addEventListener<Kind extends keyof WorkerEvents>(
     kind: Kind,

@@ -8,6 +8,7 @@ import type {
 } from "@chronik/core/view";
 import type { Branch } from "./branch.ts";
 import type { Branches } from "./branches.ts";
+import type { CreateWorld } from "./createWorld.ts";
 import type { Picture } from "./keyframes.ts";
 import { ReplayCache } from "./replayCache.ts";
 import type { Notice, StepUnit } from "./protocol.ts";
@@ -37,6 +38,7 @@ export class Playhead {
   readonly replays = new ReplayCache();
   readonly #branches: Branches;
   readonly #narration: Narration;
+  readonly #createWorld: CreateWorld;
   /** The state last sent to the page; null before a run's first frame. */
   #shown: Picture | null = null;
   /**
@@ -55,9 +57,10 @@ export class Playhead {
   /** The outcome of the last command. It is cleared once a frame has reported it. */
   notice: Notice | null = null;
 
-  constructor(branches: Branches, narration: Narration) {
+  constructor(branches: Branches, narration: Narration, createWorld: CreateWorld) {
     this.#branches = branches;
     this.#narration = narration;
+    this.#createWorld = createWorld;
   }
 
   get nowUs(): number {
@@ -278,7 +281,7 @@ export class Playhead {
   }
 
   #startReplay(branch: Branch): Replay {
-    const replay = new Replay(branch.run, this.#known, this.#narration);
+    const replay = new Replay(branch.run, this.#known, this.#narration, this.#createWorld);
     replay.inspect(this.#inspected);
     replay.lookAt(this.#lookedAt);
     this.#use(replay);

@@ -182,4 +182,6 @@ export interface Failure {
   /** The run that reproduces the failure; null if none was open. */
   readonly run: Run | null;
   readonly atUs: number;
+  /** True if the worker could not download the code that the run needs. */
+  readonly isDownload?: boolean;
 }

@@ -1,5 +1,5 @@
-import { CauseLog, World } from "@chronik/core/sim";
-import type { Action, ActionBody, ActionResult, Run, WorldEvent } from "@chronik/core/sim";
+import { CauseLog } from "@chronik/core/sim";
+import type { Action, ActionBody, ActionResult, Run, World, WorldEvent } from "@chronik/core/sim";
 import { explain, Projector } from "@chronik/core/view";
 import type {
   Explanation,
@@ -9,6 +9,8 @@ import type {
   Question,
   WorldView,
 } from "@chronik/core/view";
+import { createBaseWorld } from "./createWorld.ts";
+import type { CreateWorld } from "./createWorld.ts";
 import type { Picture } from "./keyframes.ts";
 import type { StepUnit } from "./protocol.ts";
 
@@ -40,7 +42,12 @@ export class Replay {
   #eventCount = 0;
 
   /** `shown` is the page's current view; equal parts of this world's views keep their identity. */
-  constructor(run: Run, shown: WorldView | null, narration: Narration = "explained") {
+  constructor(
+    run: Run,
+    shown: WorldView | null,
+    narration: Narration = "explained",
+    createWorld: CreateWorld = createBaseWorld,
+  ) {
     this.#projector = new Projector(shown);
     this.#projector.narrate(narration);
     this.#narration = narration;
@@ -48,7 +55,7 @@ export class Replay {
       this.#eventCount = event.id;
       this.#projector.onEvent(event);
     };
-    this.#world = new World(
+    this.#world = createWorld(
       { ...run, actions: [] },
       { onEvent, causes: this.#causes, keepHistory: false },
     );

@@ -8,6 +8,7 @@ import { Branches } from "./branches.ts";
 import type { BranchesMark } from "./branches.ts";
 import { choosePartition } from "./choosePartition.ts";
 import { Comparison } from "./comparison.ts";
+import type { CreateWorld } from "./createWorld.ts";
 import { diff } from "./patch.ts";
 import { Playhead } from "./playhead.ts";
 import type { Steps } from "./playhead.ts";
@@ -52,6 +53,7 @@ interface Job {
  */
 export class Session {
   readonly #post: (message: FrameMessage) => void;
+  readonly #createWorld: CreateWorld;
   #queue: CommandMessage[] = [];
   #job: Job | null = null;
   readonly #branches = new Branches();
@@ -71,12 +73,14 @@ export class Session {
   /** `Lessons` is null in the Workshop's sandbox, which plays none. */
   constructor(
     post: (message: FrameMessage) => void,
+    createWorld: CreateWorld,
     Lessons: typeof Prompter | null,
     narration: Narration = "explained",
   ) {
     this.#post = post;
+    this.#createWorld = createWorld;
     this.#Prompter = Lessons;
-    this.#playhead = new Playhead(this.#branches, narration);
+    this.#playhead = new Playhead(this.#branches, narration, createWorld);
   }
 
   /** The current run, for failure reports. */
@@ -371,7 +375,7 @@ export class Session {
   *#export(id: number, what: RecordingKind): Steps {
     const { run } = this.#branches.current;
     const toUs = this.nowUs;
-    const recording = recordRun(run, toUs, what);
+    const recording = recordRun(run, toUs, what, this.#createWorld);
     for (;;) {
       const { done, value } = recording.next();
       if (done === true) {

@@ -1,6 +1,7 @@
 import type { Run } from "@chronik/core/sim";
 import { threeBrokers } from "@chronik/core/sim";
 import type { WorldView } from "@chronik/core/view";
+import { createWorld } from "../workerExtras.ts";
 import { applyPatch } from "./patch.ts";
 import { compared } from "./port.ts";
 import type {
@@ -25,7 +26,11 @@ export class SessionPage {
   comparison: ComparisonState | null = null;
   lastBranchMessage: BranchFrame | null = null;
   #sent = 0;
-  readonly #session = new Session((message) => this.#receive(structuredClone(message)), Prompter);
+  readonly #session = new Session(
+    (message) => this.#receive(structuredClone(message)),
+    createWorld,
+    Prompter,
+  );
 
   ask(command: Command, growth?: Growth): void {
     this.send(command, growth);

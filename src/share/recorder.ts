@@ -1,4 +1,5 @@
 import type { Run } from "@chronik/core/sim";
+import type { CreateWorld } from "../session/createWorld.ts";
 import { perfettoTrace } from "./perfetto.ts";
 import { record } from "./recording.ts";
 import type { Progress } from "./recording.ts";
@@ -13,8 +14,9 @@ export function* recordRun(
   run: Run,
   toUs: number,
   what: RecordingKind,
+  createWorld?: CreateWorld,
 ): Generator<Progress, string> {
-  const recording = yield* record(run, Math.max(0, toUs - RECORDED_US[what]), toUs);
+  const recording = yield* record(run, Math.max(0, toUs - RECORDED_US[what]), toUs, createWorld);
   return what === "perfetto" ? perfettoTrace(recording) : shivizLog(recording);
 }
 

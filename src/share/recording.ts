@@ -1,8 +1,9 @@
-import { World } from "@chronik/core/sim";
-import type { Run, WorldEvent } from "@chronik/core/sim";
+import type { Run, World, WorldEvent } from "@chronik/core/sim";
 import { Projector } from "@chronik/core/view";
 import type { EventView, FlightView, WriteView } from "@chronik/core/view";
 import { EVENTS_MAX } from "@chronik/core/view";
+import { createBaseWorld } from "../session/createWorld.ts";
+import type { CreateWorld } from "../session/createWorld.ts";
 import { RoleSpans } from "./roleSpans.ts";
 import type { RoleSpan } from "./roleSpans.ts";
 
@@ -40,7 +41,12 @@ const UNREAD_MAX = EVENTS_MAX / 2;
  * Replays a run and records it from `fromUs` to `toUs`, or until an invariant is violated. Yields after each
  * step.
  */
-export function* record(run: Run, fromUs: number, toUs: number): Generator<Progress, Recording> {
+export function* record(
+  run: Run,
+  fromUs: number,
+  toUs: number,
+  createWorld: CreateWorld = createBaseWorld,
+): Generator<Progress, Recording> {
   const nodeOfEvent = new Map<number, string>();
   const roleSpans = new RoleSpans();
   const projector = new Projector();
@@ -50,7 +56,7 @@ export function* record(run: Run, fromUs: number, toUs: number): Generator<Progr
     roleSpans.observe(event);
     projector.onEvent(event);
   };
-  const world = new World(run, { onEvent, keepHistory: false });
+  const world = createWorld(run, { onEvent, keepHistory: false });
   const events: RecordedEvent[] = [];
   const flights = new Map<number, FlightView>();
   const writes = new Map<string, WriteView>();

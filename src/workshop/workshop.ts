@@ -373,7 +373,8 @@ function withUpdate(attempt: Attempt, update: JobUpdate): Attempt {
     Math.ceil(Math.min(1, runs / attempt.runsMax) * CURVE_POINTS);
   const earlier = attempt.curve.filter(({ runs }) => slotOf(runs) < slotOf(point.runs));
   const { tests = attempt.tests } = update;
-  const next = { ...attempt, update, counterexample, tests, curve: [...earlier, point] };
+  const stage = "stage" in update && { stage: update.stage };
+  const next = { ...attempt, ...stage, update, counterexample, tests, curve: [...earlier, point] };
   return update.kind === "failedStage" ? withReplay(next, update.runFile) : next;
 }
 

@@ -2,16 +2,15 @@ import { useMemo } from "react";
 import type { ReactNode } from "react";
 import { useSize } from "../shared/hooks/useSize.ts";
 import { useView } from "../pageContext.ts";
+import { lazyWithFallback } from "../shared/lazy.ts";
 import { ClusterScene } from "./cluster/ClusterScene.tsx";
-import { DiskScene } from "./disk/DiskScene.tsx";
-import { GroupScene } from "./group/GroupScene.tsx";
-import { HistoryScene } from "./history/HistoryScene.tsx";
-import { LogScene } from "./log/LogScene.tsx";
-import { PartitionScene } from "./partition/PartitionScene.tsx";
-import { ReadyScene } from "./ready/ReadyScene.tsx";
 import type { SceneProps } from "./scene.ts";
 import { sceneBox, SceneBoxContext } from "./sceneBox.ts";
-import { TransactionScene } from "./transaction/TransactionScene.tsx";
+
+const OtherScene = lazyWithFallback(async () => (await import("./OtherScene.tsx")).OtherScene);
+
+/** Loads all scenes, so that their first render draws them. */
+export const preloadScenes: () => Promise<boolean> = OtherScene.preload;
 
 /** Draws the scene that `spec` selects. It fills its parent, which must have a size of its own. */
 export function Scene(props: SceneProps): ReactNode {
@@ -33,24 +32,8 @@ export function Scene(props: SceneProps): ReactNode {
 
 /** Draws the scene in the enclosing `SceneBoxContext`. */
 export function SelectedScene({ spec, ...props }: SceneProps): ReactNode {
-  switch (spec.kind) {
-    case "cluster":
-      return <ClusterScene spec={spec} {...props} />;
-    case "log":
-      return <LogScene spec={spec} {...props} />;
-    case "partition":
-      return <PartitionScene spec={spec} {...props} />;
-    case "disk":
-      return <DiskScene spec={spec} {...props} />;
-    case "transaction":
-      return <TransactionScene spec={spec} {...props} />;
-    case "group":
-      return <GroupScene spec={spec} {...props} />;
-    case "history":
-      return <HistoryScene />;
-    case "ready":
-      return <ReadyScene spec={spec} {...props} />;
-  }
+  if (spec.kind === "cluster") return <ClusterScene spec={spec} {...props} />;
+  return <OtherScene spec={spec} {...props} />;
 }
 
 /** The value of `--wall` in storyTokens.css. */

@@ -1,39 +1,56 @@
-import { createElement, lazy, useEffect, useState } from "react";
-import type { ComponentType } from "react";
+import { createElement, useEffect, useState } from "react";
+import type { ComponentType, FunctionComponent, ReactNode } from "react";
 import { diagnoseLoadFailure, LoadError } from "../panels/notice/LoadError.tsx";
 import type { LoadFailure } from "../panels/notice/LoadError.tsx";
+import { reloadFailedStyles } from "./failedStyles.ts";
+
+export interface LazyComponent<Props> extends FunctionComponent<Props> {
+  /** Loads the component ahead of its first render, and resolves to whether that succeeded. */
+  readonly preload: () => Promise<boolean>;
+}
 
 /**
- * A screen that loads on first render and shows an error if that fails. Loading is retried on
+ * A component that loads on first render and shows an error if that fails. Loading is retried on
  * every mount, when the network comes back, and when the user clicks "Try again".
  */
 export function lazyWithFallback<Props extends object>(
   load: () => Promise<ComponentType<Props>>,
-): ComponentType<Props> {
-  /** Null while a retry is in progress. */
-  type Result = ComponentType<Props> | LoadFailure | null;
-  const attempt = () => load().catch(() => null);
-  const tryAgain = async () => {
-    const component = await attempt();
-    if (component !== null) return component;
+): LazyComponent<Props> {
+  let loaded: ComponentType<Props> | null = null;
+  async function preload(): Promise<boolean> {
+    const component =
+      loaded ??
+      (await reloadFailedStyles()
+        .then(load)
+        .catch(() => null));
+    return (loaded ??= component) !== null;
+  }
+  async function attempt(): Promise<"loaded" | LoadFailure> {
+    if (await preload()) return "loaded";
     const failure = await diagnoseLoadFailure();
     // The network may have recovered just after the failed attempt.
-    return (failure === "unknown" ? await attempt() : null) ?? failure;
-  };
-  function Retrying(props: Props) {
-    const [result, setResult] = useState<Result>(null);
-    useEffect(() => {
-      const retry = (): void => void tryAgain().then((next) => setResult(() => next));
-      const onOnline = (): void => {
-        setResult((before: Result) => (typeof before === "string" ? null : before));
-        retry();
-      };
-      retry();
-      addEventListener("online", onOnline);
-      return () => removeEventListener("online", onOnline);
-    }, []);
-    if (result !== null && typeof result !== "string") return createElement(result, props);
-    return createElement(LoadError, { failure: result });
+    return failure === "unknown" && (await preload()) ? "loaded" : failure;
   }
-  return lazy(async () => ({ default: (await attempt()) ?? Retrying }));
+  function Lazy(props: Props): ReactNode {
+    const [state, setState] = useState<"loading" | "retrying" | "loaded" | LoadFailure>(
+      loaded === null ? "loading" : "loaded",
+    );
+    const isLoaded = state === "loaded";
+    useEffect(() => {
+      if (isLoaded) return;
+      const start = (): void =>
+        void attempt().then((next) => setState(loaded === null ? next : "loaded"));
+      const retry = (): void => {
+        setState("retrying");
+        start();
+      };
+      start();
+      addEventListener("online", retry);
+      return () => removeEventListener("online", retry);
+    }, [isLoaded]);
+    if (state === "loading") return null;
+    if (state === "loaded") return createElement(loaded!, props);
+    return createElement(LoadError, { failure: state === "retrying" ? null : state });
+  }
+  return Object.assign(Lazy, { preload });
 }

@@ -7,7 +7,7 @@ import type { ClientRequest } from "../../core/wire/index.ts";
 import type { ActionBody } from "../../core/sim/actions/actions.ts";
 import { splitChance, weighted } from "../../core/sim/world/chance.ts";
 import type { Weights } from "../../core/sim/world/chance.ts";
-import { createWorld } from "../../core/sim/world/createWorld.ts";
+import { createWorld } from "../../core/sim/world/world.ts";
 import { Actor, isLeader } from "../../core/sim/explore/faults/actor.ts";
 import type { MessageActionKind, Move } from "../../core/sim/explore/faults/actor.ts";
 import { mostUpToDateBroker } from "../../core/sim/node/mostUpToDateBroker.ts";

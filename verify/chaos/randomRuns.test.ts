@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { IS_FULL_SCALE, sampled } from "../../core/base/testScale.contract.ts";
-import { replay } from "../../core/sim/world/createWorld.ts";
+import { replay } from "../../core/sim/world/world.ts";
 import type { World } from "../../core/sim/world/world.ts";
 import { emptyResult, playSeed, RANDOM_RUNS, SERIES, tooRare } from "./randomRuns.ts";
 import type { RandomRunsKind } from "./randomRuns.ts";

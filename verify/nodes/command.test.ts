@@ -14,10 +14,11 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { build } from "vite";
+import { transform } from "sucrase";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { STARTERS } from "../../core/host/program/init.ts";
 import type { Report } from "../../core/host/program/report.ts";
+import { bundleModules } from "../../scripts/build/bundlePackage.mjs";
 import { root } from "../../scripts/install.mjs";
 
 const home = mkdtempSync(join(tmpdir(), "chronik-command-"));
@@ -27,19 +28,12 @@ const WAIT = { timeout: 100_000, interval: 100 };
 
 // Bundled once, because tsx would add seconds to every start.
 beforeAll(async () => {
-  const input = [
-    "host/chronik",
-    "host/program/searchThread",
-    "workshop/exercises/raftSolution",
-  ].map((path) => join(root, `core/${path}.ts`));
-  const rolldownOptions = { input, output: { chunkFileNames: "[name].js" } };
-  await build({
-    root,
-    configFile: false,
-    publicDir: false,
-    logLevel: "error",
-    build: { ssr: true, outDir: dist, rolldownOptions },
-  });
+  await bundleModules(join(home, "dist"));
+  const solution = readFileSync(join(root, "core/workshop/exercises/raftSolution.ts"), "utf8");
+  writeFileSync(
+    join(dist, "raftSolution.js"),
+    transform(solution, { transforms: ["typescript"] }).code,
+  );
   writeFileSync(join(home, "dist/package.json"), '{"type":"module"}');
   symlinkSync(join(root, "node_modules"), join(home, "node_modules"));
   symlinkSync(join(root, "core/starters"), join(home, "starters"));

@@ -12,6 +12,7 @@ import { wallClockMs } from "../clock.ts";
 import type { Clock } from "../clock.ts";
 import { UNSAVED } from "../coordinator/shardState.ts";
 import type { Origin } from "../outbox.ts";
+import type { CompilePattern } from "../patterns.ts";
 import type { ConsumerTimingConfig } from "./consumerTiming.ts";
 import type { GroupEvent, RebalanceReason } from "./groupEvent.ts";
 import { assignedTo, GroupMembers } from "./groupMembers.ts";
@@ -36,6 +37,7 @@ export interface GroupContext {
   readonly topic: OffsetsTopic;
   readonly initialRebalanceDelayUs: number;
   readonly timeouts: GroupTimeouts & ConsumerTimingConfig;
+  readonly compilePattern: CompilePattern;
   readonly patternBudget: StepBudget;
   /** Null if events are disabled. */
   readonly emit: ((event: GroupEvent) => void) | null;

@@ -27,6 +27,7 @@ interface GroupCoordinatorParts {
   /** How long a new group waits for more members (group.initial.rebalance.delay.ms). */
   readonly initialRebalanceDelayMs: number;
   readonly timeouts: GroupContext["timeouts"];
+  readonly compilePattern: GroupContext["compilePattern"];
   readonly respond: (origin: Origin, response: Response) => void;
   /** Null if events are disabled. */
   readonly emit: ((event: GroupEvent) => void) | null;
@@ -134,12 +135,13 @@ export class GroupCoordinator {
 
   #load(log: ShardLog, batches: Iterable<Uint8Array>, isCopy: boolean): Shard {
     const { partition, leaderEpoch } = log;
-    const { clock, topic, initialRebalanceDelayMs, respond } = this.#parts;
+    const { clock, topic, initialRebalanceDelayMs, compilePattern, respond } = this.#parts;
     const emit = isCopy ? null : this.emit;
     const shard = new Shard(log, {
       clock,
       topic,
       timeouts: this.timeouts,
+      compilePattern,
       patternBudget: this.#patternBudget,
       initialRebalanceDelayUs: initialRebalanceDelayMs * 1000,
       emit,

@@ -106,6 +106,7 @@ export function runOptionsOf(options: ClusterOptions, ports: readonly number[]):
     wallClockStartMs: realTimeMs(),
     autoCreateTopics,
     strictConfigs: true,
+    checkSteps: false,
     ...(defaultPartitions !== undefined && { defaultPartitions }),
     ...(cleanLogs && { logRetentionCheckIntervalMs: CLEANING_INTERVAL_MS }),
     ...groupRunOptions(options.groups, likeProduction),

@@ -1,4 +1,4 @@
-import { createWorld } from "../../sim/world/createWorld.ts";
+import { createWorld } from "../../sim/world/world.ts";
 import type { ActionBody, ActionResult, World } from "../../sim/index.ts";
 import { NOT_BUILT, pageFolder } from "../packageFiles.ts";
 import { LivePage } from "../web/livePage.ts";

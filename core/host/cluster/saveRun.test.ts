@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { createWorld } from "../../sim/world/createWorld.ts";
+import { createWorld } from "../../sim/world/world.ts";
 import { threeBrokers } from "../../sim/index.ts";
 import { saveRun } from "./saveRun.ts";
 import type { SaveOptions } from "./saveRun.ts";

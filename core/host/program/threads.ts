@@ -1,5 +1,5 @@
-import { extname } from "node:path";
 import { Worker } from "node:worker_threads";
+import { IS_SOURCE, programUrl } from "../packageFiles.ts";
 import type { FromThread, Job, Notice, Outcome, Request, ThreadData } from "./searchThread.ts";
 import { Supervisor } from "./supervisor.ts";
 
@@ -71,9 +71,8 @@ const isRequest = (message: FromThread): message is Request =>
   ["start", "ending", "failed"].includes(message.kind);
 
 function startThread(workerData: ThreadData): Worker {
-  const extension = extname(import.meta.url);
-  const url = new URL(`./searchThread${extension}`, import.meta.url);
-  if (extension !== ".ts") return new Worker(url, { workerData });
+  const url = programUrl("program/searchThread");
+  if (!IS_SOURCE) return new Worker(url, { workerData });
   // A thread does not inherit the loader that runs the sources.
   const tsx = JSON.stringify(import.meta.resolve("tsx/esm/api"));
   const source = `import(${tsx}).then((tsx) => tsx.register()).then(() => import(${JSON.stringify(url)}));`;

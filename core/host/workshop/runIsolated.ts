@@ -1,9 +1,8 @@
 import { fork } from "node:child_process";
-import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
-import { extname } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { Job, JobResult } from "../../workshop/index.ts";
+import { engineUrl, IS_SOURCE, programUrl } from "../packageFiles.ts";
 
 export interface GradingRequest {
   /** A script that defines the variable `engine`. */
@@ -25,14 +24,13 @@ export const OUT_OF_MEMORY = aborted(
 );
 
 const JOB_MINUTES_MAX = 10;
-const EXTENSION = extname(import.meta.url);
-const IS_SOURCE = EXTENSION === ".ts";
 
 const resolvePath = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 
-/** A package ships the engine's bundle; in a clone, it is built from the current source. */
+/** A package shares the engine with its page; in a clone, it is built from the current source. */
 export async function engineScript(): Promise<string> {
-  if (!IS_SOURCE) return readFile(resolvePath("./engine.bundle.js"), "utf8");
+  if (!IS_SOURCE)
+    return ((await import(/* @vite-ignore */ engineUrl().href)) as { default: string }).default;
   const bundler = new URL("../../../scripts/build/workshop/bundleEngine.ts", import.meta.url);
   const { bundleEngine } = (await import(/* @vite-ignore */ bundler.href)) as {
     bundleEngine: (options: { entry: string; format: "iife" }) => Promise<string>;
@@ -43,7 +41,7 @@ export async function engineScript(): Promise<string> {
 /** Runs a job in a process of its own. Whatever the edit does, this resolves with a result. */
 export function runIsolated(request: GradingRequest): Promise<JobResult> {
   const loader = () => pathToFileURL(createRequire(import.meta.url).resolve("tsx")).href;
-  const child = fork(resolvePath(`./gradingProcess${EXTENSION}`), {
+  const child = fork(programUrl("workshop/gradingProcess"), {
     execArgv: IS_SOURCE ? ["--import", loader()] : [],
     stdio: ["ignore", "ignore", "pipe", "ipc"],
   });

@@ -34,7 +34,6 @@ import { MemberWatch } from "./raft/raftGroupRules.ts";
 import { ReplicaWatch } from "./partition/replicaWatch.ts";
 import { policyOf } from "./partition/topicPolicy.ts";
 import type { TopicPolicy } from "./partition/topicPolicy.ts";
-import { TransactionLog } from "../audits/transactions/transactionLog.ts";
 import { TransactionRules } from "./transactions/transactionRules.ts";
 import { WallClocks } from "./partition/wallClocks.ts";
 
@@ -92,8 +91,9 @@ export class BrokerRules {
   readonly #atArrival = new WeakMap<ClientRequest, ClusterMetadata>();
   /** Each pending fetch with the partitions that its session implies. */
   readonly #fullFetches = new WeakMap<FetchRequest, FetchRequest>();
-  readonly #clocks = new WallClocks();
-  readonly transactionLog: TransactionLog = new TransactionLog(this, this.#clocks);
+  readonly clocks: WallClocks = new WallClocks();
+  /** An audit's further check of a replica that a step has changed. */
+  replicaChanged: (replica: ReplicaWatch) => Breach | null = () => null;
 
   /** The records lost in unclean elections so far, oldest first. */
   get losses(): readonly Loss[] {
@@ -159,7 +159,7 @@ export class BrokerRules {
     const live = this.#live.get(node);
     if (live === undefined) return null;
     const { broker, machine } = live;
-    this.#clocks.read(machine.wallClockMs(nowUs), nowUs);
+    this.clocks.read(machine.wallClockMs(nowUs), nowUs);
     let breach: Breach | null = null;
     const hasApplied = broker.appliedIndex !== live.appliedIndex;
     const mayDelete = !isMessage || hasApplied || live.deletions.size > 0;
@@ -196,7 +196,7 @@ export class BrokerRules {
     if (isPending && request.api === "fetch" && request.sessionId)
       this.#fullFetches.set(request, live.broker.expandFetch?.(request) ?? request);
     if (request.api === "deleteRecords") live.deletions[isPending ? "add" : "delete"](request);
-    if (OFFSET_APIS.has(request.api)) this.#offsets ??= new OffsetRules(this, this.#clocks);
+    if (OFFSET_APIS.has(request.api)) this.#offsets ??= new OffsetRules(this, this.clocks);
     else if (request.api !== "fetch") return null;
     return this.#offsets?.serving(live.broker, request, isPending, client) ?? null;
   }
@@ -315,7 +315,7 @@ export class BrokerRules {
       else
         this.#partitions.set(
           key,
-          new PartitionRules(partition, topicId, this.#clocks, this.isChecked),
+          new PartitionRules(partition, topicId, this.clocks, this.isChecked),
         );
       if (known?.history.isClean === false) this.#waive(key);
     }
@@ -393,7 +393,7 @@ export class BrokerRules {
       rules.checkDeletions(replica, policy, requestedStart(live, rules.history.key)) ??
       (hasChanged ? this.#checkKept(rules, replica.node) : null) ??
       (hasChanged && rules.history.hasTransactions ? this.#transactions.check(replica) : null) ??
-      (hasChanged ? this.transactionLog.check(replica) : null)
+      (hasChanged ? this.replicaChanged(replica) : null)
     );
   }
 

@@ -7,45 +7,35 @@ import type {
   ProduceRequest,
   ProduceResponse,
 } from "../../wire/index.ts";
+import type { Audit } from "../audits/audit.ts";
 import type { NodeProcess } from "../node/process.ts";
+import { wantsAudit } from "../run/checkOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
+import type { Extensions } from "../world/extensions.ts";
 import type { BrokerProbe } from "./brokerProbe.ts";
 import type { BrokerRules } from "./brokerRules.ts";
 import type { Breach, Report, Rule, RuleFilter, Violation, Waiver } from "./checker.ts";
-import { ConsumerGroupRules } from "../audits/consumerGroups/consumerGroupRules.ts";
-import { ClassicGroups } from "../audits/classicGroups/classicGroups.ts";
-import { ControllerRules } from "../audits/controller/controllerRules.ts";
-import { CoordinatorState } from "./coordinatorState.ts";
+import type { CoordinatorState } from "./coordinatorState.ts";
 import { Disks } from "./disks.ts";
 import type { DiskHarm } from "./disks.ts";
 import { findInvariantId, INVARIANT_NOUN } from "./invariantIds.ts";
 import type { InvariantId } from "./invariantIds.ts";
-import { ExpiryRules } from "../audits/offsets/expiryRules.ts";
+import { LinearizableReads } from "./linearizableReads.ts";
 import type { Loss } from "./partition/partitionHistory.ts";
-import { Cost } from "./progress/cost.ts";
-import { ProtocolRules } from "./protocol/protocolRules.ts";
-import { CoordinatorClaims } from "../audits/requests/coordinatorClaims.ts";
-import { RecordQueries } from "../audits/requests/recordQueries.ts";
-import { ResponseDeadlines } from "../audits/requests/responseDeadlines.ts";
-import { PartitionClaims } from "../audits/replication/partitionClaims.ts";
-import { ReplicationRules } from "../audits/replication/replicationRules.ts";
-import { ServedRequests } from "../audits/requests/servedRequests.ts";
-import type { RequestChecker } from "../audits/requests/servedRequests.ts";
+import type { Cost } from "./progress/cost.ts";
+import type { ProtocolRules } from "./protocol/protocolRules.ts";
 import {
   COORDINATOR_RULES,
   EARLY_RULES,
   HEALTHY_BROKER_RUNS,
   PROGRESS_RULES,
   PROTOCOL_RULES,
-  RECOVERY_COMPLETE,
   SPECIFICATION_RULES,
+  STEP_RULES,
   TRANSACTION_RULES,
 } from "./rules.ts";
 import { MemberWatch, RaftGroupRules } from "./raft/raftGroupRules.ts";
 import type { RaftProbe } from "./raft/raftStep.ts";
-import { RecoveryChecks } from "../audits/recovery/recoveryChecks.ts";
-import { TransactionDeadlines } from "../audits/transactions/transactionDeadlines.ts";
-import { TransactionResponses } from "../audits/transactions/transactionResponses.ts";
 
 /** All invariant checkers of one world. After every step of a node, they check the state that it changed. */
 export class Checkers {
@@ -54,18 +44,14 @@ export class Checkers {
   /** The running nodes as members of the metadata group; null for a node without Raft. */
   readonly #members = new Map<NodeId, MemberWatch | null>();
   readonly #disks = new Disks();
-  readonly #coordinators = new CoordinatorState();
   readonly #report: Report = (rule, text, site) => this.found({ rule, text, ...site }, this.#nowUs);
-  /** Nodes report their disks' events and their inputs directly to these checkers. */
-  readonly protocol: ProtocolRules;
-  /** Nodes report their inputs and outputs directly to these checkers. Null in a search for the harm. */
-  readonly replication: ReplicationRules | null;
-  /** The same; null without `checkSpecifications`. */
-  readonly requests: ServedRequests | null;
+  readonly #reads = new LinearizableReads(this.#report);
+  /** Nodes report their disks' events directly to these checkers. Null unless steps are checked. */
+  readonly protocol: ProtocolRules | null = null;
+  readonly #coordinators: CoordinatorState | null = null;
   /** Null without `checkProgress`. */
-  readonly #cost: Cost | null;
-  /** Null without `recoveryCheckBytes`. */
-  readonly #recovery: RecoveryChecks | null;
+  readonly #cost: Cost | null = null;
+  readonly #audit: Audit | null = null;
   readonly rules: readonly Rule[];
   #violation: Violation | null = null;
   /** The time of the current step. */
@@ -74,7 +60,8 @@ export class Checkers {
   readonly #isChecked: RuleFilter = ({ name, needsSoundDisks }) =>
     (!needsSoundDisks || this.#disks.areSound) && this.rules.some((rule) => rule.name === name);
 
-  constructor(brokerRules: BrokerRules, options: RunOptions) {
+  /** Without `extensions`, only the guarantees are checked. */
+  constructor(brokerRules: BrokerRules, options: RunOptions, extensions: Extensions | null) {
     const { onlyStateMachineSafety, skippedInvariants = [] } = options;
     const { checkProgress = false, checkSpecifications = false } = options;
     this.#metadataRules = new RaftGroupRules("metadata", this.#isChecked);
@@ -90,24 +77,21 @@ export class Checkers {
     ];
     const skipped = new Set<string | undefined>(skippedInvariants.map(knownInvariantId));
     if (!checkSpecifications) for (const { id } of SPECIFICATION_RULES) skipped.add(id);
+    if (extensions === null) for (const { id } of STEP_RULES) skipped.add(id);
     this.rules = [...safety, ...(checkProgress ? PROGRESS_RULES : [])].filter(({ id }) =>
       onlyStateMachineSafety ? id === "state-machine-safety" : !skipped.has(id),
     );
+    if (extensions === null) return;
     // A search for the harm skips all invariants about steps, and should not pay for their checkers.
-    const checksSteps = checkSpecifications || EARLY_RULES.some(this.#isChecked);
-    const checksDuties = checkProgress && checkSpecifications;
-    this.protocol = new ProtocolRules(this.#report, { checksSteps, checksDuties });
-    this.#cost = checkProgress ? new Cost(this.#report) : null;
-    const found = (breach: Breach | null, atUs: number): void => this.found(breach, atUs);
-    this.replication = checksSteps
-      ? new ReplicationRules((key) => brokerRules.historyOf(key), options, found)
-      : null;
-    this.requests = checkSpecifications
-      ? new ServedRequests(requestCheckers(brokerRules, checkProgress), found)
-      : null;
-    const { recoveryCheckBytes = 0 } = options;
-    const checksRecovery = recoveryCheckBytes > 0 && this.#isChecked(RECOVERY_COMPLETE);
-    this.#recovery = checksRecovery ? new RecoveryChecks(recoveryCheckBytes) : null;
+    if (checkSpecifications || EARLY_RULES.some(this.#isChecked)) {
+      const checksDuties = checkProgress && checkSpecifications;
+      this.protocol = new extensions.ProtocolRules(this.#report, this.#reads, checksDuties);
+    }
+    this.#coordinators = new extensions.CoordinatorState();
+    if (checkProgress) this.#cost = new extensions.Cost(this.#report);
+    if (wantsAudit(options)) {
+      this.#audit = new extensions.Audit(brokerRules, options, this.found.bind(this));
+    }
   }
 
   /** The first violation. */
@@ -139,7 +123,8 @@ export class Checkers {
     this.#members.set(broker.id, member);
     this.#checkMember(member, nowUs);
     this.found(this.#brokerRules.started(broker, machine, nowUs), nowUs);
-    this.protocol.started(process, broker, nowUs);
+    this.#reads.started(broker, nowUs);
+    this.protocol?.started(process, broker);
   }
 
   /** Called when a node crashes or stops. The node is not checked until it restarts. */
@@ -147,7 +132,7 @@ export class Checkers {
     this.#members.delete(node);
     this.#disks.ended(node);
     this.#brokerRules.ended(node);
-    this.protocol.ended(node);
+    this.protocol?.ended(node);
   }
 
   /**
@@ -175,6 +160,11 @@ export class Checkers {
     this.found(this.#brokerRules.serving(node, request, isPending, client), this.#nowUs);
   }
 
+  stepping(process: NodeProcess, input: BrokerInput, nowUs: number): void {
+    this.protocol?.stepping(process.node, input);
+    this.#audit?.stepping(process, input, nowUs);
+  }
+
   stepped(process: NodeProcess, input: BrokerInput, nowUs: number): void {
     const { node, broker } = process;
     const member = this.#members.get(node);
@@ -189,24 +179,26 @@ export class Checkers {
       ),
       nowUs,
     );
-    this.protocol.stepped(process, input, nowUs);
-    this.found(this.#coordinators.stepped(broker!, input), nowUs);
+    this.#reads.stepped(process, input, nowUs);
+    this.protocol?.stepped(process, input, nowUs);
+    this.found(this.#coordinators?.stepped(broker!, input) ?? null, nowUs);
     this.#cost?.stepped(broker!, input);
   }
 
   /** Checks the outputs of the last step before they leave the node. */
-  releasing(node: NodeId, outputs: readonly BrokerOutput[]): void {
-    this.protocol.releasing(node, outputs);
-    this.#cost?.releasing(node, outputs);
+  releasing(process: NodeProcess, outputs: readonly BrokerOutput[], nowUs: number): void {
+    this.protocol?.releasing(process.node, outputs);
+    this.#cost?.releasing(process.node, outputs);
+    this.#audit?.stepped(process, outputs, nowUs);
   }
 
   /** Called once the outputs of a step have left the node. */
   released(process: NodeProcess, input: BrokerInput, nowUs: number): void {
     const { node, broker } = process;
-    if (this.#recovery === null || !this.#members.has(node) || broker?.stopped !== null) return;
+    if (this.#audit === null || !this.#members.has(node) || broker?.stopped !== null) return;
     if (!this.#disks.areSound || !this.#disks.isHealthy(node)) return;
-    const synced = this.protocol.syncedLogOf(node)!;
-    this.found(this.#recovery.stepped(process, input, synced, nowUs), nowUs);
+    const synced = this.protocol?.syncedLogOf(node);
+    if (synced !== undefined) this.#audit.released(process, input, synced, nowUs);
   }
 
   /** Called when a broker responds to one of the `CHECKED_APIS`, unless `acknowledged` applies. */
@@ -214,7 +206,7 @@ export class Checkers {
     if (request.api === "fetch" && response.api === "fetch")
       this.found(this.#brokerRules.fetched(by, request, response), nowUs);
     else if (response.api === "produce")
-      this.protocol.produced(by, response, this.#brokerRules.metadataAtArrival(request));
+      this.protocol?.produced(by, response, this.#brokerRules.metadataAtArrival(request));
     else this.found(this.#brokerRules.coordinated(by, request, response), nowUs);
   }
 
@@ -248,21 +240,6 @@ export class Checkers {
       ...(isLiveness && { isLiveness }),
     };
   }
-}
-
-/** In the order in which they report. */
-function requestCheckers(rules: BrokerRules, checkProgress: boolean): readonly RequestChecker[] {
-  return [
-    new PartitionClaims(),
-    new CoordinatorClaims(),
-    new RecordQueries(),
-    new ControllerRules(checkProgress),
-    new ConsumerGroupRules(rules),
-    new TransactionResponses(rules.transactionLog),
-    ...(checkProgress ? [new TransactionDeadlines(rules.transactionLog)] : []),
-    new ClassicGroups(checkProgress),
-    ...(checkProgress ? [new ExpiryRules(), new ResponseDeadlines()] : []),
-  ];
 }
 
 /** `World` does not validate its options, but must not ignore a misspelled one. */

@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import { assert } from "../../base/assert.ts";
 import { nodeId } from "../../base/ids.ts";
-import { createWorld } from "../world/createWorld.ts";
+import { createWorld } from "../world/world.ts";
 import { threeBrokers } from "../run/scenario.ts";
 import { Disks } from "./disks.ts";
 

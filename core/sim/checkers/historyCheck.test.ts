@@ -4,7 +4,7 @@ import { checkHistory, logsOf, lostRecords } from "./historyCheck.ts";
 import type { Logs } from "./historyCheck.ts";
 import type { ActionBody } from "../actions/actions.ts";
 import { HistoryLog } from "../client/historyLog.ts";
-import { createWorld } from "../world/createWorld.ts";
+import { createWorld } from "../world/world.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import { threeBrokers } from "../run/scenario.ts";
 

@@ -258,6 +258,9 @@ export const PROGRESS_RULES: readonly Rule[] = [
   NO_NEEDLESS_WORK,
 ];
 
+/** Only a run with `checkSteps` checks these. */
+export const STEP_RULES: readonly Invariant[] = [...EARLY_RULES, COORDINATORS_MATCH_LOGS];
+
 /** Only a run with `checkSpecifications` checks these. */
 export const SPECIFICATION_RULES: readonly Invariant[] = [
   BROKER_LIFECYCLE,

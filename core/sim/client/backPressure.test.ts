@@ -5,7 +5,7 @@ import type { BrokerEvent } from "../../broker/index.ts";
 import { encodeRecordBatch, encodeRequest } from "../../wire/index.ts";
 import type { ActionBody } from "../actions/actions.ts";
 import type { ProducerSettings } from "./clientSide.ts";
-import { createWorld, replay } from "../world/createWorld.ts";
+import { createWorld, replay } from "../world/world.ts";
 import { checkHistory, logsOf } from "../checkers/historyCheck.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";

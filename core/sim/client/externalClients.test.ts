@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { encodeRecordBatch, encodeRequest, decodeResponse } from "../../wire/index.ts";
 import type { ClientApi, ClientRequest, ResponseOf } from "../../wire/index.ts";
 import type { SocketAnswer } from "./clientSide.ts";
-import { createWorld, replay } from "../world/createWorld.ts";
+import { createWorld, replay } from "../world/world.ts";
 import type { Run } from "../run/run.ts";
 import { threeBrokers } from "../run/scenario.ts";
 import type { World } from "../world/world.ts";

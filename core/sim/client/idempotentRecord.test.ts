@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createWorld } from "../world/createWorld.ts";
+import { createWorld } from "../world/world.ts";
 import { scriptedRun } from "../story/scriptedRun.ts";
 import type { World } from "../world/world.ts";
 

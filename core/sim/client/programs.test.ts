@@ -7,7 +7,7 @@ import type { RunOptions } from "../run/runOptions.ts";
 import type { ProducerSettings } from "./clientSide.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import { threeBrokers } from "../run/scenario.ts";
-import { createWorld } from "../world/createWorld.ts";
+import { createWorld } from "../world/world.ts";
 import type { World } from "../world/world.ts";
 import type { ConsumerProbe, ProducerProbe } from "./clientProbe.ts";
 

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { NO_NODE } from "../../base/ids.ts";
 import { checkHistory, logsOf } from "../checkers/historyCheck.ts";
 import type { ActionBody } from "../actions/actions.ts";
-import { createWorld } from "../world/createWorld.ts";
+import { createWorld } from "../world/world.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import { threeBrokers } from "../run/scenario.ts";
 

@@ -8,7 +8,7 @@ import type { Action, ActionBody } from "../actions/actions.ts";
 import type { Run } from "../run/run.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import { threeBrokers } from "../run/scenario.ts";
-import { createWorld, replay } from "../world/createWorld.ts";
+import { createWorld, replay } from "../world/world.ts";
 import type { World } from "../world/world.ts";
 import type { WorldEvent } from "../world/worldEvent.ts";
 

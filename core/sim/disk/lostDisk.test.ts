@@ -3,7 +3,7 @@ import { nodeId } from "../../base/ids.ts";
 import type { Broker } from "../../broker/index.ts";
 import type { ReplicationMode } from "../../metadata/topicOptions.ts";
 import type { ActionBody } from "../actions/actions.ts";
-import { createWorld } from "../world/createWorld.ts";
+import { createWorld } from "../world/world.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import type { World } from "../world/world.ts";

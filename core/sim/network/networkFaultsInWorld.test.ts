@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { scaled } from "../../base/testScale.contract.ts";
-import { createWorld, replay } from "../world/createWorld.ts";
+import { createWorld, replay } from "../world/world.ts";
 import type { Payload } from "./network.ts";
 import type { ActionBody } from "../actions/actions.ts";
 import { threeBrokers } from "../run/scenario.ts";

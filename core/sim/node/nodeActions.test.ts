@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { createWorld, replay } from "../world/createWorld.ts";
+import { createWorld, replay } from "../world/world.ts";
 import type { Process } from "./process.ts";
 import type { ActionBody } from "../actions/actions.ts";
 import type { Run } from "../run/run.ts";

@@ -1,7 +1,7 @@
 import { assert } from "../../base/assert.ts";
 import { nodeId } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
-import type { BrokerConfig, BrokerInput, BrokerOutput } from "../../broker/index.ts";
+import type { Broker, BrokerConfig, BrokerInput, BrokerOutput } from "../../broker/index.ts";
 import type { CauseLog } from "../world/causeLog.ts";
 import type { Checkers } from "../checkers/checkers.ts";
 import { Disk } from "../disk/disk.ts";
@@ -34,7 +34,8 @@ export interface NodesHost {
   brokerEnded(node: NodeId, incarnation: number): void;
 }
 
-interface NodesSettings {
+export interface NodesSettings {
+  readonly Broker: typeof Broker;
   /** Overrides the run's options. */
   readonly config: Partial<BrokerConfig>;
   /** Whether brokers emit events. */
@@ -127,7 +128,7 @@ export class Nodes {
     const process = this.processOf(node);
     if (process.state === "running") return false;
     process.wipe(generation);
-    this.#host.checkers.protocol.wiped(node);
+    this.#host.checkers.protocol?.wiped(node);
     this.#traceEvent("diskWiped", node);
     this.#host.emit(node, { kind: "diskWiped", generation });
     this.start(process);
@@ -175,7 +176,7 @@ export class Nodes {
   }
 
   flipBit(process: NodeProcess, file: string, byte: number, bit: number): void {
-    this.#host.checkers.protocol.flipping(process.node, file, byte);
+    this.#host.checkers.protocol?.flipping(process.node, file, byte);
     process.flipBit(file, byte, bit);
     this.#host.checkers.diskHarmed(process.node, "corrupted");
     this.#host.emit(process.node, { kind: "bitFlipped", file, byte, bit });
@@ -189,9 +190,7 @@ export class Nodes {
     if (process.queue(input)) return causes?.queued(input);
     const host = this.#host;
     causes?.handling(input, host.nowUs);
-    host.checkers.protocol.stepping(process.node, input);
-    if (this.#settings.isChecked) host.checkers.requests?.stepping(broker, input);
-    if (this.#settings.isChecked) host.checkers.replication?.stepping(process, input, host.nowUs);
+    if (this.#settings.isChecked) host.checkers.stepping(process, input, host.nowUs);
     const { raft } = broker;
     broker.step(input, process.clock.shownUs(host.nowUs));
     // Check before the outputs leave the node, because the invariants compare them with its current state.
@@ -210,11 +209,7 @@ export class Nodes {
 
   #release(process: NodeProcess, outputs: readonly BrokerOutput[]): void {
     const { checkers, nowUs } = this.#host;
-    if (this.#settings.isChecked) {
-      checkers.releasing(process.node, outputs);
-      checkers.replication?.stepped(process, outputs, nowUs);
-      checkers.requests?.stepped(process, outputs, nowUs);
-    }
+    if (this.#settings.isChecked) checkers.releasing(process, outputs, nowUs);
     this.#host.handleOutputs(process, outputs);
   }
 
@@ -249,7 +244,7 @@ export class Nodes {
       this.#host.checkers.diskHarmed(process.node, fault === "syncFailed" ? "failed" : "lied");
       this.#host.emit(process.node, { kind: fault });
     }
-    if (write.sync) this.#host.checkers.protocol.synced(process.node);
+    if (write.sync) this.#host.checkers.protocol?.synced(process.node);
     if (process.state !== "running") return;
     this.#traceEvent("diskCompletion", process.node);
     this.step(process, { kind: "diskCompletion", completion: result.completion });
@@ -295,12 +290,12 @@ export class Nodes {
 
   #createProcess(node: NodeId, peers: readonly NodeId[]): NodeProcess {
     const { seed, options } = this.#run;
-    const { config, events, keepRecent, shared } = this.#settings;
+    const { Broker, config, events, keepRecent, shared } = this.#settings;
     const schedule = (atUs: number, kind: DiskTimer, write: DiskWrite): void =>
       this.#host.schedule(atUs, { kind, process, write });
     const disk = new Disk(node, seed, options, schedule, keepRecent, shared);
     const shareBatch = (bytes: Uint8Array): Uint8Array => shared.share(bytes);
-    const setup = { node, peers, config, events, shareBatch };
+    const setup = { Broker, node, peers, config, events, shareBatch };
     const process = new NodeProcess(setup, disk, seed, options);
     process.clock.wallOffsetUs = this.#wallOffsetUs;
     return process;

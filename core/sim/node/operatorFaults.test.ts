@@ -6,7 +6,7 @@ import { scriptedActions } from "../actions/index.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import { threeBrokers } from "../run/scenario.ts";
-import { replay } from "../world/createWorld.ts";
+import { replay } from "../world/world.ts";
 import type { World } from "../world/world.ts";
 
 const READY_US = 4_000_000;

@@ -1,7 +1,7 @@
 import { assert } from "../../base/assert.ts";
 import type { NodeId } from "../../base/ids.ts";
-import { Broker, DEFAULT_BROKER_CONFIG } from "../../broker/index.ts";
-import type { BrokerConfig, BrokerInput, OpenReady } from "../../broker/index.ts";
+import { DEFAULT_BROKER_CONFIG } from "../../broker/index.ts";
+import type { Broker, BrokerConfig, BrokerInput, OpenReady } from "../../broker/index.ts";
 import { splitChance } from "../world/chance.ts";
 import type { Chance } from "../world/chance.ts";
 import type { Disk, PowerLoss } from "../disk/disk.ts";
@@ -44,6 +44,7 @@ export interface Process {
 
 /** The configuration that all incarnations of a node share. */
 interface NodeSetup extends Pick<BrokerConfig, "peers" | "events" | "shareBatch"> {
+  readonly Broker: typeof Broker;
   readonly node: NodeId;
   /** Overrides the run's options. */
   readonly config: Partial<BrokerConfig>;
@@ -53,6 +54,7 @@ interface NodeSetup extends Pick<BrokerConfig, "peers" | "events" | "shareBatch"
 export class NodeProcess implements Process {
   readonly node: NodeId;
   readonly disk: Disk;
+  readonly #Broker: typeof Broker;
   readonly #tickChance: Chance;
   /**
    * Disk IDs are stored in the metadata log, so runs without `shippedConfig` omit them to keep entries
@@ -81,6 +83,7 @@ export class NodeProcess implements Process {
     const { node } = setup;
     this.node = node;
     this.disk = disk;
+    this.#Broker = setup.Broker;
     this.#hasDiskIds = options.shippedConfig === true;
     this.#keepsDiskMarks = options.keepDiskMarks ?? true;
     this.#config = brokerConfig(setup, this.clock, seed, options);
@@ -131,7 +134,7 @@ export class NodeProcess implements Process {
       ...(isHonest && this.#keepsDiskMarks && { diskMarks: label.marks }),
     };
     const image = this.disk.image();
-    return new Broker({ ...config, ...identity }, image, this.clock.shownUs(nowUs));
+    return new this.#Broker({ ...config, ...identity }, image, this.clock.shownUs(nowUs));
   }
 
   saveDiskMarks({ diskMarks: marks }: Broker): void {
@@ -260,7 +263,6 @@ function brokerConfig(
       DEFAULT_BROKER_CONFIG.addressOf(id),
     random: (n) => election.below(n),
     segmentBytesMax: options.segmentBytes,
-    contract: options.contractChecker === false ? "off" : "on",
     wallClockOffsetUs: () => clock.wallOffsetUs,
   } satisfies Partial<BrokerConfig>);
 }

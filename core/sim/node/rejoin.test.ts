@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createWorld } from "../world/createWorld.ts";
+import { createWorld } from "../world/world.ts";
 import { threeBrokers } from "../run/scenario.ts";
 
 const NO_FAULT = { bothWays: false, isCut: false, lossPercent: 0, extraLatencyUs: 0 } as const;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ActionBody } from "../actions/actions.ts";
-import { createWorld } from "../world/createWorld.ts";
+import { createWorld } from "../world/world.ts";
 import { firstVisit } from "../run/scenario.ts";
 import type { World } from "../world/world.ts";
 

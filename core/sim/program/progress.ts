@@ -63,7 +63,8 @@ export function* checkProgress(
   function* wait(timeouts: number, isOver: () => boolean): Script {
     let isDue = false;
     world.startTimer(timeouts * electionTicks * tickUs, () => (isDue = true));
-    for (; ; yield) if (isDue || isOver()) return;
+    const hasEnded = (): boolean => isDue || isOver();
+    while (!hasEnded()) yield;
   }
 
   function* expect(rule: Rule, isMet: () => boolean, shortfall: () => string): Script {

@@ -6,7 +6,7 @@ import { INVARIANT_IDS } from "../checkers/invariantIds.ts";
 import { mostUpToDateBroker } from "../node/mostUpToDateBroker.ts";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
 import type { Run } from "../run/run.ts";
-import { replay } from "../world/createWorld.ts";
+import { replay } from "../world/world.ts";
 import { reportOf } from "./report.ts";
 
 const READY_US = 6_000_000;

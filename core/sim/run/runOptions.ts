@@ -223,6 +223,11 @@ export const RUN_OPTIONS = {
    */
   skippedInvariants: optional(array(invariant, "a list of invariant ids")),
   /**
+   * Checks the steps of the protocols as well as the guarantees to users. `checkProgress`, `checkSpecifications` and
+   * `recoveryCheckBytes` build on these checks, and turn them on. Default true, but false in the page and the test cluster.
+   */
+  checkSteps: optional(boolean),
+  /**
    * Also checks liveness and cost. Their deadlines run only while a majority is up and connected, and no other
    * fault is active. Default false.
    */
@@ -237,7 +242,7 @@ export const RUN_OPTIONS = {
    * a corruption would leave them. With `checkProgress`, they also look for obsolete files. Default 0, which does neither.
    */
   recoveryCheckBytes: optional(atLeast(0)),
-  /** Raft's contract checker stops a broker whose Ready loop takes a step out of order. Default true. */
+  /** Raft's contract checker stops a broker whose Ready loop takes a step out of order. Default: as `checkSteps`. */
   contractChecker: optional(boolean),
   /** A Raft leader sends one entry per append, as Figure 8 of the Raft paper requires. Default false. */
   oneEntryPerMessage: optional(boolean),

@@ -13,7 +13,7 @@ import {
 import type { Directive } from "../../datadriven/dataFile.ts";
 import { isActionKind } from "../actions/actions.ts";
 import type { ActionBody } from "../actions/actions.ts";
-import { createWorld } from "../world/createWorld.ts";
+import { createWorld } from "../world/world.ts";
 import type { Run } from "../run/run.ts";
 import type { World } from "../world/world.ts";
 import type { WorldEvent } from "../world/worldEvent.ts";

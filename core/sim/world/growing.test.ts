@@ -4,7 +4,7 @@ import { partitionKey } from "../../metadata/clusterMetadata.ts";
 import { checkHistory, logsOf } from "../checkers/historyCheck.ts";
 import type { ActionBody } from "../actions/actions.ts";
 import { threeBrokers } from "../run/scenario.ts";
-import { createWorld, replay } from "./createWorld.ts";
+import { createWorld, replay } from "./world.ts";
 
 const READY_US = 4_000_000;
 const OTHERS = [1, 2, 4].map(nodeId);

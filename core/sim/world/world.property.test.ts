@@ -7,7 +7,7 @@ import type { ActionBody } from "../actions/actions.ts";
 import type { Run } from "../run/run.ts";
 import { threeBrokers } from "../run/scenario.ts";
 import { segmentFileName } from "../../wal/segmentHeader.ts";
-import { createWorld, replay } from "./createWorld.ts";
+import { createWorld, replay } from "./world.ts";
 
 const END_US = 12_000_000;
 

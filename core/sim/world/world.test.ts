@@ -7,7 +7,7 @@ import type { RequestRecord } from "../client/history.ts";
 import type { Process } from "../node/process.ts";
 import type { ActionBody, ActionOf } from "../actions/actions.ts";
 import { threeBrokers } from "../run/scenario.ts";
-import { createWorld, replay } from "./createWorld.ts";
+import { createWorld, replay } from "./world.ts";
 import type { World } from "./world.ts";
 import type { WorldEvent } from "./worldEvent.ts";
 

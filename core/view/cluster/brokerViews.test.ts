@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import { createWorld } from "../../sim/world/createWorld.ts";
+import { createWorld } from "../../sim/world/world.ts";
 import type { ActionBody, Run, World } from "../../sim/index.ts";
 import { threeBrokers } from "../../sim/run/scenario.ts";
 import { Projector } from "../project.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { createWorld } from "../../sim/world/createWorld.ts";
+import { createWorld } from "../../sim/world/world.ts";
 import type { ActionBody, Flight } from "../../sim/index.ts";
 import { threeBrokers } from "../../sim/run/scenario.ts";
 import { Projector } from "../project.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createWorld } from "../../sim/world/createWorld.ts";
+import { createWorld } from "../../sim/world/world.ts";
 import { threeBrokers } from "../../sim/run/scenario.ts";
 import { Projector } from "../project.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createWorld } from "../../sim/world/createWorld.ts";
+import { createWorld } from "../../sim/world/world.ts";
 import type { ActionBody } from "../../sim/index.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../sim/run/runOptions.ts";
 import { standaloneSentence } from "../narration/status/standaloneSentence.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { nodeId } from "../../base/ids.ts";
-import { createWorld } from "../../sim/world/createWorld.ts";
+import { createWorld } from "../../sim/world/world.ts";
 import { threeBrokers } from "../../sim/run/scenario.ts";
 import { diskCut } from "./diskCut.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ActionBody } from "../../sim/index.ts";
-import { createWorld } from "../../sim/world/createWorld.ts";
+import { createWorld } from "../../sim/world/world.ts";
 import { threeBrokers } from "../../sim/run/scenario.ts";
 import type { Inspected } from "../model/inspection.ts";
 import { Projector } from "../project.ts";

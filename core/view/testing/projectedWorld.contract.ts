@@ -1,4 +1,4 @@
-import { createWorld } from "../../sim/world/createWorld.ts";
+import { createWorld } from "../../sim/world/world.ts";
 import type { Run, World } from "../../sim/index.ts";
 import { Projector } from "../project.ts";
 import type { WorldView } from "../model/world.ts";

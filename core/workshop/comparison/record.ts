@@ -1,6 +1,6 @@
 import type { NodeId } from "../../base/ids.ts";
 import type { Action } from "../../sim/actions/actions.ts";
-import { createWorld } from "../../sim/world/createWorld.ts";
+import { createWorld } from "../../sim/world/world.ts";
 import type { LinkFault } from "../../sim/network/linkFaults.ts";
 import type { Flight } from "../../sim/network/network.ts";
 import type { Run } from "../../sim/run/run.ts";

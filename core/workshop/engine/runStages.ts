@@ -38,7 +38,7 @@ function* searchStages(program: Program, { seed, runsPerStage }: StagesJob): Ste
         yield { kind: "searching", ...tally, stage, actionsLeft: step.value };
       }
       requireDeterminism(search);
-      return { kind: "failedStage", ...tally, runFile: formatNodeRun(step.value) };
+      return { kind: "failedStage", ...tally, stage, runFile: formatNodeRun(step.value) };
     }
     requireState(search);
   }

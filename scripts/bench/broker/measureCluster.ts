@@ -1,12 +1,11 @@
 /** Measures a test cluster and kafkajs in one process. Prints a `ClusterSample` as JSON. */
-import { startCluster } from "@chronik/core/cluster";
 import type { ClusterOptions } from "@chronik/core/cluster";
 import { setTimeout as sleep } from "node:timers/promises";
 import { median } from "d3-array";
 import { batchRate, connect, IN_FLIGHT } from "./batchRate.ts";
 
 export interface ClusterSample {
-  /** The time from `startCluster` to the first acknowledged record (acks=all) in a new process. */
+  /** The time from importing the package to the first acknowledged record (acks=all) in a new process. */
   readonly coldStartMs: number;
   /** The same measurement after several starts in one process. */
   readonly warmStartMs: number;
@@ -64,6 +63,7 @@ const sample: ClusterSample = {
 console.log(JSON.stringify(sample));
 
 async function clusterWithRecord(options: ClusterOptions = {}) {
+  const { startCluster } = await import("@chronik/core/cluster");
   const cluster = await startCluster({ ...options, topics: { orders: { partitions: 3 } } });
   const producer = await connect(cluster.brokers);
   await producer.send({ topic: "orders", messages: [{ value: "first" }] });

@@ -20,7 +20,7 @@ const ROWS: readonly {
   readonly unit: string;
   readonly target?: number;
 }[] = [
-  { name: "coldStartMs", what: "first acknowledged record, new process", unit: "ms", target: 250 },
+  { name: "coldStartMs", what: "import to first acknowledged record", unit: "ms", target: 250 },
   { name: "warmStartMs", what: "first acknowledged record, warm process", unit: "ms", target: 100 },
   { name: "produceMs", what: "one produce request, acks=all", unit: "ms", target: 0.5 },
   {

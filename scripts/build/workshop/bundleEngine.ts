@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { build } from "vite";
-import type { Rolldown } from "vite";
+import type { Plugin, Rolldown } from "vite";
 import { regionsOf, TASKS } from "../../../core/workshop/index.ts";
 import type { Region } from "../../../core/workshop/index.ts";
 import { ALIASES } from "./aliases.ts";
@@ -16,6 +16,7 @@ interface EngineBundle {
   readonly regions?: readonly Region[];
   /** Default: `ALIASES`. */
   readonly aliases?: readonly Alias[];
+  readonly plugins?: readonly Plugin[];
 }
 
 /** Bundles an entry file with a copy of the core whose regions can be replaced. Returns one script. */
@@ -24,13 +25,14 @@ export async function bundleEngine({
   format,
   regions = [],
   aliases = ALIASES,
+  plugins = [],
 }: EngineBundle): Promise<string> {
   const [{ output }] = (await build({
     configFile: false,
     logLevel: "warn",
     root: ROOT,
     publicDir: false,
-    plugins: [instrument([...TASKS.flatMap(regionsOf), ...regions], aliases)],
+    plugins: [instrument([...TASKS.flatMap(regionsOf), ...regions], aliases), ...plugins],
     resolve: { alias: { "@chronik/core": join(ROOT, "core") } },
     build: {
       write: false,

@@ -1,5 +1,6 @@
 import { join, relative } from "node:path";
 import type { Plugin, Rolldown } from "vite";
+import { forbidFolder } from "../forbidFolder.mjs";
 import { bundleEngine } from "./bundleEngine.ts";
 import { SANDBOX_PAGE } from "./sandboxPage.ts";
 
@@ -16,7 +17,12 @@ export function workshopSandbox(root: string): Plugin {
     async load(id) {
       if (id !== `\0${WORKER}`) return null;
       const entry = join(root, "src/workshop/sandbox/worker.ts");
-      return `export default ${JSON.stringify(await bundleEngine({ entry, format: "iife" }))};`;
+      const script = await bundleEngine({
+        entry,
+        format: "iife",
+        plugins: [forbidFolder("verify")],
+      });
+      return `export default ${JSON.stringify(script)};`;
     },
     configureServer({ middlewares }) {
       middlewares.use(`/${PAGE}`, (_, response) => {

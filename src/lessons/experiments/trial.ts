@@ -1,5 +1,6 @@
-import { World } from "@chronik/core/sim";
+import type { World } from "@chronik/core/sim";
 import { scriptedRun } from "@chronik/core/sim/actions";
+import { BaseWorld } from "@chronik/core/sim/base";
 import { findLostRecords } from "@chronik/core/sim/stories";
 
 /** One run of an experiment, and what to measure in it. */
@@ -38,7 +39,7 @@ const MEASURES = {
 export function runTrial({ script, measure, limitMs }: Trial): Outcome {
   const { run, endsAtUs } = scriptedRun(script);
   // The checkers do not affect a run, and they take a quarter of its time. The Lab checks the run that it opens.
-  const world = new World(run, { checkers: false, keepRecent: false });
+  const world = new BaseWorld(run, { checkers: false, keepRecent: false });
   world.runUntil(endsAtUs);
   return { values: MEASURES[measure](world, limitMs), atUs: world.nowUs };
 }

@@ -1,5 +1,5 @@
 import type { Run } from "@chronik/core/sim";
-import { Observer } from "@chronik/core/sim/stories";
+import { BaseObserver } from "@chronik/core/sim/base";
 import type { Exercise, Words } from "../lesson.ts";
 import { filled, filledWords } from "./facts.ts";
 
@@ -26,7 +26,7 @@ const HALTED = "An invariant was violated, so the simulation has stopped.";
 export class Referee {
   readonly #exercise: Exercise;
   readonly #sinceUs: number;
-  #observer: Observer | null = null;
+  #observer: BaseObserver | null = null;
   /** The attempt up to the observer's time, which may be ahead of the playhead. */
   #attempt = UNTRIED;
 
@@ -38,7 +38,7 @@ export class Referee {
   judge(run: Run, nowUs: number): Attempt {
     if (nowUs < this.#sinceUs) return UNTRIED;
     if (this.#observer?.canFollow(run) !== true) {
-      this.#observer = new Observer(run);
+      this.#observer = new BaseObserver(run);
       this.#attempt = UNTRIED;
     }
     const observer = this.#observer;
@@ -55,7 +55,7 @@ export class Referee {
     };
   }
 
-  #next(observer: Observer): Attempt {
+  #next(observer: BaseObserver): Attempt {
     const { goals, failsIf = [], result } = this.#exercise;
     const atUs = observer.nowUs;
     let { reachedAtUs } = this.#attempt;

@@ -1,6 +1,6 @@
 import type { Run } from "@chronik/core/sim";
 import { scriptedActions, scriptedRun } from "@chronik/core/sim/actions";
-import { Observer } from "@chronik/core/sim/stories";
+import { BaseObserver } from "@chronik/core/sim/base";
 import type { CodeState } from "../../../ui/screens/lesson/lesson.ts";
 import { SEED_DEFAULT } from "../../share/openRequest.ts";
 import type { Lesson, Moment, Step, Words } from "../lesson.ts";
@@ -60,7 +60,7 @@ export class Rehearsal {
   readonly #steps: RehearsedStep[] = [];
   #exercise: RehearsedExercise | null = null;
   #code: RehearsedCode | null = null;
-  #observer: Observer;
+  #observer: BaseObserver;
   #run: Run;
 
   constructor(lesson: Lesson) {
@@ -200,14 +200,17 @@ export class Rehearsal {
   }
 }
 
-export function observerAt({ run, atUs }: RunPoint, observer = new Observer(run)): Observer {
+export function observerAt(
+  { run, atUs }: RunPoint,
+  observer = new BaseObserver(run),
+): BaseObserver {
   for (const _ of observer.follow(run, atUs));
   return observer;
 }
 
 function earlierMoments(moments: readonly Moment[], { run, atUs }: RunPoint): TimedWords[] {
   if (moments.length === 0) return [];
-  const observer = new Observer(run);
+  const observer = new BaseObserver(run);
   const found: TimedWords[] = [];
   for (const _ of observer.follow(run, atUs)) {
     const moment = moments[found.length];
@@ -219,7 +222,7 @@ function earlierMoments(moments: readonly Moment[], { run, atUs }: RunPoint): Ti
   return found;
 }
 
-function objections(role: string, claims: readonly string[], observer: Observer): string[] {
+function objections(role: string, claims: readonly string[], observer: BaseObserver): string[] {
   return claims.flatMap((claim) => {
     const objection = observer.objection(claim);
     return objection === null ? [] : `${role} "${claim}": ${objection}`;

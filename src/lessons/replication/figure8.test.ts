@@ -1,13 +1,15 @@
 import { scriptedActions } from "@chronik/core/sim/actions";
 import { createElement } from "react";
 import { expect, test } from "vitest";
-import { SelectedScene } from "../../../ui/scenes/Scene.tsx";
+import { preloadScenes, SelectedScene } from "../../../ui/scenes/Scene.tsx";
 import { sceneBox } from "../../../ui/scenes/sceneBox.ts";
 import { Replay } from "../../session/replay.ts";
 import { Rehearsal } from "../play/rehearsal.ts";
 import { attemptScript } from "../testing/attempts.ts";
 import { hasMark, markupOf, shapesOf } from "../testing/drawing.ts";
 import { lesson } from "./figure8.ts";
+
+await preloadScenes();
 
 test("the solved exercise labels the no-op that committed entry 12, even on a phone", () => {
   const { scene: spec = lesson.scene, solution } = lesson.exercise;

@@ -5,7 +5,7 @@ import type { WorldView } from "@chronik/core/view";
 import { decodeRecordBatch } from "@chronik/core/wire";
 import { least } from "d3-array";
 import { createElement } from "react";
-import { SelectedScene } from "../../../ui/scenes/Scene.tsx";
+import { preloadScenes, SelectedScene } from "../../../ui/scenes/Scene.tsx";
 import type { SceneProps, SceneSpec } from "../../../ui/scenes/scene.ts";
 import { sceneBox } from "../../../ui/scenes/sceneBox.ts";
 import type { SceneBox } from "../../../ui/scenes/sceneBox.ts";
@@ -22,6 +22,8 @@ import {
   strokesOf,
 } from "./drawing.ts";
 import type { Box, Point, Shape } from "./drawing.ts";
+
+await preloadScenes();
 
 /** Shorter than a message's flight or a write. */
 const FRAME_US = 10_000;

@@ -1,3 +1,4 @@
+import { createWorld } from "@chronik/core/sim/clients";
 import * as v from "valibot";
 import { describe, expect, test } from "vitest";
 import { firstVisit } from "@chronik/core/sim";
@@ -21,6 +22,7 @@ describe("replies from the sandbox", () => {
     const messages: FrameMessage[] = [];
     const session = new Session(
       (message) => messages.push(structuredClone(message)),
+      createWorld,
       null,
       "facts",
     );

@@ -63,7 +63,12 @@ const update: v.GenericSchema<unknown, JobUpdate> = v.variant("kind", [
     ...tally,
   }),
   // The allowance bounds the file, and the Workshop validates it like any other.
-  v.object({ kind: v.literal("failedStage"), runFile: v.string(), ...tally }),
+  v.object({
+    kind: v.literal("failedStage"),
+    stage: v.exactOptional(text),
+    runFile: v.string(),
+    ...tally,
+  }),
   v.object({ kind: v.literal("shrinking"), counterexample, ...tally }),
   v.object({ kind: v.literal("passed"), ...tally }),
   v.object({ kind: v.literal("wrong"), call: failedCall, ...tally }),

@@ -113,8 +113,9 @@ export class Sandbox {
     workerPort.addEventListener("messageerror", () => this.#fail(INVALID_REPLY));
     framePort.start();
     workerPort.start();
+    const script = `${engine.default}\nengine.listen();`;
     // An opaque origin cannot be named as the target.
-    inner.postMessage(engine.default, "*", [channels.frame.port2, channels.worker.port2]);
+    inner.postMessage(script, "*", [channels.frame.port2, channels.worker.port2]);
     this.#timer = setInterval(() => this.#tick(), TICK_MS);
   }
 

@@ -1,4 +1,8 @@
-/** The script of the sandbox's worker. It is bundled with the engine, and runs jobs or the Lab's session. */
+/**
+ * The script of the sandbox's worker. It is bundled with the engine, and runs jobs or the Lab's session. The
+ * package's `chronik workshop check` calls `runJob` in the same script.
+ */
+import { createWorld } from "@chronik/core/sim/clients";
 import type { Check, Edit, Job } from "@chronik/core/workshop";
 import { applyEdit, PROGRAM_SCOPE, runJob, SLOTS } from "@chronik/core/workshop/engine";
 import { Session } from "../../session/session.ts";
@@ -11,19 +15,25 @@ const SLICE_MS = 8;
 const UPDATE_MS = 50;
 const WARM_UP = { runs: 600, ms: 8_000, seed: 0 };
 
-const now = performance.now.bind(performance);
+let now: () => number;
+/** Posting to a channel yields to pending requests without incurring a timer's minimum delay. */
+let nextSlice: MessageChannel;
 let post: (reply: Reply) => void;
 /** The current job or warm-up. Each step plays one run. */
 let steps: Generator<undefined, void> | null = null;
 let session: Session | null = null;
 let isScheduled = false;
 
-addEventListener("message", ({ ports: [port] }) => serve(port!), { once: true });
+export { runJob };
 
-// Posting to a channel yields to pending requests without incurring a timer's minimum delay.
-const nextSlice = new MessageChannel();
-nextSlice.port1.addEventListener("message", work);
-nextSlice.port1.start();
+/** The sandbox calls this. Until then, the script must not use any global of a browser. */
+export function listen(): void {
+  now = performance.now.bind(performance);
+  nextSlice = new MessageChannel();
+  nextSlice.port1.addEventListener("message", work);
+  nextSlice.port1.start();
+  addEventListener("message", ({ ports: [port] }) => serve(port!), { once: true });
+}
 
 function serve(port: MessagePort): void {
   post = port.postMessage.bind(port);
@@ -117,7 +127,12 @@ function* play(id: number, job: Job): Generator<undefined, void> {
 function startSession(edit: Edit): void {
   const invalid = applyEdit(edit);
   if (invalid !== null) return failSession(`Line ${invalid.line}: ${invalid.message}`);
-  session = new Session((message) => post({ kind: "session", message }), null, "facts");
+  session = new Session(
+    (message) => post({ kind: "session", message }),
+    createWorld,
+    null,
+    "facts",
+  );
 }
 
 /** Returns whether work remains. */

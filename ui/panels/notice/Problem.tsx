@@ -17,6 +17,11 @@ export function Problem() {
         <b>{problem.title}</b> <span className="quiet">{problem.detail}</span>{" "}
         {problem.link && <a href={problem.link.address}>{problem.link.text}</a>}
       </p>
+      {problem.retry && (
+        <button type="button" className="button" onClick={problem.retry}>
+          Try again
+        </button>
+      )}
       <button type="button" className="button" onClick={() => dispatch({ kind: "dismissProblem" })}>
         Dismiss
       </button>

@@ -1,4 +1,3 @@
-import { Suspense } from "react";
 import type { ReactNode } from "react";
 import { lazyWithFallback } from "../../shared/lazy.ts";
 import { PrintedLesson } from "../learn/paper/PrintedLesson.tsx";
@@ -20,13 +19,7 @@ export function StoryFrame({ bar, children }: StoryFrameProps) {
   const showsLessons = useView((state) => state.showsLessons);
   return (
     <>
-      {showsLessons ? (
-        <Suspense>
-          <LearnPage />
-        </Suspense>
-      ) : (
-        children
-      )}
+      {showsLessons ? <LearnPage /> : children}
       {bar}
       <PrintedLesson />
     </>

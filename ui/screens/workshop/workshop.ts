@@ -81,6 +81,8 @@ export interface Attempt {
   readonly counterexample: Counterexample | null;
   /** Null for a famous bug, and until the calls are done. */
   readonly tests: Tests | null;
+  /** The last stage that a staged exercise has started. */
+  readonly stage?: string;
   /** The run in which a staged exercise failed. */
   readonly replay?: NodeRunPort;
 }

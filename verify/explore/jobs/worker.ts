@@ -41,7 +41,8 @@ function search(job: SearchJob): Outcome {
   const failure = `${verdict.rule}: ${verdict.text}\nFound in run ${runs}, and shrunk to ${shortest.run.actions.length} actions.`;
   if (!isOfCluster(shortest))
     return { runs, counts, failure: `${failure}\n${listRun(shortest.run)}` };
-  const { run } = shortest;
+  // Otherwise the page would check only the guarantees.
+  const run = { ...shortest.run, options: { ...shortest.run.options, checkSteps: true } };
   // The page cannot show the time of an exception, so the file opens just before it.
   const viewAtUs = Math.max(0, verdict.atUs - Number(verdict.kind === "exception"));
   const { traceHash } = judge(run, viewAtUs);

@@ -1,7 +1,8 @@
 import { ErrorCode } from "../../../wire/index.ts";
 import type { RequestOf, ResponseOf } from "../../../wire/index.ts";
 import { wallClockMs } from "../../clock.ts";
-import { compilePattern } from "../../patterns.ts";
+import { patternCompilerOf } from "../../config.ts";
+import type { Pattern } from "../../patterns.ts";
 import type { Transaction } from "../../transactions/transaction.ts";
 import { STATES } from "../../transactions/transactionRecord.ts";
 import type { ApiContext } from "../apiContext.ts";
@@ -36,7 +37,7 @@ export function describeTransactionsResponse(
 
 /** Lists the transactional ids that this broker coordinates (KIP-664). */
 export function listTransactionsResponse(
-  { transactions, clock }: ApiContext,
+  { transactions, clock, config }: ApiContext,
   request: RequestOf<"listTransactions">,
 ): ResponseOf<"listTransactions"> {
   const { api, durationFilter = -1, transactionalIdPattern } = request;
@@ -53,7 +54,9 @@ export function listTransactionsResponse(
       (producerIds.size === 0 || producerIds.has(producerId)) &&
       (durationFilter < 0 || wallClockMs(clock) - startedAtMs > durationFilter),
   );
-  const matching = transactionalIdPattern ? matchIds(filtered, transactionalIdPattern) : filtered;
+  const matching = transactionalIdPattern
+    ? matchIds(filtered, patternCompilerOf(config)(transactionalIdPattern))
+    : filtered;
   if (matching === null) {
     return { api, errorCode: ErrorCode.INVALID_REGULAR_EXPRESSION, unknownStateFilters: [] };
   }
@@ -68,8 +71,7 @@ export function listTransactionsResponse(
 }
 
 /** Returns null if the pattern is invalid or too expensive. */
-function matchIds(all: readonly Transaction[], text: string): Transaction[] | null {
-  const pattern = compilePattern(text);
+function matchIds(all: readonly Transaction[], pattern: Pattern | string): Transaction[] | null {
   const length = all.reduce((sum, { transactionalId }) => sum + transactionalId.length, 0);
   if (typeof pattern === "string" || pattern.size * length > PATTERN_STEPS_MAX) return null;
   return all.filter(({ transactionalId }) => pattern.matches(transactionalId));

@@ -110,7 +110,7 @@ export class ConsumerGroup implements GroupView {
     this.#assignmentEpoch = target?.epoch ?? 1;
     this.emptySinceMs = target?.timestampMs ?? -1;
     for (const [text, { names }] of stored.pattern) {
-      this.#patterns.set(text, new PatternMatches(text, names));
+      this.#patterns.set(text, new PatternMatches(text, this.shard.context.compilePattern, names));
     }
     for (const [memberId, metadata] of stored.member) {
       const member = { ...newMember(memberId), metadata };
@@ -348,7 +348,7 @@ export class ConsumerGroup implements GroupView {
     }
     for (const text of used) {
       if (text === "" || this.#patterns.has(text)) continue;
-      this.#patterns.set(text, new PatternMatches(text));
+      this.#patterns.set(text, new PatternMatches(text, this.shard.context.compilePattern));
       this.records.put("pattern", text, { names: [] });
     }
   }

@@ -6,7 +6,6 @@ import type {
 import { quoted } from "../../quoted.ts";
 import { clientOf } from "../../outbox.ts";
 import type { Origin } from "../../outbox.ts";
-import { compilePattern } from "../../patterns.ts";
 import { hostOf } from "../groupMembers.ts";
 import type { OffsetsTopic } from "../offsetsTopic.ts";
 import type { ConsumerGroup, GroupHost } from "./consumerGroup.ts";
@@ -46,7 +45,7 @@ function openGroup(shard: GroupHost, request: Request): ConsumerGroup | Response
     return rejection(ErrorCode.GROUP_ID_NOT_FOUND, notFound(groupId, known !== undefined));
   }
   if (pattern && memberEpoch >= 0 && !(isConsumer && known.hasPattern(pattern))) {
-    const reason = compilePattern(pattern);
+    const reason = shard.context.compilePattern(pattern);
     if (typeof reason === "string") {
       const message = `Invalid subscription pattern ${quoted(pattern)}: ${reason}.`;
       return rejection(ErrorCode.INVALID_REGULAR_EXPRESSION, message);

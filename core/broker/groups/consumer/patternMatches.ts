@@ -1,5 +1,4 @@
-import { compilePattern } from "../../patterns.ts";
-import type { Pattern } from "../../patterns.ts";
+import type { CompilePattern, Pattern } from "../../patterns.ts";
 import type { StepBudget } from "../group.ts";
 import type { Topics } from "./assignors.ts";
 import { areEqual } from "./member.ts";
@@ -15,12 +14,14 @@ export class PatternMatches {
   /** Sorted. */
   names: readonly string[];
   readonly #text: string;
+  readonly #compile: CompilePattern;
   /** The topics that `names` was computed from. */
   #searched: Topics | null = null;
   #search: Search | null = null;
 
-  constructor(text: string, names: readonly string[] = []) {
+  constructor(text: string, compile: CompilePattern, names: readonly string[] = []) {
     this.#text = text;
+    this.#compile = compile;
     this.names = names;
   }
 
@@ -44,7 +45,7 @@ export class PatternMatches {
 
   #matches(search: Search, name: string, budget: StepBudget): boolean {
     if (search.pattern === undefined) budget.steps -= this.#text.length * COMPILE_STEPS;
-    const pattern = (search.pattern ??= compilePattern(this.#text));
+    const pattern = (search.pattern ??= this.#compile(this.#text));
     if (typeof pattern === "string") return false;
     budget.steps -= pattern.size * name.length;
     return pattern.matches(name);

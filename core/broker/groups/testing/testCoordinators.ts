@@ -30,6 +30,7 @@ import { txnOffsetCommit } from "../../apis/transactions/txnOffsetCommit.ts";
 import type { Appended, LedLog } from "../../coordinator/coordinatorTopic.ts";
 import { connectionOf } from "../../outbox.ts";
 import type { ClientOrigin, Origin } from "../../outbox.ts";
+import { compilePattern } from "../../patterns.ts";
 import { GroupCoordinator } from "../groupCoordinator.ts";
 import type { GroupEvent } from "../groupEvent.ts";
 import type { OffsetsTopic } from "../offsetsTopic.ts";
@@ -106,6 +107,7 @@ export class TestCoordinators {
     for (let id = 1; id <= count; id++) {
       const broker = new TestBroker(id);
       broker.coordinator = new GroupCoordinator({
+        compilePattern,
         clock: this.clock,
         topic: this.#topicAt(broker),
         random,

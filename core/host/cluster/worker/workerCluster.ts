@@ -1,5 +1,5 @@
 import { Worker } from "node:worker_threads";
-import { clusterWorkerUrl } from "../../packageFiles.ts";
+import { programUrl } from "../../packageFiles.ts";
 import { checkOptions } from "../clusterOptions.ts";
 import type { ClusterOptions } from "../clusterOptions.ts";
 import { disposal } from "../disposal.ts";
@@ -54,7 +54,7 @@ class ClusterThread {
   isStopped = false;
 
   constructor({ onLog, ...options }: ClusterOptions) {
-    const worker = new Worker(clusterWorkerUrl(), { workerData: options });
+    const worker = new Worker(programUrl("clusterWorker"), { workerData: options });
     // A stopped cluster must not keep the process alive.
     const calls: RemoteCalls = new RemoteCalls(worker, () =>
       this.isStopped && calls.isIdle ? worker.unref() : worker.ref(),

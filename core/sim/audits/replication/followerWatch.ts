@@ -132,12 +132,12 @@ export class FollowerWatch {
       const log = replicas.get(key);
       const known = metadata.partitions.get(key);
       const sent = `fetched ${key} from ${nodeName(to)} in epoch ${one.currentLeaderEpoch}`;
-      if (
-        known?.leader !== to ||
-        known.leaderEpoch !== one.currentLeaderEpoch ||
-        log?.topicId !== one.topicId
-      )
-        return this.#fail(EPOCHS_FENCED, key, `${sent}, but its metadata has another leader epoch`);
+      if (known?.leader !== to || log?.topicId !== one.topicId)
+        return this.#fail(
+          EPOCHS_FENCED,
+          key,
+          `${sent}, but its metadata has another leader or topic`,
+        );
       if (request.replicaEpoch !== brokerEpoch)
         return this.#fail(
           EPOCHS_FENCED,

@@ -290,13 +290,6 @@ class BrokerReplicas implements Machine {
     }
     for (const [key, led] of broker.led) {
       const { log, leaderEpoch } = led;
-      const known = metadata.partitions.get(key);
-      if (known?.leader !== id || known.leaderEpoch !== leaderEpoch || replicas.get(key) !== log)
-        this.fail(
-          EPOCHS_FENCED,
-          key,
-          `leads ${key} in epoch ${leaderEpoch}, which has ended according to its metadata`,
-        );
       const before = this.#leaders.get(key);
       this.#checkEpochIsNew(led, before?.led !== led);
       if (before?.led === led) {

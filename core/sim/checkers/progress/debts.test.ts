@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Action } from "../../actions/actions.ts";
-import { replay } from "../../world/createWorld.ts";
+import { replay } from "../../world/world.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../run/runOptions.ts";
 
 test("a slow broker that fills several WAL segments with one Ready has not stalled", () => {

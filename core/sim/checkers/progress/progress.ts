@@ -89,7 +89,6 @@ export class Progress {
   #debtsOf(core: Core): Debts {
     const world = this.#world;
     const debts = new Debts(core, world);
-    if (!world.options.checkProgress) return debts;
     const open = [...this.#openTransactions(), ...coordinatorDebts(core, world)];
     if (open.length === 0 || !debts.isWritable) return debts;
     // A request that was lost before the calm period is repeated after its timeout.
@@ -100,7 +99,6 @@ export class Progress {
 
   /** Called before each action. */
   acting(action: Action): void {
-    if (!this.#world.options.checkProgress) return;
     this.#calm = null;
     this.#reader = action.kind === "readMetadata" ? this.#healthyVoter(action.node) : null;
     if (action.kind !== "produce") this.#write = null;

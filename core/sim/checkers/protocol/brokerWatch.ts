@@ -6,7 +6,7 @@ import type { ClusterMetadata, PartitionKey } from "../../../metadata/clusterMet
 import { ErrorCode } from "../../../wire/errorCode.ts";
 import type { FetchRequest, ProduceResponse } from "../../../wire/index.ts";
 import type { Report, Rule, ViolationSite } from "../checker.ts";
-import { FAILED_SYNC_STOPS, PERSIST_FIRST, RECOVERY_COMPLETE } from "../rules.ts";
+import { EPOCHS_FENCED, FAILED_SYNC_STOPS, PERSIST_FIRST, RECOVERY_COMPLETE } from "../rules.ts";
 import type { BrokerRaft } from "./brokerRaft.ts";
 import { PartitionLeader } from "./partitionLeader.ts";
 import type { SyncedLog } from "./syncedLog.ts";
@@ -60,9 +60,12 @@ export class BrokerWatch {
 
   /** A follower's fetch acknowledges all records before its offset. */
   fetching(request: FetchRequest): void {
-    for (const { topic, partition, fetchOffset } of request.partitions) {
-      if (fetchOffset > 0)
-        this.#checkSynced(partitionKey(topic, partition), fetchOffset - 1, "its leader");
+    for (const { topic, partition, fetchOffset, currentLeaderEpoch } of request.partitions) {
+      const key = partitionKey(topic, partition);
+      if (fetchOffset > 0) this.#checkSynced(key, fetchOffset - 1, "its leader");
+      if (currentLeaderEpoch === this.broker.metadata.partitions.get(key)?.leaderEpoch) continue;
+      const text = `fetched ${key} in epoch ${currentLeaderEpoch}, but its metadata has another leader epoch`;
+      this.#fail(EPOCHS_FENCED, text, { partition: key });
     }
   }
 
@@ -92,6 +95,16 @@ export class BrokerWatch {
     this.#appliedIndex = broker.appliedIndex;
     const leaders = new Map<PartitionKey, PartitionLeader>();
     for (const [key, led] of broker.led) {
+      const { leader, leaderEpoch } = broker.metadata.partitions.get(key) ?? {};
+      const isCurrent =
+        leader === broker.id &&
+        leaderEpoch === led.leaderEpoch &&
+        broker.replicas.get(key) === led.log;
+      // A broker that stops in the middle of a step does not update its roles.
+      if (!isCurrent && broker.stopped === null) {
+        const text = `leads ${key} in epoch ${led.leaderEpoch}, which has ended according to its metadata`;
+        this.#fail(EPOCHS_FENCED, text, { partition: key });
+      }
       const known = this.#leaders.get(key);
       leaders.set(key, known?.led === led ? known : new PartitionLeader(broker, led, this.#report));
     }

@@ -10,24 +10,18 @@ import { COMMIT_QUORUM, PERSIST_FIRST, RECOVERY_COMPLETE } from "../rules.ts";
 import { checkAssignments } from "./assignments.ts";
 import { BrokerRaft } from "./brokerRaft.ts";
 import { BrokerWatch } from "./brokerWatch.ts";
-import { LinearizableReads } from "./linearizableReads.ts";
+import type { LinearizableReads } from "../linearizableReads.ts";
 import { GroupHistory } from "./raftMember.ts";
 import { SyncedLog } from "./syncedLog.ts";
 
 /** The invariants that read a disk's synced records. */
 const DISK_RULES: readonly Rule[] = [PERSIST_FIRST, COMMIT_QUORUM, RECOVERY_COMPLETE];
 
-interface Scope {
-  /** Without this, only reads and assignments are checked. */
-  readonly checksSteps: boolean;
-  /** See `RaftDuties`. */
-  readonly checksDuties: boolean;
-}
-
 /** Checks what brokers send and decide against what they have received and what their disks have synced. */
 export class ProtocolRules {
   readonly #report: Report;
-  readonly #scope: Scope;
+  /** See `RaftDuties`. */
+  readonly #checksDuties: boolean;
   readonly #synced = new Map<NodeId, SyncedLog>();
   /** The logs that cannot be read any further, because a bit flipped before its record was synced. */
   readonly #unreadable = new WeakSet<SyncedLog>();
@@ -38,17 +32,15 @@ export class ProtocolRules {
   #metadata = EMPTY_METADATA;
   #appliedIndex = 0;
 
-  constructor(report: Report, scope: Scope) {
-    this.#scope = scope;
+  constructor(report: Report, reads: LinearizableReads, checksDuties: boolean) {
     this.#report = report;
-    this.#reads = new LinearizableReads(report);
+    this.#reads = reads;
+    this.#checksDuties = checksDuties;
   }
 
-  started({ node, disk }: NodeProcess, broker: Broker, nowUs: number): void {
-    const { checksSteps, checksDuties } = this.#scope;
-    if (nowUs > 0) this.#reads.voidLeases(broker, nowUs);
+  started({ node, disk }: NodeProcess, broker: Broker): void {
+    const checksDuties = this.#checksDuties;
     this.#adopt(broker);
-    if (!checksSteps) return;
     const synced = this.#synced.get(node) ?? new SyncedLog(disk);
     this.#synced.set(node, synced);
     synced.catchUp();
@@ -97,8 +89,6 @@ export class ProtocolRules {
   stepped({ node, clock, broker }: NodeProcess, input: BrokerInput, nowUs: number): void {
     if (broker === null) return;
     const watch = this.#watches.get(node);
-    if (clock.percent !== 100) this.#reads.voidLeases(broker, nowUs);
-    this.#reads.stepped(broker, input, this.#appliedIndex, nowUs);
     watch?.raft.readQuorum.stepped(input, nowUs, this.#reads.areLeasesValid(nowUs));
     this.#adopt(broker);
     watch?.raft.stepped(input, clock.shownUs(nowUs));

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { replay } from "../../world/createWorld.ts";
+import { replay } from "../../world/world.ts";
 import { threeBrokers } from "../../run/scenario.ts";
 import type { WorldEvent } from "../../world/worldEvent.ts";
 

@@ -13,7 +13,7 @@ import type { ClientRequest } from "../../../wire/index.ts";
 import { FAULT_ERRORS } from "../../actions/requestFaultActions.ts";
 import { splitChance } from "../../world/chance.ts";
 import { checkHistory, logsOf } from "../../checkers/historyCheck.ts";
-import { createWorld, replay } from "../../world/createWorld.ts";
+import { createWorld, replay } from "../../world/world.ts";
 import {
   describeFault,
   describeHit,

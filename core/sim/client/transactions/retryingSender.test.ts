@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ActionBody } from "../../actions/actions.ts";
-import { createWorld } from "../../world/createWorld.ts";
+import { createWorld } from "../../world/world.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../run/runOptions.ts";
 
 test("a producer leaves a coordinator that is cut off while it ends the previous transaction", () => {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ActionBody } from "../../actions/actions.ts";
-import { replay } from "../../world/createWorld.ts";
+import { replay } from "../../world/world.ts";
 import { HEALTHY_LINK } from "../../network/linkFaults.ts";
 import { threeBrokers } from "../../run/scenario.ts";
 import { remediesOf } from "./remedies.ts";

@@ -1,5 +1,5 @@
 import { nodeName } from "../../../base/format.ts";
-import { createWorld } from "../../world/createWorld.ts";
+import { createWorld } from "../../world/world.ts";
 import type { Exchange } from "../../client/requests/exchange.ts";
 import { affectsBroker } from "../../client/requests/faultSpec.ts";
 import { describeFault, describeHit } from "../../client/requests/faultText.ts";

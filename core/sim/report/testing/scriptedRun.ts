@@ -12,7 +12,7 @@ import type { ClientApi, ClientRequest, RequestOf, ResponseOf } from "../../../w
 import type { ActionBody } from "../../actions/actions.ts";
 import type { SocketAnswer } from "../../client/clientSide.ts";
 import { encodeAssignment, encodeSubscription } from "../../client/consumerProtocol.ts";
-import { createWorld } from "../../world/createWorld.ts";
+import { createWorld } from "../../world/world.ts";
 import { mostUpToDateBroker } from "../../node/mostUpToDateBroker.ts";
 import type { FaultSpec } from "../../client/requests/faultSpec.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../run/runOptions.ts";

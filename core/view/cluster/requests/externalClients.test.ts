@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { decodeOwnedPartitions, encodeSubscription } from "../../../sim/client/consumerProtocol.ts";
-import { createWorld } from "../../../sim/world/createWorld.ts";
+import { createWorld } from "../../../sim/world/world.ts";
 import { ScriptedRun } from "../../../sim/report/testing/scriptedRun.ts";
 import type { ExternalClientsView } from "../../model/clients.ts";
 import { Projector } from "../../project.ts";

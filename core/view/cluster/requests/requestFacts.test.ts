@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { encodeBase64 } from "../../../base/base64.ts";
 import { offset } from "../../../base/index.ts";
-import { createWorld } from "../../../sim/world/createWorld.ts";
+import { createWorld } from "../../../sim/world/world.ts";
 import { threeBrokers } from "../../../sim/run/scenario.ts";
 import { encodeRecordBatch, encodeRequest } from "../../../wire/index.ts";
 import type { ClientRequest } from "../../../wire/index.ts";

@@ -31,7 +31,7 @@ export function StagedResult({ desk, task }: { desk: Desk; task: StagedExercise 
       const bytes = new TextEncoder().encode(update.runFile);
       page.dispatch({ kind: "openFile", name: `${task.id}.jsonl`, bytes });
     };
-    const [, goal = ""] = task.stages[Math.floor(update.runs / task.runsPerStage)] ?? [];
+    const [, goal = ""] = task.stages.find(([name]) => name === update.stage) ?? [];
     return (
       <>
         <div className="stages-bar">
@@ -82,7 +82,8 @@ function Stages({
   attempt: Attempt | undefined;
 }): ReactNode {
   const passedRuns = attempt?.curve.at(-1)?.runs ?? 0;
-  const passedStages = Math.floor(passedRuns / runsPerStage);
+  const current = stages.findIndex(([name]) => name === attempt?.stage);
+  const passedStages = attempt?.update?.kind === "passed" ? stages.length : current;
   const hasFailed = attempt?.update?.kind === "failedStage";
   return (
     <ol className="stages" aria-label="Stages">

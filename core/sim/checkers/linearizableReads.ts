@@ -1,8 +1,9 @@
-import { nodeName } from "../../../base/format.ts";
-import { hasCheckQuorum } from "../../../broker/config.ts";
-import type { Broker, BrokerInput } from "../../../broker/index.ts";
-import type { Report } from "../checker.ts";
-import { READS_LINEARIZABLE } from "../rules.ts";
+import { nodeName } from "../../base/format.ts";
+import { hasCheckQuorum } from "../../broker/config.ts";
+import type { Broker, BrokerInput } from "../../broker/index.ts";
+import type { NodeProcess } from "../node/process.ts";
+import type { Report } from "./checker.ts";
+import { READS_LINEARIZABLE } from "./rules.ts";
 
 /** Raft thesis, section 6.4. A "local" read promises nothing. */
 export class LinearizableReads {
@@ -13,13 +14,20 @@ export class LinearizableReads {
   #leasesVoidUntilUs = 0;
   /** The setting at the previous step of any broker. */
   #checkQuorum: boolean | null = null;
+  /** The highest index that any node has applied. */
+  #appliedIndex = 0;
 
   constructor(report: Report) {
     this.#report = report;
   }
 
+  started(broker: Broker, nowUs: number): void {
+    if (nowUs > 0) this.#voidLeases(broker, nowUs);
+    this.#appliedIndex = Math.max(this.#appliedIndex, broker.appliedIndex);
+  }
+
   /** Called when a node restarts, is told to campaign or runs on a skewed clock, and when CheckQuorum is switched. */
-  voidLeases({ config }: Broker, nowUs: number): void {
+  #voidLeases({ config }: Broker, nowUs: number): void {
     // Four timeouts cover a lease that is measured by a slow clock.
     this.#leasesVoidUntilUs = nowUs + 4 * config.electionTicks * config.tickUs;
   }
@@ -28,8 +36,10 @@ export class LinearizableReads {
     return nowUs >= this.#leasesVoidUntilUs;
   }
 
-  /** `applied` is the highest index that any node had applied before this step. */
-  stepped(broker: Broker, input: BrokerInput, applied: number, nowUs: number): void {
+  stepped({ broker, clock }: NodeProcess, input: BrokerInput, nowUs: number): void {
+    if (broker === null) return;
+    const applied = this.#appliedIndex;
+    this.#appliedIndex = Math.max(applied, broker.appliedIndex);
     const read = broker.lastRead;
     const isForced =
       input.kind === "timeOut" ||
@@ -39,7 +49,7 @@ export class LinearizableReads {
     const checkQuorum = hasCheckQuorum(broker.config);
     const isSwitched = checkQuorum !== (this.#checkQuorum ?? checkQuorum);
     this.#checkQuorum = checkQuorum;
-    if (isForced || isSwitched) this.voidLeases(broker, nowUs);
+    if (isForced || isSwitched || clock.percent !== 100) this.#voidLeases(broker, nowUs);
     if (read === null) return;
     if (input.kind === "readMetadata") {
       const isVoid = read.leaseLeftUs !== undefined && !this.areLeasesValid(nowUs);

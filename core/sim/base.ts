@@ -1,0 +1,4 @@
+/** The part of the simulator that is in the page's first download. The package does not export it. */
+export { fitsBaseWorld } from "./run/checkOptions.ts";
+export { BaseObserver } from "./story/baseObserver.ts";
+export { BaseWorld } from "./world/baseWorld.ts";
