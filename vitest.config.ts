@@ -1,30 +1,37 @@
 import { availableParallelism } from "node:os";
+import { normalizePath } from "vite";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer } from "vitest/node";
 import type { TestSpecification } from "vitest/node";
-import { IS_FULL_SCALE } from "./core/base/testScale.contract.ts";
+import { TIER } from "./core/base/testScale.contract.ts";
 import viteConfig from "./vite.config.ts";
 
-/** Test files that only `npm run test:full` runs. */
-const SLOW_TESTS = [
-  // These pack the project or start processes.
-  "verify/package/{installs,package,readme}.test.ts",
-  "verify/{conformance,explore,fuzz}/main.test.ts",
-  "verify/fuzz/socketFuzz.test.ts",
+const ALL_TESTS = ["{core,scripts,src,ui,verify}/**/*.test.ts"];
+
+/** These build the core, start processes, search for bugs or read external data. `npm run test:integration` runs them. */
+const INTEGRATION_TESTS = [
   "core/examples/keyValueStore.test.ts",
-  "scripts/build/releases.test.ts",
-  "scripts/build/workshop/{editedFile,solutions}.test.ts",
-  "verify/mutants/mutants.test.ts",
-  "verify/nodes/command.test.ts",
-  "verify/services/*.test.ts",
-  "verify/oracle/sockets.test.ts",
   "core/host/vitest.test.ts",
   "core/host/cluster/{explore/nodeTest,recipe}.test.ts",
-  "scripts/{bench/bench,replay}.test.ts",
   "core/host/cli/{clientCommands,commandFailures}.test.ts",
   "core/host/cli/commands/{broker,demo,dev,runbooks,workshop}.test.ts",
   "core/host/broker/{compaction,dataDirectory,net/backPressure,security/security}.test.ts",
   "core/host/storage/disk/directoryLock.test.ts",
+  "scripts/{bench/bench,build/releases,replay}.test.ts",
+  "scripts/build/workshop/*.test.ts",
+  "verify/{chaos,explore,fuzz,library,services}/**/*.test.ts",
+  "verify/{compat/baselines,conformance/etcd,conformance/main,nodes/command,oracle/sockets}.test.ts",
+  "verify/package/{installs,package}.test.ts",
+  "verify/mutants/recordQueries.test.ts",
+];
+
+/** Only `npm run test:full` runs these. */
+const FULL_TESTS = [
+  // This installs fresh clones.
+  "verify/package/readme.test.ts",
+  // These search edited copies of the core.
+  "scripts/build/workshop/{editedFile,solutions}.test.ts",
+  "verify/mutants/mutants.test.ts",
   // These enumerate crash points or simulate long runs.
   "core/broker/multiraft/{deletedRecords,segmentCrash}.test.ts",
   "core/broker/{consensus/snapshots,segments/compactionCheckpoint}.test.ts",
@@ -34,9 +41,21 @@ const SLOW_TESTS = [
   "src/session/time.test.ts",
 ];
 
+const FILES = {
+  quick: { include: ALL_TESTS, exclude: [...INTEGRATION_TESTS, ...FULL_TESTS] },
+  integration: { include: INTEGRATION_TESTS, exclude: FULL_TESTS },
+  full: { include: ALL_TESTS, exclude: [] },
+}[TIER];
+
+/** Node.js loads the code that simulations run, so a test cannot spy on the exports of these modules. */
+const SIMULATED = new RegExp(
+  `^${normalizePath(import.meta.dirname).replaceAll(/[^\w/]/g, "\\$&")}/` +
+    String.raw`(core/(?!host|examples)|verify/(chaos|library|explore/profiles)/).*(?<!\.test|\.contract)\.ts$`,
+);
+
 /** Vitest starts large files first. These small ones run for minutes, and would end with the other cores idle. */
 const LONG_TESTS =
-  /(sockets|baselines|installs|readme|randomRuns|solutions|multiraft\/segmentCrash)\.test\.ts$/;
+  /(sockets|baselines|readme|randomRuns|solutions|multiraft\/segmentCrash)\.test\.ts$/;
 
 class LongTestsFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -48,25 +67,27 @@ class LongTestsFirst extends BaseSequencer {
 export default defineConfig({
   ...viteConfig,
   test: {
-    include: [
-      "core/**/*.test.ts",
-      "ui/**/*.test.ts",
-      "src/**/*.test.ts",
-      "{scripts,verify}/**/*.test.ts",
-    ],
-    exclude: ["**/node_modules/**", "**/dist/**", "e2e/**", ...(IS_FULL_SCALE ? [] : SLOW_TESTS)],
+    include: FILES.include,
+    exclude: ["**/node_modules/**", "**/dist/**", ...FILES.exclude],
+    // Coverage needs the source maps of Vitest's own loader.
+    server: { deps: { external: process.argv.includes("--coverage") ? [] : [SIMULATED] } },
     // A thread that spawns a process briefly duplicates every socket, so another thread cannot reuse its port.
     pool: "forks",
     isolate: false,
     // Simulations allocate many short-lived objects, and a larger young generation saves a fifth of their time.
-    execArgv: ["--min-semi-space-size=32", "--max-semi-space-size=64"],
+    execArgv: [
+      "--min-semi-space-size=32",
+      "--max-semi-space-size=64",
+      `--import=${new URL("scripts/stripTypes.mjs", import.meta.url)}`,
+    ],
     sequence: { sequencer: LongTestsFirst },
+    globalSetup: ["verify/package/packFolder.ts"],
     setupFiles: ["scripts/testSetup.ts"],
     // No unit test measures time, and the longest ones mostly wait for other processes' timeouts.
-    maxWorkers: availableParallelism() + (IS_FULL_SCALE ? 1 : 0),
+    maxWorkers: availableParallelism() + (TIER === "quick" ? 0 : 1),
     environment: "node",
     // Property and chaos tests are slow on slow machines, so the timeouts only catch hangs.
-    testTimeout: IS_FULL_SCALE ? 600_000 : 120_000,
+    testTimeout: TIER === "quick" ? 120_000 : 600_000,
     hookTimeout: 120_000,
     expect: { poll: { timeout: 100_000 } },
     // `npm run coverage` enforces thresholds for the Raft core only.

@@ -6,15 +6,15 @@ import { auditLesson, SCREENS } from "./lessonAudit.ts";
 import type { LessonScreen } from "./lessonAudit.ts";
 
 const QUICK = "make-two-nodes-disagree";
+/** True in `npm run test:full` and `npm run e2e`. */
+const IS_EVERY_SCREEN = (process.env["CHRONIK_TEST_SCALE"] ?? "full") === "full";
 
 type ScreenName = keyof typeof SCREENS;
 
 /** A lesson is played once per layout, on the first screen. The window is resized for the others. */
-const PLAYS: readonly (readonly [ScreenName, ...ScreenName[]])[] = [
-  ["phone", "laptop", "desktop"],
-  ["embed"],
-  ["projector"],
-];
+const PLAYS: readonly (readonly [ScreenName, ...ScreenName[]])[] = IS_EVERY_SCREEN
+  ? [["phone", "laptop", "desktop"], ["embed"], ["projector"]]
+  : [["desktop"]];
 
 // Frames are cheap while time is frozen, and every key press waits for one.
 test.use({ reducedMotion: "reduce", viewport: SCREENS.phone, framesPerSecond: 30 });
@@ -32,7 +32,7 @@ test("the tests below cover every lesson of the index", async ({ page }) => {
 
 for (const name of [FIRST_VISIT, ...COURSE]) {
   test(
-    `${name} draws what its text names, fits every screen, and plays by keyboard`,
+    `${name} draws what its text names, fits the screen, and plays by keyboard`,
     { tag: name === QUICK ? "@quick" : [] },
     async ({ cluster: { page } }) => {
       await stopTime(page);

@@ -1,6 +1,7 @@
 /** `npm run check`: type checks, lint with the layer rules, formatting, unused code, and project rules. */
-import { spawnSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { checkNode, ensurePackages, root, say, tool } from "./install.mjs";
 
 checkNode();
@@ -23,16 +24,21 @@ const steps = [
   ["project rules", process.execPath, [join(root, "scripts", "tidy.mjs")]],
 ];
 let failed = 0;
-for (const [name, command, args] of steps) {
-  const result = spawnSync(command, args, {
-    cwd: root,
-    encoding: "utf8",
-    shell: process.platform === "win32",
-  });
-  const good = result.status === 0;
-  if (!good) failed += 1;
-  say(`${good ? "ok    " : "FAILED"}  ${name}`);
-  if (!good) say(`${result.stdout}${result.stderr}`);
-}
+const queue = steps.values();
+// Most of the tools use one core, so two run at a time.
+await Promise.all([runSteps(), runSteps()]);
 say(`${steps.length - failed} of ${steps.length} checks passed`);
 process.exit(failed === 0 ? 0 : 1);
+
+async function runSteps() {
+  for (const [name, command, args] of queue) {
+    const options = { cwd: root, shell: process.platform === "win32", maxBuffer: Infinity };
+    try {
+      await promisify(execFile)(command, args, options);
+      say(`ok      ${name}`);
+    } catch ({ stdout, message }) {
+      failed += 1;
+      say(`FAILED  ${name}\n${stdout}${message}`);
+    }
+  }
+}

@@ -1,24 +1,35 @@
 /**
- * `npm test` and `npm run test:full`: installs missing packages and browsers, then runs the production build
- * with its size check, the unit tests and the browser tests. CONTRIBUTING.md describes the two tiers.
+ * `npm test` and the other tiers: installs missing packages and browsers, then runs the production build
+ * with its size check, the unit tests and the browser tests. CONTRIBUTING.md describes the tiers.
  */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { checkNode, ensureChromium, ensurePackages, root, say, tool } from "./install.mjs";
+import { checkNode, ensureChromium, ensurePackages, fail, root, say, tool } from "./install.mjs";
 import { readOptions } from "./options.mjs";
 
 const USAGE = `Usage: npm run test [-- PATTERN...]
-Runs the quick tests; npm run test:full runs all of them. With patterns, runs only the unit test
-files whose paths contain one.`;
+Runs the quick tests. npm run test:integration runs those of processes, the package and Chromium, and
+npm run test:full runs all. With patterns, runs only the unit test files whose paths contain one.`;
+
+const BROWSER_TESTS = {
+  quick: ["--grep=@quick", "--no-deps"],
+  integration: ["--grep-invert=@quick"],
+  full: [],
+};
 
 const { values, positionals: patterns } = readOptions(USAGE, {
-  options: { full: { type: "boolean" } },
+  options: { full: { type: "boolean" }, integration: { type: "boolean" } },
   allowPositionals: true,
 });
-const scale = values.full ? "full" : (process.env.CHRONIK_TEST_SCALE ?? "quick");
+const scale =
+  ["full", "integration"].find((tier) => values[tier]) ?? process.env.CHRONIK_TEST_SCALE ?? "quick";
+if (!Object.hasOwn(BROWSER_TESTS, scale))
+  fail(
+    `Invalid CHRONIK_TEST_SCALE "${scale}". Use one of ${Object.keys(BROWSER_TESTS).join(", ")}.`,
+  );
 
 checkNode();
 ensurePackages();
@@ -40,10 +51,13 @@ if (patterns.length === 0) {
 const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${unitReport}`];
 step("unit tests", tool("vitest"), ["run", ...reporters, ...patterns]);
 if (patterns.length === 0) {
-  const selection = scale === "full" ? [] : ["--grep=@quick", "--no-deps"];
-  browserStep("browser tests", selection);
+  browserStep("browser tests", BROWSER_TESTS[scale]);
+}
+if (patterns.length === 0 && scale === "full") {
   // This configuration installs its browsers.
-  if (scale === "full") browserStep("cross-browser tests", ["--config=crossBrowser.config.ts"]);
+  browserStep("cross-browser tests", ["--config=crossBrowser.config.ts"]);
+  // Fixed seeds make the tier repeatable; the nightly soak tries new ones.
+  step("soak", "npm", ["run", "soak", "--", "--minutes=3", "--from=1"]);
 }
 summarize();
 
@@ -77,7 +91,7 @@ function summarize() {
   ];
   const hasFailed = failedSteps.length > 0 || passed === 0;
   for (const line of unit?.testResults.flatMap(skippedChecks) ?? []) say(line);
-  if (scale === "quick") say("Not run: the long tests. npm run test:full runs them.");
+  if (scale !== "full") say("Not run: the long tests. npm run test:full runs them.");
   else if (process.platform !== "linux") say("Skipped: WebKit, because WebKitGTK needs Linux.");
   if (hasFailed) say(`Failed: ${[failedSteps.join(", "), ...failures].join("\n  ")}`);
   say(`${passed} passed, ${hasFailed ? Math.max(failures.length, 1) : 0} failed`);

@@ -20,7 +20,7 @@ jobs:
       matrix:
         os: [ubuntu-24.04]
         node: ["20", "24"]
-        script: [check, test, "test:full"]
+        script: [check, test, "test:integration"]
         include:
           - { os: macos-15, node: "24", script: test }
           - { os: windows-2025, node: "24", script: test }
@@ -31,7 +31,6 @@ jobs:
       - uses: actions/setup-node@v4.4.0
         with:
           node-version: ${{ matrix.node }}
-      # test:full also runs the cross-browser tests. It uses the runner's Firefox, and installs WebKitGTK.
       - run: npm run ${{ matrix.script }}
       - if: failure()
         uses: actions/upload-artifact@v4.6.2

@@ -1,4 +1,4 @@
-name: Nightly soak
+name: Nightly
 
 on:
   schedule:
@@ -9,6 +9,27 @@ permissions:
   contents: read
 
 jobs:
+  full:
+    strategy:
+      fail-fast: false
+      matrix:
+        node: ["20", "24"]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 100
+    steps:
+      - uses: actions/checkout@v4.2.2
+      - uses: actions/setup-node@v4.4.0
+        with:
+          node-version: ${{ matrix.node }}
+      # This uses the runner's Firefox, and installs WebKitGTK.
+      - run: npm run test:full
+      - if: failure()
+        uses: actions/upload-artifact@v4.6.2
+        with:
+          name: test-results-${{ matrix.node }}
+          path: test-results
+          if-no-files-found: ignore
+
   soak:
     strategy:
       fail-fast: false

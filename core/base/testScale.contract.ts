@@ -2,9 +2,13 @@
 declare const process: { readonly env: Readonly<Record<string, string | undefined>> };
 
 const scale = process.env["CHRONIK_TEST_SCALE"] ?? "quick";
-if (scale !== "quick" && scale !== "full") {
-  throw new Error(`Invalid CHRONIK_TEST_SCALE "${scale}". Set it to "quick" or "full".`);
+if (scale !== "quick" && scale !== "integration" && scale !== "full") {
+  throw new Error(
+    `Invalid CHRONIK_TEST_SCALE "${scale}". Set it to "quick", "integration" or "full".`,
+  );
 }
+
+export const TIER: "quick" | "integration" | "full" = scale;
 
 /** True in `npm run test:full`. Coverage thresholds apply only then, because they assume the full number of runs. */
 export const IS_FULL_SCALE: boolean = scale === "full";

@@ -2,12 +2,13 @@
  * Runs the full baselines of earlier releases. Each has a directory with `api.mjs`, `check.mjs`, and the links and run
  * files that the release stored.
  */
-import { readdirSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { replay } from "@chronik/core/sim/clients";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { describeExternalData } from "../../core/base/externalData.contract.ts";
 import { root } from "../../scripts/install.mjs";
+import { packOnce } from "../package/tarballs.ts";
 import { UserFolder } from "../package/userFolder.ts";
 import { openStoredRun } from "./storedRuns.ts";
 
@@ -15,10 +16,10 @@ vi.setConfig({ testTimeout: 900_000, hookTimeout: 900_000 });
 
 describeExternalData("the baselines of earlier releases", "CHRONIK_BASELINES", (directory) => {
   const user = new UserFolder();
-  const installed = join(user.path, "installed");
+  const installed = user.path;
   const node = (...args: readonly string[]): void => void user.run(process.execPath, args, root);
 
-  beforeAll(() => node("verify/compat/installPackages.mjs", installed));
+  beforeAll(() => unpackBoth(user));
   afterAll(() => user.remove());
 
   describe.each(readdirSync(directory))("%s", (release) => {
@@ -40,3 +41,20 @@ describeExternalData("the baselines of earlier releases", "CHRONIK_BASELINES", (
     });
   });
 });
+
+/** Links this checkout's other packages beside them, so that nothing is downloaded. */
+async function unpackBoth(user: UserFolder): Promise<void> {
+  const { core, project } = await packOnce();
+  const modules = join(user.path, "node_modules");
+  for (const [name, tarball] of Object.entries({
+    "@chronik/core": core,
+    "chronik-playground": project,
+  })) {
+    mkdirSync(join(modules, name), { recursive: true });
+    user.run("tar", ["-xzf", tarball, "--strip-components=1"], join(modules, name));
+  }
+  for (const name of readdirSync(join(root, "node_modules"))) {
+    const link = join(modules, name);
+    if (!existsSync(link)) symlinkSync(join(root, "node_modules", name), link);
+  }
+}

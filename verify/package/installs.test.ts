@@ -4,13 +4,16 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import { chromium } from "@playwright/test";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { IS_FULL_SCALE } from "../../core/base/testScale.contract.ts";
 import { serveFolder } from "../../core/host/web/staticServer.ts";
 import { entryPoints } from "../../scripts/build/entryPoints.mjs";
 import { ensureChromium, root, tool } from "../../scripts/install.mjs";
+import { packOnce } from "./tarballs.ts";
+import type { Tarballs } from "./tarballs.ts";
 import { cloneCheckout, everythingOf, freePort, RESOLUTIONS, UserFolder } from "./userFolder.ts";
 
 const INSTALL_TIMEOUT_MS = 900_000;
@@ -33,19 +36,13 @@ postMessage(world.processes.filter(({ broker }) => broker?.raft?.role === "leade
 };
 
 describe("installation", () => {
-  let source: UserFolder;
-  let tarballs: string[];
+  let tarballs: Tarballs;
   /** A mock registry for the @chronik scope, which must receive no requests. */
   let registry: Server;
   const requests: string[] = [];
 
-  beforeAll(() => {
-    source = cloneCheckout();
-    // Packing the project installs the tools and builds the core.
-    source.run("npm", ["pack"]);
-    source.run("npm", ["pack", "--workspace=core", "--ignore-scripts"]);
-    tarballs = source.tarballs();
-
+  beforeAll(async () => {
+    tarballs = await packOnce();
     registry = createServer(({ url = "" }, response) => {
       requests.push(url);
       response.writeHead(404).end();
@@ -55,16 +52,16 @@ describe("installation", () => {
 
   afterAll(() => {
     registry.close();
-    source.remove();
   }, INSTALL_TIMEOUT_MS);
 
   test(
     "the tarballs pass publint and attw",
     () => {
-      expect(tarballs).toHaveLength(2);
-      for (const path of tarballs) {
-        source.run(tool("publint"), ["run", path, "--strict"], root);
-        source.run(tool("attw"), [path], root);
+      const user = new UserFolder();
+      onTestFinished(() => user.remove());
+      for (const path of [tarballs.core, tarballs.project]) {
+        user.run(tool("publint"), ["run", path, "--strict"], root);
+        user.run(tool("attw"), [path], root);
       }
     },
     INSTALL_TIMEOUT_MS,
@@ -88,17 +85,14 @@ describe("installation", () => {
     });
   });
 
-  const tarballOf = (prefix: string): string =>
-    tarballs.find((path) => basename(path).startsWith(prefix))!;
+  const sources: Record<string, (user: UserFolder) => void | Promise<void>> = {
+    "the tarball of the core": (user) => user.install(tarballs.core),
+    "the tarball of the project": (user) => user.install(`${NAME}@file:${tarballs.project}`),
+    // npm builds the package again, in a clone.
+    ...(IS_FULL_SCALE && { git: installFromGit }),
+  };
 
-  describe.each<[string, (user: UserFolder) => void | Promise<void>]>([
-    ["the tarball of the core", (user) => user.install(tarballOf("chronik-core-"))],
-    [
-      "the tarball of the project",
-      (user) => user.install(`${NAME}@file:${tarballOf("chronik-playground-")}`),
-    ],
-    ["git", installFromGit],
-  ])("from %s", (_, install) => {
+  describe.each(Object.entries(sources))("from %s", (_, install) => {
     let user: UserFolder;
 
     beforeAll(async () => {
@@ -150,7 +144,7 @@ describe("installation", () => {
 
   test("the tarball of the project also works under its own name", () => {
     const user = new UserFolder();
-    user.install(tarballOf("chronik-playground-"));
+    user.install(tarballs.project);
     user.importAll("chronik-playground");
     importFixture(user, "chronik-playground");
     user.remove();
@@ -158,7 +152,7 @@ describe("installation", () => {
 
   test("the example in e2e/README.md passes against the packaged page", async () => {
     const user = new UserFolder();
-    user.install(tarballOf("chronik-core-"));
+    user.install(tarballs.core);
     const readme = readFileSync(join(root, "e2e/README.md"), "utf8");
     const [example = "", config = ""] = [...readme.matchAll(/^```ts\n([^]*?)^```/gm)].map(
       ([, code = ""]) => code,
@@ -176,12 +170,14 @@ describe("installation", () => {
   });
 
   async function installFromGit(user: UserFolder): Promise<void> {
+    const source = cloneCheckout();
     const address = `@chronik/core@git+file://${source.path}`;
     const flags = ["--prefer-offline", "--no-audit", "--no-fund"];
     await promisify(execFile)("npm", ["install", ...flags, address, ...user.needed()], {
       cwd: user.path,
       env: { ...process.env, "npm_config_@chronik:registry": addressOf(registry) },
     });
+    source.remove();
     expect(requests, "requests to the registry").toEqual([]);
   }
 });

@@ -1,14 +1,23 @@
 import { spawn, spawnSync } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+} from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { CompressionTypes, Kafka, logLevel, Partitioners } from "kafkajs";
 import { transform } from "sucrase";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { root, tool } from "../../scripts/install.mjs";
-import { cloneCheckout, everythingOf, freePort, RESOLUTIONS, UserFolder } from "./userFolder.ts";
+import { packOnce } from "./tarballs.ts";
+import { everythingOf, freePort, RESOLUTIONS, UserFolder } from "./userFolder.ts";
 
 /** Tests `@chronik/core` as users install it: from its tarball, into an empty project. */
 
@@ -36,14 +45,9 @@ function readmesOfCore(): string[] {
 
 let user: UserFolder;
 
-beforeAll(() => {
+beforeAll(async () => {
   user = new UserFolder();
-  // The README's command, in a clone with nothing installed.
-  expect(readFileSync(join(root, "README.md"), "utf8")).toMatch(/^npm pack -w core /m);
-  const clone = cloneCheckout();
-  clone.run("npm", ["pack", "-w", "core"]);
-  user.install(...clone.tarballs());
-  clone.remove();
+  user.install((await packOnce()).core);
   for (const { name, source } of examples) user.write(`${name}.ts`, source);
   user.write("everything.ts", everythingOf("@chronik/core"));
 }, PACK_TIMEOUT_MS);
@@ -63,6 +67,23 @@ test("the package contains every entry point and no tests", () => {
     ...EXAMPLES,
     join("starters", "typescript", "node.ts"),
   ]);
+});
+
+test("the tarball has at most 6.5 MB", async () => {
+  expect(statSync((await packOnce()).core).size).toBeLessThanOrEqual(6_500_000);
+});
+
+test("a class keeps its name, and is the same object through every entry point", () => {
+  const program = `import { Broker } from "@chronik/core/broker";
+  import { RawNode } from "@chronik/core/raft";
+  import { threeBrokers, World } from "@chronik/core/sim";
+  import { createWorld } from "@chronik/core/sim/clients";
+  const world = createWorld(threeBrokers(1));
+  const [{ broker }] = world.processes;
+  console.log(world instanceof World, broker instanceof Broker, broker.raft instanceof RawNode);
+  console.log(World.name, Broker.name, RawNode.name);`;
+  const printed = user.run(process.execPath, ["--input-type=module", "--eval", program]);
+  expect(printed).toBe("true true true\nWorld Broker RawNode\n");
 });
 
 test("the README lists every entry point", () => {

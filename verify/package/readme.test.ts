@@ -1,15 +1,11 @@
-/**
- * Runs `npm start` and `npm test`, each in a fresh clone with nothing installed. package.test.ts does the same for the
- * README's `npm pack`.
- */
+/** Runs the README's commands, each in a fresh clone with nothing installed. */
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import { root } from "../../scripts/install.mjs";
-import { cloneCheckout, freePort } from "./userFolder.ts";
-import type { UserFolder } from "./userFolder.ts";
+import { cloneCheckout, freePort, UserFolder } from "./userFolder.ts";
 
 const README = readFileSync(join(root, "README.md"), "utf8");
 let clone: UserFolder;
@@ -37,4 +33,13 @@ test("npm test installs its tools and runs tests", () => {
   expect(README).toMatch(/^npm test /m);
   // One test file is enough, because CI runs the whole suite in a fresh clone.
   expect(clone.run("npm", ["test", "--", "core/base/varint"])).toMatch(/^\d+ passed, 0 failed$/m);
+});
+
+test("npm pack -w core installs its tools and packs the core", () => {
+  expect(README).toMatch(/^npm pack -w core /m);
+  clone.run("npm", ["pack", "-w", "core"]);
+  const user = new UserFolder();
+  onTestFinished(() => user.remove());
+  user.install(...clone.tarballs());
+  user.importAll("@chronik/core");
 });

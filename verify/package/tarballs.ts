@@ -1,0 +1,40 @@
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect, inject } from "vitest";
+import { IS_FULL_SCALE } from "../../core/base/testScale.contract.ts";
+import { RELEASE } from "../../core/sim/run/release.ts";
+import { root } from "../../scripts/install.mjs";
+import { cloneCheckout, UserFolder } from "./userFolder.ts";
+
+export interface Tarballs {
+  readonly core: string;
+  readonly project: string;
+}
+
+/** The first test file that calls this packs both packages, and the others wait for it. */
+export async function packOnce(): Promise<Tarballs> {
+  const folder = join(inject("packFolder"), "tarballs");
+  const finished = join(folder, "finished");
+  const isFirst = mkdirSync(folder, { recursive: true }) !== undefined;
+  try {
+    if (isFirst) pack(folder);
+  } finally {
+    if (isFirst) writeFileSync(finished, "");
+  }
+  while (!existsSync(finished)) await sleep(200);
+  const core = join(folder, `chronik-core-${RELEASE}.tgz`);
+  expect(existsSync(core), "packing succeeded").toBe(true);
+  return { core, project: join(folder, `chronik-playground-${RELEASE}.tgz`) };
+}
+
+/** The full tier packs a fresh clone, in which packing must also install the tools. */
+function pack(destination: string): void {
+  const user = IS_FULL_SCALE ? cloneCheckout() : new UserFolder();
+  const source = IS_FULL_SCALE ? user.path : root;
+  const args = ["pack", "--loglevel=error", `--pack-destination=${destination}`];
+  // Packing the project builds the core too.
+  user.run("npm", args, source);
+  user.run("npm", [...args, "--workspace=core", "--ignore-scripts"], source);
+  user.remove();
+}
