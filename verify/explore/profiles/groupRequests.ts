@@ -8,10 +8,13 @@ import type { ConsumerMember, PartitionId } from "../../../core/broker/groups/co
 import type { Sender } from "../../../core/broker/groups/group.ts";
 import type { AnyGroup } from "../../../core/broker/groups/shard.ts";
 import { topicOfId } from "../../../core/metadata/clusterMetadata.ts";
-import type { ClientRequest, RequestOf } from "../../../core/wire/index.ts";
-import { pick } from "../../../core/sim/world/chance.ts";
-import type { Chance, Weights } from "../../../core/sim/world/chance.ts";
-import type { Topics } from "../../../core/sim/audits/consumerGroups/groupState.ts";
+import type { ClusterMetadata } from "../../../core/metadata/index.ts";
+import type { Director } from "../../../core/sim/explore/director.ts";
+import { leadersOf, OFFSETS_KEY } from "../../../core/sim/explore/profiles/coordinatorMoves.ts";
+import { send, usually } from "../../../core/sim/explore/profiles/rawRequests.ts";
+import type { World } from "../../../core/sim/world/world.ts";
+import type { RequestOf } from "../../../core/wire/index.ts";
+import type { Weights } from "../../../core/sim/world/chance.ts";
 import {
   assignRanges,
   decodeSubscription,
@@ -20,9 +23,7 @@ import {
 
 type Heartbeat = RequestOf<"consumerGroupHeartbeat">;
 type Commit = Sender & Pick<RequestOf<"offsetCommit">, "groupId" | "partitions">;
-/** A range of API versions. By default, it starts with the first one and ends with the last. */
-export type Versions = readonly [from?: number, upTo?: number];
-export type GroupMove = (clients: GroupClients) => void;
+type GroupMove = (director: Director) => void;
 
 export const GROUP = "billing";
 const TOPIC = "orders";
@@ -35,80 +36,61 @@ const PATTERNS = ["", "", "o.*", "i.*", "[io].*s", "order", `[${"o".repeat(2_000
 /** The first is just too long for a record, and the others for a small batch. */
 const LONG_NAMES = ["x".repeat(32_768), "x".repeat(32_767), "x".repeat(4_000)] as const;
 
-/** The clients of one group, whose coordinator is in a simulated cluster or in a component run. */
-export abstract class GroupClients {
-  readonly chance: Chance;
-  readonly #mistakeOdds: number;
+const brokerOf = (world: World) => leadersOf(world, OFFSETS_KEY)[0]?.broker;
 
-  constructor(chance: Chance, mistakeOdds: number) {
-    this.chance = chance;
-    this.#mistakeOdds = mistakeOdds;
-  }
+const groupOf = (world: World): AnyGroup | undefined =>
+  brokerOf(world)?.groups.find(({ groupId }) => groupId === GROUP) as AnyGroup | undefined;
 
-  abstract get group(): AnyGroup | undefined;
-  abstract get topics(): Topics;
-  /** Rises with each request. */
-  abstract get stepCount(): number;
-  abstract send(request: ClientRequest, versions?: Versions): void;
-  abstract wait(until: "arrived" | "calm" | "generationFormed"): void;
+export const topicsOf = (world: World): ClusterMetadata["topics"] =>
+  brokerOf(world)?.metadata.topics ?? new Map();
 
-  get roster(): ConsumerMember[] {
-    const { group } = this;
-    return group?.type === "consumer" ? [...group.roster.values()] : [];
-  }
-
-  oneIn(count: number): boolean {
-    return this.chance.below(count) === 0;
-  }
-
-  pick<const Item>(items: readonly [Item, ...Item[]]): Item;
-  pick<Item>(items: readonly Item[]): Item | undefined;
-  pick<Item>(items: readonly Item[]): Item | undefined {
-    return items.length === 0 ? undefined : pick(this.chance, items);
-  }
-
-  /** Returns `valid`, and now and then one of the others. */
-  usually<const Value>(valid: Value, ...others: readonly [Value, ...Value[]]): Value {
-    return this.oneIn(this.#mistakeOdds) ? this.pick(others) : valid;
-  }
+export function rosterOf(world: World): ConsumerMember[] {
+  const group = groupOf(world);
+  return group?.type === "consumer" ? [...group.roster.values()] : [];
 }
 
 /** Usually a member that uses this protocol, and often one that revokes or awaits partitions. */
-function anyMember(clients: GroupClients, isClassic: boolean): ConsumerMember | undefined {
-  const members = clients.roster;
+function anyMember(director: Director, isClassic: boolean): ConsumerMember | undefined {
+  const members = rosterOf(director.world);
   const fitting = members.filter(({ metadata }) => (metadata.classic !== null) === isClassic);
-  const moving = fitting.filter(({ current }) => current.state !== "stable" && !clients.oneIn(3));
-  return clients.pick(moving) ?? clients.pick(clients.oneIn(16) ? members : fitting);
+  const moving = fitting.filter(({ current }) => current.state !== "stable" && !director.oneIn(3));
+  return director.pick(moving) ?? director.pick(director.oneIn(16) ? members : fitting);
 }
 
-function senderOf(clients: GroupClients, { memberId, metadata, current }: ConsumerMember) {
+function senderOf(director: Director, { memberId, metadata, current }: ConsumerMember) {
   const { epoch, previousEpoch } = current;
-  const instanceId = clients.oneIn(2) ? metadata.instanceId : null;
+  const instanceId = director.oneIn(2) ? metadata.instanceId : null;
   return {
     groupId: GROUP,
-    memberId: clients.usually(memberId, "stranger", ""),
-    groupInstanceId: clients.usually(instanceId, "a", "b"),
-    generationId: clients.oneIn(5)
-      ? clients.pick([previousEpoch, previousEpoch, epoch - 1, epoch + 1])
+    memberId: usually(director, memberId, "stranger", ""),
+    groupInstanceId: usually(director, instanceId, "a", "b"),
+    generationId: director.oneIn(5)
+      ? director.pick([previousEpoch, previousEpoch, epoch - 1, epoch + 1])
       : epoch,
   };
 }
 
-function anySubscription(clients: GroupClients): string[] {
-  if (clients.oneIn(2)) return [TOPIC];
-  return [...TOPICS, TOPIC].filter(() => clients.oneIn(2));
+function anySubscription(director: Director): string[] {
+  if (director.oneIn(2)) return [TOPIC];
+  return [...TOPICS, TOPIC].filter(() => director.oneIn(2));
 }
 
 /** The partitions that a member was told to keep, all that it has, some of these, or one that it never had. */
-function anyOwned(clients: GroupClients, member: ConsumerMember): PartitionId[] {
-  if (clients.oneIn(2)) return [...member.current.assigned.keys()];
-  const owned = ownedBy(clients.oneIn(3) ? (clients.pick(clients.roster) ?? member) : member);
-  return clients.oneIn(2) ? owned : owned.filter(() => clients.oneIn(2));
+function anyOwned(director: Director, member: ConsumerMember): PartitionId[] {
+  if (director.oneIn(2)) return [...member.current.assigned.keys()];
+  const owned = ownedBy(
+    director.oneIn(3) ? (director.pick(rosterOf(director.world)) ?? member) : member,
+  );
+  return director.oneIn(2) ? owned : owned.filter(() => director.oneIn(2));
 }
 
-function named(clients: GroupClients, partitions: readonly PartitionId[]) {
+function named(director: Director, partitions: readonly PartitionId[]) {
   return partitions.map(placeOf).map(({ topicId, partition }) => {
-    return { topic: topicOfId(clients.topics, topicId)?.topic ?? TOPIC, topicId, partition };
+    return {
+      topic: topicOfId(topicsOf(director.world), topicId)?.topic ?? TOPIC,
+      topicId,
+      partition,
+    };
   });
 }
 
@@ -137,90 +119,92 @@ const MISTAKES: readonly [Partial<Heartbeat>, ...Partial<Heartbeat>[]] = [
   { topicPartitions: [{ topicId: "1".repeat(32), partitions: [0] }] },
 ];
 
-function sendHeartbeat(clients: GroupClients, fields: Partial<Heartbeat>): void {
-  clients.send({
+function sendHeartbeat(director: Director, fields: Partial<Heartbeat>): void {
+  send(director, OFFSETS_KEY, {
     api: "consumerGroupHeartbeat",
     groupId: GROUP,
-    memberId: `m${clients.stepCount}`,
+    memberId: `m${director.player.steps.length}`,
     memberEpoch: 0,
     instanceId: null,
-    rackId: clients.oneIn(8) ? clients.pick(["east", "west"]) : null,
-    rebalanceTimeoutMs: clients.pick(TIMEOUTS_MS),
-    subscribedTopicNames: clients.oneIn(8) ? anySubscription(clients) : null,
-    subscribedTopicRegex: clients.oneIn(8) ? clients.pick(PATTERNS) : null,
-    serverAssignor: clients.oneIn(8) ? clients.pick(["range", "uniform"]) : null,
+    rackId: director.oneIn(8) ? director.pick(["east", "west"]) : null,
+    rebalanceTimeoutMs: director.pick(TIMEOUTS_MS),
+    subscribedTopicNames: director.oneIn(8) ? anySubscription(director) : null,
+    subscribedTopicRegex: director.oneIn(8) ? director.pick(PATTERNS) : null,
+    serverAssignor: director.oneIn(8) ? director.pick(["range", "uniform"]) : null,
     topicPartitions: [],
     ...fields,
-    ...(clients.oneIn(8) && clients.pick(MISTAKES)),
+    ...(director.oneIn(8) && director.pick(MISTAKES)),
   });
 }
 
-const invalidHeartbeat: GroupMove = (clients) =>
-  sendHeartbeat(clients, { subscribedTopicNames: [TOPIC], ...clients.pick(MISTAKES) });
+const invalidHeartbeat: GroupMove = (director) =>
+  sendHeartbeat(director, { subscribedTopicNames: [TOPIC], ...director.pick(MISTAKES) });
 
 /** A new member, a member that was fenced, or the next incarnation of a static member. */
-export const join: GroupMove = (clients) => {
-  const members = [...(clients.group?.members.values() ?? [])];
-  const away = members.find(({ memberEpoch = 0 }) => memberEpoch < 0 && clients.oneIn(2));
-  const known = away ?? (clients.oneIn(2) ? clients.pick(members) : undefined);
-  if (known === undefined && members.length >= MEMBERS_MAX) return leave(clients);
-  const instanceId = clients.oneIn(6)
-    ? clients.pick(["a", "b", "c"])
+export const join: GroupMove = (director) => {
+  const members = [...(groupOf(director.world)?.members.values() ?? [])];
+  const away = members.find(({ memberEpoch = 0 }) => memberEpoch < 0 && director.oneIn(2));
+  const known = away ?? (director.oneIn(2) ? director.pick(members) : undefined);
+  if (known === undefined && members.length >= MEMBERS_MAX) return leave(director);
+  const instanceId = director.oneIn(6)
+    ? director.pick(["a", "b", "c"])
     : (known?.groupInstanceId ?? null);
-  sendHeartbeat(clients, {
-    instanceId: known ? instanceId : clients.pick(INSTANCE_IDS),
-    subscribedTopicNames: known?.subscribedTopics ?? anySubscription(clients),
+  sendHeartbeat(director, {
+    instanceId: known ? instanceId : director.pick(INSTANCE_IDS),
+    subscribedTopicNames: known?.subscribedTopics ?? anySubscription(director),
     ...(known && instanceId === null && { memberId: known.memberId }),
-    ...(known && clients.oneIn(3) && { memberId: clients.pick(members)!.memberId }),
-    ...(clients.oneIn(6) && {
+    ...(known && director.oneIn(3) && { memberId: director.pick(members)!.memberId }),
+    ...(director.oneIn(6) && {
       subscribedTopicNames: null,
-      subscribedTopicRegex: clients.pick(PATTERNS),
+      subscribedTopicRegex: director.pick(PATTERNS),
     }),
-    ...(clients.oneIn(12) && { memberId: "" }),
+    ...(director.oneIn(12) && { memberId: "" }),
   });
 };
 
-const heartbeat: GroupMove = (clients) => {
-  const member = anyMember(clients, false);
-  if (member === undefined) return join(clients);
-  const { memberId, groupInstanceId, generationId } = senderOf(clients, member);
-  sendHeartbeat(clients, {
+const heartbeat: GroupMove = (director) => {
+  const member = anyMember(director, false);
+  if (member === undefined) return join(director);
+  const { memberId, groupInstanceId, generationId } = senderOf(director, member);
+  sendHeartbeat(director, {
     memberId,
     memberEpoch: generationId,
     instanceId: groupInstanceId,
-    topicPartitions: clients.oneIn(4) ? null : toTopics(anyOwned(clients, member)),
+    topicPartitions: director.oneIn(4) ? null : toTopics(anyOwned(director, member)),
     // The member has missed a response, and may claim anyone's partitions.
     ...(member.current.previousEpoch > 0 &&
-      clients.oneIn(6) && {
+      director.oneIn(6) && {
         memberEpoch: member.current.previousEpoch,
-        topicPartitions: toTopics(ownedBy(clients.pick(clients.roster)!)),
+        topicPartitions: toTopics(ownedBy(director.pick(rosterOf(director.world))!)),
       }),
-    ...(clients.oneIn(2) && { rebalanceTimeoutMs: -1 }),
-    ...(clients.oneIn(4) && { subscribedTopicNames: member.metadata.topicNames }),
+    ...(director.oneIn(2) && { rebalanceTimeoutMs: -1 }),
+    ...(director.oneIn(4) && { subscribedTopicNames: member.metadata.topicNames }),
     ...(member.current.revoking.size > 0 &&
-      clients.oneIn(3) && { subscribedTopicNames: [clients.pick(TOPICS)] }),
+      director.oneIn(3) && { subscribedTopicNames: [director.pick(TOPICS)] }),
   });
 };
 
-const leave: GroupMove = (clients) => {
-  const member = anyMember(clients, false);
+const leave: GroupMove = (director) => {
+  const member = anyMember(director, false);
   if (member === undefined) return;
-  const { memberId } = senderOf(clients, member);
+  const { memberId } = senderOf(director, member);
   const { instanceId } = member.metadata;
-  const memberEpoch = instanceId !== null && !clients.oneIn(3) ? -2 : -1;
-  sendHeartbeat(clients, { memberId, memberEpoch, instanceId });
+  const memberEpoch = instanceId !== null && !director.oneIn(3) ? -2 : -1;
+  sendHeartbeat(director, { memberId, memberEpoch, instanceId });
 };
 
 /** Every member acknowledges its assignment twice, which brings a group of well-behaved members to rest. */
-const settle: GroupMove = (clients) => {
-  for (const { memberId } of [...clients.roster, ...clients.roster]) {
-    const { current, metadata } = clients.roster.find((one) => one.memberId === memberId) ?? {};
+const settle: GroupMove = (director) => {
+  for (const { memberId } of [...rosterOf(director.world), ...rosterOf(director.world)]) {
+    const { current, metadata } =
+      rosterOf(director.world).find((one) => one.memberId === memberId) ?? {};
     if (current === undefined || current.epoch < 0) continue;
-    if (current.state === "stable" && current.epoch === clients.group?.generation) continue;
+    if (current.state === "stable" && current.epoch === groupOf(director.world)?.generation)
+      continue;
     if (metadata?.classic)
-      joinAsClassic(clients, memberId, metadata.instanceId, metadata.topicNames);
+      joinAsClassic(director, memberId, metadata.instanceId, metadata.topicNames);
     else
-      sendHeartbeat(clients, {
+      sendHeartbeat(director, {
         memberId,
         memberEpoch: current.epoch,
         subscribedTopicNames: null,
@@ -228,12 +212,12 @@ const settle: GroupMove = (clients) => {
         serverAssignor: null,
         topicPartitions: toTopics(current.assigned.keys()),
       });
-    clients.wait("calm");
+    director.calm();
   }
 };
 
-export const describe: GroupMove = (clients) =>
-  clients.send({
+export const describe: GroupMove = (director) =>
+  send(director, OFFSETS_KEY, {
     api: "consumerGroupDescribe",
     groups: [GROUP],
     includeAuthorizedOperations: false,
@@ -242,82 +226,87 @@ export const describe: GroupMove = (clients) =>
 // The classic protocol.
 
 function joinAsClassic(
-  clients: GroupClients,
+  director: Director,
   memberId: string,
   groupInstanceId: string | null,
   topicNames: readonly string[],
 ): void {
-  const member = clients.roster.find((one) => one.memberId === memberId);
-  const owned = named(clients, member ? anyOwned(clients, member) : []).map(
-    ({ topic, partition }) => ({ topic, partitions: [partition, ...clients.usually([], [99])] }),
+  const member = rosterOf(director.world).find((one) => one.memberId === memberId);
+  const owned = named(director, member ? anyOwned(director, member) : []).map(
+    ({ topic, partition }) => ({ topic, partitions: [partition, ...usually(director, [], [99])] }),
   );
-  const subscription = { topicNames, owned, rackId: clients.oneIn(3) ? "east" : null };
-  const names = clients.usually<string[]>(
-    clients.pick([["range"], ["sticky", "range"]]),
+  const subscription = { topicNames, owned, rackId: director.oneIn(3) ? "east" : null };
+  const names = usually<string[]>(
+    director,
+    director.pick([["range"], ["sticky", "range"]]),
     ["sticky"],
     [],
   );
   const protocols = names.map((name, at) => {
-    const own = at === 0 ? subscription : { ...subscription, topicNames: anySubscription(clients) };
-    const bytes = SUBSCRIPTION.encode(own, clients.pick([0, 1, 3, 3, 4]));
-    if (!clients.oneIn(16)) return { name, metadata: bytes };
+    const own =
+      at === 0 ? subscription : { ...subscription, topicNames: anySubscription(director) };
+    const bytes = SUBSCRIPTION.encode(own, director.pick([0, 1, 3, 3, 4]));
+    if (!director.oneIn(16)) return { name, metadata: bytes };
     const large = new Uint8Array(bytes.length + 4_000);
     large.set(bytes);
-    return { name, metadata: clients.pick([bytes.slice(0, 4), bytes.with(0, 255), large]) };
+    return { name, metadata: director.pick([bytes.slice(0, 4), bytes.with(0, 255), large]) };
   });
   const request = {
     api: "joinGroup",
     groupId: GROUP,
-    sessionTimeoutMs: clients.pick([600, 5_000, 5_000]),
-    rebalanceTimeoutMs: clients.pick(TIMEOUTS_MS),
-    memberId: clients.oneIn(40) ? LONG_NAMES[0] : memberId,
+    sessionTimeoutMs: director.pick([600, 5_000, 5_000]),
+    rebalanceTimeoutMs: director.pick(TIMEOUTS_MS),
+    memberId: director.oneIn(40) ? LONG_NAMES[0] : memberId,
     groupInstanceId,
-    protocolType: clients.oneIn(clients.group ? 24 : 8) ? "connect" : "consumer",
+    protocolType: director.oneIn(groupOf(director.world) ? 24 : 8) ? "connect" : "consumer",
     protocols,
     reason: null,
   } as const;
   // Before version 4, a new dynamic member needs no second request. Long names need version 6.
   const isNew = request.memberId === "" && groupInstanceId === null;
-  clients.send(request, isNew ? [0, clients.pick([3, 3, 3, 4, 9])] : [6]);
+  send(director, OFFSETS_KEY, request, isNew ? [0, director.pick([3, 3, 3, 4, 9])] : [6]);
 }
 
 /** A new member, a member that rejoins, or a static member that restarts with the classic protocol. */
-const classicJoin: GroupMove = (clients) => {
-  const members = [...(clients.group?.members.values() ?? [])];
+const classicJoin: GroupMove = (director) => {
+  const members = [...(groupOf(director.world)?.members.values() ?? [])];
   const known =
-    members.length >= MEMBERS_MAX || clients.oneIn(2) ? clients.pick(members) : undefined;
-  const instanceId = known ? known.groupInstanceId : clients.pick(INSTANCE_IDS);
-  const isRestart = instanceId !== null && clients.oneIn(2);
-  const memberId = clients.usually(isRestart ? "" : (known?.memberId ?? ""), "stranger");
-  const topics = clients.oneIn(4) ? undefined : known?.subscribedTopics;
-  joinAsClassic(clients, memberId, instanceId, topics ?? anySubscription(clients));
+    members.length >= MEMBERS_MAX || director.oneIn(2) ? director.pick(members) : undefined;
+  const instanceId = known ? known.groupInstanceId : director.pick(INSTANCE_IDS);
+  const isRestart = instanceId !== null && director.oneIn(2);
+  const memberId = usually(director, isRestart ? "" : (known?.memberId ?? ""), "stranger");
+  const topics = director.oneIn(4) ? undefined : known?.subscribedTopics;
+  joinAsClassic(director, memberId, instanceId, topics ?? anySubscription(director));
 };
 
 /** The leader of a classic group usually assigns ranges, and may assign anything. */
-function assignAsLeader(clients: GroupClients): void {
-  const group = clients.group;
+function assignAsLeader(director: Director): void {
+  const group = groupOf(director.world);
   if (group === undefined || group.type === "consumer" || group.leader === null) return;
   const members = group.roster
     .metadataFor(group.protocolName ?? "")
     .map(({ memberId, metadata }) => {
       return { memberId, topics: decodeSubscription(metadata)?.topics ?? [] };
     });
-  const ranges = assignRanges(members, (topic) => clients.topics.get(topic)?.partitionCount ?? 1);
-  const topics = [{ topic: clients.pick([TOPIC, ...TOPICS]), partitions: [0, 0, 1] }];
+  const ranges = assignRanges(
+    members,
+    (topic) => topicsOf(director.world).get(topic)?.partitionCount ?? 1,
+  );
+  const topics = [{ topic: director.pick([TOPIC, ...TOPICS]), partitions: [0, 0, 1] }];
   const faulty = ASSIGNMENT.encode({
     topics,
-    userData: clients.pick([null, null, Uint8Array.of(1)]),
+    userData: director.pick([null, null, Uint8Array.of(1)]),
   });
-  const isFaulty = clients.oneIn(2);
+  const isFaulty = director.oneIn(2);
   const assignments = Array.from(ranges, ([memberId, own]) => {
     return {
       memberId,
-      assignment: isFaulty ? clients.usually(faulty, faulty.slice(0, 4)) : encodeAssignment(own),
+      assignment: isFaulty ? usually(director, faulty, faulty.slice(0, 4)) : encodeAssignment(own),
     };
   });
   const { generation: generationId, leader: memberId, protocolType, protocolName } = group;
   const sender = { groupId: GROUP, generationId, memberId, groupInstanceId: null };
-  clients.send({
+  send(director, OFFSETS_KEY, {
     api: "syncGroup",
     ...sender,
     protocolType,
@@ -327,86 +316,88 @@ function assignAsLeader(clients: GroupClients): void {
 }
 
 /** Takes a classic group through a rebalance, so that a later heartbeat has assignments to convert. */
-export const formClassicGroup: GroupMove = (clients) => {
-  const group = clients.group;
-  if (group?.type === "consumer" && !group.isUnused) return classicJoin(clients);
+export const formClassicGroup: GroupMove = (director) => {
+  const group = groupOf(director.world);
+  if (group?.type === "consumer" && !group.isUnused) return classicJoin(director);
   const members = [...(group?.members.values() ?? [])];
   if (members.length < 2)
-    joinAsClassic(clients, "", clients.pick(INSTANCE_IDS), anySubscription(clients));
+    joinAsClassic(director, "", director.pick(INSTANCE_IDS), anySubscription(director));
   for (const { memberId, groupInstanceId } of members)
-    joinAsClassic(clients, memberId, groupInstanceId, anySubscription(clients));
-  clients.wait("generationFormed");
-  assignAsLeader(clients);
+    joinAsClassic(director, memberId, groupInstanceId, anySubscription(director));
+  director.until(["generationFormed"], "heartbeat");
+  assignAsLeader(director);
 };
 
-const addClassicMember: GroupMove = (clients) =>
-  (clients.roster.length > 0 ? classicJoin : join)(clients);
+const addClassicMember: GroupMove = (director) =>
+  (rosterOf(director.world).length > 0 ? classicJoin : join)(director);
 
 /** Often follows a join whose records are not committed yet. */
-const classicSync: GroupMove = (clients) => {
-  const member = anyMember(clients, true);
-  if (member === undefined) return addClassicMember(clients);
-  if (clients.oneIn(2)) {
+const classicSync: GroupMove = (director) => {
+  const member = anyMember(director, true);
+  if (member === undefined) return addClassicMember(director);
+  if (director.oneIn(2)) {
     const { instanceId, topicNames } = member.metadata;
-    joinAsClassic(clients, member.memberId, instanceId, topicNames);
-    clients.wait("arrived");
+    joinAsClassic(director, member.memberId, instanceId, topicNames);
+    director.player.wait({ kind: "time", us: director.world.options.clientLatencyMaxUs });
   }
   const name = member.metadata.classic?.protocols[0]?.name ?? null;
-  clients.send({
+  send(director, OFFSETS_KEY, {
     api: "syncGroup",
-    ...senderOf(clients, member),
-    protocolType: clients.usually<string | null>("consumer", "connect", null),
-    protocolName: clients.usually(name, "other", "other", null),
+    ...senderOf(director, member),
+    protocolType: usually<string | null>(director, "consumer", "connect", null),
+    protocolName: usually(director, name, "other", "other", null),
     assignments: [],
   });
 };
 
-const classicHeartbeat: GroupMove = (clients) => {
-  const member = anyMember(clients, true);
-  if (member === undefined) return addClassicMember(clients);
-  clients.send({ api: "heartbeat", ...senderOf(clients, member) });
+const classicHeartbeat: GroupMove = (director) => {
+  const member = anyMember(director, true);
+  if (member === undefined) return addClassicMember(director);
+  send(director, OFFSETS_KEY, { api: "heartbeat", ...senderOf(director, member) });
 };
 
 /** An administrator can remove any members, also by their instance ids alone. */
-const classicLeave: GroupMove = (clients) => {
-  const members = clients.roster
-    .filter(() => clients.oneIn(2))
+const classicLeave: GroupMove = (director) => {
+  const members = rosterOf(director.world)
+    .filter(() => director.oneIn(2))
     .map((member) => {
-      const { memberId, groupInstanceId } = senderOf(clients, member);
+      const { memberId, groupInstanceId } = senderOf(director, member);
       return {
-        memberId: groupInstanceId && clients.oneIn(2) ? "" : memberId,
+        memberId: groupInstanceId && director.oneIn(2) ? "" : memberId,
         groupInstanceId,
         reason: null,
       };
     });
-  clients.send({ api: "leaveGroup", groupId: GROUP, members }, [members.length === 1 ? 0 : 3]);
+  send(director, OFFSETS_KEY, { api: "leaveGroup", groupId: GROUP, members }, [
+    members.length === 1 ? 0 : 3,
+  ]);
 };
 
 // Offsets.
 
 /** Often from an earlier epoch, and for partitions that the member may have had since then. */
-export function anyCommit(clients: GroupClients): Commit {
-  const member = clients.oneIn(8) ? undefined : clients.pick(clients.roster);
+export function anyCommit(director: Director): Commit {
+  const member = director.oneIn(8) ? undefined : director.pick(rosterOf(director.world));
   const anonymous = {
     groupId: GROUP,
     memberId: "",
     groupInstanceId: null,
-    generationId: clients.pick([-1, 0]),
+    generationId: director.pick([-1, 0]),
   };
-  const sender = member ? senderOf(clients, member) : anonymous;
+  const sender = member ? senderOf(director, member) : anonymous;
   const since = member
     ? [...member.current.assigned.values(), ...member.current.revoking.values()]
     : [];
-  const generationId = clients.oneIn(2) ? clients.pick(since) : undefined;
-  const topics = clients.topics;
+  const generationId = director.oneIn(2) ? director.pick(since) : undefined;
+  const topics = topicsOf(director.world);
   const any = TOPICS.flatMap((name) => topics.get(name) ?? []).map(({ topicId }) => `${topicId}0`);
-  const own = member ? anyOwned(clients, member) : [];
+  const own = member ? anyOwned(director, member) : [];
   const ids =
-    own.length > 0 && !clients.oneIn(6) ? own.slice(-2) : [...own.slice(0, 1), ...any.slice(0, 1)];
-  const partitions = named(clients, ids).map((one) => {
+    own.length > 0 && !director.oneIn(6) ? own.slice(-2) : [...own.slice(0, 1), ...any.slice(0, 1)];
+  const partitions = named(director, ids).map((one) => {
     return {
       ...one,
-      committedOffset: clients.stepCount,
+      committedOffset: director.player.steps.length,
       committedLeaderEpoch: -1,
       metadata: null,
     };
@@ -414,32 +405,33 @@ export function anyCommit(clients: GroupClients): Commit {
   return { ...sender, generationId: generationId ?? sender.generationId, partitions };
 }
 
-export const offsetCommit: GroupMove = (clients) =>
-  clients.send({ api: "offsetCommit", ...anyCommit(clients) }, [8]);
+export const offsetCommit: GroupMove = (director) =>
+  send(director, OFFSETS_KEY, { api: "offsetCommit", ...anyCommit(director) }, [8]);
 
-export const offsetFetch: GroupMove = (clients) => {
-  const { memberId, generationId } = anyCommit(clients);
-  const memberEpoch = clients.usually(generationId, -1);
+export const offsetFetch: GroupMove = (director) => {
+  const { memberId, generationId } = anyCommit(director);
+  const memberEpoch = usually(director, generationId, -1);
   const groups = [{ groupId: GROUP, memberId: memberId || null, memberEpoch, partitions: null }];
-  clients.send({ api: "offsetFetch", groups }, [9]);
+  send(director, OFFSETS_KEY, { api: "offsetFetch", groups }, [9]);
 };
 
 /** A newcomer takes partitions from settled members, which then send the requests of their rebalance in any order. */
-const rebalance: GroupMove = (clients) => {
-  settle(clients);
-  const topics = TOPICS.filter(() => !clients.oneIn(4));
-  if (clients.roster.length > MEMBERS_MAX) leave(clients);
-  else if (clients.roster.length > 0 && clients.oneIn(2))
-    joinAsClassic(clients, "", clients.pick(INSTANCE_IDS), topics);
-  else sendHeartbeat(clients, { subscribedTopicNames: topics });
-  for (let left = clients.chance.between(2, 12); left > 0; left--) {
-    if (clients.pick(clients.roster)?.metadata.classic)
-      clients.pick([classicSync, classicHeartbeat])(clients);
-    else clients.pick([heartbeat, heartbeat, heartbeat, heartbeat, offsetCommit, leave])(clients);
+const rebalance: GroupMove = (director) => {
+  settle(director);
+  const topics = TOPICS.filter(() => !director.oneIn(4));
+  if (rosterOf(director.world).length > MEMBERS_MAX) leave(director);
+  else if (rosterOf(director.world).length > 0 && director.oneIn(2))
+    joinAsClassic(director, "", director.pick(INSTANCE_IDS), topics);
+  else sendHeartbeat(director, { subscribedTopicNames: topics });
+  for (let left = director.chance.between(2, 12); left > 0; left--) {
+    if (director.pick(rosterOf(director.world))?.metadata.classic)
+      director.pick([classicSync, classicHeartbeat])(director);
+    else director.pick([heartbeat, heartbeat, heartbeat, heartbeat, offsetCommit, leave])(director);
   }
 };
 
-const deleteGroup: GroupMove = (clients) => clients.send({ api: "deleteGroups", groups: [GROUP] });
+const deleteGroup: GroupMove = (director) =>
+  send(director, OFFSETS_KEY, { api: "deleteGroups", groups: [GROUP] });
 
 export const GROUP_REQUESTS: Weights<GroupMove> = [
   [join, 10],

@@ -34,6 +34,7 @@ import {
   shutDown,
 } from "../../../core/sim/explore/profiles/rawRequests.ts";
 import { RAFT_TRIGGERS } from "../../../core/sim/explore/profiles/triggers.ts";
+import * as members from "./groupRequests.ts";
 
 const PARTITIONS = [0, 1] as const;
 const MEMBERS = [2, 3, 4] as const;
@@ -137,7 +138,7 @@ function flood(director: Director): void {
 /** The group keeps changing while its log rejects the records. */
 const fillDisk: Move = (director, at) => {
   diskFault("full")(director, at);
-  orClients(raw.join)(director, at);
+  orClients(members.join)(director, at);
   for (let left = director.chance.between(2, 6); left > 0; left--) {
     director.calm(director.pick(["roundTrip", "roundTrip", "heartbeat"]));
     director.request();
@@ -153,8 +154,8 @@ function startRawGroup(director: Director): void {
   if (director.oneIn(3)) createTopic(director, TRANSACTIONS_TOPIC, 1);
   director.calm("heartbeat");
   if (director.oneIn(3)) raw.configure(director, director.anyNode());
-  const first = director.pick([raw.join, raw.join, raw.formClassicGroup]);
-  for (const move of [raw.txnOffsetCommit, first, first, raw.join]) {
+  const first = director.pick([members.join, members.join, members.formClassicGroup]);
+  for (const move of [raw.txnOffsetCommit, first, first, members.join]) {
     move(director, director.anyNode());
     director.calm();
   }
@@ -209,7 +210,7 @@ export const GROUPS: Profile = {
   },
   // Runs with simulated clients cost too much to be continued.
   situation: (world) =>
-    (isRaw(world) ? raw.rosterOf(world) : [])
+    (isRaw(world) ? members.rosterOf(world) : [])
       .map(
         ({ metadata, current }) =>
           `${current.state} ${metadata.classic === null} ${current.assigned.size}`,
@@ -218,7 +219,7 @@ export const GROUPS: Profile = {
       .join(),
   milestones: {
     "a classic member that must revoke a partition": (world) =>
-      raw
+      members
         .rosterOf(world)
         .some(({ metadata, current }) => metadata.classic && current.revoking.size > 0),
     "two members with a partition each": (world) =>
