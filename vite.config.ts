@@ -89,6 +89,13 @@ const SHARED: Rolldown.CodeSplittingGroup = {
   minShareCount: 3,
 };
 
+/** The entry file stays apart, because WebKit would run it a second time if a later chunk imported it. */
+const WORKER_CORE: Rolldown.CodeSplittingGroup = {
+  name: "worker-core",
+  tags: ["$initial"],
+  test: (id) => !id.endsWith("/src/worker.ts"),
+};
+
 const boundaries = (): Plugin[] => [
   forbidFolder("verify"),
   forbidFolder("core/sim/audits", "workerExtras"),
@@ -118,7 +125,7 @@ export default defineConfig({
     rolldownOptions: {
       output: {
         comments: false,
-        codeSplitting: { groups: [{ name: "worker", tags: ["$initial"] }] },
+        codeSplitting: { groups: [WORKER_CORE] },
       },
       checks: QUIET,
     },

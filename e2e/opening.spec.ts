@@ -72,8 +72,16 @@ test("the page runs in a sandbox if its server allows any origin", async ({ page
 });
 
 // WebKit would run the worker's script a second time if one of its chunks imported it.
-test("the worker is a single script", async ({ cluster, page }) => {
+test("no chunk imports the worker's script", async ({ cluster, page }) => {
   await cluster.open();
-  const script = readFileSync(join(DIST, "assets", basename(page.workers()[0]!.url())), "utf8");
-  expect(script.match(/\b(?:from|import) ?\(?["`]\.\/[^"`]+\.js/g)).toBeNull();
+  const entry = basename(page.workers()[0]!.url());
+  const files = new Set([entry]);
+  for (const file of files) {
+    const script = readFileSync(join(DIST, "assets", file), "utf8");
+    for (const [, imported] of script.matchAll(/\b(?:from|import) ?\(?["`]\.\/([^"`]+\.js)/g)) {
+      expect(imported, `an import of ${file}`).not.toBe(entry);
+      files.add(imported!);
+    }
+  }
+  expect(files.size).toBeGreaterThan(1);
 });
