@@ -17,10 +17,10 @@ const INTEGRATION_TESTS = [
   "core/host/cli/commands/{broker,demo,dev,runbooks,workshop}.test.ts",
   "core/host/broker/{compaction,dataDirectory,net/backPressure,security/security}.test.ts",
   "core/host/storage/disk/directoryLock.test.ts",
-  "scripts/{bench/bench,build/releases,replay}.test.ts",
+  "scripts/{build/releases,replay}.test.ts",
   "scripts/build/workshop/*.test.ts",
-  "verify/{chaos,explore,fuzz,library,services}/**/*.test.ts",
-  "verify/{compat/baselines,conformance/etcd,conformance/main,nodes/command,oracle/sockets}.test.ts",
+  "verify/{chaos,explore,fuzz,library,nodes,services}/**/*.test.ts",
+  "verify/{compat/baselines,conformance/etcd,conformance/main,oracle/sockets}.test.ts",
   "verify/package/{installs,package}.test.ts",
   "verify/mutants/recordQueries.test.ts",
 ];
@@ -29,7 +29,8 @@ const INTEGRATION_TESTS = [
 const FULL_TESTS = [
   // This installs fresh clones.
   "verify/package/readme.test.ts",
-  // These search edited copies of the core.
+  // These run benchmarks, or search edited copies of the core.
+  "scripts/bench/bench.test.ts",
   "scripts/build/workshop/{editedFile,solutions}.test.ts",
   "verify/mutants/mutants.test.ts",
   // These enumerate crash points or simulate long runs.

@@ -4,12 +4,11 @@ import { nodeId } from "../base/ids.ts";
 import type { Serve, Serving } from "../broker/index.ts";
 import type { ActionBody } from "./actions/actions.ts";
 import type { ClientSide } from "./client/clientSide.ts";
-import { replay } from "./world/world.ts";
+import { replay, World } from "./world/world.ts";
 import { withGuests, withShippedConfig, worldParts } from "./deprecated.ts";
 import type { CompatibleWorldParts, Situation } from "./deprecated.ts";
 import { threeBrokers } from "./run/scenario.ts";
 import { SCENARIOS } from "./scenarios.ts";
-import { World } from "./world/world.ts";
 
 const RECORD = { topic: "orders", partition: 0, key: "k", value: "v", acks: -1 } as const;
 const PRODUCE = { kind: "produce", node: null, ...RECORD } as const;

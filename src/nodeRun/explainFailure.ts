@@ -1,4 +1,4 @@
-import { formatSeconds, nodeName } from "@chronik/core/base";
+import { formatSeconds, isEqual, nodeName } from "@chronik/core/base";
 import type { Flight } from "@chronik/core/sim";
 import { describeNodeAction, entryAt, snapshotIndex } from "@chronik/core/sim/program";
 import type {
@@ -15,7 +15,6 @@ import type {
   ExplanationStep,
   RichText,
 } from "@chronik/core/view";
-import { isEqual } from "@chronik/core/base";
 import { crashesOf } from "./projectNodes.ts";
 import { becameLeader, effectText, hasVoted, inputText, isStart, messageFacts } from "./wording.ts";
 

@@ -1,4 +1,4 @@
-import { nodeName } from "@chronik/core/base";
+import { isEqual, nodeName } from "@chronik/core/base";
 import {
   describeNodeAction,
   entryAt,
@@ -15,7 +15,6 @@ import type {
 } from "@chronik/core/sim/program";
 import type { RunView, WorldView } from "@chronik/core/view";
 import { runMark } from "@chronik/core/view/parts";
-import { isEqual } from "@chronik/core/base";
 import type {
   NodeRunPort,
   NodeRunSummary,

@@ -54,7 +54,8 @@ describe("installation", () => {
     registry.close();
   }, INSTALL_TIMEOUT_MS);
 
-  test(
+  // These tools take minutes, and every tier that installs a tarball also compiles against its types.
+  test.runIf(IS_FULL_SCALE)(
     "the tarballs pass publint and attw",
     () => {
       const user = new UserFolder();
