@@ -25,11 +25,8 @@ export class Broker extends BaseBroker {
     nowUs: number,
     serve?: Serve | null,
   ) {
-    super(
-      { ...config, compilePattern: config.compilePattern ?? compilePattern },
-      disk,
-      nowUs,
-      serve,
-    );
+    const patterns = { compilePattern: config.compilePattern ?? compilePattern };
+    // Spreading this many fields is slow, and a search creates thousands of brokers.
+    super(Object.assign({}, config, patterns), disk, nowUs, serve);
   }
 }
