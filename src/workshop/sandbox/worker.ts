@@ -9,10 +9,10 @@ import { Session } from "../../session/session.ts";
 import { guardLoops, timeLoop } from "./loopGuard.ts";
 import { aborted, isResult } from "./protocol.ts";
 import type { Reply, Request } from "./protocol.ts";
+import { updateFilter } from "./updateFilter.ts";
 
 /** The maximum time that the session works before checking for a newer command. */
 const SLICE_MS = 8;
-const UPDATE_MS = 50;
 const WARM_UP = { runs: 600, ms: 8_000, seed: 0 };
 
 let now: () => number;
@@ -105,16 +105,11 @@ function* warmUp(check: Check): Generator<undefined, void> {
   }
 }
 
-/** Posts every change of phase, but progress only as often as the page can show it. */
 function* play(id: number, job: Job): Generator<undefined, void> {
-  let last = { phase: "", atMs: 0 };
+  const passes = updateFilter();
   try {
     for (const update of runJob(job)) {
-      const phase = "stage" in update ? update.stage : update.kind;
-      if (phase !== last.phase || now() >= last.atMs + UPDATE_MS) {
-        post({ kind: "update", id, update });
-        last = { phase, atMs: now() };
-      }
+      if (passes(update, now())) post({ kind: "update", id, update });
       if (isResult(update)) return;
       yield;
     }
