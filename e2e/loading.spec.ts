@@ -1,5 +1,6 @@
 import type { Page } from "@playwright/test";
 import { Cluster, expect, test } from "./cluster.ts";
+import { runInPalette } from "./input.ts";
 
 /** Bypasses the fixture's console check, because the browser logs every failed download. */
 async function open(page: Page): Promise<Cluster> {
@@ -163,4 +164,17 @@ test("only a run that asks for further checks downloads them, and a failed downl
 
   await openRun({});
   await expect(badge).toHaveAccessibleName(/\b26 /);
+});
+
+test("reopening the scorecard retries its download", async ({ page }) => {
+  await page.route("**/assets/workerExtras-*", (route) => route.abort());
+  await open(page);
+  const sheet = page.getByRole("dialog", { name: "Scorecard" });
+  await runInPalette(page, "Scorecard: run the planned tests");
+  await expect(sheet.getByRole("alert")).toContainText("Open this dialog again to retry.");
+  await page.keyboard.press("Escape");
+  await page.unrouteAll();
+  await runInPalette(page, "Scorecard: run the planned tests");
+  await expect(sheet).toContainText(/passed: \d+ assertion/);
+  await expect(sheet.getByRole("alert")).toHaveCount(0);
 });

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { AxeBuilder } from "@axe-core/playwright";
-import { expect, test } from "./cluster.ts";
+import { Cluster, expect, test } from "./cluster.ts";
 import { dropFile } from "./dropFile.ts";
 import { startBrokers } from "./runningBrokers.ts";
 
@@ -136,4 +136,17 @@ test("a failed test's report shows its consumer groups and rejected requests", a
   await page.emulateMedia({ reducedMotion: "reduce" });
   const { violations } = await new AxeBuilder({ page }).analyze();
   expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
+});
+
+test("a report that fails to download offers a retry", async ({ page }, testInfo) => {
+  const file = testInfo.outputPath("failed.jsonl");
+  await recordLoss(file);
+  await new Cluster(page).open("?seed=1&paused=1");
+  // The session's worker is running already, so only the report's worker fails.
+  await page.route("**/assets/worker-*", (route) => route.abort());
+  await dropFile(page, await readFile(file, "utf8"));
+  await expect(page.getByRole("alert")).toContainText("Could not load the test report.");
+  await page.unrouteAll();
+  await page.getByRole("button", { name: "Try again" }).click();
+  await expect(page.getByRole("region", { name: "What happened" })).toContainText("No order was");
 });
