@@ -2,7 +2,7 @@ import type { BrokerInput, BrokerOutput } from "../../broker/index.ts";
 import type { BrokerRules } from "../checkers/brokerRules.ts";
 import type { Breach } from "../checkers/checker.ts";
 import type { SyncedLog } from "../checkers/protocol/syncedLog.ts";
-import { EARLY_RULES, RECOVERY_COMPLETE } from "../checkers/rules.ts";
+import { RECOVERY_COMPLETE } from "../checkers/rules.ts";
 import type { NodeProcess } from "../node/process.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import { ClassicGroups } from "./classicGroups/classicGroups.ts";
@@ -33,10 +33,10 @@ export class Audit {
   /** Null without `recoveryCheckBytes`. */
   readonly #recovery: RecoveryChecks | null = null;
 
-  constructor(rules: BrokerRules, options: RunOptions, found: Found) {
+  constructor(rules: BrokerRules, options: RunOptions, checksProtocol: boolean, found: Found) {
     const { checkProgress = false, checkSpecifications = false, recoveryCheckBytes = 0 } = options;
     this.#found = found;
-    if (checkSpecifications || EARLY_RULES.some(rules.isChecked)) {
+    if (checksProtocol) {
       this.#replication = new ReplicationRules((key) => rules.historyOf(key), options, found);
     }
     if (checkSpecifications) {

@@ -83,14 +83,20 @@ export class Checkers {
     );
     if (extensions === null) return;
     // A search for the harm skips all invariants about steps, and should not pay for their checkers.
-    if (checkSpecifications || EARLY_RULES.some(this.#isChecked)) {
+    const checksProtocol = checkSpecifications || EARLY_RULES.some(this.#isChecked);
+    if (checksProtocol) {
       const checksDuties = checkProgress && checkSpecifications;
       this.protocol = new extensions.ProtocolRules(this.#report, this.#reads, checksDuties);
     }
     this.#coordinators = new extensions.CoordinatorState();
     if (checkProgress) this.#cost = new extensions.Cost(this.#report);
     if (wantsAudit(options)) {
-      this.#audit = new extensions.Audit(brokerRules, options, this.found.bind(this));
+      this.#audit = new extensions.Audit(
+        brokerRules,
+        options,
+        checksProtocol,
+        this.found.bind(this),
+      );
     }
   }
 

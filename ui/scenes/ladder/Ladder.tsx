@@ -77,6 +77,7 @@ interface StretchProps {
 /** Keeps an instant visible. */
 const SPAN_LENGTH_MIN = 1.5;
 
+// Callers build a new model for every redraw, so stretches and arrows are compared by value.
 const Stretch = memo(function Stretch({ span, frame, isLit }: StretchProps): ReactNode {
   const { kind, lane, from, to, hue = null, notes = [], title, ref } = span;
   const start = frame.pointOf({ lane, at: from });
