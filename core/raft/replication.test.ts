@@ -26,6 +26,14 @@ describe("a proposal", () => {
     expect(sent[0]!.entries.map((entry) => text(entry.data))).toEqual(["a", "b"]);
   });
 
+  test("is forwarded without a term, so that the leader still accepts it after a re-election", () => {
+    const testNode = new TestNode(3);
+    testNode.node.step(from(2, "MsgHeartbeat", { term: 1 }));
+    testNode.work();
+    testNode.node.propose(bytes("x"));
+    expect(testNode.work()).toMatchObject([{ type: "MsgProp", to: 2, term: 0 }]);
+  });
+
   test("on a follower is forwarded to the leader", () => {
     const cluster = new Cluster(3);
     cluster.elect(1);

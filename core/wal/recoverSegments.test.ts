@@ -207,3 +207,8 @@ test("reports that a segment belongs to another node", () => {
   const { sentence } = damageOf([1, firstSegment(0, { node: nodeId(3) }).bytes]);
   expect(sentence).toContain("Segment 1: the log was written by node 3, but this is node 1; ");
 });
+
+test("a segment that ends after its header is reported at that position", () => {
+  const damage = damageOf([1, one.bytes], [2, second({ records: [] })], [3, third(1)]);
+  expect(damage).toMatchObject({ segment: 2, position: HEADER_BYTES });
+});

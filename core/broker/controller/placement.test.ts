@@ -40,3 +40,10 @@ test("every topic starts at the first broker in the configuration of stored runs
   for (const topic of ["a", "b"]) cluster.createTopics(1, topicRequest(topic, 1, 2));
   expect(replicaLists(cluster).map(String)).toEqual(["1,2", "1,2"]);
 });
+
+test("of the brokers with the fewest leaders, a topic starts at the one with the fewest replicas", () => {
+  const cluster = booted(3);
+  cluster.createTopics(1, topicRequest("a", 1, 2));
+  cluster.createTopics(1, topicRequest("b", 1, 1));
+  expect(replicaLists(cluster).map(String)).toEqual(["1,2", "3"]);
+});

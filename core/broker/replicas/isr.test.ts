@@ -172,6 +172,22 @@ test("a single-replica ISR grows again under steady load", () => {
 });
 
 describe("the maximal ISR (KIP-497)", () => {
+  test("that has a lagging follower is canceled once per retry interval", () => {
+    const log = { logEndOffset: 4, durableEndOffset: 4, epochStarts: () => [] };
+    const partition = new LedPartition(partitionFixture({ isr: [nodeId(1)] }), 2, log as never, 0);
+    partition.proposed([1, 2].map(nodeId), 0);
+    const proposedAtUs: number[] = [];
+    const clock = { nowUs: 0 };
+    const isr = new IsrKeeper({
+      config: { replicaLagTimeMaxUs: 20, proposalRetryUs: 30 },
+      clock,
+      metadataLog: { propose: () => proposedAtUs.push(clock.nowUs) > 0 },
+      partitions: { led: new Map([["orders-0", partition]]) },
+    } as unknown as PartitionsContext);
+    for (; clock.nowUs <= 100; clock.nowUs += 10) isr.tick();
+    expect(proposedAtUs).toEqual([30, 60, 90]);
+  });
+
   test("holds back the high watermark until the proposal is committed or obsolete", () => {
     const cluster = createCluster(LONG_SESSIONS);
     cluster.kill(3);

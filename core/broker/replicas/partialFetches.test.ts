@@ -1,7 +1,11 @@
 import { expect, test } from "vitest";
+import { nodeId } from "../../base/ids.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { FetchRequest } from "../../wire/index.ts";
+import { DEFAULT_BROKER_CONFIG } from "../index.ts";
 import { produceResult, TestCluster, topicRequest } from "../testing/testCluster.ts";
+import { ReplicaFetcher } from "./replicaFetcher.ts";
+import { ReplicaLog } from "./replicaLog.ts";
 
 /** Node 1 leads every third partition. `fetches` collects the fetches that node 2 sends to it. */
 function withPartitions() {
@@ -78,4 +82,42 @@ test("a follower that does not know a partition yet does not fetch in a busy loo
   cluster.run(300_000);
   expect([log.logEndOffset, cluster.broker(2).replicas.has(log.key)]).toEqual([1, false]);
   expect(fetches.length).toBeLessThan(3);
+});
+
+/** Returns the partitions that a follower of two lists next, after this early response for partition 1. */
+function listedAfter(received: object): number[] {
+  const followed = [0, 1].map((partition) => ({
+    log: new ReplicaLog("orders", partition),
+    metadata: { leader: 1, leaderEpoch: 1 },
+  }));
+  const fetches: FetchRequest[] = [];
+  const fetcher = new ReplicaFetcher({
+    config: { ...DEFAULT_BROKER_CONFIG, partialFetches: true },
+    clock: { nowUs: 0 },
+    wal: {},
+    out: { sendRequest: (_: number, request: FetchRequest) => fetches.push(request) },
+    partitions: {
+      followed: new Map([[1, followed]]),
+      followedOf: (key: string) => followed.find(({ log }) => log.key === key),
+      epochsFollowed: () => 1,
+    },
+  } as never);
+  const idle = { topic: "orders", errorCode: ErrorCode.NONE, records: [], divergingEpoch: null };
+  fetcher.run(1);
+  fetcher.handleResponse(nodeId(1), 1, {
+    partitions: [
+      { ...idle, partition: 0 },
+      { ...idle, partition: 1, ...received },
+    ],
+  } as never);
+  fetcher.run(1);
+  return fetches[1]!.partitions.map(({ partition }) => partition).toSorted((a, b) => a - b);
+}
+
+test("a fetch lists all partitions if none is active", () => {
+  expect(listedAfter({})).toEqual([0, 1]);
+});
+
+test("a partition whose log has diverged is active", () => {
+  expect(listedAfter({ divergingEpoch: { epoch: 0, endOffset: 0 } })).toEqual([1]);
 });

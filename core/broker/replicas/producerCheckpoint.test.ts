@@ -176,3 +176,11 @@ test("a merge that starts at the checkpoint leaves it in place", () => {
   log.merge(next.baseOffset, offset(next.lastOffset + 1), [next]);
   expect(log.producerCheckpoint?.offset).toBe(3);
 });
+
+test("a merge across the checkpoint moves it to the end of the merged entry", () => {
+  const { log } = withOpenTransactionAtCheckpoint();
+  log.merge(FIRST_OFFSET, offset(6), [
+    { ...log.batches[0]!, lastOffset: offset(5), recordCount: 6 },
+  ]);
+  expect(log.producerCheckpoint?.offset).toBe(6);
+});

@@ -315,3 +315,12 @@ test("a truncation does not hide the loss of flushed records before its offset",
   const result = replay([flushed, batch(1), cut(3)], new Map([segment(1, 0, 1)]));
   expect(found(result)).toContain("is missing");
 });
+
+test("the WAL may supply the flushed records that the segments lack, but must supply all", () => {
+  const flushedTo = (end: number) =>
+    replay(
+      [{ ...open(1), flushedEndOffset: offset(end) }, batch(1), batch(2)],
+      new Map([segment(1, 0, 1)]),
+    );
+  expect([flushedTo(3).ok, flushedTo(4).ok]).toEqual([true, false]);
+});

@@ -114,3 +114,9 @@ test("InitProducerId waits while the broker has no producer ids", () => {
   coordinator.completePending();
   expect(errorCodes).toEqual([ErrorCode.NONE]);
 });
+
+test("a request that may not wait gets a temporary error at once", () => {
+  const { environment, init } = coordinatorOf(0, String);
+  Object.assign(environment, { newProducerId: () => null });
+  expect(init("shop")).toBe(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+});

@@ -129,3 +129,18 @@ test("rejects a classic member whose id does not fit into a record", () => {
   const { response } = all.ask(join("x".repeat(40_000), CLASSIC));
   expect(response?.errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
 });
+
+test("a classic member whose protocols exceed a batch cannot rejoin the upgraded group", () => {
+  const rejoinWith = (sizeBytes: number) => {
+    const { all, id } = upgraded();
+    const metadata = new Uint8Array(sizeBytes - "range".length);
+    metadata.set(subscriptionTo("orders"));
+    const joined = all.ask(join(id, { protocols: [{ name: "range", metadata }] }));
+    all.replicate();
+    return joined.response!.errorCode;
+  };
+  expect([1_048_588, 1_048_589].map(rejoinWith)).toEqual([
+    ErrorCode.NONE,
+    ErrorCode.UNKNOWN_SERVER_ERROR,
+  ]);
+});
