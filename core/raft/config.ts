@@ -59,10 +59,20 @@ export interface RaftConfig {
   readonly disableProposalForwarding?: boolean;
   /**
    * How the leader confirms its leadership for `readIndex`. "safe" contacts a quorum (thesis 6.4).
-   * "leaseBased" relies on the CheckQuorum leader lease, and therefore on bounded clock drift. Default:
-   * "safe".
+   * "leaseBased" skips that while the leader holds a lease, and so relies on bounded clock drift. All members
+   * must have the same value. Default: "safe".
    */
   readonly readOnly?: "safe" | "leaseBased";
+  /**
+   * The length of a lease. It must pass on the leader before `electionTicks - 1` ticks pass on any other node.
+   * Default: `electionTicks - 2`, which allows one tick of drift per election timeout.
+   */
+  readonly leaseTicks?: number;
+  /**
+   * Returns a monotonic time in ticks, which may be fractional. By default a lease counts the calls of `tick`,
+   * and so does not expire while the process is paused.
+   */
+  readonly leaseClock?: () => number;
   /**
    * How the host stores and applies entries. Default: "sync".
    *
@@ -148,6 +158,11 @@ export function assertValidConfig(config: RaftConfig): void {
     "max inflight bytes must be >= max message size",
   );
   assert(config.readOnly !== "leaseBased" || config.checkQuorum === true, LEASE_NEEDS_CHECK_QUORUM);
+  const { leaseTicks = 0 } = config;
+  assert(
+    leaseTicks >= 0 && leaseTicks <= config.electionTicks - 1,
+    `leaseTicks must be between 0 and electionTicks - 1, but is ${leaseTicks}`,
+  );
   assert(
     (config.maxCommittedSizePerReadyBytes ?? 1) > 0,
     "max committed size per ready must be greater than 0",

@@ -31,6 +31,10 @@ export function hup(r: Raft, kind: Campaign): void {
     r.trace?.event({ kind: "campaignPendingConfChange", node: r.id, term: r.term });
     return;
   }
+  if (kind !== "transfer" && r.lease.promisedTicks > 0) {
+    r.trace?.event({ kind: "campaignDuringLease", node: r.id, term: r.term });
+    return;
+  }
   r.trace?.event({ kind: "electionStarted", node: r.id, term: r.term });
   campaign(r, kind);
 }
@@ -112,6 +116,11 @@ function grantsVote(r: Raft, m: Message): boolean {
 
 /** Handles MsgVote and MsgPreVote of the current term, or a MsgPreVote for a later one. */
 export function handleVoteRequest(r: Raft, m: Message): void {
+  const leaseTicks = r.lease.promisedTicks;
+  if (leaseTicks > 0 && !isLeaderTransfer(m)) {
+    r.trace?.event({ kind: "voteIgnored", node: r.id, ...voteRequestOf(r, m), leaseTicks });
+    return;
+  }
   // This node cannot have voted in a future term, so only the logs decide.
   const isFuturePreVote = m.type === "MsgPreVote" && m.term > r.term;
   const isGranted = isFuturePreVote ? r.log.isUpToDate(m.index, m.logTerm) : grantsVote(r, m);

@@ -47,7 +47,7 @@ export function dropProposal(r: Raft): StepResult {
 
 /**
  * Leader: proposes exiting an `autoLeave` joint configuration once it has been applied. The proposal may be
- * dropped during a leadership transfer, so this is retried whenever entries are applied.
+ * dropped during a leadership transfer, so this is retried when the transfer ends.
  */
 export function maybeAutoLeave(r: Raft): void {
   const { config } = r.tracker;

@@ -5,6 +5,7 @@ import type { Index, NodeId, Term } from "../base/ids.ts";
 import type { RaftConfig } from "./config.ts";
 import { restoreConfig } from "./membership/changer.ts";
 import { assertValidConfig, maxElectionTicksOf } from "./config.ts";
+import { Lease } from "./lease.ts";
 import { NO_LIMIT_BYTES, payloadsSizeBytes } from "./log/entrySize.ts";
 import { RaftLog } from "./log/log.ts";
 import { message, NO_MESSAGES } from "./message.ts";
@@ -61,6 +62,7 @@ export class Raft {
   readonly log: RaftLog;
   readonly trace: RaftTrace | undefined;
   readonly tracker: ProgressTracker;
+  readonly lease: Lease;
 
   term: Term = NO_TERM;
   vote: NodeId = NO_NODE;
@@ -114,6 +116,7 @@ export class Raft {
     this.commitInVotes = config.commitInVotes ?? false;
     this.priority = config.priority ?? 0;
     this.trace = config.trace;
+    this.lease = new Lease(config);
     this.#random = config.random;
     const maxElectionTicks = maxElectionTicksOf(config);
     this.#electionSpreadTicks = maxElectionTicks - config.electionTicks;
@@ -132,6 +135,8 @@ export class Raft {
     this.tracker.groupCommit = config.groupCommit ?? false;
     this.switchToConfState(confState);
     if (hardState !== null) this.#load(hardState);
+    // This node may have renewed a lease just before it restarted.
+    if (this.term !== NO_TERM && !this.tracker.isSingleton(this.id)) this.lease.promise();
     if (config.applied !== undefined && config.applied > 0) this.log.appliedTo(config.applied, 0);
     this.becomeFollower(this.term, NO_NODE);
     this.trace?.event({
@@ -207,6 +212,7 @@ export class Raft {
     this.#reset(this.term);
     this.lead = this.id;
     this.role = "leader";
+    this.lease.becameLeader();
     const own = this.progressOf(this.id);
     own.becomeReplicate();
     own.recentActive = true;

@@ -29,6 +29,7 @@ import type { ReadProgress } from "./readOnly.ts";
 import type { StepResult } from "./stepResult.ts";
 import type { StorageError } from "./log/storage.ts";
 import { messageProblem } from "./wellFormed.ts";
+import { leaseTicksLeft } from "./readIndex.ts";
 
 /**
  * Raft as a deterministic state machine without I/O, timers or threads. The host calls
@@ -166,7 +167,8 @@ export class RawNode {
   }
 
   /**
-   * Starts an election now, as if the election timeout had passed. Ignored on leaders and learners.
+   * Starts an election now, as if the election timeout had passed. Ignored on leaders and learners and, with
+   * lease-based reads, for an election timeout after a heartbeat or a restart.
    */
   campaign(): void {
     hup(this.#raft, this.#raft.preVote ? "preElection" : "election");
@@ -232,6 +234,14 @@ export class RawNode {
     const m = message("MsgReadIndex", this.#raft.id);
     m.entries = [normalEntry(context)];
     return step(this.#raft, m);
+  }
+
+  /**
+   * The time for which this leader may still serve reads at its commit index without contacting a quorum; 0 if it
+   * has no lease. With "safe" reads, only a `readIndex` call on the leader that all voters confirm grants one.
+   */
+  get leaseTicksLeft(): number {
+    return leaseTicksLeft(this.#raft);
   }
 
   /** The progress of a `readIndex` request on the leader; null unless it is waiting for a quorum. */

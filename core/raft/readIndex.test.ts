@@ -230,54 +230,13 @@ describe("a linearizable read (thesis, section 6.4)", () => {
   });
 });
 
-describe("lease-based reads", () => {
-  const options = { readOnly: "leaseBased", checkQuorum: true } as const;
-
-  test("need no heartbeat", () => {
-    const testNode = leader(options);
-    testNode.node.readIndex(bytes("r"));
-    expect(readStates(testNode)).toEqual([["r", 1]]);
-    expect(heartbeatsOf(testNode.work())).toEqual([]);
-  });
-
-  test("also wait for the first commit in the leader's term", () => {
-    const testNode = new TestNode(3, {}, options);
-    testNode.lead();
-    testNode.work();
-    testNode.node.readIndex(bytes("r"));
-    expect(testNode.node.hasReady()).toBe(false);
-  });
-
-  test("make a follower ignore forgetLeader", () => {
-    const testNode = new TestNode(3, {}, options);
-    testNode.node.step(from(2, "MsgHeartbeat", { term: 1 }));
-    testNode.node.forgetLeader();
-    expect(testNode.node.lead).toBe(2);
-  });
-
-  test("may be stale even with synchronized clocks, as documented", () => {
-    // The leader checks its quorum once per election timeout, so it may remain the leader for almost two
-    // timeouts without contact, while the followers wait only one timeout.
-    const cluster = new Cluster(3, { ...options, random: () => 0 });
-    cluster.elect(1);
-    const apart = (m: Message): boolean => m.to !== 1 && m.from !== 1;
-    const pass = (ticks: number, passes: (m: Message) => boolean): void => {
-      for (let i = 0; i < ticks; i++) {
-        for (const id of cluster.ids) cluster.node(id).tick();
-        cluster.settle(passes);
-      }
-    };
-    pass(1, () => true);
-    // Use different timeouts to avoid a split vote.
-    cluster.node(3).setRandomizedElectionTimeoutTicks(15);
-    pass(11, apart);
-    expect(cluster.node(2).role).toBe("leader");
-    cluster.node(2).propose(bytes("x"));
-    cluster.settle(apart);
-    expect(cluster.node(1).role).toBe("leader");
-    cluster.node(1).readIndex(bytes("stale"));
-    cluster.member(1).workAll();
-    expect(readsOf(cluster, 1)).toEqual(["stale@1"]);
-    expect(cluster.node(2).commit).toBe(3);
-  });
+test("the sole voter of both halves of a joint configuration serves reads", () => {
+  const cluster = new Cluster(1);
+  cluster.elect(1);
+  const changes = [{ type: "ConfChangeAddNode", nodeId: nodeId(1) } as const];
+  cluster.node(1).proposeConfChange({ transition: "jointExplicit", changes, context: bytes("") });
+  cluster.settle();
+  cluster.node(1).readIndex(bytes("r"));
+  cluster.settle();
+  expect(readsOf(cluster, 1)).toEqual(["r@2"]);
 });

@@ -1,5 +1,5 @@
-import { NO_NODE } from "../base/ids.ts";
-import type { Index } from "../base/ids.ts";
+import { NO_INDEX, NO_NODE } from "../base/ids.ts";
+import type { Index, NodeId } from "../base/ids.ts";
 import { message } from "./message.ts";
 import type { Message } from "./message.ts";
 import type { Raft } from "./raft.ts";
@@ -34,29 +34,63 @@ export function releasePendingReads(r: Raft): void {
 }
 
 function startRead(r: Raft, m: Message): void {
-  // Skip the quorum check only if this node is the sole voter. A removed leader may still lead a group whose
-  // only voter is another node.
-  if (r.readOnlyOption === "leaseBased" || r.tracker.isSingleton(r.id)) {
+  // Without a lease, skip the quorum check only if this node is the sole voter. A removed leader may still
+  // lead a group whose only voter is another node.
+  if (usesLease(r) || r.tracker.isSingleton(r.id)) {
     respondToRead(r, m, r.log.committed);
     return;
   }
-  r.readOnly ??= new ReadOnly();
-  const context = r.readOnly.add(m, r.log.committed);
-  r.readOnly.receiveAck(r.id, context);
+  startRound(r, m);
   broadcastHeartbeat(r);
 }
+
+function usesLease(r: Raft): boolean {
+  return r.readOnlyOption === "leaseBased" && leaseTicksLeft(r) > 0;
+}
+
+export function leaseTicksLeft(r: Raft): number {
+  const { readOnly } = r;
+  if (readOnly === null || !r.checkQuorum || r.leadTransferee !== NO_NODE) return 0;
+  if (!r.hasCommittedEntryInCurrentTerm()) return 0;
+  // A node that has become the sole voter forgets its promise when it restarts.
+  if (r.pendingConfIndex > r.log.applied || !r.tracker.isVoter(r.id)) return 0;
+  // So does a node that has stored nothing yet.
+  const acked = (id: NodeId): Index =>
+    r.progressOf(id).match === NO_INDEX ? NO_INDEX : readOnly.ackedBy(id);
+  const { voters } = r.tracker;
+  // Without promises a restarted follower votes at once, so no voter's election timer may be about to expire.
+  const confirmed =
+    r.readOnlyOption === "leaseBased"
+      ? voters.committedIndex(acked)
+      : Math.min(...voters.voters.map(acked));
+  return r.lease.ticksLeft(confirmed);
+}
+
+/** Leader: with lease-based reads, the responses to the next heartbeats renew the lease. */
+export function renewLease(r: Raft): void {
+  if (r.readOnlyOption === "leaseBased" && !r.tracker.isSingleton(r.id)) startRound(r, null);
+}
+
+function startRound(r: Raft, request: Message | null): void {
+  r.readOnly ??= new ReadOnly();
+  r.readOnly.receiveAck(r.id, r.readOnly.add(request, r.log.committed));
+  // In stored runs, a follower's read does not renew the lease.
+  if (request === null || isLocal(r, request)) r.lease.roundStarted(r.readOnly.lastNumber);
+}
+
+const isLocal = (r: Raft, { from }: Message): boolean => from === NO_NODE || from === r.id;
 
 /** Leader: a heartbeat response may confirm pending reads. */
 export function confirmReads(r: Raft, m: Message): void {
   if (r.readOnly === null || m.context === null || m.context.length === 0) return;
   r.readOnly.receiveAck(m.from, m.context);
   for (const { request, commit } of r.readOnly.takeConfirmed(r.tracker.voters)) {
-    respondToRead(r, request, commit);
+    if (request !== null) respondToRead(r, request, commit);
   }
 }
 
 function respondToRead(r: Raft, request: Message, commit: Index): void {
-  if (request.from === NO_NODE || request.from === r.id) {
+  if (isLocal(r, request)) {
     addReadState(r, commit, request);
     return;
   }

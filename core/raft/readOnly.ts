@@ -1,11 +1,13 @@
 import { equalBytes } from "../base/bytes.ts";
+import { NO_INDEX } from "../base/ids.ts";
 import type { Index, NodeId } from "../base/ids.ts";
 import type { Message } from "./message.ts";
 import type { JointConfig } from "./membership/quorum.ts";
 
 /** A ReadIndex request that is waiting for the leader to confirm its leadership. */
 interface PendingRead {
-  readonly request: Message;
+  /** Null for a round that only renews the lease. */
+  readonly request: Message | null;
   /** The commit index when the request arrived. */
   readonly commit: Index;
 }
@@ -27,29 +29,29 @@ export class ReadOnly {
   #confirmedCount = 0;
 
   /** Adds a request. Returns the heartbeat context that confirms it. */
-  add(request: Message, commit: Index): Uint8Array {
+  add(request: Message | null, commit: Index): Uint8Array {
     this.#pending.push({ request, commit });
-    return encodeCount(this.#lastNumber);
+    return encodeCount(this.lastNumber);
   }
 
   /** The context for the next heartbeats; null if no request is pending. */
   heartbeatContext(): Uint8Array | null {
-    return this.#pending.length === 0 ? null : encodeCount(this.#lastNumber);
+    return this.#pending.length === 0 ? null : encodeCount(this.lastNumber);
   }
 
   /** Records a heartbeat response with `context`. */
   receiveAck(from: NodeId, context: Uint8Array): void {
     const count = decodeCount(context);
     // Ignore request numbers that were never sent in a heartbeat.
-    if (count === null || count > this.#lastNumber) return;
+    if (count === null || count > this.lastNumber) return;
     const known = this.#acked.get(from) ?? 0;
     if (count > known) this.#acked.set(from, count as Index);
   }
 
   /** The progress of the pending request with this context; null if there is none. */
   progressOf(requestContext: Uint8Array): ReadProgress | null {
-    const at = this.#pending.findIndex(({ request }) =>
-      equalBytes(request.entries[0]!.data, requestContext),
+    const at = this.#pending.findIndex(
+      ({ request }) => request !== null && equalBytes(request.entries[0]!.data, requestContext),
     );
     if (at === -1) return null;
     const acked = [...this.#acked].filter(([, count]) => count > this.#confirmedCount + at);
@@ -59,13 +61,18 @@ export class ReadOnly {
   /** Removes and returns the requests that a quorum has confirmed, oldest first. */
   takeConfirmed(voters: JointConfig): readonly PendingRead[] {
     const confirmed = voters.committedIndex((id) => this.#acked.get(id));
-    const count = Math.min(confirmed, this.#lastNumber) - this.#confirmedCount;
+    const count = Math.min(confirmed, this.lastNumber) - this.#confirmedCount;
     if (count <= 0) return [];
     this.#confirmedCount += count;
     return this.#pending.splice(0, count);
   }
 
-  get #lastNumber(): number {
+  /** The number of the latest request that a member has confirmed. */
+  ackedBy(id: NodeId): Index {
+    return this.#acked.get(id) ?? NO_INDEX;
+  }
+
+  get lastNumber(): number {
     return this.#confirmedCount + this.#pending.length;
   }
 }

@@ -55,6 +55,7 @@ export function handleAppend(r: Raft, m: Message): void {
 
 export function handleHeartbeat(r: Raft, m: Message): void {
   r.log.commitTo(m.commit);
+  r.lease.promise();
   if (r.requestedSnapshot !== NO_INDEX) {
     sendSnapshotRequest(r);
     return;

@@ -10,9 +10,14 @@ import {
 } from "./election.ts";
 import { message } from "./message.ts";
 import type { Message } from "./message.ts";
-import { dropProposal, forwardProposal, proposeEntries } from "./proposal.ts";
+import { dropProposal, forwardProposal, maybeAutoLeave, proposeEntries } from "./proposal.ts";
 import type { Raft } from "./raft.ts";
-import { forwardReadIndex, handleReadIndex, handleReadIndexResponse } from "./readIndex.ts";
+import {
+  forwardReadIndex,
+  handleReadIndex,
+  handleReadIndexResponse,
+  renewLease,
+} from "./readIndex.ts";
 import {
   checkQuorumActive,
   handleAppend,
@@ -29,6 +34,7 @@ import { forwardTransferLeader, handleTimeoutNow, handleTransferLeader } from ".
 /** Advances the logical clock by one tick. */
 export function tick(r: Raft): void {
   r.electionElapsedTicks++;
+  r.lease.tick();
   if (r.role === "leader") tickLeader(r);
   else if (r.isPastElectionTimeout() && r.isPromotable()) {
     r.electionElapsedTicks = 0;
@@ -45,9 +51,11 @@ function tickLeader(r: Raft): void {
     if (r.role !== "leader") return;
     // The leadership transfer did not finish within an election timeout, so it is aborted.
     r.leadTransferee = NO_NODE;
+    maybeAutoLeave(r);
   }
   if (r.heartbeatElapsedTicks >= r.heartbeatTicks) {
     r.heartbeatElapsedTicks = 0;
+    renewLease(r);
     broadcastHeartbeat(r);
   }
 }

@@ -50,6 +50,8 @@ export type RoleEvent =
   | At<"lostQuorum">
   /** MsgForgetLeader: a follower forgot its leader. */
   | At<"leaderForgotten", { term: Term; lead: NodeId }>
+  /** The node did not campaign, because a leader's lease may still depend on it. */
+  | At<"campaignDuringLease", { term: Term }>
   /** MsgForgetLeader was ignored, because lease-based reads depend on the leader's lease. */
   | At<"forgetLeaderIgnored">;
 

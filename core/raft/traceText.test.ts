@@ -72,6 +72,11 @@ const EXAMPLES: { readonly [K in Kind]: Example<K> } = {
   electionStarted: [{ term: term(14) }, "info", "1a is starting a new election at term 14"],
   hupIgnored: [{}, "debug", "1a ignoring MsgHup because already leader"],
   campaignUnpromotable: [{}, "warning", "1a is unpromotable and can not campaign"],
+  campaignDuringLease: [
+    { term: term(14) },
+    "warning",
+    "1a cannot campaign at term 14: lease is not expired",
+  ],
   campaignPendingConfChange: [
     { term: term(14) },
     "warning",

@@ -82,6 +82,10 @@ const LINES: { readonly [Kind in RaftEvent["kind"]]: Line<Kind> } = {
     "info",
     (e) => `${hex(e.node)} forgetting leader ${hex(e.lead)} at term ${e.term}`,
   ],
+  campaignDuringLease: [
+    "warning",
+    (e) => `${hex(e.node)} cannot campaign at term ${e.term}: lease is not expired`,
+  ],
   forgetLeaderIgnored: ["error", () => "ignoring MsgForgetLeader due to ReadOnlyLeaseBased"],
 
   higherTermReceived: [

@@ -183,3 +183,23 @@ describe("MsgTimeoutNow", () => {
     expect([nonMember.node.role, nonMember.node.term]).toEqual(["follower", 1]);
   });
 });
+
+test.each(["times out", "is canceled"])(
+  "an idle group leaves its joint configuration when a transfer %s",
+  (end) => {
+    const cluster = new Cluster(5);
+    cluster.elect(1);
+    const leader = cluster.node(1);
+    const changes = [4, 5].map(
+      (id) => ({ type: "ConfChangeRemoveNode", nodeId: nodeId(id) }) as const,
+    );
+    leader.proposeConfChange({ transition: "auto", changes, context: bytes("") });
+    leader.transferLeader(nodeId(3));
+    cluster.settle(({ type }) => type !== "MsgTimeoutNow");
+    expect(leader.status().confState.votersOutgoing).toHaveLength(5);
+    if (end === "is canceled") leader.transferLeader(nodeId(1));
+    else for (let ticks = 0; ticks < 10; ticks++) leader.tick();
+    cluster.settle();
+    expect(leader.status().confState.votersOutgoing).toEqual([]);
+  },
+);

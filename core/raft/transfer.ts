@@ -4,6 +4,7 @@ import { hup } from "./election.ts";
 import { message } from "./message.ts";
 import type { Message } from "./message.ts";
 import type { Progress } from "./progress.ts";
+import { maybeAutoLeave } from "./proposal.ts";
 import type { Raft } from "./raft.ts";
 import { forwardToLeader, maybeSendAppend } from "./sending.ts";
 
@@ -30,6 +31,7 @@ export function handleTransferLeader(r: Raft, m: Message, progress: Progress): v
   }
   if (transferee === r.id) {
     r.trace?.event({ kind: "transferToSelf", node: r.id });
+    maybeAutoLeave(r);
     return;
   }
   r.trace?.event({ kind: "transferStarted", node: r.id, term: r.term, transferee });
@@ -54,6 +56,8 @@ export function continueTransfer(r: Raft, progress: Progress): void {
 }
 
 function sendTimeoutNow(r: Raft, to: NodeId): void {
+  // This message can start an election at any later time, even after the transfer was aborted.
+  r.lease.giveUp();
   r.send(message("MsgTimeoutNow", to));
 }
 

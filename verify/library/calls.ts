@@ -71,7 +71,7 @@ function dispatch(host: Incarnation, call: Method): boolean {
     case "change":
       return proposeChange(host, call);
     case "readIndex": {
-      const data = world.reads.start(raft, settings.readOnly === "leaseBased");
+      const data = world.reads.start(raft);
       host.handle(requestOf(raft, "MsgReadIndex", [entryOf(data)]), () => raft.readIndex(data));
       return true;
     }

@@ -162,6 +162,7 @@ export class Incarnation {
     const { member, raft } = this;
     this.#protocol.ticking();
     raft.tick();
+    this.requests.ticked();
     this.#stepped(null);
     // The host creates the snapshots that new members and requesting followers need.
     member.renewSnapshot();

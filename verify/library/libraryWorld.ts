@@ -105,8 +105,17 @@ export class LibraryWorld extends NodeWorld<LibraryCall> implements Group {
 
   protected override apply(action: ActionBody | LibraryCall): boolean {
     const isTaken = super.apply(action);
+    if (isTaken && action.kind === "call" && action.method === "tick")
+      this.#keepClocksTogether(action.node, action.count);
     if (isTaken) this.#liveness.acted(action);
     return isTaken;
+  }
+
+  /** Leases assume that no clock runs ahead of the others. */
+  #keepClocksTogether(ahead: number, ticks: number): void {
+    if (this.options.readOnly !== "leaseBased") return;
+    for (const { node, life } of this.processes)
+      if (node !== ahead) for (let left = ticks; left > 0; left--) life?.tick();
   }
 }
 

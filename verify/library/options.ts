@@ -95,6 +95,7 @@ export function hasDuties(options: LibraryOptions): boolean {
     skipBroadcastCommit ||
     batchAppend ||
     commitInVotes ||
+    options.readOnly === "leaseBased" ||
     hasLimits
   );
 }

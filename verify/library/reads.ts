@@ -26,10 +26,9 @@ export class Reads {
     return this.#reads.at(-1);
   }
 
-  /** A deposed leader's lease can outlast the next election, so a lease read may miss what other nodes know. */
-  start({ id, commit }: RawNode, isLeased: boolean): Uint8Array {
+  start({ id }: RawNode): Uint8Array {
     const { length } = this.#reads;
-    this.#reads.push({ node: id, floor: isLeased ? commit : this.commit, isServed: false });
+    this.#reads.push({ node: id, floor: this.commit, isServed: false });
     return Uint8Array.of(length >> 8, length);
   }
 

@@ -31,6 +31,9 @@ interface Handled {
 /** The most frequent messages, which concern only a node that has requested a snapshot. */
 const ROUTINE = new Set(["MsgApp", "MsgAppResp", "MsgHeartbeat", "MsgHeartbeatResp"]);
 
+const isAlone = ({ id, confState }: RaftStatus): boolean =>
+  isEqual([...new Set([...confState.voters, ...confState.votersOutgoing])], [id]);
+
 /** Checks the results and effects of one incarnation's requests, whether its host or a peer makes them. */
 export class RequestRules {
   /** The index of the snapshot that the host has requested and not yet got; 0 if there is none. */
@@ -50,16 +53,29 @@ export class RequestRules {
   #readWaitsIn = 0;
   /** The term in which the node's own host requested that read; 0 if another one did. */
   #ownReadIn = 0;
+  /** The ticks for which a lease may still depend on this node. */
+  #promisedTicks = 0;
 
   constructor(raft: RawNode, settings: Settings, fail: Fail) {
     this.#raft = raft;
     this.#settings = settings;
     this.#fail = fail;
+    if (raft.term > 0 && !isAlone(raft.status())) this.#promise();
+  }
+
+  #promise(): void {
+    if (this.#settings.readOnly === "leaseBased")
+      this.#promisedTicks = this.#settings.electionTicks;
+  }
+
+  ticked(): void {
+    this.#promisedTicks--;
   }
 
   /** Runs `handle`, which steps `m` or makes the call that `m` describes. */
   handling(m: Message, handle: () => StepResult): void {
     const raft = this.#raft;
+    if (m.type === "MsgHeartbeat" && m.term >= raft.term) this.#promise();
     if (m.type === "MsgSnap") this.mayBeRestoring = true;
     if (ROUTINE.has(m.type) && this.requestedSnapshot === 0) {
       const result = handle();
@@ -246,9 +262,11 @@ export class RequestRules {
       this.#fail(CALLS_KEPT, "did not start a read that had waited for its first commit");
   }
 
-  #needsQuorum({ id, confState }: RaftStatus): boolean {
-    const isAlone = isEqual([...confState.voters, ...confState.votersOutgoing], [id]);
-    return !isAlone && this.#settings.readOnly !== "leaseBased";
+  #needsQuorum(status: RaftStatus): boolean {
+    return (
+      !isAlone(status) &&
+      (this.#settings.readOnly !== "leaseBased" || this.#raft.leaseTicksLeft === 0)
+    );
   }
 
   #checkTransfer(handled: Handled): void {
@@ -274,7 +292,9 @@ export class RequestRules {
     if (m.term < before.term) return;
     const { priority = 0 } = this.#settings;
     const isLater = m.term > before.term;
-    const isIgnored = isLater && isLeased(m, before, this.#settings);
+    const isIgnored =
+      (isLater && isLeased(m, before, this.#settings)) ||
+      (this.#promisedTicks > 0 && m.context === null);
     const lastTerm = Number(this.#raft.termAt(before.lastIndex));
     const isDue =
       !isIgnored &&

@@ -32,14 +32,24 @@ export const BROKER_MUTANTS: readonly Mutant[] = [
     harm: "A node that is added after the log was compacted waits for a snapshot that includes it, which an idle cluster never takes.",
   },
   {
-    id: "lease-starts-at-confirmation",
+    id: "lease-never-ends",
+    area: "library",
+    hunk: [
+      "core/raft/readIndex.ts#leaseTicksLeft",
+      "const { readOnly } = r;",
+      'if (r.readOnlyOption === "leaseBased") return 1; const { readOnly } = r;',
+    ],
+    harm: "An isolated leader serves stale lease reads until CheckQuorum deposes it, even without clock drift.",
+  },
+  {
+    id: "lease-ends-late",
     area: "reads",
     hunk: [
-      "core/broker/consensus/metadataReads.ts##confirm",
-      "pending.startedAtUs",
-      "this.#context.clock.nowUs",
+      "core/raft/lease.ts#ticksLeft",
+      "round.endsAt - this.#now()",
+      "round.endsAt + 2 - this.#now()",
     ],
-    harm: "A leader whose heartbeat responses were delayed is cut off, and serves a stale lease read after its successor has committed a change.",
+    harm: "A leader is cut off, and serves a stale lease read after its successor has committed a change.",
   },
   {
     id: "restore-misses-isr-change",

@@ -36,7 +36,12 @@ test.each<[string, RegExp, Partial<Search>?]>([
   ["learner-not-removed", /applied ConfChangeRemoveNode for n\d, but/],
   ["installed-members-ignored", /has a snapshot with the configuration/],
   ["all-reads-confirmed", /served a read before a majority/],
-  ["lease-starts-at-confirmation", /held a lease for another/],
+  ["lease-ends-late", /held a lease for another/],
+  [
+    "lease-never-ends",
+    /was committed before it started/,
+    { options: { readOnly: "leaseBased" } as object },
+  ],
   ["heartbeat-context-dropped", /A read on n\d timed out/, skipping("raft-on-time")],
   ["issued-marked-durable", /marked WAL record \d+ as durable/],
   ["oldest-batches-remembered", /did not record sequence \d+/],

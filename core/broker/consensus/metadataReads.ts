@@ -1,9 +1,7 @@
 import { required } from "../../base/assert.ts";
-import { NO_NODE } from "../../base/ids.ts";
-import type { Index, NodeId, Term } from "../../base/ids.ts";
+import type { NodeId, Term } from "../../base/ids.ts";
 import { utf8Decode, utf8Encode } from "../../base/utf8.ts";
 import type { Message } from "../../raft/index.ts";
-import { hasCheckQuorum } from "../config.ts";
 import type { BrokerContext } from "../context.ts";
 import type { MetadataRead, ReadFailure, ReadMode } from "./metadataRead.ts";
 import type { ReadyLoop } from "./readyLoop.ts";
@@ -24,7 +22,6 @@ export class MetadataReads {
   readonly #loop: ReadyLoop;
   /** Keyed by the context of the ReadIndex request. */
   readonly #pending = new Map<string, PendingRead>();
-  #lease: { readonly term: Term; readonly endsAtUs: number } | null = null;
   #last: MetadataRead | null = null;
 
   constructor(context: BrokerContext, loop: ReadyLoop) {
@@ -49,7 +46,8 @@ export class MetadataReads {
     // The time tells this request from one that the node sent before a restart.
     const context = `${raft.id} ${nowUs} ${number}`;
     this.#pending.set(context, pending);
-    const leaseLeftUs = mode === "lease" ? this.#leaseLeftUs() : 0;
+    const leaseLeftUs =
+      mode === "lease" ? Math.round(raft.leaseTicksLeft * this.#context.config.tickUs) : 0;
     if (leaseLeftUs > 0) {
       return this.#update(pending, { state: "applying", index: raft.commit, leaseLeftUs });
     }
@@ -79,7 +77,7 @@ export class MetadataReads {
   run(): void {
     for (const { index, requestContext } of this.#loop.takeReadStates()) {
       const pending = this.#pending.get(utf8Decode(requestContext));
-      if (pending !== undefined) this.#confirm(pending, index);
+      if (pending !== undefined) this.#update(pending, { state: "applying", index });
     }
     for (const [context, pending] of this.#pending) {
       const { read } = pending;
@@ -94,29 +92,6 @@ export class MetadataReads {
       const failure = this.#failureOf(pending);
       if (failure !== null) this.#fail(context, failure);
     }
-  }
-
-  /**
-   * A majority heard from this leader after the read started, and with CheckQuorum ignores candidates for an
-   * election timeout from then on. That period is the lease (Raft thesis, section 6.4.1).
-   */
-  #confirm(pending: PendingRead, index: Index): void {
-    const { electionTicks, tickUs } = this.#context.config;
-    if (pending.leader === this.#loop.raft.id) {
-      // A follower's first tick may come right after the heartbeat.
-      const endsAtUs = pending.startedAtUs + (electionTicks - 1) * tickUs;
-      this.#lease = { term: pending.term, endsAtUs };
-    }
-    this.#update(pending, { state: "applying", index });
-  }
-
-  /** Measured by this node's clock, which is why a lease is unsafe if that clock is slow. */
-  #leaseLeftUs(): number {
-    if (!hasCheckQuorum(this.#context.config)) return 0;
-    const { role, term, leadTransferee } = this.#loop.raft.status();
-    // Voters do not ignore the candidate of a leadership transfer.
-    if (role !== "leader" || leadTransferee !== NO_NODE || this.#lease?.term !== term) return 0;
-    return this.#lease.endsAtUs - this.#context.clock.nowUs;
   }
 
   #failureOf({ read, startedAtUs, term, leader }: PendingRead): ReadFailure | null {

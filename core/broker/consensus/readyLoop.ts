@@ -110,6 +110,8 @@ export class ReadyLoop {
       preVote,
       checkQuorum,
       commitInVotes: config.commitInVotes ?? false,
+      leaseTicks: electionTicks - 1,
+      leaseClock: () => clock.nowUs / config.tickUs,
       random,
       storage,
       maxSizePerMsgBytes: config.oneEntryPerMessage ? 0 : (parts.maxMessageBytes ?? NO_LIMIT_BYTES),

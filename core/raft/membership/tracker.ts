@@ -84,9 +84,8 @@ export class ProgressTracker {
 
   /** True if `id` is the only voter. */
   isSingleton(id: NodeId): boolean {
-    const { incoming, outgoing } = this.voters;
-    const { length, 0: first } = incoming.voters;
-    return length === 1 && outgoing.voters.length === 0 && first === id;
+    const { voters } = this.voters;
+    return voters.length === 1 && voters[0] === id;
   }
 
   /** The largest index that a quorum has stored. */

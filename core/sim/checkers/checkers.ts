@@ -129,7 +129,7 @@ export class Checkers {
     this.#members.set(broker.id, member);
     this.#checkMember(member, nowUs);
     this.found(this.#brokerRules.started(broker, machine, nowUs), nowUs);
-    this.#reads.started(broker, nowUs);
+    this.#reads.started(broker);
     this.protocol?.started(process, broker);
   }
 

@@ -1,5 +1,4 @@
 import { nodeName } from "../../base/format.ts";
-import { hasCheckQuorum } from "../../broker/config.ts";
 import type { Broker, BrokerInput } from "../../broker/index.ts";
 import type { NodeProcess } from "../node/process.ts";
 import type { Report } from "./checker.ts";
@@ -10,10 +9,8 @@ export class LinearizableReads {
   readonly #report: Report;
   /** For each broker's latest read, the highest index that any node had applied when it started. */
   readonly #floors = new WeakMap<Broker, number>();
-  /** A lease relies on no node starting an election, or forgetting its leader, ahead of time. */
+  /** A lease relies on clocks that agree. */
   #leasesVoidUntilUs = 0;
-  /** The setting at the previous step of any broker. */
-  #checkQuorum: boolean | null = null;
   /** The highest index that any node has applied. */
   #appliedIndex = 0;
 
@@ -21,15 +18,8 @@ export class LinearizableReads {
     this.#report = report;
   }
 
-  started(broker: Broker, nowUs: number): void {
-    if (nowUs > 0) this.#voidLeases(broker, nowUs);
+  started(broker: Broker): void {
     this.#appliedIndex = Math.max(this.#appliedIndex, broker.appliedIndex);
-  }
-
-  /** Called when a node restarts, is told to campaign or runs on a skewed clock, and when CheckQuorum is switched. */
-  #voidLeases({ config }: Broker, nowUs: number): void {
-    // Four timeouts cover a lease that is measured by a slow clock.
-    this.#leasesVoidUntilUs = nowUs + 4 * config.electionTicks * config.tickUs;
   }
 
   areLeasesValid(nowUs: number): boolean {
@@ -41,15 +31,9 @@ export class LinearizableReads {
     const applied = this.#appliedIndex;
     this.#appliedIndex = Math.max(applied, broker.appliedIndex);
     const read = broker.lastRead;
-    const isForced =
-      input.kind === "timeOut" ||
-      (input.kind === "peerMessage" &&
-        input.message.kind === "raft" &&
-        input.message.message.type === "MsgTimeoutNow");
-    const checkQuorum = hasCheckQuorum(broker.config);
-    const isSwitched = checkQuorum !== (this.#checkQuorum ?? checkQuorum);
-    this.#checkQuorum = checkQuorum;
-    if (isForced || isSwitched || clock.percent !== 100) this.#voidLeases(broker, nowUs);
+    // A forced timeout is a jump of the node's clock, and four timeouts cover a lease that a slow clock measures.
+    if (input.kind === "timeOut" || clock.percent !== 100)
+      this.#leasesVoidUntilUs = nowUs + 4 * broker.config.electionTicks * broker.config.tickUs;
     if (read === null) return;
     if (input.kind === "readMetadata") {
       const isVoid = read.leaseLeftUs !== undefined && !this.areLeasesValid(nowUs);

@@ -178,7 +178,7 @@ export const RAFT_CLASSICS: readonly FamousBug[] = [
     hunks: [
       [
         "core/raft/readIndex.ts#startRead",
-        'r.readOnlyOption === "leaseBased" || r.tracker.isSingleton(r.id)',
+        "usesLease(r) || r.tracker.isSingleton(r.id)",
         'r.role === "leader"',
       ],
     ],

@@ -116,7 +116,7 @@ export const lesson: Lesson = {
       situation: {
         sentence: "A lease saves that round trip.",
         reason:
-          "After a majority confirms it, a leader assumes that it cannot be replaced for 0.9 s. But n1’s clock is running at a tenth of real time.",
+          "After its followers confirm it, a leader assumes that it cannot be replaced for 0.9 s. But n1’s clock is running at a tenth of real time.",
       },
       question: "n1 was last confirmed five seconds ago. What does a lease read on n1 return?",
       answers: [

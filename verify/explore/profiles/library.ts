@@ -144,7 +144,7 @@ const EXTENSIONS = [
   [assignGroups, 3],
 ] as const;
 
-/** Lets a node's clock run ahead, which also ends its lease. */
+/** Lets a node's clock run ahead, or all clocks in a run with leases. */
 const hurry = call((host) => ({
   method: "tick",
   count: host.pick([1, 1, 2]) * host.world.options.electionTicks - host.pick([0, 0, 1]),
@@ -247,6 +247,10 @@ function round(host: Host): void {
     }
     const next = host.otherThan(previous ?? host.anyNode());
     elect(host, next);
+    if (previous !== undefined && host.world.options.readOnly === "leaseBased") {
+      host.calm();
+      simply("readIndex")(host, previous);
+    }
     // A new leader has committed nothing, and its predecessor still has its own entries.
     if (host.oneIn(3)) host.pick([offerOnReturn, simply("readIndex"), change])(host, next);
   }

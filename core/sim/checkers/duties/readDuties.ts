@@ -30,8 +30,6 @@ export class ReadDuties {
   readonly #fail: Fail;
   #read: Read | null = null;
   #number = 0;
-  /** The latest read that a quorum has confirmed for this node as the leader. */
-  #confirmed: Read | null = null;
 
   constructor(broker: Broker, raft: RawNode, host: RaftHost, fail: Fail) {
     this.#broker = broker;
@@ -73,7 +71,11 @@ export class ReadDuties {
       this.#number = lastRead!.number;
       if (input.mode === "local" && lastRead!.state !== "served")
         this.#late("delayed a local read");
-      if (input.mode === "lease" && lastRead!.leaseLeftUs === undefined && this.#hasLease(nowUs))
+      if (
+        input.mode === "lease" &&
+        lastRead!.leaseLeftUs === undefined &&
+        this.#raft.leaseTicksLeft * config.tickUs >= 1
+      )
         this.#late("did not use its lease for a read");
       const request = { context: null, responded: new Set<NodeId>(), isConfirmed: false };
       this.#read = { startedAtUs: nowUs, term, leader, ...request };
@@ -83,13 +85,6 @@ export class ReadDuties {
     const { state, failure, index = Infinity } = lastRead;
     if (lastRead.confirmedBy.length > 0 && !lastRead.confirmedBy.includes(this.#raft.id))
       this.#late("counted confirmations of a read that it had not started as the leader");
-    if (
-      read.isConfirmed &&
-      state !== "confirming" &&
-      state !== "failed" &&
-      lastRead.confirmedBy.length > 0
-    )
-      this.#confirmed = read;
     const timeouts = (nowUs - read.startedAtUs) / (config.electionTicks * config.tickUs);
     const holds: Record<NonNullable<MetadataRead["failure"]>, boolean> = {
       noLeader: read.leader === NO_NODE,
@@ -127,16 +122,6 @@ export class ReadDuties {
         ? raft.termAt(commit) === term && confState.voters.every((to) => this.#host.reaches(to))
         : this.#host.reaches(read.leader) && id !== read.leader;
     if (canAsk) this.#late("is idle, but has not asked for the confirmation of a read");
-  }
-
-  /** Followers ignore candidates for an election timeout, of which their first tick may be over at once. */
-  #hasLease(nowUs: number): boolean {
-    const { electionTicks, tickUs } = this.#broker.config;
-    const { checkQuorum } = this.#host;
-    const { role, term, leadTransferee } = this.#raft.status();
-    if (!checkQuorum || role !== "leader" || leadTransferee !== NO_NODE) return false;
-    const read = this.#confirmed;
-    return read?.term === term && nowUs < read.startedAtUs + (electionTicks - 1) * tickUs;
   }
 
   #late(text: string): void {
