@@ -305,6 +305,7 @@ export const DEFAULT_BROKER_CONFIG: Omit<BrokerConfig, "id" | "peers" | "random"
   heartbeatTicks: 2,
   preVote: true,
   checkQuorum: true,
+  commitInVotes: true,
   replicaLagTimeMaxUs: 2_000_000,
   brokerHeartbeatIntervalUs: 400_000,
   brokerSessionTimeoutUs: 1_500_000,
@@ -332,7 +333,7 @@ export const DEFAULT_BROKER_CONFIG: Omit<BrokerConfig, "id" | "peers" | "random"
   events: false,
 };
 
-/** The defaults of a new installation. `DEFAULT_BROKER_CONFIG` cannot change, because stored runs use it. */
+/** The defaults of a new installation. Stored runs use `DEFAULT_BROKER_CONFIG` without them. */
 export const KAFKA_DEFAULTS = {
   autoCreateTopics: true,
   logCleanerBackoffMs: 15_000,

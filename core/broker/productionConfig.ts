@@ -38,6 +38,4 @@ export const PRODUCTION_BROKER_CONFIG: Omit<BrokerConfig, "id" | "peers" | "rand
   ...DEFAULT_BROKER_CONFIG,
   ...SHIPPED_TUNING,
   ...KAFKA_DEFAULTS,
-  // Not part of the tuning, which would change the traces of stored runs with `shippedConfig`.
-  commitInVotes: true,
 };

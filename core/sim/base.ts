@@ -2,3 +2,4 @@
 export { fitsBaseWorld } from "./run/checkOptions.ts";
 export { BaseObserver } from "./story/baseObserver.ts";
 export { BaseWorld } from "./world/baseWorld.ts";
+export { pageOptions } from "./run/presets.ts";

@@ -104,7 +104,7 @@ test("npm run bench -- coverage lists the branches that no run took", () => {
   const options = ["--in", "core/raft/election.ts", "--profile", "raft", "--minutes", "0.02"];
   const { status, stdout } = bench("coverage", ...options, "--cores", "1");
   expect(status).toBe(0);
-  // Brokers do not set `commitInVotes`.
-  expect(stdout).toMatch(/^core\/raft\/election.ts#withCommitInfo\n {2}\d+ else: /m);
+  // Brokers always set `commitInVotes`.
+  expect(stdout).toMatch(/^core\/raft\/election.ts#withCommitInfo\n {2}\d+ then: /m);
   expect(stdout).toMatch(/^ +[1-9]\d\.\d% in total: \d+ of \d+ branches$/m);
 });

@@ -18,6 +18,7 @@ import {
   unreadableRecord,
 } from "./finalChecks.ts";
 import * as workload from "./workload.ts";
+import { PRODUCT_DEFAULTS } from "../explore/profiles/defaults.ts";
 
 const NODE_FAULTS: Moves = [
   [workload.produce, 46],
@@ -255,6 +256,17 @@ export const tampering: Profile = {
     delayMessage: 60,
     addNode: 1,
   },
+};
+
+export const defaults: Profile = {
+  ...tampering,
+  description:
+    "like tampering, with the exact defaults of the page, the test cluster and chronik broker",
+  setUp(seed, modes) {
+    const all = Object.values(PRODUCT_DEFAULTS);
+    return { run: { seed, options: all[seed % all.length]!, actions: [] }, modes };
+  },
+  moreThan: { acknowledgedAll: 400, read: 1_000, leaderships: 30 },
 };
 
 export const options: Profile = {

@@ -7,7 +7,17 @@ import { counterName, countOutcome } from "./coverage.ts";
 import { Driver } from "./driver.ts";
 import type { Profile } from "./driver.ts";
 import { operator } from "./operator/profile.ts";
-import { cleaning, clients, disks, healing, nodes, options, power, tampering } from "./profiles.ts";
+import {
+  cleaning,
+  clients,
+  defaults,
+  disks,
+  healing,
+  nodes,
+  options,
+  power,
+  tampering,
+} from "./profiles.ts";
 import { transactions } from "./transactions.ts";
 
 /** The profiles, by their name in `npm run chaos -- --kind`. */
@@ -22,6 +32,7 @@ export const RANDOM_RUNS = {
   cleaning,
   operator,
   transactions,
+  defaults,
 };
 
 export type RandomRunsKind = keyof typeof RANDOM_RUNS;
@@ -53,6 +64,7 @@ export const SERIES: readonly Series[] = [
   { kind: "cleaning", modes: BOTH, firstSeed: 201, runCount: 10 },
   { kind: "operator", modes: BOTH, firstSeed: 1, runCount: 60 },
   { kind: "transactions", modes: BOTH, firstSeed: 1, runCount: 10 },
+  { kind: "defaults", modes: BOTH, firstSeed: 1, runCount: 12 },
 ];
 
 /** A problem, and the seed that reproduces it. */
@@ -82,7 +94,7 @@ export function playSeed(
   const count = (name: string, by = 1): void => void (counts[name] = (counts[name] ?? 0) + by);
   const setup = profile.setUp(seed, modes);
   const driver = new Driver(
-    { ...setup, run: halfShipped(setup.run) },
+    profile === defaults ? setup : { ...setup, run: halfShipped(setup.run) },
     { keepRecent: false, onEvent: (event) => count(counterName(event)) },
   );
   const { world } = driver;

@@ -28,6 +28,7 @@ import { checkSecurityOptions } from "./security/options.ts";
 import type { SecurityOptions } from "./security/options.ts";
 import { groupRunOptions } from "./time/options.ts";
 import type { TimeOptions } from "./time/options.ts";
+import { FAST_TEST_OPTIONS, TEST_OPTIONS } from "../../sim/run/presets.ts";
 
 /** The options of `startCluster`, all of which are optional. An unknown or invalid option is an error. */
 export interface ClusterOptions extends SecurityOptions, TimeOptions {
@@ -64,51 +65,23 @@ export interface ClusterOptions extends SecurityOptions, TimeOptions {
 const WHERE = "startCluster()";
 const PORT_MAX = 65_535;
 
-/** Kafka checks every 5 minutes, which is longer than a test lasts. */
-const CLEANING_INTERVAL_MS = 250;
-
-/** Real sockets add their own latency to the simulated client latency. */
-const FOR_TESTS: Partial<RunOptions> = {
-  tickUs: 40_000,
-  electionTicks: 6,
-  heartbeatTicks: 2,
-  latencyMinUs: 40,
-  latencyMaxUs: 60,
-  clientLatencyMinUs: 20,
-  clientLatencyMaxUs: 30,
-  writeMinUs: 10,
-  writeMaxUs: 20,
-  syncMinUs: 40,
-  syncMaxUs: 60,
-  clientRetryBackoffUs: 10_000,
-  brokerHeartbeatIntervalUs: 150_000,
-  brokerSessionTimeoutUs: 500_000,
-  replicaLagTimeMaxUs: 500_000,
-  fetchMaxWaitMs: 100,
-  fetchBackoffUs: 10_000,
-  // A follower must repeat a lost fetch before it reaches the lag limit.
-  fetchTimeoutUs: 250_000,
-  followAtOnce: true,
-  groupInitialRebalanceDelayMs: 0,
-  groupConsumerHeartbeatIntervalMs: 100,
-  transactionAbortIntervalMs: 100,
-  segmentBytes: 1_048_576,
-  partitionFlushBytes: 65_536,
-  partitionMemoryBytes: 65_536,
-};
-
 export function runOptionsOf(options: ClusterOptions, ports: readonly number[]): RunOptions {
   const { brokers = 3, likeProduction = false, run = {} } = options;
-  const { autoCreateTopics = true, cleanLogs = true, defaultPartitions } = options;
+  const { logRetentionCheckIntervalMs, strictConfigs } = TEST_OPTIONS;
+  const {
+    autoCreateTopics = TEST_OPTIONS.autoCreateTopics,
+    cleanLogs = true,
+    defaultPartitions,
+  } = options;
   const defaults = {
     ...DEFAULT_RUN_OPTIONS,
-    ...(likeProduction ? {} : FOR_TESTS),
+    ...(likeProduction ? {} : FAST_TEST_OPTIONS),
     wallClockStartMs: realTimeMs(),
     autoCreateTopics,
-    strictConfigs: true,
+    strictConfigs,
     checkSteps: false,
     ...(defaultPartitions !== undefined && { defaultPartitions }),
-    ...(cleanLogs && { logRetentionCheckIntervalMs: CLEANING_INTERVAL_MS }),
+    ...(cleanLogs && { logRetentionCheckIntervalMs }),
     ...groupRunOptions(options.groups, likeProduction),
     nodeCount: brokers,
     advertisedAddresses: ports.map((port) => `127.0.0.1:${port}`),

@@ -20,6 +20,7 @@ export type ProfileName =
   | "groups"
   | "coordinators"
   | "slow"
+  | "defaults"
   /** No search has this profile; the name remains so that programs for release 0.4.0 compile. */
   | "components";
 

@@ -43,6 +43,7 @@ export function brokerSettings(
     groupMinSessionTimeoutMs: minSessionTimeoutMs(options),
     ...(shippedConfig && { ...shipped, joinBatches, ...changedOptions(options) }),
     ...(indexSegments && { segmentIndexes: shippedConfig ? joinedIndexes : segmentIndexes }),
+    commitInVotes: options.commitInVotes ?? false,
     decodeBatch: codecs.decodeCompressedBatch,
     decompress: codecs.decompress,
     compress: codecs.compress ?? compress,

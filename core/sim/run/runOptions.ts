@@ -196,7 +196,7 @@ export const RUN_OPTIONS = {
    * false.
    */
   followAtOnce: optional(boolean),
-  /** See `BrokerConfig.commitInVotes`. */
+  /** See `BrokerConfig.commitInVotes`. True in `DEFAULT_RUN_OPTIONS`, but false if omitted, as in older runs. */
   commitInVotes: optional(boolean),
   /** See `BrokerConfig.strictConfigs`. */
   strictConfigs: optional(boolean),
@@ -279,8 +279,11 @@ export const RUN_OPTIONS = {
  */
 export interface RunOptions extends TableValues<typeof RUN_OPTIONS> {}
 
-/** The default of every option that `RunOptions` requires. */
-export const DEFAULT_RUN_OPTIONS: RunOptions = defaultValues(RUN_OPTIONS);
+/** The options of a new run. */
+export const DEFAULT_RUN_OPTIONS: RunOptions = {
+  ...defaultValues(RUN_OPTIONS),
+  commitInVotes: true,
+};
 
 /** The options that are a minimum and its maximum. */
 export const OPTION_RANGES = [

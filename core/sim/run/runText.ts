@@ -4,7 +4,7 @@ import { RELEASE } from "./release.ts";
 import type { Run } from "./run.ts";
 
 /** The 0.1.0 values of defaults that have changed since that release. */
-const CHANGED_DEFAULTS: Partial<RunOptions> = {};
+const CHANGED_DEFAULTS: Partial<RunOptions> = { commitInVotes: false };
 
 /**
  * The values of options that a link or run file omits. They are the same in every release, so a new default

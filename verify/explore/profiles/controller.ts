@@ -16,7 +16,6 @@ import * as requests from "./controllerRequests.ts";
 import { metadataOf, TIMEOUT_MS } from "./controllerRequests.ts";
 import { endFaults } from "../../../core/sim/explore/profiles/isr.ts";
 import {
-  COMMIT_IN_VOTES,
   KAFKA_CONFIGS,
   MESSAGE_SIZES,
   nodeCounts,
@@ -224,7 +223,7 @@ export const CONTROLLER: Profile = {
     [...nodeCounts(1, 3, 3, 3, 3, 3, 3, 4, 2, 1), { nodeCount: 1, standalone: true }],
     TIMING.slice(1),
     KAFKA_CONFIGS,
-    COMMIT_IN_VOTES,
+    [{ followAtOnce: true }, { followAtOnce: true }, {}],
     [{}, ...MESSAGE_SIZES],
     [{ strictConfigs: true }, { strictConfigs: true }, {}],
     [{}, {}, { rackCount: 2 }, { rackCount: 2 }, { rackCount: 3 }],
@@ -239,7 +238,6 @@ export const CONTROLLER: Profile = {
         brokerSessionTimeoutUs: 1_000_000,
         fetchMaxWaitMs: 1_500,
         replicaLagTimeMaxUs: 4_000_000,
-        followAtOnce: true,
         produceTimeoutMs: TIMEOUT_MS,
         clientCreateTimeoutUs: TIMEOUT_MS * 1_000,
         advertisedAddresses: ["n1:9092"],

@@ -5,6 +5,7 @@ import type { ProfileName, Search } from "../../../core/sim/explore/index.ts";
 import { profileOf } from "../../../core/sim/explore/profiles/profiles.ts";
 import { CONTROLLER } from "./controller.ts";
 import { COORDINATORS } from "./coordinators.ts";
+import { DEFAULTS } from "./defaults.ts";
 import { GROUPS } from "./groups.ts";
 import { LIBRARY } from "./library.ts";
 import { SLOW } from "./slow.ts";
@@ -16,6 +17,7 @@ const PROFILES = {
   groups: GROUPS,
   coordinators: COORDINATORS,
   slow: SLOW,
+  defaults: DEFAULTS,
 };
 
 export const PROFILE_NAMES = Object.keys(PROFILES) as readonly ProfileName[];

@@ -5,6 +5,7 @@ import {
 import { RUN_OPTIONS } from "../../../sim/run/runOptions.ts";
 import type { RunOptions } from "../../../sim/run/runOptions.ts";
 import { checkFields } from "../arguments.ts";
+import { FAST_TEST_OPTIONS } from "../../../sim/run/presets.ts";
 
 /** The group coordinator's timeouts. Shorten them so that a test need not wait for a rebalance. */
 export interface GroupOptions {
@@ -51,7 +52,10 @@ export function groupRunOptions(
       rebalanceTimeoutMs: RUN_OPTIONS.groupForcedRebalanceTimeoutMs,
     },
   });
-  const { minSessionTimeoutMs = likeProduction ? undefined : 1, maxSessionTimeoutMs } = groups;
+  const {
+    minSessionTimeoutMs = likeProduction ? undefined : FAST_TEST_OPTIONS.groupMinSessionTimeoutMs,
+    maxSessionTimeoutMs,
+  } = groups;
   const minMs = minSessionTimeoutMs ?? SESSION_TIMEOUT_MIN_MS;
   const maxMs = maxSessionTimeoutMs ?? SESSION_TIMEOUT_MAX_MS;
   if (minMs > maxMs) {

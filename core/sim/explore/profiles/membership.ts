@@ -3,7 +3,7 @@ import { add, createTopic, disturb, plain } from "../faults/moves.ts";
 import type { Process } from "../../node/process.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { electionRound } from "./electionRound.ts";
-import { COMMIT_IN_VOTES, CONFIGS, ELECTION_RULES, MESSAGE_SIZES, nodeCounts } from "./options.ts";
+import { CONFIGS, ELECTION_RULES, MESSAGE_SIZES, nodeCounts } from "./options.ts";
 import { SESSION_TIMING } from "./partitionMoves.ts";
 import { anyPair, electLeaders, grow, lag, RAFT, raftSituation, raftsOf } from "./raft.ts";
 import { ofRaft } from "./triggers.ts";
@@ -35,7 +35,6 @@ export const MEMBERSHIP: Profile = {
     ELECTION_RULES,
     MESSAGE_SIZES,
     CONFIGS,
-    COMMIT_IN_VOTES,
     [{}, { snapshotEntries: 4, snapshotTrailingEntries: 0 }],
   ],
   setup: electLeaders,

@@ -29,10 +29,7 @@ export const ELECTION_RULES: Row = [
 
 export const MESSAGE_SIZES: Row = [{}, { oneEntryPerMessage: true }];
 
-export const CONFIGS: Row = [{}, {}, {}, { shippedConfig: true, commitInVotes: true }];
-
-/** For the profiles that promote nodes. Without it, one that has not learned of its promotion can block elections. */
-export const COMMIT_IN_VOTES: Row = [{ commitInVotes: true }];
+export const CONFIGS: Row = [{}, {}, {}, { shippedConfig: true }];
 
 /** For the profiles that vary what a disk holds, because recovering its copies makes a run a third slower. */
 export const STORAGE_CONFIGS: Row = CONFIGS.with(2, { recoveryCheckBytes: 2_000 });
