@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
@@ -68,4 +68,22 @@ test.each([
   [{ code: "EOTHER", message: "Out of luck" }, "Out of luck."],
 ])("the error %j is worded without its code", (error, problem) => {
   expect(describeFileError("read", "a.txt", error)).toBe(`Cannot read a.txt: ${problem}`);
+});
+
+test("a path below a file is recognized where the system reports ENOENT, as Windows does", () => {
+  expect(describeFileError("read", join(file, "x"), { code: "ENOENT" })).toContain(
+    "a file where a directory is needed",
+  );
+});
+
+test.each([
+  ["raft check --no-open --replay", 256],
+  ["broker --config", 16],
+  ["topics list --tls-ca", 16],
+  ["users list --users", 16],
+])("chronik %s names its size limit", async (command, mebibytes) => {
+  const large = join(folder, "large");
+  writeFileSync(large, "");
+  truncateSync(large, mebibytes * 2 ** 20 + 1);
+  expect(await fail(command, large)).toContain(`larger than the limit of ${mebibytes} MiB`);
 });

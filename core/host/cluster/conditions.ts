@@ -1,5 +1,5 @@
 import type { World } from "../../sim/index.ts";
-import { clearTimeout, setTimeout } from "./realTimers.ts";
+import { clearTimeout, requireRealTimers, setTimeout } from "./realTimers.ts";
 
 /** Returns why the condition is not met, or null if it is. Throws if it can no longer be met. */
 export type Check = (world: World) => string | null;
@@ -32,6 +32,7 @@ export class Conditions {
     if (check(this.#world) === null) return;
     const isMet = await new Promise<boolean>((resolve, reject) => {
       const expire = (): void => this.#end(waiting, () => resolve(false));
+      requireRealTimers();
       const timer = setTimeout(expire, Math.min(timeoutMs, TIMER_MAX_MS));
       const waiting = { check, resolve: () => resolve(true), reject, timer };
       this.#waiting.add(waiting);

@@ -4,6 +4,7 @@ import { clusterStarted } from "./startedClusters.ts";
 import { startCluster as start } from "./testCluster.ts";
 import type { Cluster } from "./testCluster.ts";
 import { startInWorker } from "./worker/workerCluster.ts";
+import { requireRealTimers } from "./realTimers.ts";
 
 /**
  * Starts a test cluster that any Kafka client on this machine can connect to, at the addresses in `brokers`.
@@ -12,6 +13,7 @@ import { startInWorker } from "./worker/workerCluster.ts";
  * Rejects with a `TypeError` or `RangeError` if an option is unknown or invalid.
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
+  requireRealTimers();
   const launch = () => (options.worker === true ? startInWorker(options) : start(options));
   // exploreFaults saves the one run that matters, so the listener does not hear of its clusters.
   const interceptor = currentInterceptor();

@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { decodeText } from "../../base/decodeText.ts";
 import { formatNodeRun, readNodeRun } from "../../sim/program/nodeRun.ts";
@@ -19,6 +19,7 @@ import { createReport, formatReport } from "./report.ts";
 import type { Report } from "./report.ts";
 import type { Job, Outcome } from "./searchThread.ts";
 import { runJobs } from "./threads.ts";
+import { readWholeFile, RUN_BYTES_MAX } from "../terminal/readWholeFile.ts";
 
 const SEARCH_OPTIONS = ["stage", "seed", "seconds", "runs", "shard", "cores", "out"];
 const EXIT_CODES = { passed: 0, failed: 1, error: 2 } as const;
@@ -69,7 +70,7 @@ async function replay(command: readonly string[], values: OptionValues): Promise
       2,
     );
   const file = String(values["replay"]);
-  const bytes = await withFileErrors("read", file, () => readFileSync(file));
+  const bytes = await withFileErrors("read", file, () => readWholeFile(file, RUN_BYTES_MAX));
   const read = readNodeRun(decodeText(bytes, TextDecoder).text);
   if (!read.ok) throw new CommandError(`Cannot replay ${file}: ${read.error}`);
   const nodeRun = read.value;

@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { getSystemErrorMap } from "node:util";
 import { CommandError } from "./commandError.ts";
@@ -20,8 +20,12 @@ const PROBLEMS: Readonly<Record<string, string>> = {
 
 /** Words a failed file operation: "Cannot read a.txt: it does not exist. Check the path." `action` is "read" there. */
 export function describeFileError(action: string, path: string, error: unknown): string {
-  const { code = "", errno = 0, message } = error as NodeJS.ErrnoException;
+  if (error instanceof CommandError) return error.message;
+  const { code: reported = "", errno = 0, message } = error as NodeJS.ErrnoException;
   const parent = dirname(path);
+  // Windows reports ENOENT for a path below a file.
+  const isBelowFile = reported === "ENOENT" && existsSync(parent) && statSync(parent).isFile();
+  const code = isBelowFile ? "ENOTDIR" : reported;
   const problem =
     code === "ENOENT" && !existsSync(parent)
       ? `the directory ${parent} does not exist. Check the path.`

@@ -10,9 +10,14 @@ export interface StoryResult {
   /** The run of the file's first world, or null if it creates none. */
   readonly run: Run | null;
   readonly claimCount: number;
+  /** Set if the file has no claims, so that a missing `difference` may mean little. */
+  readonly warning?: string;
   /** The first directive whose output differs from the expected output, or null if all match. */
   readonly difference: { readonly directive: string; readonly found: string } | null;
 }
+
+const NO_CLAIMS =
+  'This scenario file has no claims, so only its transcripts were compared. Add a "claim" directive.';
 
 /** Replays a scenario file in a new world. */
 export function replayStory(parts: readonly Part[]): readonly Outcome[] {
@@ -30,9 +35,11 @@ export function playStory(text: string): StoryResult {
     return story.handle(directive);
   });
   const failed = outcomes.find(({ passed }) => !passed);
+  const claimCount = outcomes.filter(({ directive }) => directive.command === "claim").length;
   return {
     run: run ?? story.run,
-    claimCount: outcomes.filter(({ directive }) => directive.command === "claim").length,
+    claimCount,
+    ...(claimCount === 0 && { warning: NO_CLAIMS }),
     difference:
       failed === undefined
         ? null

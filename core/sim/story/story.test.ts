@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { parsedText } from "../../datadriven/dataFile.ts";
 import { testStories } from "../../datadriven/dataFiles.contract.ts";
-import { replayStory } from "./playStory.ts";
+import { playStory, replayStory } from "./playStory.ts";
 
 const STORIES = fileURLToPath(new URL("../../stories/disk/", import.meta.url));
 
@@ -42,4 +42,10 @@ describe("an invalid directive is rejected", () => {
       reason: "a scenario file must start with a cluster directive",
     });
   });
+});
+
+test("a scenario file without claims has a warning", () => {
+  for (const text of ["", "cluster\n----\n"])
+    expect(playStory(text).warning).toContain("no claims");
+  expect(playStory("cluster\n----\n\nclaim lost=0\n----\n").warning).toBeUndefined();
 });

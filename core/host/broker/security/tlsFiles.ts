@@ -1,10 +1,11 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { readFileSync, unwatchFile, watchFile } from "node:fs";
+import { unwatchFile, watchFile } from "node:fs";
 import { createSecureContext } from "node:tls";
 import type { SecureContextOptions } from "node:tls";
 import { decodeText } from "../../../base/decodeText.ts";
 import { describeFileError } from "../../terminal/fileError.ts";
 import { SecurityFileError } from "./securityFileError.ts";
+import { readWholeFile } from "../../terminal/readWholeFile.ts";
 
 /** Paths of the PEM files that a broker or command needs for TLS. */
 export interface TlsFiles {
@@ -114,7 +115,7 @@ function parseCertificates(text: string): readonly X509Certificate[] {
 /** OpenSSL rejects indented or blank lines, and the BOM in the middle of concatenated files. */
 function readText(path: string): string {
   try {
-    return decodeText(readFileSync(path), TextDecoder)
+    return decodeText(readWholeFile(path), TextDecoder)
       .text.replace(/-----BEGIN /g, "\n$&")
       .split(/[\r\n]/)
       .map((line) => line.trim())

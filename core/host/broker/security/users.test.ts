@@ -100,7 +100,9 @@ test("an update syncs the file before the rename and the directory after the ren
   syncBuiltinESMExports();
   removeUser(path, "alice");
   const [renamed = 0] = rename.mock.invocationCallOrder;
-  expect(sync.mock.invocationCallOrder).toEqual([renamed - 1, renamed + 1]);
+  // Windows cannot sync a directory.
+  const after = process.platform === "win32" ? [] : [renamed + 1];
+  expect(sync.mock.invocationCallOrder).toEqual([renamed - 1, ...after]);
 });
 
 test("adding a user does not undo a concurrent removal", async () => {

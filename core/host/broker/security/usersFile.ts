@@ -6,7 +6,6 @@ import {
   fstatSync,
   fsyncSync,
   openSync,
-  readFileSync,
   realpathSync,
   renameSync,
   rmSync,
@@ -19,6 +18,7 @@ import { describeFileError, isSystemError } from "../../terminal/fileError.ts";
 import { SCRAM_MECHANISMS } from "./scram.ts";
 import type { ScramKeys, ScramMechanism } from "./scram.ts";
 import { SecurityFileError } from "./securityFileError.ts";
+import { readWholeFile } from "../../terminal/readWholeFile.ts";
 
 export type UserKeys = { readonly [Each in ScramMechanism]: ScramKeys };
 
@@ -42,7 +42,7 @@ const LOCK_RETRY_MS = 10;
 export function readUsersFile(path: string, whenMissing?: UsersFile): UsersFile {
   let text: string;
   try {
-    text = decodeText(readFileSync(path), TextDecoder).text;
+    text = decodeText(readWholeFile(path), TextDecoder).text;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "ENOENT" && whenMissing !== undefined) return whenMissing;

@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { WrongValue } from "../../../base/settingValue.ts";
 import { BROKER_PROPERTIES, parseBrokerProperties } from "../../../broker/index.ts";
 import type { BrokerConfig } from "../../../broker/index.ts";
@@ -11,6 +10,7 @@ import { checkListeners } from "./listeners.ts";
 import { readProperties } from "./properties.ts";
 import type { Setting } from "./setting.ts";
 import { warningFor } from "./unsupported.ts";
+import { readWholeFile } from "../../terminal/readWholeFile.ts";
 
 export interface Settings {
   readonly host: HostValues;
@@ -186,7 +186,7 @@ function checked<Value>(where: string, check: () => Value): Value {
 
 function readFile(path: string): Uint8Array {
   try {
-    return readFileSync(path);
+    return readWholeFile(path);
   } catch (error) {
     throw new CommandError(describeFileError("read the config file", path, error), 2);
   }

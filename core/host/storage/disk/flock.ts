@@ -21,8 +21,8 @@ export type Flock =
 export function tryFlock(descriptor: number): Flock {
   const name = `@koromix/koffi-${type().toLowerCase()}-${arch()}`;
   const koffi = loadKoffi(name);
-  if (koffi === null) {
-    return { kind: "unavailable", reason: `the optional dependency ${name} is not installed` };
+  if (typeof koffi === "string") {
+    return { kind: "unavailable", reason: `the optional dependency ${name} ${koffi}` };
   }
   const flock = koffi.load(null).func("int flock(int, int)");
   if (flock(descriptor, LOCK_EX | LOCK_NB) === 0) {
@@ -36,12 +36,15 @@ export function tryFlock(descriptor: number): Flock {
 
 /**
  * Node.js has no file locks, so Koffi calls the C library. Its prebuilt binary is loaded directly, because the
- * `koffi` package has an install script that may need a compiler.
+ * `koffi` package has an install script that may need a compiler. Returns the reason if that fails.
  */
-function loadKoffi(name: string): Koffi | null {
+function loadKoffi(name: string): Koffi | string {
   try {
     return createRequire(import.meta.url)(name) as Koffi;
-  } catch {
-    return null;
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    return code === "MODULE_NOT_FOUND"
+      ? "is not installed"
+      : `cannot be loaded (${message.split("\n")[0]})`;
   }
 }

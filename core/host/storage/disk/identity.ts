@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { open, readFile, rename } from "node:fs/promises";
+import { open, rename } from "node:fs/promises";
 import { join } from "node:path";
 import { nodeId } from "../../../base/ids.ts";
 import type { NodeId } from "../../../base/ids.ts";
@@ -7,6 +7,7 @@ import { Fields, parseJson } from "../../../metadata/jsonFields.ts";
 import type { Problem } from "../../../metadata/jsonFields.ts";
 import { DataDirectoryError } from "./dataDirectoryError.ts";
 import { syncDirectory } from "./directorySync.ts";
+import { readOptionalText } from "../../terminal/readWholeFile.ts";
 
 export const IDENTITY_FILE = "identity.json";
 const VERSION = 1;
@@ -42,10 +43,7 @@ export function newDiskId(): string {
 /** Returns null if the directory has no identity file. */
 export async function readIdentity(folder: string): Promise<Identity | null> {
   const path = join(folder, IDENTITY_FILE);
-  const text = await readFile(path, "utf8").catch((error: NodeJS.ErrnoException) => {
-    if (error.code === "ENOENT") return null;
-    throw error;
-  });
+  const text = readOptionalText(path);
   if (text === null) return null;
   const parsed = parseJson(text.replace(/^\uFEFF/, ""));
   const problem: Problem = { path: null, message: "" };

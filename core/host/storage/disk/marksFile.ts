@@ -1,10 +1,11 @@
 import { constants } from "node:fs";
-import { open, readFile } from "node:fs/promises";
+import { open } from "node:fs/promises";
 import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { nodeId } from "../../../base/ids.ts";
 import type { DiskMark } from "../../../broker/index.ts";
+import { readOptionalText } from "../../terminal/readWholeFile.ts";
 
 export const MARKS_FILE = "disk-marks";
 const VERSION = "1";
@@ -39,10 +40,7 @@ export class MarksFile {
   /** `failed` is called only for the first in a series of write errors. */
   static async open(folder: string, failed: (error: Error) => void): Promise<MarksFile> {
     const path = join(folder, MARKS_FILE);
-    const text = await readFile(path, "utf8").catch((error: NodeJS.ErrnoException) => {
-      if (error.code === "ENOENT") return "";
-      throw error;
-    });
+    const text = readOptionalText(path) ?? "";
     return new MarksFile(path, decodeMarks(text), failed);
   }
 
