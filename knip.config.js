@@ -9,6 +9,7 @@ export default {
         "src/worker.ts",
         "src/workshop/sandbox/worker.ts",
         "src/serviceWorker.ts",
+        "ui/shared/translation/{index,jsx-*}.ts",
         "scripts/{,build/}*.mjs",
         "scripts/*.ts",
         "verify/compat/*.mjs",

@@ -6,6 +6,7 @@ import type { Plugin, Rolldown } from "vite";
 import { defineConfig, transformWithOxc } from "vite";
 import { forbidFolder } from "./scripts/build/forbidFolder.mjs";
 import { markedLines } from "./scripts/build/markedLines.ts";
+import { NOTICES, notices } from "./scripts/build/notices.ts";
 import { site, SITE_FILES } from "./scripts/build/site.ts";
 import { regionSources } from "./scripts/build/workshop/regionSources.ts";
 import { WORKSHOP_FILES, workshopSandbox } from "./scripts/build/workshop/sandbox.ts";
@@ -47,7 +48,7 @@ function contentSecurityPolicy(): Plugin {
  */
 function serviceWorker(): Plugin {
   const source = join(import.meta.dirname, "src/serviceWorker.ts");
-  const left = new Set([...SITE_FILES, WORKSHOP_FILES, "serviceWorker.js"]);
+  const left = new Set([...SITE_FILES, NOTICES, WORKSHOP_FILES, "serviceWorker.js"]);
   return {
     name: "service-worker",
     apply: "build",
@@ -96,7 +97,10 @@ const WORKER_CORE: Rolldown.CodeSplittingGroup = {
   test: (id) => !id.endsWith("/src/worker.ts"),
 };
 
-const boundaries = (): Plugin[] => [
+const licenses = notices(import.meta.dirname);
+
+const bundleChecks = (): Plugin[] => [
+  licenses.collect(),
   forbidFolder("verify"),
   forbidFolder("core/sim/audits", "workerExtras"),
 ];
@@ -110,18 +114,24 @@ export default defineConfig({
   plugins: [
     markedLines(import.meta.dirname),
     regionSources(),
-    react(),
+    react({ jsxImportSource: "@translatable" }),
     contentSecurityPolicy(),
     site(import.meta.dirname, process.env["CHRONIK_SITE"]),
-    workshopSandbox(import.meta.dirname),
+    workshopSandbox(import.meta.dirname, licenses.collect()),
     serviceWorker(),
-    boundaries(),
+    bundleChecks(),
+    licenses.write,
   ],
   // The page imports the core's TypeScript source directly.
-  resolve: { alias: { "@chronik/core": join(import.meta.dirname, "core") } },
+  resolve: {
+    alias: {
+      "@chronik/core": join(import.meta.dirname, "core"),
+      "@translatable": join(import.meta.dirname, "ui/shared/translation"),
+    },
+  },
   worker: {
     format: "es",
-    plugins: boundaries,
+    plugins: bundleChecks,
     rolldownOptions: {
       output: {
         comments: false,
@@ -140,6 +150,8 @@ export default defineConfig({
     rolldownOptions: {
       // One large initial script: with more, the render-blocking style sheet gets less of the bandwidth.
       output: {
+        // Some hosts hide files whose names start with an underscore.
+        chunkFileNames: ({ name }) => `assets/${name.replace(/^_+/, "")}-[hash].js`,
         codeSplitting: { groups: [{ name: "index", tags: ["$initial"] }, LESSONS, SHARED] },
       },
       checks: QUIET,

@@ -4,6 +4,7 @@ import { expect, test } from "./cluster.ts";
 import { COURSE, FIRST_VISIT, navigate, pressButton } from "./course.ts";
 import { auditLesson, SCREENS } from "./lessonAudit.ts";
 import type { LessonScreen } from "./lessonAudit.ts";
+import { translate } from "./translator.ts";
 
 const QUICK = "make-two-nodes-disagree";
 /** True in `npm run test:full` and `npm run e2e`. */
@@ -49,6 +50,19 @@ for (const name of [FIRST_VISIT, ...COURSE]) {
       }
     },
   );
+}
+
+for (const name of [FIRST_VISIT, ...COURSE.slice(0, 3)]) {
+  test(`${name} plays to its exercise while it is translated`, async ({ cluster: { page } }) => {
+    await translate(page);
+    await stopTime(page);
+    await open(page, name, SCREENS.desktop);
+    await play(page, async () => {
+      await expect(page.locator("h1 font").first()).toBeAttached();
+      // Stale text would name things that are no longer drawn.
+      await expect.poll(() => auditLesson(page, 11)).toEqual([]);
+    });
+  });
 }
 
 test("the audit reports each kind of fault", async ({ cluster: { page } }) => {

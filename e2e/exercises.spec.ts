@@ -3,6 +3,7 @@ import { expect, test } from "./cluster.ts";
 import { COURSE, FIRST_VISIT, navigate, tabAndEnter } from "./course.ts";
 import { runInPalette, walkMenuTo } from "./input.ts";
 import { SCREENS } from "./lessonAudit.ts";
+import { translate } from "./translator.ts";
 
 test.use({
   reducedMotion: "reduce",
@@ -19,11 +20,12 @@ const PATIENCE_S = 8;
 
 for (let first = 0; first < LESSONS.length; first += LESSONS_PER_TEST) {
   const names = LESSONS.slice(first, first + LESSONS_PER_TEST);
-  test(`the exercises from ${names[0]} to ${names.at(-1)} can be solved by keyboard on a phone`, async ({
+  test(`the exercises from ${names[0]} to ${names.at(-1)} can be solved by keyboard on a ${first === 0 ? "translated " : ""}phone`, async ({
     cluster: { page },
   }) => {
     test.slow();
     await holdTime(page);
+    if (first === 0) await translate(page);
     const solutions = await readSolutions(page, names);
     for (const [at, name] of names.entries()) {
       await test.step(name, () => solve(page, name, solutions[at]!));

@@ -40,9 +40,8 @@ export async function startBrokers(file: string, clientId: string): Promise<Runn
 
 /** The final trace hash of a run file replayed in Node.js. */
 export function replayedHash(file: string): string {
-  const replayed = spawnSync("npm", ["run", "--silent", "replay", "--", file], {
+  const replayed = spawnSync(process.execPath, ["--import=tsx", "scripts/replay.ts", file], {
     encoding: "utf8",
-    shell: process.platform === "win32",
   });
   return /trace hash (\w+)/.exec(replayed.stdout)?.[1] ?? "none";
 }

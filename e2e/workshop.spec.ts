@@ -1,6 +1,7 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import type { Locator, Page } from "@playwright/test";
 import { expect, test } from "./cluster.ts";
+import { translate } from "./translator.ts";
 
 const EXERCISE = "/?workshop=up-to-date-check";
 /** Fails in the first run, because no election succeeds. */
@@ -74,7 +75,10 @@ test("a wrong solution gets a counterexample", { tag: "@quick" }, async ({ page 
   await expect(stage(page)).toContainText("Outdated");
 });
 
-test("a solution fails, is fixed and passes for good, with no axe violations", async ({ page }) => {
+test("a solution fails, is fixed and passes for good on a translated page, with no axe violations", async ({
+  page,
+}) => {
+  await translate(page);
   await page.goto(EXERCISE);
   await button(page, "Show a hint").click();
   await expectAccessible(page);

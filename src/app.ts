@@ -32,6 +32,7 @@ import { openSessionPort } from "./session/port.ts";
 import type { SessionPort, WorkerLike } from "./session/port.ts";
 import type { BranchFrame, Failure, Frame } from "./session/protocol.ts";
 import { applyTheme, readDensity, showTheme } from "./settings.ts";
+import { parseAddress } from "./share/address.ts";
 import { defaultOpening } from "./share/opening.ts";
 import type { Opening } from "./share/openRequest.ts";
 import { HERE } from "./share/origin.ts";
@@ -155,7 +156,10 @@ export class App implements PagePort {
   /** Opens the current URL, and resolves once its run has been sent to the worker. */
   async start(): Promise<void> {
     if (this.#selector.revisit()) return;
-    applyTheme(this.store.pending().theme);
+    showTheme(this.store.pending().theme);
+    const { search, hash } = parseAddress(location);
+    if (search + hash !== location.search + location.hash)
+      history.replaceState(history.state, "", location.pathname + search + hash);
     this.#request(requestFromUrl(location, readDensity()), "replaceState");
     await waitFor(this.#lifecycle, (state) => state.matches({ request: "idle" }));
   }

@@ -8,7 +8,7 @@ import { requestFromUrl } from "./load.ts";
 import type { LoadedNodeRun, PageRequest, WorkshopRequest } from "./load.ts";
 import type { playbackMachine } from "./machines/playback.ts";
 import type { Player } from "./player.ts";
-import { storeDensity, storeLessonProgress } from "./settings.ts";
+import { storeDensity, storeLessonProgress, withStoredProgress } from "./settings.ts";
 import type { PageStore } from "./store.ts";
 import { isCovered } from "../ui/shared/isCovered.ts";
 
@@ -216,9 +216,7 @@ export class Course {
 
   #noteProgress(name: string, state: "begun" | "done"): void {
     const { store } = this.#parts;
-    const { lessonProgress: before } = store.pending();
-    if (before[name] === "done" || before[name] === state) return;
-    const lessonProgress = { ...before, [name]: state };
+    const lessonProgress = withStoredProgress(store.pending().lessonProgress, { [name]: state });
     storeLessonProgress(lessonProgress);
     store.change({ lessonProgress });
   }

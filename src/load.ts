@@ -3,6 +3,7 @@ import type { LessonOpening } from "./lessons/openLesson.ts";
 import type { LiveRun, LiveRunHost } from "./live/liveRun.ts";
 import type { ObservedCluster } from "./live/observedCluster.ts";
 import type { WorkerLike } from "./session/port.ts";
+import { parseAddress } from "./share/address.ts";
 import { openHere } from "./share/openHere.ts";
 import { createOpening } from "./share/openRequest.ts";
 import type { FileRequest, Opening, OpenRequest } from "./share/openRequest.ts";
@@ -53,17 +54,19 @@ export interface EditedCode {
 
 /** Routes a URL. The bare URL opens the introductory lesson, unless the user last chose Lab mode. */
 export function requestFromUrl(
-  { search, hash }: Pick<Location, "search" | "hash">,
+  url: Pick<Location, "search" | "hash">,
   mode: PageState["density"],
 ): PageRequest | WorkshopRequest {
-  const task = new URLSearchParams(search).get("workshop");
+  const { search, hash, query, hasLostRun } = parseAddress(url);
+  const task = query.get("workshop");
   if (task !== null) return { kind: "openWorkshop", route: { task, hash } };
-  if (/[?&]live=/.test(search)) return { kind: "openLive", search };
-  if (/[?&]file=/.test(search)) return { kind: "openServedFile", search };
-  const isIntroduction = search === "" && hash === "" && mode === "story";
-  const namesLesson = /[?&]lesson=/.test(search) && !hash.startsWith("#run");
-  if (isIntroduction || namesLesson) return { kind: "openLesson", search };
-  if (/^\?lessons\b/.test(search)) return { kind: "openLessonIndex", search };
+  if (query.has("live")) return { kind: "openLive", search };
+  if (query.has("file")) return { kind: "openServedFile", search };
+  if (hash === "" && !hasLostRun) {
+    const isIntroduction = String(query) === "" && mode === "story";
+    if (isIntroduction || query.has("lesson")) return { kind: "openLesson", search };
+    if (query.has("lessons")) return { kind: "openLessonIndex", search };
+  }
   return { kind: "openAddress", search, hash };
 }
 

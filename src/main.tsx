@@ -4,15 +4,22 @@ import { loadScreen, selectScreen } from "../ui/screens/screens.ts";
 import { Page } from "../ui/Page.tsx";
 import { PageProvider } from "../ui/pageContext.ts";
 import { watchStyles } from "../ui/shared/failedStyles.ts";
+import { closeDialog } from "../ui/controls/command/perform.ts";
+import { RenderError } from "../ui/panels/notice/RenderError.tsx";
+import { watchSandbox } from "../ui/shared/frame.ts";
+import { followTranslator } from "../ui/shared/translation/replacedText.ts";
 import { App } from "./app.ts";
 import { startSession } from "./session/startWorker.ts";
+import { withStoredProgress } from "./settings.ts";
 import "./fonts.css";
 
 const root = document.getElementById("root");
 if (root === null) throw new Error("index.html has no element #root");
-const container = root;
+const reactRoot = createRoot(root, { onUncaughtError: recover });
+let isTicking = false;
 
 watchStyles();
+followTranslator(root);
 
 const stepsByDefault = matchMedia("(prefers-reduced-motion: reduce)").matches;
 const app = new App(startSession, !stepsByDefault);
@@ -28,14 +35,15 @@ else {
 }
 // The Back button and a pasted link change the URL without reloading the page.
 addEventListener("popstate", () => void app.start());
-requestAnimationFrame(function frame(wallMs) {
-  try {
-    app.tick(wallMs);
-  } catch (error) {
-    if (!app.recover()) throw error;
-  }
-  requestAnimationFrame(frame);
-});
+addEventListener("storage", () =>
+  app.store.change({ lessonProgress: withStoredProgress(app.store.pending().lessonProgress) }),
+);
+watchSandbox((what, url) =>
+  app.store.change({
+    problem: { title: `This frame does not allow ${what}.`, detail: `Open ${url} in its own tab.` },
+  }),
+);
+startTicking();
 
 /** Delays offline caching, so that it does not compete with the initial load. */
 const KEEP_OFFLINE_AFTER_MS = 5_000;
@@ -46,28 +54,46 @@ void opened.then(() => {
   addEventListener("online", () => void keepOffline());
 });
 
+function startTicking(): void {
+  if (isTicking) return;
+  isTicking = true;
+  requestAnimationFrame(function frame(wallMs) {
+    try {
+      app.tick(wallMs);
+      requestAnimationFrame(frame);
+    } catch (error) {
+      isTicking = false;
+      recover(error);
+    }
+  });
+}
+
 function draw(): void {
-  const page = (
+  startTicking();
+  reactRoot.render(
     <StrictMode>
       <PageProvider value={app}>
         <Page />
       </PageProvider>
-    </StrictMode>
+    </StrictMode>,
   );
-  let recoveredFrom: unknown = null;
-  const reactRoot = createRoot(container, {
-    // React has unmounted the page by now.
-    onUncaughtError(error) {
-      const { editedCode } = app.store.pending();
-      if (editedCode === null || editedCode === recoveredFrom) return reportError(error);
-      recoveredFrom = editedCode;
-      setTimeout(() => {
-        app.recover();
-        reactRoot.render(page);
-      });
-    },
+}
+
+/** The run lives outside React, so it survives an error that unmounts the page. */
+function recover(error: unknown): void {
+  const retry = (): void => {
+    app.dispatch({ kind: "select", selection: null });
+    app.store.flush();
+    draw();
+  };
+  const save = (): void => app.dispatch({ kind: "share", what: "run" });
+  setTimeout(() => {
+    if (app.recover()) return draw();
+    reportError(error);
+    closeDialog();
+    reactRoot.render(<RenderError error={error} onRetry={retry} onSave={save} />);
+    app.dispatch({ kind: "pause" });
   });
-  reactRoot.render(page);
 }
 
 /** Installs the service worker, so that later visits need no network. */

@@ -130,7 +130,32 @@ describe("the service worker", () => {
     expect([...cached.get("chronik 2")!.keys()]).toContain(`${SCOPE}assets/editor-1.js`);
   });
 
+  test("uses the network if the cache fails, or holds a page in place of a script", async () => {
+    const url = `${SCOPE}assets/page-1.js`;
+    const headers = { "content-type": "text/html" };
+    cached.get("chronik 2")!.set(url, new Response("fallback", { headers }));
+    answer = async () => new Response("script");
+    expect(await textOf(ask(url))).toBe("script");
+    vi.spyOn(caches, "match").mockRejectedValue(new Error("corrupt"));
+    expect(await textOf(ask(url))).toBe("script");
+  });
+
+  test("serves a page that the host had redirected as an ordinary response", async () => {
+    const redirected = Object.defineProperty(new Response("page"), "redirected", { value: true });
+    vi.spyOn(caches, "match").mockResolvedValue(redirected);
+    answer = () => Promise.reject(new Error("no network"));
+    const response = await ask(SCOPE, "navigate");
+    expect([response?.redirected, await response?.text()]).toEqual([false, "page"]);
+  });
+
+  test("passes on a host's request for a password", async () => {
+    answer = async () => new Response("", { status: 401 });
+    expect((await ask(SCOPE, "navigate"))?.status).toBe(401);
+  });
+
   test("leaves other requests to the browser", () => {
+    expect(ask(`${SCOPE}notes/week1.html`, "navigate")).toBeNull();
+    expect(ask(`${SCOPE}assets/lecture.mp4`)).toBeNull();
     expect(ask("https://example.org/other/", "navigate")).toBeNull();
     expect(ask("https://elsewhere.example/x.js")).toBeNull();
     expect(ask(SCOPE, "navigate", "POST")).toBeNull();

@@ -41,8 +41,8 @@ const MATCH_OPTIONS = { ignoreVary: true };
 /** How long the network may take before the cached page is shown. */
 const NETWORK_TIMEOUT_MS = 3_000;
 const SANDBOX_PAGE = "workshop.html";
-/** Earlier releases and the API reference, whose pages must not fall back to this one. */
-const UNCACHED_FOLDERS = ["v/", "api/"];
+/** A page that is still open may request the files of another version. */
+const BUILT_FILE = /^assets\/[^/]+-[\w-]+\.(?:js|css|woff2)$/;
 
 scope.addEventListener("install", (event) => {
   event.waitUntil(install());
@@ -58,9 +58,15 @@ scope.addEventListener("activate", (event) => {
 
 scope.addEventListener("fetch", (event) => {
   const { request } = event;
-  const isOurs = request.method === "GET" && request.url.startsWith(scope.registration.scope);
-  if (!isOurs || UNCACHED_FOLDERS.some((name) => request.url.startsWith(scopedUrl(name)))) return;
-  event.respondWith(request.mode === "navigate" ? page(request) : file(request));
+  const folder = scope.registration.scope;
+  if (request.method !== "GET" || !request.url.startsWith(folder)) return;
+  const name = request.url.slice(folder.length).split(/[?#]/)[0] || "index.html";
+  const isListed = __FILES__.includes(name) || __WORKSHOP_FILES__.includes(name);
+  if (request.mode === "navigate") {
+    if (isListed) event.respondWith(page(request, name));
+  } else if (!name.endsWith(".html") && (isListed || BUILT_FILE.test(name))) {
+    event.respondWith(file(request));
+  }
 });
 
 async function install(): Promise<void> {
@@ -89,25 +95,31 @@ async function deleteOld(): Promise<void> {
   await Promise.all(others.slice(0, -1).map((name) => caches.delete(name)));
 }
 
-async function page({ url }: Request): Promise<Response> {
-  const name = url.split(/[?#]/)[0] === scopedUrl(SANDBOX_PAGE) ? SANDBOX_PAGE : "index.html";
-  const cached = (await caches.open(CACHE)).match(scopedUrl(name), MATCH_OPTIONS);
+async function page({ url }: Request, name: string): Promise<Response> {
   // Leave redirects to the browser.
   const fetched = fetch(url, { redirect: "manual", cache: "no-cache" }).catch(() => null);
   const first = await Promise.race([fetched, after(NETWORK_TIMEOUT_MS)]);
-  if (first !== null && (first.ok || first.type === "opaqueredirect")) return first;
+  if (first !== null && first.status < 500) return first;
   // Treat a server error like a network failure.
-  return (await cached) ?? (await fetched) ?? Response.error();
+  return (await cached(scopedUrl(name), CACHE)) ?? (await fetched) ?? Response.error();
 }
 
 const after = (ms: number): Promise<null> =>
   new Promise((resolve) => setTimeout(() => resolve(null), ms));
 
 async function file(request: Request): Promise<Response> {
-  const cache = await caches.open(CACHE);
-  const cached = await cache.match(request.url, MATCH_OPTIONS);
-  // The requesting page may belong to the previous or the next version.
-  return cached ?? (await caches.match(request.url, MATCH_OPTIONS)) ?? fetch(request);
+  const found = (await cached(request.url, CACHE)) ?? (await cached(request.url));
+  // Some hosts respond with a page for a file that is missing, as during a deployment.
+  const isPage = found?.headers.get("content-type")?.startsWith("text/html");
+  return found === undefined || isPage ? fetch(request) : found;
+}
+
+/** A cache that cannot be read counts as empty. */
+async function cached(url: string, cacheName?: string): Promise<Response | undefined> {
+  const options = { ...MATCH_OPTIONS, ...(cacheName && { cacheName }) };
+  const found = await caches.match(url, options).catch(() => undefined);
+  // Browsers reject a redirected response to a navigation.
+  return found?.redirected ? new Response(found.body, found) : found;
 }
 
 const scopedUrl = (name: string): string => new URL(name, scope.registration.scope).href;

@@ -31,6 +31,12 @@ export function readLessonProgress(): LessonProgress {
   );
 }
 
+/** Merges progress with that of other tabs. A lesson that is done anywhere stays done. */
+export function withStoredProgress(...own: readonly LessonProgress[]): LessonProgress {
+  const all = [readLessonProgress(), ...own].flatMap((progress) => Object.entries(progress));
+  return Object.fromEntries([...all, ...all.filter(([, state]) => state === "done")]);
+}
+
 export function storeLessonProgress(progress: LessonProgress): void {
   const names = Object.entries(progress).map(([name, state]) =>
     state === "done" ? name : `${name}?`,

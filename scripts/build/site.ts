@@ -5,7 +5,7 @@ import type { HtmlTagDescriptor, Plugin } from "vite";
 /** Lists the releases whose pages are under `v/`. */
 const RELEASES = "releases.json";
 /** Files that only a published site needs; the page runs without them. */
-export const SITE_FILES = ["404.html", "preview.png", RELEASES];
+export const SITE_FILES = [".nojekyll", "404.html", "preview.png", RELEASES];
 
 const DESCRIPTION =
   "A Kafka-like broker cluster in your browser. Kill the leader, cut a link, tear a disk write, go back in " +
@@ -24,6 +24,8 @@ export function site(root: string, address: string | undefined): Plugin {
       const notFound = readFileSync(join(root, "src/404.html"), "utf8");
       const source = home === undefined ? notFound : notFound.replace('href="/"', `href="${home}"`);
       this.emitFile({ type: "asset", fileName: "404.html", source });
+      // Without it, GitHub Pages omits files of the API reference and of earlier releases.
+      this.emitFile({ type: "asset", fileName: ".nojekyll", source: "" });
       // `npm run site` overwrites this with the real list.
       this.emitFile({ type: "asset", fileName: RELEASES, source: "{}\n" });
       if (home === undefined) return;

@@ -1,12 +1,13 @@
-import type { Action, Run } from "@chronik/core/sim";
+import type { Action } from "@chronik/core/sim";
 import { firstVisit } from "@chronik/core/sim";
 import { completeRunOptions, runOptionsError } from "@chronik/core/sim/actions";
+import { pageOptions } from "@chronik/core/sim/base";
 import type { Scenario } from "@chronik/core/sim/scenarios";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";
 import { normalizeCaption } from "../../ui/panels/share/caption.ts";
 import type { OpenRequest, Opening } from "./openRequest.ts";
 import { createOpening, parseSeed, SEED_DEFAULT } from "./openRequest.ts";
-import { copiedAddress } from "./copiedAddress.ts";
+import { parseAddress } from "./address.ts";
 import { formatLink, parseRunText, rejectLink, findRunText } from "./link.ts";
 import { newerReleaseAdvice } from "./otherRelease.ts";
 import type { Parsed } from "./parsed.ts";
@@ -39,8 +40,8 @@ export async function openingOf(request: OpenRequest): Promise<Parsed<Opening>> 
 }
 
 async function openAddress(request: OpenRequestOf<"openAddress">): Promise<Parsed<Opening>> {
-  const { search, hash } = copiedAddress(request);
-  const query = new URLSearchParams(search);
+  const { search, hash, query, hasLostRun } = parseAddress(request);
+  if (hasLostRun) return rejectLink('Its run is missing, which is the part from "#run=" on.');
   const presentation = parsePresentation(query);
   if (!presentation.ok) {
     return reject(
@@ -49,6 +50,8 @@ async function openAddress(request: OpenRequestOf<"openAddress">): Promise<Parse
       "Correct or remove it.",
     );
   }
+  if (hash.startsWith("#code="))
+    return rejectLink("It has code for the Workshop, but names no task.");
   const opened = await openQuery(query, findRunText(hash));
   if (!opened.ok) return opened;
   const seed = `seed=${opened.value.run.seed}`;
@@ -104,15 +107,9 @@ function scenarioOpening(scenario: Scenario, seed: number): Opening {
   const { title, viewAtUs, shown = null } = scenario;
   const named = scenario === SCENARIOS[0] ? "" : `scenario=${scenario.name}&`;
   const address = `?${named}seed=${seed}`;
-  const run = withSilentPowerOff(scenario.run(seed));
+  const written = scenario.run(seed);
+  const run = { ...written, options: pageOptions(written.options) };
   return createOpening({ run, viewAtUs, scenario: scenario.name, title, address, shown });
-}
-
-/** The scenarios themselves omit these options, because their runs are exported and keep their traces. */
-function withSilentPowerOff(run: Run): Run {
-  // Replacing a node that was also the controller can take longer than one request timeout.
-  const clientDeliveryTimeoutUs = 3 * run.options.clientRequestTimeoutUs;
-  return { ...run, options: { ...run.options, silentPowerOff: true, clientDeliveryTimeoutUs } };
 }
 
 /** Opens the default scenario with custom cluster options. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Selection } from "../../ui/page.ts";
-import { copiedAddress } from "./copiedAddress.ts";
+import { parseAddress } from "./address.ts";
 import { parseSelection, withSelection } from "./selectionParameter.ts";
 
 test.each<Selection>([
@@ -12,7 +12,7 @@ test.each<Selection>([
   { kind: "why", question: { ref: "leader", atUs: 0 } },
   { kind: "why", question: { ref: "replica:orders-1:n2", atUs: 5_450_000 } },
 ])("a copied link keeps the selection %j", (selection) => {
-  const { search } = copiedAddress(
+  const { search } = parseAddress(
     new URL(withSelection("?seed=7#run=abc", selection), "http://localhost"),
   );
   expect(parseSelection(new URLSearchParams(search).get("select") ?? "")).toEqual(selection);

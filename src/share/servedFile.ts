@@ -1,3 +1,4 @@
+import { readRunFile } from "../../ui/panels/share/runFile.ts";
 import type { FileRequest } from "./openRequest.ts";
 import type { Parsed } from "./parsed.ts";
 import { reject } from "./parsed.ts";
@@ -9,9 +10,8 @@ export async function servedFile(search: string): Promise<Parsed<FileRequest>> {
   if (file?.origin !== location.origin) return NOT_FOUND;
   const response = await fetch(file.href).catch(() => null);
   if (response?.ok !== true) return NOT_FOUND;
-  const bytes = new Uint8Array(await response.arrayBuffer());
   const name = file.pathname.replace(/^.*\//, "");
-  return { ok: true, value: { kind: "openFile", name, bytes } };
+  return { ok: true, value: await readRunFile(new File([await response.blob()], name)) };
 }
 
 function parseUrl(path: string): URL | null {

@@ -82,20 +82,20 @@ async function shareLink(shared: SharedRun): Promise<Toast> {
 
 function saveRun(shared: SharedRun): Toast {
   const name = runFileName(shared.run.seed);
-  download(name, formatRunFile(shared), "application/jsonl");
-  return toast(`${name} saved.`, "Drop it on this page to open it again.");
+  return toast(
+    download(name, formatRunFile(shared), "application/jsonl"),
+    "Drop it on this page to open it again.",
+  );
 }
 
 /** Downloads a file exported by the session. */
 export function save(name: string, text: string): Toast {
-  download(name, text);
-  return toast(`${name} saved.`);
+  return toast(download(name, text));
 }
 
 export async function copyOrSave(text: string, what: string, fileName: string): Promise<Toast> {
   if (await copied(text)) return toast(`${what} copied.`);
-  download(fileName, text);
-  return toast(`${fileName} saved.`, "The clipboard is unavailable.");
+  return toast(download(fileName, text), "The clipboard is unavailable.");
 }
 
 /** `navigator.clipboard` is undefined outside secure contexts. */

@@ -3,6 +3,7 @@ import type { Edit } from "@chronik/core/workshop";
 import { encodeBase64Url } from "../share/base64Url.ts";
 import { deflate } from "../share/deflate.ts";
 import { formatEditLink, parseEditLink } from "./editLink.ts";
+import { parseAddress } from "../share/address.ts";
 
 const ONE = "core/raft/log/log.ts#isUpToDate";
 const TWO = "core/raft/log/log.ts#maybeCommit";
@@ -21,7 +22,8 @@ test("carries an edit of several functions, and survives trailing punctuation", 
   const hash = await formatEditLink(edit);
   if (!hash.ok) throw new Error(hash.problem.detail);
   expect(await parseEditLink(hash.value, STARTER)).toEqual({ ok: true, value: edit });
-  expect(await parseEditLink(`${hash.value}).`, STARTER)).toEqual({ ok: true, value: edit });
+  const copied = parseAddress({ search: "", hash: `${hash.value}).` });
+  expect(await parseEditLink(copied.hash, STARTER)).toEqual({ ok: true, value: edit });
 });
 
 test("opens a link in format 1", async () => {

@@ -34,8 +34,7 @@ export async function parseEditLink(hash: string, starter: Edit): Promise<Parsed
       `It is ${encoded.length} characters long; the limit is ${LINK_LENGTH_MAX}.`,
     );
   }
-  // Chat and email programs often include the punctuation that follows a link.
-  const bytes = decodeBase64Url(encoded.replace(/[.,;:!?)\]]{1,4}$/, ""));
+  const bytes = decodeBase64Url(encoded);
   const json = bytes === null ? null : await inflate(bytes, CODE_BYTES_MAX);
   if (json?.kind === "tooLarge") {
     return rejectEditLink(`It decompresses to more than ${CODE_BYTES_MAX} bytes.`);

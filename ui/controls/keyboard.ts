@@ -5,21 +5,15 @@ import { keyCommands } from "./command/objectCommands.ts";
 import type { PageState } from "../page.ts";
 import { storedChoice } from "../shared/storedChoice.ts";
 import { hasOwnRuns } from "../shared/isCovered.ts";
-
-interface Pressed {
-  readonly key: string;
-  readonly ctrlKey: boolean;
-  readonly metaKey: boolean;
-  readonly altKey: boolean;
-  readonly shiftKey: boolean;
-}
+import type { Pressed } from "../shared/keys.ts";
+import { keyOf, modifierOf } from "../shared/keys.ts";
 
 /** Returns a key's name in the format that commands use: "K", "Shift+B", "Space", "Ctrl+K", "?". */
-function pressedKey({ key, ctrlKey, metaKey, altKey, shiftKey }: Pressed): string {
+function pressedKey(event: Pressed): string {
+  const [key, modifier] = [keyOf(event), modifierOf(event)];
   const name = key === " " ? "Space" : key.length === 1 ? key.toUpperCase() : key;
-  if (altKey) return `Alt+${name}`;
-  if (ctrlKey || metaKey) return `Ctrl+${name}`;
-  return shiftKey && /^[A-Z]$/.test(name) ? `Shift+${name}` : name;
+  if (modifier !== null) return `${modifier}+${name}`;
+  return event.shiftKey && /^[A-Z]$/.test(name) ? `Shift+${name}` : name;
 }
 
 /** The shortcuts that work before the cluster has started. */

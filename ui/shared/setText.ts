@@ -3,8 +3,12 @@
  * surroundings.
  */
 export function setText(element: Element | null, text: string): void {
-  if (element === null) return;
+  if (element === null || written.get(element) === text) return;
+  written.set(element, text);
   const node = element.firstChild;
-  if (node === null) element.textContent = text;
-  else if (node.nodeValue !== text) node.nodeValue = text;
+  if (node instanceof Text) node.data = text;
+  else element.textContent = text;
 }
+
+/** A translator changes the element's own text. */
+const written = new WeakMap<Element, string>();

@@ -10,7 +10,7 @@ const WORKER = "virtual:workshop-worker";
 export const WORKSHOP_FILES = "workshop.json";
 
 /** Adds `workshop.html`, and the script of the worker that runs in it as a string. */
-export function workshopSandbox(root: string): Plugin {
+export function workshopSandbox(root: string, enginePlugin: Plugin): Plugin {
   return {
     name: "workshop-sandbox",
     resolveId: (id) => (id === WORKER ? `\0${WORKER}` : null),
@@ -20,7 +20,7 @@ export function workshopSandbox(root: string): Plugin {
       const script = await bundleEngine({
         entry,
         format: "iife",
-        plugins: [forbidFolder("verify")],
+        plugins: [forbidFolder("verify"), enginePlugin],
       });
       return `export default ${JSON.stringify(script)};`;
     },

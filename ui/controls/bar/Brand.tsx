@@ -16,7 +16,9 @@ export function Brand({ compact }: { compact: boolean }) {
         />
         <path className="stroke-ink w2 none" d="M0 16h13" />
       </svg>
-      <span className={compact ? "hidden-text" : "brand-name"}>Chronik Playground</span>
+      <span className={compact ? "hidden-text" : "brand-name"} translate="no">
+        Chronik Playground
+      </span>
     </span>
   );
 }

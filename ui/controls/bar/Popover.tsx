@@ -1,5 +1,6 @@
 import { useId, useRef, useState } from "react";
 import type { KeyboardEvent, ReactNode, ToggleEvent } from "react";
+import { keyOf } from "../../shared/keys.ts";
 
 interface PopoverProps {
   readonly label: string;
@@ -24,7 +25,7 @@ export function Popover({ label, button, className, side, children }: PopoverPro
     style.setProperty("--anchor-bottom", `${bottom + scrollY}px`);
   };
   const onKeyDown = (event: KeyboardEvent): void => {
-    if (event.key !== "Escape" || !isOpen) return;
+    if (keyOf(event) !== "Escape" || !isOpen) return;
     // Otherwise the page-wide Escape shortcut would move the focus off the button.
     event.stopPropagation();
     invoker.current?.focus();

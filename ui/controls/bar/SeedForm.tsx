@@ -1,7 +1,7 @@
 import { useState } from "react";
-import type { FormEvent } from "react";
 import { usePage, useView } from "../../pageContext.ts";
 import { useIsPhone } from "../../shared/layout.ts";
+import { Form } from "../form/Form.tsx";
 
 /** A field for opening another seed, and the trace hash for comparing two runs. */
 export function SeedForm({ close }: { readonly close: () => void }) {
@@ -11,13 +11,12 @@ export function SeedForm({ close }: { readonly close: () => void }) {
   // On a phone, the focus would open the on-screen keyboard.
   const takesFocus = !useIsPhone();
   const [text, setText] = useState(String(seed));
-  const open = (event: FormEvent): void => {
-    event.preventDefault();
+  const open = (): void => {
     dispatch({ kind: "openSeed", text });
     close();
   };
   return (
-    <form className="seed-form" onSubmit={open}>
+    <Form className="seed-form" onSend={open}>
       <label className="field">
         <span className="quiet">seed</span>
         <input
@@ -44,6 +43,6 @@ export function SeedForm({ close }: { readonly close: () => void }) {
           </output>
         </p>
       )}
-    </form>
+    </Form>
   );
 }

@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { Form } from "./Form.tsx";
 
 interface FieldFormProps {
   readonly label: string;
@@ -26,14 +27,7 @@ export function FieldForm(props: FieldFormProps) {
     below,
   } = props;
   return (
-    <form
-      className="fields"
-      aria-label={label}
-      onSubmit={(event) => {
-        event.preventDefault();
-        onSend();
-      }}
-    >
+    <Form className="fields" label={label} onSend={onSend}>
       {children}
       <button
         type="submit"
@@ -44,6 +38,6 @@ export function FieldForm(props: FieldFormProps) {
         {send}
       </button>
       {below}
-    </form>
+    </Form>
   );
 }

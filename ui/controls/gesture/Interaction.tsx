@@ -15,6 +15,7 @@ import { controlUsesKey } from "./controlUsesKey.ts";
 import { CutBar } from "./CutBar.tsx";
 import { awaitLongPress } from "./longPress.ts";
 import { closeOverlay, openOverlay, overlayStore } from "./overlay.ts";
+import { keyOf, modifierOf } from "../../shared/keys.ts";
 
 type Perform = (command: Command) => void;
 
@@ -66,7 +67,7 @@ function listen({ store, dispatch }: PagePort, perform: Perform): () => void {
   };
   const runShortcut = (event: KeyboardEvent): void => {
     if (controlUsesKey(event)) return;
-    if (!event.ctrlKey && !event.metaKey && !event.altKey && moveFocus(event)) return;
+    if (modifierOf(event) === null && moveFocus(event)) return;
     const command = keyCommand(event, store.getState(), singleKeys());
     if (command === null) return;
     // Holding a key repeats only the commands that move in small steps.
@@ -80,7 +81,7 @@ function listen({ store, dispatch }: PagePort, perform: Perform): () => void {
   /** Enter opens the focused object's menu, so the key is captured before it reaches the object. */
   const onEnter = (event: KeyboardEvent): void => {
     const ref = refOf(event.target);
-    if (event.key !== "Enter" || ref === null || !(event.target instanceof SVGElement)) return;
+    if (keyOf(event) !== "Enter" || ref === null || !(event.target instanceof SVGElement)) return;
     event.preventDefault();
     event.stopPropagation();
     if (store.getState().cutDraft === null) {

@@ -1,3 +1,4 @@
+import { keyOf, modifierOf } from "../../shared/keys.ts";
 /** Controls that handle arrow keys themselves. */
 const ARROW_KEY_CONTROLS =
   "input, select, textarea, [role=slider], [role=listbox], [role=tablist], [role=menu], [role=grid]";
@@ -7,9 +8,11 @@ const TEXT_FIELDS = "input:not([type=range], [type=radio], [type=checkbox]), sel
  * Whether the focused control handles a key itself: text fields take every key except Escape, buttons take
  * Space and Enter, and sliders take navigation keys.
  */
-export function controlUsesKey({ target, key, ctrlKey, metaKey }: KeyboardEvent): boolean {
+export function controlUsesKey(event: KeyboardEvent): boolean {
+  const { target } = event;
+  const key = keyOf(event);
   if (!(target instanceof Element) || key === "Escape") return false;
-  if (ctrlKey || metaKey) return key.toLowerCase() !== "k";
+  if (modifierOf(event) === "Ctrl") return key.toLowerCase() !== "k";
   if (target.closest(TEXT_FIELDS) !== null) return true;
   if (key === " ") return target.closest("button, [role=button], [type=checkbox]") !== null;
   if (key === "Enter") return target.closest("button, a, summary") !== null;

@@ -3,6 +3,7 @@ import { GLOSSARY } from "../bar/glossary.ts";
 import { overlayStore } from "../gesture/overlay.ts";
 import { useOverlayPopover } from "../gesture/useOverlayPopover.ts";
 import { usePlaced } from "./usePlaced.ts";
+import { keyOf } from "../../shared/keys.ts";
 
 const close = (): void => overlayStore.setState({ overlay: null });
 
@@ -16,8 +17,8 @@ export function Definition({ word, at }: { word: string; at: DOMRectReadOnly }) 
     const options = { capture: true, signal: listeners.signal };
     const onKey = (event: KeyboardEvent): void => {
       // Otherwise the page-wide Escape shortcut would move the focus off the term.
-      if (event.key === "Escape") event.stopPropagation();
-      if (event.key === "Escape" || event.key === "Tab") close();
+      if (keyOf(event) === "Escape") event.stopPropagation();
+      if (keyOf(event) === "Escape" || keyOf(event) === "Tab") close();
     };
     document.addEventListener("keydown", onKey, options);
     document.addEventListener("scroll", close, options);

@@ -13,6 +13,7 @@ import { areSameCommands } from "../command/command.ts";
 import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
 import { storyCommands } from "./storyCommands.ts";
+import { keyOf } from "../../shared/keys.ts";
 
 interface MenuProps {
   /** The object's brush id. The object stays highlighted while the menu is open. */
@@ -84,7 +85,7 @@ function OpenMenu({ own, of, submenu, at, onPerform, onClose }: OpenMenuProps) {
     const from = items.findIndex((item) => item === document.activeElement);
     const focus = (index: number): void => items[(index + items.length) % items.length]?.focus();
     const handled = (() => {
-      switch (event.key) {
+      switch (keyOf(event)) {
         case "ArrowDown":
           focus(from + 1);
           return true;
@@ -111,9 +112,9 @@ function OpenMenu({ own, of, submenu, at, onPerform, onClose }: OpenMenuProps) {
           onClose();
           return true;
         default: {
-          if (event.key.length !== 1 || event.key === " ") return false;
+          if (keyOf(event).length !== 1 || keyOf(event) === " ") return false;
           const texts = items.map((item) => item.dataset["text"] ?? "");
-          const found = typeAhead(texts, event.key, from);
+          const found = typeAhead(texts, keyOf(event), from);
           if (found !== null) focus(found);
           return true;
         }

@@ -8,6 +8,7 @@ import { recentIds, remember } from "./recent.ts";
 import { areSameCommands } from "../command/command.ts";
 import type { PageState, ScenarioTitle } from "../../page.ts";
 import { inOrderOf, paletteOptions } from "./paletteOptions.ts";
+import { keyOf } from "../../shared/keys.ts";
 
 interface PaletteProps {
   /** The field's initial text. */
@@ -40,10 +41,10 @@ export function Palette({ text: first, onPerform, onClose }: PaletteProps) {
     onPerform(command);
   };
   const onKeyDown = (event: KeyboardEvent): void => {
-    const moved = movedTo(event.key, active, options.length);
+    const moved = movedTo(keyOf(event), active, options.length);
     if (moved !== null) setActive(moved);
-    else if (event.key === "Enter") choose(chosen);
-    else if (event.key === "Escape" || event.key === "Tab") onClose();
+    else if (keyOf(event) === "Enter") choose(chosen);
+    else if (keyOf(event) === "Escape" || keyOf(event) === "Tab") onClose();
     else return;
     event.preventDefault();
     event.stopPropagation();

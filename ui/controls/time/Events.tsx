@@ -13,6 +13,7 @@ import { Popover } from "../bar/Popover.tsx";
 import { EVENT_SEARCH } from "../focusTargets.ts";
 import { WhyButton } from "../WhyButton.tsx";
 import { eventsWith, isKeyEvent, keyEvents } from "./eventSearch.ts";
+import { keyOf } from "../../shared/keys.ts";
 
 const LIST_ICON = ["M6 4h8M6 8h8M6 12h8M2.5 4h.2M2.5 8h.2M2.5 12h.2"];
 const NO_EVENTS: readonly EventView[] = [];
@@ -137,7 +138,7 @@ export function Events({ onAsk }: EventsProps): ReactNode {
 
 /** Up and Down move the focus through the search field and the rows. */
 function walkRows(event: KeyboardEvent<HTMLElement>): void {
-  const step = event.key === "ArrowDown" ? 1 : event.key === "ArrowUp" ? -1 : 0;
+  const step = keyOf(event) === "ArrowDown" ? 1 : keyOf(event) === "ArrowUp" ? -1 : 0;
   if (step === 0 || !(event.target instanceof HTMLElement)) return;
   const stops = [
     ...event.currentTarget.querySelectorAll<HTMLElement>("[type=search], li > button"),

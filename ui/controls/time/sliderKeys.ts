@@ -1,4 +1,5 @@
 import type { KeyboardEvent } from "react";
+import { keyOf } from "../../shared/keys.ts";
 
 interface SliderRange {
   readonly value: number;
@@ -25,7 +26,7 @@ export function moveSlider(
     Home: -Infinity,
     End: Infinity,
   };
-  const distance = distances[event.key];
+  const distance = distances[keyOf(event)];
   if (distance === undefined) return;
   event.preventDefault();
   event.stopPropagation();

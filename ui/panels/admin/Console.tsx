@@ -1,7 +1,8 @@
 import type { AdminAnswerView } from "@chronik/core/view";
 import { useEffect, useId, useRef, useState } from "react";
-import type { FormEvent } from "react";
 import { usePage, useView } from "../../pageContext.ts";
+import { Form } from "../../controls/form/Form.tsx";
+import { reveal } from "../../shared/frame.ts";
 
 /** Runs one admin command at a time and shows its response. */
 export function Console() {
@@ -15,16 +16,15 @@ export function Console() {
   const previousOutput = useRef(output);
   // The response may be scrolled out of view, for example when a button above sent the command.
   useEffect(() => {
-    if (output !== previousOutput.current) answer.current?.scrollIntoView({ block: "nearest" });
+    if (output !== previousOutput.current) reveal(answer.current);
     previousOutput.current = output;
   }, [output]);
-  const submit = (event: FormEvent): void => {
-    event.preventDefault();
+  const submit = (): void => {
     if (line.trim() !== "") dispatch({ kind: "command", line });
   };
   return (
     <>
-      <form className="console" aria-label="Console" onSubmit={submit}>
+      <Form className="console" label="Console" onSend={submit}>
         <label className="field grow">
           <span className="quiet">command</span>
           <input
@@ -46,7 +46,7 @@ export function Console() {
         <button type="submit" className="button">
           Run
         </button>
-      </form>
+      </Form>
       <div
         ref={answer}
         className="console-answer small"

@@ -26,6 +26,9 @@ export function HelpDialog({ onClose }: { onClose: () => void }) {
           ))}
         </>
       )}
+      <a className="small quiet" href="./third-party-notices.txt" target="_blank">
+        Third-party notices
+      </a>
     </Dialog>
   );
 }

@@ -2,6 +2,7 @@ import type { FrameFieldView, FrameView } from "@chronik/core/view";
 import { useState } from "react";
 import type { KeyboardEvent } from "react";
 import { useIsPhone } from "../../shared/layout.ts";
+import { keyOf } from "../../shared/keys.ts";
 
 /** A frame's bytes above its fields. Hovering over either highlights both. */
 export function Frames({ frame }: { frame: FrameView }) {
@@ -102,7 +103,7 @@ interface FieldsProps {
 /** Only one field is in the tab order; arrow keys reach the others. */
 function Fields({ frame, selected, active, onSelect, onHover }: FieldsProps) {
   const onKeyDown = (event: KeyboardEvent<HTMLElement>): void => {
-    const step = event.key === "ArrowDown" ? 1 : event.key === "ArrowUp" ? -1 : 0;
+    const step = keyOf(event) === "ArrowDown" ? 1 : keyOf(event) === "ArrowUp" ? -1 : 0;
     const next = selected + step;
     if (step === 0 || next < 0 || next >= frame.fields.length) return;
     event.preventDefault();

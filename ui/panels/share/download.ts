@@ -1,5 +1,7 @@
-/** Saves content as a browser download. Nothing is uploaded. */
-export function download(name: string, content: string | Blob, type = "text/plain"): void {
+import { isFramed } from "../../shared/frame.ts";
+
+/** Saves content as a browser download, and returns the confirmation. Nothing is uploaded. */
+export function download(name: string, content: string | Blob, type = "text/plain"): string {
   const blob = typeof content === "string" ? new Blob([content], { type }) : content;
   const url = URL.createObjectURL(blob);
   const link = document.createElement("a");
@@ -8,4 +10,6 @@ export function download(name: string, content: string | Blob, type = "text/plai
   link.click();
   // The delay gives the download time to read the blob.
   setTimeout(() => URL.revokeObjectURL(url), 10_000);
+  // A sandbox blocks a download without any sign.
+  return isFramed() ? `If ${name} is not saved, open this page in its own tab.` : `${name} saved.`;
 }

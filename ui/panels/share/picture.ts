@@ -23,15 +23,13 @@ export async function savePicture(
   if (drawing === null) return `The ${PICTURES[what].name} is not shown on this screen.`;
   if (format === "SVG") {
     const file = `${fileName}-${what}.svg`;
-    download(file, drawing.text, "image/svg+xml");
-    return `${file} saved.`;
+    return download(file, drawing.text, "image/svg+xml");
   }
   const canvas = await paint(drawing, PNG_SCALE);
   const blob = await new Promise<Blob | null>((resolve) => canvas.toBlob(resolve));
   if (blob === null) return "This browser could not render the image.";
   const file = `${fileName}-${what}.png`;
-  download(file, blob);
-  return `${file} saved.`;
+  return download(file, blob);
 }
 
 /** The diagram exists only while it is selected, so the Lab selects it for as long as drawing takes. */

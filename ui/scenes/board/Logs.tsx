@@ -13,6 +13,7 @@ import { entrySentence, logSentence, snapshotText } from "./labels.ts";
 import { collapsedColumns, edgeOf, lastColumns, termAt } from "./logColumns.ts";
 import type { LogColumn } from "./logColumns.ts";
 import { Choice, RECENT_US, Tile, useSelect } from "./marks.tsx";
+import { keyOf } from "../../shared/keys.ts";
 
 const CYLINDER = ["M2.5 4c0-2.4 11-2.4 11 0s-11 2.4-11 0v8c0 2.4 11 2.4 11 0V4"];
 
@@ -190,7 +191,7 @@ function Row({ row, columns, namesTerms, emptyText }: RowProps): ReactNode {
       role="group"
       aria-label={logSentence(row)}
       onClick={() => select({ kind: "log", node })}
-      onKeyDown={({ key }) => key === "Enter" && select({ kind: "log", node })}
+      onKeyDown={(event) => keyOf(event) === "Enter" && select({ kind: "log", node })}
     >
       {row.cells
         .filter((cell) => !hasColumn(cell))

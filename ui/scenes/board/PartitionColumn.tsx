@@ -58,7 +58,10 @@ export const PartitionColumn = memo(function PartitionColumn(props: ColumnProps)
           aria-label={partitionSentence(partition)}
           tabIndex={isFirst ? 0 : -1}
         >
-          <span className="cut-short">{partition.topic}</span>-{partition.partition}
+          <span className="cut-short" translate="no">
+            {partition.topic}
+          </span>
+          -{partition.partition}
         </Choice>
         {isFull ? (
           <>

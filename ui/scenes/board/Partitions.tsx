@@ -69,7 +69,7 @@ export const Partitions = memo(function Partitions(props: PartitionsProps): Reac
           {isCompact
             ? topics.map(([topic, own]) => (
                 <div key={topic} className="board-topic">
-                  <h3 title={topic}>
+                  <h3 title={topic} translate="no">
                     <span className="cut-short">{topic}</span>
                   </h3>
                   {own.map((name) => (

@@ -10,6 +10,7 @@ import { usePage } from "../../pageContext.ts";
 import { crossedLinks, severedSide } from "../../controls/gesture/crossedLinks.ts";
 import type { Pair } from "../../controls/gesture/crossedLinks.ts";
 import type { Spot } from "../../controls/gesture/nearest.ts";
+import { keyOf } from "../../shared/keys.ts";
 
 /** A shorter drag counts as a click. */
 const DRAG_MIN_PX = 8;
@@ -45,7 +46,7 @@ export function CutGesture({ seats, names }: CutGestureProps): ReactNode {
     let drawn: Stroke | null = null;
     const stop = (): void => setStroke((from = drawn = null));
     const onKey = (event: KeyboardEvent): void => {
-      if (event.key !== "Escape" || drawn === null) return;
+      if (keyOf(event) !== "Escape" || drawn === null) return;
       event.stopPropagation();
       stop();
     };

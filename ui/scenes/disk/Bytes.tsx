@@ -7,6 +7,7 @@ import { bytesText } from "../../shared/timeText.ts";
 import { hueStyle } from "../marks/paint.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import { itemTitle, stateText } from "./Records.tsx";
+import { keyOf } from "../../shared/keys.ts";
 
 const NO_BYTES: DiskBytesView = { hex: "", hiddenBytes: 0, fields: [] };
 
@@ -34,7 +35,7 @@ export function Bytes({ node, item, selected, onSelect }: BytesProps): ReactNode
     `is-${field?.role ?? "unreadable"}${field !== undefined && field === active ? " is-active" : ""}`;
   const onKeyDown = (event: KeyboardEvent<HTMLElement>): void => {
     const steps = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -lineBytes, ArrowDown: lineBytes };
-    const step = Object.entries(steps).find(([key]) => key === event.key)?.[1];
+    const step = Object.entries(steps).find(([key]) => key === keyOf(event))?.[1];
     if (step === undefined) return;
     event.preventDefault();
     const cells = event.currentTarget.querySelectorAll<HTMLElement>("[role=gridcell]");

@@ -6,6 +6,7 @@ import { Cell } from "../marks/Cell.tsx";
 import type { CellLook } from "../marks/Cell.tsx";
 import type { Hue } from "../marks/paint.ts";
 import { useSceneBox } from "../sceneBox.ts";
+import { keyOf } from "../../shared/keys.ts";
 
 interface RecordsProps {
   readonly items: readonly DiskItemView[];
@@ -25,7 +26,7 @@ export function Records({
   onSelect,
 }: RecordsProps): ReactNode {
   const onKeyDown = (event: KeyboardEvent<HTMLElement>): void => {
-    const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+    const step = { ArrowLeft: -1, ArrowRight: 1 }[keyOf(event)];
     if (step === undefined) return;
     event.preventDefault();
     const at = items.findIndex(({ id }) => id === selected) + step;

@@ -3,6 +3,7 @@ import { useBrush } from "../../shared/brush.ts";
 import { openOverlay } from "../../controls/gesture/overlay.ts";
 import { usePage, useView } from "../../pageContext.ts";
 import { isRecording } from "../../shared/isCovered.ts";
+import { keyOf } from "../../shared/keys.ts";
 
 interface ActionableProps {
   /** The object's brush id, such as "node:n1", which selects its menu. */
@@ -42,7 +43,7 @@ export function Actionable(props: ActionableProps): ReactNode {
   };
   const onKeyDown = (event: KeyboardEvent): void => {
     // Enter is handled page-wide.
-    if (event.key !== " ") return;
+    if (keyOf(event) !== " ") return;
     event.preventDefault();
     open(event);
   };

@@ -188,8 +188,15 @@ function Attempts({ texts, after = 0 }: FittingProps): ReactNode {
     const label = isLast ? null : span.current?.closest<HTMLElement>(".mark-label");
     if (!label) return;
     const line = span.current?.closest(".mark-row") ?? label;
-    const isTooHigh = label.style.maxHeight !== "" && label.scrollHeight > label.clientHeight + 1;
-    if (isTooHigh || line.scrollWidth > line.clientWidth) setTried({ task, step: step + 1 });
+    const measure = (): void => {
+      const isTooHigh = label.style.maxHeight !== "" && label.scrollHeight > label.clientHeight + 1;
+      if (isTooHigh || line.scrollWidth > line.clientWidth) setTried({ task, step: step + 1 });
+    };
+    measure();
+    // A translation may be longer than the text that it replaces.
+    const translation = new MutationObserver(measure);
+    translation.observe(span.current!, { childList: true });
+    return () => translation.disconnect();
   }, [task, step, isLast]);
   return (
     <span ref={span} className={isLast ? undefined : "mark-fitted"}>

@@ -7,6 +7,7 @@ import { Markup } from "../lesson/Markup.tsx";
 import { Story } from "../story/Story.tsx";
 import type { ExperimentPort, OpenExperiment } from "./experiment.ts";
 import { Plot } from "./Plot.tsx";
+import { keyOf } from "../../shared/keys.ts";
 import "./experiment.css";
 
 /** Story mode, with an experiment in place of the lesson's run. */
@@ -23,7 +24,7 @@ function OpenedExperiment({
   ...screen
 }: LessonScreenProps & { readonly port: ExperimentPort }): ReactNode {
   const state = useSyncExternalStore(port.watch, port.state);
-  useOwnKeys((event) => isForWholePage(event) || ["Enter", "Backspace"].includes(event.key));
+  useOwnKeys((event) => isForWholePage(event) || ["Enter", "Backspace"].includes(keyOf(event)));
   return (
     <LessonScreen
       {...screen}

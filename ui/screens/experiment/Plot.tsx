@@ -6,6 +6,8 @@ import { Link } from "../lesson/Link.tsx";
 import type { Axis, Dot, ExperimentPort, PlotState, RowState } from "./experiment.ts";
 import { NEVER_START, placeDots, positionOf, ticksOf } from "./plotLayout.ts";
 import { describeValue, formatValue, sortDots, statisticOf } from "./statistics.ts";
+import { openTab } from "../../shared/frame.ts";
+import { keyOf } from "../../shared/keys.ts";
 
 const percent = (fraction: number): string => `${100 * fraction}%`;
 
@@ -21,7 +23,7 @@ export function Plot({ port, state }: { port: ExperimentPort; state: PlotState }
   const isBusy = !hasFailed && rows.some(({ dots, runs }) => dots.length < runs);
   const open = async (row: number, seed: number): Promise<void> => {
     const url = new URL(await port.link(row, seed), location.href);
-    if (isEmbedded) window.open(url, "_blank", "noopener");
+    if (isEmbedded) openTab(url.href);
     else dispatch({ kind: "openAddress", search: url.search, hash: url.hash });
   };
   return (
@@ -162,7 +164,7 @@ function Row({ row, axis, pickedSeed, onPick, onOpen }: RowProps): ReactNode {
             onFocus={() => onPick(current.seed)}
             onChange={({ target }) => onPick(sorted[target.valueAsNumber]!.seed)}
             onKeyDown={(event) => {
-              if (event.key !== "Enter") return;
+              if (keyOf(event) !== "Enter") return;
               // Elsewhere, Enter opens the next lesson.
               event.stopPropagation();
               onOpen(current.seed);

@@ -1,4 +1,4 @@
-import type { FormEvent, ReactNode } from "react";
+import type { ReactNode } from "react";
 import { create } from "zustand";
 import { isInternal } from "../../controls/command/partitionCommands.ts";
 import { ONLY_WATCHED } from "../../controls/command/realBrokers.ts";
@@ -14,6 +14,7 @@ import { useList } from "../../shared/hooks/useList.ts";
 import { topicOf } from "../../shared/partitionName.ts";
 import { selectPartition } from "../../shared/selectPartition.ts";
 import { nextKey } from "./nextKey.ts";
+import { Form } from "../../controls/form/Form.tsx";
 
 /** The form's contents, which outlast a selection. */
 interface Draft {
@@ -62,8 +63,7 @@ export function ProduceForm({ hasFields }: { readonly hasFields: boolean }): Rea
     change({ byKey: topic });
     if (topic === null) dispatch({ kind: "selectPartition", partition: name });
   };
-  const send = (event: FormEvent): void => {
-    event.preventDefault();
+  const send = (): void => {
     const state = store.getState();
     const { topic = "", partition = 0 } = selectPartition(state) ?? {};
     const node = (hasFields ? state.world?.nodes[draft.via]?.id : null) ?? null;
@@ -74,7 +74,7 @@ export function ProduceForm({ hasFields }: { readonly hasFields: boolean }): Rea
     if (hasFields) change({ key: KEYS.includes(key) ? null : nextKey(key) });
   };
   return (
-    <form className="record-form" aria-label="New record" onSubmit={send}>
+    <Form className="record-form" label="New record" onSend={send}>
       {hasFields ? (
         <div className="record-fields">
           <TextField
@@ -125,7 +125,7 @@ export function ProduceForm({ hasFields }: { readonly hasFields: boolean }): Rea
           />
         ) : null}
       </div>
-    </form>
+    </Form>
   );
 }
 

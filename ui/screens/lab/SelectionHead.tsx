@@ -8,6 +8,7 @@ import { Icon } from "../../shared/glyph/Icon.tsx";
 import { StoryIcon } from "../../shared/glyph/StoryIcon.tsx";
 import { useList } from "../../shared/hooks/useList.ts";
 import { NODE_SCENES, selectionTitle } from "./selection.ts";
+import { reveal } from "../../shared/frame.ts";
 
 type NodeSelection = Extract<Selection, { readonly node: string }>;
 
@@ -129,8 +130,4 @@ function Switch({ to, isOn, text, label }: SwitchProps): ReactNode {
       {text}
     </button>
   );
-}
-
-function reveal(button: HTMLElement | null): void {
-  button?.scrollIntoView({ block: "nearest", inline: "nearest" });
 }

@@ -16,6 +16,7 @@ import { missingReason, selectionTitle } from "./selection.ts";
 import { SelectionHead } from "./SelectionHead.tsx";
 import { AllEvents } from "./why/AllEvents.tsx";
 import { WhySteps } from "./why/WhySteps.tsx";
+import { takeFocus } from "../../shared/frame.ts";
 
 const ALL_PARTS: readonly BoardPart[] = ["log", "ready", "partitions", "requests"];
 
@@ -38,7 +39,7 @@ export function Subject({
   // The control that changed the selection is usually gone, and the focus with it.
   useEffect(() => {
     if (shown.current !== selection && document.activeElement === document.body) {
-      box.current?.focus({ preventScroll: true });
+      takeFocus(box.current);
     }
     shown.current = selection;
   }, [selection]);

@@ -13,6 +13,7 @@ import { useClassDraft } from "./useClassDraft.ts";
 import { useCopy } from "./useCopy.ts";
 import type { Copier } from "./useCopy.ts";
 import { isForWholePage, useOwnKeys } from "./useOwnKeys.ts";
+import { takeFocus } from "../../shared/frame.ts";
 
 /** The lesson index, a class link's lessons, or their printable pages. */
 export function LearnPage(): ReactNode {
@@ -40,7 +41,7 @@ export function LearnPage(): ReactNode {
 function Scroller({ children }: { children: ReactNode }): ReactNode {
   const main = useRef<HTMLElement>(null);
   // Focus the page so that it can be scrolled with the keyboard.
-  useEffect(() => main.current?.focus(), []);
+  useEffect(() => takeFocus(main.current), []);
   return (
     <main className="learn" ref={main} tabIndex={-1}>
       {children}

@@ -1,4 +1,5 @@
 import { useEffect, useRef } from "react";
+import { keyOf, modifierOf } from "../../shared/keys.ts";
 
 /**
  * Intercepts keys while another screen replaces the cluster, so that shortcuts cannot act on hidden nodes.
@@ -21,5 +22,5 @@ export function useOwnKeys(onKey: (event: KeyboardEvent) => boolean): void {
 }
 
 /** The page-wide shortcuts that still apply: help, the palette and Escape. */
-export const isForWholePage = ({ key, ctrlKey, metaKey }: KeyboardEvent): boolean =>
-  ctrlKey || metaKey || key === "?" || key === "Escape";
+export const isForWholePage = (event: KeyboardEvent): boolean =>
+  modifierOf(event) === "Ctrl" || ["?", "Escape"].includes(keyOf(event));

@@ -5,6 +5,7 @@ import { headingOf } from "./heading.ts";
 import type { LessonState } from "./lesson.ts";
 import { Markup } from "./Markup.tsx";
 import { withoutMarkup } from "./spans.ts";
+import { takeFocus } from "../../shared/frame.ts";
 
 /** Elements that must keep the focus: an open menu or dialog, or a control that is being used. */
 const KEEPS_FOCUS =
@@ -21,9 +22,7 @@ export function Headline({ lesson }: { lesson: LessonState }) {
   useEffect(() => {
     if (focusedAt.current === place) return;
     focusedAt.current = place;
-    // An embedded lesson must not take the focus from the page around it.
-    if (!document.hasFocus() || document.activeElement?.closest(KEEPS_FOCUS) != null) return;
-    heading.current?.focus({ preventScroll: true });
+    if (document.activeElement?.closest(KEEPS_FOCUS) == null) takeFocus(heading.current);
   }, [place]);
   const news = phase === "watch" ? `${sentence} ${reason}` : (exercise?.failure ?? exercise?.hint);
   return (

@@ -14,6 +14,7 @@ import { WhySteps } from "../lab/why/WhySteps.tsx";
 import type { NodeRunPort, NodeRunSummary } from "./nodeRun.ts";
 import { Steps } from "./Steps.tsx";
 import { Schedule, Verdict } from "./Verdict.tsx";
+import { keyOf } from "../../shared/keys.ts";
 import "./nodeRun.css";
 
 interface NodeRunViewProps {
@@ -87,7 +88,7 @@ function drive(player: NodeRunPlayer, keyTarget: HTMLElement): () => void {
       " ": playIntent(player.store.getState().playback.mode),
       ...(singleKeys() && { ",": { kind: "previousEvent" }, ".": { kind: "nextEvent" } }),
     };
-    const intent = intents[event.key];
+    const intent = intents[keyOf(event)];
     if (intent === undefined || controlUsesKey(event)) return;
     event.preventDefault();
     player.dispatch(intent);

@@ -7,6 +7,7 @@ import { Prose } from "./Prose.tsx";
 import { TaskList } from "./TaskList.tsx";
 import type { ListedTask } from "./workshop.ts";
 import { useWorkshop } from "./workshopContext.ts";
+import { takeFocus } from "../../shared/frame.ts";
 
 /** With more tasks than this in a group, the dashes would not fit on a phone. */
 const DASHES_MAX = 10;
@@ -19,7 +20,7 @@ export function TaskHeader({ task, isStacked }: { task: ListedTask; isStacked: b
   const heading = useRef<HTMLHeadingElement>(null);
   // The link that opened this task is gone, and the focus with it.
   useEffect(() => {
-    heading.current?.focus({ preventScroll: true });
+    takeFocus(heading.current);
     scrollTo(0, 0);
   }, []);
   const group = tasks.filter((other) => other.group === task.group);

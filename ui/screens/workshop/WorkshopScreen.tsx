@@ -12,6 +12,7 @@ import { deskSubject } from "./workshop.ts";
 import type { Desk, WorkshopPort } from "./workshop.ts";
 import { WorkshopBar } from "./WorkshopBar.tsx";
 import { useWorkshop, WorkshopProvider } from "./workshopContext.ts";
+import { keyOf, modifierOf } from "../../shared/keys.ts";
 import "./workshop.css";
 
 /** The screen for editing the core's functions: the work column, the stage and the list of tasks. */
@@ -56,14 +57,14 @@ function DeskView({ desk }: { desk: Desk }) {
 
 function useShortcuts(run: () => void, stop: () => void): void {
   const onKey = useEffectEvent((event: KeyboardEvent): void => {
-    if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) {
+    if (keyOf(event) === "Enter" && modifierOf(event) === "Ctrl") {
       // Otherwise the key could also press a focused "Run this code" button.
       event.preventDefault();
       if (!event.repeat) run();
     }
     // Escape first closes whatever is open, such as a menu or the list of completions.
     const isUsed = event.defaultPrevented || document.querySelector(":popover-open") !== null;
-    if (event.key === "Escape" && !isUsed) stop();
+    if (keyOf(event) === "Escape" && !isUsed) stop();
   });
   useEffect(() => {
     const listen = (event: KeyboardEvent): void => onKey(event);

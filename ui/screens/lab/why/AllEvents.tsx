@@ -17,6 +17,7 @@ import { setText } from "../../../shared/setText.ts";
 import { formatSeconds } from "../../../shared/timeText.ts";
 import { useTrack } from "../../../shared/track.ts";
 import { eventsLadder, isTooDense } from "./eventsLadder.ts";
+import { keyOf, modifierOf } from "../../../shared/keys.ts";
 
 /** The playhead's place, as a share of the height. */
 const PLAYHEAD = 0.86;
@@ -91,8 +92,8 @@ export function AllEvents(): ReactNode {
     else seekBy(frames.nowUs(), clientY - currentTarget.getBoundingClientRect().top - playheadY);
   };
   const onKeyDown = (event: KeyboardEvent): void => {
-    const factor = ZOOM_KEYS[event.key];
-    if (factor === undefined || event.ctrlKey || event.metaKey) return;
+    const factor = ZOOM_KEYS[keyOf(event)];
+    if (factor === undefined || modifierOf(event) === "Ctrl") return;
     event.preventDefault();
     zoomBy(factor);
   };

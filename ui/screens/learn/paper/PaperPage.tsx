@@ -9,6 +9,7 @@ import { LessonLink } from "../LessonLink.tsx";
 import { HandoutSheet } from "./HandoutSheet.tsx";
 import type { LessonNotes } from "./notes.ts";
 import { NotesSheet } from "./NotesSheet.tsx";
+import { printPage } from "../../../shared/frame.ts";
 
 interface PaperPageProps {
   readonly paper: Paper;
@@ -30,7 +31,7 @@ export function PaperPage({ paper, lessons, classList }: PaperPageProps): ReactN
           type="button"
           className="button primary large"
           disabled={!isComplete}
-          onClick={() => print()}
+          onClick={printPage}
         >
           Print
         </button>

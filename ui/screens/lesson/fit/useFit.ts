@@ -18,14 +18,24 @@ export function useFit(priority: Priority, content: string): RefObject<HTMLEleme
     const refit = (): void => fit(screen.current, priority);
     const observer = new ResizeObserver(refit);
     if (screen.current !== null) observer.observe(screen.current, { box: "border-box" });
+    // A translator replaces the text after it was fitted.
+    const translation = new MutationObserver((records) => {
+      if (records.some(isTranslatedText)) refit();
+    });
+    if (screen.current !== null)
+      translation.observe(screen.current, { subtree: true, childList: true });
     document.fonts.addEventListener("loadingdone", refit);
     return () => {
       observer.disconnect();
+      translation.disconnect();
       document.fonts.removeEventListener("loadingdone", refit);
     };
   }, [priority]);
   return screen;
 }
+
+const isTranslatedText = ({ addedNodes: [added] }: MutationRecord): boolean =>
+  added instanceof Element && added.matches("[data-lesson-text] font");
 
 function fit(element: HTMLElement | null, priority: Priority): void {
   if (element === null) return;

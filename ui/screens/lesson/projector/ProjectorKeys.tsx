@@ -4,6 +4,7 @@ import { usePage } from "../../../pageContext.ts";
 import type { LessonState } from "../lesson.ts";
 import type { PrimaryAction } from "../primaryAction.ts";
 import { projectorKey } from "./projectorKey.ts";
+import { keyOf, modifierOf } from "../../../shared/keys.ts";
 
 interface ProjectorKeysProps {
   readonly lesson: LessonState;
@@ -16,12 +17,12 @@ export function ProjectorKeys({ lesson, primary }: ProjectorKeysProps) {
   useOwnKeys((event) => {
     if (event.defaultPrevented || isWithin(event, "[role=menu]")) return true;
     // The arrow keys move the focus within the scene.
-    if (event.key.startsWith("Arrow")) return true;
-    if (event.ctrlKey || event.metaKey || event.altKey) return false;
+    if (keyOf(event).startsWith("Arrow")) return true;
+    if (modifierOf(event) !== null) return false;
     // Space on a button or on an unselected answer activates that control.
-    if (event.key === " " && isWithin(event, "button, input:not(:checked)")) return false;
-    if (event.key === "Enter" && isWithin(event, "button, a")) return false;
-    const intents = projectorKey(event.key, { lesson, primary, hasLetters: singleKeys() });
+    if (keyOf(event) === " " && isWithin(event, "button, input:not(:checked)")) return false;
+    if (keyOf(event) === "Enter" && isWithin(event, "button, a")) return false;
+    const intents = projectorKey(keyOf(event), { lesson, primary, hasLetters: singleKeys() });
     if (intents === null) return false;
     event.preventDefault();
     // Holding a key down must not skip steps.

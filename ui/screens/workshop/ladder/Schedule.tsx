@@ -5,6 +5,7 @@ import { CAPTION_GAP_MIN, CAPTION_STAGGER } from "../../../scenes/ladder/Ladder.
 import { useReducedMotion } from "../../../shared/hooks/useMotion.ts";
 import { DiffersIcon } from "./DiffersIcon.tsx";
 import { LadderDrawing, runFrame } from "./LadderDrawing.tsx";
+import { reveal } from "../../../shared/frame.ts";
 
 export const SIDE_PADDING = 24;
 
@@ -142,7 +143,7 @@ function useFollowing(list: RefObject<HTMLElement | null>, current: number, heig
     if (shown.current !== current) {
       hasStepped.current = true;
       const behavior = isMotionReduced ? "instant" : "smooth";
-      list.current?.children[current]?.scrollIntoView({ block: "nearest", behavior });
+      reveal(list.current?.children[current], behavior);
     } else if (!hasStepped.current) {
       // The page itself must not move until the visitor steps.
       list.current?.closest(".ladder-scroll")?.scrollTo({ top: height });

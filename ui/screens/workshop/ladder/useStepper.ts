@@ -1,5 +1,6 @@
 import { useEffect, useState } from "react";
 import { controlUsesKey } from "../../../controls/gesture/controlUsesKey.ts";
+import { keyOf, modifierOf } from "../../../shared/keys.ts";
 
 const ROW_DURATION_MS = 1_100;
 
@@ -29,10 +30,10 @@ export function useStepper(rowCount: number): Stepper {
 
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => {
-      if (!["ArrowLeft", "ArrowRight", " "].includes(event.key) || isTaken(event)) return;
+      if (!["ArrowLeft", "ArrowRight", " "].includes(keyOf(event)) || isTaken(event)) return;
       event.preventDefault();
-      if (event.key === " ") togglePlay();
-      else move(event.key === "ArrowLeft" ? -1 : 1);
+      if (keyOf(event) === " ") togglePlay();
+      else move(keyOf(event) === "ArrowLeft" ? -1 : 1);
     };
     document.addEventListener("keydown", onKeyDown);
     return () => document.removeEventListener("keydown", onKeyDown);
@@ -43,8 +44,8 @@ export function useStepper(rowCount: number): Stepper {
 
 /** The editor is in a shadow root, which hides it from `event.target`. */
 function isTaken(event: KeyboardEvent): boolean {
-  const { altKey, ctrlKey, metaKey, shiftKey, defaultPrevented, target } = event;
-  if (altKey || ctrlKey || metaKey || shiftKey || defaultPrevented) return true;
+  const { shiftKey, defaultPrevented, target } = event;
+  if (modifierOf(event) !== null || shiftKey || defaultPrevented) return true;
   const isInOverlay =
     target instanceof Element && target.closest("dialog, [popover], summary") !== null;
   return isInOverlay || event.composedPath()[0] !== target || controlUsesKey(event);

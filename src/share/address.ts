@@ -1,0 +1,105 @@
+/** Trailing punctuation, plain or percent-encoded. Generated links never end with punctuation. */
+const LAST_MARK = /(?:%(?:2[1279C]|3[BE]|[57]D|C2%BB|E2%80%(?:99|9C|9D))|[^\w=&%-])$/i;
+const MARK_LENGTH_MAX = 9;
+/** Whitespace and the > of a quoted email, plain or percent-encoded. */
+const BLANK = /%(?:20|0[9AD]|3E|C2%A0)|[\s>]/gi;
+/** The fragments that carry a run or a Workshop solution. One that is cut off in its name counts as empty. */
+const FRAGMENT = /(?:%23|#)(run|code)(?:=|%3D)|#(r|ru|run|c|co|cod|code)$/i;
+/** An ampersand from HTML source, perhaps escaped several times. */
+const AMPERSAND = /&(?:amp(?:;|%3B)|#0*38;|#x26;)+/gi;
+const PARAMETERS =
+  "caption embed file lesson lessons live panels paused projector release scenario seed select speed step theme view workshop".split(
+    " ",
+  );
+/** In quoted-printable email (RFC 2045), a trailing = is a soft line break and =3D encodes =. */
+const SOFT_BREAK = /(?<![?&#]\w+)=(?:[\r\n]|%0[AD])+/gi;
+/** A file name or a token may really start with 3D. */
+const QUOTED_EQUALS = /([?&](?!file=|live=)\w+=)3D/gi;
+/** A parameter name split by a soft line break whose newline the browser dropped. */
+const BROKEN_NAME = /([?&]\w+)=(\w+=3D)/gi;
+
+/** The caption is free text, and extends to the next parameter or an encoded #. */
+const CAPTION = /([?&]caption=)((?:(?!%23run=)[^&#])*)/i;
+const RELEASE = /([?&]release=)([^&#]*)/;
+
+interface Address {
+  readonly search: string;
+  readonly hash: string;
+}
+
+export interface ParsedAddress extends Address {
+  /** Only the parameters that the page knows. `search` keeps the others, which the host may need. */
+  readonly query: URLSearchParams;
+  /** True if the URL has the trace hash of a run, but no run. */
+  readonly hasLostRun: boolean;
+}
+
+/**
+ * Parses a URL, and repairs it if it was mangled in transit: copied with trailing punctuation or from HTML source,
+ * wrapped by an email client, percent-encoded, or given extra parameters.
+ */
+export function parseAddress(address: Address): ParsedAddress {
+  const { search, hash } = repair(address);
+  const known = [...new URLSearchParams(search)].filter(([name]) => PARAMETERS.includes(name));
+  const query = new URLSearchParams(known);
+  const hasLostRun = hash === "" && (query.get("release") ?? "").includes("-");
+  return { search, hash, query, hasLostRun };
+}
+
+function repair({ search, hash }: Address): Address {
+  const isEncoded = /^\?\w+%3D/i.test(search);
+  const query = isEncoded ? search.replace(/%(?:2[356B]|3D)/gi, decodeURIComponent) : search;
+  const whole = `${query}${hash}`.replace(AMPERSAND, "&").replace(BROKEN_NAME, "$1$2");
+  const caption = CAPTION.exec(whole)?.[2] ?? "";
+  const others = whole.replace(CAPTION, "$1");
+  const repaired = withoutCopyMarks(others);
+  const text = repairedCaption(caption, /[?&#]\w+=3D/i.test(others));
+  return { ...repaired, search: repaired.search.replace(CAPTION, (name) => `${name}${text}`) };
+}
+
+/**
+ * Keeps punctuation and spaces. Generated links encode spaces as +, so if there is a +, any %20 comes from
+ * line wrapping.
+ */
+function repairedCaption(text: string, isQuoted: boolean): string {
+  const whole = isQuoted ? text.replace(/^3D|=/gi, "") : text;
+  return whole.includes("+") ? whole.replace(/(?:%3E)?(?:%20)+/gi, "") : whole;
+}
+
+function withoutCopyMarks(address: string): Address {
+  const unwrapped = address.replace(SOFT_BREAK, "");
+  const whole = unwrapped.replace(QUOTED_EQUALS, "$1");
+  const fragment = FRAGMENT.exec(whole);
+  if (fragment === null) return { search: joined(withoutMarks(whole.split("#")[0]!)), hash: "" };
+  const text = withoutMarks(whole.slice(fragment.index + fragment[0].length).replace(BLANK, ""));
+  const [payload = "", ...added] = text.split("#")[0]!.split(/[?&]/);
+  const search = joined([whole.slice(0, fragment.index).replace(BLANK, ""), ...added].join("&"));
+  const isRun = /^r/i.test(fragment[1] ?? fragment[2]!);
+  // Encoded code may really start with 3D.
+  const repaired = isRun || whole !== unwrapped ? withoutEquals(payload) : payload;
+  return { search, hash: `#${isRun ? "run" : "code"}=${repaired}` };
+}
+
+/** Only a file name or a selection can contain a blank. Trackers may append their parameters with a second ?. */
+function joined(query: string): string {
+  const parts = query
+    .replace(/^\?/, "")
+    .split("&")
+    .flatMap((part) => (part.startsWith("file=") ? part : part.split(/\?(?=\w+=)/)))
+    .map((part) => (/^(?:file|select)=/.test(part) ? part : part.replace(BLANK, "")))
+    .filter((part) => part !== "");
+  const search = parts.length === 0 ? "" : `?${parts.join("&")}`;
+  return search.replace(RELEASE, (_, name: string, text: string) => name + withoutEquals(text));
+}
+
+/** An encoded run or release never contains = or starts with 3D. */
+const withoutEquals = (text: string): string => text.replaceAll("=", "").replace(/^3D/, "");
+
+function withoutMarks(text: string): string {
+  let end = text.length;
+  for (;;) {
+    const mark = LAST_MARK.exec(text.slice(Math.max(0, end - MARK_LENGTH_MAX), end));
+    if (mark === null) return text.slice(0, end);
+    end -= mark[0].length;
+  }
+}
