@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { checkNode, ensurePackages, root, say, tool } from "./install.mjs";
+import { checkNode, ensurePackages, root, say, tool, withoutShell } from "./install.mjs";
 
 checkNode();
 ensurePackages();
@@ -32,9 +32,9 @@ process.exit(failed === 0 ? 0 : 1);
 
 async function runSteps() {
   for (const [name, command, args] of queue) {
-    const options = { cwd: root, shell: process.platform === "win32", maxBuffer: Infinity };
+    const options = { cwd: root, maxBuffer: Infinity };
     try {
-      await promisify(execFile)(command, args, options);
+      await promisify(execFile)(...withoutShell(command, args), options);
       say(`ok      ${name}`);
     } catch ({ stdout, message }) {
       failed += 1;

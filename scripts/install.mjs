@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 export const root = fileURLToPath(new URL("..", import.meta.url));
@@ -61,8 +61,7 @@ export function ensureChromium() {
   const other = findWithScreen();
   if (other === null) {
     say("Chromium not found. Downloading Playwright's build ...");
-    const playwright = join(root, "node_modules", "@playwright", "test", "cli.js");
-    spawnSync(process.execPath, [playwright, "install", "--only-shell", "chromium"], {
+    spawnSync(process.execPath, [tool("playwright"), "install", "--only-shell", "chromium"], {
       cwd: root,
       stdio: "ignore",
       timeout: 300_000,
@@ -102,17 +101,18 @@ export function ensureFirefox() {
 
 /** Puts WebKitGTK's WebDriver server and a virtual display on the PATH. Both exist only for Linux. */
 export function ensureWebKit() {
-  ensureProgram(["WebKitWebDriver"], "webkit2gtk-driver");
+  // Newer distributions have only the second package.
+  ensureProgram(["WebKitWebDriver"], "webkit2gtk-driver", "webkitgtk-webdriver");
   ensureProgram(["Xvfb"], "xvfb");
 }
 
 /** Returns the path of the first of `names` on the PATH, installing the package if there is none. */
-function ensureProgram(names, debianPackage) {
-  if (findOnPath(names) === null) installDebianPackage(debianPackage);
+function ensureProgram(names, ...packages) {
+  for (const name of packages) if (findOnPath(names) === null) installDebianPackage(name);
   return (
     findOnPath(names) ??
     fail(
-      `Could not install ${names.at(-1)}. Install the Debian package ${debianPackage}, or your system's ` +
+      `Could not install ${names.at(-1)}. Install the Debian package ${packages[0]}, or your system's ` +
         "equivalent, and try again.",
     )
   );
@@ -183,18 +183,44 @@ function playwrightChromium() {
 
 /** Runs a command, by default in the project root, and exits with its status if it fails. */
 export function run(command, args, environment = {}, folder = root) {
-  const result = spawnSync(command, args, {
+  const result = spawnSync(...withoutShell(command, args), {
     cwd: folder,
     stdio: "inherit",
     env: { ...process.env, ...environment },
-    shell: process.platform === "win32",
   });
   if (result.status !== 0) process.exit(result.status ?? 1);
 }
 
-/** The path of an executable in node_modules/.bin. */
+const MODULES = join(root, "node_modules");
+/** The packages whose command has another name. */
+const PACKAGES = {
+  attw: "@arethetypeswrong/cli",
+  playwright: "@playwright/test",
+  tsc: "typescript",
+};
+
+/** The script behind an installed command. Start it with `run` or `withoutShell`. */
 export function tool(name) {
-  return join(root, "node_modules", ".bin", name);
+  const folder = join(MODULES, PACKAGES[name] ?? name);
+  const { bin } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+  return join(folder, bin[name] ?? bin);
+}
+
+/**
+ * Starts npm and the tools with Node.js. Their commands on Windows need a shell, which splits a path at its spaces.
+ *
+ * @param {string} command
+ * @param {readonly string[]} args
+ * @returns {[string, string[]]}
+ */
+export function withoutShell(command, args) {
+  if (command === "npm" && process.platform === "win32") {
+    const bundled = join(dirname(process.execPath), "node_modules/npm/bin/npm-cli.js");
+    return [process.execPath, [process.env.npm_execpath ?? bundled, ...args]];
+  }
+  return command.startsWith(MODULES)
+    ? [process.execPath, [command, ...args]]
+    : [command, [...args]];
 }
 
 export function say(sentence) {

@@ -3,14 +3,17 @@
  * git.
  */
 import { existsSync } from "node:fs";
-import { notePackages, tool } from "./install.mjs";
+import { join } from "node:path";
+import { addDocumentedPaths } from "./build/documentedPaths.mjs";
+import { notePackages, root } from "./install.mjs";
 
 const isPacked = process.env.npm_package_resolved !== undefined;
 if (isPacked) {
   // The build may run `npm install`, which must not trigger another build.
   delete process.env.npm_package_resolved;
   await import("./build/buildCore.mjs");
-} else if (existsSync(tool("tsc"))) {
+  addDocumentedPaths();
+} else if (existsSync(join(root, "node_modules", "typescript"))) {
   // The check skips installs without development dependencies.
   notePackages();
 }

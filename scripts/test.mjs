@@ -7,7 +7,16 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { checkNode, ensureChromium, ensurePackages, fail, root, say, tool } from "./install.mjs";
+import {
+  checkNode,
+  ensureChromium,
+  ensurePackages,
+  fail,
+  root,
+  say,
+  tool,
+  withoutShell,
+} from "./install.mjs";
 import { readOptions } from "./options.mjs";
 
 const USAGE = `Usage: npm run test [-- PATTERN...]
@@ -70,12 +79,10 @@ function browserStep(name, args) {
 }
 
 function step(name, command, args, variables = {}) {
-  const shell = process.platform === "win32";
-  const { status } = spawnSync(command, args, {
+  const { status } = spawnSync(...withoutShell(command, args), {
     cwd: root,
     stdio: "inherit",
     env: { ...environment, ...variables },
-    shell,
   });
   if (status !== 0) failedSteps.push(name);
 }

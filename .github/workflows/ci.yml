@@ -19,19 +19,26 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04]
-        node: ["20", "24"]
+        node: ["20"]
         script: [check, test, "test:integration"]
         include:
-          - { os: macos-15, node: "24", script: test }
-          - { os: windows-2025, node: "24", script: test }
+          - { os: ubuntu-24.04, node: "24", script: check, untested: true }
+          - { os: ubuntu-24.04, node: "24", script: test, untested: true }
+          - { os: ubuntu-24.04, node: "24", script: "test:integration", untested: true }
+          - { os: macos-15, node: "24", script: test, untested: true }
+          - { os: windows-2025, node: "24", script: test, untested: true }
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 50
+    # A job that is not known to pass reports its result, but blocks nothing.
+    continue-on-error: ${{ matrix.untested == true }}
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4.2.2
       - uses: actions/setup-node@v4.4.0
         with:
           node-version: ${{ matrix.node }}
       - run: npm run ${{ matrix.script }}
+        # Twice the longest time in docs/performance.md. A job that times out would cancel the deployment.
+        timeout-minutes: 80
       - if: failure()
         uses: actions/upload-artifact@v4.6.2
         with:

@@ -15,7 +15,7 @@ jobs:
       matrix:
         node: ["20", "24"]
     runs-on: ubuntu-24.04
-    timeout-minutes: 100
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v4.2.2
       - uses: actions/setup-node@v4.4.0

@@ -1,7 +1,6 @@
 # Deploys the site on every push to main, and publishes both packages for every tag "vVERSION".
 #
-# One-time setup: in the repository settings, deploy Pages from GitHub Actions. In the npm settings of each
-# package, add this workflow as a trusted publisher, so that no token has to be stored.
+# CONTRIBUTING.md lists the one-time setup.
 name: Publish
 
 on:
@@ -45,6 +44,8 @@ jobs:
       - id: pages
         uses: actions/configure-pages@v5.0.0
       - run: npm install --no-save --no-audit --no-fund
+      # The lessons link their code excerpts to this repository.
+      - run: npm pkg set "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
       - run: npm run site
         env:
           CHRONIK_SITE: ${{ steps.pages.outputs.base_url }}

@@ -80,7 +80,7 @@ async function bundle(outDir, input, format) {
       // Otherwise an entry point would also export what it shares with the chunks.
       rolldownOptions: { input, output, preserveEntrySignatures: "strict" },
     },
-    // Some dependencies are ES modules too.
-    ssr: format === "cjs" ? { noExternal: true } : {},
+    // Some dependencies are ES modules too. Only those that the page's third-party notices cover are bundled.
+    ssr: format === "cjs" ? { noExternal: true, external: ["commander", "sirv"] } : {},
   });
 }

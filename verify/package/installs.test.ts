@@ -1,6 +1,6 @@
 /** Installs both tarballs, and the project from git, each into an empty project. */
 import { execFile, spawn } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { Server } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -110,6 +110,14 @@ describe("installation", () => {
     test("the Playwright fixture can be imported", () => importFixture(user, NAME));
 
     test("the links in the documentation work", () => expect(user.brokenLinks(NAME)).toEqual([]));
+
+    test("the paths that the README names exist", () => {
+      const readme = readFileSync(join(root, "core/README.md"), "utf8");
+      const paths = readme.match(/(?<=`)(?:dist|docs|examples)\/[^`]+(?=`)/g)!;
+      expect(paths).toContain("dist/page/third-party-notices.txt");
+      const installed = join(user.path, "node_modules", NAME);
+      expect(paths.filter((path) => !existsSync(join(installed, path)))).toEqual([]);
+    });
 
     test.each(RESOLUTIONS)(
       "the types compile with module %s and resolution %s",

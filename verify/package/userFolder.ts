@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { expect } from "vitest";
 import { entryPoints } from "../../scripts/build/entryPoints.mjs";
-import { root, tool } from "../../scripts/install.mjs";
+import { root, tool, withoutShell } from "../../scripts/install.mjs";
 import { relativeLinks } from "../../scripts/markdownLinks.mjs";
 
 type DependencyKind = "dependencies" | "optionalDependencies" | "peerDependencies";
@@ -37,8 +37,7 @@ export class UserFolder {
 
   /** Runs a command that must succeed, and returns its output. */
   run(command: string, args: readonly string[], cwd = this.path): string {
-    const shell = process.platform === "win32";
-    const result = spawnSync(command, args, { cwd, encoding: "utf8", shell });
+    const result = spawnSync(...withoutShell(command, args), { cwd, encoding: "utf8" });
     const what = `${command} ${args.join(" ")}\n${result.stdout}${result.stderr}`;
     expect(result.status, what).toBe(0);
     return result.stdout;

@@ -1,0 +1,3 @@
+import { removeDocumentedPaths } from "./documentedPaths.mjs";
+
+removeDocumentedPaths();
