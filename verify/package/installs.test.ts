@@ -181,7 +181,7 @@ describe("installation", () => {
   async function installFromGit(user: UserFolder): Promise<void> {
     const source = cloneCheckout();
     const address = `@chronik/core@git+file://${source.path}`;
-    const flags = ["--prefer-offline", "--no-audit", "--no-fund"];
+    const flags = ["--allow-git=root", "--prefer-offline", "--no-audit", "--no-fund"];
     await promisify(execFile)("npm", ["install", ...flags, address, ...user.needed()], {
       cwd: user.path,
       env: { ...process.env, "npm_config_@chronik:registry": addressOf(registry) },

@@ -14,7 +14,8 @@ export const realTimeMs = (): number => Math.floor(performance.timeOrigin + nowM
 export function requireRealTimers(): void {
   const timer = setTimeout(() => {}, 1);
   clearTimeout(timer);
-  if (!("clock" in setTimeout) && "_idleTimeout" in Object(timer)) return;
+  const isFaked = "clock" in ("bun" in process.versions ? globalThis.setTimeout : setTimeout);
+  if (!isFaked && "_idleTimeout" in Object(timer)) return;
   throw new Error(
     "The test cluster cannot run, because fake timers have replaced those of node:timers. Import @chronik/core before you install them or, in Bun, use real timers.",
   );
