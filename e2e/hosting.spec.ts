@@ -59,7 +59,7 @@ test("in a sandbox, forms work, and a blocked link says so", async ({ page }) =>
   await frame.getByRole("button", { name: "Send a record" }).click();
   await expect.poll(url).toContain("#run=");
   await frame.getByRole("combobox", { name: "command" }).press("Enter");
-  await expect(frame.getByRole("table", { name: /^Response to/ })).toBeVisible();
+  await expect(frame.getByRole("log", { name: "Console output" })).toContainText("response from");
   await frame.getByRole("button", { name: "Run", exact: true }).focus();
   await page.keyboard.press("?");
   await frame.getByRole("link", { name: "Third-party notices" }).click();

@@ -130,6 +130,8 @@ test.each([
           { log: [1, 1, 2], hardState: hardState(2, 0, 2) },
           options,
         );
+        // With leases, a restarted node may campaign only after an election timeout.
+        if (options.readOnly === "leaseBased") for (let at = 0; at < 10; at++) testNode.node.tick();
         if (start === "leader") testNode.lead();
         else testNode.work();
         for (const what of events) {

@@ -124,7 +124,8 @@ test("a request for a vote keeps its commit index and the term of that entry", (
   const sent = SENT.get("MsgPreVote") as Extract<PeerMessage, { kind: "raft" }>;
   const message = { ...sent, message: { ...sent.message, commit: index(3), commitTerm: term(1) } };
   expect(decodePeerMessage(encodePeerMessage(message))).toMatchObject({ ok: true, message });
-  expect(decodePeerMessage(encodePeerMessage(sent))).not.toHaveProperty(
+  const { commitTerm: _, ...plain } = sent.message;
+  expect(decodePeerMessage(encodePeerMessage({ ...sent, message: plain }))).not.toHaveProperty(
     "message.message.commitTerm",
   );
 });

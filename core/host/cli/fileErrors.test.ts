@@ -77,7 +77,7 @@ test("a path below a file is recognized where the system reports ENOENT, as Wind
 });
 
 test.each([
-  ["raft check --no-open --replay", 256],
+  ["raft check --no-open --replay", 500],
   ["broker --config", 16],
   ["topics list --tls-ca", 16],
   ["users list --users", 16],

@@ -4,8 +4,8 @@ import { CommandError } from "./commandError.ts";
 const MIB = 1_048_576;
 /** The limit for configuration files, certificates, users and a data directory's small files. */
 const SETTINGS_BYTES_MAX = 16 * MIB;
-/** Above the page's limit, so that a run that is too long for the page can still be read. */
-export const RUN_BYTES_MAX: number = 256 * MIB;
+/** Above the page's limit, so that a run that is too long for the page can still be read. A string holds 512 MiB. */
+export const RUN_BYTES_MAX: number = 500 * MIB;
 
 /**
  * Counts the bytes as it reads, because a pipe or a device reports no size.
