@@ -186,6 +186,8 @@ export const RUN_OPTIONS = {
    * all records.
    */
   logRetentionCheckIntervalMs: optional(atLeast(0)),
+  /** The interval at which brokers also compact logs in between. By default they do not. */
+  logCleanerBackoffMs: optional(atLeast(1)),
   /**
    * Brokers keep an index for each partition segment, so that they can start without reading the segment.
    * Default false.
