@@ -62,7 +62,7 @@ test("in a sandbox, forms work, and a blocked link says so", async ({ page }) =>
   await expect(frame.getByRole("log", { name: "Console output" })).toContainText("response from");
   await frame.getByRole("button", { name: "Run", exact: true }).focus();
   await page.keyboard.press("?");
-  await frame.getByRole("link", { name: "Third-party notices" }).click();
+  await frame.getByRole("link", { name: "Third-party notices" }).press("Enter");
   await expect(frame.getByRole("alert")).toContainText("This frame does not allow new tabs.");
 });
 
