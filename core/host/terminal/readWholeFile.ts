@@ -15,10 +15,12 @@ export const RUN_BYTES_MAX: number = 500 * MIB;
 export function readWholeFile(path: string, bytesMax: number = SETTINGS_BYTES_MAX): Buffer {
   const descriptor = openSync(path, "r");
   try {
-    const bytes = Buffer.allocUnsafe(bytesMax + 1);
+    const buffer = Buffer.allocUnsafe(MIB);
+    const chunks: Buffer[] = [];
     for (let length = 0; length <= bytesMax;) {
-      const count = readSync(descriptor, bytes, length, bytes.length - length, null);
-      if (count === 0) return Buffer.from(bytes.subarray(0, length));
+      const count = readSync(descriptor, buffer);
+      if (count === 0) return Buffer.concat(chunks);
+      chunks.push(Buffer.from(buffer.subarray(0, count)));
       length += count;
     }
     throw new CommandError(

@@ -1,5 +1,5 @@
 /**
- * A browser's translator replaces text nodes with its own. React would go on updating the old nodes, and throw when
+ * A browser's translator replaces text nodes with its own. React would keep updating the old nodes, and throw when
  * it removes one. An element therefore gets React's children back whenever React changes them, and the translator
  * then sees new text. Nothing is changed on a page that is not translated.
  */
