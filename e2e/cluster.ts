@@ -14,17 +14,18 @@ import type {
   PlaywrightWorkerOptions,
   TestType,
 } from "@playwright/test";
-import { WhyControls } from "./fixture/why.ts";
+import { RaftControls } from "./fixture/raft.ts";
 
 export type { BrokerId } from "./fixture/arguments.ts";
 export type { Acks, NewRecord, TopicOptions } from "./fixture/clients.ts";
-export type { DiskFault, Stage } from "./fixture/faults.ts";
+export type { DiskFault, MessageRef, Stage } from "./fixture/faults.ts";
 export type { Fault, FaultOptions } from "./fixture/requestFaults.ts";
+export type { RaftMessage, Verdict } from "./fixture/raft.ts";
 export type { StepUnit } from "./fixture/run.ts";
 export type { Why, WhyQuestion, WhyStep } from "./fixture/why.ts";
 
 /** Drives the cluster through the page, as a user would. A test receives it as the `cluster` fixture. */
-export class Cluster extends WhyControls {}
+export class Cluster extends RaftControls {}
 
 /** Collects page errors and console errors; a test expects none. */
 function watchConsole(page: Page): readonly string[] {

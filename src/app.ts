@@ -21,6 +21,7 @@ import { load, requestFromUrl } from "./load.ts";
 import type { EditedCode, Loaded, PageRequest, WorkshopRequest } from "./load.ts";
 import { openingMachine } from "./machines/opening.ts";
 import { playbackMachine } from "./machines/playback.ts";
+import { Messages } from "./messages.ts";
 import { createNodePlayer } from "./nodeRun/nodePlayer.ts";
 import { describeNotice, toast } from "./notices.ts";
 import type { Toast } from "./notices.ts";
@@ -81,6 +82,7 @@ export class App implements PagePort {
   readonly #course: Course;
   readonly #selector: Selector;
   readonly #explanations: Explanations;
+  readonly #messages: Messages;
   #port: SessionPort;
   /** Null while the session runs the shipped code. */
   #edited: EditedCode | null = null;
@@ -115,13 +117,15 @@ export class App implements PagePort {
     const open = (request: PageRequest | WorkshopRequest): void =>
       this.#request(request, "pushState");
     this.#course = new Course({ store, playback, player, open });
-    this.#selector = new Selector(store);
+    this.#selector = new Selector(store, (partition) => player.jump({ kind: "follow", partition }));
+    this.#messages = new Messages(store, player, () => (this.#live ?? this.#port).idle());
     this.#explanations = new Explanations(store, player, {
       isIdle: () => (this.#live ?? this.#port).idle(),
       isLive: () => this.#live !== null,
     });
-    store.subscribe(({ selection }, previous) => {
-      if (selection !== previous.selection) this.#selectionChanged();
+    store.subscribe(({ selection, followed }, previous) => {
+      if (selection !== previous.selection || followed !== previous.followed)
+        this.#selectionChanged();
     });
     const dispatch = createDispatch({
       store,
@@ -131,6 +135,7 @@ export class App implements PagePort {
       course: (intent) => this.#course.handle(intent),
       open,
       select: (wanted) => this.#selector.select(wanted),
+      follow: (partition) => this.#selector.follow(partition),
       leaveEdited: (to) => this.#leaveEdited(to),
       share: (what) => void this.#share(what),
       setCaption: (caption, isDone) => this.#setCaption(caption, isDone),
@@ -167,6 +172,7 @@ export class App implements PagePort {
   /** Call once per animation frame. */
   tick(wallMs: number): void {
     this.#explanations.update();
+    this.#messages.update();
     if (this.#shown.run === null) this.#showScenario();
     this.#course.lesson?.tick(wallMs);
     this.#player.tick(wallMs);
@@ -177,7 +183,8 @@ export class App implements PagePort {
     if (this.#edited === null || this.store.pending().world === null) return false;
     this.#port.close();
     this.#discardView();
-    if (this.store.pending().selection?.kind === "why") this.#selector.select(null);
+    const kind = this.store.pending().selection?.kind;
+    if (kind === "why" || kind === "message") this.#selector.select(null);
     const message = "It produced a state that the page cannot display.";
     void this.#failed({ kind: "failure", message, run: null, atUs: 0 });
     this.store.flush();
@@ -291,14 +298,15 @@ export class App implements PagePort {
     const isNewSession = this.#workerState() === "failed" || edited !== this.#edited;
     if (isNewSession) this.#replaceSession(edited);
     this.#lifecycle.send({ type: "open" });
-    const { run, viewAtUs, title, caption, address, presentation, shown } = opening;
+    const { run, viewAtUs, title, caption, presentation, shown } = opening;
     this.#opening = opening;
     this.#shownRequest = null;
     this.#branch = null;
     // The worker cannot interrupt a rehearsal, so a lesson's run could stay under the new URL for seconds.
     if (this.#course.lesson !== null && !isLesson) this.#discardView();
-    this.#selector.open(address, method, edited === null && !isLesson);
+    this.#selector.open(opening, method, edited === null && !isLesson);
     this.#explanations.open();
+    this.#messages.open();
     this.#course.close();
     this.#live?.close();
     this.#live = null;
@@ -314,9 +322,12 @@ export class App implements PagePort {
     this.store.change({ density: "lab" });
     if (shown !== null) this.dispatch({ kind: "setSpeed", speed: shown.speed });
     if (presentation !== null) this.#present(presentation);
-    const plays = viewAtUs === null && this.#autoplays && presentation?.paused !== true;
+    const plays =
+      (viewAtUs === null || opening.plays === true) &&
+      this.#autoplays &&
+      presentation?.paused !== true;
     this.#playback.send({ type: plays ? "goLive" : "jump" });
-    this.#player.jump({ kind: "open", run, viewAtUs });
+    this.#player.jump({ kind: "open", run, viewAtUs, followed: this.store.pending().followed });
     if (isNewSession) this.#player.send({ kind: "lookAt", what: this.#lookedAt });
     // Only runs with external clients have advertised addresses.
     if (run.options.advertisedAddresses !== undefined && edited === null) {
@@ -368,6 +379,7 @@ export class App implements PagePort {
     this.#player.frameArrived(frame, world, comparison);
     this.#course.lesson?.frameArrived(frame);
     this.#explanations.frameArrived(frame);
+    this.#messages.frameArrived(frame);
     const state = this.#workerState();
     if (state === "booting" || state === "opening") this.#openingFrameArrived(frame, world);
     if (this.#branch !== null)
@@ -388,6 +400,7 @@ export class App implements PagePort {
     const isIdle = this.#port.idle();
     this.#lifecycle.send({ type: "frame", isIdle });
     this.store.change(this.#firstSelection(world));
+    if (isIdle) this.#selector.checkGroup(this.#opening.run);
     if (isIdle) this.#selector.check();
     const problem = isIdle ? otherCourse(this.#opening, frame) : null;
     if (problem !== null) this.store.change({ problem });
@@ -457,11 +470,19 @@ export class App implements PagePort {
   }
 
   #shared(run: Run, { nowUs: viewAtUs, traceHash }: Frame): SharedRun {
-    const { caption, selection: shown } = this.store.pending();
+    const { caption, followed, selection: shown } = this.store.pending();
     // A link holds one branch, so it has nothing to compare.
     const selection = shown?.kind === "compare" ? null : shown;
     const origin = { release: RELEASE, traceHash };
-    return { run, viewAtUs, origin, scenario: this.#opening.scenario, caption, selection };
+    return {
+      run,
+      viewAtUs,
+      origin,
+      scenario: this.#opening.scenario,
+      caption,
+      selection,
+      followed,
+    };
   }
 
   /** Updates the URL only after editing ends, because browsers rate-limit history changes. */
@@ -500,6 +521,8 @@ export class App implements PagePort {
     const isAdded = after.name === before.name && actions.length === before.run.actions.length + 1;
     const { world } = this.store.pending();
     if (action === undefined || !isAdded || world === null) return;
+    // In Manual mode, every step is an action, and a toast would cover the buttons for the next.
+    if (world.raft.followed?.isManual) return;
     const text = describeAction(action, world);
     if (text !== null) this.#showToast(toast(text, "", true));
   }

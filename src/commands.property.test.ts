@@ -98,7 +98,10 @@ function startWalk(seed: number) {
   const dispatch = createDispatch({
     store,
     playback: createActor(playbackMachine).start(),
+    follow: () => {},
     player: {
+      actAndSettle: () => {},
+      playOn: () => {},
       jump: () => {},
       send: (command) => void commands.push(command),
       scrub: () => {},

@@ -9,6 +9,7 @@ const RUN_AHEAD_MAX_US = 600_000_000;
 /** A question about one history. Its answer changes only if one of these fields does. */
 interface Asked {
   readonly question: Question;
+  /** The branch and the followed Raft group. */
   readonly branch: string;
   /** The number of actions up to the question's time. */
   readonly actionCount: number;
@@ -87,7 +88,8 @@ export class Explanations {
   }
 
   #follow(question: Question): void {
-    const { name = "", run } = this.#branch ?? {};
+    const { run } = this.#branch ?? {};
+    const name = `${this.#branch?.name} ${this.#store.pending().followed}`;
     const aheadUs = question.atUs - this.#store.pending().playback.endUs;
     const mayRunAhead = this.#mayRunAhead && !this.#session.isLive();
     if (mayRunAhead && aheadUs > 0 && aheadUs <= RUN_AHEAD_MAX_US) {

@@ -24,6 +24,8 @@ export function initialState({ scenario, title, options, run }: Opening): PageSt
     selection: null,
     selectionsBelow: [],
     explanation: null,
+    message: null,
+    followed: null,
     showsRoutine: readShowsRoutine(),
     selectedNode: "n1",
     selectedPartition: null,

@@ -16,6 +16,7 @@ function setUp() {
   const playback = createActor(playbackMachine).start();
   const store = createPageStore({
     world: {
+      raft: {},
       nodes: { n1: { id: 1 }, n2: { id: 2 } },
       clients: [{ id: 2 }, { id: 4 }],
       safety: { violation: null },
@@ -31,7 +32,10 @@ function setUp() {
   const dispatch = createDispatch({
     store,
     playback,
+    follow: () => {},
     player: {
+      actAndSettle: () => {},
+      playOn: () => {},
       jump: (command) => void jumps.push(command),
       send: (command) => void acts.push(command),
       scrub: (toUs) => void calls.push(`scrub ${toUs}`),
@@ -89,7 +93,7 @@ describe("an action", () => {
 
   test("that exceeds the client limit shows a toast instead", () => {
     const clients = Array.from({ length: 19 }, (_, i) => ({ id: i + 2 }));
-    page.store.change({ world: { clients } as unknown as PageState["world"] });
+    page.store.change({ world: { clients, raft: {} } as unknown as PageState["world"] });
     const client = { kind: "startConsumer", topic: "orders", group: "g" } as const;
     page.dispatch({ kind: "startClient", client });
     expect(page.acts).toEqual([]);

@@ -4,7 +4,14 @@ import type { ActionBody } from "@chronik/core/sim";
 import { CLIENTS_MAX } from "@chronik/core/sim";
 import type { AdminCommand } from "@chronik/core/view";
 import { playDisabledReason } from "../ui/controls/time/playButton.ts";
-import type { Intent, NewClient, PageState, Selection, ShareKind } from "../ui/page.ts";
+import type {
+  Intent,
+  NewClient,
+  PageState,
+  ProduceByKey,
+  Selection,
+  ShareKind,
+} from "../ui/page.ts";
 import type { CourseIntent } from "./course.ts";
 import type { EditedRequest } from "./load.ts";
 import type { OpenRequest } from "./share/openRequest.ts";
@@ -21,11 +28,15 @@ import { isCovered } from "../ui/shared/isCovered.ts";
 export interface IntentParts {
   readonly store: PageStore;
   readonly playback: Actor<typeof playbackMachine>;
-  readonly player: Pick<Player, "jump" | "send" | "scrub" | "endScrub" | "compare" | "cancel">;
+  readonly player: Pick<
+    Player,
+    "jump" | "send" | "actAndSettle" | "playOn" | "scrub" | "endScrub" | "compare" | "cancel"
+  >;
   readonly openSeed: (seed: number) => void;
   readonly course: (intent: CourseIntent) => void;
   readonly open: (request: OpenRequest | EditedRequest) => void;
   readonly select: (selection: Selection | null) => void;
+  readonly follow: (partition: string | null) => void;
   readonly leaveEdited: (to: "workshop" | "shipped") => void;
   readonly share: (what: ShareKind) => void;
   readonly setCaption: (caption: string, isDone: boolean) => void;
@@ -41,9 +52,16 @@ export function createDispatch(parts: IntentParts): (intent: Intent) => void {
 function dispatch(intent: Intent, parts: IntentParts): void {
   const { store, playback, player } = parts;
   switch (intent.kind) {
-    case "act":
+    case "act": {
       dropToast(store);
-      return player.send({ kind: "act", action: intent.action });
+      const { followed, world } = store.pending();
+      const action = inGroup(intent.action, followed);
+      if (action.kind === "setManual" ? action.on : world?.raft.followed?.isManual)
+        return player.actAndSettle(action);
+      player.send({ kind: "act", action });
+      if (action.kind === "setManual") player.playOn();
+      return;
+    }
     case "startClient": {
       const action = startAction(intent.client, store.pending());
       if (action !== null) return dispatch({ kind: "act", action }, parts);
@@ -113,7 +131,12 @@ function dispatch(intent: Intent, parts: IntentParts): void {
 function changePage(intent: Intent, parts: IntentParts): void {
   const { store, player } = parts;
   switch (intent.kind) {
+    case "follow":
+      parts.follow(intent.partition);
+      return store.flush();
     case "select":
+      // The message must not arrive while it is being read.
+      if (intent.selection?.kind === "message") parts.playback.send({ type: "pause" });
       if (!isShownByLesson(intent.selection, store.pending()))
         return showInLab(intent.selection, parts);
       parts.select(intent.selection);
@@ -176,6 +199,17 @@ function changePage(intent: Intent, parts: IntentParts): void {
       return store.change({ problem: null });
     default:
   }
+}
+
+/** Aims a node's action at the followed Raft group, so that no button has to. */
+function inGroup(
+  action: ActionBody | ProduceByKey,
+  raftGroup: string | null,
+): ActionBody | ProduceByKey {
+  const { kind } = action;
+  const isOfMember =
+    kind === "timeOut" || kind === "heartbeat" || kind === "holdStage" || kind === "snapshot";
+  return isOfMember && raftGroup !== null ? { ...action, raftGroup } : action;
 }
 
 /** A lesson opens and closes an explanation without leaving the Story. */

@@ -1,3 +1,4 @@
+import type { ActionBody } from "@chronik/core/sim";
 import type { Actor } from "xstate";
 import type { WorldView } from "@chronik/core/view";
 import type { FrameBus } from "./frameBus.ts";
@@ -7,7 +8,7 @@ import type { SessionPort } from "./session/port.ts";
 import { Slowdown } from "./slowdown.ts";
 import { SentencePacer } from "./sentencePacer.ts";
 import type { PageStore } from "./store.ts";
-import type { ComparisonState, PlaybackState } from "../ui/page.ts";
+import type { ComparisonState, PlaybackState, ProduceByKey } from "../ui/page.ts";
 
 /** A longer frame means that the page was hidden or busy; simulated time does not catch up afterward. */
 const FRAME_MAX_MS = 50;
@@ -48,6 +49,8 @@ export class Player {
   #wallMs = 0;
   #advancedAtMs = 0;
   #jumping = false;
+  /** Whether playback ends when the group in Manual mode has finished its step. */
+  #isSettling = false;
   /** Whether the result of a pending command should be shown immediately. */
   #awaited = false;
   /** The drag's position and how long it has rested there; null once the exact state has been requested. */
@@ -90,8 +93,24 @@ export class Player {
     this.#awaited = true;
     this.#port().send(command);
     // A live cluster takes an action itself, and no frame responds to it.
-    if ((command.kind === "act" || command.kind === "undo") && !this.#port().idle())
+    if (
+      (command.kind === "act" || command.kind === "undo" || command.kind === "follow") &&
+      !this.#port().idle()
+    )
       this.#store.changePlayback({ isActing: true });
+  }
+
+  /** Takes a step in Manual mode. A step that is still playing finishes first, so the pace of clicks changes nothing. */
+  actAndSettle(action: ActionBody | ProduceByKey): void {
+    this.jump({ kind: "act", action, whenIdle: this.#isSettling });
+    this.#playback.send({ type: "play" });
+    this.#isSettling = true;
+  }
+
+  /** Plays without stopping at the end of a step. */
+  playOn(): void {
+    this.#isSettling = false;
+    this.#playback.send({ type: "play" });
   }
 
   /** Moves the playhead during a drag. */
@@ -118,13 +137,17 @@ export class Player {
     this.#worldUs = frame.nowUs;
     if (this.#jumping || !this.#timeRuns()) this.#slowdown.jump(world.events);
     else this.#slowdown.watch(world.events, this.#wallMs);
-    if (this.#jumping || frame.halted) this.#shownUs = this.#worldUs;
+    const hasSettled = this.#isSettling && frame.isIdle === true && this.#port().idle();
+    const isAhead =
+      this.#worldUs > this.#shownUs && (this.#isSettling || frame.isIdle !== undefined);
+    if (this.#jumping || frame.halted || hasSettled || isAhead) this.#shownUs = this.#worldUs;
     if (this.#awaited) this.#pacer.interrupt();
     if (this.#port().idle()) {
       this.#jumping = false;
       this.#awaited = false;
       if (frame.exact) this.#drag = null;
-      if (this.#store.pending().playback.isActing) this.#store.changePlayback({ isActing: false });
+      if (this.#store.pending().playback.isActing && !this.#isSettling)
+        this.#store.changePlayback({ isActing: false });
     }
     this.#noteComparison(frame);
     const { playback: shown } = this.#store.pending();
@@ -137,6 +160,7 @@ export class Player {
     if (frame.inPast !== this.#playback.getSnapshot().context.inPast) {
       this.#playback.send({ type: "positionChanged", inPast: frame.inPast });
     }
+    if (hasSettled) this.#playback.send({ type: "pause" });
     if (frame.halted && this.#timeRuns()) this.#playback.send({ type: "halt" });
   }
 
@@ -179,7 +203,7 @@ export class Player {
     const { world, playback: shown, lesson } = this.#store.pending();
     const runs = world !== null && this.#timeRuns();
     // Lessons set their own speeds.
-    const mayBeSlow = runs && shown.autoSlow && lesson === null;
+    const mayBeSlow = runs && shown.autoSlow && lesson === null && !this.#isSettling;
     const slowedBy = mayBeSlow ? this.#slowdown.cause(this.#shownUs, this.#wallMs) : null;
     if (slowedBy !== shown.slowedBy) this.#store.changePlayback({ slowedBy });
     if (!runs || this.#jumping) return;
@@ -208,7 +232,11 @@ export class Player {
     // This also applies after a pause, when the worker must still catch up with the displayed time.
     if (!this.#jumping && Math.floor(this.#shownUs) > this.#worldUs) {
       this.#advancedAtMs = this.#wallMs;
-      this.#port().send({ kind: "advance", toUs: Math.floor(this.#shownUs) });
+      this.#port().send({
+        kind: "advance",
+        toUs: Math.floor(this.#shownUs),
+        ...(this.#isSettling && { untilIdle: true }),
+      });
     }
   }
 
@@ -233,6 +261,10 @@ export class Player {
   }
 
   #publish(): void {
+    if (this.#isSettling && !this.#timeRuns()) {
+      this.#isSettling = false;
+      if (this.#port().idle()) this.#store.changePlayback({ isActing: false });
+    }
     const mode = this.#playback.getSnapshot().value as PlaybackState["mode"];
     const { speed, inPast } = this.#playback.getSnapshot().context;
     const shown = this.#store.pending().playback;

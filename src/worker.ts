@@ -86,19 +86,14 @@ async function runTask(task: WorkerTask): Promise<void> {
 async function receive(message: CommandMessage): Promise<void> {
   if (hasFailed) return;
   const { command } = message;
-  if (command.kind === "open" && !fitsBaseWorld(command.run.options)) {
-    try {
+  try {
+    if (command.kind === "open" && !fitsBaseWorld(command.run.options))
       ({ createWorld } = await loadExtras());
-    } catch (error) {
-      hasFailed = true;
-      return post({
-        kind: "failure",
-        message: String(error),
-        run: null,
-        atUs: 0,
-        isDownload: true,
-      });
-    }
+    if (command.kind === "describe")
+      session.describeMessage ??= (await import("./session/describeMessage.ts")).describeMessage;
+  } catch (error) {
+    hasFailed = true;
+    return post({ kind: "failure", message: String(error), run: null, atUs: 0, isDownload: true });
   }
   session.receive(message);
   schedule();

@@ -4,6 +4,7 @@ import type {
   Explanation,
   Inspected,
   LookedAt,
+  MessageView,
   Question,
   RunOptions,
   RunReport,
@@ -35,6 +36,10 @@ export interface PageState {
   readonly selectionsBelow: readonly Selection[];
   /** The answer to the selected question; null until the worker has computed it. */
   readonly explanation: Explanation | null;
+  /** The selected message; null until the worker has described it. */
+  readonly message: MessageView | "missing" | null;
+  /** The partition whose Raft group the page follows; null for the metadata group. */
+  readonly followed: string | null;
   /** Whether the ring and the event list include routine messages and events. */
   readonly showsRoutine: boolean;
   /** Always the name of an existing node. */
@@ -93,6 +98,7 @@ export type Selection =
   | { readonly kind: "group"; readonly group: string }
   | { readonly kind: "transaction"; readonly transactionalId: string }
   | { readonly kind: "why"; readonly question: Question }
+  | { readonly kind: "message"; readonly message: number }
   /** "messages" is the space-time diagram of all events around the playhead. */
   | { readonly kind: "messages" | "requests" | "clients" | "faults" | "admin" | "compare" };
 
@@ -265,6 +271,8 @@ export type Intent =
   | { readonly kind: "runFor"; readonly spanUs: number }
   /** Null returns to the overview. */
   | { readonly kind: "select"; readonly selection: Selection | null }
+  /** Follows a partition's Raft group, or with null the metadata group. */
+  | { readonly kind: "follow"; readonly partition: string | null }
   | { readonly kind: "showRoutine"; readonly isShown: boolean }
   | { readonly kind: "selectNode"; readonly node: string }
   | { readonly kind: "selectPartition"; readonly partition: string }

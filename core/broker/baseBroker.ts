@@ -376,13 +376,16 @@ function dispatch(node: BrokerNode, input: BrokerInput, moreFollow: boolean): st
       node.handOver();
       break;
     case "timeOut":
-      node.readyLoop?.timeOut();
+      node.group(input.raftGroup)?.loop?.timeOut();
+      break;
+    case "heartbeat":
+      node.group(input.raftGroup)?.loop?.raft.ping();
       break;
     case "readMetadata":
       node.reads?.start(input.mode);
       break;
     case "takeSnapshot":
-      node.snapshots.take();
+      node.group(input.raftGroup)?.snapshots.take();
       break;
     case "expireMember":
       node.serving.groups.find(input.groupId)?.expire(input.memberId);
@@ -397,7 +400,7 @@ function dispatch(node: BrokerNode, input: BrokerInput, moreFollow: boolean): st
       node.serving.groups.find(input.groupId)?.requestRebalance();
       break;
     case "holdStage":
-      node.readyLoop?.hold(input.stage, input.on);
+      node.group(input.raftGroup)?.loop?.hold(input.stage, input.on);
       break;
     default:
       return unreachable(input);

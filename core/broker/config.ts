@@ -8,7 +8,7 @@ import type { DiskMark } from "./identity/diskMarks.ts";
 import type { SegmentIndexes } from "./segments/segmentIndexes.ts";
 import type { TransactionConfig } from "./transactions/transactionConfig.ts";
 import type { NodeId, Offset } from "../base/ids.ts";
-import type { RaftTrace } from "../raft/trace.ts";
+import type { RaftDecision, RaftTrace } from "../raft/trace.ts";
 import type { Decompressed } from "../wire/codecs.ts";
 import type { BatchDecoded, ScramCredentialInfo } from "../wire/index.ts";
 
@@ -293,8 +293,14 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
   readonly compilePattern?: CompilePattern;
   /** Host details that Kafka's tools request. Default: a disk of unknown size, and no users. */
   readonly host?: BrokerHost;
-  /** Receives the trace of the broker's Raft nodes. Default: none. */
+  /** Receives the trace of the metadata group's Raft node. Default: none. */
   readonly raftTrace?: RaftTrace;
+  /** Called after any Raft group has handled a peer's message, with all that it decided. Default: none. */
+  readonly onDecisions?: (decisions: readonly RaftDecision[]) => void;
+  /** The partition, such as "orders-0", whose Raft group emits events like the metadata group. Default: none. */
+  readonly followedGroup?: string;
+  /** For the simulator: the voters with which every partition's group starts, so that its log starts empty. */
+  readonly partitionVoters?: readonly NodeId[];
 }
 
 /** Defaults for everything except the broker's identity and its random number generator. */
@@ -362,6 +368,8 @@ export interface BrokerControls {
   checkQuorum?: boolean;
   /** The learners that the controller must not promote yet. */
   readonly heldLearners: Set<NodeId>;
+  /** The numbers of the partitions' Raft groups whose timers are stopped. */
+  manualGroups?: ReadonlySet<number>;
   /** The producer IDs that may continue their sequence in an unused log, because their topic was recreated. */
   continuedProducers?: Set<number>;
   /** The client addresses of brokers that are added later, which are not known at the start. */

@@ -91,3 +91,4 @@ export type { TransactionConfig } from "./transactions/transactionConfig.ts";
 export type { TransactionEvent } from "./transactions/transactionEvent.ts";
 export type { Mismatch } from "./coordinator/shardState.ts";
 export type { CompilePattern, Pattern } from "./patterns.ts";
+export type { RaftContext } from "./event.ts";

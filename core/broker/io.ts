@@ -33,12 +33,17 @@ export type BrokerInput =
    * the host discards it.
    */
   | { readonly kind: "handOver" }
-  /** Starts an election immediately, as if the election timer had expired. */
-  | { readonly kind: "timeOut" }
+  /**
+   * Starts an election immediately, as if the election timer had expired. Here and below, `raftGroup` names a
+   * partition, and defaults to the metadata.
+   */
+  | { readonly kind: "timeOut"; readonly raftGroup?: string | undefined }
+  /** Makes a leader send heartbeats now. */
+  | { readonly kind: "heartbeat"; readonly raftGroup?: string | undefined }
   /** Reads the topic list. `Broker.lastRead` and events report the progress. */
   | { readonly kind: "readMetadata"; readonly mode: ReadMode }
-  /** Takes a snapshot of the metadata now. */
-  | { readonly kind: "takeSnapshot" }
+  /** Takes a snapshot now. */
+  | { readonly kind: "takeSnapshot"; readonly raftGroup?: string | undefined }
   /** Ends a group member's session now. Ignored unless this broker coordinates the group. */
   | { readonly kind: "expireMember"; readonly groupId: string; readonly memberId: string }
   /** Brings the end of a group member's session forward. Ignored unless this broker coordinates the group. */
@@ -52,8 +57,13 @@ export type BrokerInput =
   | { readonly kind: "cleanLogs" }
   /** Makes a group's members rejoin. Ignored unless this broker coordinates the group. */
   | { readonly kind: "rebalanceGroup"; readonly groupId: string }
-  /** Pauses the metadata group's Ready loop before this stage, or resumes it. */
-  | { readonly kind: "holdStage"; readonly stage: ReadyStage; readonly on: boolean };
+  /** Pauses a group's Ready loop before this stage, or resumes it. */
+  | {
+      readonly kind: "holdStage";
+      readonly stage: ReadyStage;
+      readonly on: boolean;
+      readonly raftGroup?: string | undefined;
+    };
 
 /** The stages of processing a Ready, in order (see `ReadyLoop`), with their titles. */
 export const READY_STAGE_TITLES = {

@@ -85,7 +85,13 @@ export class BrokerNode {
     this.#lastSegment = walStart.segment;
     const neededElsewhere = (): number =>
       Math.min(partitions.neededSequence, serving?.neededSequence ?? Number.POSITIVE_INFINITY);
-    const store = new RaftStore({ recovered, wal, nextOperationId, neededElsewhere });
+    const store = new RaftStore({
+      recovered,
+      wal,
+      nextOperationId,
+      neededElsewhere,
+      voters: config.partitionVoters,
+    });
     this.store = store;
     const storage = store.storageOf(METADATA_GROUP);
     const canVote = (): boolean => this.#generations.canVote;
@@ -222,6 +228,12 @@ export class BrokerNode {
     this.#controller.tick();
     this.#lifecycle.tick();
     this.serving.tick(mustNotLead);
+  }
+
+  /** The Raft group that an input is for: a partition's, or by default the metadata's. */
+  group(partition?: string): { loop: ReadyLoop | null; snapshots: Snapshots } | undefined {
+    if (partition !== undefined) return this.serving.raftPartitions.wake(partition);
+    return { loop: this.readyLoop, snapshots: this.snapshots };
   }
 
   handOver(): void {

@@ -155,6 +155,13 @@ export class Outbox {
     if (this.wantsEvents) this.#outputs.push({ kind: "event", event });
   }
 
+  /** An outbox for the events of a partition's Raft group, which adds them to this one with the group's number. */
+  forGroup(group: number): Outbox {
+    const tagging = new Outbox(this.wantsEvents, 0);
+    tagging.event = (event) => this.event({ ...event, group });
+    return tagging;
+  }
+
   get length(): number {
     return this.#outputs.length;
   }

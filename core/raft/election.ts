@@ -6,7 +6,7 @@ import { isConfChange, message } from "./message.ts";
 import type { Draft, Message } from "./message.ts";
 import type { Raft } from "./raft.ts";
 import { broadcastAppend } from "./sending.ts";
-import type { VoteRequest } from "./trace.ts";
+import type { VoteRejection, VoteRequest } from "./trace.ts";
 
 /* Leader election (Raft paper, sections 5.2 and 5.4.1; PreVote: thesis 9.6). */
 
@@ -94,6 +94,7 @@ export function voteRequestOf(r: Raft, m: Message): VoteRequest {
   return {
     type: m.type,
     from: m.from,
+    messageTerm: m.term,
     candidateTerm: m.logTerm,
     candidateIndex: m.index,
     lastTerm: r.log.lastTerm(),
@@ -127,8 +128,8 @@ export function handleVoteRequest(r: Raft, m: Message): void {
   const response = message(m.type === "MsgPreVote" ? "MsgPreVoteResp" : "MsgVoteResp", m.from);
   // Learners vote too: a node may have become a voter without having applied that change yet.
   const hasPriority = m.index > r.log.lastIndex() || (m.priority ?? 0) >= r.priority;
+  if (r.trace !== undefined) traceVote(r, m, isGranted, hasPriority);
   if (isGranted && hasPriority) {
-    r.trace?.event({ kind: "voteCast", node: r.id, ...voteRequestOf(r, m) });
     // The response to a pre-vote must carry the requested term; otherwise the candidate would ignore it as
     // stale.
     response.term = m.term;
@@ -138,7 +139,6 @@ export function handleVoteRequest(r: Raft, m: Message): void {
       r.vote = m.from;
     }
   } else {
-    r.trace?.event({ kind: "voteRejected", node: r.id, ...voteRequestOf(r, m) });
     // A message cannot carry term 0, and the pre-candidate loses nothing if it gets no rejection.
     if (r.term === NO_TERM) return;
     response.term = r.term;
@@ -146,6 +146,22 @@ export function handleVoteRequest(r: Raft, m: Message): void {
     r.send(withCommitInfo(r, response));
     maybeCommitByVote(r, m);
   }
+}
+
+/** `grantsVote` is a Workshop exercise that returns only its verdict, so the reason is named here. */
+function traceVote(r: Raft, m: Message, isGranted: boolean, hasPriority: boolean): void {
+  const request = { node: r.id, ...voteRequestOf(r, m) };
+  const [vote, lead] = m.term > r.term ? [NO_NODE, NO_NODE] : [r.vote, r.lead];
+  const reject = (reason: VoteRejection): void =>
+    r.trace?.event({ kind: "voteRejected", ...request, reason });
+  if (!isGranted && vote !== m.from) {
+    if (vote !== NO_NODE) return reject("alreadyVoted");
+    if (lead !== NO_NODE) return reject("leaderStillHeard");
+  }
+  r.trace?.detail?.({ kind: "voteAvailable", node: r.id, vote, term: m.term });
+  if (!isGranted) reject("logNotUpToDate");
+  else if (!hasPriority) reject("lowerPriority");
+  else r.trace?.event({ kind: "voteCast", ...request });
 }
 
 /** With `commitInVotes`, adds the commit index and its term to the message. */
@@ -175,7 +191,7 @@ export function handleVoteResponse(r: Raft, m: Message): void {
   r.tracker.recordVote(from, !reject);
   // lesson a-leader-is-elected
   const { granted, rejected, result } = r.tracker.tallyVotes();
-  r.trace?.event({ kind: "votesCounted", node: r.id, type, granted, rejected });
+  r.trace?.event({ kind: "votesCounted", node: r.id, type, granted, rejected, result });
   if (result === "won") {
     if (r.role === "preCandidate") {
       campaign(r, "election");

@@ -103,3 +103,4 @@ export type {
   TransferEvent,
   VoteRequest,
 } from "./trace.ts";
+export type { RaftDecision, RaftDetail, VoteRejection } from "./trace.ts";

@@ -267,8 +267,22 @@ export class Raft {
    * Leader only: advances the commit index to the highest index stored by a quorum. Returns true if it moved.
    */
   maybeCommit(): boolean {
+    const previous = this.log.committed;
     // lesson copies-are-not-enough
-    return this.log.maybeCommit(this.tracker.committed(), this.term);
+    const hasMoved = this.log.maybeCommit(this.tracker.committed(), this.term);
+    if (this.trace !== undefined) this.#traceCommit(previous, hasMoved);
+    return hasMoved;
+  }
+
+  #traceCommit(previous: Index, hasMoved: boolean): void {
+    const index = this.tracker.committed();
+    const kind = hasMoved
+      ? "commitAdvanced"
+      : index > previous
+        ? "commitWithheld"
+        : "commitUnchanged";
+    const entryTerm = this.log.termOrZero(index);
+    this.trace?.detail?.({ kind, node: this.id, index, entryTerm, term: this.term, previous });
   }
 
   /** True if a new commit index is broadcast immediately, even when there are no entries to send. */
@@ -304,6 +318,7 @@ export class Raft {
         // Forwarded proposals and reads carry no term: the leader handles them like local ones.
         if (m.type !== "MsgProp" && m.type !== "MsgReadIndex") m.term = this.term;
     }
+    this.trace?.detail?.({ kind: "messageQueued", node: this.id, message: m });
     if (m.type === "MsgAppResp" || m.type === "MsgVoteResp" || m.type === "MsgPreVoteResp") {
       this.messagesAfterAppend = appended(this.messagesAfterAppend, m);
     } else {

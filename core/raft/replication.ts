@@ -1,6 +1,6 @@
 import { assert } from "../base/assert.ts";
 import { NO_INDEX, NO_NODE } from "../base/ids.ts";
-import type { NodeId } from "../base/ids.ts";
+import type { Index, NodeId } from "../base/ids.ts";
 import { isConfChange, message } from "./message.ts";
 import type { Message, Snapshot } from "./message.ts";
 import type { Progress } from "./progress.ts";
@@ -22,7 +22,10 @@ export function handleAppend(r: Raft, m: Message): void {
     return;
   }
   const response = message("MsgAppResp", m.from);
+  const previous = r.log.committed;
+  // rule outdated
   if (m.index < r.log.committed) {
+    r.trace?.detail?.({ kind: "appendOutdated", node: r.id, index: m.index, commit: previous });
     // We have already committed these entries; the leader's match index for us is stale.
     response.index = r.log.committed;
     r.send(response);
@@ -30,6 +33,8 @@ export function handleAppend(r: Raft, m: Message): void {
   }
   const lastNew = r.log.maybeAppend(m);
   if (lastNew !== undefined) {
+    r.trace?.detail?.({ kind: "appendAccepted", node: r.id, index: m.index, logTerm: m.logTerm });
+    traceFollowedCommit(r, m, previous);
     response.index = lastNew;
     r.send(response);
     return;
@@ -53,8 +58,21 @@ export function handleAppend(r: Raft, m: Message): void {
   r.send(response);
 }
 
+function traceFollowedCommit(r: Raft, m: Message, previous: Index): void {
+  r.trace?.detail?.({
+    kind: "commitFollowed",
+    node: r.id,
+    leaderCommit: m.commit,
+    previous,
+    commit: r.log.committed,
+  });
+}
+
 export function handleHeartbeat(r: Raft, m: Message): void {
+  r.trace?.detail?.({ kind: "heartbeatAccepted", node: r.id, from: m.from, term: m.term });
+  const previous = r.log.committed;
   r.log.commitTo(m.commit);
+  traceFollowedCommit(r, m, previous);
   r.lease.promise();
   if (r.requestedSnapshot !== NO_INDEX) {
     sendSnapshotRequest(r);
@@ -186,10 +204,22 @@ function handleRejection(r: Raft, m: Message, progress: Progress): void {
   // lesson the-last-common-entry, 2 lines
   const hint =
     m.logTerm > 0 ? r.log.findConflictByTerm(m.rejectHint, m.logTerm).index : m.rejectHint;
-  if (!progress.maybeDecreaseTo(m.index, hint)) return;
+  // rule retry
+  if (!progress.maybeDecreaseTo(m.index, hint))
+    return traceNext(r, "rejectionOutdated", m, progress);
   traceProgress(r, "progressDecreased", progress);
   if (progress.state === "replicate") progress.becomeProbe();
+  traceNext(r, "nextIndexLowered", m, progress);
   maybeSendAppend(r, progress, true);
+}
+
+function traceNext(
+  r: Raft,
+  kind: "nextIndexLowered" | "rejectionOutdated",
+  m: Message,
+  { next }: Progress,
+): void {
+  r.trace?.detail?.({ kind, node: r.id, from: m.from, index: m.index, next });
 }
 
 function handleAcknowledgment(r: Raft, m: Message, progress: Progress): void {
@@ -200,7 +230,16 @@ function handleAcknowledgment(r: Raft, m: Message, progress: Progress): void {
     progress.requestedSnapshot !== NO_INDEX &&
     progress.state === "snapshot" &&
     m.index >= progress.pendingSnapshot;
-  if (!progress.maybeUpdate(m.index) && !probeAnswered && !requestAnswered) return;
+  // rule match
+  const isNew = progress.maybeUpdate(m.index) || probeAnswered || requestAnswered;
+  r.trace?.detail?.({
+    kind: isNew ? "ackCounted" : "ackOutdated",
+    node: r.id,
+    from: m.from,
+    index: m.index,
+    match: progress.match,
+  });
+  if (!isNew) return;
   if (progress.state === "probe") {
     progress.becomeReplicate();
   } else if (progress.state === "replicate") {
@@ -230,9 +269,16 @@ export function handleHeartbeatResponse(r: Raft, m: Message, progress: Progress)
   progress.recentActive = true;
   progress.paused = false;
   // Send a probe even if no entries are missing, because its response ends the probe state.
-  if (progress.match < r.log.lastIndex() || progress.state === "probe") {
-    maybeSendAppend(r, progress, true);
-  }
+  // rule probe
+  const isBehind = progress.match < r.log.lastIndex() || progress.state === "probe";
+  r.trace?.detail?.({
+    kind: isBehind ? "followerProbed" : "followerUpToDate",
+    node: r.id,
+    from: m.from,
+    match: progress.match,
+    lastIndex: r.log.lastIndex(),
+  });
+  if (isBehind) maybeSendAppend(r, progress, true);
   confirmReads(r, m);
 }
 

@@ -63,10 +63,12 @@ function tickLeader(r: Raft): void {
 /** Handles one message. Its term is checked first, since that may change the node's role. */
 export function step(r: Raft, m: Message): StepResult {
   if (m.term !== NO_TERM) {
+    // rule term
     if (m.term < r.term) {
       handleLowerTerm(r, m);
       return "ok";
     }
+    if (m.term === r.term) traceTerm(r, "termMatched", m);
     // lesson the-old-leader-returns
     if (m.term > r.term && !handleHigherTerm(r, m)) return "ok";
   }
@@ -74,6 +76,7 @@ export function step(r: Raft, m: Message): StepResult {
     handleVoteRequest(r, m);
     return "ok";
   }
+  // rule role
   switch (r.role) {
     case "leader":
       return stepLeader(r, m);
@@ -83,6 +86,19 @@ export function step(r: Raft, m: Message): StepResult {
     case "follower":
       return stepFollower(r, m);
   }
+}
+
+function traceTerm(
+  r: Raft,
+  kind: "termMatched" | "futureTermAllowed" | "staleLeaderRejected",
+  m: Message,
+): void {
+  r.trace?.detail?.({ kind, node: r.id, term: r.term, messageTerm: m.term });
+}
+
+function ignore(r: Raft): StepResult {
+  r.trace?.detail?.({ kind: "messageIgnored", node: r.id, role: r.role });
+  return "ok";
 }
 
 /** The fields of a trace event about a message from another term. */
@@ -104,8 +120,10 @@ function handleHigherTerm(r: Raft, m: Message): boolean {
     return false;
   }
   // A pre-vote never changes our term, since it carries the term of a future election.
-  if (m.type === "MsgPreVote") return true;
-  if (m.type === "MsgPreVoteResp" && !m.reject) return true;
+  if (m.type === "MsgPreVote" || (m.type === "MsgPreVoteResp" && !m.reject)) {
+    traceTerm(r, "futureTermAllowed", m);
+    return true;
+  }
   r.trace?.event({ kind: "higherTermReceived", node: r.id, term: r.term, ...termOf(m) });
   const fromLeader = m.type === "MsgApp" || m.type === "MsgHeartbeat" || m.type === "MsgSnap";
   r.becomeFollower(m.term, fromLeader ? m.from : NO_NODE);
@@ -118,11 +136,17 @@ function handleLowerTerm(r: Raft, m: Message): void {
     // This node may have a higher term because it campaigned while partitioned. With CheckQuorum or PreVote,
     // its vote requests are ignored, so this response is the only way to make the stale leader step down and
     // let the node rejoin.
+    traceTerm(r, "staleLeaderRejected", m);
     r.send(message("MsgAppResp", m.from));
   } else if (m.type === "MsgPreVote") {
     // Without a rejection the cluster could deadlock: the candidate's log may be the only one that
     // is up to date, while its term is too low.
-    r.trace?.event({ kind: "voteRejected", node: r.id, ...voteRequestOf(r, m) });
+    r.trace?.event({
+      kind: "voteRejected",
+      node: r.id,
+      ...voteRequestOf(r, m),
+      reason: "staleTerm",
+    });
     const response = message("MsgPreVoteResp", m.from);
     response.term = r.term;
     response.reject = true;
@@ -141,6 +165,7 @@ function stepLeader(r: Raft, m: Message): StepResult {
   if (m.type === "MsgAppResp") handleAppendResponse(r, m, progress);
   else if (m.type === "MsgHeartbeatResp") handleHeartbeatResponse(r, m, progress);
   else if (m.type === "MsgTransferLeader") handleTransferLeader(r, m, progress);
+  else ignore(r);
   return "ok";
 }
 
@@ -152,14 +177,17 @@ function stepCandidate(r: Raft, m: Message): StepResult {
     case "MsgHeartbeat":
     case "MsgSnap":
       // Another node has won the election of this term.
+      r.trace?.detail?.({ kind: "leaderFound", node: r.id, from: m.from, term: m.term });
       r.becomeFollower(m.term, m.from);
       return stepFollower(r, m);
     case "MsgVoteResp":
       // A late response from the pre-vote phase is ignored.
       if (r.role === "candidate") handleVoteResponse(r, m);
+      else ignore(r);
       return "ok";
     case "MsgPreVoteResp":
       if (r.role === "preCandidate") handleVoteResponse(r, m);
+      else ignore(r);
       return "ok";
     case "MsgReadIndex":
       return "readIndexDropped";
@@ -173,7 +201,7 @@ function stepCandidate(r: Raft, m: Message): StepResult {
       });
       return "ok";
     default:
-      return "ok";
+      return ignore(r);
   }
 }
 
@@ -187,6 +215,7 @@ function stepFollower(r: Raft, m: Message): StepResult {
       handleAppend(r, m);
       return "ok";
     case "MsgHeartbeat":
+      // rule timer
       r.electionElapsedTicks = 0;
       r.lead = m.from;
       handleHeartbeat(r, m);
@@ -210,7 +239,7 @@ function stepFollower(r: Raft, m: Message): StepResult {
     case "MsgReadIndexResp":
       return handleReadIndexResponse(r, m);
     default:
-      return "ok";
+      return ignore(r);
   }
 }
 

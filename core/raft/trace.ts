@@ -1,6 +1,6 @@
 import type { Index, NodeId, Term } from "../base/ids.ts";
 import type { ConfChangeV2 } from "./membership/confChange.ts";
-import type { ConfState, MessageType } from "./message.ts";
+import type { ConfState, Message, MessageType } from "./message.ts";
 import type { Role } from "./role.ts";
 
 /**
@@ -11,6 +11,8 @@ import type { Role } from "./role.ts";
 export interface RaftTrace {
   /** Called synchronously in the middle of a step, so it must not call the node. */
   event(event: RaftEvent): void;
+  /** Also receives the decisions for which etcd has no log line, in order with the events. */
+  detail?(detail: RaftDetail): void;
 }
 
 /** A decision of a node, as data. `describeTrace` turns it into a log line. */
@@ -25,6 +27,40 @@ export type RaftEvent =
   | TransferEvent
   | MembershipEvent
   | ReadEvent;
+
+/** Anything that a `RaftTrace` receives. */
+export type RaftDecision = RaftEvent | RaftDetail;
+
+/** A decision that etcd does not log, with the values that the node compared. */
+export type RaftDetail =
+  /** The message has the node's term, has the future term of a pre-vote, or comes from a deposed leader. */
+  | At<
+      "termMatched" | "futureTermAllowed" | "staleLeaderRejected",
+      { term: Term; messageTerm: Term }
+    >
+  /** The node's role has no use for the message, which is usually a late response. */
+  | At<"messageIgnored", { role: Role }>
+  /** Nothing but the logs can keep the node from voting. `vote` is its vote in the requested term. */
+  | At<"voteAvailable", { vote: NodeId; term: Term }>
+  /** A candidate heard from the winner of its term, or a follower handled a heartbeat. */
+  | At<"leaderFound" | "heartbeatAccepted", { from: NodeId; term: Term }>
+  | At<"appendAccepted", { index: Index; logTerm: Term }>
+  /** The append starts below the commit index, so the node only reports that index. */
+  | At<"appendOutdated", { index: Index; commit: Index }>
+  | At<"entriesMissing", { firstIndex: Index; lastIndex: Index }>
+  /** A follower compared its commit index, which was `previous`, with the leader's. */
+  | At<"commitFollowed", { leaderCommit: Index; previous: Index; commit: Index }>
+  | At<"ackCounted" | "ackOutdated", { from: NodeId; index: Index; match: Index }>
+  | At<"nextIndexLowered" | "rejectionOutdated", { from: NodeId; index: Index; next: Index }>
+  /** After a heartbeat response, the leader sends an append or has nothing to send. */
+  | At<"followerProbed" | "followerUpToDate", { from: NodeId; match: Index; lastIndex: Index }>
+  /** `index` is the last entry on a quorum. Its commit is withheld if `entryTerm` is not the leader's term. */
+  | At<
+      "commitAdvanced" | "commitWithheld" | "commitUnchanged",
+      { index: Index; entryTerm: Term; term: Term; previous: Index }
+    >
+  /** The message leaves with the next Ready. */
+  | At<"messageQueued", { message: Message }>;
 
 /** Builds an event type for each of the given kinds; `node` is the node that reports the event. */
 export type At<Kind extends string, Fields = unknown> = Kind extends string
@@ -68,6 +104,8 @@ export type TermEvent =
 export interface VoteRequest {
   readonly type: MessageType;
   readonly from: NodeId;
+  /** The term for which the vote is requested. */
+  readonly messageTerm: Term;
   /** Last entry of the candidate's log. */
   readonly candidateTerm: Term;
   readonly candidateIndex: Index;
@@ -77,6 +115,14 @@ export interface VoteRequest {
   readonly vote: NodeId;
   readonly term: Term;
 }
+
+/** Why a node rejected a vote request. "leaderStillHeard" means that it knows the leader of that term. */
+export type VoteRejection =
+  | "staleTerm"
+  | "alreadyVoted"
+  | "leaderStillHeard"
+  | "logNotUpToDate"
+  | "lowerPriority";
 
 /** Leader election (Raft paper, section 5.2). */
 export type ElectionEvent =
@@ -93,13 +139,17 @@ export type ElectionEvent =
       "voteRequested",
       { type: MessageType; to: NodeId; term: Term; lastTerm: Term; lastIndex: Index }
     >
-  | At<"voteCast" | "voteRejected", VoteRequest>
+  | At<"voteCast", VoteRequest>
+  | At<"voteRejected", VoteRequest & { reason: VoteRejection }>
   /** The voter's leader lease has not expired (thesis 4.2.3). */
   | At<"voteIgnored", VoteRequest & { leaseTicks: number }>
   | At<"voteReceived", { type: MessageType; from: NodeId; rejected: boolean; term: Term }>
   /** The commit index moved because of a vote request or rejection (raft-rs). */
   | At<"commitLearned", { commit: Index; commitTerm: Term }>
-  | At<"votesCounted", { type: MessageType; granted: number; rejected: number }>;
+  | At<
+      "votesCounted",
+      { type: MessageType; granted: number; rejected: number; result: "won" | "lost" | "pending" }
+    >;
 
 /** Why a proposal was dropped. */
 export type ProposalEvent =

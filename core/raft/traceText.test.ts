@@ -16,6 +16,7 @@ const PEER = nodeId(17);
 const ballot = {
   type: "MsgVote",
   from: PEER,
+  messageTerm: term(15),
   candidateTerm: term(3),
   candidateIndex: index(41),
   lastTerm: term(2),
@@ -94,7 +95,7 @@ const EXAMPLES: { readonly [K in Kind]: Example<K> } = {
     "1a [logterm: 2, index: 40, vote: a] cast MsgVote for 11 [logterm: 3, index: 41] at term 15",
   ],
   voteRejected: [
-    ballot,
+    { ...ballot, reason: "alreadyVoted" },
     "info",
     "1a [logterm: 2, index: 40, vote: a] rejected MsgVote from 11 " +
       "[logterm: 3, index: 41] at term 15",
@@ -116,7 +117,7 @@ const EXAMPLES: { readonly [K in Kind]: Example<K> } = {
     "1a fast-forwarded commit to vote request [index: 9, term: 3]",
   ],
   votesCounted: [
-    { type: "MsgVoteResp", granted: 11, rejected: 10 },
+    { type: "MsgVoteResp", result: "pending", granted: 11, rejected: 10 },
     "info",
     "1a has received 11 MsgVoteResp votes and 10 vote rejections",
   ],

@@ -134,7 +134,7 @@ export interface DeprecatedClientSide {
 /** @deprecated Use `World.act`, which returns the reason for a rejection. */
 export interface Situation extends Pick<ClientSide, "repairing" | "isRunning"> {
   readonly processes: readonly Process[];
-  readonly network: NetworkState & ActionWorld["network"];
+  readonly network: NetworkState & Pick<ActionWorld["network"], "sentCount" | "flight">;
   readonly topics: ReadonlyMap<string, number>;
   readonly disk: (node: NodeId) => DiskProbe;
 }

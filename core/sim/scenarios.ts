@@ -4,6 +4,7 @@
  * @module
  */
 
+import { FIGURE_7, FIGURE_8, byHand, emptyLogs } from "./paperScripts.ts";
 import type { Run } from "./run/run.ts";
 import { firstVisit } from "./run/scenario.ts";
 import { scriptedRun } from "./story/scriptedRun.ts";
@@ -19,6 +20,10 @@ export interface Scenario {
   readonly seed: number;
   /** The time at which the scenario opens, paused. If null, it starts playing once the cluster is up. */
   readonly viewAtUs: number | null;
+  /** Whether it starts playing at `viewAtUs` instead. Default false. */
+  readonly plays?: boolean;
+  /** A note that the page shows above the run. */
+  readonly caption?: string;
   /** The initial selection and playback speed, if they differ from the defaults. */
   readonly shown?: {
     readonly node: string;
@@ -199,9 +204,42 @@ const HUNDRED_PARTITIONS: Scenario = {
   ),
 };
 
+const PAPER: readonly Scenario[] = [
+  {
+    name: "paper",
+    title: "Raft as in the paper",
+    about: "Five nodes with empty logs. Each record becomes one entry.",
+    plays: true,
+    ...openAtEnd(emptyLogs(5)),
+  },
+  {
+    name: "paper-manual",
+    title: "One message at a time",
+    about: "The same five nodes in Manual mode, where you deliver every message.",
+    ...openAtEnd(byHand(5)),
+  },
+  {
+    name: "figure-7",
+    title: "The paper’s Figure 7",
+    about: "A new leader, and six followers with missing or extra entries.",
+    caption:
+      "Figure 7: n2 to n7 are (a) to (f). Our leaders start each term with a no-op, so n1 also has entry 11.",
+    ...openAtEnd(FIGURE_7),
+  },
+  {
+    name: "figure-8",
+    title: "The paper’s Figure 8 (c)",
+    about: "An entry is on a majority of the disks, and can still be overwritten.",
+    caption:
+      "Figure 8 (c): our terms 1, 2 and 3 are the paper’s 2, 3 and 4. All entries but record a are new leaders’ no-ops.",
+    ...openAtEnd(FIGURE_8),
+  },
+];
+
 /** The built-in scenarios. The first one is the default. */
 export const SCENARIOS: readonly Scenario[] = [
   THREE_BROKERS,
+  ...PAPER,
   largerCluster(
     5,
     "five-brokers",
@@ -239,6 +277,12 @@ function largerCluster(nodeCount: number, name: string, title: string, about: st
     ),
   );
   return { name, title, about, seed: 1042, viewAtUs: null, run };
+}
+
+function openAtEnd(script: string): Pick<Scenario, "seed" | "viewAtUs" | "shown" | "run"> {
+  const { run, endsAtUs } = scriptedRun(script);
+  const shown = { ...SHOWN_ORDERS, speed: 1 / 5 };
+  return { seed: 1042, viewAtUs: endsAtUs, shown, run: (seed) => ({ ...run, seed }) };
 }
 
 /** Three producers and three consumers of a topic, numbered from `firstClient`. */

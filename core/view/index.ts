@@ -87,3 +87,6 @@ export type { ClusterReaders, DecodeResponse, ErrorName, Readers } from "./reade
 export type * from "./opaque.ts";
 export type { Narration } from "./narration/facts.ts";
 export type { BatchReader } from "./readers.ts";
+export type * from "./model/message.ts";
+
+export { groupActivity } from "./cluster/followedGroup.ts";

@@ -1,5 +1,5 @@
 /**
- * Describes one request in detail: its frames, and the steps that its record went through.
+ * Describes one request or message in detail: its frames, its record's steps, or the rules that decide it.
  *
  * @module
  */
@@ -7,3 +7,5 @@
 export { Inspector } from "./inspector/inspector.ts";
 export { RequestTracer } from "./inspector/requestTracer.ts";
 export type { ErrorReaders, FrameReaders } from "./readers.ts";
+export { messageView } from "./decisions/messageView.ts";
+export type { MessageFate } from "./decisions/messageView.ts";

@@ -1,15 +1,21 @@
+import type { NodeId } from "../base/ids.ts";
 import { metadataHash } from "../metadata/index.ts";
 import type { ClusterMetadata } from "../metadata/index.ts";
 import type { RaftStatus } from "../raft/index.ts";
 import { TopicHistory } from "../sim/checkers/topicHistory.ts";
 import type { DiskWrite, WorldEvent } from "../sim/index.ts";
+import { withRoleLoop } from "../sim/world/worldEvent.ts";
 import { newestMetadata, NO_METADATA } from "./cluster/appliedMetadata.ts";
 import type { AppliedMetadata } from "./cluster/appliedMetadata.ts";
 import { Commands } from "./cluster/commands.ts";
+import { firstPartitionGroup } from "./cluster/deprecatedGroup.ts";
+import type { MemberProcess } from "./cluster/followedGroup.ts";
+import { groupMembers, groupOfEvent, statusOf } from "./cluster/followedGroup.ts";
 import type { Recovered } from "./narration/diskNote.ts";
 import { factualEvent, factualSentence } from "./narration/facts.ts";
 import type { Narration } from "./narration/facts.ts";
 import type { Inspected, InspectionView } from "./model/inspection.ts";
+import { groupSentence } from "./narration/status/groupSentence.ts";
 import type { ClusterReaders } from "./readers.ts";
 import { BrokerViews } from "./cluster/brokerViews.ts";
 import { DiskViews } from "./disk/diskView.ts";
@@ -30,7 +36,7 @@ import { nodeName } from "./narration/richText.ts";
 import { RunFold } from "./cluster/runView.ts";
 import { sentenceView } from "./narration/status/sentence.ts";
 import type { Scene } from "./narration/status/sentence.ts";
-import type { ProcessSource, WorldSource } from "./source.ts";
+import type { WorldSource } from "./source.ts";
 import { EventContext } from "./cluster/eventContext.ts";
 import type { NodeContext } from "./cluster/eventContext.ts";
 import { leaderOf, summaryView } from "./cluster/summaryView.ts";
@@ -43,6 +49,7 @@ import type { LookedAt, WorldView } from "./model/world.ts";
 import { WriteLabels } from "./disk/writeLabels.ts";
 import { WritePaths } from "./disk/writePaths.ts";
 import type { SafetyView } from "./model/safety.ts";
+import type { Flight } from "../sim/network/network.ts";
 
 /**
  * Derives the view of one world, and must receive every event of that world from the start. A new world
@@ -55,6 +62,9 @@ import type { SafetyView } from "./model/safety.ts";
  */
 export class Projector {
   readonly #commands = new Commands();
+  /** Undefined until `follow` is called. */
+  #followed: string | null | undefined;
+  #followedCommands = this.#commands;
   readonly #brokers: BrokerViews;
   readonly #writeLabels = new WriteLabels();
   readonly #writePaths = new WritePaths();
@@ -75,11 +85,12 @@ export class Projector {
   /** Cached by identity: an interrupted write is replaced by a new object. */
   readonly #writes = new WeakMap<DiskWrite, WriteView>();
   readonly #stages = new Memos<number, readonly ReadyStageView[]>();
-  readonly #cells = new LogCells(this.#commands);
+  #cells = new LogCells(this.#commands);
   readonly #hashes = new WeakMap<ClusterMetadata, string>();
   /** The events since the last projection. */
   #newEvents: WorldEvent[] = [];
   #events: readonly EventView[] = [];
+  #lastActionId = 0;
   #context: EventContext | null = null;
   /** The newest metadata that any node has applied. */
   #metadata: AppliedMetadata = NO_METADATA;
@@ -98,7 +109,7 @@ export class Projector {
   }
 
   readonly onEvent = (event: WorldEvent): void => {
-    this.#newEvents.push(event);
+    this.#newEvents.push(withRoleLoop(event));
   };
 
   /** @deprecated Disks are always shown. */
@@ -130,6 +141,16 @@ export class Projector {
     this.#isFactual = narration === "facts";
   }
 
+  /**
+   * Makes the nodes, logs, Readys, events and timeline describe a partition's Raft group, or with null the metadata
+   * group. Call this before the first projection, with the world's `followedGroup`.
+   */
+  follow(partition: string | null): void {
+    this.#followed = partition;
+    this.#followedCommands = new Commands(partition !== null);
+    this.#cells = new LogCells(this.#followedCommands);
+  }
+
   inspect(what: Inspected | null): void {
     this.#inspected = what;
   }
@@ -156,18 +177,24 @@ export class Projector {
   }
 
   #describeEvents(world: WorldSource): EventContext {
-    const context = (this.#context ??= new EventContext(world.options.nodeCount));
+    const context = (this.#context ??= new EventContext(world.options.nodeCount, this.#followed));
     const described: EventView[] = [];
     const describeMore: DescribeEvent = (event, context) =>
       this.#brokers.describe(event, context, world.history.requests);
     for (const event of this.#newEvents) {
-      const view = eventView(event, context, describeMore);
+      const group = groupOfEvent(event.event);
+      const isFollowed = group === null || group > 0 === (context.followed !== null);
+      const view = isFollowed ? eventView(event, context, describeMore) : null;
       if (view !== null) described.push(this.#isFactual ? factualEvent(view, event) : view);
-      this.#brokers.observe(event, context);
+      if (group === null || group === 0) {
+        this.#brokers.observe(event, context);
+        this.#writePaths.observe(event);
+        this.#topic.observe(event);
+      }
+      if (!isFollowed) continue;
       this.#writeLabels.observe(event, context);
-      this.#writePaths.observe(event);
       this.#raft.observe(event);
-      this.#topic.observe(event);
+      if (event.event.kind === "actionTaken") this.#lastActionId = event.id;
       context.observe(event);
       this.#run.observe(event, context, view);
       if (event.event.kind === "processStarted") this.#recovered.delete(event.node);
@@ -192,23 +219,34 @@ export class Projector {
     const stateSentence = this.#isFactual ? factualSentence : this.#brokers.sentence;
     return {
       ...slices,
-      sentence: sentenceView(scene, this.#events, stateSentence),
+      sentence:
+        slices.raft.followed === undefined
+          ? sentenceView(scene, this.#events, stateSentence)
+          : groupSentence(
+              scene,
+              slices.raft.followed,
+              this.#events,
+              this.#lastActionId,
+              stateSentence,
+            ),
       suggestion: this.#brokers.suggest(scene, context.actionKinds, this.#disks),
     };
   }
 
   /** Builds everything except the sentence and the suggestion, which are derived from the result. */
   #slices(world: WorldSource, context: EventContext): Omit<WorldView, "sentence" | "suggestion"> {
-    const { nowUs, processes } = world;
+    const { nowUs } = world;
+    const partitionList = this.#partitionViews(world, context);
+    const { metadata } = this.#metadata;
+    const named = metadata.partitions.get(context.followed ?? "");
+    const followed = named?.group === 0 ? undefined : named;
+    const processes = context.followed === null ? world.processes : groupMembers(world, followed);
     const writes = processes.map(({ node }) => world.writes(node));
     const writeViews = writes.map((ofNode) => ofNode.map((write) => this.#writeView(write)));
-    const statuses = processes.map(
-      ({ broker, remains }) => (broker ?? remains)?.raft?.status() ?? null,
-    );
+    const statuses = processes.map(statusOf);
     const leading = leaderOf(processes);
     const leader = statuses[processes.findIndex((one) => one === leading)] ?? null;
-    const members = membersOf(statuses, leader);
-    const partitionList = this.#partitionViews(world, context);
+    const members = membersOf(statuses, leader, followed?.replicas);
     const partitions = Object.fromEntries(
       partitionList.map((partition) => [partition.name, partition]),
     );
@@ -228,7 +266,18 @@ export class Projector {
           context.node(process.node),
         ),
       ),
-      raft: this.#raft.view(world, partitionList),
+      raft: {
+        ...this.#raft.view(world, leader),
+        ...(context.followed !== null && {
+          followed: {
+            partition: context.followed,
+            group: followed?.group ?? null,
+            controller: summaryView(world.processes, 0).leader,
+            isManual: world.manualGroups?.has(followed?.group ?? 0) ?? false,
+          },
+        }),
+        partitionGroup: this.#followed === undefined ? firstPartitionGroup(world, metadata) : null,
+      },
       cuts: cutViews(world),
       links: linkViews(world),
       network: { ...world.network },
@@ -237,7 +286,7 @@ export class Projector {
       requests: this.#brokers.requests(world.history.requests),
       history: topicHistoryView(this.#topic, nodeNames),
       safety: safetyView(world),
-      flights: this.#flights.of(world.flights(), (flight) =>
+      flights: this.#flights.of(flightsOf(world, context), (flight) =>
         flightView(flight, (payload) =>
           this.#brokers.describePayload(payload, this.#metadata.metadata.topics),
         ),
@@ -249,7 +298,7 @@ export class Projector {
           process,
           writes[at] ?? [],
           this.#writeLabels.syncHistoryUs(process.node),
-          this.#commands,
+          this.#followedCommands,
           this.#stages.at(process.node),
         ),
       ),
@@ -288,7 +337,7 @@ export class Projector {
 
   #nodeView(
     world: WorldSource,
-    process: ProcessSource,
+    process: MemberProcess,
     status: RaftStatus | null,
     members: Members | null,
     writes: readonly WriteView[],
@@ -320,7 +369,7 @@ export class Projector {
   }
 
   #logSlices(
-    processes: readonly ProcessSource[],
+    processes: readonly MemberProcess[],
     status: RaftStatus | null,
     members: Members | null,
     context: EventContext,
@@ -330,7 +379,7 @@ export class Projector {
     const leader = logs.find(({ process }) => process === leaderProcess) ?? null;
     const progress = status?.progress ?? [];
     return {
-      log: logHeadView(firstIndex, logs, leader, this.#commands, context),
+      log: logHeadView(firstIndex, logs, leader, this.#followedCommands, context),
       logs: byName(processes, ({ node }, at) => {
         const known = progress.find(({ id }) => id === node) ?? null;
         const torn = this.#writeLabels.tornEntries(node);
@@ -356,6 +405,7 @@ export class Projector {
 function membersOf(
   statuses: readonly (RaftStatus | null)[],
   leader: RaftStatus | null,
+  replicas: readonly NodeId[] = [],
 ): Members | null {
   let newest = leader;
   if (leader === null) {
@@ -363,12 +413,25 @@ function membersOf(
       if ((status?.applied ?? -1) > (newest?.applied ?? -1)) newest = status;
     }
   }
-  return newest?.confState ?? null;
+  if (newest === null) return null;
+  // A partition's group does not know its voters until it has applied its first entries.
+  const { confState } = newest;
+  return confState.voters.length > 0 ? confState : { ...confState, voters: replicas };
+}
+
+/** While a partition is followed, all other traffic between brokers would be mistaken for its group's. */
+function flightsOf(world: WorldSource, { followed, group }: EventContext): readonly Flight[] {
+  if (followed === null) return world.flights();
+  return world
+    .flights()
+    .filter(({ payload }) =>
+      payload.kind === "raft" ? payload.group === group : "client" in payload,
+    );
 }
 
 function byName<Value>(
-  processes: readonly ProcessSource[],
-  valueOf: (process: ProcessSource, at: number) => Value,
+  processes: readonly MemberProcess[],
+  valueOf: (process: MemberProcess, at: number) => Value,
 ): Record<string, Value> {
   return Object.fromEntries(
     processes.map((process, at) => [nodeName(process.node), valueOf(process, at)]),

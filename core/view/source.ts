@@ -26,6 +26,8 @@ export interface WorldSource extends Pick<
   readonly waivers?: World["waivers"];
   /** Absent for real brokers. */
   readonly requestFaults?: World["requestFaults"];
+  /** Absent for real brokers. */
+  readonly manualGroups?: World["manualGroups"];
 }
 
 /** The members of a simulated process that the views read. */
@@ -41,6 +43,7 @@ export interface ProcessSource extends Pick<
   | "nextTickAtUs"
   | "isPaused"
   | "interruptedReady"
+  | "interruptedGroupReady"
 > {
   readonly clock: Pick<Process["clock"], "percent" | "worldUs" | "spanUs">;
   readonly broker: BrokerSource | null;
@@ -69,7 +72,7 @@ export interface BrokerSource extends Pick<
   readonly replicas: ReadonlyMap<PartitionKey, ReplicaSource>;
   readonly led: ReadonlyMap<PartitionKey, LedPartition>;
   readonly raftPartitions:
-    | (Pick<RaftPartitions, "isReadable"> & Partial<Pick<RaftPartitions, "groups">>)
+    | (Pick<RaftPartitions, "isReadable"> & Partial<Pick<RaftPartitions, "groups" | "stored">>)
     | null;
 }
 

@@ -8,7 +8,7 @@ interface Range {
 
 type Parsed = ReturnType<typeof parseSync>;
 
-const MARK = /^\s*\/\/ lesson ([\w-]+)(?:, (\d+) lines)?$/;
+const MARK = /^\s*\/\/ (?:lesson|rule) ([\w-]+)(?:, (\d+) lines)?$/;
 const KEYWORD =
   /\b(?:as|break|case|catch|const|continue|default|else|export|finally|for|function|get|if|in|instanceof|let|new|of|private|readonly|return|static|switch|this|throw|try|typeof|void|while)\b/g;
 

@@ -10,7 +10,8 @@ const LOADED = /^\0lines:([^#]+)#([\w-]+)$/;
 
 /**
  * Lets a lesson import a highlighted function at build time. The deciding lines follow a comment such as
- * "// lesson save-first" or "// lesson save-first, 3 lines", and the function is imported by that name:
+ * "// lesson save-first" or "// lesson save-first, 3 lines", or "// rule commit" for a message's rule. The
+ * function is imported by that name:
  *
  * import lines from "lines:core/broker/consensus/readyLoop.ts#save-first";
  */

@@ -29,7 +29,7 @@ export const lesson: Lesson = {
     powerOn
     timeOut n2
     run 1ms`,
-  scene: { kind: "cluster", group: "partition" },
+  scene: { kind: "cluster", group: "orders-0" },
   steps: [
     {
       situation: {
@@ -70,7 +70,7 @@ export const lesson: Lesson = {
       },
     },
     {
-      scene: { kind: "cluster", group: "partition", show: ["copies"] },
+      scene: { kind: "cluster", group: "orders-0", show: ["copies"] },
       situation: {
         sentence: "A client has a record to store.",
         reason:
@@ -146,7 +146,7 @@ export const lesson: Lesson = {
       },
     },
     {
-      scene: { kind: "cluster", group: "partition", show: ["copies"] },
+      scene: { kind: "cluster", group: "orders-0", show: ["copies"] },
       situation: {
         sentence: "The node that acknowledged [a] is gone.",
         reason: "The client now has to ask the new leader, {raft orders-0 leader}.",
@@ -186,7 +186,7 @@ export const lesson: Lesson = {
   },
   exercise: {
     label: "bring n2 up to date",
-    scene: { kind: "cluster", group: "partition", show: ["copies"] },
+    scene: { kind: "cluster", group: "orders-0", show: ["copies"] },
     task: "Store a second record while n2 is off. Then get that record onto n2’s disk too.",
     goals: [
       {

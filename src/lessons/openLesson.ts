@@ -1,6 +1,7 @@
 import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
 import { scriptedRun } from "@chronik/core/sim/actions";
 import { preloadScenes } from "../../ui/scenes/Scene.tsx";
+import { groupOfScene } from "../../ui/scenes/scene.ts";
 import { FIRST_VISIT } from "../../ui/screens/learn/firstVisit.ts";
 import type { Paper } from "../../ui/screens/learn/lessonAddress.ts";
 import type { ProblemState } from "../../ui/page.ts";
@@ -62,6 +63,7 @@ export async function openLesson(search: string): Promise<Parsed<LessonOpening>>
   const opening = createOpening({
     run,
     viewAtUs: endsAtUs,
+    followed: groupOfScene(lesson.scene),
     title: place.title || FIRST_VISIT_TITLE,
     address: search === "" ? location.pathname : search,
     presentation: presentation.value,

@@ -73,6 +73,19 @@ export class Branches {
     if (this.#current === opened) this.#current = grown;
   }
 
+  /** Discards all keyframes and timelines, which describe one Raft group. */
+  forgetViews(): void {
+    const at = this.#all.indexOf(this.current);
+    this.#all = this.#all.map((one) => ({
+      ...one,
+      keyframes: new Keyframes(),
+      time: null,
+      timeEndUs: 0,
+    }));
+    for (const { keyframes } of this.#all) keyframes.shareWith(this.#all.length);
+    this.#current = this.#all[at]!;
+  }
+
   /** Replaces the current branch. */
   replace(next: Branch): void {
     const previous = this.#current;

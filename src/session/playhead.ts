@@ -53,6 +53,8 @@ export class Playhead {
   /** The world of the compared branch. */
   #compared: Replay | null = null;
   #inspected: Inspected | null = null;
+  /** The partition whose Raft group new worlds follow. */
+  followed: string | null = null;
   #lookedAt: LookedAt = { disk: null, partition: null };
   /** The outcome of the last command. It is cleared once a frame has reported it. */
   notice: Notice | null = null;
@@ -146,6 +148,21 @@ export class Playhead {
     const replay = yield* this.ensureReplay();
     const limitUs = this.inPast ? Math.min(toUs, this.#branches.current.endUs) : toUs;
     if (limitUs > replay.nowUs) yield* this.run(replay, limitUs);
+  }
+
+  /** Advances until the group in Manual mode rests, or up to `toUs`. A wait for metadata shows nothing, so it is skipped. */
+  *settle(toUs = Infinity): Generator<undefined, boolean> {
+    const replay = yield* this.ensureReplay();
+    for (let { activity } = replay; activity !== "idle"; { activity } = replay) {
+      const limitUs = activity === "busy" ? toUs : Infinity;
+      if (replay.nowUs >= limitUs) return false;
+      yield* this.run(
+        replay,
+        Math.min(replay.nextAtUs(this.#branches.current.run.actions)!, limitUs),
+      );
+      yield;
+    }
+    return true;
   }
 
   *step(direction: 1 | -1, by: StepUnit, node: number): Steps {
@@ -281,7 +298,13 @@ export class Playhead {
   }
 
   #startReplay(branch: Branch): Replay {
-    const replay = new Replay(branch.run, this.#known, this.#narration, this.#createWorld);
+    const replay = new Replay(
+      branch.run,
+      this.#known,
+      this.#narration,
+      this.#createWorld,
+      this.followed,
+    );
     replay.inspect(this.#inspected);
     replay.lookAt(this.#lookedAt);
     this.#use(replay);

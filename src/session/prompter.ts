@@ -1,5 +1,6 @@
 import type { Run } from "@chronik/core/sim";
 import type { Question, WorldView } from "@chronik/core/view";
+import { groupOfScene } from "../../ui/scenes/scene.ts";
 import type { LessonNotes } from "../../ui/screens/learn/paper/notes.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import type { Cue, CuedPosition, StepCue } from "../lessons/play/cue.ts";
@@ -7,6 +8,7 @@ import { Referee } from "../lessons/play/referee.ts";
 import type { Attempt } from "../lessons/play/referee.ts";
 import { Rehearsal } from "../lessons/play/rehearsal.ts";
 import { resultQuestion } from "../lessons/play/why.ts";
+import { createBaseWorld } from "./createWorld.ts";
 import { Replay } from "./replay.ts";
 
 /** The worker's side of a lesson: it supplies each step's cue, and judges the exercise. */
@@ -69,7 +71,13 @@ export class Prompter {
   #viewAt(run: Run, atUs: number): WorldView {
     // A setup script may have started a new run.
     if (this.#replay === null || this.#replay.nowUs > atUs || this.#options !== run.options) {
-      this.#replay = new Replay(run, null);
+      this.#replay = new Replay(
+        run,
+        null,
+        "explained",
+        createBaseWorld,
+        groupOfScene(this.rehearsal.lesson.scene),
+      );
       this.#options = run.options;
     }
     while (this.#replay.runChunk(run.actions, atUs).kind === "unfinished");

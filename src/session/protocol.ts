@@ -1,5 +1,12 @@
 import type { Action, ActionBody, Run } from "@chronik/core/sim";
-import type { Explanation, Inspected, LookedAt, Question, RunView } from "@chronik/core/view";
+import type {
+  Explanation,
+  Inspected,
+  LookedAt,
+  MessageView,
+  Question,
+  RunView,
+} from "@chronik/core/view";
 import type { ProduceByKey } from "../../ui/page.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import type { Cue, CuedPosition } from "../lessons/play/cue.ts";
@@ -9,9 +16,16 @@ import type { WorldPatch } from "./patch.ts";
 /** A request from the page to the session. The session responds with a frame. */
 export type Command =
   /** If `viewAtUs` is null, fast-forwards until the cluster is up and idle, and goes live there. */
-  | { readonly kind: "open"; readonly run: Run; readonly viewAtUs: number | null }
-  /** Simulates up to `toUs`, or as far as one time slice allows. */
-  | { readonly kind: "advance"; readonly toUs: number }
+  | {
+      readonly kind: "open";
+      readonly run: Run;
+      readonly viewAtUs: number | null;
+      readonly followed?: string | null;
+    }
+  /** Replays the run for a partition's Raft group, or with null for the metadata group. */
+  | { readonly kind: "follow"; readonly partition: string | null }
+  /** Simulates up to `toUs`, or as far as one time slice allows. `untilIdle` stops where a group in Manual mode rests. */
+  | { readonly kind: "advance"; readonly toUs: number; readonly untilIdle?: boolean }
   /** Jumps to a time. A newer jump replaces a pending one. */
   | { readonly kind: "seek"; readonly toUs: number }
   /** Jumps during a drag, immediately showing the nearest keyframe. */
@@ -32,8 +46,14 @@ export type Command =
   | { readonly kind: "compare"; readonly name: string | null }
   /** Exports the run up to the playhead. The file is sent before the frame. */
   | { readonly kind: "export"; readonly what: RecordingKind }
-  /** Acts at the playhead; in the past this forks the run. */
-  | { readonly kind: "act"; readonly action: ActionBody | ProduceByKey }
+  /** Acts at the playhead; in the past this forks the run. `whenIdle` first finishes the previous step of Manual mode. */
+  | {
+      readonly kind: "act";
+      readonly action: ActionBody | ProduceByKey;
+      readonly whenIdle?: boolean;
+    }
+  /** Describes a message in the next frame. With `previews`, one in flight is delivered in a copy of the world. */
+  | { readonly kind: "describe"; readonly message: number; readonly previews: boolean }
   /** Starts a new branch at the playhead without an action. Only valid in the past. */
   | { readonly kind: "fork" }
   /** Undoes the branch's last action. */
@@ -107,6 +127,10 @@ export interface Frame {
   readonly why?: Question;
   /** The response to an "explain" command. */
   readonly explanation?: Explanation | undefined;
+  /** The response to a "describe" command; null if there is no such message. */
+  readonly message?: MessageView | null | undefined;
+  /** Set if an "advance" command has stopped because the group rests. */
+  readonly isIdle?: boolean | undefined;
 }
 
 /** "off" ends the comparison. */

@@ -1,6 +1,6 @@
 import { CauseLog } from "@chronik/core/sim";
 import type { Action, ActionBody, ActionResult, Run, World, WorldEvent } from "@chronik/core/sim";
-import { explain, Projector } from "@chronik/core/view";
+import { Projector, explain, groupActivity } from "@chronik/core/view";
 import type {
   Explanation,
   Inspected,
@@ -31,8 +31,9 @@ export type RunResult =
 export class Replay {
   readonly #world: World;
   readonly #projector: Projector;
-  readonly #causes = new CauseLog();
-  readonly #narration: Narration;
+  readonly causes = new CauseLog();
+  readonly narration: Narration;
+  readonly #followedGroup: string | null;
   #appliedActions: Action[] = [];
   /**
    * The last action list known to start with the applied actions. Lists are append-only, so this list need
@@ -47,17 +48,20 @@ export class Replay {
     shown: WorldView | null,
     narration: Narration = "explained",
     createWorld: CreateWorld = createBaseWorld,
+    followedGroup: string | null = null,
   ) {
+    this.#followedGroup = followedGroup;
     this.#projector = new Projector(shown);
     this.#projector.narrate(narration);
-    this.#narration = narration;
+    this.#projector.follow(followedGroup);
+    this.narration = narration;
     const onEvent = (event: WorldEvent): void => {
       this.#eventCount = event.id;
       this.#projector.onEvent(event);
     };
     this.#world = createWorld(
       { ...run, actions: [] },
-      { onEvent, causes: this.#causes, keepHistory: false },
+      { onEvent, causes: this.causes, keepHistory: false, followedGroup },
     );
   }
 
@@ -71,6 +75,11 @@ export class Replay {
 
   get nowUs(): number {
     return this.#world.nowUs;
+  }
+
+  /** The run up to now. */
+  get run(): Run {
+    return this.#world.run;
   }
 
   get appliedActions(): readonly Action[] {
@@ -141,8 +150,14 @@ export class Replay {
         return this.#projector.lastEvent(this.#world)?.id ?? null;
       case "moment":
         return this.nowUs;
-      case "ready":
-        return process?.broker?.openReady ?? process?.broker?.lastReady ?? null;
+      case "ready": {
+        const { broker } = process ?? {};
+        const loop =
+          this.#followedGroup === null
+            ? broker
+            : broker?.raftPartitions?.groups.get(this.#followedGroup)?.loop;
+        return loop?.openReady ?? loop?.lastReady ?? null;
+      }
       case "tick":
         return process?.nextTickAtUs ?? null;
     }
@@ -172,10 +187,24 @@ export class Replay {
 
   /** The run's first `lessonActionCount` actions are a lesson's, not the user's. */
   explain(question: Question, lessonActionCount = 0): Explanation {
-    const { events } = this.view();
-    const run = { world: this.#world, causes: this.#causes, events, narration: this.#narration };
+    const { events, raft } = this.view();
+    // A group that does not exist has no events.
+    const group = raft.followed === undefined ? 0 : (raft.followed.group ?? -1);
+    const run = { world: this.#world, causes: this.causes, events, narration: this.narration };
     const lessonActions = this.#world.run.actions.slice(0, lessonActionCount);
-    return explain(question, { ...run, lessonActions });
+    return explain(question, { ...run, lessonActions, group });
+  }
+
+  /** See `groupActivity`. An action counts as work until time has passed, so that each one can be rewound. */
+  get activity(): ReturnType<typeof groupActivity> {
+    if (
+      this.#followedGroup === null ||
+      this.#world.manualGroups.size === 0 ||
+      this.#world.nextEventAtUs() === null
+    )
+      return "idle";
+    if (this.#appliedActions.at(-1)?.atUs === this.nowUs) return "busy";
+    return groupActivity(this.#world, this.#followedGroup);
   }
 
   traceHash(): string {

@@ -1,5 +1,5 @@
 import type { Action, ActionBody, Run } from "@chronik/core/sim";
-import type { Explanation, Narration, Question, WorldView } from "@chronik/core/view";
+import type { Narration, Question, WorldView } from "@chronik/core/view";
 import { reuse } from "@chronik/core/view";
 import type { RunPoint } from "../lessons/play/rehearsal.ts";
 import { fileNameOf, recordRun } from "../share/recorder.ts";
@@ -26,6 +26,7 @@ import type {
 } from "./protocol.ts";
 import type { ProduceByKey } from "../../ui/page.ts";
 import type { Replay } from "./replay.ts";
+import type { describeMessage } from "./describeMessage.ts";
 
 /** The maximum simulated time to wait for the cluster to become idle when opening a scenario. */
 const OPENING_MAX_US = 8_000_000;
@@ -52,6 +53,8 @@ interface Job {
  * workers and wall clocks: `receive` queues commands, `work` runs them in slices, and `post` sends frames.
  */
 export class Session {
+  /** Set before the first "describe" command, because it is not part of the first download. */
+  describeMessage: typeof describeMessage | null = null;
   readonly #post: (message: FrameMessage) => void;
   readonly #createWorld: CreateWorld;
   #queue: CommandMessage[] = [];
@@ -66,7 +69,7 @@ export class Session {
   #prompter: Prompter | null = null;
   /** Sent with the next frame. */
   #cue: Frame["cue"] = null;
-  #explanation: Explanation | undefined;
+  #response: Pick<Frame, "explanation" | "message" | "isIdle"> = {};
   #sentView: WorldView | null = null;
   #sentBranch: BranchFrame | null = null;
 
@@ -148,7 +151,8 @@ export class Session {
     this.#queue = this.#queue.filter(({ command }) => isViewCommand(command));
     this.#job = null;
     if (opening) this.#noteOpened();
-    else {
+    // The earlier branches have the views of another group.
+    else if (job.command.kind !== "follow") {
       this.#branches.restore(job.before);
       this.#playhead.dropUnfinished();
     }
@@ -167,8 +171,14 @@ export class Session {
     switch (command.kind) {
       case "open":
         this.#prompter = null;
+        this.#playhead.followed = command.followed ?? null;
         return this.#showOpened(command.viewAtUs);
+      case "follow":
+        return this.#follow(command.partition);
+      case "describe":
+        return this.#describe(command.message, command.previews);
       case "advance":
+        if (command.untilIdle) return this.#settle(command.toUs);
         return this.#playhead.advance(this.#limit(command.toUs));
       case "seek":
         return this.#playhead.seek(Math.min(command.toUs, this.#branches.current.endUs));
@@ -191,7 +201,7 @@ export class Session {
       case "cue":
         return this.#goTo(command);
       case "act":
-        return this.#act(command.action);
+        return this.#act(command.action, command.whenIdle);
       case "fork":
         return this.#fork();
       case "undo":
@@ -252,7 +262,8 @@ export class Session {
     yield* this.#playhead.seek(isLive ? Math.min(toUs, endUs) : toUs);
   }
 
-  *#act(action: ActionBody | ProduceByKey): Steps {
+  *#act(action: ActionBody | ProduceByKey, whenIdle = false): Steps {
+    if (whenIdle) yield* this.#playhead.settle();
     const replay = yield* this.#playhead.ensureReplay();
     const forks = this.#playhead.inPast;
     const result = replay.act(choosePartition(action, replay.view()));
@@ -265,7 +276,29 @@ export class Session {
     // An action of the user's discards the lesson's later ones, so the lesson's always come first.
     const actions = this.#prompter === null ? [] : this.#branches.current.run.actions;
     const lessonActionCount = actions.filter((action) => this.#openedActions.has(action)).length;
-    this.#explanation = yield* this.#playhead.explain(question, lessonActionCount);
+    this.#response = { explanation: yield* this.#playhead.explain(question, lessonActionCount) };
+  }
+
+  *#describe(message: number, previews: boolean): Steps {
+    if (this.describeMessage === null) throw new Error("This session cannot describe messages.");
+    const replay = yield* this.#playhead.ensureReplay();
+    this.#response = {
+      message: yield* this.describeMessage(replay, message, previews, this.#createWorld),
+    };
+  }
+
+  *#settle(toUs: number): Steps {
+    this.#response = { isIdle: yield* this.#playhead.settle(toUs) };
+  }
+
+  /** Runs to the end of the branch first, for its timeline. */
+  *#follow(partition: string | null): Steps {
+    const { nowUs } = this;
+    this.#playhead.followed = partition;
+    this.#branches.forgetViews();
+    yield* this.#playhead.run(this.#playhead.open(), this.#branches.current.endUs);
+    this.#noteEnd(this.#playhead.picture()?.view ?? null);
+    yield* this.#playhead.seek(nowUs);
   }
 
   *#goTo({ ticket, lesson, position }: Extract<Command, { kind: "cue" }>): Steps {
@@ -426,13 +459,13 @@ export class Session {
       cue: this.#cue,
       attempt: this.#prompter?.attempt(this.#branches.current.run, view.nowUs) ?? null,
       ...(why && { why }),
-      ...(this.#explanation && { explanation: this.#explanation }),
+      ...this.#response,
     });
     this.#sentView = view;
     this.#sentBranch = branch;
     this.#comparisonFrame = null;
     this.#cue = null;
-    this.#explanation = undefined;
+    this.#response = {};
     playhead.notice = null;
   }
 
@@ -461,7 +494,8 @@ export class Session {
 }
 
 /** View commands change the contents of frames but not the run. */
-const isViewCommand = ({ kind }: Command): boolean => kind === "inspect" || kind === "lookAt";
+const isViewCommand = ({ kind }: Command): boolean =>
+  kind === "inspect" || kind === "lookAt" || kind === "follow";
 
 const isJump = (command: Command | undefined): boolean =>
   command?.kind === "seek" || command?.kind === "scrub";

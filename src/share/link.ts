@@ -4,12 +4,13 @@ import { withCaption } from "../../ui/panels/share/caption.ts";
 import { LINK_ACTIONS_MAX, LINK_BYTES_MAX, LINK_LENGTH_MAX } from "./limits.ts";
 import { decodeBase64Url, encodeBase64Url } from "./base64Url.ts";
 import { deflate, inflate } from "./deflate.ts";
+import { defaultGroup } from "./openRequest.ts";
 import { formatOrigin } from "./origin.ts";
 import type { Parsed } from "./parsed.ts";
 import { parseJson, reject } from "./parsed.ts";
 import { checkLinkText } from "./runSchema.ts";
 import type { Checked, LinkText } from "./runSchema.ts";
-import { withSelection } from "./selectionParameter.ts";
+import { withGroup, withSelection } from "./selectionParameter.ts";
 import { nextActionError, withoutBlocking } from "./sharedRun.ts";
 import type { SharedRun } from "./sharedRun.ts";
 
@@ -44,7 +45,8 @@ export async function formatLink(shared: SharedRun): Promise<Parsed<string>> {
   if (shorter.length > LINK_LENGTH_MAX) return tooLong(`It is ${shorter.length} characters long.`);
   const name = scenario === "" ? "" : `scenario=${scenario}&`;
   const query = withSelection(`?${name}seed=${seed}${formatOrigin(origin)}`, selection);
-  const search = withCaption(query, caption);
+  const { followed = defaultGroup(run) } = shared;
+  const search = withCaption(withGroup(query, followed, defaultGroup(run)), caption);
   return { ok: true, value: `${search}${HASH}${shorter}` };
 }
 

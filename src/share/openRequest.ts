@@ -23,6 +23,10 @@ export interface Opening {
   readonly run: Run;
   /** The time at which the run opens, paused; null to go live once the cluster is up. */
   readonly viewAtUs: number | null;
+  /** Whether it plays from `viewAtUs` instead. */
+  readonly plays?: boolean;
+  /** The partition whose Raft group is followed unless the address names another; null for the metadata. */
+  readonly followed: string | null;
   /** The name of the scenario that the run started from, or "". */
   readonly scenario: string;
   readonly title: string;
@@ -51,7 +55,22 @@ export function createOpening(
   fields: Pick<Opening, "run" | "viewAtUs" | "title" | "address"> & Partial<Opening>,
 ): Opening {
   const options = changedOptions(fields.run.options);
-  return { scenario: "", caption: "", options, shown: null, presentation: null, ...fields };
+  const followed = defaultGroup(fields.run);
+  return {
+    scenario: "",
+    caption: "",
+    followed,
+    options,
+    shown: null,
+    presentation: null,
+    ...fields,
+  };
+}
+
+/** A run that starts as in the Raft paper is about its first Raft group. */
+export function defaultGroup({ options, actions }: Run): string | null {
+  const first = actions.find((action) => action.kind === "createTopic");
+  return options.emptyRaftLogs && first?.replicationMode === "raft" ? `${first.topic}-0` : null;
 }
 
 /** Parses a seed from user input or a URL. */

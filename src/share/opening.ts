@@ -57,7 +57,7 @@ async function openAddress(request: OpenRequestOf<"openAddress">): Promise<Parse
   const seed = `seed=${opened.value.run.seed}`;
   const missing = query.has("seed") ? "" : `${search === "" ? "?" : "&"}${seed}`;
   const address = `${search}${missing}${hash}`;
-  const caption = normalizeCaption(query.get("caption") ?? "");
+  const caption = normalizeCaption(query.get("caption") ?? opened.value.caption);
   const shown = { caption, address, presentation: presentation.value };
   return { ok: true, value: { ...opened.value, ...shown } };
 }
@@ -104,12 +104,21 @@ export function defaultOpening(seed = SEED_DEFAULT): Opening {
 }
 
 function scenarioOpening(scenario: Scenario, seed: number): Opening {
-  const { title, viewAtUs, shown = null } = scenario;
+  const { title, viewAtUs, shown = null, plays = false, caption = "" } = scenario;
   const named = scenario === SCENARIOS[0] ? "" : `scenario=${scenario.name}&`;
   const address = `?${named}seed=${seed}`;
   const written = scenario.run(seed);
   const run = { ...written, options: pageOptions(written.options) };
-  return createOpening({ run, viewAtUs, scenario: scenario.name, title, address, shown });
+  return createOpening({
+    run,
+    viewAtUs,
+    scenario: scenario.name,
+    title,
+    address,
+    shown,
+    plays,
+    caption,
+  });
 }
 
 /** Opens the default scenario with custom cluster options. */

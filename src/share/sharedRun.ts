@@ -13,8 +13,9 @@ export interface SharedRun {
   readonly scenario: string;
   /** The sender's caption, or "". */
   readonly caption: string;
-  /** Only a link keeps the selection. */
+  /** Only a link keeps the selection and the followed Raft group. */
   readonly selection?: Selection | null;
+  readonly followed?: string | null;
 }
 
 /** The page's state at the time of sharing. */

@@ -1,5 +1,6 @@
 import { useEffect } from "react";
 import { usePage, useView } from "../pageContext.ts";
+import type { Selection } from "../page.ts";
 
 /** Ties an element to an object. All elements with the same id are highlighted together. */
 interface BrushMark {
@@ -36,4 +37,10 @@ export function useBrushing(): void {
       document.documentElement.removeEventListener("pointerleave", onLeave);
     };
   }, [dispatch]);
+}
+
+/** The selection for the message that an element draws, or null. */
+export function messageAt(target: EventTarget): Selection | null {
+  const [kind, id] = refOf(target)?.split(":") ?? [];
+  return kind === "message" ? { kind, message: Number(id) } : null;
 }

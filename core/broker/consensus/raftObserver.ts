@@ -1,164 +1,229 @@
-import { NO_NODE } from "../../base/ids.ts";
-import type { Index, NodeId, Term } from "../../base/ids.ts";
-import { decodeCommand } from "../../metadata/index.ts";
-import type { Message, RawNode, Ready, Role } from "../../raft/index.ts";
-import { hasCheckQuorum } from "../config.ts";
+import { assert } from "../../base/assert.ts";
+import { NO_INDEX, NO_NODE, NO_TERM } from "../../base/ids.ts";
+import type { NodeId, Term } from "../../base/ids.ts";
+import { decodeCommand } from "../../metadata/codec.ts";
+import type { Message } from "../../raft/message.ts";
+import type { RawNode } from "../../raft/rawNode.ts";
+import type { Ready } from "../../raft/ready.ts";
+import type { Role } from "../../raft/role.ts";
+import type { RaftDecision, RaftDetail, RaftEvent, RaftTrace } from "../../raft/trace.ts";
 import type { BrokerConfig } from "../config.ts";
-import type { RoleCause, VoteRefusal } from "../event.ts";
+import type { BrokerEvent, RoleCause } from "../event.ts";
+import { nodeOfMember } from "./memberId.ts";
 import type { Outbox } from "../outbox.ts";
 
-/** The input that Raft received between `before` and `after`. */
+/** An input that Raft has handled. */
 export type RaftStimulus =
   | { readonly kind: "tick" | "timeOut" | "propose" | "advance" }
   | { readonly kind: "message"; readonly message: Message };
 
-type ObservedConfig = Pick<BrokerConfig, "electionTicks" | "checkQuorum" | "controls">;
+type ObservedConfig = Pick<BrokerConfig, "raftTrace" | "onDecisions">;
 
-interface VoteRejection {
-  readonly term: Term;
-  readonly reason: VoteRefusal;
-}
-
-/**
- * Derives events by comparing Raft's state before and after each input, because Raft itself emits none.
- * Created only if the host has enabled events.
- */
-export class RaftObserver {
-  readonly #raft: RawNode;
-  readonly #out: Outbox;
+/** Turns the trace of one Raft group into broker events. Created only if the host observes the group. */
+export class RaftObserver implements RaftTrace {
+  readonly #raft: () => RawNode;
+  readonly #out: Outbox | null;
+  readonly #isMetadata: boolean;
   readonly #config: ObservedConfig;
-  #role: Role;
-  #term: Term;
-  #vote: NodeId;
-  #lead: NodeId;
-  #commit: Index;
-  /** The last index of the log, as of the last Ready. */
-  #lastIndex: Index;
-  /** True if this node ignores candidates because it recently heard from a leader (Raft thesis, 4.2.3). */
-  #hasLease = false;
-  /** The reason for rejecting each candidate, kept until a later Ready sends the response. */
-  readonly #rejections = new Map<NodeId, VoteRejection>();
+  /** The trace since the last input. */
+  #decisions: RaftDecision[] = [];
+  /** The last values reported, from which an event takes its `from`. */
+  #role: Role = "follower";
+  #term = NO_TERM;
+  #lead = NO_NODE;
+  #commit = NO_INDEX;
+  #lastIndex = NO_INDEX;
+  /** Votes and a truncation are reported with the Ready that carries them out. */
+  #votes: BrokerEvent[] = [];
+  #conflict: RaftDecision | undefined;
 
-  constructor(raft: RawNode, out: Outbox, config: ObservedConfig) {
+  /** `raft` is a function because the node needs its trace first. */
+  constructor(
+    raft: () => RawNode,
+    out: Outbox | null,
+    config: ObservedConfig,
+    isMetadata: boolean,
+  ) {
     this.#raft = raft;
     this.#out = out;
     this.#config = config;
-    this.#role = raft.role;
-    this.#term = raft.term;
-    this.#vote = raft.vote;
-    this.#lead = raft.lead;
-    this.#commit = raft.commit;
-    this.#lastIndex = raft.lastIndex;
+    this.#isMetadata = isMetadata;
   }
 
+  event(event: RaftEvent): void {
+    if (this.#isMetadata) this.#config.raftTrace?.event(event);
+    this.#decisions.push(event);
+    if (event.kind !== "started") return;
+    this.#decisions = [];
+    this.#term = event.term;
+    this.#commit = event.commit;
+    this.#lastIndex = event.lastIndex;
+  }
+
+  detail(detail: RaftDetail): void {
+    if (this.#isMetadata) this.#config.raftTrace?.detail?.(detail);
+    this.#decisions.push(detail);
+  }
+
+  /** Reports what Raft decided outside any input, as for a read, so that it is not attributed to `message`. */
   before(message: Message | null = null): void {
-    const raft = this.#raft;
-    this.#role = raft.role;
-    this.#term = raft.term;
-    this.#vote = raft.vote;
-    this.#lead = raft.lead;
-    this.#commit = raft.commit;
-    if (message !== null && isVoteRequest(message)) {
-      const { electionElapsedTicks } = raft.status();
-      const isFresh = electionElapsedTicks < this.#config.electionTicks;
-      this.#hasLease = hasCheckQuorum(this.#config) && raft.lead !== NO_NODE && isFresh;
-    }
+    if (message !== null) this.after(ADVANCE);
   }
 
   after(stimulus: RaftStimulus): void {
-    const { term, role, lead, commit, id } = this.#raft;
-    if (stimulus.kind === "message" && isVoteRequest(stimulus.message)) {
-      this.#voteRequested(stimulus.message);
+    const decisions = this.#decisions;
+    if (decisions.length === 0) return;
+    this.#decisions = [];
+    if (stimulus.kind === "message") this.#config.onDecisions?.(decisions);
+    const out = this.#out;
+    if (out === null) return;
+    let trigger: RaftDecision | undefined;
+    for (const decision of decisions) {
+      if (TRIGGERS.has(decision.kind)) trigger = decision;
+      const role = ROLES[decision.kind];
+      if (role === undefined || !("term" in decision)) this.#report(decision);
+      else this.#became(role, decision.term, trigger, stimulus);
     }
-    if (term > this.#term) this.#out.event({ kind: "termRaised", from: this.#term, to: term });
-    if (role !== this.#role) {
-      const cause = this.#causeOf(role, stimulus);
-      this.#out.event({ kind: "roleChanged", from: this.#role, to: role, term, cause });
-    }
+    // Code from the Workshop may assign these two without a trace.
+    const { term, lead, commit, id } = this.#raft();
     if (lead !== this.#lead && lead !== NO_NODE && lead !== id) {
-      this.#out.event({ kind: "leaderLearned", leader: lead, term });
+      out.event({ kind: "leaderLearned", leader: nodeOfMember(lead), term });
     }
     if (commit > this.#commit) {
-      this.#out.event({ kind: "committed", from: this.#commit, to: commit });
+      const decision = decisions.findLast(({ kind }) => kind === "commitAdvanced");
+      out.event({ kind: "committed", from: this.#commit, to: commit, decision });
+    }
+    this.#lead = lead;
+    this.#commit = commit;
+  }
+
+  #became(to: Role, term: Term, decision: RaftDecision | undefined, stimulus: RaftStimulus): void {
+    const from = this.#role;
+    if (term > this.#term)
+      this.#out?.event({ kind: "termRaised", from: this.#term, to: term, decision });
+    this.#term = term;
+    this.#role = to;
+    if (from === "follower" && to === "follower") return;
+    const cause = roleCause(from, to, decision, stimulus);
+    if (from === to) this.#out?.event({ kind: "campaignRepeated", role: to, term, cause });
+    else this.#out?.event({ kind: "roleChanged", from, to, term, cause, decision });
+  }
+
+  #report(decision: RaftDecision): void {
+    switch (decision.kind) {
+      case "voteCast":
+        return void this.#votes.push({ kind: "voteGranted", ...ballotOf(decision) });
+      case "voteRejected": {
+        const { reason } = decision;
+        assert(reason !== "lowerPriority", "brokers have no election priority");
+        return void this.#votes.push({ kind: "voteRefused", ...ballotOf(decision), reason });
+      }
+      case "voteIgnored":
+        return this.#out?.event({
+          kind: "voteRefused",
+          ...ballotOf(decision),
+          reason: "leaderStillHeard",
+        });
+      case "lowerTermIgnored":
+        if (decision.type !== "MsgVote") return;
+        return this.#out?.event({
+          kind: "voteRefused",
+          ...ballotOf(decision),
+          reason: "staleTerm",
+        });
+      case "conflictFound":
+        this.#conflict = decision;
+        return;
+      case "appendRejected":
+      case "commitWithheld":
+        return this.#out?.event({ kind: "raftDeclined", decision });
+      default:
     }
   }
 
   /** Emits events for the entries that a Ready appends or overwrites, and for its vote responses. */
   readyTaken(ready: Ready): void {
+    const out = this.#out;
+    if (out === null) return;
     const { number, entries, snapshot, mustSync } = ready;
-    const { role, term } = this.#raft;
+    const { role, term } = this.#raft();
     if (snapshot !== null) this.#lastIndex = snapshot.metadata.index;
-    const first = entries[0];
-    if (first !== undefined) {
-      if (first.index <= this.#lastIndex) {
-        const fromIndex = first.index;
-        this.#out.event({ kind: "logTruncated", fromIndex, toIndex: this.#lastIndex });
-      }
-      this.#lastIndex = (entries.at(-1) ?? first).index;
+    const fromIndex = entries[0]?.index;
+    if (fromIndex !== undefined && fromIndex <= this.#lastIndex) {
+      out.event({
+        kind: "logTruncated",
+        fromIndex,
+        toIndex: this.#lastIndex,
+        decision: this.#conflict,
+      });
     }
+    this.#conflict = undefined;
+    this.#lastIndex = entries.at(-1)?.index ?? this.#lastIndex;
     for (const entry of entries) {
       if (role !== "leader" || entry.term !== term) continue;
       const { index, type: entryType, data } = entry;
-      const isCommand = entryType === "EntryNormal" && data.length > 0;
+      const isCommand = this.#isMetadata && entryType === "EntryNormal" && data.length > 0;
       const decoded = isCommand ? decodeCommand(data) : null;
       const command = decoded?.ok === true ? decoded.command : null;
-      this.#out.event({ kind: "entryProposed", index, term, entryType, command });
+      out.event({
+        kind: "entryProposed",
+        index,
+        term,
+        entryType,
+        command,
+        ...(!this.#isMetadata && { data }),
+      });
     }
-    for (const message of ready.messages) this.#voteResponded(message);
-    for (const message of ready.persistedMessages) this.#voteResponded(message);
-    this.#out.event({ kind: "readyTaken", number, entryCount: entries.length, mustSync });
-  }
-
-  #causeOf(role: Role, stimulus: RaftStimulus): RoleCause {
-    if (role === "leader") return "electionWon";
-    if (role === "candidate" && this.#role === "preCandidate") return "preVoteWon";
-    if (stimulus.kind === "timeOut") return "askedToTimeOut";
-    if (stimulus.kind === "tick") return role === "follower" ? "quorumLost" : "electionTimeout";
-    if (stimulus.kind !== "message") return "electionLost";
-    const { type } = stimulus.message;
-    const fromLeader = type === "MsgApp" || type === "MsgHeartbeat" || type === "MsgSnap";
-    if (fromLeader && this.#role !== "leader") return "leaderFound";
-    return this.#raft.term > this.#term ? "higherTerm" : "electionLost";
-  }
-
-  #voteRequested(message: Message): void {
-    const { from: candidate, term } = message;
-    const reason = this.#reasonToReject(message);
-    this.#rejections.set(candidate, { term, reason });
-    const preVote = message.type === "MsgPreVote";
-    // Raft sends no response in these cases. It does respond to a stale pre-vote, because the candidate may
-    // be stuck in an older term.
-    const isIgnored = reason === "leaderStillHeard" && this.#hasLease && term > this.#term;
-    if (isIgnored || (reason === "staleTerm" && !preVote)) {
-      this.#out.event({ kind: "voteRefused", candidate, term, preVote, reason });
-    }
-  }
-
-  /** Mirrors Raft's voting checks, in the same order. The result is used only if the vote is rejected. */
-  #reasonToReject({ from, term }: Message): VoteRefusal {
-    if (term < this.#term) return "staleTerm";
-    if (term > this.#term) return this.#hasLease ? "leaderStillHeard" : "logNotUpToDate";
-    if (this.#vote === from) return "logNotUpToDate";
-    if (this.#vote !== NO_NODE) return "alreadyVoted";
-    if (this.#lead !== NO_NODE) return "leaderStillHeard";
-    return "logNotUpToDate";
-  }
-
-  #voteResponded(message: Message): void {
-    if (message.type !== "MsgVoteResp" && message.type !== "MsgPreVoteResp") return;
-    const preVote = message.type === "MsgPreVoteResp";
-    const candidate = message.to;
-    if (!message.reject) {
-      this.#out.event({ kind: "voteGranted", candidate, term: message.term, preVote });
-      return;
-    }
-    const rejection = this.#rejections.get(candidate);
-    if (rejection === undefined) return;
-    const { term, reason } = rejection;
-    this.#out.event({ kind: "voteRefused", candidate, term, preVote, reason });
+    for (const vote of this.#votes.splice(0)) out.event(vote);
+    out.event({ kind: "readyTaken", number, entryCount: entries.length, mustSync });
   }
 }
 
-function isVoteRequest(message: Message): boolean {
-  return message.type === "MsgVote" || message.type === "MsgPreVote";
+const ADVANCE: RaftStimulus = { kind: "advance" };
+
+const ROLES: Partial<Record<RaftDecision["kind"], Role>> = {
+  becameFollower: "follower",
+  becamePreCandidate: "preCandidate",
+  becameCandidate: "candidate",
+  becameLeader: "leader",
+};
+
+/** The decisions that lead to a new role. Without one, a campaign was started by a timeout. */
+const TRIGGERS: ReadonlySet<RaftDecision["kind"]> = new Set([
+  "higherTermReceived",
+  "leaderFound",
+  "lostQuorum",
+  "timeoutNowReceived",
+  "votesCounted",
+]);
+
+const FROM_LEADER: ReadonlySet<Message["type"]> = new Set(["MsgApp", "MsgHeartbeat", "MsgSnap"]);
+
+function roleCause(
+  from: Role,
+  to: Role,
+  trigger: RaftDecision | undefined,
+  stimulus: RaftStimulus,
+): RoleCause {
+  switch (trigger?.kind) {
+    case "higherTermReceived":
+      return from !== "leader" && FROM_LEADER.has(trigger.type) ? "leaderFound" : "higherTerm";
+    case "leaderFound":
+      return "leaderFound";
+    case "lostQuorum":
+      return "quorumLost";
+    case "timeoutNowReceived":
+      return "askedToTakeOver";
+    default:
+      if (to === "follower") return "electionLost";
+      if (trigger !== undefined) return to === "leader" ? "electionWon" : "preVoteWon";
+      return stimulus.kind === "timeOut" ? "askedToTimeOut" : "electionTimeout";
+  }
+}
+
+function ballotOf(
+  decision: Extract<RaftDecision, { messageTerm: Term; from: NodeId }>,
+): Omit<Extract<BrokerEvent, { kind: "voteGranted" }>, "kind"> {
+  const { from, messageTerm: term, type } = decision;
+  return { candidate: nodeOfMember(from), term, preVote: type === "MsgPreVote", decision };
 }

@@ -16,8 +16,10 @@ import type { WalWriter } from "../../wal/index.ts";
 import type { Clock } from "../clock.ts";
 import type { BrokerConfig, BrokerControls } from "../config.ts";
 import type { ReadyStage } from "../io.ts";
+import { nodeOfMember } from "./memberId.ts";
 import type { Outbox } from "../outbox.ts";
 import type { WalStorage } from "../storage/walStorage.ts";
+import { METADATA_GROUP } from "../storage/walStorage.ts";
 import { snapshotSendTimeoutUs } from "../timeouts.ts";
 import type { FinishedReady, OpenReady } from "./openReady.ts";
 import { RaftObserver } from "./raftObserver.ts";
@@ -102,6 +104,14 @@ export class ReadyLoop {
     const { config, storage, clock, state, snapshots, peers } = parts;
     const { electionTicks, heartbeatTicks, preVote, checkQuorum, random, raftTrace } = config;
     const events = parts.events?.wantsEvents === true ? parts.events : null;
+    const isMetadata = storage.group === METADATA_GROUP;
+    const isObserved =
+      events !== null ||
+      config.onDecisions !== undefined ||
+      (isMetadata && raftTrace !== undefined);
+    this.#observer = isObserved
+      ? new RaftObserver(() => this.raft, events, config, isMetadata)
+      : null;
     const raftConfig: RaftConfig = {
       id: parts.id,
       electionTicks,
@@ -116,7 +126,7 @@ export class ReadyLoop {
       storage,
       maxSizePerMsgBytes: config.oneEntryPerMessage ? 0 : (parts.maxMessageBytes ?? NO_LIMIT_BYTES),
       maxInflightMessages: MAX_INFLIGHT_MESSAGES,
-      ...(raftTrace === undefined || parts.events === null ? {} : { trace: raftTrace }),
+      ...(this.#observer !== null && { trace: this.#observer }),
     };
     const contract = config.contract ?? "off";
     this.#checked =
@@ -137,7 +147,6 @@ export class ReadyLoop {
       events,
     );
     this.#events = events;
-    this.#observer = events === null ? null : new RaftObserver(this.raft, events, config);
   }
 
   /** Processes Readys until there are none left or one has to wait. */
@@ -250,7 +259,12 @@ export class ReadyLoop {
     this.#snapshots.installed(snapshot);
     this.#state.restore(snapshot);
     const { index, term, confState } = snapshot.metadata;
-    this.#events?.event({ kind: "snapshotInstalled", index, term, from: this.raft.lead });
+    this.#events?.event({
+      kind: "snapshotInstalled",
+      index,
+      term,
+      from: nodeOfMember(this.raft.lead),
+    });
     this.#setConfState(confState);
   }
 
@@ -274,11 +288,14 @@ export class ReadyLoop {
   #setConfState(confState: ConfState): void {
     this.#confState = confState;
     const { voters, learners } = confState;
-    this.#events?.event({ kind: "membershipChanged", voters, learners });
+    this.#events?.event({
+      kind: "membershipChanged",
+      voters: voters.map(nodeOfMember),
+      learners: learners.map(nodeOfMember),
+    });
   }
 
   #advance(ready: Ready): void {
-    this.#observer?.before();
     this.raft.advance(ready);
     this.#observer?.after({ kind: "advance" });
   }
@@ -297,7 +314,6 @@ export class ReadyLoop {
   tick(): void {
     this.#snapshotSends.tick();
     if (!this.#peers.canVote()) return;
-    this.#observer?.before();
     this.#readControls();
     this.raft.tick();
     this.#observer?.after({ kind: "tick" });
@@ -313,14 +329,12 @@ export class ReadyLoop {
       if (to === null || one.match > to.match) to = one;
     }
     if (to === null) return;
-    this.#observer?.before();
     this.raft.transferLeader(to.id);
     this.#observer?.after({ kind: "tick" });
   }
 
   timeOut(): void {
     if (!this.#peers.canVote()) return;
-    this.#observer?.before();
     this.#readControls();
     this.raft.campaign();
     this.#observer?.after({ kind: "timeOut" });
@@ -356,7 +370,6 @@ export class ReadyLoop {
 
   /** True means only that the command was proposed; it may never be committed. */
   propose(data: Uint8Array): boolean {
-    this.#observer?.before();
     const result = this.raft.propose(data);
     this.#observer?.after({ kind: "propose" });
     return result === "ok";
@@ -372,7 +385,6 @@ export class ReadyLoop {
   }
 
   proposeConfChange(change: ConfChange): boolean {
-    this.#observer?.before();
     const result = this.raft.proposeConfChange(change);
     this.#observer?.after({ kind: "propose" });
     return result === "ok";

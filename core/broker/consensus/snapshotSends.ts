@@ -1,6 +1,7 @@
 import type { Index, NodeId } from "../../base/ids.ts";
 import type { RawNode, Snapshot } from "../../raft/index.ts";
 import type { Clock } from "../clock.ts";
+import { nodeOfMember } from "./memberId.ts";
 import type { Outbox } from "../outbox.ts";
 
 /** Allows for 10 MB per second. Fixed because a slower follower's acknowledgment still counts afterward. */
@@ -29,7 +30,7 @@ export class SnapshotSends {
     const { index } = metadata;
     const untilUs = this.#clock.nowUs + this.#timeoutUs + data.length * BYTE_US_MAX;
     this.#sent.set(to, { index, untilUs });
-    this.#events?.event({ kind: "snapshotSent", to, index });
+    this.#events?.event({ kind: "snapshotSent", to: nodeOfMember(to), index });
   }
 
   tick(): void {
@@ -46,7 +47,7 @@ export class SnapshotSends {
         this.#raft.reportSnapshot(to, "finished");
       } else if (this.#clock.nowUs > untilUs) {
         this.#sent.delete(to);
-        this.#events?.event({ kind: "snapshotSendFailed", to });
+        this.#events?.event({ kind: "snapshotSendFailed", to: nodeOfMember(to) });
         this.#raft.reportSnapshot(to, "failed");
       }
     }

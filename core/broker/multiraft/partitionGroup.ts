@@ -9,7 +9,7 @@ import type { OpenReady } from "../consensus/openReady.ts";
 import type { ReadyLoop } from "../consensus/readyLoop.ts";
 import type { Snapshots } from "../consensus/snapshots.ts";
 import { decodePartitionSnapshot } from "../storage/partitionSnapshot.ts";
-import { memberId, nodeOfMember } from "./memberId.ts";
+import { memberId, nodeOfMember } from "../consensus/memberId.ts";
 import type { MemberSnapshots } from "./memberSnapshots.ts";
 import type { PartitionState, RaftProposal } from "./partitionState.ts";
 import { batchEntry } from "./producerEntries.ts";

@@ -12,7 +12,7 @@ import {
 import type { BrokerConfig } from "../config.ts";
 import { joinFlushed } from "../segments/joinedBatches.ts";
 import { joinedSegmentIndexes, segmentIndexes } from "../segments/segmentIndexes.ts";
-import { memberId } from "./memberId.ts";
+import { memberId } from "../consensus/memberId.ts";
 import type { RaftProposal } from "./raftPartitions.ts";
 import { PartitionCluster } from "./testing/partitionCluster.ts";
 

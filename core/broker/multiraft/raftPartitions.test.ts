@@ -10,7 +10,7 @@ import { encodeRecordBatch, ErrorCode } from "../../wire/index.ts";
 import { DEFAULT_BROKER_CONFIG } from "../config.ts";
 import { decodePartitionSnapshot, encodePartitionSnapshot } from "../storage/partitionSnapshot.ts";
 import { recover } from "../storage/recover.ts";
-import { memberId } from "./memberId.ts";
+import { memberId } from "../consensus/memberId.ts";
 import type { RaftProposal } from "./raftPartitions.ts";
 import { PartitionCluster } from "./testing/partitionCluster.ts";
 import type { RaftMessage } from "./testing/partitionCluster.ts";

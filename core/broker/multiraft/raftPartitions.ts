@@ -9,6 +9,7 @@ import type {
 } from "../../metadata/clusterMetadata.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Message } from "../../raft/index.ts";
+import { RawNode } from "../../raft/rawNode.ts";
 import type { WalWriter } from "../../wal/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { CurrentLeader } from "../../wire/index.ts";
@@ -25,7 +26,7 @@ import type { SegmentReader } from "../segments/segmentReader.ts";
 import type { RaftStore } from "../storage/raftStore.ts";
 import { replicationTimeoutUs } from "../timeouts.ts";
 import { EntryObserver } from "./entryObserver.ts";
-import { generationOfMember, memberId, nodeOfMember } from "./memberId.ts";
+import { generationOfMember, memberId, nodeOfMember } from "../consensus/memberId.ts";
 import { MemberSnapshots } from "./memberSnapshots.ts";
 import { PartitionGroup } from "./partitionGroup.ts";
 import { PartitionState } from "./partitionState.ts";
@@ -102,6 +103,26 @@ export class RaftPartitions {
     return this.#groups;
   }
 
+  /** A node that never runs, over the log of a group that is on disk but still waits for its metadata. */
+  stored(group: number): Pick<ReadyLoop, "raft" | "storage"> | null {
+    if (!this.#unassigned.has(group)) return null;
+    const { config, store } = this.#parts;
+    const { electionTicks, heartbeatTicks } = config;
+    const storage = store.storageOf(group);
+    const unused = { maxSizePerMsgBytes: 0, maxInflightMessages: 1, random: () => 0 };
+    return {
+      raft: new RawNode({ id: this.#self, storage, electionTicks, heartbeatTicks, ...unused }),
+      storage,
+    };
+  }
+
+  /** Returns a group for an input that bypasses this class, and queues it to run afterward. */
+  wake(key: PartitionKey): PartitionGroup | undefined {
+    const group = this.#groups.get(key);
+    if (group !== undefined) this.#touched(group);
+    return group;
+  }
+
   // Metadata changes
 
   /** Called with the new metadata of a partition that has a replica on this node. */
@@ -152,7 +173,8 @@ export class RaftPartitions {
    * the group is new.
    */
   #bootstrap({ group, replicas, partitionEpoch }: PartitionMetadata): boolean {
-    const { store, metadata } = this.#parts;
+    const { store, metadata, config } = this.#parts;
+    if (config.partitionVoters !== undefined) return false;
     if (store.has(group) && !store.storageOf(group).isPartlyBootstrapped) return false;
     const { nodes } = metadata();
     const generationOf = (replica: NodeId): number => nodes.get(replica)?.generation ?? 0;
@@ -173,6 +195,7 @@ export class RaftPartitions {
     if (snapshot.metadata.index > 0) state.restore(snapshot);
     else
       assert(log.logEndOffset === FIRST_OFFSET, `${key}: a group without a snapshot must be empty`);
+    const events = key === config.followedGroup ? out.forGroup(group) : null;
     const snapshots = new Snapshots({
       store,
       storage,
@@ -181,7 +204,7 @@ export class RaftPartitions {
       intervalAfter: () => (state.isSnapshotSmall ? config.snapshotEntries : 0),
       segmentBytesMax: config.segmentBytesMax,
       trailingEntries: config.snapshotTrailingEntries,
-      events: null,
+      events,
     });
     const loop = new ReadyLoop({
       config,
@@ -197,8 +220,10 @@ export class RaftPartitions {
         send: (message) => this.#send(group, message, log.logEndOffset),
       },
       maxMessageBytes: config.fetchMaxBytes,
-      events: null,
+      events,
     });
+    const { term, lastIndex } = loop.raft;
+    events?.event({ kind: "groupOpened", term, lastIndex, replicas: metadata.replicas });
     return new PartitionGroup(metadata, key, loop, snapshots, memberSnapshots, state);
   }
 
@@ -212,8 +237,10 @@ export class RaftPartitions {
       group.snapshots.tick();
       group.memberSnapshots.tick(replicationTimeoutUs(config) / config.tickUs);
       group.releaseSegments();
-      loop.tick();
-      if (group.campaignTicks > 0) this.#campaignAgain(group);
+      if (config.controls?.manualGroups?.has(group.group) !== true) {
+        loop.tick();
+        if (group.campaignTicks > 0) this.#campaignAgain(group);
+      }
       if (!group.areMembersCurrent && group.isReadable) {
         group.changeMembers(metadata(), clock.nowUs, config.proposalRetryUs);
         if (group.isReportDue(metadata())) this.#unreported.add(group);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { joinBytes } from "../../base/bytes.ts";
 import { index, nodeId, term } from "../../base/ids.ts";
-import { memberId } from "../multiraft/memberId.ts";
+import { memberId } from "../consensus/memberId.ts";
 import type { PeerMessage } from "../index.ts";
 import { TestCluster, topicRequest } from "../testing/testCluster.ts";
 import { splitChance } from "../../sim/world/chance.ts";

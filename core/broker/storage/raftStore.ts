@@ -1,5 +1,6 @@
 import { assert } from "../../base/assert.ts";
 import { NO_INDEX, NO_TERM } from "../../base/ids.ts";
+import type { NodeId } from "../../base/ids.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import { confStateOf, MemoryStorage } from "../../raft/index.ts";
 import type { DiskCompletion, DiskOperation } from "../../wal/disk.ts";
@@ -27,6 +28,8 @@ interface RaftStoreParts {
   readonly nextOperationId: () => number;
   /** The oldest WAL record that is needed outside the Raft groups. */
   readonly neededElsewhere: () => number;
+  /** See `BrokerConfig.partitionVoters`. */
+  readonly voters?: readonly NodeId[] | undefined;
 }
 
 /**
@@ -39,6 +42,7 @@ export class RaftStore implements DiskUser {
   readonly #storages = new Map<number, WalStorage>();
   readonly #unmarked: readonly WalStorage[];
   readonly #neededElsewhere: () => number;
+  readonly #voters: readonly NodeId[];
   /** The Raft group that each recovered partition log belongs to. */
   readonly #found = new Map<PartitionKey, number>();
   /** The owner of the snapshot being written. Other savers queue in `#waiting`. */
@@ -50,7 +54,8 @@ export class RaftStore implements DiskUser {
   /** Dropped groups, each with the sequence number of the WAL record that drops it. */
   #gone: { readonly group: number; readonly sequence: number }[] = [];
 
-  constructor({ recovered, wal, nextOperationId, neededElsewhere }: RaftStoreParts) {
+  constructor({ recovered, wal, nextOperationId, neededElsewhere, voters = [] }: RaftStoreParts) {
+    this.#voters = voters;
     this.#wal = wal;
     this.#neededElsewhere = neededElsewhere;
     this.#files = new SnapshotStore(recovered.snapshots, nextOperationId);
@@ -93,12 +98,17 @@ export class RaftStore implements DiskUser {
   }
 
   /**
-   * A new group starts without members; it learns them from its first entries or from its leader.
+   * By default, a new group starts without members; it learns them from its first entries or from its leader.
    */
   storageOf(group: number): WalStorage {
     let storage = this.#storages.get(group);
     if (storage === undefined) {
-      storage = new WalStorage(group, new MemoryStorage(confStateOf([])), null, this.#wal);
+      storage = new WalStorage(
+        group,
+        new MemoryStorage(confStateOf(this.#voters)),
+        null,
+        this.#wal,
+      );
       this.#storages.set(group, storage);
     }
     return storage;

@@ -4,7 +4,7 @@ import type { Offset } from "../../base/ids.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import { confStateOf } from "../../raft/index.ts";
-import type { ConfState, MemoryStorage, SnapshotMetadata } from "../../raft/index.ts";
+import type { MemoryStorage, SnapshotMetadata } from "../../raft/index.ts";
 import type { DiskImage } from "../../wal/disk.ts";
 import { findSnapshots } from "../../wal/index.ts";
 import type {
@@ -88,7 +88,7 @@ export function* recover(config: BrokerConfig, image: DiskImage): Steps<Recovery
     return damaged(`${sentence} ${UNTIL_REPAIRED}`, null);
   }
   const snapshots = withoutUnknownGroups(findSnapshots(image), recovering);
-  const groups = finishGroups(recovering, confStateOf(config.peers), snapshots);
+  const groups = finishGroups(recovering, config, snapshots);
   if (typeof groups === "string") return damaged(`${groups} ${UNTIL_REPAIRED}`, null);
   const { generation, start: walStart } = wal;
   const owner = { node: config.id, generation };
@@ -132,13 +132,13 @@ function segmentEndsOf(groups: ReadonlyMap<number, GroupFound>): Map<number, Off
 /** Completes the recovery of each group, or returns an error message that describes what is missing. */
 function finishGroups(
   recovering: Map<number, RecoveredGroup>,
-  metadataMembers: ConfState,
+  { peers, partitionVoters = [] }: BrokerConfig,
   { snapshots, ignored }: SnapshotsFound,
 ): Map<number, GroupFound> | string {
   const groups = new Map<number, GroupFound>();
   for (const [group, recovered] of recovering) {
-    // A partition group's membership is stored in its own log.
-    const initial = group === METADATA_GROUP ? metadataMembers : NO_MEMBERS;
+    // By default, a partition group's membership is stored in its own log.
+    const initial = confStateOf(group === METADATA_GROUP ? peers : partitionVoters);
     const own = snapshots.filter((snapshot) => snapshot.group === group);
     const result = recovered.finish(
       initial,
@@ -161,7 +161,6 @@ function groupOf(recovering: Map<number, RecoveredGroup>, group: number): Recove
   return recovered;
 }
 
-const NO_MEMBERS = confStateOf([]);
 const UNTIL_REPAIRED = "This node does not serve or vote until it is repaired.";
 
 function damaged(sentence: string, wal: WalDamaged | null): Recovery {

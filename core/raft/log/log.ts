@@ -104,6 +104,7 @@ export class RaftLog {
    * matches the leader's log, or undefined if the logs do not match at `m.index`.
    */
   maybeAppend(m: Message): Index | undefined {
+    // rule consistency
     if (!this.matchesTerm(m.index, m.logTerm)) return undefined;
     const lastNew = (m.index + m.entries.length) as Index;
     const conflict = this.#findConflict(m.entries);
@@ -114,6 +115,7 @@ export class RaftLog {
       }
       // Append only from the first conflict onward, because a stale message must not truncate later entries.
       const skip = conflict - (m.index + 1);
+      // rule store
       this.append(skip === 0 ? m.entries : m.entries.slice(skip));
     }
     this.commitTo(m.commit < lastNew ? m.commit : lastNew);
@@ -144,6 +146,7 @@ export class RaftLog {
   }
 
   commitTo(to: Index): void {
+    // rule follow
     if (to <= this.committed) return;
     if (to > this.lastIndex()) {
       assert(
@@ -161,6 +164,7 @@ export class RaftLog {
    * 5.4.2, figure 8).
    */
   maybeCommit(to: Index, term: Term): boolean {
+    // rule commit
     if (to <= this.committed || !this.matchesTerm(to, term)) return false;
     this.commitTo(to);
     return true;
@@ -310,6 +314,7 @@ export class RaftLog {
   /** First index where `entries` conflict with this log or extend it; 0 if there is none. */
   #findConflict(entries: readonly Entry[]): Index {
     for (const { index, term } of entries) {
+      // rule conflict, 2 lines
       if (this.matchesTerm(index, term)) continue;
       if (index <= this.lastIndex()) {
         this.#trace?.event({
@@ -320,6 +325,12 @@ export class RaftLog {
           conflictingTerm: term,
         });
       }
+      this.#trace?.detail?.({
+        kind: "entriesMissing",
+        node: this.#node,
+        firstIndex: index,
+        lastIndex: entries.at(-1)!.index,
+      });
       return index;
     }
     return NO_INDEX;

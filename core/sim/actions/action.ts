@@ -4,7 +4,7 @@ import type { BrokerControls } from "../../broker/config.ts";
 import type { BrokerInput } from "../../broker/index.ts";
 import type { ClientSide } from "../client/clientSide.ts";
 import type { DiskBackup } from "../disk/diskFaults.ts";
-import type { Network } from "../network/network.ts";
+import type { MovingFlight, Network } from "../network/network.ts";
 import type { NodeProcess } from "../node/process.ts";
 import type { NetworkFaults } from "../network/networkFaults.ts";
 import type { RequestFaults } from "../client/requests/requestFaults.ts";
@@ -99,13 +99,15 @@ export interface ActionWorld {
   /** Sorted by node ID. */
   readonly processes: readonly NodeProcess[];
   readonly clients: ClientSide;
-  readonly network: Pick<Network, "sentCount" | "flight">;
+  readonly network: Pick<Network, "sentCount" | "flight" | "inFlight" | "manualGroups">;
   readonly networkFaults: NetworkFaults;
   readonly requestFaults: RequestFaults;
   /** The partition count of every topic whose creation was requested. */
   readonly topics: Map<string, number>;
   /** Passes an input to a running broker. */
   readonly step: (process: NodeProcess, input: BrokerInput) => void;
+  /** Ends a flight between brokers now, instead of when it is due. */
+  readonly deliver: (flight: MovingFlight) => void;
   readonly losePower: (process: NodeProcess) => void;
   readonly killProcess: (process: NodeProcess) => void;
   readonly restart: (process: NodeProcess) => void;

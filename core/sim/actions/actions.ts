@@ -15,7 +15,9 @@ import type {
 import { clientActions } from "./clientActions.ts";
 import { diskActions } from "./diskActions.ts";
 import { externalClientActions } from "./externalClientActions.ts";
+import { optionalGroup } from "./fields.ts";
 import { groupActions } from "./groupActions.ts";
+import { manualActions } from "./manualActions.ts";
 import { networkActions } from "./networkActions.ts";
 import { handOver, nodeActions } from "./nodeActions.ts";
 import { raftActions } from "./raftActions.ts";
@@ -31,6 +33,7 @@ export const ACTIONS = {
   ...clientActions,
   ...externalClientActions,
   ...raftActions,
+  ...manualActions,
   ...groupActions,
   ...requestFaultActions,
   ...transactionActions,
@@ -177,8 +180,11 @@ export function traceAction(action: Action, trace: Trace): void {
   if (!isTraced) return;
   // Adjacent booleans share a word.
   let flags: number | null = null;
-  for (const [name, { type }] of Object.entries(fields as FieldTable)) {
+  for (const [name, field] of Object.entries(fields as FieldTable)) {
+    const { type } = field;
     const value = fieldValue(action, name);
+    // Stored runs were hashed before actions had this field.
+    if (field === optionalGroup && value === undefined) continue;
     if (typeof value === "boolean") {
       flags = (flags ?? 0) * 2 + Number(value);
       continue;

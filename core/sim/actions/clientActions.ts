@@ -107,6 +107,13 @@ const createTopic: ActionTable<CreateTopicOperation> = {
   defaults: { partitionCount: 1, replicationFactor: 3, minInsyncReplicas: 2 },
   check: (action, { topics, options }) => {
     const { partitionCount, replicationFactor, minInsyncReplicas, configs } = action;
+    if (
+      options.emptyRaftLogs &&
+      action.replicationMode === "raft" &&
+      replicationFactor !== options.nodeCount
+    ) {
+      return `Every Raft group in this run starts with ${options.nodeCount} voters. Use that replication factor, not ${replicationFactor}.`;
+    }
     if (replicationFactor <= NODES_MAX && minInsyncReplicas > replicationFactor) {
       return `min.insync.replicas must be an integer from 1 to the replication factor (${replicationFactor}).`;
     }

@@ -1,4 +1,4 @@
-import { choice, integer, list, optional, withRule } from "../../base/field.ts";
+import { choice, integer, list, optional, text, withRule } from "../../base/field.ts";
 import type { Field } from "../../base/field.ts";
 import { CLIENTS_MAX, NODES_MAX } from "../run/runOptions.ts";
 
@@ -21,3 +21,12 @@ export const program: Field<number> = withRule(
   integer(2, CLIENTS_MAX, "c"),
   (min, max) => `Producers and consumers must be numbered c${min} to c${max}.`,
 );
+
+/** The name of a partition in "raft" mode. */
+export const raftGroup: Field<string> = text(
+  (name) => /^[\w.-]{1,249}-\d{1,9}$/.test(name),
+  'a partition, such as "orders-0"',
+);
+
+/** Selects a partition's Raft group instead of the metadata's. */
+export const optionalGroup = optional(raftGroup);

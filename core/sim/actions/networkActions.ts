@@ -258,6 +258,26 @@ const releaseMessage: ActionTable<MessageAction<"releaseMessage">> = {
   command: label("Release"),
 };
 
+/** Delivers a message between brokers now, whether it is moving or held. */
+const deliverMessage: ActionTable<MessageAction<"deliverMessage">> = {
+  fields: { message },
+  isTraced: true,
+  check: (action, { network }) =>
+    mustBeInFlight(action.message, network, ({ from, to }) =>
+      from.kind === "node" && to.kind === "node"
+        ? null
+        : "Only messages between brokers can be delivered early. Client connections keep their order.",
+    ),
+  take: ({ message }, world) => world.deliver(world.network.flight(message)!),
+  describe: (_, { name }) => ({
+    did: say`delivered the ${name}`,
+    effect: say`${name} delivered`,
+    note: "It overtakes the messages that are still on their way.",
+    isMinor: true,
+  }),
+  command: label("Deliver"),
+};
+
 /**
  * Sends a second copy of a message. Only inter-broker messages can be duplicated, because client connections
  * deliver exactly once.
@@ -352,6 +372,7 @@ export const networkActions = {
   dropMessage,
   holdMessage,
   releaseMessage,
+  deliverMessage,
   duplicateMessage,
   delayMessage,
 };

@@ -1,12 +1,15 @@
 import { integer, oneOf, withRule } from "../../base/field.ts";
+import { nodeId } from "../../base/ids.ts";
 import { longSpan, say } from "../../base/richText.ts";
 import { READY_STAGE_TITLES, READY_STAGES } from "../../broker/io.ts";
 import type { ReadyStage } from "../../broker/io.ts";
+import type { PartitionMetadata } from "../../metadata/clusterMetadata.ts";
 import { NODES_MAX, WALL_CLOCK_MAX_MS } from "../run/runOptions.ts";
 import { label } from "./action.ts";
 import type { ActionWorld, ActionTable } from "./action.ts";
-import { node, onOff } from "./fields.ts";
+import { node, onOff, optionalGroup } from "./fields.ts";
 import type { NodeProcess } from "../node/process.ts";
+import type { ReadyLoop } from "../../broker/consensus/readyLoop.ts";
 
 /** Actions on a node's process, clocks and power. */
 
@@ -14,6 +17,12 @@ import type { NodeProcess } from "../node/process.ts";
 export interface NodeAction<Kind extends string> {
   readonly kind: Kind;
   readonly node: number;
+}
+
+/** An action on one of a node's Raft groups. */
+export interface MemberAction<Kind extends string> extends NodeAction<Kind> {
+  /** A partition in "raft" mode, such as "orders-0". Default: the metadata group. */
+  readonly raftGroup?: string;
 }
 
 /** Powers off the node, which loses its memory and unsynced disk writes. */
@@ -69,18 +78,18 @@ const restart: ActionTable<NodeAction<"restart">> = {
 };
 
 /** Makes the node start an election, as if its election timer had expired. */
-const timeOut: ActionTable<NodeAction<"timeOut">> = {
-  fields: { node },
-  check: (action, world) =>
-    mustVote(action.node, world) ?? mustStep(action.node, world, "time out"),
-  take: (action, world) => world.step(processOf(action.node, world), { kind: "timeOut" }),
+const timeOut: ActionTable<MemberAction<"timeOut">> = {
+  fields: { node, raftGroup: optionalGroup },
+  check: (action, world) => mustVote(action.node, world) ?? mustRunGroup(action, world, "time out"),
+  take: ({ node, raftGroup }, world) =>
+    world.step(processOf(node, world), { kind: "timeOut", raftGroup }),
   describe: (_, { name, isController }) => ({
     did: say`timed out ${name}`,
     effect: say`${name} timed out`,
     fault: "election",
     note: isController
-      ? "It is already the controller, so nothing happens."
-      : "It now assumes that there is no controller.",
+      ? "It is already the Raft leader, so nothing happens."
+      : "It now assumes that there is no Raft leader.",
     tone: "plain",
     isMinor: true,
   }),
@@ -103,7 +112,7 @@ const pause: ActionTable<NodeAction<"pause">> = {
     effect: say`${name} paused`,
     fault: "pause",
     note: isController
-      ? "It is the controller but sends no heartbeats, and will not notice a new election."
+      ? "It is the Raft leader but sends no heartbeats, and will not notice a new election."
       : "Its process is frozen: incoming messages queue up, and nothing is sent.",
     isMarked: true,
   }),
@@ -193,31 +202,33 @@ const moveWallClock: ActionTable<MoveWallClockAction> = {
 };
 
 /** Sets or clears a breakpoint before a stage of the node's Ready loop. A restart clears it. */
-export interface HoldStageAction {
-  readonly kind: "holdStage";
-  readonly node: number;
+export interface HoldStageAction extends MemberAction<"holdStage"> {
   readonly stage: ReadyStage;
   readonly on: boolean;
 }
 
 const holdStage: ActionTable<HoldStageAction> = {
-  fields: { node, stage: oneOf(READY_STAGES), on: onOff },
+  fields: { node, stage: oneOf(READY_STAGES), on: onOff, raftGroup: optionalGroup },
   words: ["node", "stage", "on"],
   isTraced: true,
-  check: ({ node, stage, on }, world) => {
-    const error = mustVote(node, world) ?? mustStep(node, world, "hold");
-    const isHeld = processOf(node, world).broker?.heldStages.has(stage) ?? false;
+  check: (action, world) => {
+    const { node, stage, on } = action;
+    const error = mustVote(node, world) ?? mustRunGroup(action, world, "hold");
+    const held = partitionLoopOf(action, world)?.held ?? processOf(node, world).broker?.heldStages;
+    const isHeld = held?.has(stage) ?? false;
     if (error !== null || isHeld !== on) return error;
     return on ? `n${node} is already held at that stage.` : `n${node} is not held at that stage.`;
   },
-  take: ({ node, stage, on }, world) =>
-    world.step(processOf(node, world), { kind: "holdStage", stage, on }),
-  describe: ({ stage, on }, { name }) => ({
+  take: ({ node, stage, on, raftGroup }, world) =>
+    world.step(processOf(node, world), { kind: "holdStage", stage, on, raftGroup }),
+  describe: ({ stage, on, raftGroup }, { name }) => ({
     did: say`${on ? "set" : "removed"} a breakpoint on ${name} before ${READY_STAGE_TITLES[stage]}`,
     effect: say`Ready loop on ${name} ${on ? "held" : "released"}`,
     fault: on ? "breakpoint" : undefined,
     note: on
-      ? "Its next metadata log Ready stops there; topic records are still written."
+      ? raftGroup === undefined
+        ? "Its next metadata log Ready stops there; topic records are still written."
+        : `Its next Ready for ${raftGroup} stops there.`
       : "Any Ready waiting there continues immediately.",
   }),
   command: ({ stage }, node) => {
@@ -226,11 +237,12 @@ const holdStage: ActionTable<HoldStageAction> = {
   },
 };
 
-/** Makes the node take a metadata snapshot. */
-const snapshot: ActionTable<NodeAction<"snapshot">> = {
-  fields: { node },
-  check: (action, world) => mustStep(action.node, world, "snapshot"),
-  take: (action, world) => world.step(processOf(action.node, world), { kind: "takeSnapshot" }),
+/** Makes the node take a snapshot. */
+const snapshot: ActionTable<MemberAction<"snapshot">> = {
+  fields: { node, raftGroup: optionalGroup },
+  check: (action, world) => mustRunGroup(action, world, "snapshot"),
+  take: ({ node, raftGroup }, world) =>
+    world.step(processOf(node, world), { kind: "takeSnapshot", raftGroup }),
   describe: (_, { name }) => ({
     did: say`triggered a snapshot on ${name}`,
     effect: say`${name} started a snapshot`,
@@ -324,6 +336,44 @@ export function mustStep(node: number, world: ActionWorld, verb: string): string
     ? null
     : `n${node} is out of service until its disk is replaced.`;
 }
+
+/** Like `mustStep`, and the broker must also have opened the action's group. */
+export function mustRunGroup(
+  action: MemberAction<string>,
+  world: ActionWorld,
+  verb: string,
+): string | null {
+  const { node, raftGroup } = action;
+  const error = mustStep(node, world, verb);
+  if (error !== null || raftGroup === undefined || partitionLoopOf(action, world)) return error;
+  const partition = raftPartitionOf(raftGroup, world);
+  if (partition === undefined) return noGroup(raftGroup);
+  return partition.replicas.includes(nodeId(node))
+    ? `n${node} is waiting for the metadata of ${raftGroup}. Let it reach a majority of the nodes first.`
+    : `n${node} has no replica of ${raftGroup}.`;
+}
+
+export function partitionLoopOf(
+  { node, raftGroup = "" }: MemberAction<string>,
+  world: ActionWorld,
+): ReadyLoop | undefined {
+  return processOf(node, world).broker?.raftPartitions?.groups.get(raftGroup)?.loop;
+}
+
+/** The newest metadata of a partition in "raft" mode, even if only a node that is off has it. */
+export function raftPartitionOf(
+  name: string,
+  { processes }: ActionWorld,
+): PartitionMetadata | undefined {
+  const [newest] = processes
+    .flatMap((one) => one.broker ?? one.remains ?? [])
+    .sort((a, b) => b.appliedIndex - a.appliedIndex);
+  const partition = newest?.metadata.partitions.get(name);
+  return partition?.group === 0 ? undefined : partition;
+}
+
+export const noGroup = (name: string): string =>
+  `There is no Raft group ${name}. Name a partition of a topic in raft mode.`;
 
 const isPaused = (node: number, world: ActionWorld): boolean => processOf(node, world).isPaused;
 

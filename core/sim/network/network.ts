@@ -98,6 +98,8 @@ export interface Flight {
    * null.
    */
   readonly lostAtUs: number | null;
+  /** How the message was lost; null if it was not. */
+  readonly loss?: "cut" | "loss" | "nodeDown" | "dropped" | null;
   /** When the message was held or started waiting (see `isWaiting`). Null while it is moving. */
   readonly heldAtUs: number | null;
   /** Whether the message has reached its receiver, but must wait for an earlier one on its connection. */
@@ -107,6 +109,8 @@ export interface Flight {
   readonly movesFromFraction: number;
   /** Whether the message is an injected copy of an earlier one. */
   readonly isDuplicate: boolean;
+  /** Whether the message has reached its receiver's inbox, where Manual mode holds it. */
+  readonly isInInbox?: boolean;
 }
 
 /** The events that the network schedules. */
@@ -121,8 +125,10 @@ export interface MovingFlight extends Flight {
   readonly willBeLost: boolean;
   arrivesAtUs: number;
   lostAtUs: number | null;
+  loss: Required<Flight>["loss"];
   heldAtUs: number | null;
   isWaiting: boolean;
+  isInInbox: boolean;
   movesFromUs: number;
   movesFromFraction: number;
 }
@@ -162,6 +168,8 @@ export class Network {
   readonly #inFlight = new Set<MovingFlight>();
   #sentCount = 0;
   deliveryOrder: DeliveryOrder | null = null;
+  /** The numbers of the Raft groups whose messages are held on arrival. */
+  readonly manualGroups = new Set<number>();
 
   /** If `keepRecent` is false, finished flights are not retained. */
   constructor(
@@ -236,8 +244,10 @@ export class Network {
       sentAtUs,
       arrivesAtUs,
       lostAtUs: null,
+      loss: null,
       heldAtUs: null,
       isWaiting: false,
+      isInInbox: false,
       movesFromUs: sentAtUs,
       movesFromFraction: 0,
       isDuplicate,
@@ -273,8 +283,7 @@ export class Network {
     if (heldAtUs !== null || halfwayAtUs(flight) !== nowUs || !this.#inFlight.has(flight))
       return null;
     if (!link.isCut && !willBeLost) return null;
-    this.lose(flight, nowUs);
-    return link.isCut ? "cut" : "loss";
+    return this.#loseOnLink(flight, nowUs);
   }
 
   /** Ends the flight. Returns "notNow" if it has already ended, is held or waiting, or has been delayed. */
@@ -286,12 +295,38 @@ export class Network {
     if (flight.arrivesAtUs !== nowUs || flight.heldAtUs !== null) return "notNow";
     if (!this.#inFlight.has(flight)) return "notNow";
     if (this.deliveryOrder !== null && this.deliveryOrder.mustWait(flight, nowUs)) return "notNow";
+    const { payload } = flight;
+    if (payload.kind === "raft" && !flight.isInInbox && this.manualGroups.has(payload.group)) {
+      flight.isInInbox = true;
+      flight.heldAtUs = nowUs;
+      return "notNow";
+    }
     if (isReceiverUp) this.#end(flight, nowUs);
-    else this.lose(flight, nowUs);
+    else this.lose(flight, nowUs, "nodeDown");
     return isReceiverUp ? "arrived" : "lost";
   }
 
-  lose(flight: MovingFlight, nowUs: number): void {
+  /** Makes the flight due now. If it would have been lost on the rest of its way, loses it and returns the reason. */
+  hurry(flight: MovingFlight, nowUs: number): "cut" | "loss" | null {
+    const { link, willBeLost } = flight;
+    const isLost = (link.isCut || willBeLost) && coveredFraction(flight, nowUs) < 0.5;
+    flight.movesFromFraction = isLost ? 0.5 : 1;
+    flight.movesFromUs = nowUs;
+    flight.arrivesAtUs = isLost ? nowUs + 1 : nowUs;
+    flight.heldAtUs = null;
+    flight.isInInbox = !isLost;
+    if (!isLost) return null;
+    return this.#loseOnLink(flight, nowUs);
+  }
+
+  #loseOnLink(flight: MovingFlight, nowUs: number): "cut" | "loss" {
+    const loss = flight.link.isCut ? "cut" : "loss";
+    this.lose(flight, nowUs, loss);
+    return loss;
+  }
+
+  lose(flight: MovingFlight, nowUs: number, loss: MovingFlight["loss"] = "dropped"): void {
+    flight.loss = loss;
     flight.lostAtUs = nowUs;
     this.#end(flight, nowUs);
   }

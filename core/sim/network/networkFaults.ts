@@ -104,6 +104,9 @@ class InjectedNetworkFaults implements NetworkFaults, DeliveryOrder {
 
   delay(message: number, byUs: number, nowUs: number): void {
     const flight = this.#flight(message);
+    // A message leaves the inbox, and returns behind the others.
+    if (flight.isInInbox && flight.heldAtUs !== null) this.#resume(flight, nowUs);
+    flight.isInInbox = false;
     if (flight.heldAtUs === null) {
       flight.movesFromFraction = coveredFraction(flight, nowUs);
       flight.movesFromUs = nowUs;

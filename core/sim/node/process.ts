@@ -30,6 +30,8 @@ export interface Process {
   readonly remains: Broker | null;
   /** The Ready that was open at the last crash, or null. */
   readonly interruptedReady?: OpenReady | null;
+  /** The same for the group of `WorldHooks.followedGroup`. */
+  readonly interruptedGroupReady?: OpenReady | null;
   /** The broker's rack, or null if the run has no racks. */
   readonly rack: string | null;
   /** Whether the node runs without Raft. */
@@ -69,6 +71,7 @@ export class NodeProcess implements Process {
   incarnation = 0;
   broker: Broker | null = null;
   interruptedReady: OpenReady | null = null;
+  interruptedGroupReady: OpenReady | null = null;
   nextTickAtUs = 0;
   readonly clock = new NodeClock();
   /** Whether the running broker has begun a controlled shutdown. */
@@ -194,6 +197,8 @@ export class NodeProcess implements Process {
     this.state = "crashed";
     this.sinceUs = nowUs;
     this.interruptedReady = this.broker?.openReady ?? null;
+    const followed = this.broker?.raftPartitions?.groups.get(this.#config.followedGroup ?? "");
+    this.interruptedGroupReady = followed?.openReady ?? null;
     this.broker = null;
     this.#inbox = null;
     this.#unread.clear();

@@ -1,6 +1,7 @@
 import { encodeBase64 } from "../../base/base64.ts";
 import { ByteWriter } from "../../base/bytes.ts";
 import { crc32c } from "../../base/crc32c.ts";
+import { nodeId } from "../../base/ids.ts";
 import { utf8Encode } from "../../base/utf8.ts";
 import {
   allowedSessionTimeoutMs,
@@ -43,6 +44,9 @@ export function brokerSettings(
     groupMinSessionTimeoutMs: minSessionTimeoutMs(options),
     ...(shippedConfig && { ...shipped, joinBatches, ...changedOptions(options) }),
     ...(indexSegments && { segmentIndexes: shippedConfig ? joinedIndexes : segmentIndexes }),
+    ...(options.emptyRaftLogs && {
+      partitionVoters: Array.from({ length: options.nodeCount }, (_, at) => nodeId(at + 1)),
+    }),
     commitInVotes: options.commitInVotes ?? false,
     decodeBatch: codecs.decodeCompressedBatch,
     decompress: codecs.decompress,

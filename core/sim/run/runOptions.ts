@@ -248,6 +248,11 @@ export const RUN_OPTIONS = {
   contractChecker: optional(boolean),
   /** A Raft leader sends one entry per append, as Figure 8 of the Raft paper requires. Default false. */
   oneEntryPerMessage: optional(boolean),
+  /**
+   * A partition's Raft group starts as in the Raft paper: in term 0, with empty logs, and with all initial nodes as its
+   * voters. Default false, in which case its first entries name the voters.
+   */
+  emptyRaftLogs: optional(boolean),
   /** Disk marks keep a broker out of service if its log has lost synced records. Default true. */
   keepDiskMarks: optional(boolean),
   /**

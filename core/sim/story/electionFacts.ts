@@ -1,5 +1,5 @@
 import { nodeName } from "../../base/format.ts";
-import { nodeOfMember } from "../../broker/multiraft/memberId.ts";
+import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { PartitionKey } from "../../metadata/index.ts";
 import type { RaftStatus } from "../../raft/index.ts";
 import type { KeyHistory } from "../checkers/linearizability.ts";

@@ -94,6 +94,7 @@ export function eventText({ event }: WorldEvent): string | null {
 const CAUSES: Readonly<Record<Extract<BrokerEvent, { kind: "roleChanged" }>["cause"], string>> = {
   electionTimeout: "its election timer expired",
   askedToTimeOut: "it was forced to time out",
+  askedToTakeOver: "the leader asked it to take over",
   preVoteWon: "it won a pre-vote",
   electionWon: "it won an election",
   electionLost: "it lost an election",

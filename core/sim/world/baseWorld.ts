@@ -10,7 +10,6 @@ import { refusalOf, takeAction, traceAction } from "../actions/actions.ts";
 import type { Action, ActionBody } from "../actions/actions.ts";
 import { Debts } from "../checkers/progress/debts.ts";
 import { fitsBaseWorld, wantsStepChecks } from "../run/checkOptions.ts";
-import type { CauseLog } from "./causeLog.ts";
 import { BrokerRules } from "../checkers/brokerRules.ts";
 import type { Rule, Violation, Waiver } from "../checkers/checker.ts";
 import { Checkers } from "../checkers/checkers.ts";
@@ -19,7 +18,7 @@ import { coreOf, toleratedCoreOf } from "../checkers/progress/core.ts";
 import type { Progress } from "../checkers/progress/progress.ts";
 import type { ClientProbe } from "../client/clientProbe.ts";
 import { createClients } from "../client/clients.ts";
-import type { ClientSide, ClientWorld, SocketAnswer } from "../client/clientSide.ts";
+import type { ClientSide, ClientWorld } from "../client/clientSide.ts";
 import { ExternalClients } from "../client/externalClients.ts";
 import type { WorldParts } from "../deprecated.ts";
 import type { DiskWrite } from "../disk/disk.ts";
@@ -39,10 +38,11 @@ import { Interceptor } from "../client/requests/interceptor.ts";
 import { RequestFaults } from "../client/requests/requestFaults.ts";
 import type { RequestFaultsHost } from "../client/requests/requestFaults.ts";
 import { brokerSettings, clusterNameOf } from "../run/brokerSettings.ts";
-import type { Codecs } from "../run/brokerSettings.ts";
-import type { ActionResult, Recording, Run } from "../run/run.ts";
+import type { ActionResult, Run } from "../run/run.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import type { Extensions } from "./extensions.ts";
+import type { WorldHooks } from "./hooks.ts";
+import { observingConfig } from "./hooks.ts";
 import { Scheduler } from "./scheduler.ts";
 import { createNetworkFaults } from "../network/networkFaults.ts";
 import type { FaultyNetworkHost, NetworkFaults } from "../network/networkFaults.ts";
@@ -50,33 +50,6 @@ import { SilentNodes } from "../node/silentNodes.ts";
 import { timed } from "./timed.ts";
 import { Trace } from "./trace.ts";
 import type { WorldEvent } from "./worldEvent.ts";
-
-/** Selects what a world reports and keeps. Pass it to `createWorld` or `replay`. */
-export interface WorldHooks {
-  /** Receives every event as it happens. Without this or `causes`, brokers emit no events. */
-  readonly onEvent?: (event: WorldEvent) => void;
-  /** Records what caused each event and message. Use a new log for each world. */
-  readonly causes?: CauseLog;
-  /** Whether finished messages and writes are kept for two seconds. Default true. */
-  readonly keepRecent?: boolean;
-  /**
-   * Whether to keep the full client history, which `checkHistory` requires, or only the recent part. Default
-   * true.
-   */
-  readonly keepHistory?: boolean;
-  /** External storage for the actions taken. `World.run` then rebuilds its list from this. */
-  readonly recording?: Recording;
-  /** Whether invariants are checked after every step. Default true. */
-  readonly checkers?: boolean;
-  /** Whether a known anomaly ends the run if its producer asked for KIP-890's protocol. Default false. */
-  readonly haltsAtAnomaly?: boolean;
-  /** Receives the frames and disconnects that brokers send to external clients. Must not call `act`. */
-  readonly onSocketAnswer?: (answer: SocketAnswer) => void;
-  /** Decodes the frames of external clients. The default is portable, but slower than Node's. */
-  readonly decodeBase64?: (text: string) => Uint8Array;
-  /** Replaces the brokers' compression codecs. Default: those of `@chronik/core/wire/codecs`. */
-  readonly codecs?: Codecs;
-}
 
 type ScheduledEvent =
   | NodeTimer
@@ -151,11 +124,13 @@ export class BaseWorld {
       preVote: this.options.preVote ?? true,
       checkQuorum: this.options.checkQuorum ?? true,
       heldLearners: new Set(),
+      manualGroups: this.#network.manualGroups,
     };
     const nodesSettings: NodesSettings = {
       Broker: extensions?.Broker ?? BaseBroker,
       config: {
         controls,
+        ...observingConfig(hooks),
         ...clusterNameOf(run),
         ...brokerSettings(this.options, hooks.codecs),
         ...(parts && { serve: parts.serve, ...parts.shippedConfigOf?.(this.options) }),
@@ -301,6 +276,11 @@ export class BaseWorld {
     return [...this.#network.recentFlights(this.nowUs), ...this.#network.inFlight];
   }
 
+  /** The numbers of the Raft groups that are in Manual mode. */
+  get manualGroups(): ReadonlySet<number> {
+    return this.#network.manualGroups;
+  }
+
   get cuts(): readonly Cut[] {
     return this.#networkFaults.cuts;
   }
@@ -418,6 +398,15 @@ export class BaseWorld {
   #lostInFlight(flight: Flight, reason: "cut" | "loss" | "dropped"): void {
     this.#trace.event("messageLost", this.nowUs, flight.id);
     this.#emit(NO_NODE, { kind: "messageLost", flight, reason });
+  }
+
+  #deliver(flight: MovingFlight): void {
+    // An earlier message of the same action may have halted the world.
+    if (this.violation !== null) return;
+    const reason = this.#network.hurry(flight, this.nowUs);
+    if (reason !== null) return this.#lostInFlight(flight, reason);
+    if (flight.link.isCut) this.#emit(NO_NODE, { kind: "messagePassedCut", flight });
+    this.#arrive(flight);
   }
 
   #arrive(flight: MovingFlight): void {
@@ -559,6 +548,7 @@ export class BaseWorld {
       requestFaults: this.#requestFaults,
       topics: this.#topics,
       step: (process, input) => nodes.step(process, input),
+      deliver: (flight) => this.#deliver(flight),
       losePower: (process) => nodes.losePower(process),
       killProcess: (process) => nodes.kill(process),
       restart: (process) => nodes.restart(process),

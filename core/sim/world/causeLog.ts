@@ -1,8 +1,10 @@
 import type { BrokerInput } from "../../broker/io.ts";
+import type { RaftDecision } from "../../raft/trace.ts";
 import type { Action } from "../actions/actions.ts";
 import type { DiskWrite } from "../disk/disk.ts";
 import type { Flight, Payload } from "../network/network.ts";
 import type { WorldEvent } from "./worldEvent.ts";
+import { withRoleLoop } from "./worldEvent.ts";
 
 /** The handling of one input by a node or client: a message, a completed write, a timer or an action. */
 export interface Turn {
@@ -25,6 +27,8 @@ export interface Delivery {
   readonly handledIn: Turn | null;
   /** How the message was lost, or null. */
   readonly loss: "cut" | "loss" | "nodeDown" | "dropped" | null;
+  /** What Raft decided when it handled the message; absent if it has not. */
+  readonly decisions?: readonly RaftDecision[] | undefined;
 }
 
 /** An event, linked to the turn that caused it. */
@@ -55,6 +59,7 @@ interface KeptDelivery extends Delivery, Kept {
   sentIn: Turn;
   handledIn: Turn | null;
   loss: Delivery["loss"];
+  decisions: Delivery["decisions"];
 }
 
 interface KeptTurn extends Turn {
@@ -83,6 +88,8 @@ export class CauseLog {
   #turn: KeptTurn = { id: 0, atUs: 0, eventId: 0, message: null, write: null };
   #eventId = 0;
   #addedBytes = 0;
+  /** The number of the followed partition's group, whose history is kept like the metadata's. */
+  #followed = 0;
 
   /** `bytesMax` limits the estimated size of each kind of history, separately for events and for messages. */
   constructor(bytesMax: Readonly<Record<HistoryKind, number>> = BYTES_MAX) {
@@ -142,17 +149,35 @@ export class CauseLog {
   sent(flight: Flight): void {
     const sentIn = this.#turn;
     const hasEvents = this.#events.at(-1)?.turn === sentIn;
-    const rank = Math.max(rankOfMessage(flight.payload), hasEvents ? RECORDS : ROUTINE);
+    const rank = Math.max(
+      rankOfMessage(flight.payload, this.#followed),
+      hasEvents ? RECORDS : ROUTINE,
+    );
     const bytes = MESSAGE_BYTES + payloadBytes(flight.payload);
-    const message = { flight, sentIn, handledIn: null, loss: null, rank, bytes };
+    const message = {
+      flight,
+      sentIn,
+      handledIn: null,
+      loss: null,
+      decisions: undefined,
+      rank,
+      bytes,
+    };
     this.#messages.push(message);
     this.#inFlight.set(flight.id, message);
     this.#addedBytes += bytes;
   }
 
+  /** Notes how Raft handled this turn's message. Only the world calls this. */
+  decided(decisions: readonly RaftDecision[]): void {
+    if (this.#turn.message !== null) this.#turn.message.decisions = decisions;
+  }
+
   /** Notes an event of this turn. Only the world calls this. */
-  happened({ id, atUs, node, event }: WorldEvent): void {
+  happened(one: WorldEvent): void {
+    const { id, atUs, node, event } = withRoleLoop(one);
     this.#eventId = id;
+    if (event.kind === "groupOpened") this.#followed = event.group ?? 0;
     if (event.kind === "messageLost") {
       const lost = this.#end(event.flight);
       if (lost === null) return;
@@ -202,7 +227,7 @@ export class CauseLog {
 
   /** Null for a message that resets no timer. */
   #streamOf({ flight: { from, to, payload } }: Delivery): Stream | null {
-    const type = streamType(payload);
+    const type = streamType(payload, this.#followed);
     if (type === -1) return null;
     const key = (type * 256 + from.id) * 256 + to.id;
     let stream = this.#streams.get(key);
@@ -260,6 +285,7 @@ const TIMEOUTS: ReadonlySet<EventKind> = new Set<EventKind>([
 const CONTROL_EVENTS: ReadonlySet<EventKind> = new Set<EventKind>([
   ...TIMEOUTS,
   "termRaised",
+  "raftDeclined",
   "leaderLearned",
   "voteGranted",
   "voteRefused",
@@ -276,6 +302,7 @@ const CONTROL_EVENTS: ReadonlySet<EventKind> = new Set<EventKind>([
 
 const FAULT_EVENTS: ReadonlySet<EventKind> = new Set<EventKind>([
   "processStarted",
+  "groupOpened",
   "processKilled",
   "powerLost",
   "stopped",
@@ -297,12 +324,13 @@ function rankOfEvent(event: WorldEvent["event"]): number {
 }
 
 /** A routine message gains the rank of the events that it causes. */
-function rankOfMessage(payload: Payload): number {
+function rankOfMessage(payload: Payload, followed: number): number {
   switch (payload.kind) {
     case "raft": {
       const { type } = payload.message;
       if (type === "MsgHeartbeat" || type === "MsgHeartbeatResp") return ROUTINE;
-      return payload.group > 0 && (type === "MsgApp" || type === "MsgAppResp") ? RECORDS : CONTROL;
+      const isOther = payload.group > 0 && payload.group !== followed;
+      return isOther && (type === "MsgApp" || type === "MsgAppResp") ? RECORDS : CONTROL;
     }
     case "request":
     case "response":
@@ -313,9 +341,12 @@ function rankOfMessage(payload: Payload): number {
 }
 
 /** Numbers the routine messages whose absence makes a timer expire. Returns -1 for all others. */
-function streamType(payload: Payload): number {
-  if (payload.kind === "raft")
-    return payload.group > 0 ? -1 : STREAMS.indexOf(payload.message.type);
+function streamType(payload: Payload, followed: number): number {
+  if (payload.kind === "raft") {
+    const type = STREAMS.indexOf(payload.message.type);
+    if (payload.group === 0 || type === -1) return type;
+    return payload.group === followed ? STREAMS.length + 1 + type : -1;
+  }
   if (payload.kind === "request") return STREAMS.indexOf(payload.request.api);
   return payload.kind === "response" && payload.response.api === "fetch" ? STREAMS.length : -1;
 }

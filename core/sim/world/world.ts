@@ -1,7 +1,7 @@
 import type { WorldParts } from "../deprecated.ts";
 import type { Run } from "../run/run.ts";
 import { BaseWorld } from "./baseWorld.ts";
-import type { WorldHooks } from "./baseWorld.ts";
+import type { WorldHooks } from "./hooks.ts";
 import { EXTENSIONS } from "./extensions.ts";
 
 export type { WorldHooks };

@@ -73,6 +73,8 @@ export type SimulationEvent =
       readonly flight: Flight;
       readonly reason: "cut" | "loss" | "nodeDown" | "dropped";
     }
+  /** The user delivered a message that had crossed its link before the link was cut. */
+  | { readonly kind: "messagePassedCut"; readonly flight: Flight }
   | RequestFaultHit
   | { readonly kind: "requestSent"; readonly request: number }
   /** The request received a response, timed out, or had its connection refused. */
@@ -80,3 +82,10 @@ export type SimulationEvent =
   /** `createdTopic` is set if the operation was a successful `createTopic`. */
   | { readonly kind: "operationEnded"; readonly operation: number; readonly createdTopic?: string }
   | { readonly kind: "ruleBroken"; readonly violation: Violation };
+
+/** Views and explanations treat a repeated campaign as the loop in the Raft paper's figure 4: a change to the same role. */
+export function withRoleLoop(one: WorldEvent): WorldEvent {
+  if (one.event.kind !== "campaignRepeated") return one;
+  const { role, ...rest } = one.event;
+  return { ...one, event: { ...rest, kind: "roleChanged", from: role, to: role } };
+}

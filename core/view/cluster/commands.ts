@@ -1,19 +1,50 @@
+import type { BrokerEvent } from "../../broker/event.ts";
 import { decodeCommand } from "../../metadata/index.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Entry } from "../../raft/message.ts";
+import { decodeCompressedBatch } from "../../wire/codecs.ts";
+import { cached } from "../memo.ts";
+import { recordsOfBatch } from "./recordReader.ts";
 
-/** Decodes and caches the command in each entry. */
+/** The contents of an entry: a metadata command or, in a partition's group, records. */
+export type EntryCommand =
+  | MetadataCommand
+  | { readonly kind: "records"; readonly names: readonly string[] };
+
+/** Decodes and caches the command in each entry of one Raft group. */
 export class Commands {
-  readonly #known = new WeakMap<Uint8Array, MetadataCommand>();
+  readonly #known = new WeakMap<Uint8Array, EntryCommand | null>();
+  readonly #decode: (data: Uint8Array) => EntryCommand | null;
+
+  constructor(isPartition = false) {
+    this.#decode = isPartition ? recordsIn : commandIn;
+  }
 
   /** Returns null for an entry without a command, such as a new leader's no-op. */
-  of(entry: Entry): MetadataCommand | null {
-    if (entry.data.length === 0) return null;
-    const known = this.#known.get(entry.data);
-    if (known !== undefined) return known;
-    const decoded = decodeCommand(entry.data);
-    if (!decoded.ok) return null;
-    this.#known.set(entry.data, decoded.command);
-    return decoded.command;
+  of({ data }: Pick<Entry, "data">): EntryCommand | null {
+    return data.length === 0 ? null : cached(this.#known, data, this.#decode);
   }
+}
+
+/** The contents of an entry that a leader has appended. */
+export const proposedCommand = ({
+  command,
+  data,
+}: Extract<BrokerEvent, { kind: "entryProposed" }>): EntryCommand | null =>
+  data?.length ? recordsIn(data) : command;
+
+function commandIn(data: Uint8Array): MetadataCommand | null {
+  const decoded = decodeCommand(data);
+  return decoded.ok ? decoded.command : null;
+}
+
+const NAME_LENGTH_MAX = 24;
+
+/** An entry that expires producers has no records. */
+function recordsIn(data: Uint8Array): EntryCommand {
+  const records = recordsOfBatch(decodeCompressedBatch(data), true);
+  return {
+    kind: "records",
+    names: records.map(({ key, value }) => (key || value).slice(0, NAME_LENGTH_MAX)),
+  };
 }

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../base/ids.ts";
-import type { BrokerEvent } from "../../broker/event.ts";
+import type { BrokerEvent, RoleCause } from "../../broker/event.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Role } from "../../raft/role.ts";
 import type { Action } from "../../sim/actions/actions.ts";
@@ -23,7 +23,7 @@ export interface NodeContext {
   /** The term of the last role change. */
   roleTerm: number;
   /** The cause of the node's last campaign. */
-  campaignCause: "electionTimeout" | "askedToTimeOut" | null;
+  campaignCause: RoleCause | null;
   /** Reset on every start. */
   hasAskedToJoin: boolean;
   /** The node detected log corruption at startup. */
@@ -106,7 +106,15 @@ export class EventContext {
   /** The send time of each candidate's last lost vote request. */
   readonly #lostVotesAtUs = new Map<number, number>();
 
-  constructor(nodeCount: number) {
+  /** The partition whose Raft group the roles, terms and indexes here describe; null for the metadata group. */
+  readonly followed: string | null;
+  /** That group's number, or -1 until it exists. */
+  group: number;
+  isManual = false;
+
+  constructor(nodeCount: number, followed: string | null = null) {
+    this.followed = followed;
+    this.group = followed === null ? 0 : -1;
     for (let node = 1; node <= nodeCount; node++) {
       this.nodes.set(node, stoppedNode());
     }
@@ -238,6 +246,8 @@ export class EventContext {
 
   #observeAction(action: Action): void {
     this.actionKinds.add(action.kind);
+    if (action.kind === "setManual" && action.raftGroup === this.followed)
+      this.isManual = action.on;
     if (action.kind === "powerCut" || action.kind === "powerOn") this.#allAtUs = action.atUs;
     if (action.kind === "startProducer") this.producers.add(action.client);
     if (action.kind === "stopClient") this.producers.delete(action.client);
@@ -289,7 +299,17 @@ export class EventContext {
     const node = this.node(id);
     switch (event.kind) {
       case "recovered":
+        if (this.followed === null) node.term = event.term;
+        break;
+      case "groupOpened":
         node.term = event.term;
+        node.role = "follower";
+        if (event.group === undefined || event.group <= this.group) break;
+        // The topic is new, or was deleted and created again.
+        this.group = event.group;
+        this.members = { voters: event.replicas, learners: [] };
+        this.committedIndex = 0;
+        this.isManual = false;
         break;
       case "stopped":
       case "outOfService":
@@ -382,7 +402,7 @@ export class EventContext {
     node.role = event.to;
     node.term = event.term;
     node.roleTerm = event.term;
-    if (event.cause === "electionTimeout" || event.cause === "askedToTimeOut") {
+    if (startsCampaign(event)) {
       node.campaignCause = event.cause;
       if (!this.campaigners.includes(id)) this.campaigners.push(id);
     }
@@ -430,6 +450,9 @@ export class EventContext {
     if (node !== undefined) partition.lastChange = { node: nodeName(node), atUs };
   }
 }
+
+export const startsCampaign = ({ cause }: { readonly cause: RoleCause }): boolean =>
+  cause === "electionTimeout" || cause === "askedToTimeOut" || cause === "askedToTakeOver";
 
 function logHistoryChange({ event, atUs }: WorldEvent): LogHistoryView | null {
   switch (event.kind) {

@@ -1,3 +1,4 @@
+import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import { payloadFacts } from "./requests/requestFacts.ts";
 import type { DescribePayload, MessageFacts } from "./requests/requestFacts.ts";
 import type { Message } from "../../raft/message.ts";
@@ -24,6 +25,7 @@ export function flightView(
     lostAtUs: flight.lostAtUs,
     heldAtUs: flight.heldAtUs,
     isWaiting: flight.isWaiting,
+    ...(flight.isInInbox && flight.heldAtUs !== null && { isInInbox: true }),
     movesFromUs: flight.movesFromUs,
     movesFromFraction: flight.movesFromFraction,
     isDuplicate: flight.isDuplicate,
@@ -121,7 +123,7 @@ const pluralOf = (entries: readonly unknown[]): string =>
 
 /** Describes a message in a Ready, such as "ack to n2, index 20". */
 export function readyMessageText(message: Message): string {
-  const to = nodeName(message.to);
+  const to = nodeName(nodeOfMember(message.to));
   const { entries, index, reject, term } = message;
   switch (message.type) {
     case "MsgApp":

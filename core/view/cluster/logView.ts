@@ -5,7 +5,7 @@ import { entryFacts, entryText, entryWord } from "../narration/commandText.ts";
 import type { Commands } from "./commands.ts";
 import type { EventContext } from "./eventContext.ts";
 import { nodeName } from "../narration/richText.ts";
-import type { BrokerSource, ProcessSource } from "../source.ts";
+import type { MemberProcess, MemberSource } from "./followedGroup.ts";
 import { majorityOf } from "./summaryView.ts";
 import type { WrittenEntries } from "../disk/writeLabels.ts";
 import type {
@@ -26,9 +26,9 @@ const EARLY_TERMS_MAX = 48;
 
 /** The visible window of one node's log. */
 export interface NodeLog {
-  readonly process: ProcessSource;
+  readonly process: MemberProcess;
   /** The running broker, or the state that a restart would recover. */
-  readonly broker: BrokerSource | null;
+  readonly broker: MemberSource | null;
   readonly lastIndex: number;
   /** The last index at which disk and memory agree. */
   readonly persistedIndex: number;
@@ -38,7 +38,7 @@ export interface NodeLog {
 }
 
 /** Reads the same index window from every node's log. */
-export function nodeLogs(processes: readonly ProcessSource[]): {
+export function nodeLogs(processes: readonly MemberProcess[]): {
   readonly firstIndex: number;
   readonly logs: readonly NodeLog[];
 } {
@@ -60,7 +60,7 @@ export function nodeLogs(processes: readonly ProcessSource[]): {
   return { firstIndex, logs };
 }
 
-function entriesFrom(broker: BrokerSource | null, firstIndex: number): readonly Entry[] {
+function entriesFrom(broker: MemberSource | null, firstIndex: number): readonly Entry[] {
   const raft = broker?.raft ?? null;
   if (raft === null) return [];
   const from = Math.max(firstIndex, raft.firstIndex) as Index;
@@ -69,7 +69,7 @@ function entriesFrom(broker: BrokerSource | null, firstIndex: number): readonly 
   return typeof entries === "string" ? [] : entries;
 }
 
-function termsBefore(broker: BrokerSource | null, firstIndex: number): readonly number[] {
+function termsBefore(broker: MemberSource | null, firstIndex: number): readonly number[] {
   const raft = broker?.raft ?? null;
   if (raft === null || firstIndex > EARLY_TERMS_MAX) return [];
   return Array.from({ length: Math.min(firstIndex - 1, raft.lastIndex) }, (_, at) => {
@@ -79,7 +79,7 @@ function termsBefore(broker: BrokerSource | null, firstIndex: number): readonly 
 }
 
 /** Ignores entries on disk that a new leader has already overwritten in memory. */
-function persistedIndex(broker: BrokerSource | null): number {
+function persistedIndex(broker: MemberSource | null): number {
   if (broker?.raft == null || broker.storage === null) return 0;
   const { raft, storage } = broker;
   let at = Math.min(raft.lastIndex, storage.lastIndex());
@@ -197,7 +197,15 @@ function logNote(
   }
   if (log.broker?.outOfService != null) return { note: "not trusted", tone: "bad" };
   if (log.lastIndex === 0) return { note: "nothing yet", tone: "plain" };
-  if (stranded.length > 0) return { note: `stranded ${indexRange(stranded)}`, tone: "warn" };
+  if (stranded.length > 0) {
+    // Until the leader commits in its own term, this node may still win and keep them (Raft paper, figure 8).
+    const raft = leader?.broker?.raft;
+    const isDecided = raft?.termAt(raft.commit) === raft?.term;
+    return {
+      note: isDecided ? `stranded ${indexRange(stranded)}` : `differs at ${stranded[0]}`,
+      tone: "warn",
+    };
+  }
   if (isSavingSnapshot(log)) return { note: "saving a snapshot", tone: "plain" };
   if (log.persistedIndex < log.lastIndex) {
     const indexes = indexRange(range(log.persistedIndex + 1, log.lastIndex));

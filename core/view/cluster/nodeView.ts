@@ -1,3 +1,5 @@
+import { NO_NODE } from "../../base/ids.ts";
+import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import { maxElectionTicksOf } from "../../raft/config.ts";
 import type { WriteLabel } from "../disk/writeLabels.ts";
 import type { NodeId } from "../../base/ids.ts";
@@ -6,8 +8,9 @@ import type { RaftStatus } from "../../raft/index.ts";
 import type { DiskWrite } from "../../sim/index.ts";
 import type { NodeContext } from "./eventContext.ts";
 import { nodeName } from "../narration/richText.ts";
+import type { MemberProcess } from "./followedGroup.ts";
 import { appliedIndexOf, majorityOf } from "./summaryView.ts";
-import type { ProcessSource, StorageSource, WorldSource } from "../source.ts";
+import type { StorageSource, WorldSource } from "../source.ts";
 import type { CutView, LinkView } from "../model/network.ts";
 import type { NodeView, PausedTimerView, TimerView, WriteView } from "../model/node.ts";
 import type { ElectionState } from "../model/raft.ts";
@@ -19,7 +22,7 @@ export type Members = RaftStatus["confState"];
 /** Builds a node's view. A crashed node shows the state that a restart would recover. */
 export function nodeView(
   world: WorldSource,
-  process: ProcessSource,
+  process: MemberProcess,
   status: RaftStatus | null,
   members: Members | null,
   write: WriteView | null,
@@ -52,6 +55,8 @@ export function nodeView(
     isDamaged: process.broker?.damage != null,
     isDiskFull: isRunning && (process.broker?.isDiskFull ?? false),
     isOutOfService: process.broker?.outOfService != null,
+    ...(process.hasNoReplica && { hasNoReplica: true }),
+    ...(process.awaitsMetadata && { awaitsMetadata: true }),
     diskChange,
     hasDiskLied,
     isPaused: process.isPaused,
@@ -62,13 +67,14 @@ export function nodeView(
 /** A node's part in the elections of one Raft group. */
 export function electionState(
   world: Timing,
-  process: ProcessSource,
+  process: MemberProcess,
   status: RaftStatus | null,
   isVoter: boolean,
 ): ElectionState {
   const { state, isStandalone, isPaused } = process;
   const isRunning = state === "running";
-  const hasTimer = isRunning && isVoter && status !== null && status.role !== "leader";
+  const isTicking = isRunning && !process.hasStoppedTimers && !process.awaitsMetadata;
+  const hasTimer = isTicking && isVoter && status !== null && status.role !== "leader";
   return {
     role: isRunning ? (status?.role ?? (isStandalone ? "leader" : "follower")) : "follower",
     term: status?.term ?? 0,
@@ -86,13 +92,13 @@ export function isVoteUnsynced(
   storage: StorageSource | null | undefined,
 ): boolean {
   if (status === null || storage?.initialState === undefined) return false;
-  const { term = 0, vote = 0 } = storage.initialState().hardState ?? {};
-  return term !== status.term || vote !== status.vote;
+  const { term = 0, vote = NO_NODE } = storage.initialState().hardState ?? {};
+  return term !== status.term || nodeOfMember(vote) !== status.vote;
 }
 
 /** In a joint configuration, outgoing voters still vote and `learnersNext` count as learners. */
 function membershipOf(
-  { node, isStandalone }: ProcessSource,
+  { node, isStandalone }: MemberProcess,
   members: Members | null,
 ): NodeView["membership"] {
   if (isStandalone) return "standalone";
@@ -114,7 +120,7 @@ function votesOf(status: RaftStatus | null): Record<string, "granted" | "refused
 }
 
 /** Converts Raft ticks to timestamps, which stay constant until the timer is reset. */
-function timerView(world: Timing, process: ProcessSource, status: RaftStatus): TimerView {
+function timerView(world: Timing, process: MemberProcess, status: RaftStatus): TimerView {
   const tickUs = process.clock.spanUs(world.options.tickUs);
   const expiresAtUs = process.nextTickAtUs + (ticksLeft(status) - 1) * tickUs;
   return {
@@ -127,7 +133,7 @@ function timerView(world: Timing, process: ProcessSource, status: RaftStatus): T
 /** A paused process gets no ticks, so the remaining time is constant. */
 function pausedTimerView(
   world: Timing,
-  process: ProcessSource,
+  process: MemberProcess,
   status: RaftStatus,
 ): PausedTimerView {
   const tickUs = process.clock.spanUs(world.options.tickUs);

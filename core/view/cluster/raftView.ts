@@ -1,12 +1,11 @@
 import type { MetadataRead } from "../../broker/consensus/metadataRead.ts";
+import type { RaftStatus } from "../../raft/status.ts";
 import type { WorldEvent } from "../../sim/index.ts";
-import type { PartitionView } from "../model/partition.ts";
 import type { RaftView, MetadataReadView, RejectionView } from "../model/raft.ts";
 import { nodeName } from "../narration/richText.ts";
 import { isSameList } from "../reuse.ts";
 import type { WorldSource } from "../source.ts";
 import { longestTicks } from "./nodeView.ts";
-import { PartitionGroups } from "./partitionGroupView.ts";
 
 const READS_MAX = 6;
 
@@ -18,7 +17,7 @@ interface Applied {
 
 /** Builds `RaftView` from the events so far. */
 export class RaftFold {
-  readonly #groups = new PartitionGroups();
+  #withheld: { readonly index: number; readonly term: number } | null = null;
   #preVote: boolean | null = null;
   #checkQuorum: boolean | null = null;
   #nodeCount = 0;
@@ -53,6 +52,9 @@ export class RaftFold {
         this.#rejections = { ...this.#rejections, [nodeName(node)]: rejection };
         return;
       }
+      case "raftDeclined":
+        if (event.decision?.kind === "commitWithheld") this.#withheld = event.decision;
+        return;
       case "voteGranted":
         return this.#dropRejections((voter) => voter === nodeName(node));
       case "roleChanged":
@@ -77,7 +79,8 @@ export class RaftFold {
     }
   }
 
-  view({ options, processes }: WorldSource, partitions: readonly PartitionView[]): RaftView {
+  view({ options }: WorldSource, leader: RaftStatus | null): Omit<RaftView, "partitionGroup"> {
+    const { index = 0, term } = this.#withheld ?? {};
     const { tickUs, electionTicks, heartbeatTicks, preVote = true, checkQuorum = true } = options;
     return {
       preVote: this.#preVote ?? preVote,
@@ -88,7 +91,9 @@ export class RaftFold {
       heldLearners: this.#heldLearners,
       rejections: this.#rejections,
       reads: this.#reads,
-      partitionGroup: this.#groups.view({ options, processes }, partitions),
+      ...(leader !== null &&
+        leader.term === term &&
+        leader.commit < index && { withheldIndex: index }),
     };
   }
 

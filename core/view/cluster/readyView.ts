@@ -3,6 +3,7 @@ import { READY_STAGES } from "../../broker/io.ts";
 import type { ReadyStage } from "../../broker/io.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { Index } from "../../base/ids.ts";
+import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { Entry, HardState, Message } from "../../raft/message.ts";
 import type { Ready } from "../../raft/ready.ts";
 import type { DiskWrite } from "../../sim/index.ts";
@@ -11,7 +12,6 @@ import type { Commands } from "./commands.ts";
 import { raftFacts, readyMessageText } from "./flightView.ts";
 import type { Memo } from "../memo.ts";
 import { nodeName } from "../narration/richText.ts";
-import type { BrokerSource, ProcessSource } from "../source.ts";
 import type {
   GateView,
   ReadyItemView,
@@ -21,6 +21,7 @@ import type {
   VoteView,
 } from "../model/ready.ts";
 import { hardStateText } from "../narration/recordText.ts";
+import type { MemberProcess, MemberSource } from "./followedGroup.ts";
 
 type Shown = OpenReady | FinishedReady;
 
@@ -29,7 +30,7 @@ type Shown = OpenReady | FinishedReady;
  * sync (mostly heartbeats) finish instantly and are only counted.
  */
 export function readyView(
-  process: ProcessSource,
+  process: MemberProcess,
   writes: readonly DiskWrite[],
   syncHistoryUs: readonly number[],
   commands: Commands,
@@ -65,12 +66,12 @@ export function readyView(
 
 const voteView = ({ term, vote }: HardState): VoteView => ({
   term,
-  votedFor: vote === NO_NODE ? null : nodeName(vote),
+  votedFor: vote === NO_NODE ? null : nodeName(nodeOfMember(vote)),
 });
 
 /** An item is `durable` if a restart would recover it. */
 function interruptedView(
-  process: ProcessSource,
+  process: MemberProcess,
   writes: readonly DiskWrite[],
   commands: Commands,
   stages: Memo<readonly ReadyStageView[]>,
@@ -89,7 +90,7 @@ function waitingMessages(queued: readonly Message[]): ReadyItemView[] {
   return [...newest.values()].map(messageItem(true));
 }
 
-function idleStages({ state, broker }: ProcessSource): ReadyStageView[] {
+function idleStages({ state, broker }: MemberProcess): ReadyStageView[] {
   const emptyReason = state === "running" ? "nothing yet" : "the node is down";
   return READY_STAGES.map((name) => {
     const isHeld = state === "running" && (broker?.heldStages.has(name) ?? false);
@@ -112,16 +113,16 @@ function stageState(position: number, at: number): StageState {
 }
 
 /** Lists the dependencies of the stage views. Each step replaces the Ready with a new object. */
-function stageDependencies(shown: Shown, broker: BrokerSource): readonly unknown[] {
+function stageDependencies(shown: Shown, broker: MemberSource): readonly unknown[] {
   const { raft, heldStages } = broker;
   const areOnDisk = shown.ready.entries.map((entry) => isOnDisk(entry, broker));
   return [shown, heldStages, raft?.role, raft?.commit, ...areOnDisk];
 }
 
-const isOnDisk = ({ index, term }: Entry, { storage }: BrokerSource): boolean =>
+const isOnDisk = ({ index, term }: Entry, { storage }: MemberSource): boolean =>
   storage?.term(index) === term;
 
-function stageViews(shown: Shown, broker: BrokerSource, commands: Commands): ReadyStageView[] {
+function stageViews(shown: Shown, broker: MemberSource, commands: Commands): ReadyStageView[] {
   const { ready } = shown;
   const { entries, hardState, messages, persistedMessages, committedEntries } = ready;
   const position = currentStage(shown);
@@ -148,6 +149,7 @@ function stageViews(shown: Shown, broker: BrokerSource, commands: Commands): Rea
       index: entry.index,
       term: entry.term,
       text: entryText(entry, commands.of(entry)),
+      ...(commands.of(entry)?.kind === "records" && { isRecord: true }),
       detail: `${entry.data.length} B`,
       durable: isOnDisk(entry, broker),
     });
@@ -215,9 +217,9 @@ function messageItem(held: boolean) {
     const { kind, answer, refused, caption } = raftFacts(message);
     return {
       ...NO_ITEM,
-      id: `${message.type}:${nodeName(message.to)}:${at}`,
+      id: `${message.type}:${nodeName(nodeOfMember(message.to))}:${at}`,
       kind: "message",
-      flight: { kind, answer, refused, to: nodeName(message.to), caption },
+      flight: { kind, answer, refused, to: nodeName(nodeOfMember(message.to)), caption },
       index: message.entries.at(-1)?.index ?? message.index,
       term: message.term,
       text: readyMessageText(message),
@@ -227,13 +229,13 @@ function messageItem(held: boolean) {
   };
 }
 
-function emptySend(broker: BrokerSource): string {
+function emptySend(broker: MemberSource): string {
   return broker.raft?.role === "leader"
     ? "nothing to send"
     : "nothing; only a leader sends before persisting";
 }
 
-function emptyApply(lastWritten: Index | undefined, broker: BrokerSource): string {
+function emptyApply(lastWritten: Index | undefined, broker: MemberSource): string {
   if (lastWritten !== undefined && lastWritten > (broker.raft?.commit ?? 0)) {
     return `nothing; ${lastWritten} is not committed yet`;
   }
@@ -244,7 +246,7 @@ function emptyApply(lastWritten: Index | undefined, broker: BrokerSource): strin
 function gateView(
   shown: Shown,
   writes: readonly DiskWrite[],
-  { clock }: ProcessSource,
+  { clock }: MemberProcess,
 ): GateView | null {
   const { ready, write } = shown;
   if (!ready.mustSync) return null;
@@ -266,7 +268,7 @@ function gateView(
 }
 
 /** Counts in-memory entries that have not been included in a Ready yet. */
-function waitingEntries({ raft, storage }: BrokerSource, open: OpenReady | null): number {
+function waitingEntries({ raft, storage }: MemberSource, open: OpenReady | null): number {
   if (raft === null || storage === null) return 0;
   const { entries, snapshot } = open?.ready ?? { entries: [], snapshot: null };
   const carried = entries.at(-1)?.index ?? snapshot?.metadata.index ?? storage.lastIndex();

@@ -3,6 +3,7 @@ import type { RunDetailView } from "../model/run.ts";
 import type { Tone } from "../model/text.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { EventContext, PartitionContext } from "./eventContext.ts";
+import { startsCampaign } from "./eventContext.ts";
 import { runMark } from "./runMark.ts";
 
 /** A run that goes beyond this is no lesson, and should not pay for details that nobody sees. */
@@ -65,7 +66,7 @@ function eventDetail({ node, event }: WorldEvent, context: EventContext): Detail
   switch (event.kind) {
     case "roleChanged":
       if (event.from === "leader") return detail("election", [nodeName(node)], "stepped down");
-      return event.from === "follower" && event.to !== "follower"
+      return (event.from === "follower" || event.to === "candidate") && startsCampaign(event)
         ? detail("election", [nodeName(node)], "timed out")
         : null;
     case "committed":

@@ -75,7 +75,8 @@ function eventMark(
     case "stopped":
       return ofNode("bad", "stopped");
     case "roleChanged":
-      return what.to === "leader" ? ofNode("ok", "elected controller", "election") : null;
+      if (what.to !== "leader") return null;
+      return ofNode("ok", context.followed === null ? "elected controller" : "elected", "election");
     case "ruleBroken":
       return fault("invariant violated");
     case "replicaTruncated":

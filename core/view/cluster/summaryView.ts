@@ -1,6 +1,6 @@
 import { nodeName } from "../narration/richText.ts";
-import type { ProcessSource } from "../source.ts";
 import type { SummaryView } from "../model/world.ts";
+import type { MemberProcess } from "./followedGroup.ts";
 
 export function majorityOf(nodeCount: number): number {
   return Math.floor(nodeCount / 2) + 1;
@@ -10,7 +10,7 @@ export function majorityOf(nodeCount: number): number {
  * Returns the running leader in the highest term of any running node, or null. Leaders from older terms are
  * ignored.
  */
-export function leaderOf(processes: readonly ProcessSource[]): ProcessSource | null {
+export function leaderOf(processes: readonly MemberProcess[]): MemberProcess | null {
   const running = processes.filter(({ state }) => state === "running");
   const term = Math.max(0, ...running.map(({ broker }) => broker?.raft?.term ?? 0));
   return (
@@ -20,7 +20,7 @@ export function leaderOf(processes: readonly ProcessSource[]): ProcessSource | n
 }
 
 /** For a node that is down, returns the index that a restart would apply. */
-export function appliedIndexOf({ broker, remains }: ProcessSource): number {
+export function appliedIndexOf({ broker, remains }: MemberProcess): number {
   return (broker ?? remains)?.appliedIndex ?? 0;
 }
 
@@ -29,7 +29,7 @@ export function appliedIndexOf({ broker, remains }: ProcessSource): number {
  * decreases, even if every node that knew it is down.
  */
 export function summaryView(
-  processes: readonly ProcessSource[],
+  processes: readonly MemberProcess[],
   committedIndex: number,
 ): SummaryView {
   const running = processes.filter(({ state }) => state === "running");

@@ -1,4 +1,5 @@
 import { utf8Decode, utf8Encode } from "../../base/index.ts";
+import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { FormatVersion, SegmentHeader, WalRecord } from "../../wal/index.ts";
 import { hexOf } from "./hex.ts";
 import { nodeName } from "../narration/richText.ts";
@@ -84,7 +85,12 @@ function addPayload(
       return addEntry(layout, record, version);
     case "hardState":
       layout.add("term", 8, record.term, "term");
-      layout.add("vote", 8, record.vote === 0 ? "nobody" : nodeName(record.vote), "vote");
+      layout.add(
+        "vote",
+        8,
+        record.vote === 0 ? "nobody" : nodeName(nodeOfMember(record.vote)),
+        "vote",
+      );
       layout.add("commit", 8, record.commit, "raft");
       return;
     case "produce":

@@ -76,6 +76,9 @@ export class WriteLabels {
       case "recovered":
         this.#lastIndex.set(node, event.entryCount);
         break;
+      case "groupOpened":
+        this.#lastIndex.set(node, event.lastIndex);
+        break;
       case "logTruncated":
         this.#lastIndex.set(node, event.fromIndex - 1);
         break;
@@ -83,6 +86,8 @@ export class WriteLabels {
         this.#addReady(node, event);
         break;
       case "recordsAppended":
+        // A followed group has already written these records, as an entry.
+        if (partitionName(event.topic, event.partition) === context.followed) break;
         addRecords(this.#pendingWriteOf(node), event);
         break;
       case "writeStarted":
@@ -155,7 +160,11 @@ export class WriteLabels {
     const pending = this.#pendingWriteOf(node);
     const { term } = context.node(node);
     this.#written.set(node, { ...pending, term });
-    this.#keep(`${node}:${atUs}`, { ...appendLabel(pending), term }, atUs);
+    this.#keep(
+      `${node}:${atUs}`,
+      { ...appendLabel(pending, context.followed !== null && sync ? "log" : "commit index"), term },
+      atUs,
+    );
     this.#pendingWrites.delete(node);
   }
 
@@ -197,12 +206,15 @@ function addRecords(
 const REPLICA_SEGMENT = /^(.+-\d+)(?:\.g\d+)?\.[0-9a-f]{8}\.\d{20}\.log$/;
 
 /** Returns "entry 20", "term and vote", "3 records of orders-1", or a combination. */
-function appendLabel({ firstIndex, lastIndex, hardState, records }: PendingWrite): Words {
+function appendLabel(
+  { firstIndex, lastIndex, hardState, records }: PendingWrite,
+  otherwise: string,
+): Words {
   const others = hardState ? ["term and vote"] : [];
   for (const [place, number] of records) {
     others.push(`${count(number, "record", "records")} of ${place}`);
   }
-  if (firstIndex === 0) return writing(others.join(", ") || "commit index");
+  if (firstIndex === 0) return writing(others.join(", ") || otherwise);
   const after = (entries: string): string => [entries, ...others].join(", ");
   if (firstIndex !== lastIndex) return writing(after(`entries ${firstIndex} to ${lastIndex}`));
   const entry = { index: firstIndex, label: after(`${firstIndex}`) };

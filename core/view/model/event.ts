@@ -12,6 +12,8 @@ export interface EventView {
   readonly drama: "election" | "loss" | "truncation" | "violation" | null;
   /** 1: shown in the event list. 2: also shown as the status sentence. Routine events have no view. */
   readonly importance: 1 | 2;
+  /** Shared by a node's repeated campaigns, so that a list can fold them. */
+  readonly series?: string;
 }
 
 /** The status sentence, which describes the latest important event or the cluster's state. */

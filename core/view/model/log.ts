@@ -11,14 +11,14 @@ export interface LogHeadView {
   readonly leaders?: Readonly<Record<number, string>>;
 }
 
-/** The heading of one index of the metadata log, shared by the rows of all nodes. */
+/** The heading of one index of the followed Raft log, shared by the rows of all nodes. */
 export interface LogColumnView {
   readonly index: number;
   /** A one-word heading, such as "no-op", "assign", "topic" or "isr". */
   readonly word: string;
 }
 
-/** One node's copy of the metadata log, with its commit, applied and persisted indexes. */
+/** One node's copy of the followed Raft log, with its commit, applied and persisted indexes. */
 export interface LogRowView {
   readonly node: string;
   readonly cells: readonly LogCellView[];
@@ -80,8 +80,8 @@ export interface LogCellView {
   readonly term: number;
   readonly state: "memory" | "disk" | "committed";
   /** Absent if the entry is not known. A "noOp" is a new leader's empty entry. */
-  readonly kind?: MetadataCommand["kind"] | "noOp" | "membership";
-  /** The topic, resource or node that the command is about. */
+  readonly kind?: MetadataCommand["kind"] | "noOp" | "membership" | "records";
+  /** The topic, resource or node that the command is about, or the key of the last record. */
   readonly subject?: string;
   /** The command in one word, such as "topic". */
   readonly command: string;

@@ -52,6 +52,8 @@ export interface FlightView {
   readonly heldAtUs: number | null;
   /** The message has arrived but is waiting for an earlier one on the same connection. */
   readonly isWaiting: boolean;
+  /** Manual mode holds the message at its receiver. */
+  readonly isInInbox?: true;
   /** When the message last started moving, and the fraction of its path (0 to 1) covered by then. */
   readonly movesFromUs: number;
   readonly movesFromFraction: number;

@@ -4,7 +4,7 @@ export type RoleView = "follower" | "preCandidate" | "candidate" | "leader";
 /** How a node's disk was replaced while it was down: by an empty one, or by an older copy. */
 export type DiskChange = "wiped" | "restored";
 
-/** A broker's process, disk and role in the metadata group. */
+/** A broker's process, disk and role in the followed Raft group. */
 export interface NodeView {
   readonly name: string;
   readonly id: number;
@@ -55,6 +55,10 @@ export interface NodeView {
    * replaced the disk.
    */
   readonly isOutOfService?: boolean;
+  /** The node has restarted, and does not run the followed group until its metadata has caught up. */
+  readonly awaitsMetadata?: true;
+  /** The node is not one of the followed partition's replicas. */
+  readonly hasNoReplica?: true;
   /** How the user replaced the disk; cleared when the node restarts. */
   readonly diskChange?: DiskChange | undefined;
   /** The disk is full, and the node rejects writes until space is available. */

@@ -16,8 +16,22 @@ export interface RaftView {
   readonly rejections: Readonly<Record<string, RejectionView>>;
   /** The most recent reads of the metadata, oldest first. */
   readonly reads: readonly MetadataReadView[];
-  /** The Raft group of the first partition that has one. */
+  /** Absent while the view follows the metadata group. */
+  readonly followed?: FollowedGroupView;
+  /** The entry that the leader knows to be on a majority but may not commit, because it is from an earlier term. */
+  readonly withheldIndex?: number;
+  /** @deprecated Use `Projector.follow`. The Raft group of the first partition that has one, until that is called. */
   readonly partitionGroup: PartitionGroupView | null;
+}
+
+/** The partition whose Raft group the nodes, logs, Readys, events and timeline describe. */
+export interface FollowedGroupView {
+  readonly partition: string;
+  /** Matches `FlightView.group`; null while the partition has no Raft group. */
+  readonly group: number | null;
+  /** The leader of the metadata group. */
+  readonly controller: string | null;
+  readonly isManual: boolean;
 }
 
 /** A vote or pre-vote that a node did not grant, with the reason. */

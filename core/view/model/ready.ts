@@ -69,6 +69,8 @@ export interface ReadyItemView {
   readonly text: string;
   readonly detail: string;
   readonly durable: boolean;
+  /** Set for an entry that holds a partition's records. */
+  readonly isRecord?: true;
   /** True while the message cannot be sent yet. */
   readonly held: boolean;
 }

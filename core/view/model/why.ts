@@ -6,6 +6,7 @@ export interface Question {
   /**
    * "leader" (the Raft leader, or its absence), "node:n1", "entry:20", "partition:orders-1",
    * "replica:orders-1:n2", "request:57", "record:3" (a `SentRecordView`), "record" (the newest one) or "event:812".
+   * The first three are about the followed Raft group, unless they start with "metadata:".
    */
   readonly ref: string;
   readonly atUs: number;

@@ -70,7 +70,7 @@ export const LANES_WINDOW_US = 2_000_000;
 /** The number of most recent events that a view keeps. */
 export const EVENTS_MAX = 200;
 
-/** The state of the metadata group in a few numbers. */
+/** The state of the followed Raft group in a few numbers. */
 export interface SummaryView {
   /** The highest term of any live node. */
   readonly term: number;

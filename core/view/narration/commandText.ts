@@ -1,5 +1,6 @@
 import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Entry } from "../../raft/message.ts";
+import type { EntryCommand } from "../cluster/commands.ts";
 import {
   count,
   nodeList,
@@ -15,7 +16,7 @@ import type { RichText } from "../model/text.ts";
 import { NO_NODE } from "../../base/ids.ts";
 
 /** Returns the one-word heading of a log column. `command` is the decoded entry. */
-export function entryWord({ type }: Pick<Entry, "type">, command: MetadataCommand | null): string {
+export function entryWord({ type }: Pick<Entry, "type">, command: EntryCommand | null): string {
   if (type !== "EntryNormal") return "voters";
   // A new leader's empty entry has no command.
   return command === null ? "no-op" : WORDS[command.kind];
@@ -24,11 +25,15 @@ export function entryWord({ type }: Pick<Entry, "type">, command: MetadataComman
 /** Returns an entry's kind and subject, and a label such as "create orders" or "fence n2". */
 export function entryFacts(
   entry: Pick<Entry, "type">,
-  command: MetadataCommand | null,
+  command: EntryCommand | null,
 ): Pick<LogCellView, "kind" | "subject" | "command" | "label"> {
   const word = entryWord(entry, command);
   if (entry.type !== "EntryNormal") return { kind: "membership", command: word, label: word };
   if (command === null) return { kind: "noOp", command: word, label: word };
+  if (command.kind === "records") {
+    const label = entryText(entry, command);
+    return { kind: "records", subject: command.names.at(-1) ?? "", command: label, label };
+  }
   const subject = commandSubject(command);
   const label = `${command.kind === "createTopic" ? "create" : word} ${subject}`;
   return { kind: command.kind, subject, command: word, label };
@@ -40,12 +45,13 @@ function commandSubject(command: MetadataCommand): string {
 }
 
 /** Describes an entry's contents, without a trailing period. */
-export function entryText({ type }: Pick<Entry, "type">, command: MetadataCommand | null): string {
+export function entryText({ type }: Pick<Entry, "type">, command: EntryCommand | null): string {
   if (type !== "EntryNormal") return "membership change";
   return command === null ? "no-op" : plainText(commandText(command));
 }
 
-const WORDS: Readonly<Record<MetadataCommand["kind"], string>> = {
+const WORDS: Readonly<Record<EntryCommand["kind"], string>> = {
+  records: "record",
   addNode: "node",
   removeNode: "remove",
   admitNode: "admit",
@@ -68,8 +74,13 @@ const WORDS: Readonly<Record<MetadataCommand["kind"], string>> = {
 };
 
 /** Describes a command, such as "the ISR of orders-1 becomes {n2, n3}". */
-export function commandText(command: MetadataCommand): RichText {
+export function commandText(command: EntryCommand): RichText {
   switch (command.kind) {
+    case "records": {
+      const { names } = command;
+      if (names.length === 0) return say`producer expiry`;
+      return names.length === 1 ? say`record ${names[0]!}` : say`${names.length} records`;
+    }
     case "addNode":
       return say`${nodeNoun(command.node)} joins the cluster`;
     case "removeNode":

@@ -22,7 +22,7 @@ describe("narration for edited code", () => {
   test("reports the same events, without what only correct code implies", () => {
     const [explained, facts] = [narrate("explained"), narrate("facts")];
     expect(facts.what).toEqual(explained.what);
-    for (const inference of ["log is up to date", "had not voted", "disks hold"]) {
+    for (const inference of ["log is empty", "adopts it", "A majority has entry"]) {
       expect(explained.why).toContain(inference);
       expect(facts.why).not.toContain(inference);
     }

@@ -1,3 +1,5 @@
+import type { NodeId } from "../../base/ids.ts";
+import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import { decodeCommand } from "../../metadata/index.ts";
 import type { WalRecord } from "../../wal/index.ts";
 import { entryText } from "./commandText.ts";
@@ -39,4 +41,4 @@ export const hardStateText = ({
   vote,
   commit,
 }: Record<"term" | "vote" | "commit", number>): string =>
-  `term ${term}, ${vote === 0 ? "no vote" : `vote ${nodeName(vote)}`}, commit ${commit}`;
+  `term ${term}, ${vote === 0 ? "no vote" : `vote ${nodeName(nodeOfMember(vote as NodeId))}`}, commit ${commit}`;

@@ -1,4 +1,5 @@
 import { index, nodeId, term } from "../../base/index.ts";
+import type { VoteRefusal } from "../../broker/event.ts";
 import type { BrokerEvent } from "../../broker/index.ts";
 import type { SimulationEvent, RequestRecord } from "../../sim/index.ts";
 import { brokerEventView } from "../narration/events/brokerEventView.ts";
@@ -84,4 +85,26 @@ export const applied = (at: number, command: Of<"commandApplied">["command"]): B
   index: index(at),
   command,
   noOpReason: null,
+});
+
+/** A rejection by n1, which has voted for n2 in term 3. */
+export const refuse = (candidate: number, inTerm: number, reason: VoteRefusal): BrokerEvent => ({
+  kind: "voteRefused",
+  decision: {
+    kind: "voteRejected",
+    reason,
+    node: 1,
+    from: candidate,
+    messageTerm: inTerm,
+    term: 3,
+    vote: 2,
+    candidateIndex: 4,
+    candidateTerm: 1,
+    lastIndex: 5,
+    lastTerm: 2,
+  } as never,
+  candidate: nodeId(candidate),
+  term: term(inTerm),
+  preVote: false,
+  reason,
 });

@@ -1,7 +1,9 @@
 import { capitalize } from "../../base/richText.ts";
 import { maxElectionTicksOf } from "../../raft/config.ts";
 import type { CausedEvent, Delivery } from "../../sim/index.ts";
+import { startsCampaign } from "../cluster/eventContext.ts";
 import { majorityOf } from "../cluster/summaryView.ts";
+import { reasonFor } from "../decisions/decisions.ts";
 import type { RichText } from "../model/text.ts";
 import {
   atStart,
@@ -77,7 +79,7 @@ export function explainNode(past: Past, node: number): Answer {
   if (role?.event.to === "leader") return explainElection(past, role);
   if (role !== null && role.event.to !== "follower") {
     // A leader that has lost its majority soon campaigns in vain, but its step down is the news.
-    const previous = past.before(role).role(node);
+    const previous = past.before(campaignsOf(past, role)[0] ?? role).role(node);
     const hasFollowed = past.last(
       "leaderLearned",
       (one) => one.node === node && one.id > (previous?.id ?? 0),
@@ -133,7 +135,7 @@ export function explainElection(now: Past, elected: RoleChange): Answer {
   const members = past.voters(node);
   const needed = `${majorityOf(members.length)} of ${members.length}`;
   const preVote = raised.turn.message;
-  if (raftMessage(preVote, 0, "MsgPreVoteResp") !== null) {
+  if (raftMessage(preVote, past.group, "MsgPreVoteResp") !== null) {
     ladder.event(
       raised,
       say`${n} became a candidate in ${termNoun(term)}.`,
@@ -144,7 +146,7 @@ export function explainElection(now: Past, elected: RoleChange): Answer {
   }
   const voters = members.filter((voter) => {
     const [vote] = past.handled(voter, node, (one) => {
-      const message = raftMessage(one, 0, "MsgVoteResp");
+      const message = raftMessage(one, past.group, "MsgVoteResp");
       return message?.term === term && !message.reject;
     });
     if (vote === undefined) return false;
@@ -152,11 +154,12 @@ export function explainElection(now: Past, elected: RoleChange): Answer {
       "voteGranted",
       (one) => one.node === voter && !one.event.preVote && one.event.term === term,
     );
-    const why = say`It had not voted for another node in this term, and ${n}'s log was up to date.`;
     if (granted !== null)
-      ladder.event(granted, say`${nodeNoun(voter)} voted for ${n}.`, why, { isMinor: true });
+      ladder.event(granted, say`${nodeNoun(voter)} voted for ${n}.`, reasonFor(granted.event), {
+        isMinor: true,
+      });
     ladder.message(
-      past.handled(node, voter, (one) => raftMessage(one, 0, "MsgVote")?.term === term)[0],
+      past.handled(node, voter, (one) => raftMessage(one, past.group, "MsgVote")?.term === term)[0],
     );
     ladder.message(vote);
     return true;
@@ -295,24 +298,74 @@ function crashAt(past: Past, { node, atUs }: CausedEvent): Fault | null {
 function termOrigin(past: Past, from: number, term: number): EventOf<"termRaised"> | null {
   const raised = past.last("termRaised", (one) => one.node === from && one.event.to === term);
   const message = raised?.turn.message ?? null;
-  if (raised === null || message === null || raftMessage(message, 0, "MsgTimeoutNow"))
+  if (raised === null || message === null || raftMessage(message, past.group, "MsgTimeoutNow"))
     return raised;
-  const isOwn = raftMessage(message, 0, "MsgPreVoteResp")?.reject === false;
+  const isOwn = raftMessage(message, past.group, "MsgPreVoteResp")?.reject === false;
   return isOwn ? raised : termOrigin(past.before(raised), message.flight.from.id, term);
 }
 
-/** Draws and describes what started the campaign that `reached` is a part of. */
-function campaignCause(ladder: Ladder, now: Past, reached: CausedEvent): RichText {
-  const { node } = reached;
-  const n = nodeNoun(node);
-  const start = now.last(
-    "roleChanged",
-    (one) => one.node === node && one.event.from === "follower" && one.turn.id <= reached.turn.id,
+/** The starts of a node's campaigns since it was last a follower, up to the one that `reached` is a part of. */
+function campaignsOf(past: Past, reached: CausedEvent): readonly RoleChange[] {
+  const starts = past
+    .events("roleChanged")
+    .filter((one) => isKind(one, "roleChanged"))
+    .filter(
+      ({ node, event, turn }) =>
+        node === reached.node && turn.id <= reached.turn.id && startsCampaign(event),
+    );
+  return starts.slice(
+    Math.max(
+      0,
+      starts.findLastIndex(({ event }) => event.from === "follower"),
+    ),
   );
-  if (start === null || !now.keeps("control", start.atUs)) return FORGOTTEN;
+}
+
+/** Draws and describes a node's first campaign and, if that failed, how it came to the latest. */
+function campaignCause(ladder: Ladder, now: Past, reached: CausedEvent): RichText {
+  const starts = campaignsOf(now, reached);
+  const [first, failed, last] = [starts[0], starts.at(-2), starts.at(-1)];
+  const cause = firstCampaignCause(ladder, now, first);
+  if (failed === undefined || last === undefined) return cause;
+  const { node, event } = last;
+  const n = nodeNoun(node);
+  const past = now.before(last);
+  const responseTo = ({ node: voter, atUs }: CausedEvent): Delivery | undefined =>
+    past
+      .handled(voter, node, isRaft(past.group, "MsgVoteResp", "MsgPreVoteResp"))
+      .find(({ flight }) => flight.sentAtUs >= atUs);
+  const rejection = past.last(
+    "voteRefused",
+    (one) => one.id > failed.id && one.event.candidate === node && responseTo(one) !== undefined,
+  );
+  ladder.message(rejection && responseTo(rejection));
+  const forced = now.last("actionTaken", ({ turn }) => turn === last.turn);
+  const again =
+    forced === null
+      ? say`${n}'s election timer expired again`
+      : say`${capitalize(now.actorOf(forced))} timed out ${n}`;
+  const next =
+    event.to === "candidate"
+      ? say`the election for ${termNoun(event.term)}`
+      : say`another pre-vote`;
+  ladder.event(last, say`${again}.`, say`It had no majority, so it started ${next}.`, {
+    kind: "timeout",
+  });
+  return paragraph(
+    cause,
+    say`${starts.length === 2 ? "That campaign" : `${starts.length - 1} campaigns`} ended without a majority.`,
+    rejection && drawRejection(ladder, rejection),
+    say`${again} at ${seconds(last.atUs)}, which started ${next}.`,
+  );
+}
+
+function firstCampaignCause(ladder: Ladder, now: Past, start: RoleChange | undefined): RichText {
+  if (start?.event.from !== "follower" || !now.keeps("control", start.atUs)) return FORGOTTEN;
+  const { node } = start;
+  const n = nodeNoun(node);
   const past = now.before(start);
   const handover = start.turn.message;
-  if (handover !== null && raftMessage(handover, 0, "MsgTimeoutNow") !== null) {
+  if (handover !== null && raftMessage(handover, past.group, "MsgTimeoutNow") !== null) {
     const leader = nodeNoun(handover.flight.from.id);
     ladder.event(start, say`${n} started an election.`, say`${leader} handed over its leadership.`);
     ladder.message(handover);
@@ -325,15 +378,16 @@ function campaignCause(ladder: Ladder, now: Past, reached: CausedEvent): RichTex
       ladder.fault({ fault: full, message: null }, say`A leader that cannot write hands over.`);
     return say`${leader} asked ${n} to take over${because(full && { fault: full })}.`;
   }
-  const forced = now.last(
-    "actionTaken",
-    ({ event: { action }, turn }) =>
-      action.kind === "timeOut" &&
-      action.node === node &&
-      turn.id >= start.turn.id &&
-      turn.id <= reached.turn.id,
-  );
-  if (forced !== null && forced.turn === start.turn) {
+  if (start.event.cause === "askedToTimeOut") {
+    const forced = now.last("actionTaken", ({ turn }) => turn === start.turn);
+    if (forced === null) {
+      ladder.event(
+        start,
+        say`${n} started an election.`,
+        say`It is the partition's preferred leader.`,
+      );
+      return say`${n} is the first replica of a new partition, so it campaigned immediately.`;
+    }
     const options = { kind: "fault", tone: "warn", lane: nodeName(node) } as const;
     const what = say`${capitalize(now.actorOf(forced))} timed out ${n}`;
     ladder.event(forced, say`${what}.`, say`It started an election immediately.`, options);
@@ -354,7 +408,7 @@ function leaderSilence(
   const settledUs = past.atUs - electionTimeoutUs(past) / 2;
   const leadership = past.leadership((one) => one.atUs <= settledUs) ?? past.leadership();
   const resets = [
-    past.last("processStarted", (one) => one.node === node),
+    past.last(past.group === 0 ? "processStarted" : "groupOpened", (one) => one.node === node),
     past.last("roleChanged", (one) => one.node === node),
     past.last("voteGranted", (one) => one.node === node && !one.event.preVote),
   ];
@@ -373,7 +427,8 @@ function leaderSilence(
     to: node,
     noun: "heartbeat",
     matches: (one) =>
-      raftMessage(one, 0, "MsgHeartbeat", "MsgApp", "MsgSnap")?.term === elected.event.term,
+      raftMessage(one, past.group, "MsgHeartbeat", "MsgApp", "MsgSnap")?.term ===
+      elected.event.term,
     stalls: ["paused", "held"],
   };
   const silence = findSilence(past, expected, resetUs);
@@ -420,8 +475,8 @@ function silentVoters(ladder: Ladder, past: Past, leader: number, electedUs: num
       from: voter,
       to: leader,
       noun: "response",
-      matches: isRaft(0, "MsgHeartbeatResp", "MsgAppResp"),
-      prompts: isRaft(0, "MsgHeartbeat", "MsgApp"),
+      matches: isRaft(past.group, "MsgHeartbeatResp", "MsgAppResp"),
+      prompts: isRaft(past.group, "MsgHeartbeat", "MsgApp"),
       stalls: ["down", "paused", "held"],
     };
     if (voter === leader) return [];
@@ -506,19 +561,15 @@ function missingVotes(ladder: Ladder, past: Past, node: number): RichText {
     (one) => one.id > sinceId && one.event.candidate === node,
   );
   if (rejection === null) return say`${needs}, and is still waiting for them.`;
-  const [voter, reason] = [nodeNoun(rejection.node), REJECTIONS[rejection.event.reason]];
-  ladder.event(rejection, say`${voter} rejected ${nodeNoun(node)}.`, say`It ${reason}.`, {
-    tone: "warn",
-  });
-  return say`${needs}. ${voter} rejected it, because ${voter} ${reason}.`;
+  return say`${needs}. ${drawRejection(ladder, rejection)}`;
 }
 
-const REJECTIONS = {
-  alreadyVoted: "had already voted in that term",
-  logNotUpToDate: "had a more up-to-date log",
-  leaderStillHeard: "had recently heard from a leader",
-  staleTerm: "was in a newer term",
-} as const;
+function drawRejection(ladder: Ladder, rejection: EventOf<"voteRefused">): RichText {
+  const { node, event } = rejection;
+  const what = say`${nodeNoun(node)} rejected ${nodeNoun(event.candidate)}`;
+  ladder.event(rejection, say`${what}.`, reasonFor(event), { tone: "warn" });
+  return say`${what}. ${reasonFor(event)}`;
+}
 
 /** Draws and describes how the last leader left, and why no other node has been elected. */
 function noLeader(ladder: Ladder, past: Past): RichText {
@@ -542,6 +593,11 @@ function noLeader(ladder: Ladder, past: Past): RichText {
     .filter(({ event }) => event.to === "candidate" || event.to === "preCandidate")
     .sort((one, other) => other.id - one.id);
   if (campaign === undefined) {
+    if (past.isManual)
+      return paragraph(
+        lost,
+        say`Timers are stopped, so no election starts until you time out a node.`,
+      );
     const { electionTicks, tickUs } = past.world.options;
     const maxElectionTicks = maxElectionTicksOf(past.world.options);
     return paragraph(

@@ -1,6 +1,8 @@
 import type { Message } from "../../raft/message.ts";
 import type { CausedEvent, Delivery } from "../../sim/index.ts";
+import { proposedCommand } from "../cluster/commands.ts";
 import { majorityOf } from "../cluster/summaryView.ts";
+import { reasonFor } from "../decisions/decisions.ts";
 import type { RichText } from "../model/text.ts";
 import { commandText } from "../narration/commandText.ts";
 import {
@@ -32,7 +34,7 @@ export interface Replication {
   readonly subject: RichText;
 }
 
-/** Explains why an entry of the metadata log is committed, or not yet. */
+/** Explains why an entry is committed, or not yet. */
 export function explainEntry(past: Past, index: number): Answer {
   if (isStandalone(past)) {
     const applied = past.last("commandApplied", (one) => one.event.index >= index);
@@ -42,6 +44,16 @@ export function explainEntry(past: Past, index: number): Answer {
   }
   const commit = commitOf(past, index);
   if (commit !== null) return explainCommit(past, commit, index);
+  const elected = past.leadership()?.elected;
+  const withheld = past.last(
+    "raftDeclined",
+    ({ event: { decision } }) =>
+      decision?.kind === "commitWithheld" &&
+      decision.term === elected?.event.term &&
+      decision.index >= index,
+  );
+  if (elected !== undefined && withheld !== null)
+    return explainWithheld(past, index, elected, withheld);
   const proposal = past.last("entryProposed", (one) => one.event.index === index);
   if (proposal !== null) return explainUncommitted(past, proposal);
   const isOld =
@@ -73,9 +85,9 @@ export function drawCommit(
     isMinor,
   });
   const ack = commit.turn.message;
-  if (ack === null || raftMessage(ack, 0, "MsgAppResp") === null) return;
+  if (ack === null || raftMessage(ack, past.group, "MsgAppResp") === null) return;
   ladder.message(
-    past.before(commit).handled(commit.node, ack.flight.from.id, carries(0, index)).at(-1),
+    past.before(commit).handled(commit.node, ack.flight.from.id, carries(past.group, index)).at(-1),
   );
   ladder.message(ack);
 }
@@ -100,7 +112,7 @@ function explainCommit(now: Past, commit: EventOf<"committed">, index: number): 
   const counted = isInherited ? commit.event.to : index;
   const subject = [entryNoun(counted)];
   const confirmed = drawAcks(ladder, past, {
-    group: 0,
+    group: past.group,
     leader,
     term,
     index: counted,
@@ -124,6 +136,30 @@ function explainCommit(now: Past, commit: EventOf<"committed">, index: number): 
   return ladder.finish("committed", title, paragraph(proposed, inherited, say`${copies}.`, rest));
 }
 
+/** The case of the Raft paper's Figure 8. */
+function explainWithheld(
+  past: Past,
+  index: number,
+  elected: EventOf<"roleChanged">,
+  withheld: EventOf<"raftDeclined">,
+): Answer {
+  const ladder = new Ladder(past);
+  const proposal = proposalIn(past, elected.node, index);
+  const proposed = proposal && drawProposal(ladder, proposal);
+  const n = nodeNoun(elected.node);
+  drawElection(ladder, elected, say`It had ${entryNoun(index)} from an earlier term.`);
+  ladder.event(withheld, say`${n} withheld the commit.`, reasonFor(withheld.event), {
+    tone: "warn",
+  });
+  ladder.message(withheld.turn.message);
+  const rule = say`A node with a later last term could still be elected and overwrite it, so it commits only when a majority has an entry of ${termNoun(elected.event.term)}.`;
+  return ladder.finish(
+    "uncommitted",
+    `Why is entry ${index} not committed yet?`,
+    paragraph(proposed, reasonFor(withheld.event), rule),
+  );
+}
+
 function explainUncommitted(past: Past, proposal: EventOf<"entryProposed">): Answer {
   const {
     node: leader,
@@ -140,13 +176,14 @@ function explainUncommitted(past: Past, proposal: EventOf<"entryProposed">): Ans
     return ladder.finish("uncommitted", title, paragraph(proposed, fate));
   }
   const voters = past.voters(leader);
-  const replication = { group: 0, leader, term, index, voters, subject: say`the entry` };
+  const replication = { group: past.group, leader, term, index, voters, subject: say`the entry` };
   const waiting = missingAcks(ladder, past, replication, proposal);
   return ladder.finish("uncommitted", title, paragraph(proposed, waiting));
 }
 
 function drawProposal(ladder: Ladder, proposal: EventOf<"entryProposed">): RichText {
-  const { index, term, command, entryType } = proposal.event;
+  const { index, term, entryType } = proposal.event;
+  const command = proposedCommand(proposal.event);
   const what = say`${nodeNoun(proposal.node)} appended ${entryNoun(index)} in ${termNoun(term)}.`;
   const plain =
     entryType === "EntryNormal"
@@ -165,12 +202,12 @@ function proposalIn(past: Past, node: number, index: number): EventOf<"entryProp
   const own = past.last("entryProposed", (one) => one.node === node && one.event.index === index);
   const copy = past.messagesWithEntries.findLast(
     (one) =>
-      carries(0, index)(one) &&
+      carries(past.group, index)(one) &&
       one.flight.sentAtUs >= (own?.atUs ?? 0) &&
       (one.flight.from.id === node || (one.flight.to.id === node && past.isHandled(one))),
   );
   if (copy === undefined && own !== null) return own;
-  const term = raftMessage(copy ?? null, 0, "MsgApp")?.entries.find(
+  const term = raftMessage(copy ?? null, past.group, "MsgApp")?.entries.find(
     (one) => one.index === index,
   )?.term;
   return past.last(
@@ -221,7 +258,8 @@ export function missingAcks(
   const needed = majorityOf(voters.length);
   const needs = say`A commit needs ${needed} of ${voters.length} disks`;
   const hasEnough = confirmed.length + 1 >= needed;
-  const kinds = group === 0 ? (["paused", "held"] as const) : (["down", "paused"] as const);
+  const kinds =
+    group === past.group ? (["paused", "held"] as const) : (["down", "paused"] as const);
   const stall = faults.onNode(leader, hasEnough ? [...kinds, "fullDisk", "slowDisk"] : kinds, atUs);
   if (stall !== null || hasEnough) {
     const state =
@@ -242,7 +280,10 @@ export function missingAcks(
       confirms: confirms(replication),
       matches: isRaft(group, "MsgAppResp", "MsgHeartbeatResp"),
       prompts: isRaft(group, "MsgApp", "MsgHeartbeat"),
-      stalls: group === 0 ? (["down", "paused", "held"] as const) : (["down", "paused"] as const),
+      stalls:
+        group === past.group
+          ? (["down", "paused", "held"] as const)
+          : (["down", "paused"] as const),
     };
     return missingConfirmation(ladder, past, awaited, proposal.atUs);
   });

@@ -1,6 +1,7 @@
 import type { Action, CausedEvent, CauseLog } from "../../sim/index.ts";
 import { partitionName } from "../cluster/eventContext.ts";
 import { messageNoun } from "../cluster/flightView.ts";
+import { groupOfEvent } from "../cluster/followedGroup.ts";
 import { requestOf } from "../cluster/requests/lastRequests.ts";
 import type { EventView } from "../model/event.ts";
 import type { Explanation, Question } from "../model/why.ts";
@@ -39,26 +40,50 @@ export interface ExplainedRun {
   readonly narration?: Narration;
   /** The elements of `World.run.actions` that a lesson took. The answer attributes all others to "you". */
   readonly lessonActions?: readonly Action[];
+  /** `FollowedGroupView.group`, which questions about the leader, a node or an entry are about. Default: the metadata. */
+  readonly group?: number;
 }
 
 /** Explains why an object was in its state at the time of the question. */
 export function explain(question: Question, run: ExplainedRun): Explanation {
-  const { world, causes, events = [], narration = "explained", lessonActions = [] } = run;
+  const { world, narration = "explained" } = run;
   const answer =
     question.atUs > world.nowUs
       ? unknown(
           "The run has not reached that time.",
           `It ends at ${seconds(world.nowUs)}, and the question is about ${seconds(question.atUs)}.`,
         )
-      : answerTo(
-          question.ref,
-          new Past(new RunIndex(causes, world, lessonActions), question.atUs),
-          events,
-        );
+      : answerInGroup(question, run);
   if (narration === "explained" || answer.steps.length === 0) return { question, ...answer };
   const steps = answer.steps.map((step) => ({ ...step, why: [] }));
   const note = say`The code is edited, so the steps show only what happened, and not the rules that correct code follows.`;
   return { question, ...answer, steps, answer: note };
+}
+
+const OF_METADATA = "metadata:";
+const OF_RAFT = /^(leader$|node:|entry:)/;
+
+/** Partitions and requests depend on the metadata group, whichever group is followed. */
+function answerInGroup({ ref, atUs }: Question, run: ExplainedRun): Answer {
+  const { world, causes, events = [], lessonActions = [], group: followed = 0 } = run;
+  const eventId = Number(/^event:(\d+)$/.exec(ref)?.[1]);
+  const event = causes.events.find(({ id }) => id === eventId)?.event;
+  const group = (event && groupOfEvent(event)) ?? (OF_RAFT.test(ref) ? followed : 0);
+  const past = new Past(new RunIndex(causes, world, lessonActions, group), atUs);
+  const answer = answerTo(
+    ref.startsWith(OF_METADATA) ? ref.slice(OF_METADATA.length) : ref,
+    past,
+    events,
+  );
+  if (group === followed) return answer;
+  const steps = answer.steps.map(({ question, ...step }) => ({
+    ...step,
+    question:
+      question && OF_RAFT.test(question.ref)
+        ? { ...question, ref: OF_METADATA + question.ref }
+        : question,
+  }));
+  return { ...answer, steps };
 }
 
 const unknown = (title: string, text: string): Answer =>
@@ -142,6 +167,8 @@ function explainEvent(now: Past, one: CausedEvent, view: EventView | undefined):
     if (one.event.to !== "follower") return explainCampaign(past, one);
   }
   if (isKind(one, "brokerSessionEnded")) return explainSessionEnd(now, one);
+  if (event.kind === "raftDeclined" && event.decision?.kind === "commitWithheld")
+    return explainEntry(past, event.decision.index);
   if (event.kind === "committed") return explainEntry(now, event.to);
   if (event.kind === "commandApplied" && "partition" in event.command) {
     const partition = findPartition(

@@ -2,6 +2,7 @@ import { World } from "../../sim/index.ts";
 import type { Action, Flight, Run, WorldEvent } from "../../sim/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { Explanation, ExplanationStep } from "../model/why.ts";
+import { withRoleLoop } from "../../sim/world/worldEvent.ts";
 
 /** A point on the line of a node or client. */
 type Point = Pick<ExplanationStep, "lane" | "atUs">;
@@ -25,7 +26,7 @@ export class Oracle {
     this.#world = world;
     this.#run = world.run;
     this.#flights = flights;
-    this.#events = events;
+    this.#events = events.map(withRoleLoop);
     const eventful = new Set(
       events.filter((one) => !isBookkeeping(one)).map(({ node, atUs }) => `n${node} ${atUs}`),
     );
@@ -143,7 +144,7 @@ export class Oracle {
       let hasRecurred = false;
       const actions = this.#run.actions.filter((action) => !removed.includes(action));
       const onEvent = (one: WorldEvent): void => {
-        if (one.atUs === timeout.atUs && keyOf(one) === effect) hasRecurred = true;
+        if (one.atUs === timeout.atUs && keyOf(withRoleLoop(one)) === effect) hasRecurred = true;
       };
       const hooks = { onEvent, checkers: false, keepRecent: false };
       new World({ ...this.#run, actions }, hooks).runUntil(timeout.atUs);

@@ -7,6 +7,7 @@ import type {
   HistoryKind,
   Turn,
 } from "../../sim/index.ts";
+import { groupOfEvent } from "../cluster/followedGroup.ts";
 import type { WorldSource } from "../source.ts";
 import { Faults } from "./faults.ts";
 
@@ -37,19 +38,26 @@ export class RunIndex {
   readonly byKind = new Map<EventKind, CausedEvent[]>();
   /** Keyed by the names of the sender and the receiver. */
   readonly byLink = new Map<string, Map<string, Delivery[]>>();
-  /** The messages that carry entries of the metadata log. */
+  /** The messages that carry entries of the group. */
   readonly withEntries: Delivery[] = [];
 
-  constructor(log: CauseLog, world: WorldSource, lessonActions: readonly Action[]) {
+  /** The Raft group whose events are listed; 0 for the metadata log. */
+  readonly group: number;
+
+  constructor(log: CauseLog, world: WorldSource, lessonActions: readonly Action[], group = 0) {
+    this.group = group;
     this.lessonActions = new Set(lessonActions);
     this.log = log;
     this.world = world;
-    for (const one of log.events) valueOf(this.byKind, one.event.kind, newList).push(one);
+    for (const one of log.events) {
+      if ((groupOfEvent(one.event) ?? group) === group)
+        valueOf(this.byKind, one.event.kind, newList).push(one);
+    }
     for (const one of log.messages) {
       const { from, to, payload } = one.flight;
       valueOf(valueOf(this.byLink, from.name, newMap), to.name, newList).push(one);
-      const isMetadata = payload.kind === "raft" && payload.group === 0;
-      if (isMetadata && payload.message.entries.length > 0) this.withEntries.push(one);
+      const isOwn = payload.kind === "raft" && payload.group === group;
+      if (isOwn && payload.message.entries.length > 0) this.withEntries.push(one);
     }
   }
 }
@@ -67,6 +75,11 @@ export class Past {
     this.world = index.world;
     this.atUs = atUs;
     this.#lastEventId = lastEventId;
+  }
+
+  /** The Raft group that elections and entries belong to; 0 for the metadata log. */
+  get group(): number {
+    return this.#index.group;
   }
 
   /** The history up to an earlier time. */
@@ -95,7 +108,7 @@ export class Past {
     return this.#index.log.events.find((one) => one.id === id && one.atUs <= this.atUs) ?? null;
   }
 
-  /** The messages that carry entries of the metadata log. */
+  /** The messages that carry entries of the group. */
   get messagesWithEntries(): readonly Delivery[] {
     return upTo(this.#index.withEntries, ({ flight }) => flight.sentAtUs <= this.atUs);
   }
@@ -157,10 +170,14 @@ export class Past {
     return [...new Set(started.map(({ node }) => node))].sort((a, b) => a - b);
   }
 
-  /** The voters of the metadata log, as far as `node` knows. */
+  /** The voters of the group, as far as `node` knows. */
   voters(node: number): readonly number[] {
     const change = this.last("membershipChanged", (one) => one.node === node);
-    return change?.event.voters ?? this.nodes.slice(0, this.world.options.nodeCount);
+    return (
+      change?.event.voters ??
+      this.last("groupOpened")?.event.replicas ??
+      this.nodes.slice(0, this.world.options.nodeCount)
+    );
   }
 
   /** The latest leadership among those that match. */
@@ -176,6 +193,13 @@ export class Past {
       (one) => one.id > id && one.node === node,
     );
     return { elected, end: end ?? null };
+  }
+
+  /** Whether the group is in Manual mode. */
+  get isManual(): boolean {
+    const action = this.last("actionTaken", ({ event }) => event.action.kind === "setManual")?.event
+      .action;
+    return this.group > 0 && action?.kind === "setManual" && action.on;
   }
 
   /** The node's last role change since it started. */

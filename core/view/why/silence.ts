@@ -87,7 +87,9 @@ export function missingConfirmation(
   const { faults, atUs } = past;
   const isNew = ({ flight }: Delivery): boolean => flight.sentAtUs >= sinceUs;
   const sent = past.between(nodeName(to), nodeName(from), (one) => isNew(one) && carries(one));
-  const received = sent.find((one) => past.isHandled(one));
+  const isRejected = (one: Delivery): boolean =>
+    past.isHandled(one) && one.decisions?.some(({ kind }) => kind === "appendRejected") === true;
+  const received = sent.filter((one) => !isRejected(one)).find((one) => past.isHandled(one));
   const response = past.between(nodeName(from), nodeName(to), (one) => isNew(one) && confirms(one));
   const node = nodeNoun(from);
   const describe = (state: RichText, blame: Blame | null): RichText => {
@@ -104,7 +106,13 @@ export function missingConfirmation(
     ladder.message(last);
     const blame = blameFor(last);
     const isLost = (last.flight.lostAtUs ?? Infinity) <= atUs;
-    const fate = isLost ? "was lost" : blame === null ? "is on its way" : "is held up";
+    const fate = isLost
+      ? "was lost"
+      : isInInbox(last, atUs)
+        ? "is in the leader's inbox"
+        : blame === null
+          ? "is on its way"
+          : "is held up";
     if (!past.isHandled(last)) return describe(say`${node}'s confirmation ${fate}`, blame);
     return say`${node}'s confirmation has not been counted.`;
   }
@@ -118,7 +126,10 @@ export function missingConfirmation(
     return say`${node} has received ${subject}, and must sync it to disk before it confirms.`;
   }
   const attempt = sent.at(-1);
+  if (attempt !== undefined && isRejected(attempt))
+    return say`${node} rejected ${subject}, because its log does not match before it.`;
   const isMoving = attempt !== undefined && (attempt.flight.lostAtUs ?? Infinity) > atUs;
+  if (isMoving && isInInbox(attempt, atUs)) return say`The append is in ${node}'s inbox.`;
   if (isMoving && blameFor(attempt) === null) return say`${node} is about to receive ${subject}.`;
   const stall = faults.onNode(from, ["down", "paused"], atUs);
   const cut = faults.cutBetween(from, to, atUs);
@@ -129,3 +140,6 @@ export function missingConfirmation(
     (current && { fault: current, message: null });
   return describe(say`${node} has not received ${subject}`, blame);
 }
+
+const isInInbox = ({ flight }: Delivery, atUs: number): boolean =>
+  flight.isInInbox === true && (flight.heldAtUs ?? Infinity) <= atUs;

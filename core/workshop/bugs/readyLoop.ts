@@ -27,7 +27,6 @@ const TAKE_MESSAGES: Hunk = [
 const CAN_VOTE = "if (!this.#peers.canVote()) return;";
 const WAIT_IF_OPEN = `if (this.#open !== null) return;\n  ${CAN_VOTE}`;
 const PROPOSE = "const result = this.raft.propose(data);";
-const BEFORE_PROPOSE = `this.#observer?.before();\n  ${PROPOSE}`;
 const HOLD_THE_LOCK: readonly Hunk[] = [
   [
     `${LOOP}#step`,
@@ -44,8 +43,8 @@ const HOLD_THE_LOCK: readonly Hunk[] = [
   [`${LOOP}#timeOut`, CAN_VOTE, WAIT_IF_OPEN],
   [
     `${LOOP}#propose`,
-    BEFORE_PROPOSE,
-    `if (this.#open !== null && this.raft.role !== "leader") return false;\n  ${BEFORE_PROPOSE}`,
+    PROPOSE,
+    `if (this.#open !== null && this.raft.role !== "leader") return false;\n  ${PROPOSE}`,
   ],
 ];
 
@@ -84,8 +83,8 @@ export const READY_LOOP_BUGS: readonly (FamousBug | DescribedBug)[] = [
           TAKE_MESSAGES,
           [
             `${LOOP}#propose`,
-            BEFORE_PROPOSE,
-            `if (this.raft.role !== "leader") return false;\n  ${BEFORE_PROPOSE}`,
+            PROPOSE,
+            `if (this.raft.role !== "leader") return false;\n  ${PROPOSE}`,
           ],
         ],
         isCorrect: false,
@@ -241,8 +240,8 @@ export const READY_LOOP_BUGS: readonly (FamousBug | DescribedBug)[] = [
       ],
       [
         `${LOOP}##advance`,
-        "this.#observer?.before();",
-        "if (this.isLockBusy) return;\n  this.#observer?.before();",
+        "this.raft.advance(ready);",
+        "if (this.isLockBusy) return;\n  this.raft.advance(ready);",
       ],
     ],
     note: "A Chronik broker has no lock, so here it counts as busy if a message arrives while the Ready is open. Raft never learns that this Ready was written and applied.",

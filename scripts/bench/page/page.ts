@@ -29,6 +29,7 @@ import {
   millionEvents,
   timeOfEventUs,
 } from "./pageRuns.ts";
+import { measurePaper } from "./pagePaper.ts";
 import { measureLab, measureScenes } from "./pageScenes.ts";
 import { scrubAcross } from "./pageScrub.ts";
 import { servePage } from "./pageServer.ts";
@@ -52,7 +53,7 @@ const EVENTS = 1_000_000;
 
 const USAGE = `Usage: npm run bench -- page [NAME...] [--quick] [--dist DIR] [--json]
 Builds the page and measures it in a headless Chromium.
-  NAME        load, story, scenes, lab, experiments, workshop, calm, busy, heap or scrub (default: all)
+  NAME        load, story, scenes, lab, paper, experiments, workshop, calm, busy, heap or scrub (default: all)
   --quick     watch the heap for one minute instead of ten
   --events N  number of events in the scrubbed run (default: 1000000)
   --dist DIR  measure an existing build
@@ -73,6 +74,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   story: ({ browser, server }) => measureStory(browser, server.origin),
   scenes: ({ browser, server }) => measureScenes(browser, server.origin),
   lab: ({ browser, server }) => measureLab(browser, server.origin),
+  paper: ({ browser, server }) => measurePaper(browser, server.origin),
   experiments: ({ browser, server }) => measureExperiments(browser, server.origin),
   workshop: ({ browser, server }) => measureCounterexamples(browser, server.origin),
   calm: measureCalm,

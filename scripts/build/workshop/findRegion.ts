@@ -65,7 +65,7 @@ function excerpt(
   const text = file
     .textOf(range)
     .replace(/^export /, "")
-    .replace(/^ *\/\/ lesson .*\n/gm, "")
+    .replace(/^ *\/\/ (?:lesson|rule) .*\n/gm, "")
     .replaceAll(`\n${linesBefore.at(-1)}`, "\n");
   return { text, firstLine: linesBefore.length, range };
 }

@@ -18,7 +18,7 @@ export const lesson: Lesson = {
   discussion:
     "Why not let the survivor of two nodes carry on alone? It cannot tell a crash from a broken link. After a broken link, both nodes would carry on, and each would acknowledge records that the other lacks.",
   script: clusterOf(1),
-  scene: { kind: "cluster", group: "partition", show: ["copies"] },
+  scene: { kind: "cluster", group: "orders-0", show: ["copies"] },
   steps: [
     {
       situation: {
@@ -48,7 +48,7 @@ export const lesson: Lesson = {
     },
     {
       script: clusterOf(2),
-      scene: { kind: "cluster", group: "partition", show: ["timers", "votes"] },
+      scene: { kind: "cluster", group: "orders-0", show: ["timers", "votes"] },
       situation: {
         sentence: "With two nodes, [a] has a second copy.",
         reason:
@@ -82,7 +82,7 @@ export const lesson: Lesson = {
     },
     {
       script: clusterOf(3),
-      scene: { kind: "cluster", group: "partition", show: ["timers", "votes"] },
+      scene: { kind: "cluster", group: "orders-0", show: ["timers", "votes"] },
       situation: {
         sentence: "Now there are three nodes.",
         reason:

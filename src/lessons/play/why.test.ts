@@ -33,7 +33,7 @@ test.each([
   ["linearizability", 1, "Why is entry 8 committed?"],
   ["linearizability", 2, "Why is entry 8 committed?"],
   // The same node also wins the metadata group's election, which the scene does not draw.
-  ["first-visit", 2, null],
+  ["first-visit", 2, "Why is n1 the Raft leader?"],
   ["first-visit", 1, "Why was record a acknowledged?"],
 ])("%s, step index %i, asks: %s", async (name, step, title) => {
   expect(titleAt(openEmpty(), await loadLesson(name), step)).toBe(title);

@@ -18,11 +18,9 @@ export function resultQuestion(
 ): Question | null {
   const world = outcome.view();
   const subjects = subjectsOf(scene, world);
-  // The elections and entries in the event list are the metadata group's.
-  const isOtherGroup = scene.kind === "cluster" && scene.group === "partition";
   const news = world.events.filter(({ atUs }) => atUs > sinceUs);
   // A read has no cause but the request, so a history is explained by its write.
-  const events = (isOtherGroup || scene.kind === "history" ? [] : news)
+  const events = (scene.kind === "history" ? [] : news)
     .toSorted((one, other) => other.importance - one.importance || other.id - one.id)
     .map(({ id }) => `event:${id}`);
   const hasStepAfter = (ref: string, atUs: number): boolean => {
@@ -41,7 +39,7 @@ export function resultQuestion(
 function subjectsOf(scene: SceneSpec, { partitionNames, logs }: WorldView): readonly string[] {
   switch (scene.kind) {
     case "cluster":
-      return [scene.group === "partition" ? "record" : "leader"];
+      return [scene.show?.includes("copies") ? "record" : "leader"];
     case "log":
       return scene.entry === undefined ? ["leader"] : [`entry:${scene.entry.index}`, "leader"];
     case "partition":

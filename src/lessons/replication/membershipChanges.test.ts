@@ -8,7 +8,7 @@ import { lesson } from "./membershipChanges.ts";
 
 /** Each tally's nodes, and the majority that they are counted against. */
 function sides(world: WorldView): readonly (readonly [string, number | null])[] {
-  const members = membersOf(world, { kind: "cluster" });
+  const members = membersOf(world);
   return majorityTallies(members, world.cuts[0]?.nodes ?? []).map(({ slots, majority }) => [
     slots.map(({ name }) => name).join(""),
     majority,

@@ -7,6 +7,7 @@ import { least } from "d3-array";
 import { createElement } from "react";
 import { preloadScenes, SelectedScene } from "../../../ui/scenes/Scene.tsx";
 import type { SceneProps, SceneSpec } from "../../../ui/scenes/scene.ts";
+import { groupOfScene } from "../../../ui/scenes/scene.ts";
 import { sceneBox } from "../../../ui/scenes/sceneBox.ts";
 import type { SceneBox } from "../../../ui/scenes/sceneBox.ts";
 import type { RunPoint } from "../play/rehearsal.ts";
@@ -55,7 +56,10 @@ export function auditScenes(stretches: readonly Stretch[], isPlayed: boolean): S
     // Later stretches only add actions, unless their script starts a new run.
     const { options } = stretch.end.run;
     if (past?.run.options !== options)
-      past = new Past(stretches.findLast(({ end }) => end.run.options === options)!.end.run);
+      past = new Past(
+        stretches.findLast(({ end }) => end.run.options === options)!.end.run,
+        groupOfScene(stretch.spec),
+      );
     const statements = new Map<string, Statement>();
     for (const frame of framesOf(stretch, past, isPlayed)) {
       for (const [text, isTrue] of CHECKS.flatMap((check) => [...check(frame)]))
@@ -123,9 +127,13 @@ class Past {
   readonly held = new Set<string>();
   readonly #projector = new Projector(null);
 
-  constructor(run: Run) {
+  constructor(run: Run, followedGroup: string | null) {
+    this.#projector.follow(followedGroup);
     this.run = run;
-    this.world = new World(run, { onEvent: (event) => this.#projector.onEvent(event) });
+    this.world = new World(run, {
+      followedGroup,
+      onEvent: (event) => this.#projector.onEvent(event),
+    });
   }
 
   /** Stops before each action, because a crash makes a node forget its commit index. */

@@ -5,6 +5,7 @@ import type { AnyField, FieldTable } from "@chronik/core/base";
 const anyText = fc.oneof(
   fc.constantFrom(
     "orders",
+    "orders-0",
     "a.b-c_d",
     "my readers",
     "wal-00000000000000000001.log",

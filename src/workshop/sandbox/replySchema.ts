@@ -1,7 +1,7 @@
 import * as v from "valibot";
 import type { Action, Run } from "@chronik/core/sim";
 import { actionError, completeRunOptions, runOptionsError } from "@chronik/core/sim/actions";
-import type { Explanation, RunView } from "@chronik/core/view";
+import type { Explanation, MessageView, RunView } from "@chronik/core/view";
 import type { JobUpdate, Region } from "@chronik/core/workshop";
 import type { FrameMessage } from "../../session/protocol.ts";
 import { comparisonSchema } from "./comparisonSchema.ts";
@@ -148,6 +148,10 @@ const sessionMessage: v.GenericSchema<unknown, FrameMessage> = v.variant("kind",
     cue: v.null(),
     attempt: v.null(),
     explanation: v.optional(explanation),
+    message: v.nullish(
+      v.custom<MessageView>((value) => v.is(v.object({ flight: v.object({ id: count }) }), value)),
+    ),
+    isIdle: v.optional(v.boolean()),
   }),
 ]);
 

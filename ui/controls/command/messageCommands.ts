@@ -4,11 +4,14 @@ import type { PageState } from "../../page.ts";
 import { does, firstReason, forAction, withoutKey } from "./command.ts";
 import type { Command } from "./command.ts";
 
-const DELAYS_US = [100_000, 1_000_000];
+export const DELAYS_US = [100_000, 1_000_000];
 
 /** Commands for a message in flight. With a null `flight`, all of them are disabled. */
-export function messageCommands(flight: FlightView | null, state: PageState): readonly Command[] {
-  const label = flight === null ? "a message" : flightLabel(flight);
+export function messageCommands(
+  flight: FlightView | null,
+  state: PageState,
+  label: string = flight === null ? "a message" : flightLabel(flight),
+): readonly Command[] {
   const message = flight?.id ?? 0;
   const isHeld = flight?.heldAtUs != null;
   const gone = reasonGone(flight, state.world?.nowUs ?? 0);
@@ -45,6 +48,19 @@ export function messageCommands(flight: FlightView | null, state: PageState): re
       disabledReason:
         gone ?? firstReason([withClient, "Client connections never duplicate a message."]),
     },
+    ...(flight === null || state.realBrokers != null
+      ? []
+      : [
+          {
+            ...base,
+            id: `deliver:${message}`,
+            ...forAction({ kind: "deliverMessage", message }, label),
+            disabledReason:
+              gone ?? firstReason([withClient, "Client connections keep their order."]),
+          },
+
+          readCommand(flight),
+        ]),
     {
       ...base,
       id: `bytes:${message}`,
@@ -59,9 +75,20 @@ export function messageCommands(flight: FlightView | null, state: PageState): re
       does: does({ kind: "inspect", what: { kind: "flight", id: message } }),
     },
   ];
-  const isPointedAt = flight === null || state.brush === `message:${message}`;
+  const isPointedAt =
+    flight === null || state.brush === `message:${message}` || brushedFlight(state) === flight;
   return isPointedAt ? commands : commands.map(withoutKey);
 }
+
+export const readCommand = (flight: FlightView): Command => ({
+  id: `fields:${flight.id}`,
+  name: `Show fields of ${flightLabel(flight)}`,
+  short: "Show fields",
+  words: "message read rules",
+  section: "view",
+  disabledReason: null,
+  does: does({ kind: "select", selection: { kind: "message", message: flight.id } }),
+});
 
 const WAITING = "The message is queued behind an earlier one on its connection.";
 const NO_MESSAGE = "Hover over a message or focus it first.";
@@ -76,9 +103,11 @@ function reasonGone(flight: FlightView | null, nowUs: number): string | null {
 
 const isClient = (name: string): boolean => name.startsWith("c");
 
-/** The hovered or focused message. */
-export function brushedFlight({ brush, world }: PageState): FlightView | null {
-  const id = /^message:(\d+)$/.exec(brush ?? "")?.[1];
+/** The hovered or focused message, or else the selected one. */
+export function brushedFlight({ brush, selection, world }: PageState): FlightView | null {
+  const id =
+    /^message:(\d+)$/.exec(brush ?? "")?.[1] ??
+    (selection?.kind === "message" ? selection.message : undefined);
   if (id === undefined) return null;
   return world?.flights.find((flight) => flight.id === Number(id)) ?? null;
 }

@@ -7,11 +7,12 @@ import type { Command } from "./command.ts";
 import { does } from "./command.ts";
 import { lessonCommands } from "./lessonCommands.ts";
 import { linkCommands } from "./linkCommands.ts";
-import { brushedFlight, messageCommands } from "./messageCommands.ts";
+import { brushedFlight, messageCommands, readCommand } from "./messageCommands.ts";
 import { holdCommands, nodeCommands, stageCommands, diskMenuCommands } from "./nodeCommands.ts";
 import { pageCommands } from "./pageCommands.ts";
 import { nodeSceneCommands, selects, showCommand, whyCommand } from "./panelCommands.ts";
 import { isInternal, partitionCommands, topicCommands } from "./partitionCommands.ts";
+import { inboxCommands, messagesTo, raftGroupCommands } from "./raftGroupCommands.ts";
 import { possibleCommands } from "./realBrokers.ts";
 import { groupCommands, requestFaultCommands } from "./requestFaultCommands.ts";
 import { branchCommands, eventJumpCommands, readySteps, timeCommands } from "./timeCommands.ts";
@@ -69,6 +70,13 @@ function ownCommands(ref: string, state: PageState): ObjectCommands | null {
       const flight = state.world?.flights.find(({ id }) => id === Number(name)) ?? null;
       if (flight === null) return null;
       return { title: flightLabel(flight), commands: messageCommands(flight, state) };
+    }
+    case "inbox": {
+      const messages = messagesTo(name, state).map((flight) => ({
+        ...readCommand(flight),
+        short: flightLabel(flight),
+      }));
+      return { title: `${name}’s inbox`, commands: [...inboxCommands(name, state), ...messages] };
     }
     case "partition":
     case "record":
@@ -161,6 +169,7 @@ export function allCommands(state: PageState): readonly Command[] {
     ...selectCommands(state),
     ...nodes.flatMap((node) => nodeCommands(node, state)),
     ...clusterCommands(state),
+    ...raftGroupCommands(state),
     ...branchCommands(state),
     ...pageCommands(state),
     ...topics.filter((topic) => !isInternal(topic)).flatMap((topic) => topicCommands(topic, state)),

@@ -7,6 +7,7 @@ import { formatSeconds } from "../../shared/timeText.ts";
 import { acts, does, firstReason, forAction } from "./command.ts";
 import type { Command, Effect } from "./command.ts";
 import { linkState } from "./linkCommands.ts";
+import { messageCommands } from "./messageCommands.ts";
 
 /** A palette command with typed arguments, such as a number or a name. */
 interface Phrase {
@@ -43,6 +44,16 @@ const PHRASES: readonly Phrase[] = [
         ]),
         does: does({ kind: "seek", atUs }),
       };
+    },
+  },
+  {
+    form: "Deliver message … (number; also Drop, Duplicate or Hold)",
+    words: "inbox",
+    pattern: /^(?<verb>.+) message (?<id>\d+)$/i,
+    read: ({ verb = "", id }, state) => {
+      const flight = state.world?.flights.find((one) => one.id === Number(id));
+      const commands = flight === undefined ? [] : messageCommands(flight, state, `message ${id}`);
+      return commands.find(({ name }) => name.toLowerCase().startsWith(verb.toLowerCase())) ?? null;
     },
   },
   {

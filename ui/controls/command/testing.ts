@@ -77,6 +77,7 @@ export function pageWith({ nodes = [], world, page, playback }: Given = {}): Pag
     density: "lab",
     lesson: null,
     workshop: null,
+    followed: null,
     selectedNode: "n2",
     selectedPartition: "orders-0",
     ...page,

@@ -12,6 +12,7 @@ import { formatSeconds } from "../../shared/timeText.ts";
 import { Popover } from "../bar/Popover.tsx";
 import { EVENT_SEARCH } from "../focusTargets.ts";
 import { WhyButton } from "../WhyButton.tsx";
+import { Toggle } from "../form/Toggle.tsx";
 import { eventsWith, isKeyEvent, keyEvents } from "./eventSearch.ts";
 import { keyOf } from "../../shared/keys.ts";
 
@@ -101,15 +102,12 @@ export function Events({ onAsk }: EventsProps): ReactNode {
           value={text}
           onChange={(change) => setText(change.target.value)}
         />
-        <label className="toggle" title="Also show routine events, and every message in the ring">
-          Routine
-          <input
-            type="checkbox"
-            role="switch"
-            checked={showsRoutine}
-            onChange={() => dispatch({ kind: "showRoutine", isShown: !showsRoutine })}
-          />
-        </label>
+        <Toggle
+          label="Routine"
+          title="Also show routine events, and every message in the ring"
+          isOn={showsRoutine}
+          onChange={(isShown) => dispatch({ kind: "showRoutine", isShown })}
+        />
       </div>
       {events.length === 0 && text !== "" ? (
         <p className="quiet" role="status">

@@ -2,12 +2,17 @@ import type { CSSProperties, ReactNode } from "react";
 import { usePage, useView } from "../../pageContext.ts";
 import { useList } from "../../shared/hooks/useList.ts";
 import { useSize } from "../../shared/hooks/useSize.ts";
+import { lazyWithFallback } from "../../shared/lazy.ts";
 import { ClientRows, HiddenRequests, ProducerRow } from "./Clients.tsx";
+import { OtherScenario } from "./OtherScenario.tsx";
+import { RaftTitle } from "./RaftTitle.tsx";
 import { entrySentence, logSentence, partitionSentence, readySentence } from "./labels.ts";
 import { Logs, Nodes } from "./Logs.tsx";
 import { Partitions } from "./Partitions.tsx";
 import { Readies } from "./Readies.tsx";
 import { usePartitionShape } from "./usePartitionShape.ts";
+
+const Inboxes = lazyWithFallback(async () => (await import("./Inboxes.tsx")).Inboxes);
 
 const PARTS = ["log", "ready", "partitions", "requests"] as const;
 export type BoardPart = (typeof PARTS)[number];
@@ -17,22 +22,26 @@ const ROOMY_MAX = 3;
 /** With more partitions, the Ready column gives up its width. */
 const FEW_MAX = 12;
 const WIDE_MIN = 740;
+/** The height of the board without its nodes, and of a row whose inbox lists two messages. */
+const FRAME_HEIGHT = 220;
+const TWO_MESSAGES_HEIGHT = 54;
 
-/** The overview: a row per broker with its log and its Ready, and a column per partition. */
+/** The overview: a row per broker with its log and its Ready, and a column per partition or its inbox. */
 export function Board({ parts = PARTS }: { readonly parts?: readonly BoardPart[] }): ReactNode {
   const nodes = useList(({ world }) => world?.nodeNames ?? []);
   const partitions = useList(({ world }) => world?.partitionNames ?? []);
-  const [box, { width }] = useSize<HTMLDivElement>({ width: WIDE_MIN, height: 0 });
+  const [box, { width, height }] = useSize<HTMLDivElement>({ width: WIDE_MIN, height: 0 });
+  const followed = useView(({ world }) => world?.raft.followed?.partition ?? null);
   const has = (part: BoardPart): boolean => parts.includes(part);
   const columns = parts.filter((part) => part !== "requests");
-  const isCompact = nodes.length > ROOMY_MAX || partitions.length > ROOMY_MAX;
+  const isCompact = followed !== null || nodes.length > ROOMY_MAX || partitions.length > ROOMY_MAX;
   const isNarrow = width < (WIDE_MIN * (columns.length + 1)) / 4;
   const isFull = !isCompact && !isNarrow;
   const classes = [
     "board",
     isFull ? "is-full" : "is-tight",
     isCompact && "is-compact",
-    partitions.length > FEW_MAX && "is-crowded",
+    followed === null ? partitions.length > FEW_MAX && "is-crowded" : "is-followed",
     isNarrow && "is-narrow",
     (isNarrow || columns.length < 3) && "is-stacked",
   ];
@@ -42,22 +51,40 @@ export function Board({ parts = PARTS }: { readonly parts?: readonly BoardPart[]
     "--tracks": tracks.map((name) => `var(--${name}-track)`).join(" "),
   } as CSSProperties;
   return (
-    <div className={classes.filter(Boolean).join(" ")} style={style} ref={box}>
+    <div
+      className={classes.filter(Boolean).join(" ")}
+      style={style}
+      ref={box}
+      data-raft-group={followed}
+    >
       <div className="board-grid">
-        {has("log") || has("ready") ? (
-          <h2 className="board-title" style={{ gridColumnEnd: has("partitions") ? -2 : -1 }}>
-            <b>Raft</b> metadata
-          </h2>
-        ) : null}
+        {has("log") || has("ready") ? <RaftTitle columnEnd={has("partitions") ? -2 : -1} /> : null}
         <Nodes nodes={nodes} />
         {has("log") ? (
-          <Logs nodes={nodes} count={isNarrow ? 3 : isFull ? 4 : 5} isFull={isFull} />
+          <Logs
+            nodes={nodes}
+            count={followed === null ? (isNarrow ? 3 : isFull ? 4 : 5) : null}
+            isFull={isFull}
+          />
         ) : null}
         {has("ready") ? <Readies nodes={nodes} /> : null}
-        {has("partitions") ? (
+        {has("partitions") && followed !== null ? (
+          <>
+            <Inboxes
+              nodes={nodes}
+              raftGroup={followed}
+              room={height > FRAME_HEIGHT + TWO_MESSAGES_HEIGHT * nodes.length ? 2 : 1}
+            />
+            <HiddenBoard parts={["partitions"]} />
+          </>
+        ) : has("partitions") ? (
           <Partitions nodes={nodes} names={partitions} isCompact={isCompact} isFull={isFull} />
         ) : null}
-        {has("partitions") && !isFull && partitions.length > 0 && columns.length > 1 ? (
+        {has("partitions") &&
+        followed === null &&
+        !isFull &&
+        partitions.length > 0 &&
+        columns.length > 1 ? (
           <p className="board-figures" aria-hidden="true">
             <span>ISR size</span>
             <span>High watermark</span>
@@ -67,6 +94,7 @@ export function Board({ parts = PARTS }: { readonly parts?: readonly BoardPart[]
           <>
             <ProducerRow />
             <ClientRows />
+            <OtherScenario />
           </>
         ) : null}
       </div>

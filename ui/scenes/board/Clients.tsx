@@ -80,7 +80,15 @@ function Newest(row: RequestRow): ReactNode {
   const { request } = row;
   const { dispatch } = usePage();
   const record = useView(({ world }) => world?.sent.find(({ id }) => id === request.operation));
-  const awaited = useList((state) => pendingOf(state, request)?.waitsFor ?? []);
+  const awaited = useList((state) => {
+    const entry = state.world?.logs[request.to]?.cells.findLast(
+      ({ kind, subject, state }) =>
+        kind === "records" && subject === record?.key && state !== "committed",
+    );
+    return entry === undefined
+      ? (pendingOf(state, request)?.waitsFor ?? [])
+      : [`entry ${entry.index} to commit`];
+  });
   const isBad = record?.isLost === true || hasFailed(request);
   const outcome = record?.isLost ? `${record.state}, then lost` : outcomeOf(request, awaited);
   return (

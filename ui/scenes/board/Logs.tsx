@@ -6,13 +6,14 @@ import { useView } from "../../pageContext.ts";
 import { useBrush } from "../../shared/brush.ts";
 import { countText } from "../../shared/countText.ts";
 import { Drawing } from "../../shared/glyph/Icon.tsx";
+import { useSize } from "../../shared/hooks/useSize.ts";
 import type { CellLook } from "../marks/Cell.tsx";
 import { conditionOf } from "../marks/condition.ts";
 import { RaftNode } from "../marks/RaftNode.tsx";
 import { entrySentence, logSentence, snapshotText } from "./labels.ts";
 import { collapsedColumns, edgeOf, lastColumns, termAt } from "./logColumns.ts";
 import type { LogColumn } from "./logColumns.ts";
-import { Choice, RECENT_US, Tile, useSelect } from "./marks.tsx";
+import { Choice, EntryName, RECENT_US, Tile, useSelect } from "./marks.tsx";
 import { keyOf } from "../../shared/keys.ts";
 
 const CYLINDER = ["M2.5 4c0-2.4 11-2.4 11 0s-11 2.4-11 0v8c0 2.4 11 2.4 11 0V4"];
@@ -52,7 +53,7 @@ export const Nodes = memo(function Nodes({
   );
 });
 
-function NodeMark({ node }: { readonly node: string }): ReactNode {
+export function NodeMark({ node }: { readonly node: string }): ReactNode {
   const role = useView(({ world }) => world?.nodes[node]?.role ?? "follower");
   const term = useView(({ world }) => world?.nodes[node]?.term);
   const condition = useView(({ world }) =>
@@ -67,14 +68,22 @@ function NodeMark({ node }: { readonly node: string }): ReactNode {
 
 interface LogsProps {
   readonly nodes: readonly string[];
-  /** The number of columns. */
-  readonly count: number;
+  /** The number of columns; null for a partition's group, which shows as many entries as fit, with their contents. */
+  readonly count: number | null;
   /** Whether there is room for the whole log, the commit flag and the terms' names. */
   readonly isFull: boolean;
 }
 
-/** The metadata log of every broker, in shared columns. */
-export const Logs = memo(function Logs({ nodes, count, isFull }: LogsProps): ReactNode {
+const ENTRY_WIDTH_MIN = 16;
+const COLUMNS_MIN = 5;
+
+/** The Raft log of every broker, in shared columns. */
+export const Logs = memo(function Logs({ nodes, count: fixedCount, isFull }: LogsProps): ReactNode {
+  const [box, { width }] = useSize<HTMLElement>({ width: 0, height: 0 });
+  const windowLength = useView(({ world }) => world?.log.columns.length ?? 0);
+  const count =
+    fixedCount ??
+    Math.max(COLUMNS_MIN, Math.min(windowLength, Math.floor(width / ENTRY_WIDTH_MIN)));
   const logs = useView(({ world }) => world?.logs);
   const leader = useView(({ world }) => world?.summary.leader ?? null);
   const commit = useView(({ world }) => world?.summary.commit ?? 0);
@@ -87,6 +96,7 @@ export const Logs = memo(function Logs({ nodes, count, isFull }: LogsProps): Rea
   const newest = guide?.lastIndex ?? 0;
   return (
     <section
+      ref={box}
       className="board-part board-logs offers-why"
       aria-label="Log"
       style={{ "--columns": count } as CSSProperties}
@@ -140,13 +150,14 @@ function Quorum(): ReactNode {
   const hasLied = useView(({ world }) =>
     quorum?.holders.some(({ node }) => world?.nodes[node]?.hasDiskLied),
   );
+  const withheld = useView(({ world }) => world?.raft.followed && world.raft.withheldIndex);
   if (quorum === null) return null;
   const { index, holders, needed } = quorum;
   const disks = holders.filter(({ state }) => state === "disk").length;
   const text = `Entry ${index} is ${hasLied ? "reportedly " : ""}on ${disks} ${disks === 1 ? "disk" : "disks"} and needs ${needed}`;
   return (
     <span className="board-quorum" data-ref={`entry:${index}`}>
-      {text}
+      {withheld === undefined ? text : `Entry ${withheld} is from an earlier term. ${text}.`}
     </span>
   );
 }
@@ -177,7 +188,9 @@ function Row({ row, columns, namesTerms, emptyText }: RowProps): ReactNode {
   const { node, lastIndex } = row;
   const select = useSelect();
   const truncation = useView(({ world }) => recentTruncation(row, world));
-  const hasSnapshot = useView(({ world }) => world?.writtenLogs[node]?.snapshot != null);
+  const hasSnapshot = useView(
+    ({ world }) => !world?.raft.followed && world?.writtenLogs[node]?.snapshot != null,
+  );
   const first = columns[0]?.from ?? 1;
   const isOutside = lastIndex < first && row.tornIndex !== first;
   const hasColumn = ({ index }: LogCellView): boolean =>
@@ -248,6 +261,7 @@ function Entries({
   const { from } = column;
   const to = Math.min(column.to, row.lastIndex);
   const { lit, brush } = useBrush(`entry:${Math.max(from, to)}`);
+  const isNamed = useView(({ world }) => world?.raft.followed !== undefined);
   if (to < from) {
     if (row.tornIndex !== from) return <span />;
     const label = `entry ${from} is torn and will be truncated on restart`;
@@ -277,6 +291,7 @@ function Entries({
       {...brush}
     >
       {isCompacted ? "S" : term === 0 ? "…" : `${isOneTerm(row, from, to) ? "" : "≤"}${term}`}
+      {isNamed && cell !== undefined ? <EntryName cell={cell} /> : null}
     </Tile>
   );
 }

@@ -34,7 +34,9 @@ function Card({ node }: { readonly node: string }): ReactNode {
   const open = useView(({ world }) => world?.readies[node]?.open ?? false);
   const stages = useView(({ world }) => world?.readies[node]?.stages);
   const gate = useView(({ world }) => world?.readies[node]?.gate ?? null);
+  const awaitsMetadata = useView(({ world }) => world?.nodes[node]?.awaitsMetadata);
   if (stages === undefined) return null;
+  if (awaitsMetadata) return <span className="board-aside cut-short">Waiting for metadata</span>;
   const ready = { node, number, open, stages, gate };
   const state = readyState(ready);
   const look = number === 0 ? "is-none" : open ? "is-open" : "is-done";
@@ -83,6 +85,7 @@ function step(stage: ReadyStageView): ReactNode {
           <span className="cut-short">
             <span className="card-noun">{noun}</span>
             {subject}
+            {item.isRecord ? <span className="card-noun">: {item.text}</span> : null}
           </span>
         </Tile>
       ) : (

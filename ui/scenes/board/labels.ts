@@ -1,5 +1,6 @@
 import { READY_STAGE_TITLES } from "@chronik/core/view";
 import type {
+  FlightView,
   LogCellView,
   LogRowView,
   PartitionView,
@@ -128,7 +129,11 @@ export function stageSummary({ name, items }: ReadyStageView): StageSummary | nu
     : summary(`entries ${alike[0]?.index}–`, index);
 }
 
-function messageNoun({ kind, answer, refused }: NonNullable<ReadyItemView["flight"]>): string {
+export function messageNoun({
+  kind,
+  answer,
+  refused,
+}: Pick<FlightView, "kind" | "answer" | "refused">): string {
   if (refused) return "rejection";
   if (kind === "append" || kind === "heartbeat") return answer ? "ack" : kind;
   const noun = kind === "preVote" ? "pre-vote" : kind;

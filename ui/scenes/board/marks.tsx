@@ -1,3 +1,4 @@
+import type { LogCellView } from "@chronik/core/view";
 import type { ComponentProps, ReactNode } from "react";
 import type { Selection } from "../../page.ts";
 import { usePage } from "../../pageContext.ts";
@@ -66,4 +67,17 @@ export function recordText({
 }): string {
   const letters = Array.from(key === "" ? value : key);
   return letters.slice(letters.length > 3 ? -2 : 0).join("");
+}
+
+/** What an entry contains, in a word: a record's key, or "no-op". */
+export function EntryName({
+  cell: { kind, subject, command },
+}: {
+  readonly cell: LogCellView;
+}): ReactNode {
+  return (
+    <small className={`entry-name cut-short is-${kind}`} translate="no">
+      {kind === "records" ? subject : command}
+    </small>
+  );
 }

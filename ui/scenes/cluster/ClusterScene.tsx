@@ -43,15 +43,16 @@ export function ClusterScene({ spec, before, isAnswerHidden }: SceneProps<Cluste
   const network = useView(({ world }) => world?.network);
   const hasTopics = useView(({ world }) => (world?.partitionNames.length ?? 0) > 0);
   const { show = DETAILS } = spec;
-  const logs = useView(({ world }) => (show.includes("members") ? world?.logs : null) ?? NO_LOGS);
+  const readsLogs = show.includes("members") || spec.group !== undefined;
+  const logs = useView(({ world }) => (readsLogs ? world?.logs : null) ?? NO_LOGS);
   const cut = useView(({ world }) => world?.cuts[0]?.nodes);
   const isRecorded = useView(isRecording);
   const phase = useView(({ lesson }) => lesson?.phase);
   const isPlaying = useView(
     ({ playback }) => playback.mode === "live" || playback.mode === "replaying",
   );
-  const members = nodes === undefined || raft === undefined ? [] : membersOf({ nodes, raft }, spec);
-  const group = spec.group === "partition" ? (raft?.partitionGroup ?? null) : null;
+  const members = nodes === undefined ? [] : membersOf({ nodes, logs });
+  const group = raft?.followed ?? null;
   if (raft === undefined || network === undefined) return null;
 
   const hasDisks = group !== null;
@@ -60,7 +61,7 @@ export function ClusterScene({ spec, before, isAnswerHidden }: SceneProps<Cluste
     hasDisks,
     rowCount: hasDisks ? 1 : show.includes("majorities") ? 3 : 2,
   });
-  const old = before === null ? [] : membersOf(before, spec);
+  const old = before === null ? [] : membersOf(before);
   const nowUs = store.getState().world?.nowUs ?? 0;
   const ballots = show.includes("votes") ? ballotsOf(members, old) : [];
   // An exercise needs the running timers.
@@ -68,11 +69,11 @@ export function ClusterScene({ spec, before, isAnswerHidden }: SceneProps<Cluste
     ? raceOf(members, phase === "exercise" ? [] : old, nowUs)
     : NO_RACE;
   const removal = removalOf(members, logs);
-  const rejections = group === null ? raft.rejections : {};
+
   const situation: Situation = {
     ballots,
     race,
-    rejections,
+    rejections: raft.rejections,
     before: old,
     logs,
     removal,
@@ -155,7 +156,7 @@ export function ClusterScene({ spec, before, isAnswerHidden }: SceneProps<Cluste
       <Cards panel={layout.panel} race={race} roundTripUs={roundTripUs} tallies={tallies} />
       <Messages
         members={members}
-        group={group?.group}
+        group={group?.group ?? undefined}
         ends={ends}
         isOnlyNamed={before !== null && !isPlaying}
       />

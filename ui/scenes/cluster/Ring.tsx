@@ -42,7 +42,8 @@ function RingDrawing({ width, height, replicasOf }: Size & RingProps): ReactNode
     names.filter((name) => world?.nodes[name]?.role === "leader"),
   );
   // A panel that replaces the board leaves the primary actions, and so the ring, as they are.
-  const isSmall = selection !== null && Object.keys(selection).length > 1;
+  const isSmall =
+    selection !== null && selection.kind !== "message" && Object.keys(selection).length > 1;
   const clients = useList(({ world, report }) =>
     isSmall || isCrowded(names.length)
       ? []

@@ -31,6 +31,8 @@ const CROSS_WALL_US = 600_000;
 /** In multiples of the text size. */
 const CAPTION_WIDTH = 9;
 const LANES_APART = 10;
+/** The distance between messages that wait in an inbox. */
+const QUEUE_PITCH = 13;
 
 interface TrafficProps {
   readonly layout: LabLayout;
@@ -44,7 +46,10 @@ interface TrafficProps {
 /** Every message in flight. One that is not drawn keeps its name and its menu, and appears when it is pointed at. */
 export const Traffic = memo(function Traffic(props: TrafficProps): ReactNode {
   const { layout, names, clients, isForClients } = props;
-  const { store } = usePage();
+  const { store, dispatch } = usePage();
+  const selected = useView(({ selection }) =>
+    selection?.kind === "message" ? selection.message : 0,
+  );
   const isPaused = useView((state) => state.playback.mode === "paused" && !isScrubbing(state));
   const isSlow = useView((state) => state.playback.speed <= CATCHABLE_SPEED && !isScrubbing(state));
   const showsRoutine = useView((state) => state.showsRoutine);
@@ -96,6 +101,11 @@ export const Traffic = memo(function Traffic(props: TrafficProps): ReactNode {
     : drawn
         .filter((one) => (isSlow && isFew) || isTampered(one) || named.has(one.id) || recordIn(one))
         .slice(-MOVING_MAX);
+  const select = ({ id }: FlightView): void =>
+    dispatch({ kind: "select", selection: { kind: "message", message: id } });
+  const inboxed = flights.filter(({ isInInbox }) => isInInbox);
+  const placeOf = (flight: FlightView): number =>
+    inboxed.filter(({ from, to }) => from === flight.from && to === flight.to).indexOf(flight);
   const placed = new Set(elements);
   const isLeft = (flight: FlightView): boolean => !placed.has(flight);
   return (
@@ -104,6 +114,7 @@ export const Traffic = memo(function Traffic(props: TrafficProps): ReactNode {
         ends={[...layout.seats, ...Object.values(clients)]}
         flights={drawn.filter(isLeft).slice(-DOTS_MAX)}
         routeOf={(one) => wayOf(one).route}
+        onPick={isForClients ? undefined : select}
       />
       <svg className="ring-traffic" role="group" aria-label="Messages">
         {elements.map((flight) => {
@@ -115,8 +126,16 @@ export const Traffic = memo(function Traffic(props: TrafficProps): ReactNode {
               way={wayOf(flight)}
               isDrawn={isDrawn(flight)}
               isLit={isLit}
+              isSelected={flight.id === selected}
+              place={placeOf(flight)}
               isPaused={isPaused}
-              caption={isLit ? flight.title : named.has(flight.id) ? captionOf(flight) : ""}
+              caption={
+                isLit
+                  ? flight.title
+                  : named.has(flight.id) && !flight.isInInbox
+                    ? captionOf(flight)
+                    : ""
+              }
               record={recordIn(flight)}
             />
           );
@@ -189,6 +208,9 @@ interface FlightProps {
   readonly way: Way;
   readonly isDrawn: boolean;
   readonly isLit: boolean;
+  readonly isSelected: boolean;
+  /** The message's position among those that wait in an inbox at the end of its lane; -1 if it does not. */
+  readonly place: number;
   readonly isPaused: boolean;
   readonly caption: string;
   /** The key of the record that the message carries; "" if there is none. */
@@ -196,14 +218,16 @@ interface FlightProps {
 }
 
 const Flight = memo(function Flight(props: FlightProps): ReactNode {
-  const { flight, way, isDrawn, isLit, isPaused, record } = props;
+  const { flight, way, isDrawn, isLit, isSelected, place, isPaused, record } = props;
   const { dispatch } = usePage();
   const { width, small, text } = useSceneBox();
-  const { id, kind, answer, refused, isDuplicate, term } = flight;
+  const { id, kind, answer, refused, isDuplicate } = flight;
   const [isLost, isHeld] = [flight.lostAtUs !== null, flight.heldAtUs !== null];
   const isTarget = (isPaused || isHeld) && !isLost;
   const hasRecord = record !== "" && !isLost && !isHeld && !isDuplicate;
-  const caption = isLost ? "" : props.caption || (isTampered(flight) && isHeld ? "held" : "");
+  const caption = isLost
+    ? ""
+    : props.caption || (isTampered(flight) && isHeld && place < 0 ? "held" : "");
   const hue = messageHue(kind);
   const half = hasRecord ? 0.9 * text : 6;
   const degrees = degreesOf(way.lane);
@@ -212,22 +236,39 @@ const Flight = memo(function Flight(props: FlightProps): ReactNode {
   const outward = way.route(0.5).x < width / 2 ? -1 : 1;
   const hasRoom = way.lane.every(({ x }) => (outward < 0 ? x : width - x) > CAPTION_WIDTH * small);
   const sign = isLevel ? 0 : hasRoom ? outward : -outward;
-  const inspect = (): void => dispatch({ kind: "inspect", what: { kind: "flight", id } });
+  const isOfClient = flight.from.startsWith("c") || flight.to.startsWith("c");
+  const select = (): void =>
+    dispatch(
+      isOfClient
+        ? { kind: "inspect", what: { kind: "flight", id } }
+        : { kind: "select", selection: { kind: "message", message: id } },
+    );
+  const [start, end] = way.lane;
+  const queued = Math.max(
+    0.5,
+    1 - ((place + 1) * QUEUE_PITCH) / Math.hypot(end.x - start.x, end.y - start.y),
+  );
   return (
     <Moving
       flight={flight}
-      route={way.route}
+      route={place < 0 ? way.route : () => way.route(queued)}
       className={isLost ? "ring-flight" : "ring-flight is-target"}
       role="img"
       aria-label={flightSentence(flight)}
-      tabIndex={isTarget ? (isDrawn ? 0 : -1) : undefined}
-      onClick={term === 0 && isDrawn ? inspect : undefined}
+      tabIndex={isTarget ? (isDrawn && place < 0 ? 0 : -1) : undefined}
+      onClick={isDrawn ? select : undefined}
+      // A moving message is gone before a click ends.
+      onPointerDown={({ button }) => isDrawn && !isTarget && button === 0 && select()}
     >
       <circle className="ring-hit" r={isDrawn ? half + 6 : 5} />
+      {isSelected ? <circle className="stroke-ink w15 fill-stage" r={half + 6} /> : null}
       {!isDrawn && !isLit ? null : hasRecord ? (
         <CarriedRecord text={record} side={2 * half} />
       ) : (
-        <Message {...{ kind, answer, refused, isLost, isHeld, isDuplicate, degrees }} />
+        <Message
+          {...{ kind, answer, refused, isLost, isDuplicate, degrees }}
+          isHeld={isHeld && place <= 0}
+        />
       )}
       {caption === "" ? null : (
         <>

@@ -1,21 +1,22 @@
 import type { LogCellView, MemberRecordView, NodeView, WorldView } from "@chronik/core/view";
 import { conditionOf } from "../marks/condition.ts";
-import type { ClusterSpec } from "./spec.ts";
 
 /** A node, with its state in the Raft group that the scene draws. */
 export interface Member extends NodeView {
   readonly records: readonly MemberRecordView[];
 }
 
-export type GroupWorld = Pick<WorldView, "nodes" | "raft">;
-
-export function membersOf({ nodes, raft }: GroupWorld, spec: ClusterSpec): readonly Member[] {
-  const group = spec.group === "partition" ? raft.partitionGroup : null;
-  return Object.values(nodes).flatMap((node): Member | readonly [] => {
-    if (group === null) return { ...node, records: [] };
-    const member = group.members[node.name];
-    return member === undefined ? [] : { ...node, ...member };
-  });
+export function membersOf({ nodes, logs }: Pick<WorldView, "nodes" | "logs">): readonly Member[] {
+  return Object.values(nodes).map((node) => ({
+    ...node,
+    records: (logs[node.name]?.cells ?? [])
+      .filter(({ kind }) => kind === "records")
+      .map(({ subject = "", index, state }) => ({
+        key: subject,
+        index,
+        isDurable: state !== "memory",
+      })),
+  }));
 }
 
 export const isUp = (node: NodeView): boolean => conditionOf(node) === "up";
@@ -32,7 +33,7 @@ export const highestTerm = (members: readonly Member[]): number =>
   Math.max(0, ...members.map(({ term }) => term));
 
 /** The running leader of the highest term that has one. */
-export const leaderOf = (members: readonly Member[]): Member | undefined =>
+export const leaderOf = <One extends NodeView>(members: readonly One[]): One | undefined =>
   members
     .filter(({ role }) => role === "leader")
     .toSorted((one, other) => other.term - one.term)

@@ -36,7 +36,8 @@ const ROLES: Readonly<Record<Exclude<Member["role"], "leader">, readonly string[
 export function roleLine(member: NodeView, leader: readonly string[]): Wording {
   const condition = conditionText(member);
   const { membership, role } = member;
-  if (membership === "outside")
+  if (member.hasNoReplica && condition === null) return { texts: ["No replica"], tone: "quiet" };
+  if (membership === "outside" && !member.hasNoReplica)
     return { texts: [isUp(member) ? "Joining" : "Removed"], tone: "quiet" };
   if (condition !== null) return { texts: [capitalize(condition), "Off"], tone: "bad" };
   if (membership === "standalone") return { texts: ["Standalone"], tone: "ink" };
@@ -58,6 +59,7 @@ export function stateLine(node: NodeView): Wording | null {
   if (node.diskChange) return fault(`disk ${node.diskChange}`);
   if (node.process === "stopped") return fault(stopReason(node));
   if (node.isOutOfService) return fault("disk not trusted");
+  if (node.awaitsMetadata) return { texts: ["waiting for metadata", "no metadata"], tone: "warn" };
   if (node.hasDiskLied) return fault("fsync lied");
   if (node.isDiskFull) return fault("disk full", "warn");
   if (node.clockPercent !== 100) return fault(`clock at ${node.clockPercent}%`, "warn");

@@ -1,11 +1,8 @@
 /** Selects what the Cluster scene shows. */
 export interface ClusterSpec {
   readonly kind: "cluster";
-  /**
-   * Draws the Raft group of the first partition that has one, with its records and its client. Default: the
-   * metadata group.
-   */
-  readonly group?: "partition";
+  /** The partition, such as "orders-0", whose Raft group is drawn with its records and its client. Default: the metadata. */
+  readonly group?: string;
   /** Default: timers and votes. */
   readonly show?: readonly ClusterDetail[];
 }

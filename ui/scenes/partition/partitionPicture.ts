@@ -127,7 +127,7 @@ function configsOf({ partition, focus }: Subject): readonly Phrase[] {
 }
 
 function controllerPicture({ world, partition, detail }: Subject): ControllerPicture {
-  const node = world.summary.leader;
+  const { controller: node = world.summary.leader } = world.raft.followed ?? {};
   const decision = detail?.decision ?? null;
   if (node === null) {
     return { node, decision: phrase("bad", "none is elected", "none"), hasElected: false };

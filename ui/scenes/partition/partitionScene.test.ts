@@ -71,6 +71,7 @@ function worldOf(given: readonly Given[], changes: Changes = {}): WorldView {
   return {
     nowUs: 100,
     summary: { leader: "n1" },
+    raft: {},
     nodes: Object.fromEntries(replicas.map((name) => [name, { name, process: "running" }])),
     partitions: { [NAME]: partition },
     partitionDetails: { [NAME]: detail },

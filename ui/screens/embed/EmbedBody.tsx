@@ -22,6 +22,7 @@ const BOARD_PARTS: Partial<Record<PanelName, readonly BoardPart[]>> = {
 export function EmbedBody({ panels }: { readonly panels: readonly PanelName[] }): ReactNode {
   const link = useView(({ scenario, caption }) => scenario.link || fullPageUrl(scenario, caption));
   const isWhy = useView(({ selection }) => selection?.kind === "why");
+  const isMessage = useView(({ selection }) => selection?.kind === "message");
   const isSelected = useView(({ selection }) => selection !== null);
   const parts = useMemo(() => panels.flatMap((name) => BOARD_PARTS[name] ?? []), [panels]);
   const has = (name: PanelName): boolean => panels.includes(name);
@@ -36,7 +37,7 @@ export function EmbedBody({ panels }: { readonly panels: readonly PanelName[] })
       <main className="embed-panels">
         <Cluster hasRing={has("cluster")} />
         {parts.length > 0 || isSelected ? <Subject parts={parts} /> : null}
-        {has("partitions") && !isWhy ? <Actions /> : null}
+        {(has("partitions") && !isWhy) || isMessage ? <Actions /> : null}
         {has("events") ? <Events /> : null}
       </main>
       {has("time") ? <TimePanel withEvents={false} /> : null}

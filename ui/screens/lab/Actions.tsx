@@ -9,7 +9,22 @@ import { usePage, useView } from "../../pageContext.ts";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import type { IconName } from "../../shared/glyph/Icon.tsx";
 import { ProduceForm } from "./ProduceForm.tsx";
-import { actionInputs, LEADER, PRIMARY, selectionActions } from "./selectionActions.ts";
+import { LEADER, MESSAGE, PRIMARY, actionInputs, selectionActions } from "./selectionActions.ts";
+
+/** These selections have a main action of their own. */
+const WITHOUT_RECORDS: ReadonlySet<string> = new Set([
+  "ready",
+  "disk",
+  "group",
+  "transaction",
+  "message",
+]);
+/** The classes of the sections that have large buttons and no heading. */
+const UNTITLED: Readonly<Record<string, string>> = {
+  [PRIMARY]: "main-action",
+  [LEADER]: "action-group",
+  [MESSAGE]: "action-group of-three",
+};
 
 /** The primary actions, or the selection's own actions and faults. */
 export function Actions(): ReactNode {
@@ -17,13 +32,13 @@ export function Actions(): ReactNode {
   const sections = group(useActions(), ({ section }) => section);
   const node = selection !== null && "node" in selection ? selection.node : null;
   const kind = selection?.kind;
-  const sends = node === null && kind !== "group" && kind !== "transaction";
+  const sends = kind === undefined || !WITHOUT_RECORDS.has(kind);
   return (
     <section className="lab-actions" aria-label={node === null ? "Actions" : `Actions on ${node}`}>
       {sends ? <ProduceForm hasFields={kind === "partition"} /> : null}
       {[...sections].map(([title, commands]) => (
-        <div key={title} className={title === PRIMARY ? "main-action" : "action-group"}>
-          {title === PRIMARY || title === LEADER ? null : <h2>{title}</h2>}
+        <div key={title} className={UNTITLED[title] ?? "action-group"}>
+          {title in UNTITLED ? null : <h2>{title}</h2>}
           {commands.map((command, at) => (
             // A button keeps the focus when its command changes, as from Power off to Restart.
             <Action key={at} command={command} />
@@ -56,6 +71,8 @@ const ICONS: Readonly<Record<string, IconName>> = {
   restart: "power",
   cut: "scissors",
   finish: "next",
+  deliver: "send",
+  drop: "bad",
   nextMoment: "next",
 };
 
@@ -63,7 +80,7 @@ function Action({ command }: { readonly command: Command }): ReactNode {
   const page = usePage();
   const { id, name, short = name, section, isOn, disabledReason, does } = command;
   const opensMenu = does[0]?.kind === "menu";
-  const icon = section === LEADER || section === PRIMARY ? ICONS[id.replace(/:.*/, "")] : undefined;
+  const icon = section in UNTITLED ? ICONS[id.replace(/:.*/, "")] : undefined;
   const isSwitch = isOn !== undefined;
   const press = ({ currentTarget }: MouseEvent): void => {
     // The rendered command's numbers may be stale.

@@ -12,6 +12,18 @@ export function Headline(): ReactNode {
   const sentence = useView((state) => state.sentence);
   const hasFailed = useView((state) => state.boot === "failed");
   const isReal = useView((state) => state.realBrokers != null);
+  const ofMessage = useView(({ message }) =>
+    message === "missing" ? undefined : message?.headline,
+  );
+  if (ofMessage !== undefined) {
+    return (
+      <div className={plainText(ofMessage).length <= SHORT_MAX ? "headline" : "headline long"}>
+        <h1>
+          <ExplainedText text={ofMessage} />
+        </h1>
+      </div>
+    );
+  }
   if (sentence === null) {
     return (
       <div className="headline">

@@ -1,9 +1,11 @@
 import type { ReactNode } from "react";
 import { create } from "zustand";
 import { isInternal } from "../../controls/command/partitionCommands.ts";
+import { raftPartitions } from "../../controls/command/raftGroupCommands.ts";
 import { ONLY_WATCHED } from "../../controls/command/realBrokers.ts";
 import { firstReason } from "../../controls/command/command.ts";
 import { PRODUCE_KEY } from "../../controls/focusTargets.ts";
+import { Picker } from "../../controls/form/Picker.tsx";
 import { ACKS, ACKS_CHOICES } from "../../controls/form/acks.ts";
 import type { AcksChoice } from "../../controls/form/acks.ts";
 import { ChoiceField, TextField } from "../../controls/form/fields.tsx";
@@ -15,6 +17,7 @@ import { topicOf } from "../../shared/partitionName.ts";
 import { selectPartition } from "../../shared/selectPartition.ts";
 import { nextKey } from "./nextKey.ts";
 import { Form } from "../../controls/form/Form.tsx";
+import { leaderOf } from "../../scenes/cluster/group.ts";
 
 /** The form's contents, which outlast a selection. */
 interface Draft {
@@ -37,7 +40,7 @@ const useDraft = create<Draft>(() => ({
   byKey: null,
 }));
 
-/** Sends one record. Without its fields, it sends the next letter to the partition leader. */
+/** Sends one record. Without its fields, it sends the next letter to the leader, and the board follows its Raft group. */
 export function ProduceForm({ hasFields }: { readonly hasFields: boolean }): ReactNode {
   const { dispatch, store } = usePage();
   const draft = useDraft();
@@ -50,12 +53,20 @@ export function ProduceForm({ hasFields }: { readonly hasFields: boolean }): Rea
     : [];
   const next = nextRecord(useList(({ world }) => world?.sent ?? []));
   const isWatched = useView((state) => state.realBrokers === "watched");
+  const followed = useView((state) => (hasFields ? null : state.followed));
+  const leader = useView(
+    ({ world }) => followed && leaderOf(Object.values(world?.nodes ?? {}))?.name,
+  );
+  // Naming the node keeps the client from retrying a stranded record under the next leader.
+  const via =
+    nodes.includes(draft.via) && (hasFields || followed !== null) ? draft.via : (leader ?? "");
   const key = (hasFields ? draft.key : null) ?? next.key;
   const value = (hasFields ? draft.value : null) ?? next.value;
   const byKey = topics.find((topic) => topic === draft.byKey);
   const disabledReason = firstReason(
     [isWatched, ONLY_WATCHED],
     [selected === "", "There is no topic yet."],
+    [followed !== null && via === "", "There is no leader."],
   );
 
   const choose = (name: string): void => {
@@ -65,8 +76,14 @@ export function ProduceForm({ hasFields }: { readonly hasFields: boolean }): Rea
   };
   const send = (): void => {
     const state = store.getState();
-    const { topic = "", partition = 0 } = selectPartition(state) ?? {};
-    const node = (hasFields ? state.world?.nodes[draft.via]?.id : null) ?? null;
+    const {
+      name = "",
+      topic = "",
+      partition = 0,
+    } = (followed === null ? selectPartition(state) : state.world?.partitions[followed]) ?? {};
+    const node = state.world?.nodes[via]?.id ?? null;
+    if (!hasFields && raftPartitions(state).includes(name))
+      dispatch({ kind: "follow", partition: name });
     const record = { kind: "produce", node, key, value, acks: ACKS[draft.acks] } as const;
     const target =
       byKey === undefined || key === "" ? { topic, partition } : { topic: byKey, partition: null };
@@ -107,7 +124,7 @@ export function ProduceForm({ hasFields }: { readonly hasFields: boolean }): Rea
         >
           <Icon name="send" /> Send a record
         </button>
-        {names.length === 0 ? null : (
+        {names.length === 0 || followed !== null ? null : (
           <Picker
             label="Partition"
             value={byKey === undefined ? selected : byKeyOf(byKey)}
@@ -115,40 +132,17 @@ export function ProduceForm({ hasFields }: { readonly hasFields: boolean }): Rea
             onChange={choose}
           />
         )}
-        {hasFields ? (
+        {hasFields || followed !== null ? (
           <Picker
             label="Node"
             value={draft.via}
             values={["", ...nodes]}
-            textOf={(node) => `via ${node === "" ? "any" : node}`}
+            textOf={(node) => (hasFields ? `via ${node || "any"}` : `to ${node || "leader"}`)}
             onChange={(via) => change({ via })}
           />
         ) : null}
       </div>
     </Form>
-  );
-}
-
-interface PickerProps {
-  readonly label: string;
-  readonly value: string;
-  readonly values: readonly string[];
-  readonly textOf?: (value: string) => string;
-  readonly onChange: (value: string) => void;
-}
-
-function Picker({ label, value, values, textOf = String, onChange }: PickerProps): ReactNode {
-  return (
-    <span className="picker" data-text={textOf(values.includes(value) ? value : (values[0] ?? ""))}>
-      <select aria-label={label} value={value} onChange={({ target }) => onChange(target.value)}>
-        {values.map((one) => (
-          <option key={one} value={one}>
-            {textOf(one)}
-          </option>
-        ))}
-      </select>
-      <Icon name="down" />
-    </span>
   );
 }
 

@@ -31,7 +31,7 @@ export function SelectionHead({ selection }: { readonly selection: Selection }):
         <NodeSwitches selection={selection} />
       ) : selection.kind === "partition" ? (
         <PartitionSwitches name={selection.partition} />
-      ) : selection.kind === "why" ? null : (
+      ) : selection.kind === "why" || selection.kind === "message" ? null : (
         <h2 className="cut-short">{selectionTitle(selection)}</h2>
       )}
     </div>

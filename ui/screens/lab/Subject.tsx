@@ -12,11 +12,16 @@ import { Board, HiddenBoard } from "../../scenes/board/Board.tsx";
 import type { BoardPart } from "../../scenes/board/Board.tsx";
 import { Scene } from "../../scenes/Scene.tsx";
 import type { SceneSpec } from "../../scenes/scene.ts";
+import { lazyWithFallback } from "../../shared/lazy.ts";
 import { missingReason, selectionTitle } from "./selection.ts";
 import { SelectionHead } from "./SelectionHead.tsx";
 import { AllEvents } from "./why/AllEvents.tsx";
 import { WhySteps } from "./why/WhySteps.tsx";
 import { takeFocus } from "../../shared/frame.ts";
+
+const MessageDetails = lazyWithFallback(
+  async () => (await import("./message/MessageDetails.tsx")).MessageDetails,
+);
 
 const ALL_PARTS: readonly BoardPart[] = ["log", "ready", "partitions", "requests"];
 
@@ -78,6 +83,8 @@ function Selected({ selection }: { readonly selection: Selection }): ReactNode {
           <WhySteps />
         </div>
       );
+    case "message":
+      return <MessageDetails selection={selection} />;
     case "messages":
       return (
         <div className="selected-scene scrolls">

@@ -4,6 +4,7 @@ export const NODE_SCENES = { log: "Log", ready: "Ready", disk: "Disk" } as const
 
 const PANEL_TITLES = {
   why: "Why?",
+  message: "Message",
   messages: "All events",
   requests: "Requests",
   clients: "Clients",
@@ -41,6 +42,10 @@ export function missingReason(selection: Selection, state: PageState): string | 
         transactionalIds(state).includes(selection.transactionalId),
         "such transaction",
       );
+    case "message":
+      return state.message === "missing"
+        ? "No such message has been sent at this point in the run, or it is too old to be kept."
+        : null;
     case "compare":
       return unless(comparison !== null, "comparison");
     case "why":

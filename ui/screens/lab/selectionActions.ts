@@ -4,6 +4,7 @@ import { clientCommands } from "../../controls/command/clientCommands.ts";
 import { clusterCommands } from "../../controls/command/clusterCommands.ts";
 import { does } from "../../controls/command/command.ts";
 import type { Command } from "../../controls/command/command.ts";
+import { DELAYS_US, messageCommands } from "../../controls/command/messageCommands.ts";
 import { nodeCommands, stageCommands } from "../../controls/command/nodeCommands.ts";
 import { objectCommands } from "../../controls/command/objectCommands.ts";
 import { panelCommands } from "../../controls/command/panelCommands.ts";
@@ -38,6 +39,9 @@ export const PRIMARY = "primary";
 /** The section of the overview's two faults. */
 export const LEADER = "leader";
 
+/** The section of a message's three faults. */
+export const MESSAGE = "message";
+
 /** A command's id, and its label if that is not the command's name. */
 type Choice = string | readonly [id: string, label: string];
 
@@ -59,6 +63,7 @@ function actionsFor(state: PageState): readonly Command[] {
     const node = world?.nodes[selection.node];
     return node === undefined ? [] : nodeActions(selection.kind, node, state);
   }
+  if (selection?.kind === "message") return messageActions(selection.message, state);
   if (selection?.kind === "partition") return partitionActions(selection.partition, state);
   if (selection?.kind === "group") return groupActions(selection.group, state);
   if (selection?.kind === "transaction")
@@ -135,10 +140,9 @@ function nodeActions(
       allCommandsOf("Node", `node:${name}`),
     ];
   }
-  const primary = section(PRIMARY, own, power, ...killNine);
   if (scene === "disk") {
     return [
-      ...primary,
+      ...section(PRIMARY, own, power, ...killNine),
       ...diskFaults(DISK_FAULTS),
       ...section("Files", own, [snapshot, "Take a snapshot"]),
       allCommandsOf("Files", `disk:${name}`),
@@ -149,8 +153,7 @@ function nodeActions(
     return title === undefined ? [] : [opens("Faults", id, label, `node:${name}`, title)];
   };
   return [
-    ...primary,
-    ...section("Faults", own, pause, cut),
+    ...section("Faults", own, power, [`timeOut:${name}`, "Time out"], pause, cut),
     ...submenu("Clock rate", "clock:"),
     ...submenu("Links", "linkMenu:"),
     ...section(
@@ -183,6 +186,24 @@ function readyPrimary(node: NodeView, state: PageState): readonly Command[] {
   const [release] = held === undefined ? [] : stageCommands(node, held.name, state);
   if (release !== undefined) return [{ ...release, section: PRIMARY }, ...next];
   return [...section(PRIMARY, timeCommands(state), ["nextMoment", "Next step"]), ...next];
+}
+
+function messageActions(id: number, state: PageState): readonly Command[] {
+  const { message, world } = state;
+  const flight =
+    world?.flights.find((one) => one.id === id) ?? (message === "missing" ? null : message?.flight);
+  if (flight?.id !== id) return [];
+  const own = messageCommands(flight, state);
+  return [
+    ...section(PRIMARY, own, [`deliver:${id}`, `Deliver to ${flight.to}`]),
+    ...section(
+      MESSAGE,
+      own,
+      [`drop:${id}`, "Drop"],
+      [`delay:${id}:${DELAYS_US[0]}`, "Delay"],
+      [`duplicate:${id}`, "Duplicate"],
+    ),
+  ];
 }
 
 function partitionActions(name: string, state: PageState): readonly Command[] {

@@ -1,6 +1,6 @@
 import { Fragment, useEffect, useRef } from "react";
 import { usePage } from "../../pageContext.ts";
-import type { CodeLine } from "./codeLines.ts";
+import { SourceLine, SourceLink } from "./SourceLine.tsx";
 import type { CodeState, LessonTask } from "./lesson.ts";
 import { LessonDialog } from "./LessonDialog.tsx";
 import { Markup } from "./Markup.tsx";
@@ -28,7 +28,7 @@ export function CodePanel({ code: { sentence, lines, values, effect }, tasks }: 
       <div ref={listing} className="listing" role="group" aria-label="Source code" tabIndex={0}>
         {lines.lines.map((line) => (
           <Fragment key={line.number}>
-            <Line line={line} />
+            <SourceLine line={line} />
             {line === lastDeciding && values.length > 0 ? <Values values={values} /> : null}
           </Fragment>
         ))}
@@ -44,13 +44,7 @@ export function CodePanel({ code: { sentence, lines, values, effect }, tasks }: 
           </p>
         ))}
       <p className="lesson-aside">
-        {lines.href === null ? (
-          lines.file
-        ) : (
-          <a href={lines.href} target="_blank" rel="noopener noreferrer">
-            {lines.file}
-          </a>
-        )}
+        <SourceLink {...lines} />
       </p>
     </LessonDialog>
   );
@@ -61,22 +55,6 @@ function showDecidingLines(listing: HTMLElement | null): void {
   const line = listing?.querySelector<HTMLElement>(".deciding");
   if (listing != null && line != null)
     listing.scrollTop = line.offsetTop - listing.clientHeight / 4;
-}
-
-function Line({ line: { number, isDeciding, tokens } }: { line: CodeLine }) {
-  const Text = isDeciding ? "mark" : "span";
-  return (
-    <div className={isDeciding ? "code-line deciding" : "code-line"}>
-      <i aria-hidden="true">{number}</i>
-      <Text>
-        {tokens.map(([kind, text], at) => (
-          <code key={at} className={`token-${kind}`}>
-            {text}
-          </code>
-        ))}
-      </Text>
-    </div>
-  );
 }
 
 function Values({ values }: Pick<CodeState, "values">) {

@@ -9,6 +9,7 @@ import { CodePanel } from "./CodePanel.tsx";
 import { Comparison } from "./Comparison.tsx";
 import { Advice, Conclusion, Explanation } from "./Explanation.tsx";
 import { Headline } from "./Headline.tsx";
+import { LabChoice } from "./LabChoice.tsx";
 import type { LessonState } from "./lesson.ts";
 import { LessonDialog } from "./LessonDialog.tsx";
 import { Links } from "./Links.tsx";
@@ -35,6 +36,7 @@ export function LessonScreen({ lesson, isAlone, menu, sliders, plot }: LessonScr
   const { name, phase, stepCount, sentence, reason, question, verdict, exercise } = lesson;
   const isProjected = useView((state) => state.isProjected);
   const isPaused = useView(({ playback }) => playback.mode === "paused");
+  const isEmbedded = useView(({ embed }) => embed !== null);
   const askedAtUs = useView(askedAt);
   const arrangement = useArrangement();
   const primary = primaryAction(lesson, { isPaused, isProjected });
@@ -44,6 +46,7 @@ export function LessonScreen({ lesson, isAlone, menu, sliders, plot }: LessonScr
   const isSmall = arrangement === "below" || arrangement === "stacked";
   const priority = isSmall && phase === "result" ? "type" : "words";
   const screen = useFit(priority, JSON.stringify([arrangement, isAlone, texts]));
+  const endsFirstVisit = lesson.number === 0 && (exercise?.isDone ?? lesson.takeaway !== null);
   const shortcut = isProjected ? "Space" : primary?.isOptional === false ? "Enter" : null;
   return (
     <>
@@ -71,6 +74,7 @@ export function LessonScreen({ lesson, isAlone, menu, sliders, plot }: LessonScr
           {sliders}
           <Conclusion lesson={lesson} />
           {primary === null ? null : <PrimaryButton action={primary} shortcut={shortcut} />}
+          {endsFirstVisit && !isProjected && !isEmbedded ? <LabChoice /> : null}
         </div>
         {plot ?? (
           <section

@@ -1,3 +1,4 @@
+import type { AnyField } from "../../../base/field.ts";
 import { ACTIONS } from "../../../sim/actions/actions.ts";
 import { diskActions } from "../../../sim/actions/diskActions.ts";
 import { networkActions } from "../../../sim/actions/networkActions.ts";
@@ -44,7 +45,10 @@ export function actionMethods(context: ClusterContext): ActionMethods {
 
   /** Takes an action, given its fields or its only broker, and returns the id of that broker. */
   function take(kind: Kind, given: unknown = {}, where = `${kind}()`): number {
-    const isOnlyBroker = Object.keys(ACTIONS[kind].fields).join() === "node" && !isObject(given);
+    const required = Object.entries<AnyField>(ACTIONS[kind].fields).filter(
+      ([, field]) => !field.isOptional,
+    );
+    const isOnlyBroker = required.map(([name]) => name).join() === "node" && !isObject(given);
     const fields = isOnlyBroker ? { node: given } : given;
     const action = actionWith(where, kind, fields);
     context.act(action);

@@ -77,6 +77,8 @@ export interface NetworkMethods {
   dropMessage(options: { readonly message: number }): Promise<void>;
   /** Holds a message in flight until `releaseMessage` is called. */
   holdMessage(options: { readonly message: number }): Promise<void>;
+  /** Delivers a message between brokers now, whether it is moving or held. */
+  deliverMessage(options: { readonly message: number }): Promise<void>;
   /** Lets a held message continue. */
   releaseMessage(options: { readonly message: number }): Promise<void>;
   /** Sends a second copy of a message that is in flight between brokers. */

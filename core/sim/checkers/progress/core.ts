@@ -30,13 +30,13 @@ export function toleratedCoreOf(world: ActionWorld): Core {
   const { options, processes } = world;
   const { cuts, links, settings } = world.networkFaults;
   const isLossy = links.some(({ isCut, lossPercent }) => isCut || lossPercent > 0);
-  if (isLossy || settings.lossPercent > 0) return NO_CORE;
+  if (isLossy || settings.lossPercent > 0 || world.network.manualGroups.size > 0) return NO_CORE;
   const running: Broker[] = [];
   const slow = new Set<NodeId>();
   let slowHopUs = 0;
   for (const { node, state, broker, disk, clock, isPaused, isShuttingDown } of processes) {
     if (state !== "running" || broker === null) continue;
-    const isHeld = isPaused || isShuttingDown || broker.heldStages.size > 0;
+    const isHeld = isPaused || isShuttingDown || hasBreakpoint(broker);
     if (isHeld || clock.percent !== 100 || disk.faults.full) return NO_CORE;
     const factor = disk.faults.slow ? options.slowDiskFactor : 1;
     const writeUs = factor * (options.syncMaxUs + options.writeMaxUs);
@@ -66,6 +66,13 @@ export function toleratedCoreOf(world: ActionWorld): Core {
     if (side.every(hasQuorum)) return mayBeDisrupted ? NO_CORE : { brokers: side, slow, slowHopUs };
   }
   return NO_CORE;
+}
+
+function hasBreakpoint({ heldStages, raftPartitions }: Broker): boolean {
+  return (
+    heldStages.size > 0 ||
+    [...(raftPartitions?.groups.values() ?? [])].some(({ loop }) => loop.held.size > 0)
+  );
 }
 
 /** One heartbeat may arrive just before a follower's tick and the next just after one, which adds a tick. */

@@ -2,7 +2,7 @@ import { nodeName } from "../../../base/format.ts";
 import { NO_NODE } from "../../../base/ids.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import type { Broker } from "../../../broker/index.ts";
-import { nodeOfMember } from "../../../broker/multiraft/memberId.ts";
+import { nodeOfMember } from "../../../broker/consensus/memberId.ts";
 import { isMember, memberIds, partitionKey } from "../../../metadata/index.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../../metadata/index.ts";
 import type { RawNode } from "../../../raft/index.ts";

@@ -2,7 +2,7 @@ import { nodeName } from "../../../base/format.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import { hasCheckQuorum } from "../../../broker/config.ts";
 import type { Broker, BrokerInput, BrokerOutput, PeerMessage } from "../../../broker/index.ts";
-import { generationOfMember, memberId, nodeOfMember } from "../../../broker/multiraft/memberId.ts";
+import { generationOfMember, memberId, nodeOfMember } from "../../../broker/consensus/memberId.ts";
 import { maxElectionTicksOf } from "../../../raft/config.ts";
 import type { Message, RawNode } from "../../../raft/index.ts";
 import type { Report } from "../checker.ts";

@@ -1,7 +1,7 @@
 import { nodeName, nodeNames } from "../../../base/format.ts";
 import { index, NO_NODE } from "../../../base/ids.ts";
 import type { Index, NodeId } from "../../../base/ids.ts";
-import { nodeOfMember } from "../../../broker/multiraft/memberId.ts";
+import { nodeOfMember } from "../../../broker/consensus/memberId.ts";
 import { asV2, decodeConfChange, describeConfState } from "../../../raft/index.ts";
 import type { ConfState, Entry, Message, RawNode } from "../../../raft/index.ts";
 import type { Report } from "../checker.ts";

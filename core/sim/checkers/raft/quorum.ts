@@ -1,6 +1,6 @@
 import { nodeName } from "../../../base/format.ts";
 import type { NodeId } from "../../../base/ids.ts";
-import { nodeOfMember } from "../../../broker/multiraft/memberId.ts";
+import { nodeOfMember } from "../../../broker/consensus/memberId.ts";
 import type { ConfState } from "../../../raft/index.ts";
 
 /** Names the node of a group's member, whose ID may include a disk generation. */

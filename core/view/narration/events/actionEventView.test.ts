@@ -24,7 +24,7 @@ describe("narration of node faults", () => {
     );
     expect(textOf({ kind: "pause", node: 2 })).toBe(
       "2 warn: You paused n2. " +
-        "It is the controller but sends no heartbeats, and will not notice a new election.",
+        "It is the Raft leader but sends no heartbeats, and will not notice a new election.",
     );
     expect(textOf({ kind: "resume", node: 2 })).toBe(
       "2 plain: You resumed n2. " +

@@ -13,6 +13,7 @@ export function actionEventView(
   context: EventContext,
 ): EventDraft | null {
   if ("message" in action && message === undefined) return null;
+  if (action.kind === "timeOut" && (action.raftGroup ?? null) !== context.followed) return null;
   const node = "node" in action ? action.node : null;
   const { sentence, note, tone, isMinor } = actionDescription(action, {
     actor: fault === undefined ? "You" : `Fault ${fault}`,

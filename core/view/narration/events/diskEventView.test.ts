@@ -173,9 +173,14 @@ describe("narration of membership changes", () => {
     expect(describer.describe(1, members([1, 2], [3]))).toBeNull();
     expect(describer.describe(2, members([1, 2, 3]))).toMatch(/^2 ok: n3 is a voter again\./);
     expect(describer.describe(2, members([1, 2, 3, 4]))).toMatch(/^2 ok: n4 is a voter now\./);
-    expect(describer.describe(2, { kind: "committed", from: index(20), to: index(21) })).toContain(
-      "At least 3 of 4 disks hold it.",
-    );
+    const campaign = {
+      kind: "roleChanged",
+      from: "follower",
+      to: "candidate",
+      term: 4 as never,
+      cause: "electionTimeout",
+    } as const;
+    expect(describer.describe(1, campaign)).toContain("it needs 3 of 4 votes.");
   });
 
   test("describes repeated join requests only once each time the node starts", () => {

@@ -6,6 +6,7 @@ export interface EventDraft {
   readonly why: RichText;
   readonly tone: Tone;
   readonly importance: 1 | 2;
+  readonly series?: string;
 }
 
 export function draft(importance: 1 | 2, tone: Tone, what: RichText, why: RichText): EventDraft {

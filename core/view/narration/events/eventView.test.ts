@@ -11,20 +11,8 @@ import {
 import type { BrokerEvent } from "../../../broker/index.ts";
 import type { SimulationEvent, RequestRecord } from "../../../sim/index.ts";
 import { DEFAULT_TOPIC_CONFIG } from "../../../metadata/index.ts";
-import { applied, role, EventDescriber, vote } from "../../testing/eventDescriber.ts";
+import { EventDescriber, applied, refuse, role, vote } from "../../testing/eventDescriber.ts";
 import type { Of } from "../../testing/eventDescriber.ts";
-
-const refuse = (
-  candidate: number,
-  inTerm: number,
-  reason: Of<"voteRefused">["reason"],
-): BrokerEvent => ({
-  kind: "voteRefused",
-  candidate: nodeId(candidate),
-  term: term(inTerm),
-  preVote: false,
-  reason,
-});
 
 const ORDERS = { topic: "orders", partition: 0 };
 const EPOCHS = { leaderEpoch: leaderEpoch(0), partitionEpoch: partitionEpoch(0) };
@@ -155,22 +143,27 @@ describe("narration of elections", () => {
   test("explains why a vote was rejected", () => {
     const describer = EventDescriber.running();
     expect(describer.describe(1, refuse(3, 3, "alreadyVoted"))).toBe(
-      "1 plain: n1 rejected n3's vote request. It had already voted for n2 in term 3.",
+      "1 plain: n1 rejected n3's vote request. n1 has already voted for n2 in term 3.",
     );
-    expect(describer.describe(1, refuse(3, 3, "logNotUpToDate"))).toContain("more up to date");
+    expect(describer.describe(1, refuse(3, 3, "logNotUpToDate"))).toContain(
+      "n3's log ends at entry 4 of term 1, but n1's ends at entry 5 of term 2.",
+    );
     expect(describer.describe(1, refuse(3, 3, "leaderStillHeard"))).toContain(
-      "heard from a Raft leader",
+      "already knows the leader of term 3",
     );
-    expect(describer.describe(1, refuse(3, 2, "staleTerm"))).toContain("a stale term");
+    expect(describer.describe(1, refuse(3, 2, "staleTerm"))).toContain(
+      "has term 2, and n1 is in term 3",
+    );
   });
 });
 
 describe("narration of the log", () => {
   test("describes a commit once, for the leader", () => {
     const describer = EventDescriber.running();
-    const event: BrokerEvent = { kind: "committed", from: index(19), to: index(20) };
+    const decision = { kind: "commitAdvanced", node: 2, index: 20, term: 3 } as never;
+    const event: BrokerEvent = { kind: "committed", from: index(19), to: index(20), decision };
     expect(describer.describe(2, event)).toBe(
-      "1 ok: Entry 20 is committed. At least 2 of 3 disks hold it.",
+      "1 ok: Entry 20 is committed. A majority has entry 20 on disk, and it is from the leader's own term 3.",
     );
     expect(describer.describe(1, event)).toBeNull();
     expect(describer.describe(2, { kind: "committed", from: index(20), to: index(22) })).toContain(
@@ -211,10 +204,17 @@ describe("narration of the log", () => {
         kind: "logTruncated",
         fromIndex: index(17),
         toIndex: index(18),
+        decision: {
+          kind: "conflictFound",
+          node: 1,
+          index: 17,
+          existingTerm: 2,
+          conflictingTerm: 3,
+        } as never,
       }),
     ).toBe(
       "2 warn: n1 truncated 2 entries, 17 to 18, from its log. " +
-        "The controller has different entries there; the truncated ones were never committed.",
+        "n1's uncommitted entry 17 of term 2 conflicts with the leader's of term 3.",
     );
   });
 

@@ -24,8 +24,25 @@ export function eventView(
     raftEventView(event.node, event.event as BrokerEvent, context) ??
     describeMore(event, context);
   if (described === null) return null;
-  return { id: event.id, atUs: event.atUs, drama: dramaOf(event, described), ...described };
+  const drama = dramaOf(event, described);
+  if (context.followed !== null && drama !== "loss" && CONTROLLER_EVENTS.has(event.event.kind))
+    return null;
+  return { id: event.id, atUs: event.atUs, drama, ...described };
 }
+
+/** These would distract from a partition's Raft group, which elects its leader and commits without the controller. */
+const CONTROLLER_EVENTS: ReadonlySet<WorldEvent["event"]["kind"]> = new Set([
+  "commandApplied",
+  "brokerSessionEnded",
+  "leaderProposed",
+  "isrProposed",
+  "isrChanged",
+  "partitionLeaderChanged",
+  "produceWaiting",
+  "highWatermarkAdvanced",
+  "recovered",
+  "operationEnded",
+]);
 
 function ruleBroken({ event }: WorldEvent): EventDraft | null {
   if (event.kind !== "ruleBroken") return null;

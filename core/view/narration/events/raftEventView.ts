@@ -1,5 +1,7 @@
 import type { NodeId } from "../../../base/ids.ts";
-import type { BrokerEvent, RoleCause, VoteRefusal } from "../../../broker/event.ts";
+import type { BrokerEvent, RoleCause } from "../../../broker/event.ts";
+import { proposedCommand } from "../../cluster/commands.ts";
+import { reasonFor } from "../../decisions/decisions.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
 import { commandText, entryWord } from "../commandText.ts";
@@ -31,6 +33,24 @@ export function raftEventView(
   switch (event.kind) {
     case "roleChanged":
       return roleChanged(node, event, context);
+    case "termRaised":
+      // A candidate's new term is described with its campaign.
+      if (event.decision?.kind !== "higherTermReceived") return null;
+      return draft(1, "plain", say`${n} moved to ${termNoun(event.to)}.`, reasonFor(event));
+    case "raftDeclined":
+      return event.decision?.kind === "commitWithheld"
+        ? draft(
+            1,
+            "warn",
+            say`${n} withheld the commit of ${entryNoun(event.decision.index)}.`,
+            reasonFor(event),
+          )
+        : draft(
+            context.isManual ? 2 : 1,
+            "plain",
+            say`An append failed ${n}'s consistency check.`,
+            reasonFor(event),
+          );
     case "leaderLearned":
       if (event.leader === node) return null;
       return draft(
@@ -47,13 +67,13 @@ export function raftEventView(
         1,
         "plain",
         say`${n} rejected ${nodeNoun(event.candidate)}'s ${voteWord(event.preVote)} request.`,
-        rejectionReason(node, event.reason, event.term, context),
+        reasonFor(event),
       );
     case "entryProposed":
       return draft(
         1,
         "plain",
-        say`${n} proposed ${entryNoun(event.index)} (${entryWord({ type: event.entryType }, event.command)}).`,
+        say`${n} proposed ${entryNoun(event.index)} (${entryWord({ type: event.entryType }, proposedCommand(event))}).`,
         proposal(event),
       );
     case "logTruncated":
@@ -61,22 +81,20 @@ export function raftEventView(
         2,
         "warn",
         say`${n} truncated ${entryRange(event.fromIndex, event.toIndex)} from its log.`,
-        say`The controller has different entries there; the truncated ones were never committed.`,
+        reasonFor(event),
       );
     case "committed":
       // Followers learn the commit index later.
       if (context.node(node).role !== "leader") return null;
-      return committed(event.from, event.to, context);
+      return committed(event, context);
     default:
       return null;
   }
 }
 
-function proposal({
-  entryType,
-  command,
-  term,
-}: Extract<BrokerEvent, { kind: "entryProposed" }>): RichText {
+function proposal(event: Extract<BrokerEvent, { kind: "entryProposed" }>): RichText {
+  const { entryType, term } = event;
+  const command = proposedCommand(event);
   if (entryType !== "EntryNormal")
     return say`The entry changes the membership, one node at a time.`;
   return command === null
@@ -86,6 +104,7 @@ function proposal({
 
 function roleChanged(node: NodeId, event: RoleChanged, context: EventContext): EventDraft | null {
   if (event.from === "leader") return steppedDown(node, event);
+  if (event.from === event.to) return campaignedAgain(node, event, context);
   const failed = event.from === "candidate" && event.to !== "leader";
   if (failed && event.cause !== "leaderFound") return electionFailed(node, event, context);
   if (event.to === "leader") return elected(node, event, context);
@@ -110,14 +129,39 @@ function roleChanged(node: NodeId, event: RoleChanged, context: EventContext): E
   );
 }
 
+function campaignedAgain(node: NodeId, event: RoleChanged, context: EventContext): EventDraft {
+  const n = nodeNoun(node);
+  const series = `campaign:${node}`;
+  const cause = timerExpired(event.cause);
+  if (event.to === "preCandidate") {
+    return {
+      ...draft(
+        context.isManual ? 2 : 1,
+        "plain",
+        say`${n} started another pre-vote.`,
+        say`${cause} before it had a majority.`,
+      ),
+      series,
+    };
+  }
+  const lostTerm = context.node(node).roleTerm;
+  const winner = context.leaders.get(lostTerm);
+  const reason =
+    winner === undefined
+      ? electionFailedReason(node, lostTerm, event, context)
+      : say`${nodeNoun(winner)} won that term.`;
+  const why = say`${cause} in ${termNoun(lostTerm)}. ${reason}`;
+  return {
+    ...draft(2, "plain", say`${n} is a candidate again, in ${termNoun(event.term)}.`, why),
+    series,
+  };
+}
+
 function elected(node: NodeId, event: RoleChanged, context: EventContext): EventDraft {
   const voters = context.voters(node, event.term, true);
   const { campaignCause } = context.node(node);
   const first = context.campaigners[0] === node;
-  const timer =
-    campaignCause === "askedToTimeOut"
-      ? "You timed it out"
-      : `Its election timer expired${first ? " first" : ""}`;
+  const timer = `${timerExpired(campaignCause)}${first && campaignCause === "electionTimeout" ? " first" : ""}`;
   return draft(
     2,
     "ok",
@@ -188,7 +232,8 @@ function abandonReason(event: RoleChanged, context: EventContext): RichText {
   }
 }
 
-function timerExpired(cause: RoleCause): string {
+function timerExpired(cause: RoleCause | null): string {
+  if (cause === "askedToTakeOver") return "The leader asked it to take over";
   return cause === "askedToTimeOut" ? "You timed it out" : "Its election timer expired";
 }
 
@@ -197,50 +242,19 @@ function voteGranted(
   event: Extract<BrokerEvent, { kind: "voteGranted" }>,
 ): EventDraft {
   const candidate = nodeNoun(event.candidate);
-  if (event.preVote) {
-    return draft(
-      1,
-      "plain",
-      say`${nodeNoun(node)} would vote for ${candidate}.`,
-      say`It has not heard from a Raft leader either, and ${candidate}'s log is up to date.`,
-    );
-  }
-  return draft(
-    1,
-    "plain",
-    say`${nodeNoun(node)} voted for ${candidate} in ${termNoun(event.term)}.`,
-    say`It had not voted in this term, and ${candidate}'s log is up to date.`,
-  );
+  const did = event.preVote
+    ? say`would vote for ${candidate}`
+    : say`voted for ${candidate} in ${termNoun(event.term)}`;
+  return draft(1, "plain", say`${nodeNoun(node)} ${did}.`, reasonFor(event));
 }
 
 const voteWord = (preVote: boolean): string => (preVote ? "pre-vote" : "vote");
 
-function rejectionReason(
-  node: NodeId,
-  reason: VoteRefusal,
-  term: number,
+function committed(
+  event: Extract<BrokerEvent, { kind: "committed" }>,
   context: EventContext,
-): RichText {
-  switch (reason) {
-    case "alreadyVoted": {
-      const given = [...context.nodes.keys()].find((candidate) =>
-        context.voters(candidate, term, true).includes(node),
-      );
-      if (given !== undefined) {
-        return say`It had already voted for ${nodeNoun(given)} in ${termNoun(term)}.`;
-      }
-      return say`It had already voted in ${termNoun(term)}.`;
-    }
-    case "logNotUpToDate":
-      return say`Its own log is more up to date, so committed entries could be lost.`;
-    case "leaderStillHeard":
-      return say`It has heard from a Raft leader within the election timeout.`;
-    case "staleTerm":
-      return say`The request has a stale term.`;
-  }
-}
-
-function committed(from: number, to: number, context: EventContext): EventDraft {
+): EventDraft {
+  const { from, to } = event;
   // `from` is the old commit index and `to` is the new one.
   const first = from + 1;
   const them = first === to ? "it" : "them";
@@ -250,11 +264,11 @@ function committed(from: number, to: number, context: EventContext): EventDraft 
       ? say`${atStart(entryNoun(to))} is committed.`
       : say`Entries ${first} to ${atEnd(to)} are committed.`;
   return draft(
-    1,
+    context.isManual ? 2 : 1,
     "ok",
     what,
     liars.length === 0
-      ? say`At least ${context.majority} of ${context.voterCount} disks hold ${them}.`
+      ? reasonFor(event)
       : reportedOnDisk(
           say`${context.majority} of ${context.voterCount} nodes say that they have ${them}`,
           liars,

@@ -1,4 +1,5 @@
 import type { SimulationEvent, WorldEvent } from "../../../sim/world/worldEvent.ts";
+import { messageNoun } from "../../cluster/flightView.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
 import { asSentence, count, entryNoun, nodeNoun, say, termNoun } from "../richText.ts";
@@ -41,6 +42,21 @@ export function worldEventView(event: WorldEvent, context: EventContext): EventD
         "bad",
         say`${nodeNoun(event.node)} stopped.`,
         say`${asSentence(what.reason)}`,
+      );
+    case "groupOpened":
+      if (context.node(event.node).starts <= 1) return null;
+      return draft(
+        2,
+        "ok",
+        say`${nodeNoun(event.node)} recovered from its disk: ${count(what.lastIndex, "entry", "entries")}, ${termNoun(what.term)}.`,
+        say`It starts as a follower.`,
+      );
+    case "messagePassedCut":
+      return draft(
+        2,
+        "warn",
+        say`The ${messageNoun(what.flight)} to ${what.flight.to.name} had crossed the link before it was cut.`,
+        say`A cut only stops the messages that have not passed it yet.`,
       );
     case "messageLost":
       return messageLost(what, context);
@@ -117,7 +133,7 @@ function recovered(
   );
 }
 
-/** Describes only lost vote requests; heartbeats, fetches and acks are resent anyway. */
+/** Outside Manual mode, describes only lost vote requests; heartbeats, fetches and acks are resent anyway. */
 function messageLost(
   { flight, reason }: Extract<SimulationEvent, { kind: "messageLost" }>,
   context: EventContext,
@@ -126,6 +142,11 @@ function messageLost(
   if (payload.kind !== "raft" || from.kind !== "node" || to.kind !== "node") return null;
   // The `dropMessage` action was already described.
   if (reason === "dropped") return null;
+  if (context.followed !== null && payload.group !== context.group) return null;
+  if (context.isManual) {
+    const what = say`The ${messageNoun(flight)} to ${nodeNoun(to.id)} was lost${reason === "nodeDown" ? ": that node is down" : reason === "cut" ? ": its link is cut" : ""}.`;
+    return draft(2, "warn", what, lossReason(reason, to.id));
+  }
   const { type } = payload.message;
   if (type !== "MsgVote" && type !== "MsgPreVote") return null;
   if (!context.isFirstLostVote(from.id, flight.sentAtUs)) return null;

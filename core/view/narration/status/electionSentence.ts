@@ -25,7 +25,8 @@ export function withoutLeader(scene: Scene): Sentences | null {
 }
 
 /** A leader from an older term may still be running. */
-function leaderless({ summary: { term } }: Scene, active: readonly NodeView[]) {
+function leaderless({ summary: { term }, raft }: Scene, active: readonly NodeView[]) {
+  if (term === 0 && raft?.followed) return say`${active.length} nodes start with empty logs.`;
   if (term === 0) {
     return active.length === 1
       ? say`${nameNoun(active[0]!.name)} starts with an empty disk.`

@@ -1,4 +1,4 @@
-import { joined, nameNoun, reportedOnDisk, say } from "../richText.ts";
+import { atStart, entryNoun, joined, nameNoun, reportedOnDisk, say } from "../richText.ts";
 import { reachableVoters, faultOf, NODE_FAULTS } from "../../cluster/reach.ts";
 import { entryOf, hasHave, nameList, names, nodesOf, onDisk } from "./sceneWords.ts";
 import type { Scene, Sentences } from "./sentence.ts";
@@ -160,5 +160,18 @@ export function entryWaiting({ quorum }: Scene): Sentences | null {
   return {
     what: say`${entryOf(quorum)} is not yet committed.`,
     why: say`${where}; ${quorum.needed} of ${quorum.holders.length} nodes must persist and acknowledge it.`,
+  };
+}
+
+/** Describes the situation of the Raft paper's Figure 8. */
+export function entryWithheld({ raft, logs, summary }: Scene): Sentences | null {
+  const index = raft?.withheldIndex;
+  if (index === undefined) return null;
+  const cell = logs[summary.leader ?? ""]?.cells.find((one) => one.index === index);
+  const entry = { ...entryNoun(index), ...(cell?.kind === "records" && { text: cell.command }) };
+  return {
+    what: say`${atStart(entry)} is on a majority, but not committed.`,
+    why: say`It is from an earlier term, so it waits for an entry of the leader's own term.`,
+    subject: `entry:${index}`,
   };
 }

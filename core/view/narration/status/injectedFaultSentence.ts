@@ -38,7 +38,9 @@ const CONSEQUENCES: Readonly<Record<ReadyStage, string>> = {
 };
 
 export function heldMessage({ flights }: Scene): Sentences | null {
-  const held = flights.filter(({ heldAtUs, lostAtUs }) => heldAtUs !== null && lostAtUs === null);
+  const held = flights.filter(
+    ({ heldAtUs, lostAtUs, isInInbox }) => heldAtUs !== null && lostAtUs === null && !isInInbox,
+  );
   const [first] = held;
   if (first === undefined || first.heldAtUs === null) return null;
   const noun = { text: flightLabel(first), ref: `message:${first.id}` };
@@ -80,9 +82,9 @@ function cutReason(scene: Scene, { from, to }: LinkView) {
     return say`${b} gets no heartbeats from ${a}, so its election timer expires, although it can still reach ${a}.`;
   }
   if (leader === to) {
-    return say`${a} hears from the controller, but its acks are lost, so it does not count toward a majority.`;
+    return say`${a} hears from the Raft leader, but its acks are lost, so it does not count toward a majority.`;
   }
-  return say`The other direction works, and the controller is at neither end.`;
+  return say`The other direction works, and the Raft leader is at neither end.`;
 }
 
 export function lossyNetwork({ network }: Scene): Sentences | null {
@@ -111,5 +113,5 @@ function skewEffect({ role, clockPercent }: NodeView): string {
   }
   return isFast
     ? "Its election timer expires early."
-    : "Its election timer expires late, so it is slow to notice a failed controller.";
+    : "Its election timer expires late, so it is slow to notice a failed Raft leader.";
 }

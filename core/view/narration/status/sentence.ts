@@ -1,5 +1,6 @@
 import type { DiskView } from "../../model/disk.ts";
 import type { EventView, SentenceView } from "../../model/event.ts";
+import type { RaftView } from "../../model/raft.ts";
 import type { RequestView } from "../../model/request.ts";
 import type { RichText } from "../../model/text.ts";
 import type { WorldView } from "../../model/world.ts";
@@ -28,6 +29,7 @@ export type Scene = Pick<
   | "groups"
   | "clients"
 > & {
+  readonly raft?: Pick<RaftView, "checkQuorum" | "withheldIndex" | "followed">;
   readonly heartbeatUs: number;
   /** How long a client waits for a powered-off node. Absent if such a node refuses connections. */
   readonly silenceTimeoutUs?: number;

@@ -337,11 +337,11 @@ describe("the sentence about problems", () => {
     );
     expect(cut("n1", "n2")).toBe(
       "The link from n1 to n2 is down. " +
-        "n1 hears from the controller, but its acks are lost, so it does not count toward a majority.",
+        "n1 hears from the Raft leader, but its acks are lost, so it does not count toward a majority.",
     );
     expect(cut("n1", "n3")).toBe(
       "The link from n1 to n3 is down. " +
-        "The other direction works, and the controller is at neither end.",
+        "The other direction works, and the Raft leader is at neither end.",
     );
     const both = [link("n1", "n3", { isCut: true }), link("n3", "n1", { isCut: true })];
     expect(said({ ...calm, links: both })).toBe(
@@ -370,7 +370,7 @@ describe("the sentence about problems", () => {
         ),
       );
     expect(skewed(1, 200)).toBe("n1's clock runs at 200% speed. Its election timer expires early.");
-    expect(skewed(1, 50)).toMatch(/is slow to notice a failed controller\.$/);
+    expect(skewed(1, 50)).toMatch(/is slow to notice a failed Raft leader\.$/);
     expect(skewed(2, 50)).toMatch(/^n2's clock runs at 50% speed\. Its heartbeats are late/);
     expect(skewed(2, 200)).toMatch(/It sends heartbeats more often than necessary\.$/);
   });

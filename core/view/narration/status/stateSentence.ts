@@ -6,7 +6,7 @@ import {
   faultyLink,
 } from "./injectedFaultSentence.ts";
 import { standaloneSentence } from "./standaloneSentence.ts";
-import { decisiveEntry, entryReported, entryWaiting } from "./entrySentence.ts";
+import { decisiveEntry, entryReported, entryWaiting, entryWithheld } from "./entrySentence.ts";
 import { withoutLeader } from "./electionSentence.ts";
 import { reachableVoters, faultOf, NODE_FAULTS } from "../../cluster/reach.ts";
 import {
@@ -64,6 +64,7 @@ const KINDS: readonly Kind[] = [
   aboutLeader(withoutLeader),
   aboutLeader(leaderPaused),
   aboutLeader(leaderAlone),
+  entryWithheld,
   aboutEntry(entryReported),
   aboutEntry(decisiveEntry),
   requestWaiting,
@@ -152,9 +153,12 @@ function leaderAlone(scene: Scene): Sentences | null {
     what: leader.isolated
       ? say`${nameNoun(leader.name)} is the Raft leader in ${termOf(leader)} but is isolated.`
       : say`${nameNoun(leader.name)} is the Raft leader in ${termOf(leader)} but has no quorum.`,
-    why: say`It cannot reach a majority, so it commits nothing and will step down.`,
+    why: withoutQuorum(scene),
   };
 }
+
+const withoutQuorum = ({ raft }: Scene): RichText =>
+  say`It cannot reach a majority, so it commits nothing${raft?.checkQuorum === false || raft?.followed?.isManual ? "" : " and will step down"}.`;
 
 const leaderOf = (scene: Scene): NodeView | null => scene.nodes[scene.summary.leader ?? ""] ?? null;
 
@@ -200,7 +204,7 @@ function waitingFor(scene: Scene, request: RequestView): Sentences {
   return {
     what,
     why:
-      request.acks === "all"
+      request.acks === "all" && scene.partitions[request.target]?.mode !== "raft"
         ? say`With acks=all, ${subject} completes once every in-sync replica reports the record on disk.`
         : say`It sent ${subject} at ${seconds(request.sentAtUs)}.`,
   };
@@ -236,7 +240,7 @@ function proposedWithout(
 /** Returns the in-sync replicas that have not persisted everything the leader appended. */
 function replicasLacking(scene: Scene, request: RequestView): string[] {
   const partition = scene.partitions[request.target];
-  if (partition === undefined || partition.leader !== request.to) return [];
+  if (partition?.mode !== "isr" || partition.leader !== request.to) return [];
   const logs = partition.replicaLogs.filter(({ role }) => role !== "outOfIsr");
   const leader = logs.find(({ role }) => role === "leader");
   if (leader === undefined || leader.logEndOffset <= partition.highWatermark) return [];
@@ -261,7 +265,7 @@ function staleLeader(scene: Scene): Sentences | null {
       lack === "paused"
         ? say`It is paused; once it resumes, the first response will reveal the newer term.`
         : lack === "unreachable"
-          ? say`It cannot reach a majority, so it commits nothing and will step down.`
+          ? withoutQuorum(scene)
           : say`It has not learned of the newer term yet.`,
   };
 }
@@ -318,6 +322,7 @@ function quiet(scene: Scene): Sentences {
     ({ name, membership }) => name !== leader && membership === "voter",
   );
   const what = say`${nameNoun(leader)} is the Raft leader in ${leaderTerm(scene)}.`;
+  if (scene.raft?.followed?.isManual) return { what, why: say`Timers are stopped.` };
   if (followers.length === 0) return { what, why: say`It is the only voter.` };
   return {
     what,

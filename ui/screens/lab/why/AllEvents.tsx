@@ -6,11 +6,10 @@ import { zoom, zoomIdentity } from "d3-zoom";
 import type { D3ZoomEvent } from "d3-zoom";
 import { useEffect, useEffectEvent, useMemo, useRef, useState } from "react";
 import type { KeyboardEvent, MouseEvent, ReactNode, RefObject } from "react";
-import { openOverlay } from "../../../controls/gesture/overlay.ts";
 import { usePage, useView } from "../../../pageContext.ts";
 import { Ladder, LaneHeads } from "../../../scenes/ladder/Ladder.tsx";
 import { frameOf, timeTicks } from "../../../scenes/ladder/model.ts";
-import { refOf } from "../../../shared/brush.ts";
+import { messageAt } from "../../../shared/brush.ts";
 import { useMotion, useReadout } from "../../../shared/hooks/useMotion.ts";
 import { useSize } from "../../../shared/hooks/useSize.ts";
 import { setText } from "../../../shared/setText.ts";
@@ -85,10 +84,9 @@ export function AllEvents(): ReactNode {
   const clock = useRef<HTMLSpanElement>(null);
   useReadout((nowUs) => setText(clock.current, formatSeconds(nowUs)));
 
-  const onClick = ({ target, currentTarget, clientX, clientY }: MouseEvent): void => {
-    const ref = refOf(target);
-    if (ref?.startsWith("message:"))
-      openOverlay({ kind: "menu", ref, at: new DOMRectReadOnly(clientX, clientY, 0, 0) });
+  const onClick = ({ target, currentTarget, clientY }: MouseEvent): void => {
+    const selection = messageAt(target);
+    if (selection !== null) dispatch({ kind: "select", selection });
     else seekBy(frames.nowUs(), clientY - currentTarget.getBoundingClientRect().top - playheadY);
   };
   const onKeyDown = (event: KeyboardEvent): void => {

@@ -5,6 +5,7 @@ import { WhyButton } from "../../../controls/WhyButton.tsx";
 import { usePage, useView } from "../../../pageContext.ts";
 import { Ladder, LaneHeads } from "../../../scenes/ladder/Ladder.tsx";
 import { frameOf } from "../../../scenes/ladder/model.ts";
+import { messageAt } from "../../../shared/brush.ts";
 import { plainText } from "../../../shared/glyph/Rich.tsx";
 import { useSize } from "../../../shared/hooks/useSize.ts";
 import { formatSeconds } from "../../../shared/timeText.ts";
@@ -42,6 +43,7 @@ function Steps({ explanation }: { readonly explanation: Explanation }): ReactNod
   );
   // The time alone cannot tell simultaneous steps apart.
   const current = steps[chosen]?.atUs === steps[reached]?.atUs ? chosen : reached;
+  const isInLab = useView(({ density }) => density === "lab");
   const isBeside = width >= BESIDE_FROM;
   const rowHeight = isBeside ? height / steps.length : NARROW_ROW_HEIGHT;
   const laneCount = explanation.lanes.length;
@@ -60,8 +62,17 @@ function Steps({ explanation }: { readonly explanation: Explanation }): ReactNod
     setChosen(index);
     dispatch({ kind: "seek", atUs: step.atUs });
   };
-  const onClick = ({ clientY, currentTarget }: MouseEvent): void =>
-    choose(Math.floor((clientY - currentTarget.getBoundingClientRect().top - MARGIN) / rowHeight));
+  const onClick = ({ target, clientY, currentTarget }: MouseEvent): void => {
+    // A lesson shows this diagram in a dialog, which has no room for a message.
+    const selection = isInLab ? messageAt(target) : null;
+    if (selection === null)
+      return choose(
+        Math.floor((clientY - currentTarget.getBoundingClientRect().top - MARGIN) / rowHeight),
+      );
+    // The playhead may be before the message was sent.
+    choose(steps.length - 1);
+    dispatch({ kind: "select", selection });
+  };
   const showAll = (): void => {
     choose(steps.length - 1);
     dispatch({ kind: "select", selection: { kind: "messages" } });

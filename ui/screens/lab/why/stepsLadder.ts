@@ -81,6 +81,7 @@ export function stepsLadder(
       return {
         ...message,
         id,
+        ref: `message:${message.id}`,
         from: { lane: lanes.indexOf(from), at: sent },
         to: { lane: lanes.indexOf(to), at: Math.max(sent, placeOf(to, endedAtUs)) },
         title: `${message.label} from ${from} to ${to}`,

@@ -1,0 +1,76 @@
+/** The states of the Raft paper's figures, as the actions that lead to them in Manual mode. */
+
+const GROUP = "orders-0";
+
+/** One partition whose Raft group is in term 0. The client waits for a day, because Manual mode may take as long. */
+export const emptyLogs = (nodeCount: number): string => `
+  cluster nodeCount=${nodeCount} emptyRaftLogs=true preVote=false checkQuorum=false commitInVotes=false oneEntryPerMessage=true produceTimeoutMs=86400000 clientRequestTimeoutUs=86400s
+  timeOut n1
+  run until=700ms
+  createTopic orders replicationMode=raft replicationFactor=${nodeCount} node=n1
+  run until=1500ms`;
+
+/** Leaves enough time after each step for its writes and messages, whatever the seed. */
+export const byHand = (
+  nodeCount: number,
+  ...steps: readonly (string | readonly string[])[]
+): string =>
+  [
+    emptyLogs(nodeCount),
+    `setManual ${GROUP} on`,
+    "run 1ms",
+    ...steps.flat().flatMap((step) => [step, "run 200ms"]),
+  ].join("\n");
+
+const DELIVER = `deliverInbox ${GROUP}`;
+const DROP = `dropInbox ${GROUP}`;
+const deliverTo = (...nodes: number[]): string[] => nodes.map((node) => `${DELIVER} node=n${node}`);
+const dropFor = (...nodes: number[]): string[] => nodes.map((node) => `${DROP} node=n${node}`);
+const roundTrips = (count: number): string[] => Array<string>(2 * count).fill(DELIVER);
+const timeOut = (node: number): string => `timeOut n${node} raftGroup=${GROUP}`;
+const elect = (node: number): string[] => [timeOut(node), ...roundTrips(1)];
+/** The node may have to wait for a new controller before it opens the group. */
+const restart = (node: number): string => `restart n${node}\nrun 4s`;
+const send = (node: number, keys: string): string[] =>
+  keys
+    .split("")
+    .map((key) => `produce orders 0 key=${key} value=${parseInt(key, 36) - 9} node=n${node}`);
+
+/** n1 is the new leader, and n2 to n7 are the followers (a) to (f). Each line is one term. */
+export const FIGURE_7: string = byHand(
+  7,
+  [elect(1), send(1, "ab"), roundTrips(3)].flat(),
+  [elect(7), send(7, "cd"), DROP, "kill n7", restart(7)].flat(),
+  [elect(7), send(7, "efgh"), DROP].flat(),
+  [
+    elect(6),
+    dropFor(7),
+    roundTrips(2),
+    send(6, "i"),
+    dropFor(3),
+    DELIVER,
+    send(6, "jk"),
+    DROP,
+  ].flat(),
+  [elect(1), dropFor(3, 6, 7), send(1, "l"), roundTrips(3)].flat(),
+  [
+    elect(4),
+    dropFor(3, 6, 7),
+    send(4, "m"),
+    roundTrips(3),
+    send(4, "n"),
+    deliverTo(1, 5),
+    send(4, "o"),
+    DROP,
+  ].flat(),
+  [elect(5), send(5, "p"), DROP].flat(),
+  elect(1),
+);
+
+/** The panels (a) to (c). n1 missed term 2, so it takes two timeouts to reach a term that it can win. */
+export const FIGURE_8: string = byHand(
+  5,
+  [elect(1), roundTrips(2), send(1, "a"), deliverTo(2), DROP].flat(),
+  ["kill n1", elect(5), DROP].flat(),
+  ["kill n5", restart(1), timeOut(1), elect(1), deliverTo(2, 3, 1, 3, 1)].flat(),
+);

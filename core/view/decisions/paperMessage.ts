@@ -1,0 +1,109 @@
+import { nodeName } from "../../base/format.ts";
+import { nodeOfMember } from "../../broker/consensus/memberId.ts";
+import type { Message } from "../../raft/message.ts";
+import type { RaftDecision } from "../../raft/trace.ts";
+import type { MessageFields, RuleId } from "../model/message.ts";
+
+/** A message in the terms of the Raft paper's Figure 2. */
+export interface PaperMessage {
+  readonly name: string;
+  readonly fields: MessageFields;
+  /** The receiver's rules, in the order in which it applies them. */
+  readonly rules: readonly RuleId[];
+  /** How the message differs from the paper's. */
+  readonly departure?: string | undefined;
+}
+
+const PRE_VOTE = "A pre-vote only asks whether the node would vote (Raft thesis, §9.6).";
+
+export function paperMessage(m: Message): PaperMessage {
+  const { type, term, index, logTerm, commit: leaderCommit, reject } = m;
+  const sender = nodeName(nodeOfMember(m.from));
+  switch (type) {
+    case "MsgApp":
+      return {
+        name: "AppendEntries",
+        fields: {
+          term,
+          leaderId: sender,
+          prevLogIndex: index,
+          prevLogTerm: logTerm,
+          entries: m.entries.length,
+          leaderCommit,
+        },
+        rules: ["term", "outdated", "consistency", "conflict", "store", "follow"],
+      };
+    case "MsgAppResp":
+      return {
+        name: "AppendEntries response",
+        fields: { term, success: !reject, index, ...(reject && { hintIndex: m.rejectHint }) },
+        rules: reject ? ["term", "role", "retry"] : ["term", "role", "match", "commit"],
+        departure: reject
+          ? `${sender} adds a hint that the logs match at most up to index ${m.rejectHint}.`
+          : "A response names its index, because the leader advances nextIndex as soon as it sends.",
+      };
+    case "MsgVote":
+    case "MsgPreVote":
+      return {
+        name: type === "MsgVote" ? "RequestVote" : "PreVote",
+        fields: { term, candidateId: sender, lastLogIndex: index, lastLogTerm: logTerm },
+        rules: ["lease", "term", "vote", "upToDate"],
+        departure: type === "MsgVote" ? undefined : PRE_VOTE,
+      };
+    case "MsgVoteResp":
+    case "MsgPreVoteResp":
+      return {
+        name: type === "MsgVoteResp" ? "RequestVote response" : "PreVote response",
+        fields: { term, voteGranted: !reject },
+        rules: ["term", "role", "tally"],
+        departure: type === "MsgVoteResp" ? undefined : PRE_VOTE,
+      };
+    case "MsgHeartbeat":
+      return {
+        name: "Heartbeat",
+        fields: { term, leaderId: sender, leaderCommit },
+        rules: ["term", "timer", "follow"],
+        departure:
+          "A heartbeat has no prevLogIndex and no consistency check, so its leaderCommit stops at the follower’s matchIndex.",
+      };
+    case "MsgHeartbeatResp":
+      return { name: "Heartbeat response", fields: { term }, rules: ["term", "role", "probe"] };
+    case "MsgSnap": {
+      const { index: lastIncludedIndex = 0, term: lastIncludedTerm = 0 } =
+        m.snapshot?.metadata ?? {};
+      return {
+        name: "InstallSnapshot",
+        fields: { term, leaderId: sender, lastIncludedIndex, lastIncludedTerm },
+        rules: [],
+      };
+    }
+    default:
+      return { name: type, fields: { term, index, entries: m.entries.length }, rules: [] };
+  }
+}
+
+/** How a decision differs from the paper's, if it does. */
+export function departureOf(decision: RaftDecision): string | undefined {
+  switch (decision.kind) {
+    case "lowerTermIgnored":
+      return decision.type.endsWith("Resp")
+        ? undefined
+        : "A stale request gets no response. The paper rejects it.";
+    case "staleLeaderRejected":
+      return "Only the response’s term matters: it makes the sender step down.";
+    case "voteIgnored":
+      return "The request gets no response. While timers are stopped, this lease never ends.";
+    case "becameLeader":
+      return "A new leader appends a no-op entry (Raft paper, §8).";
+    case "votesCounted":
+      return decision.result === "lost"
+        ? "A defeated candidate steps down without waiting for its timer."
+        : undefined;
+    case "commitAdvanced":
+      return "commitIndex is written to disk, so it can survive a restart.";
+    case "commitLearned":
+      return "Vote messages also carry the sender’s commit index.";
+    default:
+      return undefined;
+  }
+}

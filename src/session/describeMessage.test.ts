@@ -1,0 +1,181 @@
+import { expect, test } from "vitest";
+import { plainText } from "../../core/base/richText.ts";
+import { FIGURE_7, FIGURE_8, byHand, emptyLogs } from "../../core/sim/paperScripts.ts";
+import { scriptedRun } from "../../core/sim/story/scriptedRun.ts";
+import { keyEvents } from "../../ui/controls/time/eventSearch.ts";
+import { createBaseWorld } from "./createWorld.ts";
+import { describeMessage } from "./describeMessage.ts";
+import { Replay } from "./replay.ts";
+
+const DELIVER = "deliverInbox orders-0";
+const timeOut = (node: string) => `timeOut ${node} raftGroup=orders-0`;
+const then = (script: string, ...lines: string[]) =>
+  script + lines.map((line) => `\n${line}\nrun 200ms`).join("");
+const ELECTED = byHand(5, timeOut("n1"), Array(6).fill(DELIVER));
+const RECORD = "produce orders 0 key=z value=1 node=n1";
+
+function play(
+  script: string,
+  group: string | null = "orders-0",
+  narration: "explained" | "facts" = "explained",
+) {
+  const { run, endsAtUs } = scriptedRun(script);
+  const replay = new Replay(run, null, narration, createBaseWorld, group);
+  while (replay.runChunk(run.actions, endsAtUs).kind === "unfinished");
+  expect(replay.nowUs).toBe(endsAtUs);
+  return replay;
+}
+
+function preview(replay: Replay, node: string) {
+  const { id } = replay.view().flights.findLast(({ to, isInInbox }) => to === node && isInInbox)!;
+  const steps = describeMessage(replay, id, true, createBaseWorld);
+  for (;;) {
+    const { done, value } = steps.next();
+    if (done === true) return value!;
+  }
+}
+
+test.each([
+  ["vote request would be granted", byHand(5, timeOut("n1")), "n2", "+term +vote +upToDate!"],
+  [
+    "vote request would be rejected",
+    byHand(5, timeOut("n1"), timeOut("n2")),
+    "n2",
+    "+term -vote! upToDate",
+  ],
+  ["vote request would be rejected", then(FIGURE_8, timeOut("n4")), "n3", "+term +vote -upToDate!"],
+  [
+    "vote request would be ignored",
+    then(ELECTED, "setCheckQuorum on", timeOut("n2")),
+    "n3",
+    "-lease! term vote upToDate",
+  ],
+  [
+    "pre-vote request would be granted",
+    byHand(5, "setPreVote on", timeOut("n1")),
+    "n2",
+    "+term +vote +upToDate!",
+  ],
+  ["vote would make n1 the leader", byHand(3, timeOut("n1"), DELIVER), "n1", "+term +tally!"],
+  [
+    "append would fail the consistency check",
+    FIGURE_7,
+    "n7",
+    "+term -consistency! conflict store follow",
+  ],
+  [
+    "append would truncate n5's log",
+    FIGURE_7,
+    "n5",
+    "+term +consistency +conflict! +store +follow",
+  ],
+  [
+    "append would add entry 3 to n3's log",
+    FIGURE_8,
+    "n3",
+    "+term +consistency +conflict +store! +follow",
+  ],
+  [
+    "append would be ignored for its stale term",
+    then(FIGURE_8, timeOut("n3")),
+    "n3",
+    "-term! consistency conflict store follow",
+  ],
+  [
+    "append would be lost, because n5 is down",
+    FIGURE_8,
+    "n5",
+    "term consistency conflict store follow",
+  ],
+  [
+    "append would wait until n3 resumes",
+    then(FIGURE_8, "pause n3"),
+    "n3",
+    "term consistency conflict store follow",
+  ],
+  [
+    "rejection would make n1 retry from entry 2",
+    then(FIGURE_8, `${DELIVER} node=n4`),
+    "n1",
+    "+term +retry!",
+  ],
+  ["ack would commit entry 3", then(FIGURE_8, `${DELIVER} node=n3`), "n1", "+term +match +commit!"],
+  [
+    "ack would leave entry 2 uncommitted",
+    FIGURE_8.slice(0, FIGURE_8.lastIndexOf(DELIVER)),
+    "n1",
+    "+term +match -commit!",
+  ],
+  [
+    "heartbeat would reset n2's election timer",
+    then(ELECTED, "heartbeat n1 raftGroup=orders-0"),
+    "n2",
+    "+term +timer! +follow",
+  ],
+])("previews that this %s", (headline, script, node, rules) => {
+  const message = preview(play(script), node);
+  const marks = { passed: "+", failed: "-", notReached: "" };
+  expect(plainText(message.headline)).toBe(`This ${headline}.`);
+  expect(
+    message.rules
+      .map(({ id, verdict, isDeciding }) => marks[verdict] + id + (isDeciding ? "!" : ""))
+      .join(" "),
+  ).toBe(rules);
+});
+
+test("shows only the fields for edited code", () => {
+  expect(preview(play(FIGURE_8, "orders-0", "facts"), "n3")).toMatchObject({
+    fields: { prevLogIndex: 2 },
+    isPreview: false,
+    rules: [],
+  });
+});
+
+test.each([
+  ["Record a is on a majority, but not committed.", FIGURE_8],
+  ["The append to n5 was lost: that node is down.", then(FIGURE_8, `${DELIVER} node=n5`)],
+  [
+    "The append to n3 had crossed the link before it was cut.",
+    `${FIGURE_8}\ncut n3\n${DELIVER} node=n3`,
+  ],
+  ["n1 is waiting for metadata.", then(ELECTED, "cut n1\nrun 3s", "kill n1", "restart n1")],
+  ["orders-0 has no Raft group at this time.", then(ELECTED, "deleteTopic orders\nrun 1s")],
+])("has the headline: %s", (headline, script) => {
+  expect(plainText(play(script).view().sentence.what)).toBe(headline);
+});
+
+test("draws the stored log of a node that waits for its metadata", () => {
+  const { logs, nodes } = play(
+    then(ELECTED, RECORD, "cut n1\nrun 3s", "kill n1", "restart n1"),
+  ).view();
+  expect(nodes["n1"]).toMatchObject({ awaitsMetadata: true, term: 1 });
+  expect(logs["n1"]!.cells.map(({ label }) => label)).toEqual(["no-op", "record z"]);
+});
+
+test("names a member with a replaced disk after its node", () => {
+  const view = play(
+    "cluster\nrun 2s\ncreateTopic orders replicationMode=raft\nrun 2s\nwipeDisk n3\nrestart n3\nrun 15s\nsetPreVote off\nsetCheckQuorum off\ntimeOut n3 raftGroup=orders-0\nrun 1s",
+  ).view();
+  expect(view.nodes["n1"]).toMatchObject({ leader: "n3", votedFor: "n3" });
+  expect(JSON.stringify(view)).not.toMatch(/n\d{10}/);
+});
+
+test("following a group leaves the trace unchanged", () => {
+  expect(play(FIGURE_8).traceHash()).toBe(play(FIGURE_8, null).traceHash());
+});
+
+test("explains a withheld commit, and the campaign that won", () => {
+  const replay = play(FIGURE_8);
+  const answer = (ref: string) => plainText(replay.explain({ ref, atUs: replay.nowUs }).answer);
+  expect(answer("entry:2")).toContain("it is from term 1, and n1 leads term 3");
+  expect(answer("entry:3")).toContain("The append is in n3's inbox.");
+  expect(answer("leader")).toMatch(/ended without a majority.*started the election for term 3/);
+});
+
+test("lists every campaign of an isolated node, and folds them among the key events", () => {
+  const { events, nodes } = play(`${emptyLogs(5)}\ncut n5\nrun 15s`).view();
+  const campaigns = (rows: typeof events) =>
+    rows.map(({ what }) => plainText(what)).filter((text) => text.startsWith("n5 is a candidate"));
+  expect(campaigns(events)).toHaveLength(nodes["n5"]!.term);
+  expect(campaigns(keyEvents(events)).at(-1)).toMatch(/\d earlier campaigns/);
+});

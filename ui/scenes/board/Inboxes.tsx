@@ -1,0 +1,161 @@
+import type { ActionBody, FlightView } from "@chronik/core/view";
+import { commandLabel, flightLabel } from "@chronik/core/view";
+import type { ReactNode } from "react";
+import { memo } from "react";
+import { messagesTo } from "../../controls/command/raftGroupCommands.ts";
+import { Toggle } from "../../controls/form/Toggle.tsx";
+import { openOverlay } from "../../controls/gesture/overlay.ts";
+import { useAct, useNodeId, useView } from "../../pageContext.ts";
+import { useList } from "../../shared/hooks/useList.ts";
+import { isUp, isVoter } from "../cluster/group.ts";
+import { messageHue } from "../marks/hues.ts";
+import { messageNoun } from "./labels.ts";
+import { Choice } from "./marks.tsx";
+import "./inboxes.css";
+
+/** The messages on their way to each member of the followed group, and the controls of Manual mode. */
+export const Inboxes = memo(function Inboxes(props: {
+  readonly nodes: readonly string[];
+  readonly raftGroup: string;
+  readonly room: number;
+}): ReactNode {
+  const { nodes, raftGroup, room } = props;
+  const act = useAct();
+  const isManual = useView(({ world }) => world?.raft.followed?.isManual ?? false);
+  return (
+    <section className="board-part board-inboxes" aria-label="Inboxes">
+      <div className="board-title">
+        <h2>
+          <b>Network</b>
+        </h2>
+        <Toggle
+          label="Manual"
+          title="Stop the timers, and deliver each message yourself"
+          isOn={isManual}
+          onChange={(on) => act({ kind: "setManual", raftGroup, on })}
+        />
+      </div>
+      <div className="board-head">
+        <h3>{isManual ? "Inbox" : "In flight"}</h3>
+        {isManual ? <span className="board-aside">Timers are stopped</span> : null}
+      </div>
+      {nodes.map((node) => (
+        <Inbox key={node} {...{ node, raftGroup, room, isManual }} />
+      ))}
+      {isManual ? (
+        <div className="inbox-all">
+          <Step action={{ kind: "deliverInbox", raftGroup }} />
+          <Step action={{ kind: "dropInbox", raftGroup }} />
+        </div>
+      ) : null}
+    </section>
+  );
+});
+
+interface InboxProps {
+  readonly node: string;
+  readonly raftGroup: string;
+  /** The number of messages that fit. */
+  readonly room: number;
+  readonly isManual: boolean;
+}
+
+function Inbox({ node: name, raftGroup, room, isManual }: InboxProps): ReactNode {
+  const node = useNodeId(name);
+  const isLeader = useView(({ world }) => world?.nodes[name]?.role === "leader");
+  const isActive = useView(({ world }) => {
+    const view = world?.nodes[name];
+    return view !== undefined && isUp(view) && isVoter(view);
+  });
+  // Heartbeats would only flicker while time runs.
+  const messages = useList((state) =>
+    messagesTo(name, state).filter(
+      ({ heldAtUs, kind }) =>
+        heldAtUs !== null ||
+        (!isManual && (kind !== "heartbeat" || state.playback.mode === "paused")),
+    ),
+  );
+  const foldedCount = messages.length - room;
+  return (
+    <div
+      className="board-row"
+      role="group"
+      aria-label={`Inbox of ${name}`}
+      data-messages={messages.map(({ id }) => id).join()}
+    >
+      <div className="inbox-messages">
+        {messages.length === 0 && isManual ? <span className="board-aside">empty</span> : null}
+        {messages.slice(0, room).map((flight) => (
+          <Choice
+            key={flight.id}
+            of={`message:${flight.id}`}
+            selects={{ kind: "message", message: flight.id }}
+            className={`inbox-message cut-short is-${messageHue(flight.kind)}`}
+            title={flightLabel(flight)}
+            tabIndex={0}
+          >
+            <b className={flight.refused ? "tone-bad" : undefined}>{shortTitle(flight)}</b>{" "}
+            <span className="inbox-from">from</span> {flight.from}
+          </Choice>
+        ))}
+      </div>
+      {foldedCount > 0 ? (
+        <button
+          type="button"
+          className="inbox-more"
+          aria-haspopup="menu"
+          aria-label={`+${foldedCount} more for ${name}`}
+          onClick={({ currentTarget }) =>
+            openOverlay({
+              kind: "menu",
+              ref: `inbox:${name}`,
+              at: currentTarget.getBoundingClientRect(),
+            })
+          }
+        >
+          +{foldedCount}
+        </button>
+      ) : null}
+      <div className="inbox-steps">
+        {isManual ? (
+          <Step
+            action={{ kind: "deliverInbox", raftGroup, node }}
+            isDimmed={messages.length === 0}
+          />
+        ) : null}
+        <Step action={{ kind: isLeader ? "heartbeat" : "timeOut", node }} isDimmed={!isActive} />
+      </div>
+    </div>
+  );
+}
+
+/** A dimmed button keeps the focus, and pressing it reports why it cannot act. */
+function Step({
+  action,
+  isDimmed = false,
+}: {
+  readonly action: ActionBody;
+  readonly isDimmed?: boolean;
+}): ReactNode {
+  const act = useAct();
+  const { name, short = name } = commandLabel(action);
+  return (
+    <button
+      type="button"
+      className={`inbox-step is-${action.kind}`}
+      aria-label={name}
+      aria-disabled={isDimmed}
+      onClick={() => act(action)}
+    >
+      {short}
+    </button>
+  );
+}
+
+/** For example "append 4" or "vote request". */
+function shortTitle(flight: FlightView): string {
+  const { kind, answer, lastIndex, caption } = flight;
+  if (kind === "heartbeat" && answer) return "heartbeat ack";
+  if (lastIndex === undefined) return messageNoun(flight);
+  return answer ? caption : `append ${caption}`;
+}
