@@ -203,6 +203,8 @@ test("works in an embedded page, without accessibility violations", async ({ clu
 
 test("ends the first visit with two scenarios that link to each other", async ({ page }) => {
   await page.goto("/?lesson=first-visit&step=4-result");
+  await slowExpect(page.getByText("n1 elected")).toBeVisible();
+  await expect(page.getByText("all nodes lost power")).toBeHidden();
   await button(page, "Raft as in the paper").click();
   await button(page, "Try it with Kafka’s ISR").click();
   await slowExpect(page.getByText("In ISR mode, followers fetch the records")).toBeVisible();

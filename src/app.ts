@@ -521,7 +521,7 @@ export class App implements PagePort {
     const isAdded = after.name === before.name && actions.length === before.run.actions.length + 1;
     const { world } = this.store.pending();
     if (action === undefined || !isAdded || world === null) return;
-    // In Manual mode, every step is an action, and a toast would cover the buttons for the next.
+    // In Manual mode, every step is an action, and the board has its own Undo.
     if (world.raft.followed?.isManual) return;
     const text = describeAction(action, world);
     if (text !== null) this.#showToast(toast(text, "", true));

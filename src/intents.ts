@@ -54,8 +54,8 @@ function dispatch(intent: Intent, parts: IntentParts): void {
   switch (intent.kind) {
     case "act": {
       dropToast(store);
-      const { followed, world } = store.pending();
-      const action = inGroup(intent.action, followed);
+      const { world } = store.pending();
+      const action = inGroup(intent.action, store.pending());
       if (action.kind === "setManual" ? action.on : world?.raft.followed?.isManual)
         return player.actAndSettle(action);
       player.send({ kind: "act", action });
@@ -204,9 +204,17 @@ function changePage(intent: Intent, parts: IntentParts): void {
 /** Aims a node's action at the followed Raft group, so that no button has to. */
 function inGroup(
   action: ActionBody | ProduceByKey,
-  raftGroup: string | null,
+  { followed: raftGroup, world }: PageState,
 ): ActionBody | ProduceByKey {
   const { kind } = action;
+  if (
+    kind === "produce" &&
+    world?.raft.followed?.isManual &&
+    `${action.topic}-${action.partition}` === raftGroup
+  ) {
+    // The client's own search for the leader needs timers, and would outlast the step.
+    return { ...action, node: action.node ?? world.nodes[world.summary.leader ?? ""]?.id ?? null };
+  }
   const isOfMember =
     kind === "timeOut" || kind === "heartbeat" || kind === "holdStage" || kind === "snapshot";
   return isOfMember && raftGroup !== null ? { ...action, raftGroup } : action;

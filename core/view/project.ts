@@ -307,7 +307,7 @@ export class Projector {
       runDetails: this.#run.details,
       ...this.#logSlices(processes, leader, members, context),
       ...this.#diskSlices(world),
-      writePaths: written == null ? {} : this.#writePaths.of(world, written),
+      writePaths: written == null ? {} : this.#writePaths.of(world, written, context),
       ...this.#brokers.view(world, { metadata: this.#metadata.metadata, partitions, context }),
       inspection: this.#inspect(world),
     };

@@ -1,8 +1,10 @@
+import { playStory } from "@chronik/core/sim/stories";
 import { expect, test } from "vitest";
 import { plainText } from "../../core/base/richText.ts";
 import { FIGURE_7, FIGURE_8, byHand, emptyLogs } from "../../core/sim/paperScripts.ts";
 import { scriptedRun } from "../../core/sim/story/scriptedRun.ts";
 import { keyEvents } from "../../ui/controls/time/eventSearch.ts";
+import { formatScenarioFile } from "../share/story.ts";
 import { createBaseWorld } from "./createWorld.ts";
 import { describeMessage } from "./describeMessage.ts";
 import { Replay } from "./replay.ts";
@@ -178,4 +180,19 @@ test("lists every campaign of an isolated node, and folds them among the key eve
     rows.map(({ what }) => plainText(what)).filter((text) => text.startsWith("n5 is a candidate"));
   expect(campaigns(events)).toHaveLength(nodes["n5"]!.term);
   expect(campaigns(keyEvents(events)).at(-1)).toMatch(/\d earlier campaigns/);
+});
+
+test("shows the followed group's entries on their way to the disk", () => {
+  const replay = play(FIGURE_8);
+  replay.lookAt({ disk: null, partition: null, written: "orders-0" });
+  expect(replay.view().writePaths["n2"]!.items.map(({ term }) => term)).toEqual([1, 1, 3]);
+});
+
+test("exports a scenario file whose claims are about the followed group", () => {
+  const replay = play(FIGURE_8);
+  const shared = { run: replay.run, viewAtUs: replay.nowUs } as never;
+  const exported = formatScenarioFile({ shared, world: replay.view(), title: "Figure 8" });
+  const text = exported.ok ? exported.value : "";
+  expect(text).toContain("claim raft orders-0 leader=n1");
+  expect(playStory(text).difference).toBeNull();
 });

@@ -122,6 +122,19 @@ function playByHand(seed: number): string[] {
         expect(after.events.some((row) => row.id === one.id || row.id === one.id + 1)).toBe(true);
     }
   }
+  const { events: rows, nowUs: atUs } = replay.view();
+  for (const ref of [
+    "leader",
+    "node:n1",
+    "entry:2",
+    "record",
+    ...rows.slice(-20).map(({ id }) => `event:${id}`),
+  ]) {
+    const { answer } = replay.explain({ ref, atUs });
+    expect(answer.map(({ text }) => text).join(""), `seed ${seed}, ${ref}`).not.toMatch(
+      /^$|undefined|NaN/,
+    );
+  }
   return kinds;
 }
 

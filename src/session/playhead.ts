@@ -153,6 +153,8 @@ export class Playhead {
   /** Advances until the group in Manual mode rests, or up to `toUs`. A wait for metadata shows nothing, so it is skipped. */
   *settle(toUs = Infinity): Generator<undefined, boolean> {
     const replay = yield* this.ensureReplay();
+    // The action was rejected, or a live cluster has taken it.
+    if (this.inPast) return true;
     for (let { activity } = replay; activity !== "idle"; { activity } = replay) {
       const limitUs = activity === "busy" ? toUs : Infinity;
       if (replay.nowUs >= limitUs) return false;

@@ -54,7 +54,11 @@ const block = (directive: string, transcript: string): string =>
 function claims(world: WorldView): string[] {
   const known = mostUpToDate(world);
   const parts: string[] = [];
-  if (known !== null) {
+  const { raft, summary } = world;
+  if (raft.followed !== undefined) {
+    if (summary.leader !== null)
+      parts.push(claim(`raft ${raft.followed.partition}`, [["leader", [summary.leader]]]));
+  } else if (known !== null) {
     parts.push(claim("cluster", [["controller", [known.leader ?? "none"]]]));
     for (const name of world.partitionNames) {
       const partition = world.partitions[name];

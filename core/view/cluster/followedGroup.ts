@@ -1,4 +1,3 @@
-import { NO_INDEX } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import type { ReadyLoop } from "../../broker/consensus/readyLoop.ts";
 import type { RaftContext } from "../../broker/event.ts";
@@ -65,11 +64,11 @@ function memberOf(broker: BrokerSource, partition: PartitionMetadata | undefined
   const loop = partition && loopOf(broker, partition);
   const { raft = null, storage = null } =
     loop ?? broker.raftPartitions?.stored?.(partition?.group ?? 0) ?? {};
-  const { metadata, damage, isDiskFull, outOfService = null } = broker;
+  const { metadata, appliedIndex, damage, isDiskFull, outOfService = null } = broker;
   return {
     raft,
     storage,
-    appliedIndex: raft?.applied ?? NO_INDEX,
+    appliedIndex,
     openReady: loop?.openReady ?? null,
     lastReady: loop?.lastReady ?? null,
     lastSyncedReady: loop?.lastSyncedReady ?? null,

@@ -84,7 +84,14 @@ const RULINGS: { readonly [K in Kind]?: (d: Of<K>, n: Noun) => Ruling } = {
         ? say`${n} has not voted in ${termNoun(d.term)}.`
         : say`${n}'s vote in ${termNoun(d.term)} is already for ${member(d.vote)}.`,
     ),
-  voteCast: (d, n) => passed("upToDate", logs(d, n, "and"), is("granted")),
+  voteCast: (d, n) =>
+    passed(
+      "upToDate",
+      d.candidateIndex === d.lastIndex && d.candidateTerm === d.lastTerm
+        ? say`${member(d.from)}'s log ${logEnd(d.lastIndex, d.lastTerm)}, like ${n}'s.`
+        : logs(d, n, "while"),
+      is("granted"),
+    ),
   voteRejected: (d, n) => failed(...rejection(d, n), is("rejected")),
   votesCounted: ({ type, granted, rejected, result }, n) => {
     const word = type === "MsgVoteResp" ? "vote" : "pre-vote";

@@ -2,7 +2,6 @@ import type { DiskFile } from "../../sim/disk/diskFaults.ts";
 import { RECORD_HEADER_BYTES, segmentOfFileName } from "../../wal/index.ts";
 import { partitionName } from "../cluster/eventContext.ts";
 import type { RecordReader } from "../cluster/recordReader.ts";
-import { METADATA_LOG } from "../model/writePath.ts";
 import type { WrittenItemView } from "../model/writePath.ts";
 import { SegmentScan } from "./segmentScan.ts";
 import type { FoundRecord, FoundUnreadable } from "./segmentScan.ts";
@@ -21,12 +20,15 @@ const LOGGED_MAX = 24;
 /** Follows one log through one WAL segment, decoding only the bytes that are new. */
 export class LoggedItems {
   readonly #log: string;
+  readonly #group: number | null;
   readonly #batches: RecordReader;
   readonly #scan: SegmentScan;
   #all: readonly Logged[] = [];
   #unreadable: FoundUnreadable | null = null;
 
-  constructor(file: DiskFile, log: string, batches: RecordReader) {
+  /** `group` is the Raft group whose entries make up the log; null for a partition's records. */
+  constructor(file: DiskFile, log: string, group: number | null, batches: RecordReader) {
+    this.#group = group;
     this.#log = log;
     this.#batches = batches;
     this.#scan = new SegmentScan(segmentOfFileName(file.name) ?? 0);
@@ -59,7 +61,7 @@ export class LoggedItems {
   #logged({ record, position, end }: FoundRecord, file: string): Logged | null {
     const place = { file, byte: Math.floor((position + RECORD_HEADER_BYTES + end) / 2) };
     if (record.kind === "entry") {
-      if (record.group !== 0 || this.#log !== METADATA_LOG) return null;
+      if (record.group !== this.#group) return null;
       const item = { ...place, at: record.index, key: null, term: record.term };
       return { from: record.index, position, end, item };
     }

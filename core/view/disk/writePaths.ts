@@ -10,11 +10,13 @@ import {
 import { RecordReader } from "../cluster/recordReader.ts";
 import { cached } from "../memo.ts";
 import type { DamageView, WritePathView, WrittenItemView } from "../model/writePath.ts";
+import { METADATA_LOG } from "../model/writePath.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { ProcessSource, WorldSource } from "../source.ts";
 import { LoggedItems } from "./loggedItems.ts";
 import type { Logged } from "./loggedItems.ts";
 import type { FoundUnreadable } from "./segmentScan.ts";
+import type { EventContext } from "../cluster/eventContext.ts";
 
 const ITEMS_MAX = 6;
 /** Only the newest segments are decoded. */
@@ -40,6 +42,7 @@ export class WritePaths {
   readonly #batches = new RecordReader();
   readonly #flips = new Map<number, readonly Flip[]>();
   #log = "";
+  #group: number | null = null;
   /** Keyed by node, then by file name. */
   #readers = new Map<number, ReadonlyMap<string, LoggedItems>>();
   #aftermaths = new WeakMap<DiskCrash, Aftermath>();
@@ -51,9 +54,15 @@ export class WritePaths {
     if (event.kind === "diskWiped" || event.kind === "diskReplaced") this.#flips.delete(node);
   }
 
-  /** `log` is a partition's name or `METADATA_LOG`. */
-  of(world: Pick<WorldSource, "processes" | "disk">, log: string): Record<string, WritePathView> {
-    if (log !== this.#log) {
+  /** `log` is a partition's name or `METADATA_LOG`. The followed partition's log consists of Raft entries. */
+  of(
+    world: Pick<WorldSource, "processes" | "disk">,
+    log: string,
+    raft?: Pick<EventContext, "followed" | "group">,
+  ): Record<string, WritePathView> {
+    const group = log === METADATA_LOG ? 0 : log === raft?.followed ? raft.group : null;
+    if (log !== this.#log || group !== this.#group) {
+      this.#group = group;
       this.#log = log;
       this.#readers = new Map();
       this.#aftermaths = new WeakMap();
@@ -115,7 +124,7 @@ export class WritePaths {
   }
 
   #decode(file: DiskFile): LoggedItems {
-    return new LoggedItems(file, this.#log, this.#batches).read(file);
+    return new LoggedItems(file, this.#log, this.#group, this.#batches).read(file);
   }
 
   #aftermath({ files }: DiskCrash): Aftermath {

@@ -414,7 +414,9 @@ function leaderSilence(
   ];
   const resetUs = Math.max(...resets.map((one) => one?.atUs ?? 0));
   if (leadership === null) {
-    const detail = say`Its random timeout was ${duration(past.atUs - resetUs)}.`;
+    // A timeout is a number of ticks, of which the first comes early.
+    const { tickUs } = past.world.options;
+    const detail = say`Its random timeout was ${duration(Math.ceil((past.atUs - resetUs) / tickUs) * tickUs)}.`;
     const reason = past.keeps("control")
       ? "No leader had been elected yet"
       : "It heard from no leader";

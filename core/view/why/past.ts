@@ -114,8 +114,12 @@ export class Past {
   }
 
   get faults(): Faults {
+    const isInGroup = ({ event }: CausedEvent): boolean =>
+      event.kind !== "actionTaken" ||
+      event.action.kind !== "holdStage" ||
+      (event.action.raftGroup === undefined) === (this.group === 0);
     return (this.#faults ??= new Faults(
-      this.events("actionTaken", "processStarted", ...ENDS_PROCESS),
+      this.events("actionTaken", "processStarted", ...ENDS_PROCESS).filter(isInGroup),
       this.world.options,
       (event) => this.actorOf(event),
     ));

@@ -77,7 +77,13 @@ function Row({ name }: { name: string }) {
       <th scope="row">
         <NodePill node={name} />
       </th>
-      <td>{node.membership === "outside" ? "not a member" : node.membership}</td>
+      <td>
+        {node.hasNoReplica
+          ? "no replica"
+          : node.membership === "outside"
+            ? "not a member"
+            : node.membership}
+      </td>
       <td className={isDown || node.isFenced ? "tone-bad" : ""}>{brokerText(node)}</td>
       <td>{node.brokerEpoch}</td>
       <td>
@@ -95,7 +101,7 @@ function Row({ name }: { name: string }) {
                 ? "Stop its process first"
                 : "Power it off first"
           }
-          disabled={!isDown || node.membership === "outside"}
+          disabled={!isDown || (node.membership === "outside" && !node.hasNoReplica)}
           onClick={() => act({ kind: "removeNode", node: node.id })}
         >
           Remove

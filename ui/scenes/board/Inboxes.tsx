@@ -5,7 +5,7 @@ import { memo } from "react";
 import { messagesTo } from "../../controls/command/raftGroupCommands.ts";
 import { Toggle } from "../../controls/form/Toggle.tsx";
 import { openOverlay } from "../../controls/gesture/overlay.ts";
-import { useAct, useNodeId, useView } from "../../pageContext.ts";
+import { useAct, useNodeId, usePage, useView } from "../../pageContext.ts";
 import { useList } from "../../shared/hooks/useList.ts";
 import { isUp, isVoter } from "../cluster/group.ts";
 import { messageHue } from "../marks/hues.ts";
@@ -20,6 +20,7 @@ export const Inboxes = memo(function Inboxes(props: {
   readonly room: number;
 }): ReactNode {
   const { nodes, raftGroup, room } = props;
+  const { dispatch } = usePage();
   const act = useAct();
   const isManual = useView(({ world }) => world?.raft.followed?.isManual ?? false);
   return (
@@ -46,6 +47,9 @@ export const Inboxes = memo(function Inboxes(props: {
         <div className="inbox-all">
           <Step action={{ kind: "deliverInbox", raftGroup }} />
           <Step action={{ kind: "dropInbox", raftGroup }} />
+          <button type="button" className="inbox-step" onClick={() => dispatch({ kind: "undo" })}>
+            Undo
+          </button>
         </div>
       ) : null}
     </section>
@@ -62,7 +66,10 @@ interface InboxProps {
 
 function Inbox({ node: name, raftGroup, room, isManual }: InboxProps): ReactNode {
   const node = useNodeId(name);
-  const isLeader = useView(({ world }) => world?.nodes[name]?.role === "leader");
+  const kind = useView(({ world }) => {
+    const { process, role } = world?.nodes[name] ?? {};
+    return process !== "running" ? "restart" : role === "leader" ? "heartbeat" : "timeOut";
+  });
   const isActive = useView(({ world }) => {
     const view = world?.nodes[name];
     return view !== undefined && isUp(view) && isVoter(view);
@@ -123,7 +130,7 @@ function Inbox({ node: name, raftGroup, room, isManual }: InboxProps): ReactNode
             isDimmed={messages.length === 0}
           />
         ) : null}
-        <Step action={{ kind: isLeader ? "heartbeat" : "timeOut", node }} isDimmed={!isActive} />
+        <Step action={{ kind, node }} isDimmed={kind !== "restart" && !isActive} />
       </div>
     </div>
   );

@@ -55,7 +55,7 @@ export const Nodes = memo(function Nodes({
 
 export function NodeMark({ node }: { readonly node: string }): ReactNode {
   const role = useView(({ world }) => world?.nodes[node]?.role ?? "follower");
-  const term = useView(({ world }) => world?.nodes[node]?.term);
+  const term = useView(({ world }) => world?.nodes[node]?.term || undefined);
   const condition = useView(({ world }) =>
     world?.nodes[node] ? conditionOf(world.nodes[node]) : "down",
   );

@@ -27,7 +27,7 @@ export function OtherScenario(): ReactNode {
   }
   return usesIsr ? (
     <p className="board-other">
-      <span>In ISR mode, followers fetch the records, and Raft only replicates the metadata.</span>{" "}
+      <span>In ISR mode, followers fetch the records, so they bypass Raft.</span>{" "}
       {link("paper", "Try Raft as in the paper")}
     </p>
   ) : null;

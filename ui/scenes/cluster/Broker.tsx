@@ -37,7 +37,12 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
   const node = useView(({ world }) => world?.nodes[name]);
   const isPressed = useView(({ selectedNode }) => selectedNode === name);
   const isInLab = useView(({ density, embed }) => density === "lab" && embed === null);
-  const canRestart = useView((state) => offers(state, "restart"));
+  // The board of a partition's group has this button in each row, where it covers no label.
+  const canRestart = useView(
+    (state) =>
+      offers(state, "restart") &&
+      (state.followed === null || state.embed?.includes("partitions") === false),
+  );
   const leads = useView(({ world }) => world?.partitions[partition ?? ""]?.leader === name);
   if (node === undefined) return null;
 
@@ -124,7 +129,10 @@ function linesOf(
       ? { texts: leads ? ["Partition leader", "Leader"] : ["Follower"], tone: "ink" }
       : roleLine(node, ["Raft leader", "Leader"]);
   const hasTerm =
-    !isReplica && node.membership !== "standalone" && (!layout.isCrowded || node.role === "leader");
+    !isReplica &&
+    !node.hasNoReplica &&
+    node.membership !== "standalone" &&
+    (!layout.isCrowded || node.role === "leader");
   const term = hasTerm ? termLine(node, []) : null;
   const led: Wording | null =
     leads && isUp(node)

@@ -60,11 +60,12 @@ function WritePath(props: SceneProps<DiskSpec> & { readonly isLab: boolean }): R
   const { spec, earlier, isAnswerHidden, isLab } = props;
   const box = useSceneBox();
   const name = useView((state) => spec.node ?? state.selectedNode);
-  const partition = useView((state) => partitionOf(spec, state));
+  const followed = useView((state) => state.followed);
+  const partition = useView((state) => (followed === null ? partitionOf(spec, state) : null));
   const sent = useView((state) => state.world?.sent);
   const invites = useView(({ lesson }) => lesson === null || lesson.phase === "exercise");
   const running = useView(({ world }) => world && runningText(world, partition?.topic));
-  const log = partition?.name ?? METADATA_LOG;
+  const log = followed ?? partition?.name ?? METADATA_LOG;
   const world = useDiskWorld(log);
   useDetails("written", log);
   useDetails("drawn", partition?.name ?? null);
@@ -105,7 +106,7 @@ function WritePath(props: SceneProps<DiskSpec> & { readonly isLab: boolean }): R
           <Span tone="ink" isStrong>
             Newest {partition === null ? "entries" : "records"}
           </Span>{" "}
-          of {partition?.name ?? "the metadata log"}
+          of {log === METADATA_LOG ? "the metadata log" : log}
         </Label>
       ) : (
         <Heading layout={layout} node={isPerReplica ? null : first.node} partition={partition} />

@@ -15,6 +15,7 @@ import { requestFaultCommands } from "../../controls/command/requestFaultCommand
 import { readySteps, timeCommands } from "../../controls/command/timeCommands.ts";
 import { playDisabledReason } from "../../controls/time/playButton.ts";
 import type { PageState } from "../../page.ts";
+import { leaderOf } from "../../scenes/cluster/group.ts";
 
 /**
  * The buttons beside the selection, in order. Each is a command whose `short` is its label and whose `section` is
@@ -30,9 +31,13 @@ export function selectionActions(state: PageState): readonly Command[] {
 export function actionInputs(state: PageState): readonly unknown[] {
   const { selection, world, realBrokers } = state;
   if (selection !== null) return [state];
-  const leader = world?.nodes[world.summary.leader ?? ""];
+  const leader = crownedNode(state);
   return [realBrokers, world?.nodeNames, world?.cuts, leader?.name, leader?.process];
 }
+
+/** A leader still leads while a candidate is in a later term, which in Manual mode can be for long. */
+const crownedNode = ({ world }: PageState): NodeView | undefined =>
+  leaderOf(Object.values(world?.nodes ?? {}));
 
 /** The section of the main action and its companion. */
 export const PRIMARY = "primary";
@@ -68,7 +73,7 @@ function actionsFor(state: PageState): readonly Command[] {
   if (selection?.kind === "group") return groupActions(selection.group, state);
   if (selection?.kind === "transaction")
     return transactionActions(selection.transactionalId, state);
-  const leader = world?.summary.leader ?? null;
+  const leader = crownedNode(state)?.name ?? null;
   return leaderFaults(LEADER, leader, ["Kill the leader", "Cut the network"], state);
 }
 

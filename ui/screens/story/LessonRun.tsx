@@ -18,7 +18,7 @@ const READY_LEAD_US = 20_000;
 
 /** A lesson's time bar, with the marks that suit its scene. */
 export function LessonRun() {
-  const scene = useView(subjectOf);
+  const scene = useView(({ lesson }) => lesson?.scene.spec.kind ?? "cluster");
   const fromUs = useView(startOf);
   const untilUs = useView(({ lesson }) =>
     lesson?.phase === "opening" ? OPENING_UNTIL_US : (lesson?.endsAtUs ?? 0),
@@ -35,17 +35,8 @@ export function LessonRun() {
   );
 }
 
-/** The time bar's elections are those of the metadata group, so a partition's group gets the marks of records. */
-function subjectOf(state: PageState): SceneKind {
-  return showsPartitionGroup(state) ? "disk" : (state.lesson?.scene.spec.kind ?? "cluster");
-}
-
-const showsPartitionGroup = ({ lesson }: PageState): boolean =>
-  lesson?.scene.spec.kind === "cluster" && lesson.scene.spec.group === "partition";
-
-function startOf(state: PageState): number {
-  const { lesson } = state;
-  if (showsPartitionGroup(state)) {
+function startOf({ lesson, followed }: PageState): number {
+  if (followed !== null) {
     // Leave out the setup, which ends with a restart of all nodes.
     const nodes = Object.values(lesson?.scene.before?.nodes ?? {});
     return nodes.length === 0 ? 0 : Math.min(...nodes.map((node) => node.processSinceUs)) + 1;

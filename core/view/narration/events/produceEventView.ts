@@ -68,7 +68,10 @@ export function produceAnswered(
       say`acks=0: the producer does not wait for a disk and is not notified of a loss.`,
     );
   }
-  const what = say`${n} acknowledged offset ${baseOffset} of ${partitionNoun(event)}.`;
+  const what =
+    partitionNoun(event).text === context.followed
+      ? say`${n} committed the record and acknowledged it.`
+      : say`${n} acknowledged offset ${baseOffset} of ${partitionNoun(event)}.`;
   return draft(2, "ok", what, acknowledgedBecause(node, event, context));
 }
 
