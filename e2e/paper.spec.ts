@@ -207,7 +207,16 @@ test("ends the first visit with two scenarios that link to each other", async ({
   await expect(page.getByText("all nodes lost power")).toBeHidden();
   await button(page, "Raft as in the paper").click();
   await button(page, "Try it with Kafka’s ISR").click();
-  await slowExpect(page.getByText("In ISR mode, followers fetch the records")).toBeVisible();
+  await slowExpect(button(page, "Try plain Raft")).toBeVisible();
+  await button(page, "Send a record").click();
+  await slowExpect(page.getByText("In ISR mode, followers fetch a record")).toBeVisible();
   await button(page, "Try Raft as in the paper").click();
   await slowExpect(page.getByRole("switch", { name: "Pre-vote" })).not.toBeChecked();
+});
+
+test("opens a message from the diagram of an answer", async ({ cluster, page }) => {
+  await cluster.open("?scenario=figure-8");
+  await button(page, "Why? Explain the headline").click();
+  await page.locator('.subject [data-ref^="message:"]').getByText("ack 2", { exact: true }).click();
+  await slowExpect(headline(page)).toHaveText("This ack left entry 2 uncommitted.");
 });

@@ -83,6 +83,7 @@ export class Player {
 
   /** Sends a command that may move the playhead. */
   jump(command: Command): void {
+    if (command.kind === "open") this.#isSettling = false;
     this.#drag = null;
     this.#jumping = true;
     this.send(command);

@@ -50,6 +50,7 @@ import { WriteLabels } from "./disk/writeLabels.ts";
 import { WritePaths } from "./disk/writePaths.ts";
 import type { SafetyView } from "./model/safety.ts";
 import type { Flight } from "../sim/network/network.ts";
+import { RecordReader } from "./cluster/recordReader.ts";
 
 /**
  * Derives the view of one world, and must receive every event of that world from the start. A new world
@@ -65,6 +66,7 @@ export class Projector {
   /** Undefined until `follow` is called. */
   #followed: string | null | undefined;
   #followedCommands = this.#commands;
+  readonly #records = new RecordReader();
   readonly #brokers: BrokerViews;
   readonly #writeLabels = new WriteLabels();
   readonly #writePaths = new WritePaths();
@@ -276,7 +278,8 @@ export class Projector {
             isManual: world.manualGroups?.has(followed?.group ?? 0) ?? false,
           },
         }),
-        partitionGroup: this.#followed === undefined ? firstPartitionGroup(world, metadata) : null,
+        partitionGroup:
+          this.#followed === undefined ? firstPartitionGroup(world, metadata, this.#records) : null,
       },
       cuts: cutViews(world),
       links: linkViews(world),

@@ -40,7 +40,7 @@ export function useBrushing(): void {
 }
 
 /** The selection for the message that an element draws, or null. */
-export function messageAt(target: EventTarget): Selection | null {
+export function messageAt(target: EventTarget): Extract<Selection, { kind: "message" }> | null {
   const [kind, id] = refOf(target)?.split(":") ?? [];
   return kind === "message" ? { kind, message: Number(id) } : null;
 }

@@ -7,6 +7,7 @@ export function OtherScenario(): ReactNode {
   const { dispatch } = usePage();
   const isFollowed = useView(({ followed }) => followed !== null);
   const usesIsr = useView((state) => selectPartition(state)?.mode === "isr");
+  const hasSent = useView(({ world }) => (world?.sent.length ?? 0) > 0);
   const canLeave = useView(
     ({ embed, realBrokers, lesson, report }) =>
       embed === null && realBrokers == null && lesson === null && report === null,
@@ -27,8 +28,8 @@ export function OtherScenario(): ReactNode {
   }
   return usesIsr ? (
     <p className="board-other">
-      <span>In ISR mode, followers fetch the records, so they bypass Raft.</span>{" "}
-      {link("paper", "Try Raft as in the paper")}
+      {hasSent ? <span>In ISR mode, followers fetch a record, so it bypasses Raft.</span> : null}{" "}
+      {link("paper", hasSent ? "Try Raft as in the paper" : "Try plain Raft")}
     </p>
   ) : null;
 }

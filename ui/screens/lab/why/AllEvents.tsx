@@ -6,6 +6,7 @@ import { zoom, zoomIdentity } from "d3-zoom";
 import type { D3ZoomEvent } from "d3-zoom";
 import { useEffect, useEffectEvent, useMemo, useRef, useState } from "react";
 import type { KeyboardEvent, MouseEvent, ReactNode, RefObject } from "react";
+import { openOverlay } from "../../../controls/gesture/overlay.ts";
 import { usePage, useView } from "../../../pageContext.ts";
 import { Ladder, LaneHeads } from "../../../scenes/ladder/Ladder.tsx";
 import { frameOf, timeTicks } from "../../../scenes/ladder/model.ts";
@@ -84,9 +85,17 @@ export function AllEvents(): ReactNode {
   const clock = useRef<HTMLSpanElement>(null);
   useReadout((nowUs) => setText(clock.current, formatSeconds(nowUs)));
 
-  const onClick = ({ target, currentTarget, clientY }: MouseEvent): void => {
+  const onClick = ({ target, currentTarget, clientX, clientY }: MouseEvent): void => {
     const selection = messageAt(target);
-    if (selection !== null) dispatch({ kind: "select", selection });
+    const flight = store.getState().world?.flights.find(({ id }) => id === selection?.message);
+    // A Kafka message has no rules, and its menu leads to its bytes.
+    if (flight?.term === 0)
+      openOverlay({
+        kind: "menu",
+        ref: `message:${flight.id}`,
+        at: new DOMRectReadOnly(clientX, clientY, 0, 0),
+      });
+    else if (selection !== null) dispatch({ kind: "select", selection });
     else seekBy(frames.nowUs(), clientY - currentTarget.getBoundingClientRect().top - playheadY);
   };
   const onKeyDown = (event: KeyboardEvent): void => {
