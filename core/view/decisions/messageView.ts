@@ -14,7 +14,7 @@ import type { PaperMessage } from "./paperMessage.ts";
 import { departureOf, paperMessage } from "./paperMessage.ts";
 import { RULES } from "./rules.ts";
 
-/** What became of a message. */
+/** The outcome of a message. */
 export interface MessageFate extends Pick<Delivery, "loss" | "decisions"> {
   readonly state: MessageView["state"];
 }

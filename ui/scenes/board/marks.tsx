@@ -69,7 +69,7 @@ export function recordText({
   return letters.slice(letters.length > 3 ? -2 : 0).join("");
 }
 
-/** What an entry contains, in a word: a record's key, or "no-op". */
+/** An entry's contents in one word: a record's key, or "no-op". */
 export function EntryName({
   cell: { kind, subject, command },
 }: {
