@@ -51,6 +51,8 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
   readonly electionTicks: number;
   /** Must exceed `electionTicks`. Default: twice `electionTicks`. */
   readonly maxElectionTicks?: number;
+  /** See `RaftConfig.keepElectionTimer`. Default: false. */
+  readonly keepElectionTimer?: boolean;
   /** The number of ticks between a Raft leader's heartbeats. Default: 2. */
   readonly heartbeatTicks: number;
   /** Run a pre-vote before incrementing the term (Raft thesis, 9.6). Default: true. */

@@ -23,6 +23,11 @@ export interface RaftConfig {
    * `electionTicks`, as in etcd.
    */
   readonly maxElectionTicks?: number;
+  /**
+   * Keeps the election timer running when a follower or candidate sees a higher term, until it grants a vote or hears
+   * from a leader (Raft paper, Figure 2). A candidate that cannot win then delays no other. Default: false, as in etcd.
+   */
+  readonly keepElectionTimer?: boolean;
   /** Interval between a leader's heartbeats. Must be less than `electionTicks`. */
   readonly heartbeatTicks: number;
   /** The persisted state and the stable log. Only the host writes to it. */

@@ -31,6 +31,25 @@ describe("an election (Raft paper, section 5.2)", () => {
     expect(node.lead).toBe(2);
   });
 
+  test.each([
+    { keepElectionTimer: true, logTerm: 0, role: "candidate" },
+    { keepElectionTimer: true, logTerm: 2, role: "follower" },
+    { keepElectionTimer: false, logTerm: 0, role: "follower" },
+  ])(
+    "is postponed by a rejected candidate only under etcd's rule: %o",
+    ({ keepElectionTimer, logTerm, role }) => {
+      const { node } = new TestNode(
+        3,
+        { log: [1], hardState: hardState(1, 0, 0) },
+        { keepElectionTimer, random: () => 0 },
+      );
+      for (let i = 0; i < 9; i++) node.tick();
+      node.step(from(2, "MsgVote", { term: 3, logTerm, index: logTerm }));
+      node.tick();
+      expect(node.role).toBe(role);
+    },
+  );
+
   test("is won with a majority of the votes, and the voters follow the new leader", () => {
     const cluster = new Cluster(5);
     cluster.elect(3);

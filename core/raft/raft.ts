@@ -95,6 +95,7 @@ export class Raft {
   readonly #random: (n: number) => number;
   /** Size of the range from which election timeouts are drawn. */
   readonly #electionSpreadTicks: number;
+  readonly #keepElectionTimer: boolean;
   readonly #maxUncommittedSizeBytes: number;
   /** The total payload size of this leader's unapplied entries. Never an overestimate. */
   #uncommittedSizeBytes = 0;
@@ -118,6 +119,7 @@ export class Raft {
     this.trace = config.trace;
     this.lease = new Lease(config);
     this.#random = config.random;
+    this.#keepElectionTimer = config.keepElectionTimer ?? false;
     const maxElectionTicks = maxElectionTicksOf(config);
     this.#electionSpreadTicks = maxElectionTicks - config.electionTicks;
     this.#maxUncommittedSizeBytes = config.maxUncommittedSizeBytes ?? NO_LIMIT_BYTES;
@@ -182,7 +184,8 @@ export class Raft {
 
   becomeFollower(term: Term, lead: NodeId): void {
     const requested = this.requestedSnapshot;
-    this.#reset(term);
+    const isTimerRunning = this.role !== "leader" && this.randomizedElectionTimeoutTicks > 0;
+    this.#reset(term, this.#keepElectionTimer && isTimerRunning && lead === NO_NODE);
     // A leader change does not restore the follower's lost state, so the snapshot is still needed.
     this.requestedSnapshot = requested;
     this.lead = lead;
@@ -352,15 +355,17 @@ export class Raft {
     return this.electionElapsedTicks >= this.randomizedElectionTimeoutTicks;
   }
 
-  #reset(term: Term): void {
+  #reset(term: Term, keepsTimer = false): void {
     if (this.term !== term) {
       this.term = term;
       this.vote = NO_NODE;
     }
     this.lead = NO_NODE;
-    this.electionElapsedTicks = 0;
     this.heartbeatElapsedTicks = 0;
-    this.#randomizeElectionTimeout();
+    if (!keepsTimer) {
+      this.electionElapsedTicks = 0;
+      this.#randomizeElectionTimeout();
+    }
     this.#uncommittedSizeBytes = 0;
     this.leadTransferee = NO_NODE;
     this.requestedSnapshot = NO_INDEX;

@@ -61,6 +61,7 @@ export function settingsOf(id: NodeId, options: LibraryOptions): Settings {
 const SHARED_OPTIONS = [
   "electionTicks",
   "maxElectionTicks",
+  "keepElectionTimer",
   "heartbeatTicks",
   "maxCommittedSizePerReadyBytes",
   "maxUncommittedSizeBytes",

@@ -116,6 +116,7 @@ export class ReadyLoop {
       id: parts.id,
       electionTicks,
       maxElectionTicks: maxElectionTicksOf(config),
+      keepElectionTimer: config.keepElectionTimer ?? false,
       heartbeatTicks,
       preVote,
       checkQuorum,

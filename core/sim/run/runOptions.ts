@@ -48,6 +48,8 @@ export const RUN_OPTIONS = {
   electionTicks: withDefault(atLeast(2), 10),
   /** The exclusive upper bound of the random election timeout, in ticks. Default twice `electionTicks`. */
   maxElectionTicks: optional(atLeast(3)),
+  /** A higher term alone does not restart an election timer, as in the Raft paper. Default false, as in etcd. */
+  keepElectionTimer: optional(boolean),
   /** The number of ticks between a leader's heartbeats. Default 2. */
   heartbeatTicks: withDefault(atLeast(1), 2),
   /** The minimum one-way latency between brokers. Default 25 ms. */
