@@ -10,6 +10,7 @@ import { NOTICES, notices } from "./scripts/build/notices.ts";
 import { site, SITE_FILES } from "./scripts/build/site.ts";
 import { regionSources } from "./scripts/build/workshop/regionSources.ts";
 import { WORKSHOP_FILES, workshopSandbox } from "./scripts/build/workshop/sandbox.ts";
+import { taskLinks } from "./scripts/build/workshop/taskLinks.ts";
 
 /** Blocks requests to other origins, and injected scripts and styles. */
 const CONTENT_SECURITY_POLICY = [
@@ -114,6 +115,7 @@ export default defineConfig({
   plugins: [
     markedLines(import.meta.dirname),
     regionSources(),
+    taskLinks(),
     react({ jsxImportSource: "@translatable" }),
     contentSecurityPolicy(),
     site(import.meta.dirname, process.env["CHRONIK_SITE"]),

@@ -1,4 +1,4 @@
-import { TASKS } from "@chronik/core/workshop";
+import links from "virtual:task-links";
 import type { LessonState } from "../../ui/screens/lesson/lesson.ts";
 import { findLesson, LESSON_NAMES, LESSONS } from "./lessons.ts";
 
@@ -14,8 +14,6 @@ export function lessonPlace(name: string, classList: readonly string[] | null): 
     number,
     lessonCount: names.length,
     next: next === undefined ? null : { name: next.name, title: next.title },
-    tasks: TASKS.flatMap(({ id, kind, title, lessons }) =>
-      kind !== "described" && lessons.includes(name) ? [{ id, kind, title }] : [],
-    ),
+    tasks: links.flatMap(({ task, lessons }) => (lessons.includes(name) ? task : [])),
   };
 }

@@ -4,13 +4,12 @@ import type { Scorecard, Verdict, WatchScorecard } from "../../ui/panels/scoreca
 import { formatRunFile } from "../share/runFile.ts";
 import { HERE } from "../share/origin.ts";
 import { startTask } from "../session/startWorker.ts";
-import { PLANNED_TESTS } from "./plannedTests.ts";
 
 const NOT_RUNNING =
   "The tests cannot run: their worker failed to start. Open this dialog again to retry.";
 
 const NOT_STARTED: Scorecard = {
-  tests: PLANNED_TESTS.map(({ title, about }) => ({ title, about, verdict: null })),
+  tests: [],
   problem: null,
 };
 /** Cached for the lifetime of the page, so that the tests run only once. */
@@ -21,19 +20,23 @@ const listeners = new Set<(scorecard: Scorecard) => void>();
 /** The first call starts the tests. */
 export const watchScorecard: WatchScorecard = (listener) => {
   listeners.add(listener);
-  if (worker === null || scorecard.problem !== null) start();
+  if (scorecard === NOT_STARTED || scorecard.problem !== null) void start();
   listener(scorecard);
   return () => listeners.delete(listener);
 };
 
-function start(): void {
+async function start(): Promise<void> {
   worker?.terminate();
-  scorecard = NOT_STARTED;
-  worker = startTask({ kind: "playStories", stories: PLANNED_TESTS.map(({ story }) => story) });
-  if (worker === null) {
-    scorecard = { tests: [], problem: NOT_RUNNING };
-    return;
-  }
+  scorecard = { ...NOT_STARTED };
+  const planned = (await import("./plannedTests.ts").catch(() => null))?.PLANNED_TESTS;
+  worker = planned
+    ? startTask({ kind: "playStories", stories: planned.map(({ story }) => story) })
+    : null;
+  if (planned === undefined || worker === null) return show({ tests: [], problem: NOT_RUNNING });
+  show({
+    tests: planned.map(({ title, about }) => ({ title, about, verdict: null })),
+    problem: null,
+  });
   worker.addEventListener("message", ({ data }: MessageEvent<StoryResult>) => {
     show(withResult(scorecard, data));
   });

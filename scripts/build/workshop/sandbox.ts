@@ -1,4 +1,5 @@
 import { join, relative } from "node:path";
+import { minifySync } from "vite";
 import type { Plugin, Rolldown } from "vite";
 import { forbidFolder } from "../forbidFolder.mjs";
 import { bundleEngine } from "./bundleEngine.ts";
@@ -20,7 +21,7 @@ export function workshopSandbox(root: string, enginePlugin: Plugin): Plugin {
       const script = await bundleEngine({
         entry,
         format: "iife",
-        plugins: [forbidFolder("verify"), enginePlugin],
+        plugins: [forbidFolder("verify"), enginePlugin, minifyUneditable(root)],
       });
       return `export default ${JSON.stringify(script)};`;
     },
@@ -43,6 +44,24 @@ export function workshopSandbox(root: string, enginePlugin: Plugin): Plugin {
         this.emitFile({ type: "asset", fileName: WORKSHOP_FILES, source: JSON.stringify(files) });
       },
     },
+  };
+}
+
+/** The engine keeps its names for edits, which reach no view, checker, library or code of the page. */
+function minifyUneditable(root: string): Plugin {
+  return {
+    name: "minify-uneditable",
+    enforce: "post",
+    transform: (code, id) =>
+      /^(?:core[\\/](?:view|sim[\\/](?:audits|checkers))|src|node_modules)[\\/].*\.m?[jt]s$/.test(
+        relative(root, id),
+      )
+        ? minifySync("module.js", code, {
+            compress: false,
+            mangle: { toplevel: false },
+            codegen: { removeWhitespace: false },
+          }).code
+        : null,
   };
 }
 
