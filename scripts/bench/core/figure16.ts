@@ -1,10 +1,5 @@
-/** `npm run bench -- elections`: the election experiment beside the Raft paper, and under changed conditions. */
-import {
-  CONDITIONS,
-  electionTrial,
-  FIGURE_16,
-} from "../../../src/lessons/experiments/electionTimeouts.ts";
-import type { Conditions } from "../../../src/lessons/experiments/electionTimeouts.ts";
+/** `npm run bench -- elections`: the election experiment beside the Raft paper, under both timer rules. */
+import { electionTrial, FIGURE_16 } from "../../../src/lessons/experiments/electionTimeouts.ts";
 import { runTrial } from "../../../src/lessons/experiments/trial.ts";
 import { statisticOf } from "../../../ui/screens/experiment/statistics.ts";
 import { readOptions, refuse } from "../../options.mjs";
@@ -15,16 +10,8 @@ Crashes the leader of five nodes, and prints the simulated time without a leader
   --trials N  runs per cell (default: 1000); as in the paper, 150–150 ms gets a tenth as many
 `;
 
-/** A third of the broadcast time. */
-const FASTER = { latencyUs: CONDITIONS.latencyUs / 3, syncUs: CONDITIONS.syncUs / 3 };
-
-const VARIANTS: Readonly<Record<string, Partial<Conditions>>> = {
-  Chronik: {},
-  "No jitter": { jitter: 0 },
-  "Equal logs": { hasShortLogs: false },
-  "5 ms broadcast": FASTER,
-  Both: { ...FASTER, hasShortLogs: false },
-};
+/** The value of `keepElectionTimer` in each column. */
+const RULES = { "Paper's rule": true, "etcd's rule": false };
 
 export function measureFigure16(args: readonly string[]): Promise<void> {
   const { values } = readOptions(USAGE, {
@@ -36,10 +23,9 @@ export function measureFigure16(args: readonly string[]): Promise<void> {
     refuse(`--trials must be a positive integer; received "${values.trials}".`, USAGE);
   }
   const rows = FIGURE_16.map(([minMs, maxMs, { statistic, value, isLowerBound }]) => {
-    const cells = Object.entries(VARIANTS).map(([name, changed]) => {
+    const cells = Object.entries(RULES).map(([name, keepsTimer]) => {
       showProgress(`${minMs}–${maxMs} ms: ${name}`);
-      const trial = (seed: number) =>
-        electionTrial(seed, minMs, maxMs, { ...CONDITIONS, ...changed });
+      const trial = (seed: number) => electionTrial(seed, minMs, maxMs, keepsTimer);
       const dots = Array.from(
         { length: Math.ceil(trials / (minMs === maxMs ? 10 : 1)) },
         (_, at) => ({
@@ -57,7 +43,7 @@ export function measureFigure16(args: readonly string[]): Promise<void> {
     ];
   });
   showProgress("");
-  for (const row of [["Timeout (ms)", "Statistic", "Paper", ...Object.keys(VARIANTS)], ...rows]) {
+  for (const row of [["Timeout (ms)", "Statistic", "Paper", ...Object.keys(RULES)], ...rows]) {
     console.log(row.map((cell) => cell.padStart(15)).join(""));
   }
   return Promise.resolve();

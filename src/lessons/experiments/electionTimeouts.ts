@@ -3,24 +3,10 @@ import { spread } from "./experiment.ts";
 import type { Experiment, Row } from "./experiment.ts";
 import type { Trial } from "./trial.ts";
 
-/** The conditions of Figure 16 that the paper leaves open, or that the benchmark varies. */
-export interface Conditions {
-  /** The mean one-way latency. */
-  readonly latencyUs: number;
-  readonly syncUs: number;
-  /** The fraction by which latencies and fsyncs vary in each direction. */
-  readonly jitter: number;
-  /** Whether n4 and n5 have logs that are too short to win an election. */
-  readonly hasShortLogs: boolean;
-}
+/** The paper measured on gigabit Ethernet. It gives no fsync time, so ours is fitted to its results. */
+const HARDWARE = "latencyMinUs=100us latencyMaxUs=200us syncMinUs=2ms syncMaxUs=4ms";
 
-/** Two messages and the voter's fsync add up to the paper's broadcast time of 15 ms. */
-export const CONDITIONS: Conditions = {
-  latencyUs: 7_000,
-  syncUs: 1_000,
-  jitter: 1 / 7,
-  hasShortLogs: true,
-};
+const [PAPER, ETCD] = [0, 1];
 
 /** The ranges for which section 9.3 of the Raft paper states a result. */
 export const FIGURE_16: readonly (readonly [minMs: number, maxMs: number, Reference])[] = [
@@ -34,46 +20,45 @@ export function electionTrial(
   seed: number,
   minMs: number,
   maxMs: number,
-  { latencyUs, syncUs, jitter, hasShortLogs }: Conditions = CONDITIONS,
+  keepElectionTimer: boolean,
 ): Trial {
   // Ticks are a third of the work, and a wide range does not need a resolution of 1 ms.
   const tickMs = minMs >= 50 && maxMs - minMs >= 50 ? 5 : 1;
   const heartbeatTicks = Math.floor(minMs / 2 / tickMs);
   const heartbeatUs = heartbeatTicks * tickMs * 1_000;
-  const range = (name: string, us: number, unit = ""): string =>
-    `${name}MinUs=${Math.round(us * (1 - jitter))}${unit} ${name}MaxUs=${Math.round(us * (1 + jitter))}${unit}`;
-  // n1 is elected on a fast network, which slows down in two steps so that no follower misses a heartbeat.
+  // A slow clock keeps the shortest timeout from expiring during n1's first writes.
   // Without their responses, n1 sends n4 and n5 only heartbeats.
   const script = `
-    cluster seed=${seed} nodeCount=5 preVote=false checkQuorum=false contractChecker=false tickUs=${tickMs}ms electionTicks=${minMs / tickMs} maxElectionTicks=${maxMs / tickMs + 1} heartbeatTicks=${heartbeatTicks} ${range("latency", 150, "us")} ${range("sync", syncUs, "us")} brokerSessionTimeoutUs=60s brokerHeartbeatIntervalUs=20s
-    ${hasShortLogs ? "setLink n4 n1 isCut=true\nsetLink n5 n1 isCut=true" : ""}
+    cluster seed=${seed} nodeCount=5 preVote=false checkQuorum=false contractChecker=false tickUs=${tickMs}ms electionTicks=${minMs / tickMs} maxElectionTicks=${maxMs / tickMs + 1} heartbeatTicks=${heartbeatTicks} keepElectionTimer=${keepElectionTimer} ${HARDWARE} brokerSessionTimeoutUs=60s brokerHeartbeatIntervalUs=20s
+    setLink n4 n1 isCut=true
+    setLink n5 n1 isCut=true
+    skewClock n1 percent=10
     timeOut n1
-    run 6ms
-    setNetwork ${range("latency", latencyUs / 2)}
-    run 6ms
-    setNetwork ${range("latency", latencyUs)}
-    run ${heartbeatUs + spread(seed, heartbeatUs)}us
+    run 5ms
+    skewClock n1 percent=100
+    run ${45_000 + heartbeatUs + spread(seed, heartbeatUs)}us
     kill n1`;
   // Short timeouts would fit a thousand failed elections into ten seconds.
   return { script, measure: "election", limitMs: Math.min(10_000, 100 * minMs) };
 }
 
-const row = (minMs: number, maxMs: number): Pick<Row, "label" | "trial"> => ({
+const row = (minMs: number, maxMs: number, rule: number): Pick<Row, "label" | "trial"> => ({
   label: `${minMs}–${maxMs} ms`,
-  trial: (seed) => electionTrial(seed, minMs, maxMs),
+  trial: (seed) => electionTrial(seed, minMs, maxMs, rule === PAPER),
 });
 
 export const electionTimeouts: Experiment = {
   sliders: [
     { label: "Minimum timeout", stops: [12, 25, 50, 100, 150, 300], initial: 150, unit: " ms" },
     { label: "Randomness", stops: [0, 5, 12, 25, 50, 150, 300], initial: 150, unit: " ms" },
+    { label: "Timer rule", stops: [PAPER, ETCD], names: ["paper", "etcd"], initial: PAPER },
   ],
   axis: { title: "Time without a leader", kind: "time", min: 10, max: 10_000, never: "no leader" },
-  rows: (minMs, randomMs) => [
-    { ...row(minMs, minMs + randomMs), runs: 200, tone: "ok" },
+  rows: (minMs, randomMs, rule) => [
+    { ...row(minMs, minMs + randomMs, rule), runs: 200, tone: "ok" },
     ...FIGURE_16.map(([fromMs, toMs, reference]): Row => {
       // Runs with many split votes take long to simulate.
-      return { ...row(fromMs, toMs), runs: toMs - fromMs > 5 ? 100 : 50, reference };
+      return { ...row(fromMs, toMs, rule), runs: toMs - fromMs > 5 ? 100 : 50, reference };
     }),
   ],
 };

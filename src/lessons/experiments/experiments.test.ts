@@ -53,10 +53,16 @@ const mean = (row: Row | undefined): number => statisticOf(dotsOf(row!), "mean")
 describe("the finding in the teaching notes holds", () => {
   test("for election timeouts", () => {
     const downtime = (minMs: number, randomMs: number): number =>
-      median(EXPERIMENTS.electionTimeouts.rows(minMs, randomMs)[0]);
+      median(EXPERIMENTS.electionTimeouts.rows(minMs, randomMs, 0)[0]);
     const wide = downtime(150, 50);
-    expect(downtime(150, 5)).toBeGreaterThan(2 * wide);
+    // The medians in the paper's raw data.
+    expect(Math.abs(downtime(150, 5) / 287 - 1)).toBeLessThan(0.15);
+    expect(Math.abs(wide / 146 - 1)).toBeLessThan(0.15);
     expect(downtime(150, 300)).toBeGreaterThan(0.8 * wide);
+    const [paper, etcd] = [0, 1].map((rule) =>
+      mean(EXPERIMENTS.electionTimeouts.rows(150, 50, rule)[0]),
+    );
+    expect(etcd).toBeGreaterThan(1.2 * paper!);
     expect(downtime(50, 50)).toBeLessThan(wide);
   });
 

@@ -66,7 +66,9 @@ describe("a dot's link opens a run", () => {
     for (const seed of [1, 2, 3]) {
       const { value, view, caption } = await followLink(runs, 0, seed);
       const [first, second] = view.run.bands.filter(({ leader }) => leader !== null);
-      expect((second!.fromUs - first!.toUs!) / 1_000).toBe(value);
+      // The plotted time ends when the new leader's first message has crossed the LAN.
+      expect(value! - (second!.fromUs - first!.toUs!) / 1_000).toBeCloseTo(0.15, 1);
+      expect((view.nowUs - first!.toUs!) / 1_000).toBe(value);
       expect(view.raft).toMatchObject({ timeoutMinUs: 150_000, timeoutMaxUs: 300_000 });
       expect(caption).toContain(`Run ${seed} of “150–300 ms”. Time without a leader: `);
     }

@@ -73,7 +73,7 @@ export class ExperimentRuns implements ExperimentPort {
         const dots = this.#outcomesOf(row).flatMap((outcome, at) =>
           outcome === undefined || at >= row.runs
             ? []
-            : { seed: at + 1, value: outcome.values[row.value ?? 0] ?? null },
+            : { seed: at + 1, value: outcome.values[row.value ?? 0] ?? null, terms: outcome.terms },
         );
         return { ...row, limitMs: row.trial(1).limitMs, dots };
       }),

@@ -9,6 +9,7 @@ import type { ExperimentPort, OpenExperiment } from "./experiment.ts";
 import { Plot } from "./Plot.tsx";
 import { keyOf } from "../../shared/keys.ts";
 import "./experiment.css";
+import { useSlidersInUrl } from "./useSlidersInUrl.ts";
 
 /** Story mode, with an experiment in place of the lesson's run. */
 export function experimentScreen(open: OpenExperiment): ComponentType {
@@ -36,8 +37,14 @@ function OpenedExperiment({
 
 function Sliders({ port, values }: { port: ExperimentPort; values: readonly number[] }): ReactNode {
   const id = useId();
+  const error = useSlidersInUrl(port, values);
   return (
     <div className="sliders">
+      {error === null ? null : (
+        <p className="lesson-failure" role="alert">
+          {error}
+        </p>
+      )}
       {port.sliders.map(({ label, stops, names, unit = "" }, at) => {
         const stop = stops.indexOf(values[at]!);
         const text = names?.[stop] ?? `${stops[stop]}${unit}`;

@@ -1,4 +1,4 @@
-import { useState } from "react";
+import { Fragment, useState } from "react";
 import type { MouseEvent, ReactNode } from "react";
 import { usePage, useView } from "../../pageContext.ts";
 import { useSize } from "../../shared/hooks/useSize.ts";
@@ -31,7 +31,12 @@ export function Plot({ port, state }: { port: ExperimentPort; state: PlotState }
       <header>
         <h2>{axis.title}</h2>
         {pickedRow === undefined || pickedDot === undefined ? (
-          <p>Each dot opens its run.</p>
+          <p>
+            {rows[0]?.dots[0]?.terms === undefined ? null : (
+              <span className="plot-retried">● several terms </span>
+            )}
+            <span className="plot-hint">Each dot opens its run.</span>
+          </p>
         ) : (
           <Link onPress={() => void open(picked.row, picked.seed)}>
             Open {describeDot(pickedDot, pickedRow, axis)}
@@ -45,24 +50,39 @@ export function Plot({ port, state }: { port: ExperimentPort; state: PlotState }
         </p>
       ) : null}
       {rows.map((row, at) => (
-        <Row
-          key={at}
-          row={row}
-          axis={axis}
-          pickedSeed={at === picked.row ? picked.seed : 0}
-          onPick={(seed) => pick({ row: at, seed })}
-          onOpen={(seed) => void open(at, seed)}
-        />
+        <Fragment key={at}>
+          <Row
+            row={row}
+            axis={axis}
+            pickedSeed={at === picked.row ? picked.seed : 0}
+            onPick={(seed) => pick({ row: at, seed })}
+            onOpen={(seed) => void open(at, seed)}
+          />
+          {axis.kind === "count" ? <Ticks axis={axis} /> : null}
+        </Fragment>
       ))}
-      <div className="plot-axis" aria-hidden="true">
-        {[...ticksOf(axis), ...(axis.never === undefined ? [] : [null])].map((tick) => (
-          <span key={tick} style={{ left: percent(positionOf(tick, axis)) }}>
-            {tick === null ? axis.never : formatValue(tick, axis)}
-          </span>
-        ))}
-      </div>
+      {axis.kind === "time" ? <Ticks axis={axis} /> : null}
     </section>
   );
+}
+
+function Ticks({ axis }: { readonly axis: Axis }): ReactNode {
+  return (
+    <div className="plot-axis" aria-hidden="true">
+      {[...ticksOf(axis), ...(axis.never === undefined ? [] : [null])].map((tick) => (
+        <span key={tick} style={{ left: percent(positionOf(tick, axis)) }}>
+          {tick === null ? axis.never : formatValue(tick, axis)}
+        </span>
+      ))}
+    </div>
+  );
+}
+
+const LOOKS = ["", "plot-zero", "plot-retried", "plot-never"] as const;
+
+function lookOf({ value, terms = 1 }: Dot): (typeof LOOKS)[number] {
+  if (value === null) return "plot-never";
+  return value === 0 ? "plot-zero" : terms > 1 ? "plot-retried" : "";
 }
 
 const describeDot = ({ seed, value }: Dot, { limitMs }: RowState, axis: Axis): string =>
@@ -88,11 +108,13 @@ function Row({ row, axis, pickedSeed, onPick, onOpen }: RowProps): ReactNode {
   const current = sorted[rank] ?? sorted[sorted.length >> 1];
   const statistic = reference?.statistic ?? (axis.kind === "count" ? "mean" : "median");
   const summary = statisticOf(dots, statistic);
+  const affected = dots.filter(({ value }) => value !== 0).length;
+  const share = axis.kind === "count" ? `in ${affected || "none"} of ` : "";
   const neverCount = dots.filter(({ value }) => value === null).length;
   const xOf = (value: number | null): number => positionOf(value, axis) * size.width;
   const upright = (value: number | null): string => `M${xOf(value)} 0V${size.height}`;
-  const dotsPath = (isNever: boolean): string =>
-    placed.map(({ x, y, value }) => ((value === null) === isNever ? `M${x} ${y}h0` : "")).join("");
+  const dotsPath = (look: string): string =>
+    placed.map((dot) => (lookOf(dot) === look ? `M${dot.x} ${dot.y}h0` : "")).join("");
   const nearest = (
     { clientX, clientY, currentTarget }: MouseEvent,
     use: RowProps["onPick"],
@@ -104,7 +126,7 @@ function Row({ row, axis, pickedSeed, onPick, onOpen }: RowProps): ReactNode {
   };
   return (
     <div
-      className={`plot-row plot-${tone}`}
+      className={`plot-row plot-${affected === 0 && axis.kind === "count" ? "plain" : tone}`}
       style={{ flexGrow: Math.max(runs, 120) }}
       role="group"
       aria-label={label}
@@ -112,8 +134,7 @@ function Row({ row, axis, pickedSeed, onPick, onOpen }: RowProps): ReactNode {
       <p>
         <b>{label}</b>{" "}
         <span className="plot-runs">
-          {dots.length < runs ? `${dots.length} of ` : ""}
-          {runs} runs
+          {dots.length < runs ? "simulating…" : `${share}${runs} runs`}
         </span>{" "}
         {neverCount === 0 ? null : (
           <span className="plot-never">
@@ -145,8 +166,14 @@ function Row({ row, axis, pickedSeed, onPick, onOpen }: RowProps): ReactNode {
             <rect x={percent(NEVER_START)} width={percent(1 - NEVER_START)} height="100%" />
           )}
           {axis.kind === "time" ? <path d={ticksOf(axis).map(upright).join("")} /> : null}
-          <path className="plot-dots" strokeWidth={0.85 * pitch} d={dotsPath(false)} />
-          <path className="plot-dots plot-never" strokeWidth={0.85 * pitch} d={dotsPath(true)} />
+          {LOOKS.map((look) => (
+            <path
+              key={look}
+              className={`plot-dots ${look}`}
+              strokeWidth={0.85 * pitch}
+              d={dotsPath(look)}
+            />
+          ))}
           {summary === null ? null : <path className="plot-summary" d={upright(summary)} />}
           {reference === undefined ? null : (
             <path className="plot-paper" d={upright(reference.value)} />

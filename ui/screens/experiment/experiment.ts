@@ -59,6 +59,8 @@ export interface RowStyle {
 export interface Dot {
   readonly seed: number;
   readonly value: number | null;
+  /** The number of terms that the run's election took. */
+  readonly terms?: number | undefined;
 }
 
 export interface RowState extends RowStyle {
