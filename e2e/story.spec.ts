@@ -14,7 +14,7 @@ async function backToStory(page: Page): Promise<void> {
 async function explainResult(page: Page): Promise<void> {
   const clock = page.locator("[role=timer]");
   const resultTime = await clock.textContent();
-  const why = page.getByRole("button", { name: "Why? Explain the result" });
+  const why = page.getByRole("button", { name: "Why was record a acknowledged?" });
   await why.press("Enter");
   const dialog = page.getByRole("dialog", { name: "Why was record a acknowledged?" });
   await dialog.getByRole("listitem").first().click();

@@ -132,8 +132,12 @@ test("the network and timers can be configured, and the page assesses the timer 
   await expectReplayed(cluster);
 
   const timers = page.getByRole("form", { name: "Timers" });
-  await timers.getByRole("spinbutton", { name: "nodes" }).fill("5");
+  await timers.getByRole("spinbutton", { name: "election ticks" }).fill("12");
   await expect(timers.getByRole("status", { name: "Verdict" })).not.toBeEmpty();
   await timers.getByRole("button", { name: "Restart with these timers" }).click();
+  await page.getByRole("button", { name: /^Scenario:/ }).click();
+  await page.getByRole("spinbutton", { name: "nodes" }).fill("5");
+  await page.getByRole("button", { name: "Start a new run" }).click();
   await expect(cluster.nodes()).toHaveCount(5);
+  await expect(timers.getByRole("spinbutton", { name: "election ticks" })).toHaveValue("12");
 });

@@ -585,7 +585,10 @@ describe("the first visit", () => {
 
   test("explains a result in the Story, until the lesson moves on", async () => {
     await start("?lesson=first-visit&step=2-result");
-    app.dispatch({ kind: "select", selection: { kind: "why", question: lessonState()!.why! } });
+    app.dispatch({
+      kind: "select",
+      selection: { kind: "why", question: lessonState()!.why!.question },
+    });
     frames(3);
     expect(app.store.pending().density).toBe("story");
     expect(app.store.pending().explanation?.fact).toBe("acknowledged");

@@ -99,6 +99,9 @@ export class App implements PagePort {
     nowUs: 0,
   };
   #toastCount = 0;
+  /** The time of the run in the URL; null if the URL has no run. */
+  #keptAtUs: number | null = null;
+  #nextKeepMs = 0;
   /** The request behind the open run; null for the default scenario, which the URL describes. */
   #shownRequest: PageRequest | null = null;
   readonly #reopen = (): void =>
@@ -174,6 +177,7 @@ export class App implements PagePort {
     this.#explanations.update();
     this.#messages.update();
     if (this.#shown.run === null) this.#showScenario();
+    this.#keepPausedTime(wallMs);
     this.#course.lesson?.tick(wallMs);
     this.#player.tick(wallMs);
   }
@@ -302,6 +306,7 @@ export class App implements PagePort {
     this.#opening = opening;
     this.#shownRequest = null;
     this.#branch = null;
+    this.#keptAtUs = opening.address.includes("#run=") ? viewAtUs : null;
     // The worker cannot interrupt a rehearsal, so a lesson's run could stay under the new URL for seconds.
     if (this.#course.lesson !== null && !isLesson) this.#discardView();
     this.#selector.open(opening, method, edited === null && !isLesson);
@@ -456,11 +461,28 @@ export class App implements PagePort {
     this.store.change({ scenario: { ...this.store.pending().scenario, link } });
   }
 
+  /** Moves the URL's run to the time at which playback is paused. */
+  #keepPausedTime(wallMs: number): void {
+    const { run, nowUs } = this.#shown;
+    if (run === null || (this.#keptAtUs ?? nowUs) === nowUs || wallMs < this.#nextKeepMs) return;
+    const state = this.store.pending();
+    if (
+      this.#lastFrame === null ||
+      state.lesson !== null ||
+      state.embed !== null ||
+      isCovered(state)
+    )
+      return;
+    this.#nextKeepMs = wallMs + KEEP_INTERVAL_MS;
+    void this.#keepInAddress(this.#lastFrame);
+  }
+
   /** Stores the run in the URL, so that a reload or the Back button restores it. */
   async #keepInAddress(frame: Frame): Promise<void> {
     const run = this.#branch?.run;
     if (run === undefined) return;
     if (this.#live !== null || this.#edited !== null) return this.store.change({ isKept: false });
+    this.#keptAtUs = frame.nowUs;
     const shared = this.#shared(run, frame);
     const link = await linkTo(shared);
     if (this.#branch?.run !== run) return;
@@ -545,6 +567,8 @@ export class App implements PagePort {
   }
 }
 
+/** Safari allows 100 changes of the history in 30 seconds. */
+const KEEP_INTERVAL_MS = 500;
 const NO_RUN_TOAST = toast("There is no run to share.");
 
 const EDITED_TOAST = toast(

@@ -242,11 +242,13 @@ export class Player {
   }
 
   #updateSentence(): void {
-    const { world, sentence } = this.#store.pending();
+    const { world, sentence, sentenceAtUs } = this.#store.pending();
     if (world === null) return;
     if (!this.#timeRuns()) this.#pacer.interrupt();
-    const next = this.#pacer.next(world.sentence, this.#shownUs, this.#wallMs);
-    if (next !== sentence) this.#store.change({ sentence: next });
+    const next = this.#pacer.next(world.sentence, this.#shownUs, this.#wallMs, world.nowUs);
+    const atUs = next === world.sentence ? undefined : this.#pacer.trueAtUs;
+    if (next !== sentence || atUs !== sentenceAtUs)
+      this.#store.change({ sentence: next, sentenceAtUs: atUs });
   }
 
   /** Marks the comparison as stale when the current branch's view has changed. */

@@ -13,15 +13,24 @@ export class SentencePacer {
   #shown: SentenceView | null = null;
   #sinceUs = 0;
   #sinceMs = 0;
+  #trueAtUs = 0;
+
+  /** The last time at which the shown sentence was the newest one. */
+  get trueAtUs(): number {
+    return this.#trueAtUs;
+  }
 
   /** Lets the next sentence appear immediately, for example after a jump or an action. */
   interrupt(): void {
     this.#sinceMs = Number.NEGATIVE_INFINITY;
   }
 
-  next(newest: SentenceView, nowUs: number, wallMs: number): SentenceView {
+  /** `viewUs` is the time of the view that `newest` is from. */
+  next(newest: SentenceView, nowUs: number, wallMs: number, viewUs = nowUs): SentenceView {
     const isRead = wallMs >= this.#sinceMs + READ_MS || nowUs >= this.#sinceUs + STALE_US;
-    if (newest === this.#shown || (this.#shown !== null && !isRead)) return this.#shown;
+    if (newest !== this.#shown && this.#shown !== null && !isRead) return this.#shown;
+    this.#trueAtUs = viewUs;
+    if (newest === this.#shown) return newest;
     this.#shown = newest;
     this.#sinceUs = nowUs;
     this.#sinceMs = wallMs;

@@ -25,6 +25,8 @@ export interface PageState {
   readonly world: WorldView | null;
   /** The status line. During playback, each text stays long enough to be read. */
   readonly sentence: SentenceView | null;
+  /** The time at which `sentence` last held, if the view has moved on. */
+  readonly sentenceAtUs?: number | undefined;
   readonly playback: PlaybackState;
   readonly scenario: ScenarioState;
   readonly branch: BranchState;

@@ -1,6 +1,7 @@
 import type { Index, LeaderEpoch, NodeId, Offset, Term } from "../base/ids.ts";
 import type { MetadataCommand } from "../metadata/command.ts";
 import type { EntryType } from "../raft/message.ts";
+import type { Ready } from "../raft/ready.ts";
 import type { Role } from "../raft/role.ts";
 import type { RaftDecision, VoteRejection } from "../raft/trace.ts";
 import type { ErrorCode } from "../wire/errorCode.ts";
@@ -75,6 +76,8 @@ export type BrokerEvent = RaftContext &
         readonly number: number;
         readonly entryCount: number;
         readonly mustSync: boolean;
+        /** Set if the Ready needs an fsync. */
+        readonly ready?: Ready;
       }
     | { readonly kind: "readProgressed"; readonly read: MetadataRead }
     | { readonly kind: "readyAdvanced"; readonly number: number }
@@ -157,6 +160,8 @@ export type BrokerEvent = RaftContext &
         readonly partition: number;
         readonly isr: readonly NodeId[];
         readonly reason: string;
+        /** The `reason`, as data. */
+        readonly cause?: "lagging" | "caughtUp" | "fenced" | "requested";
       }
     | { readonly kind: "brokerSessionEnded"; readonly broker: NodeId }
     | {
@@ -298,7 +303,7 @@ export type BrokerEvent = RaftContext &
         readonly waitingBytes: number;
       }
     | { readonly kind: "clientUnmuted"; readonly connection: number; readonly clientId: string }
-    /** The controller proposed a new leader; 0 if no replica is eligible and the partition is offline. */
+    /** This node proposed a new leader; 0 if no replica is eligible and the partition is offline. */
     | {
         readonly kind: "leaderProposed";
         readonly topic: string;
@@ -307,8 +312,18 @@ export type BrokerEvent = RaftContext &
         readonly leader: NodeId;
         /** The new leader was not in the ISR. Records that it does not have are lost. */
         readonly unclean: boolean;
-        /** "leaderLost": the leader's session expired. "preferred": leadership returns to the first replica. */
-        readonly cause: "leaderLost" | "preferred";
+        /**
+         * The controller replaces a fenced leader ("leaderLost") or returns to the first replica ("preferred"). An
+         * administrator requests the next two, and the partition leader itself proposes the last three.
+         */
+        readonly cause:
+          | "leaderLost"
+          | "preferred"
+          | "preferredOnRequest"
+          | "forced"
+          | "restarted"
+          | "diskFull"
+          | "isrChangeLost";
       }
     /** Committed batches are now durable in a partition segment, so the WAL no longer needs them. */
     | {
@@ -364,3 +379,19 @@ export interface LeadershipStep {
 
 /** The leadership sources, in the order in which they are consulted. */
 export type LeadershipSourceName = "raftGroup" | "metadata" | "standalone";
+
+type LeaderProposed = Extract<BrokerEvent, { kind: "leaderProposed" }>;
+
+/** The event for a command that replaces the partition leader `from`. */
+export function leaderProposed(
+  from: NodeId,
+  {
+    topic,
+    partition,
+    leader,
+    unclean,
+  }: Pick<LeaderProposed, "topic" | "partition" | "leader" | "unclean">,
+  cause: LeaderProposed["cause"],
+): BrokerEvent {
+  return { kind: "leaderProposed", topic, partition, from, leader, unclean, cause };
+}

@@ -2,6 +2,7 @@ import type { NodeId } from "../base/ids.ts";
 import { metadataHash } from "../metadata/index.ts";
 import type { ClusterMetadata } from "../metadata/index.ts";
 import type { RaftStatus } from "../raft/index.ts";
+import type { Action } from "../sim/actions/actions.ts";
 import { TopicHistory } from "../sim/checkers/topicHistory.ts";
 import type { DiskWrite, WorldEvent } from "../sim/index.ts";
 import { withRoleLoop } from "../sim/world/worldEvent.ts";
@@ -78,6 +79,8 @@ export class Projector {
   #tracer = new RequestTracer();
   #inspected: Inspected | null = null;
   #isFactual = false;
+  /** The actions that the event list attributes to "the lesson". Add each before the next projection. */
+  readonly lessonActions = new Set<Action>();
   /** The result of each node's most recent recovery. */
   readonly #recovered = new Map<number, Recovered>();
   readonly #run = new RunFold();
@@ -180,6 +183,7 @@ export class Projector {
 
   #describeEvents(world: WorldSource): EventContext {
     const context = (this.#context ??= new EventContext(world.options.nodeCount, this.#followed));
+    context.lessonActions = this.lessonActions;
     const described: EventView[] = [];
     const describeMore: DescribeEvent = (event, context) =>
       this.#brokers.describe(event, context, world.history.requests);
@@ -246,7 +250,7 @@ export class Projector {
     const writes = processes.map(({ node }) => world.writes(node));
     const writeViews = writes.map((ofNode) => ofNode.map((write) => this.#writeView(write)));
     const statuses = processes.map(statusOf);
-    const leading = leaderOf(processes);
+    const leading = leaderOf(processes, context);
     const leader = statuses[processes.findIndex((one) => one === leading)] ?? null;
     const members = membersOf(statuses, leader, followed?.replicas);
     const partitions = Object.fromEntries(
@@ -256,7 +260,7 @@ export class Projector {
     const nodeNames = processes.map(({ node }) => nodeName(node));
     return {
       nowUs,
-      summary: summaryView(processes, context.committedIndex),
+      summary: summaryView(processes, context.committedIndex, context),
       nodeNames,
       nodes: byName(processes, (process, at) =>
         this.#nodeView(
@@ -378,7 +382,7 @@ export class Projector {
     context: EventContext,
   ): Pick<WorldView, "log" | "logs" | "quorum"> {
     const { firstIndex, logs } = nodeLogs(processes);
-    const leaderProcess = leaderOf(processes);
+    const leaderProcess = leaderOf(processes, context);
     const leader = logs.find(({ process }) => process === leaderProcess) ?? null;
     const progress = status?.progress ?? [];
     return {

@@ -68,6 +68,7 @@ export const lesson: Lesson = {
         reason:
           "Each node picks a random timeout, and n2’s expired first. It needed a majority of the votes: two of three.",
       },
+      why: "leader",
     },
     {
       scene: { kind: "cluster", group: "orders-0", show: ["copies"] },
@@ -108,6 +109,7 @@ export const lesson: Lesson = {
         reason:
           "It is on n2’s and n1’s disks, which is a majority. n3 is still writing it, but n2 does not have to wait.",
       },
+      why: "record:a",
     },
     {
       situation: {
@@ -144,9 +146,17 @@ export const lesson: Lesson = {
         reason:
           "Its timer expired first, and it won two of three votes. A node votes only for a candidate whose log is at least as up-to-date as its own.",
       },
+      why: "leader",
     },
     {
-      scene: { kind: "cluster", group: "orders-0", show: ["copies"] },
+      scene: { kind: "cluster", group: "orders-0", show: ["overlap"] },
+      earlier: [
+        {
+          when: ["acknowledged=1"],
+          sentence: "Record [a] was acknowledged.",
+          reason: "Two of three disks had it.",
+        },
+      ],
       situation: {
         sentence: "The node that acknowledged [a] is gone.",
         reason: "The client now has to ask the new leader, {raft orders-0 leader}.",
@@ -175,6 +185,7 @@ export const lesson: Lesson = {
         reason:
           "A majority stored it, and a majority elected {raft orders-0 leader}. Any two majorities share a node.",
       },
+      why: "survival:5",
       checks: ["n2 state=crashed", "lost=0"],
     },
   ],

@@ -60,6 +60,8 @@ export interface Step {
   readonly until: readonly string[];
   /** The outcome and its cause. */
   readonly result: Words;
+  /** The fact that the result states, as a `Question.ref`. A result without one has no "Why?". */
+  readonly why?: string;
   /** Claims that prove the result's text. They are tested but not shown. */
   readonly checks?: readonly string[];
 }

@@ -74,8 +74,9 @@ test("changes between two polls become events", () => {
   world.act({ kind: "restart", node: leader });
   observedAt(12_000_000);
   world.act({ kind: "admin", command: { kind: "electPreferredLeaders", topic: null } });
-  const text = "It is the preferred replica and is in sync, so leadership returns to it.";
-  expect(observedAt(13_000_000).events.at(-1)?.why).toEqual([{ text, ref: null }]);
+  expect(observedAt(13_000_000).events.at(-1)?.why[0]?.text).toBe(
+    "A preferred leader election chose ",
+  );
 });
 
 test("a broker with a lost disk is shown as out of service, not as standalone", () => {

@@ -216,7 +216,7 @@ export class ObservedWorld implements WorldSource {
     const from = this.#emittedMetadata?.partitions.get(partitionKey(topic, partition))?.leader;
     if (from === undefined) return;
     const isLive = this.#newest?.metadata.nodes.get(from)?.isFenced === false;
-    const cause = isLive && from !== leader ? "preferred" : "leaderLost";
+    const cause = from === leader ? "restarted" : isLive ? "preferred" : "leaderLost";
     this.#emit(node, { kind: "leaderProposed", topic, partition, from, leader, unclean, cause });
   }
 

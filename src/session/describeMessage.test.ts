@@ -169,9 +169,11 @@ test("following a group leaves the trace unchanged", () => {
 test("explains a withheld commit, and the campaign that won", () => {
   const replay = play(FIGURE_8);
   const answer = (ref: string) => plainText(replay.explain({ ref, atUs: replay.nowUs }).answer);
-  expect(answer("entry:2")).toContain("it is from term 1, and n1 leads term 3");
+  expect(answer("entry:2")).toMatch(/entry 2 in term 1.*on a majority.*n1 leads term 3/);
   expect(answer("entry:3")).toContain("The append is in n3's inbox.");
-  expect(answer("leader")).toMatch(/ended without a majority.*started the election for term 3/);
+  expect(answer("leader")).toMatch(
+    /votes that it needed for term 2.*started the election for term 3/,
+  );
 });
 
 test("lists every campaign of an isolated node, and folds them among the key events", () => {

@@ -1,3 +1,4 @@
+import type { Action } from "@chronik/core/sim";
 import type {
   Explanation,
   Inspected,
@@ -36,6 +37,8 @@ const REPLAY_AFTER_US = 10_000_000;
  */
 export class Playhead {
   readonly replays = new ReplayCache();
+  /** The actions of the open lesson's scripts, which are not the user's. */
+  readonly lessonActions = new Set<Action>();
   readonly #branches: Branches;
   readonly #narration: Narration;
   readonly #createWorld: CreateWorld;
@@ -235,7 +238,7 @@ export class Playhead {
   }
 
   /** Asks a world that has passed the question's time, and replays the run only if there is none. */
-  *explain(question: Question, lessonActionCount: number): Generator<undefined, Explanation> {
+  *explain(question: Question): Generator<undefined, Explanation> {
     const { run, endUs } = this.#branches.current;
     const atUs = Math.min(question.atUs, endUs);
     const [passed] = this.replays.all
@@ -243,7 +246,7 @@ export class Playhead {
       .filter((one) => one.nowUs > atUs || one.isSettled(run.actions))
       .toSorted((one, other) => one.nowUs - other.nowUs);
     if (passed !== undefined) {
-      const explanation = passed.explain(question, lessonActionCount);
+      const explanation = passed.explain(question);
       const mayKnowLess = passed.nowUs > atUs + REPLAY_AFTER_US;
       if (explanation.fact !== "forgotten" || !mayKnowLess) return explanation;
     }
@@ -252,7 +255,7 @@ export class Playhead {
     const replay =
       this.replays.nearest(run.actions, atUs, isSpare) ?? this.#startReplay(this.#branches.current);
     yield* this.run(replay, atUs);
-    return replay.explain(question, lessonActionCount);
+    return replay.explain(question);
   }
 
   stopComparing(): void {
@@ -306,6 +309,7 @@ export class Playhead {
       this.#narration,
       this.#createWorld,
       this.followed,
+      this.lessonActions,
     );
     replay.inspect(this.#inspected);
     replay.lookAt(this.#lookedAt);

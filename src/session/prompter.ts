@@ -1,13 +1,13 @@
 import type { Run } from "@chronik/core/sim";
-import type { Question, WorldView } from "@chronik/core/view";
+import type { WorldView } from "@chronik/core/view";
 import { groupOfScene } from "../../ui/scenes/scene.ts";
 import type { LessonNotes } from "../../ui/screens/learn/paper/notes.ts";
+import type { LessonState } from "../../ui/screens/lesson/lesson.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import type { Cue, CuedPosition, StepCue } from "../lessons/play/cue.ts";
 import { Referee } from "../lessons/play/referee.ts";
 import type { Attempt } from "../lessons/play/referee.ts";
 import { Rehearsal } from "../lessons/play/rehearsal.ts";
-import { resultQuestion } from "../lessons/play/why.ts";
 import { createBaseWorld } from "./createWorld.ts";
 import { Replay } from "./replay.ts";
 
@@ -43,11 +43,12 @@ export class Prompter {
   }
 
   /** The question behind the result's "Why?"; null unless `shown` is at the current step's result. */
-  why(shown: Replay | null): Question | null {
-    const { steps, scene } = this.rehearsal.lesson;
+  why(shown: Replay | null): LessonState["why"] {
+    const ref = this.rehearsal.lesson.steps[this.#current]?.why;
     const cue = this.#cues[this.#current];
-    if (cue?.kind !== "step" || shown?.nowUs !== cue.end.atUs) return null;
-    return resultQuestion(steps[this.#current]?.scene ?? scene, cue.start.atUs, shown);
+    if (ref === undefined || cue?.kind !== "step" || shown?.nowUs !== cue.end.atUs) return null;
+    const { question, title } = shown.explain({ ref, atUs: shown.nowUs });
+    return { question, title };
   }
 
   stepCue(index: number): StepCue {

@@ -124,7 +124,7 @@ export interface Frame {
   /** The lesson's exercise as of `nowUs`; null if none is open. */
   readonly attempt: Attempt | null;
   /** At the result of a lesson's step, the question that its "Why?" asks. */
-  readonly why?: Question;
+  readonly why?: Pick<Explanation, "question" | "title">;
   /** The response to an "explain" command. */
   readonly explanation?: Explanation | undefined;
   /** The response to a "describe" command; null if there is no such message. */

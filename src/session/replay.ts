@@ -41,6 +41,8 @@ export class Replay {
    */
   #followed: readonly Action[] = [];
   #eventCount = 0;
+  /** The action of the branch that the world is taking, of which it makes its own copy. */
+  #applying: Action | null = null;
 
   /** `shown` is the page's current view; equal parts of this world's views keep their identity. */
   constructor(
@@ -49,6 +51,7 @@ export class Replay {
     narration: Narration = "explained",
     createWorld: CreateWorld = createBaseWorld,
     followedGroup: string | null = null,
+    lessonActions: ReadonlySet<Action> = new Set(),
   ) {
     this.#followedGroup = followedGroup;
     this.#projector = new Projector(shown);
@@ -57,6 +60,12 @@ export class Replay {
     this.narration = narration;
     const onEvent = (event: WorldEvent): void => {
       this.#eventCount = event.id;
+      if (
+        event.event.kind === "actionTaken" &&
+        this.#applying !== null &&
+        lessonActions.has(this.#applying)
+      )
+        this.#projector.lessonActions.add(event.event.action);
       this.#projector.onEvent(event);
     };
     this.#world = createWorld(
@@ -185,13 +194,12 @@ export class Replay {
     return this.#projector.project(this.#world);
   }
 
-  /** The run's first `lessonActionCount` actions are a lesson's, not the user's. */
-  explain(question: Question, lessonActionCount = 0): Explanation {
+  explain(question: Question): Explanation {
     const { events, raft } = this.view();
     // A group that does not exist has no events.
     const group = raft.followed === undefined ? 0 : (raft.followed.group ?? -1);
     const run = { world: this.#world, causes: this.causes, events, narration: this.narration };
-    const lessonActions = this.#world.run.actions.slice(0, lessonActionCount);
+    const lessonActions = [...this.#projector.lessonActions];
     return explain(question, { ...run, lessonActions, group });
   }
 
@@ -217,7 +225,9 @@ export class Replay {
 
   #apply(action: Action): RunResult {
     const { atUs: _, ...body } = action;
+    this.#applying = action;
     const result = this.#world.act(body);
+    this.#applying = null;
     if (!result.ok) return { kind: "refused", action, message: result.message };
     this.#appliedActions.push(action);
     return { kind: "unfinished" };

@@ -171,6 +171,7 @@ export class Session {
     switch (command.kind) {
       case "open":
         this.#prompter = null;
+        this.#playhead.lessonActions.clear();
         this.#playhead.followed = command.followed ?? null;
         return this.#showOpened(command.viewAtUs);
       case "follow":
@@ -273,10 +274,7 @@ export class Session {
   }
 
   *#explain(question: Question): Steps {
-    // An action of the user's discards the lesson's later ones, so the lesson's always come first.
-    const actions = this.#prompter === null ? [] : this.#branches.current.run.actions;
-    const lessonActionCount = actions.filter((action) => this.#openedActions.has(action)).length;
-    this.#response = { explanation: yield* this.#playhead.explain(question, lessonActionCount) };
+    this.#response = { explanation: yield* this.#playhead.explain(question) };
   }
 
   *#describe(message: number, previews: boolean): Steps {
@@ -306,6 +304,7 @@ export class Session {
     this.#prompter ??= new this.#Prompter(lesson);
     const cue = this.#prompter.cue(position);
     const end = cue.kind === "step" ? cue.end : cue.start;
+    for (const action of end.run.actions) this.#playhead.lessonActions.add(action);
     yield* this.#reach(position.at === "result" ? end : cue.start);
     if (position.at === "action") this.#branches.act(end.run.actions, this.nowUs);
     this.#noteOpened();

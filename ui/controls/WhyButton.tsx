@@ -8,11 +8,13 @@ interface WhyButtonProps {
   /** Completes the accessible name, such as "n1 is the Raft leader". */
   readonly fact: string;
   /** Defaults to the time that the page shows. */
-  readonly atUs?: number;
+  readonly atUs?: number | undefined;
+  /** The visible text, where a bare "Why?" could be about something else. */
+  readonly label?: string;
 }
 
 /** Opens the explanation of a fact. Real brokers cannot be replayed, so they have none. */
-export function WhyButton({ subject, fact, atUs }: WhyButtonProps): ReactNode {
+export function WhyButton({ subject, fact, atUs, label = "Why?" }: WhyButtonProps): ReactNode {
   const page = usePage();
   const isReal = useView(({ realBrokers }) => realBrokers != null);
   if (isReal) return null;
@@ -20,10 +22,10 @@ export function WhyButton({ subject, fact, atUs }: WhyButtonProps): ReactNode {
     <button
       type="button"
       className="why-button"
-      aria-label={`Why? ${fact}`}
+      aria-label={label === fact ? undefined : `${label} ${fact}`}
       onClick={() => askWhy(page, subject, atUs)}
     >
-      Why?
+      {label}
     </button>
   );
 }

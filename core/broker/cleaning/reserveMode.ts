@@ -1,5 +1,6 @@
 import { Proposer } from "../consensus/proposer.ts";
 import { leadBy } from "../controller/elector.ts";
+import { leaderProposed } from "../event.ts";
 import type { LedPartition } from "../replicas/ledPartition.ts";
 import { truncateReplica } from "../replicas/replica.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
@@ -59,7 +60,10 @@ export class ReserveMode {
       const progress = followers.get(replica);
       return progress !== undefined && progress.brokerEpoch > 0 && progress.fetchedAtUs > afterUs;
     });
-    if (next !== undefined) this.#proposer.propose(key, leadBy(metadata, next, false), metadata);
+    if (next === undefined) return;
+    const command = leadBy(metadata, next, false);
+    if (this.#proposer.propose(key, command, metadata))
+      this.#context.out.event(leaderProposed(metadata.leader, command, "diskFull"));
   }
 
   /** Frees the last segment and the WAL records of a log whose records have all been deleted. */

@@ -175,7 +175,13 @@ export class RaftObserver implements RaftTrace {
       });
     }
     for (const vote of this.#votes.splice(0)) out.event(vote);
-    out.event({ kind: "readyTaken", number, entryCount: entries.length, mustSync });
+    out.event({
+      kind: "readyTaken",
+      number,
+      entryCount: entries.length,
+      mustSync,
+      ...(mustSync && { ready }),
+    });
   }
 }
 

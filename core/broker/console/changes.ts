@@ -1,9 +1,12 @@
+import { NO_NODE } from "../../base/ids.ts";
+import { isAlive, partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata } from "../../metadata/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import { Proposer } from "../consensus/proposer.ts";
 import { rejected } from "../controller/change.ts";
 import type { Change, ChangeEnd } from "../controller/change.ts";
 import type { Controller, ControllerContext } from "../controller/controller.ts";
+import { leaderProposed } from "../event.ts";
 
 /** Creates a change from the committed metadata, once the change can start. */
 export type BeginChange = (metadata: ClusterMetadata) => Change;
@@ -72,10 +75,17 @@ export class Changes {
       if (step.kind !== "waiting") return step;
       for (const { purpose, command, basis } of step.proposals) {
         const isProposed = this.#proposer.propose(purpose, command, basis);
+        if (isProposed && command.kind === "setPartitionLeader") {
+          const from =
+            state.metadata.partitions.get(partitionKey(command.topic, command.partition))?.leader ??
+            NO_NODE;
+          const isPreferred = isAlive(state.metadata, from);
+          out.event(leaderProposed(from, command, isPreferred ? "preferredOnRequest" : "forced"));
+        }
         if (!isProposed || command.kind !== "updateIsr") continue;
         const { topic, partition, isr } = command;
         const reason = "an administrator requested it";
-        out.event({ kind: "isrProposed", topic, partition, isr, reason });
+        out.event({ kind: "isrProposed", topic, partition, isr, reason, cause: "requested" });
       }
       ({ obstacle } = step);
     }

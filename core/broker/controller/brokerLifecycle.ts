@@ -2,6 +2,7 @@ import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { isMember } from "../../metadata/index.ts";
 import { Proposer } from "../consensus/proposer.ts";
+import { leaderProposed } from "../event.ts";
 import { othersOf } from "../identity/diskMarks.ts";
 import type { DiskMark } from "../identity/diskMarks.ts";
 import { incarnationAfter } from "../identity/incarnation.ts";
@@ -129,7 +130,9 @@ export class BrokerLifecycle {
   #requestNextEpochs(ledBefore: Partitions["ledBeforeRestart"]): void {
     const { id } = this.#context.config;
     for (const [key, metadata] of ledBefore) {
-      this.#proposer.propose(key, leadBy(metadata, id, false), metadata);
+      const command = leadBy(metadata, id, false);
+      if (this.#proposer.propose(key, command, metadata))
+        this.#context.out.event(leaderProposed(id, command, "restarted"));
     }
   }
 }

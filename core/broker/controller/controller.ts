@@ -14,13 +14,13 @@ import type {
   MetadataCommand,
   NodeMetadata,
   PartitionMetadata,
-  SetPartitionLeader,
   TopicMetadata,
 } from "../../metadata/index.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
 import type { BrokerHeartbeatRequest } from "../../wire/index.ts";
 import { Proposer } from "../consensus/proposer.ts";
 import type { BrokerContext } from "../context.ts";
+import { leaderProposed } from "../event.ts";
 import type { Origin } from "../outbox.ts";
 import { nextForPartition, preferredLeader } from "./elector.ts";
 import { Placement } from "./placement.ts";
@@ -266,12 +266,19 @@ export class Controller {
     const { topic, partition } = of;
     if (!this.#propose(partitionKey(topic, partition), command, of)) return;
     if (command.kind === "setPartitionLeader") {
-      this.#emitLeaderProposed(of, command, "leaderLost");
+      this.#context.out.event(leaderProposed(of.leader, command, "leaderLost"));
     } else if (command.kind === "updateIsr") {
       const { isr } = command;
       const ended = of.isr.filter((id) => !isr.includes(id)).map((id) => `n${id}`);
       const reason = `the broker session expired for ${ended.join(" and ")}`;
-      this.#context.out.event({ kind: "isrProposed", topic, partition, isr, reason });
+      this.#context.out.event({
+        kind: "isrProposed",
+        topic,
+        partition,
+        isr,
+        reason,
+        cause: "fenced",
+      });
     }
   }
 
@@ -288,18 +295,9 @@ export class Controller {
       if (command === null) continue;
       isBalanced = false;
       const isProposed = this.#propose(partitionKey(of.topic, of.partition), command, of);
-      if (isProposed) this.#emitLeaderProposed(of, command, "preferred");
+      if (isProposed) this.#context.out.event(leaderProposed(of.leader, command, "preferred"));
     }
     if (isBalanced) this.#seenBalanced = metadata;
-  }
-
-  #emitLeaderProposed(
-    { topic, partition, leader: from }: PartitionMetadata,
-    { leader, unclean }: SetPartitionLeader,
-    cause: "leaderLost" | "preferred",
-  ): void {
-    const { out } = this.#context;
-    out.event({ kind: "leaderProposed", topic, partition, from, leader, unclean, cause });
   }
 
   /** Retries the command until it takes effect, because a proposal can be lost. */

@@ -180,6 +180,7 @@ describe("the maximal ISR (KIP-497)", () => {
     const clock = { nowUs: 0 };
     const isr = new IsrKeeper({
       config: { replicaLagTimeMaxUs: 20, proposalRetryUs: 30 },
+      out: { event: () => {} },
       clock,
       metadataLog: { propose: () => proposedAtUs.push(clock.nowUs) > 0 },
       partitions: { led: new Map([["orders-0", partition]]) },

@@ -1,6 +1,7 @@
 import { assert } from "../../base/assert.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
 import type { PartitionsContext } from "../context.ts";
+import { leaderProposed } from "../event.ts";
 import { mayJoinIsr, raiseHighWatermark } from "./highWatermark.ts";
 import type { FollowerProgress, LedPartition } from "./ledPartition.ts";
 
@@ -96,8 +97,9 @@ export class IsrKeeper {
     if (!isBlocked) return;
     const { metadataLog, clock } = this.#context;
     const election = { topic, partition, leader, unclean: false, leaderEpoch, partitionEpoch };
-    if (metadataLog.propose({ kind: "setPartitionLeader", ...election }))
-      led.proposed(isr, clock.nowUs);
+    if (!metadataLog.propose({ kind: "setPartitionLeader", ...election })) return;
+    led.proposed(isr, clock.nowUs);
+    this.#context.out.event(leaderProposed(leader, election, "isrChangeLost"));
   }
 
   #isLagging(led: LedPartition, { logEndOffset, caughtUpAtUs }: FollowerProgress): boolean {
@@ -130,6 +132,7 @@ export class IsrKeeper {
     });
     if (!isProposed) return;
     led.proposed(isr, clock.nowUs);
-    if (out.wantsEvents) out.event({ kind: "isrProposed", topic, partition, isr, reason });
+    const cause = isr.length > led.metadata.isr.length ? "caughtUp" : "lagging";
+    if (out.wantsEvents) out.event({ kind: "isrProposed", topic, partition, isr, reason, cause });
   }
 }

@@ -106,8 +106,10 @@ const LOSSES = {
   dropped: "dropped",
 } as const;
 
-function proposedLeaderText(event: EventOf<"leaderProposed">): string {
+function proposedLeaderText(event: EventOf<"leaderProposed">): string | null {
   const { leader, unclean, cause } = event;
+  // Stored transcripts list only the elections that the controller starts itself.
+  if (cause !== "leaderLost" && cause !== "preferred") return null;
   const what = leader === NO_NODE ? "proposes no leader" : `proposes ${nodeName(leader)} as leader`;
   const why = cause === "preferred" ? ", the preferred replica" : "";
   return `${keyOf(event)}: ${what}${why}${unclean ? ", from outside the ISR" : ""}`;

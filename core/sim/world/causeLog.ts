@@ -1,4 +1,5 @@
 import type { BrokerInput } from "../../broker/io.ts";
+import type { Ready } from "../../raft/ready.ts";
 import type { RaftDecision } from "../../raft/trace.ts";
 import type { Action } from "../actions/actions.ts";
 import type { DiskWrite } from "../disk/disk.ts";
@@ -97,7 +98,7 @@ export class CauseLog {
     this.#trimAfterBytes = Math.min(...this.#bytesMax) / 2;
   }
 
-  /** Oldest first. Omits the steps of the Ready loop and of the disk, which the turns imply. */
+  /** Oldest first. Omits the steps of the Ready loop and the disk, except for taking a Ready that needs an fsync. */
   get events(): readonly CausedEvent[] {
     return this.#events;
   }
@@ -184,7 +185,7 @@ export class CauseLog {
       lost.loss = event.reason;
       this.#missed(lost);
       if (lost.rank < CONTROL) return;
-    } else if (IMPLIED.has(event.kind)) return;
+    } else if (IMPLIED.has(event.kind) || (event.kind === "readyTaken" && !event.mustSync)) return;
     const turn = this.#turn;
     // Only a request that has waited behind others on its connection is served in a turn that is not its own.
     const payload = turn.message?.flight.payload;
@@ -195,7 +196,13 @@ export class CauseLog {
     )
       return;
     const rank = rankOfEvent(event);
-    const bytes = EVENT_BYTES + ("frame" in event ? (event.frame?.length ?? 0) : 0);
+    const bytes =
+      EVENT_BYTES +
+      ("frame" in event
+        ? (event.frame?.length ?? 0)
+        : "ready" in event
+          ? MESSAGE_BYTES + entryBytes(event.ready)
+          : 0);
     this.#events.push({ id, atUs, node, event, turn, rank, bytes });
     this.#addedBytes += bytes;
     keep(turn.message, Math.min(rank, CONTROL));
@@ -268,7 +275,6 @@ function keep(message: Kept | null | undefined, rank: number): void {
 type EventKind = WorldEvent["event"]["kind"];
 
 const IMPLIED: ReadonlySet<EventKind> = new Set<EventKind>([
-  "readyTaken",
   "readyAdvanced",
   "writeStarted",
   "writeCompleted",
@@ -286,6 +292,7 @@ const CONTROL_EVENTS: ReadonlySet<EventKind> = new Set<EventKind>([
   ...TIMEOUTS,
   "termRaised",
   "raftDeclined",
+  "readyTaken",
   "leaderLearned",
   "voteGranted",
   "voteRefused",
@@ -302,7 +309,9 @@ const CONTROL_EVENTS: ReadonlySet<EventKind> = new Set<EventKind>([
 
 const FAULT_EVENTS: ReadonlySet<EventKind> = new Set<EventKind>([
   "processStarted",
+  "recovered",
   "groupOpened",
+  "ruleBroken",
   "processKilled",
   "powerLost",
   "stopped",
@@ -353,12 +362,12 @@ function streamType(payload: Payload, followed: number): number {
 
 const STREAMS: readonly string[] = ["MsgHeartbeat", "MsgHeartbeatResp", "fetch", "brokerHeartbeat"];
 
+const entryBytes = ({ entries, snapshot }: Pick<Ready, "entries" | "snapshot">): number =>
+  entries.reduce((sum, { data }) => sum + data.length, snapshot?.data.length ?? 0);
+
 function payloadBytes(payload: Payload): number {
+  if (payload.kind === "raft") return entryBytes(payload.message);
   let bytes = 0;
-  if (payload.kind === "raft") {
-    for (const { data } of payload.message.entries) bytes += data.length;
-    return bytes + (payload.message.snapshot?.data.length ?? 0);
-  }
   if (payload.kind === "request" && payload.request.api === "fetch") {
     return payload.request.partitions.length * PARTITION_BYTES;
   }

@@ -4,6 +4,7 @@ import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Role } from "../../raft/role.ts";
 import type { Action } from "../../sim/actions/actions.ts";
 import type { WorldEvent } from "../../sim/world/worldEvent.ts";
+import type { LeaderProposed } from "../decisions/leaderReason.ts";
 import { noteRecords } from "./lostRecords.ts";
 import type { TakenRecords } from "./lostRecords.ts";
 import type { LogHistoryView } from "../model/log.ts";
@@ -37,6 +38,8 @@ export interface NodeContext {
   hasDiskLied: boolean;
   /** How the disk was replaced since the node last ran. */
   diskChange?: DiskChange;
+  /** The actor that last timed the node out, such as "You". */
+  timedOutBy?: string;
 }
 
 /** A partition's state, according to the latest command that any node has applied. */
@@ -47,8 +50,8 @@ export interface PartitionContext extends TakenRecords {
   isr: readonly number[];
   /** The reason for each proposed ISR, keyed by its member list. */
   readonly isrReasons: Map<string, string>;
-  /** The replica proposed in a preferred leader election; 0 if none. */
-  preferredLeader: number;
+  /** The latest proposal of each replica as the leader. */
+  readonly leaderProposals: Map<number, LeaderProposed>;
   /** The number of acks=0 requests that were silently rejected. */
   refusedCount: number;
   /** The number of replica truncations. Each may discard records that an old leader accepted. */
@@ -111,6 +114,9 @@ export class EventContext {
   /** That group's number, or -1 until it exists. */
   group: number;
   isManual = false;
+  lessonActions: ReadonlySet<Action> = new Set();
+  /** The actor of the latest action. */
+  lastActor = "You";
 
   constructor(nodeCount: number, followed: string | null = null) {
     this.followed = followed;
@@ -140,6 +146,10 @@ export class EventContext {
       const lookup = { id: event.id, atUs: event.atUs, node: event.node, event: what };
       this.lookups = [...this.lookups, lookup].slice(-LOOKUPS_MAX);
     } else this.#observeBroker(event.node, what as BrokerEvent, event.atUs);
+  }
+
+  actorOf(action: Action): string {
+    return this.lessonActions.has(action) ? "The lesson" : "You";
   }
 
   node(node: number): NodeContext {
@@ -246,6 +256,9 @@ export class EventContext {
 
   #observeAction(action: Action): void {
     this.actionKinds.add(action.kind);
+    this.lastActor = this.actorOf(action);
+    if (action.kind === "timeOut" && (action.raftGroup ?? null) === this.followed)
+      this.node(action.node).timedOutBy = this.lastActor;
     if (action.kind === "setManual" && action.raftGroup === this.followed)
       this.isManual = action.on;
     if (action.kind === "powerCut" || action.kind === "powerOn") this.#allAtUs = action.atUs;
@@ -334,6 +347,13 @@ export class EventContext {
           voter: id,
           granted: event.kind === "voteGranted",
         });
+        // A candidate's vote for itself has no event, and shows only when it rejects a rival.
+        if (
+          event.decision?.kind === "voteRejected" &&
+          event.decision.reason === "alreadyVoted" &&
+          event.decision.vote === event.decision.node
+        )
+          this.#votes.push({ term: event.term, candidate: id, voter: id, granted: true });
         break;
       case "committed":
         this.committedIndex = Math.max(this.committedIndex, event.to);
@@ -369,13 +389,9 @@ export class EventContext {
         partition?.isrReasons.set(event.isr.join(), event.reason);
         break;
       }
-      case "leaderProposed": {
-        const partition = this.partitionOf(event);
-        if (partition !== undefined) {
-          partition.preferredLeader = event.cause === "preferred" ? event.leader : 0;
-        }
+      case "leaderProposed":
+        this.partitionOf(event)?.leaderProposals.set(event.leader, event);
         break;
-      }
       case "partitionLeaderChanged":
       case "produceAnswered": {
         const partition = this.partitionOf(event);
@@ -433,7 +449,7 @@ export class EventContext {
         began: { to: command.replicas[0] ?? 0, leaderEpoch: 0, logEndOffset: 0 },
         taken: [],
         lost: null,
-        preferredLeader: 0,
+        leaderProposals: new Map(),
         refusedCount: 0,
         truncationCount: 0,
         highWatermark: 0,

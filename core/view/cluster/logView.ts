@@ -234,16 +234,18 @@ function firstLost({ lastIndex }: NodeLog, { firstIndex, lastIndex: last }: Writ
   return firstIndex <= index && index <= last ? index : null;
 }
 
-/** Returns entries that the leader does not have and that will never be committed. */
+/** Returns the entries that the leader does not have, including those before the window. */
 function strandedIndexes(log: NodeLog, leader: NodeLog | null): number[] {
-  if (leader === null || leader === log) return [];
-  const raft = leader.broker?.raft;
+  const [own, raft] = [log.broker?.raft, leader?.broker?.raft];
   // A node in a newer term may still become the leader.
-  if (raft == null || (log.broker?.raft?.term ?? 0) > raft.term) return [];
-  return log.entries
-    .filter(({ index }) => index > log.commit)
-    .filter(({ index, term }) => index > raft.lastIndex || raft.termAt(index) !== term)
-    .map(({ index }) => index);
+  if (own == null || raft == null || own.term > raft.term) return [];
+  const differs = (index: Index): boolean =>
+    index > raft.lastIndex || raft.termAt(index) !== own.termAt(index);
+  // The terms of the entries that the leader has compacted are unknown.
+  const floor = Math.max(log.commit, raft.firstIndex - 2);
+  let common = log.lastIndex;
+  while (common > floor && differs(common as Index)) common--;
+  return range(common + 1, log.lastIndex);
 }
 
 function progressView(progress: ProgressStatus, isItself: boolean): ProgressView {

@@ -47,6 +47,16 @@ export class Losses {
       const context = contexts.get(name);
       if (context !== undefined) this.#search(world, partition, context);
     }
+    // A violation halts the run before any leader's log can be searched.
+    for (const record of world.violation === null ? [] : world.history.acknowledged) {
+      if (record.acks !== 1 && isLostIn(world, record))
+        this.#add(
+          partitionName(record.topic, record.partition),
+          record,
+          "all",
+          world.violation!.text,
+        );
+    }
     if (this.#lost.size > before) this.#list = [...this.#lost.values()].slice(-LOSSES_MAX);
     return this.#list;
   }
@@ -129,6 +139,19 @@ export class Losses {
     const id = idOf(partition, record);
     this.#lost.set(id, { id, partition, value, client: clientName(client), acks, atUs, text });
   }
+}
+
+/** Whether the run's violation reports the loss of the acknowledged record at this offset, or of one before it. */
+export function isLostIn(
+  { violation, rules }: WorldSource,
+  { topic, partition, offset }: TopicPartition & { readonly offset: number },
+): boolean {
+  return (
+    violation !== null &&
+    rules.some(({ id, name }) => id === "acknowledged-kept" && name === violation.rule) &&
+    violation.partition === partitionName(topic, partition) &&
+    offset >= (violation.position ?? Infinity)
+  );
 }
 
 type SentRecord = Pick<AcknowledgedRecord, "client" | "value" | "atUs">;

@@ -1,3 +1,4 @@
+import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { MetadataRead } from "../../broker/consensus/metadataRead.ts";
 import type { RaftStatus } from "../../raft/status.ts";
 import type { WorldEvent } from "../../sim/index.ts";
@@ -23,6 +24,7 @@ export class RaftFold {
   #nodeCount = 0;
   #heldLearners: readonly string[] = [];
   #rejections: RaftView["rejections"] = {};
+  #deposed: RaftView["deposed"];
   #reads: readonly MetadataReadView[] = [];
   #applied: Applied = { index: 0, topics: [] };
   /** Keyed by node and read number. */
@@ -58,7 +60,16 @@ export class RaftFold {
       case "voteGranted":
         return this.#dropRejections((voter) => voter === nodeName(node));
       case "roleChanged":
-        if (event.to === "leader") return;
+        if (event.to === "leader") {
+          this.#deposed = undefined;
+          return;
+        }
+        if (event.from === "leader" && event.decision?.kind === "higherTermReceived")
+          this.#deposed = {
+            node: nodeName(node),
+            by: nodeName(nodeOfMember(event.decision.from)),
+            term: event.term,
+          };
         return this.#dropRejections((_, { candidate }) => candidate === nodeName(node));
       case "commandApplied": {
         const { index, command, noOpReason } = event;
@@ -91,6 +102,7 @@ export class RaftFold {
       heldLearners: this.#heldLearners,
       rejections: this.#rejections,
       reads: this.#reads,
+      ...(this.#deposed && { deposed: this.#deposed }),
       ...(leader !== null &&
         leader.term === term &&
         leader.commit < index && { withheldIndex: index }),

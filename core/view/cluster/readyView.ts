@@ -39,7 +39,9 @@ export function readyView(
   const broker = process.state === "running" ? process.broker : null;
   const open = broker?.openReady ?? null;
   const last = broker?.lastReady ?? null;
-  const shown = open ?? broker?.lastSyncedReady ?? last;
+  // A pre-vote needs no sync, but it is all that a pre-candidate does.
+  const shown =
+    open ?? (broker?.raft?.role === "preCandidate" ? last : (broker?.lastSyncedReady ?? last));
   const hardState = (process.broker ?? process.remains)?.storage?.initialState?.().hardState;
   const queued = open === null ? [] : (broker?.raft?.queuedMessages ?? []);
   const number = shown?.ready.number ?? 0;

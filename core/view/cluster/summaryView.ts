@@ -2,16 +2,29 @@ import { nodeName } from "../narration/richText.ts";
 import type { SummaryView } from "../model/world.ts";
 import type { MemberProcess } from "./followedGroup.ts";
 
+/** The part of `EventContext` that knows the network's faults. */
+interface Reach {
+  effectiveLeader(): number | null;
+  canReach(from: number, to: number): boolean;
+}
+
 export function majorityOf(nodeCount: number): number {
   return Math.floor(nodeCount / 2) + 1;
 }
 
 /**
- * Returns the running leader in the highest term of any running node, or null. Leaders from older terms are
- * ignored.
+ * Returns the running leader in the highest term of any running node, or null. With `context`, the terms of
+ * nodes that are cut off from a leader with a majority do not count.
  */
-export function leaderOf(processes: readonly MemberProcess[]): MemberProcess | null {
-  const running = processes.filter(({ state }) => state === "running");
+export function leaderOf(
+  processes: readonly MemberProcess[],
+  context?: Reach,
+): MemberProcess | null {
+  const working = context?.effectiveLeader() ?? null;
+  const running = processes.filter(
+    ({ state, node }) =>
+      state === "running" && (working === null || context?.canReach(working, node)),
+  );
   const term = Math.max(0, ...running.map(({ broker }) => broker?.raft?.term ?? 0));
   return (
     running.find(({ broker }) => broker?.raft?.role === "leader" && broker.raft.term === term) ??
@@ -31,6 +44,7 @@ export function appliedIndexOf({ broker, remains }: MemberProcess): number {
 export function summaryView(
   processes: readonly MemberProcess[],
   committedIndex: number,
+  context?: Reach,
 ): SummaryView {
   const running = processes.filter(({ state }) => state === "running");
   const counted = running.length > 0 ? running : processes;
@@ -38,10 +52,11 @@ export function summaryView(
   // A standalone node is its own leader, and its commit index equals its applied index.
   const alone = processes.filter(({ isStandalone }) => isStandalone);
   const applied = alone.map(appliedIndexOf);
-  const leader = leaderOf(processes) ?? alone.find(({ state }) => state === "running") ?? null;
+  const leader =
+    leaderOf(processes, context) ?? alone.find(({ state }) => state === "running") ?? null;
   const lastIndex = Math.max(committedIndex, ...applied, ...rafts.map((raft) => raft.lastIndex));
   return {
-    term: Math.max(0, ...rafts.map((raft) => raft.term)),
+    term: leader?.broker?.raft?.term ?? Math.max(0, ...rafts.map((raft) => raft.term)),
     leader: leader === null ? null : nodeName(leader.node),
     commit: Math.max(committedIndex, ...applied, ...rafts.map((raft) => raft.commit)),
     lastIndex: leader?.broker?.raft?.lastIndex ?? lastIndex,

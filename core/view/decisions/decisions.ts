@@ -1,8 +1,9 @@
 import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
-import type { RaftContext } from "../../broker/event.ts";
+import type { BrokerEvent, RaftContext } from "../../broker/event.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { RaftDecision, VoteRequest } from "../../raft/trace.ts";
+import type { Delivery } from "../../sim/world/causeLog.ts";
 import type { RuleId } from "../model/message.ts";
 import { count, entryNoun, nodeNoun, say, termNoun } from "../narration/richText.ts";
 import type { Noun, RichText } from "../narration/richText.ts";
@@ -241,3 +242,28 @@ export function rulingOf(decision: RaftDecision): Ruling | null {
 /** The reason for an event. It is empty for real brokers, whose decisions the page does not see. */
 export const reasonFor = ({ decision }: RaftContext): RichText =>
   (decision && rulingOf(decision)?.sentence) ?? [];
+
+/** The sentences of the rules that decided something when a node handled a message. */
+export function rulingsOn({ decisions = [] }: Pick<Delivery, "decisions">): RichText {
+  const sentences = decisions.flatMap((one) =>
+    one.kind === "termMatched" ? [] : (rulingOf(one) ?? []),
+  );
+  return sentences.flatMap(({ sentence }, at) => say`${at === 0 ? "" : " "}${sentence}`);
+}
+
+type VoteEvent = Extract<BrokerEvent, { kind: "voteGranted" | "voteRefused" }>;
+
+/** A node that ignores a request sends no response. */
+export function voteVerb({ kind, decision }: VoteEvent): "grant" | "reject" | "ignore" {
+  if (kind === "voteGranted") return "grant";
+  return decision === undefined || decision.kind === "voteRejected" ? "reject" : "ignore";
+}
+
+export function voteText(node: number, event: VoteEvent): RichText {
+  const [n, candidate, verb] = [nodeNoun(node), nodeNoun(event.candidate), voteVerb(event)];
+  if (verb !== "grant")
+    return say`${n} ${verb === "reject" ? "rejected" : "ignored"} ${candidate}'s ${event.preVote ? "pre-vote" : "vote"} request.`;
+  return event.preVote
+    ? say`${n} would vote for ${candidate}.`
+    : say`${n} voted for ${candidate} in ${termNoun(event.term)}.`;
+}

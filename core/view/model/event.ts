@@ -14,13 +14,17 @@ export interface EventView {
   readonly importance: 1 | 2;
   /** Shared by a node's repeated campaigns, so that a list can fold them. */
   readonly series?: string;
+  /** The fact that "Why?" asks about (see `Question.ref`); absent if `why` says all. */
+  readonly subject?: string;
+  /** Set for an action and its immediate effect, whose question is what the cluster then waits for. */
+  readonly isIntervention?: true;
 }
 
 /** The status sentence, which describes the latest important event or the cluster's state. */
 export interface SentenceView {
   /** The id of the described event; 0 if the sentence describes the current state. */
   readonly eventId: number;
-  /** The object whose causes explain the sentence (see `Question.ref`); absent if `why` says all. */
+  /** The fact that the sentence states (see `Question.ref`); absent if `why` says all. */
   readonly subject?: string;
   readonly what: RichText;
   readonly why: RichText;

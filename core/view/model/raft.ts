@@ -14,6 +14,8 @@ export interface RaftView {
   readonly heldLearners: readonly string[];
   /** Keyed by voter. An entry lasts until the voter grants a vote or the candidate changes its role. */
   readonly rejections: Readonly<Record<string, RejectionView>>;
+  /** The last leader that a higher term deposed, and the sender of that term. Absent after the next election. */
+  readonly deposed?: { readonly node: string; readonly by: string; readonly term: number };
   /** The most recent reads of the metadata, oldest first. */
   readonly reads: readonly MetadataReadView[];
   /** Absent while the view follows the metadata group. */

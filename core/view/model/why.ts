@@ -4,9 +4,9 @@ import type { RichText, Tone } from "./text.ts";
 /** Asks why an object is in the state that it has at `atUs`. */
 export interface Question {
   /**
-   * "leader" (the Raft leader, or its absence), "node:n1", "entry:20", "partition:orders-1",
-   * "replica:orders-1:n2", "request:57", "record:3" (a `SentRecordView`), "record" (the newest one) or "event:812".
-   * The first three are about the followed Raft group, unless they start with "metadata:".
+   * A fact, such as "leader", "role:n1", "entry:20:2" (index and term), "replica:orders-1:n2", "record" or
+   * "event:812"; docs/why.md lists them all. A fact of Raft is about the followed group, unless it starts with
+   * "metadata:".
    */
   readonly ref: string;
   readonly atUs: number;
@@ -56,6 +56,19 @@ export type ExplainedFact =
   | "rejected"
   | "unanswered"
   | "lost"
+  | "duplicated"
+  | "notElected"
+  | "voted"
+  | "voteRejected"
+  | "term"
+  | "quorum"
+  | "mismatch"
+  | "truncated"
+  | "progress"
+  | "message"
+  | "ready"
+  | "read"
+  | "violation"
   | "event"
   | "unknown"
   | "forgotten"

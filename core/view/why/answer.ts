@@ -12,10 +12,18 @@ import type {
   ExplanationStep,
 } from "../model/why.ts";
 import { flightLabel } from "../narration/flightLabel.ts";
-import { asSentence, nodeName, nodeNoun, say, seconds } from "../narration/richText.ts";
+import {
+  asSentence,
+  joined,
+  nodeList,
+  nodeName,
+  nodeNoun,
+  say,
+  seconds,
+  termNoun,
+} from "../narration/richText.ts";
 import type { Blame, Fault } from "./faults.ts";
-import { isKind } from "./past.ts";
-import type { Handled, Past } from "./past.ts";
+import { type Handled, isKind, type Past, type RoleChange } from "./past.ts";
 
 const STEPS_MAX = 7;
 
@@ -51,7 +59,7 @@ export class Ladder {
   /** Adds a step for an event. The first description of an event wins. */
   event(one: CausedEvent, what: RichText, why: RichText, options: StepOptions = {}): void {
     const source = one.event.kind === "actionTaken" ? one.event.action.kind : one.event.kind;
-    const own = options.isFolded ? { ref: `event:${one.id}`, atUs: one.atUs } : null;
+    const own = options.isFolded ? { ref: `event:${one.id}`, atUs: this.#past.atUs } : null;
     const question = options.question ?? own;
     const place = { eventId: one.id, source, lane: nodeName(one.node), question };
     this.#add(one, one.turn, { ...place, what, why }, options);
@@ -65,16 +73,74 @@ export class Ladder {
     this.message(one);
   }
 
-  /** Adds a step for a fault, and draws the message that it blocked. */
-  fault({ fault, message }: Blame, why: RichText): void {
+  /**
+   * Adds a step for a fault, and draws the message that it blocked. Returns a clause such as ", because you powered
+   * off n2 at 4.000 s", or nothing if no fault is to blame.
+   */
+  blame(cause: Blame | Fault | null | undefined, effect: RichText): RichText {
+    if (cause == null) return [];
+    const { fault, message } = "fault" in cause ? cause : { fault: cause, message: null };
     const { event, kind, target } = fault;
     const flight = isKind(event, "actionTaken") ? event.event.message : undefined;
     const action = isKind(event, "actionTaken") ? event.event.action : null;
     const isolated = action?.kind === "cut" && !action.nodes.includes(target) ? fault.to : target;
     const lane = kind === "message" && flight ? flight.from.name : nodeName(isolated);
-    const what = faultSentence(fault);
-    this.event(event, what, why, { kind: "fault", tone: "bad", lane });
+    const reason = stopReason(fault);
+    this.event(event, faultSentence(fault), reason.length > 0 ? reason : effect, {
+      kind: "fault",
+      tone: "bad",
+      lane,
+    });
     this.message(message);
+    return because({ fault });
+  }
+
+  /** Completes a clause with the fault that is to blame for it, and draws that fault. */
+  blamed(clause: RichText, cause: Blame | Fault | null | undefined): RichText {
+    return say`${clause}${this.blame(cause, say`${clause}.`)}.`;
+  }
+
+  /** Like `blamed`, with one sentence for all nodes that are affected by the same fault, or by simultaneous ones. */
+  blamedEach(
+    nodes: readonly number[],
+    causeOf: (node: number) => Blame | Fault | null,
+    clause: (nodes: RichText) => RichText,
+  ): RichText {
+    const causes = nodes.map((node) => {
+      const cause = causeOf(node);
+      return { node, cause, fault: cause && ("fault" in cause ? cause.fault : cause) };
+    });
+    const groups = grouped(causes, ({ fault }) => fault && `${fault.actor} ${fault.event.atUs}`);
+    return paragraph(
+      ...groups.map((group) => {
+        const effect = clause(nodeList(group.map(({ node }) => node)));
+        const distinct = grouped(group, ({ fault }) => fault?.event).map(([first]) => first);
+        for (const { cause } of distinct) this.blame(cause, say`${effect}.`);
+        const [fault, ...others] = distinct.flatMap((one) => one.fault ?? []);
+        return fault === undefined
+          ? say`${effect}.`
+          : say`${effect}, because ${faultClause(fault, others)}.`;
+      }),
+    );
+  }
+
+  /** Adds an election as one step, with its own question. */
+  election(elected: RoleChange | null, why: RichText): void {
+    if (elected === null) return;
+    const what = say`${nodeNoun(elected.node)} won the election for ${termNoun(elected.event.term)}.`;
+    this.event(elected, what, why, { kind: "elected", isFolded: true });
+    this.message(elected.turn.message);
+  }
+
+  /** Draws the end of a leadership, and returns a clause such as "n2 stepped down at 4.000 s". */
+  leadershipEnd({ node, event }: RoleChange, end: CausedEvent): RichText {
+    const n = nodeNoun(node);
+    const role = say`${n} was the leader of ${termNoun(event.term)}.`;
+    const crash = this.#past.faults.crashAt(end);
+    this.blame(crash, role);
+    if (crash !== null) return faultClause(crash);
+    this.event(end, say`${n} stepped down.`, role, { tone: "warn", isFolded: true });
+    return say`${n} stepped down at ${seconds(end.atUs)}`;
   }
 
   /** Draws a message, and the fsync that it had to wait for. */
@@ -195,25 +261,49 @@ export const FORGOTTEN: RichText = say`The cause is older than the history that 
 
 export const forgotten = (title: string): Answer => plainAnswer("forgotten", title, FORGOTTEN);
 
+export const UNRECORDED: RichText = say`The run has not recorded the cause.`;
+
+/** The answer if the events behind a fact cannot be found. */
+export function untraced(past: Past, title: string): Answer {
+  return past.keeps("control") && past.keeps("records")
+    ? plainAnswer("event", title, UNRECORDED)
+    : forgotten(title);
+}
+
+/** Groups items by a key, in the order in which the keys first appear. */
+export function grouped<Item>(
+  items: readonly Item[],
+  keyOf: (item: Item) => unknown,
+): readonly (readonly [Item, ...Item[]])[] {
+  const groups = new Map<unknown, [Item, ...Item[]]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group === undefined) groups.set(keyOf(item), [item]);
+    else group.push(item);
+  }
+  return [...groups.values()];
+}
+
 /** Returns ", because you powered off n2 at 4.000 s", or nothing if no fault is to blame. */
 export function because(blame: Pick<Blame, "fault"> | null): RichText {
   return blame === null ? [] : say`, because ${faultClause(blame.fault)}`;
 }
 
-/** Returns "you powered off n2 at 4.000 s". */
-export function faultClause(fault: Fault): RichText {
-  return say`${faultWords(fault, fault.actor)} at ${seconds(fault.event.atUs)}`;
+/** Returns "you powered off n2 at 4.000 s". `others` have the same actor and time. */
+function faultClause(fault: Fault, others: readonly Fault[] = []): RichText {
+  const deeds = [faultWords(fault, `${fault.actor} `), ...others.map((one) => faultWords(one, ""))];
+  return say`${joined(deeds)} at ${seconds(fault.event.atUs)}`;
 }
 
 const faultSentence = (fault: Fault): RichText =>
-  say`${faultWords(fault, capitalize(fault.actor))}.`;
+  say`${faultWords(fault, `${capitalize(fault.actor)} `)}.`;
 
 function faultWords({ event: { event, node } }: Fault, actor: string): RichText {
   switch (event.kind) {
     case "actionTaken": {
       const name = event.message && say`${flightLabel(flightView(event.message))}`;
       const { did = "" } = actionDescription(event.action, name && { name });
-      return say`${actor} ${did}`;
+      return say`${actor}${did}`;
     }
     case "powerLost":
       return say`${nodeNoun(node)} lost power during a write`;

@@ -4,7 +4,8 @@ import type { ClientRequest } from "../../wire/index.ts";
 import { RecordReader } from "../cluster/recordReader.ts";
 import { clientName } from "../cluster/eventContext.ts";
 import type { RichText } from "../model/text.ts";
-import { nodeName } from "../narration/richText.ts";
+import { nodeName, nodeNoun, say, seconds } from "../narration/richText.ts";
+import type { Ladder } from "./answer.ts";
 import type { EventOf, Past } from "./past.ts";
 
 /** A request's way to its broker and back. */
@@ -93,4 +94,29 @@ function firstValue(request: ClientRequest): string | null {
   const records = request.api === "produce" ? request.partitions[0]?.records : null;
   const [first] = records == null ? [] : new RecordReader().recordsOf(records, true);
   return first === undefined ? null : valueName(first.value);
+}
+
+/** Adds the oldest unanswered request before this one on its connection, with its own question. Null if there is none. */
+export function drawQueue(
+  ladder: Ladder,
+  past: Past,
+  { id, client, node }: RequestRecord,
+): RichText | null {
+  const head = past.world.history.requests.find(
+    (one) =>
+      one.id < id &&
+      one.client === client &&
+      one.node === node &&
+      (one.endedAtUs ?? Infinity) >= past.atUs,
+  );
+  const sent = past.last("requestSent", ({ event }) => event.request === head?.id);
+  if (head === undefined || sent === null) return null;
+  const question = { ref: `request:${head.id}`, atUs: past.atUs };
+  ladder.event(
+    sent,
+    say`An earlier request went to ${nodeNoun(node)}.`,
+    say`It uses the same connection.`,
+    { lane: clientName(client), question },
+  );
+  return say`It serves a connection's requests in order, and the one sent at ${seconds(head.sentAtUs)} has no response.`;
 }

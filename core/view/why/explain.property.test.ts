@@ -1,56 +1,22 @@
 import { expect, test } from "vitest";
-import { plainText } from "../../base/richText.ts";
 import { IS_FULL_SCALE, scaled } from "../../base/testScale.contract.ts";
 import type { ClusterMetadata } from "../../metadata/index.ts";
 import { Driver, SECOND_US } from "../../../verify/chaos/driver.ts";
-import type { Moves } from "../../../verify/chaos/driver.ts";
-import * as faults from "../../../verify/chaos/faults.ts";
-import * as moves from "../../sim/explore/faults/moves.ts";
-import { CauseLog, threeBrokers } from "../../sim/index.ts";
-import type { Action, Flight, Run, World, WorldEvent } from "../../sim/index.ts";
+import { CauseLog } from "../../sim/index.ts";
+import type { Flight, World, WorldEvent } from "../../sim/index.ts";
 import { valueName } from "../../sim/client/records.ts";
 import { newestMetadata, NO_METADATA } from "../cluster/appliedMetadata.ts";
 import { RecordReader } from "../cluster/recordReader.ts";
 import type { ExplainedFact, Explanation } from "../model/why.ts";
 import { explain } from "./explain.ts";
 import type { ExplainedRun } from "./explain.ts";
-import { Oracle } from "./oracle.contract.ts";
-
-const FAULTS: Moves = [
-  [faults.oftenAtController(moves.plain("kill")), 10],
-  [faults.undo("restart"), 14],
-  [faults.oftenAtController(moves.isolate), 8],
-  [moves.everywhere("heal"), 8],
-  [faults.oftenAtController(moves.plain("pause")), 4],
-  [faults.undo("resume"), 8],
-  [moves.plain("timeOut"), 3],
-  [moves.cutLink, 4],
-  [moves.lossyLink, 3],
-  [moves.slowLink, 3],
-  [faults.undo("setLink"), 4],
-  [moves.skewClock, 2],
-  [moves.holdStage, 2],
-  [faults.undo("holdStage"), 3],
-  [faults.mildDiskFault, 3],
-  [moves.plain("tear"), 1],
-];
+import { judge, Oracle } from "./oracle.contract.ts";
+import { actAtRandom, randomRun } from "./randomRuns.contract.ts";
 
 /** A question, with the facts that the world's state allowed when it was asked. */
 interface Asked {
   readonly answer: Explanation;
   readonly allowed: readonly ExplainedFact[];
-}
-
-function randomRun(seed: number): Run {
-  const { options, actions } = threeBrokers(seed);
-  const topic = { ...actions[0]!, partitionCount: 2, uncleanLeaderElection: seed % 5 === 0 };
-  const replicationMode = seed % 4 === 0 ? "raft" : "isr";
-  const more = { nodeCount: seed % 7 === 0 ? 5 : 3, preVote: seed % 6 !== 0 };
-  return {
-    seed,
-    options: { ...options, ...more },
-    actions: [{ ...topic, replicationMode } as Action],
-  };
 }
 
 interface Played extends ExplainedRun {
@@ -68,7 +34,7 @@ function play(seed: number): Played {
     onEvent: (event: WorldEvent) => void events.push(event),
   };
   const driver = new Driver({ run: randomRun(seed), modes: [] }, hooks);
-  const { world, chance } = driver;
+  const { world } = driver;
   const asked: Asked[] = [];
   let applied = NO_METADATA;
   const step = (): void => {
@@ -79,13 +45,7 @@ function play(seed: number): Played {
       for (const [ref, allowed] of questionsAbout(world, applied.metadata)) {
         asked.push({ answer: explain({ ref, atUs: world.nowUs }, { world, causes }), allowed });
       }
-    } else if (driver.oneIn(2)) driver.inject(FAULTS);
-    else {
-      const name = `r${++driver.recordCount}`;
-      const acks = ([-1, -1, 1, 0] as const)[chance.below(4)]!;
-      const record = { topic: "orders", partition: chance.below(2), key: name, value: name };
-      driver.act({ kind: "produce", ...record, acks, node: null });
-    }
+    } else actAtRandom(driver);
   };
   driver.everySecond(3 * SECOND_US, () => world.flights().forEach((one) => flights.add(one)));
   driver.repeat(12 * SECOND_US, 900_000, step);
@@ -173,66 +133,6 @@ function isOnLeader(
     reader.recordsOf(bytes!, true).some((record) => valueName(record.value) === value),
   );
 }
-
-/** These facts are the absence of an event, so their steps show how far something had come. */
-const ABSENCES: ReadonlySet<ExplainedFact> = new Set([
-  "noLeader",
-  "candidate",
-  "uncommitted",
-  "waiting",
-  "unanswered",
-  "unacknowledged",
-]);
-
-/** Returns the problems of an answer. */
-function* judge(answer: Explanation, oracle: Oracle): Generator<string> {
-  const { steps, fact, question, messages, lanes, spans } = answer;
-  const texts = [answer.answer, ...steps.flatMap(({ what, why }) => [what, why])].map(plainText);
-  if (steps.length > 7) yield "too many steps";
-  if (texts.some((text) => /undefined|NaN|null|\bn0\b| \.|\.\.| {2}/.test(text)))
-    yield "garbled text";
-  if ([...steps, ...spans].some(({ lane }) => !lanes.includes(lane))) yield "a missing lane";
-  if (messages.some(({ endedAtUs }) => endedAtUs > question.atUs))
-    yield "a message from the future";
-  const events = steps.filter(({ kind }) => kind !== "fault");
-  const outcome = events.find(({ source }) => source === "partitionLeaderChanged") ?? events.at(-1);
-  const hasNoOutcome = ABSENCES.has(fact) || fact === "lost" || oracle.isTimeout(answer);
-  for (const [at, step] of steps.entries()) {
-    const name = `step ${at + 1}`;
-    if (step.atUs > (steps[at + 1] ?? question).atUs) yield `${name} is out of order`;
-    if (!oracle.has(step)) yield `${name} did not happen`;
-    if (step.kind === "fault") {
-      const effects = [
-        ...events.filter(({ atUs }) => atUs >= step.atUs),
-        ...(hasNoOutcome || events.length === 0 ? [question] : []),
-      ];
-      if (
-        !oracle.hasBlocked(
-          step,
-          lanes,
-          effects.map(({ atUs }) => atUs),
-        )
-      )
-        yield `${name} blocked nothing`;
-    } else if (!oracle.leadsTo(step, outcome!)) {
-      // Without an outcome, the steps are the request or entry itself and its effects so far.
-      const isOwn =
-        hasNoOutcome && events.some((one) => ORIGINS.has(one.source) && oracle.leadsTo(one, step));
-      const mayPrevent = hasNoOutcome || step.source === "roleChanged";
-      const prevents =
-        mayPrevent && events.some((one) => oracle.isDeposition(one) && oracle.leadsTo(step, one));
-      if (!isOwn && !prevents) yield `${name} is not on a causal path`;
-    }
-  }
-}
-
-const ORIGINS: ReadonlySet<string> = new Set([
-  "requestSent",
-  "recordsAppended",
-  "partitionEntryReached",
-  "entryProposed",
-  "roleChanged",
-]);
 
 test("in random runs with faults, answers state the fact and list only its causes", () => {
   const problems: string[] = [];

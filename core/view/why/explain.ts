@@ -1,32 +1,26 @@
-import type { Action, CausedEvent, CauseLog } from "../../sim/index.ts";
-import { partitionName } from "../cluster/eventContext.ts";
-import { messageNoun } from "../cluster/flightView.ts";
+import type { OperationRecord, RequestRecord } from "../../sim/client/history.ts";
+import type { Action, CauseLog } from "../../sim/index.ts";
 import { groupOfEvent } from "../cluster/followedGroup.ts";
 import { requestOf } from "../cluster/requests/lastRequests.ts";
 import type { EventView } from "../model/event.ts";
 import type { Explanation, Question } from "../model/why.ts";
+import { isIntervention } from "../narration/events/eventSubject.ts";
 import type { Narration } from "../narration/facts.ts";
-import { nameNoun, say, seconds } from "../narration/richText.ts";
+import { nodeName, partitionNoun, plainText, say, seconds } from "../narration/richText.ts";
 import type { WorldSource } from "../source.ts";
-import { forgotten, Ladder, paragraph, plainAnswer } from "./answer.ts";
-import type { Answer } from "./answer.ts";
-import {
-  explainCampaign,
-  explainElection,
-  explainLeadership,
-  explainNode,
-  explainStepDown,
-} from "./election.ts";
-import { explainEntry } from "./entry.ts";
-import {
-  explainLeaderChange,
-  explainPartition,
-  explainReplica,
-  explainSessionEnd,
-  findPartition,
-} from "./partition.ts";
-import { isKind, Past, RunIndex } from "./past.ts";
-import { explainRequest } from "./request.ts";
+import { type Answer, forgotten, plainAnswer, untraced } from "./answer.ts";
+import { isCampaign } from "./ballot.ts";
+import { explainDefeat } from "./campaign.ts";
+import { explainLeadership, explainQuorum, explainWaiting } from "./cluster.ts";
+import { explainTermElection } from "./election.ts";
+import { explainEntry, explainSurvival } from "./entry.ts";
+import { explainEvent, isExplainedKind } from "./event.ts";
+import { explainMessage, explainReady } from "./message.ts";
+import { explainNode, explainRole, explainTerm } from "./node.ts";
+import { explainIsr, explainPartition, explainReplica, findPartition } from "./partition.ts";
+import { Past, RunIndex } from "./past.ts";
+import { explainProgress } from "./repair.ts";
+import { explainDuplicate, explainRequest, recordOf } from "./request.ts";
 
 /** The recorded run that `explain` reads. */
 export interface ExplainedRun {
@@ -34,7 +28,7 @@ export interface ExplainedRun {
   readonly world: WorldSource;
   /** The log that was passed to that world as `causes`. */
   readonly causes: CauseLog;
-  /** `WorldView.events`, which describes the events that have no explanation of their own. */
+  /** `WorldView.events`, which names the events that have no explanation. */
   readonly events?: readonly EventView[];
   /** With "facts", the answer lists only what happened, because the code may not follow the rules. */
   readonly narration?: Narration;
@@ -61,14 +55,17 @@ export function explain(question: Question, run: ExplainedRun): Explanation {
 }
 
 const OF_METADATA = "metadata:";
-const OF_RAFT = /^(leader$|node:|entry:)/;
+const OF_RAFT =
+  /^(leader$|waiting$|(node|role|term|campaign|quorum|progress|ready|entry|survival|election|message|last):)/;
 
 /** Partitions and requests depend on the metadata group, whichever group is followed. */
 function answerInGroup({ ref, atUs }: Question, run: ExplainedRun): Answer {
   const { world, causes, events = [], lessonActions = [], group: followed = 0 } = run;
   const eventId = Number(/^event:(\d+)$/.exec(ref)?.[1]);
   const event = causes.events.find(({ id }) => id === eventId)?.event;
-  const group = (event && groupOfEvent(event)) ?? (OF_RAFT.test(ref) ? followed : 0);
+  const isFollowed =
+    event === undefined ? OF_RAFT.test(ref) : isIntervention(event) || event.kind === "messageLost";
+  const group = isFollowed ? followed : ((event && groupOfEvent(event)) ?? 0);
   const past = new Past(new RunIndex(causes, world, lessonActions, group), atUs);
   const answer = answerTo(
     ref.startsWith(OF_METADATA) ? ref.slice(OF_METADATA.length) : ref,
@@ -89,128 +86,146 @@ function answerInGroup({ ref, atUs }: Question, run: ExplainedRun): Answer {
 const unknown = (title: string, text: string): Answer =>
   plainAnswer("unknown", title, say`${text}`);
 
-function answerTo(ref: string, past: Past, events: readonly EventView[]): Answer {
-  const [kind = "", name = "", member = ""] = ref.split(":");
-  const missing = (what: string): Answer =>
-    unknown(`There is no ${what}.`, `The run has none as of ${seconds(past.atUs)}.`);
-  const isNumber = /^[1-9]\d{0,14}$/.test(name) && member === "";
-  const { requests, operations } = past.world.history;
-  if (ref === "leader") return explainLeadership(past);
-  if (ref === "record") {
-    const newest = operations.findLast(
-      (one) => one.kind === "produce" && one.startedAtUs <= past.atUs,
-    );
-    return newest === undefined ? missing("record") : answerTo(`record:${newest.id}`, past, events);
-  }
-  if (kind === "node" && member === "") {
-    const node = past.nodes.find((one) => `n${one}` === name);
-    return node === undefined ? missing(`node ${name}`) : explainNode(past, node);
-  }
-  if (kind === "partition" || kind === "replica") {
+/** Returns null if the object does not exist. */
+type Resolver = (past: Past, name: string, detail: string) => Answer | null;
+
+const numberOf = (text: string): number | null =>
+  /^[1-9]\d{0,14}$/.test(text) ? Number(text) : null;
+
+const nodeOf = (past: Past, name: string): number | null =>
+  past.nodes.find((one) => nodeName(one) === name) ?? null;
+
+/** Builds a resolver for references that have only a name. */
+function about<Subject>(
+  find: (past: Past, name: string) => Subject | null,
+  answer: (past: Past, subject: Subject) => Answer | null,
+): Resolver {
+  return (past, name, detail) => {
+    const subject = detail === "" ? find(past, name) : null;
+    return subject === null ? null : answer(past, subject);
+  };
+}
+
+const numbered = (answer: (past: Past, number: number) => Answer | null): Resolver =>
+  about((_, name) => numberOf(name), answer);
+
+/** The kinds of `Question.ref`, apart from "event". */
+const RESOLVERS: Readonly<Record<string, Resolver>> = {
+  leader: (past, name) => (name === "" ? explainLeadership(past) : null),
+  waiting: (past, name) => (name === "" ? explainWaiting(past) : null),
+  node: about(nodeOf, explainNode),
+  role: about(nodeOf, explainRole),
+  term: about(nodeOf, explainTerm),
+  quorum: about(nodeOf, explainQuorum),
+  progress: about(nodeOf, explainProgress),
+  ready: about(nodeOf, explainReady),
+  campaign: about(
+    (past, name) =>
+      past.last("roleChanged", (one) => nodeName(one.node) === name && isCampaign(one)),
+    explainDefeat,
+  ),
+  election: numbered(explainTermElection),
+  entry: (past, name, detail) => {
+    const [index, term] = [numberOf(name), detail === "" ? undefined : numberOf(detail)];
+    return index === null || term === null ? null : explainEntry(past, index, term);
+  },
+  survival: numbered(explainSurvival),
+  message: about((past, name) => past.message(Number(name)), explainMessage),
+  last: (past, kind, node) => {
+    const one = isExplainedKind(kind)
+      ? past.last(kind, (event) => node === "" || nodeName(event.node) === node)
+      : null;
+    return one && explainEvent(past, one);
+  },
+  partition: about(findPartition, explainPartition),
+  isr: about(findPartition, explainIsr),
+  replica: (past, name, member) => {
     const partition = findPartition(past, name);
-    if (partition === null) return missing(`partition ${name}`);
-    if (kind === "partition") return explainPartition(past, partition);
-    const node = partition.replicas.find((one) => `n${one}` === member);
-    return node === undefined
-      ? missing(`replica of ${name} on ${member}`)
-      : explainReplica(past, partition, node);
-  }
-  const id = Number(name);
-  if (kind === "entry" && isNumber) return explainEntry(past, id);
-  if (kind === "request" && isNumber) {
-    const request = requestOf(requests, id);
+    const node = partition?.replicas.find((one) => nodeName(one) === member);
+    return partition && node ? explainReplica(past, partition, node) : null;
+  },
+  request: numbered((past, id) => {
+    const { requests } = past.world.history;
     if (id < (requests[0]?.id ?? 0)) return forgotten(`What became of request ${id}?`);
-    return request === null || request.sentAtUs > past.atUs
-      ? missing(`request ${id}`)
-      : explainRequest(past, request);
-  }
-  if (kind === "record" && isNumber) {
-    const { record, startedAtUs = Infinity, endedAtUs = null } = operations[id - 1] ?? {};
-    if (record === undefined || startedAtUs > past.atUs) return missing(`record ${id}`);
-    const own = requests.filter((one) => one.operation === id && one.sentAtUs <= past.atUs);
-    const request = own.findLast(({ facts }) => facts.kind === "produce");
-    if (request !== undefined) return explainRequest(past, request);
-    const lookup = own.at(-1);
-    if (lookup === undefined) return forgotten(`What became of record ${id}?`);
-    const place = partitionName(record.topic, record.partition);
-    const inner = explainRequest(past, lookup);
-    const result =
-      inner.fact === "acknowledged" ? say`The last response named no leader.` : inner.answer;
-    const answer = paragraph(say`The producer must first look up the leader of ${place}.`, result);
-    const fact = endedAtUs !== null && endedAtUs <= past.atUs ? "unanswered" : "waiting";
-    if (inner.fact === "forgotten") return inner;
-    return { ...inner, fact, title: "Why has the record not been sent?", answer };
-  }
-  if (kind === "event" && isNumber) {
-    const event = past.event(id);
-    const view = events.find((one) => one.id === id && one.atUs <= past.atUs);
-    if (event !== null) return explainEvent(past, event, view);
-    const isOld =
-      id <= (events.at(-1)?.id ?? Infinity) && !(past.keeps("records") && past.keeps("control"));
-    if (view === undefined)
-      return isOld ? forgotten("Why did this happen?") : missing(`event ${id} to explain`);
-    return plainAnswer("event", "Why did this happen?", paragraph(view.what, view.why));
-  }
-  return unknown(
-    "This question cannot be answered.",
-    `“${ref}” does not name a node, entry, partition, replica, request or event.`,
-  );
-}
+    const request = requestOf(requests, id);
+    return request === null || request.sentAtUs > past.atUs ? null : explainRequest(past, request);
+  }),
+  record: about(operationOf, explainRecord),
+  duplicate: about(lastAttempt, explainDuplicate),
+  watermark: about(
+    lastAttempt,
+    (past, request) => recordOf(past, request)?.explainWatermark() ?? null,
+  ),
+};
 
-/** Resolves an event to the question that it raises. */
-function explainEvent(now: Past, one: CausedEvent, view: EventView | undefined): Answer {
-  const past = now.at(one.atUs);
-  const { event, turn } = one;
-  if (isKind(one, "roleChanged")) {
-    if (one.event.to === "leader") return explainElection(now, one);
-    if (one.event.from === "leader") return explainStepDown(now, one);
-    if (one.event.to !== "follower") return explainCampaign(past, one);
-  }
-  if (isKind(one, "brokerSessionEnded")) return explainSessionEnd(now, one);
-  if (event.kind === "raftDeclined" && event.decision?.kind === "commitWithheld")
-    return explainEntry(past, event.decision.index);
-  if (event.kind === "committed") return explainEntry(now, event.to);
-  if (event.kind === "commandApplied" && "partition" in event.command) {
-    const partition = findPartition(
-      past,
-      partitionName(event.command.topic, event.command.partition),
+function answerTo(ref: string, past: Past, events: readonly EventView[]): Answer {
+  const [kind = "", name = "", detail = ""] = ref.split(":");
+  const resolve =
+    kind === "event"
+      ? numbered((_, id) => answerToEvent(past, id, events))
+      : Object.hasOwn(RESOLVERS, kind)
+        ? RESOLVERS[kind]
+        : undefined;
+  if (resolve === undefined)
+    return unknown(
+      "This question cannot be answered.",
+      `“${ref}” does not start with one of: event, ${Object.keys(RESOLVERS).join(", ")}.`,
     );
-    const isOwn = ({ applied }: { readonly applied: CausedEvent }): boolean =>
-      isKind(applied, "commandApplied") && applied.event.index === event.index;
-    const led = partition?.leaderChanges.find(isOwn);
-    if (partition && led)
-      return explainLeaderChange(now, findPartition(now, partition.name) ?? partition, led);
-    const { from = [], to = [] } = partition?.isrChanges.find(isOwn)?.change ?? {};
-    const [changed] = [...from, ...to].filter((node) => from.includes(node) !== to.includes(node));
-    if (partition && changed !== undefined) return explainReplica(past, partition, changed);
-  }
-  if (event.kind === "commandApplied") return explainEntry(now, event.index);
-  if (event.kind === "requestSent" || event.kind === "requestEnded")
-    return answerTo(`request:${event.request}`, now, []);
-  const frame = turn.message?.flight.payload;
-  const request = now.world.history.requests.findLast(
-    ({ frames }) => frame?.kind === "clientFrame" && frames?.request === frame.frame,
+  const object =
+    kind === "replica"
+      ? `replica of ${name} on ${detail}`
+      : kind === "entry" && detail !== ""
+        ? `entry ${name} of term ${detail}`
+        : ref.replaceAll(":", " ").trim();
+  return (
+    resolve(past, name, detail) ??
+    unknown(`There is no ${object}.`, `The run has none as of ${seconds(past.atUs)}.`)
   );
-  if (request !== undefined) return explainRequest(now, request);
-  return explainTrigger(past, one, view);
 }
 
-/** Shows the input that an event came from, with the event list's description. */
-function explainTrigger(past: Past, one: CausedEvent, view: EventView | undefined): Answer {
-  const { message, write } = one.turn;
-  const title = "Why did this happen?";
-  const trigger =
-    message !== null
-      ? say`It happened when ${nameNoun(message.flight.to.name)} handled a message from ${nameNoun(message.flight.from.name)}: ${messageNoun(message.flight)}.`
-      : write !== null && say`It happened when a disk write completed.`;
-  const answer = paragraph(
-    view?.what ?? say`Event ${one.id} (${one.event.kind}) was at ${seconds(one.atUs)}.`,
-    view?.why,
-    trigger,
+function answerToEvent(past: Past, id: number, events: readonly EventView[]): Answer | null {
+  const event = past.event(id);
+  const view = events.find((one) => one.id === id && one.atUs <= past.atUs);
+  const isOld =
+    id <= (events.at(-1)?.id ?? Infinity) && !(past.keeps("records") && past.keeps("control"));
+  if (event === null && view === undefined && !isOld) return null;
+  return (
+    (event && explainEvent(past, event)) ??
+    untraced(past, view === undefined ? `Event ${id}` : plainText(view.what))
   );
-  if (view === undefined || one.node === 0) return plainAnswer("event", title, answer);
-  const ladder = new Ladder(past);
-  ladder.event(one, view.what, view.why, { tone: view.tone });
-  ladder.message(message);
-  return ladder.finish("event", title, answer);
+}
+
+/** The newest record with this id or key; without a name, the newest of all. */
+function operationOf({ world, atUs }: Past, name: string): OperationRecord | null {
+  const id = numberOf(name);
+  const isNamed = (one: OperationRecord): boolean =>
+    id === null ? name === "" || one.record?.key === name : one.id === id;
+  return (
+    world.history.operations.findLast(
+      (one) => one.record !== undefined && one.startedAtUs <= atUs && isNamed(one),
+    ) ?? null
+  );
+}
+
+const requestsOf = ({ world, atUs }: Past, id: number | undefined): readonly RequestRecord[] =>
+  world.history.requests.filter((one) => one.operation === id && one.sentAtUs <= atUs);
+
+function lastAttempt(past: Past, name: string): RequestRecord | null {
+  return (
+    requestsOf(past, operationOf(past, name)?.id).findLast(
+      ({ facts }) => facts.kind === "produce",
+    ) ?? null
+  );
+}
+
+function explainRecord(past: Past, { id, record, endedAtUs }: OperationRecord): Answer {
+  const request = lastAttempt(past, String(id)) ?? requestsOf(past, id).at(-1);
+  if (request === undefined) return forgotten(`What became of record ${id}?`);
+  const inner = explainRequest(past, request);
+  if (request.facts.kind === "produce" || inner.fact === "forgotten") return inner;
+  const result =
+    inner.fact === "acknowledged" ? say`The last response named no leader.` : inner.answer;
+  const answer = say`The producer must first look up the leader of ${partitionNoun(record!)}. ${result}`;
+  const fact = endedAtUs !== null && endedAtUs <= past.atUs ? "unanswered" : "waiting";
+  return { ...inner, fact, title: "Why has the record not been sent?", answer };
 }

@@ -23,7 +23,11 @@ export type NodeFaultKind =
   | "fullDisk"
   | "lyingDisk"
   | "fastClock"
-  | "slowClock";
+  | "slowClock"
+  | "tear"
+  | "failSync"
+  | "flipBit"
+  | "replacedDisk";
 
 /** A fault, and the first message that it kept from arriving in time, if there was one. */
 export interface Blame {
@@ -107,9 +111,29 @@ export class Faults {
     return null;
   }
 
+  /** The fault behind the end of a process; null if the event is a role change. */
+  crashAt({ id, node, event }: CausedEvent): Fault | null {
+    if (event.kind === "roleChanged") return null;
+    return (
+      this.all.findLast(
+        (one) => one.kind === "down" && one.target === node && one.event.id <= id,
+      ) ?? null
+    );
+  }
+
   /** The fault that keeps two nodes from exchanging messages, in either direction. */
   cutBetween(one: number, other: number, atUs: number): Fault | null {
-    return this.#find("cut", one, other, atUs, atUs) ?? this.#find("cut", other, one, atUs, atUs);
+    // Unlike a message that is lost at this time, the state excludes a cut that has just been healed.
+    const find = (from: number, to: number): Fault | undefined =>
+      this.all.find(
+        (cut) =>
+          cut.kind === "cut" &&
+          cut.target === from &&
+          cut.to === to &&
+          cut.event.atUs <= atUs &&
+          atUs < cut.toUs,
+      );
+    return find(one, other) ?? find(other, one) ?? null;
   }
 
   /** The fault that has lost or delayed a message by `atUs`, or null. */
@@ -214,6 +238,13 @@ export class Faults {
         const kind = DISK_FAULTS[action.fault];
         return kind && onNode(kind, action.on ? kind : null, action.node);
       }
+      case "tear":
+      case "failSync":
+      case "flipBit":
+        return onNode(action.kind, action.kind, action.node);
+      case "wipeDisk":
+      case "restoreDisk":
+        return onNode("disk", "replacedDisk", action.node);
       case "dropMessage":
       case "holdMessage":
       case "delayMessage":

@@ -1,8 +1,9 @@
 import { World } from "../../sim/index.ts";
 import type { Action, Flight, Run, WorldEvent } from "../../sim/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
-import type { Explanation, ExplanationStep } from "../model/why.ts";
+import type { ExplainedFact, Explanation, ExplanationStep } from "../model/why.ts";
 import { withRoleLoop } from "../../sim/world/worldEvent.ts";
+import { plainText } from "../narration/richText.ts";
 
 /** A point on the line of a node or client. */
 type Point = Pick<ExplanationStep, "lane" | "atUs">;
@@ -205,3 +206,66 @@ function isRoutine({ payload }: Flight): boolean {
     request.api !== "fetch" || request.partitions.every(({ fetchOffset }) => fetchOffset === 0)
   );
 }
+
+/** These facts are the absence of an event, so their steps show how far something had come. */
+const ABSENCES: ReadonlySet<ExplainedFact> = new Set([
+  "noLeader",
+  "candidate",
+  "uncommitted",
+  "waiting",
+  "unanswered",
+  "unacknowledged",
+]);
+
+/** Returns the problems of an answer. */
+export function* judge(answer: Explanation, oracle: Oracle): Generator<string> {
+  const { steps, fact, question, messages, lanes, spans } = answer;
+  const texts = [answer.answer, ...steps.flatMap(({ what, why }) => [what, why])].map(plainText);
+  if (steps.length > 7) yield "too many steps";
+  if (texts.some((text) => /undefined|NaN|null|\bn0\b| \.|\.\.| {2}/.test(text)))
+    yield "garbled text";
+  if ([...steps, ...spans].some(({ lane }) => !lanes.includes(lane))) yield "a missing lane";
+  if (messages.some(({ endedAtUs }) => endedAtUs > question.atUs))
+    yield "a message from the future";
+  const events = steps.filter(({ kind }) => kind !== "fault");
+  const outcome = events.find(({ source }) => source === "partitionLeaderChanged") ?? events.at(-1);
+  const hasNoOutcome = ABSENCES.has(fact) || fact === "lost" || oracle.isTimeout(answer);
+  for (const [at, step] of steps.entries()) {
+    const name = `step ${at + 1}`;
+    if (step.atUs > (steps[at + 1] ?? question).atUs) yield `${name} is out of order`;
+    if (!oracle.has(step)) yield `${name} did not happen`;
+    if (step.kind === "fault") {
+      const effects = [
+        ...events.filter(({ atUs }) => atUs >= step.atUs),
+        // A fault after the election keeps a deposed leader from learning of its successor.
+        ...(hasNoOutcome || events.length === 0 || (fact === "leader" && step.atUs > outcome!.atUs)
+          ? [question]
+          : []),
+      ];
+      if (
+        !oracle.hasBlocked(
+          step,
+          lanes,
+          effects.map(({ atUs }) => atUs),
+        )
+      )
+        yield `${name} blocked nothing`;
+    } else if (!oracle.leadsTo(step, outcome!)) {
+      // Without an outcome, the steps are the request or entry itself and its effects so far.
+      const isOwn =
+        hasNoOutcome && events.some((one) => ORIGINS.has(one.source) && oracle.leadsTo(one, step));
+      const mayPrevent = hasNoOutcome || step.source === "roleChanged";
+      const prevents =
+        mayPrevent && events.some((one) => oracle.isDeposition(one) && oracle.leadsTo(step, one));
+      if (!isOwn && !prevents) yield `${name} is not on a causal path`;
+    }
+  }
+}
+
+const ORIGINS: ReadonlySet<string> = new Set([
+  "requestSent",
+  "recordsAppended",
+  "partitionEntryReached",
+  "entryProposed",
+  "roleChanged",
+]);

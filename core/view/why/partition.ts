@@ -1,8 +1,8 @@
-import type { MetadataCommand } from "../../metadata/command.ts";
 import type { Entry } from "../../raft/message.ts";
 import type { CausedEvent, Delivery } from "../../sim/index.ts";
 import { newestMetadata, NO_METADATA } from "../cluster/appliedMetadata.ts";
 import { partitionName } from "../cluster/eventContext.ts";
+import { leaderReason } from "../decisions/leaderReason.ts";
 import type { RichText } from "../model/text.ts";
 import { commandText } from "../narration/commandText.ts";
 import {
@@ -13,26 +13,29 @@ import {
   nodeNoun,
   nodeSet,
   partitionNoun,
+  plainText,
+  say,
+  seconds,
+  termNoun,
+  type TopicPartition,
 } from "../narration/richText.ts";
-import { say, seconds, termNoun } from "../narration/richText.ts";
-import type { TopicPartition } from "../narration/richText.ts";
+import { isSameList } from "../reuse.ts";
 import {
+  type Answer,
   because,
   duration,
-  FORGOTTEN,
   forgotten,
+  FORGOTTEN,
   Ladder,
   paragraph,
   plainAnswer,
 } from "./answer.ts";
-import type { Answer } from "./answer.ts";
-import { drawElection, skewedClock } from "./election.ts";
-import { drawCommit } from "./entry.ts";
-import type { Blame, Fault } from "./faults.ts";
-import { isKind, isRaft, raftMessage } from "./past.ts";
-import type { EventOf, Past } from "./past.ts";
-import { blameSince, drawFault, drawSilence, findSilence } from "./silence.ts";
-import type { Expectation } from "./silence.ts";
+import { committedEntry, drawCommit } from "./entry.ts";
+import type { Fault } from "./faults.ts";
+import { drawFence, fenceOf, type Fencing } from "./fence.ts";
+import { fetches, isAbout } from "./fetch.ts";
+import { type EventOf, isKind, isRaft, type Past, raftMessage } from "./past.ts";
+import { blameSince, drawSilence, type Expectation, findSilence, skewedClock } from "./silence.ts";
 
 type Applied = EventOf<"commandApplied">;
 
@@ -42,7 +45,7 @@ interface Changes {
 }
 
 /** A change of a partition, on the first node that applied its command. */
-interface Change<Kind extends keyof Changes> {
+export interface Change<Kind extends keyof Changes> {
   readonly applied: Applied;
   readonly change: Changes[Kind];
 }
@@ -58,9 +61,6 @@ export interface Partition extends TopicPartition {
   readonly isrChanges: readonly Change<"isrChanged">[];
   readonly leaderChanges: readonly Change<"partitionLeaderChanged">[];
 }
-
-export const isAbout = (one: TopicPartition, other: TopicPartition): boolean =>
-  one.topic === other.topic && one.partition === other.partition;
 
 /** Returns null if the partition does not exist at that time. */
 export function findPartition(past: Past, name: string): Partition | null {
@@ -126,11 +126,7 @@ export function explainPartition(past: Past, partition: Partition): Answer {
   const down = past.faults.onNode(leader, ["down"], past.atUs);
   if (down !== null) {
     const ladder = new Ladder(past);
-    drawFault(
-      ladder,
-      { fault: down, message: null },
-      say`${nodeNoun(leader)} was the partition leader.`,
-    );
+    ladder.blame(down, say`${nodeNoun(leader)} was the partition leader.`);
     const next =
       group === 0
         ? say`The controller replaces a leader only after its broker session has expired, which takes ${duration(past.world.options.brokerSessionTimeoutUs)} and needs a Raft leader.`
@@ -144,11 +140,8 @@ export function explainPartition(past: Past, partition: Partition): Answer {
   }
   const missing = replicas.filter((node) => group === 0 && isr?.includes(node) === false);
   const isOffline = led !== undefined && leader === 0;
-  if (isr !== undefined && !isOffline && group === 0 && isr.length < minIsr) {
-    const ladder = new Ladder(past);
-    const answer = belowMinIsr(ladder, past, partition);
-    return ladder.finish("belowMinIsr", `Why is ${name} below min ISR?`, answer);
-  }
+  if (isr !== undefined && !isOffline && group === 0 && isr.length < minIsr)
+    return explainIsr(past, partition);
   const left = isrChanges.findLast(({ change }) =>
     missing.some((node) => change.from.includes(node)),
   );
@@ -165,7 +158,6 @@ export function explainReplica(past: Past, partition: Partition, node: number): 
   const { name, group, isrChanges, leaderChanges } = partition;
   const [n, led] = [nodeNoun(node), leaderChanges.at(-1)];
   if (led?.change.to === node) return explainLeaderChange(past, partition, led);
-  const inTitle = `Why is ${nodeName(node)} in the ISR of ${name}?`;
   if (group !== 0) {
     const answer = say`${partitionNoun(partition)} is replicated by its own Raft group, which needs a majority instead of an ISR. ${n} is one of its replicas.`;
     return plainAnswer("follower", `Why is ${nodeName(node)} a follower of ${name}?`, answer);
@@ -179,21 +171,37 @@ export function explainReplica(past: Past, partition: Partition, node: number): 
     const answer = say`${n} has never been in the ISR. A replica joins once it has caught up with the partition leader.`;
     return plainAnswer("outOfIsr", `Why is ${nodeName(node)} not in the ISR of ${name}?`, answer);
   }
-  const ladder = new Ladder(past);
+  return explainIsrChange(past, partition, last, [node]);
+}
+
+/** Explains why these replicas left or joined the ISR in one change. */
+export function explainIsrChange(
+  past: Past,
+  partition: Partition,
+  last: Change<"isrChanged">,
+  nodes: readonly number[],
+): Answer {
   const { applied, change } = last;
-  const now = say`The ISR became ${nodeSet(change.to)}.`;
-  if (!change.to.includes(node)) {
-    const answer = paragraph(
-      drawLeave(ladder, past, partition, last, node),
-      say`That left ${nodeList(change.to)}.`,
+  const [ladder, n] = [new Ladder(past), nodeList(nodes)];
+  const title = (verb: string): string =>
+    `Why did ${plainText(n)} ${verb} the ISR of ${partition.name}?`;
+  if (nodes.some((node) => !change.to.includes(node))) {
+    const causes = nodes.map((node) => drawLeave(ladder, past, partition, last, node));
+    return ladder.finish(
+      "outOfIsr",
+      title("leave"),
+      paragraph(...causes, say`That left ${nodeList(change.to)}.`),
     );
-    return ladder.finish("outOfIsr", `Why did ${nodeName(node)} leave the ISR of ${name}?`, answer);
   }
-  const proposal = isrProposal(past, partition, last);
-  drawCommit(ladder, past, applied.event.index, now);
-  if (proposal === null) {
+  const proposal = proposalFor(past, applied);
+  drawCommit(ladder, past, applied.event.index, say`The ISR became ${nodeSet(change.to)}.`);
+  if (!isKind(proposal, "isrProposed")) {
     const answer = say`${n} has been in sync since ${entryNoun(applied.event.index)}: ${commandText(applied.event.command)}. It stays in the ISR until it lags or its broker is fenced.`;
-    return ladder.finish("inIsr", inTitle, answer);
+    return ladder.finish(
+      "inIsr",
+      `Why is ${plainText(n)} in the ISR of ${partition.name}?`,
+      answer,
+    );
   }
   const leader = nodeNoun(proposal.node);
   ladder.event(
@@ -202,21 +210,38 @@ export function explainReplica(past: Past, partition: Partition, node: number): 
     say`${n}'s fetch had reached the high watermark.`,
   );
   ladder.message(proposal.turn.message);
-  const answer = say`${n} caught up with the partition leader ${leader} at ${seconds(proposal.atUs)}, so ${leader} added it to the ISR.`;
-  return ladder.finish("inIsr", inTitle, answer);
+  return ladder.finish(
+    "inIsr",
+    title("join"),
+    say`${n}'s fetch at ${seconds(proposal.atUs)} showed that it had caught up, so the partition leader ${leader} added it to the ISR.`,
+  );
 }
 
-/** Draws and describes why a partition's ISR is smaller than min.insync.replicas. */
-export function belowMinIsr(ladder: Ladder, past: Past, partition: Partition): RichText {
+/** Explains why a partition's ISR lacks replicas. */
+export function explainIsr(past: Past, partition: Partition): Answer {
+  const { name, minIsr, replicas, isrChanges } = partition;
+  const size = isrChanges.at(-1)?.change.to.length ?? replicas.length;
+  if (size >= replicas.length) return explainPartition(past, partition);
+  const ladder = new Ladder(past);
+  const answer = drawIsr(ladder, past, partition);
+  return size < minIsr
+    ? ladder.finish("belowMinIsr", `Why is ${name} below min ISR?`, answer)
+    : ladder.finish("outOfIsr", `Why is ${name} under-replicated?`, answer);
+}
+
+/** Draws and describes why replicas are missing from a partition's ISR. */
+export function drawIsr(ladder: Ladder, past: Past, partition: Partition): RichText {
   const { replicas, minIsr, isrChanges } = partition;
   const isr: readonly number[] = isrChanges.at(-1)?.change.to ?? [];
   if (isr.length === 0) return FORGOTTEN;
-  const rule = say`Only ${nodeList(isr)} ${isr.length === 1 ? "is" : "are"} in sync, but min.insync.replicas is ${minIsr}.`;
   const causes = replicas
     .filter((node) => !isr.includes(node))
     .slice(0, 3)
     .map((node) => drawAbsence(ladder, past, partition, node));
-  return paragraph(rule, ...causes);
+  return paragraph(
+    ...causes,
+    say`That left ${nodeList(isr)} in sync, ${isr.length < minIsr ? "but" : "and"} min.insync.replicas is ${minIsr}.`,
+  );
 }
 
 /** Adds a replica's earlier removal from the ISR as its fault and one step with its own question. */
@@ -231,8 +256,7 @@ export function drawAbsence(
   const { applied, change } = left;
   const { blame, reason } = leaveCause(new Ladder(past), past, partition, left, node);
   const leavers = change.from.filter((one) => !change.to.includes(one));
-  if (blame !== null)
-    drawFault(ladder, { ...blame, message: null }, say`${nodeNoun(node)} was in the ISR.`);
+  ladder.blame(blame?.fault, say`${nodeNoun(node)} was in the ISR.`);
   const question = { ref: `replica:${partition.name}:${nodeName(node)}`, atUs: applied.atUs };
   ladder.event(applied, say`${nodeList(leavers)} left the ISR.`, reason, {
     tone: "warn",
@@ -255,11 +279,9 @@ export function drawLeave(
   return text;
 }
 
-interface Cause {
-  readonly text: RichText;
+interface Cause extends Fencing {
   /** A short sentence for a step. */
   readonly reason: RichText;
-  readonly blame: Blame | null;
 }
 
 function leaveCause(
@@ -272,36 +294,26 @@ function leaveCause(
   const n = nodeNoun(node);
   const { applied, change } = left;
   const { command, index } = applied.event;
-  if (command.kind === "setPartitionLeader") {
-    const reason = say`An unclean election made ${nodeNoun(command.leader)} the only in-sync replica.`;
-    return { text: reason, reason, blame: null };
-  }
-  const proposal = isrProposal(now, partition, left);
-  if (proposal === null) {
-    const isKept = command.kind !== "updateIsr" || now.keeps("control");
-    const reason = isKept
-      ? say`${atStart(entryNoun(index))} removed it: ${commandText(command)}.`
-      : FORGOTTEN;
+  const proposal = proposalFor(now, applied);
+  if (!isKind(proposal, "isrProposed") || proposal.event.cause === "requested") {
+    const reason = isKind(proposal, "leaderProposed")
+      ? leaderReason(proposal.event)
+      : proposal !== null
+        ? say`An administrator removed ${n} from the ISR.`
+        : command.kind === "updateIsr"
+          ? FORGOTTEN
+          : say`${atStart(entryNoun(index))} removed ${n}: ${commandText(command)}.`;
     return { text: reason, reason, blame: null };
   }
   const past = now.before(proposal);
   const proposer = nodeNoun(proposal.node);
   const what = say`${proposer} proposed the ISR ${nodeSet(change.to)} in ${entryNoun(index)}.`;
-  const fence = fenceOf(past, proposal.node, node);
-  if (fence !== null && past.role(proposal.node)?.event.to === "leader") {
-    const { text, blame } = drawFence(
-      ladder,
-      past,
-      fence,
-      node,
-      say`${n} was in the ISR of ${partitionNoun(partition)}.`,
-    );
-    ladder.event(proposal, what, say`A fenced broker cannot stay in an ISR.`);
-    return {
-      text: paragraph(text, say`A fenced broker cannot stay in an ISR.`),
-      reason: say`Its broker session had expired.`,
-      blame,
-    };
+  const role = say`${n} was in the ISR of ${partitionNoun(partition)}.`;
+  if (proposal.event.cause === "fenced") {
+    const { text, blame } = drawFence(ladder, past, fenceOf(past, proposal.node, node), node, role);
+    const reason = say`A fenced broker cannot stay in an ISR.`;
+    ladder.event(proposal, what, reason);
+    return { text: paragraph(text, reason), reason, blame };
   }
   const lagUs = past.world.options.replicaLagTimeMaxUs;
   const expected = fetches(node, proposal.node);
@@ -316,29 +328,14 @@ function leaveCause(
     (isSilent ? silence.blame : blameSince(past, expected, past.atUs - lagUs)) ??
     (slow && { fault: slow, message: null }) ??
     skewedClock(past, proposal.node, proposal.node);
-  const role = say`${n} was in the ISR of ${partitionNoun(partition)}.`;
   if (isSilent) drawSilence(ladder, past, expected, { ...silence, blame }, role);
-  else if (blame !== null) drawFault(ladder, blame, role);
+  else ladder.blame(blame, role);
   const limit = `replica.lag.time.max.ms=${Math.round(lagUs / 1_000)}`;
   ladder.event(proposal, what, say`${n} exceeded ${limit}.`, { kind: "timeout" });
   drawNewController(ladder, now.before(applied), blame?.fault.event.atUs ?? silence.fromUs, index);
   const lag = isSilent ? say`No fetch arrived from ${n}` : say`${n} could not keep up`;
   const text = say`${lag}${because(blame)}. After ${duration(lagUs)}, the partition leader ${proposer} removed it from the ISR.`;
   return { text, reason: say`It exceeded ${limit}.`, blame };
-}
-
-/** The fetches with which a follower confirms records to its leader. */
-export function fetches(follower: number, leader: number): Expectation {
-  return {
-    from: follower,
-    to: leader,
-    noun: "fetch",
-    matches: ({ flight: { payload } }) =>
-      payload.kind === "request" && payload.request.api === "fetch",
-    prompts: ({ flight: { payload } }) =>
-      payload.kind === "response" && payload.response.api === "fetch",
-    stalls: ["down", "paused", "fullDisk"],
-  };
 }
 
 /** A slow disk is to blame only if the follower has waited for it for most of the period. */
@@ -352,23 +349,27 @@ function slowWrite(past: Past, partition: Partition, node: number, fromUs: numbe
   return isWaiting ? past.faults.onNode(node, ["slowDisk"], fromUs, past.atUs) : null;
 }
 
-/** The proposal that a change of the ISR came from; null if another command changed it. */
-function isrProposal(
-  past: Past,
-  partition: Partition,
-  { applied, change }: Change<"isrChanged">,
-): EventOf<"isrProposed"> | null {
+/** The event in which a broker reported why it proposed a command; null if there is none. */
+function proposalFor(now: Past, applied: Applied): CausedEvent | null {
   const { index, command } = applied.event;
-  const entry = past.before(applied).last("entryProposed", ({ event }) => event.index === index);
-  if (command.kind !== "updateIsr" || entry === null) return null;
+  const past = now.before(applied);
+  const entry = committedEntry(past, index);
+  if (entry === null) return null;
   const forwarded = forwardedProposal(past, entry);
-  const matches = ({ event, node, turn }: EventOf<"isrProposed">): boolean =>
-    isAbout(event, partition) &&
-    event.isr.join() === change.to.join() &&
-    (forwarded === undefined
-      ? node === entry.node && turn.id <= entry.turn.id
-      : node === forwarded.flight.from.id && turn.id <= forwarded.sentIn.id);
-  return past.last("isrProposed", matches);
+  const isSource = ({ node, turn }: CausedEvent): boolean =>
+    node === (forwarded?.flight.from.id ?? entry.node) &&
+    turn.id <= (forwarded?.sentIn ?? entry.turn).id;
+  if (command.kind === "updateIsr")
+    return past.last(
+      "isrProposed",
+      (one) =>
+        isSource(one) && isAbout(one.event, command) && isSameList(one.event.isr, command.isr),
+    );
+  if (command.kind !== "setPartitionLeader") return null;
+  return past.last(
+    "leaderProposed",
+    (one) => isSource(one) && isAbout(one.event, command) && one.event.leader === command.leader,
+  );
 }
 
 /** The message that brought an entry's command from another node. The leader does not copy its bytes. */
@@ -386,97 +387,11 @@ function forwardedProposal(past: Past, { event }: EventOf<"entryProposed">): Del
   );
 }
 
-/** The command that fenced a broker, if it is still fenced as far as `observer` knows. */
-function fenceOf(past: Past, observer: number, broker: number): Applied | null {
-  const isAboutBroker = (command: MetadataCommand): boolean =>
-    (command.kind === "fenceBroker" || command.kind === "unfenceBroker") && command.node === broker;
-  const last = past.last(
-    "commandApplied",
-    ({ node, event }) =>
-      node === observer && event.noOpReason === null && isAboutBroker(event.command),
-  );
-  return last?.event.command.kind === "fenceBroker" ? last : null;
-}
-
-/** Draws and describes why the controller fenced a broker. */
-function drawFence(
-  ladder: Ladder,
-  now: Past,
-  fence: Applied,
-  node: number,
-  role: RichText,
-): Omit<Cause, "reason"> {
-  const { index } = fence.event;
-  const entry = now.last("entryProposed", (one) => one.event.index === index && one.id < fence.id);
-  const ended = now.last(
-    "brokerSessionEnded",
-    (one) => one.event.broker === node && one.node === entry?.node && one.id < entry.id,
-  );
-  drawCommit(ladder, now, index, say`It fenced ${nodeNoun(node)}.`, true);
-  if (ended === null)
-    return {
-      text: say`The controller fenced ${nodeNoun(node)} in ${entryNoun(index)}.`,
-      blame: null,
-    };
-  const { text, blame } = drawSessionEnd(ladder, now, ended, role);
-  return { text: say`${text} and fenced it.`, blame };
-}
-
-/** Explains why the controller ended a broker's session. */
-export function explainSessionEnd(past: Past, ended: EventOf<"brokerSessionEnded">): Answer {
-  const ladder = new Ladder(past);
-  const { text } = drawSessionEnd(ladder, past, ended, say`Its heartbeats stopped arriving.`);
-  return ladder.finish(
-    "fenced",
-    `Why did ${nodeName(ended.event.broker)}'s session expire?`,
-    say`${text}.`,
-  );
-}
-
-/** The returned text has no final period. */
-function drawSessionEnd(
-  ladder: Ladder,
-  now: Past,
-  ended: EventOf<"brokerSessionEnded">,
-  role: RichText,
-): Omit<Cause, "reason"> {
-  const past = now.before(ended);
-  const { broker } = ended.event;
-  const [n, controller] = [nodeNoun(broker), nodeNoun(ended.node)];
-  const expected: Expectation = {
-    from: broker,
-    to: ended.node,
-    noun: "heartbeat",
-    matches: ({ flight: { payload } }) =>
-      payload.kind === "request" && payload.request.api === "brokerHeartbeat",
-    // A broker sends its heartbeats to the Raft leader that it has heard from.
-    prompts: isRaft(0, "MsgHeartbeat", "MsgApp"),
-    stalls: ["down", "paused", "fullDisk"],
-  };
-  const elected = past.role(ended.node);
-  const silence = findSilence(past, expected, elected?.atUs ?? 0);
-  const blame = silence.blame ?? skewedClock(past, ended.node, broker);
-  drawSilence(ladder, past, expected, { ...silence, blame }, role);
-  if (silence.heard === null && elected !== null) {
-    drawElection(ladder, elected, say`A new controller gives every broker a full session timeout.`);
-  }
-  const timeout = `broker.session.timeout.ms=${Math.round(past.world.options.brokerSessionTimeoutUs / 1_000)}`;
-  ladder.event(
-    ended,
-    say`${n}'s broker session expired.`,
-    say`${controller} got no heartbeat from it within ${timeout}.`,
-    { kind: "timeout" },
-  );
-  const text = say`No heartbeat arrived from ${n}${silence.blame === null ? " in time" : ""}${because(blame)}. At ${seconds(ended.atUs)}, the controller ${controller} ended its session`;
-  return { text, blame };
-}
-
 /** Adds the election of the leader that appended an entry, if it happened after `sinceUs`. */
 function drawNewController(ladder: Ladder, past: Past, sinceUs: number, index: number): void {
-  const term = past.last("entryProposed", ({ event }) => event.index === index)?.event.term;
-  const elected = past.leadership(({ event }) => event.term === term)?.elected;
-  if (elected === undefined || elected.atUs <= sinceUs) return;
-  drawElection(ladder, elected, say`No ISR can change without a Raft leader.`);
+  const elected = past.winner(committedEntry(past, index)?.event.term ?? 0);
+  if (elected === null || elected.atUs <= sinceUs) return;
+  ladder.election(elected, say`No ISR can change without a Raft leader.`);
 }
 
 /** Explains why a partition got this leader, or none. */
@@ -488,9 +403,13 @@ export function explainLeaderChange(
   const { to } = led.change;
   const ladder = new Ladder(past);
   const answer = drawLeaderChange(ladder, past, partition, led);
-  if (to === 0)
-    return ladder.finish("offline", `Why does ${partition.name} have no leader?`, answer);
   const isCurrent = led.applied === partition.leaderChanges.at(-1)?.applied;
+  if (to === 0)
+    return ladder.finish(
+      "offline",
+      `Why ${isCurrent ? "does" : "did"} ${partition.name} have no leader?`,
+      answer,
+    );
   const title = `Why ${isCurrent ? "is" : "did"} ${nodeName(to)} ${isCurrent ? "" : "become "}the leader of ${partition.name}?`;
   return ladder.finish("partitionLeader", title, answer);
 }
@@ -518,56 +437,23 @@ export function drawLeaderChange(
   if (command.kind === "assignPartition") {
     return say`The controller assigned the new partition to ${nodeList(command.replicas)} in ${entryNoun(index)}, and the first available replica became its leader.`;
   }
-  const plain = say`${atStart(entryNoun(index))} changed the leader: ${commandText(command)}.`;
-  if (command.kind !== "setPartitionLeader") return plain;
-  const entry = past.last("entryProposed", ({ event }) => event.index === index);
-  const earlierId =
-    partition.leaderChanges.findLast((one) => one.applied.id < applied.id)?.applied.id ?? 0;
-  const proposal = past.last(
-    "leaderProposed",
-    ({ event, node, id }) =>
-      isAbout(event, partition) &&
-      event.leader === to &&
-      node === entry?.node &&
-      id < entry.id &&
-      id > earlierId,
-  );
-  if (proposal === null) {
-    const restart = past.last("processStarted", (one) => one.node === to && one.id > earlierId);
-    const crash = restart && past.faults.onNode(to, ["down"], restart.atUs - 1);
-    if (from !== to || restart === null || crash === null) return plain;
-    drawFault(ladder, { fault: crash, message: null }, say`${n} was the partition leader.`);
-    ladder.event(
-      restart,
-      say`${n} restarted.`,
-      say`No other broker had replaced it as the leader.`,
-    );
-    return say`${n} went down${because({ fault: crash })}. It restarted before it was replaced, and resumed its leadership in a new epoch.`;
-  }
-
-  const choice =
-    proposal.event.cause === "preferred"
-      ? say`${n} is the preferred replica and is in sync, so leadership returned to it.`
-      : to === 0
-        ? say`No other member of the ISR was available, and any other replica could lack acknowledged records.`
-        : command.unclean
-          ? say`No member of the ISR was available, so an unclean election chose ${n}.`
-          : say`${n} was the first available member of the ISR.`;
-  const what =
-    to === 0
-      ? say`The controller found no successor.`
-      : say`The controller chose ${n} as the leader.`;
-  ladder.event(proposal, what, choice, { tone: command.unclean || to === 0 ? "warn" : "plain" });
-  const fence =
-    proposal.event.cause === "leaderLost"
-      ? fenceOf(past.before(proposal), proposal.node, from)
-      : null;
-  if (fence === null) return paragraph(from === 0 && say`The partition had no leader.`, choice);
+  const proposal = proposalFor(now, applied);
+  if (!isKind(proposal, "leaderProposed"))
+    return command.kind === "setPartitionLeader"
+      ? FORGOTTEN
+      : say`${nodeNoun(from)} stopped being a replica in ${entryNoun(index)}: ${commandText(command)}.`;
+  const { cause, unclean } = proposal.event;
+  const reason = leaderReason(proposal.event);
+  const what = say`${nodeNoun(proposal.node)} proposed ${to === 0 ? "to take the partition offline" : say`${n} as the partition leader`}.`;
+  ladder.event(proposal, what, reason, { tone: unclean || to === 0 ? "warn" : "plain" });
   const role = say`${nodeNoun(from)} was the leader of ${partitionNoun(partition)}.`;
-  return paragraph(drawFence(ladder, past, fence, from, role).text, choice);
+  if (cause === "restarted")
+    return say`${n} went down${ladder.blame(past.faults.onNode(to, ["down"], 0, proposal.atUs), role)}. ${reason}`;
+  const fence = cause === "leaderLost" ? fenceOf(past.before(proposal), proposal.node, from) : null;
+  return paragraph(drawFence(ladder, past, fence, from, role).text, reason);
 }
 
-/** A partition's Raft group emits no events, so its election is read from its messages. */
+/** Only a followed Raft group emits events, so a partition's election is read from its messages. */
 function drawGroupElection(
   ladder: Ladder,
   past: Past,
@@ -608,6 +494,6 @@ function drawGroupElection(
   };
   const { blame } = findSilence(campaign, expected, 0);
   if (blame === null) return won;
-  drawFault(ladder, blame, say`${nodeNoun(from)} was the partition leader.`);
+  ladder.blame(blame, say`${nodeNoun(from)} was the partition leader.`);
   return paragraph(say`No heartbeat arrived from ${nodeNoun(from)}${because(blame)}.`, won);
 }

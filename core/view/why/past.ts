@@ -1,4 +1,7 @@
+import type { NodeId } from "../../base/ids.ts";
+import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { Message } from "../../raft/message.ts";
+import type { RaftDecision } from "../../raft/trace.ts";
 import type {
   Action,
   CausedEvent,
@@ -9,7 +12,7 @@ import type {
 } from "../../sim/index.ts";
 import { groupOfEvent } from "../cluster/followedGroup.ts";
 import type { WorldSource } from "../source.ts";
-import { Faults } from "./faults.ts";
+import { type Blame, type Fault, Faults, type NodeFaultKind } from "./faults.ts";
 
 type EventKind = CausedEvent["event"]["kind"];
 
@@ -18,12 +21,15 @@ export type EventOf<Kind extends EventKind> = Omit<CausedEvent, "event"> & {
   readonly event: CausedEvent["event"] & { readonly kind: Kind };
 };
 
+export type RoleChange = EventOf<"roleChanged">;
+export type Appended = EventOf<"recordsAppended">;
+
 /** A message that its receiver has handled. */
 export type Handled = Delivery & { readonly handledIn: Turn };
 
 /** A Raft leader's time as the leader. */
 export interface Leadership {
-  readonly elected: EventOf<"roleChanged">;
+  readonly elected: RoleChange;
   /** The leader's step down, crash or stop; null if it still leads. */
   readonly end: CausedEvent | null;
 }
@@ -151,6 +157,73 @@ export class Past {
     return (this.events(kind) as readonly EventOf<Kind>[]).find(matches) ?? null;
   }
 
+  all<Kind extends EventKind>(
+    kind: Kind,
+    matches: (one: EventOf<Kind>) => boolean,
+  ): EventOf<Kind>[] {
+    return (this.events(kind) as readonly EventOf<Kind>[]).filter(matches);
+  }
+
+  lastOn<Kind extends EventKind>(node: number, kind: Kind): EventOf<Kind> | null {
+    return this.last(kind, (one) => one.node === node);
+  }
+
+  message(id: number): Delivery | null {
+    return (
+      this.#index.log.messages.find(
+        ({ flight }) => flight.id === id && flight.sentAtUs <= this.atUs,
+      ) ?? null
+    );
+  }
+
+  /** The delivery of a message that Raft has queued; null until the message is sent. */
+  deliveryOf(message: Message | undefined): Delivery | null {
+    if (message === undefined) return null;
+    const copies = this.between(
+      memberName(message.from),
+      memberName(message.to),
+      (one) => raftMessage(one, this.group, message.type) === message,
+    );
+    return copies.find((one) => this.isHandled(one)) ?? copies[0] ?? null;
+  }
+
+  /** The incoming message that made Raft queue this one, or null. */
+  promptOf(message: Message | null): Handled | null {
+    if (message === null) return null;
+    return this.handledWith(
+      nodeOfMember(message.from),
+      (one) => one.kind === "messageQueued" && one.message === message,
+    );
+  }
+
+  /** The last message of the group on which a node made a matching decision. */
+  handledWith(node: number, matches: (decision: RaftDecision) => boolean): Handled | null {
+    const isMatch = ({ flight: { payload }, decisions }: Delivery): boolean =>
+      payload.kind === "raft" && payload.group === this.group && decisions?.some(matches) === true;
+    const all = this.nodes.flatMap((from) => this.handled(from, node, isMatch));
+    return all.sort((one, other) => one.handledIn.id - other.handledIn.id).at(-1) ?? null;
+  }
+
+  isLost({ flight }: Delivery): boolean {
+    return (flight.lostAtUs ?? Infinity) <= this.atUs;
+  }
+
+  /** The fault that has lost or delayed a message, or null. */
+  blameFor(message: Delivery | null | undefined): Blame | null {
+    const fault = message && this.faults.of(message, this.atUs);
+    return fault ? { fault, message } : null;
+  }
+
+  /** The first fault of these kinds that affects a node now. */
+  faultOn(node: number, ...kinds: readonly NodeFaultKind[]): Fault | null {
+    return this.faults.onNode(node, kinds, this.atUs);
+  }
+
+  /** The fault that now keeps `node` from exchanging messages with `peer`. */
+  obstacle(node: number, peer: number): Fault | null {
+    return this.faultOn(peer, "down", "paused") ?? this.faults.cutBetween(node, peer, this.atUs);
+  }
+
   isHandled(message: Delivery): message is Handled {
     return message.handledIn !== null && message.handledIn.atUs <= this.atUs;
   }
@@ -191,12 +264,48 @@ export class Past {
       if (!isKind(one, "roleChanged") || one.event.to !== "leader" || !matches(one)) continue;
       if (elected === null || one.event.term >= elected.event.term) elected = one;
     }
-    if (elected === null) return null;
-    const { id, node } = elected;
-    const end = this.events("roleChanged", ...ENDS_PROCESS).find(
-      (one) => one.id > id && one.node === node,
+    return elected && { elected, end: this.endOf(elected) };
+  }
+
+  /** The election that decided a term, or null. */
+  winner(term: number): RoleChange | null {
+    return this.last("roleChanged", ({ event }) => event.to === "leader" && event.term === term);
+  }
+
+  /** The election of the node that leads the highest term, among those that still lead. */
+  get leader(): RoleChange | null {
+    const roles = this.nodes.flatMap((node) => this.role(node) ?? []);
+    const leading = roles.filter((one) => one.event.to === "leader" && this.endOf(one) === null);
+    return leading.sort((one, other) => one.event.term - other.event.term).at(-1) ?? null;
+  }
+
+  /** The role change, crash or stop that ended a role; null while the role lasts. */
+  endOf({ id, node }: RoleChange): CausedEvent | null {
+    return (
+      this.events("roleChanged", ...ENDS_PROCESS).find((one) => one.id > id && one.node === node) ??
+      null
     );
-    return { elected, end: end ?? null };
+  }
+
+  /** The event with which a node last read the group's state from its disk. */
+  start(node: number): EventOf<"recovered" | "groupOpened"> | null {
+    return this.lastOn(node, this.group === 0 ? "recovered" : "groupOpened");
+  }
+
+  term(node: number): number {
+    const [raised, start] = [this.lastOn(node, "termRaised"), this.start(node)];
+    return raised !== null && raised.id > (start?.id ?? 0)
+      ? raised.event.to
+      : (start?.event.term ?? 0);
+  }
+
+  get isStandalone(): boolean {
+    return this.world.processes[0]?.isStandalone === true;
+  }
+
+  /** The shortest election timeout. */
+  get electionTimeoutUs(): number {
+    return this.world.options.electionTicks * this.world.options.tickUs;
   }
 
   /** Whether the group is in Manual mode. */
@@ -207,7 +316,7 @@ export class Past {
   }
 
   /** The node's last role change since it started. */
-  role(node: number): EventOf<"roleChanged"> | null {
+  role(node: number): RoleChange | null {
     const startedId = this.last("processStarted", (one) => one.node === node)?.id ?? 0;
     return this.last("roleChanged", (one) => one.node === node && one.id > startedId);
   }
@@ -237,6 +346,18 @@ export const isRaft =
   (group: number, ...types: readonly Message["type"][]) =>
   (one: Delivery): boolean =>
     raftMessage(one, group, ...types) !== null;
+
+/** The first decision of these kinds that the receiver of a message made. */
+export function decisionOn<Kind extends RaftDecision["kind"]>(
+  message: Delivery | null | undefined,
+  ...kinds: readonly Kind[]
+): Extract<RaftDecision, { readonly kind: Kind }> | undefined {
+  return message?.decisions?.find((one): one is Extract<RaftDecision, { readonly kind: Kind }> =>
+    kinds.some((kind) => kind === one.kind),
+  );
+}
+
+const memberName = (id: NodeId): string => `n${nodeOfMember(id)}`;
 
 const newList = <Item>(): Item[] => [];
 const newMap = <Key, Value>(): Map<Key, Value> => new Map();

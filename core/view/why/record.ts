@@ -1,5 +1,5 @@
 import type { CausedEvent, Delivery, RequestRecord } from "../../sim/index.ts";
-import { errorName, readBatchHeader, splitBatches } from "../../wire/index.ts";
+import { errorName } from "../../wire/index.ts";
 import { clientName, partitionName } from "../cluster/eventContext.ts";
 import { majorityOf } from "../cluster/summaryView.ts";
 import type { RichText } from "../model/text.ts";
@@ -10,30 +10,25 @@ import {
   partitionNoun,
   plainText,
   say,
+  type TopicPartition,
 } from "../narration/richText.ts";
-import type { TopicPartition } from "../narration/richText.ts";
-import { because, Ladder, paragraph } from "./answer.ts";
-import type { Answer } from "./answer.ts";
-import { DESCRIBED_MAX, drawAcks, missingAcks } from "./entry.ts";
-import type { Replication } from "./entry.ts";
+import { type Answer, because, Ladder, paragraph } from "./answer.ts";
+import { DESCRIBED_MAX, drawAcks, missingAcks, type Replication } from "./entry.ts";
+import { carriesOffset, fetchOffset, fetches, isAbout } from "./fetch.ts";
+import { drawLoss, findLoss } from "./loss.ts";
+import { drawQueue, type Exchange, type Handling } from "./exchange.ts";
 import {
-  belowMinIsr,
   drawAbsence,
+  drawIsr,
   drawLeaderChange,
   drawLeave,
-  fetches,
   findPartition,
-  isAbout,
+  type Partition,
 } from "./partition.ts";
-import type { Partition } from "./partition.ts";
-import { isKind } from "./past.ts";
-import type { EventOf, Past } from "./past.ts";
-import type { Exchange, Handling } from "./exchange.ts";
-import { drawFault, missingConfirmation } from "./silence.ts";
-import type { Confirmation } from "./silence.ts";
+import { type Appended, type EventOf, isKind, type Past } from "./past.ts";
+import { type Confirmation, missingConfirmation } from "./silence.ts";
 
 type ProduceFacts = Extract<RequestRecord["facts"], { kind: "produce" }>;
-type Appended = EventOf<"recordsAppended">;
 
 const NAME_LENGTH_MAX = 12;
 
@@ -62,9 +57,24 @@ export class ProducedRecord implements Handling {
     this.#node = exchange.request.node;
   }
 
+  /** A Raft group's records are explained in the words of the Raft paper, not Kafka's. */
+  get #isRaft(): boolean {
+    return (this.#partition(this.#now)?.group ?? 0) !== 0;
+  }
+
+  get sender(): string {
+    return this.#isRaft ? "The client" : "The producer";
+  }
+
+  /** The label of the request in the diagram. */
+  get arrow(): string {
+    return `${this.#isRaft ? "record" : "Produce"} ${this.label}`.trim();
+  }
+
   /** Describes the guarantee that the producer requested. */
   get promise(): RichText {
     const { acks } = this.#facts;
+    if (this.#isRaft && acks !== 0) return say`It waits for an acknowledgment.`;
     return say`It is for ${partitionNoun(this.#facts)}, with acks=${acks === -1 ? "all" : acks}.`;
   }
 
@@ -72,7 +82,10 @@ export class ProducedRecord implements Handling {
     const [ladder, n] = [this.#ladder, nodeNoun(this.#node)];
     const decided = this.#own("produceDecided");
     if (decided === null || decided.atUs > past.atUs) {
-      return say`${n} has received ${this.name}, but has not begun to append it. It serves a connection's requests in order, and verifies a transactional batch first.`;
+      return paragraph(
+        say`${n} has received ${this.name}, but has not begun to append it.`,
+        drawQueue(ladder, past, this.#exchange.request),
+      );
     }
     const proposal = this.#proposal();
     const partition = this.#partition(past);
@@ -89,16 +102,21 @@ export class ProducedRecord implements Handling {
     if (appended === null || partition === null)
       return this.#drawForward() ?? say`${n} has received ${this.name} and has not responded yet.`;
     if (this.#durable(past, appended) === null) {
-      const fault = past.faults.onNode(this.#node, ["fullDisk", "slowDisk"], past.atUs);
-      if (fault !== null)
-        drawFault(ladder, { fault, message: null }, say`${n} syncs a record before it counts.`);
-      return say`${n} has appended ${this.name}, but has not finished syncing it to its disk${because(fault && { fault })}.`;
+      return ladder.blamed(
+        say`${n} has appended ${this.name}, but has not finished syncing it to its disk`,
+        past.faultOn(this.#node, "fullDisk", "slowDisk"),
+      );
     }
-    const isr = this.#isr(past);
-    const successor = partition.leaderChanges.at(-1);
     if (this.#facts.acks === 1 || this.#watermark(past, appended) !== null) {
       return say`${n} is ready to acknowledge ${this.name}, but responds to a connection's requests in order.`;
     }
+    return this.#heldBack(past, appended, partition);
+  }
+
+  /** Describes why the high watermark has not passed the record. */
+  #heldBack(past: Past, appended: Appended, partition: Partition): RichText {
+    const [ladder, n, isr] = [this.#ladder, nodeNoun(this.#node), this.#isr(past)];
+    const successor = partition.leaderChanges.at(-1);
     if (
       successor !== undefined &&
       successor.change.to !== this.#node &&
@@ -109,7 +127,7 @@ export class ProducedRecord implements Handling {
     }
     if (isr.length < partition.minIsr) {
       const rule = say`The high watermark cannot pass ${this.name} while too few replicas are in sync.`;
-      return paragraph(rule, belowMinIsr(ladder, past, partition));
+      return paragraph(rule, drawIsr(ladder, past, partition));
     }
     const confirmed = this.#drawConfirmations(past, appended, isr);
     const missing = isr.filter((node) => node !== this.#node && !confirmed.includes(node));
@@ -123,11 +141,30 @@ export class ProducedRecord implements Handling {
         ? say`${nodeNoun(node)} has not learned yet that ${n} leads the partition in this epoch.`
         : missingConfirmation(ladder, past, this.#confirmation(node, appended), appended.atUs);
     });
-    return paragraph(say`acks=all waits for the whole ISR: ${nodeList(isr)}.`, ...states);
+    return paragraph(
+      say`${this.#facts.acks === -1 ? "acks=all" : "The high watermark"} waits for the whole ISR: ${nodeList(isr)}.`,
+      ...states,
+    );
   }
 
   responded(past: Past, error: string | null): RichText {
     if (error !== null) return this.#rejected(past, error);
+    const lies = this.#isr(past).filter(
+      (node) => (this.#facts.acks === -1 || node === this.#node) && past.faultOn(node, "lyingDisk"),
+    );
+    for (const node of lies)
+      this.#ladder.blame(
+        past.faultOn(node, "lyingDisk"),
+        say`Its fsyncs report success, but persist nothing.`,
+      );
+    return paragraph(
+      this.#accepted(past),
+      lies.length > 0 &&
+        say`But the fsyncs on ${nodeList(lies)} lied, which a broker cannot detect.`,
+    );
+  }
+
+  #accepted(past: Past): RichText {
     const [ladder, n] = [this.#ladder, nodeNoun(this.#node)];
     const proposal = this.#proposal();
     const partition = this.#partition(past);
@@ -154,13 +191,57 @@ export class ProducedRecord implements Handling {
       : this.#replicated(past.before(raised), appended, raised, partition);
   }
 
+  /** Explains why consumers can read the record, or cannot yet. Null unless an ISR replicates it. */
+  explainWatermark(): Answer | null {
+    const now = this.#now;
+    const [appended, partition] = [this.#drawAppend(now), this.#partition(now)];
+    if (appended === null || partition === null) return null;
+    const raised = this.#watermark(now, appended);
+    const rule = say`Consumers read only below the high watermark.`;
+    return (
+      this.explainLoss() ??
+      (raised === null
+        ? this.#ladder.finish(
+            "uncommitted",
+            `Why is ${this.name} not readable?`,
+            paragraph(rule, this.#heldBack(now, appended, partition)),
+          )
+        : this.#ladder.finish(
+            "committed",
+            `Why is ${this.name} readable?`,
+            paragraph(rule, this.#replicated(now.before(raised), appended, raised, partition)),
+          ))
+    );
+  }
+
+  /** Whether an event of the request's broker is about this record. */
+  isDecidedBy(one: CausedEvent): boolean {
+    return (
+      this.#exchange.caused(one) ||
+      (isKind(one, "produceAnswered") && one.event.baseOffset === this.stored?.event.baseOffset)
+    );
+  }
+
+  /** The append that stored the record or, for a retry that the leader recognized, its original. */
+  get stored(): Appended | null {
+    const [proposal, duplicate] = [this.#proposal(), this.#own("duplicateFound")];
+    if (proposal !== null) return this.#applied(this.#now, proposal);
+    if (duplicate === null) return this.#own("recordsAppended");
+    return this.#now
+      .before(duplicate)
+      .last(
+        "recordsAppended",
+        (one) => this.#isHere(one) && one.event.baseOffset === duplicate.event.baseOffset,
+      );
+  }
+
   /** Explains an acknowledged record or, if it has since been lost, the loss. */
   explainAcknowledged(ended: CausedEvent, cause: RichText): Answer {
     const { outcome, client } = this.#exchange.request;
     const offset = outcome.kind === "answered" ? outcome.baseOffset : -1;
-    const what = say`The producer received offset ${offset}.`;
+    const what = say`${this.sender} received ${this.#isRaft ? "the acknowledgment" : `offset ${offset}`}.`;
     const options = { lane: clientName(client), kind: "response", tone: "ok" } as const;
-    const loss = this.#explainLoss((ladder) => {
+    const loss = this.explainLoss((ladder) => {
       ladder.event(ended, what, say`The record was acknowledged.`, options);
       ladder.message(this.#exchange.response);
     });
@@ -170,7 +251,9 @@ export class ProducedRecord implements Handling {
       this.#without.length === 0 ? "" : ` without ${plainText(nodeList(this.#without))}`;
     return this.#ladder.finish(
       "acknowledged",
-      `Why was ${this.name} acknowledged${without}?`,
+      this.#own("duplicateFound") === null
+        ? `Why was ${this.name} acknowledged${without}?`
+        : `Why was ${this.name} acknowledged, but stored only once?`,
       cause,
     );
   }
@@ -196,7 +279,7 @@ export class ProducedRecord implements Handling {
       const cause = this.#rejected(now.at(decided.atUs), error);
       return lost(paragraph(say`${n} rejected it with ${error}.`, cause));
     }
-    const loss = this.#explainLoss(() => {});
+    const loss = this.explainLoss();
     if (loss !== null) return loss;
     const proposal = this.#proposal();
     const stored = proposal === null ? this.#drawForward() : this.#drawProposal(proposal);
@@ -250,10 +333,11 @@ export class ProducedRecord implements Handling {
       confirmed.length === 0
         ? say`${nodeNoun(this.#node)} had synced ${this.name}`
         : say`${nodeNoun(this.#node)} had synced ${this.name} and ${nodeList(confirmed)} had confirmed it`;
+    const waiter = this.#facts.acks === -1 ? "acks=all" : "It";
     return absent.length === 0
-      ? say`acks=all waits for the whole ISR. When ${copies}, the high watermark passed it.`
+      ? say`${waiter} waits for the whole ISR. When ${copies}, the high watermark passed it.`
       : paragraph(
-          say`acks=all waits for the ISR, not for every replica.`,
+          say`${waiter} waits for the ISR, not for every replica.`,
           ...causes,
           say`That left ${nodeList(isr)}, which had the record.`,
         );
@@ -275,16 +359,20 @@ export class ProducedRecord implements Handling {
     const { length } = partition.replicas;
     const majority = `a majority (${majorityOf(length)} of ${length})`;
     if (applied !== null) {
-      const what = say`${nodeNoun(this.#node)} committed ${this.name} at offset ${applied.event.baseOffset}.`;
-      this.#ladder.event(applied, what, say`It was on the disks of ${majority}.`);
+      const what = say`${nodeNoun(this.#node)} counted a majority.`;
+      this.#ladder.event(
+        applied,
+        what,
+        say`${majorityOf(length)} of ${length} disks had ${this.name}.`,
+      );
     }
     const copies =
       confirmed.length === 0
         ? say`its own disk is ${majority}`
-        : say`${nodeList(confirmed)} confirmed it, which made ${majority}`;
+        : say`${nodeList(confirmed)} confirmed it, which made ${majorityOf(length)} of ${length}`;
     return paragraph(
       proposed,
-      say`Such a partition acknowledges a record once it is committed, and ${copies}.`,
+      say`A Raft leader acknowledges a record once a majority has it on disk, and ${copies}.`,
     );
   }
 
@@ -317,21 +405,18 @@ export class ProducedRecord implements Handling {
         then.isrChanges.findLastIndex(({ change }) => change.to.join() === known?.event.to.join()) +
           1,
       );
-      return belowMinIsr(ladder, past, { ...then, isrChanges: changes });
+      return drawIsr(ladder, past, { ...then, isrChanges: changes });
     }
-    const full =
-      error === "KAFKA_STORAGE_ERROR"
-        ? past.faults.onNode(this.#node, ["fullDisk"], past.atUs)
-        : null;
-    if (full !== null) {
-      drawFault(ladder, { fault: full, message: null }, say`${n} cannot write.`);
-      return say`It cannot write${because({ fault: full })}.`;
-    }
+    if (error === "KAFKA_STORAGE_ERROR")
+      return ladder.blamed(say`${n} could not write`, past.faultOn(this.#node, "fullDisk"));
     const started = past.last("processStarted", (one) => one.node === this.#node);
     const crash = started && past.faults.onNode(this.#node, ["down"], started.atUs - 1);
     if (error === "LEADER_NOT_AVAILABLE" && crash !== null) {
-      drawFault(ladder, { fault: crash, message: null }, say`${n} was the partition leader.`);
-      return say`It had been down${because({ fault: crash })}. A restarted leader accepts records only after the controller has given it a new leader epoch.`;
+      ladder.blame(crash, say`${n} had a replica of the partition.`);
+      const rule = this.#isRaft
+        ? "It had restarted, but could not serve the partition yet."
+        : "A restarted leader accepts records only after the controller has given it a new leader epoch.";
+      return say`It had been down${because({ fault: crash })}. ${rule}`;
     }
     if (error !== "NOT_LEADER_OR_FOLLOWER") return [];
     const known = past.last("partitionLeaderChanged", (one) => this.#isHere(one));
@@ -356,7 +441,7 @@ export class ProducedRecord implements Handling {
   }
 
   /** Returns null if the partition's current leader has the record. */
-  #explainLoss(drawAcknowledgment: (ladder: Ladder) => void): Answer | null {
+  explainLoss(drawAcknowledgment?: (ladder: Ladder) => void): Answer | null {
     const [now, n] = [this.#now, nodeNoun(this.#node)];
     const partition = this.#partition(now);
     const title = `Why was ${this.name} lost?`;
@@ -389,59 +474,22 @@ export class ProducedRecord implements Handling {
       );
     }
     const appended = this.#own("recordsAppended");
-    const takeover = appended && lostAt(now, appended);
-    if (appended === null || takeover === null || partition === null) return null;
+    const loss = appended && findLoss(now, appended);
+    if (appended === null || loss === null) return null;
     const ladder = new Ladder(now);
-    const { baseOffset } = appended.event;
-    const { to, leaderEpoch, logEndOffset } = takeover.event;
-    const successor = nodeNoun(to);
-    ladder.message(this.#exchange.message, `Produce ${this.label}`.trim());
-    ladder.event(appended, say`${n} appended ${this.name} at offset ${baseOffset}.`, this.promise);
-    drawAcknowledgment(ladder);
-    const led = partition.leaderChanges.find(({ change }) => change.leaderEpoch === leaderEpoch);
-    const change = led && drawLeaderChange(ladder, now, partition, led);
+    ladder.message(this.#exchange.message, this.arrow);
     ladder.event(
-      takeover,
-      say`${successor} took over without ${this.name}.`,
-      say`Its log ended at offset ${logEndOffset}, and the other replicas follow it.`,
-      { tone: "bad" },
+      appended,
+      say`${n} appended ${this.name} at offset ${appended.event.baseOffset}.`,
+      this.promise,
     );
+    drawAcknowledgment?.(ladder);
     const { acks } = this.#facts;
     const promise =
       acks === -1
-        ? say`The whole ISR had ${this.name}, but`
-        : say`With acks=${acks}, ${n} did not wait for ${acks === 0 ? "its disk or " : ""}any follower, and`;
-    const gap =
-      to === this.#node
-        ? say`${n} no longer had it when it resumed as the leader`
-        : say`${successor} did not have it when it became the leader`;
-    const hadSynced = now
-      .before(takeover)
-      .first(
-        "recordsDurable",
-        (one) =>
-          one.node === to &&
-          one.id > appended.id &&
-          isAbout(one.event, this.#facts) &&
-          one.event.toOffset > baseOffset,
-      );
-    const lie =
-      hadSynced && logEndOffset <= baseOffset
-        ? now.faults.onNode(to, ["lyingDisk"], hadSynced.atUs)
-        : null;
-    if (lie !== null)
-      drawFault(
-        ladder,
-        { fault: lie, message: null },
-        say`Its fsync reported success but persisted nothing.`,
-      );
-    const stale =
-      takeover.id < appended.id && say`${n} did not know yet that it had been replaced.`;
-    return ladder.finish(
-      "lost",
-      title,
-      paragraph(say`${promise} ${gap}${because(lie && { fault: lie })}.`, change, stale),
-    );
+        ? say`The whole ISR had reported ${this.name} on disk.`
+        : say`With acks=${acks}, ${n} did not wait for ${acks === 0 ? "its disk or " : ""}any follower.`;
+    return ladder.finish("lost", title, paragraph(promise, drawLoss(ladder, now, loss, this.name)));
   }
 
   /** Adds the leader's append or, for a retry that it recognized, the original one. */
@@ -455,10 +503,7 @@ export class ProducedRecord implements Handling {
         say`${n} already had ${this.name} at offset ${baseOffset}.`,
         say`Its sequence number identified the retry.`,
       );
-      return past.last(
-        "recordsAppended",
-        (one) => this.#isHere(one) && one.event.baseOffset === baseOffset,
-      );
+      return this.stored;
     }
     const appended = this.#own("recordsAppended");
     if (appended === null) return null;
@@ -475,12 +520,8 @@ export class ProducedRecord implements Handling {
   }
 
   #drawProposal(proposal: EventOf<"partitionEntryReached">): RichText {
-    const what = say`${nodeNoun(this.#node)} proposed ${this.name} to the partition's own Raft group.`;
-    this.#ladder.event(
-      proposal,
-      what,
-      say`It is entry ${proposal.event.index} of that group's log.`,
-    );
+    const what = say`${nodeNoun(this.#node)} appended ${this.name} to its Raft log.`;
+    this.#ladder.event(proposal, what, say`A leader copies its log to the followers.`);
     return what;
   }
 
@@ -600,74 +641,4 @@ export class ProducedRecord implements Handling {
   #isHere({ node, event }: { readonly node: number; readonly event: TopicPartition }): boolean {
     return node === this.#node && isAbout(event, this.#facts);
   }
-}
-
-/**
- * Follows an appended record from replica to replica. Returns the event with which the first of the latest
- * leaders that lack it took over, or null if the latest leader has it.
- */
-function lostAt(past: Past, appended: Appended): EventOf<"partitionLeaderChanged"> | null {
-  const { baseOffset } = appended.event;
-  const holders = new Set<number>();
-  const own = past
-    .before(appended)
-    .last(
-      "partitionLeaderChanged",
-      (one) => one.node === appended.node && isAbout(one.event, appended.event),
-    );
-  let epoch = own?.event.leaderEpoch ?? 0;
-  let lost: EventOf<"partitionLeaderChanged"> | null = null;
-  const kinds = [
-    "commandApplied",
-    "recordsAppended",
-    "replicaTruncated",
-    "partitionLeaderChanged",
-  ] as const;
-  for (const one of past.events(...kinds)) {
-    if (one.id <= (own?.id ?? appended.id - 1)) continue;
-    if (isKind(one, "commandApplied") && one.id > appended.id) {
-      const { command, noOpReason } = one.event;
-      // A later topic of the same name has other records.
-      if (
-        command.kind === "deleteTopic" &&
-        command.topic === appended.event.topic &&
-        noOpReason === null
-      )
-        return null;
-    } else if (isKind(one, "recordsAppended") && isAbout(one.event, appended.event)) {
-      const isCopy =
-        one.event.baseOffset === baseOffset && holders.has(one.turn.message?.flight.from.id ?? 0);
-      if (one === appended || (isCopy && !one.event.asLeader)) holders.add(one.node);
-      else if (one.event.baseOffset <= baseOffset) holders.delete(one.node);
-    } else if (isKind(one, "replicaTruncated") && isAbout(one.event, appended.event)) {
-      if (one.event.toOffset <= baseOffset) holders.delete(one.node);
-    } else if (isKind(one, "partitionLeaderChanged") && isAbout(one.event, appended.event)) {
-      const { to, leaderEpoch, logEndOffset } = one.event;
-      if (one.node !== to || leaderEpoch <= epoch) continue;
-      epoch = leaderEpoch;
-      lost = holders.has(to) && logEndOffset > baseOffset ? null : (lost ?? one);
-    }
-  }
-  return lost;
-}
-
-/** The offset from which a follower's request fetches a partition, or -1. */
-function fetchOffset({ flight: { payload } }: Delivery, place: TopicPartition): number {
-  if (payload.kind !== "request" || payload.request.api !== "fetch") return -1;
-  return payload.request.partitions.find((one) => isAbout(one, place))?.fetchOffset ?? -1;
-}
-
-/** Whether a fetch response has the batch that starts at this offset. */
-function carriesOffset(
-  { flight: { payload } }: Delivery,
-  place: TopicPartition,
-  offset: number,
-): boolean {
-  if (payload.kind !== "response" || payload.response.api !== "fetch") return false;
-  const records = payload.response.partitions.find((one) => isAbout(one, place))?.records;
-  const split = records === undefined || records.length === 0 ? null : splitBatches(records);
-  return (
-    split?.ok === true &&
-    split.batches.some((batch) => readBatchHeader(batch)?.baseOffset === offset)
-  );
 }

@@ -5,15 +5,14 @@ import { clientName } from "../cluster/eventContext.ts";
 import { flightView, messageNoun } from "../cluster/flightView.ts";
 import type { RichText } from "../model/text.ts";
 import { errorReason } from "../narration/errorReason.ts";
-import { asSentence, entryNoun, nodeNoun, say, seconds } from "../narration/richText.ts";
-import { because, duration, forgotten, Ladder, paragraph } from "./answer.ts";
-import type { Answer } from "./answer.ts";
-import { commitOf, drawCommit } from "./entry.ts";
-import { findExchange } from "./exchange.ts";
-import type { Exchange, Handling } from "./exchange.ts";
-import type { EventOf, Past } from "./past.ts";
+import { asSentence, entryNoun, nodeName, nodeNoun, say, seconds } from "../narration/richText.ts";
+import { type Answer, duration, forgotten, Ladder, paragraph, untraced } from "./answer.ts";
+import { committedEntry, drawCommit, drawUncommitted } from "./entry.ts";
+import { type Exchange, findExchange, type Handling } from "./exchange.ts";
+import { isAbout } from "./fetch.ts";
+import { findLoss } from "./loss.ts";
+import type { Appended, EventOf, Past } from "./past.ts";
 import { ProducedRecord } from "./record.ts";
-import { drawFault } from "./silence.ts";
 
 /** Explains why a request is still waiting, or why it ended as it did. */
 export function explainRequest(past: Past, request: RequestRecord): Answer {
@@ -31,16 +30,13 @@ export function explainRequest(past: Past, request: RequestRecord): Answer {
   const noun =
     exchange.isSent && message !== null ? `the ${messageNoun(message.flight)}` : "the request";
   const name = record?.name ?? noun;
-  const actor = record === null ? "The client" : "The producer";
+  const actor = record?.sender ?? "The client";
   const retry = drawEarlierAttempt(ladder, past, request);
   ladder.event(sent, say`${actor} sent ${name} to ${n}.`, record?.promise ?? [], {
     lane: client,
     isMinor: true,
   });
-  ladder.message(
-    message,
-    record !== null && exchange.isSent ? `Produce ${record.label}`.trim() : undefined,
-  );
+  ladder.message(message, exchange.isSent ? record?.arrow : undefined);
   const ended = past.last("requestEnded", ({ event }) => event.request === id);
   if (record !== null && outcome.kind === "sent" && ended !== null) {
     return record.explainUnacknowledged(() => unanswered(ladder, past, exchange, handling));
@@ -68,10 +64,26 @@ export function explainRequest(past: Past, request: RequestRecord): Answer {
   if (outcome.kind !== "answered") {
     const isTimeout = outcome.kind === "unanswered" && outcome.reason === "timedOut";
     const isRefused = outcome.kind === "unanswered" && outcome.reason === "refused";
-    const cause = unanswered(ladder, past.before(ended), exchange, handling);
+    const isAbandoned =
+      !isTimeout &&
+      !isRefused &&
+      past.world.history.requests.some(
+        (one) =>
+          one.client === request.client &&
+          one.node === request.node &&
+          one.endedAtUs === ended.atUs &&
+          one.outcome.kind === "unanswered" &&
+          one.outcome.reason === "timedOut",
+      );
+    const cause = paragraph(
+      (isTimeout || isAbandoned) && say`This was the state at the timeout:`,
+      unanswered(ladder, past.before(ended), exchange, handling),
+    );
     const end = isTimeout
       ? say`${actor} timed out after ${duration(ended.atUs - sentAtUs)}.`
-      : say`The connection to ${n} was ${isRefused ? "refused" : "closed"}.`;
+      : isAbandoned
+        ? say`${actor} closed the connection when another request on it timed out.`
+        : say`The connection to ${n} was ${isRefused ? "refused" : "closed"}.`;
     ladder.event(ended, end, say`It got no response.`, {
       ...last,
       kind: isTimeout ? "timeout" : "response",
@@ -113,6 +125,106 @@ export function explainRequest(past: Past, request: RequestRecord): Answer {
   return ladder.finish("acknowledged", `Why did ${name} succeed?`, answer);
 }
 
+/** Follows a Produce request; null for any other request, and for one that is no longer kept. */
+export function recordOf(
+  past: Past,
+  request: RequestRecord,
+  ladder = new Ladder(past),
+): ProducedRecord | null {
+  const sent = past.last("requestSent", ({ event }) => event.request === request.id);
+  return sent === null || request.facts.kind !== "produce"
+    ? null
+    : new ProducedRecord(ladder, past, findExchange(past, request, sent), request.facts);
+}
+
+/** Explains a broker's decision on a record, whether or not the response reaches the client. */
+export function explainResponse(
+  now: Past,
+  one: EventOf<"produceDecided" | "produceAnswered" | "duplicateFound">,
+): Answer {
+  const { node, event, atUs } = one;
+  const [ladder, past] = [new Ladder(now), now.at(atUs)];
+  const error =
+    event.kind === "duplicateFound" || event.errorCode === 0 ? null : errorName(event.errorCode);
+  const verb =
+    error !== null ? "reject" : event.kind === "duplicateFound" ? "already have" : "acknowledge";
+  const title = (name: string): string => `Why did ${nodeName(node)} ${verb} ${name}?`;
+  const request = now.world.history.requests
+    .filter(
+      ({ facts, ...sent }) =>
+        sent.node === node &&
+        sent.sentAtUs <= atUs &&
+        facts.kind === "produce" &&
+        isAbout(facts, event),
+    )
+    .slice(-CANDIDATES_MAX)
+    .findLast((sent) => recordOf(past, sent)?.isDecidedBy(one));
+  const record = request && recordOf(past, request, ladder);
+  if (!record) return untraced(now, title("the record"));
+  if (request.outcome.kind === "sent") return explainRequest(past, request);
+  const cause = record.responded(past, error);
+  const loss = error === null ? record.explainLoss() : null;
+  return (
+    loss ??
+    ladder.finish(
+      error === null ? "acknowledged" : "rejected",
+      title(record.name),
+      cause.length > 0 ? cause : say`${asSentence(errorReason(error ?? ""))}`,
+    )
+  );
+}
+
+/** Limits the search for an event's request, because each candidate costs a pass over the history. */
+const CANDIDATES_MAX = 20;
+
+/** Null unless this request stored a record that an earlier attempt had stored too. */
+export function explainDuplicate(past: Past, request: RequestRecord): Answer | null {
+  const record = recordOf(past, request);
+  const second = record?.stored;
+  if (!record || !second || request.operation === 0) return null;
+  for (const earlier of past.world.history.requests
+    .filter((one) => one.operation === request.operation && one.id < request.id)
+    .toReversed()) {
+    const first = recordOf(past, earlier)?.stored;
+    if (
+      !first ||
+      first.event.baseOffset === second.event.baseOffset ||
+      findLoss(past, first) !== null
+    )
+      continue;
+    const ladder = new Ladder(past);
+    const stored = ({ node, event }: Appended): RichText =>
+      say`${nodeNoun(node)} appended ${record.name} at offset ${event.baseOffset}`;
+    for (const one of [first, second]) {
+      ladder.event(
+        one,
+        say`${stored(one)}.`,
+        one === first ? record.promise : say`Nothing marked the request as a retry.`,
+      );
+      ladder.message(one.turn.message);
+    }
+    const hit = past.last("requestFaultHit", ({ turn }) => turn === first.turn);
+    const crash = past.faults.onNode(
+      earlier.node,
+      ["down"],
+      first.atUs,
+      earlier.endedAtUs ?? first.atUs,
+    );
+    drawEarlierAttempt(ladder, past, request);
+    return ladder.finish(
+      "duplicated",
+      `Why was ${record.name} stored twice?`,
+      paragraph(
+        say`${stored(first)}.`,
+        hit && drawHit(ladder, hit),
+        ladder.blamed(say`The producer got no acknowledgment`, crash),
+        say`It sent the record again, and ${stored(second)}. The producer is not idempotent, so no sequence number identified the retry.`,
+      ),
+    );
+  }
+  return null;
+}
+
 /** Draws and describes where a request without a response had got to by the end of `past`. */
 function unanswered(ladder: Ladder, past: Past, exchange: Exchange, handling: Handling): RichText {
   const { request, message, isSent, response, hit } = exchange;
@@ -134,31 +246,31 @@ function unanswered(ladder: Ladder, past: Past, exchange: Exchange, handling: Ha
     if (muted)
       return say`${state}, which has muted the connection until its ${muted.event.waitsFor === "disk" ? "disk catches up" : "earlier requests complete"}.`;
     ladder.message(one);
-    if (fault !== null) drawFault(ladder, { fault, message: one }, say`${state}.`);
-    return say`${state}${because(fault && { fault })}.`;
+    return ladder.blamed(state, fault);
   };
   if (message === null) return say`The client has not connected to ${n}.`;
   if (!past.isHandled(message))
     return travel(message, say`${isSent ? "The request" : "The client's handshake"}`, [n]);
   if (response !== null && response.flight.sentAtUs <= atUs && !past.isHandled(response)) {
     const view = flightView(response.flight);
-    const cause = isSent && !view.refused && handling.responded(past.at(view.sentAtUs), null);
+    const cause =
+      isSent &&
+      (view.refused
+        ? say`${n} has responded with an error.`
+        : handling.responded(past.at(view.sentAtUs), null));
     return paragraph(
       cause,
       travel(response, say`${n}'s response${isSent ? "" : " to the handshake"}`, say`the client`),
     );
   }
   const crash = faults.onNode(request.node, ["down"], message.handledIn.atUs, atUs);
-  if (crash !== null) {
-    drawFault(ladder, { fault: crash, message: null }, say`${n} had not responded yet.`);
-    return say`${n} had received the request but did not respond${because({ fault: crash })}.`;
-  }
+  if (crash !== null)
+    return ladder.blamed(say`${n} had received the request but did not respond`, crash);
   if (hit !== null && hit.event.spec.effect !== "isolateBroker") return drawHit(ladder, hit);
   const pause = faults.onNode(request.node, ["paused"], atUs);
   if (pause === null)
     return isSent ? handling.waiting(past) : say`The client is still connecting to ${n}.`;
-  drawFault(ladder, { fault: pause, message: null }, say`${n} had not responded yet.`);
-  return say`${n} has received the request but cannot respond${because({ fault: pause })}.`;
+  return ladder.blamed(say`${n} has received the request but cannot respond`, pause);
 }
 
 function drawHit(ladder: Ladder, hit: EventOf<"requestFaultHit">): RichText {
@@ -201,12 +313,15 @@ function drawEarlierAttempt(ladder: Ladder, past: Past, request: RequestRecord):
 /** A request other than Produce waits, if at all, for an entry of the metadata log. */
 function otherRequest(ladder: Ladder, { request, caused }: Exchange): Handling {
   const n = nodeNoun(request.node);
+  const isCommitted = (past: Past, index: number): boolean =>
+    committedEntry(past, index) === past.first("entryProposed", caused);
   const drawProposal = (past: Past): number | null => {
     const proposal = past.first("entryProposed", caused);
     if (proposal === null) return null;
-    const { index } = proposal.event;
-    const question =
-      commitOf(past, index) === null ? { ref: `entry:${index}`, atUs: past.atUs } : null;
+    const { index, term } = proposal.event;
+    const question = isCommitted(past, index)
+      ? null
+      : { ref: `entry:${index}:${term}`, atUs: past.atUs };
     ladder.event(
       proposal,
       say`${n} appended ${entryNoun(index)}.`,
@@ -218,15 +333,14 @@ function otherRequest(ladder: Ladder, { request, caused }: Exchange): Handling {
   return {
     waiting(past) {
       const index = drawProposal(past);
-      if (index === null || commitOf(past, index) !== null)
+      if (index === null || isCommitted(past, index))
         return say`${n} has received the request and has not responded yet.`;
-      return say`${n} appended the change as ${entryNoun(index)}, which is not committed yet.`;
+      return say`The change takes effect only when its entry is committed. ${drawUncommitted(ladder, past, past.first("entryProposed", caused)!)}`;
     },
     responded(past, error) {
       const index = drawProposal(past);
       if (index === null) return [];
-      const isCommitted = commitOf(past, index)?.node === request.node;
-      if (!isCommitted)
+      if (!isCommitted(past, index))
         return say`It had appended the change as ${entryNoun(index)}, but could not commit it.`;
       drawCommit(ladder, past, index, say`A majority had it on disk.`);
       return error === null ? say`The change was committed as ${entryNoun(index)}.` : [];

@@ -1,10 +1,9 @@
 import type { Delivery } from "../../sim/index.ts";
 import type { RichText } from "../model/text.ts";
 import { nodeName, nodeNoun, say } from "../narration/richText.ts";
-import { because, duration, stopReason } from "./answer.ts";
-import type { Ladder } from "./answer.ts";
+import { duration, type Ladder } from "./answer.ts";
 import type { Blame, NodeFaultKind } from "./faults.ts";
-import type { Handled, Past } from "./past.ts";
+import { type Handled, isRaft, type Past } from "./past.ts";
 
 /** Messages that one node expects from another. */
 export interface Expectation {
@@ -57,13 +56,34 @@ export function drawSilence(
   ladder.message(heard, `last ${noun}`);
   const label = `no ${noun} for ${duration(past.atUs - fromUs)}`;
   ladder.span("silent", nodeName(from), fromUs, past.atUs, label);
-  if (blame !== null) drawFault(ladder, blame, role);
+  ladder.blame(blame, role);
 }
 
-/** A broker that stopped itself has its own reason, which replaces `role`. */
-export function drawFault(ladder: Ladder, blame: Blame, role: RichText): void {
-  const reason = stopReason(blame.fault);
-  ladder.fault(blame, reason.length > 0 ? reason : role);
+/** A timer can expire although every message arrives, if the two clocks run at different rates. */
+export function skewedClock(past: Past, waiting: number, sender: number): Blame | null {
+  const fault = past.faultOn(waiting, "fastClock") ?? past.faultOn(sender, "slowClock");
+  return fault && { fault, message: null };
+}
+
+/** The disk fault that has kept a node's Ready open, and so its later messages back, since `fromUs`. */
+export function stalledWrite(past: Past, node: number, fromUs: number): Blame | null {
+  const isWriting = (past.lastOn(node, "readyTaken")?.atUs ?? 0) >= fromUs - past.electionTimeoutUs;
+  const fault = isWriting
+    ? past.faults.onNode(node, ["fullDisk", "slowDisk"], fromUs, past.atUs)
+    : null;
+  return fault && { fault, message: null };
+}
+
+/** The responses with which a Raft follower keeps its leader in office and replication going. */
+export function responses(group: number, follower: number, leader: number): Expectation {
+  return {
+    from: follower,
+    to: leader,
+    noun: "response",
+    matches: isRaft(group, "MsgAppResp", "MsgHeartbeatResp"),
+    prompts: isRaft(group, "MsgApp", "MsgHeartbeat"),
+    stalls: ["down", "paused", "held"],
+  };
 }
 
 /** A confirmation that a leader waits for. */
@@ -92,28 +112,19 @@ export function missingConfirmation(
   const received = sent.filter((one) => !isRejected(one)).find((one) => past.isHandled(one));
   const response = past.between(nodeName(from), nodeName(to), (one) => isNew(one) && confirms(one));
   const node = nodeNoun(from);
-  const describe = (state: RichText, blame: Blame | null): RichText => {
-    if (blame !== null) drawFault(ladder, blame, say`${state}.`);
-    return say`${state}${because(blame)}.`;
-  };
-  const blameFor = (message: Delivery): Blame | null => {
-    const fault = faults.of(message, atUs);
-    return fault && { fault, message };
-  };
   ladder.message(received ?? sent.at(-1));
   const last = response.at(-1);
   if (last !== undefined) {
     ladder.message(last);
-    const blame = blameFor(last);
-    const isLost = (last.flight.lostAtUs ?? Infinity) <= atUs;
-    const fate = isLost
+    const blame = past.blameFor(last);
+    const fate = past.isLost(last)
       ? "was lost"
       : isInInbox(last, atUs)
         ? "is in the leader's inbox"
         : blame === null
           ? "is on its way"
           : "is held up";
-    if (!past.isHandled(last)) return describe(say`${node}'s confirmation ${fate}`, blame);
+    if (!past.isHandled(last)) return ladder.blamed(say`${node}'s confirmation ${fate}`, blame);
     return say`${node}'s confirmation has not been counted.`;
   }
   if (received !== undefined) {
@@ -122,7 +133,7 @@ export function missingConfirmation(
       faults.onNode(from, kinds, atUs) ??
       faults.onNode(from, ["down"], received.handledIn.atUs, atUs);
     const state = say`${node} has received ${subject} but not confirmed it`;
-    if (fault !== null) return describe(state, { fault, message: null });
+    if (fault !== null) return ladder.blamed(state, fault);
     return say`${node} has received ${subject}, and must sync it to disk before it confirms.`;
   }
   const attempt = sent.at(-1);
@@ -130,15 +141,11 @@ export function missingConfirmation(
     return say`${node} rejected ${subject}, because its log does not match before it.`;
   const isMoving = attempt !== undefined && (attempt.flight.lostAtUs ?? Infinity) > atUs;
   if (isMoving && isInInbox(attempt, atUs)) return say`The append is in ${node}'s inbox.`;
-  if (isMoving && blameFor(attempt) === null) return say`${node} is about to receive ${subject}.`;
-  const stall = faults.onNode(from, ["down", "paused"], atUs);
-  const cut = faults.cutBetween(from, to, atUs);
-  const current = stall ?? cut;
+  if (isMoving && past.blameFor(attempt) === null)
+    return say`${node} is about to receive ${subject}.`;
   const blame =
-    blameSince(past, awaited, sinceUs) ??
-    (attempt && blameFor(attempt)) ??
-    (current && { fault: current, message: null });
-  return describe(say`${node} has not received ${subject}`, blame);
+    blameSince(past, awaited, sinceUs) ?? past.blameFor(attempt) ?? past.obstacle(to, from);
+  return ladder.blamed(say`${node} has not received ${subject}`, blame);
 }
 
 const isInInbox = ({ flight }: Delivery, atUs: number): boolean =>

@@ -311,7 +311,7 @@ function partitionEventClause(event: Moment["events"][number], subject: string):
   }
   if (!("topic" in event && "partition" in event)) return null;
   if (`${event.topic}-${event.partition}` !== subject) return null;
-  if (event.kind === "leaderProposed" && event.leader !== 0) {
+  if (event.kind === "leaderProposed" && event.leader !== 0 && event.leader !== event.from) {
     return clause("controller", "pick", `${nodeName(event.leader)} as leader`);
   }
   if (event.kind === "duplicateFound")

@@ -10,6 +10,12 @@ export type Alias = readonly [place: `core/${string}.ts${"" | `#${string}`}`, co
 /** The names that exercises offer or stored code may use, and that the core does not have. */
 export const ALIASES: readonly Alias[] = [
   ["core/raft/readyCycle.ts", 'import { NO_NODE } from "../base/ids.ts";'],
+  [
+    "core/broker/controller/controller.ts#Controller",
+    `#emitLeaderProposed(of: PartitionMetadata, command: Parameters<typeof leaderProposed>[1], cause: "leaderLost" | "preferred"): void {
+      this.#context.out.event(leaderProposed(of.leader, command, cause));
+    }`,
+  ],
   ["core/broker/apis/produce.ts", "const DISK_TIMEOUT_MS_MIN = 2_000;"],
   ["core/broker/apis/partitions/verifications.ts", "const FIRST_BATCHES_KEPT = 10_000;"],
   [

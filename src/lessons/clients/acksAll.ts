@@ -67,6 +67,7 @@ export const lesson: Lesson = {
         reason:
           "n1 asked the controller to remove n3. Then the whole ISR had [a]. That took {took}: the lag limit is 2 s here, and 30 s in Kafka by default.",
       },
+      why: "record:a",
       checks: ["orders-0 lastTookMs>=1500", "orders-0 n1 hw=1"],
     },
     {
@@ -94,6 +95,7 @@ export const lesson: Lesson = {
         reason:
           "The fastest majority sets the pace, so one slow replica costs nothing. But two of the three replicas must always be up.",
       },
+      why: "record:b",
     },
     {
       scene: {
@@ -132,6 +134,7 @@ export const lesson: Lesson = {
         reason:
           "With an ISR, three replicas survive two failures; Raft would need five. But [c] has only one copy, which `min.insync.replicas=1` allows.",
       },
+      why: "record:c",
       checks: ["orders-0 n1 hw=2", "orders-0 n2 end=1", "payments-0 lastSend!=done"],
     },
   ],

@@ -65,6 +65,7 @@ export const lesson: Lesson = {
         reason:
           "Consumers read only below the high watermark, which cannot pass the end of the shortest log in the ISR. n3 keeps it at 2.",
       },
+      why: "watermark:c",
       checks: [
         "orders-0 n1 hw=2",
         "orders-0 n2 end=3",
@@ -106,6 +107,7 @@ export const lesson: Lesson = {
         reason:
           "Every replica in the ISR has [c], so it is committed and the consumer reads it. Whichever of them is elected next will have it.",
       },
+      why: "watermark:c",
       checks: ["orders-0 n3 end=3"],
     },
   ],

@@ -64,6 +64,7 @@ export const lesson: Lesson = {
         reason:
           "To n2, the retry looked like a new record. The application wrote [b] once, but it is now at offsets 1 and 2.",
       },
+      why: "duplicate:b",
     },
     {
       script: `
@@ -109,6 +110,7 @@ export const lesson: Lesson = {
         reason:
           "n1 found the retry’s sequence number in its log. It appended nothing, and responded with the original offset 3.",
       },
+      why: "record:c",
       checks: ["events n1 duplicateFound=1", "orders-0 leader=n1"],
     },
   ],

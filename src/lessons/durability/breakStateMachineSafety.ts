@@ -68,6 +68,7 @@ export const lesson: Lesson = {
         reason:
           "Crashes and network faults can make uncommitted entries differ. None of them can change a committed entry.",
       },
+      why: "last:logTruncated:n1",
       checks: ["cluster brokenRule=none disagreeAt=none", "events n1 logTruncated=1"],
     },
   ],

@@ -120,6 +120,7 @@ export const lesson: Lesson = {
         reason:
           "Entry 9 and its ack go through the same five steps, so the ack cannot overtake the write that it reports.",
       },
+      why: "ready:n2",
     },
   ],
   takeaway: {

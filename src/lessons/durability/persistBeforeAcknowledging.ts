@@ -52,6 +52,7 @@ export const lesson: Lesson = {
         reason:
           "Both were waiting for the same fsync. n1 never claimed to have entry 8, so n2’s matchIndex of 7 is still true.",
       },
+      why: "ready:n1",
       checks: ["n2 commit=7 last=8"],
     },
     {
@@ -89,6 +90,7 @@ export const lesson: Lesson = {
         reason:
           "n2 resent entry 8, along with entry 9, which records n1’s restart. n1 acknowledged them only after the fsync, and n2 committed both.",
       },
+      why: "ready:n1",
       checks: ["n1 saved=9 match=9", "n2 commit=9"],
     },
   ],

@@ -56,6 +56,7 @@ export const lesson: Lesson = {
         reason:
           "n2’s disk still says term 1. If n2 responded now and then lost power, it could vote again in term 2 and help elect two leaders.",
       },
+      why: "ready:n2",
       checks: ["n2 vote=n3 term=2", "n3 role=candidate"],
     },
     {
@@ -94,6 +95,7 @@ export const lesson: Lesson = {
         reason:
           "n2 recovered its term and vote from disk. n1 cannot get a second vote, so n3 remains the only leader of term 2.",
       },
+      why: "last:voteRefused:n2",
       checks: ["events n2 powerLost=1", "n3 role=leader term=2", "n1 role=candidate term=2"],
     },
   ],

@@ -51,6 +51,7 @@ export const lesson: Lesson = {
         reason:
           "The fsync never returned, so n3 never acknowledged [b]. Nothing depends on this copy, and n3 can fetch the record again.",
       },
+      why: "last:writeTorn:n3",
       checks: ["events n3 writeTorn=1", "orders-0 n3 end=1", "orders-0 n1 end=2"],
     },
     {
@@ -92,6 +93,7 @@ export const lesson: Lesson = {
         reason:
           "Later writes prove that [a] had been synced, so other nodes may rely on it. n3 stops until it is repaired, and n1 and n2 carry on.",
       },
+      why: "last:damageFound:n3",
       checks: ["events n3 damageFound=1 bitFlipped=1", "cluster leader=n1 brokenRule=none"],
     },
   ],

@@ -51,6 +51,7 @@ export const lesson: Lesson = {
         reason:
           "A broker has to take fsync’s word for it. Reading the record back would not help, because the read comes from the cache.",
       },
+      why: "record:b",
       checks: ["events n1 syncLied=1", "events n2 syncLied=1", "events n3 syncLied=1"],
     },
     {
@@ -81,6 +82,7 @@ export const lesson: Lesson = {
         reason:
           "Replication protects against independent failures. Here, one failure wiped all three copies at once.",
       },
+      why: "record:b",
       checks: ["orders-0 n1 end=1", "orders-0 n3 end=1", "acknowledged=2"],
     },
   ],

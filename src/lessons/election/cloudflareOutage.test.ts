@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { ClusterScene } from "../../../ui/scenes/cluster/ClusterScene.tsx";
 import type { ClusterSpec } from "../../../ui/scenes/cluster/spec.ts";
 import { sceneBox } from "../../../ui/scenes/sceneBox.ts";
+import { Prompter } from "../../session/prompter.ts";
 import { Replay } from "../../session/replay.ts";
 import { Rehearsal } from "../play/rehearsal.ts";
 import { attemptScript } from "../testing/attempts.ts";
@@ -12,18 +13,23 @@ import { lesson } from "./cloudflareOutage.ts";
 const rehearsal = new Rehearsal(lesson);
 
 test.each([
-  [0, "Pre-vote off, CheckQuorum off", "n1’s log is behind"],
-  [1, "Pre-vote on, CheckQuorum off", "n1’s log is behind"],
-  [2, "Pre-vote off, CheckQuorum on", "leader is alive"],
-])("result %i draws the cut link, “%s” and “%s”", (step, settings, reason) => {
+  [0, "Pre-vote off, CheckQuorum on", "n1’s term 11"],
+  [1, "Pre-vote on, CheckQuorum on", "leader is alive"],
+  [2, "Pre-vote off, CheckQuorum on", "n3 → n1 cut"],
+])("result %i draws “%s” and “%s”", (step, settings, reason) => {
   const { run, atUs } = rehearsal.step(step).end;
   const replay = new Replay(run, null);
   while (replay.runChunk(run.actions, atUs).kind === "unfinished");
   const spec = lesson.scene as ClusterSpec;
-  const props = { spec, before: null, earlier: [], isAnswerHidden: false };
+  const props = {
+    spec,
+    before: new Prompter(lesson).stepCue(step).before,
+    earlier: [],
+    isAnswerHidden: false,
+  };
   const scene = createElement(ClusterScene, props);
   const markup = markupOf(replay.view(), "story", sceneBox(900, 600), scene);
-  for (const text of ["n3 → n1 cut", settings, reason]) expect(markup).toContain(`>${text}<`);
+  for (const text of [settings, reason]) expect(markup).toContain(`>${text}<`);
   expect(markup).not.toMatch(/controller/i);
 });
 

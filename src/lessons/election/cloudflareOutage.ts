@@ -1,17 +1,20 @@
 import lines from "lines:core/raft/election.ts#a-real-outage";
 import type { Lesson } from "../lesson.ts";
 
-/**
- * Only one direction fails: with both, n1 could not depose n3 directly, and n2 would soon lead for good. The long
- * session keeps n3 from fencing n1, which would append an entry.
- */
-const IDLE = `
-  cluster seed=29 preVote=false checkQuorum=false brokerSessionTimeoutUs=60s
+/** The long session keeps n3 from fencing n1, which would append an entry. */
+const start = (checkQuorum: boolean, fault: string): string => `
+  cluster seed=29 preVote=false checkQuorum=${checkQuorum} brokerSessionTimeoutUs=60s
   timeOut n3
   run until=1s
-  setLink n3 n1 isCut=true`;
-
-const OUTAGE = `${IDLE}\ncreateTopic config node=n3\nrun 300ms`;
+  ${fault}`;
+const HEAL = "setLink n1 n3 bothWays=true";
+const CUT = `${HEAL} isCut=true`;
+const CUT_ONE_WAY = "setLink n3 n1 isCut=true";
+/** With etcd's defaults of 2020: CheckQuorum on, and pre-vote off. */
+const outage = (fault: string): string =>
+  `${start(true, fault)}\ncreateTopic config node=n3\nrun 300ms`;
+const FIRST_REPAIR = `run 3700ms\n${HEAL}`;
+const NEXT_CUT = `run 500ms\n${CUT}\nrun 4s`;
 
 export const lesson: Lesson = {
   goals: [
@@ -19,22 +22,22 @@ export const lesson: Lesson = {
     "Tell what pre-vote and CheckQuorum each prevent, and why a cluster needs both.",
   ],
   discussion:
-    "Cloudflare’s report calls this a Byzantine failure. Did any node lie? No. Every node followed Raft, and the network only dropped messages, which is an omission fault. Raft stays safe under such faults, but may stop making progress: see Howard and Abraham, “Raft does not Guarantee Liveness in the face of Network Faults”.",
-  script: OUTAGE,
+    "The title of Cloudflare’s report calls this a Byzantine failure. Did any node lie? No, and its postscript withdraws the word. Every node followed Raft, and the network only dropped messages, which is an omission fault. Raft stays safe under such faults, but may stop making progress: see Howard and Abraham, “Raft does not Guarantee Liveness in the face of Network Faults”.",
+  script: outage(CUT),
   scene: { kind: "cluster", show: ["timers", "votes", "pre-vote", "check-quorum"] },
   steps: [
     {
       situation: {
         sentence: "In 2020, a switch at Cloudflare partly failed.",
         reason:
-          "It lay between two nodes of etcd, a store built on Raft. Here, n1 stops hearing the leader, n3, and misses a write. All other messages arrive.",
+          "It lay between two nodes of etcd, a Raft store that had CheckQuorum on and pre-vote off. We assume that the link from n1 to n3 came and went.",
       },
-      question: "n2 and n3 are a majority, and can reach each other. What happens?",
+      question: "n1 has missed a write, and its link to n3 works only now and then. What happens?",
       answers: [
         {
           text: "n3 keeps leading without n1.",
           claim: "raft leader=n3 term=1",
-          whyNot: "n1’s vote requests still arrive, and their higher term makes n3 step down.",
+          whyNot: "Only while the link is down. n1’s term rises meanwhile, and then reaches n3.",
         },
         {
           text: "n1 takes over, and stays the leader.",
@@ -43,41 +46,51 @@ export const lesson: Lesson = {
         },
         { text: "One election follows another.", claim: "raft leader=none term>=6" },
       ],
-      act: { label: "Replay the outage", script: "" },
-      speed: 1 / 3,
+      act: {
+        label: "Replay the outage",
+        script: [FIRST_REPAIR, NEXT_CUT, HEAL, NEXT_CUT, HEAL].join("\n"),
+      },
+      speed: 2 / 3,
       meanwhile: [
         {
-          when: ["n3 role=follower"],
-          sentence: "n1 times out, and its new term deposes n3.",
-          reason: "But n1 cannot win: n2 and n3 have the write that it missed, so they reject it.",
+          when: ["n1 role=candidate"],
+          sentence: "n1 times out, and starts one term after another.",
+          reason: "With CheckQuorum, n2 ignores candidates while it hears from a leader.",
         },
         {
-          when: ["raft leader=n3 term>=3"],
-          sentence: "n2 votes for n3, which leads again.",
-          reason: "n1 cannot hear that, so its election timer keeps running.",
+          when: ["n3 role=follower"],
+          sentence: "The link returns, and n1’s term deposes n3.",
+          reason:
+            "n1 responded to a heartbeat with its higher term. It cannot win, because its log is behind.",
         },
         {
           when: ["raft leader=n3 term>=5"],
-          sentence: "n3 is deposed and re-elected once more.",
+          sentence: "n3 is re-elected, but the link is down again.",
+          reason: "n1 cannot hear the winner, so its election timer keeps running.",
+        },
+        {
+          when: ["n3 role=follower term>=7"],
+          sentence: "n3 is deposed once more.",
           reason: "While there is no leader, the cluster accepts no writes.",
         },
       ],
-      until: ["raft term=6 responses=2", "n3 term=6"],
+      until: ["n3 role=follower term>=10"],
       result: {
         sentence: "n1 has deposed n3 three times.",
         reason:
-          "n1 can neither win nor hear the winner. At Cloudflare, this blocked writes for minutes, and the aftermath impaired the API for over six hours.",
+          "Each time the link returns, n1’s higher term reaches n3. At Cloudflare, elections blocked writes for minutes, and the API suffered for six hours.",
       },
-      checks: ["n1 role=candidate", "n3 role=follower", "raft faultyLinks=1"],
+      why: "node:n3",
+      checks: ["n1 role=candidate", "raft faultyLinks=0 checkQuorum=on preVote=off"],
     },
     {
-      script: OUTAGE,
+      script: outage(CUT),
       situation: {
         sentence: "Go back to the start, and try pre-vote.",
         reason:
-          "A node grants a pre-vote, like a vote, only if the candidate’s log is at least as up-to-date as its own.",
+          "etcd has had it on by default since release 3.5, in 2021. The link comes and goes as before.",
       },
-      question: "n1 has missed a write again. With pre-vote on, what happens?",
+      question: "With both pre-vote and CheckQuorum on, what happens?",
       answers: [
         { text: "n3 keeps leading, and no term rises.", claim: "raft leader=n3 term=1" },
         {
@@ -91,29 +104,33 @@ export const lesson: Lesson = {
           whyNot: "n1 keeps timing out, but a pre-vote changes no node’s term.",
         },
       ],
-      act: { label: "Turn pre-vote on", script: "setPreVote on\nrun 5s" },
-      speed: 2 / 3,
+      act: {
+        label: "Turn pre-vote on",
+        script: ["setPreVote on", FIRST_REPAIR, NEXT_CUT].join("\n"),
+      },
+      speed: 1,
       meanwhile: [
         {
           when: ["n1 role=preCandidate"],
           sentence: "n1 times out, and asks for pre-votes.",
-          reason: "n2 and n3 compare its log with their own.",
+          reason: "n2 still hears from n3, so it does not grant one.",
         },
       ],
       until: ["n1 role=preCandidate", "events n2 voteRefused>=2"],
       result: {
         sentence: "n1 never starts an election.",
         reason:
-          "n2 and n3 reject it, but only because its log is behind. Pre-vote alone would not stop a node that had missed nothing.",
+          "n2 ignores its pre-votes, so its term stays at 1. When the link returns, n1 has no higher term with which to depose n3.",
       },
+      why: "term:n1",
       checks: ["n1 term=1", "n2 follows=n3"],
     },
     {
-      script: OUTAGE,
+      script: outage(CUT_ONE_WAY),
       situation: {
-        sentence: "Go back again, and try only CheckQuorum.",
+        sentence: "Go back again, and let the link fail for good.",
         reason:
-          "With it, a leader steps down if it loses its majority. And a node that has heard from a leader within the last second ignores all vote requests.",
+          "n1 hears nothing from n3, but its own messages arrive. CheckQuorum also makes a leader step down if it loses its majority.",
       },
       question: "With CheckQuorum on and pre-vote off, what happens?",
       answers: [
@@ -129,7 +146,7 @@ export const lesson: Lesson = {
         },
         { text: "n3 keeps leading, but n1’s term rises.", claim: "n1 term>=3" },
       ],
-      act: { label: "Turn CheckQuorum on", script: "setCheckQuorum on\nrun 5200ms" },
+      act: { label: "Let time run", script: "run 5200ms" },
       speed: 2 / 3,
       meanwhile: [
         {
@@ -142,14 +159,15 @@ export const lesson: Lesson = {
       result: {
         sentence: "n3 still leads, but n1 is in term {n1 term}.",
         reason:
-          "n2 and n3 ignore n1, whatever its log. But once the link is healed, n1 will answer a heartbeat with that term, and depose n3 after all.",
+          "CheckQuorum makes n2 and n3 ignore n1, whatever its log. So a link that stays down cannot explain the outage.",
       },
+      why: "campaign:n1",
       checks: ["n3 role=leader term=1", "n2 follows=n3 term=1"],
     },
   ],
   takeaway: {
     text: "CheckQuorum makes nodes ignore a disruptive candidate, and pre-vote keeps its term down.",
-    note: "The real switch lost some packets for six minutes. Ours loses all in one direction, and the elections would end if n2 won one.",
+    note: "The real switch lost some packets for six minutes. Our link, which is down for 4 s and up for 0.5 s, is an assumption.",
     source: "Cloudflare’s report",
     href: "https://blog.cloudflare.com/a-byzantine-failure-in-the-real-world/",
   },
@@ -165,8 +183,8 @@ export const lesson: Lesson = {
   },
   exercise: {
     label: "prevent the outage",
-    script: `${IDLE}\nrun 50ms`,
-    task: "This time, n1 has missed no write. Keep n3 the leader through the fault and its repair.",
+    script: `${start(false, CUT_ONE_WAY)}\nrun 50ms`,
+    task: "Both settings are off, and n1 has missed no write. Keep n3 the leader through the fault and its repair.",
     goals: [
       {
         text: "n1 times out, and n2 does not support it",

@@ -56,6 +56,7 @@ export const lesson: Lesson = {
         reason:
           "n3 asked first, and won as soon as it had three of five votes. Its heartbeats now keep resetting the other timers.",
       },
+      why: "leader",
       checks: ["n1 vote=n3", "n2 vote=n3", "n4 vote=n3", "n5 vote=n3", "cluster term=1"],
     },
     {
@@ -101,6 +102,7 @@ export const lesson: Lesson = {
         reason:
           "Any two majorities share a node, and that node votes only once per term. So no term can have two leaders.",
       },
+      why: "campaign:n5",
       checks: ["raft candidate=n5 majority=3 term=2"],
     },
   ],

@@ -44,6 +44,7 @@ export const lesson: Lesson = {
         reason:
           "Nothing can store [b] or read [a] until n1 is back. If n1’s disk broke, [a] would be gone for good.",
       },
+      why: "record:b",
       checks: ["raft running=0"],
     },
     {
@@ -78,6 +79,7 @@ export const lesson: Lesson = {
         reason:
           "For all n2 knows, only the link broke, and n1 still leads. If one of two were enough, both could accept records, and their logs would differ.",
       },
+      why: "leader",
       checks: ["raft orders-0 majority=2 running=1"],
     },
     {
@@ -117,6 +119,7 @@ export const lesson: Lesson = {
         reason:
           "Only one side can have a majority, so it can safely carry on. Three nodes are the fewest that keep working after any one of them fails.",
       },
+      why: "leader",
       checks: ["n1 state=running", "raft orders-0 majority=2 undecided=1"],
     },
   ],

@@ -54,6 +54,7 @@ export const lesson: Lesson = {
         reason:
           "n1 saw term {n3 term}, and had to become a follower. The cluster accepts no writes until it has held another election.",
       },
+      why: "node:n1",
       checks: ["n1 term>=2"],
     },
     {
@@ -93,6 +94,7 @@ export const lesson: Lesson = {
         reason:
           "Its timer expired several times, but it never got pre-votes from a majority, so it never started an election.",
       },
+      why: "term:n3",
     },
     {
       situation: {
@@ -128,6 +130,7 @@ export const lesson: Lesson = {
         sentence: "n3 rejoins, and {raft leader} stays the leader.",
         reason: "There was no election, so the cluster kept accepting writes.",
       },
+      why: "role:n3",
     },
   ],
   takeaway: {

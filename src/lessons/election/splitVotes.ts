@@ -56,6 +56,7 @@ export const lesson: Lesson = {
         reason:
           "Every running node has used its one vote, and rejected the other candidate. Term 2 will have no leader.",
       },
+      why: "election:2",
       checks: ["raft mostVotes=2 majority=3 term=2"],
     },
     {
@@ -95,6 +96,7 @@ export const lesson: Lesson = {
         reason:
           "Every node had picked a new random timeout. n3’s expired well before the others, which left it time to collect the votes.",
       },
+      why: "leader",
       checks: ["raft leader=n3", "n4 vote=n3"],
     },
     {
@@ -142,6 +144,7 @@ export const lesson: Lesson = {
         reason:
           "Each candidate times out and starts a new term before its votes arrive. A vote from an old term does not count.",
       },
+      why: "leader",
       checks: ["cluster leaders=0"],
     },
   ],
@@ -196,9 +199,9 @@ export const lesson: Lesson = {
     label: "vary the timeouts",
     question: "How much randomness does an election need?",
     setup:
-      "In every run, the leader of five nodes crashes. A round trip takes 15 ms, and two nodes’ logs are too short to win.",
-    note: "Gray rows repeat Figure 16 of the Raft paper. Most of ours take longer: a vote request needs 7 ms to arrive, and half of the candidates cannot win.",
+      "In every run, the leader of five nodes crashes on a LAN. Under etcd’s rule, even a candidate that cannot win restarts every timer.",
+    note: "The last four rows repeat Figure 16 of the Raft paper. The paper gives no fsync time, so ours (2 to 4 ms) is fitted to its results.",
     finding:
-      "Once the random range is wider than a request takes to arrive, split votes become rare. From then on, only a lower minimum shortens the outage much.",
+      "Once the random range is much wider than a candidate takes to sync and send its requests, split votes become rare. From then on, only a lower minimum shortens the outage much.",
   },
 };

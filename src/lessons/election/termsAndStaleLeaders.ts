@@ -9,7 +9,7 @@ export const lesson: Lesson = {
   discussion:
     "Do two simultaneous leaders violate Election Safety? No. That property only forbids two leaders in the same term. The stale leader cannot commit anything new, because a majority has moved to a later term.",
   script: `
-    cluster seed=7 checkQuorum=false brokerSessionTimeoutUs=60s
+    cluster seed=7 preVote=false checkQuorum=false brokerSessionTimeoutUs=60s
     timeOut n1
     run until=2s
     cut n1
@@ -69,6 +69,7 @@ export const lesson: Lesson = {
         reason:
           "A node that sees a higher term in any message adopts that term and becomes a follower.",
       },
+      why: "node:n1",
       checks: ["n1 role=follower term=2"],
     },
     {
@@ -100,6 +101,7 @@ export const lesson: Lesson = {
         reason:
           "The write never reached a majority, so n1 never acknowledged it. The client got an error and can retry.",
       },
+      why: "last:logTruncated:n1",
       checks: ["events n1 logTruncated=1", "answers NONE=0 NOT_CONTROLLER=1"],
     },
   ],

@@ -62,6 +62,7 @@ export const lesson: Lesson = {
         reason:
           "[b] (`acks=0`) gets no response at all. [c] (`acks=1`) needs only n1’s log. [d] (`acks=all`) waits for the high watermark.",
       },
+      why: "record:c",
       checks: ["orders-0 n1 hw=1", "orders-0 n2 end=1"],
     },
     {
@@ -94,6 +95,7 @@ export const lesson: Lesson = {
         reason:
           "The controller chose n2 from the ISR. Its members are only guaranteed to have the records below the high watermark, which excluded [b] and [c].",
       },
+      why: "record:c",
       checks: ["orders-0 n2 holds=(a=1)", "cluster leader=n3 term=1"],
     },
     {
@@ -131,6 +133,7 @@ export const lesson: Lesson = {
         reason:
           "The producer retried [d], because it was never acknowledged. It had no reason to retry [b] or [c], and n1 has truncated them.",
       },
+      why: "last:replicaTruncated:n1",
       checks: ["lost=1"],
     },
   ],

@@ -98,6 +98,7 @@ export const lesson: Lesson = {
         reason:
           "n1’s fetch carried leader epoch 0. n2 responded that this epoch ends at offset 2, so n1 truncated exactly there.",
       },
+      why: "last:replicaTruncated:n1",
       checks: ["orders-0 n2 holds=(a=1, b=2, d=4)", "lost=0"],
     },
   ],

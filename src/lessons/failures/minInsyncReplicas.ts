@@ -51,6 +51,7 @@ export const lesson: Lesson = {
         sentence: "Two in-sync replicas are enough.",
         reason: "[b] is on n1 and n2, so it survives the loss of either.",
       },
+      why: "record:b",
       checks: ["orders-0 isr=(n1, n2)", "orders-0 n2 end=2"],
     },
     {
@@ -86,6 +87,7 @@ export const lesson: Lesson = {
         reason:
           "It would have depended on a single broker. The producer gets `NOT_ENOUGH_REPLICAS` instead, and can retry later.",
       },
+      why: "record:c",
       checks: ["orders-0 n1 end=2"],
     },
     {
@@ -113,6 +115,7 @@ export const lesson: Lesson = {
         reason:
           "If n1’s disk fails now, [d] is lost. It cannot be read yet: the high watermark waits until the ISR is large enough.",
       },
+      why: "record:d",
       checks: ["orders-0 n1 end=3 hw=2"],
     },
   ],

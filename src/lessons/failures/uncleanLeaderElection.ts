@@ -59,6 +59,7 @@ export const lesson: Lesson = {
         reason:
           "Only a member of the ISR may be elected. No record is lost, but clients can neither write nor read until n1 returns.",
       },
+      why: "partition:orders-0",
       checks: ["n2 state=running", "orders-0 isr=n1", "orders-0 n1 end=5"],
     },
     {
@@ -106,6 +107,7 @@ export const lesson: Lesson = {
         reason:
           "When n1 returned, it truncated its log to match n2’s. The consumer had already read [d] and [e], and new records will reuse their offsets.",
       },
+      why: "last:replicaTruncated:n1",
       checks: ["orders-0 n1 holds=(a=1, b=2, c=3)", "orders-0 n2 hw=3", "unsafeReads=2"],
     },
   ],

@@ -1,7 +1,6 @@
 import type { Actor } from "xstate";
 import type { Action } from "@chronik/core/sim";
 import { reuse } from "@chronik/core/view";
-import type { Question } from "@chronik/core/view";
 import type { LessonIntent } from "../../../ui/screens/lesson/lesson.ts";
 import type { playbackMachine } from "../../machines/playback.ts";
 import type { Player } from "../../player.ts";
@@ -196,7 +195,7 @@ export class LessonPlayer {
     this.#parts.player.jump({ kind: "cue", ticket, lesson, position });
   }
 
-  #begin({ position, by }: AwaitedCue, cue: Cue, why?: Question): void {
+  #begin({ position, by }: AwaitedCue, cue: Cue, why?: Frame["why"]): void {
     const hasMoved = stepName(position) !== stepName(this.#progress.position);
     this.#awaited = null;
     this.#settlesAtMs = null;

@@ -1,45 +1,74 @@
 import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
 import { expect, test } from "vitest";
+import { plainText } from "../../../core/base/richText.ts";
 import { sampled } from "../../../core/base/testScale.contract.ts";
+import { groupOfScene } from "../../../ui/scenes/scene.ts";
 import { openPage } from "../../session/sessionPage.ts";
-import type { SessionPage } from "../../session/sessionPage.ts";
-import type { Lesson } from "../lesson.ts";
-import { LESSON_NAMES, loadLesson } from "../lessons.ts";
+import { CHAPTERS, LESSON_NAMES, loadLesson } from "../lessons.ts";
 
-const openEmpty = (): SessionPage =>
-  openPage({ seed: 1, options: DEFAULT_RUN_OPTIONS, actions: [] }, 0);
-
-/** The title of the explanation that a step's result offers; null if it offers none. */
-function titleAt(page: SessionPage, lesson: Lesson, step: number): string | null {
-  page.ask({ kind: "cue", ticket: step, lesson, position: { at: "result", step } });
-  const question = page.frame.why;
-  if (question === undefined) return null;
-  page.ask({ kind: "explain", question });
-  expect(page.frame.explanation?.steps).not.toEqual([]);
-  return page.frame.explanation!.title;
+/** The explanations that a lesson's results offer. */
+async function answersOf(name: string) {
+  const lesson = await loadLesson(name);
+  const page = openPage({ seed: 1, options: DEFAULT_RUN_OPTIONS, actions: [] }, 0);
+  page.ask({ kind: "follow", partition: groupOfScene(lesson.scene) });
+  return lesson.steps.flatMap(({ why: ref }, step) => {
+    page.ask({ kind: "cue", ticket: step, lesson, position: { at: "result", step } });
+    const { why } = page.frame;
+    expect(why?.question.ref).toBe(ref);
+    if (why === undefined) return [];
+    page.ask({ kind: "explain", question: why.question });
+    const { title, answer, steps } = page.frame.explanation!;
+    expect(why.title).toBe(title);
+    expect(steps, title).not.toEqual([]);
+    const texts = [answer, ...steps.flatMap((one) => [one.what, one.why])];
+    return [title, ...texts.map(plainText)].join(" ");
+  });
 }
 
 test.each([
-  ["one-two-or-three-nodes", 0, "Why did record b get no response?"],
-  ["a-real-outage", 0, "Why is there no Raft leader?"],
-  ["a-real-outage", 2, "Why did n1 start an election?"],
-  ["a-leader-is-elected", 0, "Why is n3 the Raft leader?"],
-  ["a-leader-without-a-majority", 0, "Why is entry 12 not committed yet?"],
-  ["any-leader-at-any-price", 0, "Why does orders-0 have no leader?"],
-  // The scene's entry and the leader are older than the step, so its last important event is explained.
-  ["the-old-leader-returns", 0, "Why did n1 step down?"],
-  // The step has no events.
-  ["the-life-of-an-entry", 1, "Why is entry 8 committed?"],
-  ["linearizability", 1, "Why is entry 8 committed?"],
-  ["linearizability", 2, "Why is entry 8 committed?"],
-  // The same node also wins the metadata group's election, which the scene does not draw.
-  ["first-visit", 2, "Why is n1 the Raft leader?"],
-  ["first-visit", 1, "Why was record a acknowledged?"],
-])("%s, step index %i, asks: %s", async (name, step, title) => {
-  expect(titleAt(openEmpty(), await loadLesson(name), step)).toBe(title);
+  [
+    "first-visit",
+    [
+      /^Why is n2 the Raft leader.*timer expired/,
+      /^Why was record a acknowledged/,
+      /^Why is n1 the Raft leader/,
+      /^Why did record a survive.*Both majorities include n1\./,
+    ],
+  ],
+  [
+    "two-ask-at-once",
+    [/split: 2 for n3 and 2 for n4/, /was split.*expired again.*in term 3/, /round trip/],
+  ],
+  [
+    "a-real-outage",
+    [
+      /^Why did n3 step down.*carried term 11/,
+      /^Why is n1 still in term 1.*pre-vote/,
+      /n2 and n3 ignored n1.*CheckQuorum/,
+    ],
+  ],
+  [
+    "the-last-common-entry",
+    [
+      /^Why did the append fail n3's consistency check/,
+      /^Why did n3 truncate.*isolated n3.*n2 won/,
+    ],
+  ],
+  ["the-ready-loop", [/^Why does n2's vote wait for the fsync/, /read it back from its disk/]],
+])("%s explains what each result states", async (name, patterns) => {
+  expect(await answersOf(name)).toEqual(patterns.map((one): unknown => expect.stringMatching(one)));
 });
 
-test.each(sampled(LESSON_NAMES))("%s offers an explanation of a result", async (name) => {
-  const [page, lesson] = [openEmpty(), await loadLesson(name)];
-  expect(lesson.steps.some((_, step) => titleAt(page, lesson, step) !== null)).toBe(true);
-});
+const RAFT_ONLY = new Set([
+  "first-visit",
+  ...CHAPTERS.slice(0, 2).flatMap(({ lessons }) => lessons.map(({ name }) => name)),
+]);
+
+test.each(["first-visit", ...sampled(LESSON_NAMES)])(
+  "%s explains its results in its own terms",
+  async (name) => {
+    const text = (await answersOf(name)).join(" ");
+    expect(text).not.toMatch(/\byou\b/i);
+    if (RAFT_ONLY.has(name)) expect(text).not.toMatch(/controller|producer|acks=|ISR|orders-0/);
+  },
+);

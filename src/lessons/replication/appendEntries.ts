@@ -63,6 +63,7 @@ export const lesson: Lesson = {
         reason:
           "With n2’s response, a majority had the entry, so n1 committed and applied it. n1 then appended entry 9, which assigns the topic’s replicas.",
       },
+      why: "entry:8",
       checks: ["n2 match=8", "n3 saved=7"],
     },
     {
@@ -100,6 +101,7 @@ export const lesson: Lesson = {
         reason:
           "An uncommitted entry can still be overwritten, so followers wait. Every AppendEntries carries the leader’s commit index.",
       },
+      why: "last:committed:n2",
       checks: ["n2 commit=8"],
     },
   ],

@@ -78,6 +78,7 @@ export const lesson: Lesson = {
         reason:
           "n3’s and n4’s logs end in the same term as n5’s, but are longer. As the leader, n5 would have erased two committed entries.",
       },
+      why: "campaign:n5",
       checks: ["events n3 voteRefused=1", "events n4 voteRefused=1", "cluster leader=none"],
     },
     {
@@ -123,6 +124,7 @@ export const lesson: Lesson = {
         reason:
           "Voters compare the last entry’s term first. n1’s extra entries were never committed, and it lacks the ones that were.",
       },
+      why: "campaign:n1",
       checks: ["events n3 voteRefused=2", "events n4 voteRefused=2"],
     },
   ],

@@ -126,6 +126,7 @@ export const lesson: Lesson = {
         reason:
           "n5’s log ended in term 2, and n3’s only in term 1. No promise was broken: the entry was on a majority, but n1 had never committed it.",
       },
+      why: "last:logTruncated:n3",
       checks: ["cluster leader=n5", "n1 commit=11"],
     },
     {
@@ -165,6 +166,7 @@ export const lesson: Lesson = {
         reason:
           "A majority’s logs now end in term 4, so n1 and n2 can no longer win. The commit index jumped straight to 13.",
       },
+      why: "entry:12",
       checks: ["n3 lastTerm=4", "n4 lastTerm=4"],
     },
   ],

@@ -67,6 +67,7 @@ export const lesson: Lesson = {
         reason:
           "The dots are linearization points: first the read, then the create. The bottom row shows the single copy in that order.",
       },
+      why: "last:readProgressed:n3",
       checks: ["n1 topics=orders"],
     },
     {
@@ -100,6 +101,7 @@ export const lesson: Lesson = {
         reason:
           "It was called after the create had returned, so the topic is present along its whole bar. ReadIndex would have waited or failed.",
       },
+      why: "last:readProgressed:n3",
       checks: [
         "history create=returned order=(missing, create)",
         "n2 topics=orders",
@@ -148,6 +150,7 @@ export const lesson: Lesson = {
         reason:
           "An operation without a response may take effect at any later time, or never. Here, n2 committed it after n1 had failed.",
       },
+      why: "last:readProgressed:n2",
       checks: ["history create=open", "n3 topics=orders"],
     },
   ],

@@ -83,6 +83,7 @@ export const lesson: Lesson = {
         sentence: "The consistency check failed.",
         reason: "n3’s entry 10 is from term 1, not term 2. The logs diverge there or earlier.",
       },
+      why: "last:raftDeclined:n3",
       checks: ["n3 last=10 termAt10=1"],
     },
     {
@@ -119,6 +120,7 @@ export const lesson: Lesson = {
         reason:
           "n2 skipped all of term 2 in one step. n3 replaced its three uncommitted entries, and its response will move nextIndex forward again.",
       },
+      why: "last:logTruncated:n3",
       checks: ["n3 termAt7=1 termAt8=2 termAt11=3"],
     },
   ],

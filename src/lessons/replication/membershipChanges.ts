@@ -51,6 +51,7 @@ export const lesson: Lesson = {
         reason:
           "A learner receives every entry, but does not vote. It can catch up without putting the cluster at risk.",
       },
+      why: "role:n4",
     },
     {
       situation: {
@@ -87,6 +88,7 @@ export const lesson: Lesson = {
         reason:
           "The fourth voter adds no fault tolerance, which is why clusters usually have three or five.",
       },
+      why: "last:membershipChanged",
     },
     {
       scene: { kind: "cluster", show: ["majorities"] },
@@ -136,6 +138,7 @@ export const lesson: Lesson = {
         reason:
           "n3 could propose only one promotion. Any three of four voters include n1 or n2, so n3’s side had no majority, old or new.",
       },
+      why: "leader",
       checks: ["raft voters=(n1, n2, n3) learners=(n4, n5)", "n3 uncommitted>=1"],
     },
   ],

@@ -52,6 +52,7 @@ export const lesson: Lesson = {
         reason:
           "Committing takes three. The commit index stayed at 11, and the client’s request timed out.",
       },
+      why: "entry:12:1",
       checks: ["n2 saved=12", "n3 last=11"],
     },
     {
@@ -89,6 +90,7 @@ export const lesson: Lesson = {
         reason:
           "Three of five nodes can both elect a leader and commit. Only one side of a network partition can have that many.",
       },
+      why: "entry:13",
       checks: ["n1 role=leader commit=11"],
     },
     {
@@ -127,6 +129,7 @@ export const lesson: Lesson = {
         sentence: "n1 and n2 dropped their uncommitted entry 12.",
         reason: "The only write that was lost is the one that was never acknowledged.",
       },
+      why: "last:logTruncated:n1",
       checks: ["events n1 logTruncated=1", "events n2 logTruncated=1", "cluster states=1"],
     },
   ],

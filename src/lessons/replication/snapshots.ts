@@ -89,6 +89,7 @@ export const lesson: Lesson = {
         reason:
           "It discarded its log and loaded both topics without seeing entries 8 to 11. AppendEntries resumes with entry 12, which registers n3 again.",
       },
+      why: "last:snapshotInstalled:n3",
       checks: ["n3 snapshot=11"],
     },
   ],

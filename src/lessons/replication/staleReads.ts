@@ -110,6 +110,7 @@ export const lesson: Lesson = {
         reason:
           "No other node responds, so the read waits, and will eventually fail. ReadIndex costs a round trip, but is never stale.",
       },
+      why: "last:readProgressed:n1",
       checks: ["reads n1 confirmedBy=n1", "n1 role=leader", "cluster leaders=2"],
     },
     {
@@ -140,6 +141,7 @@ export const lesson: Lesson = {
         reason:
           "By n1’s clock, the 0.9 s have not passed yet. A lease is safe only if clock drift stays within a known bound.",
       },
+      why: "last:readProgressed:n1",
       checks: ["n1 topics=orders", "n2 topics=(orders, payments)"],
     },
   ],

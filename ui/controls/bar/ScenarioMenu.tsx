@@ -1,7 +1,9 @@
-import type { ReactNode } from "react";
+import { type ReactNode, useState } from "react";
 import { usePage, useView } from "../../pageContext.ts";
+import { OptionField } from "../../panels/admin/OptionField.tsx";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import { toggleDialog } from "../command/perform.ts";
+import { Form } from "../form/Form.tsx";
 import { Popover } from "./Popover.tsx";
 import { SeedForm } from "./SeedForm.tsx";
 
@@ -29,6 +31,7 @@ export function ScenarioMenu(): ReactNode {
       {(close) => (
         <>
           {hasRun ? <SeedForm close={close} /> : null}
+          {hasRun ? <NodesForm close={close} /> : null}
           <ul className="scenarios" aria-label="Scenarios" onClick={close}>
             {scenarios.map(({ name, title, about }) => (
               <li key={name}>
@@ -54,5 +57,23 @@ export function ScenarioMenu(): ReactNode {
         </>
       )}
     </Popover>
+  );
+}
+
+function NodesForm({ close }: { readonly close: () => void }): ReactNode {
+  const { dispatch, runOptions } = usePage();
+  const { seed, options } = useView((state) => state.scenario);
+  const [nodeCount, setNodeCount] = useState(options.nodeCount ?? runOptions.defaults.nodeCount);
+  const restart = (): void => {
+    dispatch({ kind: "openRun", seed, options: { ...options, nodeCount } });
+    close();
+  };
+  return (
+    <Form className="seed-form" onSend={restart}>
+      <OptionField label="nodes" name="nodeCount" value={nodeCount} onChange={setNodeCount} />
+      <button type="submit" className="button">
+        Start a new run
+      </button>
+    </Form>
   );
 }

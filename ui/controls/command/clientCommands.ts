@@ -1,12 +1,16 @@
 import type { ClientView } from "@chronik/core/view";
 import type { PageState } from "../../page.ts";
+import { nextRecord } from "../../scenes/partition/nextRecord.ts";
+import { selectPartition } from "../../shared/selectPartition.ts";
+import { ACKS, ACKS_CHOICES } from "../form/acks.ts";
 import { acts, does, firstReason, starts } from "./command.ts";
 import type { Command } from "./command.ts";
 import { selects } from "./panelCommands.ts";
 import { transactionCommands } from "./transactionCommands.ts";
 
 /** Commands for a running client. c1 is the user's own client and cannot be stopped. */
-export function clientCommands(name: string, { world }: PageState): readonly Command[] {
+export function clientCommands(name: string, state: PageState): readonly Command[] {
+  const { world } = state;
   const client = world?.clients.find((one) => one.name === name);
   const base = { section: "client", words: "producer consumer program" };
   const show: Command = {
@@ -16,7 +20,8 @@ export function clientCommands(name: string, { world }: PageState): readonly Com
     disabledReason: null,
     does: selects({ kind: "clients" }),
   };
-  if (world === null || client === undefined) return name === "c1" ? [show] : [];
+  if (world === null || client === undefined)
+    return name === "c1" ? [...acksCommands(state), show] : [];
   // An external client runs outside the simulation, so the page cannot stop it.
   if (client.kind === "guest") {
     const { what: clientId } = client;
@@ -51,6 +56,21 @@ export function clientCommands(name: string, { world }: PageState): readonly Com
     },
     show,
   ];
+}
+
+/** Sends the next record to the partition in use, with each value of acks. */
+export function acksCommands(state: PageState): readonly Command[] {
+  const target = state.world?.partitions[state.followed ?? ""] ?? selectPartition(state);
+  if (target == null) return [];
+  const { topic, partition } = target;
+  const { key, value } = nextRecord(state.world?.sent ?? []);
+  return ACKS_CHOICES.map((acks) => ({
+    id: `acks:${acks}`,
+    name: `Send the next record with acks=${acks}`,
+    section: "client",
+    disabledReason: null,
+    does: acts({ kind: "produce", node: null, topic, partition, key, value, acks: ACKS[acks] }),
+  }));
 }
 
 /** Adds a consumer to the group of a client. */

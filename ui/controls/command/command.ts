@@ -47,8 +47,8 @@ export type Effect =
   | { readonly kind: "escape" }
   /** Focuses the element with this id, once it is mounted. */
   | { readonly kind: "focus"; readonly id: string }
-  /** Explains an object at the displayed time. */
-  | { readonly kind: "why"; readonly ref: string }
+  /** Explains an object at `atUs`, or else at the displayed time. */
+  | { readonly kind: "why"; readonly ref: string; readonly atUs?: number | undefined }
   /** Opens the palette with this text filled in. */
   | { readonly kind: "palette"; readonly text: string }
   /** `isFull` lists every command, even in Story mode. */

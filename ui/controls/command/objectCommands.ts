@@ -1,7 +1,7 @@
 import { flightLabel } from "@chronik/core/view";
 import type { PageState } from "../../page.ts";
 import { groupNames, transactionalIds } from "../../screens/lab/selection.ts";
-import { clientCommands, joinCommands, requestCommands } from "./clientCommands.ts";
+import { acksCommands, clientCommands, joinCommands, requestCommands } from "./clientCommands.ts";
 import { clusterCommands, powerCommands } from "./clusterCommands.ts";
 import type { Command } from "./command.ts";
 import { does } from "./command.ts";
@@ -32,16 +32,18 @@ export function objectCommands(ref: string, state: PageState): ObjectCommands | 
   const own = ownCommands(ref, state);
   if (own === null) return null;
   const all = [...own.commands, ...eventJumpCommands(ref, own.title, state)];
-  const exists = all.length > 0 || isListed(ref, state);
+  const exists = ref.startsWith("event:")
+    ? isListed(ref, state)
+    : all.length > 0 || isListed(ref, state);
   if (exists && EXPLAINED.test(ref)) all.push(whyCommand(ref, own.title));
   const commands = possibleCommands(all, state);
   return commands.length === 0 ? null : { ...own, commands };
 }
 
-/** Whether the run has this entry or event. Neither has commands of its own. */
+/** Whether the run has this entry, or this event with an explanation. Neither has commands of its own. */
 function isListed(ref: string, { world }: PageState): boolean {
   const [kind, number] = ref.split(":");
-  if (kind === "event") return world?.events.some(({ id }) => id === Number(number)) === true;
+  if (kind === "event") return world?.events.some(({ subject }) => subject === ref) === true;
   return (
     kind === "entry" &&
     Object.values(world?.logs ?? {}).some((log) => log.lastIndex >= Number(number))
@@ -174,6 +176,7 @@ export function allCommands(state: PageState): readonly Command[] {
     ...pageCommands(state),
     ...topics.filter((topic) => !isInternal(topic)).flatMap((topic) => topicCommands(topic, state)),
     ...partitions.flatMap((name) => partitionCommands(name, state)),
+    ...acksCommands(state),
     ...(world?.clients ?? []).flatMap(({ name }) => clientCommands(name, state)),
     ...(inFlight.length === 0 ? messageCommands(null, state) : []),
     ...inFlight.flatMap((flight) => messageCommands(flight, state)),

@@ -87,7 +87,7 @@ export function panelCommands(state: PageState): readonly Command[] {
   });
   return [
     {
-      ...whyCommand(sentence?.subject ?? "", "the headline"),
+      ...whyCommand(sentence?.subject ?? "", "the headline", state.sentenceAtUs),
       id: "why",
       key: "W",
       disabledReason: firstReason([
@@ -143,7 +143,7 @@ export function nodeSceneCommands(node: string): readonly Command[] {
 }
 
 /** Explains the object `ref`; see `Question.ref`. */
-export function whyCommand(ref: string, title: string): Command {
+export function whyCommand(ref: string, title: string, atUs?: number): Command {
   return {
     id: `why:${ref}`,
     name: `Why? Explain ${title}`,
@@ -151,6 +151,6 @@ export function whyCommand(ref: string, title: string): Command {
     words: "cause reason",
     section: "why",
     disabledReason: null,
-    does: [{ kind: "why", ref }],
+    does: [{ kind: "why", ref, atUs }],
   };
 }

@@ -20,7 +20,7 @@ export function perform(
   if (disabledReason !== null) return;
   for (const effect of does) {
     if (effect.kind === "intent") page.dispatch(effect.intent);
-    else if (effect.kind === "why") askWhy(page, effect.ref);
+    else if (effect.kind === "why") askWhy(page, effect.ref, effect.atUs);
     else if (effect.kind === "dialog") toggleDialog(effect.name);
     else if (effect.kind === "escape") escape(page);
     else if (effect.kind === "focus") focusWhenMounted(effect.id);

@@ -59,7 +59,7 @@ export function processCommands(
     {
       id: `kill:${name}`,
       ...forAction({ kind: "kill", node: id }),
-      words: "kill crash stop",
+      words: `kill crash stop the ${node.role}`,
       key: "K",
       section: "process",
       disabledReason: firstReason([node.process !== "running", `${name} is already down.`]),
@@ -80,7 +80,7 @@ export function processCommands(
 const isCutOff = (name: string, { world }: PageState): boolean =>
   world?.cuts.some(({ nodes }) => nodes.includes(name)) ?? false;
 
-export function cutCommands({ name, id }: NodeView, state: PageState): readonly Command[] {
+export function cutCommands({ name, id, role }: NodeView, state: PageState): readonly Command[] {
   const cut = isCutOff(name, state);
   const only = firstReason([(state.world?.nodeNames.length ?? 0) < 2, "There is no other node."]);
   const draft: Command = {
@@ -95,7 +95,7 @@ export function cutCommands({ name, id }: NodeView, state: PageState): readonly 
   const whole: Command = {
     id: `cut:${name}`,
     ...forAction({ kind: cut ? "heal" : "cut", nodes: [id] }),
-    words: "partition network heal",
+    words: `partition network ${cut ? "heal" : `the ${role}`}`,
     section: "network",
     disabledReason: only,
   };

@@ -25,8 +25,10 @@ function matchRank({ name, words = "" }: Command, wanted: readonly string[]): nu
     if (rank === Infinity) return null;
     sum += rank;
   }
-  // Shorter names break ties.
-  return sum + names.length / 100;
+  const places = wanted.map((word) => names.indexOf(word)).filter((at) => at >= 0);
+  const isInOrder = places.every((at, before) => at >= (places[before - 1] ?? 0));
+  // The order of the words breaks ties, and then the shorter name.
+  return sum + (isInOrder ? 0 : 0.2) + names.length / 100;
 }
 
 const OTHER_WORD = 0.5;

@@ -18,7 +18,7 @@ export function NumberField({ label, value, min, max, onChange, id }: NumberFiel
         value={value}
         min={min}
         max={max}
-        style={value > 99_999 ? { width: `${String(value).length + 3}ch` } : undefined}
+        style={value > 99 ? { width: `${String(value).length + 3}ch` } : undefined}
         required
         onChange={({ target }) => {
           if (Number.isInteger(target.valueAsNumber)) onChange(target.valueAsNumber);

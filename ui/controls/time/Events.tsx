@@ -118,13 +118,9 @@ export function Events({ onAsk }: EventsProps): ReactNode {
         {events.map((event, at) => (
           <li key={event.id} className="offers-why">
             <Jump event={event} isExplained={at === 0} />
-            {onAsk === undefined ? null : (
+            {onAsk === undefined || event.subject === undefined ? null : (
               <span onClick={onAsk}>
-                <WhyButton
-                  subject={`event:${event.id}`}
-                  fact={plainText(event.what)}
-                  atUs={event.atUs}
-                />
+                <WhyButton subject={event.subject} fact={plainText(event.what)} />
               </span>
             )}
           </li>

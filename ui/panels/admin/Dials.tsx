@@ -84,7 +84,6 @@ interface Dial {
 }
 
 const DIALS: readonly Dial[] = [
-  { label: "nodes", field: "nodeCount", unit: 1 },
   { label: "tick (ms)", field: "tickUs", unit: 1_000 },
   { label: "election ticks", field: "electionTicks", unit: 1 },
   { label: "heartbeat ticks", field: "heartbeatTicks", unit: 1 },

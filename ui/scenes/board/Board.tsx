@@ -8,7 +8,7 @@ import { OtherScenario } from "./OtherScenario.tsx";
 import { RaftTitle } from "./RaftTitle.tsx";
 import { entrySentence, logSentence, partitionSentence, readySentence } from "./labels.ts";
 import { Logs, Nodes } from "./Logs.tsx";
-import { Partitions } from "./Partitions.tsx";
+import { FEW_MAX, Partitions } from "./Partitions.tsx";
 import { Readies } from "./Readies.tsx";
 import { usePartitionShape } from "./usePartitionShape.ts";
 
@@ -19,8 +19,6 @@ export type BoardPart = (typeof PARTS)[number];
 
 /** With more brokers or partitions than this, the board is compact. */
 const ROOMY_MAX = 3;
-/** With more partitions, the Ready column gives up its width. */
-const FEW_MAX = 12;
 const WIDE_MIN = 740;
 /** The height of the board without its nodes, and of a row whose inbox lists two messages. */
 const FRAME_HEIGHT = 220;

@@ -92,7 +92,7 @@ export const Logs = memo(function Logs({ nodes, count: fixedCount, isFull }: Log
   const last = Math.max(0, ...rows.map((row) => row.tornIndex ?? row.lastIndex));
   const longest = rows.toSorted((a, b) => b.lastIndex - a.lastIndex)[0];
   const guide = logs?.[leader ?? ""] ?? longest;
-  const columns = isFull ? collapsedColumns(last, guide) : lastColumns(last, count);
+  const columns = isFull ? collapsedColumns(last, guide, rows) : lastColumns(last, count);
   const newest = guide?.lastIndex ?? 0;
   return (
     <section
@@ -106,7 +106,7 @@ export const Logs = memo(function Logs({ nodes, count: fixedCount, isFull }: Log
           <h3>Log</h3>
           {newest === 0 ? null : (
             <WhyButton
-              subject={`entry:${newest}`}
+              subject={`entry:${newest}:${termAt(guide, newest)}`}
               fact={`Entry ${newest} is ${newest > commit ? "not " : ""}committed`}
             />
           )}

@@ -38,7 +38,7 @@ export const PartitionColumn = memo(function PartitionColumn(props: ColumnProps)
   if (partition === undefined) return null;
   const { highWatermark, replicaLogs, isr } = partition;
   const selection = { kind: "partition", partition: name } as const;
-  const offsets = [highWatermark - 2, highWatermark - 1, highWatermark];
+  const offsets = shownOffsets(partition);
   const end = Math.max(highWatermark, ...replicaLogs.map((log) => log.logEndOffset));
   const [tone, note] = partitionNote(partition, lostCount);
   return (
@@ -82,27 +82,31 @@ export const PartitionColumn = memo(function PartitionColumn(props: ColumnProps)
         return log === undefined ? (
           <div key={node} className="board-slot" />
         ) : (
-          <Replica
-            key={node}
-            partition={partition}
-            log={log}
-            offsets={offsets}
-            hasChanged={node === changed}
-          />
+          <Replica key={node} partition={partition} log={log} hasChanged={node === changed} />
         );
       })}
       <div className="board-foot">
         {isFull ? (
           <>
             <span className="board-isr">
-              <b>ISR</b> {nodeSet(nodes.filter((node) => isr.includes(node)))}
+              {partition.mode === "raft" ? (
+                "No ISR"
+              ) : (
+                <>
+                  <b>ISR</b> {nodeSet(nodes.filter((node) => isr.includes(node)))}
+                </>
+              )}
             </span>
             <span className={`tone-${tone}`}>{note}</span>
           </>
         ) : (
           <>
             <span className={`board-size is-${isrTone(partition)}`}>
-              {partition.offline ? "offline" : `${isr.length} of ${partition.replicas.length}`}
+              {partition.offline
+                ? "offline"
+                : partition.mode === "raft"
+                  ? "No ISR"
+                  : `${isr.length} of ${partition.replicas.length}`}
             </span>
             <b className="board-watermark">{countText(highWatermark)}</b>
           </>
@@ -131,13 +135,12 @@ function partitionNote(partition: PartitionView, lostCount: number): Note {
 interface ReplicaProps {
   readonly partition: PartitionView;
   readonly log: ReplicaLogView;
-  readonly offsets: readonly number[];
+
   readonly hasChanged: boolean;
 }
 
-function Replica({ partition, log, offsets, hasChanged }: ReplicaProps): ReactNode {
-  const { name, highWatermark, replicaLogs, isr } = partition;
-  const leader = replicaLogs.find(({ role }) => role === "leader");
+function Replica({ partition, log, hasChanged }: ReplicaProps): ReactNode {
+  const { name, highWatermark, isr } = partition;
   const label = replicaSentence(partition, log);
   const [tone, note] = replicaNote(partition, log);
   const more = log.logEndOffset - highWatermark - 1;
@@ -149,29 +152,42 @@ function Replica({ partition, log, offsets, hasChanged }: ReplicaProps): ReactNo
     >
       <div className="board-records">
         <ReplicaMark role={log.role} isDown={!log.alive} text={log.node} />
-        {offsets.map((offset) => {
-          const record = log.records.find((one) => one.offset === offset);
-          const look = recordLook(offset, record, log, leader, partition.leaderEpoch);
-          if (look === null) return <span key={offset} />;
-          const isMarker = record?.transaction === "marker";
-          return (
-            <Tile
-              key={offset}
-              look={look}
-              hue={isMarker ? "ink" : "record"}
-              title={`offset ${offset}${record ? `: ${record.key}=${record.value}` : ""}`}
-              data-ref={`record:${name}:${offset}`}
-            >
-              {record === undefined ? "" : isMarker ? record.value[0] : recordText(record)}
-            </Tile>
-          );
-        })}
+        <Records partition={partition} log={log} />
         {more > 0 ? <span className="board-more">+{countText(more)}</span> : null}
       </div>
       <span className={`board-note tone-${tone}`}>{note}</span>
       <WhyButton subject={`replica:${name}:${log.node}`} fact={`${name} on ${label}`} />
     </div>
   );
+}
+
+const shownOffsets = ({ highWatermark }: PartitionView): readonly number[] => [
+  highWatermark - 2,
+  highWatermark - 1,
+  highWatermark,
+];
+
+/** A replica's records around the high watermark. */
+export function Records({ partition, log }: Omit<ReplicaProps, "hasChanged">): ReactNode {
+  const { name, replicaLogs } = partition;
+  const leader = replicaLogs.find(({ role }) => role === "leader");
+  return shownOffsets(partition).map((offset) => {
+    const record = log.records.find((one) => one.offset === offset);
+    const look = recordLook(offset, record, log, leader, partition.leaderEpoch);
+    if (look === null) return <span key={offset} />;
+    const isMarker = record?.transaction === "marker";
+    return (
+      <Tile
+        key={offset}
+        look={look}
+        hue={isMarker ? "ink" : "record"}
+        title={`offset ${offset}${record ? `: ${record.key}=${record.value}` : ""}`}
+        data-ref={`record:${name}:${offset}`}
+      >
+        {record === undefined ? "" : isMarker ? record.value[0] : recordText(record)}
+      </Tile>
+    );
+  });
 }
 
 function replicaNote(partition: PartitionView, { node, role, alive }: ReplicaLogView): Note {
@@ -227,7 +243,10 @@ export function ReplicaMark({ role, isDown = false, text }: ReplicaMarkProps): R
 function Acknowledged({
   name,
   offsets,
-}: Pick<ReplicaProps, "offsets"> & { readonly name: string }): ReactNode {
+}: {
+  readonly name: string;
+  readonly offsets: readonly number[];
+}): ReactNode {
   const sent = useList(({ world }) => world?.sent.filter((one) => one.partition === name) ?? []);
   const isKept = ({ state, isLost }: SentRecordView): boolean =>
     state === "acknowledged" && !isLost;

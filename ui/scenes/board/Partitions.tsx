@@ -2,8 +2,10 @@ import type { WorldView } from "@chronik/core/view";
 import { groups } from "d3-array";
 import { memo } from "react";
 import type { ReactNode } from "react";
+import { Popover } from "../../controls/bar/Popover.tsx";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import { useAct, useView } from "../../pageContext.ts";
+import { NewTopic } from "../../panels/admin/NewTopic.tsx";
 import { useBrush } from "../../shared/brush.ts";
 import { countText } from "../../shared/countText.ts";
 import { Drawing } from "../../shared/glyph/Icon.tsx";
@@ -12,7 +14,7 @@ import { useList } from "../../shared/hooks/useList.ts";
 import { topicOf } from "../../shared/partitionName.ts";
 import { partitionSentence } from "./labels.ts";
 import { Choice, RECENT_US, useSelect } from "./marks.tsx";
-import { isrTone, PartitionColumn, ReplicaMark, SentTile } from "./PartitionColumn.tsx";
+import { isrTone, PartitionColumn, Records, ReplicaMark, SentTile } from "./PartitionColumn.tsx";
 import { usePartitionShape } from "./usePartitionShape.ts";
 
 interface PartitionsProps {
@@ -24,22 +26,30 @@ interface PartitionsProps {
 
 /** More columns than this keep their width and scroll. */
 const FITTING_MAX = 24;
+/** With more partitions, the Ready column gives up its width, and no column shows records. */
+export const FEW_MAX = 12;
+/** The width of the partition in use, in slim columns. */
+const USED_SPAN = 4;
 const PLUS = ["M8 3v10M3 8h10"];
 
-/** A column per partition: with its newest records, or in a compact board only with its replicas. */
+/** A column per partition: with its newest records, or in a compact board only with its replicas, unless it is in use. */
 export const Partitions = memo(function Partitions(props: PartitionsProps): ReactNode {
   const { nodes, names, isCompact, isFull } = props;
-  const select = useSelect();
+  const used = useView(({ world }) =>
+    isCompact && names.length <= FEW_MAX ? (world?.sent.at(-1)?.partition ?? null) : null,
+  );
   const canChange = useView(
     ({ world, realBrokers }) => world !== null && realBrokers !== "watched",
   );
   const isEmbedded = useView(({ embed }) => embed !== null);
   useDetails("overview", !isCompact);
+  useDetails("drawn", used);
   const topics = groups(names, topicOf);
   const pitch = names.length > FITTING_MAX ? 24 : 17;
-  const tracks = topics.map(
-    ([, { length }]) => `minmax(${Math.max(52, length * pitch)}px, ${length}fr)`,
-  );
+  const tracks = topics.map(([, own]) => {
+    const length = own.length + (own.includes(used ?? "") ? USED_SPAN - 1 : 0);
+    return `minmax(${Math.max(52, length * pitch)}px, ${length}fr)`;
+  });
   return (
     <section className="board-partitions" aria-label="Partitions">
       <div className="board-title">
@@ -49,14 +59,18 @@ export const Partitions = memo(function Partitions(props: PartitionsProps): Reac
         {isCompact ? <RecentChange /> : null}
         {isCompact ? <Legend /> : null}
         {canChange && !isEmbedded ? (
-          <button
-            type="button"
+          <Popover
+            label="New topic"
             className="board-add"
-            aria-label="New topic"
-            onClick={() => select({ kind: "admin" })}
+            side="end-side"
+            button={
+              <>
+                <Drawing shape={PLUS} /> Topic
+              </>
+            }
           >
-            <Drawing shape={PLUS} /> Topic
-          </button>
+            {() => <NewTopic />}
+          </Popover>
         ) : null}
       </div>
       {names.length === 0 ? (
@@ -73,7 +87,13 @@ export const Partitions = memo(function Partitions(props: PartitionsProps): Reac
                     <span className="cut-short">{topic}</span>
                   </h3>
                   {own.map((name) => (
-                    <SlimColumn key={name} name={name} nodes={nodes} isFirst={name === names[0]} />
+                    <SlimColumn
+                      key={name}
+                      name={name}
+                      nodes={nodes}
+                      isFirst={name === names[0]}
+                      isUsed={name === used}
+                    />
                   ))}
                   <Acknowledged topic={topic} />
                 </div>
@@ -135,9 +155,16 @@ interface SlimColumnProps {
   readonly name: string;
   readonly nodes: readonly string[];
   readonly isFirst: boolean;
+  /** Whether the newest record went to this partition. */
+  readonly isUsed: boolean;
 }
 
-const SlimColumn = memo(function SlimColumn({ name, nodes, isFirst }: SlimColumnProps): ReactNode {
+const SlimColumn = memo(function SlimColumn({
+  name,
+  nodes,
+  isFirst,
+  isUsed,
+}: SlimColumnProps): ReactNode {
   const select = useSelect();
   const partition = usePartitionShape(name);
   const { lit, brush } = useBrush(`partition:${name}`);
@@ -145,7 +172,12 @@ const SlimColumn = memo(function SlimColumn({ name, nodes, isFirst }: SlimColumn
   const selection = { kind: "partition", partition: name } as const;
   const label = partitionSentence(partition);
   return (
-    <div className={lit ? "board-column lit" : "board-column"} title={label} {...brush}>
+    <div
+      className={lit ? "board-column lit" : "board-column"}
+      style={isUsed ? { gridColumn: `span ${USED_SPAN}` } : undefined}
+      title={label}
+      {...brush}
+    >
       <div className="board-area" onClick={() => select(selection)}>
         <div className="board-head">
           <Choice
@@ -168,6 +200,7 @@ const SlimColumn = memo(function SlimColumn({ name, nodes, isFirst }: SlimColumn
               className={partition.isr.includes(node) ? "board-slot in-isr" : "board-slot"}
             >
               {log === undefined ? null : <ReplicaMark role={log.role} isDown={!log.alive} />}
+              {isUsed ? <SlimRecords name={name} node={node} /> : null}
               {isMoving ? (
                 <b className="board-move">{partition.addingReplicas.includes(node) ? "+" : "−"}</b>
               ) : null}
@@ -176,7 +209,7 @@ const SlimColumn = memo(function SlimColumn({ name, nodes, isFirst }: SlimColumn
         })}
         <div className="board-foot" aria-hidden="true">
           <span className={`board-size is-${isrTone(partition)}`}>
-            {partition.offline ? "off" : partition.isr.length}
+            {partition.offline ? "off" : partition.mode === "raft" ? "–" : partition.isr.length}
           </span>
           <span>
             <Watermark name={name} />
@@ -187,6 +220,19 @@ const SlimColumn = memo(function SlimColumn({ name, nodes, isFirst }: SlimColumn
     </div>
   );
 });
+
+function SlimRecords({ name, node }: Readonly<Record<"name" | "node", string>>): ReactNode {
+  const partition = useView(({ world }) => world?.partitions[name]);
+  const log = partition?.replicaLogs.find((one) => one.node === node);
+  return (
+    partition &&
+    log && (
+      <span className="board-slim-records">
+        <Records partition={partition} log={log} />
+      </span>
+    )
+  );
+}
 
 /** Separate from its column, because it changes with every record. A slim column fits three characters. */
 function Watermark({ name }: { readonly name: string }): ReactNode {

@@ -6,8 +6,7 @@ export interface LogColumn {
   readonly to: number;
 }
 
-/** The newest entries always have a column each. */
-const SINGLES = 2;
+const COLLAPSED_COUNT = 4;
 
 /** The term of an entry, or 0 if the view does not have it. */
 export function termAt(row: LogRowView | undefined, index: number): number {
@@ -26,14 +25,28 @@ export function lastColumns(last: number, count: number): readonly LogColumn[] {
   }));
 }
 
-/** Four columns for the whole log. The older two meet where the term changes in `row`, if it does. */
-export function collapsedColumns(last: number, row: LogRowView | undefined): readonly LogColumn[] {
-  const to = last - SINGLES;
-  if (to <= 2) return lastColumns(last, last);
+/** The indexes after which a log diverges from the leader's, and after which it is uncommitted. */
+export const breaksOf = ({ stranded, commit }: LogRowView): readonly number[] => [
+  (stranded[0] ?? 1) - 1,
+  commit,
+];
+
+/** Four columns for the whole log, which meet at the logs' breaks, before the newest entries, or where `guide`'s term changes. */
+export function collapsedColumns(
+  last: number,
+  guide: LogRowView | undefined,
+  rows: readonly LogRowView[] = [],
+): readonly LogColumn[] {
+  if (last <= COLLAPSED_COUNT) return lastColumns(last, last);
+  const to = last - 2;
   let from = to;
-  while (termAt(row, from) > 0 && termAt(row, from - 1) === termAt(row, to)) from--;
-  if (termAt(row, from - 1) === 0) from = to;
-  return [{ from: 1, to: from - 1 }, { from, to }, ...lastColumns(last, SINGLES)];
+  while (termAt(guide, from) > 0 && termAt(guide, from - 1) === termAt(guide, to)) from--;
+  if (termAt(guide, from - 1) === 0) from = to;
+  const wanted = new Set(
+    [last, ...rows.flatMap(breaksOf), last - 1, to, from - 1].filter((end) => end > 0),
+  );
+  const ends = [...wanted].slice(0, COLLAPSED_COUNT).sort((a, b) => a - b);
+  return ends.map((end, at) => ({ from: (ends[at - 1] ?? 0) + 1, to: end }));
 }
 
 /** Where the entry at `index` ends, in columns from the left edge. */

@@ -21,7 +21,7 @@ export function clientEnds(layout: LabLayout, clients: readonly string[]): Recor
   const last = Math.max(0, Math.floor((ring.width - left - half) / pitch));
   const y = Math.max(CLIENT_ROW / 2, seats[0]!.y - 2 * outline - CLIENT_ROW / 2);
   // With more nodes, the last one's label needs the room.
-  const lift = seats.length > 3 ? outline / 2 : 0;
+  const lift = seats[0]!.side === "above" ? 2.2 * outline : seats.length > 3 ? outline / 2 : 0;
   const endOf = (at: number): End =>
     at === 0
       ? { x: left, y: seats[0]!.y - lift, gap: half }

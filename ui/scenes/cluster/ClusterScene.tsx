@@ -20,13 +20,21 @@ import {
 import type { Member, Race } from "./group.ts";
 import { Heading } from "./Heading.tsx";
 import type { End } from "./lanes.ts";
+import { Majorities } from "./Majorities.tsx";
 import { MemberNode } from "./MemberNode.tsx";
-import { sentVoteOf } from "./memberWords.ts";
+import { deposerOf, sentVoteOf } from "./memberWords.ts";
 import type { Situation } from "./memberWords.ts";
 import { Messages } from "./Messages.tsx";
 import { HealableCuts, LabeledCuts, Links } from "./Network.tsx";
 import type { ClusterDetail, ClusterSpec } from "./spec.ts";
-import { copyTallies, majorityTallies, memberTallies, removalTally, voteTally } from "./tallies.ts";
+import {
+  copyTallies,
+  majorityTallies,
+  memberTallies,
+  overlapTallies,
+  removalTally,
+  voteTally,
+} from "./tallies.ts";
 import { Votes } from "./Votes.tsx";
 import { isRecording } from "../../shared/isCovered.ts";
 
@@ -35,7 +43,12 @@ const NO_RACE: Race = { runners: [], winners: [] };
 const NO_LOGS: WorldView["logs"] = {};
 
 /** A lesson's ring: one Raft group with its terms, election timers, votes and members. */
-export function ClusterScene({ spec, before, isAnswerHidden }: SceneProps<ClusterSpec>): ReactNode {
+export function ClusterScene({
+  spec,
+  before,
+  earlier,
+  isAnswerHidden,
+}: SceneProps<ClusterSpec>): ReactNode {
   const box = useSceneBox();
   const { store } = usePage();
   const nodes = useView(({ world }) => world?.nodes);
@@ -59,7 +72,7 @@ export function ClusterScene({ spec, before, isAnswerHidden }: SceneProps<Cluste
   const layout = clusterLayout(box, {
     nodeCount: members.length,
     hasDisks,
-    rowCount: hasDisks ? 1 : show.includes("majorities") ? 3 : 2,
+    rowCount: hasDisks && !show.includes("overlap") ? 1 : show.includes("majorities") ? 3 : 2,
   });
   const old = before === null ? [] : membersOf(before);
   const nowUs = store.getState().world?.nowUs ?? 0;
@@ -74,13 +87,17 @@ export function ClusterScene({ spec, before, isAnswerHidden }: SceneProps<Cluste
     ballots,
     race,
     rejections: raft.rejections,
+    deposed: raft.deposed,
     before: old,
     logs,
     removal,
     // Raft's own settings are explained in Raft's terms.
     isController: !hasDisks && hasTopics && !show.includes("pre-vote"),
   };
+  const then = show.includes("overlap") && !isAnswerHidden ? earlier[0]?.world : undefined;
+  const majorities = then === undefined ? [] : overlapTallies(membersOf(then), members);
   const tallies = [
+    ...majorities,
     ...(show.includes("members") || (spec.show === undefined && !members.every(isVoter))
       ? memberTallies(members, old)
       : []),
@@ -109,6 +126,7 @@ export function ClusterScene({ spec, before, isAnswerHidden }: SceneProps<Cluste
       .every(
         (one) =>
           one.membership !== "outside" &&
+          !pair.includes(deposerOf(one, situation) ?? "") &&
           !pair.includes(sentVoteOf(one, situation)?.candidate ?? ""),
       );
   const ends = Object.fromEntries([
@@ -126,6 +144,7 @@ export function ClusterScene({ spec, before, isAnswerHidden }: SceneProps<Cluste
             : settingsOf(show, members, raft, roundTripUs)
         }
       />
+      <Majorities layout={layout} names={names} tallies={majorities} />
       <Links layout={layout} names={names} leaders={leaders} isDrawn={isLinked} hasWalls />
       {/* A search can cut the ring anywhere, including where the label has no room. */}
       {isRecorded ? (

@@ -220,7 +220,7 @@ interface FlightProps {
 const Flight = memo(function Flight(props: FlightProps): ReactNode {
   const { flight, way, isDrawn, isLit, isSelected, place, isPaused, record } = props;
   const { dispatch } = usePage();
-  const { width, small, text } = useSceneBox();
+  const { width, height, small, text } = useSceneBox();
   const { id, kind, answer, refused, isDuplicate } = flight;
   const [isLost, isHeld] = [flight.lostAtUs !== null, flight.heldAtUs !== null];
   const isTarget = (isPaused || isHeld) && !isLost;
@@ -232,7 +232,10 @@ const Flight = memo(function Flight(props: FlightProps): ReactNode {
   const half = hasRecord ? 0.9 * text : 6;
   const degrees = degreesOf(way.lane);
   // A caption goes on the outside of the ring if it has room there.
-  const isLevel = Math.abs(Math.sin((degrees * Math.PI) / 180)) < 0.4;
+  const slope = Math.abs(Math.sin((degrees * Math.PI) / 180));
+  // The labels of the upper nodes leave room only below a shallow lane between them.
+  const isBelow = slope < 0.7 && way.lane.every(({ y }) => y < height / 2);
+  const isLevel = slope < 0.4 || isBelow;
   const outward = way.route(0.5).x < width / 2 ? -1 : 1;
   const hasRoom = way.lane.every(({ x }) => (outward < 0 ? x : width - x) > CAPTION_WIDTH * small);
   const sign = isLevel ? 0 : hasRoom ? outward : -outward;
@@ -275,7 +278,7 @@ const Flight = memo(function Flight(props: FlightProps): ReactNode {
           {isHeld ? null : <Tip degrees={degrees} offset={half + 4} hue={hue} />}
           <Label
             x={sign * (half + 8)}
-            y={isLevel ? -half - 12 : 0}
+            y={isBelow ? half + 28 : isLevel ? -half - 12 : 0}
             anchor={isLevel ? "middle" : sign < 0 ? "end" : "start"}
             width={isLit ? undefined : (CAPTION_WIDTH - 1) * small}
             wraps={!isLit}

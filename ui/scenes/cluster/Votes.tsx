@@ -54,19 +54,19 @@ export function Votes({ members, layout, situation }: VotesProps): ReactNode {
               tone="bad"
               isStrong
             >
-              term {member.term}
+              {`${deposer}’s term ${member.term}`}
             </Label>
           </g>
         );
       })}
       {members.map((member) => {
         const vote = sentVoteOf(member, situation);
-        if (vote === null) return null;
+        if (vote === null || vote.candidate === deposerOf(member, situation)) return null;
         // An arrow would hide the cut, which matters more.
         const pair = [member.name, vote.candidate];
         if (links?.some(({ from, to, isCut }) => isCut && pair.includes(from) && pair.includes(to)))
           return null;
-        // A rejection is drawn as a request that fails, because a node that has a leader does not respond.
+        // A rejection is drawn as a request that stops at the voter, because a node that has a leader does not respond.
         const [from, to] =
           vote.rejection === null
             ? laneBetween(member.name, vote.candidate)
@@ -77,7 +77,7 @@ export function Votes({ members, layout, situation }: VotesProps): ReactNode {
               from={[from.x, from.y]}
               to={[to.x, to.y]}
               tone={vote.rejection === null ? "vote" : "bad"}
-              look={vote.rejection !== null ? "broken" : vote.isPreVote ? "dotted" : "solid"}
+              look={vote.rejection !== null ? "rejected" : vote.isPreVote ? "dotted" : "solid"}
               weight={3}
               mark="message-arrow"
             />

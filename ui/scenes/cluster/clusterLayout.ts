@@ -131,7 +131,7 @@ export function labLayout(width: number, height: number, contents: LabContents):
     labelHeight: (isMany ? line : 2 * line) + (isLow && isStacked ? 0 : BUTTON_HEIGHT),
     labelRise: isLow && isMany ? line / 2 : line,
     labelWidth: 7.4 * box.text,
-    isStacked: (at) => (at === 0 ? isMany : isStacked),
+    isStacked: (at) => (at === 0 ? isMany || (isStacked && nodeCount > 4) : isStacked),
     stackedWidth: 9 * box.text,
     stackedMargin: isFew ? 0.23 * width : Math.max(4.4 * box.text, 0.155 * width),
     spanMax: width * (!isFew ? 0.74 : isSmall ? 0.28 : 0.54),

@@ -83,7 +83,8 @@ test("a voter that has a leader ignores a later term's candidate, and rejects on
 test("names the node whose term deposed a leader", () => {
   const before = group({ n1: { role: "leader" }, n3: { term: 4 } });
   const members = group({ n1: { term: 4 }, n3: { term: 4 } });
-  expect(members.map((one) => deposerOf(one, situationOf(members, { before })))).toEqual([
+  const deposed = { node: "n1", by: "n3", term: 4 };
+  expect(members.map((one) => deposerOf(one, situationOf(members, { before, deposed })))).toEqual([
     "n3",
     null,
     null,

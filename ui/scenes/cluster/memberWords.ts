@@ -19,6 +19,7 @@ export interface Situation {
   readonly ballots: readonly Ballot[];
   readonly race: Race;
   readonly rejections: RaftView["rejections"];
+  readonly deposed?: RaftView["deposed"];
   readonly before: readonly Member[];
   /** Empty unless the scene shows the members. */
   readonly logs: WorldView["logs"];
@@ -126,12 +127,10 @@ function writingLine({ records }: Member): Wording | null {
 
 const FORMER_LEADER: Wording = { texts: ["was the leader", "ex-leader"], tone: "quiet" };
 
-/** The only node that already had the term which made this node step down; null if there is none. */
-export function deposerOf({ name, role, term }: Member, { before }: Situation): string | null {
-  const old = before.find((one) => one.name === name);
-  if (old?.role !== "leader" || role === "leader" || term === old.term) return null;
-  const ahead = before.filter((one) => one.term === term);
-  return ahead.length === 1 ? ahead[0]!.name : null;
+/** The node whose message has deposed this one during the step; null if there is none. */
+export function deposerOf({ name, term }: Member, { before, deposed }: Situation): string | null {
+  const isNews = before.some((old) => old.name === name && old.term < term);
+  return isNews && deposed?.node === name && deposed.term === term ? deposed.by : null;
 }
 
 /** A node's response to another node's campaign. */

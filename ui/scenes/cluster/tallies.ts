@@ -1,4 +1,4 @@
-import { isUp, isVoter, majorityOf } from "./group.ts";
+import { ballotsOf, isUp, isVoter, majorityOf } from "./group.ts";
 import type { Ballot, Member, Removal } from "./group.ts";
 
 /** A count of voters against the majority. */
@@ -67,6 +67,17 @@ export function copyTallies(members: readonly Member[]): readonly Tally[] {
       majority: majorityOf(members),
       was: null,
     },
+  ];
+}
+
+/** The majority that stored the newest record in `then`, and the one that elected the leader of `members`. */
+export function overlapTallies(
+  then: readonly Member[],
+  members: readonly Member[],
+): readonly Tally[] {
+  return [
+    ...copyTallies(then).map((tally) => ({ ...tally, counts: ["when acknowledged", "at first"] })),
+    ...ballotsOf(members).map((ballot) => voteTally(ballot, members)),
   ];
 }
 

@@ -3,6 +3,7 @@ import type { PartitionView, WorldView } from "@chronik/core/view";
 import { Fragment, useMemo, useState } from "react";
 import type { ReactNode } from "react";
 import { isInternal } from "../../controls/command/partitionCommands.ts";
+import { WhyButton } from "../../controls/WhyButton.tsx";
 import { useDetails } from "../../shared/hooks/useDetails.ts";
 import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
@@ -65,6 +66,7 @@ function WritePath(props: SceneProps<DiskSpec> & { readonly isLab: boolean }): R
   const sent = useView((state) => state.world?.sent);
   const invites = useView(({ lesson }) => lesson === null || lesson.phase === "exercise");
   const running = useView(({ world }) => world && runningText(world, partition?.topic));
+  const isSyncing = useView(({ world }) => world?.readies[name]?.gate?.state === "writing");
   const log = followed ?? partition?.name ?? METADATA_LOG;
   const world = useDiskWorld(log);
   useDetails("written", log);
@@ -111,6 +113,11 @@ function WritePath(props: SceneProps<DiskSpec> & { readonly isLab: boolean }): R
       ) : (
         <Heading layout={layout} node={isPerReplica ? null : first.node} partition={partition} />
       )}
+      {isLab && isSyncing && partition === null ? (
+        <Label x={box.width} y={0} edge="top" anchor="end">
+          <WhyButton subject={`ready:${name}`} fact={`The fsync on ${name}`} />
+        </Label>
+      ) : null}
       <ColumnNames layout={layout} />
       {isPerReplica ? (
         <Caption {...sharedCaption(rows)} y={layout.rows[0]!.y} layout={layout} when={null} />
@@ -195,7 +202,12 @@ function partitionOf(
   const node = spec.node ?? selectedNode;
   // In the Lab, the metadata log has more to show than an empty partition.
   const isEmpty = partition.replicaLogs.every(({ logEndOffset }) => logEndOffset === 0);
-  if (isEmpty && density === "lab" && spec.partition === undefined) return null;
+  const replica = partition.replicaLogs.find((one) => one.node === node);
+  const writesOnlyMetadata =
+    world?.readies[node]?.gate?.state === "writing" &&
+    replica?.durableOffset === replica?.logEndOffset;
+  if ((isEmpty || writesOnlyMetadata) && density === "lab" && spec.partition === undefined)
+    return null;
   return node === "replicas" || partition.replicas.includes(node) ? partition : null;
 }
 

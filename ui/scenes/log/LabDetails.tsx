@@ -7,6 +7,7 @@ import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
 import { useReadout } from "../../shared/hooks/useMotion.ts";
 import { setText } from "../../shared/setText.ts";
+import { roleLine } from "../cluster/memberWords.ts";
 import { Fitting, Label, Line, Span } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import { entryWords, nodeWords } from "./labWords.ts";
@@ -137,11 +138,37 @@ export function LogFacts({ picked }: { readonly picked: Picked | null }): ReactN
           <strong>Entry {entry.index}</strong> {entry.contents}
           <br />
           {entry.fate}
-          <WhyButton subject={`entry:${entry.index}`} fact={entry.fact} />
+          <WhyButton subject={`entry:${entry.index}:${entry.term}`} fact={entry.fact} />
         </p>
       )}
-      <p>{node}</p>
+      <p>
+        {node}
+        <NodeQuestions />
+      </p>
     </div>
+  );
+}
+
+/** The questions about the selected node's role, term and progress. */
+function NodeQuestions(): ReactNode {
+  const node = useView(({ world, selectedNode }) => world?.nodes[selectedNode]);
+  const progress = useView(({ world, selectedNode }) => world?.logs[selectedNode]?.progress);
+  if (node === undefined || node.hasNoReplica || node.membership === "outside") return null;
+  const ask = (kind: string, state: string): ReactNode => (
+    <WhyButton
+      subject={`${kind}:${node.name}`}
+      fact={`${node.name}: ${state}`}
+      label={`Why ${state}?`}
+    />
+  );
+  return (
+    <span className="log-questions">
+      {ask("role", roleLine(node, ["leader"]).texts[0]!.toLowerCase())}
+      {node.term > 0 && node.process === "running" ? ask("term", `term ${node.term}`) : null}
+      {progress == null || progress.state === "itself"
+        ? null
+        : ask("progress", `matchIndex ${progress.match}`)}
+    </span>
   );
 }
 

@@ -1,4 +1,5 @@
 import type { LogCellView, LogRowView } from "@chronik/core/view";
+import { breaksOf, termAt } from "../board/logColumns.ts";
 import { committedIn, entryAt, focusOf, highestCommit, lostEntries, shows } from "./facts.ts";
 import type { LogInput } from "./facts.ts";
 
@@ -57,7 +58,8 @@ export function columnsOf(input: LogInput, countMax: number): Column[] {
   const commits = shows(input, "commit")
     ? [highestCommit(world), ...Object.values(world.logs).map((log) => committedIn(world, log))]
     : [];
-  const edges = [split, ...commits];
+  // In the Lab, every log has its own commit line.
+  const edges = [split, ...(input.isLab ? Object.values(world.logs).flatMap(breaksOf) : commits)];
   return [...context(1, from - 1, edges), ...full, ...context(last + 1, end, edges)];
 }
 
@@ -76,8 +78,8 @@ export function piecesOf(log: LogRowView, columns: readonly Column[]): Piece[] {
     const entry = entryAt(log, last);
     // Terms never decrease, so an entry before the view's window is from the next known term or earlier.
     const bound = log.cells.find(({ index }) => index > last)?.term ?? log.lastTerm ?? 0;
-    const term = entry?.term ?? bound;
-    const isMixed = term > 1 && entryAt(log, first)?.term !== term;
+    const term = termAt(log, last) || bound;
+    const isMixed = term > 1 && termAt(log, first) !== term;
     const look = column.isContext ? "pale" : entry?.state === "memory" ? "unsynced" : "solid";
     return [{ first, last, look, term, isMixed, entry }];
   });

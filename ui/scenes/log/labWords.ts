@@ -4,6 +4,7 @@ import { entryAt, leaderLog, membersOf } from "./facts.ts";
 
 export interface EntryWords {
   readonly index: number;
+  readonly term: number;
   /** Follows "Entry 13". */
   readonly contents: string;
   /** For example "It is on 1 disk and needs 2.". */
@@ -28,6 +29,7 @@ export function entryWords(world: WorldView, index: number, node: string): Entry
   const disks = `${stored} ${stored === 1 ? "disk" : "disks"}`;
   return {
     index,
+    term,
     contents: `of term ${term}, ${bytesText(bytes)}: ${text}.`,
     fate: isCommitted
       ? "It is committed."

@@ -126,7 +126,7 @@ export function logPicture(given: LogInput, columnsMax: number): LogPicture {
         commit: commit && (input.isLab ? log.commit : committedIn(input.world, log)),
         machine: isRunning && shows(input, "applied") ? machine : null,
         note: notes.get(node.name) ?? null,
-        progress: input.isLab ? progressOf(node, log.progress) : null,
+        progress: input.isLab ? progressOf(input.world, node, log.progress) : null,
       };
     }),
   );
@@ -165,11 +165,22 @@ function compactedWords({ node, snapshotIndex, history }: LogRowView, world: Wor
   return [`log replaced by ${owner} snapshot`, "log replaced", "replaced"];
 }
 
-/** The leader clears `active` at every quorum check, which would make a healthy follower flicker. */
-function progressOf(node: NodeView, progress: ProgressView | null): ProgressView | null {
-  const isHealthy = conditionOf(node) === "up" && !node.isolated;
-  const isLevel = progress?.state === "Replicate" && progress.match + 1 === progress.next;
-  return isHealthy && isLevel ? { ...progress, active: true } : progress;
+/** A leader clears `active` when it is elected and at every quorum check, before any response can be missing. */
+function progressOf(
+  { summary, cuts, links }: WorldView,
+  node: NodeView,
+  progress: ProgressView | null,
+): ProgressView | null {
+  const pair = [node.name, summary.leader ?? ""];
+  const isCutOff =
+    cuts.some(({ nodes }) => pair.filter((one) => nodes.includes(one)).length === 1) ||
+    links.some(
+      ({ from, to, isCut, lossPercent }) =>
+        pair.includes(from) && pair.includes(to) && (isCut || lossPercent === 100),
+    );
+  return progress !== null && conditionOf(node) === "up" && !isCutOff
+    ? { ...progress, active: true }
+    : progress;
 }
 
 const ROLE_TITLES: Readonly<Record<Row["role"], string>> = {

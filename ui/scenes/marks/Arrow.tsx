@@ -8,8 +8,8 @@ interface ArrowProps {
   readonly from: Point;
   readonly to: Point;
   readonly tone?: Tone;
-  /** "dotted" has not happened yet, and "broken" ends in a cross halfway. */
-  readonly look?: "solid" | "dotted" | "broken";
+  /** "dotted" has not happened yet, "broken" ends in a cross halfway, and "rejected" in one at its receiver. */
+  readonly look?: "solid" | "dotted" | "broken" | "rejected";
   readonly weight?: number;
   readonly mark?: string | undefined;
 }
@@ -20,7 +20,7 @@ export function Arrow(props: ArrowProps): ReactNode {
   const length = Math.hypot(dx, dy);
   const degrees = (Math.atan2(dy, dx) * 180) / Math.PI;
   const tip = 2 + 2 * weight;
-  const middle = length / 2;
+  const middle = look === "rejected" ? length - 7 : length / 2;
   const gap = Math.min(14, middle);
   return (
     <g
@@ -29,11 +29,13 @@ export function Arrow(props: ArrowProps): ReactNode {
       transform={`translate(${from[0]} ${from[1]}) rotate(${degrees})`}
       data-mark={mark}
     >
-      {look === "broken" ? (
+      {look === "broken" || look === "rejected" ? (
         <>
           <path d={`M0 0H${middle - gap}`} />
           <path className="stroke-bad w25" d={`M${middle - 7}-7l14 14m0-14l-14 14`} />
-          <path className="mark-dotted stroke-line" d={`M${middle + gap} 0H${length}`} />
+          {look === "broken" ? (
+            <path className="mark-dotted stroke-line" d={`M${middle + gap} 0H${length}`} />
+          ) : null}
         </>
       ) : (
         <>

@@ -133,10 +133,9 @@ function Heading({ ready, picture: { heading, isLab, isWiped }, layout }: Headin
   const { small } = useSceneBox();
   const { isWide, title, ready: box, parts } = layout;
   if (!isWide && !isLab) return null;
-  const entry = ready.stages.flatMap(({ items }) => items).findLast(({ kind }) => kind === "entry");
   const y = isWide ? (box.y + parts.messages.card.y) / 2 : centerOf(title)[1];
   return (
-    <g className="offers-why">
+    <g>
       <Label
         x={isWide ? box.x + small : title.x}
         y={y}
@@ -149,9 +148,9 @@ function Heading({ ready, picture: { heading, isLab, isWiped }, layout }: Headin
         </Span>{" "}
         {heading}
       </Label>
-      {isLab && isWide && entry !== undefined ? (
+      {isLab && isWide && ready.gate !== null ? (
         <Label x={rightOf(box) - small / 2} y={y} anchor="end">
-          <WhyButton subject={`entry:${entry.index}`} fact={`The state of entry ${entry.index}`} />
+          <WhyButton subject={`ready:${ready.node}`} fact={`The fsync of Ready ${ready.number}`} />
         </Label>
       ) : null}
     </g>

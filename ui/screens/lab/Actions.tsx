@@ -95,7 +95,8 @@ function Action({ command }: { readonly command: Command }): ReactNode {
       aria-checked={isOn}
       aria-haspopup={opensMenu ? "menu" : undefined}
       title={disabledReason ?? name}
-      disabled={disabledReason !== null}
+      // A button that disables itself, such as Kill the leader, must keep the focus.
+      aria-disabled={disabledReason !== null}
       onClick={press}
     >
       {icon === undefined ? null : <Icon name={icon} />}

@@ -10,6 +10,7 @@ const SHORT_MAX = 56;
 /** The latest event or the cluster's state, with its Why? button or, if there is no cause to trace, its reason. */
 export function Headline(): ReactNode {
   const sentence = useView((state) => state.sentence);
+  const atUs = useView((state) => state.sentenceAtUs);
   const hasFailed = useView((state) => state.boot === "failed");
   const isReal = useView((state) => state.realBrokers != null);
   const ofMessage = useView(({ message }) =>
@@ -39,7 +40,7 @@ export function Headline(): ReactNode {
         <ExplainedText text={what} />
       </h1>{" "}
       {isTraced ? (
-        <WhyButton subject={subject} fact="Explain the headline" />
+        <WhyButton subject={subject} atUs={atUs} fact="Explain the headline" />
       ) : (
         <p>
           <ExplainedText text={why} />

@@ -32,7 +32,12 @@ export function Headline({ lesson }: { lesson: LessonState }) {
         <Markup text={text} />
       </h1>{" "}
       {why === null ? null : (
-        <WhyButton subject={why.ref} atUs={why.atUs} fact="Explain the result" />
+        <WhyButton
+          subject={why.question.ref}
+          atUs={why.question.atUs}
+          fact={why.title}
+          label={why.title}
+        />
       )}
       {outcome === "" ? null : (
         <p className="lesson-outcome">

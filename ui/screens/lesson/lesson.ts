@@ -1,4 +1,4 @@
-import type { Question } from "@chronik/core/view";
+import type { Explanation } from "@chronik/core/view";
 import type { SceneProps } from "../../scenes/scene.ts";
 import type { CodeLines } from "./codeLines.ts";
 
@@ -54,7 +54,7 @@ export interface LessonState {
   /** Set in the result phase. */
   readonly verdict: VerdictState | null;
   /** The question that "Why?" asks. Set in the result phase, if the run has causes to trace. */
-  readonly why: Question | null;
+  readonly why: Pick<Explanation, "question" | "title"> | null;
   /** Set in the last step's result, and once the exercise is solved. */
   readonly takeaway: Takeaway | null;
   /** Set from the last step's result onward, if the lesson has code. */

@@ -16,7 +16,7 @@ export function actionEventView(
   if (action.kind === "timeOut" && (action.raftGroup ?? null) !== context.followed) return null;
   const node = "node" in action ? action.node : null;
   const { sentence, note, tone, isMinor } = actionDescription(action, {
-    actor: fault === undefined ? "You" : `Fault ${fault}`,
+    actor: fault === undefined ? context.actorOf(action) : `Fault ${fault}`,
     isController: node != null && context.node(node).role === "leader",
     ...(message && {
       name: [{ text: flightLabel(flightView(message)), ref: `message:${message.id}` }],

@@ -65,13 +65,13 @@ export function diskEventView(
         ? draft(
             2,
             "bad",
-            say`You powered off ${n} and wiped its disk.`,
+            say`${context.lastActor} powered off ${n} and wiped its disk.`,
             say`Its votes and everything it acknowledged are gone, and no broker knows yet.`,
           )
         : draft(
             2,
             "bad",
-            say`You powered off ${n} and restored its backup from ${seconds(event.backupAtUs)}.`,
+            say`${context.lastActor} powered off ${n} and restored its backup from ${seconds(event.backupAtUs)}.`,
             say`Everything it wrote since then is gone, and no broker knows yet.`,
           );
     case "outOfService":

@@ -8,6 +8,7 @@ import {
   term,
   index,
 } from "../../../base/index.ts";
+import { leaderProposed } from "../../../broker/event.ts";
 import type { BrokerEvent } from "../../../broker/index.ts";
 import type { SimulationEvent, RequestRecord } from "../../../sim/index.ts";
 import { DEFAULT_TOPIC_CONFIG } from "../../../metadata/index.ts";
@@ -81,6 +82,7 @@ describe("narration of elections", () => {
   test("explains an election triggered by the user after an earlier campaign", () => {
     const describer = EventDescriber.started();
     describer.describe(1, role("follower", "preCandidate", 2, "electionTimeout"));
+    describer.describe(0, { kind: "actionTaken", action: { kind: "timeOut", node: 2, atUs: 0 } });
     expect(describer.describe(2, role("follower", "preCandidate", 2, "askedToTimeOut"))).toBe(
       "2 plain: n2 started a pre-vote. You timed it out; a pre-vote does not increase the term.",
     );
@@ -118,7 +120,7 @@ describe("narration of elections", () => {
     describer.describe(1, refuse(2, 4, "logNotUpToDate"));
     describer.describe(3, refuse(2, 4, "logNotUpToDate"));
     expect(describer.describe(2, role("candidate", "follower", 4, "electionLost"))).toBe(
-      "2 warn: n2 was not elected in term 4. n1 and n3 rejected its vote request.",
+      "2 warn: n2 was not elected in term 4. n1 and n3 did not grant its vote request.",
     );
   });
 
@@ -517,10 +519,11 @@ describe("narration of topics and partitions", () => {
       unclean: false,
       ...EPOCHS,
     });
-    describer.describe(1, powerLost);
+    const command = { ...ORDERS, leader: nodeId(2), unclean: false };
+    describer.describe(2, leaderProposed(nodeId(1), command, "leaderLost"));
     expect(describer.describe(2, move)).toBe(
       "2 plain: n2 is the partition leader of orders-0 in epoch 1. " +
-        "n1 is down; the first live member of the ISR takes over.",
+        "n1 was no longer a live broker, and n2 was the first available member of the ISR.",
     );
     const again = applied(7, {
       kind: "setPartitionLeader",
@@ -530,7 +533,8 @@ describe("narration of topics and partitions", () => {
       leaderEpoch: leaderEpoch(1),
       partitionEpoch: partitionEpoch(1),
     });
-    expect(describer.describe(2, again)).toContain("It restarted");
+    describer.describe(2, leaderProposed(nodeId(2), command, "restarted"));
+    expect(describer.describe(2, again)).toContain("n2 restarted");
   });
 
   test("describes ISR shrinks and expansions", () => {
@@ -574,7 +578,7 @@ describe("narration of topics and partitions", () => {
   test("describes an offline partition and its unclean election", () => {
     const describer = EventDescriber.running();
     expect(describer.describe(2, lead(6, NO_NODE))).toBe(
-      "2 bad: orders-0 is offline. No replica in its ISR {n1, n2, n3} is running; the first to return becomes the partition leader.",
+      "2 bad: orders-0 is offline. No replica in its ISR {n1, n2, n3} is available; the first to return becomes the partition leader.",
     );
     expect(describer.describe(2, lead(7, 3, true))).toBe(
       "2 bad: n3 is the partition leader of orders-0, from outside the ISR. " +
@@ -603,9 +607,7 @@ describe("narration of topics and partitions", () => {
       cause: "preferred",
     };
     expect(describer.describe(2, proposed)).toBeNull();
-    expect(describer.describe(2, lead(7, 1))).toContain(
-      "It is the preferred replica and is in sync",
-    );
+    expect(describer.describe(2, lead(7, 1))).toContain("A preferred leader election chose n1");
   });
 
   test("describes a fenced broker leaving the ISR", () => {

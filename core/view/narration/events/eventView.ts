@@ -2,6 +2,7 @@ import type { BrokerEvent } from "../../../broker/event.ts";
 import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
+import { eventSubject } from "./eventSubject.ts";
 import { raftEventView } from "./raftEventView.ts";
 import { asSentence, say } from "../richText.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
@@ -27,7 +28,7 @@ export function eventView(
   const drama = dramaOf(event, described);
   if (context.followed !== null && drama !== "loss" && CONTROLLER_EVENTS.has(event.event.kind))
     return null;
-  return { id: event.id, atUs: event.atUs, drama, ...described };
+  return { id: event.id, atUs: event.atUs, drama, ...described, ...eventSubject(event, described) };
 }
 
 /** These would distract from a partition's Raft group, which elects its leader and commits without the controller. */

@@ -2,6 +2,7 @@ import { NO_NODE } from "../../../base/index.ts";
 import type { BrokerEvent } from "../../../broker/event.ts";
 import type { MetadataCommand } from "../../../metadata/command.ts";
 import { otherEntries } from "../../../metadata/otherOptions.ts";
+import { leaderReason } from "../../decisions/leaderReason.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
 import {
@@ -231,12 +232,13 @@ function partitionChanged(
 function leaderMoved(command: Of<"setPartitionLeader">, context: EventContext): EventDraft {
   const before = context.partitionOf(command);
   const epoch = command.leaderEpoch + 1;
+  const proposal = before?.leaderProposals.get(command.leader);
   if (command.leader === NO_NODE) {
     return draft(
       2,
       "bad",
       say`${partitionNoun(command)} is offline.`,
-      say`No replica in its ISR${isrOf(before)} is running; the first to return becomes the partition leader.`,
+      say`No replica in its ISR${isrOf(before)} is available; the first to return becomes the partition leader.`,
     );
   }
   if (command.unclean) {
@@ -251,28 +253,12 @@ function leaderMoved(command: Of<"setPartitionLeader">, context: EventContext): 
     2,
     "plain",
     say`${nodeNoun(command.leader)} is the partition leader of ${partitionNoun(command)} in epoch ${epoch}.`,
-    command.leader === before?.preferredLeader
-      ? say`It is the preferred replica and is in sync, so leadership returns to it.`
-      : leaderMovedReason(command.leader, before?.leader ?? NO_NODE, context),
+    proposal === undefined ? [] : leaderReason(proposal),
   );
 }
 
 const isrOf = (partition: PartitionContext | undefined): RichText =>
   partition === undefined ? [] : say` ${nodeSet(partition.isr)}`;
-
-function leaderMovedReason(to: number, from: number, context: EventContext): RichText {
-  if (from === to) {
-    return say`It restarted and lost its pending proposals, so it starts a new epoch.`;
-  }
-  if (from === NO_NODE) return say`It is the first live member of the ISR.`;
-  const takesOver = "the first live member of the ISR takes over";
-  if (!context.node(from).running) return say`${nodeNoun(from)} is down; ${takesOver}.`;
-  const controller = context.effectiveLeader();
-  if (controller !== null && !context.canReach(controller, from)) {
-    return say`The controller cannot reach ${nodeNoun(from)}; ${takesOver}.`;
-  }
-  return say`The controller did not hear from ${nodeNoun(from)} in time; ${takesOver}.`;
-}
 
 function isrChanged(command: Of<"updateIsr">, context: EventContext): EventDraft {
   const before = context.partitionOf(command)?.isr ?? [];

@@ -1,7 +1,7 @@
 import type { NodeId } from "../../../base/ids.ts";
 import type { BrokerEvent, RoleCause } from "../../../broker/event.ts";
 import { proposedCommand } from "../../cluster/commands.ts";
-import { reasonFor } from "../../decisions/decisions.ts";
+import { reasonFor, voteText } from "../../decisions/decisions.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
 import { commandText, entryWord } from "../commandText.ts";
@@ -16,7 +16,7 @@ import {
   termNoun,
 } from "../richText.ts";
 import type { Noun } from "../richText.ts";
-import type { EventContext } from "../../cluster/eventContext.ts";
+import type { EventContext, NodeContext } from "../../cluster/eventContext.ts";
 import type { RichText } from "../../model/text.ts";
 import type { MetadataRead, ReadFailure } from "../../../broker/consensus/metadataRead.ts";
 import type { WorldEvent } from "../../../sim/world/worldEvent.ts";
@@ -60,15 +60,10 @@ export function raftEventView(
         say`It heard from the Raft leader of ${termNoun(event.term)}.`,
       );
     case "voteGranted":
-      if (event.candidate === node) return null;
-      return voteGranted(node, event);
     case "voteRefused":
-      return draft(
-        1,
-        "plain",
-        say`${n} rejected ${nodeNoun(event.candidate)}'s ${voteWord(event.preVote)} request.`,
-        reasonFor(event),
-      );
+      return event.candidate === node
+        ? null
+        : draft(1, "plain", voteText(node, event), reasonFor(event));
     case "entryProposed":
       return draft(
         1,
@@ -116,7 +111,7 @@ function roleChanged(node: NodeId, event: RoleChanged, context: EventContext): E
       cannotWin ? 1 : 2,
       "plain",
       say`${nodeNoun(node)} started a pre-vote.`,
-      say`${timerExpired(event.cause)}; a pre-vote does not increase the term.`,
+      say`${timerExpired(event.cause, context.node(node))}; a pre-vote does not increase the term.`,
     );
   }
   // If another node has already won, that node's election is the more important event.
@@ -132,7 +127,7 @@ function roleChanged(node: NodeId, event: RoleChanged, context: EventContext): E
 function campaignedAgain(node: NodeId, event: RoleChanged, context: EventContext): EventDraft {
   const n = nodeNoun(node);
   const series = `campaign:${node}`;
-  const cause = timerExpired(event.cause);
+  const cause = timerExpired(event.cause, context.node(node));
   if (event.to === "preCandidate") {
     return {
       ...draft(
@@ -161,7 +156,7 @@ function elected(node: NodeId, event: RoleChanged, context: EventContext): Event
   const voters = context.voters(node, event.term, true);
   const { campaignCause } = context.node(node);
   const first = context.campaigners[0] === node;
-  const timer = `${timerExpired(campaignCause)}${first && campaignCause === "electionTimeout" ? " first" : ""}`;
+  const timer = `${timerExpired(campaignCause, context.node(node))}${first && campaignCause === "electionTimeout" ? " first" : ""}`;
   return draft(
     2,
     "ok",
@@ -182,7 +177,7 @@ function becameCandidate(node: NodeId, event: RoleChanged, context: EventContext
     say`${nodeNoun(node)} is a candidate in ${termNoun(event.term)}.`,
     event.cause === "preVoteWon"
       ? say`It won the pre-vote and needs ${context.majority} of ${context.voterCount} votes.`
-      : say`${timerExpired(event.cause)}; it needs ${context.majority} of ${context.voterCount} votes.`,
+      : say`${timerExpired(event.cause, context.node(node))}; it needs ${context.majority} of ${context.voterCount} votes.`,
   );
 }
 
@@ -206,10 +201,10 @@ function electionFailedReason(
   context: EventContext,
 ): RichText {
   const refused = context.voters(node, lostTerm, false);
-  if (event.cause === "higherTerm") return say`It learned of the newer ${termNoun(event.term)}.`;
   const rivals = context.rivals(node, lostTerm);
   if (rivals.length > 0) return say`The vote was split: other votes went to ${nodeList(rivals)}.`;
-  if (refused.length > 0) return say`${nodeList(refused)} rejected its vote request.`;
+  if (refused.length > 0) return say`${nodeList(refused)} did not grant its vote request.`;
+  if (event.cause === "higherTerm") return say`It learned of the newer ${termNoun(event.term)}.`;
   return say`Too few votes arrived in time; it needs ${context.majority} of ${context.voterCount}.`;
 }
 
@@ -232,23 +227,11 @@ function abandonReason(event: RoleChanged, context: EventContext): RichText {
   }
 }
 
-function timerExpired(cause: RoleCause | null): string {
+function timerExpired(cause: RoleCause | null, { timedOutBy }: NodeContext): string {
   if (cause === "askedToTakeOver") return "The leader asked it to take over";
-  return cause === "askedToTimeOut" ? "You timed it out" : "Its election timer expired";
+  if (cause !== "askedToTimeOut") return "Its election timer expired";
+  return timedOutBy === undefined ? "It campaigned immediately" : `${timedOutBy} timed it out`;
 }
-
-function voteGranted(
-  node: NodeId,
-  event: Extract<BrokerEvent, { kind: "voteGranted" }>,
-): EventDraft {
-  const candidate = nodeNoun(event.candidate);
-  const did = event.preVote
-    ? say`would vote for ${candidate}`
-    : say`voted for ${candidate} in ${termNoun(event.term)}`;
-  return draft(1, "plain", say`${nodeNoun(node)} ${did}.`, reasonFor(event));
-}
-
-const voteWord = (preVote: boolean): string => (preVote ? "pre-vote" : "vote");
 
 function committed(
   event: Extract<BrokerEvent, { kind: "committed" }>,
@@ -297,11 +280,10 @@ const FAILURES: Readonly<Record<ReadFailure, string>> = {
 function readProgressed(node: number, read: MetadataRead): EventDraft | null {
   const n = nodeNoun(node);
   const { state, confirmedBy, topics = [], failure } = read;
-  if (failure !== undefined)
-    return draft(2, "warn", say`A read on ${n} failed.`, say`${FAILURES[failure]}`);
+  if (failure !== undefined) return draft(2, "warn", say`A read on ${n} failed.`, readReason(read));
   if (state === "served") {
     const value = topics.length === 0 ? "no topics" : topics.join(", ");
-    return draft(2, "plain", say`A read on ${n} returned ${value}.`, guarantee(read));
+    return draft(2, "plain", say`A read on ${n} returned ${value}.`, readReason(read));
   }
   if (state !== "confirming" || confirmedBy.length > 1) return null;
   return draft(
@@ -312,7 +294,9 @@ function readProgressed(node: number, read: MetadataRead): EventDraft | null {
   );
 }
 
-function guarantee({ index, leaseLeftUs, confirmedBy }: MetadataRead): RichText {
+/** The reason for a failed read, or the guarantee of a served one. */
+export function readReason({ index, leaseLeftUs, confirmedBy, failure }: MetadataRead): RichText {
+  if (failure !== undefined) return say`${FAILURES[failure]}`;
   if (index === undefined) return say`A local read asks no other node, so it may be stale.`;
   if (leaseLeftUs !== undefined)
     return say`By its own clock, its lease was still valid, so it asked no other node.`;

@@ -7,35 +7,57 @@ export function withoutLeader(scene: Scene): Sentences | null {
   if (scene.summary.leader !== null) return null;
   const active = nodesOf(scene).filter(isActive);
   const candidate = active.find(({ role }) => role === "candidate" || role === "preCandidate");
-  const what = leaderless(scene, active);
+  const state = leaderless(scene, active);
   if (candidate !== undefined) {
     const votes = Object.values(candidate.votes).filter((vote) => vote === "granted").length;
     const word = candidate.role === "candidate" ? "votes" : "pre-votes";
     return {
-      what,
+      ...state,
       why: say`${nameNoun(candidate.name)} has ${votes} of ${votersOf(scene).length} ${word} and needs ${candidate.votesNeeded}.`,
     };
   }
   const first = nextTimer(active);
-  if (first?.timer == null) return { what, why: say`No election timer is running.` };
+  if (first?.timer == null) return { ...state, why: say`No election timer is running.` };
   return {
-    what,
+    ...state,
     why: say`${nameNoun(first.name)}'s election timer expires next, at ${seconds(first.timer.expiresAtUs)}.`,
   };
 }
 
 /** A leader from an older term may still be running. */
-function leaderless({ summary: { term }, raft }: Scene, active: readonly NodeView[]) {
-  if (term === 0 && raft?.followed) return say`${active.length} nodes start with empty logs.`;
+function leaderless(
+  { summary: { term }, raft, nodes }: Scene,
+  active: readonly NodeView[],
+): Omit<Sentences, "why"> {
   if (term === 0) {
-    return active.length === 1
-      ? say`${nameNoun(active[0]!.name)} starts with an empty disk.`
-      : say`${active.length} nodes start with empty disks.`;
+    const what = raft?.followed
+      ? say`${active.length} nodes start with empty logs.`
+      : active.length === 1
+        ? say`${nameNoun(active[0]!.name)} starts with an empty disk.`
+        : say`${active.length} nodes start with empty disks.`;
+    return { what, subject: "waiting" };
   }
-  const old = active.find(({ role }) => role === "leader");
+  const old = Object.values(nodes).find(
+    ({ role, process }) => role === "leader" && process === "running",
+  );
   return old === undefined
-    ? say`There is no Raft leader.`
-    : say`There is no Raft leader in ${termNoun(term)}; ${nameNoun(old.name)} still acts as leader in ${termOf(old)}.`;
+    ? { what: say`There is no Raft leader.`, subject: "leader" }
+    : {
+        what: say`There is no Raft leader in ${termNoun(term)}; ${nameNoun(old.name)} still acts as leader in ${termOf(old)}.`,
+        subject: `election:${term}`,
+      };
+}
+
+/** Describes a candidate whose later term cannot reach the leader. */
+export function campaignsAlone(scene: Scene): Sentences | null {
+  const leader = scene.nodes[scene.summary.leader ?? ""];
+  const candidate = nodesOf(scene).find((node) => isActive(node) && node.role === "candidate");
+  if (leader === undefined || candidate === undefined || candidate.term <= leader.term) return null;
+  return {
+    what: say`${nameNoun(leader.name)} leads ${termOf(leader)}, and ${nameNoun(candidate.name)} campaigns alone in ${termOf(candidate)}.`,
+    why: say`${nameNoun(leader.name)} still has a majority, which has not adopted that term.`,
+    subject: `role:${candidate.name}`,
+  };
 }
 
 /** Returns the node whose election timer expires first. */

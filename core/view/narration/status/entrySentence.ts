@@ -1,6 +1,6 @@
 import { atStart, entryNoun, joined, nameNoun, reportedOnDisk, say } from "../richText.ts";
 import { reachableVoters, faultOf, NODE_FAULTS } from "../../cluster/reach.ts";
-import { entryOf, hasHave, nameList, names, nodesOf, onDisk } from "./sceneWords.ts";
+import { entryOf, entryRef, hasHave, nameList, names, nodesOf, onDisk } from "./sceneWords.ts";
 import type { Scene, Sentences } from "./sentence.ts";
 import type { QuorumView } from "../../model/log.ts";
 import type { NodeView } from "../../model/node.ts";
@@ -74,7 +74,7 @@ function onEnoughDisks(
     return { what, why: say`${nameNoun(moving.from)}'s ack is on its way.` };
   }
   if (held !== undefined) {
-    return { what, why: say`You are holding ${nameNoun(held.from)}'s ack.` };
+    return { what, why: say`${nameNoun(held.from)}'s ack is being held.` };
   }
   return {
     what,
@@ -94,7 +94,7 @@ function oneMissing(
   const waiting = candidates.filter(({ name }) => isHeldBeforeWrite(scene, quorum, name));
   const isAllHeld = waiting.length === candidates.length;
   const what = isAllHeld
-    ? say`${entryOf(quorum)} is waiting at your breakpoint on ${names(waiting)}.`
+    ? say`${entryOf(quorum)} is waiting at a breakpoint on ${names(waiting)}.`
     : writing.length > 0
       ? say`${entryOf(quorum)} is one fsync away from being committed.`
       : say`${entryOf(quorum)} must reach one more disk to be committed.`;
@@ -172,6 +172,6 @@ export function entryWithheld({ raft, logs, summary }: Scene): Sentences | null 
   return {
     what: say`${atStart(entry)} is on a majority, but not committed.`,
     why: say`It is from an earlier term, so it waits for an entry of the leader's own term.`,
-    subject: `entry:${index}`,
+    subject: entryRef(logs[summary.leader ?? ""], index),
   };
 }

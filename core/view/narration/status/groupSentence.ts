@@ -67,6 +67,6 @@ function manualElection(scene: Scene): Sentences | null {
   return {
     what: say`${nameNoun(name)} has received ${count(granted, word, `${word}s`)} and needs ${votesNeeded}.`,
     why: say`A vote counts once its response is delivered.`,
-    subject: `node:${name}`,
+    subject: `campaign:${name}`,
   };
 }

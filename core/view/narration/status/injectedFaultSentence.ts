@@ -17,7 +17,7 @@ export function atBreakpoint(scene: Scene): Sentences | null {
     if (ready === undefined || stage === undefined) continue;
     return {
       what: say`Ready ${ready.number} on ${nameNoun(name)} is stopped before ${READY_STAGE_TITLES[stage.name]}.`,
-      why: say`You set a breakpoint there. ${CONSEQUENCES[stage.name]}`,
+      why: say`A breakpoint is set there. ${CONSEQUENCES[stage.name]}`,
     };
   }
   return null;

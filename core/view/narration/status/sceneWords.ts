@@ -1,7 +1,7 @@
 import { atStart, entryNoun, joined, nameNoun, termNoun } from "../richText.ts";
 import type { Noun } from "../richText.ts";
 import type { Scene } from "./sentence.ts";
-import type { QuorumView } from "../../model/log.ts";
+import type { LogRowView, QuorumView } from "../../model/log.ts";
 import type { NodeView } from "../../model/node.ts";
 import type { RichText } from "../../model/text.ts";
 
@@ -40,3 +40,11 @@ export const entryOf = ({ index }: QuorumView): Noun => atStart(entryNoun(index)
 /** Returns the voters that have the entry on disk. */
 export const onDisk = ({ holders }: QuorumView): string[] =>
   holders.filter(({ state }) => state === "disk").map(({ node }) => node);
+
+/** The fact about the entry that a log has at an index. Only the term tells it from another log's. */
+export function entryRef(log: LogRowView | undefined, index: number): string {
+  const term =
+    log?.cells.find((cell) => cell.index === index)?.term ??
+    (index === log?.lastIndex ? log.lastTerm : undefined);
+  return term === undefined ? `entry:${index}` : `entry:${index}:${term}`;
+}

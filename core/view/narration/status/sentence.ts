@@ -53,21 +53,33 @@ export function sentenceView(
   events: readonly EventView[],
   stateSentence: (scene: Scene) => Sentences,
 ): SentenceView {
-  const event = newestOf(events, scene.nowUs);
+  // Repeated campaigns are no news while a leader is at work.
+  const isLed = scene.summary.leader !== null && !scene.raft?.followed?.isManual;
+  const event = newestOf(
+    isLed ? events.filter(({ series }) => series === undefined) : events,
+    scene.nowUs,
+  );
   const waiting = waitingProduce(scene);
   const isOvertaken =
     event !== null && event.drama !== "loss" && waiting !== null && waiting.sentAtUs >= event.atUs;
   if (event !== null && !isOvertaken) {
-    const { id, what, why, drama } = event;
-    return { eventId: id, what, why, ...(drama !== "violation" && { subject: `event:${id}` }) };
+    const { id, what, why, subject, isIntervention } = event;
+    return {
+      eventId: id,
+      what,
+      why,
+      ...(subject !== undefined && { subject: isIntervention ? "waiting" : subject }),
+    };
   }
   return { eventId: 0, ...stateSentence(scene) };
 }
 
-/** Data loss takes priority over any newer event. */
+/** Data loss and a violation take priority over any newer event. */
 function newestOf(events: readonly EventView[], nowUs: number): EventView | null {
   const news = events.filter((one) => one.importance === 2 && one.atUs >= nowUs - EVENT_SHOWN_US);
-  return news.findLast(({ drama }) => drama === "loss") ?? news.at(-1) ?? null;
+  return (
+    news.findLast(({ drama }) => drama === "loss" || drama === "violation") ?? news.at(-1) ?? null
+  );
 }
 
 export const waitingProduce = (scene: Scene): RequestView | null =>

@@ -169,7 +169,7 @@ describe("the newest entry", () => {
     );
     const held = { ...trouble, readies: { n1: ready("n1", "persist", "none", "persist") } };
     expect(said(held)).toMatch(
-      /^Entry 20 is waiting at your breakpoint on n1\. n2 and n3 have it on disk\./,
+      /^Entry 20 is waiting at a breakpoint on n1\. n2 and n3 have it on disk\./,
     );
     expect(said({ ...trouble, readies: {} })).toMatch(
       /^Entry 20 must reach one more disk to be committed\./,
@@ -193,7 +193,7 @@ describe("the newest entry", () => {
     expect(said(enough)).toBe(`${what}n1 has it on disk but has not acknowledged it yet.`);
     expect(said({ ...enough, flights: [ack("n1")] })).toBe(`${what}n1's ack is on its way.`);
     expect(said({ ...enough, flights: [ack("n1", { heldAtUs: 7_995_000 })] })).toBe(
-      `${what}You are holding n1's ack.`,
+      `${what}n1's ack is being held.`,
     );
     for (const gone of [{ lostAtUs: 7_999_000 }, { arrivesAtUs: 7_999_000 }, { refused: true }]) {
       expect(said({ ...enough, flights: [ack("n1", gone)] })).toMatch(
@@ -270,7 +270,7 @@ describe("the sentence about waiting", () => {
     const at = (stage: "persist" | "sendAfter", gate: "none" | "writing" | "durable") =>
       said({ ...calm, readies: { n3: ready("n3", stage, gate, stage) } });
     expect(at("persist", "none")).toBe(
-      "Ready 87 on n3 is stopped before Persist. You set a breakpoint there. " +
+      "Ready 87 on n3 is stopped before Persist. A breakpoint is set there. " +
         "Its data is only in memory, so it cannot be acknowledged.",
     );
     expect(at("sendAfter", "durable")).toMatch(/^Ready 87 on n3 is stopped before Send after\./);
@@ -467,7 +467,7 @@ test("partitions below min ISR come before the nodes that are down, and are the 
   expect(said(one)).toBe(
     `${short.name} is below min ISR. ${short.name} has 1 in-sync replica and needs 2 for acks=all.`,
   );
-  expect(stateSentence(one).subject).toBe(`partition:${short.name}`);
+  expect(stateSentence(one).subject).toBe(`isr:${short.name}`);
   const two = { ...one, partitions: { ...one.partitions, other: short } };
   expect(said(two)).toMatch(/^2 partitions are below min ISR\./);
   expect(stateSentence(calm).subject).toBe("leader");

@@ -7,7 +7,7 @@ import {
 } from "./injectedFaultSentence.ts";
 import { standaloneSentence } from "./standaloneSentence.ts";
 import { decisiveEntry, entryReported, entryWaiting, entryWithheld } from "./entrySentence.ts";
-import { withoutLeader } from "./electionSentence.ts";
+import { campaignsAlone, withoutLeader } from "./electionSentence.ts";
 import { reachableVoters, faultOf, NODE_FAULTS } from "../../cluster/reach.ts";
 import {
   atStart,
@@ -21,6 +21,7 @@ import {
   seconds,
 } from "../richText.ts";
 import {
+  entryRef,
   isActive,
   isAre,
   leaderTerm,
@@ -39,6 +40,7 @@ import {
   belowMinIsr,
   catchingUp,
   moving,
+  offline,
   rebalancing,
   traffic,
   underReplicated,
@@ -60,21 +62,23 @@ export function stateSentence(scene: Scene): Sentences {
 
 const KINDS: readonly Kind[] = [
   ruleBroken,
-  aboutLeader(withoutMajority),
-  aboutLeader(withoutLeader),
-  aboutLeader(leaderPaused),
-  aboutLeader(leaderAlone),
+  withoutMajority,
+  withoutLeader,
+  leaderPaused,
+  leaderAlone,
   entryWithheld,
   aboutEntry(entryReported),
   aboutEntry(decisiveEntry),
   requestWaiting,
   atBreakpoint,
   heldMessage,
+  offline,
+  campaignsAlone,
   belowMinIsr,
   aboutEntry(entryWaiting),
-  aboutLeader(staleLeader),
+  staleLeader,
   stranded,
-  aboutLeader(nodesUnavailable),
+  nodesUnavailable,
   faultyLink,
   lossyNetwork,
   catchingUp,
@@ -82,24 +86,21 @@ const KINDS: readonly Kind[] = [
   rebalancing,
   underReplicated,
   skewedClock,
-  aboutLeader(traffic),
+  traffic,
 ];
 
 type Kind = (scene: Scene) => Sentences | null;
 
-function about(kind: Kind, subjectOf: (scene: Scene) => string): Kind {
-  return (scene) => {
-    const sentences = kind(scene);
-    return sentences && { ...sentences, subject: subjectOf(scene) };
-  };
-}
-
-function aboutLeader(kind: Kind): Kind {
-  return about(kind, () => "leader");
-}
-
+/** Adds the fact to a sentence about the leader's newest entry. */
 function aboutEntry(kind: Kind): Kind {
-  return about(kind, ({ quorum }) => `entry:${quorum?.index}`);
+  return (scene) => {
+    const { logs, summary, quorum } = scene;
+    const sentences = kind(scene);
+    return (
+      sentences &&
+      quorum && { ...sentences, subject: entryRef(logs[summary.leader ?? ""], quorum.index) }
+    );
+  };
 }
 
 export function ruleBroken({ safety: { violation } }: Scene): Sentences | null {
@@ -107,6 +108,7 @@ export function ruleBroken({ safety: { violation } }: Scene): Sentences | null {
   return {
     what: say`The invariant “${violation.rule}” was violated.`,
     why: say`${violation.text}`,
+    subject: "last:ruleBroken",
   };
 }
 
@@ -131,6 +133,7 @@ function withoutMajority(scene: Scene): Sentences | null {
           ? say`No node is running.`
           : say`None of the running nodes is ${state}.`,
     why: say`${needed} of ${voters.length} nodes are needed; ${joined(lacks)}.`,
+    ...(active[0] && { subject: `quorum:${active[0].name}` }),
   };
 }
 
@@ -141,6 +144,7 @@ function leaderPaused(scene: Scene): Sentences | null {
   return {
     what: say`${nameNoun(leader.name)} is the Raft leader in ${termOf(leader)} but is paused.`,
     why: say`It sends no heartbeats, and the other nodes' election timers keep running.`,
+    subject: `role:${leader.name}`,
   };
 }
 
@@ -154,6 +158,7 @@ function leaderAlone(scene: Scene): Sentences | null {
       ? say`${nameNoun(leader.name)} is the Raft leader in ${termOf(leader)} but is isolated.`
       : say`${nameNoun(leader.name)} is the Raft leader in ${termOf(leader)} but has no quorum.`,
     why: withoutQuorum(scene),
+    subject: `quorum:${leader.name}`,
   };
 }
 
@@ -267,6 +272,7 @@ function staleLeader(scene: Scene): Sentences | null {
         : lack === "unreachable"
           ? withoutQuorum(scene)
           : say`It has not learned of the newer term yet.`,
+    subject: `role:${stale.name}`,
   };
 }
 
@@ -283,6 +289,7 @@ function stranded(scene: Scene): Sentences | null {
   return {
     what: say`${isOne ? "Entry" : "Entries"} ${entries} on ${nameNoun(row.node)} ${isOne ? "is" : "are"} stranded.`,
     why: say`${nameNoun(leader)} won ${leaderTerm(scene)} without ${isOne ? "it" : "them"}, so ${nameNoun(row.node)} will truncate ${isOne ? "this uncommitted entry" : "these uncommitted entries"}.`,
+    subject: entryRef(row, row.stranded[0]!),
   };
 }
 
@@ -301,6 +308,7 @@ function nodesUnavailable(scene: Scene): Sentences | null {
     return {
       what: say`${nameNoun(leader)} is the Raft leader in ${leaderTerm(scene)}; ${nameNoun(damaged.name)} needs repair.`,
       why: say`Its log is corrupted, so it neither serves nor votes; the others still form a majority.`,
+      subject: `last:damageFound:${damaged.name}`,
     };
   }
   const states = lacks.flatMap((nodes, at): RichText[] =>
@@ -313,6 +321,7 @@ function nodesUnavailable(scene: Scene): Sentences | null {
       affected.length > 0
         ? say`The others still form a majority; ${count(affected.length, "partition is", "partitions are")} under-replicated.`
         : say`The others still form a majority.`,
+    subject: "leader",
   };
 }
 

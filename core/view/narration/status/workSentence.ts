@@ -1,4 +1,4 @@
-import { count, joined, nameNoun, say } from "../richText.ts";
+import { count, joined, nameNoun, partitionNoun, say } from "../richText.ts";
 import { isAre, leaderTerm, nameList, names, nodesOf } from "./sceneWords.ts";
 import type { Scene, Sentences } from "./sentence.ts";
 import type { RichText } from "../../model/text.ts";
@@ -54,20 +54,33 @@ export function moving({ partitions }: Scene): Sentences | null {
   };
 }
 
+/** Describes partitions without a leader. */
+export function offline({ partitions }: Scene): Sentences | null {
+  const all = Object.values(partitions).filter((one) => one.offline && one.mode === "isr");
+  const [first] = all;
+  if (first === undefined) return null;
+  const places =
+    all.length > 2 ? `${all.length} partitions` : joined(all.map((one) => [partitionNoun(one)]));
+  return {
+    what: say`${places} ${isAre(all)} offline.`,
+    why: say`No member of the ISR is available, so clients can neither write nor read.`,
+    subject: `partition:${first.name}`,
+  };
+}
+
 /** Describes partitions that reject records with acks=all. */
 export function belowMinIsr({ partitions }: Scene): Sentences | null {
   const short = Object.values(partitions).filter((one) => one.belowMinIsr);
   const [first] = short;
   if (first === undefined) return null;
-  const subject = `partition:${first.name}`;
-  const place = { text: first.name, ref: subject };
+  const place = partitionNoun(first);
   return {
     what:
       short.length === 1
         ? say`${place} is below min ISR.`
         : say`${short.length} partitions are below min ISR.`,
     why: say`${place} has ${count(first.isr.length, "in-sync replica", "in-sync replicas")} and needs ${first.minInsyncReplicas} for acks=all.`,
-    subject,
+    subject: `isr:${first.name}`,
   };
 }
 
@@ -82,7 +95,7 @@ export function underReplicated(scene: Scene): Sentences | null {
   const partitions = count(short.length, "partition is", "partitions are");
   return {
     what: say`${partitions} under-replicated.`,
-    subject: `partition:${first.name}`,
+    subject: `isr:${first.name}`,
     why: say`${names(absent)} ${isAre(absent)} not in the ISR; a replica rejoins once its fetches have caught up.`,
   };
 }
@@ -105,6 +118,7 @@ export function traffic(scene: Scene): Sentences | null {
   return {
     what: say`${nameNoun(summary.leader ?? "")} is the Raft leader in ${leaderTerm(scene)}; ${activity}.`,
     why: say`All replicas of ${count(Object.keys(partitions).length, "partition", "partitions")} are in sync.`,
+    subject: "leader",
   };
 }
 

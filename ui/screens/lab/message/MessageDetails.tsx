@@ -1,5 +1,6 @@
 import type { MessageView, RuleId, RuleView } from "@chronik/core/view";
 import type { ReactNode } from "react";
+import { WhyButton } from "../../../controls/WhyButton.tsx";
 import type { Selection } from "../../../page.ts";
 import { useView } from "../../../pageContext.ts";
 import { Tile } from "../../../scenes/board/marks.tsx";
@@ -16,6 +17,7 @@ export function MessageDetails({ selection }: { readonly selection: Selection })
   const message = useView((state) => state.message);
   const missing = useView((state) => missingReason(selection, state));
   const isEdited = useView(({ editedCode }) => editedCode !== null);
+  const group = useView(({ world }) => world?.raft.followed?.group);
   if (message === null || message === "missing")
     return <p className="message-details quiet">{missing}</p>;
   const { name, flight, fields, entries, rules } = message;
@@ -25,7 +27,10 @@ export function MessageDetails({ selection }: { readonly selection: Selection })
       <section aria-label="Fields">
         <h2>
           <b translate="no">{name}</b> {flight.from} to {flight.to}{" "}
-          <small title="The message’s number in this run">#{flight.id}</small>
+          <small title="The message’s number in this run">#{flight.id}</small>{" "}
+          {flight.term > 0 && flight.group === group ? (
+            <WhyButton subject={`message:${flight.id}`} fact={`${flight.from} sent this ${name}`} />
+          ) : null}
         </h2>
         <dl className="message-fields" translate="no">
           {Object.entries(fields).map(([field, value]) => (

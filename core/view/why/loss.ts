@@ -1,0 +1,158 @@
+import { isLostIn } from "../cluster/losses.ts";
+import {
+  nodeName,
+  nodeNoun,
+  offsetRange,
+  partitionNoun,
+  type RichText,
+  say,
+  seconds,
+} from "../narration/richText.ts";
+import { type Answer, Ladder, paragraph, untraced } from "./answer.ts";
+import { drawDataLoss } from "./disk.ts";
+import { isAbout } from "./fetch.ts";
+import { drawLeaderChange, findPartition } from "./partition.ts";
+import { type Appended, type EventOf, isKind, type Past } from "./past.ts";
+
+/** The loss of an appended batch. */
+export interface Loss {
+  readonly appended: Appended;
+  /** The replicas that ever had the batch. */
+  readonly holders: readonly number[];
+  /** The first of the latest leaders that lack the batch; null if every copy was destroyed before one took over. */
+  readonly takeover: EventOf<"partitionLeaderChanged"> | null;
+}
+
+/** Draws and describes how a batch was lost. */
+export function drawLoss(
+  ladder: Ladder,
+  now: Past,
+  { appended, holders, takeover }: Loss,
+  name: string,
+): RichText {
+  if (takeover === null)
+    return say`${drawDataLoss(ladder, now, holders, appended.atUs)} The partition leader no longer has ${name}.`;
+  const { to, leaderEpoch, logEndOffset } = takeover.event;
+  const [n, successor] = [nodeNoun(appended.node), nodeNoun(to)];
+  const partition = findPartition(now, partitionNoun(appended.event).text);
+  const led = partition?.leaderChanges.find(({ change }) => change.leaderEpoch === leaderEpoch);
+  ladder.event(
+    takeover,
+    say`${successor} took over without ${name}.`,
+    say`Its log ended at offset ${logEndOffset}, and the other replicas follow it.`,
+    { tone: "bad" },
+  );
+  return paragraph(
+    holders.includes(to) && drawDataLoss(ladder, now.before(takeover), [to], appended.atUs),
+    partition && led && drawLeaderChange(ladder, now, partition, led),
+    takeover.id < appended.id
+      ? say`${n} did not know yet that it had been replaced when it accepted ${name}.`
+      : say`${successor} did not have ${name} when it took over, and every replica follows the leader's log.`,
+  );
+}
+
+/** Explains why a replica truncated its log, or why a new leader lacks records, by the first batch that it affects. */
+export function explainLostOffsets(
+  now: Past,
+  one: EventOf<"replicaTruncated" | "partitionLeaderChanged">,
+): Answer {
+  const { node, event } = one;
+  const isTruncation = event.kind === "replicaTruncated";
+  const offset = isTruncation ? event.toOffset : event.logEndOffset;
+  const place = partitionNoun(event).text;
+  const title = isTruncation
+    ? `Why did ${nodeName(node)} truncate ${offsetRange(offset, event.fromOffset - 1)} of ${place}?`
+    : `Why was offset ${offset} of ${place} lost?`;
+  const past = now.at(one.atUs);
+  const loss = past
+    .all(
+      "recordsAppended",
+      ({ event: batch }) => batch.asLeader && isAbout(batch, event) && batch.baseOffset === offset,
+    )
+    .flatMap((appended) => findLoss(past, appended) ?? [])
+    .findLast(({ holders }) => !isTruncation || holders.includes(node));
+  if (loss === undefined) return untraced(now, title);
+  const ladder = new Ladder(now);
+  const what = say`${nodeNoun(loss.appended.node)} appended offset ${offset}`;
+  ladder.event(loss.appended, say`${what}.`, say`It acted as the partition leader.`);
+  const cause = drawLoss(ladder, past, loss, "that record");
+  if (isTruncation) {
+    ladder.event(
+      one,
+      say`${nodeNoun(node)} truncated its log.`,
+      say`The leader reported that their logs diverge at offset ${offset}.`,
+      { tone: "warn" },
+    );
+    ladder.message(one.turn.message);
+  }
+  return ladder.finish("lost", title, say`${what} at ${seconds(loss.appended.atUs)}. ${cause}`);
+}
+
+/** Follows an appended batch from replica to replica. Returns null unless the batch is lost. */
+export function findLoss(past: Past, appended: Appended): Loss | null {
+  const { baseOffset } = appended.event;
+  /** The time at which each replica got the batch. */
+  const copies = new Map<number, number>();
+  const holders = new Set<number>();
+  const own = past
+    .before(appended)
+    .last(
+      "partitionLeaderChanged",
+      (one) => one.node === appended.node && isAbout(one.event, appended.event),
+    );
+  let epoch = own?.event.leaderEpoch ?? 0;
+  let lost: EventOf<"partitionLeaderChanged"> | null = null;
+  const kinds = [
+    "commandApplied",
+    "recordsAppended",
+    "replicaTruncated",
+    "partitionLeaderChanged",
+  ] as const;
+  for (const one of past.events(...kinds)) {
+    if (one.id <= (own?.id ?? appended.id - 1)) continue;
+    if (isKind(one, "commandApplied") && one.id > appended.id) {
+      const { command, noOpReason } = one.event;
+      // A later topic of the same name has other records.
+      if (
+        command.kind === "deleteTopic" &&
+        command.topic === appended.event.topic &&
+        noOpReason === null
+      )
+        return null;
+    } else if (isKind(one, "recordsAppended") && isAbout(one.event, appended.event)) {
+      const isCopy =
+        one.event.baseOffset === baseOffset && holders.has(one.turn.message?.flight.from.id ?? 0);
+      if (one === appended || (isCopy && !one.event.asLeader)) {
+        holders.add(one.node);
+        copies.set(one.node, one.atUs);
+      } else if (one.event.baseOffset <= baseOffset) holders.delete(one.node);
+    } else if (isKind(one, "replicaTruncated") && isAbout(one.event, appended.event)) {
+      if (one.event.toOffset <= baseOffset) holders.delete(one.node);
+    } else if (isKind(one, "partitionLeaderChanged") && isAbout(one.event, appended.event)) {
+      const { to, leaderEpoch, logEndOffset } = one.event;
+      if (one.node !== to || leaderEpoch <= epoch) continue;
+      epoch = leaderEpoch;
+      lost = holders.has(to) && logEndOffset > baseOffset ? null : (lost ?? one);
+    }
+  }
+  const isDestroyed = (node: number): boolean => {
+    const sinceUs = copies.get(node) ?? 0;
+    const crash = past.first("powerLost", (one) => one.node === node && one.atUs >= sinceUs);
+    const lie = past.faults.onNode(node, ["lyingDisk"], sinceUs);
+    const wipe = past.last(
+      "diskReplaced",
+      (one) => one.node === node && one.atUs >= sinceUs && (one.event.backupAtUs ?? 0) < sinceUs,
+    );
+    return (
+      wipe !== null || (crash?.event.keptBytes === 0 && lie !== null && lie.toUs >= crash.atUs)
+    );
+  };
+  const isReported =
+    past.last("ruleBroken") !== null &&
+    isLostIn(past.world, {
+      ...appended.event,
+      offset: baseOffset,
+    });
+  if (lost === null && !isReported && ![...holders].every(isDestroyed)) return null;
+  return { appended, holders: [...copies.keys()].sort((a, b) => a - b), takeover: lost };
+}
