@@ -29,6 +29,11 @@ for (const [name, colorScheme, viewport] of [
     await expectNoAxeViolations(page, "the initial page");
     await page.keyboard.press("1");
     await expect(cluster.region("Actions on n1")).toBeVisible();
+    // Entries fade in, and have their contrast only afterward.
+    await expect(page.locator(".mark-appears[data-ref^='entry:']").last()).toHaveCSS(
+      "opacity",
+      "1",
+    );
     await expectNoAxeViolations(page, "a log");
     await page.keyboard.press("d");
     await expect(cluster.diskRecords().first()).toBeVisible();

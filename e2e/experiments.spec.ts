@@ -52,7 +52,7 @@ function firstDot(path: Element): { x: number; y: number } {
 for (const [name, text] of [
   ["two-ask-at-once", /150–150 ms.*no leader: \d+.*paper > 10 s.*paper 287 ms/],
   ["what-acks-all-waits-for", /Majority, one slow disk 50 runs median \d/],
-  ["any-leader-at-any-price", /but lost 200 runs mean \d/],
+  ["any-leader-at-any-price", /but lost in \d+ of 200 runs mean \d/],
 ] as const) {
   test(`the experiment of ${name} is readable on every screen`, async ({ page }) => {
     const address = `/?lesson=${name}&step=experiment`;

@@ -135,6 +135,7 @@ test("the network and timers can be configured, and the page assesses the timer 
   await timers.getByRole("spinbutton", { name: "election ticks" }).fill("12");
   await expect(timers.getByRole("status", { name: "Verdict" })).not.toBeEmpty();
   await timers.getByRole("button", { name: "Restart with these timers" }).click();
+  await expect(dials.getByRole("spinbutton", { name: "loss %" })).toHaveValue("0");
   await page.getByRole("button", { name: /^Scenario:/ }).click();
   await page.getByRole("spinbutton", { name: "nodes" }).fill("5");
   await page.getByRole("button", { name: "Start a new run" }).click();

@@ -89,7 +89,7 @@ test("all panels agree on a five-broker cluster with two failed nodes", async ({
   // The headline's reason is behind its Why? button.
   await page.getByRole("button", { name: "Why? Explain the headline" }).click();
   await expect(page.getByRole("heading", { level: 1 })).toContainText(
-    `Why is entry ${last} not committed yet?`,
+    `Why is entry ${last} of term 3 not committed?`,
   );
 
   // The disk with the torn write.

@@ -198,9 +198,19 @@ function timeoutCause(ladder: Ladder, now: Past, start: RoleChange): RichText {
   ladder.event(start, say`${expired}.`, say`It started ${goal}.`, { kind: "timeout" });
   const past = now.before(start);
   const skew = past.faultOn(node, "fastClock");
+  const { leader } = past;
+  const unheard =
+    leader !== null &&
+    leader.atUs > past.atUs - past.electionTimeoutUs / 2 &&
+    past.obstacle(node, leader.node);
   return isFirst
     ? paragraph(
         say`${leaderSilence(ladder, past, start)}, so ${expired} at ${at}.`,
+        unheard &&
+          ladder.blamed(
+            say`${n} could not exchange messages with the new leader, ${nodeNoun(leader.node)}`,
+            unheard,
+          ),
         skew && ladder.blamed(say`That timer ran fast`, skew),
       )
     : say`${expired} at ${at}, which started ${goal}.`;
@@ -217,7 +227,10 @@ function leaderSilence(ladder: Ladder, past: Past, { node, event }: RoleChange):
   );
   const start = past.start(node);
   const term = event.to === "candidate" ? event.term - 1 : event.term;
-  const isVacant = term > (leadership?.elected.event.term ?? 0) && past.winner(term) === null;
+  const isVacant =
+    term > (leadership?.elected.event.term ?? 0) &&
+    past.winner(term) === null &&
+    candidatesOf(past, term).length > 0;
   const vacancy = isVacant ? say`, and no node had won ${termNoun(term)}` : "";
   if (leadership === null && !past.keeps("control")) return say`${n} heard from no leader`;
   if (leadership === null || (leadership.end?.id ?? Infinity) < (start?.id ?? 0)) {

@@ -8,6 +8,7 @@ import { valueName } from "../../sim/client/records.ts";
 import { newestMetadata, NO_METADATA } from "../cluster/appliedMetadata.ts";
 import { RecordReader } from "../cluster/recordReader.ts";
 import type { ExplainedFact, Explanation } from "../model/why.ts";
+import { plainText } from "../narration/richText.ts";
 import { explain } from "./explain.ts";
 import type { ExplainedRun } from "./explain.ts";
 import { judge, Oracle } from "./oracle.contract.ts";
@@ -143,7 +144,9 @@ test("in random runs with faults, answers state the fact and list only its cause
     const distinct = new Map<string, Explanation>();
     const fail = (answer: Explanation, problem: string): void => {
       const { question, fact } = answer;
-      problems.push(`seed ${seed}, ${question.ref} at ${question.atUs} (${fact}): ${problem}`);
+      problems.push(
+        `seed ${seed}, ${question.ref} at ${question.atUs} (${fact}): ${problem}: ${answer.steps.map(({ what }) => plainText(what)).join(" ")}`,
+      );
     };
     for (const { answer, allowed } of asked) {
       if (!allowed.includes(answer.fact)) fail(answer, `expected ${allowed.join(" or ")}`);

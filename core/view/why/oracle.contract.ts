@@ -251,9 +251,10 @@ export function* judge(answer: Explanation, oracle: Oracle): Generator<string> {
       )
         yield `${name} blocked nothing`;
     } else if (!oracle.leadsTo(step, outcome!)) {
-      // Without an outcome, the steps are the request or entry itself and its effects so far.
+      // Without an outcome, the steps are the request or entry itself and its effects so far. The same holds for a failed campaign.
       const isOwn =
-        hasNoOutcome && events.some((one) => ORIGINS.has(one.source) && oracle.leadsTo(one, step));
+        (hasNoOutcome || step.source === "voteRefused") &&
+        events.some((one) => ORIGINS.has(one.source) && oracle.leadsTo(one, step));
       const mayPrevent = hasNoOutcome || step.source === "roleChanged";
       const prevents =
         mayPrevent && events.some((one) => oracle.isDeposition(one) && oracle.leadsTo(step, one));
@@ -268,4 +269,5 @@ const ORIGINS: ReadonlySet<string> = new Set([
   "partitionEntryReached",
   "entryProposed",
   "roleChanged",
+  "recovered",
 ]);

@@ -157,11 +157,15 @@ export class ProducedRecord implements Handling {
         past.faultOn(node, "lyingDisk"),
         say`Its fsyncs report success, but persist nothing.`,
       );
-    return paragraph(
-      this.#accepted(past),
-      lies.length > 0 &&
-        say`But the fsyncs on ${nodeList(lies)} lied, which a broker cannot detect.`,
-    );
+    if (lies.length === 0) return this.#accepted(past);
+    const [n, { stored }] = [nodeNoun(this.#node), this];
+    if (stored !== null)
+      this.#ladder.event(
+        stored,
+        say`${n} appended ${this.name}.`,
+        say`It is the partition leader.`,
+      );
+    return say`Every replica that ${n} waited for had reported ${this.name} on disk. But the fsyncs on ${nodeList(lies)} lied, which a broker cannot detect.`;
   }
 
   #accepted(past: Past): RichText {
@@ -487,7 +491,7 @@ export class ProducedRecord implements Handling {
     const { acks } = this.#facts;
     const promise =
       acks === -1
-        ? say`The whole ISR had reported ${this.name} on disk.`
+        ? say`Every replica that ${n} waited for had reported ${this.name} on disk.`
         : say`With acks=${acks}, ${n} did not wait for ${acks === 0 ? "its disk or " : ""}any follower.`;
     return ladder.finish("lost", title, paragraph(promise, drawLoss(ladder, now, loss, this.name)));
   }

@@ -1,4 +1,4 @@
-import type { Delivery, RequestRecord } from "../../sim/index.ts";
+import type { CausedEvent, Delivery, RequestRecord } from "../../sim/index.ts";
 import { describeHit } from "../../sim/client/requests/faultText.ts";
 import { errorName } from "../../wire/index.ts";
 import { clientName } from "../cluster/eventContext.ts";
@@ -92,7 +92,12 @@ export function explainRequest(past: Past, request: RequestRecord): Answer {
     return ladder.finish(
       "unanswered",
       `Why did ${name} get no response?`,
-      paragraph(cause, end, next),
+      paragraph(
+        cause,
+        end,
+        !isTimeout && !isRefused && drawClosing(ladder, past, ended, exchange),
+        next,
+      ),
     );
   }
   const error = outcome.errorCode === 0 ? null : errorName(outcome.errorCode);
@@ -271,6 +276,37 @@ function unanswered(ladder: Ladder, past: Past, exchange: Exchange, handling: Ha
   if (pause === null)
     return isSent ? handling.waiting(past) : say`The client is still connecting to ${n}.`;
   return ladder.blamed(say`${n} has received the request but cannot respond`, pause);
+}
+
+/** Draws and describes why a broker closed a connection, unless the request's own way already shows that. */
+function drawClosing(
+  ladder: Ladder,
+  past: Past,
+  { turn }: CausedEvent,
+  { request, message }: Exchange,
+): RichText | null {
+  const [n, closing] = [nodeNoun(request.node), turn.message?.sentIn];
+  if (closing === undefined || message === null) return null;
+  const crash = past.faults.onNode(request.node, ["down"], closing.atUs);
+  if (crash !== null)
+    return past.isHandled(message) || past.isLost(message)
+      ? null
+      : ladder.blamed(say`${n} had gone down`, crash);
+  const rejection = past.last(
+    "produceDecided",
+    ({ turn: own, event }) => own === closing && event.errorCode !== 0,
+  );
+  const sent =
+    rejection &&
+    past.world.history.requests
+      .filter(
+        (one) => one.node === request.node && one.outcome.kind === "sent" && one.id < request.id,
+      )
+      .slice(-CANDIDATES_MAX);
+  const isSilent = sent?.some((one) => recordOf(past, one)?.isDecidedBy(rejection!));
+  return !isSilent
+    ? null
+    : say`${n} had rejected a record with acks=0, which a broker reports by closing the connection.`;
 }
 
 function drawHit(ladder: Ladder, hit: EventOf<"requestFaultHit">): RichText {

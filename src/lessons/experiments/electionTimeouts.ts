@@ -32,11 +32,11 @@ export function electionTrial(
     cluster seed=${seed} nodeCount=5 preVote=false checkQuorum=false contractChecker=false tickUs=${tickMs}ms electionTicks=${minMs / tickMs} maxElectionTicks=${maxMs / tickMs + 1} heartbeatTicks=${heartbeatTicks} keepElectionTimer=${keepElectionTimer} ${HARDWARE} brokerSessionTimeoutUs=60s brokerHeartbeatIntervalUs=20s
     setLink n4 n1 isCut=true
     setLink n5 n1 isCut=true
-    skewClock n1 percent=10
+    skewClock n1 percent=50
     timeOut n1
-    run 5ms
+    run 10ms
     skewClock n1 percent=100
-    run ${45_000 + heartbeatUs + spread(seed, heartbeatUs)}us
+    run ${40_000 + heartbeatUs + spread(seed, heartbeatUs)}us
     kill n1`;
   // Short timeouts would fit a thousand failed elections into ten seconds.
   return { script, measure: "election", limitMs: Math.min(10_000, 100 * minMs) };

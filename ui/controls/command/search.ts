@@ -7,13 +7,15 @@ import type { Command } from "./command.ts";
 export function searchCommands(commands: readonly Command[], text: string): readonly Command[] {
   const wanted = splitWords(text);
   if (wanted.length === 0) return commands;
-  return commands
+  const ranked = commands
     .flatMap((command) => {
       const rank = matchRank(command, wanted);
       return rank === null ? [] : [{ command, rank }];
     })
-    .sort((a, b) => a.rank - b.rank)
-    .map(({ command }) => command);
+    .sort((a, b) => a.rank - b.rank);
+  // Subsequences are only for typos, and would displace an exact match that is disabled.
+  const rankMax = (ranked[0]?.rank ?? 0) < 1 ? SUBSEQUENCE : Infinity;
+  return ranked.filter(({ rank }) => rank < rankMax).map(({ command }) => command);
 }
 
 /** Lower is better; null if any word does not match. */
@@ -32,13 +34,14 @@ function matchRank({ name, words = "" }: Command, wanted: readonly string[]): nu
 }
 
 const OTHER_WORD = 0.5;
+const SUBSEQUENCE = 4;
 
 function wordRank(words: readonly string[], wanted: string): number {
   const ranks = words.map((word) => {
     if (word === wanted) return 0;
     if (word.startsWith(wanted)) return 1;
     if (word.includes(wanted)) return 2;
-    return wanted.length > 2 && hasInOrder(word, wanted) ? 4 : Infinity;
+    return wanted.length > 2 && hasInOrder(word, wanted) ? SUBSEQUENCE : Infinity;
   });
   return Math.min(Infinity, ...ranks);
 }

@@ -90,7 +90,7 @@ function Newest(row: RequestRow): ReactNode {
       : [`entry ${entry.index} to commit`];
   });
   const isBad = record?.isLost === true || hasFailed(request);
-  const outcome = record?.isLost ? `${record.state}, then lost` : outcomeOf(request, awaited);
+  const outcome = record?.isLost ? `lost, though ${record.state}` : outcomeOf(request, awaited);
   return (
     <Choice
       of={`request:${request.id}`}

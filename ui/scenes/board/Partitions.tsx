@@ -47,8 +47,8 @@ export const Partitions = memo(function Partitions(props: PartitionsProps): Reac
   const topics = groups(names, topicOf);
   const pitch = names.length > FITTING_MAX ? 24 : 17;
   const tracks = topics.map(([, own]) => {
-    const length = own.length + (own.includes(used ?? "") ? USED_SPAN - 1 : 0);
-    return `minmax(${Math.max(52, length * pitch)}px, ${length}fr)`;
+    const span = own.length + (own.includes(used ?? "") ? USED_SPAN - 1 : 0);
+    return `minmax(${Math.max(52, own.length * pitch)}px, ${Math.max(2, span)}fr)`;
   });
   return (
     <section className="board-partitions" aria-label="Partitions">

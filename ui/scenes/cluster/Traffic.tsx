@@ -233,13 +233,14 @@ const Flight = memo(function Flight(props: FlightProps): ReactNode {
   const degrees = degreesOf(way.lane);
   // A caption goes on the outside of the ring if it has room there.
   const slope = Math.abs(Math.sin((degrees * Math.PI) / 180));
+  const isOfClient = flight.from.startsWith("c") || flight.to.startsWith("c");
   // The labels of the upper nodes leave room only below a shallow lane between them.
-  const isBelow = slope < 0.7 && way.lane.every(({ y }) => y < height / 2);
+  const isBelow = !isOfClient && slope < 0.7 && way.lane.every(({ y }) => y < height / 2);
   const isLevel = slope < 0.4 || isBelow;
   const outward = way.route(0.5).x < width / 2 ? -1 : 1;
   const hasRoom = way.lane.every(({ x }) => (outward < 0 ? x : width - x) > CAPTION_WIDTH * small);
   const sign = isLevel ? 0 : hasRoom ? outward : -outward;
-  const isOfClient = flight.from.startsWith("c") || flight.to.startsWith("c");
+
   const select = (): void =>
     dispatch(
       isOfClient

@@ -1,7 +1,6 @@
 import type { ReactNode } from "react";
 import { useView } from "../../pageContext.ts";
 import { Arrow } from "../marks/Arrow.tsx";
-import { Label } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import type { RingLayout } from "./clusterLayout.ts";
 import type { Member } from "./group.ts";
@@ -37,7 +36,7 @@ export function Votes({ members, layout, situation }: VotesProps): ReactNode {
         const deposer = deposerOf(member, situation);
         if (deposer === null) return null;
         const [from, to] = laneBetween(deposer, member.name);
-        const sign = from.x < to.x ? -1 : 1;
+
         return (
           <g key={member.name} className="mark-appears">
             <Arrow
@@ -47,15 +46,11 @@ export function Votes({ members, layout, situation }: VotesProps): ReactNode {
               weight={3}
               mark="message-arrow"
             />
-            <Label
-              x={(from.x + to.x) / 2 + sign * text}
-              y={(from.y + to.y) / 2 - text}
-              anchor={sign < 0 ? "end" : "start"}
-              tone="bad"
-              isStrong
-            >
-              {`${deposer}’s term ${member.term}`}
-            </Label>
+            <LaneLabel
+              layout={layout}
+              lane={[from, to]}
+              gap={1.6 * text}
+            >{`${deposer}’s term ${member.term}`}</LaneLabel>
           </g>
         );
       })}

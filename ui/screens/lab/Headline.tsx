@@ -11,6 +11,7 @@ const SHORT_MAX = 56;
 export function Headline(): ReactNode {
   const sentence = useView((state) => state.sentence);
   const atUs = useView((state) => state.sentenceAtUs);
+  const isViolated = useView(({ world }) => world?.safety.violation != null);
   const hasFailed = useView((state) => state.boot === "failed");
   const isReal = useView((state) => state.realBrokers != null);
   const ofMessage = useView(({ message }) =>
@@ -35,13 +36,18 @@ export function Headline(): ReactNode {
   const { what, why, subject } = sentence;
   const isTraced = subject !== undefined && !isReal;
   return (
-    <div className={isTraced && plainText(what).length <= SHORT_MAX ? "headline" : "headline long"}>
+    <div
+      className={
+        isTraced && !isViolated && plainText(what).length <= SHORT_MAX
+          ? "headline"
+          : "headline long"
+      }
+    >
       <h1>
         <ExplainedText text={what} />
       </h1>{" "}
-      {isTraced ? (
-        <WhyButton subject={subject} atUs={atUs} fact="Explain the headline" />
-      ) : (
+      {isTraced ? <WhyButton subject={subject} atUs={atUs} fact="Explain the headline" /> : null}
+      {isTraced && !isViolated ? null : (
         <p>
           <ExplainedText text={why} />
         </p>
