@@ -273,7 +273,7 @@ export class ProducedRecord implements Handling {
     const title = `Why was ${this.name} not acknowledged?`;
     const rule = say`With acks=0, the producer expects no response.`;
     if (decided === null) {
-      const isLost = hit !== null || (message?.flight.lostAtUs ?? Infinity) <= now.atUs;
+      const isLost = hit !== null || (message !== null && now.isLost(message));
       return isLost
         ? lost(undelivered())
         : ladder.finish("unacknowledged", title, paragraph(rule, undelivered()));

@@ -237,7 +237,7 @@ function unanswered(ladder: Ladder, past: Past, exchange: Exchange, handling: Ha
   const n = nodeNoun(request.node);
   const travel = (one: Delivery, subject: RichText, goal: RichText): RichText => {
     const fault = faults.of(one, atUs);
-    const isLost = (one.flight.lostAtUs ?? Infinity) <= atUs;
+    const isLost = past.isLost(one);
     const isMoving = fault === null && one.flight.arrivesAtUs > atUs;
     const state = say`${subject} ${isLost ? "never reached" : isMoving ? "is on its way to" : "has not been read by"} ${goal}`;
     const muted =

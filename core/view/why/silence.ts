@@ -139,7 +139,7 @@ export function missingConfirmation(
   const attempt = sent.at(-1);
   if (attempt !== undefined && isRejected(attempt))
     return say`${node} rejected ${subject}, because its log does not match before it.`;
-  const isMoving = attempt !== undefined && (attempt.flight.lostAtUs ?? Infinity) > atUs;
+  const isMoving = attempt !== undefined && !past.isLost(attempt);
   if (isMoving && isInInbox(attempt, atUs)) return say`The append is in ${node}'s inbox.`;
   if (isMoving && past.blameFor(attempt) === null)
     return say`${node} is about to receive ${subject}.`;
