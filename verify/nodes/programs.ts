@@ -74,7 +74,7 @@ export const GOROUTINES: NodeProgram = {
 
 export const ETCD: NodeProgram = {
   name: "etcd's Raft",
-  sources: ["verify/nodes/etcd"],
+  sources: ["core/examples/etcd"],
   build: GO_BUILD,
   command: ["./node"],
   stages: STAGES,
@@ -83,7 +83,7 @@ export const ETCD: NodeProgram = {
 
 export const RAFT_RS: NodeProgram = {
   name: "raft-rs",
-  sources: ["verify/nodes/raft-rs"],
+  sources: ["core/examples/raft-rs"],
   build: `cargo install --locked --force --path . --root . --target-dir "${CARGO_TARGET}"`,
   command: [join("bin", "node")],
   stages: STAGES,
