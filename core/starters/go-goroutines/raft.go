@@ -1,11 +1,12 @@
 // A Raft node with goroutines, blocking calls and a mutex. Fill in this file, following Figure 2 of
-// the Raft paper. host.go supplies the network, the disk and a fake clock.
+// the Raft paper. The other files supply the network, the disk and a fake clock.
 //
 //	go build
 //	chronik raft check --stage election -- ./node
 //
 // Use time, math/rand, channels and sync as usual, and fmt.Println to debug. One process runs all
-// nodes, so keep all state in the Raft struct. You need not stop your goroutines.
+// nodes, so keep all state in the Raft struct. You need not stop your goroutines. Avoid math/rand/v2,
+// whose top-level functions cannot be seeded. To debug a failed run: dlv debug -- raft-failure.jsonl
 //
 // Unlock the mutex before you sleep, call a peer or wait for a commit. A real node would stall
 // until then. Here the fake clock cannot advance while a goroutine waits for a mutex, so the run

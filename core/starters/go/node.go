@@ -4,16 +4,19 @@
 //	chronik raft check --stage election -- ./node
 //
 // The checker supplies time, randomness, the network and the disk, so use no clocks, goroutines or
-// files. One process runs all nodes, so keep all state in the Node. Use fmt.Println to debug.
+// files. One process runs all nodes, so keep all state in the Node. Use fmt.Println to debug,
+// or step through a failed run with: dlv debug -- raft-failure.jsonl
 package main
 
 import (
 	"bufio"
 	"encoding/json"
 	"fmt"
+	"math/rand"
 	"os"
 	"runtime/debug"
 	"slices"
+	"strings"
 )
 
 // Node is one server. Its exported fields are checked after every step.
@@ -22,6 +25,8 @@ type Node struct {
 	id       string
 	peers    []string
 	config   map[string]int // election_ms, heartbeat_ms, max_entries, snapshot_entries
+	now      int            // The node's clock in milliseconds, which is set before each handler.
+	random   *rand.Rand     // Seeded by the checker. Use it instead of the package.
 	Role     string         `json:"role"` // "follower", "candidate" or "leader"
 	Term     int            `json:"term"`
 	VotedFor *string        `json:"voted_for"`
@@ -96,8 +101,16 @@ func (n *Node) cancelTimer(name string) {
 
 // The rest is the protocol loop, which you need not change.
 
+type hostInput struct {
+	Step, Now int
+	Src, Dest string
+	Body      json.RawMessage
+	In        *hostInput // Set on the lines of a run file that are steps.
+}
+
 type hostBody struct {
 	Type, Name string
+	Seed       int64
 	NodeIDs    []string `json:"node_ids"`
 	Config     map[string]int
 	Disk       struct{ Node Disk }
@@ -121,13 +134,16 @@ func decode[T any](body []byte) (value T) {
 }
 
 // step handles one input, and adds the node's state to its "done" line.
-func step(nodes map[string]*Node, src, dest string, body []byte, done Object) {
+func step(nodes map[string]*Node, src, dest string, now int, body []byte, done Object) {
 	defer func() {
 		if reason := recover(); reason != nil {
 			fmt.Printf("panic: %v\n%s", reason, debug.Stack())
 			emit(dest, "host", Object{"type": "fail", "text": fmt.Sprint("panic: ", reason)})
 		}
 	}()
+	if node := nodes[dest]; node != nil {
+		node.now = now
+	}
 	if src[0] == 'n' {
 		nodes[dest].onMessage(src, decode[Message](body))
 	} else if src[0] == 'c' {
@@ -135,6 +151,7 @@ func step(nodes map[string]*Node, src, dest string, body []byte, done Object) {
 	} else if host := decode[hostBody](body); host.Type == "init" {
 		peers := slices.DeleteFunc(host.NodeIDs, func(id string) bool { return id == dest })
 		nodes[dest] = &Node{id: dest, peers: peers, config: host.Config, Role: "follower", KV: map[string]int{}}
+		nodes[dest].now, nodes[dest].random = now, rand.New(rand.NewSource(host.Seed))
 		nodes[dest].onStart(host.Disk.Node)
 	} else if host.Type == "timer" {
 		nodes[dest].onTimer(host.Name)
@@ -148,19 +165,26 @@ func step(nodes map[string]*Node, src, dest string, body []byte, done Object) {
 func main() {
 	os.Stdout = os.Stderr // Keeps fmt.Println out of the protocol.
 	nodes := map[string]*Node{}
-	for decoder := json.NewDecoder(os.Stdin); decoder.More(); check(stdout.Flush()) {
-		var input struct {
-			Step      int
-			Src, Dest string
-			Body      json.RawMessage
+	source := os.Stdin
+	if path := os.Args[len(os.Args)-1]; strings.HasSuffix(path, ".jsonl") {
+		file, err := os.Open(path)
+		check(err)
+		source = file
+	}
+	for decoder := json.NewDecoder(source); decoder.More(); check(stdout.Flush()) {
+		input := &hostInput{}
+		check(decoder.Decode(input))
+		if source != os.Stdin {
+			if input = input.In; input == nil {
+				continue
+			}
 		}
-		check(decoder.Decode(&input))
 		done := Object{"type": "done", "step": input.Step}
 		if input.Dest == "all" {
 			clear(nodes)
 			done["protocol"] = 1
 		} else {
-			step(nodes, input.Src, input.Dest, input.Body, done)
+			step(nodes, input.Src, input.Dest, input.Now, input.Body, done)
 		}
 		emit(input.Dest, "host", done)
 	}

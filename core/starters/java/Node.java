@@ -4,7 +4,8 @@
 //     chronik raft check --stage election -- java -jar target/node.jar
 //
 // The checker supplies time, randomness, the network and the disk, so use no clocks, threads or
-// files. One process runs all nodes, so keep no state in static fields. Use System.out to debug.
+// files. One process runs all nodes, so keep no state in static fields. Use System.out to debug,
+// or step through a failed run by giving main the argument raft-failure.jsonl.
 
 import com.google.gson.*;
 import java.io.*;
@@ -18,6 +19,8 @@ public class Node {
   final String id;
   final List<String> peers = new ArrayList<>();
   final JsonObject config; // election_ms, heartbeat_ms, max_entries, snapshot_entries
+  final Random random; // Seeded by the checker. Use no other generator.
+  long now; // The node's clock in milliseconds, which is set before each handler.
   String role = "follower"; // or "candidate" or "leader"
   int term, commit, applied;
   String votedFor, leader;
@@ -27,6 +30,7 @@ public class Node {
   Node(JsonObject init) {
     id = init.get("node_id").getAsString();
     config = init.getAsJsonObject("config");
+    random = new Random(init.get("seed").getAsLong());
     for (JsonElement node : init.getAsJsonArray("node_ids")) peers.add(node.getAsString());
     peers.remove(id);
   }
@@ -87,7 +91,7 @@ public class Node {
 
   // The rest is the protocol loop, which you need not change.
 
-  record Input(long step, String src, String dest, JsonObject body) {}
+  record Input(long step, long now, String src, String dest, JsonObject body, Input in) {}
 
   static final Gson GSON = new GsonBuilder().serializeNulls().create();
   static final PrintWriter STDOUT = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
@@ -97,31 +101,34 @@ public class Node {
   }
 
   /** Handles one input, and returns the fields of its "done" line. */
-  static JsonObject step(Map<String, Node> nodes, String src, String dest, JsonObject body) {
+  static JsonObject step(Map<String, Node> nodes, long now, String src, String dest, JsonObject body) {
     if (dest.equals("all")) {
       nodes.clear();
       return json("protocol", 1);
     }
     String type = body.get("type").getAsString();
+    if (src.equals("host") && type.equals("init")) nodes.put(dest, new Node(body));
+    nodes.get(dest).now = now;
     if (src.startsWith("n")) nodes.get(dest).onMessage(src, body);
     else if (src.startsWith("c")) nodes.get(dest).onRequest(src, body);
     else if (type.equals("timer")) nodes.get(dest).onTimer(body.get("name").getAsString());
-    else if (type.equals("init")) {
-      nodes.put(dest, new Node(body));
-      nodes.get(dest).onStart(body.getAsJsonObject("disk"));
-    }
+    else if (type.equals("init")) nodes.get(dest).onStart(body.getAsJsonObject("disk"));
     return json("state", nodes.get(dest).state());
   }
 
   public static void main(String[] args) throws IOException {
     System.setOut(System.err); // Keeps debug prints out of the protocol.
     Map<String, Node> nodes = new HashMap<>();
-    var stdin = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    for (String line; (line = stdin.readLine()) != null; STDOUT.flush()) {
+    boolean isRunFile = args.length > 0 && args[0].endsWith(".jsonl");
+    InputStream source = isRunFile ? new FileInputStream(args[0]) : System.in;
+    var lines = new BufferedReader(new InputStreamReader(source, StandardCharsets.UTF_8));
+    for (String line; (line = lines.readLine()) != null; STDOUT.flush()) {
       Input input = GSON.fromJson(line, Input.class);
+      if (isRunFile) input = input.in;
+      if (input == null) continue;
       JsonObject done = json();
       try {
-        done = step(nodes, input.src, input.dest, input.body);
+        done = step(nodes, input.now, input.src, input.dest, input.body);
       } catch (Exception | AssertionError | StackOverflowError error) {
         error.printStackTrace();
         emit(input.dest, "host", json("type", "fail", "text", error.toString()));

@@ -3,12 +3,16 @@
     chronik raft check --stage election -- python3 node.py
 
 The checker supplies time, randomness, the network and the disk, so use no clocks, threads or
-files. One process runs all nodes, so keep all state in the Node. Use print() to debug.
+files. One process runs all nodes, so keep all state in the Node. Use print() to debug, or
+step through a failed run with: python3 -m pdb node.py raft-failure.jsonl
 """
 
 import json
+import random
 import sys
 import traceback
+
+sys.stdout = sys.stderr  # Keeps print() out of the protocol.
 
 
 class Node:
@@ -16,6 +20,8 @@ class Node:
         self.id = init["node_id"]
         self.peers = [node for node in init["node_ids"] if node != self.id]
         self.config = init["config"]  # election_ms, heartbeat_ms, max_entries, snapshot_entries
+        self.now = 0  # The node's clock in milliseconds, which is set before each handler.
+        self.random = random.Random(init["seed"])  # Use this instead of the module.
         self.role = "follower"  # or "candidate" or "leader"
         self.term = 0
         self.voted_for = None
@@ -71,31 +77,39 @@ def emit(src, dest, body):
     sys.__stdout__.write(json.dumps({"src": src, "dest": dest, "body": body}) + "\n")
 
 
-def step(nodes, src, dest, body):
+def step(nodes, src, dest, body, now):
     """Handles one input, and returns the fields of its "done" line."""
     if dest == "all":
         nodes.clear()
         return {"protocol": 1}
+    if src == "host" and body["type"] == "init":
+        nodes[dest] = Node(body)
+    nodes[dest].now = now
     if src.startswith("n"):
         nodes[dest].on_message(src, body)
     elif src.startswith("c"):
         nodes[dest].on_request(src, body)
     elif body["type"] == "init":
-        nodes[dest] = Node(body)
         nodes[dest].on_start(body["disk"])
     elif body["type"] == "timer":
         nodes[dest].on_timer(body["name"])
     return {"state": nodes[dest].state()}
 
 
+def inputs():
+    """Reads stdin, or the run file that the last argument names, which leaves stdin to a debugger."""
+    if not sys.argv[-1].endswith(".jsonl"):
+        return map(json.loads, sys.stdin.buffer)
+    with open(sys.argv[-1], "rb") as file:
+        return [line["in"] for line in map(json.loads, file) if "in" in line]
+
+
 def main():
-    sys.stdout = sys.stderr  # Keeps print() out of the protocol.
     nodes = {}
-    for line in sys.stdin.buffer:
-        event = json.loads(line)
+    for event in inputs():
         dest, done = event["dest"], {"type": "done", "step": event["step"]}
         try:
-            emit(dest, "host", {**done, **step(nodes, event["src"], dest, event["body"])})
+            emit(dest, "host", {**done, **step(nodes, event["src"], dest, event["body"], event["now"])})
         except Exception as error:
             traceback.print_exc()
             emit(dest, "host", {"type": "fail", "text": f"{type(error).__name__}: {error}"})

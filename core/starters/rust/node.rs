@@ -6,10 +6,12 @@
 //! The checker supplies time, randomness, the network and the disk, so use no clocks, threads or
 //! files. Prefer `BTreeMap` to `HashMap`, whose order is random. One process runs all nodes, so
 //! keep all state in the `Node`. Use `println!` to debug, and RUST_BACKTRACE=1 for full traces.
+//! To step through a failed run, give the program the argument raft-failure.jsonl.
 #![allow(dead_code, unused_macros, unused_variables)]
 
 use serde_json::{from_value, json, Value};
 use std::collections::BTreeMap;
+use std::io::{BufRead, BufReader, Read};
 use std::panic::{catch_unwind, AssertUnwindSafe};
 
 // Keeps debug prints out of the protocol.
@@ -21,6 +23,8 @@ struct Node {
     id: String,
     peers: Vec<String>,
     config: Value,      // election_ms, heartbeat_ms, max_entries, snapshot_entries
+    now: u64,           // The node's clock in milliseconds, which is set before each handler.
+    seed: u64,          // Derive any randomness of your own from this.
     role: &'static str, // "follower", "candidate" or "leader"
     term: u64,
     voted_for: Option<String>,
@@ -89,18 +93,20 @@ fn emit(src: &str, dest: &str, body: Value) {
 }
 
 /// Handles one input, and returns the fields of its "done" line.
-fn step(nodes: &mut BTreeMap<String, Node>, src: &str, dest: &str, body: &Value) -> Value {
+fn step(nodes: &mut BTreeMap<String, Node>, now: u64, src: &str, dest: &str, body: &Value) -> Value {
     if dest == "all" {
         nodes.clear();
         return json!({"protocol": 1});
     }
     let node = nodes.entry(dest.into()).or_default();
+    node.now = now;
     if src.starts_with('n') {
         node.on_message(src, body);
     } else if src.starts_with('c') {
         node.on_request(src, body);
     } else if body["type"] == "init" {
         *node = Node::default();
+        (node.now, node.seed) = (now, body["seed"].as_u64().unwrap());
         (node.id, node.role, node.config) = (dest.into(), "follower", body["config"].clone());
         node.peers = from_value(body["node_ids"].clone()).unwrap();
         node.peers.retain(|peer| peer != dest);
@@ -113,10 +119,18 @@ fn step(nodes: &mut BTreeMap<String, Node>, src: &str, dest: &str, body: &Value)
 
 fn main() {
     let mut nodes = BTreeMap::new();
-    for line in std::io::stdin().lines() {
-        let input: Value = serde_json::from_str(&line.unwrap()).unwrap();
+    let source: Box<dyn Read> = match std::env::args().find(|word| word.ends_with(".jsonl")) {
+        Some(path) => Box::new(std::fs::File::open(path).unwrap()),
+        None => Box::new(std::io::stdin()),
+    };
+    for line in BufReader::new(source).lines() {
+        let line: Value = serde_json::from_str(&line.unwrap()).unwrap();
+        let input = line.get("in").unwrap_or(&line);
+        let Some(now) = input["now"].as_u64() else {
+            continue; // A run file also has lines that are not steps.
+        };
         let [src, dest] = ["src", "dest"].map(|field| input[field].as_str().unwrap());
-        let handle = AssertUnwindSafe(|| step(&mut nodes, src, dest, &input["body"]));
+        let handle = AssertUnwindSafe(|| step(&mut nodes, now, src, dest, &input["body"]));
         let mut done = catch_unwind(handle).unwrap_or_else(|panic| {
             let formatted = panic.downcast_ref::<String>().map(String::as_str);
             let text = formatted.or(panic.downcast_ref().copied());

@@ -11,6 +11,8 @@ class Node {
   id: string;
   peers: string[];
   config: Fields; // election_ms, heartbeat_ms, max_entries, snapshot_entries
+  now = 0; // The node's clock in milliseconds, which is set before each handler.
+  seed: number; // Derive any randomness of your own from this.
   role: "follower" | "candidate" | "leader" = "follower";
   term = 0;
   votedFor: string | null = null;
@@ -24,6 +26,7 @@ class Node {
     this.id = init.node_id;
     this.peers = init.node_ids.filter((id: string) => id !== this.id);
     this.config = init.config;
+    this.seed = init.seed;
   }
 
   /** The node starts or restarts. `disk` has everything that it has saved. */
@@ -84,7 +87,7 @@ function emit(src: string, dest: string, body: Fields): void {
 }
 
 /** Handles one input, and returns its outputs. */
-export function step({ step, src, dest, body }: Fields): Fields[] {
+export function step({ step, now, src, dest, body }: Fields): Fields[] {
   outputs = [];
   if (dest === "all") {
     nodes.clear();
@@ -92,6 +95,7 @@ export function step({ step, src, dest, body }: Fields): Fields[] {
   }
   if (src === "host" && body.type === "init") nodes.set(dest, new Node(body));
   const node = nodes.get(dest)!;
+  node.now = now;
   if (src.startsWith("n")) node.onMessage(src, body);
   else if (src.startsWith("c")) node.onRequest(src, body);
   else if (body.type === "init") node.onStart(body.disk);
@@ -102,11 +106,17 @@ export function step({ step, src, dest, body }: Fields): Fields[] {
 
 // The Workshop calls step() itself. In a terminal, run `npm install`, and then:
 //     chronik raft check --stage election -- node --import tsx node.ts
+// To debug a failed run: node --import tsx --inspect-brk node.ts raft-failure.jsonl
 if (typeof process !== "undefined") {
   globalThis.console = new console.Console(process.stderr); // Keeps logs out of the protocol.
-  const lines = process.getBuiltinModule("node:readline").createInterface(process.stdin);
+  const runFile = process.argv.find((word) => word.endsWith(".jsonl"));
+  const source = runFile
+    ? process.getBuiltinModule("node:fs").createReadStream(runFile)
+    : process.stdin;
+  const lines = process.getBuiltinModule("node:readline").createInterface(source);
   lines.on("line", (line) => {
-    const input = JSON.parse(line);
+    const input = runFile ? JSON.parse(line).in : JSON.parse(line);
+    if (input === undefined) return;
     try {
       outputs = step(input);
     } catch (error) {

@@ -1,4 +1,4 @@
-// The go-goroutines starter, completed up to the stage persistence. It builds with that starter's host.go.
+// The go-goroutines starter, completed up to the stage persistence. It builds with that starter's other files.
 package main
 
 import (
@@ -21,6 +21,7 @@ type Raft struct {
 	lastApplied int
 	kv          map[string]int
 	deadline    time.Time
+	random      *rand.Rand
 	nextIndex   map[NodeID]int
 	matchIndex  map[NodeID]int
 	waiting     map[Request]chan Response
@@ -61,6 +62,7 @@ type AppendEntriesReply struct {
 
 func NewRaft(host *Host) *Raft {
 	rf := &Raft{host: host, role: "follower", kv: map[string]int{}, waiting: map[Request]chan Response{}}
+	rf.random = rand.New(rand.NewSource(time.Now().UnixNano())) // This needs clocks that differ.
 	rf.changed = sync.NewCond(&rf.mu)
 	saved := persistentState{Log: []Entry{{}}}
 	host.Load(&saved)
@@ -81,7 +83,7 @@ func (rf *Raft) isMajority(count int) bool { return 2*count > len(rf.host.Peers)
 
 func (rf *Raft) resetDeadline() {
 	timeout := rf.host.ElectionTimeout
-	rf.deadline = time.Now().Add(timeout + time.Duration(rand.Int63n(int64(timeout))))
+	rf.deadline = time.Now().Add(timeout + time.Duration(rf.random.Int63n(int64(timeout))))
 }
 
 func (rf *Raft) observeTerm(term int) {
