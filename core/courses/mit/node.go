@@ -1,0 +1,215 @@
+//go:debug default=go1.25
+
+// This program runs a solution to the Raft lab of MIT 6.5840 under "chronik raft check", which
+// builds it with the solution and with bubble.go of the go-goroutines starter.
+package main
+
+import (
+	"bytes"
+	cryptorand "crypto/rand"
+	"fmt"
+	"math/rand"
+	"reflect"
+	"slices"
+	"sync"
+	"testing/synctest"
+	"time"
+	"unsafe"
+
+	"lab/labrpc"
+	solution "lab/solution"
+)
+
+// The course's network never duplicates a request.
+var hostFeatures = []string{"campaign", "no_duplicates", "thread_delays"}
+
+const (
+	hostUserPackage = "lab/solution"
+	// A heartbeat leaves with the next step, and some election timeouts exceed its interval by only 50 ms.
+	leaderTickMs = 20
+	// A method of Raft that takes this long counts as deadlocked.
+	blockedMsMax = 10_000
+	// A forced election advances the clock in these strides, and by at most this much.
+	campaignStride, campaignMax = 10 * time.Millisecond, 5 * time.Second
+)
+
+// raftAPI has the methods that are the same in all years.
+type raftAPI interface {
+	GetState() (term int, isLeader bool)
+	Start(command any) (index, term int, isLeader bool)
+}
+
+// runState holds the Go values to which messages and saves refer, because JSON would lose their
+// types, and gob's bytes differ between processes.
+type runState struct {
+	calls    map[string]*call
+	saves    []save
+	requests map[string]request // By command.
+	applied  map[int]appliedCommand
+}
+
+type save struct{ state, snapshot []byte }
+
+var (
+	// mu guards all of this package's state. It is never held while the solution's code runs.
+	mu  sync.Mutex
+	run runState
+)
+
+type node struct {
+	*hostBubble
+	network
+	service
+	observer
+	scheduler
+
+	raft    raftAPI
+	made    chan struct{} // Closed when raft is set.
+	pending []*invocation
+
+	// The fields of the persister, and their last values.
+	raftState, snapshot *[]byte
+	saved               save
+	savedAtMs           int
+}
+
+// invocation is a call to a method of Raft that has not returned.
+type invocation struct {
+	method  string
+	sinceMs int
+}
+
+// hostProblem returns the reason why the solution cannot be driven, or "".
+func hostProblem() string {
+	t := reflect.TypeOf(solution.Make)
+	if t.NumIn() != 4 || t.In(0) != reflect.TypeFor[[]*labrpc.ClientEnd]() || t.In(1) != reflect.TypeFor[int]() ||
+		t.In(2).Kind() != reflect.Pointer || t.In(3).Kind() != reflect.Chan || t.NumOut() != 1 {
+		return "Make must have the lab's parameters: peers, me, persister and applyCh."
+	}
+	if !t.Out(0).Implements(reflect.TypeFor[raftAPI]()) {
+		return "Raft must have the lab's methods GetState() (int, bool) and Start(interface{}) (int, int, bool)."
+	}
+	if fields := applyFields(); fields.command == nil || fields.index == nil {
+		return "ApplyMsg must have the lab's fields Command and CommandIndex."
+	}
+	return ""
+}
+
+func startRun() {
+	run = runState{calls: map[string]*call{}, requests: map[string]request{}, applied: map[int]appliedCommand{}}
+}
+
+func startNode(b *hostBubble) hostNode {
+	n := &node{hostBubble: b, made: make(chan struct{})}
+	b.sleepMax = 500 * time.Millisecond
+	b.onResume = n.watchLocks
+	n.watchLocks()
+	cryptorand.Reader = seededReader{}
+
+	makeRaft := reflect.ValueOf(solution.Make)
+	persister, applyCh := reflect.New(makeRaft.Type().In(2).Elem()), reflect.MakeChan(reflect.ChanOf(reflect.BothDir, makeRaft.Type().In(3).Elem()), 0)
+	n.load(persister.Elem())
+	n.startService(applyCh)
+	var peers []*labrpc.ClientEnd
+	for _, peer := range b.NodeIDs {
+		peers = append(peers, &labrpc.ClientEnd{Send: func(method string, args, reply any) bool {
+			return n.call(peer, method, args, reply)
+		}})
+	}
+	args := []reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(slices.Index(b.NodeIDs, b.id)), persister, applyCh}
+	go n.invoke("Make", func() {
+		n.raft = makeRaft.Call(args)[0].Interface().(raftAPI)
+		findLayout(n.raft)
+		close(n.made)
+	})
+	return n
+}
+
+type seededReader struct{}
+
+func (seededReader) Read(data []byte) (int, error) { return rand.Read(data) }
+
+func (n *node) step(in hostInput) (any, int) {
+	n.expireCalls()
+	synctest.Wait()
+	switch {
+	case in.isFromHost("campaign"):
+		n.campaign()
+	case in.Src[0] == 'n':
+		go n.receive(in.Src, in.Body)
+	case in.Src[0] == 'c':
+		go n.submit(in.Src, in.Body)
+	}
+	synctest.Wait()
+	state := n.state()
+	n.syncDisk()
+	if len(n.pending) > 0 && n.nowMs-n.pending[0].sinceMs > blockedMsMax {
+		all := bubbleGoroutines()
+		n.fail("deadlock", "%s has not returned for %d s. %s", n.pending[0].method, blockedMsMax/1000, blockedLines(all, all[0].bubble))
+	}
+	n.reportDelays()
+	switch {
+	case n.delayed > 0:
+		return state, n.Config["thread_delay_ms"]
+	case n.isLeader:
+		return state, leaderTickMs
+	}
+	return state, hostTickMs
+}
+
+// campaign advances the clock until the node's election timeout has expired.
+func (n *node) campaign() {
+	term, calls := n.term, n.callCount
+	for end := time.Now().Add(campaignMax); time.Now().Before(end); {
+		if !n.pollState() || n.isLeader || n.term != term || n.callCount != calls {
+			return
+		}
+		time.Sleep(campaignStride)
+		synctest.Wait()
+	}
+}
+
+// invoke runs a method of Raft, and keeps track of how long that takes.
+func (n *node) invoke(method string, body func()) {
+	own := &invocation{method, n.nowMs}
+	locked(func() { n.pending = append(n.pending, own) })
+	body()
+	locked(func() { n.pending = slices.DeleteFunc(n.pending, func(each *invocation) bool { return each == own }) })
+}
+
+func (n *node) fail(reason, format string, args ...any) {
+	n.emit("host", jsonObject{"type": "fail", "reason": reason, "text": fmt.Sprintf(format, args...)})
+}
+
+// load fills a new persister from the simulated disk.
+func (n *node) load(persister reflect.Value) {
+	field := func(name string) *[]byte {
+		if value := persister.FieldByName(name); value.IsValid() {
+			return (*[]byte)(unsafe.Pointer(value.UnsafeAddr()))
+		}
+		return new([]byte)
+	}
+	if n.Disk.Node != nil {
+		n.saved = run.saves[fromJSON[int](n.Disk.Node)]
+	}
+	n.raftState, n.snapshot = field("raftstate"), field("snapshot")
+	*n.raftState, *n.snapshot = bytes.Clone(n.saved.state), bytes.Clone(n.saved.snapshot)
+}
+
+// syncDisk saves the persister's contents if they have changed.
+func (n *node) syncDisk() {
+	mu.Lock()
+	defer mu.Unlock()
+	if bytes.Equal(*n.raftState, n.saved.state) && bytes.Equal(*n.snapshot, n.saved.snapshot) {
+		return
+	}
+	n.saved, n.savedAtMs = save{bytes.Clone(*n.raftState), bytes.Clone(*n.snapshot)}, n.nowMs
+	n.emit("host", jsonObject{"type": "save", "data": jsonObject{"node": len(run.saves)}})
+	run.saves = append(run.saves, n.saved)
+}
+
+func locked(body func()) {
+	mu.Lock()
+	defer mu.Unlock()
+	body()
+}

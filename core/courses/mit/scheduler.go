@@ -1,0 +1,129 @@
+package main
+
+import (
+	"fmt"
+	"hash/crc32"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	labsync "lab/sync"
+)
+
+const (
+	// A node's goroutines are delayed at the locks of one of this many functions.
+	siteOdds = 4
+	// Delays end this long after the node's last save, so they cannot disturb an idle cluster.
+	delayWindowMs = 300
+	// A line that locks this often while the clock stands still is in a loop that never sleeps.
+	spinsMax = 2000
+)
+
+// scheduler delays goroutines between their critical sections, so that other inputs can overtake them.
+type scheduler struct {
+	held       int // The number of locks that the node holds.
+	delayed    int // The number of goroutines that are being delayed.
+	delayCount int
+	delays     []string
+	spins      map[*site]*spinCount
+}
+
+// site is a place in the solution that locks or unlocks.
+type site struct{ function, line string }
+
+type spinCount struct {
+	at    time.Time
+	count int
+}
+
+type callers [3]uintptr
+
+var sites = map[callers]*site{}
+
+// watchLocks attributes all locks to this node, which is right because only one bubble runs at a time.
+func (n *node) watchLocks() { labsync.Observe = n.observeLock }
+
+func (n *node) observeLock(event labsync.Event) {
+	if event == labsync.Unlocked {
+		n.syncDisk() // The persister's own mutex makes this run after every save.
+	}
+	mu.Lock()
+	n.held += int(event)
+	if n.held > 0 || n.raft == nil {
+		mu.Unlock()
+		return
+	}
+	at := currentSite()
+	isSpinning, delay := event == labsync.Locking && n.isSpinning(at), n.drawDelay(at, event)
+	mu.Unlock()
+	if delay > 0 {
+		time.Sleep(delay)
+		locked(func() { n.delayed-- })
+	} else if isSpinning {
+		time.Sleep(time.Millisecond)
+	}
+}
+
+func (n *node) isSpinning(at *site) bool {
+	if n.spins == nil {
+		n.spins = map[*site]*spinCount{}
+	}
+	spin := n.spins[at]
+	if spin == nil || spin.count < spinsMax && spin.at != time.Now() {
+		spin = &spinCount{at: time.Now()}
+		n.spins[at] = spin
+	}
+	spin.count++
+	return spin.count > spinsMax
+}
+
+// drawDelay hashes the function's name, so that the same ones are slow in a shrunk run and after an edit.
+func (n *node) drawDelay(at *site, event labsync.Event) time.Duration {
+	delayMsMax := n.Config["thread_delay_ms"]
+	if delayMsMax == 0 || n.isPolling || n.nowMs-n.savedAtMs > delayWindowMs || at.line == "" {
+		return 0
+	}
+	draw := func(odds int, parts ...any) int {
+		return int(crc32.ChecksumIEEE(fmt.Append(nil, n.Seed, at.function, event, parts))%1009) % odds
+	}
+	if draw(siteOdds) != 0 {
+		return 0
+	}
+	ms := draw(delayMsMax+1, n.nowMs)
+	if ms == 0 {
+		return 0
+	}
+	n.delayed++
+	n.delayCount++
+	place := map[labsync.Event]string{labsync.Locking: "before the Lock", labsync.Unlocked: "after the Unlock"}[event]
+	n.delays = append(n.delays, fmt.Sprintf("A goroutine waits %d ms %s at %s.", ms, place, at.line))
+	// Go wakes goroutines whose sleeps end at one instant in a random order.
+	return time.Duration(ms)*time.Millisecond - time.Duration(n.delayCount)
+}
+
+func (n *node) reportDelays() {
+	slices.Sort(n.delays)
+	for _, text := range slices.Compact(n.delays) {
+		n.emit("host", jsonObject{"type": "note", "text": text})
+	}
+	n.delays = nil
+}
+
+// currentSite skips its own frame, and those of observeLock and of the mutex.
+func currentSite() *site {
+	var stack callers
+	runtime.Callers(5, stack[:])
+	if sites[stack] == nil {
+		sites[stack] = &site{}
+		for frames, more := runtime.CallersFrames(slices.Clone(stack[:])), true; more; {
+			var frame runtime.Frame
+			if frame, more = frames.Next(); strings.HasPrefix(frame.Function, hostUserPackage) {
+				*sites[stack] = site{frame.Function, fmt.Sprintf("%s:%d", filepath.Base(frame.File), frame.Line)}
+				break
+			}
+		}
+	}
+	return sites[stack]
+}
