@@ -45,6 +45,8 @@ export default {
         ...entryPoints.map(({ source }) => source),
         "examples/{broker,keyValueStore}.ts",
         "host/clusterWorker.ts",
+        "host/program/guardProcess.ts",
+        "host/program/pipeThread.ts",
         "host/program/searchThread.ts",
         "host/workshop/gradingProcess.ts",
       ],

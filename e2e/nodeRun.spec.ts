@@ -46,6 +46,16 @@ test("a node run opens at its failure, and can be played but not changed", async
   expect(await cluster.hash()).toBe(hash);
 });
 
+test("a message of a node run shows its fields and its response", async ({ page }) => {
+  await page.goto("/?file=runs/failed.jsonl");
+  await page.getByRole("button", { name: "Why?" }).click();
+  await page.locator('.why-drawing [data-ref^="message:"]').last().dispatchEvent("click");
+  await expect(page.getByRole("region", { name: "Fields" })).toContainText("request_vote");
+  await expect(page.getByRole("region", { name: "Response" })).toContainText("vote_grantedtrue");
+  await page.getByRole("button", { name: "Log", exact: true }).click();
+  await expect(page.getByRole("region", { name: "Fields" })).toBeHidden();
+});
+
 test("a served node run survives a bad file, and Back returns to it", async ({ cluster, page }) => {
   await page.goto("/?file=runs/failed.jsonl");
   await expect(page.getByRole("heading", HEADLINE)).toBeVisible();

@@ -1,14 +1,16 @@
+import type { ParsedNodeRun } from "@chronik/core/sim/program";
 import type { Intent, PageState, WorkshopRoute } from "../ui/page.ts";
 import type { LessonOpening } from "./lessons/openLesson.ts";
 import type { LiveRun, LiveRunHost } from "./live/liveRun.ts";
 import type { ObservedCluster } from "./live/observedCluster.ts";
 import type { WorkerLike } from "./session/port.ts";
+import { resultOfTask } from "./session/startWorker.ts";
 import { parseAddress } from "./share/address.ts";
 import { openHere } from "./share/openHere.ts";
 import { createOpening } from "./share/openRequest.ts";
 import type { FileRequest, Opening, OpenRequest } from "./share/openRequest.ts";
 import type { Parsed } from "./share/parsed.ts";
-import { nodeRunText } from "./share/runFile.ts";
+import { nodeRunText, rejectFile } from "./share/runFile.ts";
 import { servedFile } from "./share/servedFile.ts";
 
 export type EditedRequest = Extract<Intent, { readonly kind: "openEdited" }>;
@@ -115,8 +117,16 @@ async function loadFile(
 ): Promise<Parsed<Loaded | LoadedNodeRun>> {
   const text = nodeRunText(file.bytes);
   if (text !== null) {
-    const { openNodeRun } = await import("./nodeRun/nodeReplay.ts");
-    return map(openNodeRun(file.name, text), (nodeRun) => ({ nodeRun, name: file.name, address }));
+    const [{ openNodeRun }, read] = await Promise.all([
+      import("./nodeRun/nodeReplay.ts"),
+      resultOfTask<ParsedNodeRun>({ kind: "readNodeRun", text }),
+    ]);
+    if (typeof read === "string") return rejectFile(file.name, read);
+    return map(openNodeRun(file.name, read ?? text), (nodeRun) => ({
+      nodeRun,
+      name: file.name,
+      address,
+    }));
   }
   // A run that is too long for a link keeps the file's URL, so that a reload opens it again.
   return map(await openHere(file), (opening) => ({

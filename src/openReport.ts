@@ -1,9 +1,8 @@
-import type { Run } from "@chronik/core/sim";
 import type { RunReport } from "@chronik/core/sim/report";
 import type { PagePort } from "../ui/pageContext.ts";
 import type { Opening } from "./share/openRequest.ts";
 import type { PageStore } from "./store.ts";
-import { startTask } from "./session/startWorker.ts";
+import { resultOfTask } from "./session/startWorker.ts";
 
 /** Actions that come from cluster setup or from external clients, not from a test's fault injection. */
 const CLIENT_ACTIONS = /^(?:createTopic|connect|send|close|syncWallClock|advertise|rejectClient)$/;
@@ -38,7 +37,11 @@ export async function openReport(
   store.change({ density: "story", report: "playing" });
   const { run, viewAtUs, caption } = opening;
   const lastActionUs = run.actions.at(-1)?.atUs ?? 0;
-  const report = await play(run, Math.max(viewAtUs ?? 0, lastActionUs));
+  const report = await resultOfTask<RunReport>({
+    kind: "report",
+    run,
+    untilUs: Math.max(viewAtUs ?? 0, lastActionUs),
+  });
   if (!isOpen()) return;
   if (typeof report === "string") {
     const problem = store.pending().problem ?? {
@@ -54,18 +57,4 @@ export async function openReport(
   if (report !== null && !isChosen) {
     dispatch({ kind: "seek", atUs: timeIn(caption) ?? report.atUs });
   }
-}
-
-/** Resolves to the error message if the worker fails, and to null where workers are forbidden. */
-async function play(run: Run, untilUs: number): Promise<RunReport | string | null> {
-  const worker = startTask({ kind: "report", run, untilUs });
-  if (worker === null) return null;
-  const report = await new Promise<RunReport | string>((resolve) => {
-    worker.addEventListener("message", ({ data }: MessageEvent<RunReport>) => resolve(data));
-    worker.addEventListener("error", ({ message }) =>
-      resolve(message || "Check your network connection."),
-    );
-  });
-  worker.terminate();
-  return report;
 }

@@ -3,6 +3,7 @@
  */
 import type { Run } from "@chronik/core/sim";
 import { fitsBaseWorld } from "@chronik/core/sim/base";
+import type { ParsedNodeRun } from "@chronik/core/sim/program";
 import type { RunReport } from "@chronik/core/sim/report";
 import type { StoryResult } from "@chronik/core/sim/stories";
 import type { LessonNotes } from "../ui/screens/learn/paper/notes.ts";
@@ -22,11 +23,19 @@ export type WorkerTask =
   /** Responds with the notes for each lesson, in order. */
   | { readonly kind: "writeNotes"; readonly lessons: ReadonlyMap<string, Lesson> }
   | { readonly kind: "report"; readonly run: Run; readonly untilUs: number }
+  | { readonly kind: "readNodeRun"; readonly text: string }
   | { readonly kind: "trial"; readonly trial: Trial }
   | ObservedTask;
 
 type Request = CommandMessage | WorkerTask;
-type Response = FrameMessage | StoryResult | RunReport | LessonNotes | Outcome | ObservedResponse;
+type Response =
+  | FrameMessage
+  | StoryResult
+  | RunReport
+  | LessonNotes
+  | Outcome
+  | ParsedNodeRun
+  | ObservedResponse;
 
 /** The members of a worker's global scope that are used here; the DOM types only describe windows. */
 interface WorkerScope {
@@ -70,6 +79,8 @@ async function runTask(task: WorkerTask): Promise<void> {
   if (task.kind === "report") {
     const { reportOf } = await loadExtras();
     post(reportOf(task.run, task.untilUs));
+  } else if (task.kind === "readNodeRun") {
+    post((await loadExtras()).readNodeRun(task.text));
   } else if (task.kind === "trial") {
     post(runTrial(task.trial));
   } else if (task.kind === "playStories") {

@@ -21,10 +21,9 @@ export function pageFolder(): string | null {
   return folders.find((folder) => existsSync(join(folder, "index.html"))) ?? null;
 }
 
-/** The starters are not compiled, so they are outside `dist`. */
-export function starterFolder(language: string): string {
-  const core = IS_SOURCE ? ".." : "../..";
-  return fileURLToPath(new URL(`${core}/starters/${language}`, import.meta.url));
+/** The starters and the adapters for courses are not compiled, so they are outside `dist`. */
+export function sourceFolder(path: `${"starters" | "courses"}/${string}`): string {
+  return fileURLToPath(new URL(`${IS_SOURCE ? ".." : "../.."}/${path}`, import.meta.url));
 }
 
 export function version(): string {
@@ -34,7 +33,10 @@ export function version(): string {
 
 /** The entry point of a thread or process, which is an ES module even when the caller is CommonJS. */
 export function programUrl(
-  name: "clusterWorker" | "program/searchThread" | "workshop/gradingProcess",
+  name:
+    | "clusterWorker"
+    | `program/${"searchThread" | "pipeThread" | "guardProcess"}`
+    | "workshop/gradingProcess",
 ): URL {
   const extension = extname(import.meta.url).replace(".cjs", ".js");
   return new URL(name + extension, import.meta.url);

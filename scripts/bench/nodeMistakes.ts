@@ -6,7 +6,12 @@ import { join } from "node:path";
 import type { Report } from "../../core/host/program/report.ts";
 import { STAGES } from "../../core/sim/program/protocol.ts";
 import type { StageName } from "../../core/sim/program/protocol.ts";
-import { CORRECT_SOURCE, MISTAKES, sourceWith } from "../../verify/nodes/python/mistakes.ts";
+import {
+  CORRECT_SOURCE,
+  MISTAKES,
+  sourceWith,
+  TIMER_STYLES,
+} from "../../verify/nodes/python/mistakes.ts";
 import type { Mistake } from "../../verify/nodes/python/mistakes.ts";
 import { readOptions, refuse } from "../options.mjs";
 import { parseInteger } from "../../verify/options.ts";
@@ -23,6 +28,7 @@ program cannot be checked.
 
   --seconds N  time limit of each search (default ${TARGETS.seconds})
   --seed N     seed of the searches (default 1)
+  --timer NAME how the node keeps its election timeout: ${Object.keys(TIMER_STYLES).join(", ")} (default named)
   --list       print the mistakes and their IDs instead of searching`;
 
 type Result = Report & { readonly cpuSeconds: number };
@@ -35,11 +41,13 @@ export async function measureNodes(args: readonly string[]): Promise<void> {
     options: {
       seconds: { type: "string", default: `${TARGETS.seconds}` },
       seed: { type: "string", default: "1" },
+      timer: { type: "string", default: "named" },
       list: { type: "boolean" },
     },
   });
   const seconds = parseInteger("seconds", values.seconds, 1, 86_400, USAGE);
   const seed = parseInteger("seed", values.seed, 0, 2 ** 32 - 1, USAGE);
+  if (!Object.hasOwn(TIMER_STYLES, values.timer)) refuse(`Unknown timer "${values.timer}".`, USAGE);
   const ids = [CORRECT, ...MISTAKES.map(({ id }) => id)];
   for (const id of positionals) if (!ids.includes(id)) refuse(`Unknown mistake "${id}".`, USAGE);
   const chosen = positionals.length > 0 ? positionals : ids;
@@ -53,13 +61,15 @@ export async function measureNodes(args: readonly string[]): Promise<void> {
   const host = new URL("../../core/host/", import.meta.url);
   const chronik = await compile(
     new URL("chronik.ts", host),
-    new URL("program/searchThread.ts", host),
+    ...["searchThread", "pipeThread", "guardProcess"].map(
+      (name) => new URL(`program/${name}.ts`, host),
+    ),
   );
   process.on("exit", chronik.remove);
   const folder = mkdtempSync(join(tmpdir(), "chronik-nodes-"));
   const search: Search = (name, source, stage) => {
     const path = join(folder, name);
-    writeFileSync(`${path}.py`, source);
+    writeFileSync(`${path}.py`, TIMER_STYLES[values.timer]!(source));
     const options = { stage, seconds, seed, cores: 1, out: `${path}.jsonl` };
     const flags = Object.entries(options).map(([option, value]) => `--${option}=${value}`);
     return check(chronik.path, [...flags, "--", "python3", `${path}.py`]);

@@ -10,6 +10,8 @@ import { forbidFolder } from "./forbidFolder.mjs";
 const PROGRAMS = [
   "host/chronik.ts",
   "host/clusterWorker.ts",
+  "host/program/guardProcess.ts",
+  "host/program/pipeThread.ts",
   "host/program/searchThread.ts",
   "host/workshop/gradingProcess.ts",
 ];

@@ -1,12 +1,17 @@
 import { formatSeconds, isEqual, nodeName } from "@chronik/core/base";
-import type { Flight } from "@chronik/core/sim";
-import { describeNodeAction, entryAt, snapshotIndex } from "@chronik/core/sim/program";
-import type {
-  NodeRun,
-  NodeStep,
-  NodeVerdict,
-  ProgramAction,
-  ProgramWorld,
+import {
+  becameLeader,
+  crashTimes,
+  describeNodeAction,
+  entryAt,
+  isStart,
+  type KeyHistory,
+  type Message,
+  type NodeRun,
+  type NodeStep,
+  type NodeVerdict,
+  type ProgramAction,
+  snapshotIndex,
 } from "@chronik/core/sim/program";
 import type {
   Explanation,
@@ -15,44 +20,66 @@ import type {
   ExplanationStep,
   RichText,
 } from "@chronik/core/view";
-import { crashesOf } from "./projectNodes.ts";
-import { becameLeader, effectText, hasVoted, inputText, isStart, messageFacts } from "./wording.ts";
+import type { RecordedNode } from "./projectNodes.ts";
+import { effectText, hasVoted, inputText, messageFacts } from "./wording.ts";
 
 const ROWS_MAX = 7;
 const FAULTS_MAX = 2;
 const MESSAGES_PER_STEP_MAX = 4;
 
-/** Picks the steps and faults that bear most on the violation. `world` has reached it. */
-export function explainFailure({ run, verdict }: NodeRun, world: ProgramWorld): Explanation {
-  const ranked = rankedSteps(verdict, world);
+/** A run with its nodes and its history at the time of the violation. */
+export interface Failure extends NodeRun {
+  readonly processes: readonly RecordedNode[];
+  readonly history: KeyHistory;
+}
+
+/** Picks the steps and faults that bear most on the violation. */
+export function explainFailure(failure: Failure): Explanation {
+  const { run, verdict } = failure;
+  const ranked = rankedSteps(verdict, failure);
   const faults = run.actions
     .filter((action) => action.atUs <= verdict.atUs && isFault(action))
     .slice(-FAULTS_MAX);
-  const culprit = culpritOf(verdict, world);
+  const culprit = culpritOf(verdict, failure);
   const chosen = ranked
     .slice(0, ROWS_MAX - faults.length - (culprit === undefined ? 1 : 0))
     .toSorted((a, b) => a.exchange.in.step - b.exchange.in.step);
-  const { misfit } = world.history;
+  const { misfit } = failure.history;
   const lastLane =
-    misfit === null ? nodeName(verdict.nodes?.[0] ?? 1) : `c${misfit.operation.client}`;
+    misfit === null
+      ? (verdict.stall?.node ?? nodeName(verdict.nodes?.[0] ?? 1))
+      : `c${misfit.operation.client}`;
   const earlier = chosen.filter((step) => step !== culprit);
   // A node can take a step, crash and restart at one time, in that order.
   const steps = [
     ...earlier.filter((step) => !isStart(step)).map((step) => stepRow(step, verdict)),
     ...faults.map((fault) =>
-      row(fault.atUs, laneOf(fault, world), "fault", `${describeNodeAction(fault, world)}.`, ""),
+      row(
+        fault.atUs,
+        laneOf(fault, failure),
+        "fault",
+        `${describeNodeAction(fault, failure)}.`,
+        "",
+      ),
     ),
     ...earlier.filter(isStart).map((step) => stepRow(step, verdict)),
   ].toSorted((a, b) => a.atUs - b.atUs);
+  const repeats = verdict.stall?.count ?? 0;
   const last =
     culprit === undefined
-      ? row(verdict.atUs, lastLane, "event", verdict.text, "")
+      ? row(
+          verdict.atUs,
+          lastLane,
+          "event",
+          repeats > 1 ? `The deadline passed, after ${repeats} such requests.` : verdict.text,
+          "",
+        )
       : stepRow(culprit, verdict);
   steps.push({ ...last, atUs: verdict.atUs, tone: "bad" });
   // A request and its response connect two steps, even if the step between them is left out.
   const causes = new Set(chosen.map(({ cause }) => cause));
   const requests = new Set(
-    world.journal
+    failure.journal
       .filter(({ sent }) => sent.some((one) => causes.has(one)))
       .map(({ cause }) => cause),
   );
@@ -66,7 +93,7 @@ export function explainFailure({ run, verdict }: NodeRun, world: ProgramWorld): 
   const lanes = [
     lastLane,
     ...messages.flatMap(({ from, to }) => [from, to]),
-    ...world.processes.map(({ name }) => name),
+    ...failure.processes.map(({ name }) => name),
   ];
   return {
     question: { ref: "violation", atUs: verdict.atUs },
@@ -77,10 +104,10 @@ export function explainFailure({ run, verdict }: NodeRun, world: ProgramWorld): 
     steps,
     messages,
     spans: [
-      ...spansOf(world).filter(({ toUs }) => toUs >= steps[0]!.atUs),
+      ...spansOf(failure).filter(({ toUs }) => toUs >= steps[0]!.atUs),
       ...chosen.flatMap(saveOf),
     ],
-    eventCount: world.journal.length,
+    eventCount: failure.journal.length,
   };
 }
 
@@ -104,7 +131,7 @@ export const isFault = (action: ProgramAction): boolean =>
 /** The step that violated the invariant; undefined if a client or a deadline revealed the violation. */
 function culpritOf(
   { kind, atUs, nodes }: NodeVerdict,
-  { journal, history }: ProgramWorld,
+  { journal, history }: Failure,
 ): NodeStep | undefined {
   if (kind === "exception") return journal.at(-1);
   if (kind === "liveness" || history.misfit !== null) return undefined;
@@ -114,11 +141,13 @@ function culpritOf(
 }
 
 /** Steps in the causal past of the verdict's nodes, from the most telling to the least. */
-function rankedSteps(verdict: NodeVerdict, world: ProgramWorld): NodeStep[] {
+function rankedSteps(verdict: NodeVerdict, failure: Failure): NodeStep[] {
   const { position, term, nodes, figure2Step } = verdict;
   // A stale result comes from a node that has not heard of the steps that matter.
-  const past = causalPast(world.journal, world.history.misfit === null ? nodes : undefined);
-  const culprit = culpritOf(verdict, world);
+  const past = causalPast(failure.journal, failure.history.misfit === null ? nodes : undefined);
+  const stalled = stalledSteps(failure);
+  if (stalled.length > 0) return [...new Set([...stalled, ...causesOfStall(stalled[0]!, failure)])];
+  const culprit = culpritOf(verdict, failure);
   const changesEntry = ({ before, state }: NodeStep): boolean =>
     position !== undefined &&
     position > snapshotIndex(state) &&
@@ -127,10 +156,12 @@ function rankedSteps(verdict: NodeVerdict, world: ProgramWorld): NodeStep[] {
     position !== undefined && (before.commit ?? 0) < position && (state.commit ?? 0) >= position;
   const ranked = [
     culprit,
-    world.journal.find(({ exchange }) => exchange.in.step === figure2Step),
-    ...responsesAbout(world),
-    world.journal.find(commitsEntry),
-    ...world.journal.filter((step) => step.state.role === "leader" && changesEntry(step)).slice(-2),
+    failure.journal.find(({ exchange }) => exchange.in.step === figure2Step),
+    ...responsesAbout(failure),
+    failure.journal.find(commitsEntry),
+    ...failure.journal
+      .filter((step) => step.state.role === "leader" && changesEntry(step))
+      .slice(-2),
     ...past.filter((step) => step.state.term === term && becameLeader(step)),
     ...past
       .filter((step) => step.state.term === term && hasVoted(step))
@@ -142,6 +173,37 @@ function rankedSteps(verdict: NodeVerdict, world: ProgramWorld): NodeStep[] {
   ].filter((step) => step !== undefined);
   // A program without state, or one that does nothing, has only its last steps to show.
   return [...new Set(ranked.length > 1 ? ranked : [...ranked, ...past.slice(0, 3)])];
+}
+
+/** The steps that handled the first request of a stall, its response, and the next such request. */
+function stalledSteps({ verdict, journal }: Failure): NodeStep[] {
+  const ids = verdict.stall?.messages.map(({ id }) => id) ?? [];
+  const steps = journal.filter(({ cause }) => cause !== null && ids.includes(cause.id));
+  return [...steps, ...journal.filter((step) => repeatsStall(step, verdict)).slice(1, 2)];
+}
+
+export function repeatsStall({ atUs, cause }: NodeStep, { stall }: NodeVerdict): boolean {
+  const request = stall?.messages[0];
+  if (request === undefined || cause === null || atUs < stall!.sinceUs) return false;
+  return (
+    cause.from.name === request.src &&
+    cause.to.name === request.dest &&
+    cause.payload.body.type === request.body.type
+  );
+}
+
+/** The last election before a stall, and the last changes at both ends of its request. */
+function causesOfStall(first: NodeStep, { journal }: Failure): NodeStep[] {
+  const earlier = journal.slice(0, journal.indexOf(first));
+  const lastChange = ({ name }: Message["from"]): NodeStep | undefined =>
+    earlier.findLast(
+      (step) =>
+        nodeName(step.node) === name && step.state !== step.before && effectText(step) !== "",
+    );
+  const { from, to } = first.cause!;
+  return [earlier.findLast(becameLeader), lastChange(to), lastChange(from)].filter(
+    (step) => step !== undefined,
+  );
 }
 
 /** The steps of `nodes`, and all steps from which a chain of messages leads to them. Newest first. */
@@ -157,7 +219,7 @@ function causalPast(journal: readonly NodeStep[], nodes: NodeVerdict["nodes"]): 
 }
 
 /** The steps that sent the result that fits nowhere and the two before it for the same key, and the step that took its request. */
-function responsesAbout({ history, journal }: ProgramWorld): (NodeStep | undefined)[] {
+function responsesAbout({ history, journal }: Failure): (NodeStep | undefined)[] {
   const misfit = history.misfit?.operation;
   if (misfit === undefined) return [];
   const responses = history.operations
@@ -218,7 +280,7 @@ function row(
 
 const plain = (text: string): RichText => [{ text, ref: null }];
 
-function laneOf(fault: ProgramAction, { messages, processes }: ProgramWorld): string {
+function laneOf(fault: ProgramAction, { messages, processes }: Failure): string {
   const { node, nodes, from, message } = fault as {
     node?: number;
     nodes?: readonly number[];
@@ -230,7 +292,7 @@ function laneOf(fault: ProgramAction, { messages, processes }: ProgramWorld): st
   return processes[(end?.id ?? node ?? nodes?.[0] ?? from ?? 1) - 1]?.name ?? "n1";
 }
 
-function messageOf(flight: Flight, endUs: number): ExplanationMessage {
+function messageOf(flight: Message, endUs: number): ExplanationMessage {
   const { id, from, to, sentAtUs, arrivesAtUs, lostAtUs, heldAtUs } = flight;
   const { kind, answer: isResponse, title, caption } = messageFacts(flight);
   const label = kind === "append" && caption !== "" ? `append ${caption}` : title;
@@ -246,9 +308,9 @@ function saveOf({ node, atUs: fromUs, doneAtUs: toUs }: NodeStep): ExplanationSp
 }
 
 /** The periods in which each node was the leader or was down. */
-export function spansOf(world: ProgramWorld): ExplanationSpan[] {
-  return world.processes.flatMap(({ node, name: lane }) => {
-    const steps = world.journal.filter((step) => step.node === node && step.doneAtUs !== null);
+export function spansOf(failure: Failure): ExplanationSpan[] {
+  return failure.processes.flatMap(({ node, name: lane }) => {
+    const steps = failure.journal.filter((step) => step.node === node && step.doneAtUs !== null);
     const phaseOf = ({ doneAtUs, state }: NodeStep) => ({
       fromUs: doneAtUs!,
       kind: state.role,
@@ -256,21 +318,21 @@ export function spansOf(world: ProgramWorld): ExplanationSpan[] {
     });
     const phases = [
       ...steps.filter((step) => !isStart(step)).map(phaseOf),
-      ...crashesOf(world, node).map(({ atUs }) => ({
+      ...crashTimes(failure, node).map((atUs) => ({
         fromUs: atUs,
         kind: "down" as const,
         term: null,
       })),
       ...steps.filter(isStart).map(phaseOf),
     ]
-      .filter(({ fromUs }) => fromUs <= world.nowUs)
+      .filter(({ fromUs }) => fromUs <= failure.verdict.atUs)
       .toSorted((a, b) => a.fromUs - b.fromUs)
       .filter(
         ({ kind, term }, at, all) => kind !== all[at - 1]?.kind || term !== all[at - 1]?.term,
       );
     return phases.flatMap(({ kind, ...phase }, at) =>
       kind === "leader" || kind === "down"
-        ? { ...phase, kind, lane, toUs: phases[at + 1]?.fromUs ?? world.nowUs, label: "" }
+        ? { ...phase, kind, lane, toUs: phases[at + 1]?.fromUs ?? failure.verdict.atUs, label: "" }
         : [],
     );
   });

@@ -10,15 +10,16 @@ import { createPageStore } from "../store.ts";
 /** A hidden tab gets no frames, and must not skip ahead when it is shown again. */
 const FRAME_MS_MAX = 250;
 
-/** Plays a recording, starting at its end. A recording cannot change, so only the intents about time have an effect. */
+/** Plays a recording, starting at its failure or its stall. It cannot change, so only the intents about time and messages have an effect. */
 export function createNodePlayer(replay: NodeRunPort, page: PageState): NodeRunPlayer {
-  const { endUs, explanation } = replay.summary;
+  const { endUs, explanation, stall } = replay.summary;
   const frames = createFrameBus();
   const playback = createActor(playbackMachine).start();
   const store = createPageStore({
     ...page,
     nodeRun: replay,
     explanation,
+    selection: stall?.message ? { kind: "message", message: stall.message } : null,
     density: "story",
     world: null,
     lesson: null,
@@ -28,7 +29,7 @@ export function createNodePlayer(replay: NodeRunPort, page: PageState): NodeRunP
     branch: { name: "", others: [], recordsAtUs: [], ...replay.timeBar },
     playback: { ...page.playback, endUs, stepBy: "event", slowedBy: null },
   });
-  let nowUs = endUs;
+  let nowUs = stall?.atUs ?? endUs;
   let lastWallMs = Infinity;
   let isStale = true;
 
@@ -51,6 +52,14 @@ export function createNodePlayer(replay: NodeRunPort, page: PageState): NodeRunP
         playback.send({ type: "setSpeed", speed: intent.speed });
         // A controlled radio button must be updated synchronously.
         return tick(lastWallMs);
+      case "select":
+        return store.change({
+          selection: intent.selection?.kind === "message" ? intent.selection : null,
+        });
+      case "inspect":
+        if (intent.what?.kind === "flight")
+          store.change({ selection: { kind: "message", message: intent.what.id } });
+        return;
       case "seek":
         return seek(intent.atUs);
       case "nextEvent":

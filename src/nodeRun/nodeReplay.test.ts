@@ -2,10 +2,12 @@ import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
 import type { ProgramAction } from "@chronik/core/sim/program";
 import { createElement } from "react";
 import { describe, expect, test } from "vitest";
-import { formatNodeRun, nodeRunOf } from "../../core/sim/program/nodeRun.ts";
+import { formatNodeRun } from "../../core/sim/program/formatNodeRun.ts";
 import { ProgramWorld } from "../../core/sim/program/programWorld.ts";
 import { functionProgram } from "../../core/sim/program/protocol.ts";
 import type { Input } from "../../core/sim/program/protocol.ts";
+import { readNodeRun } from "../../core/sim/program/readNodeRun.ts";
+import { recordFailure } from "../../core/sim/program/recordFailure.ts";
 import STORED from "../../e2e/nodeRun.jsonl?raw";
 import { preloadScenes, SelectedScene } from "../../ui/scenes/Scene.tsx";
 import { sceneBox } from "../../ui/scenes/sceneBox.ts";
@@ -22,7 +24,7 @@ await preloadScenes();
 const SECOND = 1_000_000;
 
 function open(text: string): NodeRunPort {
-  const opened = openNodeRun("run.jsonl", text);
+  const opened = openNodeRun("run.jsonl", structuredClone(readNodeRun(text)));
   if (!opened.ok) throw new Error(opened.problem.detail);
   return opened.value;
 }
@@ -38,8 +40,8 @@ function record(handlers: Record<string, Handler>, ...actions: ProgramAction[]):
   });
   const options = { ...DEFAULT_RUN_OPTIONS, stage: "persistence" } as const;
   const world = new ProgramWorld({ seed: 1, options, actions }, program);
-  world.runUntil(10 * SECOND);
-  return open(formatNodeRun(nodeRunOf(world, true)!));
+  world.runUntil(40 * SECOND);
+  return open(formatNodeRun(recordFailure(world, true)));
 }
 
 const at = (
@@ -83,6 +85,12 @@ describe("a stored run of a Raft that ignores the last log term when it votes", 
     ]);
     expect(messages).toContainEqual(
       expect.objectContaining({ label: "append 1", to: "n1", fate: "lost" }),
+    );
+  });
+
+  test("opens although its init has another field", () => {
+    expect(whyOf(open(STORED.replaceAll('"type":"init"', '"type":"init","zone":"a"')))).toEqual(
+      whyOf(open(STORED)),
     );
   });
 
@@ -171,4 +179,70 @@ test("huge numbers, long texts and odd messages are drawn briefly", () => {
   expect(drawn(replay, SECOND)).toContain("constructor");
   expect(drawn(replay)).not.toMatch(/w{50}|NaN/);
   expect(replay.summary.steps.at(-1)!.printed).toMatch(/^…w{1,4000}end$/);
+});
+
+test("a held message and a crashed node are shown as they were at each time", () => {
+  const replay = record(
+    { campaign: () => ({ lines: [["n3", { type: "ping" }]], state: { role: "leader", term: 1 } }) },
+    at(1, "timeOut", 1),
+    { kind: "holdMessage", message: 1, atUs: SECOND + 10 },
+    at(2, "kill", 3),
+    { kind: "releaseMessage", message: 1, atUs: 5 * SECOND },
+    at(6, "timeOut", 2),
+  );
+  const facts = [1, 4, 6]
+    .map((seconds) => replay.viewAt(seconds * SECOND))
+    .map(({ flights: [ping], nodes }) => [
+      ping!.heldAtUs,
+      ping!.lostAtUs !== null,
+      nodes["n3"]!.process,
+    ]);
+  expect(facts).toEqual([
+    [null, false, "running"],
+    [SECOND + 10, false, "crashed"],
+    [null, true, "crashed"],
+  ]);
+});
+
+test("a missed deadline opens at the exchange that repeats, in the program's own spelling", () => {
+  const tick: [string, object] = ["host", { type: "set_timer", name: "tick", min_ms: 1_000 }];
+  const replay = record(
+    {
+      init: ({ dest }) => ({
+        lines: dest === "n1" ? [tick] : [],
+        state: { role: dest === "n1" ? "leader" : "follower", term: 1 },
+      }),
+      timer: ({ now }) => ({
+        lines: [
+          tick,
+          ...["n2", "n3"].map((to): [string, object] => [
+            to,
+            {
+              type: "AppendEntries",
+              PrevLogIndex: now < 3_000 ? 9 : 4,
+              Entries: [1],
+              SentAt: now,
+              LeaderCommit: Number(now > 9_000),
+            },
+          ]),
+        ],
+      }),
+      AppendEntries: ({ dest }) => ({
+        lines: [["n1", { type: "AppendEntries_res", Success: dest === "n2" }]],
+      }),
+    },
+    { atUs: 0, kind: "call", method: "finish", node: 0, staysIdle: false },
+  );
+  const { text, atUs, message } = replay.summary.stall!;
+  expect(text).toMatch(
+    /^n3 is stuck. From 3.\d+ s on, n3 received 27 AppendEntries requests from n1, and rejected each one/,
+  );
+  expect(replay.exchangeOf(message!).map(({ fields }) => fields)).toMatchObject([
+    { PrevLogIndex: "4" },
+    { Success: "false" },
+  ]);
+  expect(whyOf(replay)).toContain("n3 rejected the request.");
+  expect(replay.viewAt(atUs).flights.map(({ title }) => title)).toContain("AppendEntries 5");
+  const { store } = createNodePlayer(replay, initialState(defaultOpening()));
+  expect(store.getState()).toMatchObject({ world: { nowUs: atUs }, selection: { message } });
 });

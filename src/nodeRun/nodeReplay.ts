@@ -2,20 +2,22 @@ import { isEqual, nodeName } from "@chronik/core/base";
 import {
   describeNodeAction,
   entryAt,
-  readNodeRun,
-  replayNodeRun,
+  fieldOf,
+  historyAt,
+  isResponse,
+  type Message,
+  type NodeRun,
+  type NodeState,
+  type NodeStep,
+  type NodeVerdict,
+  type ParsedNodeRun,
+  parseNodeRun,
   snapshotIndex,
 } from "@chronik/core/sim/program";
-import type {
-  NodeRun,
-  NodeState,
-  NodeStep,
-  NodeVerdict,
-  ProgramWorld,
-} from "@chronik/core/sim/program";
-import type { RunView, WorldView } from "@chronik/core/view";
+import type { RunView } from "@chronik/core/view";
 import { runMark } from "@chronik/core/view/parts";
 import type {
+  NodeMessage,
   NodeRunPort,
   NodeRunSummary,
   NodeScene,
@@ -23,85 +25,130 @@ import type {
 } from "../../ui/screens/nodeRun/nodeRun.ts";
 import type { Parsed } from "../share/parsed.ts";
 import { rejectFile } from "../share/runFile.ts";
-import { explainFailure, isFault, spansOf } from "./explainFailure.ts";
-import { projectNodes } from "./projectNodes.ts";
-import { brief, effectText, hostTexts, inputText } from "./wording.ts";
+import { explainFailure, type Failure, isFault, repeatsStall, spansOf } from "./explainFailure.ts";
+import { nodesAt, projectNodes } from "./projectNodes.ts";
+import { brief, effectText, hostTexts, inputText, opText } from "./wording.ts";
 
 /** The numbers of characters shown for one step. The file has the rest. */
 const PRINTED_MAX = 4_000;
 const LINE_MAX = 4_000;
+const FIELD_MAX = 400;
+const ENTRIES_MAX = 5;
 
-export function openNodeRun(name: string, text: string): Parsed<NodeRunPort> {
+const NEEDS_WORKER = {
+  ok: false,
+  error:
+    "A file of release 0.4.0 cannot be upgraded in a sandboxed frame. Open the page in its own tab.",
+} as const;
+
+/** `file` is the worker's result, or else the text. */
+export function openNodeRun(name: string, file: ParsedNodeRun | string): Parsed<NodeRunPort> {
   const reject = (reason: string): Parsed<never> =>
     rejectFile(name, brief(reason, 1_000), 'Choose a file written by "chronik raft check".');
   try {
-    const read = readNodeRun(text);
-    return read.ok ? { ok: true, value: new NodeReplay(read.value) } : reject(read.error);
+    const read = typeof file === "string" ? parseNodeRun(file, () => NEEDS_WORKER) : file;
+    return read.ok ? { ok: true, value: replayOf(read.value) } : reject(read.error);
   } catch (error) {
     // The loader would report an exception as a failed download.
     return reject(`Its replay failed with ${String(error)}.`);
   }
 }
 
-/** Replays a validated node run from its tape. Such a run is short, so going back starts it again. */
-class NodeReplay implements NodeRunPort {
-  readonly summary: NodeRunSummary;
-  readonly timeBar: RunView;
-  readonly stopsUs: readonly number[];
-  readonly #nodeRun: NodeRun;
-  #world: ProgramWorld;
-
-  constructor(nodeRun: NodeRun) {
-    const world = replayNodeRun(nodeRun);
-    world.runUntil(nodeRun.verdict.atUs);
-    this.#nodeRun = nodeRun;
-    this.#world = world;
-    this.summary = summaryOf(nodeRun, world);
-    this.timeBar = timeBarOf(this.summary, world);
-    this.stopsUs = [
-      ...world.journal.flatMap(({ atUs, doneAtUs }) => [atUs, doneAtUs ?? atUs]),
-      ...this.summary.actions.map(({ atUs }) => atUs),
-    ].toSorted((a, b) => a - b);
-  }
-
-  viewAt(atUs: number): WorldView {
-    if (atUs < this.#world.nowUs) this.#world = replayNodeRun(this.#nodeRun);
-    this.#world.runUntil(atUs);
-    return projectNodes(this.#world, this.#nodeRun.verdict.position);
-  }
+function replayOf(nodeRun: NodeRun): NodeRunPort {
+  const { journal, verdict } = nodeRun;
+  const failure = {
+    ...nodeRun,
+    processes: nodesAt(nodeRun, verdict.atUs),
+    history: historyAt(nodeRun, verdict.atUs),
+  };
+  const summary = summaryOf(failure);
+  return {
+    summary,
+    timeBar: timeBarOf(summary, failure),
+    stopsUs: [
+      ...journal.flatMap(({ atUs, doneAtUs }) => [atUs, doneAtUs ?? atUs]),
+      ...summary.actions.map(({ atUs }) => atUs),
+    ].toSorted((a, b) => a - b),
+    viewAt: (atUs) => projectNodes(nodeRun, atUs),
+    exchangeOf: (id) => exchangeOf(nodeRun, id).map(messageView),
+  };
 }
 
-function summaryOf(nodeRun: NodeRun, world: ProgramWorld): NodeRunSummary {
-  const { run, verdict, name, isShrunk } = nodeRun;
-  const scenes = scenesOf(verdict, world);
+function exchangeOf({ messages, journal, verdict }: NodeRun, id: number): Message[] {
+  const stalled = verdict.stall?.messages.map((message) => message.id) ?? [];
+  if (stalled.includes(id)) return messages.filter((message) => stalled.includes(message.id));
+  for (const { cause, sent } of journal) {
+    const response = sent.find(
+      ({ to, payload }) => to === cause?.from && (to.kind === "client" || isResponse(payload.body)),
+    );
+    if (cause && response && (cause.id === id || response.id === id)) return [cause, response];
+  }
+  return messages.filter((message) => message.id === id);
+}
+
+function messageView({ id, from, to, payload }: Message): NodeMessage {
+  const { type, ...body } = payload.body;
+  const all = fieldOf(payload.body, "entries");
+  const entries = Array.isArray(all) ? all.slice(0, ENTRIES_MAX).map(entryView) : [];
+  const fields = Object.entries(body).map(([name, value]) => [
+    brief(name, 40),
+    Array.isArray(value) && value === all && value.length > 0
+      ? value.length
+      : brief(value, FIELD_MAX),
+  ]);
+  return {
+    name: brief(type, 40),
+    flight: { id, from: from.name, to: to.name },
+    fields: Object.fromEntries(fields),
+    entries,
+  };
+}
+
+function entryView(entry: unknown): NodeMessage["entries"][number] {
+  const [term, op, command] = ["term", "op", "command"].map((name) => fieldOf(Object(entry), name));
+  if (!Number.isInteger(term) || (op === undefined && command === undefined))
+    return { term: 0, text: brief(entry, FIELD_MAX) };
+  return { term: Number(term), text: `${opText(op ?? command)}, term ${term}` };
+}
+
+function summaryOf(failure: Failure): NodeRunSummary {
+  const { run, verdict, tape, isShrunk } = failure;
+  const { stall } = verdict;
+  const name = tape[0]!.out[0]!.body["name"] ?? "";
+  const scenes = scenesOf(verdict, failure);
   return {
     title: `${brief(name, 60) || "Your Raft"} · stage ${run.options.stage} · ${run.options.nodeCount} nodes`,
     headline: verdict.kind === "exception" ? "A node crashed" : `Violated: ${verdict.rule}`,
     text: verdict.text,
     meaning: verdict.meaning,
     figure2: verdict.figure2 ?? null,
+    stall: stall
+      ? { text: stall.text, atUs: stall.sinceUs, message: stall.messages[0]?.id ?? null }
+      : null,
+    notes: verdict.notes ?? [],
     endUs: verdict.atUs,
     isShrunk,
-    nodeNames: world.processes.map((process) => process.name),
+    nodeNames: failure.processes.map((process) => process.name),
     scenes,
     firstTab:
-      preferredScenes(verdict, world).find((kind) => scenes.some((scene) => scene.kind === kind)) ??
-      "why",
+      preferredScenes(verdict, failure).find((kind) =>
+        scenes.some((scene) => scene.kind === kind),
+      ) ?? "why",
     actions: run.actions
       .filter(({ atUs }) => atUs <= verdict.atUs)
       .map((action) => ({
         atUs: action.atUs,
-        text: describeNodeAction(action, world),
+        text: describeNodeAction(action, failure),
         isFault: isFault(action),
       })),
-    steps: world.journal.map(stepView),
-    explanation: explainFailure(nodeRun, world),
+    steps: failure.journal.map((step) => stepView(step, verdict)),
+    explanation: explainFailure(failure),
   };
 }
 
 function scenesOf(
   { position }: NodeVerdict,
-  { journal, history, options, processes }: ProgramWorld,
+  { journal, history, run: { options }, processes }: Failure,
 ): NodeScene[] {
   const has = (field: keyof NodeState): boolean => journal.some(({ state }) => field in state);
   const cluster: NodeScene = {
@@ -128,7 +175,7 @@ function scenesOf(
 }
 
 /** The scene counts an entry's replicas by its term, which misses those in snapshots and takes a rival `op` for one. */
-function isCountable(index: number, processes: ProgramWorld["processes"]): boolean {
+function isCountable(index: number, processes: Failure["processes"]): boolean {
   const entries = processes.flatMap(({ state }) => entryAt(state, index) ?? []);
   return (
     processes.every(({ state }) => snapshotIndex(state) < index) &&
@@ -136,15 +183,12 @@ function isCountable(index: number, processes: ProgramWorld["processes"]): boole
   );
 }
 
-function preferredScenes(
-  { position }: NodeVerdict,
-  { history }: ProgramWorld,
-): NodeScene["kind"][] {
+function preferredScenes({ position }: NodeVerdict, { history }: Failure): NodeScene["kind"][] {
   if (history.misfit !== null) return ["history"];
   return position === undefined ? ["cluster", "history"] : ["log", "cluster", "history"];
 }
 
-function stepView(step: NodeStep): StepView {
+function stepView(step: NodeStep, verdict: NodeVerdict): StepView {
   const { in: input, out, stderr = "" } = step.exchange;
   const texts = [stderr.trimEnd(), ...hostTexts(step, "note"), ...hostTexts(step, "fail")];
   const printed = texts.filter(Boolean).join("\n");
@@ -154,6 +198,7 @@ function stepView(step: NodeStep): StepView {
     node: nodeName(step.node),
     input: inputText(step),
     effect: effectText(step),
+    isStalled: repeatsStall(step, verdict),
     // A stack trace or a failed assertion comes last.
     printed: (printed.length > PRINTED_MAX
       ? `…${printed.slice(-PRINTED_MAX)}`
@@ -169,8 +214,8 @@ function stepView(step: NodeStep): StepView {
 // oxlint-disable-next-line no-control-regex -- Loggers color their lines for a terminal.
 const COLOR_CODE = /\u001b\[[\d;]*m/g;
 
-function timeBarOf({ actions, endUs }: NodeRunSummary, world: ProgramWorld): RunView {
-  const reigns = spansOf(world)
+function timeBarOf({ actions, endUs }: NodeRunSummary, failure: Failure): RunView {
+  const reigns = spansOf(failure)
     .filter(({ kind }) => kind === "leader")
     .toSorted((a, b) => a.fromUs - b.fromUs);
   const edges = [...new Set([0, ...reigns.flatMap(({ fromUs, toUs }) => [fromUs, toUs])])].toSorted(

@@ -1,6 +1,18 @@
-import type { Flight } from "@chronik/core/sim";
-import { lastIndex, lastTerm, snapshotIndex } from "@chronik/core/sim/program";
-import type { ProgramNode, ProgramWorld } from "@chronik/core/sim/program";
+import { nodeId, nodeName } from "@chronik/core/base";
+import {
+  completedStep,
+  type Conditions,
+  crashTimes,
+  historyAt,
+  isUp,
+  lastIndex,
+  lastTerm,
+  type Message,
+  type NodeRun,
+  type NodeState,
+  type NodeStep,
+  snapshotIndex,
+} from "@chronik/core/sim/program";
 import type { FlightView, LogCellView, LogRowView, NodeView, WorldView } from "@chronik/core/view";
 import { cutViews, historyView, linkViews } from "@chronik/core/view/parts";
 import { brief, messageFacts, opText } from "./wording.ts";
@@ -8,18 +20,31 @@ import { brief, messageFacts, opText } from "./wording.ts";
 /** The view has this many entries on either side of the entry in question. */
 const WINDOW = 40;
 const FLIGHTS_MAX = 300;
+/** A message stays in the view this long after it has arrived or was lost. */
+const RECENT_US = 2_000_000;
+
+/** A node at one time. One that is down keeps its last state. */
+export interface RecordedNode extends Pick<NodeStep, "node" | "timer"> {
+  readonly name: string;
+  readonly state: NodeState;
+  readonly crashedAtUs: number;
+}
 
 /** A view for the Cluster, Log and History scenes, from the state that the nodes have reported. */
-export function projectNodes(world: ProgramWorld, position: number | undefined): WorldView {
-  const { processes, options, faults } = world;
-  const nodes = processes.map((process) => nodeView(process, world));
+export function projectNodes(nodeRun: NodeRun, nowUs: number): WorldView {
+  const { options } = nodeRun.run;
+  const { position } = nodeRun.verdict;
+  const faults = nodeRun.conditions.findLast(({ atUs }) => atUs <= nowUs)!;
+  const processes = nodesAt(nodeRun, nowUs);
+  const timeoutUs = options.electionTicks * options.tickUs;
+  const nodes = processes.map((process) => nodeView(process, processes, faults, 2 * timeoutUs));
   const last = Math.max(...processes.map(({ state }) => lastIndex(state)));
   const firstIndex = Math.max(1, Math.min(last, position ?? last) - WINDOW);
   const leader = nodes.toSorted((a, b) => b.term - a.term).find(({ role }) => role === "leader");
-  const flights = [...world.recentFlights(), ...world.flights()].toSorted((a, b) => a.id - b.id);
+  const flights = flightsAt(nodeRun, nowUs);
   return {
     ...UNREPORTED,
-    nowUs: world.nowUs,
+    nowUs,
     summary: {
       term: Math.max(...nodes.map(({ term }) => term)),
       leader: leader?.name ?? null,
@@ -34,8 +59,8 @@ export function projectNodes(world: ProgramWorld, position: number | undefined):
       preVote: false,
       checkQuorum: false,
       heartbeatUs: options.heartbeatTicks * options.tickUs,
-      timeoutMinUs: electionUs(world),
-      timeoutMaxUs: 2 * electionUs(world),
+      timeoutMinUs: timeoutUs,
+      timeoutMaxUs: 2 * timeoutUs,
       heldLearners: [],
       rejections: {},
       reads: [],
@@ -51,9 +76,9 @@ export function projectNodes(world: ProgramWorld, position: number | undefined):
     flights: flights.slice(-FLIGHTS_MAX).map(flightView),
     log: { firstIndex, columns: [] },
     logs: Object.fromEntries(
-      processes.map((process) => [process.name, logView(process, firstIndex)]),
+      processes.map((process) => [process.name, logView(process, faults, firstIndex)]),
     ),
-    history: historyView(world.history),
+    history: historyView(historyAt(nodeRun, nowUs)),
   };
 }
 
@@ -95,25 +120,49 @@ const UNREPORTED = {
   inspection: null,
 } satisfies Partial<WorldView>;
 
-const electionUs = ({ options }: ProgramWorld): number => options.electionTicks * options.tickUs;
+export function nodesAt(nodeRun: NodeRun, nowUs: number): RecordedNode[] {
+  return Array.from({ length: nodeRun.run.options.nodeCount }, (_, at) => {
+    const node = nodeId(at + 1);
+    const { state = {}, timer = null } = completedStep(nodeRun, node, nowUs) ?? {};
+    const crashedAtUs = crashTimes(nodeRun, node).findLast((atUs) => atUs <= nowUs) ?? 0;
+    return { node, name: nodeName(node), state, timer, crashedAtUs };
+  });
+}
 
-function nodeView(process: ProgramNode, world: ProgramWorld): NodeView {
-  const { name, node, state, isRunning, isPaused } = process;
+function flightsAt({ messages, legs }: NodeRun, nowUs: number): Message[] {
+  const endOf = ({ lostAtUs, heldAtUs, arrivesAtUs }: Message): number =>
+    lostAtUs ?? (heldAtUs === null ? arrivesAtUs : Infinity);
+  return messages
+    .filter((message) => message.sentAtUs <= nowUs && endOf(message) >= nowUs - RECENT_US)
+    .map((message) => ({
+      ...message,
+      ...legs.find(({ id, untilUs }) => id === message.id && nowUs < untilUs),
+      lostAtUs: endOf(message) <= nowUs ? message.lostAtUs : null,
+    }));
+}
+
+function nodeView(
+  process: RecordedNode,
+  processes: readonly RecordedNode[],
+  faults: Conditions,
+  longestUs: number,
+): NodeView {
+  const { name, node, state } = process;
   const { role = "follower", term = 0 } = state;
-  const { processes, faults } = world;
-  const timer = role === "leader" ? undefined : process.timers.get("election");
+  const status = faults.statuses[node - 1];
+  const isRunning = isUp(status);
+  const timer = role === "leader" || !isRunning ? null : process.timer;
   const voters = processes.filter(
     (other) => other.state.term === term && other.state.voted_for === name,
   );
-  const crash = crashesOf(world, node).findLast(({ atUs }) => atUs <= world.nowUs);
-  const isCutFrom = (other: ProgramNode): boolean =>
+  const isCutFrom = (other: RecordedNode): boolean =>
     faults.cuts.some(({ nodes }) => nodes.includes(node) !== nodes.includes(other.node));
   return {
     name,
     id: node,
     process: isRunning ? "running" : "crashed",
-    hasPower: isRunning || crash?.kind === "killProcess",
-    processSinceUs: crash?.atUs ?? 0,
+    hasPower: status !== "powerless",
+    processSinceUs: process.crashedAtUs,
     role: !isRunning ? "follower" : role === "pre_candidate" ? "preCandidate" : role,
     term,
     votedFor: state.voted_for ?? null,
@@ -127,14 +176,14 @@ function nodeView(process: ProgramNode, world: ProgramWorld): NodeView {
     isolated:
       processes.length > 1 && processes.every((other) => other === process || isCutFrom(other)),
     timer:
-      timer === undefined
+      timer === null
         ? null
         : {
             startedAtUs: timer.setAtUs,
             expiresAtUs: timer.expiresAtUs,
-            longestUs: 2 * electionUs(world),
+            longestUs,
           },
-    isPaused,
+    isPaused: status === "paused",
     ...NO_BROKER,
   };
 }
@@ -153,14 +202,11 @@ const NO_BROKER = {
   clockPercent: 100,
 } as const;
 
-export const crashesOf = ({ run }: ProgramWorld, node: number): ProgramWorld["run"]["actions"] =>
-  run.actions.filter(
-    (action) =>
-      action.kind === "powerCut" ||
-      ((action.kind === "kill" || action.kind === "killProcess") && action.node === node),
-  );
-
-function logView({ name, state, isRunning }: ProgramNode, firstIndex: number): LogRowView {
+function logView(
+  { name, node, state }: RecordedNode,
+  { statuses }: Conditions,
+  firstIndex: number,
+): LogRowView {
   const { log = [], commit = 0, applied = 0, kv = {} } = state;
   const snapshot = snapshotIndex(state);
   const first = Math.max(firstIndex, snapshot + 1);
@@ -180,7 +226,7 @@ function logView({ name, state, isRunning }: ProgramNode, firstIndex: number): L
     }),
     commit,
     applied,
-    appliedKnown: isRunning,
+    appliedKnown: isUp(statuses[node - 1]),
     lastIndex: snapshot + log.length,
     lastTerm: lastTerm(state),
     persistedIndex: snapshot + log.length,
@@ -197,7 +243,7 @@ function logView({ name, state, isRunning }: ProgramNode, firstIndex: number): L
   };
 }
 
-function flightView(flight: Flight): FlightView {
+function flightView(flight: Message): FlightView {
   const { id, from, to, sentAtUs, arrivesAtUs, lostAtUs, heldAtUs } = flight;
   const { isWaiting, movesFromUs, movesFromFraction, isDuplicate } = flight;
   const times = { sentAtUs, arrivesAtUs, lostAtUs, heldAtUs, movesFromUs, movesFromFraction };

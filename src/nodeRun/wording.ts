@@ -1,18 +1,28 @@
 /** Words for a program's messages and steps. A program may put any JSON value into a message or an entry. */
 import { formatList } from "@chronik/core/base";
-import type { Flight } from "@chronik/core/sim";
-import { lastIndex, matchIndex, snapshotIndex } from "@chronik/core/sim/program";
-import type { NodeStep, Output } from "@chronik/core/sim/program";
+import {
+  fieldOf,
+  isResponse,
+  isStart,
+  lastIndex,
+  matchIndex,
+  type Message,
+  type NodeStep,
+  outcomeOf,
+  plainName,
+  requestType,
+  snapshotIndex,
+} from "@chronik/core/sim/program";
 import type { FlightKind, FlightView } from "@chronik/core/view";
 import { entriesText, rangeText } from "../../ui/scenes/log/facts.ts";
 
-const RPCS: ReadonlyMap<string, readonly [kind: FlightKind, name: string]> = new Map([
-  ["request_vote", ["vote", "RequestVote"]],
-  ["pre_vote", ["preVote", "PreVote"]],
-  ["append_entries", ["append", "AppendEntries"]],
-  ["heartbeat", ["heartbeat", "heartbeat"]],
-  ["install_snapshot", ["snapshot", "InstallSnapshot"]],
-]);
+const RPCS: readonly (readonly [kind: FlightKind, name: string])[] = [
+  ["vote", "RequestVote"],
+  ["preVote", "PreVote"],
+  ["append", "AppendEntries"],
+  ["heartbeat", "heartbeat"],
+  ["snapshot", "InstallSnapshot"],
+];
 
 const ERRORS = new Map<unknown, string>([
   [11, "11 (rejected)"],
@@ -36,17 +46,17 @@ export function opText(op: unknown): string {
   return type === "write" ? `${brief(key)}=${brief(value)}` : brief(op);
 }
 
-const bodyOf = ({ payload }: Flight): Output["body"] =>
-  payload.kind === "program" ? payload.body : { type: payload.kind };
-
 type MessageFacts = Required<
   Pick<FlightView, "kind" | "answer" | "refused" | "term" | "name" | "caption" | "title">
 >;
 
-export function messageFacts(flight: Flight): MessageFacts {
-  const body = bodyOf(flight);
-  const { type, term, entries, prev_log_index: previous } = body;
-  const outcome = body["vote_granted"] ?? body["success"];
+export function messageFacts(flight: Message): MessageFacts {
+  const { body } = flight.payload;
+  const { type } = body;
+  const [term, entries, previous] = ["term", "entries", "prev_log_index"].map((name) =>
+    fieldOf(body, name),
+  );
+  const outcome = outcomeOf(body);
   const facts = (kind: FlightKind, answer: boolean, name: string, caption = ""): MessageFacts => {
     const title = `${brief(name, 40)} ${caption}`.trim();
     const refused = answer && (outcome === false || type === "error");
@@ -69,10 +79,10 @@ export function messageFacts(flight: Flight): MessageFacts {
       type,
       ERRORS.get(body["code"]) ?? brief(body["code"] ?? body["value"]),
     );
-  const isResponse = type.endsWith("_res");
-  const [kind, name] = RPCS.get(isResponse ? type.slice(0, -4) : type) ?? [];
-  if (kind === undefined || name === undefined) return facts("append", false, type);
-  if (isResponse) {
+  const [kind, name] = RPCS.find((rpc) => plainName(rpc[1]) === plainName(requestType(body))) ?? [];
+  if (kind === undefined || name === undefined)
+    return facts(/vote/i.test(type) ? "vote" : "append", isResponse(body), type);
+  if (isResponse(body)) {
     const consent = kind === "vote" ? "vote" : kind === "preVote" ? "pre-vote" : "ack";
     return facts(
       kind,
@@ -89,12 +99,6 @@ export function messageFacts(flight: Flight): MessageFacts {
     typeof previous === "number" ? rangeText(previous + 1, previous + entries.length) : "",
   );
 }
-
-export const isStart = ({ cause, exchange }: NodeStep): boolean =>
-  cause === null && exchange.in.body.type === "init";
-
-export const becameLeader = ({ before, state }: NodeStep): boolean =>
-  state.role === "leader" && (before.role !== "leader" || before.term !== state.term);
 
 export const hasVoted = ({ before, state }: NodeStep): boolean =>
   state.voted_for != null && (before.voted_for !== state.voted_for || before.term !== state.term);
@@ -114,6 +118,11 @@ export function effectText(step: NodeStep): string {
   const effects = [
     electionText(step),
     ...logTexts(step),
+    step.sent.some(
+      ({ to, payload }) => to === step.cause?.from && outcomeOf(payload.body) === false,
+    )
+      ? "rejected the request"
+      : "",
     ...responses.map((flight) => `sent ${messageFacts(flight).title} to ${flight.to.name}`),
   ].filter((text) => text !== "");
   if (effects.length === 0) return "";

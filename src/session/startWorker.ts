@@ -19,3 +19,19 @@ export function startTask(task: WorkerTask): Worker | null {
     return null;
   }
 }
+
+/** Resolves to the error message if the worker fails, and to null where workers are forbidden. */
+export async function resultOfTask<Result extends object>(
+  task: WorkerTask,
+): Promise<Result | string | null> {
+  const worker = startTask(task);
+  if (worker === null) return null;
+  const result = await new Promise<Result | string>((resolve) => {
+    worker.addEventListener("message", ({ data }: MessageEvent<Result>) => resolve(data));
+    worker.addEventListener("error", ({ message }) =>
+      resolve(message || "Check your network connection."),
+    );
+  });
+  worker.terminate();
+  return result;
+}

@@ -41,6 +41,7 @@ export function useBrushing(): void {
 
 /** The selection for the message that an element draws, or null. */
 export function messageAt(target: EventTarget): Extract<Selection, { kind: "message" }> | null {
-  const [kind, id] = refOf(target)?.split(":") ?? [];
+  const [kind, id] =
+    (target as Element).closest("[data-ref]")?.getAttribute("data-ref")?.split(":") ?? [];
   return kind === "message" ? { kind, message: Number(id) } : null;
 }

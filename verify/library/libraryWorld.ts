@@ -39,7 +39,7 @@ export class LibraryWorld extends NodeWorld<LibraryCall> implements Group {
   #commandCount = 0;
 
   constructor(run: SimRun) {
-    super({ world: "library", ...run }, false);
+    super({ world: "library", ...run });
     this.options = run.options;
     const { nodeCount, spareCount = 0, checkProgress, skippedInvariants = [] } = this.options;
     const all = [...this.#group.rules, ...PROTOCOL_RULES, ...LIBRARY_RULES];

@@ -20,6 +20,7 @@ import { STARTERS } from "../../core/host/program/init.ts";
 import type { Report } from "../../core/host/program/report.ts";
 import { bundleModules } from "../../scripts/build/bundlePackage.mjs";
 import { root } from "../../scripts/install.mjs";
+import { type Edit, writeSolution } from "./course/solution.ts";
 
 const home = mkdtempSync(join(tmpdir(), "chronik-command-"));
 const dist = join(home, "dist/host");
@@ -36,7 +37,8 @@ beforeAll(async () => {
   );
   writeFileSync(join(home, "dist/package.json"), '{"type":"module"}');
   symlinkSync(join(root, "node_modules"), join(home, "node_modules"));
-  symlinkSync(join(root, "core/starters"), join(home, "starters"));
+  for (const name of ["starters", "courses"])
+    symlinkSync(join(root, "core", name), join(home, name));
 });
 afterAll(() => rmSync(home, { recursive: true }));
 
@@ -65,7 +67,8 @@ function project(change = ""): string {
 }
 
 function start(cwd: string, ...args: string[]) {
-  const env = { ...process.env, TMPDIR: join(cwd, "tmp") };
+  const bin = join(cwd, "bin");
+  const env = { ...process.env, TMPDIR: join(cwd, "tmp"), ...(existsSync(bin) && { PATH: bin }) };
   const child = spawn(process.execPath, [join(dist, "chronik.js"), "raft", ...args], { cwd, env });
   const ended = Promise.all([text(child.stdout), text(child.stderr), once(child, "exit")]);
   return {
@@ -119,6 +122,13 @@ describe.concurrent("a program that cannot be checked", () => {
     ["closes stdout", "if (step === 2) closeSync(1), hang()", /Step 2 .*closed its stdout/],
     ["closes stdin", "closeSync(0), writeSync(1, lines), hang()", /Step 1 .*closed its stdin/],
     ["has a syntax error", "}", /exited with code 1 before its first "done"[^]*SyntaxError/],
+    ...["continue", "throw 1", "lines = line({ type: 'error', code: 10 })"].map(
+      (onReset): [string, string, RegExp] => [
+        `is a Maelstrom node (${onReset})`,
+        `if (step === 0) ${onReset}; else lines = line({ type: 'init_ok', in_reply_to: 1 }, input.src)`,
+        /This is a Maelstrom node[^]*"done"/,
+      ],
+    ),
     ["exits immediately", "break", /exited with code 0 before its first "done"/],
     [
       "prints text",
@@ -167,6 +177,11 @@ test.each([
   [["--", "./node.mjs"], "not executable"],
   [[], 'Name the program after "--"'],
   [["--stage=elect", ...NODE], 'Did you mean "election"?'],
+  [["--", "node"], 'Write "./node"'],
+  [["--course=cmu"], 'Unknown course "cmu"'],
+  [["--course=mit", "a", "b"], 'Unexpected argument "b"'],
+  [["--course=mit", "missing"], "missing does not exist"],
+  [["--course=mit", "."], ". has no Raft package"],
   [["--runs=0", ...NODE], "--runs must be"],
   [["--shard=3/2", ...NODE], "--shard must be"],
   [["--out=no/run.jsonl", ...NODE], "Cannot write no/run.jsonl"],
@@ -186,7 +201,9 @@ test("accepts CRLF, blank lines, a byte order mark, split characters and much st
     lines = lines.replaceAll("\\n", "\\r\\n\\r\\n");
     if (step < 3) writeSync(2, Buffer.alloc(2 << 20, 0xe4))`);
   const { code, out } = await check(folder);
-  expect(out).toMatch(/^PASSED persistence: no violation in 3 runs .*snapshots\n$/);
+  expect(out).toMatch(
+    /^PASSED persistence: no violation in 3 runs .*snapshots\n\nThe runs reached:\n +\d+ {2}elections won/,
+  );
   expect(code).toBe(0);
 });
 
@@ -199,7 +216,8 @@ test("a crash is shrunk, keeps each step's stderr, and replays", async () => {
   );
   expect(code).toBe(1);
   const tape = linesOf(folder, "raft-failure.jsonl")
-    .slice(2, -1)
+    .filter((line) => line.startsWith('{"in"'))
+    .slice(0, -1)
     .map((line) => JSON.parse(line).stderr);
   expect(tape.length).toBeGreaterThan(3);
   expect(tape).toEqual(tape.map((_, step) => `at ${step}\n`));
@@ -214,13 +232,33 @@ test("a crash is shrunk, keeps each step's stderr, and replays", async () => {
   expect(recorded.out + live.err).not.toMatch(/(?!\n)\p{Cc}/u);
 });
 
-test("warns of nondeterminism, and leaves the run unshrunk", async () => {
+test("warns of nondeterminism, and still shrinks the run", async () => {
   const folder = project(
     "if (step === 1) writeSync(1, line({ type: 'save', data: { pid: process.pid } })); if (step === 9) break",
   );
   const { code, out } = await check(folder);
-  expect(out).toMatch(/not shrunk[^]*not deterministic.*step 1:[^]*"pid"[^]*a real clock/);
+  expect(out).toMatch(
+    /shortest failing run[^]*not deterministic.*step 1:[^]*"pid"[^]*a real clock/,
+  );
   expect(code).toBe(1);
+});
+
+test("both reports state that no election could be forced", async () => {
+  const folder = project(
+    `lines = lines.replace(/"protocol":1.*}}/, '"protocol":1,"features":["campaign","steady_clock"]}}')`,
+  );
+  expect((await check(folder)).out).toMatch(/^PASSED[^]*no run showed:\n {2}elections forced/);
+  expect((await report(folder)).unreached).toContain("forcedElections");
+});
+
+test("Ctrl+C reports the runs that have passed", async () => {
+  const folder = project("if (step === 0) appendFileSync('resets', 'x\\n')");
+  const { child, ended } = start(folder, "check", "--cores=1", "--seconds=600", "--", ...NODE);
+  await vi.waitFor(() => expect(linesOf(folder, "resets").length).toBeGreaterThan(8), WAIT);
+  child.kill("SIGINT");
+  expect((await ended).err).toMatch(
+    /INTERRUPTED persistence after \d+ runs.*without a violation[^]*elections won/,
+  );
 });
 
 test("names the checks that lacked state", async () => {
@@ -267,7 +305,7 @@ test("notices a crash while a daemon holds the pipes", async () => {
 test.each(["SIGINT", "SIGTERM", "SIGHUP", "SIGKILL"] as const)(
   "%s leaves no grandchild or temporary file",
   async (signal) => {
-    const folder = project("hang()");
+    const folder = project("if (step === 1) appendFileSync('hung', 'x\\n'), hang()");
     const { child, ended } = start(
       folder,
       "check",
@@ -278,7 +316,7 @@ test.each(["SIGINT", "SIGTERM", "SIGHUP", "SIGKILL"] as const)(
       '"$0" "$1"; exit',
       ...NODE,
     );
-    await vi.waitFor(() => expect(linesOf(folder, "pids").filter(isRunning)).toHaveLength(2), WAIT);
+    await vi.waitFor(() => expect(linesOf(folder, "hung")).toHaveLength(2), WAIT);
     child.kill(signal);
     expect((await ended).code).toBe(signal);
     await expectClean(folder);
@@ -309,4 +347,104 @@ test("the help and the manual list every starter", async () => {
     expect(existsSync(join(root, "core/starters", language, starter.edit))).toBe(true);
     for (const cell of Object.values(starter)) expect(manual).toContain(`\`${cell}\``);
   }
+});
+
+describe("--course mit", () => {
+  const withGo = test.skipIf(spawnSync("go", ["version"]).status !== 0);
+
+  async function checkCourse(year: 2017 | 2020 | 2025, edits: readonly Edit[], ...args: string[]) {
+    const folder = project();
+    writeSolution(join(folder, "my läb"), year, edits);
+    const files = () => readdirSync(join(folder, "my läb"), { recursive: true });
+    const before = files();
+    const { out, code } = await raft(folder, "check", "--course=mit", "--json", ...args);
+    expect(files()).toEqual(before);
+    return { code, ...(JSON.parse(out) as Report) };
+  }
+
+  withGo.each([
+    [2017, "my läb/src/raft", "replication"],
+    [2020, "my läb/src", "persistence"],
+    [2025, "my läb", "snapshots"],
+  ] as const)("a correct solution of %i in %s passes %s", async (year, folder, stage) => {
+    const { code, verdict, error, unchecked, reached } = await checkCourse(
+      year,
+      [],
+      "--runs=15",
+      `--stage=${stage}`,
+      folder,
+    );
+    expect([code, verdict, error]).toEqual([0, null, null]);
+    expect(reached!.forcedElections).toBeGreaterThan(0);
+    if (stage === "snapshots") expect(reached!.snapshots).toBeGreaterThan(0);
+    else expect(unchecked).toEqual([]);
+  });
+
+  const LEADS = 'rf.role, rf.leader = "leader", rf.host.ID';
+  withGo.each<[string, Edit, RegExp]>([
+    ["Election Safety", [" && rf.currentTerm == args.Term", ""], /both became leader/],
+    [
+      "The program does not crash",
+      [LEADS, "_ = rf.log[9]"],
+      /raft.go:\d+: panic: .*index out of range/,
+    ],
+    ["The program does not deadlock", [LEADS, "rf.mu.Lock()"], /blocked at .*raft.go:\d+ \(Lock\)/],
+    [
+      "Committed entries are applied in order",
+      ["p.sent++", "p.sent = 1"],
+      /delivered index 1, but the service expected index 2/,
+    ],
+  ])("finds a violation of: %s", async (rule, edit, text) => {
+    const { verdict } = await checkCourse(
+      2025,
+      [edit],
+      "--runs=500",
+      `--stage=${rule.includes("applied") ? "replication" : "election"}`,
+    );
+    expect(verdict).toMatchObject({ rule, text: expect.stringMatching(text) });
+  });
+
+  withGo("sees the state of a leader that sleeps with its mutex locked", async () => {
+    const sleep = "time.Sleep(rf.host.HeartbeatInterval)";
+    const { verdict, reached } = await checkCourse(
+      2025,
+      [[sleep, `rf.mu.Lock(); ${sleep}; rf.mu.Unlock()`]],
+      "--runs=1",
+    );
+    expect([verdict, reached!.results]).toEqual([null, 2]);
+  });
+
+  withGo("suggests an earlier stage for an unfinished lab", async () => {
+    const { verdict } = await checkCourse(2025, [["go p.forward(applyCh)", ""]], "--runs=1");
+    expect(verdict!.notes).toContainEqual(expect.stringContaining("--stage election"));
+  });
+
+  withGo.each<[readonly Edit[], string, RegExp]>([
+    [
+      [[LEADS, "oops()"]],
+      "election",
+      /does not compile:\n {2}my läb\/src\/raft\/raft.go:\d+:\d+: undefined: oops$/,
+    ],
+    [[["CommandId", "Slot"]], "election", /ApplyMsg must have/],
+    [[], "snapshots", /has no method Snapshot/],
+  ])("exits with 2 for %j at the stage %s", async (edits, stage, message) => {
+    expect(await checkCourse(2020, edits, `--stage=${stage}`)).toMatchObject({
+      code: 2,
+      error: expect.stringMatching(message),
+    });
+  });
+
+  test.each([
+    ["gofmt", "command not found"],
+    ["go", "go1.22.5 is too old"],
+  ])("explains a PATH with only an old %s", async (name, message) => {
+    const folder = project();
+    writeSolution(folder, 2025, []);
+    mkdirSync(join(folder, "bin"));
+    writeFileSync(join(folder, "bin", name), "#!/bin/sh\necho go1.22.5", { mode: 0o755 });
+    expect(await raft(folder, "check", "--course=mit")).toMatchObject({
+      code: 2,
+      err: expect.stringContaining(message),
+    });
+  });
 });

@@ -6,12 +6,13 @@ import { expect, test } from "vitest";
 import { scaled } from "../../core/base/testScale.contract.ts";
 import type { Finding } from "../../core/sim/explore/index.ts";
 import { diagnose } from "../../core/sim/program/figure2.ts";
-import { formatNodeRun, readNodeRun } from "../../core/sim/program/nodeRun.ts";
+import { formatNodeRun } from "../../core/sim/program/formatNodeRun.ts";
 import type { NodeRun } from "../../core/sim/program/nodeRun.ts";
 import { ProgramSearch, rerun } from "../../core/sim/program/programSearch.ts";
 import { ProgramWorld } from "../../core/sim/program/programWorld.ts";
 import { functionProgram, STAGES } from "../../core/sim/program/protocol.ts";
 import type { Program, StageName } from "../../core/sim/program/protocol.ts";
+import { readNodeRun } from "../../core/sim/program/readNodeRun.ts";
 
 const PATH = new URL("../../core/workshop/exercises/raftSolution.ts", import.meta.url);
 const SOURCE = readFileSync(PATH, "utf8");
@@ -105,7 +106,11 @@ test.each<[string, StageName, ...Hunk]>([
   expect(failure?.verdict.figure2).toContain(rule);
   const { run, verdict } = failure!;
   expect(run.actions.length).toBeLessThanOrEqual(15);
-  expect(readNodeRun(formatNodeRun(failure!))).toEqual({ ok: true, value: failure });
+  const read = readNodeRun(formatNodeRun(failure!));
+  expect(read.ok && formatNodeRun(read.value)).toBe(formatNodeRun(failure!));
+  expect(read.ok && read.value.journal.map(({ state }) => state)).toEqual(
+    failure!.journal.map(({ state }) => state),
+  );
   expect(rerun(program, failure!)).toEqual({ verdict, difference: null });
 
   const fixed = new ProgramWorld(run, programWith());
@@ -153,10 +158,42 @@ test("without state, a correct Raft passes, but its election cannot be checked",
   expect(() => check(programWith(NO_STATE), "election", 1)).toThrow("role and term");
 });
 
-test("reports state that survives a reset, and records the failure without shrinking it", () => {
+test("reports state that survives a reset, and still shrinks the failure", () => {
   const counter: Hunk = ["const nodes = new Map", "let count = 0; $&"];
   const counted: Hunk = ["term, ...last }", "term, id: count++, ...last }"];
   const [failure, search] = check(programWith(counter, counted, STALE_READS), "replication", 500);
   expect(search.difference?.second).toContain('"id":0');
-  expect(readNodeRun(formatNodeRun(failure!))).toMatchObject({ value: { isShrunk: false } });
+  expect(readNodeRun(formatNodeRun(failure!))).toMatchObject({ value: { isShrunk: true } });
+});
+
+test("finds two leaders in one term if the timer has another name", () => {
+  const program = programWith([
+    'isCurrent && this.role === "candidate"',
+    'this.role === "candidate"',
+  ]);
+  const renamed = functionProgram(
+    () => (input) =>
+      rename(program.step(rename(input, "alarm", "election")).out, "election", "alarm"),
+  );
+  expect(check(renamed, "election", 100)[0]?.verdict.rule).toBe("Election Safety");
+});
+
+const rename = <Value>(value: Value, from: string, to: string): Value =>
+  JSON.parse(JSON.stringify(value).replaceAll(`"${from}"`, `"${to}"`));
+
+test("rejects a placeholder in the reported log", () => {
+  const program = programWith(["state: node.state()", "state: { log: [{ term: 0 }] }"]);
+  expect(() => check(program, "replication", 1)).toThrow("placeholder");
+});
+
+test("names the last message of a stuck node if nothing repeats", () => {
+  const [failure] = check(
+    programWith(['this.setTimer("heartbeat", this.config.heartbeat_ms);', ""]),
+    "election",
+    1,
+  );
+  expect(failure?.verdict.stall).toMatchObject({
+    count: 1,
+    messages: [{ body: { type: "append_entries" } }],
+  });
 });

@@ -30,6 +30,10 @@ export function starterCheck(language: string): Check {
       if (report.verdict?.rule !== LEADER_ELECTED.name) {
         throw unexpected(`a violation of "${LEADER_ELECTED.name}"`, report);
       }
+      const [file, ...args] = [...starter.run.split(" "), report.runFile!];
+      const { out, err } = await spawnProgram({ file, args, cwd: trial.folder }, NO_TIME_LIMIT);
+      if (!/"step": ?3\b/.test(out))
+        throw new Error(`The starter does not play a run file:\n${err}`);
       trial.report(`fails as expected: ${report.verdict.text}`);
     },
   };
@@ -103,9 +107,7 @@ function raftCommand({ folder }: Trial, args: readonly string[]): Command {
 }
 
 function unexpected(expected: string, report: Report): Error {
-  return new Error(
-    `Expected ${expected}, but the checker reports:\n${formatReport(report, false)}`,
-  );
+  return new Error(`Expected ${expected}, but the checker reports:\n${formatReport(report)}`);
 }
 
 function effortOf({ runs, seconds, difference }: Report): string {

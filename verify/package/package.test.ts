@@ -67,6 +67,12 @@ test("the package contains every entry point and no tests", () => {
     ...EXAMPLES,
     join("starters", "typescript", "node.ts"),
   ]);
+  const sources = [
+    "courses/mit/sync/sync.go",
+    "examples/etcd/node.go",
+    "examples/raft-rs/src/node.rs",
+  ];
+  expect(sources.filter((file) => !existsSync(join(installed, file)))).toEqual([]);
 });
 
 test("the tarball has at most 6.5 MB", async () => {

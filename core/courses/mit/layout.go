@@ -54,7 +54,7 @@ var applyFields = sync.OnceValue(func() applyLayout {
 })
 
 // findLayout inspects the first node of the process, which has no saved state.
-func findLayout(raft raftAPI) {
+func findLayout(raft any) {
 	if layout.isKnown {
 		return
 	}

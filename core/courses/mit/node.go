@@ -33,12 +33,6 @@ const (
 	campaignStride, campaignMax = 10 * time.Millisecond, 5 * time.Second
 )
 
-// raftAPI has the methods that are the same in all years.
-type raftAPI interface {
-	GetState() (term int, isLeader bool)
-	Start(command any) (index, term int, isLeader bool)
-}
-
 // runState holds the Go values to which messages and saves refer, because JSON would lose their
 // types, and gob's bytes differ between processes.
 type runState struct {
@@ -63,7 +57,7 @@ type node struct {
 	observer
 	scheduler
 
-	raft    raftAPI
+	raft    any
 	made    chan struct{} // Closed when raft is set.
 	pending []*invocation
 
@@ -86,13 +80,26 @@ func hostProblem() string {
 		t.In(2).Kind() != reflect.Pointer || t.In(3).Kind() != reflect.Chan || t.NumOut() != 1 {
 		return "Make must have the lab's parameters: peers, me, persister and applyCh."
 	}
-	if !t.Out(0).Implements(reflect.TypeFor[raftAPI]()) {
+	if !hasMethod(t.Out(0), "GetState", 0, 2) || !hasMethod(t.Out(0), "Start", 1, 3) {
 		return "Raft must have the lab's methods GetState() (int, bool) and Start(interface{}) (int, int, bool)."
 	}
 	if fields := applyFields(); fields.command == nil || fields.index == nil {
 		return "ApplyMsg must have the lab's fields Command and CommandIndex."
 	}
 	return ""
+}
+
+// hasMethod requires parameters that accept a string, and a bool as the last of the results.
+func hasMethod(t reflect.Type, name string, parameters, results int) bool {
+	method, ok := t.MethodByName(name)
+	if !ok || method.Type.NumOut() < results || method.Type.Out(results-1).Kind() != reflect.Bool {
+		return false
+	}
+	count := method.Type.NumIn()
+	if t.Kind() != reflect.Interface {
+		count-- // The receiver.
+	}
+	return count == parameters && (count == 0 || reflect.TypeFor[string]().AssignableTo(method.Type.In(method.Type.NumIn()-1)))
 }
 
 func startRun() {
@@ -102,8 +109,8 @@ func startRun() {
 func startNode(b *hostBubble) hostNode {
 	n := &node{hostBubble: b, made: make(chan struct{})}
 	b.sleepMax = 500 * time.Millisecond
-	b.onResume = n.watchLocks
-	n.watchLocks()
+	b.onResume = n.takeOver
+	n.takeOver()
 	cryptorand.Reader = seededReader{}
 
 	makeRaft := reflect.ValueOf(solution.Make)
@@ -117,8 +124,8 @@ func startNode(b *hostBubble) hostNode {
 		}})
 	}
 	args := []reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(slices.Index(b.NodeIDs, b.id)), persister, applyCh}
-	go n.invoke("Make", func() {
-		n.raft = makeRaft.Call(args)[0].Interface().(raftAPI)
+	go n.watch("Make", func() {
+		n.raft = makeRaft.Call(args)[0].Interface()
 		findLayout(n.raft)
 		close(n.made)
 	})
@@ -169,8 +176,19 @@ func (n *node) campaign() {
 	}
 }
 
-// invoke runs a method of Raft, and keeps track of how long that takes.
-func (n *node) invoke(method string, body func()) {
+// invoke calls a method of Raft by reflection, because students change the types of terms and commands.
+func (n *node) invoke(name string, args ...any) (results []reflect.Value) {
+	method := reflect.ValueOf(n.raft).MethodByName(name)
+	values := make([]reflect.Value, len(args))
+	for i, arg := range args {
+		values[i] = reflect.ValueOf(arg).Convert(method.Type().In(i))
+	}
+	n.watch(name, func() { results = method.Call(values) })
+	return results
+}
+
+// watch keeps track of how long a method takes.
+func (n *node) watch(method string, body func()) {
 	own := &invocation{method, n.nowMs}
 	locked(func() { n.pending = append(n.pending, own) })
 	body()

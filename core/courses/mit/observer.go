@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"strings"
 	"testing/synctest"
+	"time"
 )
 
 // observer derives the state that the checker sees from GetState, the messages and the layout.
@@ -16,7 +17,7 @@ type observer struct {
 	// The last term in which the node stood for election, heard from a leader, and cast its vote.
 	candidacy, leader, vote claim
 	snapshotIndex           int
-	reported                jsonObject
+	observed, reported      jsonObject
 }
 
 type claim struct {
@@ -35,11 +36,17 @@ func (n *node) pollState() bool {
 		return false
 	}
 	n.isPolling = true
-	go n.invoke("GetState", func() {
-		n.term, n.isLeader = n.raft.GetState()
-		n.isPolling = false
-	})
+	go func() {
+		results := n.invoke("GetState")
+		n.term, n.isLeader, n.isPolling = intOf(results[0]), results[1].Bool(), false
+		// A node may hold its mutex at the end of every step, so the state is read as soon as GetState has had its turn.
+		locked(func() { n.observed = n.observe() })
+	}()
 	synctest.Wait()
+	if n.isPolling && n.hasSpun {
+		time.Sleep(spinPause) // The spinning loop may be the one that serves GetState.
+		synctest.Wait()
+	}
 	return !n.isPolling
 }
 
@@ -66,11 +73,7 @@ func (n *node) sawRequest(sender string, c *call) {
 	}
 }
 
-// state returns the fields that have changed, or nil while the node holds its mutex.
-func (n *node) state() jsonObject {
-	if !n.pollState() {
-		return nil
-	}
+func (n *node) observe() jsonObject {
 	// A claim for a later term comes from a pre-vote.
 	for _, each := range []*claim{&n.candidacy, &n.vote} {
 		if each.term > n.term {
@@ -96,12 +99,18 @@ func (n *node) state() jsonObject {
 			state["commit"] = max(intOf(layout.commit.in(root))-layout.noCommit, n.applied)
 		}
 	}
-	changes := maps.Clone(state)
+	return state
+}
+
+// state returns the fields that have changed.
+func (n *node) state() jsonObject {
+	n.pollState()
+	changes := maps.Clone(n.observed)
 	maps.DeleteFunc(changes, func(name string, value any) bool {
 		last, ok := n.reported[name]
 		return ok && reflect.DeepEqual(last, value)
 	})
-	n.reported = state
+	n.reported = n.observed
 	return changes
 }
 

@@ -17,8 +17,9 @@ const (
 	siteOdds = 4
 	// Delays end this long after the node's last save, so they cannot disturb an idle cluster.
 	delayWindowMs = 300
-	// A line that locks this often while the clock stands still is in a loop that never sleeps.
-	spinsMax = 2000
+	// A loop that repeats this often while the clock stands still is waiting without a sleep.
+	spinsMax  = 1000
+	spinPause = time.Millisecond
 )
 
 // scheduler delays goroutines between their critical sections, so that other inputs can overtake them.
@@ -26,8 +27,9 @@ type scheduler struct {
 	held       int // The number of locks that the node holds.
 	delayed    int // The number of goroutines that are being delayed.
 	delayCount int
+	hasSpun    bool
 	delays     []string
-	spins      map[*site]*spinCount
+	spins      map[string]*spinCount
 }
 
 // site is a place in the solution that locks or unlocks.
@@ -42,8 +44,8 @@ type callers [3]uintptr
 
 var sites = map[callers]*site{}
 
-// watchLocks attributes all locks to this node, which is right because only one bubble runs at a time.
-func (n *node) watchLocks() { labsync.Observe = n.observeLock }
+// takeOver attributes all locks and loops to this node, which is right because only one bubble runs at a time.
+func (n *node) takeOver() { labsync.Observe, labsync.ObserveLoop = n.observeLock, n.observeLoop }
 
 func (n *node) observeLock(event labsync.Event) {
 	if event == labsync.Unlocked {
@@ -55,20 +57,27 @@ func (n *node) observeLock(event labsync.Event) {
 		mu.Unlock()
 		return
 	}
-	at := currentSite()
-	isSpinning, delay := event == labsync.Locking && n.isSpinning(at), n.drawDelay(at, event)
+
+	delay := n.drawDelay(event)
 	mu.Unlock()
 	if delay > 0 {
 		time.Sleep(delay)
 		locked(func() { n.delayed-- })
-	} else if isSpinning {
-		time.Sleep(time.Millisecond)
 	}
 }
 
-func (n *node) isSpinning(at *site) bool {
+func (n *node) observeLoop(id string) {
+	if n.isSpinning(id) {
+		n.hasSpun = true
+		time.Sleep(spinPause)
+	}
+}
+
+func (n *node) isSpinning(at string) bool {
+	mu.Lock()
+	defer mu.Unlock()
 	if n.spins == nil {
-		n.spins = map[*site]*spinCount{}
+		n.spins = map[string]*spinCount{}
 	}
 	spin := n.spins[at]
 	if spin == nil || spin.count < spinsMax && spin.at != time.Now() {
@@ -80,15 +89,16 @@ func (n *node) isSpinning(at *site) bool {
 }
 
 // drawDelay hashes the function's name, so that the same ones are slow in a shrunk run and after an edit.
-func (n *node) drawDelay(at *site, event labsync.Event) time.Duration {
+func (n *node) drawDelay(event labsync.Event) time.Duration {
 	delayMsMax := n.Config["thread_delay_ms"]
-	if delayMsMax == 0 || n.isPolling || n.nowMs-n.savedAtMs > delayWindowMs || at.line == "" {
+	if delayMsMax == 0 || n.isPolling || n.nowMs-n.savedAtMs > delayWindowMs {
 		return 0
 	}
+	at := currentSite()
 	draw := func(odds int, parts ...any) int {
 		return int(crc32.ChecksumIEEE(fmt.Append(nil, n.Seed, at.function, event, parts))%1009) % odds
 	}
-	if draw(siteOdds) != 0 {
+	if at.line == "" || draw(siteOdds) != 0 {
 		return 0
 	}
 	ms := draw(delayMsMax+1, n.nowMs)
@@ -111,10 +121,10 @@ func (n *node) reportDelays() {
 	n.delays = nil
 }
 
-// currentSite skips its own frame, and those of observeLock and of the mutex.
+// currentSite skips its own frame, and those of drawDelay, observeLock and the mutex.
 func currentSite() *site {
 	var stack callers
-	runtime.Callers(5, stack[:])
+	runtime.Callers(6, stack[:])
 	if sites[stack] == nil {
 		sites[stack] = &site{}
 		for frames, more := runtime.CallersFrames(slices.Clone(stack[:])), true; more; {

@@ -58,11 +58,9 @@ func (n *node) submit(client string, body []byte) {
 	command := r.command()
 	locked(func() { run.requests[command], n.waiting[command] = r, true })
 	<-n.made
-	n.invoke("Start", func() {
-		if _, _, isLeader := n.raft.Start(command); !isLeader {
-			n.emit(client, jsonObject{"type": "error", "in_reply_to": r.MsgID, "code": notLeader})
-		}
-	})
+	if isLeader := n.invoke("Start", command)[2].Bool(); !isLeader {
+		n.emit(client, jsonObject{"type": "error", "in_reply_to": r.MsgID, "code": notLeader})
+	}
 }
 
 func (n *node) handleApply(message reflect.Value) {
@@ -105,8 +103,7 @@ func (n *node) apply(index int, command string) {
 	})
 	if every := n.Config["snapshot_entries"]; every > 0 && index-n.snapshotAt >= every && n.raft != nil {
 		n.snapshotAt = index
-		args := []reflect.Value{reflect.ValueOf(index), reflect.ValueOf(n.encode())}
-		n.invoke("Snapshot", func() { reflect.ValueOf(n.raft).MethodByName("Snapshot").Call(args) })
+		n.invoke("Snapshot", index, n.encode())
 	}
 }
 
@@ -131,10 +128,8 @@ func (n *node) installSnapshot(term, index int, data []byte) {
 	if index <= 0 && len(data) == 0 {
 		return
 	}
-	isAccepted := true
-	if raft, ok := n.raft.(interface{ CondInstallSnapshot(int, int, []byte) bool }); ok {
-		n.invoke("CondInstallSnapshot", func() { isAccepted = raft.CondInstallSnapshot(term, index, data) })
-	}
+	isConditional := n.raft != nil && reflect.ValueOf(n.raft).MethodByName("CondInstallSnapshot").IsValid()
+	isAccepted := !isConditional || n.invoke("CondInstallSnapshot", term, index, data)[0].Bool()
 	switch restored, ok := decodeStore(data); {
 	case !isAccepted:
 	case !ok:

@@ -1,8 +1,10 @@
 import { appendFileSync, existsSync, rmSync, writeFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
+import { availableParallelism, tmpdir } from "node:os";
 import { decodeText } from "../../base/decodeText.ts";
-import { formatNodeRun, readNodeRun } from "../../sim/program/nodeRun.ts";
-import { STAGES } from "../../sim/program/protocol.ts";
+import { formatNodeRun } from "../../sim/program/formatNodeRun.ts";
+import type { NodeRun } from "../../sim/program/nodeRun.ts";
+import { ProgramError, STAGES } from "../../sim/program/protocol.ts";
+import { readNodeRun } from "../../sim/program/readNodeRun.ts";
 import { readCount } from "../cli/command.ts";
 import type { OptionValues } from "../cli/command.ts";
 import { openInBrowser } from "../cli/commands/page.ts";
@@ -12,41 +14,68 @@ import { withFileErrors } from "../terminal/fileError.ts";
 import { printable } from "../terminal/printable.ts";
 import { CHRONIK, shellWords } from "../terminal/shellWords.ts";
 import { suggest } from "../terminal/suggest.ts";
+import { buildSolution } from "./course/build.ts";
+import { Leftovers } from "./leftovers.ts";
 import { planJobs } from "./plan.ts";
 import type { Plan } from "./plan.ts";
 import { Progress } from "./progress.ts";
-import { createReport, formatReport } from "./report.ts";
+import {
+  type Audience,
+  createReport,
+  type Effort,
+  formatInterruption,
+  formatReport,
+} from "./report.ts";
 import type { Report } from "./report.ts";
 import type { Job, Outcome } from "./searchThread.ts";
+import type { Subject } from "./subject.ts";
 import { runJobs } from "./threads.ts";
 import { readWholeFile, RUN_BYTES_MAX } from "../terminal/readWholeFile.ts";
 
 const SEARCH_OPTIONS = ["stage", "seed", "seconds", "runs", "shard", "cores", "out"];
 const EXIT_CODES = { passed: 0, failed: 1, error: 2 } as const;
 
+/** The words after the options: a command, or with `--course` a folder. */
+interface Target {
+  readonly words: readonly string[];
+  readonly isCourse: boolean;
+}
+
+interface Execution {
+  readonly effort: Effort;
+  readonly outcomes: readonly Outcome[];
+  /** Absent if the program could not be built. */
+  readonly subject?: Subject;
+}
+
+type Result = readonly [report: Report, audience?: Audience | undefined];
+
 /** Runs `chronik raft check`, and returns its exit code. */
-export async function check(command: readonly string[], values: OptionValues): Promise<number> {
+export async function check(words: readonly string[], values: OptionValues): Promise<number> {
   const isReplay = values["replay"] !== undefined;
-  const report = await (isReplay ? replay : search)(command, values);
+  const target = readTarget(words, values);
+  const [report, audience] = await (isReplay ? replay : search)(target, values);
   // `printable` writes JSON's own escapes, so the values are unchanged.
   if (values["json"]) print(printable(JSON.stringify(report, null, 2)));
-  else if (report.result === "error") console.error(printable(formatReport(report, isReplay)));
-  else print(printable(formatReport(report, isReplay)));
+  else
+    (report.result === "error" ? console.error : print)(printable(formatReport(report, audience)));
 
   if (report.runFile !== null && !values["json"]) {
     const file = shellWords([report.runFile]);
     print(`\nRun file: ${file}\nOpen it:  ${CHRONIK} page --open ${file}`);
     if (!isReplay)
-      print(`Rerun it: ${CHRONIK} raft check --replay ${file} -- ${shellWords(command)}`);
+      print(
+        `Rerun it: ${CHRONIK} raft check --replay ${file} ${target.isCourse ? "--course mit" : "--"} ${shellWords(target.words)}`,
+      );
     const isInteractive = process.stdin.isTTY && process.stdout.isTTY && !process.env["CI"];
     if (isInteractive && !values["no-open"]) await openInBrowser(report.runFile);
   }
   return EXIT_CODES[report.result];
 }
 
-async function search(command: readonly string[], values: OptionValues): Promise<Report> {
+async function search(target: Target, values: OptionValues): Promise<Result> {
   const plan = readPlan(values);
-  if (!command[0])
+  if (!target.words[0])
     throw new CommandError('Name the program after "--": chronik raft check -- python3 node.py', 2);
   const file = String(values["out"] ?? "raft-failure.jsonl");
   await withFileErrors("write", file, () => {
@@ -54,15 +83,19 @@ async function search(command: readonly string[], values: OptionValues): Promise
     appendFileSync(file, "");
     if (isNew) rmSync(file, { force: true });
   });
-  const { outcomes, ...effort } = await execute(command, planJobs(plan));
-  for (const { nodeRun } of outcomes) {
-    if (nodeRun)
-      await withFileErrors("write", file, () => writeFileSync(file, formatNodeRun(nodeRun)));
-  }
-  return createReport({ stage: plan.stage, seed: plan.seed, ...effort }, outcomes, file);
+  const { effort, outcomes, subject } = await execute(target, plan, ({ options }) =>
+    planJobs({ ...plan, options }),
+  );
+  const recording = outcomes.find((outcome) => outcome.recording)?.recording;
+  if (recording === undefined) return [createReport(effort, outcomes, null), subject];
+  const found = parse(recording, file);
+  const notes = subject?.notesFor?.(found);
+  const nodeRun = notes ? { ...found, verdict: { ...found.verdict, notes } } : found;
+  await withFileErrors("write", file, () => writeFileSync(file, formatNodeRun(nodeRun)));
+  return [createReport(effort, outcomes, { nodeRun, file }), subject];
 }
 
-async function replay(command: readonly string[], values: OptionValues): Promise<Report> {
+async function replay(target: Target, values: OptionValues): Promise<Result> {
   const unused = SEARCH_OPTIONS.find((name) => name in values);
   if (unused !== undefined)
     throw new CommandError(
@@ -71,31 +104,82 @@ async function replay(command: readonly string[], values: OptionValues): Promise
     );
   const file = String(values["replay"]);
   const bytes = await withFileErrors("read", file, () => readWholeFile(file, RUN_BYTES_MAX));
-  const read = readNodeRun(decodeText(bytes, TextDecoder).text);
-  if (!read.ok) throw new CommandError(`Cannot replay ${file}: ${read.error}`);
-  const nodeRun = read.value;
-  const { run, verdict } = nodeRun;
-  const { outcomes, ...effort } =
-    command.length > 0
-      ? await execute(command, [{ replay: nodeRun }])
-      : { outcomes: [{ nodeRun, verdict }], cores: 1, runs: 1, seconds: 0 };
-  return createReport({ stage: run.options.stage, seed: run.seed, ...effort }, outcomes, file);
+  const nodeRun = parse(decodeText(bytes, TextDecoder).text, file);
+  const settings = { stage: nodeRun.run.options.stage, seed: nodeRun.run.seed };
+  if (target.words.length === 0)
+    return [
+      createReport({ ...settings, cores: 1, runs: 1, seconds: 0, reached: null }, [], {
+        nodeRun,
+        file,
+      }),
+    ];
+  const { effort, outcomes, subject } = await execute(target, settings, () => [
+    { replay: nodeRun },
+  ]);
+  return [createReport({ ...effort, reached: null }, outcomes, null), subject];
+}
+
+function parse(text: string, file: string): NodeRun {
+  const read = readNodeRun(text);
+  if (read.ok) return read.value;
+  throw new CommandError(`Cannot replay ${file}: ${read.error}`);
 }
 
 async function execute(
-  command: readonly string[],
-  jobs: readonly Job[],
-): Promise<{ outcomes: Outcome[]; cores: number; runs: number; seconds: number }> {
-  if (process.platform === "win32") {
-    throw new CommandError(
-      "Running a program needs POSIX pipes and process groups. On Windows, run this command in WSL.",
-    );
-  }
+  { words, isCourse }: Target,
+  { stage, seed }: Pick<Plan, "stage" | "seed">,
+  jobsFor: (subject: Subject) => Job[],
+): Promise<Execution> {
+  const leftovers = await withFileErrors("write to", tmpdir(), () => new Leftovers());
   const progress = new Progress();
-  const outcomes = await runJobs(command, jobs, (notice) => progress.notify(notice)).finally(() =>
-    progress.stop(),
-  );
-  return { outcomes, cores: jobs.length, runs: progress.runs, seconds: progress.seconds };
+  let jobs: Job[] = [];
+  const effort = (): Effort => ({
+    stage,
+    seed,
+    cores: jobs.length,
+    runs: progress.runs,
+    seconds: progress.seconds,
+    reached: progress.reached,
+  });
+  leftovers.onSignal = () => {
+    progress.stop();
+    console.error(formatInterruption(effort(), progress.hasFailed));
+  };
+  try {
+    const subject = isCourse
+      ? await buildSolution(words[0]!, stage, leftovers)
+      : { launch: { command: words } };
+    jobs = jobsFor(subject);
+    const outcomes = await runJobs(subject.launch, jobs, leftovers, (notice) =>
+      progress.notify(notice),
+    );
+    return { effort: effort(), outcomes, subject };
+  } catch (error) {
+    if (!(error instanceof ProgramError)) throw error;
+    return { effort: effort(), outcomes: [{ error: { message: error.message, stderr: "" } }] };
+  } finally {
+    progress.stop();
+    leftovers.remove();
+  }
+}
+
+function readTarget(words: readonly string[], { course }: OptionValues): Target {
+  if (course === undefined) {
+    if (words.length === 1 && words[0] === "node")
+      throw new CommandError(
+        '"node" starts Node.js without a script. Write "./node" for a program of that name, or name the script.',
+        2,
+      );
+    return { words, isCourse: false };
+  }
+  if (String(course).toLowerCase() !== "mit")
+    throw new CommandError(
+      `Unknown course "${course}". For MIT 6.5840 (6.824), write: --course mit FOLDER`,
+      2,
+    );
+  if (words.length > 1)
+    throw new CommandError(`Unexpected argument "${words[1]}". --course takes one folder.`, 2);
+  return { words: [words[0] || "."], isCourse: true };
 }
 
 function readPlan(values: OptionValues): Plan {

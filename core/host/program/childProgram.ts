@@ -1,17 +1,11 @@
-/** The search thread's side of the transport: JSON lines over the pipes that `supervisor.ts` opens. */
+/** A program that runs as a process, and exchanges JSON lines over its stdin and stdout. */
 import { isUtf8 } from "node:buffer";
-import { fstatSync, ftruncateSync, readSync, writeSync } from "node:fs";
 import { stepError } from "../../sim/program/exchange.ts";
 import { crashReply, STEP_LINES_MAX } from "../../sim/program/protocol.ts";
 import type { Input, Program, ProgramError, Reply } from "../../sim/program/protocol.ts";
-import { END_MARK, STEP_BYTES_MAX } from "./supervisor.ts";
-import type { Connection, Ending } from "./supervisor.ts";
-
-/** Blocking calls to a `Supervisor`. */
-export interface Processes {
-  start(): Connection;
-  ending(): Ending;
-}
+import { STEP_BYTES_MAX } from "./connection.ts";
+import type { Connection, Ending } from "./connection.ts";
+import { describePanic } from "./goPanic.ts";
 
 interface Message {
   readonly src?: unknown;
@@ -19,7 +13,8 @@ interface Message {
   readonly body: { readonly type?: unknown; readonly step?: unknown };
 }
 
-const STDERR_BYTES_KEPT = 8_192;
+/** A new process gets an empty file for stderr, because Windows cannot truncate one that is in use. */
+const STDERR_FILE_BYTES_MAX = 64 << 20;
 const QUOTE_LENGTH_MAX = 200;
 const NEWLINE = 10;
 const LIMIT = `${STEP_BYTES_MAX >> 20} MiB`;
@@ -30,71 +25,69 @@ const DONE_LAST = 'Write one "done", as the last line of a step, and print debug
 export class ChildProgram implements Program {
   /** The stderr of the latest step. */
   stderr = "";
-  readonly #processes: Processes;
+  readonly #connect: () => Connection;
   readonly #buffer: Buffer = Buffer.allocUnsafe(STEP_BYTES_MAX);
   #connection: Connection | null = null;
   /** The last input that this process completed. */
   #previous: Input | null = null;
   #lineNumber = 0;
 
-  constructor(processes: Processes) {
-    this.#processes = processes;
+  constructor(connect: () => Connection) {
+    this.#connect = connect;
   }
 
   restart(): void {
+    this.#connection?.close();
     [this.#connection, this.#previous, this.#lineNumber] = [null, null, 0];
   }
 
   step(input: Input): Reply {
-    const connection = (this.#connection ??= this.#processes.start());
+    if (input.step === 0 && (this.#connection?.stderrBytes ?? 0) > STDERR_FILE_BYTES_MAX)
+      this.restart();
+    const connection = (this.#connection ??= this.#connect());
     try {
       return this.#exchange(input, connection);
     } catch (error) {
-      this.stderr ||= takeStderr(connection.stderr).text;
+      this.stderr ||= this.#connection?.takeStderr().text ?? "";
       this.restart();
       throw error;
     }
   }
 
-  #exchange(input: Input, { stdin, stdout, stderr, phase }: Connection): Reply {
+  #exchange(input: Input, connection: Connection): Reply {
     this.stderr = "";
-    Atomics.add(phase, 0, 1);
-    const isDelivered = writeLine(stdin, JSON.stringify(input));
-    const out = this.#readStep(input, stdout);
-    const ending = typeof out === "string" ? this.#processes.ending() : null;
-    Atomics.add(phase, 0, 1);
-    const { text, size } = takeStderr(stderr);
+    connection.writeLine(JSON.stringify(input));
+    const out = this.#readStep(input, connection);
+    const { text, size } = connection.takeStderr();
     this.stderr = text;
     if (size > STEP_BYTES_MAX)
       throw stepError(input, `The program wrote more than ${LIMIT} to stderr. ${LOOP}`);
-    if (typeof out !== "string") {
+    if (Array.isArray(out)) {
       this.#previous = input;
       return text === "" ? { out } : { out, stderr: text };
     }
-    if (ending?.kind !== "exit" || this.#previous === null) {
-      throw stepError(input, describeEnding(ending!, isDelivered, out));
-    }
-    if (input.body.type !== "reset")
-      return crashReply(input, `The program exited with ${ending.status}.`, text);
-    // The exit belongs to the previous run.
+    if (out.kind !== "exit" || this.#previous === null)
+      throw stepError(input, describeEnding(out, out.lastLine));
     this.restart();
-    return this.step(input);
+    // An exit that precedes a reset belongs to the previous run.
+    if (input.step === 0) return this.step(input);
+    return crashReply(input, describePanic(text) ?? `The program exited with ${out.status}.`, text);
   }
 
-  /** Returns the messages up to "done", or the unterminated last line if stdout ends first. */
-  #readStep(input: Input, stdout: number): Message[] | string {
+  /** Returns the messages up to "done", or else the reason and the unterminated last line. */
+  #readStep(input: Input, connection: Connection): Message[] | (Ending & { lastLine: string }) {
     const out: Message[] = [];
     let [start, length, isDone] = [0, 0, false];
     while (!isDone) {
       if (length === STEP_BYTES_MAX)
         throw stepError(input, `The program wrote more than ${LIMIT} to stdout. ${LOOP}`);
-      const count = readSync(stdout, this.#buffer, length, STEP_BYTES_MAX - length, null);
-      if (count === 0) return this.#buffer.toString("utf8", start, length);
+      const count = connection.read(this.#buffer, length);
+      if (typeof count !== "number")
+        return { ...count, lastLine: this.#buffer.toString("utf8", start, length) };
       const bytes = this.#buffer.subarray(0, (length += count));
       for (let end; (end = bytes.indexOf(NEWLINE, start)) >= 0; start = end + 1) {
         // This also removes "\r" and a byte order mark.
         const line = bytes.toString("utf8", start, end).trim();
-        if (line.endsWith(END_MARK)) return isDone ? out : line.slice(0, -END_MARK.length);
         this.#lineNumber += 1;
         if (line === "") continue;
         if (isDone) throw this.#lineError(input, line, 'follows "done"', DONE_LAST);
@@ -167,17 +160,17 @@ export class ChildProgram implements Program {
 const quote = (line: string): string =>
   `\n  ${line.slice(0, QUOTE_LENGTH_MAX)}${line.length > QUOTE_LENGTH_MAX ? "…" : ""}\n`;
 
-function describeEnding(ending: Ending, isDelivered: boolean, lastLine: string): string {
+function describeEnding(ending: Ending, lastLine: string): string {
   switch (ending.kind) {
     case "exit":
       return `The program exited with ${ending.status} before its first "done". Check that it builds, and reads stdin in a loop.`;
     case "flood":
       return `The program wrote more than ${LIMIT} to stderr. ${LOOP}`;
-    case "closed":
+    case "stdinClosed":
+      return "The program has closed its stdin. Read lines until it ends.";
+    case "stdoutClosed":
       return "The program closed its stdout. Keep it open until stdin ends.";
     case "timeout": {
-      if (!isDelivered)
-        return "The program has closed its stdin or stopped reading it. Read lines until it ends.";
       const cause =
         lastLine.trim() === ""
           ? 'Is stdout flushed after "done"? Otherwise, look for a missing "done", an endless loop or a deadlock.'
@@ -185,29 +178,4 @@ function describeEnding(ending: Ending, isDelivered: boolean, lastLine: string):
       return `No "done" within ${ending.seconds} s. ${cause}`;
     }
   }
-}
-
-/** Returns false if the program has closed the pipe. */
-function writeLine(fd: number, line: string): boolean {
-  const bytes = Buffer.from(`${line}\n`);
-  try {
-    for (let at = 0; at < bytes.length;) at += writeSync(fd, bytes, at);
-    return true;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "EPIPE") return false;
-    throw error;
-  }
-}
-
-const stderrBuffer: Buffer = Buffer.allocUnsafe(STDERR_BYTES_KEPT);
-
-/** Empties the file, and returns its end and its former size. */
-function takeStderr(fd: number): { readonly text: string; readonly size: number } {
-  const count = readSync(fd, stderrBuffer, 0, STDERR_BYTES_KEPT, 0);
-  if (count === 0) return { text: "", size: 0 };
-  const size = count < STDERR_BYTES_KEPT ? count : fstatSync(fd).size;
-  if (size > count) readSync(fd, stderrBuffer, 0, count, size - count);
-  ftruncateSync(fd);
-  const text = stderrBuffer.toString("utf8", 0, count).replaceAll("\r\n", "\n");
-  return { text: size > count ? `…${text}` : text, size };
 }

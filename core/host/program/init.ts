@@ -2,11 +2,12 @@ import { constants, copyFileSync, existsSync, mkdirSync, readdirSync } from "nod
 import { join } from "node:path";
 import { formatList } from "../../base/format.ts";
 import { print } from "../cli/print.ts";
-import { starterFolder } from "../packageFiles.ts";
+import { sourceFolder } from "../packageFiles.ts";
 import { CommandError } from "../terminal/commandError.ts";
 import { withFileErrors } from "../terminal/fileError.ts";
 import { CHRONIK, shellWords } from "../terminal/shellWords.ts";
 import { suggest } from "../terminal/suggest.ts";
+import { IS_WINDOWS } from "./processTree.ts";
 
 interface Starter {
   /** The file with the empty handlers. */
@@ -15,11 +16,16 @@ interface Starter {
   readonly run: string;
 }
 
+/** On Windows, a node.exe in the working directory would be started in place of Node.js. */
+const GO = IS_WINDOWS
+  ? { build: "go build -o raft.exe", run: "./raft.exe" }
+  : { build: "go build", run: "./node" };
+
 /** By folder in `core/starters`. */
 export const STARTERS: Readonly<Record<string, Starter>> = {
-  python: { edit: "node.py", run: "python3 node.py" },
-  go: { edit: "node.go", build: "go build", run: "./node" },
-  "go-goroutines": { edit: "raft.go", build: "go build", run: "./node" },
+  python: { edit: "node.py", run: `${IS_WINDOWS ? "python" : "python3"} node.py` },
+  go: { edit: "node.go", ...GO },
+  "go-goroutines": { edit: "raft.go", ...GO },
   rust: { edit: "node.rs", build: "cargo build --release", run: "target/release/node" },
   java: { edit: "Node.java", build: "mvn -q package", run: "java -jar target/node.jar" },
   typescript: { edit: "node.ts", build: "npm install", run: "node --import tsx node.ts" },
@@ -33,7 +39,7 @@ export async function init(language: string, folder = "."): Promise<void> {
       2,
     );
   }
-  const source = starterFolder(language);
+  const source = sourceFolder(`starters/${language}`);
   const files = readdirSync(source, { withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map(({ name }) => name);

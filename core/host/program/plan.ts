@@ -1,13 +1,11 @@
 /** Divides a search among threads. Every run has a rank, and the failure with the lowest one is reported, whichever came first. */
+import type { SearchSettings } from "../../sim/program/programSearch.ts";
 import { splitChance } from "../../sim/world/chance.ts";
-import type { StageName } from "../../sim/program/protocol.ts";
 
 /** A fixed number of runs is split into batches of this size, so that the result does not depend on the cores. */
 const BATCH_RUNS = 500;
 
-export interface Plan {
-  readonly stage: StageName;
-  readonly seed: number;
+export interface Plan extends SearchSettings {
   /** Each number selects other runs, so shards may be counted from 0 or from 1. */
   readonly shard: number;
   readonly cores: number;
@@ -24,11 +22,11 @@ interface Batch {
   readonly stride: number;
 }
 
-export interface SearchJob extends Pick<Plan, "stage" | "seconds"> {
+export interface SearchJob extends Pick<Plan, "stage" | "options" | "seconds"> {
   readonly batches: readonly Batch[];
 }
 
-export function planJobs({ stage, seed, shard, cores, seconds, runs }: Plan): SearchJob[] {
+export function planJobs({ stage, options, seed, shard, cores, seconds, runs }: Plan): SearchJob[] {
   const isTimed = runs === Infinity;
   const batches = Array.from(
     { length: isTimed ? cores : Math.ceil(runs / BATCH_RUNS) },
@@ -45,6 +43,7 @@ export function planJobs({ stage, seed, shard, cores, seconds, runs }: Plan): Se
   );
   return batches.slice(0, cores).map((_, core) => ({
     stage,
+    options,
     seconds,
     batches: batches.filter((_batch, at) => at % cores === core),
   }));

@@ -1,4 +1,5 @@
 import { formatCount } from "../../base/format.ts";
+import type { Reach, SituationName } from "../../sim/program/reach.ts";
 import { printable } from "../terminal/printable.ts";
 import type { Notice } from "./searchThread.ts";
 
@@ -10,6 +11,8 @@ export class Progress {
   runs = 0;
   /** The time until the latest run ended, which excludes shrinking. */
   seconds = 0;
+  hasFailed = false;
+  readonly reached: Reach = {};
   #startMs: number | undefined;
   readonly #timer: NodeJS.Timeout = setInterval(
     () => this.#show(),
@@ -27,6 +30,9 @@ export class Progress {
       console.error(lines.replace(/^/gm, `[step ${step}, ${dest}] `));
     } else if (notice.kind === "played") {
       this.runs += 1;
+      this.hasFailed ||= notice.hasFailed;
+      for (const [name, count] of Object.entries(notice.reach) as [SituationName, number][])
+        this.reached[name] = (this.reached[name] ?? 0) + count;
       this.seconds = Math.round(performance.now() - this.#startMs) / 1000;
     }
   }

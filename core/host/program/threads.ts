@@ -1,80 +1,95 @@
-import { Worker } from "node:worker_threads";
+import { join } from "node:path";
+import { MessageChannel, Worker } from "node:worker_threads";
+import type { MessagePort } from "node:worker_threads";
 import { IS_SOURCE, programUrl } from "../packageFiles.ts";
-import type { FromThread, Job, Notice, Outcome, Request, ThreadData } from "./searchThread.ts";
-import { Supervisor } from "./supervisor.ts";
+import type { Leftovers } from "./leftovers.ts";
+import { deliver, sharedInteger } from "./mailbox.ts";
+import { isMaelstromNode, MAELSTROM_ADVICE } from "./maelstrom.ts";
+import type { PipeThreadData, ProcessChange } from "./pipeThread.ts";
+import type { Launch } from "./processTree.ts";
+import type { FromThread, Job, Notice, Outcome, ThreadData } from "./searchThread.ts";
 
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 const NO_RANK = 2 ** 31 - 1;
-
-const sharedInteger = (value: number): Int32Array =>
-  new Int32Array(new SharedArrayBuffer(4)).fill(value);
+/** A program that has not responded to its first input by then may speak another protocol. */
+const SILENCE_MS = 2_000;
 
 /** Runs each job in a thread with its own process. At most one of the outcomes is a failure of the program. */
 export async function runJobs(
-  command: readonly string[],
+  launch: Launch,
   jobs: readonly Job[],
+  leftovers: Leftovers,
   notify: (notice: Notice) => void,
 ): Promise<Outcome[]> {
   const failedRank = sharedInteger(NO_RANK);
-  const supervisors = jobs.map(() => new Supervisor(command));
   const stopSearching: (() => void)[] = [];
   const searched = Promise.all(
     jobs.map(() => new Promise<void>((resolve) => stopSearching.push(resolve))),
   );
+  let isConnected = false;
+  let probe: Promise<boolean> | undefined;
 
-  async function respond(request: Request, at: number): Promise<unknown> {
-    if (request.kind !== "failed") return await supervisors[at]![request.kind]();
-    Atomics.store(failedRank, 0, Math.min(failedRank[0]!, request.rank));
+  const speaksMaelstrom = async (): Promise<boolean> =>
+    !isConnected && (await (probe ??= isMaelstromNode(launch, leftovers))) && !isConnected;
+
+  async function isFirstFailure(rank: number, at: number): Promise<boolean> {
+    Atomics.store(failedRank, 0, Math.min(failedRank[0]!, rank));
     stopSearching[at]!();
     await searched;
-    return failedRank[0] === request.rank;
+    return failedRank[0] === rank;
   }
 
   async function run(job: Job, at: number): Promise<Outcome> {
-    const signal = sharedInteger(0);
-    const thread = startThread({ job, signal, failedRank });
-    const wake = (response: unknown): void => {
-      thread.postMessage(response, []);
-      Atomics.store(signal, 0, 1);
-      Atomics.notify(signal, 0);
-    };
+    const { port1, port2 } = new MessageChannel();
+    const [bell, pipes] = [sharedInteger(0), { port: port1, bell: sharedInteger(0) }];
+    const stderrPath = join(leftovers.folder, `stderr-${at}`);
+    const search = startThread("searchThread", { job, pipes, stderrPath, bell, failedRank }, port1);
+    const relay = startThread("pipeThread", { launch, mailbox: { ...pipes, port: port2 } }, port2);
+    let silence: NodeJS.Timeout | undefined;
+    relay.on("message", ({ pid, isRunning }: ProcessChange) => {
+      leftovers.track(pid, isRunning);
+      silence ??= setTimeout(
+        async () => (await speaksMaelstrom()) && leftovers.killAll(),
+        SILENCE_MS,
+      );
+    });
     const outcome = await new Promise<Outcome>((resolve) => {
-      thread.on("message", (message: FromThread) => {
+      search.on("message", async (message: FromThread) => {
         if (message.kind === "finished") resolve(message.outcome);
-        else if (isRequest(message)) respond(message, at).then(wake, wake);
+        else if (message.kind === "failed")
+          deliver({ port: search, bell }, await isFirstFailure(message.rank, at));
+        else if (message.kind === "connected") isConnected = true;
         else notify(message);
       });
       // An uncaught error would exit with 1, which a grader would take for a finding.
-      thread.on("error", (error) => {
-        Atomics.store(failedRank, 0, -1);
-        resolve({ error: { message: `The checker itself failed: ${error.stack}`, stderr: "" } });
-      });
+      for (const thread of [search, relay]) {
+        thread.on("error", (error) => {
+          Atomics.store(failedRank, 0, -1);
+          resolve({ error: { message: `The checker itself failed: ${error.stack}`, stderr: "" } });
+        });
+      }
     });
     stopSearching[at]!();
-    await supervisors[at]!.close();
+    await Promise.all([search.terminate(), relay.terminate()]);
+    clearTimeout(silence);
     return outcome;
   }
 
-  /** `process.exit` would wait for the blocked threads. */
-  function exitWith(signal: NodeJS.Signals): void {
-    for (const supervisor of supervisors) supervisor.abort();
-    process.kill(process.pid, signal);
-  }
-
-  for (const signal of SIGNALS) process.once(signal, exitWith);
   const outcomes = await Promise.all(jobs.map(run));
-  for (const signal of SIGNALS) process.off(signal, exitWith);
-  return outcomes;
+  return (await speaksMaelstrom())
+    ? [{ error: { message: MAELSTROM_ADVICE, stderr: "" } }]
+    : outcomes;
 }
 
-const isRequest = (message: FromThread): message is Request =>
-  ["start", "ending", "failed"].includes(message.kind);
-
-function startThread(workerData: ThreadData): Worker {
-  const url = programUrl("program/searchThread");
-  if (!IS_SOURCE) return new Worker(url, { workerData });
+function startThread(
+  name: "searchThread" | "pipeThread",
+  workerData: ThreadData | PipeThreadData,
+  port: MessagePort,
+): Worker {
+  const url = programUrl(`program/${name}`);
+  const options = { workerData, transferList: [port] };
+  if (!IS_SOURCE) return new Worker(url, options);
   // A thread does not inherit the loader that runs the sources.
   const tsx = JSON.stringify(import.meta.resolve("tsx/esm/api"));
   const source = `import(${tsx}).then((tsx) => tsx.register()).then(() => import(${JSON.stringify(url)}));`;
-  return new Worker(source, { workerData, eval: true, execArgv: [] });
+  return new Worker(source, { ...options, eval: true, execArgv: [] });
 }

@@ -1,6 +1,6 @@
 import { requestTimeoutUs } from "../../broker/timeouts.ts";
 import type { NodeOf, SimRun, SimWorld } from "./faults/simWorld.ts";
-import type { RunOptions } from "../run/runOptions.ts";
+import { electionUs, type RunOptions } from "../run/runOptions.ts";
 import type { World } from "../world/world.ts";
 import { resolveAction, NOW } from "./step.ts";
 import type { Patience, Step, StepAction, Trigger, Wait } from "./step.ts";
@@ -219,9 +219,6 @@ export class Player<W extends SimWorld = World> {
     return true;
   }
 }
-
-/** The minimum election timeout. */
-export const electionUs = (options: RunOptions): number => options.electionTicks * options.tickUs;
 
 function patienceUs(patience: Patience, options: RunOptions): number {
   const roundTripUs = 2 * (options.latencyMaxUs + options.clientLatencyMaxUs + options.syncMaxUs);

@@ -1,9 +1,9 @@
 import type { SimAction, SimRun } from "./faults/simWorld.ts";
-import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
+import { DEFAULT_RUN_OPTIONS, electionUs } from "../run/runOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import { changedOptions } from "../run/runText.ts";
 import { judge } from "./judge.ts";
-import { electionUs, play } from "./player.ts";
+import { play } from "./player.ts";
 import { profileOf } from "./profiles/profiles.ts";
 import type { Failure, Finding } from "./search.ts";
 import { NOW } from "./step.ts";

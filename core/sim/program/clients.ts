@@ -1,10 +1,10 @@
 import { KeyHistory } from "../checkers/linearizability.ts";
-import type { KeyOperation, KeyRequest, KeyResult } from "../checkers/linearizability.ts";
+import type { KeyRequest, KeyResult } from "../checkers/linearizability.ts";
 import type { MessageBody } from "../network/network.ts";
 import type { NodeHost } from "./programNode.ts";
+import { CLIENT_COUNT } from "./protocol.ts";
+import { addClientEvent, type ClientEvent } from "./recording.ts";
 
-/** The last one is reserved for the checks of progress. */
-export const CLIENT_COUNT = 9;
 /** The number of times that a client follows a hint or retries, unless it is checking for progress. */
 const RETRIES_MAX = 3;
 /** The pause before a retry if the previous attempt was a retry too. */
@@ -30,7 +30,7 @@ export interface Task {
   turn: number;
   attempts: number;
   /** Null between two operations. */
-  operation: KeyOperation | null;
+  request: KeyRequest | null;
   /** Identifies the timeout or backoff that is running. */
   timer: object | null;
   isDone: boolean;
@@ -39,6 +39,7 @@ export interface Task {
 /** The clients of the key-value store, and their history. */
 export class Clients {
   readonly history = new KeyHistory();
+  readonly events: ClientEvent[] = [];
   /** The node that last returned a result, or that another one named as its leader. */
   presumedLeader: string | null = null;
   readonly #host: NodeHost;
@@ -64,7 +65,7 @@ export class Clients {
       client,
       turn,
       attempts: 0,
-      operation: null,
+      request: null,
       timer: null,
       isDone: false,
     };
@@ -82,32 +83,33 @@ export class Clients {
 
   receive(client: number, from: string, body: MessageBody): void {
     const task = this.#tasks.get(client);
-    if (task?.operation == null || body["in_reply_to"] !== this.#messageIds.get(client)) return;
+    if (task?.request == null || body["in_reply_to"] !== this.#messageIds.get(client)) return;
     const result = resultOf(body);
     if (result === null || result.type === "rejected") {
       const hint = (body["leader"] ?? null) as string | null;
       this.presumedLeader = hint ?? this.presumedLeader;
       return this.#retry(task, hint, result);
     }
-    const { request } = task.operation;
+    const { request } = task;
     if (result.type === "read_ok") this.#seen.set(task.key, result.value);
     else if (request.type === "write") this.#seen.set(task.key, request.value);
     else if (request.type === "cas" && result.type === "cas_ok")
       this.#seen.set(task.key, request.to);
     this.presumedLeader = from;
-    this.history.finish(task.operation, result, this.#host.nowUs);
+    this.#record({ client, result });
     this.#end(task);
   }
 
   #attempt(task: Task): void {
     const host = this.#host;
     const { client } = task;
-    if (task.operation === null) {
-      task.operation = this.history.call(client, this.#newRequest(task), host.nowUs);
+    if (task.request === null) {
+      task.request = this.#newRequest(task);
+      this.#record({ client, request: task.request });
       this.#messageIds.set(client, (this.#messageIds.get(client) ?? 0) + 1);
     }
     task.attempts++;
-    const body = { ...task.operation.request, msg_id: this.#messageIds.get(client) };
+    const body = { ...task.request, msg_id: this.#messageIds.get(client) };
     host.send(`c${client}`, task.node, body);
     this.#wait(task, host.options.clientRequestTimeoutUs, () => this.#retry(task, null, null));
   }
@@ -121,14 +123,13 @@ export class Clients {
 
   /** Handles an attempt without a result. Only a program with `retries` may get the same request again. */
   #retry(task: Task, hint: string | null, rejection: KeyResult | null): void {
-    const { nodes, operation } = task;
+    const { client, nodes, request } = task;
     const repeats = this.#host.features.includes("retries");
     const hasReason = repeats || (rejection !== null && hint !== null);
     const continues = task.insists || (hasReason && task.attempts <= RETRIES_MAX);
-    if (operation !== null && !(repeats && continues)) {
-      if (rejection === null || repeats) this.history.abandon(operation);
-      else this.history.finish(operation, rejection, this.#host.nowUs);
-      task.operation = null;
+    if (request !== null && !(repeats && continues)) {
+      this.#record(rejection === null || repeats ? { client } : { client, result: rejection });
+      task.request = null;
     }
     if (!continues) return this.#end(task);
     // Stale hints can form a cycle, so a client that insists follows only one before the next node's turn.
@@ -140,6 +141,12 @@ export class Clients {
     }
     if (task.attempts === 1) this.#attempt(task);
     else this.#wait(task, BACKOFF_US, () => this.#attempt(task));
+  }
+
+  #record(facts: Omit<ClientEvent, "atUs">): void {
+    const event = { ...facts, atUs: this.#host.nowUs };
+    this.events.push(event);
+    addClientEvent(this.history, event);
   }
 
   #wait(task: Task, us: number, fire: () => void): void {

@@ -10,6 +10,7 @@ const DEPTH_MAX = 100;
 const string = text(() => true, "a string");
 const number = custom(Number.isInteger, "an integer");
 const count = atLeast(0);
+const logIndex = { ...count, noun: `${count.noun} (indexes start at 1, and 0 means none)` };
 const object = custom(isRecord, "an object");
 const node = text((name) => /^n[1-9]$/.test(name), 'a node, such as "n1", or null');
 /** Many JSON libraries write null for an absent value, and Go does for an empty slice or map. */
@@ -29,8 +30,8 @@ const STATE: FieldTable = {
   // The indexes of the entries after it must be exact too.
   snapshot_index: optional(integer(0, 2 ** 52)),
   snapshot_term: optional(count),
-  commit: optional(count),
-  applied: optional(count),
+  commit: optional(logIndex),
+  applied: optional(logIndex),
   kv: maybe(object),
 };
 
@@ -75,7 +76,11 @@ export function stepError({ step, dest, body }: Input, problem: string): Program
  *
  * @throws ProgramError
  */
-export function exchange(program: Program, input: Input, names: ReadonlySet<string>): Exchange {
+export function exchange(
+  program: Pick<Program, "step">,
+  input: Input,
+  names: ReadonlySet<string>,
+): Exchange {
   const { out: written, stderr = "" } = program.step(input);
   const reject = (problem: string): never => {
     throw stepError(input, problem);
@@ -134,7 +139,7 @@ const unknownNodeError = (name: unknown, names: ReadonlySet<string>): string | n
   typeof name !== "string" || names.has(name) ? null : `${name} is not in node_ids`;
 
 /** Unlike `recordError`, this ignores unknown fields, as the protocol requires. */
-function fieldsError(
+export function fieldsError(
   table: FieldTable,
   record: Readonly<Record<string, unknown>>,
   prefix: string,

@@ -5,6 +5,7 @@
 import { formatSeconds, nodeName } from "../../base/format.ts";
 import type { NodeId } from "../../base/ids.ts";
 import type { Payload } from "../network/network.ts";
+import { fieldOf, outcomeOf } from "./messageFields.ts";
 import {
   compareLogs,
   lastIndex,
@@ -13,8 +14,9 @@ import {
   snapshotIndex,
   termAt,
 } from "./nodeState.ts";
-import type { NodeStep } from "./programNode.ts";
+
 import type { NodeState } from "./protocol.ts";
+import { becameLeader, isStart, type NodeStep } from "./recording.ts";
 
 /** A step and its context. */
 interface Facts extends NodeStep {
@@ -57,8 +59,7 @@ export function diagnose(journal: readonly NodeStep[], nodeCount: number): Diagn
   const earlier: NodeStep[] = [];
   for (const step of journal) {
     const { node, cause, exchange, atUs } = step;
-    const isStart = cause === null && exchange.in.body.type === "init";
-    const beforeCrash = isStart ? lastSent.get(node) : undefined;
+    const beforeCrash = isStart(step) ? lastSent.get(node) : undefined;
     const facts = { ...step, sender: senders.get(cause?.payload), beforeCrash, earlier, nodeCount };
     earlier.push(step);
     for (const [rule, test] of step.state.term === undefined ? [] : RULES) {
@@ -117,7 +118,7 @@ function ignoredTerm({ before, state, sender }: Facts): string | null {
 }
 
 const hasTerm = (payload: Payload, { term }: NodeState): boolean =>
-  payload.kind === "program" && payload.body["term"] === term;
+  payload.kind === "program" && fieldOf(payload.body, "term") === term;
 
 function obeyedOldTerm(facts: Facts): string | null {
   const { before, state, sender } = facts;
@@ -127,9 +128,12 @@ function obeyedOldTerm(facts: Facts): string | null {
   return `was in term ${before.term}, but acted on a message of term ${sender.state.term}`;
 }
 
-function changedVote({ before, state }: Facts): string | null {
+function changedVote({ before, state, earlier }: Facts): string | null {
   if (before.term !== state.term || !before.voted_for || state.voted_for === before.voted_for)
     return null;
+  const hasWon = (step: NodeStep): boolean =>
+    becameLeader(step) && step.state.term === state.term && nodeName(step.node) === state.voted_for;
+  if (earlier.some(hasWon)) return null;
   return `changed its vote in term ${state.term} from ${before.voted_for} to ${state.voted_for ?? "none"}`;
 }
 
@@ -146,9 +150,17 @@ function votedForStaleLog(facts: Facts): string | null {
 function wonWithoutMajority(facts: Facts): string | null {
   const { node, before, state, nodeCount } = facts;
   if (state.role !== "leader" || before.role === "leader" || !("voted_for" in state)) return null;
+  const hasVoted = (step: NodeStep): boolean =>
+    step.state.term === state.term && step.state.voted_for === nodeName(node);
+  // A node with threads may grant a vote and leave the term in one step.
+  const hasGranted = ({ sent }: NodeStep): boolean =>
+    sent.some(
+      ({ to, payload }) =>
+        to.name === nodeName(node) && hasTerm(payload, state) && outcomeOf(payload.body) === true,
+    );
   const votes = nodesThat(
     facts,
-    (step) => step.state.term === state.term && step.state.voted_for === nodeName(node),
+    (step) => step.node === node || hasVoted(step) || hasGranted(step),
   );
   if (2 * votes > nodeCount) return null;
   return `became leader of term ${state.term} with ${votes} of ${nodeCount} votes`;

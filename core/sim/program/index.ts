@@ -1,8 +1,13 @@
 /** The page's entry point for node runs. It is not published: the protocol and the file are the interface. */
-export { describeNodeAction, readNodeRun, replayNodeRun } from "./nodeRun.ts";
+export type { KeyHistory } from "../checkers/linearizability.ts";
+export { fieldOf, isResponse, outcomeOf, plainName, requestType } from "./messageFields.ts";
+export { describeNodeAction } from "./nodeRun.ts";
 export type { NodeRun, NodeVerdict } from "./nodeRun.ts";
 export { entryAt, lastIndex, lastTerm, matchIndex, snapshotIndex } from "./nodeState.ts";
-export type { NodeStep, ProgramNode } from "./programNode.ts";
+export { parseNodeRun } from "./parseNodeRun.ts";
+export type { ParsedNodeRun } from "./parseNodeRun.ts";
 export type { ProgramAction } from "./programRun.ts";
-export type { ProgramWorld } from "./programWorld.ts";
-export type { NodeState, Output } from "./protocol.ts";
+export type { NodeState } from "./protocol.ts";
+export { readNodeRun } from "./readNodeRun.ts";
+export { becameLeader, completedStep, crashTimes, historyAt, isStart, isUp } from "./recording.ts";
+export type { Conditions, Message, NodeStep } from "./recording.ts";

@@ -53,14 +53,13 @@ export abstract class NodeWorld<C extends Call> implements SimWorld {
     this.violation ??= isLiveness ? { ...facts, isLiveness } : facts;
   };
 
-  /** See `Network` for `keepRecent`. */
-  constructor(run: SimRun, keepRecent: boolean) {
+  constructor(run: SimRun) {
     const { seed, options } = run;
     const schedule = (atUs: number, event: Event): void => this.#scheduler.schedule(atUs, event);
     this.seed = seed;
     this.#start = run;
     this.#script = [...run.actions];
-    this.network = new Network(seed, options, schedule, keepRecent);
+    this.network = new Network(seed, options, schedule, false);
     this.faults = createNetworkFaults({
       seed,
       options,

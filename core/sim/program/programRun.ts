@@ -10,6 +10,8 @@ export interface ProgramOptions extends RunOptions {
   readonly maxEntries?: number;
   /** A message may overtake earlier ones on its link. */
   readonly reordersMessages?: boolean;
+  /** The protocol's `thread_delay_ms`. Default 0. */
+  readonly threadDelayMs?: number;
 }
 
 export type ProgramCall = Call &

@@ -1,16 +1,18 @@
 import { isEqual } from "../../base/isEqual.ts";
 import { Explorer } from "../explore/explorer.ts";
-import { electionUs } from "../explore/player.ts";
 import { programProfile } from "../explore/profiles/program.ts";
 import type { Finding } from "../explore/search.ts";
 import { shrink } from "../explore/shrink.ts";
+import { electionUs, type RunOptions } from "../run/runOptions.ts";
+import { stepError } from "./exchange.ts";
 import { excerpt } from "./json.ts";
-import { nodeRunOf } from "./nodeRun.ts";
+
 import type { NodeRun, NodeVerdict } from "./nodeRun.ts";
-import type { ProgramRun } from "./programRun.ts";
 import { ProgramWorld } from "./programWorld.ts";
 import { includesStage, ProgramError } from "./protocol.ts";
 import type { Exchange, Output, Program, StageName } from "./protocol.ts";
+import { type Reach, reachOf } from "./reach.ts";
+import { nodeVerdictOf, recordFailure } from "./recordFailure.ts";
 
 /** These runs are repeated in a fresh process. Each follows another, and so also shows state that survives `reset`. */
 const REPEATED_RUNS = [2, 10];
@@ -25,6 +27,13 @@ export interface Difference {
   readonly second: string;
 }
 
+export interface SearchSettings {
+  readonly stage: StageName;
+  readonly seed: number;
+  /** The options that every run has. */
+  readonly options?: Partial<RunOptions> | undefined;
+}
+
 /** Runs the explorer on a program. The same stage and seed play the same runs if the program is deterministic. */
 export class ProgramSearch {
   /** Set once the program has failed to repeat a run. */
@@ -36,9 +45,9 @@ export class ProgramSearch {
   /** The world of the latest run or replay. */
   #world: ProgramWorld | null = null;
 
-  constructor(program: Program, { stage, seed }: { stage: StageName; seed: number }) {
+  constructor(program: Program, { stage, seed, options: fixed }: SearchSettings) {
     const profile = programProfile(stage, (run) => (this.#world = new ProgramWorld(run, program)));
-    const options = { stage, checkProgress: true };
+    const options = { ...fixed, stage, checkProgress: true };
     this.#program = program;
     this.#stage = stage;
     this.#explorer = new Explorer({ profile, seed, options });
@@ -46,6 +55,11 @@ export class ProgramSearch {
 
   get runs(): number {
     return this.#explorer.runs;
+  }
+
+  /** The situations of the latest run. */
+  get reach(): Reach {
+    return reachOf(this.#world!);
   }
 
   /** The stage's invariants that could not be checked, with the fields of `state` that they lacked. */
@@ -67,6 +81,7 @@ export class ProgramSearch {
     const world = this.#world!;
     const fields = this.#reportedFields;
     for (const { state } of world.processes) for (const field in state) fields.add(field);
+    rejectPlaceholder(world);
     if (finding !== null) return finding;
     if (world.phase !== "recovered") throw world.tooLong();
     if (this.#stage === "election" && !(fields.has("role") && fields.has("term"))) {
@@ -81,25 +96,23 @@ export class ProgramSearch {
 
   /** Shrinks and records the finding of the latest run. Yields the number of actions after each replay. */
   *conclude(finding: Finding): Generator<number, NodeRun> {
-    const found = nodeRunOf(this.#world!, false)!;
-    let shortest = found;
+    let [shortest, best] = [this.#world!, finding.run];
     try {
-      this.#repeat(found.tape);
-      if (this.difference !== null) return found;
+      this.#repeat(shortest.tape);
       let steps = 0;
+      // Each variant has its own recording, so a program that does not repeat its runs merely shrinks less.
       for (const { run } of shrink(finding)) {
         // A new best run is always the one that was just replayed.
-        if (run !== finding.run && run !== shortest.run)
-          shortest = { ...nodeRunOf(this.#world!, true)!, run: run as ProgramRun };
+        if (run !== best) [shortest, best] = [this.#world!, run];
         yield run.actions.length;
         steps += this.#world!.tape.length;
         if (steps > SHRINKING_STEPS_MAX) break;
       }
       this.#repeat(shortest.tape);
-      return this.difference === null ? { ...shortest, isShrunk: true } : found;
+      return recordFailure(shortest, true);
     } catch (error) {
       // A variant may hang or flood, which does not make the finding any less true.
-      if (error instanceof ProgramError) return shortest;
+      if (error instanceof ProgramError) return recordFailure(shortest, best !== finding.run);
       throw error;
     }
   }
@@ -124,9 +137,18 @@ export function rerun(
   world.runUntil(verdict.atUs + electionUs(run.options));
   while (!world.isSettled && world.stepTimestamp());
   return {
-    verdict: nodeRunOf(world, false)?.verdict ?? null,
+    verdict: nodeVerdictOf(world),
     difference: firstDifference(tape, (step) => world.tape[step]?.out ?? []),
   };
+}
+
+/** A placeholder shifts every index, which would later look like a mistake in Raft. */
+function rejectPlaceholder({ journal: [first] }: ProgramWorld): void {
+  if (first?.state.log?.[0]?.term !== 0) return;
+  throw stepError(
+    first.exchange.in,
+    "state.log starts with an entry of term 0, which is a placeholder. Leave it out of the reported log, whose first entry has index 1.",
+  );
 }
 
 function firstDifference(

@@ -1,9 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { DEFAULT_RUN_OPTIONS } from "../run/runOptions.ts";
-import { formatNodeRun, nodeRunOf, readNodeRun } from "./nodeRun.ts";
+import { formatNodeRun } from "./formatNodeRun.ts";
 import { ProgramWorld } from "./programWorld.ts";
 import { functionProgram, ProgramError } from "./protocol.ts";
 import type { Input, NodeState } from "./protocol.ts";
+import { reachOf } from "./reach.ts";
+import { readNodeRun } from "./readNodeRun.ts";
+import { recordFailure } from "./recordFailure.ts";
 
 type Line = readonly [dest: string, body: object];
 type Handler = (input: Input) => { lines?: readonly Line[]; state?: unknown } | undefined;
@@ -67,17 +70,140 @@ describe("a timer", () => {
     world.runUntil(SECOND);
     expect(inputs(world, "timer").map(({ now }) => now > 500)).toEqual([true]);
   });
+});
 
-  test.each([
-    ["election", 1],
-    ["tick", 0],
-  ])("named %s expires early %i times", (name, count) => {
-    const world = worldOf({ init: () => ({ lines: [timer(name, 500)] }) }, []);
+describe("a forced election", () => {
+  const stand = { lines: [["n2", { type: "vote" }] as const], state: { term: 1 } };
+  const waiting = (name: string, ms: number) => ({ lines: [timer(name, ms)], state: { term: 0 } });
+
+  test.each<[string, string, number, (now: number, ticks: number) => boolean]>([
+    ["has a timer named election", "election", 1_500, () => true],
+    ["has a timer with another name", "timeout", 1_500, () => true],
+    ["polls a deadline", "poll", 10, (now) => now >= 1_500],
+    ["polls with a timer named election", "election", 10, (now) => now >= 1_500],
+    ["counts ticks", "tick", 100, (_, ticks) => ticks === 19],
+  ])("starts immediately on a node that %s", (_, name, ms, isDue) => {
+    let ticks = 0;
+    const world = worldOf(
+      {
+        init: () => waiting(name, ms),
+        timer: ({ now }) => (isDue(now, ++ticks) ? stand : waiting(name, ms)),
+      },
+      [],
+    );
     world.act({ kind: "timeOut", node: 1 });
-    expect(inputs(world, "timer")).toHaveLength(count);
-    world.runUntil(SECOND);
-    expect(inputs(world, "timer")).toHaveLength(3);
+    expect([world.nowUs, world.messages.length, reachOf(world).forcedElections]).toEqual([0, 1, 1]);
+    expect(ticks).toBeLessThan(20);
   });
+
+  test("moves only that node's clock, by which its other timers are on time, and which a restart keeps", () => {
+    const world = worldOf(
+      { init: () => ({ lines: [timer("a", 1_500), timer("b", 2_000)] }), timer: () => stand },
+      [],
+    );
+    world.act({ kind: "timeOut", node: 1 });
+    world.runUntil(SECOND);
+    expect(inputs(world, "timer").map(({ dest, now }) => `${dest} ${now}`)).toEqual([
+      "n1 1500",
+      "n1 2000",
+    ]);
+    world.act({ kind: "powerCut" });
+    world.act({ kind: "powerOn" });
+    expect(
+      inputs(world, "init")
+        .slice(3)
+        .map(({ now }) => now),
+    ).toEqual([2_500, 1_000, 1_000]);
+  });
+
+  test("gives up on a node that never stands", () => {
+    const world = worldOf(
+      { init: () => waiting("tick", 100), timer: () => waiting("tick", 100) },
+      [],
+    );
+    world.act({ kind: "timeOut", node: 1 });
+    expect([inputs(world, "timer").length, reachOf(world).forcedElections]).toEqual([50, 0]);
+  });
+
+  test("is refused with steady_clock, as a duplicate is with no_duplicates", () => {
+    const world = worldOf({ init: () => stand }, ["campaign", "steady_clock", "no_duplicates"]);
+    expect(world.act({ kind: "timeOut", node: 1 }).ok).toBe(false);
+    expect(world.act({ kind: "duplicateMessage", message: 1 }).ok).toBe(false);
+  });
+});
+
+test("a node that sends few messages gets more time for a backlog", () => {
+  const serve =
+    (response: object): Handler =>
+    ({ now, src, body }) => ({
+      lines: now < 40_000 ? [] : [[src, { ...response, in_reply_to: body["msg_id"] }]],
+    });
+  const world = worldOf({
+    read: serve({ type: "error", code: 20 }),
+    write: serve({ type: "write_ok" }),
+  });
+  for (let left = 8; left > 0; left--)
+    world.act({ kind: "call", method: "write", key: "x", node: 1 });
+  world.act({ kind: "call", method: "finish", node: 0, staysIdle: false });
+  world.runUntil(60 * SECOND);
+  expect([world.violation, world.phase]).toEqual([null, "recovered"]);
+});
+
+test.each([true, false])(
+  "a stale read names the opt-out for leases if an election was forced: %s",
+  (isForced) => {
+    const world = worldOf({
+      campaign: () => ({ state: { term: 1 } }),
+      read: ({ src, body }) => ({
+        lines: [[src, { type: "read_ok", value: 7, in_reply_to: body["msg_id"] }]],
+      }),
+    });
+    if (isForced) world.act({ kind: "timeOut", node: 2 });
+    world.act({ kind: "call", method: "read", key: "x", node: 1 });
+    world.runUntil(SECOND);
+    expect(String(recordFailure(world, true).verdict.notes).includes("steady_clock")).toBe(
+      isForced,
+    );
+  },
+);
+
+test("the last write is repeated for a new leader, which needs no no-op", () => {
+  let [term, writes] = [1, 0];
+  const report: Handler = ({ dest }) => ({
+    lines: [timer("tick", 100)],
+    state: {
+      term,
+      role: dest === "n1" ? "leader" : "follower",
+      applied: dest === "n1" || writes > 1 ? writes : 0,
+    },
+  });
+  const respond = (input: Input, response: object) => ({
+    ...report(input),
+    lines: [[input.src, { ...response, in_reply_to: input.body["msg_id"] }] as const],
+  });
+  const world = worldOf({
+    init: report,
+    timer: report,
+    read: (input) => respond(input, { type: "error", code: 20 }),
+    write: (input) => (writes++, respond(input, { type: "write_ok" })),
+  });
+  world.act({ kind: "call", method: "finish", node: 0, staysIdle: false });
+  world.runUntil(SECOND);
+  term = 2;
+  world.runUntil(60 * SECOND);
+  expect([world.violation, world.phase, writes]).toEqual([null, "recovered", 2]);
+});
+
+test.each([
+  [1, undefined],
+  [2, "Terms and votes are kept"],
+])("after a request of term %i, losing term 2 violates %s", (term, rule) => {
+  const world = worldOf({
+    init: () => ({ state: { term: 1 } }),
+    campaign: () => ({ lines: [["n2", { type: "Ping", Term: term }]], state: { term: 2 } }),
+  });
+  for (const kind of ["timeOut", "kill", "restart"] as const) world.act({ kind, node: 1 });
+  expect(world.violation?.rule).toBe(rule);
 });
 
 describe("a client", () => {
@@ -200,6 +326,15 @@ describe("reported state", () => {
       ],
     ],
     [
+      "a vote that changes to the term's leader",
+      undefined,
+      [
+        [1, { term: 1, voted_for: "n1" }],
+        [2, leader],
+        [1, { voted_for: "n2" }],
+      ],
+    ],
+    [
       "different stores",
       "Stores agree",
       [
@@ -218,6 +353,12 @@ describe("reported state", () => {
   ])("%s violates %s", (_, rule, reports) => {
     expect(afterStates(...reports).violation?.rule).toBe(rule);
   });
+
+  test("shows both operations of entries that differ in nothing else", () => {
+    expect(afterStates([1, log("a")], [2, log("b")]).violation?.text).toContain(
+      'first "a", and now "b"',
+    );
+  });
 });
 
 describe("a protocol error", () => {
@@ -233,6 +374,10 @@ describe("a protocol error", () => {
     [{ lines: [save({ id: 2 ** 60 })] }, "line 1 contains a number near"],
     [{ lines: [["host", { type: "done", step: 1 }]] }, "the last output of a step, and no other"],
     [{ state: { role: "Leader" } }, "state.role is not follower"],
+    [
+      { state: { commit: -1 } },
+      "state.commit is not a whole number, 0 or more (indexes start at 1",
+    ],
     [{ state: { voted_for: "n7" } }, "n7 is not in node_ids"],
   ])("names the step and the cause of %j", (reply, cause) => {
     const start = (): unknown => worldOf({ init: () => reply });
@@ -249,7 +394,7 @@ describe("a protocol error", () => {
 
 describe("a run file", () => {
   const leader = { role: "leader", term: 1 } as const;
-  const nodeRun = nodeRunOf(afterStates([1, leader], [2, leader]), true)!;
+  const nodeRun = recordFailure(afterStates([1, leader], [2, leader]), true);
   const file = formatNodeRun(nodeRun);
   const lines = file.trimEnd().split("\n");
 
@@ -258,16 +403,27 @@ describe("a run file", () => {
     ["with Windows line endings", file.replaceAll("\n", "\r\n")],
     ["as an indented array", JSON.stringify(JSON.parse(`[${lines.join()}]`), null, 2)],
   ])("replays without the program, %s", (_, text) => {
-    expect(readNodeRun(text)).toEqual({ ok: true, value: nodeRun });
+    const read = readNodeRun(text);
+    expect(read.ok && formatNodeRun(read.value)).toBe(file);
+  });
+
+  test("does not depend on the simulator's timing, inputs or invariants", () => {
+    const edited = file
+      .replace('"seed":1,', '"seed":2,')
+      .replaceAll('"type":"init"', '"type":"init","zone":"a"')
+      .replace('"role":"leader"', '"role":"follower"');
+    const read = readNodeRun(edited);
+    expect(read.ok && formatNodeRun(read.value)).toBe(edited);
   });
 
   test.each([
     ["Step 5 is missing", lines.slice(0, -1).join("\n")],
-    ["Step 1 has another input", file.replace('"seed":1,', '"seed":2,')],
-    ["Line 1: version is not 1", file.replace('"version":1', '"version":2')],
+    ["Message 9 is missing", file.replace('"sent":[1]', '"sent":[9]')],
+    ["Line 1: version is not 1 or 2", file.replace('"version":2', '"version":3')],
     ["Line 1: options.stage is not election", file.replace("persistence", "paxos")],
     ["Line 2: method is missing", file.replace("timeOut", "call")],
-    ["violates no invariant", file.replace('"role":"leader"', '"role":"follower"')],
+    ["state.role is not follower", file.replace('"role":"leader"', '"role":"king"')],
+    ["The first status of the nodes is missing", file.replace(/.*"statuses".*/g, "")],
   ])("reports: %s", (error, text) => {
     expect(readNodeRun(text)).toEqual({ ok: false, error: expect.stringContaining(error) });
   });

@@ -8,17 +8,24 @@ import type { Remedy } from "../explore/faults/remedies.ts";
 import { NodeWorld } from "./nodeWorld.ts";
 import type { Endpoint } from "../network/endpoint.ts";
 import type { Flight, MessageBody } from "../network/network.ts";
-import { CLIENT_COUNT, Clients } from "./clients.ts";
+import { Clients } from "./clients.ts";
 import { exchange, failureIn } from "./exchange.ts";
 import { excerpt } from "./json.ts";
 import { ProgramNode } from "./programNode.ts";
-import type { NodeHost, NodeStep } from "./programNode.ts";
+import type { NodeHost } from "./programNode.ts";
 import type { ProgramCall, ProgramOptions, ProgramRun } from "./programRun.ts";
 import { checkProgress, PROGRESS_CHECKS } from "./progress.ts";
 import type { Script } from "./progress.ts";
-import { ProgramError, PROTOCOL_VERSION, RUN_STEPS_MAX } from "./protocol.ts";
+import {
+  type Feature,
+  namesIn,
+  ProgramError,
+  PROTOCOL_VERSION,
+  RUN_STEPS_MAX,
+} from "./protocol.ts";
 import type { Exchange, Program } from "./protocol.ts";
-import { StateChecks } from "./stateChecks.ts";
+import type { ClientEvent, Conditions, Leg, Message, NodeStep, Recording } from "./recording.ts";
+import { APPLIED_IN_ORDER, rivalOperations, StateChecks, STORES_AGREE } from "./stateChecks.ts";
 import type { Check } from "./stateChecks.ts";
 
 export const NO_CRASH: Rule = {
@@ -26,21 +33,34 @@ export const NO_CRASH: Rule = {
   meaning: "A node handles every input without an exception or a failed assertion.",
 };
 
+const NO_DEADLOCK: Rule = {
+  name: "The program does not deadlock",
+  meaning: "No thread of a node waits forever for a lock or for another thread.",
+};
+
+/** The invariants that a program can check itself, by the `reason` of its `fail`. */
+const FAILURE_RULES = new Map<unknown, Rule>([
+  ["deadlock", NO_DEADLOCK],
+  ["apply_order", APPLIED_IN_ORDER],
+  ["apply_conflict", STORES_AGREE],
+]);
+
 /** The nodes of a `Program`, with clients of their key-value store. */
-export class ProgramWorld extends NodeWorld<ProgramCall> implements NodeHost {
+export class ProgramWorld extends NodeWorld<ProgramCall> implements NodeHost, Recording {
   readonly options: ProgramOptions;
   readonly processes: readonly ProgramNode[];
   readonly checks: readonly Check[];
   readonly rules: readonly Rule[];
   readonly clients = new Clients(this);
-  /** The name and features that the program has announced. */
-  readonly name: string;
-  readonly features: readonly string[];
-  /** Every exchange, starting with the `reset`. */
+
+  readonly features: readonly Feature[];
+  readonly isUpgrading: boolean;
+
   readonly tape: Exchange[] = [];
   readonly journal: NodeStep[] = [];
-  /** Every message that a node or client has sent. */
-  readonly messages: Flight[] = [];
+  readonly messages: Message[] = [];
+  readonly legs: Leg[] = [];
+  readonly conditions: Conditions[] = [];
   /** No action applies once the run is recovering. */
   phase: "faults" | "recovering" | "recovered" = "faults";
   readonly #program: Program;
@@ -48,21 +68,22 @@ export class ProgramWorld extends NodeWorld<ProgramCall> implements NodeHost {
   readonly #stateChecks = new StateChecks();
   #progress: Script | null = null;
 
-  constructor(run: ProgramRun, program: Program) {
-    super({ ...run, world: "program" }, true);
+  constructor(run: ProgramRun, program: Program, { isUpgrading = false } = {}) {
+    super({ ...run, world: "program" });
+    this.isUpgrading = isUpgrading;
     this.options = run.options;
     this.#program = program;
     this.checks = [...this.#stateChecks.checks, ...PROGRESS_CHECKS];
-    this.rules = [...this.checks.map(({ rule }) => rule), LINEARIZABLE, NO_CRASH];
+    this.rules = [...this.checks.map(({ rule }) => rule), LINEARIZABLE, NO_CRASH, NO_DEADLOCK];
     this.processes = Array.from(
       { length: run.options.nodeCount },
       (_, at) => new ProgramNode(nodeId(at + 1), this),
     );
-    const clients = Array.from({ length: CLIENT_COUNT }, (_, at) => `c${at + 1}`);
-    this.#names = new Set([...this.processes.map(({ name }) => name), ...clients]);
-    const { body } = this.ask("host", "all", { type: "reset", protocol: PROTOCOL_VERSION }).out[0]!;
-    this.name = excerpt((body["name"] ?? "") as string);
-    this.features = (body["features"] ?? []) as string[];
+    this.#names = namesIn(run.options.nodeCount);
+    const { body } = this.ask("host", "all", { type: "reset", protocol: PROTOCOL_VERSION }, 0)
+      .out[0]!;
+
+    this.features = (body["features"] ?? []) as Feature[];
     this.apply({ kind: "powerOn" });
   }
 
@@ -70,13 +91,12 @@ export class ProgramWorld extends NodeWorld<ProgramCall> implements NodeHost {
     return this.clients.history;
   }
 
-  get isSettled(): boolean {
-    return this.phase !== "recovering";
+  get clientEvents(): readonly ClientEvent[] {
+    return this.clients.events;
   }
 
-  /** The messages that arrived or were lost within the last two seconds. */
-  recentFlights(): readonly Flight[] {
-    return this.network.recentFlights(this.nowUs);
+  get isSettled(): boolean {
+    return this.phase !== "recovering";
   }
 
   *remedies(): Iterable<Remedy> {
@@ -93,10 +113,10 @@ export class ProgramWorld extends NodeWorld<ProgramCall> implements NodeHost {
     return hasStepped;
   }
 
-  ask(src: string, dest: string, body: MessageBody): Exchange {
+  ask(src: string, dest: string, body: MessageBody, clockUs: number): Exchange {
     const step = this.tape.length;
     if (step > RUN_STEPS_MAX) throw this.tooLong();
-    const input = { step, now: Math.floor(this.nowUs / 1_000), src, dest, body };
+    const input = { step, now: Math.floor(clockUs / 1_000), src, dest, body };
     this.tape.push(exchange(this.#program, input, this.#names));
     return this.tape[step]!;
   }
@@ -111,40 +131,42 @@ export class ProgramWorld extends NodeWorld<ProgramCall> implements NodeHost {
     );
   }
 
-  send(src: string, dest: string, body: MessageBody): Flight {
+  send(src: string, dest: string, body: MessageBody): Message {
     const [from, to] = [this.#endpoint(src), this.#endpoint(dest)];
     const payload = { kind: "program", body } as const;
-    const flight = this.transmit(from, to, payload, this.options.reordersMessages ?? false);
+    const flight = this.transmit(
+      from,
+      to,
+      payload,
+      this.options.reordersMessages ?? false,
+    ) as Message;
     this.messages.push(flight);
     return flight;
   }
 
   stepStarted(step: NodeStep): void {
-    const {
-      node,
-      cause,
-      exchange: { in: input, out },
-    } = step;
+    const { in: input, out } = step.exchange;
     this.journal.push(step);
-    if (cause === null && input.body.type === "init") this.#stateChecks.started(node);
-    const failure = failureIn(out)?.body["text"] as string | undefined;
+    this.#stateChecks.started(step);
+    const failure = failureIn(out)?.body;
     if (failure === undefined) return;
-    const text = `${input.dest} crashed on "${excerpt(input.body.type)}" in step ${input.step}: ${excerpt(failure)}`;
-    this.report(NO_CRASH, text, { nodes: [node] });
+    const rule = FAILURE_RULES.get(failure["reason"]);
+    const text = `${input.dest} ${rule ? "failed" : "crashed"} on "${excerpt(input.body.type)}" in step ${input.step}: ${excerpt(failure["text"] as string)}`;
+    this.report(rule ?? NO_CRASH, text, { nodes: [step.node] });
   }
 
-  stepEnded({ node, before, state, sent }: NodeStep): void {
-    const hasSent = sent.some(({ to }) => to.kind === "node" && to.id !== node);
-    const breach = this.#stateChecks.check(node, before, state, hasSent);
+  stepEnded(step: NodeStep): void {
+    const breach = this.#stateChecks.check(step);
     if (breach === null) return;
     const { rule, text, ...site } = breach;
-    this.report(rule, text, site);
+    this.report(rule, text + rivalOperations(this.journal, step, site.position ?? 0), site);
   }
 
   protected ended(flight: Flight, hasArrived: boolean): void {
     const { from, to, payload } = flight;
     if (!hasArrived || payload.kind !== "program") return;
-    if (to.kind === "node") return this.processes[to.id - 1]!.receive(payload.body, flight);
+    if (to.kind === "node")
+      return this.processes[to.id - 1]!.receive(payload.body, flight as Message);
     this.clients.receive(to.id, from.name, payload.body);
     const { misfit } = this.history;
     if (misfit !== null) this.report(LINEARIZABLE, misfit.text, { nodes: [from.id] });
@@ -152,7 +174,7 @@ export class ProgramWorld extends NodeWorld<ProgramCall> implements NodeHost {
 
   protected override apply(action: ActionBody | ProgramCall): boolean {
     if (this.phase !== "faults") return false;
-    if (action.kind !== "call") return super.apply(action);
+    if (action.kind !== "call") return this.#applyFault(action);
     if (action.method === "finish") return this.#finish(action.node, action.staysIdle);
     const nodes = this.processes.map(({ name }) => name);
     const node = nodes[action.node - 1];
@@ -162,13 +184,31 @@ export class ProgramWorld extends NodeWorld<ProgramCall> implements NodeHost {
     return this.clients.start({ type, key, node, nodes, insists: false }) !== null;
   }
 
+  /** Applies a fault or its remedy, and records the effect. */
+  #applyFault(action: ActionBody): boolean {
+    const isDuplication = action.kind === "duplicateMessage";
+    if (isDuplication && this.features.includes("no_duplicates")) return false;
+    const { nowUs, faults, network } = this;
+    const flight = "message" in action ? network.flight(action.message) : null;
+    if (flight !== null) {
+      const { id, arrivesAtUs, heldAtUs, movesFromUs, movesFromFraction } = flight;
+      this.legs.push({ id, untilUs: nowUs, arrivesAtUs, heldAtUs, movesFromUs, movesFromFraction });
+    }
+    if (!super.apply(action)) return false;
+    if (isDuplication) this.messages.push(network.flight(network.sentCount) as Message);
+    const statuses = this.processes.map(({ status }) => status);
+    if (flight === null)
+      this.conditions.push({ atUs: nowUs, statuses, cuts: faults.cuts, links: faults.links });
+    return true;
+  }
+
   #finish(absent: number, staysIdle: boolean): boolean {
     if (absent > this.processes.length) return false;
     for (const { node, action } of this.remedies())
-      if (node !== absent || action.kind !== "restart") super.apply(action);
-    if (this.processes[absent - 1]?.isRunning) super.apply({ kind: "cut", nodes: [absent] });
+      if (node !== absent || action.kind !== "restart") this.#applyFault(action);
+    if (this.processes[absent - 1]?.isRunning) this.#applyFault({ kind: "cut", nodes: [absent] });
     for (const { id } of this.flights().filter(isHeld))
-      super.apply({ kind: "releaseMessage", message: id });
+      this.#applyFault({ kind: "releaseMessage", message: id });
     this.phase = "recovering";
     const connected = this.processes.filter(({ node }) => node !== absent);
     this.#progress = checkProgress(this, connected, staysIdle);

@@ -4,6 +4,15 @@ import type { MessageBody } from "../network/network.ts";
 export const PROTOCOL_VERSION = 1;
 export const STEP_LINES_MAX = 1_000;
 export const RUN_STEPS_MAX = 20_000;
+/** The last one is reserved for the checks of progress. */
+export const CLIENT_COUNT = 9;
+
+/** The names of a run's nodes and clients. */
+export const namesIn = (nodeCount: number): ReadonlySet<string> =>
+  new Set([
+    ...Array.from({ length: nodeCount }, (_, at) => `n${at + 1}`),
+    ...Array.from({ length: CLIENT_COUNT }, (_, at) => `c${at + 1}`),
+  ]);
 
 /** Each stage includes the faults and checks of the earlier ones. */
 export const STAGES = ["election", "replication", "persistence", "snapshots"] as const;
@@ -11,6 +20,9 @@ export type StageName = (typeof STAGES)[number];
 
 export const includesStage = (stage: StageName, earlier: StageName): boolean =>
   STAGES.indexOf(stage) >= STAGES.indexOf(earlier);
+
+/** The features that a program may announce in its handshake. */
+export type Feature = "campaign" | "retries" | "steady_clock" | "no_duplicates" | "thread_delays";
 
 export interface Output {
   readonly src: string;

@@ -1,6 +1,6 @@
 import { crc32c } from "../../base/crc32c.ts";
 import { nodeName } from "../../base/format.ts";
-import { index, nodeId, term } from "../../base/ids.ts";
+import { index, NO_NODE, nodeId, term } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { isEqual } from "../../base/isEqual.ts";
 import { utf8Encode } from "../../base/utf8.ts";
@@ -16,9 +16,11 @@ import { LogMatching } from "../checkers/raft/logMatching.ts";
 import { RaftWatch } from "../checkers/raft/raftStep.ts";
 import type { RaftProbe } from "../checkers/raft/raftStep.ts";
 import { StateMachineSafety } from "../checkers/raft/stateMachineSafety.ts";
-import { canonicalJson } from "./json.ts";
+import { canonicalJson, excerpt } from "./json.ts";
+import { fieldOf, isResponse } from "./messageFields.ts";
 import { entryAt, lastIndex, matchIndex, snapshotIndex, termAt } from "./nodeState.ts";
-import type { NodeState, StageName } from "./protocol.ts";
+import type { LogEntry, NodeState, StageName } from "./protocol.ts";
+import { becameLeader, isStart, type Message, type NodeStep } from "./recording.ts";
 
 /** An invariant, the first stage that exercises it, and the state that it needs. */
 export interface Check {
@@ -27,11 +29,11 @@ export interface Check {
   readonly fields: readonly (keyof NodeState)[];
 }
 
-const APPLIED_IN_ORDER: Rule = {
+export const APPLIED_IN_ORDER: Rule = {
   name: "Committed entries are applied in order",
   meaning: "A node applies only committed entries, and goes back only when it restarts.",
 };
-const STORES_AGREE: Rule = {
+export const STORES_AGREE: Rule = {
   name: "Stores agree",
   meaning: "Nodes that have applied the same entries have the same keys and values.",
 };
@@ -44,6 +46,7 @@ export class StateChecks {
   readonly #watches = new Map<NodeId, RaftWatch>();
   /** The term and vote with which each node last sent a message. */
   readonly #announced = new Map<NodeId, TermAndVote>();
+  readonly #leadersByTerm = new Map<number | undefined, string>();
 
   constructor() {
     const figure3 = [
@@ -62,13 +65,15 @@ export class StateChecks {
     ];
   }
 
-  started(node: NodeId): void {
-    this.#watches.set(node, new RaftWatch(node));
+  started(step: NodeStep): void {
+    const { node, state } = step;
+    if (isStart(step)) this.#watches.set(node, new RaftWatch(node));
+    if (becameLeader(step)) this.#leadersByTerm.set(state.term, nodeName(node));
   }
 
-  /** `hasSent` is true if the step sent a message to a node, which binds the sender to its term and vote. */
-  check(node: NodeId, before: NodeState, state: NodeState, hasSent: boolean): Breach | null {
-    const breach = this.#checkVote(node, state, hasSent);
+  check(step: NodeStep): Breach | null {
+    const { node, before, state } = step;
+    const breach = this.#checkVote(node, state, announcesTerm(step));
     if (breach !== null || state === before) return breach;
     return (
       checkApplied(node, before, state) ??
@@ -80,8 +85,11 @@ export class StateChecks {
   #checkVote(node: NodeId, state: NodeState, hasSent: boolean): Breach | null {
     if (state.term === undefined) return null;
     const was = this.#announced.get(node);
-    const isVoteUnknown = state.voted_for === undefined && was?.term === state.term;
-    const vote = isVoteUnknown ? was.vote : nodeId(Number(state.voted_for?.slice(1) ?? 0));
+    // A vote for the node that has already won the term cannot elect another.
+    const isMoot =
+      state.voted_for === undefined || state.voted_for === this.#leadersByTerm.get(state.term);
+    const earlier = was?.term === state.term ? was.vote : NO_NODE;
+    const vote = isMoot ? earlier : nodeId(Number(state.voted_for?.slice(1) ?? 0));
     const is = { term: term(state.term), vote };
     if (hasSent) this.#announced.set(node, is);
     const lost = was === undefined ? null : lostTermOrVote(was, is, "sent a message in");
@@ -120,6 +128,33 @@ export class StateChecks {
     const text = `${nodeName(node)} changed its store, but its applied index is still ${applied}.`;
     return { rule: STORES_AGREE, text, nodes: [node] };
   }
+}
+
+/** Any message to a peer binds the sender to its term and vote, unless it left before the step's input raised the term. */
+function announcesTerm({ node, cause, state, sent }: NodeStep): boolean {
+  const isEarlier = ({ to, payload: { body } }: Message): boolean =>
+    !(to === cause?.from && isResponse(body)) && Number(fieldOf(body, "term")) < (state.term ?? 0);
+  return sent.some(
+    (message) => message.to.kind === "node" && message.to.id !== node && !isEarlier(message),
+  );
+}
+
+/** Shows both operations if the step's entry at this index differs from an earlier one in nothing else; otherwise "". */
+export function rivalOperations(
+  journal: readonly NodeStep[],
+  { state }: NodeStep,
+  position: number,
+): string {
+  const own = entryAt(state, position);
+  const show = ({ op }: LogEntry): string => canonicalJson(op ?? null);
+  const rival =
+    own &&
+    journal
+      .map((step) => entryAt(step.state, position))
+      .find((entry) => entry?.term === own.term && show(entry) !== show(own));
+  return rival
+    ? ` The entries differ in their op: first ${excerpt(show(rival))}, and now ${excerpt(show(own))}.`
+    : "";
 }
 
 function checkApplied(node: NodeId, before: NodeState, state: NodeState): Breach | null {

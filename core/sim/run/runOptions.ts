@@ -314,3 +314,6 @@ export function completeRunOptions(
   }
   return options;
 }
+
+/** The minimum election timeout. */
+export const electionUs = (options: RunOptions): number => options.electionTicks * options.tickUs;

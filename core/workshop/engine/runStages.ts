@@ -1,4 +1,4 @@
-import { formatNodeRun } from "../../sim/program/nodeRun.ts";
+import { formatNodeRun } from "../../sim/program/formatNodeRun.ts";
 import { ProgramSearch } from "../../sim/program/programSearch.ts";
 import { ProgramError, STAGES } from "../../sim/program/protocol.ts";
 import type { Program } from "../../sim/program/protocol.ts";

@@ -7,11 +7,12 @@ import { BranchMarks } from "../../controls/time/RunMarks.tsx";
 import { RunTrack } from "../../controls/time/RunTrack.tsx";
 import { Transport } from "../../controls/time/Transport.tsx";
 import type { Intent } from "../../page.ts";
-import { PageProvider, usePage } from "../../pageContext.ts";
+import { PageProvider, usePage, useView } from "../../pageContext.ts";
 import type { NodeRunPlayer } from "../../pageContext.ts";
 import { Scene } from "../../scenes/Scene.tsx";
+import { MessageFields } from "../lab/message/MessageFields.tsx";
 import { WhySteps } from "../lab/why/WhySteps.tsx";
-import type { NodeRunPort, NodeRunSummary } from "./nodeRun.ts";
+import type { NodeRunPort } from "./nodeRun.ts";
 import { Steps } from "./Steps.tsx";
 import { Schedule, Verdict } from "./Verdict.tsx";
 import { keyOf } from "../../shared/keys.ts";
@@ -23,7 +24,13 @@ interface NodeRunViewProps {
   readonly isScreen?: boolean;
 }
 
-const TAB_NAMES = { cluster: "Cluster", log: "Log", history: "History", why: "Why?" } as const;
+const TAB_NAMES = {
+  cluster: "Cluster",
+  log: "Log",
+  history: "History",
+  why: "Why?",
+  message: "Message",
+} as const;
 
 /** Shows a recorded failure, with a playhead of its own. Fills its parent, which must have a size. */
 export function NodeRunView({ replay, isScreen = false }: NodeRunViewProps): ReactNode {
@@ -40,7 +47,7 @@ export function NodeRunView({ replay, isScreen = false }: NodeRunViewProps): Rea
             <Verdict summary={summary} Heading={isScreen ? "h1" : "h2"} />
             <Schedule summary={summary} />
           </div>
-          <Stage summary={summary} />
+          <Stage replay={replay} />
           <Steps summary={summary} />
           <div className="time-bar">
             <section aria-label="Time">
@@ -54,20 +61,44 @@ export function NodeRunView({ replay, isScreen = false }: NodeRunViewProps): Rea
   );
 }
 
-function Stage({ summary: { scenes, firstTab } }: { readonly summary: NodeRunSummary }): ReactNode {
-  const [tab, setTab] = useState(firstTab);
+function Stage({ replay }: { readonly replay: NodeRunPort }): ReactNode {
+  const { scenes, firstTab, stall } = replay.summary;
+  const { dispatch } = usePage();
+  const [scene, setScene] = useState(firstTab);
+  const message = useView(({ selection }) =>
+    selection?.kind === "message" ? selection.message : null,
+  );
+  const offered = message ?? stall?.message ?? null;
+  const tab = message === null ? scene : "message";
+  const show = (kind: typeof tab): void => {
+    if (kind !== "message") setScene(kind);
+    dispatch({
+      kind: "select",
+      selection: kind === "message" ? { kind, message: offered! } : null,
+    });
+  };
   const spec = scenes.find(({ kind }) => kind === tab);
   return (
     <section className="node-run-stage" aria-label="Scene">
       <div className="selection-tabs" role="group" aria-label="Scenes">
-        {[...scenes.map(({ kind }) => kind), "why" as const].map((kind) => (
-          <button key={kind} type="button" aria-pressed={kind === tab} onClick={() => setTab(kind)}>
+        {[
+          ...scenes.map(({ kind }) => kind),
+          "why" as const,
+          ...(offered === null ? [] : ["message" as const]),
+        ].map((kind) => (
+          <button key={kind} type="button" aria-pressed={kind === tab} onClick={() => show(kind)}>
             {TAB_NAMES[kind]}
           </button>
         ))}
       </div>
       <div className="node-run-scene" role="group" aria-label={TAB_NAMES[tab]} tabIndex={0}>
-        {spec === undefined ? (
+        {message !== null ? (
+          <div className="message-details">
+            {replay.exchangeOf(message).map((each, at) => (
+              <MessageFields key={at} label={at === 0 ? "Fields" : "Response"} message={each} />
+            ))}
+          </div>
+        ) : spec === undefined ? (
           <WhySteps />
         ) : (
           <Scene spec={spec} isAnswerHidden={false} before={null} earlier={[]} />

@@ -21,8 +21,8 @@ export function Steps({ summary }: { readonly summary: NodeRunSummary }): ReactN
   const rows = steps
     .slice(0, last + 1)
     .filter(
-      ({ effect, printed }, index) =>
-        showsRoutine || index === last || effect !== "" || printed !== "",
+      ({ effect, printed, isStalled }, index) =>
+        showsRoutine || isStalled || index === last || effect !== "" || printed !== "",
     );
   return (
     <section className="node-run-steps" aria-label="Steps and stderr">

@@ -14,7 +14,7 @@ export function Verdict({
   summary,
   Heading,
 }: SummaryProps & { readonly Heading: "h1" | "h2" }): ReactNode {
-  const { title, headline, text, meaning, figure2 } = summary;
+  const { title, headline, text, meaning, figure2, stall, notes } = summary;
   return (
     <section className="node-run-verdict" aria-label="Verdict">
       <p className="quiet">{title}</p>
@@ -29,7 +29,18 @@ export function Verdict({
             <dd>{figure2}</dd>
           </>
         )}
+        {stall === null ? null : (
+          <>
+            <dt>No progress</dt>
+            <dd>{stall.text}</dd>
+          </>
+        )}
       </dl>
+      {notes.map((note) => (
+        <p key={note} className="node-run-note quiet">
+          {note}
+        </p>
+      ))}
     </section>
   );
 }

@@ -1,4 +1,4 @@
-import type { Explanation, RunView, WorldView } from "@chronik/core/view";
+import type { Explanation, MessageView, RunView, WorldView } from "@chronik/core/view";
 import type { SceneSpec } from "../../scenes/scene.ts";
 
 /** The recorded failure of a user's own Raft. All texts may come from that program. */
@@ -10,6 +10,13 @@ export interface NodeRunSummary {
   /** The invariant's requirement. */
   readonly meaning: string;
   readonly figure2: string | null;
+  /** For a missed deadline: the node that is stuck, since when, and the message to show. */
+  readonly stall: {
+    readonly text: string;
+    readonly atUs: number;
+    readonly message: number | null;
+  } | null;
+  readonly notes: readonly string[];
   readonly endUs: number;
   readonly isShrunk: boolean;
   readonly nodeNames: readonly string[];
@@ -28,6 +35,10 @@ export interface NodeRunSummary {
 
 export type NodeScene = Extract<SceneSpec, { kind: "cluster" | "log" | "history" }>;
 
+export interface NodeMessage extends Pick<MessageView, "name" | "fields" | "entries"> {
+  readonly flight: Pick<MessageView["flight"], "id" | "from" | "to">;
+}
+
 /** One input to a node, and the node's reaction. */
 export interface StepView {
   readonly id: number;
@@ -37,6 +48,8 @@ export interface StepView {
   readonly input: string;
   /** For example "voted for n2 in term 3"; "" if nothing changed. */
   readonly effect: string;
+  /** Whether the step is one of those that a stuck node repeats. */
+  readonly isStalled: boolean;
   /** The stderr lines and notes. */
   readonly printed: string;
   /** The input and the outputs, as lines of the protocol. */
@@ -50,4 +63,6 @@ export interface NodeRunPort {
   /** The times at which stepping stops, in order. */
   readonly stopsUs: readonly number[];
   viewAt(atUs: number): WorldView;
+  /** A message together with its request or response, in that order. */
+  exchangeOf(message: number): readonly NodeMessage[];
 }

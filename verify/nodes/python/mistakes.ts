@@ -29,6 +29,45 @@ export function sourceWith({ id, oldText, newText }: Mistake): string {
   );
 }
 
+const POLL_MS = 25;
+
+/** Other ways to keep the election timeout, as edits of a source. The search should be as strong with each of them. */
+export const TIMER_STYLES: Readonly<Record<string, (source: string) => string>> = {
+  named: (source) => source,
+  renamed: (source) => source.replaceAll('"election"', '"election_timeout"'),
+  polled: (source) =>
+    source.replace('done = {"type": "done"', 'Node.now = message["now"]\n        $&').replace(
+      "def step(",
+      `import random
+
+
+class Node(Node):
+    def __init__(self, init):
+        self.random, self.deadline = random.Random(init["seed"]), None
+        super().__init__(init)
+        self.send("host", type="set_timer", name="poll", min_ms=${POLL_MS})
+
+    def send(self, dest, **body):
+        if body.get("name") != "election":
+            super().send(dest, **body)
+        elif body["type"] == "cancel_timer":
+            self.deadline = None
+        else:
+            self.deadline = self.now + self.random.randint(body["min_ms"], body.get("max_ms", body["min_ms"]))
+
+    def handle(self, src, body):
+        if body.get("name") != "poll":
+            return super().handle(src, body)
+        self.send("host", type="set_timer", name="poll", min_ms=${POLL_MS})
+        if self.deadline is not None and self.now >= self.deadline:
+            self.deadline = None
+            super().handle(src, {**body, "name": "election"})
+
+
+$&`,
+    ),
+};
+
 export const MISTAKES: readonly Mistake[] = [
   // Elections
   {

@@ -9,7 +9,8 @@ type ClientEnd struct {
 }
 
 // Call blocks until the reply arrives, and returns false if it or the request is lost.
-func (end *ClientEnd) Call(method string, args, reply any) bool {
+// Some students add a parameter for tracing.
+func (end *ClientEnd) Call(method string, args, reply any, _ ...any) bool {
 	return end.Send(method, args, reply)
 }
 

@@ -32,6 +32,9 @@ const (
 // Observe may block, to let other goroutines go first.
 var Observe = func(Event) {}
 
+// ObserveLoop runs in each iteration of a loop that might spin, and sleeps if it does.
+var ObserveLoop = func(id string) {}
+
 type Mutex struct{ rw RWMutex }
 
 func (m *Mutex) Lock()         { m.rw.acquire(writer, true) }

@@ -11,11 +11,17 @@ export const raft: Command = {
         "you do not trust in a container. Exits with 0 for no finding, 1 for a finding, and 2 if the program could not be checked",
     },
     {
+      form: "check --course mit FOLDER",
+      meaning:
+        "The same for an unmodified solution to the Raft lab of MIT 6.5840 (6.824). Needs Go 1.25",
+    },
+    {
       form: "init LANGUAGE [DIR]",
       meaning: "Create a starter: python, go, go-goroutines, rust, java or typescript",
     },
   ],
   options: {
+    course: { value: "NAME", summary: "build and check a course's lab instead of a command: mit" },
     stage: { value: "NAME", summary: "election, replication, persistence (default) or snapshots" },
     seed: { value: "N", summary: "seed of the search (default 1)" },
     seconds: { value: "N", summary: "time limit of the search (default 30, or none with --runs)" },
@@ -31,6 +37,7 @@ export const raft: Command = {
     "no-open": { summary: "do not open a finding in the page" },
   },
   examples: [
+    "chronik raft check --course mit ~/6.5840",
     "chronik raft init python",
     "chronik raft check --stage election -- python3 node.py",
     "chronik raft check --replay raft-failure.jsonl -- python3 node.py",

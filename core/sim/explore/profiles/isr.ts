@@ -1,5 +1,6 @@
 import { NO_NODE } from "../../../base/ids.ts";
 import type { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
+import { electionUs } from "../../run/runOptions.ts";
 import { weighted } from "../../world/chance.ts";
 import { isLeader } from "../faults/actor.ts";
 import {
@@ -17,7 +18,6 @@ import type { Process } from "../../node/process.ts";
 import type { World } from "../../world/world.ts";
 import { linger } from "../director.ts";
 import type { Director, Move, Profile } from "../director.ts";
-import { electionUs } from "../player.ts";
 import { IDLE_TIMEOUTS } from "../strategies.ts";
 import { STORAGE_CONFIGS, nodeCounts } from "./options.ts";
 import {

@@ -100,7 +100,7 @@ function ending(host: Host, isFaultless: boolean): void {
   const node = !isFaultless && host.oneIn(4) ? host.oftenTheLeader().node : 0;
   const staysIdle = isFaultless || host.oneIn(has(host, "replication") ? 40 : 10);
   host.act({ kind: "call", method: "finish", node, staysIdle });
-  host.player.wait({ kind: "settled" });
+  while (!host.world.isSettled) host.player.wait({ kind: "settled" });
 }
 
 // The nodes' state.
@@ -140,7 +140,7 @@ export function programProfile(
     options: [
       nodeCounts(3, 3, 3, 3, 3, 3, 3, 4, 5, 5),
       [{}, { ...FAST_IO, syncMaxUs: 20_000 }, ...Array.from({ length: 10 }, () => FAST_IO)],
-      [{}, { reordersMessages: true }],
+      [{}, { reordersMessages: true, threadDelayMs: 8 }],
       [{}, {}, { maxEntries: 1 }, { maxEntries: 1 }, { maxEntries: 2 }],
       stage === "snapshots" ? [2, 2, 3, 5].map((snapshotEntries) => ({ snapshotEntries })) : [{}],
     ],

@@ -61,7 +61,10 @@ export function partition(host: Host, nodes: readonly number[]): void {
 
 /** Holds the node's incoming or outgoing messages, or copies of them. */
 export const holdAll: NodeMove = (host, { name }) => {
-  const [end, copies] = [host.pick(["from", "to"]), host.oneIn(2)];
+  const [end, copies] = [
+    host.pick(["from", "to"]),
+    host.oneIn(2) && !host.world.features.includes("no_duplicates"),
+  ];
   for (const flight of moving(host, (each) => each[end].name === name)) {
     if (!copies || host.actOn("duplicateMessage", flight)) host.actOn("holdMessage", flight);
   }

@@ -3,14 +3,13 @@ import type { ReactNode } from "react";
 import { WhyButton } from "../../../controls/WhyButton.tsx";
 import type { Selection } from "../../../page.ts";
 import { useView } from "../../../pageContext.ts";
-import { Tile } from "../../../scenes/board/marks.tsx";
 import { Icon } from "../../../shared/glyph/Icon.tsx";
 import { plainText } from "../../../shared/glyph/Rich.tsx";
 import { SourceLine, SourceLink } from "../../lesson/SourceLine.tsx";
 import { missingReason } from "../selection.ts";
 import { ComparedLogs } from "./ComparedLogs.tsx";
+import { MessageFields } from "./MessageFields.tsx";
 import { sourceOf } from "./ruleSources.ts";
-import "./message.css";
 
 /** A message's fields, the logs at both of its ends, and the rules by which its receiver decides. */
 export function MessageDetails({ selection }: { readonly selection: Selection }): ReactNode {
@@ -20,40 +19,15 @@ export function MessageDetails({ selection }: { readonly selection: Selection })
   const group = useView(({ world }) => world?.raft.followed?.group);
   if (message === null || message === "missing")
     return <p className="message-details quiet">{missing}</p>;
-  const { name, flight, fields, entries, rules } = message;
+  const { name, flight, rules } = message;
   const compared = rules.find(({ isDeciding }) => isDeciding)?.fields ?? [];
   return (
     <div className="message-details">
-      <section aria-label="Fields">
-        <h2>
-          <b translate="no">{name}</b> {flight.from} to {flight.to}{" "}
-          <small title="The message’s number in this run">#{flight.id}</small>{" "}
-          {flight.term > 0 && flight.group === group ? (
-            <WhyButton subject={`message:${flight.id}`} fact={`${flight.from} sent this ${name}`} />
-          ) : null}
-        </h2>
-        <dl className="message-fields" translate="no">
-          {Object.entries(fields).map(([field, value]) => (
-            <div key={field} className={compared.includes(field) ? "is-compared" : undefined}>
-              <dt>{field}</dt>
-              <dd>
-                {field === "entries" && entries.length > 0 ? (
-                  <>
-                    {entries.map(({ term, text }) => (
-                      <Tile key={text} look="pale" hue={term}>
-                        {text}
-                      </Tile>
-                    ))}
-                    {value === entries.length ? null : `${value} in all`}
-                  </>
-                ) : (
-                  String(value)
-                )}
-              </dd>
-            </div>
-          ))}
-        </dl>
-      </section>
+      <MessageFields label="Fields" message={message} compared={compared}>
+        {flight.term > 0 && flight.group === group ? (
+          <WhyButton subject={`message:${flight.id}`} fact={`${flight.from} sent this ${name}`} />
+        ) : null}
+      </MessageFields>
       <ComparedLogs message={message} />
       {rules.length > 0 ? (
         <Rules message={message} />

@@ -43,7 +43,7 @@ function Steps({ explanation }: { readonly explanation: Explanation }): ReactNod
   );
   // The time alone cannot tell simultaneous steps apart.
   const current = steps[chosen]?.atUs === steps[reached]?.atUs ? chosen : reached;
-  const isInLab = useView(({ density }) => density === "lab");
+  const showsMessages = useView((state) => state.density === "lab" || isRecording(state));
   const isBeside = width >= BESIDE_FROM;
   const rowHeight = isBeside ? height / steps.length : NARROW_ROW_HEIGHT;
   const laneCount = explanation.lanes.length;
@@ -64,7 +64,7 @@ function Steps({ explanation }: { readonly explanation: Explanation }): ReactNod
   };
   const onClick = ({ target, clientY, currentTarget }: MouseEvent): void => {
     // A lesson shows this diagram in a dialog, which has no room for a message.
-    const selection = isInLab ? messageAt(target) : null;
+    const selection = showsMessages ? messageAt(target) : null;
     if (selection === null)
       return choose(
         Math.floor((clientY - currentTarget.getBoundingClientRect().top - MARGIN) / rowHeight),
