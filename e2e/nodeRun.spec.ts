@@ -49,9 +49,9 @@ test("a node run opens at its failure, and can be played but not changed", async
 test("a message of a node run shows its fields and its response", async ({ page }) => {
   await page.goto("/?file=runs/failed.jsonl");
   await page.getByRole("button", { name: "Why?" }).click();
-  await page.locator('.why-drawing [data-ref^="message:"]').last().dispatchEvent("click");
-  await expect(page.getByRole("region", { name: "Fields" })).toContainText("request_vote");
-  await expect(page.getByRole("region", { name: "Response" })).toContainText("vote_grantedtrue");
+  await page.locator('.why-drawing [data-ref="message:13"]').last().dispatchEvent("click");
+  await expect(page.getByRole("region", { name: "Fields" })).toContainText("x=1, term 1");
+  await expect(page.getByRole("region", { name: "Response" })).toContainText("successtrue");
   await page.getByRole("button", { name: "Log", exact: true }).click();
   await expect(page.getByRole("region", { name: "Fields" })).toBeHidden();
 });

@@ -101,7 +101,8 @@ func (n *node) apply(index int, command string) {
 			}
 		}
 	})
-	if every := n.Config["snapshot_entries"]; every > 0 && index-n.snapshotAt >= every && n.raft != nil {
+	// With different intervals, a node can receive a snapshot that is newer than its own, but older than its store.
+	if every := n.Config["snapshot_entries"]; every > 0 && index-n.snapshotAt >= every*int(1+n.Seed%3) && n.raft != nil {
 		n.snapshotAt = index
 		n.invoke("Snapshot", index, n.encode())
 	}

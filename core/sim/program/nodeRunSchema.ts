@@ -171,8 +171,9 @@ export function lineValidator(
     if (!("kind" in line))
       return fieldsError(tables.find(([field]) => field in line)?.[1] ?? untimedStep, line, "");
     const { kind, method, atUs } = line;
-    if (Number(atUs) < lastActionUs) return "the actions are not in time order";
-    lastActionUs = Number(atUs);
+    if (typeof atUs !== "number") return "atUs is not a number";
+    if (atUs < lastActionUs) return "the actions are not in time order";
+    lastActionUs = atUs;
     if (kind !== "call") return actionError(line, "");
     const fields =
       method === "finish" ? { staysIdle: boolean } : method === "expire" ? {} : { key };

@@ -79,7 +79,8 @@ export function* checkProgress(
     const { nowUs: startUs } = world;
     const limit = messages.length + MESSAGES_MAX * nodes.length;
     const trips = world.isUpgrading ? 0 : TRIPS_PER_ENTRY * clients.history.operations.length;
-    const enough = messages.length + 2 * trips * nodes.length;
+    // Each round trip has two messages, and as many again may be lost.
+    const enough = messages.length + 4 * trips * nodes.length;
     yield* wait(DEADLINE, () => isMet() || messages.length > limit);
     const hasHadTime = (): boolean =>
       isMet() || isSpent() || messages.length >= Math.min(enough, limit);
@@ -137,11 +138,17 @@ export function* checkProgress(
     for (const key of keys) yield* expectResult("read", key);
     yield* expectApplied();
   }
-  for (const { node, name, state } of stage === "snapshots" ? nodes : []) {
-    const kept = (state.applied ?? 0) - snapshotIndex(state);
-    const isKnown = "snapshot_index" in state || "log" in state;
-    if (!isKnown || kept <= SNAPSHOT_SLACK * snapshotEntries) continue;
-    const text = `${name} has applied ${kept} entries since its snapshot, but snapshot_entries is ${snapshotEntries}.`;
+  const kept = (state: NodeState): number => (state.applied ?? 0) - snapshotIndex(state);
+  const isLong = ({ state }: ProgramNode): boolean =>
+    stage === "snapshots" &&
+    ("snapshot_index" in state || "log" in state) &&
+    kept(state) > SNAPSHOT_SLACK * snapshotEntries;
+  // A node may compact its log in the background.
+  if (nodes.some(isLong)) yield* wait(1, () => !nodes.some(isLong));
+  const uncompacted = nodes.find(isLong);
+  if (uncompacted !== undefined) {
+    const { node, name, state } = uncompacted;
+    const text = `${name} has applied ${kept(state)} entries since its snapshot, but snapshot_entries is ${snapshotEntries}.`;
     return world.report(LOGS_BOUNDED, text, { nodes: [node] });
   }
   if (!staysIdle) return;
