@@ -105,6 +105,7 @@ export const hasVoted = ({ before, state }: NodeStep): boolean =>
 
 export function inputText({ cause, exchange }: NodeStep): string {
   const { type, name } = exchange.in.body;
+  if (cause === null && type === "campaign") return "forced election timeout";
   if (cause === null) return type === "timer" ? `${brief(name)} timer` : type;
   const { title, term } = messageFacts(cause);
   return `${cause.isDuplicate ? "duplicate " : ""}${title} from ${cause.from.name}${term === 0 ? "" : ` (term ${term})`}`;

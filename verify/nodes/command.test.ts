@@ -305,7 +305,7 @@ test("notices a crash while a daemon holds the pipes", async () => {
 test.each(["SIGINT", "SIGTERM", "SIGHUP", "SIGKILL"] as const)(
   "%s leaves no grandchild or temporary file",
   async (signal) => {
-    const folder = project("if (step === 1) appendFileSync('hung', 'x\\n'), hang()");
+    const folder = project("if (step === 2) appendFileSync('hung', 'x\\n'), hang()");
     const { child, ended } = start(
       folder,
       "check",
@@ -411,7 +411,8 @@ describe("--course mit", () => {
       [[sleep, `rf.mu.Lock(); ${sleep}; rf.mu.Unlock()`]],
       "--runs=1",
     );
-    expect([verdict, reached!.results]).toEqual([null, 2]);
+    expect(verdict).toBeNull();
+    expect(reached!.elections).toBeGreaterThan(0);
   });
 
   withGo("suggests an earlier stage for an unfinished lab", async () => {

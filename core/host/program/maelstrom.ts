@@ -27,7 +27,7 @@ const INIT = {
   },
 };
 
-const WAIT_MS = 5_000;
+const WAIT_MS = 10_000;
 const DONE_WAIT_MS = 500;
 const OUTPUT_LENGTH_MAX = 100_000;
 

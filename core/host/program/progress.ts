@@ -19,9 +19,11 @@ export class Progress {
     process.stderr.isTTY ? 200 : 5_000,
   );
   #actions: number | null = null;
+  #isConnected = false;
 
   notify(notice: Notice): void {
     this.#startMs ??= performance.now();
+    this.#isConnected ||= notice.kind === "connected";
     if (notice.kind === "shrinking") this.#actions = notice.actions;
     else if (notice.kind === "stderr") {
       const { step, dest } = notice.input;
@@ -48,7 +50,7 @@ export class Progress {
     let status = `Searching: ${formatCount(this.runs, "run")}`;
     if (this.#actions !== null)
       status = `Shrinking a failure: ${formatCount(this.#actions, "action")}`;
-    else if (this.runs === 0 && elapsedMs > SLOW_START_MS)
+    else if (!this.#isConnected && elapsedMs > SLOW_START_MS)
       status = "Waiting for the first run. Does the program flush stdout?";
     const line = `[${Math.round(elapsedMs / 1000)} s] ${status}`;
     if (process.stderr.isTTY) process.stderr.write(CLEAR_LINE + line);

@@ -57,8 +57,8 @@ export async function runJobs(
         if (message.kind === "finished") resolve(message.outcome);
         else if (message.kind === "failed")
           deliver({ port: search, bell }, await isFirstFailure(message.rank, at));
-        else if (message.kind === "connected") isConnected = true;
         else notify(message);
+        isConnected ||= message.kind === "connected";
       });
       // An uncaught error would exit with 1, which a grader would take for a finding.
       for (const thread of [search, relay]) {
