@@ -3,6 +3,7 @@ import {
   completedStep,
   type Conditions,
   crashTimes,
+  electionUs,
   historyAt,
   isUp,
   lastIndex,
@@ -11,6 +12,7 @@ import {
   type NodeRun,
   type NodeState,
   type NodeStep,
+  RECENT_US,
   snapshotIndex,
 } from "@chronik/core/sim/program";
 import type { FlightView, LogCellView, LogRowView, NodeView, WorldView } from "@chronik/core/view";
@@ -20,8 +22,6 @@ import { brief, messageFacts, opText } from "./wording.ts";
 /** The view has this many entries on either side of the entry in question. */
 const WINDOW = 40;
 const FLIGHTS_MAX = 300;
-/** A message stays in the view this long after it has arrived or was lost. */
-const RECENT_US = 2_000_000;
 
 /** A node at one time. One that is down keeps its last state. */
 export interface RecordedNode extends Pick<NodeStep, "node" | "timer"> {
@@ -36,7 +36,7 @@ export function projectNodes(nodeRun: NodeRun, nowUs: number): WorldView {
   const { position } = nodeRun.verdict;
   const faults = nodeRun.conditions.findLast(({ atUs }) => atUs <= nowUs)!;
   const processes = nodesAt(nodeRun, nowUs);
-  const timeoutUs = options.electionTicks * options.tickUs;
+  const timeoutUs = electionUs(options);
   const nodes = processes.map((process) => nodeView(process, processes, faults, 2 * timeoutUs));
   const last = Math.max(...processes.map(({ state }) => lastIndex(state)));
   const firstIndex = Math.max(1, Math.min(last, position ?? last) - WINDOW);

@@ -12,7 +12,7 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 export function removeLeftovers(pids: Iterable<number>, folder: string): void {
   for (const pid of pids) killTree(pid);
-  // A killed process may hold or create files for a moment longer.
+  // A killed process may briefly keep files open, or create more.
   rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
 }
 

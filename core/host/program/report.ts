@@ -172,7 +172,7 @@ const formatStall = ({ text, messages }: Stall): string =>
     messages.map(({ src, dest, body }) => `${src} to ${dest}: ${formatBody(body)}`),
   );
 
-/** Shortens each field by itself, so that long entries do not hide the others. */
+/** Truncates each field separately, so that long entries do not hide the others. */
 const formatBody = (body: object): string =>
   `{${Object.entries(body)
     .map(([name, value]) => excerpt(`${JSON.stringify(name)}:${JSON.stringify(value)}`))

@@ -1,6 +1,7 @@
 import { formatList } from "../../base/format.ts";
 import type { Report, Rule } from "../checkers/checker.ts";
 import { ENTRIES_APPLIED, LEADER_ELECTED, LOGS_BOUNDED } from "../checkers/rules.ts";
+import { electionUs } from "../run/runOptions.ts";
 import type { Clients } from "./clients.ts";
 import { snapshotIndex } from "./nodeState.ts";
 import type { NodeHost, ProgramNode } from "./programNode.ts";
@@ -57,7 +58,7 @@ export function* checkProgress(
   nodes: readonly ProgramNode[],
   staysIdle: boolean,
 ): Script {
-  const { stage, electionTicks, tickUs, snapshotEntries } = world.options;
+  const { stage, snapshotEntries } = world.options;
   const { clients, messages } = world;
   const all = <Field extends keyof NodeState>(field: Field): NodeState[Field][] =>
     nodes.map(({ state }) => state[field]);
@@ -70,7 +71,7 @@ export function* checkProgress(
 
   function* wait(timeouts: number, isOver: () => boolean): Script {
     let isDue = false;
-    world.startTimer(timeouts * electionTicks * tickUs, () => (isDue = true));
+    world.startTimer(timeouts * electionUs(world.options), () => (isDue = true));
     const hasEnded = (): boolean => isDue || isOver();
     while (!hasEnded()) yield;
   }

@@ -23,7 +23,7 @@ function upgrade({ run, verdict, isShrunk, tape }: UntimedRun): string {
   try {
     world.runUntil(verdict.atUs);
   } catch (error) {
-    // If today's invariants allow the last step, the simulator asks for one more.
+    // If today's invariants allow the last step, the simulator requests one more.
     if (world.journal.at(-1)?.doneAtUs !== verdict.atUs) throw error;
   }
   return formatNodeRun(recordFailure(world, isShrunk, nodeVerdictOf(world) ?? verdict));
