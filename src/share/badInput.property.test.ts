@@ -219,7 +219,8 @@ interface RunText {
 
 const expectedRun = ({ seed, options, actions }: RunText) => ({
   seed,
-  options: completeRunOptions(options),
+  // A stored run that omits an option gets the default of the first release.
+  options: completeRunOptions({ commitInVotes: false, ...options }),
   actions,
 });
 
