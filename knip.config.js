@@ -67,6 +67,10 @@ export default {
     "publint",
     // Listed in scripts/reference/package.json.
     "typedoc",
+    // Listed in scripts/manual/package.json.
+    /^@11ty\//,
+    "markdown-it-anchor",
+    "pagefind",
   ],
   ignoreBinaries: ["apt-get", "go", "java", "mkfifo", "mvn", "openssl"],
 };

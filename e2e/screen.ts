@@ -92,7 +92,10 @@ export class Screen {
     return this.region("Partitions").getByRole("button", { name: new RegExp(`^${name}, `) });
   }
 
-  /** The requests of the user's client, newest first. */
+  /**
+   * The last 12 requests of the user's client, newest first, with failed attempts below their retry. A row ends with its
+   * outcome, such as "offset 0" or "2 records: k1=paid, k2=sent".
+   */
   requests(): Locator {
     return this.region("Requests").getByRole("listitem");
   }

@@ -1,18 +1,19 @@
-/** `npm run screenshots`: captures the main states of the page, for the README and for review. */
-import { copyFileSync, existsSync } from "node:fs";
+/** `npm run screenshots`: captures the main states of the page, for the README, the manual and for review. */
+import { copyFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { checkNode, ensureChromium, ensurePackages, root, run, say, tool } from "./install.mjs";
 import { readOptions } from "./options.mjs";
 
 const USAGE = `Usage: npm run screenshots [-- OPTIONS]
 Renders the important states of the production build in light, in dark and on a phone, and writes
-docs/screenshot.png for the README.
+docs/screenshot.png for the README and docs/images for the manual.
   --out DIR    for all of them (default: test-results/screenshots)
   --only NAME  only the states that have this in their names
   --no-build   uses the last build`;
 
 const PORT = Number(process.env.CHRONIK_PORT ?? 4198);
 const DESKTOP = { width: 1440, height: 900 };
+const LAPTOP = { width: 1280, height: 720 };
 const PHONE = { width: 390, height: 844 };
 const LOOKS = [
   { look: "light", viewport: DESKTOP, colorScheme: "light" },
@@ -20,6 +21,9 @@ const LOOKS = [
   { look: "phone", viewport: PHONE, colorScheme: "light", hasTouch: true, deviceScaleFactor: 2 },
 ];
 
+const WRONG_SOLUTION = "isUpToDate(lastIndex: Index, lastTerm: Term): boolean {\n  return true;\n}";
+/** Without the markup that the browser tests print to stderr. */
+const NODE_RUN = readFileSync(join(root, "e2e", "nodeRun.jsonl"), "utf8").replaceAll(/<\/?b>/g, "");
 const LEADER = /^n\d, leader of term/;
 
 /** Each state has a URL and the steps that lead to it. */
@@ -172,6 +176,35 @@ const STATES = {
   },
 };
 
+/** The manual's pictures. A state without a leader names the heading to wait for. */
+const PICTURES = {
+  election: { address: "?scenario=three-brokers&seed=1042&paused=1", bring: failOver },
+  lab: STATES["05-five-in-trouble"],
+  why: {
+    address: "?scenario=three-brokers&seed=1042&paused=1",
+    async bring(page) {
+      await failOver(page);
+      await STATES["17-why"].bring(page);
+    },
+  },
+  paper: { address: "?scenario=figure-8", bring: opened },
+  workshop: {
+    address: "?workshop=up-to-date-check",
+    heading: "Up-to-date check",
+    async bring(page) {
+      await page.getByRole("textbox", { name: /^Code of / }).fill(WRONG_SOLUTION);
+      await page.keyboard.press("Control+Enter");
+      await page.getByRole("button", { name: "Open in the Lab" }).waitFor({ timeout: 120_000 });
+      await page.waitForTimeout(5_000);
+    },
+  },
+  "node-run": {
+    address: "?file=nodeRun.jsonl",
+    heading: "Violated",
+    bring: (page) => page.waitForTimeout(500),
+  },
+};
+
 const { values: flags } = readOptions(USAGE, {
   options: {
     out: { type: "string", default: join(root, "test-results", "screenshots") },
@@ -197,8 +230,12 @@ const server = await preview({
 const browser = await chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-gpu"] });
 for (const { look, ...options } of LOOKS) {
   for (const [name, state] of Object.entries(STATES)) {
-    if (name.includes(flags.only)) await shoot(`${look}-${name}`, state, options);
+    if (name.includes(flags.only)) await shoot(`${look}-${name}`, state, options, savePng);
   }
+}
+for (const [name, state] of Object.entries(PICTURES)) {
+  if (`manual-${name}`.includes(flags.only))
+    await shoot(name, state, { viewport: LAPTOP }, savePicture);
 }
 await browser.close();
 await server.close();
@@ -207,25 +244,47 @@ if (existsSync(shown)) copyFileSync(shown, join(root, "docs", "screenshot.png"))
 say(`Screenshots are in ${out}`);
 
 /** Captures a state in a new browser context, and prints any console errors. */
-async function shoot(name, { address, bring }, options) {
+async function shoot(name, { address, heading, bring }, options, save) {
   const context = await browser.newContext(options);
   const page = await context.newPage();
   page.on("pageerror", (error) => say(`page error (${name}): ${error.message}`));
   page.on("console", (message) => {
     if (message.type() === "error") say(`console (${name}): ${message.text()}`);
   });
+  await page.route("**/nodeRun.jsonl", (route) => route.fulfill({ body: NODE_RUN }));
   try {
     await page.goto(`http://localhost:${PORT}/${address}`);
-    await glyph(page, LEADER).first().waitFor();
+    const sign =
+      heading === undefined ? glyph(page, LEADER) : page.getByRole("heading", { name: heading });
+    await sign.first().waitFor();
     if (address.includes("paused")) await opened(page);
     await bring(page);
     // Wait for lazily loaded dialogs to render.
     await page.waitForTimeout(300);
   } catch (error) {
+    process.exitCode = 1;
     say(`Could not reach the state ${name}: ${error.message.split("\n")[0]}`);
   }
-  await page.screenshot({ path: join(out, `${name}.png`) });
+  await save(page, name);
   await context.close();
+}
+
+async function savePng(page, name) {
+  await page.screenshot({ path: join(out, `${name}.png`) });
+}
+
+/** The package contains these, so they are WebP and in one theme. */
+async function savePicture(page, name) {
+  const devTools = await page.context().newCDPSession(page);
+  const { data } = await devTools.send("Page.captureScreenshot", { format: "webp", quality: 70 });
+  writeFileSync(join(root, "docs", "images", `${name}.webp`), data, "base64");
+}
+
+async function failOver(page) {
+  await killLeader(page);
+  await page.getByRole("button", { name: "Dismiss" }).click();
+  await give(page, "run for 2");
+  await opened(page);
 }
 
 /** Waits until the run has reached the time at which it opens. */

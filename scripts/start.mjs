@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { checkNode, ensurePackages, fail, root, run, say, tool } from "./install.mjs";
 import { pageOf } from "./build/releases.mjs";
+import { documentationInBackground } from "./manual/inBackground.mjs";
 
 const PORT_DEFAULT = 4173;
 
@@ -25,11 +26,13 @@ const { preview } = await import("vite");
 const server = await preview({
   root,
   logLevel: "warn",
+  plugins: page === null ? [documentationInBackground()] : [],
   build: { outDir: page ?? "dist" },
   preview: { port, strictPort: true, host: "localhost" },
 });
 const name = release === undefined ? "Chronik Playground" : `Chronik Playground ${release}`;
 say(`\n${name} runs at ${server.resolvedUrls.local[0]}`);
+if (page === null) say(`The manual is at ${server.resolvedUrls.local[0]}manual/`);
 say("Press Ctrl+C to stop.");
 
 function readOptions(args) {

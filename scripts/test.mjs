@@ -56,6 +56,7 @@ const failedSteps = [];
 if (patterns.length === 0) {
   step("build", tool("vite"), ["build", "--logLevel", "warn"]);
   step("size check", "node", ["scripts/build/size.mjs"]);
+  if (scale !== "quick") step("manual", "node", ["scripts/manual.mjs"]);
 }
 const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${unitReport}`];
 step("unit tests", tool("vitest"), ["run", ...reporters, ...patterns]);

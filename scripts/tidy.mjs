@@ -1,11 +1,11 @@
 /** Checks the project rules that the linter cannot express, and prints all violations. */
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
 import { isPackaged } from "./build/copyGuides.mjs";
 import { entryPoints, FIXTURE_ENTRY_POINT } from "./build/entryPoints.mjs";
 import { root, say } from "./install.mjs";
-import { relativeLinks } from "./markdownLinks.mjs";
+import { brokenLinks, exists, isRelative, linksOf } from "./markdownLinks.mjs";
 
 const FILE_LINES_MAX = 700;
 const FOLDER_FILES_MAX = 30;
@@ -129,16 +129,25 @@ const rules = [
     except: (path) => path === "scripts/tidy.mjs",
   },
   {
-    name: "relative Markdown links resolve",
+    name: "Markdown links lead to a file and a heading",
     applies: (path) => path.endsWith(".md"),
-    violation: (text, path) =>
-      relativeLinks(text).find((link) => !existsSync(join(root, dirname(path), link))) ?? null,
+    violation: (_, path) => brokenLinks(join(root, path))[0] ?? null,
+  },
+  {
+    name: "a guide that a message, comment or page names exists",
+    applies: (path) => /\.(ts|tsx|mjs|md|yml|go|py|rs|java)$/.test(path),
+    violation: (text) =>
+      text
+        .match(/(?<!blob\/\S*)\bdocs\/[a-z-]+\.md(#[\w-]+)?/g)
+        ?.find((link) => !exists(root, link)) ?? null,
   },
   {
     name: "READMEs in core link only to files in the package",
     applies: (path) => /^core\/.*README\.md$/.test(path),
     violation: (text, path) =>
-      relativeLinks(text).find((link) => !isPackaged(posix.join(dirname(path), link))) ?? null,
+      linksOf(text)
+        .filter((link) => isRelative(link) && !link.startsWith("#"))
+        .find((link) => !isPackaged(posix.join(dirname(path), link.split("#")[0]))) ?? null,
   },
 ];
 

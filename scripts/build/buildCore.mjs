@@ -1,18 +1,20 @@
 /**
  * Builds the contents of `@chronik/core`: JavaScript and declarations for the entry points and the command,
- * the page, the API reference and a copy of the guides. `npm pack` runs this for both tarballs.
+ * the page, the API reference and the manual. `npm pack` runs this for both tarballs.
  */
 import { join } from "node:path";
 import { bundleCommonJs, bundleModules } from "./bundlePackage.mjs";
 import { compileDeclarations } from "./compile.mjs";
-import { copyGuides } from "./copyGuides.mjs";
 import { checkNode, ensurePackages, root, run, tool } from "../install.mjs";
+import { buildManual } from "../manual/manual.mjs";
 import { buildReference } from "../reference/reference.mjs";
 
 checkNode();
 ensurePackages();
 const dist = join(root, "core", "dist");
 compileDeclarations(dist);
+// Not imported statically, because it needs the installed packages.
+const { copyGuides } = await import("./copyGuides.mjs");
 copyGuides(join(root, "core", "docs"));
 
 await bundleModules(dist);
@@ -22,3 +24,4 @@ await bundleCommonJs(dist);
 const environment = { NODE_ENV: "production" };
 run(tool("vite"), ["build", "--logLevel=warn", `--outDir=${join(dist, "page")}`], environment);
 await buildReference({ dist, out: join(dist, "page", "api") });
+await buildManual(join(dist, "page"));

@@ -1,11 +1,10 @@
 /**
- * `npm run site`: builds the page into `dist`, the API reference into `dist/api`, and the page of each release in
+ * `npm run site`: builds the page with its documentation into `dist`, and the page of each release in
  * releases.json into `dist/v/VERSION`, so that old links replay exactly.
  */
 import { cpSync } from "node:fs";
 import { join } from "node:path";
-import { checkNode, ensurePackages, root, run, say, tool } from "../install.mjs";
-import { buildReference } from "../reference/reference.mjs";
+import { checkNode, ensurePackages, root, run, say } from "../install.mjs";
 import { pageOf, readReleases } from "./releases.mjs";
 
 checkNode();
@@ -13,9 +12,7 @@ const versions = Object.keys(readReleases());
 const pages = versions.map(pageOf);
 ensurePackages();
 say("Building the page ...");
-run(tool("vite"), ["build", "--logLevel", "warn"]);
-say("Building the API reference ...");
-await buildReference({ out: join(root, "dist", "api") });
+run("npm", ["run", "--silent", "build", "--", "--logLevel", "warn"]);
 for (const [at, version] of versions.entries()) {
   cpSync(pages[at], join(root, "dist", "v", version), { recursive: true });
 }

@@ -12,7 +12,7 @@ const FILES = {
   "dist/page/api/index.html": () =>
     '<!doctype html><meta http-equiv="refresh" content="0; ../../../core/dist/page/api/index.html">\n',
   "dist/page/third-party-notices.txt": copyOf,
-  "docs/playwright.md": () => "See [Playwright scenarios](../e2e/README.md).\n",
+  "docs/CHANGELOG.md": () => "See the [changelog](../CHANGELOG.md).\n",
   "examples/broker.ts": copyOf,
   "examples/keyValueStore.ts": copyOf,
 };

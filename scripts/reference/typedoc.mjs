@@ -3,9 +3,12 @@ import { dirname, join, relative, sep } from "node:path";
 import { Application, Comment, CommentTag, Converter, ReflectionKind, UnknownType } from "typedoc";
 import ts from "typescript";
 import { root } from "../install.mjs";
+import { replaceLinks } from "../markdownLinks.mjs";
 import { findMissingReexports, findUndocumented } from "./rules.mjs";
 
 const { exports } = JSON.parse(readFileSync(join(root, "core", "package.json"), "utf8"));
+/** The layers whose README is written for their users. */
+const WITH_README = ["raft", "wal", "wire"];
 const OPAQUE = "This type is opaque: pass it along, but do not rely on its members.";
 
 /**
@@ -43,6 +46,8 @@ export async function runTypeDoc(dist, out) {
     children.sort((one, other) => one.name.localeCompare(other.name, "en"));
   }
 
+  for (const name of WITH_README) addReadme(project.getChildByName([name]));
+
   app.validate(project);
   for (const problem of [...findUndocumented(project), ...findMissingReexports(project)]) {
     app.logger.error(problem);
@@ -75,6 +80,15 @@ function createOptions(files) {
     useFirstParagraphOfCommentAsSummary: true,
     validation: { notExported: true, invalidLink: true },
   };
+}
+
+/** @param {import("typedoc").DeclarationReflection} module */
+function addReadme(module) {
+  const readme = readFileSync(join(root, "core", module.name, "README.md"), "utf8");
+  const text = replaceLinks(readme.replace(/^# .*/, ""), (link) =>
+    link.startsWith("#") ? link : null,
+  );
+  module.comment.summary.push({ kind: "text", text });
 }
 
 /** Editors read a `@deprecated` tag on a name in an export list, but TypeDoc does not. */

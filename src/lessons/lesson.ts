@@ -4,7 +4,7 @@ import type { SceneSpec } from "../../ui/scenes/scene.ts";
 
 /**
  * A lesson consists of a run, predictions about it, and an exercise. Scripts and claims use the scenario
- * language of `core/stories`; see docs/lessons.md.
+ * language of `core/stories`; see README.md.
  *
  * The texts of steps, the code and the exercise may contain a fact as a placeholder, written as in a claim:
  * "{cluster leader} is the leader." In a result, `{took}` is the time from the action to its outcome.

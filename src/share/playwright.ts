@@ -2,7 +2,7 @@ import { formatSeconds } from "@chronik/core/base";
 import type { Moment } from "./sharedRun.ts";
 
 /**
- * Generates a test that opens this run and asserts its current state, using the fixture in `e2e/README.md`.
+ * Generates a test that opens this run and asserts its current state, using the fixture in `docs/playwright.md`.
  * Untrusted text is escaped as JSON strings.
  */
 export function playwrightScenario(address: string, { shared, world, title }: Moment): string {

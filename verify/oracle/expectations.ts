@@ -3,13 +3,12 @@ import { diffArrays, diffWordsWithSpace } from "diff";
 import { readOutcomes } from "./recordings.ts";
 import type { Case, Outcomes } from "./suite.ts";
 
-const TABLE = "docs/kafka-differences.md";
+const TABLE = "docs/compatibility.md";
 
-/** The cases in the last column of the table of deliberate differences. */
+/** The cases that the tables of deliberate differences name in their comments. */
 export function listedCases(): string[] {
   const text = readFileSync(new URL(`../../${TABLE}`, import.meta.url), "utf8");
-  const cells = [...text.matchAll(/^\|.*\|(.*)\|\s*$/gm)].map(([, cell]) => cell!);
-  return cells.flatMap((cell) => [...cell.matchAll(/`(.+?)`/g)].map(([, id]) => id!));
+  return Array.from(text.matchAll(/<!--(\S+)-->/g), ([, id]) => id!);
 }
 
 /** The outcome that each case must have: Kafka's, or the pinned one if the table lists the case. */

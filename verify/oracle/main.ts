@@ -17,7 +17,7 @@ A PATTERN is a regular expression that matches the start of a case's id, such as
   --replay       Compare with the stored recordings, without starting Kafka
   --new          Record only the cases that have no recording
   --check        Fail if Kafka's responses differ from the recordings, instead of storing them
-  --pin          Store our outcomes of the cases that docs/kafka-differences.md lists
+  --pin          Store our outcomes of the cases that docs/compatibility.md lists
   --target NAME  core (default), cluster or processes
   --raft         Create the topics with replication.mode=raft
   --port N       The first of six ports for the brokers (default 19400)

@@ -14,12 +14,6 @@ function methodsOf(prototype: object): readonly string[] {
 
 const METHODS = methodsOf(Cluster.prototype).toSorted();
 
-test("the tables in e2e/README.md list exactly the fixture's methods", () => {
-  const firstCells = read("README.md").match(/^\|[^|]*/gm) ?? [];
-  const listed = firstCells.flatMap((cell) => cell.match(/(?<=`)\w+(?=\()/g) ?? []);
-  expect([...new Set(listed)].toSorted()).toEqual(METHODS);
-});
-
 test("every method of the fixture has a doc comment", () => {
   const files = readdirSync(join(root, "e2e/fixture")).map((name) => `fixture/${name}`);
   const source = ["screen.ts", ...files].map(read).join("\n");

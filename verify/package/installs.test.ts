@@ -147,6 +147,8 @@ describe("installation", () => {
       expect(line).toBe(`Chronik Playground runs at http://localhost:${port}/`);
       const response = await fetch(`http://localhost:${port}/?seed=1042`);
       expect(await response.text()).toContain("<title>Chronik Playground</title>");
+      const manual = await fetch(`http://localhost:${port}/manual/`);
+      expect(await manual.text()).toContain("<title>Manual");
       running.kill();
     });
   });
@@ -159,14 +161,14 @@ describe("installation", () => {
     user.remove();
   });
 
-  test("the example in e2e/README.md passes against the packaged page", async () => {
+  test("the documented Playwright scenarios pass against the packaged page", async () => {
     const user = new UserFolder();
     user.install(tarballs.core);
-    const readme = readFileSync(join(root, "e2e/README.md"), "utf8");
-    const [example = "", config = ""] = [...readme.matchAll(/^```ts\n([^]*?)^```/gm)].map(
-      ([, code = ""]) => code,
-    );
-    user.write("example.spec.ts", example);
+    const blocks = (file: string, code: RegExp) =>
+      Array.from(readFileSync(join(root, file), "utf8").matchAll(code), ([, source]) => source!);
+    const [first, config = "", ...others] = blocks("docs/playwright.md", /^```ts\n([^]*?)^```/gm);
+    user.write("guide.spec.ts", [first, ...others].join(""));
+    user.write("readme.spec.ts", blocks("README.md", /^```js\n([^]*?)^```/gm).join(""));
     user.write("readme.config.ts", config.replaceAll("4173", `${await freePort()}`));
     user.write(
       "playwright.config.ts",
@@ -174,7 +176,7 @@ describe("installation", () => {
       const launchOptions = { executablePath: ${JSON.stringify(ensureChromium())} };
       export default { ...config, timeout: 90_000, use: { ...config.use, launchOptions } };`,
     );
-    expect(user.run(tool("playwright"), ["test", "--reporter=line"])).toContain("1 passed");
+    expect(user.run(tool("playwright"), ["test", "--reporter=line"])).toContain("5 passed");
     user.remove();
   });
 

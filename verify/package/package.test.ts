@@ -29,8 +29,8 @@ interface Manifest {
 }
 const manifest = JSON.parse(readFileSync(join(root, "core/package.json"), "utf8")) as Manifest;
 
-/** The TypeScript examples of all READMEs, each with a file name. */
-const examples = ["README.md", ...readmesOfCore()].flatMap((readme) => {
+/** The TypeScript examples of all READMEs and of the guide to the core, each with a file name. */
+const examples = ["README.md", "docs/core.md", ...readmesOfCore()].flatMap((readme) => {
   const text = readFileSync(join(root, readme), "utf8");
   return [...text.matchAll(/^```ts\n([^]*?)^```/gm)].map(([, source = ""], at) => {
     return { name: `${readme.replaceAll("/", "-").replace(".md", "")}-${at + 1}`, source };

@@ -12,7 +12,7 @@ let clone: UserFolder;
 beforeEach(() => void (clone = cloneCheckout()));
 afterEach(() => clone.remove());
 
-test("npm start serves the page", async () => {
+test("npm start serves the page, the manual and the API reference", async () => {
   expect(README).toMatch(/^npm start /m);
   const port = await freePort();
   // A process group, because npm does not forward signals through its shell.
@@ -27,6 +27,14 @@ test("npm start serves the page", async () => {
   }
   const response = await fetch(`http://localhost:${port}/`);
   expect(await response.text()).toContain("<title>Chronik Playground</title>");
+  for (const [path, title] of [
+    ["manual/lab.html", "The Lab"],
+    ["api/index.html", "@chronik/core"],
+  ]) {
+    expect(await (await fetch(`http://localhost:${port}/${path}`)).text()).toContain(
+      `<title>${title}`,
+    );
+  }
 });
 
 test("npm test installs its tools and runs tests", () => {
@@ -36,7 +44,7 @@ test("npm test installs its tools and runs tests", () => {
 });
 
 test("npm pack -w core installs its tools and packs the core", () => {
-  expect(README).toMatch(/^npm pack -w core /m);
+  expect(readFileSync(join(root, "docs/install.md"), "utf8")).toMatch(/^npm pack -w core /m);
   clone.run("npm", ["pack", "-w", "core"]);
   const user = new UserFolder();
   onTestFinished(() => user.remove());

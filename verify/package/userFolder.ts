@@ -4,11 +4,11 @@ import { realpathSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
-import { dirname, join, relative } from "node:path";
+import { join, relative } from "node:path";
 import { expect } from "vitest";
 import { entryPoints } from "../../scripts/build/entryPoints.mjs";
 import { root, tool, withoutShell } from "../../scripts/install.mjs";
-import { relativeLinks } from "../../scripts/markdownLinks.mjs";
+import { brokenLinks } from "../../scripts/markdownLinks.mjs";
 
 type DependencyKind = "dependencies" | "optionalDependencies" | "peerDependencies";
 
@@ -76,16 +76,14 @@ export class UserFolder {
     ]);
   }
 
-  /** The relative links in the installed package's Markdown files that do not lead to a file in the package. */
+  /** The relative links in the installed package's Markdown files that do not lead to a file and a heading. */
   brokenLinks(name: string): string[] {
     const installed = join(this.path, "node_modules", name);
     const files = readdirSync(installed, { recursive: true, encoding: "utf8" });
     const pages = files.filter((file) => file.endsWith(".md") && !file.includes("node_modules"));
     expect(pages).toContain(join("docs", "test-cluster.md"));
     return pages.flatMap((page) =>
-      relativeLinks(readFileSync(join(installed, page), "utf8"))
-        .filter((link) => !files.includes(join(dirname(page), link)))
-        .map((link) => `${page}: ${link}`),
+      brokenLinks(join(installed, page)).map((link) => `${page}: ${link}`),
     );
   }
 

@@ -43,7 +43,7 @@ test("a data directory of 0.2.0 keeps its defaults until they are set", async ()
 });
 
 test("the docs list exactly the topic configs that have no effect", () => {
-  const docs = readFileSync(new URL("docs/broker.md", ROOT), "utf8");
+  const docs = readFileSync(new URL("docs/settings.md", ROOT), "utf8");
   const list = docs.split("have no effect:\n\n")[1]!.split("\n\n")[0]!;
   const listed = Array.from(list.matchAll(/`(.+?)`/g), ([, name]) => name!);
   const withoutEffect = OTHER_OPTIONS.filter(({ hasEffect }) => !hasEffect);

@@ -4,14 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
-import { clusterForTest } from "../testing/clusterForTest.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const guide = readFileSync(join(ROOT, "docs/test-cluster.md"), "utf8");
-const reference = readFileSync(join(ROOT, "docs/test-cluster-api.md"), "utf8");
-const examples = [...`${guide}${reference}`.matchAll(/^```ts\n([^]*?)^```/gm)]
+// explore/nodeTest.test.ts runs the example of a search.
+const examples = [...guide.matchAll(/^```ts\n([^]*?)^```/gm)]
   .map(([, source = ""]) => source)
-  .filter((source) => source.includes('from "node:test"'));
+  .filter((source) => !source.includes("exploreFaults"));
 
 /** Runs the programs as tests in one process, which must exit without being killed. */
 function runAll(programs: readonly string[]) {
@@ -43,9 +42,4 @@ test("the documented examples pass as written, and the first one cleans up after
   expect(output).toContain("error: 'Planted.'");
   expect(status).toBe(1);
   expect(existsSync(join(folder, "broker-died.jsonl"))).toBe(true);
-});
-
-test("the reference names every member of the cluster", async () => {
-  const members = Object.keys(await clusterForTest({ brokers: 1 }));
-  expect(members.filter((name) => !new RegExp(`[\`.]${name}[\`(]`).test(reference))).toEqual([]);
 });

@@ -22,6 +22,10 @@ export interface ReportMethods {
   /**
    * Reports what clients wrote, fetched and committed, which requests were rejected, and the most probable
    * cause of a failure. It replays the run, so call it when a test has failed. Also works after `stop`.
+   *
+   * A report sees only requests, so "fetched" does not mean processed. A record counts as a retry if its key and value
+   * equal those of an unacknowledged one, and as the output of a fetched record if the two share a word that no other
+   * fetched record has. Give each client its own id. Concurrent tests on one cluster share a report.
    */
   report(options?: ReportOptions): Promise<ClusterReport>;
   /**

@@ -30,6 +30,9 @@ import type { TimeMethods } from "./time/methods.ts";
 /**
  * A running test cluster. Brokers are numbered from 1. If an invariant is violated, the cluster halts and
  * every method except `save` and `report` rejects with the violation. That includes `stop`, so that no test misses it.
+ *
+ * Every method resolves when its work is done. A fault that changes nothing, such as killing a broker that is down,
+ * is rejected, as is an unknown option.
  */
 export interface Cluster
   extends ActionMethods, RecordMethods, FaultMethods, TimeMethods, ReportMethods, Disposal {

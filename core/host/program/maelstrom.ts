@@ -7,7 +7,7 @@ export const MAELSTROM_ADVICE = `This is a Maelstrom node: it responds to "init"
   3. Replace clocks and sleeps with the input's "now" and with "set_timer", and seed randomness from the "seed" of "init".
   4. Tolerate duplicated messages, or announce the feature "no_duplicates".
   5. Forward a request under the node's own "src", with the client's name in the body.
-See "Porting a Maelstrom node" in docs/node-protocol.md.`;
+See docs/formats.md#porting-a-maelstrom-node in the package.`;
 
 /** Valid in both protocols, apart from its sender, so that a node that has been ported responds with "done" too. */
 const INIT = {

@@ -15,7 +15,7 @@ const GOROUTINE_ORDER =
   "Note: A repeated run took another course, because Go makes random choices in select, in maps, among simultaneous timers and in math/rand/v2. " +
   "A failure is still real, but may not recur in a rerun.";
 
-/** The output of `--json`, which `docs/own-raft.md` describes. */
+/** The output of `--json`, which `docs/formats.md#the-json-report` describes. */
 export interface Report extends Effort {
   readonly result: "passed" | "failed" | "error";
   readonly verdict: NodeVerdict | null;

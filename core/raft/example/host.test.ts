@@ -75,10 +75,10 @@ test("the example host elects a leader, replicates, adds a member and sends it a
   expect(group.members[3]!.node.firstIndex).toBeGreaterThan(1);
 });
 
-test("the README contains this example", () => {
-  const readme = readFileSync(new URL("../README.md", import.meta.url), "utf8");
+test("the guide contains this example", () => {
+  const guide = readFileSync(new URL("../../../docs/core.md", import.meta.url), "utf8");
   const source = readFileSync(new URL("host.ts", import.meta.url), "utf8");
-  const shown = /```ts\n([^]*?)```/.exec(readme)?.[1];
+  const shown = /```ts\n([^]*?)```/.exec(guide)?.[1];
   expect(shown).toContain(source.slice(source.indexOf("export interface")));
   expect(source.split("\n").length).toBeLessThanOrEqual(41);
 });

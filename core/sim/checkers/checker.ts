@@ -34,7 +34,7 @@ export interface Violation extends ViolationSite {
   readonly isAnomaly?: boolean;
 }
 
-/** An invariant that is checked after every step and listed in the page. `README.md` has a table of them. */
+/** An invariant that is checked after every step and listed in the page. */
 export interface Rule {
   /** The stable id for `RunOptions.skippedInvariants`. Every invariant in `World.rules` has one. */
   readonly id?: string;

@@ -1,4 +1,4 @@
-/** The node protocol, through which the simulator drives a Raft in any language (`docs/node-protocol.md`). */
+/** The node protocol, through which the simulator drives a Raft in any language (`docs/formats.md#the-node-protocol`). */
 import type { MessageBody } from "../network/network.ts";
 
 export const PROTOCOL_VERSION = 1;

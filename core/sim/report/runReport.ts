@@ -30,7 +30,28 @@ export interface RunReport {
   readonly faults: readonly ReportMoment[];
 }
 
-/** "none" means that the run shows nothing unusual. */
+/**
+ * The kinds of conclusion in a report.
+ *
+ * | `kind` | The run shows that |
+ * | --- | --- |
+ * | `invariantViolated` | The cluster violated an invariant |
+ * | `acknowledgedRecordsLost` | Acknowledged records are not in the log, for example with acks=1 |
+ * | `transactionOpen` | A transaction was neither committed nor aborted |
+ * | `committedBeforeOutput` | A group committed a record before it wrote the output, and the output never came |
+ * | `sendNotRetried` | A send failed, and the record was never stored |
+ * | `outputMissing` | Some committed records have no output, while the others have one |
+ * | `recordsSkipped` | A consumer started or resumed after records that it never fetched |
+ * | `recordsReordered` | A retried record was stored after records that were sent later |
+ * | `recordsWrittenTwice` | A retry stored a record again |
+ * | `recordsFetchedTwice` | A group fetched records again |
+ * | `commitUnconfirmed` | A commit was stored, but its response was lost and the group rebalanced |
+ * | `unknownTopic` | A client used a topic that does not exist, or that a typo created |
+ * | `requestsRejected` | A request was rejected, and no later one of its kind succeeded |
+ * | `recordsNotFetched` | A group never reached some records |
+ * | `writesStalled` | No write was acknowledged for a while |
+ * | `none` | Nothing unusual happened |
+ */
 export type FindingKind =
   | "invariantViolated"
   | "acknowledgedRecordsLost"

@@ -269,8 +269,8 @@ export const RUN_OPTIONS = {
   /** A broker stops reading from producers while its unwritten data exceeds this size. Unlimited by default. */
   unwrittenBytesMax: optional(atLeast(0)),
   /**
-   * Brokers run with the configuration of `chronik broker` (`PRODUCTION_BROKER_CONFIG`), except for
-   * `commitInVotes`. Options that differ from their defaults take precedence. Default false.
+   * Brokers run with the configuration of `chronik broker` (`PRODUCTION_BROKER_CONFIG`).
+   * Options that differ from their defaults take precedence. Default false.
    */
   shippedConfig: optional(boolean),
   /** The wall-clock time at the start of the run, in milliseconds since the Unix epoch. Default 0. */

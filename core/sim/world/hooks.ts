@@ -18,10 +18,7 @@ export interface WorldHooks {
   readonly onDecisions?: (decisions: readonly RaftDecision[]) => void;
   /** Whether finished messages and writes are kept for two seconds. Default true. */
   readonly keepRecent?: boolean;
-  /**
-   * Whether to keep the full client history, which `checkHistory` requires, or only the recent part. Default
-   * true.
-   */
+  /** Whether `World.history` keeps all operations of the clients, or only the recent ones. Default true. */
   readonly keepHistory?: boolean;
   /** External storage for the actions taken. `World.run` then rebuilds its list from this. */
   readonly recording?: Recording;

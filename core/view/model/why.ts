@@ -4,9 +4,27 @@ import type { RichText, Tone } from "./text.ts";
 /** Asks why an object is in the state that it has at `atUs`. */
 export interface Question {
   /**
-   * A fact, such as "leader", "role:n1", "entry:20:2" (index and term), "replica:orders-1:n2", "record" or
-   * "event:812"; docs/why.md lists them all. A fact of Raft is about the followed group, unless it starts with
-   * "metadata:".
+   * A fact. One of Raft is about the followed group, unless it starts with "metadata:".
+   *
+   * | Fact | The answer explains |
+   * | --- | --- |
+   * | `leader` | The Raft leader's election, or why there is no leader |
+   * | `waiting` | What has to happen before the cluster is at rest again |
+   * | `election:2` | Why term 2 has no leader, as after a split vote; otherwise its election |
+   * | `role:n1`, `term:n1` | The node's role or term |
+   * | `node:n1` | Its recent step down, and otherwise its role |
+   * | `campaign:n1` | Who rejected, ignored or missed its last vote or pre-vote requests |
+   * | `quorum:n1` | The voters that it cannot reach |
+   * | `progress:n3` | The leader's matchIndex, nextIndex and state for that follower |
+   * | `ready:n2` | Why the messages of its last synced Ready wait for the fsync, or do not |
+   * | `entry:17:2` | Why entry 17 of term 2 is committed, or not. `entry:17` is the committed or else the newest one |
+   * | `survival:5` | Why the newest leader has entry 5, which an earlier one committed |
+   * | `message:812` | Why a Raft message was sent |
+   * | `partition:orders-0` | Why it has no leader or is below min ISR; otherwise its latest change |
+   * | `isr:orders-0`, `replica:orders-0:n2` | Why replicas are missing from the ISR; why one left or joined it |
+   * | `request:7`, `record`, `record:a` | Why it is still waiting, or was acknowledged, rejected, unanswered or lost |
+   * | `duplicate:a`, `watermark:a` | Why the record with that key was stored twice; why consumers can read it, or not |
+   * | `event:812`, `last:logTruncated:n3` | An event, by its id or as the last of its kind. |
    */
   readonly ref: string;
   readonly atUs: number;

@@ -1,7 +1,7 @@
 import type { Axis, RowStyle, Slider } from "../../../ui/screens/experiment/experiment.ts";
 import type { Trial } from "./trial.ts";
 
-/** Sliders, and the rows of runs that their values select. See docs/lessons.md. */
+/** Sliders, and the rows of runs that their values select. See ../README.md. */
 export interface Experiment {
   readonly sliders: readonly Slider[];
   readonly axis: Axis;

@@ -7,6 +7,7 @@ import type { DialogName } from "../command/command.ts";
 import { toggleDialog } from "../command/perform.ts";
 import { openOverlay } from "../gesture/overlay.ts";
 import { Brand } from "./Brand.tsx";
+import { GuideLink } from "./GuideLink.tsx";
 import { Popover } from "./Popover.tsx";
 import { SafetyChip } from "./SafetyChip.tsx";
 import { ScenarioMenu } from "./ScenarioMenu.tsx";
@@ -54,6 +55,7 @@ export function TopBar(): ReactNode {
               <DialogButton name="metrics" text="Metrics" icon="metrics" close={close} />
               <DialogButton name="glossary" text="Glossary" icon="legend" close={close} />
               <DialogButton name="help" text="Help" icon="help" close={close} />
+              <GuideLink />
               <ThemeToggle words />
             </div>
           )}

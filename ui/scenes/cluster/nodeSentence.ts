@@ -3,7 +3,7 @@ import { formatSeconds } from "../../shared/timeText.ts";
 
 /**
  * A node's accessible name: "n2, leader of term 3, commit 14". Users' tests match these phrases; see
- * e2e/README.md.
+ * docs/playwright.md.
  */
 export function nodeSentence(node: NodeView): string {
   if (node.process === "crashed") {

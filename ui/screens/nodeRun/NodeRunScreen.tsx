@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import { Brand } from "../../controls/bar/Brand.tsx";
 import { WorkshopButton } from "../../controls/bar/ScreenButtons.tsx";
+import { GuideLink } from "../../controls/bar/GuideLink.tsx";
 import { ThemeToggle } from "../../controls/bar/ThemeToggle.tsx";
 import { usePage, useView } from "../../pageContext.ts";
 import { Icon } from "../../shared/glyph/Icon.tsx";
@@ -19,6 +20,7 @@ export function NodeRunScreen(): ReactNode {
         <Brand compact={isPhone} />
         <div className="end">
           <WorkshopButton />
+          <GuideLink />
           <button
             type="button"
             className="button bare"

@@ -1,5 +1,6 @@
 import { ModeButton } from "../../controls/bar/ModeButton.tsx";
 import { Popover } from "../../controls/bar/Popover.tsx";
+import { GuideLink } from "../../controls/bar/GuideLink.tsx";
 import { ThemeToggle } from "../../controls/bar/ThemeToggle.tsx";
 import { LessonsButton, WorkshopButton } from "../../controls/bar/ScreenButtons.tsx";
 import { Icon } from "../../shared/glyph/Icon.tsx";
@@ -40,6 +41,7 @@ export function PhoneMenu() {
           <About />
           <LessonsButton onPress={close} />
           <WorkshopButton />
+          <GuideLink />
           {hasStep ? <CopyStepLink hasWords /> : null}
           <ThemeToggle words />
           <ModeButton />

@@ -1,6 +1,7 @@
 import { Brand } from "../../controls/bar/Brand.tsx";
 import { ModeButton } from "../../controls/bar/ModeButton.tsx";
 import { Popover } from "../../controls/bar/Popover.tsx";
+import { GuideLink } from "../../controls/bar/GuideLink.tsx";
 import { ThemeToggle } from "../../controls/bar/ThemeToggle.tsx";
 import { LessonsButton, WorkshopButton } from "../../controls/bar/ScreenButtons.tsx";
 import { About } from "./About.tsx";
@@ -16,6 +17,7 @@ export function StoryBar() {
         </Popover>
         <LessonsButton />
         <WorkshopButton />
+        <GuideLink />
         <ThemeToggle />
         <ModeButton />
       </div>

@@ -1,4 +1,5 @@
 import { Brand } from "../../controls/bar/Brand.tsx";
+import { GuideLink } from "../../controls/bar/GuideLink.tsx";
 import { Popover } from "../../controls/bar/Popover.tsx";
 import { ThemeToggle } from "../../controls/bar/ThemeToggle.tsx";
 import { Icon } from "../../shared/glyph/Icon.tsx";
@@ -50,6 +51,7 @@ export function WorkshopBar({ isPhone }: { isPhone: boolean }) {
               <div className="menu-sheet">
                 {lessons}
                 {lab}
+                <GuideLink />
                 <ThemeToggle words />
               </div>
             )}
@@ -62,6 +64,7 @@ export function WorkshopBar({ isPhone }: { isPhone: boolean }) {
             <Icon name="code" /> Workshop
           </span>
           {lab}
+          <GuideLink />
           <hr />
           {share}
           <ThemeToggle />

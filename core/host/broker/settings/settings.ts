@@ -36,15 +36,20 @@ const BROKER_SETTINGS: readonly Setting<string>[] = BROKER_PROPERTIES.map((prope
   ...property,
   read: String,
 }));
-const ALL = [...HOST_ROWS.map(([, setting]) => setting), ...BROKER_SETTINGS];
+export const SETTINGS: readonly Setting<unknown>[] = [
+  ...HOST_ROWS.map(([, setting]) => setting),
+  ...BROKER_SETTINGS,
+];
 /** Settings by name and by alias. */
 const BY_NAME = new Map(
-  ALL.flatMap((setting) => [setting.name, ...(setting.flags ?? [])].map((name) => [name, setting])),
+  SETTINGS.flatMap((setting) =>
+    [setting.name, ...(setting.flags ?? [])].map((name) => [name, setting]),
+  ),
 );
 
 /** The settings as command-line options. */
 export const SETTING_OPTIONS: Readonly<Record<string, CommandOption>> = Object.fromEntries(
-  ALL.flatMap((setting) => {
+  SETTINGS.flatMap((setting) => {
     const { name, flags = [], value, meaning, hasNoEffect = false } = setting;
     const [shown, ...others] = [...flags, name];
     // Names with dots are Kafka's, which the help would list for almost every flag.

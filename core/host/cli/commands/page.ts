@@ -63,6 +63,7 @@ async function servePage(port: number, file: string | null): Promise<string> {
   const root = `http://localhost:${(server.address() as AddressInfo).port}/`;
   const url = file === null ? root : `${root}?file=${RUN}`;
   console.log(`Chronik Playground runs at ${url}`);
+  if (existsSync(join(folder, "manual"))) console.log(`The manual is at ${root}manual/`);
   if (existsSync(join(folder, "api"))) console.log(`The API reference is at ${root}api/`);
   console.log("Press Ctrl+C to stop.");
   return url;

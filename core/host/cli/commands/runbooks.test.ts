@@ -11,7 +11,7 @@ import { runCommand } from "../../testing/runCommand.ts";
 import { testPort } from "../../testing/testPorts.ts";
 
 const PROGRAM = fileURLToPath(new URL("../../chronik.ts", import.meta.url));
-const PAGE = readFileSync(new URL("../../../../docs/operations.md", import.meta.url), "utf8");
+const PAGE = readFileSync(new URL("../../../../docs/broker.md", import.meta.url), "utf8");
 const PORT = testPort("runbooks");
 const FIRST = `127.0.0.1:${PORT}`;
 const RECORDS = 12;
@@ -89,7 +89,7 @@ async function expectCluster(voters: string): Promise<void> {
 }
 
 test("the runbooks for replacing a disk and for adding and removing a broker lose no records", async () => {
-  await follow("Operating a cluster");
+  await follow("Start a cluster");
   for (const id of ["1", "2", "3"]) await logs(id, /Kafka runs at/);
   const kafka = new Kafka({ brokers: [FIRST], logLevel: logLevel.NOTHING });
   const created = await runCommand(FIRST, ["topics", "create", "orders", "--partitions", "4"]);
@@ -112,7 +112,7 @@ test("the runbooks for replacing a disk and for adding and removing a broker los
 
   // n1's broker list does not include the new broker.
   await stop("1", "SIGTERM");
-  start(commandsOf("Operating a cluster")[0]!);
+  start(commandsOf("Start a cluster")[0]!);
   await logs("1", /Kafka runs at/);
   await expectCluster("n1, n2, n3, n4");
 

@@ -36,6 +36,13 @@ export function exploreFaults(
  *
  * Rejects if a schedule makes the test fail twice. The error names the faults, the cause, a run file and the
  * lines that reproduce the failure. Otherwise, resolves to a summary of what was covered.
+ *
+ * The faults are a lost response, a retriable error (once, or 6 or 16 times), a broker that is killed or isolated
+ * for 1.5 s (4 s with `likeProduction`), and a rebalance. They hit writes, commits, transactional and startup
+ * requests, and four of each client's fetches and heartbeats. Pairs are formed from the first 24 faults.
+ *
+ * To silence the clients that a failed run leaves behind, the search wraps the `console` methods and `process.emit`,
+ * and enables an async hook. The last search to end cancels those clients' timers, and removes the hooks.
  */
 export function exploreFaults(test: () => unknown, options?: ExploreOptions): Promise<Exploration>;
 export async function exploreFaults(

@@ -26,8 +26,8 @@ function runProgram(program: string): { readonly status: number | null; readonly
   return { status, output: stdout + stderr };
 }
 
-test("the example in docs/explore-faults.md fails as shown", () => {
-  const text = readFileSync(join(ROOT, "docs/explore-faults.md"), "utf8");
+test("the example in docs/test-cluster.md fails as shown", () => {
+  const text = readFileSync(join(ROOT, "docs/test-cluster.md"), "utf8").split("## Search")[1]!;
   const { status, output } = runProgram(/^```ts\n([^]*?)^```/m.exec(text)![1]!);
   expect(status, output).toBe(1);
   expect(output).toMatch(/^ok 1 .*\n[^]*^not ok 2 /m);

@@ -27,6 +27,9 @@ export interface FaultMethods {
   /**
    * Injects a fault into the next matching request, or into several. The fault is active when this resolves.
    *
+   * Of several matching faults, the oldest hits. A Produce request with acks=0 has no response, so "delay" and
+   * "dropResponse" pass over it, and "error" closes its connection.
+   *
    * @example
    * // The broker writes the record, but the producer gets no acknowledgement and retries.
    * await cluster.injectFault({ api: "Produce", topic: "orders", effect: "dropResponse" });

@@ -69,6 +69,13 @@ export interface ConsumeOptions extends ReadOptions, WaitOptions {
 /**
  * Topics, records and consumer groups. These methods retry through leader changes. They reject immediately if
  * too few brokers are running, and after `timeoutMs` without progress.
+ *
+ * Their client id is `chronik-test-cluster`. They create at most 10,000 partitions in all, and `produce` and `seed`
+ * create a missing topic unless `autoCreateTopics` is false.
+ *
+ * As in Kafka, a commit returns before its markers are written. `records`, `consume` and `group` wait for the
+ * markers that a running coordinator is sending; if it may have failed, use `waitForRecords`. A group's lag counts
+ * markers.
  */
 export interface RecordMethods {
   /** Creates a topic, and resolves when it can serve clients. Rejects if the topic exists. */
@@ -117,6 +124,9 @@ export interface RecordMethods {
    * Returns the cluster to its state at startup: all brokers running, no faults, groups or open transactions, and only the
    * initial topics, empty. Clients stay connected. A consumer that is still running keeps its group, and the
    * topics that it subscribes to are emptied without restarting their offsets at 0.
+   *
+   * A consumer without a group sees its topic recreated, so start it afterward. The producers of open transactions are
+   * fenced. Added brokers stay, and `advanceTime` is not undone.
    */
   reset(options?: WaitOptions): Promise<void>;
 }

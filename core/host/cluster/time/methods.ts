@@ -15,6 +15,13 @@ export interface TimeMethods {
    * Group members that are fetching or sending heartbeats keep their sessions. For the others, `ms` counts
    * toward their session timeout. Clients keep their own clocks, and the records that they send afterwards
    * count as new.
+   *
+   * - Transactions time out, but elections, request timeouts and injected delays are not affected.
+   * - Whole segments expire, and only closed ones are compacted. A segment closes after `segment.ms` or
+   *   `max.compaction.lag.ms`.
+   * - A topic without `retention.ms` treats no record as older than the cluster, so that test data with fixed
+   *   timestamps is not deleted on arrival.
+   * - Rejects after 10 s if the brokers cannot finish, for example without a majority.
    */
   advanceTime(ms: number): Promise<number>;
   /**

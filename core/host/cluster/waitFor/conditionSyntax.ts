@@ -21,6 +21,9 @@ import { GROUP_STATES, groupFact } from "./groupFacts.ts";
  * | A broker | `state` (running, paused, crashed, stopped), `role`, `term` | `"n2 state=stopped"` |
  * | The cluster | `controller`, `voters`, `topics`, `partitions` | `"cluster controller!=none"` |
  *
+ * A group has no `lag` while it rebalances or has no partitions. A broker is crashed after `kill`, and stopped after
+ * a disk failure. `topics` and `partitions` include `__consumer_offsets`.
+ *
  * A function is a synchronous predicate that must not modify the world. It is not available with `worker`.
  */
 export type Condition = string | ((world: World) => boolean);

@@ -1,0 +1,35 @@
+/** The manual's Markdown, for the site and for the package. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join, posix } from "node:path";
+import { root } from "../install.mjs";
+import { isRelative, replaceLinks } from "../markdownLinks.mjs";
+
+/** The Markdown links to the page at its default URL, so that those links also work from an editor. */
+export const LOCAL_SITE = "http://localhost:4173/";
+/** The manual's first page, whose lists are also its navigation. */
+export const CONTENTS = "docs/README.md";
+export const IMAGES = "docs/images";
+
+/** @type {readonly string[]} Paths in the repository. */
+export const PAGES = [
+  ...readdirSync(join(root, "docs"))
+    .filter((name) => name.endsWith(".md"))
+    .map((name) => `docs/${name}`),
+  "CHANGELOG.md",
+];
+
+/**
+ * Reads a page for another place than the repository. A link to a file that does not exist there becomes text.
+ *
+ * @param {string} path
+ * @param {(path: string) => string | null} locate Returns the link to a file of the repository.
+ * @returns {string}
+ */
+export function readRelinked(path, locate) {
+  return replaceLinks(readFileSync(join(root, path), "utf8"), (link) => {
+    if (!isRelative(link) || link.startsWith("#")) return link;
+    const [file, anchor = ""] = link.split(/(?=#)/);
+    const located = locate(posix.join(posix.dirname(path), file));
+    return located === null ? null : `${located}${anchor}`;
+  });
+}

@@ -1,0 +1,124 @@
+/** Renders the manual with Eleventy, and indexes it with Pagefind. All URLs are relative, so it runs from any folder. */
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { Eleventy } from "@11ty/eleventy";
+import syntaxHighlight from "@11ty/eleventy-plugin-syntaxhighlight";
+import { slug } from "github-slugger";
+import anchors from "markdown-it-anchor";
+import * as pagefind from "pagefind";
+import { fail, root } from "../install.mjs";
+import { brokenLinks, exists, linksOf, replaceLinks } from "../markdownLinks.mjs";
+import { CONTENTS, IMAGES, LOCAL_SITE, PAGES, readRelinked } from "./pages.mjs";
+
+const THEME = join(import.meta.dirname, "theme");
+const ASSETS = [
+  IMAGES,
+  "scripts/manual/theme/manual.css",
+  "scripts/manual/theme/manual.js",
+  "ui/styles/tokens.css",
+  "node_modules/@fontsource-variable/inter/files/inter-latin-wght-normal.woff2",
+];
+/** Pagefind's other user interfaces, and its support for other languages. */
+const UNUSED = /^pagefind-(ui|modular-ui|highlight)\.|^wasm\.unknown/;
+
+/**
+ * @param {string} site Links to the API reference are checked if this folder has one.
+ * @returns {string[]}
+ */
+export function findBrokenLinks(site) {
+  const hasApi = existsSync(join(site, "api"));
+  return PAGES.flatMap((path) => {
+    const missingInApi = linksOf(readFileSync(join(root, path), "utf8"))
+      .filter((link) => hasApi && link.startsWith(`${LOCAL_SITE}api/`))
+      .filter((link) => !exists(site, link.slice(LOCAL_SITE.length)));
+    return [...brokenLinks(join(root, path)), ...missingInApi].map(
+      (link) => `${path}: the link "${link}" leads to no file or heading. Correct or remove it.`,
+    );
+  });
+}
+
+/** @param {string} out */
+export async function render(out) {
+  const eleventy = new Eleventy(THEME, undefined, { configPath: false, config: configure });
+  const pages = await eleventy.toJSON();
+  rmSync(out, { recursive: true, force: true });
+  for (const { outputPath, content } of pages) write(join(out, basename(outputPath)), content);
+  for (const path of ASSETS)
+    cpSync(join(root, path), join(out, basename(path)), { recursive: true });
+  await writeSearchIndex(out);
+}
+
+function configure(/** @type {import("@11ty/eleventy/UserConfig").default} */ config) {
+  config.setTemplateFormats(["md"]);
+  config.setIncludesDirectory(".");
+  config.addPlugin(syntaxHighlight, { preAttributes: { tabindex: 0 } });
+  config.amendLibrary("md", (markdown) => {
+    markdown.use(anchors, {
+      slugify: slug,
+      tabIndex: false,
+      permalink: anchors.permalink.headerLink(),
+    });
+    const { rules } = markdown.renderer;
+    rules.table_open = () => '<div class="table" tabindex="0"><table>';
+    rules.table_close = () => "</table></div>";
+  });
+  config.addGlobalData("navigation", readNavigation());
+  for (const path of PAGES) {
+    const text = readPage(path);
+    config.addTemplate(basename(path), text, {
+      layout: "layout.njk",
+      templateEngineOverride: "md",
+      permalink: locate(path),
+      title: /^# (.*)/m.exec(text)[1],
+      sections: Array.from(text.matchAll(/^## (.*)/gm), ([, name]) => ({ name, id: slug(name) })),
+      // These two mention every subject, and explain none.
+      isSearched: path !== CONTENTS && path !== "CHANGELOG.md",
+    });
+  }
+}
+
+/** A paragraph that is only a link to an embeddable run becomes that run. */
+function readPage(/** @type {string} */ path) {
+  return replaceLinks(readRelinked(path, locate), (link) =>
+    link.replace(LOCAL_SITE, "../"),
+  ).replace(
+    /^\[([^\]"]*)\]\((\S*[?&]embed=1\S*)\)$/gm,
+    '<iframe title="$1" src="$2" loading="lazy"></iframe>',
+  );
+}
+
+function locate(/** @type {string} */ path) {
+  if (path === CONTENTS) return "index.html";
+  if (PAGES.includes(path)) return `${basename(path, ".md").toLowerCase()}.html`;
+  return path.startsWith(IMAGES) ? path.replace("docs/", "") : null;
+}
+
+function readNavigation() {
+  const groups = readPage(CONTENTS).split(/^## /m).slice(1);
+  return groups.map((group) => ({
+    name: group.split("\n")[0],
+    links: Array.from(group.matchAll(/^- \[(.*?)\]\((.*?)\)/gm), ([, name, href]) => ({
+      name,
+      href,
+    })),
+  }));
+}
+
+async function writeSearchIndex(/** @type {string} */ out) {
+  const { index } = await pagefind.createIndex();
+  const { errors } = await index.addDirectory({ path: out });
+  if (errors.length > 0) fail(`Could not index the manual: ${errors.join("; ")}`);
+  for (const { path, content } of (await index.getFiles()).files) {
+    if (!UNUSED.test(path)) write(join(out, "pagefind", path), content);
+  }
+  await pagefind.close();
+  cpSync(
+    join(import.meta.dirname, "node_modules/pagefind/LICENSE/LICENSE"),
+    join(out, "pagefind/LICENSE.txt"),
+  );
+}
+
+function write(/** @type {string} */ file, /** @type {string | Uint8Array} */ content) {
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, content);
+}
