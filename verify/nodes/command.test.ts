@@ -427,6 +427,16 @@ describe("--course mit", () => {
       /does not compile:\n {2}my läb\/src\/raft\/raft.go:\d+:\d+: undefined: oops$/,
     ],
     [[["CommandId", "Slot"]], "election", /ApplyMsg must have/],
+    [
+      [
+        [
+          "func Make(",
+          "type Own struct{}\nfunc Make(p []*labrpc.ClientEnd, me int, _ *Own, c chan ApplyMsg) *Peer { return lab(p, me, MakePersister(), c) }\nfunc lab(",
+        ],
+      ],
+      "election",
+      /Persister must have/,
+    ],
     [[], "snapshots", /has no method Snapshot/],
   ])("exits with 2 for %j at the stage %s", async (edits, stage, message) => {
     expect(await checkCourse(2020, edits, `--stage=${stage}`)).toMatchObject({

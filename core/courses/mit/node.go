@@ -83,6 +83,9 @@ func hostProblem() string {
 	if !hasMethod(t.Out(0), "GetState", 0, 2) || !hasMethod(t.Out(0), "Start", 1, 3) {
 		return "Raft must have the lab's methods GetState() (int, bool) and Start(interface{}) (int, int, bool)."
 	}
+	if field, _ := t.In(2).Elem().FieldByName("raftstate"); field.Type != reflect.TypeFor[[]byte]() {
+		return "Persister must have the lab's field raftstate []byte, which a restart restores."
+	}
 	if fields := applyFields(); fields.command == nil || fields.index == nil {
 		return "ApplyMsg must have the lab's fields Command and CommandIndex."
 	}
