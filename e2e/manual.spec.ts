@@ -7,7 +7,7 @@ import { expect, test } from "./cluster.ts";
 import { settled } from "./input.ts";
 
 const FOLDER = "/course/raft/";
-const PHONE = { width: 390, height: 844 };
+const PHONE = { width: 320, height: 640 };
 const title = (page: Page) => page.getByRole("heading", { level: 1 });
 
 async function press(page: Page, ...names: string[]): Promise<void> {

@@ -1,4 +1,5 @@
 /** The manual's tables that are derived from the product's definitions. */
+import { capitalize } from "../../core/base/index.ts";
 import { SETTINGS } from "../../core/host/broker/settings/settings.ts";
 import { COMMANDS } from "../../core/host/cli/commands.ts";
 import { threeBrokers, World } from "../../core/sim/index.ts";
@@ -55,7 +56,7 @@ function settings(): Table {
   const rows = SETTINGS.filter(({ hasNoEffect }) => hasNoEffect !== true).map(
     ({ name, flags = [], meaning }) => [
       [name, ...flags].map((each) => `\`${each}\``).join(", "),
-      meaning,
+      capitalize(meaning),
     ],
   );
   return [["Setting and aliases", "Meaning"], ...rows];
