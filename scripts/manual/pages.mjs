@@ -19,7 +19,7 @@ export const PAGES = [
 ];
 
 /**
- * Reads a page for another place than the repository. A link to a file that does not exist there becomes text.
+ * Reads a page with its links rewritten for the site or the package. A link that has no target becomes text.
  *
  * @param {string} path
  * @param {(path: string) => string | null} locate Returns the link to a file of the repository.
