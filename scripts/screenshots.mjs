@@ -261,11 +261,12 @@ async function shoot(name, { address, heading, bring }, options, save) {
     await bring(page);
     // Wait for lazily loaded dialogs to render.
     await page.waitForTimeout(300);
+    await save(page, name);
   } catch (error) {
     process.exitCode = 1;
     say(`Could not reach the state ${name}: ${error.message.split("\n")[0]}`);
+    await savePng(page, `${name}-failed`);
   }
-  await save(page, name);
   await context.close();
 }
 

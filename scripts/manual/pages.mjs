@@ -9,13 +9,15 @@ export const LOCAL_SITE = "http://localhost:4173/";
 /** The manual's first page, whose lists are also its navigation. */
 export const CONTENTS = "docs/README.md";
 export const IMAGES = "docs/images";
+const CHANGELOG = "CHANGELOG.md";
 
 /** @type {readonly string[]} Paths in the repository. */
 export const PAGES = [
   ...readdirSync(join(root, "docs"))
-    .filter((name) => name.endsWith(".md"))
+    // Packing the project puts a stub of the changelog here, and an interrupted pack leaves it behind.
+    .filter((name) => name.endsWith(".md") && name !== CHANGELOG)
     .map((name) => `docs/${name}`),
-  "CHANGELOG.md",
+  CHANGELOG,
 ];
 
 /**
