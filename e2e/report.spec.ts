@@ -41,6 +41,10 @@ test("a failed test's report explains why the client had to wait", async ({
   const told = page.getByRole("region", { name: "What happened" });
   await expect(told).toContainText(/No order was acknowledged for \d+\.\d{3}\ss\./);
   await expect(told).toContainText(caption);
+  await expect(page.getByRole("link", { name: "Guide" })).toHaveAttribute(
+    "href",
+    "manual/test-cluster.html",
+  );
   await expect(told).toContainText(/n\d became the partition leader after \d+\.\d{3}\ss\./);
 
   // The report opens where the client recovers, and each step is one click away.

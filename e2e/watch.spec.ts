@@ -57,6 +57,11 @@ test("a real broker can be watched but not modified", async ({ cluster, page }, 
   await expect(node).toHaveAccessibleName(/without power|down|killed/);
   watch.stop();
   await expect(page.getByText("The connection to chronik watch was lost.")).toBeVisible();
+  await page.getByRole("button", { name: "Menu", exact: true }).click();
+  await expect(page.getByRole("link", { name: "Guide" })).toHaveAttribute(
+    "href",
+    "manual/broker.html",
+  );
 });
 
 test("with --allow-changes the page can produce, consume and administer a real broker", async ({
