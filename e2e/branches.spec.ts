@@ -22,7 +22,7 @@ test("an action in the past forks a branch that can be compared and undone", asy
   await cluster.compareWith("A");
   const comparison = cluster.region("Comparison");
   await expect(comparison.getByRole("table", { name: "Nodes" })).toContainText(leader);
-  await expect(comparison).toContainText("≠");
+  await expect(comparison).toContainText("Raft leader ≠ down");
   await page.keyboard.press("Escape");
 
   await cluster.undo();

@@ -10,11 +10,11 @@ test("the verdict compares the broadcast time with the minimum election timeout"
   expect(timingVerdict(DEFAULT_RUN_OPTIONS).tone).toBe("warn");
   expect(timingVerdict({ ...DEFAULT_RUN_OPTIONS, latencyMaxUs: 488_000 })).toEqual({
     tone: "bad",
-    text: "No stable controller: the broadcast time is 1000 ms and the election timeout at least 1000 ms.",
+    text: "No stable Raft leader: the broadcast time is 1000 ms and the election timeout at least 1000 ms.",
   });
 });
 
-test("reports no stable controller if heartbeats can arrive after the election timeout", () => {
+test("reports no stable Raft leader if heartbeats can arrive after the election timeout", () => {
   const late = {
     ...DEFAULT_RUN_OPTIONS,
     electionTicks: 3,

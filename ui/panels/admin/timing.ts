@@ -33,12 +33,12 @@ export function timingVerdict(timing: Timing): Verdict {
   const heartbeatGapUs = heartbeatTicks * tickUs + latencyMaxUs;
   const comparison = `the broadcast time is ${ms(broadcastUs)} and the election timeout at least ${ms(timeoutUs)}`;
   if (broadcastUs >= timeoutUs) {
-    return { tone: "bad", text: `No stable controller: ${comparison}.` };
+    return { tone: "bad", text: `No stable Raft leader: ${comparison}.` };
   }
   if (heartbeatGapUs >= timeoutUs) {
     return {
       tone: "bad",
-      text: `No stable controller: heartbeats can be ${ms(heartbeatGapUs)} apart, and the election timeout can be as short as ${ms(timeoutUs)}.`,
+      text: `No stable Raft leader: heartbeats can be ${ms(heartbeatGapUs)} apart, and the election timeout can be as short as ${ms(timeoutUs)}.`,
     };
   }
   if (broadcastUs * MUCH_LESS > timeoutUs) {

@@ -84,7 +84,7 @@ const ROLES = {
   follower: "follower",
   preCandidate: "pre-candidate",
   candidate: "candidate",
-  leader: "controller",
+  leader: "Raft leader",
 };
 
 function partitionWords(partition: PartitionView | undefined): readonly string[] {
