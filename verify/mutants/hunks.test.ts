@@ -1,3 +1,4 @@
+import { parseSync } from "vite";
 import { expect, test } from "vitest";
 import { findRegion } from "../../scripts/build/workshop/findRegion.ts";
 import { MUTANTS } from "./mutants.ts";
@@ -7,6 +8,13 @@ test("every mutant has its own ID and function", () => {
   expect(new Set(MUTANTS.map(({ hunk: [region] }) => region)).size).toBe(MUTANTS.length);
 });
 
-test.each(MUTANTS)("$id matches its function once", ({ hunk: [region, oldText] }) => {
-  expect(findRegion(region).text.split(oldText)).toHaveLength(2);
-});
+test.each(MUTANTS)(
+  "$id matches its function once, and parses",
+  ({ hunk: [region, oldText, newText] }) => {
+    const { text, owner } = findRegion(region);
+    const parts = text.split(oldText);
+    expect(parts).toHaveLength(2);
+    const edited = parts.join(newText);
+    expect(parseSync("mutant.ts", owner ? `class Owner { ${edited} }` : edited).errors).toEqual([]);
+  },
+);

@@ -16,11 +16,7 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
   {
     id: "late-pre-vote-counted",
     area: "raft",
-    hunk: [
-      "core/raft/step.ts#stepCandidate",
-      'if (r.role === "preCandidate") handleVoteResponse',
-      "handleVoteResponse",
-    ],
+    hunk: ["core/raft/step.ts#stepCandidate", 'if (r.role === "preCandidate")', "if (true)"],
     harm: "A delayed pre-vote elects a candidate although its sender voted for a rival, which also leads the term.",
   },
   {
