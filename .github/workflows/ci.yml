@@ -37,7 +37,7 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: npm run ${{ matrix.script }}
-        # Twice the longest time in CONTRIBUTING.md. A job that times out would cancel the deployment.
+        # Twice the integration tier's time in CONTRIBUTING.md. A job that times out would cancel the deployment.
         timeout-minutes: 80
       - if: failure()
         uses: actions/upload-artifact@v4.6.2
