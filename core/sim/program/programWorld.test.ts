@@ -197,7 +197,9 @@ test("the last write is repeated for a new leader, which needs no no-op", () => 
 test.each([
   [1, undefined],
   [2, "Terms and votes are kept"],
-])("after a request of term %i, losing term 2 violates %s", (term, rule) => {
+  [{ toString: 1 }, "Terms and votes are kept"],
+  [null, "Terms and votes are kept"],
+])("after a request of term %j, losing term 2 violates %s", (term, rule) => {
   const world = worldOf({
     init: () => ({ state: { term: 1 } }),
     campaign: () => ({ lines: [["n2", { type: "Ping", Term: term }]], state: { term: 2 } }),

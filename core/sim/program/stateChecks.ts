@@ -132,8 +132,11 @@ export class StateChecks {
 
 /** Any message to a peer binds the sender to its term and vote, unless it left before the step's input raised the term. */
 function announcesTerm({ node, cause, state, sent }: NodeStep): boolean {
-  const isEarlier = ({ to, payload: { body } }: Message): boolean =>
-    !(to === cause?.from && isResponse(body)) && Number(fieldOf(body, "term")) < (state.term ?? 0);
+  const isEarlier = ({ to, payload: { body } }: Message): boolean => {
+    if (to === cause?.from && isResponse(body)) return false;
+    const term = fieldOf(body, "term");
+    return typeof term !== "object" && Number(term) < (state.term ?? 0);
+  };
   return sent.some(
     (message) => message.to.kind === "node" && message.to.id !== node && !isEarlier(message),
   );
