@@ -1,3 +1,4 @@
+import { hexWord } from "../base/hex.ts";
 import type { NodeId } from "../base/ids.ts";
 import { metadataHash } from "../metadata/index.ts";
 import type { ClusterMetadata } from "../metadata/index.ts";
@@ -370,9 +371,7 @@ export class Projector {
   }
 
   #hashOf(metadata: ClusterMetadata): string {
-    return cached(this.#hashes, metadata, () =>
-      metadataHash(metadata).toString(16).padStart(8, "0"),
-    );
+    return cached(this.#hashes, metadata, () => hexWord(metadataHash(metadata)));
   }
 
   #logSlices(

@@ -1,3 +1,4 @@
+import { hexWord } from "../base/hex.ts";
 import { assert } from "../base/assert.ts";
 import { equalBytes, NO_BYTES } from "../base/bytes.ts";
 import type { ByteWriter } from "../base/bytes.ts";
@@ -353,10 +354,6 @@ const UUID: Codec = {
     for (const word of words) writer.u32(word);
   },
 };
-
-function hexWord(word: number): string {
-  return word.toString(16).padStart(8, "0");
-}
 
 /** A length or count of -1 means null. The compact form is unsigned, and stores the value plus one. */
 function readLength(reader: FrameReader, isCompact: boolean): number {

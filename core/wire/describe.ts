@@ -4,6 +4,7 @@
  * @module
  */
 
+import { hexOf } from "../base/hex.ts";
 import { utf8Decode } from "../base/utf8.ts";
 import { readUnsignedVarint } from "../base/varint.ts";
 import { APIS } from "./apis.ts";
@@ -283,8 +284,4 @@ function int16Text(name: string, value: number): string {
   if (!name.endsWith("rrorCode") || value === 0) return `${value}`;
   const known = Object.entries(ErrorCode).find(([, code]) => code === value);
   return known === undefined ? `${value}` : `${value} ${known[0]}`;
-}
-
-function hexOf(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }

@@ -1,3 +1,4 @@
+import { hexWord } from "../base/hex.ts";
 import { assert } from "../base/assert.ts";
 import { ByteReader, ByteWriter, copyBytes, joinBytes } from "../base/bytes.ts";
 import { crc32c } from "../base/crc32c.ts";
@@ -217,7 +218,10 @@ export function validateStoredBatch(bytes: Uint8Array): BatchValidated {
   }
   const crc = crc32c(bytes, CRC_START);
   if (header.crc !== crc) {
-    return invalid(CRC_AT, `checksum mismatch: stored ${hex(header.crc)}, computed ${hex(crc)}`);
+    return invalid(
+      CRC_AT,
+      `checksum mismatch: stored ${hexWord(header.crc)}, computed ${hexWord(crc)}`,
+    );
   }
   if (codecOf(header) > CODEC_MAX)
     return invalid(CRC_START, `unknown compression codec ${codecOf(header)}`);
@@ -443,8 +447,4 @@ function readNullableBytes(reader: ByteReader): Uint8Array | null {
 
 function invalid(offset: number, message: string): BatchRefused {
   return { ok: false, offset, message };
-}
-
-function hex(value: number): string {
-  return value.toString(16).padStart(8, "0");
 }

@@ -1,3 +1,4 @@
+import { hexOf } from "../../base/hex.ts";
 import { ByteReader, ByteWriter, copyBytes } from "../../base/bytes.ts";
 import { utf8Decode, utf8Encode } from "../../base/utf8.ts";
 import { readUnsignedVarint, writeUnsignedVarint } from "../../base/varint.ts";
@@ -144,10 +145,6 @@ function writeTopicId(writer: ByteWriter, topicId: string): void {
   for (const byte of topicId.match(/../g) ?? []) writer.u8(Number.parseInt(byte, 16));
 }
 
-function topicIdOf(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
-}
-
 function decodeOffset(reader: ByteReader, version: number): OffsetValue | undefined {
   const committedOffset = readInt64(reader);
   if (version === EXPIRING_VALUE_VERSION) {
@@ -157,7 +154,7 @@ function decodeOffset(reader: ByteReader, version: number): OffsetValue | undefi
       metadata: readString(reader) ?? "",
       commitTimestampMs: reader.i64(),
       expireTimestampMs: readInt64(reader),
-      topicId: reader.remaining === TOPIC_ID_BYTES ? topicIdOf(reader.bytes(TOPIC_ID_BYTES)) : null,
+      topicId: reader.remaining === TOPIC_ID_BYTES ? hexOf(reader.bytes(TOPIC_ID_BYTES)) : null,
     };
   }
   const isFlexible = version === OFFSET_VALUE_VERSION;
@@ -177,7 +174,7 @@ function readTaggedFields(reader: ByteReader): Pick<OffsetValue, "topicId" | "re
     const tag = readUnsignedVarint(reader);
     const field = reader.bytes(readUnsignedVarint(reader));
     if (tag === TOPIC_ID_TAG && field.length === TOPIC_ID_BYTES) {
-      fields.topicId = topicIdOf(field);
+      fields.topicId = hexOf(field);
     } else if (tag === RETENTION_TAG && field.length === RETENTION_BYTES) {
       fields.retentionMs = new ByteReader(field, "big").i64();
     }

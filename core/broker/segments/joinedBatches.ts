@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/groupBy.ts";
 import { assert, required } from "../../base/assert.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
@@ -65,13 +66,8 @@ export function entryOf(batches: readonly StoredBatch[]): StoredBatch {
 
 /** The batches that have the same effect on `ProducerStates` as the whole run. */
 function summaryOf(batches: readonly SequencedBatch[]): readonly SequencedBatch[] {
-  const byProducer = new Map<number, SequencedBatch[]>();
-  for (const batch of batches) {
-    if (batch.producerId < 0) continue;
-    const own = byProducer.get(batch.producerId);
-    if (own === undefined) byProducer.set(batch.producerId, [batch]);
-    else own.push(batch);
-  }
+  const idempotent = batches.filter(({ producerId }) => producerId >= 0);
+  const byProducer = groupBy(idempotent, ({ producerId }) => producerId);
   const kept = new Set([...byProducer.values()].flatMap(summaryOfProducer));
   return batches.filter((batch) => kept.has(batch)).map(sequencedPart);
 }

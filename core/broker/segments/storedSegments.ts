@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/groupBy.ts";
 import { assert, required } from "../../base/assert.ts";
 import { offset } from "../../base/ids.ts";
 import type { Offset } from "../../base/ids.ts";
@@ -77,18 +78,11 @@ export function* readStoredSegments(
   image: DiskImage,
   options: ReadOptions,
 ): Steps<Map<string, StoredSegments>> {
-  const names = new Map<string, string[]>();
   // Base offsets are zero-padded, so sorting by name sorts by offset.
-  for (const file of [...image.keys()].sort()) {
-    const prefix = prefixOfFileName(file);
-    if (prefix === null) continue;
-    const before = names.get(prefix);
-    if (before === undefined) names.set(prefix, [file]);
-    else before.push(file);
-  }
+  const names = groupBy([...image.keys()].sort(), prefixOfFileName);
   const stored = new Map<string, StoredSegments>();
   for (const [prefix, files] of names) {
-    stored.set(prefix, yield* readLog(image, prefix, files, options));
+    if (prefix !== null) stored.set(prefix, yield* readLog(image, prefix, files, options));
   }
   return stored;
 }

@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/groupBy.ts";
 import { formatCount, formatList, formatOffsets, formatSeconds } from "../../base/format.ts";
 import { DEPARTURES } from "./facts/members.ts";
 import type { Member } from "./facts/members.ts";
@@ -7,7 +8,6 @@ import type { RecordedRun } from "./facts/recordedRun.ts";
 import { hasFailed } from "./facts/sentRecords.ts";
 import { countRecords } from "./facts/writes.ts";
 import { repeatedIn, skippedIn } from "./findings/consumers.ts";
-import { groupBy } from "./groupBy.ts";
 import { difference, intersection, offsetsBetween, countOffsets, union } from "./offsetRanges.ts";
 import type {
   ReportGroup,

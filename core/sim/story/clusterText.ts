@@ -1,10 +1,10 @@
+import { hexWord } from "../../base/hex.ts";
 import { nodeName } from "../../base/format.ts";
 import type { ClusterMetadata } from "../../metadata/index.ts";
 import { metadataHash, partitionKey } from "../../metadata/index.ts";
 import type { World } from "../world/world.ts";
 
-export const hashOf = (metadata: ClusterMetadata): string =>
-  metadataHash(metadata).toString(16).padStart(8, "0");
+export const hashOf = (metadata: ClusterMetadata): string => hexWord(metadataHash(metadata));
 
 /** Summarizes each running node's metadata. Equal states have equal hashes. */
 export function metadataText({ processes }: World): string {

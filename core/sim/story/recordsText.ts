@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/groupBy.ts";
 import { nodeName } from "../../base/format.ts";
 import type { ReplicaLog } from "../../broker/index.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
@@ -28,15 +29,10 @@ export function recordsText(world: World, key: PartitionKey): string {
 }
 
 function epochsText(log: ReplicaLog): string {
-  const epochs = new Map<number, HeldRecord[]>();
-  for (const record of recordsOf(log)) {
-    const same = epochs.get(record.leaderEpoch);
-    if (same === undefined) epochs.set(record.leaderEpoch, [record]);
-    else same.push(record);
-  }
+  const epochs = groupBy(recordsOf(log), ({ leaderEpoch }) => leaderEpoch);
   if (epochs.size === 0) return "empty";
   const parts = [...epochs].map(([epoch, records]) => {
-    const at = formatRange(records[0]!.offset, records.at(-1)!.offset);
+    const at = formatRange(records[0].offset, records.at(-1)!.offset);
     return `epoch ${epoch}, offset ${at}: ${namesText(records.map(({ name }) => name))}`;
   });
   return parts.join("; ");

@@ -1,3 +1,4 @@
+import { hexWord } from "../../base/hex.ts";
 import { NO_BYTES } from "../../base/bytes.ts";
 import type { Message } from "../../raft/message.ts";
 import type { Request, Response } from "../../wire/index.ts";
@@ -112,8 +113,7 @@ export class Trace {
 
   /** The hash as 16 hexadecimal digits. */
   hex(): string {
-    const hex = (word: number): string => (word >>> 0).toString(16).padStart(8, "0");
-    return hex(this.#a) + hex(this.#b);
+    return hexWord(this.#a) + hexWord(this.#b);
   }
 
   #payload(payload: Payload): void {

@@ -1,3 +1,4 @@
+import { hexWord } from "../../base/hex.ts";
 import type { FrameFieldView } from "../model/inspection.ts";
 
 const CODECS = ["no codec", "gzip", "snappy", "lz4", "zstd"];
@@ -8,7 +9,7 @@ const int8: Read = (view, at) => `${view.getInt8(at)}`;
 const int16: Read = (view, at) => `${view.getInt16(at)}`;
 const int32: Read = (view, at) => `${view.getInt32(at)}`;
 const int64: Read = (view, at) => `${view.getBigInt64(at)}`;
-const crc: Read = (view, at) => view.getUint32(at).toString(16).padStart(8, "0");
+const crc: Read = (view, at) => hexWord(view.getUint32(at));
 const attributes: Read = (view, at) => CODECS[view.getInt16(at) & 7] ?? "unknown codec";
 
 /** The header of a Kafka record batch (format v2). */

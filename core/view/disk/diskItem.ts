@@ -1,4 +1,4 @@
-import { hexOf } from "./hex.ts";
+import { hexOf } from "../../base/hex.ts";
 import { recordFields, segmentHeaderFields } from "./recordFields.ts";
 import type { RecordReader } from "../cluster/recordReader.ts";
 import { recordText } from "../narration/recordText.ts";

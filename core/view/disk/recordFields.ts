@@ -1,7 +1,7 @@
+import { hexOf } from "../../base/hex.ts";
 import { utf8Decode, utf8Encode } from "../../base/index.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { FormatVersion, SegmentHeader, WalRecord } from "../../wal/index.ts";
-import { hexOf } from "./hex.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { RecordReader } from "../cluster/recordReader.ts";
 import type { FoundRecord } from "./segmentScan.ts";

@@ -1,3 +1,4 @@
+import { hexWord } from "../../base/hex.ts";
 import type { DiskCrash, DiskFile, DiskProbe } from "../../sim/disk/diskFaults.ts";
 import type { WorldEvent } from "../../sim/index.ts";
 import {
@@ -203,8 +204,8 @@ function damageOf(
     payloadBytes === undefined ? end - position : RECORD_HEADER_BYTES + payloadBytes;
   const foundBytes = Math.min(sizeBytes, bytes.length - position);
   const checksums = header && {
-    stored: hex(header.payloadCrc),
-    computed: hex(payloadChecksum(bytes, place, position, position + foundBytes)),
+    stored: hexWord(header.payloadCrc),
+    computed: hexWord(payloadChecksum(bytes, place, position, position + foundBytes)),
   };
   return {
     kind,
@@ -215,5 +216,3 @@ function damageOf(
     checksums,
   };
 }
-
-const hex = (crc: number): string => (crc >>> 0).toString(16).padStart(8, "0");

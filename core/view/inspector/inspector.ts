@@ -1,3 +1,4 @@
+import { hexOf } from "../../base/hex.ts";
 import type { Flight, RequestRecord } from "../../sim/index.ts";
 import { describeHit } from "../../sim/client/requests/faultText.ts";
 import { decodeCompressedBatch } from "../../wire/codecs.ts";
@@ -9,7 +10,6 @@ import { FRAME_BYTES_SHOWN_MAX } from "../model/inspection.ts";
 import type { FrameFieldView, FrameView, Inspected, InspectionView } from "../model/inspection.ts";
 import { requestOf } from "../cluster/requests/lastRequests.ts";
 import { recordsOfBatch } from "../cluster/recordReader.ts";
-import { hexOf } from "../disk/hex.ts";
 import { batchFields } from "../disk/batchFields.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { Received, ServingEvents } from "./servingEvents.ts";

@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/groupBy.ts";
 import { capitalize } from "../../base/richText.ts";
 import { actionDescription } from "../../sim/actions/actions.ts";
 import type { CausedEvent, Delivery, Turn } from "../../sim/index.ts";
@@ -110,11 +111,13 @@ export class Ladder {
       const cause = causeOf(node);
       return { node, cause, fault: cause && ("fault" in cause ? cause.fault : cause) };
     });
-    const groups = grouped(causes, ({ fault }) => fault && `${fault.actor} ${fault.event.atUs}`);
+    const groups = groupBy(causes, ({ fault }) => fault && `${fault.actor} ${fault.event.atUs}`);
     return paragraph(
-      ...groups.map((group) => {
+      ...Array.from(groups.values(), (group) => {
         const effect = clause(nodeList(group.map(({ node }) => node)));
-        const distinct = grouped(group, ({ fault }) => fault?.event).map(([first]) => first);
+        const distinct = [...groupBy(group, ({ fault }) => fault?.event)].map(
+          ([, [first]]) => first,
+        );
         for (const { cause } of distinct) this.blame(cause, say`${effect}.`);
         const [fault, ...others] = distinct.flatMap((one) => one.fault ?? []);
         return fault === undefined
@@ -268,20 +271,6 @@ export function untraced(past: Past, title: string): Answer {
   return past.keeps("control") && past.keeps("records")
     ? plainAnswer("event", title, UNRECORDED)
     : forgotten(title);
-}
-
-/** Groups items by a key, in the order in which the keys first appear. */
-export function grouped<Item>(
-  items: readonly Item[],
-  keyOf: (item: Item) => unknown,
-): readonly (readonly [Item, ...Item[]])[] {
-  const groups = new Map<unknown, [Item, ...Item[]]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
 }
 
 /** Returns ", because you powered off n2 at 4.000 s", or nothing if no fault is to blame. */

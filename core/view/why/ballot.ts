@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/groupBy.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { Message } from "../../raft/message.ts";
 import type { RaftDecision } from "../../raft/trace.ts";
@@ -15,7 +16,7 @@ import {
   say,
   termNoun,
 } from "../narration/richText.ts";
-import { duration, grouped, type Ladder, paragraph } from "./answer.ts";
+import { duration, type Ladder, paragraph } from "./answer.ts";
 import type { Blame, Fault } from "./faults.ts";
 import {
   decisionOn,
@@ -170,14 +171,14 @@ export function drawShortfall(ladder: Ladder, past: Past, ballot: Ballot): RichT
       (node) => votes.find(({ voter }) => voter === node)?.blame ?? null,
       clause,
     );
-  const denials = grouped(
+  const denials = groupBy(
     votes.filter(({ state }) => state === "denied"),
     ({ verdict }) => plainText(denial(verdict!, n)),
   );
   const split = splitVote(past, ballot);
   return paragraph(
     split ?? say`${has}${isPreVote ? "" : say` for ${termNoun(start.event.term)}`}.`,
-    ...denials
+    ...Array.from(denials.values())
       .filter(([{ verdict }]) => split === null || !isVoteTaken(verdict))
       .map(
         (group) =>

@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/groupBy.ts";
 import { factsOf } from "./facts.ts";
 import { focusedChange } from "./focus.ts";
 import type { Focus } from "./focus.ts";
@@ -68,7 +69,7 @@ class Selector implements Selection {
     if (decider?.view.kind === "vote" && decider.view.answer) this.#addCounterpart(decider);
     this.#addFaults();
     if (focus.isAboutTransactions) this.#addProducerRequests();
-    for (const moments of groupBy(
+    for (const [, moments] of groupBy(
       side.history.moments,
       (one) => `${side.rowOf(one)} ${one.node}`,
     )) {
@@ -170,7 +171,7 @@ class Selector implements Selection {
     const tagged = moments.filter((one) => factsOf(one, subject).some(({ tag }) => tag));
     for (const moment of tagged.slice(-2)) this.#keep(moment);
     const changes = moments.filter((one) => hasChanged(one) && isAlive(one.before));
-    const terms = groupBy(changes, ({ after }) => String(after.term));
+    const terms = [...groupBy(changes, ({ after }) => after.term).values()];
     const led = terms.filter((term) => term.some((one) => hasWon(one) || this.#movesFocus(one)));
     for (const term of new Set([...led.slice(-limit), ...terms.slice(-1)])) this.#addTerm(term);
   }
@@ -241,7 +242,7 @@ class Selector implements Selection {
     );
     const key = ({ origin, to }: Message): string =>
       `${rowOf(origin)} ${origin.node} ${Math.sign(to - origin.node)}`;
-    for (const [first] of groupBy(lost, key)) this.messages.add(first!);
+    for (const [first] of groupBy(lost, key).values()) this.messages.add(first);
   }
 
   /** An arrow starts at its sender's latest mark, which must be in the same row and term. */
@@ -292,14 +293,4 @@ class Selector implements Selection {
       if (isShared && isSame && other.messages.has(message)) this.messages.add(twin);
     }
   }
-}
-
-function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): Item[][] {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    if (!groups.has(key)) groups.set(key, []);
-    groups.get(key)!.push(item);
-  }
-  return [...groups.values()];
 }

@@ -1,3 +1,4 @@
+import { hexOf } from "../../../base/hex.ts";
 import { decodeBase64 } from "../../../base/base64.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import type { Message } from "../../../raft/message.ts";
@@ -112,5 +113,5 @@ export class DescribeQuorum {
 function uuidOf(diskId: string): string {
   if (diskId.length !== 22) return NO_TOPIC_ID;
   const bytes = decodeBase64(`${diskId.replaceAll("-", "+").replaceAll("_", "/")}==`);
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+  return hexOf(bytes);
 }

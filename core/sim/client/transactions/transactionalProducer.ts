@@ -1,3 +1,4 @@
+import { groupBy } from "../../../base/groupBy.ts";
 import { utf8Encode } from "../../../base/utf8.ts";
 import { wallClockMs } from "../../../broker/clock.ts";
 import { partitionKey } from "../../../metadata/clusterMetadata.ts";
@@ -190,14 +191,10 @@ export class TransactionalProducer implements Program {
   }
 
   #produce(transaction: Transaction, records: readonly StepOf<"produce">[]): void {
-    const batches = new Map<PartitionKey, StepOf<"produce">[]>();
-    for (const record of records) {
-      const key = partitionKey(record.topic, record.partition);
-      batches.set(key, [...(batches.get(key) ?? []), record]);
-    }
+    const batches = groupBy(records, ({ topic, partition }) => partitionKey(topic, partition));
     const partitions = [...batches]
       .filter(([key]) => !transaction.partitions.has(key))
-      .map(([, [first]]) => ({ topic: first!.topic, partition: first!.partition }));
+      .map(([, [{ topic, partition }]]) => ({ topic, partition }));
     const request = { api: "addPartitionsToTxn", ...this.#identity(), partitions } as const;
     this.#add(transaction, partitions.length === 0 ? null : request, () => {
       let pendingCount = batches.size;

@@ -1,6 +1,6 @@
+import { groupBy } from "../../../base/groupBy.ts";
 import { utf8Decode } from "../../../base/utf8.ts";
 import type { BatchRecord } from "../../../wire/index.ts";
-import { groupBy } from "../groupBy.ts";
 import { includes, intersection, offsetsBetween, countOffsets } from "../offsetRanges.ts";
 import type { Progress } from "./progress.ts";
 import { recordContent, recordsIn } from "./recordContent.ts";

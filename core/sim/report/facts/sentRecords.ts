@@ -1,5 +1,5 @@
+import { groupBy } from "../../../base/groupBy.ts";
 import type { BatchRecord } from "../../../wire/index.ts";
-import { groupBy } from "../groupBy.ts";
 import { isAcknowledged } from "./writes.ts";
 import type { Write } from "./writes.ts";
 

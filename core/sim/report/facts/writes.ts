@@ -1,9 +1,9 @@
+import { groupBy } from "../../../base/groupBy.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import { partitionKey } from "../../../metadata/clusterMetadata.ts";
 import type { PartitionKey } from "../../../metadata/clusterMetadata.ts";
 import { ErrorCode, readBatchHeader } from "../../../wire/index.ts";
 import type { BatchRecord } from "../../../wire/index.ts";
-import { groupBy } from "../groupBy.ts";
 import { filterRequests } from "./clientRequests.ts";
 import type { SentRequest } from "./clientRequests.ts";
 import type { AppendedBatch, PartitionLog, PartitionLogs } from "./partitionLogs.ts";

@@ -1,3 +1,4 @@
+import { groupBy } from "../../../base/groupBy.ts";
 import { formatOffsets, formatSeconds, nodeName } from "../../../base/format.ts";
 import { NO_NODE } from "../../../base/ids.ts";
 import type { Input } from "../facts/outputs.ts";
@@ -8,7 +9,6 @@ import type { RecordedRun } from "../facts/recordedRun.ts";
 import { hasFailed } from "../facts/sentRecords.ts";
 import type { SentRecord } from "../facts/sentRecords.ts";
 import { isAcknowledged } from "../facts/writes.ts";
-import { groupBy } from "../groupBy.ts";
 import { union } from "../offsetRanges.ts";
 import type { ReportMoment } from "../runReport.ts";
 import { itOrThem, recordsText, recordsWere, topicWords } from "../topicWords.ts";

@@ -1,8 +1,8 @@
+import { groupBy } from "../../../base/groupBy.ts";
 import { nodeName } from "../../../base/format.ts";
 import type { RecordedRun } from "../facts/recordedRun.ts";
 import type { SentRecord } from "../facts/sentRecords.ts";
 import type { Write } from "../facts/writes.ts";
-import { groupBy } from "../groupBy.ts";
 import { itOrThem, recordsText, recordsWere, topicWords } from "../topicWords.ts";
 import { failureText, createFinding, sentences } from "./finding.ts";
 import type { Finding } from "./finding.ts";

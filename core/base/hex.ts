@@ -4,4 +4,9 @@ export function hexOf(bytes: Uint8Array): string {
   return Array.from(bytes, (byte) => HEX[byte]).join("");
 }
 
+/** Encodes a 32-bit word, such as a checksum, as eight hex digits. */
+export function hexWord(word: number): string {
+  return (word >>> 0).toString(16).padStart(8, "0");
+}
+
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
