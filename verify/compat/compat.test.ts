@@ -2,7 +2,7 @@
  * Checks the compatibility promises against what each release exported and stored. A release wrote the files in
  * its directory, so they must never be regenerated.
  */
-import { chmodSync, cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { chmodSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { nodeId } from "@chronik/core/base";
@@ -14,12 +14,14 @@ import { entryPoints } from "../../scripts/build/entryPoints.mjs";
 import { readReleases } from "../../scripts/build/releases.mjs";
 import { root } from "../../scripts/install.mjs";
 import { startBrokersOn, summaryOf } from "./storedCluster.ts";
-import { openStoredRun } from "./storedRuns.ts";
+import { manualDeliveries, openStoredRun } from "./storedRuns.ts";
 
 interface Expected {
   /** Space-separated names by entry point; a member of a class is "Class.member". */
   readonly exports: Readonly<Record<string, string>>;
   readonly runs: Readonly<Record<string, { readonly seed: number; readonly actions: number }>>;
+  /** By run; see `manualDeliveries`. */
+  readonly deliveries?: Readonly<Record<string, readonly string[]>>;
   /** See `summaryOf`. */
   readonly partitions: Readonly<Record<string, string>>;
 }
@@ -44,6 +46,14 @@ describe.each(Object.keys(readReleases()))("release %s", (release) => {
     expect(origin?.release).toBe(release);
     expect(replay(run, viewAtUs!)).toMatchObject({ nowUs: viewAtUs, violation: null });
   });
+
+  test.each(Object.entries(expected.deliveries ?? {}))(
+    "%s delivers the same messages in Manual mode",
+    async (file, deliveries) => {
+      const { run } = await openStoredRun(join(directory, "runs", file));
+      expect(manualDeliveries(run)).toEqual(deliveries);
+    },
+  );
 });
 
 test.each([
@@ -69,16 +79,13 @@ test("the users file from release 0.2.0 accepts the original passwords and no ot
   expect(await users.isPassword("alice", "an earlier made-up password")).toBe(false);
 });
 
-test.each(["no-leader", "nothing-saved"])(
-  "the node run file %s from release 0.4.0 replays",
-  (name) => {
-    const text = readFileSync(
-      join(import.meta.dirname, "0.4.0", "failures", `${name}.jsonl`),
-      "utf8",
-    );
-    expect(readNodeRun(text)).toMatchObject({ ok: true });
-  },
-);
+describe.each(["0.4.0", "0.5.0"])("the node run files of release %s", (release) => {
+  const directory = join(import.meta.dirname, release, "failures");
+
+  test.each(readdirSync(directory))("%s replays", (file) => {
+    expect(readNodeRun(readFileSync(join(directory, file), "utf8"))).toMatchObject({ ok: true });
+  });
+});
 
 function isExported(module: Record<string, unknown>, path: string): boolean {
   const [name = "", member] = path.split(".");
