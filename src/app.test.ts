@@ -204,6 +204,25 @@ test("applies display parameters from the URL and keeps them there", async () =>
   expect(address).toBe(`https://example.org/play/${query}`);
 });
 
+test.each<[Intent, number]>([
+  [{ kind: "openScenario", name: "three-brokers" }, 1 / 4],
+  [{ kind: "openScenario", name: "five-in-trouble" }, 1 / 200],
+  [{ kind: "openRun", seed: 7, options: {} }, 1 / 4],
+  [{ kind: "setDensity", density: "lab" }, 1 / 4],
+])("the run that %j opens does not inherit a lesson's speed", async (intent, speed) => {
+  await start("?lesson=first-visit");
+  app.dispatch({ kind: "setSpeed", speed: 1 / 100 });
+  app.dispatch(intent);
+  await expect.poll(() => app.store.pending().lesson).toBeNull();
+  frame();
+  expect(app.store.pending().playback.speed).toBe(speed);
+});
+
+test("a link's speed overrides that of its scenario", async () => {
+  await start("?scenario=paper&speed=2");
+  expect(app.store.pending().playback.speed).toBe(2);
+});
+
 test("shows the reason when the world rejects an action", async () => {
   await start("");
   app.dispatch({ kind: "act", action: { kind: "restart", node: 1 } });

@@ -20,7 +20,7 @@ import type { LiveRunHost } from "./live/liveRun.ts";
 import { load, requestFromUrl } from "./load.ts";
 import type { EditedCode, Loaded, PageRequest, WorkshopRequest } from "./load.ts";
 import { openingMachine } from "./machines/opening.ts";
-import { playbackMachine } from "./machines/playback.ts";
+import { playbackMachine, SPEED_DEFAULT } from "./machines/playback.ts";
 import { Messages } from "./messages.ts";
 import { createNodePlayer } from "./nodeRun/nodePlayer.ts";
 import { describeNotice, toast } from "./notices.ts";
@@ -325,7 +325,8 @@ export class App implements PagePort {
       report: null,
     });
     this.store.change({ density: "lab" });
-    if (shown !== null) this.dispatch({ kind: "setSpeed", speed: shown.speed });
+    const speed = presentation?.speed ?? shown?.speed ?? SPEED_DEFAULT;
+    this.#playback.send({ type: "setSpeed", speed });
     if (presentation !== null) this.#present(presentation);
     const plays =
       (viewAtUs === null || opening.plays === true) &&
@@ -353,9 +354,8 @@ export class App implements PagePort {
     return this.#lifecycle.getSnapshot().value.worker;
   }
 
-  #present({ embed, theme, speed }: NonNullable<Opening["presentation"]>): void {
+  #present({ embed, theme }: NonNullable<Opening["presentation"]>): void {
     this.store.change({ embed });
-    if (speed !== null) this.#playback.send({ type: "setSpeed", speed });
     if (theme === null) return;
     showTheme(theme);
     this.store.change({ theme });

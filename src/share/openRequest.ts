@@ -40,7 +40,7 @@ export interface Opening {
   readonly shown: Shown | null;
   /** Set for runs from a link or a file. */
   readonly origin?: Origin;
-  /** Null keeps the current presentation. */
+  /** Null keeps the current panels and theme. */
   readonly presentation: Presentation | null;
 }
 
