@@ -1,6 +1,6 @@
 import { assert } from "../../base/assert.ts";
 import type { LeaderEpoch, Offset } from "../../base/ids.ts";
-import { partitionKey } from "../../metadata/clusterMetadata.ts";
+import { isAlive, partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { TopicMetadata } from "../../metadata/clusterMetadata.ts";
 import { ErrorCode, readBatchHeader } from "../../wire/index.ts";
 import type { PartitionsContext } from "../context.ts";
@@ -14,7 +14,7 @@ import type {
 import { appendAsLeader } from "../replicas/replica.ts";
 import { replicationTimeoutUs } from "../timeouts.ts";
 import { otherOptionOf } from "../topicDefaults.ts";
-import { endpointOf } from "./cluster/endpoints.ts";
+import { endpointOfMember } from "./cluster/endpoints.ts";
 import { acknowledgement } from "./produce.ts";
 
 /** A coordinator's topic on this broker. It is replicated like any other topic. */
@@ -55,12 +55,10 @@ export class InternalLog implements CoordinatorTopic {
   leaderOf(partition: number): PartitionLeader | null {
     const { metadata } = this.#context.state;
     const known = metadata.partitions.get(partitionKey(this.#name, partition));
-    if (known === undefined) return null;
+    if (known === undefined || !isAlive(metadata, known.leader)) return null;
     const { leader, leaderEpoch } = known;
-    const endpoint = endpointOf(metadata, leader);
-    return endpoint === null
-      ? null
-      : { leader, leaderEpoch, host: endpoint.host, port: endpoint.port };
+    const { host, port } = endpointOfMember(metadata, leader);
+    return { leader, leaderEpoch, host, port };
   }
 
   read(partition: number): LedLog | null {

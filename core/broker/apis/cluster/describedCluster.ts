@@ -1,5 +1,5 @@
 import { NO_NODE } from "../../../base/ids.ts";
-import { aliveIds } from "../../../metadata/index.ts";
+import { aliveIds, isAlive } from "../../../metadata/index.ts";
 import type { MetadataResponse } from "../../../wire/index.ts";
 import type { BrokerContext } from "../../context.ts";
 import { endpointOfMember } from "./endpoints.ts";
@@ -13,10 +13,12 @@ type Cluster = Pick<MetadataResponse, "brokers" | "clusterId" | "controllerId">;
 export function clusterOf(context: BrokerContext): Cluster {
   const { metadata } = context.state;
   const { leader } = context.metadataLog;
+  // Only simulated clients are served before the first broker is known, and stored runs need them to find the controller.
+  const isNamed = metadata.nodes.size === 0 ? leader !== NO_NODE : isAlive(metadata, leader);
   return {
     brokers: aliveIds(metadata).map((id) => endpointOfMember(metadata, id)),
     clusterId: clusterIdOf(context),
-    controllerId: leader === NO_NODE ? -1 : leader,
+    controllerId: isNamed ? leader : -1,
   };
 }
 

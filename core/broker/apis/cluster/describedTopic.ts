@@ -1,5 +1,4 @@
 import { required } from "../../../base/assert.ts";
-import { NO_NODE } from "../../../base/ids.ts";
 import {
   isAlive,
   isTopicName,
@@ -43,7 +42,8 @@ function describePartition(
     lookUpLeadership(leadershipSources, topic, partition),
     "A served partition must have a leader epoch.",
   );
-  const isOffline = leader === NO_NODE;
+  // A fenced broker leads until it is replaced, but Metadata no longer lists its address.
+  const isOffline = !isAlive(metadata, leader);
   return {
     errorCode: isOffline ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.NONE,
     partition,

@@ -8,7 +8,7 @@ const NO_ENDPOINTS: readonly NodeEndpoint[] = [];
 /**
  * Returns a node's client address, or null if the node is unknown. The port is -1 if the address has none.
  */
-export function endpointOf({ nodes }: ClusterMetadata, node: NodeId): NodeEndpoint | null {
+function endpointOf({ nodes }: ClusterMetadata, node: NodeId): NodeEndpoint | null {
   const known = nodes.get(node);
   if (known === undefined) return null;
   const { address, rack } = known;
