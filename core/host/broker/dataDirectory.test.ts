@@ -85,6 +85,18 @@ async function expectRecords(count: number): Promise<void> {
   await admin.disconnect();
 }
 
+/** A stall can shrink an ISR to one broker, which waits for the operator if it then loses its data. */
+async function stopAllInSync(): Promise<void> {
+  const admin = kafka().admin();
+  await admin.connect();
+  const isrSizes = async (): Promise<number[]> => {
+    const { topics } = await admin.fetchTopicMetadata({ topics: ["orders"] });
+    return topics[0]!.partitions.map(({ isr }) => isr.length);
+  };
+  await expect.poll(isrSizes, WAIT).toEqual([3, 3, 3]);
+  await Promise.all([admin.disconnect(), stopAll()]);
+}
+
 async function clusterId(): Promise<string> {
   const admin = kafka().admin();
   await admin.connect();
@@ -135,7 +147,7 @@ describe("a cluster member that has lost data", () => {
     cpSync(path("n3"), path("backup"), { recursive: true });
     await startAll();
     await produce();
-    await stopAll();
+    await stopAllInSync();
     harm();
     await startAll();
     await expectRecords(2);
@@ -148,7 +160,7 @@ describe("a cluster member that has lost data", () => {
   test("moves its old files aside, and leaves the operator's files in place", async () => {
     await startAll();
     await produce();
-    await stopAll();
+    await stopAllInSync();
     truncateSync(filesOf("n3", WAL).at(-1)!, 0);
     remove(filesOf("n3", /^orders/));
     writeFileSync(path("n3", "broker.log"), "");
