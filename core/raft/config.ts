@@ -34,6 +34,7 @@ export interface RaftConfig {
   readonly storage: Storage;
   /**
    * Last index that the host's state machine has applied; entries up to it are not returned again.
+   * It may exceed the stored commit index, but not the log. `storage` must return the membership at this index.
    * Default: the index before the first entry in `storage`.
    */
   readonly applied?: Index;

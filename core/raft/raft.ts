@@ -63,6 +63,8 @@ export class Raft {
   readonly trace: RaftTrace | undefined;
   readonly tracker: ProgressTracker;
   readonly lease: Lease;
+  /** The commit index in Storage when this node started, which the option `applied` may exceed. */
+  readonly storedCommit: Index;
 
   term: Term = NO_TERM;
   vote: NodeId = NO_NODE;
@@ -128,7 +130,7 @@ export class Raft {
     // unlimited.
     const maxApplying = config.maxCommittedSizePerReadyBytes ?? config.maxSizePerMsgBytes;
     this.log = new RaftLog(config, maxApplying || NO_LIMIT_BYTES);
-    const { hardState, confState } = config.storage.initialState();
+    const { hardState, confState } = config.storage.initialState(config.applied);
     const limits = {
       maxMessages: config.maxInflightMessages,
       maxBytes: config.maxInflightBytes ?? 0,
@@ -137,9 +139,10 @@ export class Raft {
     this.tracker.groupCommit = config.groupCommit ?? false;
     this.switchToConfState(confState);
     if (hardState !== null) this.#load(hardState);
+    this.storedCommit = this.log.committed;
     // This node may have renewed a lease just before it restarted.
     if (this.term !== NO_TERM && !this.tracker.isSingleton(this.id)) this.lease.promise();
-    if (config.applied !== undefined && config.applied > 0) this.log.appliedTo(config.applied, 0);
+    if (config.applied !== undefined && config.applied > 0) this.#resumeAfter(config.applied);
     this.becomeFollower(this.term, NO_NODE);
     this.trace?.event({
       kind: "started",
@@ -388,6 +391,35 @@ export class Raft {
       "random(n) must return an integer in [0, n)",
     );
     this.randomizedElectionTimeoutTicks = this.electionTicks + extra;
+  }
+
+  #resumeAfter(applied: Index): void {
+    const { log } = this;
+    const problem = this.#appliedProblem(applied);
+    if (problem !== null) {
+      const range = `[prevApplied(${log.applied}), committed(${log.committed})]`;
+      assert(
+        false,
+        `applied(${applied}) is out of range ${range}: the option "applied" ${problem}.`,
+      );
+    }
+    // A power failure can lose the commit index, but an applied entry was both durable and committed.
+    if (applied > log.committed) log.committed = applied;
+    log.appliedTo(applied, 0);
+  }
+
+  #appliedProblem(applied: Index): string | null {
+    const { log } = this;
+    if (!Number.isInteger(applied)) return "must be an integer";
+    if (applied < log.applied) {
+      return "precedes the log. Restore the state machine from the storage's snapshot, and pass that snapshot's index";
+    }
+    const fix =
+      "Check that the state machine belongs to this storage. If the storage has lost writes, replace the node with one that has a new ID";
+    if (applied > log.lastIndex()) return `is beyond the last entry, ${log.lastIndex()}. ${fix}`;
+    return applied > log.committed && log.termOrZero(applied) > this.term
+      ? `names an entry that is newer than the stored term, ${this.term}. ${fix}`
+      : null;
   }
 
   #load(state: HardState): void {

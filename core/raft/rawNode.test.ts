@@ -175,10 +175,20 @@ describe("a restarted node", () => {
     );
   });
 
-  test("rejects an applied index above the commit index", () => {
-    const stored = { log: [1, 1], hardState: hardState(1, 0, 1) };
-    expect(() => new TestNode(3, stored, { applied: index(2) })).toThrow(
-      "applied(2) is out of range [prevApplied(0), committed(1)]",
+  test("raises a lost commit index to the applied index, and stores it with the first Ready", () => {
+    const stored = { log: [1, 1, 1], hardState: hardState(1, 0, 1) };
+    const ready = new TestNode(3, stored, { applied: index(2) }).node.ready();
+    expect(ready).toMatchObject({ hardState: hardState(1, 0, 2), committedEntries: [] });
+  });
+
+  test.each([
+    [3, "is beyond the last entry, 2. Check"],
+    [2, "names an entry that is newer than the stored term, 1. Check"],
+    [1.5, "must be an integer"],
+  ])("rejects the applied index %d, which the storage contradicts", (applied, problem) => {
+    const stored = { log: [1, 2], hardState: hardState(1, 0, 1) };
+    expect(() => new TestNode(3, stored, { applied: index(applied) })).toThrow(
+      `applied(${applied}) is out of range [prevApplied(0), committed(1)]: the option "applied" ${problem}`,
     );
   });
 

@@ -9,7 +9,7 @@ import type { RaftConfig } from "./config.ts";
 import { hup } from "./election.ts";
 import { NO_LIMIT_BYTES } from "./log/entrySize.ts";
 import { applyConfChange } from "./membership/membership.ts";
-import { isLocalThread, message } from "./message.ts";
+import { isConfChange, isLocalThread, message } from "./message.ts";
 import type { ConfState, Entry, Message } from "./message.ts";
 import { hex, Raft } from "./raft.ts";
 import type { LightReady, Ready } from "./ready.ts";
@@ -27,7 +27,7 @@ import type { BasicStatus, RaftStatus } from "./status.ts";
 import { step, tick } from "./step.ts";
 import type { ReadProgress } from "./readOnly.ts";
 import type { StepResult } from "./stepResult.ts";
-import type { StorageError } from "./log/storage.ts";
+import type { Storage, StorageError } from "./log/storage.ts";
 import { messageProblem } from "./wellFormed.ts";
 import { leaseTicksLeft } from "./readIndex.ts";
 
@@ -74,6 +74,9 @@ export class RawNode {
   readonly #raft: Raft;
   readonly #cycle: ReadyCycle;
   readonly #hasThreads: boolean;
+  readonly #storage: Storage;
+  /** The index of the last membership change that was reported to Storage. */
+  #reportedChange: Index = NO_INDEX;
   #malformedReason: string | null = null;
 
   /**
@@ -86,6 +89,7 @@ export class RawNode {
   constructor(config: RaftConfig) {
     this.#raft = new Raft(config);
     this.#cycle = new ReadyCycle(this.#raft, config);
+    this.#storage = config.storage;
     this.#hasThreads = config.storageWrites === "async";
   }
 
@@ -212,7 +216,9 @@ export class RawNode {
    * the host must prevent this.
    */
   applyConfChange(change: ConfChange): ConfState {
-    return applyConfChange(this.#raft, change);
+    const confState = applyConfChange(this.#raft, change);
+    this.#reportChange(confState);
+    return confState;
   }
 
   /**
@@ -494,6 +500,19 @@ export class RawNode {
   /** A copy of the node's state and configuration. On a leader, it includes each follower's progress. */
   status(): RaftStatus {
     return statusOf(this.#raft);
+  }
+
+  /** A change does not carry its index, but the host applies changes in log order. */
+  #reportChange(confState: ConfState): void {
+    if (this.#storage.confChangeApplied === undefined) return;
+    const { applied, applying } = this.#raft.log;
+    const done = Math.max(applied, this.#reportedChange, this.firstIndex - 1);
+    if (done >= applying) return;
+    const pending = this.entries((done + 1) as Index, (applying + 1) as Index);
+    const entry = typeof pending === "string" ? undefined : pending.find(isConfChange);
+    if (entry === undefined) return;
+    this.#reportedChange = entry.index;
+    this.#storage.confChangeApplied(entry.index, confState);
   }
 
   #propose(entries: readonly Entry[]): StepResult {

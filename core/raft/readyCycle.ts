@@ -68,7 +68,7 @@ export class ReadyCycle {
     this.#prevRole = raft.role;
     this.#prevTerm = raft.term;
     this.#prevVote = raft.vote;
-    this.#prevCommit = raft.log.committed;
+    this.#prevCommit = raft.storedCommit;
   }
 
   get isOpen(): boolean {

@@ -41,6 +41,7 @@ class Machine {
           if (++this.operations === this.crashAt) throw new Crash();
           return disk.complete(disk.current!, 0)!.completion;
         },
+        replaceFile: () => expect.unreachable(),
         close: async () => {},
       },
       OPTIONS,

@@ -1,3 +1,4 @@
+import { assert } from "../../base/assert.ts";
 import { NO_INDEX, NO_NODE, NO_TERM } from "../../base/ids.ts";
 import type { Index, NodeId, Term } from "../../base/ids.ts";
 import { WalStorage } from "../../broker/storage/walStorage.ts";
@@ -17,6 +18,13 @@ import type { FileStorage, StorageOptions } from "./fileStorage.ts";
 import { readyProblem } from "./readyProblem.ts";
 import { GROUP, recoverStorage } from "./recoverStorage.ts";
 import type { RecoveredStorage } from "./recoverStorage.ts";
+import {
+  encodeRejections,
+  isSameMembership,
+  membershipAt,
+  REJECTIONS_FILE,
+} from "./storedMembership.ts";
+import type { Rejections } from "./storedMembership.ts";
 
 const SEGMENT_BYTES_MAX = 16 * 1024 * 1024;
 const TRAILING_ENTRIES = 1_000;
@@ -28,6 +36,8 @@ export interface StorageDisk {
   readonly name: string;
   readonly image: DiskImage;
   execute(operation: DiskOperation): Promise<DiskCompletion>;
+  /** Replaces a small file atomically, and blocks until it is durable. */
+  replaceFile(file: string, bytes: Uint8Array): void;
   close(): Promise<void>;
 }
 
@@ -43,6 +53,11 @@ export class DiskStorage implements FileStorage {
   readonly #trailingEntries: number;
   /** The last hard state written, whether or not it is durable. */
   #hardState: HardState;
+  #rejections: Rejections;
+  /** The node's option `applied`, which is committed even if the stored commit index is lower. */
+  #applied: Index = NO_INDEX;
+  /** The snapshot's membership, which a host may take for the latest because `applied` skipped later changes. */
+  #outdated: ConfState | null = null;
   /** Settles when all writes requested so far have finished. */
   #queue: Promise<unknown> = Promise.resolve();
   #failure: Error | null = null;
@@ -72,6 +87,7 @@ export class DiskStorage implements FileStorage {
     this.#wal = new WalWriter(recovered.walStart, { segmentBytesMax, nextOperationId, carryOver });
     this.#snapshots = new SnapshotStore(recovered.snapshots, nextOperationId);
     this.#log = new WalStorage(GROUP, recovered.memory, recovered.unmarked, this.#wal);
+    this.#rejections = recovered.rejections;
     this.#trailingEntries = trailingEntries;
     this.#hardState = this.#log.initialState().hardState ?? NO_HARD_STATE;
   }
@@ -90,9 +106,44 @@ export class DiskStorage implements FileStorage {
     await this.#releaseSegments();
   }
 
-  initialState(): { readonly hardState: HardState | null; readonly confState: ConfState } {
+  initialState(applied: Index = NO_INDEX): {
+    readonly hardState: HardState | null;
+    readonly confState: ConfState;
+  } {
     const { hardState } = this.#log.initialState();
-    return { hardState, confState: this.#log.snapshot().metadata.confState };
+    const { index, confState: ofSnapshot } = this.snapshot().metadata;
+    // The node reports an index outside the log.
+    const isInLog = applied > index && applied <= this.lastIndex();
+    if (!isInLog) return { hardState, confState: ofSnapshot };
+    const confState = this.#membershipAt(applied);
+    this.#applied = applied;
+    if (!isSameMembership(confState, ofSnapshot)) this.#outdated = ofSnapshot;
+    return { hardState, confState };
+  }
+
+  confChangeApplied(index: Index, confState: ConfState): void {
+    if (index > this.lastIndex()) return;
+    const logged = membershipAt(index, this.#log, this.#rejections);
+    if (typeof logged !== "string" && isSameMembership(logged, confState)) return;
+    this.#assertOpen();
+    const needed = [...this.#rejections].filter(([at]) => at > this.snapshot().metadata.index);
+    this.#rejections = new Map(needed).set(index, confState);
+    try {
+      // This write blocks, because the host may persist its applied index as soon as this call returns.
+      this.#disk.replaceFile(REJECTIONS_FILE, encodeRejections(this.#rejections));
+    } catch (error) {
+      this.#fail((error as Error).message);
+    }
+  }
+
+  #membershipAt(applied: Index): ConfState {
+    const found = membershipAt(applied, this.#log, this.#rejections);
+    if (typeof found !== "string") return found;
+    assert(
+      false,
+      `Cannot restore the membership for the option "applied" (${applied}): ${found}. ` +
+        'Start the node once without "applied", and skip the commands that the state machine already has.',
+    );
   }
 
   entries(lo: Index, hi: Index, maxBytes: number): readonly Entry[] | StorageError {
@@ -143,14 +194,16 @@ export class DiskStorage implements FileStorage {
       if (problem !== null)
         throw new TypeError(`saveSnapshot(index, data, confState): ${problem}.`);
       if (index <= this.snapshot().metadata.index) return;
-      const { commit } = this.#hardState;
+      const commit = Math.max(this.#hardState.commit, this.#applied);
       const term = this.term(index);
       if (index > commit || typeof term === "string") {
         throw new RangeError(
           `saveSnapshot(): index ${index} is beyond the commit index, ${commit}. Pass the last applied index.`,
         );
       }
-      const snapshot = { metadata: { index, term, confState }, data };
+      const isOutdated = this.#outdated !== null && isSameMembership(confState, this.#outdated);
+      const members = isOutdated ? this.#membershipAt(index) : confState;
+      const snapshot = { metadata: { index, term, confState: members }, data };
       await this.#writeSnapshotFile(snapshot);
       this.#log.writeMarker(snapshot.metadata, false);
       this.#log.keepSnapshot(snapshot, this.#trailingEntries);
@@ -165,10 +218,12 @@ export class DiskStorage implements FileStorage {
     return this.#closing;
   }
 
-  #enqueue(write: () => Promise<void>): Promise<void> {
-    if (this.#closing !== null) {
-      return Promise.reject(new Error(`The storage in ${this.#disk.name} is closed.`));
-    }
+  #assertOpen(): void {
+    if (this.#closing !== null) throw new Error(`The storage in ${this.#disk.name} is closed.`);
+  }
+
+  async #enqueue(write: () => Promise<void>): Promise<void> {
+    this.#assertOpen();
     const written = this.#queue.then(() => {
       if (this.#failure !== null) throw this.#failure;
       return write();
@@ -207,9 +262,12 @@ export class DiskStorage implements FileStorage {
 
   async #execute(operation: DiskOperation): Promise<DiskCompletion> {
     const completion = await this.#disk.execute(operation);
-    if (completion.error === null) return completion;
+    return completion.error === null ? completion : this.#fail(completion.error.message);
+  }
+
+  #fail(reason: string): never {
     this.#failure = new Error(
-      `Cannot write to the storage in ${this.#disk.name}: ${completion.error.message}. ` +
+      `Cannot write to the storage in ${this.#disk.name}: ${reason}. ` +
         "Fix the cause, then close the storage and open it again.",
     );
     throw this.#failure;

@@ -8,7 +8,7 @@ import { BrokerDirectory } from "./brokerDirectory.ts";
 import type { BrokerStorage, BrokerStorageOptions } from "./brokerStorage.ts";
 import type { Advice } from "./disk/dataDirectoryError.ts";
 import { lockDirectory } from "./disk/directoryLock.ts";
-import { createDirectory } from "./disk/directorySync.ts";
+import { createDirectory, replaceFileSync } from "./disk/directorySync.ts";
 import { FileDisk } from "./disk/fileDisk.ts";
 import { IDENTITY_FILE } from "./disk/identity.ts";
 import { DiskStorage } from "./diskStorage.ts";
@@ -17,7 +17,8 @@ import type { FileStorage, StorageOptions } from "./fileStorage.ts";
 
 /**
  * Opens a node's storage, creating the directory if necessary. Restore the state machine from `snapshot()`;
- * a `RawNode` on this storage then returns the later committed entries again.
+ * a `RawNode` on this storage then returns the later committed entries again. With its option `applied`, the
+ * node starts after that index instead, with the membership that it had there.
  *
  * Rejects if the directory is in use, belongs to another node, or is corrupt.
  */
@@ -84,6 +85,7 @@ async function openDisk(directory: string): Promise<StorageDisk> {
           disk.onCompletion = resolve;
           disk.submit(operation);
         }),
+      replaceFile: (file, bytes) => replaceFileSync(join(directory, file), bytes),
       close: () => disk.close().finally(unlock),
     };
   } catch (error) {

@@ -5,6 +5,8 @@ import type { MemoryStorage, SnapshotMetadata } from "../../raft/index.ts";
 import { findSnapshots, recoverWal } from "../../wal/index.ts";
 import type { DiskImage, SnapshotsFound, WalStart } from "../../wal/index.ts";
 import type { StorageOptions } from "./fileStorage.ts";
+import { decodeRejections, REJECTIONS_FILE } from "./storedMembership.ts";
+import type { Rejections } from "./storedMembership.ts";
 
 /** A log can hold several Raft groups, but a storage has only one. */
 export const GROUP = 0;
@@ -15,6 +17,7 @@ export interface RecoveredStorage {
   readonly unmarked: SnapshotMetadata | null;
   readonly walStart: WalStart;
   readonly snapshots: SnapshotsFound;
+  readonly rejections: Rejections;
 }
 
 /**
@@ -49,5 +52,9 @@ export function recoverStorage(
   if (isUsed && !hasSnapshot) {
     return "The snapshot (snapshot-*.snap), which holds the membership, is missing or corrupt.";
   }
-  return { memory, unmarked, walStart: wal.start, snapshots };
+  const rejections = decodeRejections(image.get(REJECTIONS_FILE));
+  if (rejections === null) {
+    return `The file ${REJECTIONS_FILE} is corrupt. Delete it, and start the node once without the option "applied".`;
+  }
+  return { memory, unmarked, walStart: wal.start, snapshots, rejections };
 }

@@ -416,11 +416,11 @@ cases("contents of Storage", [
     says: "(1 state.commit 3 is out of range [0, 0])",
   },
   {
-    does: "restarts with a state machine that is ahead of the commit index",
+    does: "restarts with a state machine that is ahead of the log",
     act: () => new ContractFixture(3, { applied: index(3) }, {}, 2),
     rule: "applied-out-of-range",
     step: "new RawNode(config)",
-    says: "(applied(3) is out of range [prevApplied(0), committed(2)])",
+    says: '(applied(3) is out of range [prevApplied(0), committed(2)]: the option "applied" is beyond',
   },
   {
     does: "starts with an impossible ConfState",

@@ -5,12 +5,23 @@ import type { ConfState, Entry, HardState, Snapshot } from "../message.ts";
 export type StorageError = "compacted" | "unavailable" | "snapshotTemporarilyUnavailable";
 
 /**
- * The persisted state and stable log, as read by a RawNode. Only the host writes to it. Methods must be
+ * The persisted state and stable log, as read by a RawNode. Only the host writes the log. Methods must be
  * synchronous and report expected conditions as return values, not exceptions.
  */
 export interface Storage {
-  /** Returns the state that a RawNode starts from. `hardState` is null for a new node. */
-  initialState(): { readonly hardState: HardState | null; readonly confState: ConfState };
+  /**
+   * Returns the state that a RawNode starts from. `hardState` is null for a new node. `confState` is the
+   * membership at `applied`, the node's option, because the node returns only the later changes.
+   */
+  initialState(applied?: Index): {
+    readonly hardState: HardState | null;
+    readonly confState: ConfState;
+  };
+  /**
+   * Receives each result of `applyConfChange`, with the index of the change. Only a Storage that derives the
+   * membership from its log needs this, because the log does not show which changes the host rejected.
+   */
+  confChangeApplied?(index: Index, confState: ConfState): void;
   /** Returns the entries in [lo, hi), limited to `maxBytes` but always at least one. */
   entries(lo: Index, hi: Index, maxBytes: number): readonly Entry[] | StorageError;
   /** Returns the term of the entry at `i`, which may be as low as firstIndex() - 1. */

@@ -2,7 +2,7 @@ import { assert } from "../../base/assert.ts";
 import { NO_BYTES } from "../../base/bytes.ts";
 import { NO_INDEX, NO_NODE, NO_TERM } from "../../base/ids.ts";
 import type { Index } from "../../base/ids.ts";
-import { Changer } from "./changer.ts";
+import { Changer, restoreConfig } from "./changer.ts";
 import type { ChangeResult } from "./changer.ts";
 import {
   asV2,
@@ -107,7 +107,25 @@ export function applyConfChange(r: Raft, change: ConfChange): ConfState {
 /** Returns the configuration after `change`, or etcd's error message if the change is illegal. */
 function changedConfig(r: Raft, change: ConfChangeV2): ChangeResult {
   const { config, progress, limits } = r.tracker;
-  const changer = new Changer(config, progress, r.log.lastIndex(), limits);
+  return changeWith(new Changer(config, progress, r.log.lastIndex(), limits), change);
+}
+
+/** Returns the membership after the change in `entry`, or why no node can apply that change. */
+export function confStateAfter(
+  before: ConfState,
+  entry: Entry,
+): ConfState | { readonly error: string } {
+  const change = decodeConfChange(entry);
+  if ("error" in change) return change;
+  const limits = { maxMessages: 1, maxBytes: 0 };
+  const restored = restoreConfig(before, entry.index, limits);
+  if ("error" in restored) return restored;
+  const changer = new Changer(restored.config, restored.progress, entry.index, limits);
+  const result = changeWith(changer, asV2(change));
+  return "error" in result ? result : toConfState(result.config);
+}
+
+function changeWith(changer: Changer, change: ConfChangeV2): ChangeResult {
   if (leavesJoint(change)) return changer.leaveJoint();
   if (!entersJoint(change)) return changer.simple(change.changes);
   return changer.enterJoint(change.transition !== "jointExplicit", change.changes);

@@ -1,4 +1,4 @@
-import { index, NO_INDEX } from "../../base/ids.ts";
+import { index } from "../../base/ids.ts";
 import type { Index } from "../../base/ids.ts";
 import { NO_LIMIT_BYTES } from "../log/entrySize.ts";
 import { MemoryStorage } from "../log/memoryStorage.ts";
@@ -64,7 +64,6 @@ export class Disk {
   /** Loses the last `lostWrites` unsynced writes. The cache has flushed the others. */
   crash(lostWrites: number): void {
     this.sync(lostWrites);
-    this.#raiseCommit();
     this.#unsynced.length = 0;
     this.storage = copyOf(this.durable);
   }
@@ -89,17 +88,6 @@ export class Disk {
 
   compact(i: Index): void {
     for (const storage of [this.storage, this.durable]) storage.compact(i);
-  }
-
-  /**
-   * A commit index change alone is not always synced, so the stored commit index may be below the persisted
-   * applied index. A host must correct this before restarting the node.
-   */
-  #raiseCommit(): void {
-    const { hardState } = this.durable.initialState();
-    const applied = this.saved?.index ?? NO_INDEX;
-    if (hardState === null || hardState.commit >= applied) return;
-    this.durable.setHardState({ ...hardState, commit: applied });
   }
 }
 

@@ -1,3 +1,4 @@
+import { closeSync, fsyncSync, openSync, renameSync, writeFileSync } from "node:fs";
 import * as nodeFiles from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 
@@ -21,5 +22,18 @@ export async function createDirectory(folder: string, files: Files = nodeFiles):
   if (first === undefined) return;
   for (let created = resolve(folder); created.length >= first.length; created = dirname(created)) {
     await syncDirectory(dirname(created), files);
+  }
+}
+
+/** Replaces a file atomically, and blocks until it is durable. */
+export function replaceFileSync(path: string, bytes: Uint8Array): void {
+  writeFileSync(`${path}.tmp`, bytes, { flush: true });
+  renameSync(`${path}.tmp`, path);
+  if (process.platform === "win32") return;
+  const descriptor = openSync(dirname(path), "r");
+  try {
+    fsyncSync(descriptor);
+  } finally {
+    closeSync(descriptor);
   }
 }
