@@ -27,6 +27,7 @@ const node = new RawNode({ id, storage, random: (n) => randomInt(n), ...timing, 
 // The state machine. After a restart, the node returns the entries that follow the snapshot again.
 const waiting = new Map<string, (status: number, body?: string) => void>();
 let values = restore(storage.snapshot());
+let isSavingSnapshot = false;
 
 function restore({ data }: Snapshot): Map<string, string> {
   return new Map(data.length === 0 ? [] : JSON.parse(Buffer.from(data).toString()));
@@ -51,8 +52,12 @@ async function work(): Promise<void> {
     node.advance(ready);
 
     const { index, confState } = storage.snapshot().metadata; // The membership never changes here.
-    if (node.applied >= index + SNAPSHOT_INTERVAL) {
-      await storage.saveSnapshot(node.applied, Buffer.from(JSON.stringify([...values])), confState);
+    if (!isSavingSnapshot && node.applied >= index + SNAPSHOT_INTERVAL) {
+      isSavingSnapshot = true; // The loop does not wait for the snapshot, so heartbeats continue.
+      const data = Buffer.from(JSON.stringify([...values]));
+      void storage
+        .saveSnapshot(node.applied, data, confState)
+        .then(() => (isSavingSnapshot = false));
     }
   }
 }

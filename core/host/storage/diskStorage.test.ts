@@ -1,5 +1,6 @@
 /** Crashes a storage on the simulated disk during each of its disk operations. */
 import { deepStrictEqual } from "node:assert";
+import { setImmediate } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
 import { index, nodeId, term } from "../../base/ids.ts";
@@ -11,6 +12,7 @@ import type { DiskFault } from "../../sim/disk/diskFaults.ts";
 import { SharedBytes } from "../../sim/disk/sharedBytes.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../sim/run/runOptions.ts";
 import { DiskStorage } from "./diskStorage.ts";
+import type { Writer } from "./diskStorage.ts";
 import type { FileStorage } from "./fileStorage.ts";
 
 const ID = nodeId(1);
@@ -24,10 +26,20 @@ class Machine {
   readonly disk: Disk;
   operations = 0;
   crashAt = Infinity;
+  /** Delays a writer's next operation. */
+  delay: (writer: Writer) => Promise<void> | void = () => {};
 
   constructor(seed: number, faults: readonly DiskFault[] = []) {
     this.disk = new Disk(ID, seed, DEFAULT_RUN_OPTIONS, () => {}, false, new SharedBytes());
     for (const fault of faults) this.disk.setFault(fault, true);
+  }
+
+  /** Stalls a writer until the returned function is called. */
+  stall(stalled: Writer): () => void {
+    let resume = (): void => {};
+    const resumed = new Promise<void>((resolve) => (resume = resolve));
+    this.delay = (writer) => (writer === stalled ? resumed : undefined);
+    return resume;
   }
 
   open(): Promise<FileStorage> {
@@ -36,7 +48,8 @@ class Machine {
       {
         name: "the test disk",
         image: disk.image(),
-        execute: async (operation) => {
+        execute: async (operation, writer) => {
+          await this.delay(writer);
           disk.submit(operation, 0);
           if (++this.operations === this.crashAt) throw new Crash();
           return disk.complete(disk.current!, 0)!.completion;
@@ -283,6 +296,93 @@ test("overlapping calls run in order, and close waits for them", async () => {
   await Promise.all(writes);
   await expect(perform(storage, {})).rejects.toThrow("The storage in the test disk is closed.");
 });
+
+/** The simulated disk needs only microtasks, so a call that is pending after them is blocked. */
+const finishes = (call: Promise<unknown>): Promise<boolean> =>
+  Promise.race([call.then(() => true), setImmediate(false)]);
+
+async function openWithEntries(machine: Machine): Promise<FileStorage> {
+  const storage = await machine.open();
+  await perform(storage, { entries: entries(1, 1, 9), hardState: hardState(1, 2, 9) });
+  return storage;
+}
+
+test("saves continue while a snapshot is written, and close waits for the snapshot", async () => {
+  const machine = new Machine(1, ["lostCache", "lostNames"]);
+  const storage = await openWithEntries(machine);
+  const resume = machine.stall("snapshots");
+  const calls = [5, 9, 7].map((at) => perform(storage, { local: snapshot(1, at, [1]) }));
+  expect(await finishes(perform(storage, { mustSync: false }))).toBe(true);
+  expect(await finishes(perform(storage, { entries: entries(1, 10, 20) }))).toBe(true);
+  expect(await finishes(Promise.race([...calls, storage.close()]))).toBe(false);
+  resume();
+  await storage.close();
+  machine.disk.losePower(0, false);
+  const expected = { snapshot: snapshot(1, 9, [1]), entries: entries(1, 10, 20) };
+  expect(stateOf(await machine.open())).toMatchObject(expected);
+});
+
+test("a heartbeat waits for earlier Readys, but not for the release of segments", async () => {
+  const machine = new Machine(1);
+  const storage = await openWithEntries(machine);
+  machine.stall("log");
+  expect(await finishes(perform(storage, { local: snapshot(1, 9, [1]) }))).toBe(false);
+  expect(await finishes(perform(storage, { mustSync: false }))).toBe(true);
+  void perform(storage, { hardState: hardState(2, 3, 9) });
+  expect(await finishes(perform(storage, { mustSync: false }))).toBe(false);
+});
+
+test("a failed snapshot also rejects heartbeats", async () => {
+  const machine = new Machine(1);
+  const storage = await openWithEntries(machine);
+  machine.disk.failNextSync();
+  await expect(perform(storage, { local: snapshot(1, 9, [1]) })).rejects.toThrow("fsync failed");
+  await expect(perform(storage, { mustSync: false })).rejects.toThrow("fsync failed");
+});
+
+test.each([1, 4, 30])(
+  "a power failure loses nothing saved if snapshots overlap with a log that is %d times as fast",
+  async (ratio) => {
+    for (let limit = 0, isDone = false; !isDone; limit++) {
+      const machine = new Machine(limit, ["tornSectors", "lostNames"]);
+      const storage = await machine.open();
+      const waiting: Record<Writer, (() => void)[]> = { log: [], snapshots: [] };
+      machine.delay = (writer) => new Promise((resolve) => waiting[writer].push(resolve));
+      let allowed = [INITIAL];
+      let covered = 0;
+      const run = async (): Promise<void> => {
+        for (const step of STEPS) {
+          const call = perform(storage, step);
+          if ("local" in step) {
+            void call.then(() => (covered = Math.max(covered, step.local.metadata.index)));
+            continue;
+          }
+          allowed = statesDuring(allowed[0]!, step);
+          await call;
+          allowed = allowed.slice(-1);
+        }
+        await storage.close();
+      };
+      const running = run();
+      for (let turn = 0; turn < limit; turn++) {
+        const { log, snapshots } = waiting;
+        const preferred = turn % (ratio + 1) === 0 ? snapshots : log;
+        (preferred.shift() ?? log.shift() ?? snapshots.shift())?.();
+        isDone = await finishes(running);
+      }
+      machine.disk.losePower(0, false);
+      machine.delay = () => {};
+      const found = stateOf(await machine.open());
+      const { index: at } = found.snapshot.metadata;
+      expect(at).toBeGreaterThanOrEqual(Math.max(covered, allowed[0]!.snapshot.metadata.index));
+      const local = STEPS.find((step) => "local" in step && step.local.metadata.index === at) ?? {};
+      const matches = allowed.some((state) =>
+        isDeepStrictEqual(statesDuring(state, local).at(-1), found),
+      );
+      expect(matches, `after ${limit} turns`).toBe(true);
+    }
+  },
+);
 
 test.each<[Step, string]>([
   [{ entries: entries(2, 8, 8) }, "entry 8 leaves a gap after entry 6"],

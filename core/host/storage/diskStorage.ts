@@ -30,12 +30,15 @@ const SEGMENT_BYTES_MAX = 16 * 1024 * 1024;
 const TRAILING_ENTRIES = 1_000;
 const NO_HARD_STATE: HardState = { term: NO_TERM, vote: NO_NODE, commit: NO_INDEX };
 
-/** A directory, or a simulated disk. It gets one operation at a time. */
+/** The log and the snapshots have separate files, so neither waits for the other. */
+export type Writer = "log" | "snapshots";
+
+/** A directory, or a simulated disk. It gets one operation at a time from each writer. */
 export interface StorageDisk {
   /** Identifies the disk in errors. */
   readonly name: string;
   readonly image: DiskImage;
-  execute(operation: DiskOperation): Promise<DiskCompletion>;
+  execute(operation: DiskOperation, writer: Writer): Promise<DiskCompletion>;
   /** Replaces a small file atomically, and blocks until it is durable. */
   replaceFile(file: string, bytes: Uint8Array): void;
   close(): Promise<void>;
@@ -58,8 +61,17 @@ export class DiskStorage implements FileStorage {
   #applied: Index = NO_INDEX;
   /** The snapshot's membership, which a host may take for the latest because `applied` skipped later changes. */
   #outdated: ConfState | null = null;
-  /** Settles when all writes requested so far have finished. */
-  #queue: Promise<unknown> = Promise.resolve();
+  /** The newest snapshot that was accepted, and the newest one whose file is durable. */
+  #accepted: Snapshot;
+  #written: Snapshot | null = null;
+  /** Each settles when all tasks of its writer have finished. */
+  readonly #queues: Record<Writer, Promise<unknown>> = {
+    log: Promise.resolve(),
+    snapshots: Promise.resolve(),
+  };
+  /** The unfinished calls of `save` and `saveSnapshot`. */
+  readonly #saves = new Set<Promise<void>>();
+  readonly #snapshotSaves = new Set<Promise<void>>();
   #failure: Error | null = null;
   #closing: Promise<void> | null = null;
 
@@ -88,21 +100,23 @@ export class DiskStorage implements FileStorage {
     this.#snapshots = new SnapshotStore(recovered.snapshots, nextOperationId);
     this.#log = new WalStorage(GROUP, recovered.memory, recovered.unmarked, this.#wal);
     this.#rejections = recovered.rejections;
+    this.#accepted = this.#log.snapshot();
     this.#trailingEntries = trailingEntries;
     this.#hardState = this.#log.initialState().hardState ?? NO_HARD_STATE;
   }
 
   /** The first record binds the disk to its node, and the snapshot at index 0 stores the initial voters. */
   async #initialize(): Promise<void> {
-    const empty = this.#log.snapshot();
-    this.#log.writeMarker(empty.metadata, false);
+    this.#log.writeMarker(this.#accepted.metadata, false);
     await this.#sync();
-    await this.#writeSnapshotFile(empty);
+    await this.#writeSnapshotFile();
   }
 
   /** Completes a snapshot or a release that a crash interrupted. */
   async #resume(unmarked: SnapshotMetadata | null): Promise<void> {
     if (unmarked !== null) this.#log.writeMarker(unmarked, true);
+    this.#written = this.#accepted;
+    await this.#drain("snapshots");
     await this.#releaseSegments();
   }
 
@@ -168,74 +182,107 @@ export class DiskStorage implements FileStorage {
     return this.#log.snapshot(requestIndex, to);
   }
 
-  save(ready: Ready): Promise<void> {
-    return this.#enqueue(async () => {
-      const problem = readyProblem(ready, {
-        snapshotIndex: this.snapshot().metadata.index,
-        lastIndex: this.lastIndex(),
-        hardState: this.#hardState,
-      });
-      if (problem !== null) {
-        throw new TypeError(`save(): ${problem}. Save each Ready once, in order and unmodified.`);
-      }
-      const { snapshot, entries, hardState } = ready;
-      if (snapshot !== null) await this.#writeSnapshotFile(snapshot);
-      this.#log.write(ready);
-      this.#hardState = hardState ?? this.#hardState;
-      await this.#flush();
-      this.#log.stored(entries, snapshot);
-      if (snapshot !== null) await this.#releaseSegments();
-    });
+  async save(ready: Ready): Promise<void> {
+    this.#assertOpen();
+    // Heartbeats depend on earlier Readys, but not on the segments that a snapshot is releasing.
+    if (storesNothing(ready) && this.#saves.size === 0) return this.#assertWritable();
+    await track(
+      this.#saves,
+      this.#enqueue("log", () => this.#save(ready)),
+    );
   }
 
-  saveSnapshot(index: Index, data: Uint8Array, confState: ConfState): Promise<void> {
-    return this.#enqueue(async () => {
-      const problem = snapshotProblem({ metadata: { index, term: NO_TERM, confState }, data });
-      if (problem !== null)
-        throw new TypeError(`saveSnapshot(index, data, confState): ${problem}.`);
-      if (index <= this.snapshot().metadata.index) return;
-      const commit = Math.max(this.#hardState.commit, this.#applied);
-      const term = this.term(index);
-      if (index > commit || typeof term === "string") {
-        throw new RangeError(
-          `saveSnapshot(): index ${index} is beyond the commit index, ${commit}. Pass the last applied index.`,
-        );
-      }
-      const isOutdated = this.#outdated !== null && isSameMembership(confState, this.#outdated);
-      const members = isOutdated ? this.#membershipAt(index) : confState;
-      const snapshot = { metadata: { index, term, confState: members }, data };
-      await this.#writeSnapshotFile(snapshot);
+  async saveSnapshot(index: Index, data: Uint8Array, confState: ConfState): Promise<void> {
+    this.#assertOpen();
+    await track(this.#snapshotSaves, this.#saveSnapshot(index, data, confState));
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= Promise.allSettled([...this.#saves, ...this.#snapshotSaves])
+      .then(() => (this.#failure === null ? this.#sync() : undefined))
+      .finally(() => this.#disk.close());
+    return this.#closing;
+  }
+
+  async #save(ready: Ready): Promise<void> {
+    const problem = readyProblem(ready, {
+      snapshotIndex: this.#accepted.metadata.index,
+      lastIndex: this.lastIndex(),
+      hardState: this.#hardState,
+    });
+    if (problem !== null) {
+      throw new TypeError(`save(): ${problem}. Save each Ready once, in order and unmodified.`);
+    }
+    const { snapshot, entries, hardState } = ready;
+    if (snapshot !== null) {
+      // The log waits, because recovery lets a leader's snapshot replace it as soon as the file exists.
+      this.#accepted = snapshot;
+      await this.#writeSnapshotFile();
+    }
+    this.#log.write(ready);
+    this.#hardState = hardState ?? this.#hardState;
+    await this.#flush();
+    this.#log.stored(entries, snapshot);
+    if (snapshot !== null) await this.#releaseSegments();
+  }
+
+  /** The log may grow while the file is written, because the snapshot covers only committed entries. */
+  async #saveSnapshot(index: Index, data: Uint8Array, confState: ConfState): Promise<void> {
+    await this.#enqueue("log", async () => this.#accept(index, data, confState));
+    if (index <= this.snapshot().metadata.index) return;
+    const snapshot = await this.#writeSnapshotFile();
+    await this.#enqueue("log", async () => {
+      if (snapshot.metadata.index <= this.snapshot().metadata.index) return;
       this.#log.writeMarker(snapshot.metadata, false);
       this.#log.keepSnapshot(snapshot, this.#trailingEntries);
       await this.#releaseSegments();
     });
   }
 
-  close(): Promise<void> {
-    this.#closing ??= this.#queue
-      .then(() => (this.#failure === null ? this.#sync() : undefined))
-      .finally(() => this.#disk.close());
-    return this.#closing;
+  #accept(index: Index, data: Uint8Array, confState: ConfState): void {
+    const problem = snapshotProblem({ metadata: { index, term: NO_TERM, confState }, data });
+    if (problem !== null) throw new TypeError(`saveSnapshot(index, data, confState): ${problem}.`);
+    if (index <= this.#accepted.metadata.index) return;
+    const commit = Math.max(this.#hardState.commit, this.#applied);
+    const term = this.term(index);
+    if (index > commit || typeof term === "string") {
+      throw new RangeError(
+        `saveSnapshot(): index ${index} is beyond the commit index, ${commit}. Pass the last applied index.`,
+      );
+    }
+    const isOutdated = this.#outdated !== null && isSameMembership(confState, this.#outdated);
+    const members = isOutdated ? this.#membershipAt(index) : confState;
+    this.#accepted = { metadata: { index, term, confState: members }, data };
   }
 
   #assertOpen(): void {
     if (this.#closing !== null) throw new Error(`The storage in ${this.#disk.name} is closed.`);
   }
 
-  async #enqueue(write: () => Promise<void>): Promise<void> {
-    this.#assertOpen();
-    const written = this.#queue.then(() => {
-      if (this.#failure !== null) throw this.#failure;
-      return write();
-    });
-    this.#queue = written.catch(() => {});
-    return written;
+  #assertWritable(): void {
+    if (this.#failure !== null) throw this.#failure;
   }
 
-  async #writeSnapshotFile({ metadata, data }: Snapshot): Promise<void> {
-    const { index, term, confState: members } = metadata;
-    this.#snapshots.save({ group: GROUP, index, term, members, data });
-    await this.#flush();
+  #enqueue<Result>(writer: Writer, task: () => Promise<Result>): Promise<Result> {
+    const done = this.#queues[writer].then(() => {
+      this.#assertWritable();
+      return task();
+    });
+    this.#queues[writer] = done.catch(() => {});
+    return done;
+  }
+
+  /** Writes only the newest accepted snapshot, so that a slow disk builds up no backlog. */
+  #writeSnapshotFile(): Promise<Snapshot> {
+    return this.#enqueue("snapshots", async () => {
+      const snapshot = this.#accepted;
+      if (snapshot === this.#written) return snapshot;
+      const { index, term, confState: members } = snapshot.metadata;
+      this.#snapshots.save({ group: GROUP, index, term, members, data: snapshot.data });
+      await this.#drain("snapshots");
+      this.#written = snapshot;
+      return snapshot;
+    });
   }
 
   /** The latest snapshot's marker must be durable before the entries that it replaces are deleted. */
@@ -250,19 +297,21 @@ export class DiskStorage implements FileStorage {
     return this.#flush();
   }
 
-  /** Executes all pending disk operations. */
   async #flush(): Promise<void> {
-    for (const writer of [this.#wal, this.#snapshots]) {
-      for (let next = writer.nextOperation(); next !== null; next = writer.nextOperation()) {
-        writer.complete(await this.#execute(next));
-      }
-    }
+    await this.#drain("log");
     this.#log.writeCompleted();
   }
 
-  async #execute(operation: DiskOperation): Promise<DiskCompletion> {
-    const completion = await this.#disk.execute(operation);
-    return completion.error === null ? completion : this.#fail(completion.error.message);
+  /** Executes all pending disk operations of one writer. */
+  async #drain(writer: Writer): Promise<void> {
+    const source = writer === "log" ? this.#wal : this.#snapshots;
+    for (let next = source.nextOperation(); next !== null; next = source.nextOperation()) {
+      const completion = await this.#disk.execute(next, writer);
+      if (completion.error !== null) this.#fail(completion.error.message);
+      // Both writers sync the same directory, so one's failure also voids the other's success.
+      this.#assertWritable();
+      source.complete(completion);
+    }
   }
 
   #fail(reason: string): never {
@@ -272,4 +321,14 @@ export class DiskStorage implements FileStorage {
     );
     throw this.#failure;
   }
+}
+
+function storesNothing(ready: Ready): boolean {
+  const { snapshot, entries, hardState, mustSync } = Object(ready) as Partial<Ready>;
+  return snapshot === null && hardState === null && entries?.length === 0 && mustSync === false;
+}
+
+function track(unfinished: Set<Promise<void>>, call: Promise<void>): Promise<void> {
+  unfinished.add(call);
+  return call.finally(() => unfinished.delete(call));
 }

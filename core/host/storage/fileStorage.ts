@@ -21,7 +21,7 @@ export interface StorageOptions {
 
 /**
  * The durable state of one `RawNode` with the default `storageWrites`: its log, term, vote and latest
- * snapshot. Writes run in the order of the calls. After a disk error, including a full disk, every write
+ * snapshot. Readys are saved in the order of the calls. After a disk error, including a full disk, every write
  * rejects: close the storage, open it again, and create a new node.
  */
 export interface FileStorage extends Storage {
@@ -37,8 +37,8 @@ export interface FileStorage extends Storage {
 
   /**
    * Stores a snapshot, and discards the entries that it covers. `data` and `confState` are the state and the
-   * membership after applying entry `index`. Call this after `advance`; the node may keep working meanwhile.
-   * Has no effect if the latest snapshot already covers `index`.
+   * membership after applying entry `index`. Call this after `advance`. `save` keeps working meanwhile, unless
+   * its Ready has a snapshot too. Resolves once this snapshot or a newer one is durable.
    */
   saveSnapshot(index: Index, data: Uint8Array, confState: ConfState): Promise<void>;
 

@@ -77,16 +77,21 @@ async function openDisk(directory: string): Promise<StorageDisk> {
   const unlock = await lockDirectory(directory, ADVICE.inUse);
   try {
     const { disk, image } = await FileDisk.open(directory);
+    const disks = { log: disk, snapshots: disk.fork() };
     return {
       name: directory,
       image,
-      execute: (operation) =>
+      execute: (operation, writer) =>
         new Promise((resolve) => {
-          disk.onCompletion = resolve;
-          disk.submit(operation);
+          disks[writer].onCompletion = resolve;
+          disks[writer].submit(operation);
         }),
       replaceFile: (file, bytes) => replaceFileSync(join(directory, file), bytes),
-      close: () => disk.close().finally(unlock),
+      close: () =>
+        disk
+          .close()
+          .finally(() => disks.snapshots.close())
+          .finally(unlock),
     };
   } catch (error) {
     await unlock();

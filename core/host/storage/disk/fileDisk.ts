@@ -87,6 +87,11 @@ export class FileDisk {
     return { disk, image: new DirectoryImage(folder, names) };
   }
 
+  /** Returns a disk on the same directory with a queue of its own. The two must not share a file. */
+  fork(): FileDisk {
+    return new FileDisk(this.#folder, this.#files);
+  }
+
   submit(operation: DiskOperation): void {
     this.#last = this.#last.then(async () => this.onCompletion(await this.#complete(operation)));
   }
