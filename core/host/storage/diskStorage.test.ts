@@ -24,6 +24,7 @@ class Crash extends Error {}
 /** A simulated disk whose operations complete immediately, until the chosen one is interrupted. */
 class Machine {
   readonly disk: Disk;
+  readonly mark = { sequence: 0 };
   operations = 0;
   crashAt = Infinity;
   /** Delays a writer's next operation. */
@@ -43,11 +44,19 @@ class Machine {
   }
 
   open(): Promise<FileStorage> {
-    const { disk } = this;
+    const { disk, mark } = this;
     return DiskStorage.open(
       {
         name: "the test disk",
         image: disk.image(),
+        // The mark is stored immediately, so a crash exposes one that runs ahead of the log.
+        get syncedSequence() {
+          return mark.sequence;
+        },
+        set syncedSequence(sequence) {
+          mark.sequence = sequence;
+        },
+        warn: () => {},
         execute: async (operation, writer) => {
           await this.delay(writer);
           disk.submit(operation, 0);

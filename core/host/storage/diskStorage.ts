@@ -38,6 +38,9 @@ export interface StorageDisk {
   /** Identifies the disk in errors. */
   readonly name: string;
   readonly image: DiskImage;
+  /** The last record known to be synced. The disk stores it outside the log, and may do so late. */
+  syncedSequence: number;
+  warn(message: string): void;
   execute(operation: DiskOperation, writer: Writer): Promise<DiskCompletion>;
   /** Replaces a small file atomically, and blocks until it is durable. */
   replaceFile(file: string, bytes: Uint8Array): void;
@@ -76,10 +79,12 @@ export class DiskStorage implements FileStorage {
   #closing: Promise<void> | null = null;
 
   static async open(disk: StorageDisk, options: StorageOptions): Promise<DiskStorage> {
-    const recovered = recoverStorage(disk.image, options);
+    const recovered = recoverStorage(disk.image, options, disk.syncedSequence);
     if (typeof recovered === "string") {
       throw new Error(`Cannot open the storage in ${disk.name}. ${recovered}`);
     }
+    if (recovered.warning !== null)
+      disk.warn(`The log in ${disk.name} has an incomplete end. ${recovered.warning}`);
     const storage = new DiskStorage(disk, recovered, options);
     if (recovered.snapshots.snapshots.length === 0) await storage.#initialize();
     else await storage.#resume(recovered.unmarked);
@@ -300,6 +305,7 @@ export class DiskStorage implements FileStorage {
   async #flush(): Promise<void> {
     await this.#drain("log");
     this.#log.writeCompleted();
+    this.#disk.syncedSequence = this.#wal.durableSequence;
   }
 
   /** Executes all pending disk operations of one writer. */

@@ -1,7 +1,15 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { nodeId } from "../../base/ids.ts";
 import { utf8Decode, utf8Encode } from "../../base/utf8.ts";
 import { CheckedRawNode } from "../../raft/index.ts";
@@ -100,6 +108,51 @@ test.each<[string, string, (file: string) => void, RegExp]>([
   for (const file of filesOf(prefix)) damage(file);
   await expect(openStorage(directory, OPTIONS)).rejects.toThrow(error);
 });
+
+/** Leaves a closed log of several segments. Returns the last one, and its size before the last vote. */
+async function closedLog(): Promise<[file: string, boundary: number]> {
+  await (await commit("x".repeat(600)))[1].close();
+  const file = filesOf("wal-").at(-1)!;
+  const { size } = statSync(file);
+  await (await commit("y"))[1].close();
+  expect(filesOf("wal-").slice(1)).toEqual([file]);
+  return [file, size];
+}
+
+test.each<[string, (file: string, boundary: number) => void]>([
+  ["cut inside a record", (file, boundary) => truncateSync(file, boundary + 5)],
+  ["cut between two records", truncateSync],
+  ["emptied", (file) => truncateSync(file)],
+  ["deleted", (file) => rmSync(file)],
+])("a last segment that was %s is rejected until the marks are deleted", async (_, damage) => {
+  recordWarnings();
+  damage(...(await closedLog()));
+  const error = /wal-\d+.log is truncated.* but record \d+ was synced.* new ID/;
+  await expect(openStorage(directory, OPTIONS)).rejects.toThrow(error);
+  // A rejected attempt must keep the evidence.
+  await expect(openStorage(directory, OPTIONS)).rejects.toThrow(error);
+  rmSync(join(directory, "disk-marks"));
+  await (await openStorage(directory, OPTIONS)).close();
+});
+
+test.each<[string, (boundary: number) => number]>([
+  ["Discarded 5 bytes at the end of wal-", (boundary) => boundary + 5],
+  [".log is empty", () => 0],
+])("without marks, a truncation causes the warning %j", async (warning, sizeOf) => {
+  const warnings = recordWarnings();
+  const [file, boundary] = await closedLog();
+  rmSync(join(directory, "disk-marks"));
+  truncateSync(file, sizeOf(boundary));
+  await (await openStorage(directory, OPTIONS)).close();
+  expect(warnings).toEqual([expect.stringContaining(warning)]);
+});
+
+function recordWarnings(): unknown[] {
+  const warnings: unknown[] = [];
+  const spy = vi.spyOn(process, "emitWarning").mockImplementation((text) => warnings.push(text));
+  onTestFinished(() => spy.mockRestore());
+  return warnings;
+}
 
 test("a broker's data directory is rejected", async () => {
   writeFileSync(join(directory, "identity.json"), "{}");

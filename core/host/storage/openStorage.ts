@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { custom } from "../../base/field.ts";
 import type { AnyField } from "../../base/field.ts";
+import type { NodeId } from "../../base/ids.ts";
 import { isCount } from "../../raft/wellFormed.ts";
 import { checkFields, checkValue } from "../cluster/arguments.ts";
 import { BrokerDirectory } from "./brokerDirectory.ts";
@@ -11,6 +12,7 @@ import { lockDirectory } from "./disk/directoryLock.ts";
 import { createDirectory, replaceFileSync } from "./disk/directorySync.ts";
 import { FileDisk } from "./disk/fileDisk.ts";
 import { IDENTITY_FILE } from "./disk/identity.ts";
+import { MarksFile, WRITE_INTERVAL_MS } from "./disk/marksFile.ts";
 import { DiskStorage } from "./diskStorage.ts";
 import type { StorageDisk } from "./diskStorage.ts";
 import type { FileStorage, StorageOptions } from "./fileStorage.ts";
@@ -20,7 +22,8 @@ import type { FileStorage, StorageOptions } from "./fileStorage.ts";
  * a `RawNode` on this storage then returns the later committed entries again. With its option `applied`, the
  * node starts after that index instead, with the membership that it had there.
  *
- * Rejects if the directory is in use, belongs to another node, or is corrupt.
+ * Rejects if the directory is in use, belongs to another node, is corrupt, or has lost records that are known
+ * to have been synced. Emits a process warning if the log ends with an incomplete write.
  */
 export async function openStorage(
   directory: string,
@@ -34,7 +37,7 @@ export async function openStorage(
   if (existsSync(join(directory, IDENTITY_FILE))) {
     throw new Error(`${directory} is a broker's data directory. Choose another directory.`);
   }
-  const disk = await openDisk(directory);
+  const disk = await openDisk(directory, options.id);
   try {
     return await DiskStorage.open(disk, options);
   } catch (error) {
@@ -60,9 +63,10 @@ export async function openBrokerStorage(
   const { id, initialVoters } = options;
   const isStandalone = initialVoters.every((voter) => voter === id);
   const claim = { node: id, name: "", isNamed: false, voters: isStandalone ? [] : initialVoters };
-  const warn = (message: string): void => process.emitWarning(message);
   return await BrokerDirectory.open(directory, { claim, advice: ADVICE, warn });
 }
+
+const warn = (message: string): void => process.emitWarning(message);
 
 const ADVICE: Advice = {
   inUse: "Close that storage, or choose another directory.",
@@ -72,26 +76,40 @@ const ADVICE: Advice = {
   wasMember: 'Check the directory, or list the brokers in "initialVoters".',
 };
 
-async function openDisk(directory: string): Promise<StorageDisk> {
+async function openDisk(directory: string, node: NodeId): Promise<StorageDisk> {
   await createDirectory(directory);
   const unlock = await lockDirectory(directory, ADVICE.inUse);
   try {
     const { disk, image } = await FileDisk.open(directory);
     const disks = { log: disk, snapshots: disk.fork() };
+    const marksFile = await MarksFile.open(directory, ({ message }) =>
+      warn(`Cannot save the disk marks: ${message}.`),
+    );
+    let marks = marksFile.saved;
+    const timer = setInterval(() => marksFile.update(marks), WRITE_INTERVAL_MS).unref();
     return {
       name: directory,
       image,
+      get syncedSequence(): number {
+        return marks[0]?.sequence ?? 0;
+      },
+      set syncedSequence(sequence: number) {
+        if (sequence !== marks[0]?.sequence) marks = [{ node, generation: 0, sequence }];
+      },
+      warn,
       execute: (operation, writer) =>
         new Promise((resolve) => {
           disks[writer].onCompletion = resolve;
           disks[writer].submit(operation);
         }),
       replaceFile: (file, bytes) => replaceFileSync(join(directory, file), bytes),
-      close: () =>
-        disk
-          .close()
-          .finally(() => disks.snapshots.close())
-          .finally(unlock),
+      close: async () => {
+        clearInterval(timer);
+        await marksFile
+          .close(marks)
+          .finally(() => Promise.all([disks.log.close(), disks.snapshots.close()]))
+          .finally(unlock);
+      },
     };
   } catch (error) {
     await unlock();

@@ -1,15 +1,20 @@
+import { formatCount } from "../../base/format.ts";
 import { NO_INDEX } from "../../base/ids.ts";
 import { RecoveredGroup } from "../../broker/storage/recoveredGroup.ts";
 import { confStateOf } from "../../raft/index.ts";
 import type { MemoryStorage, SnapshotMetadata } from "../../raft/index.ts";
 import { findSnapshots, recoverWal } from "../../wal/index.ts";
 import type { DiskImage, SnapshotsFound, WalStart } from "../../wal/index.ts";
+import { MARKS_FILE } from "./disk/marksFile.ts";
+import { describeLostTail } from "./disk/recoveryProblem.ts";
 import type { StorageOptions } from "./fileStorage.ts";
 import { decodeRejections, REJECTIONS_FILE } from "./storedMembership.ts";
 import type { Rejections } from "./storedMembership.ts";
 
 /** A log can hold several Raft groups, but a storage has only one. */
 export const GROUP = 0;
+
+const REPLACE_NODE = "remove this node from its group, and add a node with a new ID";
 
 export interface RecoveredStorage {
   readonly memory: MemoryStorage;
@@ -18,6 +23,8 @@ export interface RecoveredStorage {
   readonly walStart: WalStart;
   readonly snapshots: SnapshotsFound;
   readonly rejections: Rejections;
+  /** Describes an incomplete end of the log, which may or may not have been synced. */
+  readonly warning: string | null;
 }
 
 /**
@@ -27,6 +34,7 @@ export interface RecoveredStorage {
 export function recoverStorage(
   image: DiskImage,
   { id, initialVoters }: StorageOptions,
+  syncedSequence: number,
 ): RecoveredStorage | string {
   const group = new RecoveredGroup();
   let isForeign = false;
@@ -45,6 +53,12 @@ export function recoverStorage(
   if (hasSnapshot && wal.report.recordCount === 0) {
     return "The write-ahead log (wal-*.log), which holds the term and vote, is missing or empty.";
   }
+  if (wal.start.lastSequence < syncedSequence) {
+    return (
+      `Records are lost: ${describeLostTail(wal.start, syncedSequence)} To repair it, ${REPLACE_NODE}. ` +
+      `To start a sole voter without the lost records, delete the file ${MARKS_FILE}.`
+    );
+  }
   const recovery = group.finish(confStateOf(initialVoters), snapshots.snapshots, snapshots.ignored);
   if (!recovery.ok) return recovery.sentence;
   const { storage: memory, unmarked } = recovery;
@@ -56,5 +70,15 @@ export function recoverStorage(
   if (rejections === null) {
     return `The file ${REJECTIONS_FILE} is corrupt. Delete it, and start the node once without the option "applied".`;
   }
-  return { memory, unmarked, walStart: wal.start, snapshots, rejections };
+  const warning = tailWarning(wal.start, wal.report.cutBytes);
+  return { memory, unmarked, walStart: wal.start, snapshots, rejections, warning };
+}
+
+function tailWarning({ file, exists, sizeBytes }: WalStart, cutBytes: number): string | null {
+  if (cutBytes === 0 && (!exists || sizeBytes > 0)) return null;
+  const found =
+    cutBytes === 0
+      ? `${file} is empty`
+      : `Discarded ${formatCount(cutBytes, "byte")} at the end of ${file}`;
+  return `${found}. This is normal after a crash or a failed write. Otherwise, records are lost: ${REPLACE_NODE}.`;
 }

@@ -9,7 +9,7 @@ import { readOptionalText } from "../../terminal/readWholeFile.ts";
 
 export const MARKS_FILE = "disk-marks";
 const VERSION = "1";
-const WRITE_INTERVAL_MS = 100;
+export const WRITE_INTERVAL_MS = 100;
 const SYNC_INTERVAL_MS = 1_000;
 
 /**

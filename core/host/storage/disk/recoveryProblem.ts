@@ -2,6 +2,7 @@ import { join } from "node:path";
 import type { BrokerConfig } from "../../../broker/index.ts";
 import type { Recovery } from "../../../broker/storage/recover.ts";
 import { segmentFileName } from "../../../wal/segmentHeader.ts";
+import type { WalStart } from "../../../wal/walStart.ts";
 import type { Advice } from "./dataDirectoryError.ts";
 import { MARKS_FILE } from "./marksFile.ts";
 
@@ -29,14 +30,22 @@ export function recoveryProblem(
     return `${cannot}${file}. ${reason} ${isStandalone ? STANDALONE_FIX : MEMBER_FIX}`;
   }
   // A cluster member starts anyway, and lets the cluster replace its disk.
-  const { lastSequence, segment, exists } = recovery.recovered.walStart;
+  const { walStart } = recovery.recovered;
   const synced = diskMarks.find(({ node }) => node === id)?.sequence ?? 0;
-  if (!isStandalone || synced <= lastSequence) return null;
+  if (!isStandalone || synced <= walStart.lastSequence) return null;
+  return (
+    `${cannot}: ${describeLostTail(walStart, synced)} ` +
+    `${STANDALONE_FIX} To start without the lost records, delete ${join(folder, MARKS_FILE)}.`
+  );
+}
+
+/** Describes a log that ends before the record `synced`. */
+export function describeLostTail(
+  { lastSequence, segment, exists }: WalStart,
+  synced: number,
+): string {
   const cause = exists
     ? `${segmentFileName(segment)} is truncated, or ${segmentFileName(segment + 1)} is missing`
     : "the write-ahead log is missing";
-  return (
-    `${cannot}: ${cause}. The log ends at record ${lastSequence}, but record ${synced} was synced. ` +
-    `${STANDALONE_FIX} To start without the lost records, delete ${join(folder, MARKS_FILE)}.`
-  );
+  return `${cause}. The log ends at record ${lastSequence}, but record ${synced} was synced.`;
 }
