@@ -79,9 +79,8 @@ export class BaseBroker {
 
   #start(recovered: Recovered, serve: typeof createServing): void {
     const { config } = this;
-    const { generation, lastSequence: sequence } = recovered.walStart;
     if (config.diskMarks !== undefined) {
-      const guard = new DiskGuard(config, { node: config.id, generation, sequence }, this.#out);
+      const guard = new DiskGuard(config, recovered.walStart, this.#out);
       this.#diskGuard = guard;
       this.#out.stamp = () => guard.stamp;
     }
@@ -193,6 +192,11 @@ export class BaseBroker {
   /** The reason why a running broker is not participating (its disk is lost or was removed), or null. */
   get outOfService(): string | null {
     return this.#lostDisk?.reason ?? null;
+  }
+
+  /** The end of `outOfService`: why the cluster has not replaced the lost disk yet, and the fix. Otherwise null. */
+  get repairObstacle(): string | null {
+    return this.#lostDisk?.obstacle ?? null;
   }
 
   /**

@@ -190,6 +190,12 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
    * broker cannot detect an empty or outdated disk.
    */
   readonly diskMarks?: readonly DiskMark[];
+  /**
+   * A positive safe integer that no other start of this broker has used, even on a backup of its disk. The host must
+   * make the new broker's `diskMarks` durable before it executes the first output. Default: an outdated disk goes
+   * undetected if the broker writes past its mark before it hears from a peer.
+   */
+  readonly startId?: number;
   /** Report each sync to all brokers within a tick. Default: piggyback it on the next message. */
   readonly announceSyncs?: boolean;
   /**
@@ -301,7 +307,7 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
   readonly onDecisions?: (decisions: readonly RaftDecision[]) => void;
   /** The partition, such as "orders-0", whose Raft group emits events like the metadata group. Default: none. */
   readonly followedGroup?: string;
-  /** For the simulator: the voters with which every partition's group starts, so that its log starts empty. */
+  /** For the simulator: the voters with which every partition's group starts. Its log starts empty unless it has other members. */
   readonly partitionVoters?: readonly NodeId[];
 }
 

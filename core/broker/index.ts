@@ -48,7 +48,7 @@ export type {
   MemberView,
   OwnedPartition,
 } from "./groups/groupView.ts";
-export type { DiskMark, DiskStamp } from "./identity/diskMarks.ts";
+export type { DiskMark, DiskStamp, DiskStart } from "./identity/diskMarks.ts";
 export { READY_STAGES, READY_STAGE_TITLES } from "./io.ts";
 export type { BrokerInput, BrokerOutput, PeerMessage, ReadyStage } from "./io.ts";
 export type { FollowerProgress, LedPartition, ProposedIsr } from "./replicas/ledPartition.ts";

@@ -181,6 +181,7 @@ export class BrokerNode {
       const { config, state, out } = this.context;
       const isOwnDisk = state.metadata.nodes.get(config.id)?.generation === out.generation;
       if (isOwnDisk) this.#catchUp.registered(state.appliedIndex);
+      if (this.#catchUp.isDone) this.#diskGuard?.registered();
     }
     this.serving.settle(brokerEpoch);
   }

@@ -1,15 +1,19 @@
 import type { NodeId } from "../../base/ids.ts";
 import type { ClusterMetadata } from "../../metadata/clusterMetadata.ts";
+import type { WalStart } from "../../wal/index.ts";
 import type { BrokerConfig } from "../config.ts";
 import type { PeerMessage } from "../io.ts";
 import type { Outbox } from "../outbox.ts";
-import { DiskMarks, isAhead } from "./diskMarks.ts";
+import { DiskMarks, diverge, isAhead } from "./diskMarks.ts";
 import type { DiskMark, DiskStamp } from "./diskMarks.ts";
+
+/** Every message carries the starts, so only this many remain once a majority has checked them all. */
+const STARTS_KEPT = 4;
 
 /**
  * Detects that this broker's disk is not the one the cluster expects. Brokers report to each other how far
- * each disk has synced. The first message from a peer with a higher mark therefore exposes an empty or
- * outdated disk, before the broker can respond with a vote or an acknowledgment.
+ * each disk has synced. The first message from a peer with a higher or diverging mark therefore exposes an
+ * empty or outdated disk, before the broker can respond with a vote or an acknowledgment.
  */
 export class DiskGuard {
   readonly marks: DiskMarks;
@@ -23,14 +27,13 @@ export class DiskGuard {
   #announced: DiskMark | null = null;
   #mayAnnounce = true;
 
-  constructor(config: BrokerConfig, own: DiskMark, out: Outbox) {
+  constructor(config: BrokerConfig, wal: WalStart, out: Outbox) {
     this.#config = config;
     this.#out = out;
-    this.#own = own;
-    this.marks = new DiskMarks(config.diskMarks ?? []);
-    this.marks.raise(own);
+    this.marks = new DiskMarks(config.id, config.diskMarks ?? []);
+    this.#own = this.marks.start(wal, config.startId);
     const { diskId = "" } = config;
-    this.#stamp = { diskId, generation: own.generation, marks: this.marks.all };
+    this.#stamp = { diskId, generation: wal.generation, marks: this.marks.all };
   }
 
   /** The actual generation and durable sequence of this broker's disk. */
@@ -53,18 +56,32 @@ export class DiskGuard {
   /** Whether a message may be handled. Notifies the sender if its disk is not the current one. */
   accepts(from: NodeId, { stamp }: PeerMessage): boolean {
     if (stamp === undefined) return true;
-    const isUnregistered = this.#isUnregistered(from, stamp);
-    if (!isUnregistered) for (const mark of stamp.marks) this.marks.raise(mark);
-    if (isUnregistered || stamp.generation < this.marks.of(from).generation) this.#notify(from);
-    return !isUnregistered && !this.isLost;
+    const known = this.marks.of(from);
+    // Ignoring the marks of a wrong disk lets the right one return.
+    const isWrongDisk =
+      this.#isUnregistered(from, stamp) ||
+      stamp.marks.some((mark) => mark.node === from && diverge(mark, known));
+    if (!isWrongDisk) for (const mark of stamp.marks) this.marks.raise(mark);
+    if (isWrongDisk || stamp.generation < this.marks.of(from).generation) this.#notify(from);
+    return !isWrongDisk && !this.isLost;
   }
 
   synced(sequence: number): void {
     if (sequence <= this.#own.sequence) return;
-    const { node, generation } = this.#own;
-    this.#own = { node, generation, sequence };
-    this.marks.raise(this.#own);
+    this.#setOwn({ ...this.#own, sequence });
     this.#announce();
+  }
+
+  /** Called once a majority has committed this start's registration. */
+  registered(): void {
+    const { starts = [] } = this.#own;
+    if (starts.length > STARTS_KEPT)
+      this.#setOwn({ ...this.#own, starts: starts.slice(-STARTS_KEPT) });
+  }
+
+  #setOwn(own: DiskMark): void {
+    this.#own = own;
+    this.marks.set(own);
   }
 
   metadataApplied({ nodes }: ClusterMetadata): void {

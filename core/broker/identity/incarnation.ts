@@ -1,9 +1,10 @@
 import { NO_INDEX } from "../../base/ids.ts";
 import type { Index } from "../../base/ids.ts";
-import { decodeCommand, decodeMetadata } from "../../metadata/index.ts";
+import { decodeMetadata } from "../../metadata/index.ts";
 import { NO_LIMIT_BYTES } from "../../raft/index.ts";
 import type { Entry, Snapshot } from "../../raft/index.ts";
 import type { BrokerConfig } from "../config.ts";
+import { commandsIn } from "./loggedCommands.ts";
 
 interface MetadataStorage {
   snapshot(): Snapshot;
@@ -39,15 +40,9 @@ export function nextIncarnation(
   if (decoded?.ok === true) latest = decoded.metadata.nodes.get(self)?.incarnation ?? -1;
   const end = (storage.lastIndex() + 1) as Index;
   const entries = storage.entries(storage.firstIndex(), end, NO_LIMIT_BYTES);
-  for (const entry of typeof entries === "string" ? [] : entries) {
-    const result = entry.type === "EntryNormal" ? decodeCommand(entry.data) : null;
-    if (
-      result?.ok === true &&
-      result.command.kind === "registerBroker" &&
-      result.command.node === self
-    ) {
-      latest = Math.max(latest, result.command.incarnation);
-    }
+  for (const command of commandsIn(entries)) {
+    if (command.kind === "registerBroker" && command.node === self)
+      latest = Math.max(latest, command.incarnation);
   }
   return nowUs > latest ? nowUs : incarnationAfter(latest, config);
 }

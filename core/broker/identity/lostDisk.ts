@@ -4,13 +4,13 @@ import type { JoinResponse } from "../../wire/index.ts";
 import type { BrokerConfig } from "../config.ts";
 import type { BrokerInput, PeerMessage } from "../io.ts";
 import type { Outbox } from "../outbox.ts";
-import { othersOf } from "./diskMarks.ts";
+import { FORKED, othersOf } from "./diskMarks.ts";
 import type { DiskMark, DiskMarks } from "./diskMarks.ts";
 
 const WAITING =
   "The broker will not vote, lead or serve clients until the cluster has replaced the disk.";
 const NO_CONTROLLER =
-  "Replacing it requires a controller, which a majority must elect without this broker.";
+  "Replacing the disk requires a controller, which a majority must elect without this broker. Start the other brokers, or restore the latest disk if they are too few.";
 
 /**
  * Runs in place of a broker whose disk is lost. It uses neither the disk nor Raft, and only asks the
@@ -24,6 +24,9 @@ export class LostDisk {
   readonly #out: Outbox;
   readonly #problem: string;
   #requestedAtUs = Number.NEGATIVE_INFINITY;
+  #respondedAtUs = Number.NEGATIVE_INFINITY;
+  /** The part of `reason` that describes what the replacement waits for; null if the broker was removed for good. */
+  obstacle: string | null = null;
   /** Why the broker is out of service, and what it is waiting for. */
   reason = "";
   /** The generation of the replacement disk; null until the cluster has removed the lost one. */
@@ -35,13 +38,16 @@ export class LostDisk {
     this.#marks = marks;
     this.#out = out;
     this.#problem = describeProblem(own, marks.of(own.node));
-    out.stamp = () => ({ diskId: "", generation: out.generation, marks: marks.all });
-    this.#report(`${this.#problem} ${WAITING} ${NO_CONTROLLER}`);
+    // The peers must not expect this disk's records, or they would reject the right disk if it is found again.
+    const reported = (mark: DiskMark): DiskMark =>
+      mark.node === own.node ? { node: own.node, generation: mark.generation, sequence: 0 } : mark;
+    out.stamp = () => ({ diskId: "", generation: out.generation, marks: marks.all.map(reported) });
+    this.#waitFor(NO_CONTROLLER);
   }
 
   step(input: BrokerInput, nowUs: number): void {
     if (input.kind === "tick") this.#requestReplacement(nowUs);
-    else if (input.kind === "peerMessage") this.#peerMessage(input.message);
+    else if (input.kind === "peerMessage") this.#peerMessage(input.message, nowUs);
     else if (input.kind === "clientFrame") this.#out.refuse(input.connection, this.#problem);
     else if (input.kind === "adminRequest") {
       const { connection, correlationId } = input;
@@ -52,9 +58,12 @@ export class LostDisk {
   }
 
   #requestReplacement(nowUs: number): void {
-    const { id, peers, addressOf, brokerHeartbeatIntervalUs } = this.#config;
+    const { id, peers, addressOf, brokerHeartbeatIntervalUs, brokerSessionTimeoutUs } =
+      this.#config;
     if (nowUs - this.#requestedAtUs < brokerHeartbeatIntervalUs) return;
     this.#requestedAtUs = nowUs;
+    const isUnheard = nowUs - this.#respondedAtUs > brokerSessionTimeoutUs;
+    if (isUnheard && this.obstacle !== null) this.#waitFor(NO_CONTROLLER);
     // Peers drop requests from a generation that they know has been replaced.
     const { generation } = this.#marks.of(id);
     this.#out.generation = generation;
@@ -65,9 +74,10 @@ export class LostDisk {
     }
   }
 
-  #peerMessage(message: PeerMessage): void {
+  #peerMessage(message: PeerMessage, nowUs: number): void {
     for (const mark of message.stamp?.marks ?? []) this.#marks.raise(mark);
     if (message.kind === "response" && message.response.api === "join") {
+      if (message.response.errorCode !== ErrorCode.NOT_CONTROLLER) this.#respondedAtUs = nowUs;
       this.#responded(message.response);
     }
   }
@@ -75,13 +85,18 @@ export class LostDisk {
   #responded({ errorCode, errorMessage, generation }: JoinResponse): void {
     if (generation !== undefined) this.nextGeneration = generation;
     else if (errorMessage === undefined) return;
-    else if (errorCode === ErrorCode.STALE_BROKER_EPOCH) this.#report(errorMessage);
-    else this.#report(`${this.#problem} ${WAITING} ${errorMessage}`);
+    else if (errorCode === ErrorCode.STALE_BROKER_EPOCH) this.#report(errorMessage, null);
+    else this.#waitFor(errorMessage);
   }
 
-  #report(reason: string): void {
+  #waitFor(obstacle: string): void {
+    this.#report(`${this.#problem} ${WAITING} ${obstacle}`, obstacle);
+  }
+
+  #report(reason: string, obstacle: string | null): void {
     if (reason === this.reason) return;
     this.reason = reason;
+    this.obstacle = obstacle;
     this.#out.event({ kind: "outOfService", reason });
   }
 }
@@ -92,6 +107,8 @@ function describeProblem(own: DiskMark, expected: DiskMark): string {
   if (expected.generation > own.generation) {
     return `${disk} has generation ${own.generation}, which the cluster has removed.`;
   }
+  if (expected.sequence === FORKED)
+    return `${disk} is outdated: its write-ahead log lacks records that were synced, and has others in their place.`;
   if (expected.sequence <= own.sequence)
     return `${disk} is not the one that the broker registered.`;
   return `${disk} is outdated or incomplete: its write-ahead log ends at record ${own.sequence}, but record ${expected.sequence} was synced.`;

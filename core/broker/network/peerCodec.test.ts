@@ -73,7 +73,7 @@ test("round-trips every kind of message that brokers send", () => {
 });
 
 test("the format hash changes only deliberately, because brokers with different hashes cannot connect", () => {
-  expect(PEER_FORMAT).toMatchInlineSnapshot(`"ec2b9677"`);
+  expect(PEER_FORMAT).toMatchInlineSnapshot(`"88866472"`);
 });
 
 test("a forwarded request keeps the topic ids added by the forwarding broker", () => {
@@ -96,7 +96,10 @@ const join = { api: "join", node: nodeId(1), address: "a:1", generation: 0 } as 
 const stamp = {
   diskId: "d",
   generation: 1,
-  marks: [{ node: nodeId(2), generation: 0, sequence: 7 }],
+  marks: [
+    { node: nodeId(2), generation: 0, sequence: 7 },
+    { node: nodeId(3), generation: 0, sequence: 9, starts: [{ id: 2 ** 47, afterSequence: 4 }] },
+  ],
 };
 
 test.each<PeerMessage>([

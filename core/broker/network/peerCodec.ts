@@ -9,7 +9,7 @@ import { StructCodec } from "../../wire/codec.ts";
 import { crc32 } from "../../wire/compression/checksums.ts";
 import { FrameReader } from "../../wire/frameReader.ts";
 import type { Request, Response } from "../../wire/index.ts";
-import { int32, int64, nullable } from "../../wire/schema.ts";
+import { int32, int64 } from "../../wire/schema.ts";
 import type { Table, Values } from "../../wire/schema.ts";
 import type { PeerMessage } from "../io.ts";
 import { DISK_STAMP, PEER_APIS, RAFT_MESSAGE } from "./peerTables.ts";
@@ -27,7 +27,7 @@ interface Form {
   readonly body: Table;
 }
 
-const stamp = nullable(DISK_STAMP);
+const stamp = DISK_STAMP;
 const HEADS: { readonly [Each in Kind]: Table } = {
   raft: { group: int32, generation: int32, toGeneration: int32, logEndOffset: int64, stamp },
   request: { correlationId: int64, generation: int32, stamp },
@@ -125,6 +125,9 @@ export function decodePeerMessage(frame: Uint8Array): PeerMessageDecoded {
     if (problem !== null) return rejected(`Malformed Raft message field: ${problem}.`);
   }
   if (message["stamp"] === null) delete message["stamp"];
+  else
+    for (const mark of (message["stamp"] as Values)["marks"] as Values[])
+      if (mark["starts"] === null) delete mark["starts"];
   message[kind === "raft" ? "message" : kind] = hasOptionalFields(body) ? withoutNulls(body) : body;
   return { ok: true, message: message as unknown as PeerMessage };
 }

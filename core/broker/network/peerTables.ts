@@ -12,9 +12,9 @@ import { addPartitionsToTxn } from "../../wire/apis/transactions/addPartitionsTo
 import { writeTxnMarkers } from "../../wire/apis/transactions/writeTxnMarkers.ts";
 import type { BrokerHeartbeatRequest, JoinRequest, JoinResponse } from "../../wire/index.ts";
 import { bool, int16, int32, int64, list, message } from "../../wire/schema.ts";
-import { string, struct, uuid } from "../../wire/schema.ts";
-import type { Field, Layout, Message, Table, Type } from "../../wire/schema.ts";
-import type { DiskStamp } from "../identity/diskMarks.ts";
+import { nullable, string, struct, uuid } from "../../wire/schema.ts";
+import type { Layout, Message, Table, Type } from "../../wire/schema.ts";
+import type { DiskMark, DiskStamp } from "../identity/diskMarks.ts";
 
 /** An inter-broker API: a client API, or one of the three APIs that only brokers use. */
 interface PeerApi {
@@ -83,11 +83,23 @@ export const PEER_APIS: Readonly<Record<string, PeerApi>> = {
   ),
 };
 
-export const DISK_STAMP: Field<DiskStamp> = struct({
-  diskId: string,
-  generation: int32,
-  marks: list(struct({ node: int32, generation: int32, sequence: int64 })),
-});
+const starts = {
+  ...nullable(list(struct({ id: int64, afterSequence: int64 }))),
+  defaultValue: null,
+};
+
+export const DISK_STAMP: Layout = nullable(
+  struct({
+    diskId: string,
+    generation: int32,
+    marks: list(
+      struct({ node: int32, generation: int32, sequence: int64, starts } satisfies Record<
+        keyof DiskMark,
+        Layout
+      >),
+    ),
+  } satisfies Record<keyof DiskStamp, Layout>),
+);
 
 const { context: _context, ...entryFields } = ENTRY_FIELDS;
 const { priority: _priority, requestSnapshot: _requestSnapshot, ...messageFields } = MESSAGE_FIELDS;
@@ -123,8 +135,8 @@ function inOneVersion(table: Table): Table {
     if (typeof type === "object" && type.kind === "flat") {
       Object.assign(fields, inOneVersion(type.fields));
     } else if (!name.startsWith("_")) {
-      const nullable = Number.isFinite(nullableSince) ? 0 : nullableSince;
-      const always = { since: 0, until: Number.POSITIVE_INFINITY, nullableSince: nullable };
+      const since = Number.isFinite(nullableSince) ? 0 : nullableSince;
+      const always = { since: 0, until: Number.POSITIVE_INFINITY, nullableSince: since };
       fields[name] = { ...field, ...always, type: typeInOneVersion(type) };
     }
   }

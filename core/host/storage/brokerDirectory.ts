@@ -1,6 +1,8 @@
+import { randomInt } from "node:crypto";
+import { DiskMarks } from "../../broker/identity/diskMarks.ts";
 import type { BrokerConfig, DiskMark } from "../../broker/index.ts";
 import { recover } from "../../broker/storage/recover.ts";
-import type { DiskCompletion, DiskOperation } from "../../wal/index.ts";
+import type { DiskCompletion, DiskOperation, WalStart } from "../../wal/index.ts";
 import type { BrokerStorage, HostedBrokerConfig, LoadedBroker } from "./brokerStorage.ts";
 import { DataDirectory } from "./disk/dataDirectory.ts";
 import type { Claim } from "./disk/dataDirectory.ts";
@@ -81,10 +83,21 @@ export class BrokerDirectory implements BrokerStorage {
     const problem = recoveryProblem(directory.path, config, recovery, advice);
     if (problem !== null) throw new DataDirectoryError(problem);
     await directory.save();
+    const start = recovery.ok && (await this.#saveStart(recovery.recovered.walStart));
     disk.onCompletion = onCompletion;
     this.#disk = disk;
     const { diskId } = directory;
-    return { config: { ...config, ...(diskId !== undefined && { diskId }) }, recovery };
+    return { config: { ...config, ...start, ...(diskId !== undefined && { diskId }) }, recovery };
+  }
+
+  /** If the start cannot be saved, the broker continues the previous one, so that it still starts on a full disk. */
+  async #saveStart(wal: WalStart): Promise<Pick<BrokerConfig, "startId">> {
+    const startId = randomInt(1, 2 ** 48);
+    const marks = new DiskMarks(wal.node, this.#marks);
+    marks.start(wal, startId);
+    if (!(await this.#marksFile.sync(marks.all))) return {};
+    this.#marks = marks.all;
+    return { startId };
   }
 
   submit(operation: DiskOperation): void {

@@ -1,6 +1,7 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { crc32 } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
 import { Broker, nodeId, PRODUCTION_BROKER_CONFIG } from "../../broker/index.ts";
 import type { BrokerInput } from "../../broker/index.ts";
@@ -50,6 +51,21 @@ test("a broker restarts with its log, disk id and disk marks", async () => {
     diskId: before.config.diskId,
     diskMarks: before.diskMarks,
   });
+});
+
+test("a start is saved before the broker can write, after the marks of an earlier release", async () => {
+  const directory = newDirectory();
+  const first = await openBrokerStorage(directory, ALONE);
+  await runOn(first);
+  await first.close();
+  const file = join(directory, "disk-marks");
+  writeFileSync(file, `${crc32("1 1:0:2 2:0:9").toString(16)} 1 1:0:2 2:0:9\n`);
+
+  const second = await openBrokerStorage(directory, ALONE);
+  const { config } = await second.load(CONFIG, () => {});
+  const saved = readFileSync(file, "utf8");
+  await second.close();
+  expect(saved).toMatch(new RegExp(String.raw` 2 1:0:(\d+),0:0,${config.startId}:\1 2:0:9,0:0\n`));
 });
 
 test("replacing the disk moves its files aside, and the next broker joins with the new generation", async () => {

@@ -16,7 +16,7 @@ export interface BrokerStorageOptions {
 /** A broker's configuration without the fields that its data directory provides. */
 export type HostedBrokerConfig = Omit<
   BrokerConfig,
-  "id" | "peers" | "joinGeneration" | "diskMarks" | "diskId"
+  "id" | "peers" | "joinGeneration" | "diskMarks" | "diskId" | "startId"
 >;
 
 /** The first two arguments of `new Broker(config, recovery, nowUs)`, for one broker. */

@@ -125,6 +125,7 @@ export class NodeProcess implements Process {
     this.incarnation++;
     this.nextTickAtUs = nowUs + this.#tickChance.between(1, this.#tickUs);
     this.broker = this.#createBroker(this.#config, nowUs);
+    this.saveDiskMarks(this.broker);
     return this.broker;
   }
 
@@ -134,7 +135,8 @@ export class NodeProcess implements Process {
       ...(this.#hasDiskIds && { diskId: `n${this.node}-disk-${label.serial}` }),
       // A disk with a lying fsync gets no disk marks, because that fault is meant to show how Raft behaves
       // without durable writes.
-      ...(isHonest && this.#keepsDiskMarks && { diskMarks: label.marks }),
+      ...(isHonest &&
+        this.#keepsDiskMarks && { diskMarks: label.marks, startId: this.incarnation }),
     };
     const image = this.disk.image();
     return new this.#Broker({ ...config, ...identity }, image, this.clock.shownUs(nowUs));

@@ -4,18 +4,21 @@ import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { nodeId } from "../../../base/ids.ts";
-import type { DiskMark } from "../../../broker/index.ts";
+import type { DiskMark, DiskStart } from "../../../broker/index.ts";
 import { readOptionalText } from "../../terminal/readWholeFile.ts";
 
 export const MARKS_FILE = "disk-marks";
-const VERSION = "1";
+const VERSION = "2";
+/** Version 1 has no starts, so all of its records count as written by one. */
+const VERSION_1_STARTS: readonly DiskStart[] = [{ id: 0, afterSequence: 0 }];
 export const WRITE_INTERVAL_MS = 100;
 const SYNC_INTERVAL_MS = 1_000;
 
 /**
  * Saves `Broker.diskMarks` as one line: a checksum, the version, and NODE:GENERATION:SEQUENCE for each
- * broker. The file is overwritten in place, which also works on a full disk. Stale or missing marks never
- * flag a healthy disk as outdated, so acknowledgments do not wait for this file.
+ * broker, followed by ,ID:AFTER_SEQUENCE for each of its starts. The file is overwritten in place, which also works on a
+ * full disk. A stale sequence or a missing file never flags a healthy disk as outdated, so acknowledgments do not wait
+ * for this file.
  */
 export class MarksFile {
   /** The marks read when the file was opened. */
@@ -53,14 +56,25 @@ export class MarksFile {
     if (!mustWrite && !mustSync) return;
     if (mustWrite) this.#writtenAtMs = nowMs;
     if (mustSync) this.#syncedAtMs = nowMs;
-    this.#writing = this.#save(marks, mustSync).finally(() => (this.#writing = null));
+    void this.#startSaving(marks, mustSync);
+  }
+
+  /** Saves the marks immediately, and returns whether they are durable. */
+  async sync(marks: readonly DiskMark[]): Promise<boolean> {
+    while (this.#writing !== null) await this.#writing;
+    if (marks !== this.#written || !this.#isSynced) await this.#startSaving(marks, true);
+    return !this.#hasFailed;
   }
 
   async close(marks: readonly DiskMark[] = this.#written): Promise<void> {
-    await this.#writing;
-    if (marks !== this.#written || !this.#isSynced) await this.#save(marks, true);
+    await this.sync(marks);
     await this.#handle?.close();
     this.#handle = null;
+  }
+
+  #startSaving(marks: readonly DiskMark[], mustSync: boolean): Promise<void> {
+    this.#writing = this.#save(marks, mustSync).finally(() => (this.#writing = null));
+    return this.#writing;
   }
 
   async #save(marks: readonly DiskMark[], mustSync: boolean): Promise<void> {
@@ -79,7 +93,12 @@ export class MarksFile {
 }
 
 function encodeMarks(marks: readonly DiskMark[]): string {
-  const words = marks.map(({ node, generation, sequence }) => `${node}:${generation}:${sequence}`);
+  const words = marks.map(({ node, generation, sequence, starts = [] }) =>
+    [
+      `${node}:${generation}:${sequence}`,
+      ...starts.map(({ id, afterSequence }) => `${id}:${afterSequence}`),
+    ].join(","),
+  );
   const text = [VERSION, ...words].join(" ");
   return `${crc32(text).toString(16)} ${text}\n`;
 }
@@ -90,9 +109,14 @@ function encodeMarks(marks: readonly DiskMark[]): string {
 function decodeMarks(text: string): DiskMark[] {
   const [checksum, version, ...words] = text.split(/\r?\n/, 1)[0]!.split(" ");
   const isIntact = checksum === crc32([version, ...words].join(" ")).toString(16);
-  if (!isIntact || version !== VERSION) return [];
+  if (!isIntact || (version !== VERSION && version !== "1")) return [];
   return words.map((word) => {
-    const [node = 0, generation = 0, sequence = 0] = word.split(":").map(Number);
-    return { node: nodeId(node), generation, sequence };
+    const [mark = [], ...rest] = word.split(",").map((part) => part.split(":").map(Number));
+    const [node = 0, generation = 0, sequence = 0] = mark;
+    const starts =
+      version === VERSION
+        ? rest.map(([id = 0, afterSequence = 0]) => ({ id, afterSequence }))
+        : VERSION_1_STARTS;
+    return { node: nodeId(node), generation, sequence, starts };
   });
 }
