@@ -134,7 +134,7 @@ export class Incarnation {
     this.#watch = new MemberWatch({
       id: node,
       generation: 0,
-      isDiskLost: false,
+      diskLosses: 0,
       source: { raft },
       storage,
       state: member,

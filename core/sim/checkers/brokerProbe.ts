@@ -28,8 +28,8 @@ export interface BrokerProbe {
 /** The simulator's view of the machine that a broker runs on. */
 export interface MachineProbe {
   wallClockMs(nowUs: number): number;
-  /** True if the disk was wiped or rolled back and the cluster has not replaced it yet. */
-  readonly isDiskLost: boolean;
+  /** How often the disk was wiped or rolled back since the cluster last replaced it. */
+  readonly diskLosses: number;
 }
 
 /** A partition's log on one node. */

@@ -415,7 +415,7 @@ export class BrokerRules {
     if (live === undefined) return null;
     const kept = live.kept.get(rules.history.key);
     const replica = kept?.rules === rules ? kept.replica : null;
-    const evidence = rules.acknowledgedKept.check(node, replica, live.machine.isDiskLost);
+    const evidence = rules.acknowledgedKept.check(node, replica, live.machine.diskLosses > 0);
     return evidence && { rule: AcknowledgedKept.rule, ...evidence };
   }
 }
@@ -436,7 +436,7 @@ function requestedStart({ deletions }: LiveBroker, key: PartitionKey): number {
 }
 
 function watchReplica(
-  { broker: { id, generation }, machine: { isDiskLost } }: LiveBroker,
+  { broker: { id, generation }, machine: { diskLosses } }: LiveBroker,
   rules: PartitionRules,
   log: ReplicaProbe,
   group: GroupProbe | null,
@@ -450,7 +450,7 @@ function watchReplica(
   const member = new MemberWatch({
     id,
     generation,
-    isDiskLost,
+    diskLosses,
     source: group,
     storage,
     state,

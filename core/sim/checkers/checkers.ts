@@ -123,9 +123,9 @@ export class Checkers {
     const { clock } = process;
     this.#nowUs = nowUs;
     this.#disks.started(broker.id, broker.generation);
-    const isDiskLost = this.#disks.isLost(broker.id);
-    const machine = { wallClockMs: (atUs: number) => clock.wallClockMs(atUs), isDiskLost };
-    const member = memberOf(broker, isDiskLost);
+    const diskLosses = this.#disks.lossesOf(broker.id);
+    const machine = { wallClockMs: (atUs: number) => clock.wallClockMs(atUs), diskLosses };
+    const member = memberOf(broker, diskLosses);
     this.#members.set(broker.id, member);
     this.#checkMember(member, nowUs);
     this.found(this.#brokerRules.started(broker, machine, nowUs), nowUs);
@@ -257,14 +257,14 @@ function knownInvariantId(idOrTitle: string): InvariantId {
   );
 }
 
-function memberOf(broker: BrokerProbe, isDiskLost: boolean): MemberWatch | null {
+function memberOf(broker: BrokerProbe, diskLosses: number): MemberWatch | null {
   const { id, generation, storage } = broker;
   if (storage === null) return null;
   const hashState = (): number => metadataFingerprint(broker.metadata);
   return new MemberWatch({
     id,
     generation,
-    isDiskLost,
+    diskLosses,
     source: broker,
     storage,
     state: broker,

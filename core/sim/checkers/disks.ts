@@ -12,6 +12,7 @@ export type DiskHarm = "failed" | "corrupted" | "lied" | "lost";
 interface DiskState {
   /** The highest disk generation seen on this node. */
   generation: number;
+  losses: number;
   readonly harms: Set<DiskHarm>;
 }
 
@@ -26,6 +27,7 @@ export class Disks {
 
   harmed(node: NodeId, harm: DiskHarm): void {
     if (harm === "lied" || harm === "lost") this.areSound = false;
+    if (harm === "lost") this.#diskOf(node).losses++;
     this.#diskOf(node).harms.add(harm);
   }
 
@@ -34,6 +36,7 @@ export class Disks {
     const disk = this.#diskOf(node);
     if (generation <= disk.generation) return;
     disk.generation = generation;
+    disk.losses = 0;
     disk.harms.clear();
   }
 
@@ -46,8 +49,9 @@ export class Disks {
     return this.#diskOf(node).harms.size === 0;
   }
 
-  isLost(node: NodeId): boolean {
-    return this.#diskOf(node).harms.has("lost");
+  /** See `MachineProbe.diskLosses`. */
+  lossesOf(node: NodeId): number {
+    return this.#diskOf(node).losses;
   }
 
   stopped(node: NodeId, reason: string): Breach | null {
@@ -60,7 +64,7 @@ export class Disks {
   }
 
   #diskOf(node: NodeId): DiskState {
-    const disk = this.#disks.get(node) ?? { generation: 0, harms: new Set() };
+    const disk = this.#disks.get(node) ?? { generation: 0, losses: 0, harms: new Set() };
     this.#disks.set(node, disk);
     return disk;
   }

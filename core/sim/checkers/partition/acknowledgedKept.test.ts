@@ -50,7 +50,7 @@ describe("Acknowledged records are kept", () => {
     expect(cluster.acknowledge(cluster.n1, 1, sentBatch(8))).toBeNull();
     cluster.rules.ended(cluster.n2.id);
     cluster.n2.holds([], 0);
-    cluster.n2.isDiskLost = true;
+    cluster.n2.diskLosses = 1;
     expect(cluster.start(cluster.n2)).toBeNull();
     cluster.n2.applies(2, { leader: 2, epoch: 2 });
     cluster.n2.leads();

@@ -3,6 +3,7 @@ import { NO_NODE } from "../../../base/ids.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import type { HardState } from "../../../raft/message.ts";
 import type { Evidence, Invariant, StorageChecker } from "../checker.ts";
+import type { RaftStep } from "./raftStep.ts";
 import type { StoredState } from "./storageProbe.ts";
 
 export const HARD_STATE_KEPT: Invariant = {
@@ -16,35 +17,54 @@ export type TermAndVote = Pick<HardState, "term" | "vote">;
 /** A node's durable state at the last check. */
 interface StoredHardState {
   readonly generation: number;
+  readonly diskLosses: number;
   readonly hardState: HardState | null;
-  /** Describes the state that a wiped or rolled-back disk has lost. */
-  readonly forgotten?: string;
+}
+
+/** The state that a wiped or rolled-back disk has lost, and the votes that the node has cast with that disk. */
+interface Forgotten {
+  readonly state: StoredHardState;
+  readonly text: string;
+  readonly votes: TermAndVote[];
 }
 
 /**
  * Raft paper, Figure 2, persistent state: the term and vote must survive every crash; otherwise a node could
- * vote twice in one term. A wiped or rolled-back disk may lose them, but the node must then not vote, even
- * for itself, until the cluster has replaced the disk.
+ * vote twice in one term. A wiped or rolled-back disk may lose them, and its node cannot tell before it hears from a
+ * peer. A vote that it casts must then have no effect: the candidate must not win, and no leader may accept the disk.
  */
 export class HardStateKept implements StorageChecker {
   readonly rule: Invariant = HARD_STATE_KEPT;
   readonly #stored = new Map<NodeId, StoredHardState>();
+  readonly #forgotten = new Map<NodeId, Forgotten>();
 
-  check({ id, generation, isDiskLost, storage }: StoredState): Evidence | null {
+  /** Checks that a step gives no effect to a vote from a lost disk. */
+  checkEffect(step: RaftStep): Evidence | null {
+    if (this.#forgotten.size === 0) return null;
+    const { node, term, becameLeader } = step;
+    for (const [voter, { text, votes }] of this.#forgotten) {
+      const acceptedTerm = voter === node ? (step.termAt(step.lastIndex) ?? 0) : 0;
+      const used = votes.find(
+        (one) =>
+          one.term <= acceptedTerm || (becameLeader && one.vote === node && one.term === term),
+      );
+      if (used === undefined) continue;
+      const voted = `With that disk, it then voted for ${nodeName(used.vote)} in term ${used.term}.`;
+      return { text: `${nodeName(voter)} ${text} ${voted}`, nodes: [voter], term: used.term };
+    }
+    return null;
+  }
+
+  check({ id, generation, diskLosses = 0, storage }: StoredState): Evidence | null {
     const { hardState } = storage.initialState();
     const before = this.#stored.get(id);
-    if (before?.generation === generation && before.hardState === hardState) return null;
-    const now = { generation, hardState };
-    const lost = before === undefined ? null : lostState(before, now);
-    const forgotten = isDiskLost ? (before?.forgotten ?? lost) : null;
-    this.#stored.set(id, forgotten === null ? now : { ...now, forgotten });
-    if (lost !== null && forgotten === null)
+    const isSameDisk = before?.generation === generation && before.diskLosses === diskLosses;
+    if (isSameDisk && before.hardState === hardState) return null;
+    const now = { generation, diskLosses, hardState };
+    this.#stored.set(id, now);
+    const lost = before === undefined ? null : this.#compare(id, before, now);
+    if (lost !== null)
       return { text: `${nodeName(id)} ${lost}`, nodes: [id], term: before?.hardState?.term };
-    if (forgotten !== null && lost === null && hasVoted(before?.hardState ?? null, hardState)) {
-      const { vote, term } = hardState;
-      const text = `${nodeName(id)} ${forgotten} With that disk, it then voted for ${nodeName(vote)} in term ${term}.`;
-      return { text, nodes: [id], term };
-    }
     const last = storage.lastIndex();
     if (hardState === null || hardState.commit <= last) return null;
     return {
@@ -54,6 +74,21 @@ export class HardStateKept implements StorageChecker {
       nodes: [id],
       position: hardState.commit,
     };
+  }
+
+  /** Describes a loss that no swap of the disk explains; null if there is none. */
+  #compare(id: NodeId, before: StoredHardState, now: StoredHardState): string | null {
+    const forgotten = this.#forgotten.get(id);
+    if (now.diskLosses === before.diskLosses && now.generation <= before.generation) {
+      if (hasVoted(before.hardState, now.hardState)) forgotten?.votes.push(now.hardState);
+      return lostState(before, now);
+    }
+    // A backup may bring back all that an earlier swap has lost.
+    const state = forgotten?.state ?? before;
+    const text = lostState(state, now);
+    if (text === null) this.#forgotten.delete(id);
+    else this.#forgotten.set(id, { state, text, votes: [] });
+    return null;
   }
 }
 

@@ -22,7 +22,7 @@ interface RaftSource {
 export interface GroupMember {
   readonly id: NodeId;
   readonly generation: number;
-  readonly isDiskLost: boolean;
+  readonly diskLosses: number;
   readonly source: RaftSource;
   readonly storage: StorageProbe;
   /** How far its state machine has applied the log. */
@@ -39,10 +39,10 @@ export class MemberWatch {
   readonly state: GroupMember["state"];
   readonly hashState: () => number;
 
-  constructor({ id, generation, isDiskLost, source, storage, state, hashState }: GroupMember) {
+  constructor({ id, generation, diskLosses, source, storage, state, hashState }: GroupMember) {
     this.source = source;
     this.step = new RaftWatch(id);
-    this.stored = { id, generation, isDiskLost, storage };
+    this.stored = { id, generation, diskLosses, storage };
     this.state = state;
     this.hashState = hashState;
   }
@@ -53,6 +53,7 @@ export class RaftGroupRules {
   readonly #stateMachineSafety: StateMachineSafety;
   readonly #raftCheckers: readonly RaftChecker[];
   readonly #storageCheckers: readonly StorageChecker[];
+  readonly #hardStateKept = new HardStateKept();
   readonly #isChecked: RuleFilter;
   /** Excludes the invariants in `rules.ts`. */
   readonly rules: readonly Rule[];
@@ -75,7 +76,7 @@ export class RaftGroupRules {
       new OneChangeAtATime(),
     ];
     this.#storageCheckers = [
-      new HardStateKept(),
+      this.#hardStateKept,
       new SnapshotSafety((i) => safety.termAppliedAt(i)),
     ];
     this.#isChecked = isChecked;
@@ -90,7 +91,13 @@ export class RaftGroupRules {
     if (breach !== null) return breach;
     this.#stateMachineSafety.recordUnadvanced(step, member.state.appliedIndex);
     // These run after the Raft checkers, because a snapshot may end at an entry applied in this same step.
-    return firstBreach(this.#storageCheckers, stored, this.#isChecked);
+    return firstBreach(this.#storageCheckers, stored, this.#isChecked) ?? this.#checkVotes(step);
+  }
+
+  #checkVotes(step: RaftWatch): Breach | null {
+    const { rule } = this.#hardStateKept;
+    const evidence = this.#hardStateKept.checkEffect(step);
+    return evidence === null || !this.#isChecked(rule) ? null : { rule, ...evidence };
   }
 
   /** Checks the last step of a Raft node that its broker has discarded. */

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { index, nodeId, term } from "../../../base/ids.ts";
 import type { HardState } from "../../../raft/message.ts";
 import { HardStateKept } from "./hardStateKept.ts";
+import type { RaftStep } from "./raftStep.ts";
 import { SnapshotSafety } from "./snapshotSafety.ts";
 import type { StorageProbe, StoredState } from "./storageProbe.ts";
 
@@ -45,16 +46,45 @@ describe("Terms and votes are kept", () => {
     );
   });
 
-  test("a node with a lost disk may forget its term, but must not vote until the disk is replaced", () => {
-    const checker = new HardStateKept();
-    const lost = (disk: Disk): StoredState => ({ ...stored(disk), isDiskLost: true });
-    checker.check(stored({ hardState: [3, 2, 0] }));
-    expect(checker.check(lost({ hardState: [2, 2, 0] }))).toBeNull();
-    expect(checker.check(lost({ hardState: [4, 0, 0] }))).toBeNull();
-    expect(checker.check(lost({ hardState: [4, 3, 0] }))?.text).toBe(
-      "n1 had persisted term 3, but now has term 2. With that disk, it then voted for n3 in term 4.",
-    );
-    expect(checker.check(stored({ generation: 2, hardState: [5, 3, 0] }))).toBeNull();
+  describe("a node with a lost disk may forget its term, but its next vote", () => {
+    const lost = (disk: Disk, diskLosses = 1): StoredState => ({ ...stored(disk), diskLosses });
+    const step = (node: number, lastTerm: number, becameLeader = false) =>
+      ({ node, term: lastTerm, becameLeader, termAt: () => lastTerm }) as unknown as RaftStep;
+    const TEXT =
+      "n1 had persisted term 3, but now has term 2. With that disk, it then voted for n3 in term 4.";
+
+    function afterVote(): HardStateKept {
+      const checker = new HardStateKept();
+      checker.check(stored({ hardState: [3, 2, 0] }));
+      expect(checker.check(lost({ hardState: [2, 2, 0] }))).toBeNull();
+      expect(checker.check(lost({ hardState: [4, 0, 0] }))).toBeNull();
+      expect(checker.checkEffect(step(3, 4, true))).toBeNull();
+      expect(checker.check(lost({ hardState: [4, 3, 0] }))).toBeNull();
+      return checker;
+    }
+
+    test("must not elect a leader", () => {
+      expect(afterVote().checkEffect(step(3, 4, true))?.text).toBe(TEXT);
+      expect(afterVote().checkEffect(step(2, 4, true))).toBeNull();
+    });
+
+    test("must not be followed by a leader's entries", () => {
+      expect(afterVote().checkEffect(step(1, 5))?.text).toBe(TEXT);
+      expect(afterVote().checkEffect(step(1, 2))).toBeNull();
+    });
+
+    test("must be kept", () => {
+      expect(afterVote().check(lost({ hardState: [4, 2, 0] }))?.text).toMatch(/had voted for n3/);
+    });
+
+    test.each([
+      ["replaced", stored({ generation: 2, hardState: [5, 3, 0] })],
+      ["swapped for the right one", lost({ hardState: [3, 2, 0] }, 2)],
+    ])("is harmless once the disk is %s", (_, disk) => {
+      const checker = afterVote();
+      expect(checker.check(disk)).toBeNull();
+      expect(checker.checkEffect(step(1, 5, true))).toBeNull();
+    });
   });
 
   test("a missing hard state is a violation", () => {

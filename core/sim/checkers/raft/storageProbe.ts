@@ -20,6 +20,6 @@ export interface StoredState {
   /** The number of times the disk was wiped. State from earlier generations is not compared. */
   readonly generation: number;
   /** See `MachineProbe`. */
-  readonly isDiskLost?: boolean;
+  readonly diskLosses?: number;
   readonly storage: StorageProbe;
 }

@@ -87,7 +87,7 @@ export class StubBroker implements BrokerProbe, MachineProbe {
   readonly id: NodeId;
   readonly generation = 0;
   readonly config = { logRetentionCheckIntervalMs: 1_000 };
-  isDiskLost = false;
+  diskLosses = 0;
   wallOffsetMs = 0;
   readonly raft = null;
   readonly storage = null;
