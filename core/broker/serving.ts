@@ -109,6 +109,8 @@ export class Serving {
       reader: this.#reader,
       generation,
       metadata: () => state.metadata,
+      isRegistered: () =>
+        state.metadata.nodes.get(config.id)?.incarnation === partitions.incarnation,
       propose: (command) => metadataLog.propose(command),
       onProgress: () => {
         partitions.mayCompleteRequests = true;

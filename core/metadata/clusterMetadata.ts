@@ -91,6 +91,8 @@ export interface PartitionMetadata {
   readonly uncleanEpoch?: LeaderEpoch;
   /** The latest leader epoch that started with a forced election; see `SetPartitionLeader.isForced`. */
   readonly forcedEpoch?: LeaderEpoch;
+  /** In "raft" mode, the replicas on removed nodes that are known to have left the group. */
+  readonly departed?: readonly NodeId[];
 }
 
 /** "orders-1" for partition 1 of topic "orders", as Kafka prints it. */

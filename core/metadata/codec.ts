@@ -168,7 +168,7 @@ const READERS: Readers = {
   assignPartition: (fields) => ({
     ...partitionFields(fields),
     replicas: fields.nodes("replicas"),
-    ...(fields.has("isr") && { isr: fields.nodes("isr") }),
+    ...fields.optionalNodes("isr"),
   }),
   setPartitionLeader: (fields) => ({
     ...partitionFields(fields),
@@ -198,6 +198,9 @@ const READERS: Readers = {
     ...partitionFields(fields),
     leader: fields.node("leader"),
     leaderEpoch: fields.integer("leaderEpoch") as LeaderEpoch,
+    ...fields.optionalNodes("isr"),
+    ...fields.optionalNodes("departed"),
+    ...fields.optionalInteger("partitionEpoch", (value) => value as PartitionEpoch),
   }),
   deleteRecords: (fields) => ({
     ...partitionFields(fields),

@@ -209,6 +209,12 @@ export interface ReportPartitionLeader extends PartitionTarget {
   readonly kind: "reportPartitionLeader";
   readonly leader: NodeId;
   readonly leaderEpoch: LeaderEpoch;
+  /** The replicas whose current disks are voters. Default: all replicas on members of the cluster. */
+  readonly isr?: readonly NodeId[];
+  /** See `PartitionMetadata.departed`. Default: no change. */
+  readonly departed?: readonly NodeId[];
+  /** If present, the command has no effect in another partition epoch. */
+  readonly partitionEpoch?: PartitionEpoch;
 }
 
 /**

@@ -67,6 +67,10 @@ export class Fields {
     return this.has(key) ? ({ [key]: this.text(key) } as { readonly [K in Key]: string }) : {};
   }
 
+  optionalNodes<Key extends string>(key: Key): { readonly [K in Key]?: readonly NodeId[] } {
+    return this.has(key) ? ({ [key]: this.nodes(key) } as { readonly [K in Key]: NodeId[] }) : {};
+  }
+
   optionalFlag<Key extends string>(key: Key): { readonly [K in Key]?: boolean } {
     return this.has(key) ? ({ [key]: this.flag(key) } as { readonly [K in Key]: boolean }) : {};
   }

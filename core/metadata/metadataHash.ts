@@ -104,6 +104,7 @@ function writePartition(writer: ByteWriter, partition: PartitionMetadata): void 
   writer.i64(partition.partitionEpoch);
   if (partition.logStartOffset !== undefined) writer.i64(partition.logStartOffset);
   if (partition.forcedEpoch !== undefined) writeText(writer, `forced=${partition.forcedEpoch}`);
+  if (partition.departed !== undefined) writeNodes(writer, partition.departed);
 }
 
 /** Omits `grownFrom`, for the same reason. */

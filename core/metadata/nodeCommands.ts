@@ -60,7 +60,9 @@ export function removeNode(
     // Bump the epoch even if the node was not in the ISR, so that an earlier proposal cannot add the node
     // after it has lost its disk (KIP-903).
     const partitionEpoch = (partition.partitionEpoch + 1) as PartitionEpoch;
-    partitions.set(key, { ...partition, isr, partitionEpoch });
+    // The node may have rejoined the group since it last departed.
+    const departed = partition.departed?.filter((other) => other !== node);
+    partitions.set(key, { ...partition, isr, partitionEpoch, ...(departed && { departed }) });
   }
   const { diskId: _lost, ...rest } = current;
   const removed = { ...rest, generation, state: "removed" } as const;

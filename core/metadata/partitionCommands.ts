@@ -123,20 +123,36 @@ export function reportPartitionLeader(
   state: ClusterMetadata,
   command: ReportPartitionLeader,
 ): CommandApplied {
-  const { leader, leaderEpoch } = command;
+  const { leader, leaderEpoch, departed } = command;
   const key = partitionKey(command.topic, command.partition);
   const current = state.partitions.get(key);
   if (current === undefined) return noOp(state, `${key} is not assigned`);
   if (current.group === 0) return noOp(state, `${key} is not replicated by a Raft group`);
-  const isr = current.replicas.filter((replica) => isMember(state, replica));
+  if ((command.partitionEpoch ?? current.partitionEpoch) !== current.partitionEpoch) {
+    return noOp(
+      state,
+      `partition epoch is ${current.partitionEpoch}, not ${command.partitionEpoch}`,
+    );
+  }
+  const isr = current.replicas.filter(
+    (replica) => isMember(state, replica) && (command.isr?.includes(replica) ?? true),
+  );
   const isSameLeader = leader === current.leader && leaderEpoch === current.leaderEpoch;
-  const hasRegained = isSameLeader && isr.length > current.isr.length;
+  const hasRegained =
+    isSameLeader && (isr.length > current.isr.length || command.partitionEpoch !== undefined);
   if (!hasRegained && !isCountFrom(current.leaderEpoch + 1, leaderEpoch)) {
     return noOp(state, `leader epoch ${leaderEpoch} is not newer than ${current.leaderEpoch}`);
   }
   if (!isr.includes(leader)) return noOp(state, `node ${leader} is not a replica of ${key}`);
   const partitionEpoch = (current.partitionEpoch + 1) as PartitionEpoch;
-  return changePartition(state, key, { ...current, leader, leaderEpoch, isr, partitionEpoch });
+  return changePartition(state, key, {
+    ...current,
+    leader,
+    leaderEpoch,
+    isr,
+    partitionEpoch,
+    ...(departed && { departed }),
+  });
 }
 
 export function deleteRecords(state: ClusterMetadata, command: DeleteRecords): CommandApplied {

@@ -239,5 +239,6 @@ function readPartition(fields: Fields): PartitionMetadata {
     ...fields.optionalInteger("logStartOffset", (value) => value as Offset),
     ...fields.optionalInteger("uncleanEpoch", (value) => value as LeaderEpoch),
     ...fields.optionalInteger("forcedEpoch", (value) => value as LeaderEpoch),
+    ...fields.optionalNodes("departed"),
   };
 }

@@ -239,7 +239,7 @@ describe("a removal is rejected", () => {
     cluster.runUntil(() => pending.response !== null);
     expect(removalResult(pending)).toMatchObject({
       errorCode: ErrorCode.REQUEST_TIMED_OUT,
-      errorMessage: `Node ${soleReplica} has the only in-sync copy of ${key}, so removing it would lose records. Restore that disk, enable unclean.leader.election.enable to elect another replica, or delete the topic.`,
+      errorMessage: `Node ${soleReplica} has the only in-sync copy of ${key}, so removing it would lose records. Restore that disk, or delete the topic with "delete-topic lonely".`,
     });
     expect(stateOf(cluster.controller, soleReplica)).toBe("member 0");
   });

@@ -1,6 +1,7 @@
 import { NO_BYTES } from "../../base/bytes.ts";
+import { index } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
-import { partitionKey } from "../../metadata/index.ts";
+import { applyCommand } from "../../metadata/index.ts";
 import type { ClusterMetadata, NodeMetadata } from "../../metadata/index.ts";
 import type { ConfChangeType } from "../../raft/index.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
@@ -8,10 +9,12 @@ import type { JoinRequest, JoinResponse } from "../../wire/index.ts";
 import { Proposer } from "../consensus/proposer.ts";
 import type { ReadyLoop } from "../consensus/readyLoop.ts";
 import type { BrokerContext } from "../context.ts";
+import { commandsIn } from "../identity/loggedCommands.ts";
 import type { Origin } from "../outbox.ts";
 import { done, proposing, rejected, waiting } from "./change.ts";
 import type { Change } from "./change.ts";
 import type { Controller } from "./controller.ts";
+import { dependentPartition, lostMajority } from "./removalObstacle.ts";
 
 /** A standalone node rejects every join request. */
 export function refuseJoin({ out }: BrokerContext, origin: Origin): void {
@@ -161,7 +164,9 @@ export class Members {
     } else if (role === "none") {
       this.#change("ConfChangeAddLearnerNode", of);
     } else if (role === "learner") {
-      if (!this.#isHeld(node) && this.#hasCaughtUp(node)) this.#change("ConfChangeAddNode", of);
+      if (this.#isHeld(node) || !this.#hasCaughtUp(node)) return;
+      const isLeaving = this.#expectedMetadata().nodes.get(node)?.state === "removed";
+      if (!isLeaving) this.#change("ConfChangeAddNode", of);
     } else {
       const command = { kind: "addNode", node, address, generation } as const;
       this.#proposer.propose(`member ${node}`, command, of);
@@ -196,27 +201,30 @@ export class Members {
 
   /** Why a node cannot be removed now; null if it can. */
   #obstacle(metadata: ClusterMetadata, node: NodeId): string | null {
-    if (this.#controller.isAlive(node)) return `Node ${node} is still running. Stop it first.`;
-    for (const of of metadata.partitions.values()) {
-      const { topic, partition, group, replicas, isr, leader } = of;
-      const { addingReplicas, removingReplicas } = of;
-      if (!replicas.includes(node)) continue;
-      const key = partitionKey(topic, partition);
-      if (group !== 0) {
-        // Losing two members could cost the group its quorum, so only one is replaced at a time.
-        const absent = replicas.find((replica) => replica !== node && !isr.includes(replica));
-        if (absent !== undefined)
-          return `Node ${node} cannot be removed until node ${absent} has rejoined the Raft group of ${key}.`;
-      }
-      if (isr.length === 1 && isr[0] === node) {
-        return `Node ${node} has the only in-sync copy of ${key}, so removing it would lose records. Restore that disk, enable unclean.leader.election.enable to elect another replica, or delete the topic.`;
-      }
-      if (leader === node) return `Node ${node} is still the leader of ${key}.`;
-      if (addingReplicas.includes(node) || removingReplicas.includes(node)) {
-        return `Node ${node} is part of a reassignment of ${key}.`;
-      }
-    }
-    return null;
+    const isAlive = (id: NodeId): boolean => this.#controller.isAlive(id);
+    const expected = this.#expectedMetadata();
+    const { voters, learners } = this.#readyLoop.confState;
+    const { applied, pendingConfIndex } = this.#readyLoop.raft.status();
+    const isLeaving = (id: NodeId): boolean =>
+      id === node || expected.nodes.get(id)?.state === "removed";
+    // The pending change may promote a learner that will never vote.
+    const promoted = pendingConfIndex > applied ? learners.filter(isLeaving) : [];
+    return (
+      lostMajority(expected, [...voters, ...promoted], node, isAlive) ??
+      (isAlive(node)
+        ? `Node ${node} is still running. Stop it first.`
+        : dependentPartition(metadata, node))
+    );
+  }
+
+  /** The metadata after the removals and new partitions that are still in the log, which a new proposal would follow. */
+  #expectedMetadata(): ClusterMetadata {
+    const { raft } = this.#readyLoop;
+    const { state } = this.#context;
+    const entries = raft.entries(index(state.appliedIndex + 1), index(raft.lastIndex + 1));
+    return commandsIn(entries)
+      .filter(({ kind }) => kind === "removeNode" || kind === "assignPartition")
+      .reduce((before, command) => applyCommand(before, command).state, state.metadata);
   }
 }
 

@@ -1,7 +1,14 @@
 import { NO_BYTES } from "../../base/bytes.ts";
 import { leaderEpoch, NO_INDEX, NO_NODE } from "../../base/ids.ts";
 import type { Index, NodeId, Term } from "../../base/ids.ts";
-import type { ClusterMetadata, PartitionKey, PartitionMetadata } from "../../metadata/index.ts";
+import { isAlive, isMember } from "../../metadata/index.ts";
+import type {
+  ClusterMetadata,
+  PartitionKey,
+  PartitionMetadata,
+  ReportPartitionLeader,
+} from "../../metadata/index.ts";
+import { majorityOf, possibleVoters } from "../../metadata/majority.ts";
 import type { ConfChangeSingle, RawNode } from "../../raft/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { CurrentLeader } from "../../wire/index.ts";
@@ -131,15 +138,30 @@ export class PartitionGroup {
     return state.proposed(raft.lastIndex, raft.term);
   }
 
-  /**
-   * Whether the metadata does not yet reflect this node's leadership, or that a voter has rejoined with a new
-   * disk.
-   */
-  isReportDue({ partitions }: ClusterMetadata): boolean {
-    const known = partitions.get(this.key);
-    if (known === undefined) return false;
-    if (known.leaderEpoch < this.raft.term) return true;
-    return this.areMembersCurrent && known.isr.length < known.replicas.length;
+  /** The command that records this node's leadership and the group's voters; null if the metadata is up to date. */
+  dueReport(metadata: ClusterMetadata): ReportPartitionLeader | null {
+    const known = metadata.partitions.get(this.key);
+    if (known === undefined || known.leaderEpoch > this.raft.term) return null;
+    const { topic, partition, replicas, partitionEpoch } = known;
+    const { voters, learners } = this.loop.confState;
+    const isr = replicas.filter(
+      (node) => isMember(metadata, node) && voters.includes(this.#memberOn(node, metadata)),
+    );
+    const present = [...voters, ...learners].map(nodeOfMember);
+    const departed = replicas.filter(
+      (node) => metadata.nodes.get(node)?.state === "removed" && !present.includes(node),
+    );
+    const counted = possibleVoters(metadata, known);
+    // A departure needs its own entry only once the controller could miss a majority because of it.
+    const isMiscounted =
+      departed.some((node) => counted.includes(node)) &&
+      isr.filter((node) => isAlive(metadata, node)).length < majorityOf(counted.length);
+    const epoch = leaderEpoch(this.raft.term);
+    if (known.leaderEpoch === epoch && isr.join() === known.isr.join() && !isMiscounted)
+      return null;
+    const place = { topic, partition, leader: nodeOfMember(this.raft.id), leaderEpoch: epoch };
+    const members = isr.length < replicas.length && { isr, departed, partitionEpoch };
+    return { kind: "reportPartitionLeader", ...place, ...members };
   }
 
   /**
@@ -160,23 +182,27 @@ export class PartitionGroup {
    * Removed members leave first, because they make a quorum harder to reach. New members join as learners and
    * are promoted later.
    */
-  #nextStep({ nodes }: ClusterMetadata): ConfChangeSingle | "wait" | "none" {
+  #nextStep(metadata: ClusterMetadata): ConfChangeSingle | "wait" | "none" {
     const { voters, learners } = this.loop.confState;
-    const wanted: NodeId[] = [];
-    for (const replica of this.metadata.replicas) {
-      wanted.push(memberId(replica, nodes.get(replica)?.generation ?? 0));
-    }
+    const wanted = this.metadata.replicas.map((node) => this.#memberOn(node, metadata));
     const isGone = (id: NodeId): boolean => !wanted.includes(id) && id !== this.raft.id;
     const gone = voters.find(isGone) ?? learners.find(isGone);
     if (gone !== undefined) return { type: "ConfChangeRemoveNode", nodeId: gone };
     const missing = wanted.filter((id) => !voters.includes(id));
     for (const nodeId of missing) {
       // The node has not started with its new disk yet.
-      if (nodes.get(nodeOfMember(nodeId))?.state === "removed") continue;
+      if (metadata.nodes.get(nodeOfMember(nodeId))?.state === "removed") continue;
       if (!learners.includes(nodeId)) return { type: "ConfChangeAddLearnerNode", nodeId };
       if (this.#hasCaughtUp(nodeId)) return { type: "ConfChangeAddNode", nodeId };
     }
     return missing.length === 0 ? "none" : "wait";
+  }
+
+  /** The member on a node's newest disk, which the group may know before this node's metadata does. */
+  #memberOn(node: NodeId, { nodes }: ClusterMetadata): NodeId {
+    const { voters, learners } = this.loop.confState;
+    const members = [...voters, ...learners].filter((id) => nodeOfMember(id) === node);
+    return Math.max(memberId(node, nodes.get(node)?.generation ?? 0), ...members) as NodeId;
   }
 
   /** Whether the member has all committed entries, so that it would not delay commits as a voter. */

@@ -49,6 +49,8 @@ interface RaftPartitionsParts {
   readonly generation: number;
   /** The metadata that this node has applied. */
   readonly metadata: () => ClusterMetadata;
+  /** Whether the cluster has accepted this start of the node, and with it the disk. */
+  readonly isRegistered: () => boolean;
   /** See `MetadataLog.propose`. */
   readonly propose: (command: MetadataCommand) => boolean;
   /** Called when a pending request may be able to complete. */
@@ -174,12 +176,13 @@ export class RaftPartitions {
    */
   #bootstrap({ group, replicas, partitionEpoch }: PartitionMetadata): boolean {
     const { store, metadata, config } = this.#parts;
-    if (config.partitionVoters !== undefined) return false;
     if (store.has(group) && !store.storageOf(group).isPartlyBootstrapped) return false;
     const { nodes } = metadata();
     const generationOf = (replica: NodeId): number => nodes.get(replica)?.generation ?? 0;
     if (partitionEpoch > 0 && replicas.some((replica) => generationOf(replica) > 0)) return false;
-    store.storageOf(group).bootstrap(replicas.map((node) => memberId(node, generationOf(node))));
+    const members = replicas.map((node) => memberId(node, generationOf(node)));
+    if (members.every((id) => config.partitionVoters?.includes(id))) return false;
+    store.storageOf(group).bootstrap(members);
     return true;
   }
 
@@ -215,7 +218,8 @@ export class RaftPartitions {
       state,
       snapshots,
       peers: {
-        canVote: () => true,
+        // A sole voter needs no peer to win, so no peer would expose an outdated disk first.
+        canVote: () => metadata.replicas.length > 1 || this.#parts.isRegistered(),
         isReachable: this.#isReachable,
         send: (message) => this.#send(group, message, log.logEndOffset),
       },
@@ -243,7 +247,7 @@ export class RaftPartitions {
       }
       if (!group.areMembersCurrent && group.isReadable) {
         group.changeMembers(metadata(), clock.nowUs, config.proposalRetryUs);
-        if (group.isReportDue(metadata())) this.#unreported.add(group);
+        this.#unreported.add(group);
       }
       if (raft.hasReady()) this.#touched(group);
     }
@@ -366,15 +370,13 @@ export class RaftPartitions {
   #report(group: PartitionGroup): void {
     const { metadata, propose, clock, config } = this.#parts;
     if (!group.isReadable) return;
-    if (!group.isReportDue(metadata())) {
+    const report = group.dueReport(metadata());
+    if (report === null) {
       this.#unreported.delete(group);
       return;
     }
     if (clock.nowUs - group.reportedAtUs < config.proposalRetryUs) return;
-    const { topic, partition } = group.metadata;
-    const epoch = leaderEpoch(group.raft.term);
-    const place = { topic, partition, leader: config.id, leaderEpoch: epoch };
-    if (propose({ kind: "reportPartitionLeader", ...place })) group.reportedAtUs = clock.nowUs;
+    if (propose(report)) group.reportedAtUs = clock.nowUs;
   }
 
   #campaignAgain(group: PartitionGroup): void {

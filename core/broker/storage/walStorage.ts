@@ -120,18 +120,15 @@ export class WalStorage implements Storage {
    * be used before they are durable, because every vote and acknowledgment is written after them.
    */
   bootstrap(members: readonly NodeId[]): void {
-    const entries = members.map((member, at): Entry => {
-      const change = {
-        id: 0,
-        type: "ConfChangeAddNode",
-        nodeId: member,
-        context: NO_BYTES,
-      } as const;
+    const strangers = this.initialState().confState.voters.filter((id) => !members.includes(id));
+    const entries = [...members, ...strangers].map((nodeId, at): Entry => {
+      const type = at < members.length ? "ConfChangeAddNode" : "ConfChangeRemoveNode";
+      const change = { id: 0, type, nodeId, context: NO_BYTES } as const;
       return { term: BOOTSTRAP_TERM, index: (at + 1) as Index, ...encodeConfChange(change) };
     });
     assert(this.#lastHardState === null, "a group with a hard state must not be bootstrapped");
     for (const entry of entries) this.writeEntry(entry);
-    const hardState = { term: BOOTSTRAP_TERM, vote: NO_NODE, commit: members.length as Index };
+    const hardState = { term: BOOTSTRAP_TERM, vote: NO_NODE, commit: entries.length as Index };
     this.#writeHardState(hardState);
     this.#wal.requestSync();
     this.#memory.append(entries);

@@ -71,6 +71,7 @@ export class PartitionNode implements TestNode {
     this.store = new RaftStore({ recovered, wal, nextOperationId, neededElsewhere });
     this.#reader = new SegmentReader({ mayCompleteRequests: false }, nextOperationId);
     this.partitions = new RaftPartitions({
+      isRegistered: () => true,
       reader: this.#reader,
       config,
       clock: cluster,

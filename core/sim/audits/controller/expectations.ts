@@ -32,6 +32,7 @@ import type {
   RequestOf,
   Response,
 } from "../../../wire/index.ts";
+import { possibleVoters } from "../../../metadata/majority.ts";
 import type { Sessions } from "./sessions.ts";
 import {
   areDistinctMembers,
@@ -487,7 +488,7 @@ function preferredElections(topic: string | null): Expectation {
 
 // Nodes.
 
-/** A partition that would lose its leader, its records, its reassignment or its quorum without the node. */
+/** A partition that would lose its leader, its records or its reassignment without the node. */
 export function dependentPartition(
   { partitions }: ClusterMetadata,
   node: NodeId,
@@ -497,11 +498,47 @@ export function dependentPartition(
     const others = of.replicas.filter((id) => id !== node);
     const isNeeded =
       [of.leader, ...of.addingReplicas, ...of.removingReplicas].includes(node) ||
-      !others.some((id) => of.isr.includes(id)) ||
-      (of.group > 0 && !others.every((id) => of.isr.includes(id)));
+      !others.some((id) => of.isr.includes(id));
     if (isNeeded) return key;
   }
   return undefined;
+}
+
+/** Whether some Raft group has no majority among its other voters, if those that are `isDown` do not count. */
+export function isQuorumAtStake(
+  node: NodeId,
+  { broker }: Watch,
+  isDown: (id: NodeId) => boolean,
+): boolean {
+  const { metadata, raft } = broker;
+  const isShort = (voting: readonly NodeId[], { length }: readonly NodeId[]): boolean =>
+    2 *
+      voting.filter(
+        (id) => id !== node && !isDown(id) && metadata.nodes.get(id)?.state !== "removed",
+      ).length <=
+    length;
+  const voters = raft?.status().confState.voters ?? [];
+  return (
+    isShort(voters, voters) ||
+    [...metadata.partitions.values()].some(
+      (of) =>
+        of.group > 0 && of.replicas.includes(node) && isShort(of.isr, possibleVoters(metadata, of)),
+    )
+  );
+}
+
+/** Whether the controller may have a reason not to remove the node yet. */
+export function mayKeep(
+  node: NodeId,
+  metadata: ClusterMetadata,
+  watch: Watch,
+  sessions: Sessions,
+): boolean {
+  return (
+    !sessions.mustHaveEnded(node) ||
+    dependentPartition(metadata, node) !== undefined ||
+    isQuorumAtStake(node, watch, (id) => sessions.mayHaveEnded(id))
+  );
 }
 
 function addition(node: NodeId, watch: Watch, sessions: Sessions): Expectation {
@@ -527,8 +564,7 @@ function removal(node: NodeId, watch: Watch, sessions: Sessions): Expectation {
     asksFor: (command) => command.kind === "removeNode" && command.node === node,
     isDone: ({ nodes }) => nodes.get(node)?.state === "removed" && watch.roleOf(node) === "none",
     mayWait: (metadata) =>
-      metadata.nodes.get(node)?.state !== "removed" &&
-      (!sessions.mustHaveEnded(node) || dependentPartition(metadata, node) !== undefined),
+      metadata.nodes.get(node)?.state !== "removed" && mayKeep(node, metadata, watch, sessions),
   };
 }
 

@@ -7,7 +7,7 @@ import { ErrorCode } from "../../../wire/index.ts";
 import type { ServedStep } from "../requests/servedRequests.ts";
 import { BROKER_LIFECYCLE } from "../../checkers/rules.ts";
 import type { AdminRequests } from "./adminRequests.ts";
-import { dependentPartition } from "./expectations.ts";
+import { dependentPartition, isQuorumAtStake, mayKeep } from "./expectations.ts";
 import { LIFECYCLE_ADVANCES } from "./sessions.ts";
 import type { Sessions } from "./sessions.ts";
 import type { Watch } from "./watch.ts";
@@ -70,6 +70,8 @@ function commandProblem(
   if (generation !== (known?.generation ?? 0) + 1)
     return `generation ${generation} is not its next`;
   if (!sessions.mayHaveEnded(node)) return "its session has not ended";
+  if (isQuorumAtStake(node, watch, (id) => sessions.mustHaveEnded(id)))
+    return "a Raft group would lose its majority";
   const key = dependentPartition(metadata, node);
   return key === undefined ? null : `${key} depends on it`;
 }
@@ -109,7 +111,6 @@ function checkJoin(
   const generation = isOut && !isBanned ? known.generation : undefined;
   if (response.generation !== generation || (response.errorCode !== ErrorCode.NONE) !== isBanned)
     watch.fail(BROKER_LIFECYCLE, `told ${name} wrongly whether its disk has been removed`, site);
-  const isDue = !isRemoved && sessions.mustHaveEnded(node) && watch.isIdle();
-  if (isDue && dependentPartition(metadata, node) === undefined)
+  if (!isRemoved && watch.isIdle() && !mayKeep(node, metadata, watch, sessions))
     watch.fail(LIFECYCLE_ADVANCES, `has not removed the lost disk of ${name}`, site);
 }
