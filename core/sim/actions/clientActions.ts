@@ -323,9 +323,9 @@ function hasExternalClients({ advertisedAddresses }: RunOptions): boolean {
   return advertisedAddresses !== undefined;
 }
 
-/** Returns 0 for an unknown topic. Only the brokers know the topics that external clients have created. */
-function partitionCountOf(topic: string, { topics, options, processes }: ActionWorld): number {
-  const broker = hasExternalClients(options) ? mostUpToDateBroker(processes) : null;
+/** Returns 0 for an unknown topic. Only the brokers know the topics that external clients have created, or whose deletion failed. */
+function partitionCountOf(topic: string, { topics, processes }: ActionWorld): number {
+  const broker = mostUpToDateBroker(processes);
   return Math.max(topics.get(topic) ?? 0, broker?.metadata.topics.get(topic)?.partitionCount ?? 0);
 }
 
