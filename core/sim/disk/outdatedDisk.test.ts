@@ -1,0 +1,112 @@
+import { expect, test } from "vitest";
+import { Cluster } from "../testing/cluster.contract.ts";
+
+const syncedBy = (cluster: Cluster, node: number): number =>
+  cluster.broker(node).wal!.durableSequence;
+
+/** Lets an isolated node campaign until its log is longer than `sequence`. */
+function writePast(cluster: Cluster, node: number, sequence: number): void {
+  while (syncedBy(cluster, node) <= sequence + 5) {
+    cluster.act({ kind: "timeOut", node });
+    cluster.wait(0.1);
+  }
+}
+
+function reboot(cluster: Cluster, node: number): void {
+  cluster.each("kill", [node]);
+  cluster.each("restart", [node]);
+}
+
+test.each([
+  { kind: "wipeDisk", restarts: 0 },
+  { kind: "restoreDisk", restarts: 0 },
+  { kind: "restoreDisk", restarts: 8 },
+] as const)(
+  "$kind is detected after the node has written past its mark and restarted $restarts times",
+  ({ kind, restarts }) => {
+    const cluster = new Cluster({ preVote: false });
+    // The lost records and their replacements then both begin at a start.
+    cluster.each("kill", [2]);
+    cluster.each("backUpDisk", [2]);
+    cluster.each("restart", [2]);
+    cluster.wait(4);
+    cluster.produce();
+    const mark = syncedBy(cluster, 2);
+    cluster.act({ kind: "cut", nodes: [2] });
+    cluster.each(kind, [2]);
+    cluster.each("restart", [2]);
+    writePast(cluster, 2, mark);
+    for (let left = restarts; left > 0; left--) {
+      reboot(cluster, 2);
+      writePast(cluster, 2, syncedBy(cluster, 2));
+    }
+    cluster.act({ kind: "heal" });
+    cluster.wait(10);
+    cluster.expectRepaired(2, 1);
+  },
+);
+
+test("a peer that is behind does not vouch for an outdated disk, and passes on the evidence", () => {
+  const cluster = new Cluster({ nodeCount: 5, preVote: false }, "isr", 5);
+  cluster.each("kill", [5]);
+  cluster.wait(5);
+  cluster.each("backUpDisk", [2]);
+  cluster.produce();
+  const mark = syncedBy(cluster, 2);
+  cluster.act({ kind: "cut", nodes: [2, 5] });
+  cluster.each("restoreDisk", [2]);
+  cluster.each("restart", [2, 5]);
+  writePast(cluster, 2, mark);
+  cluster.each("kill", [2]);
+  cluster.act({ kind: "heal" });
+  cluster.wait(5);
+  cluster.each("restart", [2]);
+  cluster.wait(10);
+  cluster.expectRepaired(2, 1);
+});
+
+test("the right disk is accepted after a wrong one was exposed, and its vote is not a new one", () => {
+  const cluster = new Cluster({ preVote: false }, "isr", 1);
+  cluster.produce();
+  const mark = syncedBy(cluster, 2);
+  cluster.act({ kind: "cut", nodes: [2] });
+  cluster.each("backUpDisk", [2]);
+  cluster.each("wipeDisk", [2]);
+  cluster.each("restart", [2]);
+  writePast(cluster, 2, mark);
+  cluster.act({ kind: "heal" });
+  cluster.wait(5);
+  expect(cluster.broker(2).outOfService).toMatch(/is outdated.*Restore that disk/);
+  cluster.each("restoreDisk", [2]);
+  cluster.each("restart", [2]);
+  cluster.act({ kind: "timeOut", node: 2 });
+  cluster.wait(8);
+  expect(cluster.broker(2)).toMatchObject({ isInService: true, generation: 0 });
+  expect(cluster.records(2)).toBe(1);
+});
+
+test("an intact disk passes after any number of restarts, of which its mark keeps only the last", () => {
+  const cluster = new Cluster({ nodeCount: 5 }, "isr", 5);
+  cluster.each("kill", [5]);
+  for (let left = 6; left > 0; left--) {
+    reboot(cluster, 2);
+    cluster.wait(4);
+  }
+  cluster.each("restart", [5]);
+  cluster.wait(5);
+  cluster.expectRepaired(2, 0);
+  expect(cluster.broker(5).diskMarks.find(({ node }) => node === 2)?.starts).toHaveLength(4);
+});
+
+test("the only replica of a Raft partition does not lead with an outdated disk", () => {
+  const cluster = new Cluster({}, "raft", 1);
+  cluster.each("backUpDisk", [2]);
+  cluster.produce();
+  cluster.act({ kind: "cut", nodes: [2] });
+  cluster.each("restoreDisk", [2]);
+  cluster.each("restart", [2]);
+  cluster.wait(5);
+  cluster.act({ kind: "heal" });
+  cluster.wait(5);
+  expect(cluster.broker(2).outOfService).toMatch(/is outdated.*"delete-topic orders"/);
+});
