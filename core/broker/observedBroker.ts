@@ -20,6 +20,8 @@ export interface ObservedBroker {
   readonly isDiskFull: boolean;
   /** See `Broker.outOfService`. Absent while the broker is in service. */
   readonly outOfService?: string;
+  /** See `Broker.repairObstacle`. */
+  readonly repairObstacle?: string;
   /** Set by the process that paused the broker, since a paused broker cannot report it. */
   readonly isPaused?: boolean;
   readonly appliedIndex: Index;
@@ -63,6 +65,7 @@ export function observeBroker(broker: Broker, startedAtUs: number, nowUs: number
     rack,
     isDiskFull: broker.isDiskFull,
     ...(broker.outOfService !== null && { outOfService: broker.outOfService }),
+    ...(broker.repairObstacle !== null && { repairObstacle: broker.repairObstacle }),
     appliedIndex: broker.appliedIndex,
     metadata: encodeBase64(encodeMetadata(broker.metadata)),
     raft: observedRaft(broker),

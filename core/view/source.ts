@@ -67,6 +67,7 @@ export interface BrokerSource extends Pick<
   | "groups"
 > {
   readonly outOfService?: string | null;
+  readonly repairObstacle?: string | null;
   readonly raft: RaftSource | null;
   readonly storage: StorageSource | null;
   readonly replicas: ReadonlyMap<PartitionKey, ReplicaSource>;

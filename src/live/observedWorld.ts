@@ -296,6 +296,7 @@ function brokerSource(observed: ObservedBroker, before: BrokerSource | null): Br
     stopped: null,
     isDiskFull: observed.isDiskFull,
     outOfService: observed.outOfService ?? null,
+    repairObstacle: observed.repairObstacle ?? null,
     pendingProduces: [],
     groups: groups.map(({ members, offsets, ...group }) => ({
       ...group,

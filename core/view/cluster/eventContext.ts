@@ -10,7 +10,7 @@ import type { TakenRecords } from "./lostRecords.ts";
 import type { LogHistoryView } from "../model/log.ts";
 import type { PartitionView } from "../model/partition.ts";
 import type { DiskChange } from "../model/node.ts";
-import { majorityOf } from "./summaryView.ts";
+import { majorityOf } from "../../metadata/majority.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { TopicPartition } from "../narration/richText.ts";
 

@@ -25,6 +25,7 @@ export type MemberSource = Pick<
   | "damage"
   | "isDiskFull"
   | "outOfService"
+  | "repairObstacle"
 >;
 
 /** A process as the views of Raft read it, so that they work for any group. */
@@ -64,7 +65,14 @@ function memberOf(broker: BrokerSource, partition: PartitionMetadata | undefined
   const loop = partition && loopOf(broker, partition);
   const { raft = null, storage = null } =
     loop ?? broker.raftPartitions?.stored?.(partition?.group ?? 0) ?? {};
-  const { metadata, appliedIndex, damage, isDiskFull, outOfService = null } = broker;
+  const {
+    metadata,
+    appliedIndex,
+    damage,
+    isDiskFull,
+    outOfService = null,
+    repairObstacle = null,
+  } = broker;
   return {
     raft,
     storage,
@@ -77,6 +85,7 @@ function memberOf(broker: BrokerSource, partition: PartitionMetadata | undefined
     damage,
     isDiskFull,
     outOfService,
+    repairObstacle,
   };
 }
 

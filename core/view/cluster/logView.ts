@@ -6,7 +6,7 @@ import type { Commands } from "./commands.ts";
 import type { EventContext } from "./eventContext.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { MemberProcess, MemberSource } from "./followedGroup.ts";
-import { majorityOf } from "./summaryView.ts";
+import { majorityOf } from "../../metadata/majority.ts";
 import type { WrittenEntries } from "../disk/writeLabels.ts";
 import type {
   LogCellView,

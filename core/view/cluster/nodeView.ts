@@ -9,7 +9,8 @@ import type { DiskWrite } from "../../sim/index.ts";
 import type { NodeContext } from "./eventContext.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { MemberProcess } from "./followedGroup.ts";
-import { appliedIndexOf, majorityOf } from "./summaryView.ts";
+import { majorityOf } from "../../metadata/majority.ts";
+import { appliedIndexOf } from "./summaryView.ts";
 import type { StorageSource, WorldSource } from "../source.ts";
 import type { CutView, LinkView } from "../model/network.ts";
 import type { NodeView, PausedTimerView, TimerView, WriteView } from "../model/node.ts";
@@ -55,6 +56,9 @@ export function nodeView(
     isDamaged: process.broker?.damage != null,
     isDiskFull: isRunning && (process.broker?.isDiskFull ?? false),
     isOutOfService: process.broker?.outOfService != null,
+    ...(process.broker?.repairObstacle != null && {
+      repairObstacle: process.broker.repairObstacle,
+    }),
     ...(process.hasNoReplica && { hasNoReplica: true }),
     ...(process.awaitsMetadata && { awaitsMetadata: true }),
     diskChange,

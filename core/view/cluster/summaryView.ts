@@ -8,10 +8,6 @@ interface Reach {
   canReach(from: number, to: number): boolean;
 }
 
-export function majorityOf(nodeCount: number): number {
-  return Math.floor(nodeCount / 2) + 1;
-}
-
 /**
  * Returns the running leader in the highest term of any running node, or null. With `context`, the terms of
  * nodes that are cut off from a leader with a majority do not count.

@@ -61,6 +61,18 @@ describe("a replaced disk", () => {
     expect(nodes["n2"]).toMatchObject({ isOutOfService: false, diskChange: undefined });
   });
 
+  test("is reported with its fix while the cluster waits for the operator", () => {
+    const shape = { partitionCount: 3, replicationFactor: 1, minInsyncReplicas: 1 };
+    const { nodes } = after(
+      { kind: "createTopic", topic: "solo", ...shape },
+      { kind: "wipeDisk", node: 2 },
+      { kind: "restart", node: 2 },
+    );
+    const { what, why } = stateSentence(scene(Object.values(nodes)));
+    expect(plain(what)).toBe("n2 is out of service until its disk is replaced.");
+    expect(plain(why)).toMatch(/only in-sync copy of solo-1.*"delete-topic solo"/);
+  });
+
   test("does not count toward a majority", () => {
     const { nodes, suggestion } = after(
       { kind: "kill", node: 3 },

@@ -55,6 +55,8 @@ export interface NodeView {
    * replaced the disk.
    */
   readonly isOutOfService?: boolean;
+  /** Why the cluster has not replaced the node's lost disk yet, and the fix. */
+  readonly repairObstacle?: string;
   /** The node has restarted, and does not run the followed group until its metadata has caught up. */
   readonly awaitsMetadata?: true;
   /** The node is not one of the followed partition's replicas. */

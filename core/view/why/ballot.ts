@@ -3,7 +3,7 @@ import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { Message } from "../../raft/message.ts";
 import type { RaftDecision } from "../../raft/trace.ts";
 import type { CausedEvent, Delivery } from "../../sim/index.ts";
-import { majorityOf } from "../cluster/summaryView.ts";
+import { majorityOf } from "../../metadata/majority.ts";
 import { reasonFor, voteText } from "../decisions/decisions.ts";
 import {
   joined,

@@ -1,6 +1,6 @@
 import { messageNoun } from "../cluster/flightView.ts";
 import { longestTicks } from "../cluster/nodeView.ts";
-import { majorityOf } from "../cluster/summaryView.ts";
+import { majorityOf } from "../../metadata/majority.ts";
 import {
   atStart,
   nodeList,

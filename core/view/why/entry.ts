@@ -2,7 +2,7 @@ import type { Index } from "../../base/index.ts";
 import type { Message } from "../../raft/message.ts";
 import type { CausedEvent, Delivery } from "../../sim/index.ts";
 import { proposedCommand } from "../cluster/commands.ts";
-import { majorityOf } from "../cluster/summaryView.ts";
+import { majorityOf } from "../../metadata/majority.ts";
 import { reasonFor } from "../decisions/decisions.ts";
 import type { RichText } from "../model/text.ts";
 import { entryFacts } from "../narration/commandText.ts";

@@ -1,4 +1,4 @@
-import { majorityOf } from "../cluster/summaryView.ts";
+import { majorityOf } from "../../metadata/majority.ts";
 import { reasonFor } from "../decisions/decisions.ts";
 import {
   count,

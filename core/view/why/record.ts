@@ -1,7 +1,7 @@
 import type { CausedEvent, Delivery, RequestRecord } from "../../sim/index.ts";
 import { errorName } from "../../wire/index.ts";
 import { clientName, partitionName } from "../cluster/eventContext.ts";
-import { majorityOf } from "../cluster/summaryView.ts";
+import { majorityOf } from "../../metadata/majority.ts";
 import type { RichText } from "../model/text.ts";
 import {
   nodeList,

@@ -72,6 +72,7 @@ const KINDS: readonly Kind[] = [
   requestWaiting,
   atBreakpoint,
   heldMessage,
+  repairWaiting,
   offline,
   campaignsAlone,
   belowMinIsr,
@@ -112,6 +113,16 @@ export function ruleBroken({ safety: { violation } }: Scene): Sentences | null {
   };
 }
 
+function repairWaiting(scene: Scene): Sentences | null {
+  const node = nodesOf(scene).find(({ repairObstacle }) => repairObstacle !== undefined);
+  if (node?.repairObstacle === undefined) return null;
+  return {
+    what: say`${nameNoun(node.name)} is out of service until its disk is replaced.`,
+    why: say`${node.repairObstacle}`,
+    subject: `node:${node.name}`,
+  };
+}
+
 function withoutMajority(scene: Scene): Sentences | null {
   const voters = votersOf(scene);
   const active = voters.filter(isActive);
@@ -120,6 +131,8 @@ function withoutMajority(scene: Scene): Sentences | null {
   const down = voters.filter(({ process }) => process !== "running");
   const paused = voters.filter((node) => node.process === "running" && node.isPaused);
   const lost = voters.filter((node) => node.isOutOfService && !node.isPaused);
+  const repair = down.length + paused.length === 0 ? repairWaiting(scene) : null;
+  if (repair !== null) return repair;
   const lacks: RichText[] = [];
   if (down.length > 0) lacks.push(say`${names(down)} ${isAre(down)} down`);
   if (paused.length > 0) lacks.push(say`${names(paused)} ${isAre(paused)} paused`);
