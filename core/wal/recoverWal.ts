@@ -33,9 +33,8 @@ import type { WalIdentity, WalStart } from "./walStart.ts";
  * 5. Inconsistent records are corruption even with correct checksums: gaps in sequences or entries, a hard
  *    state that regresses, or a segment from another node or another of this node's disks.
  *
- * Recovery assumes that the disk writes sectors atomically. It cannot detect a disk that loses a
- * whole sector or the end of the file of the very last write after a sync, because that looks like
- * a torn write.
+ * Recovery assumes that the disk writes sectors atomically. It cannot detect a disk that loses the
+ * end of the log after a sync, because that looks like a torn write or a shorter log.
  */
 export type WalRecovery = WalRecovered | WalDamaged;
 

@@ -11,7 +11,7 @@ export interface CoordinatorTopic {
   readonly writeTimeoutUs: number;
   /** Asks the controller to create the topic. May be called repeatedly. */
   requestCreation(): void;
-  /** The leader in the committed metadata. Null if the partition is unknown, NO_NODE if it has no leader. */
+  /** The leader in the committed metadata. Null if the partition is unknown or has no live leader. */
   leaderOf(partition: number): PartitionLeader | null;
   /** Null unless this broker leads the partition. */
   read(partition: number): LedLog | null;
