@@ -85,6 +85,20 @@ test("the right disk is accepted after a wrong one was exposed, and its vote is 
   expect(cluster.records(2)).toBe(1);
 });
 
+test("a backup that lacks only campaigns that no peer has heard of is accepted", () => {
+  const cluster = new Cluster({ preVote: false });
+  cluster.act({ kind: "cut", nodes: [2] });
+  cluster.each("backUpDisk", [2]);
+  writePast(cluster, 2, syncedBy(cluster, 2));
+  cluster.each("restoreDisk", [2]);
+  cluster.wait(1);
+  cluster.act({ kind: "heal" });
+  cluster.each("restart", [2]);
+  cluster.act({ kind: "timeOut", node: 2 });
+  cluster.wait(8);
+  cluster.expectRepaired(2, 0);
+});
+
 test("an intact disk passes after any number of restarts, of which its mark keeps only the last", () => {
   const cluster = new Cluster({ nodeCount: 5 }, "isr", 5);
   cluster.each("kill", [5]);

@@ -69,7 +69,10 @@ export class BrokerRaft {
     if (input.kind === "timeOut") member?.commanding();
     if (input.kind !== "tick") return;
     member?.ticking();
-    for (const { group, campaignTicks } of this.#broker.raftPartitions?.groups.values() ?? []) {
+    for (const { group, campaignTicks, metadata } of this.#broker.raftPartitions?.groups.values() ??
+      []) {
+      // A sole voter must not campaign before the cluster has accepted its disk.
+      if (metadata.replicas.length === 1 && this.#broker.brokerEpoch === null) continue;
       this.members.get(group)?.ticking();
       if (campaignTicks > 0) this.members.get(group)?.commanding();
     }

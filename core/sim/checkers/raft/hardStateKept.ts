@@ -36,12 +36,15 @@ interface Forgotten {
 export class HardStateKept implements StorageChecker {
   readonly rule: Invariant = HARD_STATE_KEPT;
   readonly #stored = new Map<NodeId, StoredHardState>();
+  /** The last state that another node may rely on, which excludes a campaign that has not been won. */
+  readonly #binding = new Map<NodeId, StoredHardState>();
   readonly #forgotten = new Map<NodeId, Forgotten>();
 
   /** Checks that a step gives no effect to a vote from a lost disk. */
   checkEffect(step: RaftStep): Evidence | null {
-    if (this.#forgotten.size === 0) return null;
     const { node, term, becameLeader } = step;
+    const won = becameLeader ? this.#stored.get(node) : undefined;
+    if (won !== undefined) this.#binding.set(node, won);
     for (const [voter, { text, votes }] of this.#forgotten) {
       const acceptedTerm = voter === node ? (step.termAt(step.lastIndex) ?? 0) : 0;
       const used = votes.find(
@@ -63,6 +66,7 @@ export class HardStateKept implements StorageChecker {
     const now = { generation, diskLosses, hardState };
     this.#stored.set(id, now);
     const lost = before === undefined ? null : this.#compare(id, before, now);
+    if (hardState?.vote !== id) this.#binding.set(id, now);
     if (lost !== null)
       return { text: `${nodeName(id)} ${lost}`, nodes: [id], term: before?.hardState?.term };
     const last = storage.lastIndex();
@@ -84,7 +88,7 @@ export class HardStateKept implements StorageChecker {
       return lostState(before, now);
     }
     // A backup may bring back all that an earlier swap has lost.
-    const state = forgotten?.state ?? before;
+    const state = forgotten?.state ?? this.#binding.get(id) ?? before;
     const text = lostState(state, now);
     if (text === null) this.#forgotten.delete(id);
     else this.#forgotten.set(id, { state, text, votes: [] });
