@@ -1,7 +1,8 @@
 import { formatList } from "../../base/format.ts";
 import type { NodeId } from "../../base/ids.ts";
-import type { ClusterMetadata } from "../../metadata/index.ts";
+import type { ClusterMetadata, PartitionMetadata } from "../../metadata/index.ts";
 import { majorityOf, possibleVoters } from "../../metadata/majority.ts";
+import { isInternalTopic } from "../replicas/internalTopic.ts";
 
 /**
  * Describes a Raft group that would have no majority without the node; null if every group keeps one. A removed node
@@ -16,47 +17,42 @@ export function lostMajority(
   const remains = (id: NodeId): boolean =>
     id !== node && metadata.nodes.get(id)?.state !== "removed";
   const groups = [
-    { name: "the metadata group", voters: metadataVoters, current: metadataVoters, otherFix: "" },
+    { name: "the metadata group", voters: metadataVoters, current: metadataVoters, otherFixes: [] },
     ...[...metadata.partitions]
       .filter(([, { group, replicas }]) => group !== 0 && replicas.includes(node))
       .map(([key, of]) => ({
         name: `the Raft group of ${key}`,
         voters: possibleVoters(metadata, of),
         current: of.isr,
-        otherFix: `, or delete the topic with "delete-topic ${of.topic}"`,
+        otherFixes: waysToGiveUp(metadata, of),
       })),
   ];
-  for (const { name, voters, current, otherFix } of groups) {
+  for (const { name, voters, current, otherFixes } of groups) {
     const live = current.filter((id) => remains(id) && isAlive(id));
     const needed = majorityOf(voters.length);
     if (live.length >= needed) continue;
     const awaited = voters.filter((id) => remains(id) && !live.includes(id));
+    const down = awaited.filter((id) => !isAlive(id));
+    const keep = `node ${node} on its latest disk`;
     const fix =
-      live.length + awaited.length >= needed
-        ? `Bring ${listed(awaited)} back into service`
-        : `Keep node ${node} running on its latest disk`;
+      live.length + awaited.length < needed
+        ? `Run ${keep}`
+        : down.length > 0
+          ? `Start ${listed(down)}`
+          : `Wait for ${listed(awaited)} to rejoin the group, which may need ${keep}`;
     const left = live.length === 0 ? "none" : `only ${listed(live)}`;
-    return `Removing node ${node} would leave ${name} without a majority: it needs ${needed} of its voters (${listed(voters)}), and ${left} would be available. ${fix}${otherFix}.`;
+    return `Removing node ${node} would leave ${name} without a majority: it needs ${needed} of its voters (${listed(voters)}), and ${left} would be available. ${[fix, ...otherFixes].join(", or ")}.`;
   }
   return null;
 }
 
 /** Describes a partition whose records, leadership or reassignment depend on the node; null if there is none. */
-export function dependentPartition(
-  { partitions, topics }: ClusterMetadata,
-  node: NodeId,
-): string | null {
-  for (const [
-    key,
-    { topic, replicas, isr, leader, addingReplicas, removingReplicas },
-  ] of partitions) {
+export function dependentPartition(metadata: ClusterMetadata, node: NodeId): string | null {
+  for (const [key, of] of metadata.partitions) {
+    const { isr, leader, addingReplicas, removingReplicas } = of;
     if (isr.length === 1 && isr[0] === node) {
-      const minIsr = topics.get(topic)?.config.minInsyncReplicas ?? 1;
-      const elect =
-        replicas.length === 1
-          ? ""
-          : ` elect another replica with "alter-topic ${topic} ${minIsr} unclean",`;
-      return `Node ${node} has the only in-sync copy of ${key}, so removing it would lose records. Restore that disk,${elect} or delete the topic with "delete-topic ${topic}".`;
+      const fixes = ["Restore that disk", ...waysToGiveUp(metadata, of)].join(", or ");
+      return `Node ${node} has the only in-sync copy of ${key}, so removing it would lose records. ${fixes}.`;
     }
     if (leader === node) return `Node ${node} is still the leader of ${key}.`;
     if (addingReplicas.includes(node) || removingReplicas.includes(node)) {
@@ -64,6 +60,21 @@ export function dependentPartition(
     }
   }
   return null;
+}
+
+/** The commands that accept the loss of a partition's records. The console cannot change an internal topic. */
+function waysToGiveUp(
+  { topics }: ClusterMetadata,
+  { topic, group, replicas }: PartitionMetadata,
+): string[] {
+  const minIsr = topics.get(topic)?.config.minInsyncReplicas ?? 1;
+  const election = isInternalTopic(topic)
+    ? "kafka-leader-election --election-type unclean"
+    : `alter-topic ${topic} ${minIsr} unclean`;
+  return [
+    ...(group === 0 && replicas.length > 1 ? [`elect another replica with "${election}"`] : []),
+    ...(isInternalTopic(topic) ? [] : [`delete the topic with "delete-topic ${topic}"`]),
+  ];
 }
 
 function listed(nodes: readonly NodeId[]): string {
