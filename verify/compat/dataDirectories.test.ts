@@ -143,7 +143,12 @@ test("a broker keeps the identity and the disk marks that 0.3.0 stored", async (
   });
   const { saved } = await MarksFile.open(folder, (error) => expect.unreachable(error.message));
   expect(saved).toEqual(
-    [421, 423, 422].map((sequence, at) => ({ node: at + 1, generation: 0, sequence })),
+    [421, 423, 422].map((sequence, at) => ({
+      node: at + 1,
+      generation: 0,
+      sequence,
+      starts: [{ id: 0, afterSequence: 0 }],
+    })),
   );
 });
 

@@ -29,6 +29,10 @@ export const ALIASES: readonly Alias[] = [
     }`,
   ],
   [
+    "core/broker/multiraft/partitionGroup.ts#PartitionGroup",
+    "isReportDue(metadata: ClusterMetadata): boolean { return this.dueReport(metadata) !== null; }",
+  ],
+  [
     "core/sim/client/transactions/transactionalProducer.ts#TransactionalProducer",
     "get #requests(): NetworkClient { return this.#network; }",
   ],
