@@ -152,6 +152,21 @@ const removeNode: Move = (director, at) => {
   remove();
 };
 
+/** Campaigns grow the log of an isolated broker to the length that its peers remember. */
+const writeAlone: Move = (director, at) => {
+  const { node } = at;
+  const marks = director.world.processes.flatMap(({ broker }) => broker?.diskMarks ?? []);
+  const known = Math.max(...marks.map((mark) => (mark.node === node ? mark.sequence : 0)));
+  isolate(director, at);
+  const hadPreVote = director.act({ kind: "setPreVote", on: false });
+  for (let left = known - (at.broker?.wal?.lastSequence ?? known); left > 0; left--) {
+    director.act({ kind: "timeOut", node });
+    director.calm();
+  }
+  if (hadPreVote) director.act({ kind: "setPreVote", on: true });
+  director.act({ kind: "heal" });
+};
+
 /** Restarts a broker on an empty or outdated disk. Only one disk is ever lost, so that Raft's assumptions hold. */
 const loseDisk: Move = (director, at) => {
   const { node } = at;
@@ -169,6 +184,7 @@ const loseDisk: Move = (director, at) => {
   director.act({ kind: director.pick(["wipeDisk", "restoreDisk"]), node });
   if (director.oneIn(3)) outlastSessions(director);
   director.act({ kind: "restart", node });
+  if (director.oneIn(3)) writeAlone(director, at);
   director.calm("heartbeat");
   // A broker that shuts down is fenced, but still votes.
   if (director.oneIn(2)) shutDown(director, director.otherThan(at));

@@ -68,4 +68,7 @@ function* nodeRemedies(process: Process, world: World): Generator<ActionBody, vo
   for (const stage of Array.from(process.broker?.heldStages ?? [])) {
     yield { kind: "holdStage", node, stage, on: false };
   }
+  for (const [raftGroup, { loop }] of process.broker?.raftPartitions?.groups ?? []) {
+    for (const stage of loop.held) yield { kind: "holdStage", node, stage, on: false, raftGroup };
+  }
 }

@@ -14,14 +14,12 @@ const promote: Move = (director) => {
 
 /** The controller removes only a node whose session has expired. An isolated one keeps running meanwhile. */
 const remove: Move = (director, { node }) => {
-  if (director.world.processes.length < 3) return;
   director.act(director.oneIn(2) ? { kind: "kill", node } : { kind: "cut", nodes: [node] });
   director.act({ kind: "admin", command: { kind: "removeNode", node } });
 };
 
 /** The node rejoins with an empty disk. */
 const replace: Move = (director, { node }) => {
-  if (director.world.processes.length < 3) return;
   director.act({ kind: "kill", node });
   director.act({ kind: "repair", node });
 };
