@@ -34,7 +34,7 @@ export interface BrokerMethods {
   addLearner(): Promise<number>;
   /** Lets a learner become a voter, and resolves when it has. */
   promote(broker: BrokerId): Promise<void>;
-  /** Removes a broker that is down from the cluster. Rejects if it has the only in-sync replica of a partition. */
+  /** Removes a broker that is down from the cluster. Rejects if it has the only in-sync replica of a partition, or if a Raft group needs its vote. */
   removeNode(broker: BrokerId): Promise<void>;
   /** Replaces the disk of a broker that is down, and resolves when the broker has rejoined with the new disk. */
   repair(broker: BrokerId): Promise<void>;
