@@ -98,6 +98,24 @@ test("a node with a wiped disk goes out of service, and rejoins with every recor
   await expect(cluster.requests().first()).toContainText("k1=kept");
 });
 
+test("a disk that cannot be replaced names the group that needs it, and the fix", async ({
+  cluster,
+  page,
+}) => {
+  await cluster.open();
+  await cluster.createTopic("pair", { replicationFactor: 2, replicationMode: "raft" });
+  await cluster.wipeDisk("n2");
+  await cluster.restart("n2");
+  await cluster.runFor(10);
+  await page.getByRole("button", { name: /^Why/ }).first().click();
+  await expect(
+    page
+      .getByText(/found that its disk.*group of pair-0 without a majority.*"delete-topic pair"/)
+      .filter({ visible: true })
+      .last(),
+  ).toBeVisible();
+});
+
 test("a node with an outdated disk stays out of service until a majority can replace the disk", async ({
   cluster,
   page,

@@ -134,8 +134,8 @@ export type BrokerEvent = RaftContext &
         readonly learners: readonly NodeId[];
       }
     | { readonly kind: "joinAsked"; readonly generation: number }
-    /** See `Broker.outOfService`. Emitted again when the reason changes. */
-    | { readonly kind: "outOfService"; readonly reason: string }
+    /** See `Broker.outOfService` and `repairObstacle`. Emitted again when the reason changes. */
+    | { readonly kind: "outOfService"; readonly reason: string; readonly obstacle?: string }
     | { readonly kind: "stopped"; readonly reason: string }
     | {
         readonly kind: "partitionLeaderChanged";

@@ -97,7 +97,7 @@ export class LostDisk {
     if (reason === this.reason) return;
     this.reason = reason;
     this.obstacle = obstacle;
-    this.#out.event({ kind: "outOfService", reason });
+    this.#out.event({ kind: "outOfService", reason, ...(obstacle !== null && { obstacle }) });
   }
 }
 

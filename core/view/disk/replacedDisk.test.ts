@@ -69,7 +69,7 @@ describe("a replaced disk", () => {
       { kind: "restart", node: 2 },
     );
     const { what, why } = stateSentence(scene(Object.values(nodes)));
-    expect(plain(what)).toBe("n2 is out of service until its disk is replaced.");
+    expect(plain(what)).toBe("n2 is waiting: its disk cannot be replaced yet.");
     expect(plain(why)).toMatch(/only in-sync copy of solo-1.*"delete-topic solo"/);
   });
 

@@ -65,12 +65,17 @@ export function explainDiskEvent(now: Past, one: EventOf<keyof typeof EFFECTS>):
   if (fault === undefined) return untraced(now, title);
   const [ladder, n] = [new Ladder(now), nodeNoun(node)];
   const detail = event.kind === "outOfService" ? say`${firstSentenceOf(event.reason)}` : [];
+  const isStillOut = event.kind === "outOfService" && now.faultOn(node, "down")?.event === one;
+  const obstacle = isStillOut ? now.lastOn(node, "outOfService")?.event.obstacle : undefined;
   ladder.event(one, say`${n} ${effect}.`, detail, { tone: "bad" });
   if (turn.write !== null) ladder.span("fsync", n.text, turn.write.startedAtUs, atUs, "write");
   return ladder.finish(
     "event",
     title,
-    say`At ${seconds(atUs)}, ${n} ${effect}${ladder.blame(fault, say`A disk fault shows only when the disk is next used.`)}.`,
+    paragraph(
+      say`At ${seconds(atUs)}, ${n} ${effect}${ladder.blame(fault, say`A disk fault shows only when the disk is next used.`)}.`,
+      obstacle !== undefined && say`${obstacle}`,
+    ),
   );
 }
 

@@ -117,7 +117,7 @@ function repairWaiting(scene: Scene): Sentences | null {
   const node = nodesOf(scene).find(({ repairObstacle }) => repairObstacle !== undefined);
   if (node?.repairObstacle === undefined) return null;
   return {
-    what: say`${nameNoun(node.name)} is out of service until its disk is replaced.`,
+    what: say`${nameNoun(node.name)} is waiting: its disk cannot be replaced yet.`,
     why: say`${node.repairObstacle}`,
     subject: `node:${node.name}`,
   };
