@@ -119,6 +119,7 @@ const READERS: Readers = {
     node: fields.node("node"),
     generation: fields.integer("generation"),
     ...fields.optionalFlag("isReplacing"),
+    ...fields.optionalFlag("keepsReassignments"),
   }),
   admitNode: (fields) => ({
     node: fields.node("node"),

@@ -25,6 +25,8 @@ export interface RemoveNode {
   readonly generation: number;
   /** True if the node itself reported losing its disk, in which case it rejoins automatically. */
   readonly isReplacing?: boolean;
+  /** True if the node's reassignments continue with its next disk, instead of preventing the removal. */
+  readonly keepsReassignments?: boolean;
 }
 
 /**

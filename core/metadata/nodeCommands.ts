@@ -36,7 +36,7 @@ export function addNode(state: ClusterMetadata, command: AddNode): CommandApplie
 
 export function removeNode(
   state: ClusterMetadata,
-  { node, generation, isReplacing = false }: RemoveNode,
+  { node, generation, isReplacing = false, keepsReassignments = false }: RemoveNode,
 ): CommandApplied {
   const current = state.nodes.get(node);
   if (current === undefined) return noOp(state, `node ${node} is not a member`);
@@ -50,7 +50,7 @@ export function removeNode(
     const { replicas, addingReplicas, removingReplicas, leader } = partition;
     if (!replicas.includes(node)) continue;
     if (leader === node) return noOp(state, `node ${node} is the leader of ${key}`);
-    if (addingReplicas.includes(node) || removingReplicas.includes(node)) {
+    if (!keepsReassignments && [...addingReplicas, ...removingReplicas].includes(node)) {
       return noOp(state, `node ${node} is part of a reassignment of ${key}`);
     }
     const isr = partition.isr.filter((member) => member !== node);

@@ -1,7 +1,7 @@
 import { NO_BYTES } from "../../base/bytes.ts";
 import { index } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
-import { applyCommand } from "../../metadata/index.ts";
+import { applyCommand, isReassigning } from "../../metadata/index.ts";
 import type { ClusterMetadata, NodeMetadata } from "../../metadata/index.ts";
 import type { ConfChangeType } from "../../raft/index.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
@@ -98,7 +98,7 @@ export class Members {
     const obstacle =
       this.#controller.isAlive(node) || known.state === "removed"
         ? null
-        : this.#obstacle(metadata, node);
+        : this.#obstacle(metadata, node, true);
     return {
       errorCode: ErrorCode.NONE,
       errorMessage: obstacle ?? "The controller is removing the old disk.",
@@ -141,14 +141,17 @@ export class Members {
         if (this.#roleOf(node) !== "none") return waiting(`Node ${node} is still a voter.`);
         return done(facts({ node, generation: known.generation }));
       }
-      const obstacle = this.#obstacle(metadata, node);
+      const obstacle = this.#obstacle(metadata, node, isReplacing);
       if (obstacle !== null) return waiting(obstacle);
       const generation = known.generation + 1;
+      const keepsReassignments =
+        isReplacing && [...metadata.partitions.values()].some(isReassigning);
       const command = {
         kind: "removeNode",
         node,
         generation,
         ...(isReplacing && { isReplacing }),
+        ...(keepsReassignments && { keepsReassignments }),
       } as const;
       return proposing(`Node ${node} has not been removed yet.`, `removal ${node}`, command, known);
     };
@@ -200,7 +203,7 @@ export class Members {
   }
 
   /** Why a node cannot be removed now; null if it can. */
-  #obstacle(metadata: ClusterMetadata, node: NodeId): string | null {
+  #obstacle(metadata: ClusterMetadata, node: NodeId, isReplacing: boolean): string | null {
     const isAlive = (id: NodeId): boolean => this.#controller.isAlive(id);
     const expected = this.#expectedMetadata();
     const { voters, learners } = this.#readyLoop.confState;
@@ -213,7 +216,7 @@ export class Members {
       lostMajority(expected, [...voters, ...promoted], node, isAlive) ??
       (isAlive(node)
         ? `Node ${node} is still running. Stop it first.`
-        : dependentPartition(metadata, node))
+        : dependentPartition(metadata, node, isReplacing))
     );
   }
 

@@ -1,5 +1,6 @@
 import { formatList } from "../../base/format.ts";
 import type { NodeId } from "../../base/ids.ts";
+import { originOf } from "../../metadata/clusterMetadata.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../metadata/index.ts";
 import { majorityOf, possibleVoters } from "../../metadata/majority.ts";
 import { isInternalTopic } from "../replicas/internalTopic.ts";
@@ -47,7 +48,11 @@ export function lostMajority(
 }
 
 /** Describes a partition whose records, leadership or reassignment depend on the node; null if there is none. */
-export function dependentPartition(metadata: ClusterMetadata, node: NodeId): string | null {
+export function dependentPartition(
+  metadata: ClusterMetadata,
+  node: NodeId,
+  isReplacing: boolean,
+): string | null {
   for (const [key, of] of metadata.partitions) {
     const { isr, leader, addingReplicas, removingReplicas } = of;
     if (isr.length === 1 && isr[0] === node) {
@@ -55,8 +60,9 @@ export function dependentPartition(metadata: ClusterMetadata, node: NodeId): str
       return `Node ${node} has the only in-sync copy of ${key}, so removing it would lose records. ${fixes}.`;
     }
     if (leader === node) return `Node ${node} is still the leader of ${key}.`;
-    if (addingReplicas.includes(node) || removingReplicas.includes(node)) {
-      return `Node ${node} is part of a reassignment of ${key}.`;
+    // A reassignment may itself be waiting for the new disk.
+    if (!isReplacing && [...addingReplicas, ...removingReplicas].includes(node)) {
+      return `Node ${node} is part of a reassignment of ${key}. Start the node, or cancel that with "reassign ${key} ${originOf(of).join()}".`;
     }
   }
   return null;

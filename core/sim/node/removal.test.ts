@@ -130,6 +130,27 @@ test("with emptyRaftLogs, a partition that is created after replacements starts 
   cluster.expectRepaired(3, 1);
 });
 
+test("a lost disk is replaced although a reassignment waits for it, whereas a removal names the fix", () => {
+  const cluster = new Cluster({}, "isr", 2);
+  cluster.produce();
+  cluster.each("kill", [3]);
+  const replicas = [1, 3].map(nodeId);
+  cluster.wait(4);
+  cluster.act({
+    kind: "admin",
+    command: { kind: "reassign", topic: "orders", partition: 0, replicas },
+  });
+  cluster.wait(15);
+  cluster.each("removeNode", [3]);
+  cluster.wait(15);
+  expect(errorsOf(cluster)).toMatch('"reassign orders-0 1,2"');
+  wipe(cluster, 3);
+  expect(cluster.broker(3).metadata.partitions.get("orders-0")).toMatchObject({
+    replicas,
+    isr: replicas,
+  });
+});
+
 test("a lost disk of one of two voters reports that no controller can replace it", () => {
   const cluster = new Cluster({ nodeCount: 2 }, "isr", 2);
   const [follower] = followersOf(cluster) as [number];

@@ -492,12 +492,14 @@ function preferredElections(topic: string | null): Expectation {
 export function dependentPartition(
   { partitions }: ClusterMetadata,
   node: NodeId,
+  isReplacing = false,
 ): string | undefined {
   for (const [key, of] of partitions) {
     if (!of.replicas.includes(node)) continue;
     const others = of.replicas.filter((id) => id !== node);
     const isNeeded =
-      [of.leader, ...of.addingReplicas, ...of.removingReplicas].includes(node) ||
+      of.leader === node ||
+      (!isReplacing && [...of.addingReplicas, ...of.removingReplicas].includes(node)) ||
       !others.some((id) => of.isr.includes(id));
     if (isNeeded) return key;
   }
@@ -533,10 +535,11 @@ export function mayKeep(
   metadata: ClusterMetadata,
   watch: Watch,
   sessions: Sessions,
+  isReplacing = false,
 ): boolean {
   return (
     !sessions.mustHaveEnded(node) ||
-    dependentPartition(metadata, node) !== undefined ||
+    dependentPartition(metadata, node, isReplacing) !== undefined ||
     isQuorumAtStake(node, watch, (id) => sessions.mayHaveEnded(id))
   );
 }

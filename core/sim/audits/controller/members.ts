@@ -72,7 +72,7 @@ function commandProblem(
   if (!sessions.mayHaveEnded(node)) return "its session has not ended";
   if (isQuorumAtStake(node, watch, (id) => sessions.mustHaveEnded(id)))
     return "a Raft group would lose its majority";
-  const key = dependentPartition(metadata, node);
+  const key = dependentPartition(metadata, node, command.isReplacing);
   return key === undefined ? null : `${key} depends on it`;
 }
 
@@ -111,6 +111,6 @@ function checkJoin(
   const generation = isOut && !isBanned ? known.generation : undefined;
   if (response.generation !== generation || (response.errorCode !== ErrorCode.NONE) !== isBanned)
     watch.fail(BROKER_LIFECYCLE, `told ${name} wrongly whether its disk has been removed`, site);
-  if (!isRemoved && watch.isIdle() && !mayKeep(node, metadata, watch, sessions))
+  if (!isRemoved && watch.isIdle() && !mayKeep(node, metadata, watch, sessions, true))
     watch.fail(LIFECYCLE_ADVANCES, `has not removed the lost disk of ${name}`, site);
 }
