@@ -14,7 +14,7 @@ import type { Origin } from "../outbox.ts";
 import { done, proposing, rejected, waiting } from "./change.ts";
 import type { Change } from "./change.ts";
 import type { Controller } from "./controller.ts";
-import { dependentPartition, lostMajority } from "./removalObstacle.ts";
+import { busyManualGroup, dependentPartition, lostMajority } from "./removalObstacle.ts";
 
 /** A standalone node rejects every join request. */
 export function refuseJoin({ out }: BrokerContext, origin: Origin): void {
@@ -214,6 +214,7 @@ export class Members {
     const promoted = pendingConfIndex > applied ? learners.filter(isLeaving) : [];
     return (
       lostMajority(expected, [...voters, ...promoted], node, isAlive) ??
+      busyManualGroup(metadata, node, this.#context.config.controls?.manualGroups) ??
       (isAlive(node)
         ? `Node ${node} is still running. Stop it first.`
         : dependentPartition(metadata, node, isReplacing))

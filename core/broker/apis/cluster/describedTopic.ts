@@ -1,4 +1,5 @@
 import { required } from "../../../base/assert.ts";
+import { NO_NODE } from "../../../base/ids.ts";
 import {
   isAlive,
   isTopicName,
@@ -30,11 +31,11 @@ export function describeTopic(context: ServingContext, topic: string): MetadataT
 }
 
 function describePartition(
-  { state: { metadata }, leadershipSources }: ServingContext,
+  { state: { metadata }, leadershipSources, config }: ServingContext,
   topic: string,
   partition: number,
 ): MetadataPartition {
-  const { replicas, isr } = required(
+  const { replicas, isr, group } = required(
     metadata.partitions.get(partitionKey(topic, partition)),
     "A served partition must have replicas.",
   );
@@ -42,8 +43,11 @@ function describePartition(
     lookUpLeadership(leadershipSources, topic, partition),
     "A served partition must have a leader epoch.",
   );
+  // Stored runs in Manual mode name messages by number, so their simulated clients must send the same ones.
+  const isManual =
+    config.strictConfigs !== true && config.controls?.manualGroups?.has(group) === true;
   // A fenced broker leads until it is replaced, but Metadata no longer lists its address.
-  const isOffline = !isAlive(metadata, leader);
+  const isOffline = isManual ? leader === NO_NODE : !isAlive(metadata, leader);
   return {
     errorCode: isOffline ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.NONE,
     partition,
