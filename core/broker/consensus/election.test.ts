@@ -223,7 +223,7 @@ describe("a member of a Raft group", () => {
     cluster.runUntil(() => refused.response !== null);
     expect(adminResult(refused)).toMatchObject({
       errorCode: ErrorCode.REQUEST_TIMED_OUT,
-      errorMessage: `Node ${second} cannot be removed until node ${first} has rejoined the Raft group of r-0.`,
+      errorMessage: `Removing node ${second} would leave the Raft group of r-0 without a majority: it needs 2 of its voters (nodes 1, 2 and 3), and only node 1 would be available. Run node ${second} on its latest disk, or delete the topic with "delete-topic r".`,
     });
     expect(cluster.controller.metadata.nodes.get(nodeId(second!))!.state).toBe("member");
   });
