@@ -13,8 +13,10 @@ type Cluster = Pick<MetadataResponse, "brokers" | "clusterId" | "controllerId">;
 export function clusterOf(context: BrokerContext): Cluster {
   const { metadata } = context.state;
   const { leader } = context.metadataLog;
-  // Only simulated clients are served before the first broker is known, and stored runs need them to find the controller.
-  const isNamed = metadata.nodes.size === 0 ? leader !== NO_NODE : isAlive(metadata, leader);
+  // Only simulated clients are served before the controller is listed, and stored runs need them to find it.
+  const { nodes } = metadata;
+  const isEarly = context.config.strictConfigs === true ? nodes.size === 0 : !nodes.has(leader);
+  const isNamed = isEarly ? leader !== NO_NODE : isAlive(metadata, leader);
   return {
     brokers: aliveIds(metadata).map((id) => endpointOfMember(metadata, id)),
     clusterId: clusterIdOf(context),
