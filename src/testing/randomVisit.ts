@@ -2,7 +2,8 @@ import type { Process, World } from "@chronik/core/sim";
 import type { Scenario } from "@chronik/core/sim/scenarios";
 import { group } from "d3-array";
 import { formatSeconds, nodeName } from "../../core/base/format.ts";
-import { isAhead } from "../../core/broker/identity/diskMarks.ts";
+import { diverge, isAhead } from "../../core/broker/identity/diskMarks.ts";
+import { HARD_STATE_KEPT } from "../../core/sim/checkers/raft/hardStateKept.ts";
 import { pick, splitChance, weighted } from "../../core/sim/world/chance.ts";
 import type { Chance, Weights } from "../../core/sim/world/chance.ts";
 import { acts } from "../../ui/controls/command/command.ts";
@@ -53,7 +54,7 @@ export function randomVisit({ name, run, viewAtUs }: Scenario, seed: number): Vi
   const { world } = walk;
   const process = pick(chance, world.processes);
   const victim = nodeName(process.node);
-  const harm = { isDone: false, outdatedGeneration: -1 };
+  const harm = { isDone: false, isUnknownToMajority: false, outdatedGeneration: -1 };
   const isOnVictim = ({ id }: Command): boolean => id.split(":").includes(victim);
   const isAllowed = (command: Command): boolean =>
     command.disabledReason === null &&
@@ -65,7 +66,9 @@ export function randomVisit({ name, run, viewAtUs }: Scenario, seed: number): Vi
     log.push(`${formatSeconds(world.nowUs)} ${command.name}: ${walk.perform(command).join()}`);
     if (HARMS_DISK.test(command.id)) {
       harm.isDone = true;
-      harm.outdatedGeneration = outdatedGeneration(process, world);
+      const witnesses = witnessCount(process, world);
+      harm.outdatedGeneration = witnesses > 0 ? (process.remains?.generation ?? -1) : -1;
+      harm.isUnknownToMajority = 2 * witnesses < world.processes.length;
     }
     walk.wait(weighted(chance, PAUSES_US));
   }
@@ -89,6 +92,9 @@ export function randomVisit({ name, run, viewAtUs }: Scenario, seed: number): Vi
     );
   }
   const outcome = recover(world, harm.isDone ? process : null);
+  const isHidden = harm.outdatedGeneration >= 0 && witnessCount(process, world) === 0;
+  if (harm.isUnknownToMajority && !isHidden && world.violation?.rule === HARD_STATE_KEPT.name)
+    return { world, log, problem: null, limit: "a lost vote that a majority does not know of" };
   const isAccepted =
     process.broker?.isInService && process.broker.generation <= harm.outdatedGeneration;
   const problem =
@@ -96,13 +102,13 @@ export function randomVisit({ name, run, viewAtUs }: Scenario, seed: number): Vi
   return { world, log, ...outcome, problem };
 }
 
-/** The generation of a crashed node's disk if a peer knows of later writes to it; otherwise -1. */
-function outdatedGeneration({ node, remains }: Process, { processes }: World): number {
-  const own = remains?.diskMarks.find((mark) => mark.node === node);
+/** The number of peers that know of writes that a node's disk lacks. */
+function witnessCount({ node, broker, remains }: Process, { processes }: World): number {
+  const own = (broker ?? remains)?.diskMarks.find((mark) => mark.node === node);
   const marks = processes.flatMap((one) => (one.broker ?? one.remains)?.diskMarks ?? []);
-  return own && marks.some((mark) => mark.node === node && isAhead(mark, own))
-    ? own.generation
-    : -1;
+  return marks.filter(
+    (mark) => own && mark.node === node && (isAhead(mark, own) || diverge(mark, own)),
+  ).length;
 }
 
 /** The page creates topics with a form, which its table of commands only opens. */
