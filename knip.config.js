@@ -17,7 +17,7 @@ export default {
         "verify/explore/measure/coverageProcess.ts",
         "verify/compat/recordWorkshopNames.ts",
         "verify/explore/jobs/worker.ts",
-        "scripts/bench/*/*Process.ts",
+        "verify/bench/*/*Process.ts",
         "verify/nodes/chronik/main.ts",
         "verify/oracle/cases/**/*.ts",
       ],

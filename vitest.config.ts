@@ -30,7 +30,7 @@ const FULL_TESTS = [
   // This installs fresh clones.
   "verify/package/readme.test.ts",
   // These run benchmarks, or search edited copies of the core.
-  "scripts/bench/bench.test.ts",
+  "verify/bench/bench.test.ts",
   "scripts/build/workshop/{editedFile,solutions}.test.ts",
   "verify/mutants/mutants.test.ts",
   // These enumerate crash points or simulate long runs.

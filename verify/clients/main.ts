@@ -6,8 +6,8 @@ import { startCluster } from "../../core/host/cluster.ts";
 import { CommandError } from "../../core/host/terminal/commandError.ts";
 import { readArguments, readPort } from "../../core/host/cli/command.ts";
 import type { CommandOption } from "../../core/host/cli/command.ts";
-import { BrokerCluster } from "../../scripts/bench/broker/brokerCluster.ts";
-import { compile } from "../../scripts/bench/processes.ts";
+import { BrokerCluster } from "../processes/brokerCluster.ts";
+import { compile } from "../processes/compile.ts";
 import { callerFolder } from "../../scripts/callerFolder.ts";
 import { CHECK_NAMES, tryClient } from "./checks.ts";
 import type { Outcome } from "./checks.ts";
@@ -86,9 +86,7 @@ interface TargetCluster {
 }
 
 async function startBrokers(firstPort: number): Promise<TargetCluster> {
-  const { path, remove } = await compile(
-    new URL("../../scripts/bench/broker/brokerProcess.ts", import.meta.url),
-  );
+  const { path, remove } = await compile(new URL("../processes/brokerProcess.ts", import.meta.url));
   const cluster = new BrokerCluster(path, tmpdir(), firstPort || BROKER_PORT, []);
   await cluster.start();
   const stop = async (): Promise<void> => {

@@ -3,7 +3,7 @@ import type { ChildProcess } from "node:child_process";
 import { cp, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { compile } from "../../scripts/bench/processes.ts";
+import { compile } from "../processes/compile.ts";
 import type { DiskFault } from "./brokerProcess.ts";
 import { allInSync } from "./inSync.ts";
 import type { Rounds } from "./rounds.ts";

@@ -10,7 +10,7 @@ import { Load } from "./load.ts";
 import { powerLosses } from "./powerLosses.ts";
 import { countWithStreams } from "./streams.ts";
 import { readOptions, refuse } from "../../scripts/options.mjs";
-import { showProgress } from "../../scripts/showProgress.ts";
+import { showProgress } from "../showProgress.ts";
 
 const STREAMS_ROUNDS = 50;
 const USAGE = `Usage: npm run crashloop [-- --minutes M | --rounds N] [--power | --streams] [--raft] [--port N]

@@ -5,9 +5,9 @@ import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { BrokerCluster } from "../../scripts/bench/broker/brokerCluster.ts";
-import { peakResidentBytesOf } from "../../scripts/bench/machine.ts";
-import { compile } from "../../scripts/bench/processes.ts";
+import { BrokerCluster } from "../processes/brokerCluster.ts";
+import { peakResidentBytesOf } from "../processes/machine.ts";
+import { compile } from "../processes/compile.ts";
 import { compileJava } from "../clients/java.ts";
 
 const PROGRAM = fileURLToPath(new URL("./StreamsCount.java", import.meta.url));
@@ -30,9 +30,7 @@ export async function countWithStreams(
   firstPort: number,
 ): Promise<void> {
   const java = await compileJava(PROGRAM);
-  const broker = await compile(
-    new URL("../../scripts/bench/broker/brokerProcess.ts", import.meta.url),
-  );
+  const broker = await compile(new URL("../processes/brokerProcess.ts", import.meta.url));
   const cluster = new BrokerCluster(broker.path, tmpdir(), firstPort, [], {
     properties: BROKER_PROPERTIES,
   });

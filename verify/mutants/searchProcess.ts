@@ -2,7 +2,7 @@
 import { HEALTHY_BROKER_RUNS } from "../../core/sim/checkers/rules.ts";
 import type { Finding, ProfileName } from "../../core/sim/explore/index.ts";
 import type { Edit } from "../../core/workshop/index.ts";
-import { cpuStopwatch } from "../../scripts/bench/cpuStopwatch.ts";
+import { cpuStopwatch } from "../processes/cpuStopwatch.ts";
 import { takeTurn, turnsOf } from "../explore/measure/mix.ts";
 import type * as Engine from "./engine.ts";
 

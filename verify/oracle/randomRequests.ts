@@ -6,7 +6,7 @@ import type { Difference } from "./generator/search.ts";
 import { sequenceOf, stepsOf } from "./generator/sequence.ts";
 import { startKafkaForSequences } from "./targets/targets.ts";
 import { parsePort, parseSeeds } from "../options.ts";
-import { showProgress } from "../../scripts/showProgress.ts";
+import { showProgress } from "../showProgress.ts";
 
 const USAGE = `Usage: npm run oracle:random -- [--seeds A..B] [--brokers N] [--raft] [--port N]
 Sends a random sequence of valid requests for each seed to Apache Kafka and to the core. Shrinks the first

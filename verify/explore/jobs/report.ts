@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describeFileError } from "../../../core/host/terminal/fileError.ts";
 import { RANDOM_RUNS, tooRare } from "../../chaos/randomRuns.ts";
-import { showProgress } from "../../../scripts/showProgress.ts";
+import { showProgress } from "../../showProgress.ts";
 import { commandFor } from "./job.ts";
 import type { ChaosJob, Job, Outcome, SearchJob } from "./job.ts";
 

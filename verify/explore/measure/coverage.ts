@@ -11,7 +11,7 @@ import { functionsOf } from "../../../scripts/build/workshop/findRegion.ts";
 import { ROOT, SourceFile } from "../../../scripts/build/workshop/sourceFile.ts";
 import { readOptions } from "../../../scripts/options.mjs";
 import { parseInteger, parseMinutes, SEED_MAX } from "../../options.ts";
-import { compileForCoverage } from "../../../scripts/bench/processes.ts";
+import { compileForCoverage } from "../../processes/compile.ts";
 import type { Played } from "./coverageProcess.ts";
 import { HEAP_FLAGS } from "./mix.ts";
 import { readSharedOptions, SHARED_OPTIONS, SHARED_USAGE } from "./options.ts";

@@ -1,6 +1,6 @@
 import { createContext, Script } from "node:vm";
 import type { Explorer, Finding, ProfileName, Search } from "../../../core/sim/explore/index.ts";
-import { cpuStopwatch } from "../../../scripts/bench/cpuStopwatch.ts";
+import { cpuStopwatch } from "../../processes/cpuStopwatch.ts";
 
 export const RUN_TIMEOUT_SECONDS = 20;
 /** Runs allocate many short-lived objects, so a large young generation saves time. */

@@ -1,6 +1,6 @@
 import { tmpdir } from "node:os";
 import { startCluster } from "../../../core/host/cluster/startCluster.ts";
-import { BrokerCluster } from "../../../scripts/bench/broker/brokerCluster.ts";
+import { BrokerCluster } from "../../processes/brokerCluster.ts";
 import { KafkaCluster } from "../kafka/kafkaCluster.ts";
 import { CLUSTER_OPTIONS } from "./core.ts";
 import { SocketTarget } from "./sockets.ts";
@@ -74,10 +74,8 @@ export async function startTestCluster(): Promise<Target> {
 
 export async function startProcesses(firstPort: number): Promise<Target> {
   // Imported late, because Vite loads slowly and the other targets do not need it.
-  const { compile } = await import("../../../scripts/bench/processes.ts");
-  const program = await compile(
-    new URL("../../../scripts/bench/broker/brokerProcess.ts", import.meta.url),
-  );
+  const { compile } = await import("../../processes/compile.ts");
+  const program = await compile(new URL("../../processes/brokerProcess.ts", import.meta.url));
   const cluster = new BrokerCluster(program.path, tmpdir(), firstPort, [], {
     properties: { ...PROPERTIES, ...KAFKA_TIMEOUTS },
     stderr: "ignore",

@@ -1,5 +1,5 @@
-import { kafkaClient } from "../../../verify/clients/kafkajs.ts";
-import type { BrokerCluster } from "./brokerCluster.ts";
+import { kafkaClient } from "../../clients/kafkajs.ts";
+import type { BrokerCluster } from "../../processes/brokerCluster.ts";
 
 const PARTITIONS = 3;
 /** Retry quickly, and for as long as Kafka's own producer does (delivery.timeout.ms). */

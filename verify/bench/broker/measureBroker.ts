@@ -3,15 +3,15 @@ import { closeSync, fdatasyncSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { median } from "d3-array";
-import { existingFolder, outputFolder } from "../../callerFolder.ts";
-import { readOptions, refuse } from "../../options.mjs";
-import { KafkaCluster } from "../../../verify/oracle/kafka/kafkaCluster.ts";
+import { existingFolder, outputFolder } from "../../../scripts/callerFolder.ts";
+import { readOptions, refuse } from "../../../scripts/options.mjs";
+import { KafkaCluster } from "../../oracle/kafka/kafkaCluster.ts";
 import { showProgress } from "../../showProgress.ts";
-import { machine, peakResidentBytesOf } from "../machine.ts";
-import { compile } from "../processes.ts";
+import { machine, peakResidentBytesOf } from "../../processes/machine.ts";
+import { compile } from "../../processes/compile.ts";
 import { RECORD_BYTES } from "../produceFrame.ts";
 import { watchStealTime } from "../stealTime.ts";
-import { BrokerCluster } from "./brokerCluster.ts";
+import { BrokerCluster } from "../../processes/brokerCluster.ts";
 import { Comparison } from "./comparison/compare.ts";
 import type { Plan } from "./comparison/compare.ts";
 import { comparisonTable, withSpread } from "./comparison/comparisonTable.ts";
@@ -78,7 +78,7 @@ export async function measureBroker(args: readonly string[]): Promise<void> {
 async function measure(options: ReturnType<typeof readArguments>): Promise<void> {
   const { plan, hasRestart, minutes, ids, partitions, port, disk, profile } = options;
   const stolenShare = watchStealTime();
-  const program = await compile(new URL("./brokerProcess.ts", import.meta.url));
+  const program = await compile(new URL("../../processes/brokerProcess.ts", import.meta.url));
   process.once("exit", program.remove);
   const cluster = new BrokerCluster(
     program.path,

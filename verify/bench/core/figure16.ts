@@ -2,7 +2,7 @@
 import { electionTrial, FIGURE_16 } from "../../../src/lessons/experiments/electionTimeouts.ts";
 import { runTrial } from "../../../src/lessons/experiments/trial.ts";
 import { statisticOf } from "../../../ui/screens/experiment/statistics.ts";
-import { readOptions, refuse } from "../../options.mjs";
+import { readOptions, refuse } from "../../../scripts/options.mjs";
 import { showProgress } from "../../showProgress.ts";
 
 const USAGE = `Usage: npm run bench -- elections [--trials N]

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Cluster } from "../../../core/host/client/cluster.ts";
 import { createTopics } from "../../../core/host/client/createTopics.ts";
 import { openTopicWriter } from "../../../core/host/client/topicWriter.ts";
-import type { BrokerCluster } from "./brokerCluster.ts";
+import type { BrokerCluster } from "../../processes/brokerCluster.ts";
 
 const TOPIC = "orders";
 const RECORDS_PER_SECOND = 10_000;

@@ -3,16 +3,16 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { join } from "node:path";
-import type { Sample } from "./bench/measure.ts";
-import { buildPeers, measurePeer } from "./bench/peers.ts";
-import { selfTimes } from "./bench/profile.ts";
-import type { CpuProfile } from "./bench/profile.ts";
-import { resultOf, tableOf } from "./bench/report.ts";
-import type { Suite, Workload } from "./bench/suite.ts";
-import { suites } from "./bench/suites.ts";
-import { outputFolder } from "./callerFolder.ts";
-import { readOptions } from "./options.mjs";
-import { showProgress } from "./showProgress.ts";
+import type { Sample } from "./measure.ts";
+import { buildPeers, measurePeer } from "./peers.ts";
+import { selfTimes } from "./profile.ts";
+import type { CpuProfile } from "./profile.ts";
+import { resultOf, tableOf } from "./report.ts";
+import type { Suite, Workload } from "./suite.ts";
+import { suites } from "./suites.ts";
+import { outputFolder } from "../../scripts/callerFolder.ts";
+import { readOptions } from "../../scripts/options.mjs";
+import { showProgress } from "../showProgress.ts";
 
 const RUNS_DEFAULT = 9;
 const HOTTEST_COUNT = 25;
@@ -43,19 +43,17 @@ These benchmarks have their own options (npm run bench -- NAME --help):
 
 /** Benchmarks that manage their own processes and options. */
 const OTHERS: Readonly<Record<string, (args: readonly string[]) => Promise<void>>> = {
-  page: async (args) => (await import("./bench/page/page.ts")).measurePage(args),
-  broker: async (args) => (await import("./bench/broker/measureBroker.ts")).measureBroker(args),
-  start: async (args) => (await import("./bench/broker/measureStart.ts")).measureStart(args),
-  cluster: async (args) => (await import("./bench/core/cluster.ts")).measureCluster(args),
-  faults: async (args) => (await import("./bench/faults.ts")).measureFaults(args),
-  replays: async (args) => (await import("./bench/core/replays.ts")).measureReplays(args),
-  elections: async (args) => (await import("./bench/core/figure16.ts")).measureFigure16(args),
-  workshop: async (args) => (await import("./bench/workshop.ts")).measureWorkshop(args),
-  nodes: async (args) => (await import("./bench/nodeMistakes.ts")).measureNodes(args),
-  mutants: async (args) =>
-    (await import("../verify/mutants/measureMutants.ts")).measureMutants(args),
-  coverage: async (args) =>
-    (await import("../verify/explore/measure/coverage.ts")).measureCoverage(args),
+  page: async (args) => (await import("./page/page.ts")).measurePage(args),
+  broker: async (args) => (await import("./broker/measureBroker.ts")).measureBroker(args),
+  start: async (args) => (await import("./broker/measureStart.ts")).measureStart(args),
+  cluster: async (args) => (await import("./core/cluster.ts")).measureCluster(args),
+  faults: async (args) => (await import("./faults.ts")).measureFaults(args),
+  replays: async (args) => (await import("./core/replays.ts")).measureReplays(args),
+  elections: async (args) => (await import("./core/figure16.ts")).measureFigure16(args),
+  workshop: async (args) => (await import("./workshop.ts")).measureWorkshop(args),
+  nodes: async (args) => (await import("./nodeMistakes.ts")).measureNodes(args),
+  mutants: async (args) => (await import("../mutants/measureMutants.ts")).measureMutants(args),
+  coverage: async (args) => (await import("../explore/measure/coverage.ts")).measureCoverage(args),
 };
 
 const [other = "", ...argsOfOther] = process.argv.slice(2);
@@ -84,8 +82,8 @@ if (!Number.isInteger(runs) || runs < 1) {
 }
 const jobs = jobsOf(positionals);
 // Imported late, so that invalid arguments are reported without waiting for the bundler to load.
-const { compile } = await import("./bench/processes.ts");
-const program = await compile(new URL("./bench/measure.ts", import.meta.url));
+const { compile } = await import("../processes/compile.ts");
+const program = await compile(new URL("./measure.ts", import.meta.url));
 process.on("exit", () => program.remove());
 if (values.profile === undefined) measureAll();
 else profileAll(outputFolder("bench", values.profile));

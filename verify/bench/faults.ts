@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { exploreFaults } from "../../core/host/cluster.ts";
 import type { Exploration } from "../../core/host/cluster.ts";
-import { readOptions, refuse } from "../options.mjs";
-import { SERVICES } from "../../verify/services/services.ts";
-import { machine } from "./machine.ts";
+import { readOptions, refuse } from "../../scripts/options.mjs";
+import { SERVICES } from "../services/services.ts";
+import { machine } from "../processes/machine.ts";
 
 const FOUND_WITHIN_MS = 60_000;
 

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import kafkajs from "kafkajs";
 import { TRANSACTIONS_TOPIC } from "../../../../core/broker/replicas/internalTopic.ts";
-import { kafkaClient, withAdmin } from "../../../../verify/clients/kafkajs.ts";
+import { kafkaClient, withAdmin } from "../../../clients/kafkajs.ts";
 import { showProgress } from "../../../showProgress.ts";
 import type { LoadProgram, Topic } from "./loadProgram.ts";
 import { warmUp } from "./warmUp.ts";

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 
 function bench(...args: readonly string[]) {
-  const command = ["--import", "tsx", "scripts/bench.ts"];
+  const command = ["--import", "tsx", "verify/bench/main.ts"];
   return spawnSync(process.execPath, [...command, ...args], {
     cwd: fileURLToPath(new URL("../..", import.meta.url)),
     encoding: "utf8",

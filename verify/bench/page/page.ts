@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import type { Browser } from "@playwright/test";
 import { median } from "d3-array";
 import { build } from "vite";
-import { readOptions, refuse } from "../../options.mjs";
+import { readOptions, refuse } from "../../../scripts/options.mjs";
 import { showProgress } from "../../showProgress.ts";
 import {
   heapBytes,
@@ -39,7 +39,7 @@ import { tableOfFigures } from "./pageTable.ts";
 import type { Figure } from "./pageTable.ts";
 import { measureCounterexamples } from "./pageWorkshop.ts";
 import { watchStealTime } from "../stealTime.ts";
-import { existingFolder } from "../../callerFolder.ts";
+import { existingFolder } from "../../../scripts/callerFolder.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const SECOND_US = 1_000_000;

@@ -1,6 +1,6 @@
 import { Partitioners } from "kafkajs";
 import type { Producer } from "kafkajs";
-import { kafkaClient } from "../../../verify/clients/kafkajs.ts";
+import { kafkaClient } from "../../clients/kafkajs.ts";
 
 /** The first half of the batches is a warm-up; with a shorter warm-up, unoptimized code would be measured. */
 const BATCHES = 800;

@@ -6,17 +6,12 @@ import { join } from "node:path";
 import type { Report } from "../../core/host/program/report.ts";
 import { STAGES } from "../../core/sim/program/protocol.ts";
 import type { StageName } from "../../core/sim/program/protocol.ts";
-import {
-  CORRECT_SOURCE,
-  MISTAKES,
-  sourceWith,
-  TIMER_STYLES,
-} from "../../verify/nodes/python/mistakes.ts";
-import type { Mistake } from "../../verify/nodes/python/mistakes.ts";
-import { readOptions, refuse } from "../options.mjs";
-import { parseInteger } from "../../verify/options.ts";
-import { machine } from "./machine.ts";
-import { compile } from "./processes.ts";
+import { CORRECT_SOURCE, MISTAKES, sourceWith, TIMER_STYLES } from "../nodes/python/mistakes.ts";
+import type { Mistake } from "../nodes/python/mistakes.ts";
+import { readOptions, refuse } from "../../scripts/options.mjs";
+import { parseInteger } from "../options.ts";
+import { machine } from "../processes/machine.ts";
+import { compile } from "../processes/compile.ts";
 
 const TARGETS = { found: 36, seconds: 30, actions: 15, runsPerCpuSecond: 60 };
 const CORRECT = "correct";

@@ -2,7 +2,7 @@
 import type { Browser, BrowserContextOptions, CDPSession, Page } from "@playwright/test";
 import { chromium, expect } from "@playwright/test";
 import { quantile } from "d3-array";
-import { ensureChromium } from "../../install.mjs";
+import { ensureChromium } from "../../../scripts/install.mjs";
 
 const VIEWPORT = { width: 1440, height: 900 };
 /** A long run is simulated before it is shown. */

@@ -4,11 +4,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { existingFolder } from "../../callerFolder.ts";
-import { readOptions } from "../../options.mjs";
-import { inService } from "./inService.ts";
-import { machine } from "../machine.ts";
-import { compile } from "../processes.ts";
+import { existingFolder } from "../../../scripts/callerFolder.ts";
+import { readOptions } from "../../../scripts/options.mjs";
+import { inService } from "../../processes/inService.ts";
+import { machine } from "../../processes/machine.ts";
+import { compile } from "../../processes/compile.ts";
 import { storePartitions } from "./storedPartitions.ts";
 
 const PORT_DEFAULT = "28210";
@@ -45,7 +45,9 @@ export async function measureStart(args: readonly string[]): Promise<void> {
   const disk = existingFolder("bench", values.disk);
   const folder = mkdtempSync(join(disk, "chronik-bench-data-"));
   const port = Number(values.port);
-  const { path, remove } = await compile(new URL("./brokerProcess.ts", import.meta.url));
+  const { path, remove } = await compile(
+    new URL("../../processes/brokerProcess.ts", import.meta.url),
+  );
   try {
     await storePartitions(folder, `127.0.0.1:${port}`, Number(values.gigabytes) * GIGABYTE);
     print("first start, without indexes", await startOnce(path, folder, port));

@@ -1,13 +1,13 @@
 import * as v from "valibot";
 import { expect, test } from "vitest";
-import { scaled } from "../../../core/base/testScale.contract.ts";
-import { runOptionsError } from "../../../core/sim/run/runSchema.ts";
-import { editOf, regionsOf } from "../../../core/workshop/index.ts";
-import { comparisonSchema } from "../../../src/workshop/sandbox/comparisonSchema.ts";
-import { findProfile, PROFILE_NAMES } from "../../../verify/explore/profiles/profiles.ts";
-import { loadEngine } from "./loadEngine.ts";
-import { sourcesOf } from "./regionSources.ts";
-import { PLAYABLE_BUGS, readStoredRun } from "./storedRuns.ts";
+import { scaled } from "../../core/base/testScale.contract.ts";
+import { runOptionsError } from "../../core/sim/run/runSchema.ts";
+import { editOf, regionsOf } from "../../core/workshop/index.ts";
+import { comparisonSchema } from "../../src/workshop/sandbox/comparisonSchema.ts";
+import { findProfile, PROFILE_NAMES } from "./profiles/profiles.ts";
+import { loadEngine } from "../../scripts/build/workshop/loadEngine.ts";
+import { sourcesOf } from "../../scripts/build/workshop/regionSources.ts";
+import { PLAYABLE_BUGS, readStoredRun } from "../../scripts/build/workshop/storedRuns.ts";
 
 const engine = await loadEngine();
 const bugs = PLAYABLE_BUGS.slice(0, scaled(PLAYABLE_BUGS.length));

@@ -1,13 +1,13 @@
 import { solve, SOLUTIONS } from "../../core/workshop/exercises/solutions.ts";
 import { editOf, regionsOf, TASKS } from "../../core/workshop/index.ts";
 import type { Check, Edit, JobUpdate, WorkshopTask } from "../../core/workshop/index.ts";
-import { loadEngine } from "../build/workshop/loadEngine.ts";
-import type { Engine } from "../build/workshop/loadEngine.ts";
-import { sourcesOf } from "../build/workshop/regionSources.ts";
-import { STORED_ACTIONS_MAX } from "../build/workshop/storedRuns.ts";
-import { readOptions, refuse } from "../options.mjs";
-import { cpuStopwatch } from "./cpuStopwatch.ts";
-import { measureExerciseMutants } from "../../verify/mutants/exerciseMutants.ts";
+import { loadEngine } from "../../scripts/build/workshop/loadEngine.ts";
+import type { Engine } from "../../scripts/build/workshop/loadEngine.ts";
+import { sourcesOf } from "../../scripts/build/workshop/regionSources.ts";
+import { STORED_ACTIONS_MAX } from "../../scripts/build/workshop/storedRuns.ts";
+import { readOptions, refuse } from "../../scripts/options.mjs";
+import { cpuStopwatch } from "../processes/cpuStopwatch.ts";
+import { measureExerciseMutants } from "../mutants/exerciseMutants.ts";
 
 const WARM_UP_RUNS = 200;
 const TARGET_SECONDS = [2, 15];

@@ -9,7 +9,7 @@ import {
   sealBatch,
 } from "../../../core/broker/segments/segmentFile.ts";
 import { runBroker } from "../../../core/host/broker/runBroker.ts";
-import { kafkaClient, withAdmin } from "../../../verify/clients/kafkajs.ts";
+import { kafkaClient, withAdmin } from "../../clients/kafkajs.ts";
 import { recordBatch } from "../produceFrame.ts";
 
 const TOPIC = "stored";

@@ -1,6 +1,6 @@
 /** The explorer's searches on the shipped code, with all invariants checked. */
 import type { ProfileName } from "../../../core/sim/explore/index.ts";
-import { explorerOf, PROFILE_NAMES } from "../../../verify/explore/profiles/profiles.ts";
+import { explorerOf, PROFILE_NAMES } from "../../explore/profiles/profiles.ts";
 import type { Suite, Workload } from "../suite.ts";
 
 function search(profile: ProfileName, runs: number): Workload {

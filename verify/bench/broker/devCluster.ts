@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
-import { residentBytesOf } from "../machine.ts";
-import { inService } from "./inService.ts";
+import { residentBytesOf } from "../../processes/machine.ts";
+import { inService } from "../../processes/inService.ts";
 
 const FIRST_PORT = 31_000;
 

@@ -4,12 +4,12 @@
  */
 import { spawnSync } from "node:child_process";
 import { median } from "d3-array";
-import { readOptions } from "../../options.mjs";
-import { machine } from "../machine.ts";
+import { readOptions } from "../../../scripts/options.mjs";
+import { machine } from "../../processes/machine.ts";
 import type { ClusterSample } from "../broker/measureCluster.ts";
 import type { MemorySample } from "../broker/measureClusterMemory.ts";
 import type { DevSample } from "../broker/measureDev.ts";
-import { compile } from "../processes.ts";
+import { compile } from "../../processes/compile.ts";
 
 const RUNS_DEFAULT = "5";
 const CLUSTER_THREAD = new URL("../../../core/host/clusterWorker.ts", import.meta.url);

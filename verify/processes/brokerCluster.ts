@@ -2,8 +2,8 @@ import { spawn } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { kafkaClient, withAdmin } from "../../../verify/clients/kafkajs.ts";
-import { residentBytesOf } from "../machine.ts";
+import { kafkaClient, withAdmin } from "../clients/kafkajs.ts";
+import { residentBytesOf } from "./machine.ts";
 import { inService } from "./inService.ts";
 
 const BROKERS = 3;

@@ -7,7 +7,7 @@ import {
 import { createTopics } from "../../../core/host/client/createTopics.ts";
 import { CoordinatorType, encodeRecordBatch } from "../../../core/wire/index.ts";
 import type { ErrorCode, MetadataTopic } from "../../../core/wire/index.ts";
-import type { BrokerCluster } from "./brokerCluster.ts";
+import type { BrokerCluster } from "../../processes/brokerCluster.ts";
 import { MEMORY_SAMPLES, residentMegabytes } from "./measureBrokerMemory.ts";
 
 const TOPIC = "payments";

@@ -3,7 +3,7 @@ import { mkdtempSync, rmdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { replayTroubledRun } from "../../../core/host/testing/replayTroubledRun.ts";
-import { readOptions } from "../../options.mjs";
+import { readOptions } from "../../../scripts/options.mjs";
 
 const RUNS_DEFAULT = "100";
 
