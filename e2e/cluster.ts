@@ -84,8 +84,11 @@ export const test: TestType<
   PlaywrightWorkerArgs & PlaywrightWorkerOptions
 > = base.extend<Fixtures>({
   framesPerSecond: [null, { option: true }],
-  cluster: async ({ page, framesPerSecond }, use) => {
+  page: async ({ page, framesPerSecond }, use) => {
     if (framesPerSecond !== null) await slowFrames(page.context(), framesPerSecond);
+    await use(page);
+  },
+  cluster: async ({ page }, use) => {
     await listRoutineEvents(page.context());
     const problems = watchConsole(page);
     await use(new Cluster(page));

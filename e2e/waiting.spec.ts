@@ -16,6 +16,15 @@ test("the fixture does not mistake a slow check for a paused page", async ({ pag
 test.describe("with one frame a second", () => {
   test.use({ framesPerSecond: 1 });
 
+  test("the limit also applies without the cluster fixture", async ({ page }) => {
+    await page.goto("/?lessons");
+    const frameMs = await page.evaluate(async () => {
+      const firstMs = await new Promise(requestAnimationFrame);
+      return Number(await new Promise(requestAnimationFrame)) - Number(firstMs);
+    });
+    expect(frameMs).toBeGreaterThan(900);
+  });
+
   test("an action during playback returns once the page shows it", async ({ cluster }) => {
     await cluster.open();
     for (const name of await cluster.nodeNames()) {

@@ -94,6 +94,15 @@ describe("live playback", () => {
     expect(page.sent).toEqual([{ kind: "advance", toUs: 1_004_000 }]);
   });
 
+  test("time keeps the selected speed at ten frames per second", () => {
+    page.playback.send({ type: "play" });
+    for (let frame = 0; frame < 10; frame++) {
+      page.tick(100);
+      page.answer({ nowUs: page.player.nowUs(), endUs: page.player.nowUs() });
+    }
+    expect(page.frames.nowUs()).toBe(1_250_000);
+  });
+
   test("only one request is in flight, and time waits for a slow worker", () => {
     page.playback.send({ type: "play" });
     for (let frame = 0; frame < 60; frame++) page.tick();
