@@ -2,10 +2,13 @@ import { availableParallelism } from "node:os";
 import { defineConfig } from "@playwright/test";
 import type { ClusterOptions } from "./e2e/cluster.ts";
 import { ensureChromium } from "./scripts/install.mjs";
+import { shareBuilds } from "./scripts/build/testBundle.ts";
 
 const executablePath = ensureChromium();
 // Worker processes load this file too, and need not search again.
 process.env["CHRONIK_CHROMIUM"] = executablePath;
+
+shareBuilds();
 
 const PORT = Number(process.env["CHRONIK_PORT"] ?? 4199);
 

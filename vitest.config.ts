@@ -5,6 +5,7 @@ import { BaseSequencer } from "vitest/node";
 import type { TestSpecification } from "vitest/node";
 import { TIER } from "./core/base/testScale.contract.ts";
 import viteConfig from "./vite.config.ts";
+import { shareBuilds } from "./scripts/build/testBundle.ts";
 
 const ALL_TESTS = ["{core,scripts,src,ui,verify}/**/*.test.ts"];
 
@@ -64,6 +65,8 @@ class LongTestsFirst extends BaseSequencer {
     return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b));
   }
 }
+
+shareBuilds();
 
 export default defineConfig({
   ...viteConfig,

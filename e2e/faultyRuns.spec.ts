@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "./cluster.ts";
+import { bundled } from "../scripts/build/testBundle.ts";
 
 /** `npm run bench -- replays` checks a hundred of these runs in Node.js. */
 for (const seed of [1, 2, 3]) {
@@ -9,7 +10,7 @@ for (const seed of [1, 2, 3]) {
     page,
   }, testInfo) => {
     const file = testInfo.outputPath("run.jsonl");
-    const program = ["--import", "tsx", "core/host/testing/troubledRun.ts", `${seed}`, file];
+    const program = [await bundled("testing/troubledRun"), `${seed}`, file];
     const saved = JSON.parse(execFileSync(process.execPath, program, { encoding: "utf8" }));
     // The page opens at the time given in the caption.
     const [head = "", ...actions] = readFileSync(file, "utf8").split("\n");

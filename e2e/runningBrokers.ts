@@ -1,6 +1,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { createInterface } from "node:readline";
 import { Kafka, logLevel } from "kafkajs";
+import { bundled } from "../scripts/build/testBundle.ts";
 
 /** Brokers started from the command line with an "orders" topic, and a real client for them. */
 export interface RunningBrokers {
@@ -16,7 +17,7 @@ export interface RunningBrokers {
 
 export async function startBrokers(file: string, clientId: string): Promise<RunningBrokers> {
   const port = 20_000 + (process.pid % 1_000) * 10;
-  const program = ["--import", "tsx", "core/host/chronik.ts", "dev"];
+  const program = [await bundled(), "dev"];
   const options = ["--port", `${port}`, "--topics", "orders", "--save", file];
   const started = spawn(process.execPath, [...program, ...options]);
   // A failing test never reaches `stop`.

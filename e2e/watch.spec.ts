@@ -3,13 +3,14 @@ import { connect } from "node:net";
 import { createInterface } from "node:readline";
 import { Kafka, logLevel } from "kafkajs";
 import { expect, test } from "./cluster.ts";
+import { bundled } from "../scripts/build/testBundle.ts";
 
 // Allow service workers, as a user's browser does, to check that the page does not install one.
 test.use({ serviceWorkers: "allow" });
 
 /** Runs a `chronik` command until the test ends, and resolves with its first matching output line. */
 async function run(command: readonly string[], line: RegExp) {
-  const program = ["--import", "tsx", "core/host/chronik.ts", ...command];
+  const program = [await bundled(), ...command];
   const started = spawn(process.execPath, program, { stdio: ["ignore", "pipe", "inherit"] });
   process.once("exit", () => started.kill());
   for await (const text of createInterface({ input: started.stdout })) {

@@ -2,17 +2,21 @@
 import { spawn } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { transform } from "sucrase";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { KeyHistory } from "../sim/checkers/linearizability.ts";
 import type { KeyRequest, KeyResult } from "../sim/checkers/linearizability.ts";
+import { bundledPackage } from "../../scripts/build/testBundle.ts";
 
-const EXAMPLE = fileURLToPath(new URL("keyValueStore.ts", import.meta.url));
+const source = readFileSync(new URL("keyValueStore.ts", import.meta.url), "utf8");
+// Inside the package, its name resolves to the bundle.
+const EXAMPLE = join(await bundledPackage(), "keyValueStore.js");
+writeFileSync(EXAMPLE, transform(source, { transforms: ["typescript"] }).code);
 const HOST = "127.0.0.1";
 const IDS = [1, 2, 3];
 const WAIT = { timeout: 30_000, interval: 50 };
@@ -40,7 +44,6 @@ afterEach(async () => {
 });
 
 test("the example has at most 150 lines and imports only entry points", () => {
-  const source = readFileSync(EXAMPLE, "utf8");
   expect(source.trimEnd().split("\n").length).toBeLessThanOrEqual(150);
   const imported = [...source.matchAll(/ from "(.*)";/g)].map(([, name]) => name!);
   expect(imported.filter((name) => !/^(node:|@chronik\/core\/\w+$)/.test(name))).toEqual([]);
@@ -146,7 +149,7 @@ async function resultOf(id: number, request: KeyRequest): Promise<KeyResult | nu
 
 async function start(id: number): Promise<void> {
   const args = [`${id}`, join(folder, `${id}`), ports.slice(0, 3).join(), `${ports[id + 2]}`];
-  const child = spawn(process.execPath, ["--import", "tsx", EXAMPLE, ...args], {
+  const child = spawn(process.execPath, [EXAMPLE, ...args], {
     stdio: ["ignore", "pipe", "pipe"],
   });
   running.set(id, child);

@@ -14,8 +14,11 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { runFileName } from "./cluster/runFileName.ts";
+import { bundled } from "../../scripts/build/testBundle.ts";
 
 const TIMEOUT_MS = 120_000;
+const CLUSTER = await bundled("cluster");
+const SETUP = await bundled("vitest");
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 const TESTS = `
 import { Kafka, logLevel } from "kafkajs";
@@ -66,9 +69,8 @@ let output = "";
 
 beforeAll(() => {
   symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"), "junction");
-  // The package may not have been built.
-  const alias = { "@chronik/core/cluster": join(ROOT, "core/host/cluster.ts") };
-  const config = { resolve: { alias }, test: { setupFiles: [join(ROOT, "core/host/vitest.ts")] } };
+  const alias = { "@chronik/core/cluster": CLUSTER };
+  const config = { resolve: { alias }, test: { setupFiles: [SETUP] } };
   writeFileSync(join(folder, "vitest.config.mjs"), `export default ${JSON.stringify(config)}`);
   writeFileSync(join(folder, "orders.test.js"), TESTS);
   writeFileSync(join(folder, "shared.test.js"), SHARED);

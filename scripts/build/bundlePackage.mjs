@@ -20,9 +20,10 @@ const PROGRAMS = [
  * The entry points share their chunks, so that a class is the same object through each of them.
  *
  * @param {string} dist
+ * @param {readonly string[]} testPrograms
  */
-export async function bundleModules(dist) {
-  const sources = [...entryPoints.map(({ source }) => source), ...PROGRAMS];
+export async function bundleModules(dist, testPrograms = []) {
+  const sources = [...entryPoints.map(({ source }) => source), ...PROGRAMS, ...testPrograms];
   const input = { ...inputOf(sources), "playwright/cluster": join(root, "e2e", "cluster.ts") };
   await bundle(dist, input, "es");
 }

@@ -4,9 +4,8 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { compile } from "../processes/compile.ts";
 
-const PROGRAM = fileURLToPath(new URL("brokerProcess.ts", import.meta.url));
 const BROKERS = 3;
 
 /** Three broker processes, none of which may exit unexpectedly. */
@@ -16,6 +15,7 @@ export class FuzzedProcesses {
   failure: string | null = null;
   readonly #folder = mkdtempSync(join(tmpdir(), "chronik-fuzz-"));
   #processes: readonly ChildProcess[] = [];
+  #removeProgram: (() => void) | null = null;
   #isStopping = false;
 
   constructor(firstPort: number) {
@@ -23,9 +23,11 @@ export class FuzzedProcesses {
   }
 
   async start(): Promise<void> {
+    const program = await compile(new URL("brokerProcess.ts", import.meta.url));
+    this.#removeProgram = program.remove;
     this.#processes = this.addresses.map((_, at) => {
       const options = [`${at + 1}`, this.addresses.join(), join(this.#folder, `n${at + 1}`)];
-      const started = fork(PROGRAM, options, { execArgv: ["--import", "tsx"] });
+      const started = fork(program.path, options, { execArgv: [] });
       started.on("exit", (code, signal) => {
         if (!this.#isStopping) this.failure = `n${at + 1} exited with ${signal ?? code}`;
       });
@@ -57,6 +59,7 @@ export class FuzzedProcesses {
     const ended = running.map((broker) => once(broker, "exit"));
     for (const broker of running) broker.disconnect();
     await Promise.all(ended);
+    this.#removeProgram?.();
     rmSync(this.#folder, { recursive: true, force: true });
   }
 }

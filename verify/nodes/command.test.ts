@@ -8,7 +8,6 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
-  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,27 +17,19 @@ import { transform } from "sucrase";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { STARTERS } from "../../core/host/program/init.ts";
 import type { Report } from "../../core/host/program/report.ts";
-import { bundleModules } from "../../scripts/build/bundlePackage.mjs";
+import { bundled } from "../../scripts/build/testBundle.ts";
 import { root } from "../../scripts/install.mjs";
 import { type Edit, writeSolution } from "./course/solution.ts";
 
 const home = mkdtempSync(join(tmpdir(), "chronik-command-"));
-const dist = join(home, "dist/host");
+const PROGRAM = await bundled();
 const NODE = [process.execPath, "node.mjs"];
 const WAIT = { timeout: 100_000, interval: 100 };
 
-// Bundled once, because tsx would add seconds to every start.
-beforeAll(async () => {
-  await bundleModules(join(home, "dist"));
+beforeAll(() => {
   const solution = readFileSync(join(root, "core/workshop/exercises/raftSolution.ts"), "utf8");
-  writeFileSync(
-    join(dist, "raftSolution.js"),
-    transform(solution, { transforms: ["typescript"] }).code,
-  );
-  writeFileSync(join(home, "dist/package.json"), '{"type":"module"}');
-  symlinkSync(join(root, "node_modules"), join(home, "node_modules"));
-  for (const name of ["starters", "courses"])
-    symlinkSync(join(root, "core", name), join(home, name));
+  const { code } = transform(solution, { transforms: ["typescript"] });
+  writeFileSync(join(home, "raftSolution.mjs"), code);
 });
 afterAll(() => rmSync(home, { recursive: true }));
 
@@ -50,7 +41,7 @@ function project(change = ""): string {
     join(folder, "node.mjs"),
     `import { spawn } from "node:child_process";
     import { appendFileSync, closeSync, readSync, writeSync } from "node:fs";
-    import { step as handle } from "../dist/host/raftSolution.js";
+    import { step as handle } from "../raftSolution.mjs";
     const hang = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
     const buffer = Buffer.alloc(65536);
     appendFileSync("pids", process.pid + "\\n");
@@ -69,7 +60,7 @@ function project(change = ""): string {
 function start(cwd: string, ...args: string[]) {
   const bin = join(cwd, "bin");
   const env = { ...process.env, TMPDIR: join(cwd, "tmp"), ...(existsSync(bin) && { PATH: bin }) };
-  const child = spawn(process.execPath, [join(dist, "chronik.js"), "raft", ...args], { cwd, env });
+  const child = spawn(process.execPath, [PROGRAM, "raft", ...args], { cwd, env });
   const ended = Promise.all([text(child.stdout), text(child.stderr), once(child, "exit")]);
   return {
     child,

@@ -14,6 +14,7 @@ import { run, spawnProgram } from "../clients/run.ts";
 import { root } from "../../scripts/install.mjs";
 import type { Check, Trial } from "./check.ts";
 import type { NodeProgram, PlantedBug } from "./programs.ts";
+import { bundled } from "../../scripts/build/testBundle.ts";
 
 const BUG_RUNS_MAX = 5_000;
 /** The checker stops a program that hangs. */
@@ -24,7 +25,7 @@ export function starterCheck(language: string): Check {
     summary: "the starter builds, and fails because it elects no leader",
     async pass(trial) {
       const starter = STARTERS[language]!;
-      await run(raftCommand(trial, ["init", language]));
+      await run(await raftCommand(trial, ["init", language]));
       if (starter.build !== undefined) await build(trial, starter.build);
       const report = await search(trial, starter.run.split(" "), "election", 1);
       if (report.verdict?.rule !== LEADER_ELECTED.name) {
@@ -96,14 +97,13 @@ async function search(
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `--${name}=${value}`);
   const args = ["check", "--json", ...options, "--", ...command];
-  const { out, err } = await spawnProgram(raftCommand(trial, args), NO_TIME_LIMIT);
+  const { out, err } = await spawnProgram(await raftCommand(trial, args), NO_TIME_LIMIT);
   if (out === "") throw new Error(`chronik raft check printed no report:\n${err}`);
   return JSON.parse(out) as Report;
 }
 
-function raftCommand({ folder }: Trial, args: readonly string[]): Command {
-  const chronik = ["--import", import.meta.resolve("tsx"), join(root, "core/host/chronik.ts")];
-  return { file: process.execPath, args: [...chronik, "raft", ...args], cwd: folder };
+async function raftCommand({ folder }: Trial, args: readonly string[]): Promise<Command> {
+  return { file: process.execPath, args: [await bundled(), "raft", ...args], cwd: folder };
 }
 
 function unexpected(expected: string, report: Report): Error {

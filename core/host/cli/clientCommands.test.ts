@@ -3,14 +3,14 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { runBroker } from "../broker/runBroker.ts";
 import type { RunningBroker } from "../broker/runBroker.ts";
 import { testPort } from "../testing/testPorts.ts";
 import { runCommand } from "../testing/runCommand.ts";
+import { bundled } from "../../../scripts/build/testBundle.ts";
 
-const PROGRAM = fileURLToPath(new URL("../chronik.ts", import.meta.url));
+const PROGRAM = await bundled();
 const PORT = testPort("client");
 const addresses = [0, 1, 2].map((at) => `127.0.0.1:${PORT + at}`);
 const folder = mkdtempSync(join(tmpdir(), "chronik-client-"));
@@ -170,7 +170,7 @@ test.each([
   async (_, topic) => {
     await run("topics", "create", topic);
     await run("produce", topic, "--file", fileOf(["first"]));
-    const args = ["--import", "tsx", PROGRAM, "consume", topic, "--at", addresses.join()];
+    const args = [PROGRAM, "consume", topic, "--at", addresses.join()];
     const consumer = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
     const ended = once(consumer, "exit");
     expect(String((await once(consumer.stdout, "data"))[0])).toBe("first\n");

@@ -4,7 +4,6 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { ErrorCode } from "../../wire/index.ts";
 import { runBroker } from "../broker/runBroker.ts";
@@ -12,8 +11,9 @@ import type { RunningBroker } from "../broker/runBroker.ts";
 import { testPort } from "../testing/testPorts.ts";
 import { Cluster } from "../client/cluster.ts";
 import { runCommand } from "../testing/runCommand.ts";
+import { bundled } from "../../../scripts/build/testBundle.ts";
 
-const PROGRAM = fileURLToPath(new URL("../chronik.ts", import.meta.url));
+const PROGRAM = await bundled();
 const address = `127.0.0.1:${testPort("commandFailures")}`;
 const folder = mkdtempSync(join(tmpdir(), "chronik-failures-"));
 let broker: RunningBroker;
@@ -45,10 +45,8 @@ async function produce(topic: string, input: string, ...options: readonly string
 /** Starts a group consumer in a shell, after the shell commands in `setup`. */
 function spawnConsumer(topic: string, setup: string) {
   const args = [PROGRAM, "consume", topic, "--group", topic, "--until-end", "--at", address];
-  const script = `${setup}; exec "$0" --import tsx "$@"`;
-  // The file size limit would also truncate tsx's cache files.
-  const env = { ...process.env, TSX_DISABLE_CACHE: "1" };
-  return spawn("sh", ["-c", script, process.execPath, ...args], { env });
+  const script = `${setup}; exec "$0" "$@"`;
+  return spawn("sh", ["-c", script, process.execPath, ...args]);
 }
 
 test("a group resumes at the first record that did not fit into the output file", async () => {

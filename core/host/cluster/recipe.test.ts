@@ -4,7 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
+import { bundled } from "../../../scripts/build/testBundle.ts";
 
+const CLUSTER = await bundled("cluster");
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const guide = readFileSync(join(ROOT, "docs/test-cluster.md"), "utf8");
 // explore/nodeTest.test.ts runs the example of a search.
@@ -20,8 +22,7 @@ function runAll(programs: readonly string[]) {
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
   for (const [at, program] of programs.entries()) writeFileSync(join(folder, `${at}.ts`), program);
   writeFileSync(join(folder, "all.ts"), programs.map((_, at) => `import "./${at}.ts";`).join(""));
-  // The package may not have been built.
-  const paths = { "@chronik/core/cluster": [join(ROOT, "core/host/cluster.ts")] };
+  const paths = { "@chronik/core/cluster": [CLUSTER] };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ compilerOptions: { paths } }));
   const options = ["--import", "tsx", "--test-reporter=tap", "all.ts"];
   const { status, stdout, stderr } = spawnSync(process.execPath, options, {

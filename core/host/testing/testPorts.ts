@@ -15,6 +15,7 @@ const FILES = [
   "runBroker",
   "security",
   "socketFuzz",
+  "sources",
   "startup",
   "wallClock",
   "watchPage",

@@ -1,5 +1,5 @@
 /**
- * `node --import tsx troubledRun.ts SEED FILE`: kafkajs produces and consumes while brokers are killed and
+ * `node troubledRun.js SEED FILE`: kafkajs produces and consumes while brokers are killed and
  * isolated. Saves the run and prints the result of `save`. The timing of kafkajs depends on the machine, so
  * runs differ even with the same seed.
  */

@@ -6,13 +6,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
-import { fileURLToPath } from "node:url";
 import { ConfigResourceTypes, Kafka, logLevel } from "kafkajs";
 import { expect, onTestFinished, test } from "vitest";
 import { parseExposition } from "../../broker/metrics/testing/parseExposition.ts";
 import { testPort } from "../../testing/testPorts.ts";
+import { bundled } from "../../../../scripts/build/testBundle.ts";
 
-const PROGRAM = fileURLToPath(new URL("../../chronik.ts", import.meta.url));
+const PROGRAM = await bundled();
 const PORT = testPort("brokerCommand");
 
 test("a broker process applies its configuration file", async () => {
@@ -28,7 +28,7 @@ test("a broker process applies its configuration file", async () => {
   const lines = Object.entries(settings).map(([name, value]) => `${name} = ${value}`);
   writeFileSync(file, `\uFEFF# settings\r\n${lines.join("\r\n")}`);
   const options = ["--config", file, "--log-format", "json", "--metrics-port", `${PORT + 1}`];
-  const broker = spawn(process.execPath, ["--import", "tsx", PROGRAM, "broker", ...options]);
+  const broker = spawn(process.execPath, [PROGRAM, "broker", ...options]);
   onTestFinished(() => {
     broker.kill("SIGKILL");
     rmSync(folder, { recursive: true, force: true });
@@ -85,7 +85,7 @@ test("a broker whose port is in use exits, even if it serves metrics", async () 
   await once(taken, "listening");
   const folder = join(tmpdir(), `chronik-taken-${process.pid}`);
   const options = ["--kafka-port", `${PORT + 2}`, "--metrics-port", `${PORT + 1}`];
-  const args = ["--import", "tsx", PROGRAM, "broker", ...options, "--data-dir", folder];
+  const args = [PROGRAM, "broker", ...options, "--data-dir", folder];
   const broker = spawn(process.execPath, args);
   onTestFinished(() => void broker.kill("SIGKILL"));
   const logged = text(broker.stderr);
@@ -96,7 +96,7 @@ test("a broker whose port is in use exits, even if it serves metrics", async () 
 test("a broker keeps serving after its log pipe is closed", async () => {
   const folder = mkdtempSync(join(tmpdir(), "chronik-broker-"));
   const options = ["--kafka-port", `${PORT + 3}`, "--data-dir", folder];
-  const broker = spawn(process.execPath, ["--import", "tsx", PROGRAM, "broker", ...options]);
+  const broker = spawn(process.execPath, [PROGRAM, "broker", ...options]);
   onTestFinished(() => {
     broker.kill("SIGKILL");
     rmSync(folder, { recursive: true, force: true });
@@ -118,13 +118,12 @@ test("a broker keeps serving after its log pipe is closed", async () => {
 
 test("without a quorum, /healthz returns 503 and admin commands exit with code 1", async () => {
   const folder = mkdtempSync(join(tmpdir(), "chronik-broker-"));
-  const chronik = ["--import", "tsx", PROGRAM];
   const peers = `1@127.0.0.1:${PORT + 11},2@127.0.0.1:${PORT + 12}`;
   const brokers = ["raft-cluster", "cluster"].map((form, at) => {
     const flags = ["--node-id", `${at + 1}`, "--peers", peers, "--data-dir", join(folder, form)];
     const ports = ["--kafka-port", `${PORT + 5 + at}`, "--metrics-port", `${PORT + 7 + at}`];
     const raft = ["--raft-addr", `127.0.0.1:${PORT + 11 + at}`];
-    return spawn(process.execPath, [...chronik, form, ...flags, ...ports, ...raft], {
+    return spawn(process.execPath, [PROGRAM, form, ...flags, ...ports, ...raft], {
       stdio: "ignore",
     });
   });
@@ -135,7 +134,7 @@ test("without a quorum, /healthz returns 503 and admin commands exit with code 1
   const status = async (): Promise<number> =>
     (await fetch(`http://127.0.0.1:${PORT + 7}/healthz`)).status;
   const cluster = (command: string) =>
-    spawnSync(process.execPath, [...chronik, "cluster", command, "--at", `127.0.0.1:${PORT + 5}`], {
+    spawnSync(process.execPath, [PROGRAM, "cluster", command, "--at", `127.0.0.1:${PORT + 5}`], {
       encoding: "utf8",
     });
   await expect.poll(status).toBe(200);

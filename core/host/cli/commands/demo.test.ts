@@ -6,16 +6,15 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import type { ReadableStream } from "node:stream/web";
-import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 import type { ObservedBroker } from "../../../broker/index.ts";
 import { testPort } from "../../testing/testPorts.ts";
 import { BrokerProcesses } from "../brokerProcesses.ts";
 import { NO_CREDENTIALS } from "../../broker/security/security.ts";
 import { serveWatch } from "../../web/serveWatch.ts";
+import { bundled } from "../../../../scripts/build/testBundle.ts";
 
-const PROGRAM = fileURLToPath(new URL("../../chronik.ts", import.meta.url));
-const OPTIONS = ["--import", "tsx", PROGRAM];
+const PROGRAM = await bundled();
 const PORT = testPort("demo");
 
 const isListening = (port: number): Promise<boolean> =>
@@ -27,7 +26,7 @@ const isListening = (port: number): Promise<boolean> =>
 test("three broker processes form a cluster, handle admin commands, and exit with their parent", async () => {
   const folder = mkdtempSync(join(tmpdir(), "chronik-demo-"));
   const ports = ["--port", `${PORT}`, "--page-port", `${PORT + 5}`];
-  const demo = spawn(process.execPath, [...OPTIONS, "demo", ...ports, "--data", folder]);
+  const demo = spawn(process.execPath, [PROGRAM, "demo", ...ports, "--data", folder]);
   onTestFinished(() => {
     demo.kill("SIGKILL");
     rmSync(folder, { recursive: true, force: true });
@@ -43,7 +42,7 @@ test("three broker processes form a cluster, handle admin commands, and exit wit
   }
   const at = ["--at", `127.0.0.1:${PORT + 1},127.0.0.1:${PORT}`];
   const ask = (...words: readonly string[]) =>
-    spawnSync(process.execPath, [...OPTIONS, "cluster", ...words, ...at], { encoding: "utf8" });
+    spawnSync(process.execPath, [PROGRAM, "cluster", ...words, ...at], { encoding: "utf8" });
   expect(ask("status").stdout).toMatch(/^voters: n1, n2, n3$/m);
   const health = (): unknown => JSON.parse(ask("health", "--json").stdout);
   await expect.poll(health).toMatchObject({ facts: [{ name: "health", value: "healthy" }] });
@@ -66,7 +65,7 @@ test("three broker processes form a cluster, handle admin commands, and exit wit
 test("the page can kill, restart and pause a broker process while the others keep running", async () => {
   const folder = mkdtempSync(join(tmpdir(), "chronik-demo-"));
   const addresses = [10, 11, 12].map((at) => `127.0.0.1:${PORT + at}`);
-  const broker = [...OPTIONS, "broker", "--cluster", addresses.join()];
+  const broker = [PROGRAM, "broker", "--cluster", addresses.join()];
   const processes = new BrokerProcesses(
     addresses.map((_, at) => [
       ...broker,

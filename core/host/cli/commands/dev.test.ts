@@ -3,16 +3,15 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { fileURLToPath } from "node:url";
 import { Kafka, logLevel } from "kafkajs";
 import { expect, onTestFinished, test } from "vitest";
 import { startCluster } from "../../cluster.ts";
+import { bundled } from "../../../../scripts/build/testBundle.ts";
 
-const PROGRAM = fileURLToPath(new URL("../../chronik.ts", import.meta.url));
+const PROGRAM = await bundled();
 
 function run(...args: readonly string[]) {
-  const options = ["--import", "tsx"];
-  const child = spawn(process.execPath, [...options, PROGRAM, "dev", ...args]);
+  const child = spawn(process.execPath, [PROGRAM, "dev", ...args]);
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   return {
     next: async (): Promise<string> => {

@@ -4,13 +4,13 @@ import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { Kafka, logLevel } from "kafkajs";
 import { afterAll, expect, test } from "vitest";
 import { runCommand } from "../../testing/runCommand.ts";
 import { testPort } from "../../testing/testPorts.ts";
+import { bundled } from "../../../../scripts/build/testBundle.ts";
 
-const PROGRAM = fileURLToPath(new URL("../../chronik.ts", import.meta.url));
+const PROGRAM = await bundled();
 const PAGE = readFileSync(new URL("../../../../docs/broker.md", import.meta.url), "utf8");
 const PORT = testPort("runbooks");
 const FIRST = `127.0.0.1:${PORT}`;
@@ -54,7 +54,7 @@ async function outcomeOf(args: readonly string[]): Promise<string> {
 function start(args: readonly string[]): void {
   const id = args[args.indexOf("--id") + 1]!;
   const own = args.map((arg) => (arg === "/var/lib/chronik" ? join(folder, id) : arg));
-  const child = spawn(process.execPath, ["--import", "tsx", PROGRAM, ...own]);
+  const child = spawn(process.execPath, [PROGRAM, ...own]);
   const broker = { child, log: "" };
   for (const stream of [child.stdout, child.stderr]) {
     stream.on("data", (data) => (broker.log += String(data)));

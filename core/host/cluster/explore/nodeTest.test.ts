@@ -4,7 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
+import { bundled } from "../../../../scripts/build/testBundle.ts";
 
+const CLUSTER = await bundled("cluster");
 const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 
 /** Runs a node:test program until its process exits, and returns its output. */
@@ -14,8 +16,7 @@ function runProgram(program: string): { readonly status: number | null; readonly
   symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"), "junction");
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
   writeFileSync(join(folder, "service.test.ts"), program);
-  // The package may not have been built.
-  const paths = { "@chronik/core/cluster": [join(ROOT, "core/host/cluster.ts")] };
+  const paths = { "@chronik/core/cluster": [CLUSTER] };
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ compilerOptions: { paths } }));
   const options = ["--import", "tsx", "--test-reporter=tap", "service.test.ts"];
   const { status, stdout, stderr } = spawnSync(process.execPath, options, {
