@@ -2,10 +2,10 @@
  * `npm test` and the other tiers: installs missing packages and browsers, then runs the production build
  * with its size check, the unit tests and the browser tests. CONTRIBUTING.md describes the tiers.
  */
-import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, relative } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import {
   checkNode,
@@ -19,51 +19,58 @@ import {
 } from "./install.mjs";
 import { readOptions } from "./options.mjs";
 
-const USAGE = `Usage: npm run test [-- PATTERN...]
-Runs the quick tests. npm run test:integration runs those of processes, the package and Chromium, and
-npm run test:full runs all. With patterns, runs only the unit test files whose paths contain one.`;
+const USAGE = `Usage: npm run test [-- PATTERN...] [--shard N/COUNT]
+Runs the quick tests. npm run test:integration runs the slow ones, and npm run test:full runs all at full size.
+With patterns, runs the test files of any tier whose paths contain one. With --shard, runs one part of the tests.`;
 
-const BROWSER_TESTS = {
-  quick: ["--grep=@quick", "--no-deps"],
-  integration: ["--grep-invert=@quick"],
-  full: [],
+/** The arguments with which Vitest and Playwright select each tier. */
+const TIERS = {
+  quick: {
+    unit: ["--exclude=**/*.{slow,full}.test.ts", "--testTimeout=120000"],
+    browser: ["--grep=@quick", "--no-deps"],
+  },
+  integration: { unit: [".slow.test.ts"], browser: ["--grep-invert=@quick"] },
+  full: { unit: [], browser: [] },
 };
 
-const { values, positionals: patterns } = readOptions(USAGE, {
-  options: { full: { type: "boolean" }, integration: { type: "boolean" } },
+const { values, positionals } = readOptions(USAGE, {
+  options: {
+    full: { type: "boolean" },
+    integration: { type: "boolean" },
+    shard: { type: "string" },
+  },
   allowPositionals: true,
 });
 const scale =
   ["full", "integration"].find((tier) => values[tier]) ?? process.env.CHRONIK_TEST_SCALE ?? "quick";
-if (!Object.hasOwn(BROWSER_TESTS, scale))
-  fail(
-    `Invalid CHRONIK_TEST_SCALE "${scale}". Use one of ${Object.keys(BROWSER_TESTS).join(", ")}.`,
-  );
+if (!Object.hasOwn(TIERS, scale))
+  fail(`Invalid CHRONIK_TEST_SCALE "${scale}". Use one of ${Object.keys(TIERS).join(", ")}.`);
+const shard = values.shard === undefined ? [] : [`--shard=${checkedShard(values.shard)}`];
+const isWholeTier = positionals.length === 0;
 
 checkNode();
 ensurePackages();
+const selected = isWholeTier ? TIERS[scale] : matching(positionals);
 const reports = mkdtempSync(join(tmpdir(), "chronik-test-"));
 const unitReport = join(reports, "unit.json");
 const pageReports = [];
-const environment = {
-  ...process.env,
-  CHRONIK_TEST_SCALE: scale,
-  CHRONIK_CHROMIUM: ensureChromium(),
-};
+const environment = { ...process.env, CHRONIK_TEST_SCALE: scale };
+if (selected.browser !== null) environment.CHRONIK_CHROMIUM = ensureChromium();
 const failedSteps = [];
 
 // The build comes first, because the commands that some unit tests start serve the page.
-if (patterns.length === 0) {
+if (selected.browser !== null || !existsSync(join(root, "dist", "index.html"))) {
   step("build", tool("vite"), ["build", "--logLevel", "warn"]);
   step("size check", "node", ["scripts/build/size.mjs"]);
-  if (scale !== "quick") step("manual", "node", ["scripts/manual.mjs"]);
 }
-const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${unitReport}`];
-step("unit tests", tool("vitest"), ["run", ...reporters, ...patterns]);
-if (patterns.length === 0) {
-  browserStep("browser tests", BROWSER_TESTS[scale]);
+if (selected.browser !== null && selected !== TIERS.quick)
+  step("manual", "node", ["scripts/manual.mjs"]);
+if (selected.unit !== null) {
+  const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${unitReport}`];
+  step("unit tests", tool("vitest"), ["run", ...reporters, ...shard, ...selected.unit]);
 }
-if (patterns.length === 0 && scale === "full") {
+if (selected.browser !== null) browserStep("browser tests", selected.browser);
+if (selected === TIERS.full) {
   // This configuration installs its browsers.
   browserStep("cross-browser tests", ["--config=crossBrowser.config.ts"]);
   // Fixed seeds make the tier repeatable; the nightly soak tries new ones.
@@ -71,10 +78,42 @@ if (patterns.length === 0 && scale === "full") {
 }
 summarize();
 
+/** @param {string} text */
+function checkedShard(text) {
+  const [, part, count] = /^([1-9]\d*)\/(\d+)$/.exec(text) ?? [];
+  if (Number(part) <= Number(count)) return text;
+  fail(`Invalid shard "${text}". Use N/COUNT, with N from 1 to COUNT, such as 1/4.`);
+}
+
+/**
+ * Like a row of `TIERS`, with null for a runner that has no matching file.
+ *
+ * @param {string[]} patterns
+ */
+function matching(patterns) {
+  const list = withoutShell(tool("vitest"), ["list", "--filesOnly"]);
+  const units = execFileSync(...list, { cwd: root, encoding: "utf8" }).split("\n");
+  const specs = readdirSync(join(root, "e2e"))
+    .filter((name) => name.endsWith(".spec.ts"))
+    .map((name) => `e2e/${name}`);
+  const parts = patterns.map((pattern) =>
+    relative(root, resolve(root, pattern)).replaceAll("\\", "/").toLowerCase(),
+  );
+  const within = (files) => (part) => files.some((file) => file.toLowerCase().includes(part));
+  const unmatched = patterns.find((_, at) => !within([...units, ...specs])(parts[at]));
+  if (unmatched !== undefined)
+    fail(`No test file matches "${unmatched}". Use a part of its path, such as core/raft.`);
+  const browser = specs.filter((spec) => parts.some(within([spec])));
+  return {
+    unit: parts.some(within(units)) ? parts : null,
+    browser: browser.length > 0 ? ["--no-deps", ...browser] : null,
+  };
+}
+
 function browserStep(name, args) {
   const report = join(reports, `${name}.json`);
   pageReports.push(report);
-  step(name, tool("playwright"), ["test", "--reporter=list,json", ...args], {
+  step(name, tool("playwright"), ["test", "--reporter=list,json", ...shard, ...args], {
     PLAYWRIGHT_JSON_OUTPUT_NAME: report,
   });
 }
@@ -99,8 +138,10 @@ function summarize() {
   ];
   const hasFailed = failedSteps.length > 0 || passed === 0;
   for (const line of unit?.testResults.flatMap(skippedChecks) ?? []) say(line);
-  if (scale !== "full") say("Not run: the long tests. npm run test:full runs them.");
-  else if (process.platform !== "linux") say("Skipped: WebKit, because WebKitGTK needs Linux.");
+  if (selected === TIERS.quick) say("Not run: the slow tests. npm run test:integration runs them.");
+  if (isWholeTier && scale !== "full") say("Not run: the long tests. npm run test:full runs them.");
+  if (selected === TIERS.full && process.platform !== "linux")
+    say("Skipped: WebKit, because WebKitGTK needs Linux.");
   if (hasFailed) say(`Failed: ${[failedSteps.join(", "), ...failures].join("\n  ")}`);
   say(`${passed} passed, ${hasFailed ? Math.max(failures.length, 1) : 0} failed`);
   process.exitCode = hasFailed ? 1 : 0;

@@ -1,4 +1,4 @@
-/** The counterpart of jsx-runtime.ts for the development server and the unit tests. */
+/** The counterpart of jsx-runtime.ts for the development server and the full test tier. */
 import * as react from "react/jsx-dev-runtime";
 import { translatable } from "./translatable.ts";
 import type { Props } from "./translatable.ts";

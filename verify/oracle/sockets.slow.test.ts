@@ -9,7 +9,7 @@ const TIMEOUT_MS = 600_000;
 
 const cases = await loadCases();
 const expectations = Expectations.read(cases);
-// Cases that run alone take most of the time, and core.test.ts runs them in Raft mode.
+// Cases that run alone take most of the time, and core.slow.test.ts runs them in Raft mode.
 const raftCases = cases.filter((each) => appliesToRaft(each) && !runsAlone(each));
 
 // Both targets must have the same expected outcomes, so they also agree with each other.

@@ -9,7 +9,7 @@ import { bundled } from "../../../scripts/build/testBundle.ts";
 const CLUSTER = await bundled("cluster");
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const guide = readFileSync(join(ROOT, "docs/test-cluster.md"), "utf8");
-// explore/nodeTest.test.ts runs the example of a search.
+// explore/nodeTest.slow.test.ts runs the example of a search.
 const examples = [...guide.matchAll(/^```ts\n([^]*?)^```/gm)]
   .map(([, source = ""]) => source)
   .filter((source) => !source.includes("exploreFaults"));

@@ -36,7 +36,7 @@ const BUDGET = {
 
 type Text = readonly [kind: keyof typeof BUDGET, text: string | null | undefined];
 
-/** `LESSON=a,b npx vitest run src/lessons/lessons.test.ts` tests only those lessons and prints their transcripts. */
+/** `LESSON=a,b npx vitest run src/lessons/lessons.slow.test.ts` tests only those lessons and prints their transcripts. */
 const CHOSEN = (import.meta.env["LESSON"] as string | undefined)?.split(",");
 
 const lessons = await Promise.all(
