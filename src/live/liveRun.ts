@@ -5,14 +5,14 @@ import { createOpening } from "../share/openRequest.ts";
 import { choosePartition } from "../session/choosePartition.ts";
 import type { SessionPort } from "../session/port.ts";
 import type { BranchFrame, Command, Frame, Growth } from "../session/protocol.ts";
-import { readAutoSlow } from "../settings.ts";
+import { readAutoSlow } from "../app/settings.ts";
 import type { Parsed } from "../share/parsed.ts";
 import { reject } from "../share/parsed.ts";
 import { ObservedCluster } from "./observedCluster.ts";
 import type { ObservedClusterHost } from "./observedCluster.ts";
 import { BEHIND_MAX_US, followsPresent } from "./present.ts";
 import { RunStream } from "./runStream.ts";
-import { toast } from "../notices.ts";
+import { toast } from "../app/notices.ts";
 import { sendToProxy } from "./brokerProxy.ts";
 
 /** The content type of a stream of real brokers' states, which cannot be replayed like a run. */

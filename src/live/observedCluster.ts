@@ -11,22 +11,22 @@ import type { PageState, ProduceByKey } from "../../ui/page.ts";
 import type { Opening } from "../share/openRequest.ts";
 import { createOpening } from "../share/openRequest.ts";
 import type { playbackMachine } from "../machines/playback.ts";
-import type { Player } from "../player.ts";
+import type { Player } from "../playback/player.ts";
 import { Keyframes } from "../session/keyframes.ts";
 import { applyPatch } from "../session/patch.ts";
 import type { WorldPatch } from "../session/patch.ts";
 import type { SessionPort } from "../session/port.ts";
 import type { Command, Frame } from "../session/protocol.ts";
 import { startTask } from "../session/startWorker.ts";
-import { readAutoSlow } from "../settings.ts";
-import type { PageStore } from "../store.ts";
+import { readAutoSlow } from "../app/settings.ts";
+import type { PageStore } from "../app/store.ts";
 import { sendToProxy } from "./brokerProxy.ts";
 import type { ProxyEndpoint } from "./brokerProxy.ts";
 import { linesOf } from "./lines.ts";
 import type { ObservedResponse } from "./observedViews.ts";
 import { BEHIND_MAX_US, followsPresent } from "./present.ts";
-import { toast } from "../notices.ts";
-import type { Toast } from "../notices.ts";
+import { toast } from "../app/notices.ts";
+import type { Toast } from "../app/notices.ts";
 
 const STEP_US = 500_000;
 

@@ -3,9 +3,9 @@ import type { NodeRunPlayer } from "../../ui/pageContext.ts";
 import { createActor } from "xstate";
 import type { Intent, PageState } from "../../ui/page.ts";
 import type { NodeRunPort } from "../../ui/screens/nodeRun/nodeRun.ts";
-import { createFrameBus } from "../frameBus.ts";
+import { createFrameBus } from "../playback/frameBus.ts";
 import { playbackMachine } from "../machines/playback.ts";
-import { createPageStore } from "../store.ts";
+import { createPageStore } from "../app/store.ts";
 
 /** A hidden tab gets no frames, and must not skip ahead when it is shown again. */
 const FRAME_MS_MAX = 250;

@@ -12,7 +12,7 @@ import STORED from "../../e2e/nodeRun.jsonl?raw";
 import { preloadScenes, SelectedScene } from "../../ui/scenes/Scene.tsx";
 import { sceneBox } from "../../ui/scenes/sceneBox.ts";
 import type { NodeRunPort } from "../../ui/screens/nodeRun/nodeRun.ts";
-import { initialState } from "../initialState.ts";
+import { initialState } from "../app/initialState.ts";
 import { markupOf } from "../lessons/testing/drawing.ts";
 import { defaultOpening } from "../share/opening.ts";
 import { nodeRunText } from "../share/runFile.ts";

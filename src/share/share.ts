@@ -7,8 +7,8 @@ import { playwrightScenario } from "./playwright.ts";
 import { formatRunFile, runFileName } from "./runFile.ts";
 import type { Moment, SharedRun } from "./sharedRun.ts";
 import { formatScenarioFile } from "./story.ts";
-import { toast } from "../notices.ts";
-import type { Toast } from "../notices.ts";
+import { toast } from "../app/notices.ts";
+import type { Toast } from "../app/notices.ts";
 
 /** The absolute URL that reproduces a run; null if it would be too long. */
 export async function linkTo(shared: SharedRun): Promise<string | null> {

@@ -5,14 +5,14 @@ import { required } from "../../core/base/assert.ts";
 import type { Command } from "../../ui/controls/command/command.ts";
 import { allCommands, objectCommands } from "../../ui/controls/command/objectCommands.ts";
 import type { Intent, PageState } from "../../ui/page.ts";
-import { createDispatch } from "../intents.ts";
+import { createDispatch } from "../app/intents.ts";
 import { playbackMachine } from "../machines/playback.ts";
 import { createBaseWorld } from "../session/createWorld.ts";
 import type { CreateWorld } from "../session/createWorld.ts";
 import type { Command as SessionCommand } from "../session/protocol.ts";
 import { Replay } from "../session/replay.ts";
-import { createPageStore } from "../store.ts";
-import type { PageStore } from "../store.ts";
+import { createPageStore } from "../app/store.ts";
+import type { PageStore } from "../app/store.ts";
 
 const ACTING: ReadonlySet<Intent["kind"]> = new Set(["act", "startClient", "command"]);
 

@@ -8,7 +8,7 @@ import { PageProvider } from "../../../ui/pageContext.ts";
 import type { PagePort } from "../../../ui/pageContext.ts";
 import { SceneBoxContext } from "../../../ui/scenes/sceneBox.ts";
 import type { SceneBox } from "../../../ui/scenes/sceneBox.ts";
-import { initialState } from "../../initialState.ts";
+import { initialState } from "../../app/initialState.ts";
 import { defaultOpening } from "../../share/opening.ts";
 
 /** Renders components without a browser, as a playing page would show this view. Every label has its longest wording. */

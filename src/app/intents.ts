@@ -3,7 +3,7 @@ import { parseAdminCommand } from "@chronik/core/broker/admin";
 import type { ActionBody } from "@chronik/core/sim";
 import { CLIENTS_MAX } from "@chronik/core/sim";
 import type { AdminCommand } from "@chronik/core/view";
-import { playDisabledReason } from "../ui/controls/time/playButton.ts";
+import { playDisabledReason } from "../../ui/controls/time/playButton.ts";
 import type {
   Intent,
   NewClient,
@@ -11,19 +11,19 @@ import type {
   ProduceByKey,
   Selection,
   ShareKind,
-} from "../ui/page.ts";
-import type { CourseIntent } from "./course.ts";
-import type { EditedRequest } from "./load.ts";
-import type { OpenRequest } from "./share/openRequest.ts";
-import { parseSeed } from "./share/openRequest.ts";
-import type { playbackMachine } from "./machines/playback.ts";
-import type { Player } from "./player.ts";
-import type { Command } from "./session/protocol.ts";
+} from "../../ui/page.ts";
+import type { CourseIntent } from "../navigation/course.ts";
+import type { EditedRequest } from "../navigation/load.ts";
+import type { OpenRequest } from "../share/openRequest.ts";
+import { parseSeed } from "../share/openRequest.ts";
+import type { playbackMachine } from "../machines/playback.ts";
+import type { Player } from "../playback/player.ts";
+import type { Command } from "../session/protocol.ts";
 import { storeAutoSlow, storeShowsRoutine } from "./settings.ts";
 import type { PageStore } from "./store.ts";
 import { toast } from "./notices.ts";
 import type { Toast } from "./notices.ts";
-import { isCovered } from "../ui/shared/isCovered.ts";
+import { isCovered } from "../../ui/shared/isCovered.ts";
 
 export interface IntentParts {
   readonly store: PageStore;

@@ -1,6 +1,6 @@
 import { createStore } from "zustand/vanilla";
 import type { StoreApi } from "zustand/vanilla";
-import type { PageState, PlaybackState } from "../ui/page.ts";
+import type { PageState, PlaybackState } from "../../ui/page.ts";
 
 /** A zustand store whose changes are batched, so that React renders at most once per frame. */
 export interface PageStore extends Omit<StoreApi<PageState>, "setState"> {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { requestFromUrl } from "./load.ts";
-import { openingOf } from "./share/opening.ts";
+import { openingOf } from "../share/opening.ts";
 
 const route = (address: string) =>
   requestFromUrl(new URL(address, "https://example.org/"), "story");

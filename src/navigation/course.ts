@@ -1,16 +1,20 @@
 import type { Actor } from "xstate";
-import { FIRST_VISIT } from "../ui/screens/learn/firstVisit.ts";
-import { indexAddress, lessonAddress, workshopAddress } from "../ui/screens/learn/lessonAddress.ts";
-import type { Intent, PageState, WorkshopRoute } from "../ui/page.ts";
-import type { LessonOpening } from "./lessons/openLesson.ts";
-import type { LessonPlayer } from "./lessons/play/lessonPlayer.ts";
+import { FIRST_VISIT } from "../../ui/screens/learn/firstVisit.ts";
+import {
+  indexAddress,
+  lessonAddress,
+  workshopAddress,
+} from "../../ui/screens/learn/lessonAddress.ts";
+import type { Intent, PageState, WorkshopRoute } from "../../ui/page.ts";
+import type { LessonOpening } from "../lessons/openLesson.ts";
+import type { LessonPlayer } from "../lessons/play/lessonPlayer.ts";
 import { requestFromUrl } from "./load.ts";
 import type { LoadedNodeRun, PageRequest, WorkshopRequest } from "./load.ts";
-import type { playbackMachine } from "./machines/playback.ts";
-import type { Player } from "./player.ts";
-import { storeDensity, storeLessonProgress, withStoredProgress } from "./settings.ts";
-import type { PageStore } from "./store.ts";
-import { isCovered } from "../ui/shared/isCovered.ts";
+import type { playbackMachine } from "../machines/playback.ts";
+import type { Player } from "../playback/player.ts";
+import { storeDensity, storeLessonProgress, withStoredProgress } from "../app/settings.ts";
+import type { PageStore } from "../app/store.ts";
+import { isCovered } from "../../ui/shared/isCovered.ts";
 
 /** Whatever is opened from the current URL replaces its history entry; anything else adds one. */
 export type HistoryMethod = "replaceState" | "pushState";

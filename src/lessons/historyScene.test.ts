@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { randomHistory } from "../core/sim/checkers/testing/randomHistory.ts";
-import { historyView } from "../core/view/cluster/historyView.ts";
-import { historyLayout } from "../ui/scenes/history/historyLayout.ts";
+import { randomHistory } from "../../core/sim/checkers/testing/randomHistory.ts";
+import { historyView } from "../../core/view/cluster/historyView.ts";
+import { historyLayout } from "../../ui/scenes/history/historyLayout.ts";
 
 const EM = 15;
 const SHAPE = {

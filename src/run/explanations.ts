@@ -1,7 +1,7 @@
 import type { Explanation, Question } from "@chronik/core/view";
-import type { Player } from "./player.ts";
-import type { BranchFrame, Frame } from "./session/protocol.ts";
-import type { PageStore } from "./store.ts";
+import type { Player } from "../playback/player.ts";
+import type { BranchFrame, Frame } from "../session/protocol.ts";
+import type { PageStore } from "../app/store.ts";
 
 /** How far a run is simulated to reach the time of a question in its address. */
 const RUN_AHEAD_MAX_US = 600_000_000;

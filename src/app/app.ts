@@ -4,46 +4,46 @@ import { DEFAULT_RUN_OPTIONS, RELEASE } from "@chronik/core/sim";
 import { RUN_OPTIONS, runOptionsError } from "@chronik/core/sim/actions";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";
 import type { LookedAt, WorldView } from "@chronik/core/view";
-import type { ComparisonState, PageState, ProblemState, ShareKind } from "../ui/page.ts";
-import type { PagePort } from "../ui/pageContext.ts";
-import { Course, pageTitle } from "./course.ts";
-import type { HistoryMethod } from "./course.ts";
+import type { ComparisonState, PageState, ProblemState, ShareKind } from "../../ui/page.ts";
+import type { PagePort } from "../../ui/pageContext.ts";
+import { Course, pageTitle } from "../navigation/course.ts";
+import type { HistoryMethod } from "../navigation/course.ts";
 import { describeAction } from "./describeAction.ts";
-import { Explanations } from "./explanations.ts";
-import { describeEditedFailure, describeFailure, downloadFailed } from "./failure.ts";
-import { createFrameBus } from "./frameBus.ts";
+import { Explanations } from "../run/explanations.ts";
+import { describeEditedFailure, describeFailure, downloadFailed } from "../run/failure.ts";
+import { createFrameBus } from "../playback/frameBus.ts";
 import { initialState } from "./initialState.ts";
 import { createDispatch } from "./intents.ts";
-import { CHAPTERS } from "./lessons/lessons.ts";
-import { writeNotes } from "./lessons/writeNotes.ts";
-import type { LiveRunHost } from "./live/liveRun.ts";
-import { load, requestFromUrl } from "./load.ts";
-import type { EditedCode, Loaded, PageRequest, WorkshopRequest } from "./load.ts";
-import { openingMachine } from "./machines/opening.ts";
-import { playbackMachine, SPEED_DEFAULT } from "./machines/playback.ts";
-import { Messages } from "./messages.ts";
-import { createNodePlayer } from "./nodeRun/nodePlayer.ts";
+import { CHAPTERS } from "../lessons/lessons.ts";
+import { writeNotes } from "../lessons/writeNotes.ts";
+import type { LiveRunHost } from "../live/liveRun.ts";
+import { load, requestFromUrl } from "../navigation/load.ts";
+import type { EditedCode, Loaded, PageRequest, WorkshopRequest } from "../navigation/load.ts";
+import { openingMachine } from "../machines/opening.ts";
+import { playbackMachine, SPEED_DEFAULT } from "../machines/playback.ts";
+import { Messages } from "../run/messages.ts";
+import { createNodePlayer } from "../nodeRun/nodePlayer.ts";
 import { describeNotice, toast } from "./notices.ts";
 import type { Toast } from "./notices.ts";
-import { openReport } from "./openReport.ts";
-import { Player } from "./player.ts";
-import { watchScorecard } from "./scorecard/scorecard.ts";
-import { Selector } from "./selector.ts";
-import { openSessionPort } from "./session/port.ts";
-import type { SessionPort, WorkerLike } from "./session/port.ts";
-import type { BranchFrame, Failure, Frame } from "./session/protocol.ts";
+import { openReport } from "../run/openReport.ts";
+import { Player } from "../playback/player.ts";
+import { watchScorecard } from "../scorecard/scorecard.ts";
+import { Selector } from "../navigation/selector.ts";
+import { openSessionPort } from "../session/port.ts";
+import type { SessionPort, WorkerLike } from "../session/port.ts";
+import type { BranchFrame, Failure, Frame } from "../session/protocol.ts";
 import { applyTheme, readDensity, showTheme } from "./settings.ts";
-import { parseAddress } from "./share/address.ts";
-import { defaultOpening } from "./share/opening.ts";
-import type { Opening } from "./share/openRequest.ts";
-import { HERE } from "./share/origin.ts";
-import { otherCourse } from "./share/otherRelease.ts";
-import { formatRunFile } from "./share/runFile.ts";
-import { addressWith, linkTo, save, share, shareStep } from "./share/share.ts";
-import type { SharedRun } from "./share/sharedRun.ts";
+import { parseAddress } from "../share/address.ts";
+import { defaultOpening } from "../share/opening.ts";
+import type { Opening } from "../share/openRequest.ts";
+import { HERE } from "../share/origin.ts";
+import { otherCourse } from "../share/otherRelease.ts";
+import { formatRunFile } from "../share/runFile.ts";
+import { addressWith, linkTo, save, share, shareStep } from "../share/share.ts";
+import type { SharedRun } from "../share/sharedRun.ts";
 import { createPageStore } from "./store.ts";
 import type { PageStore } from "./store.ts";
-import { isCovered, isRecording } from "../ui/shared/isCovered.ts";
+import { isCovered, isRecording } from "../../ui/shared/isCovered.ts";
 
 const BOOT_STATES = {
   booting: "loading",
@@ -67,9 +67,9 @@ export class App implements PagePort {
   readonly writeNotes = writeNotes;
   readonly watchScorecard = watchScorecard;
   readonly loadExperiments: PagePort["loadExperiments"] = async () =>
-    (await import("./lessons/experiments/openExperiment.ts")).openExperiment;
+    (await import("../lessons/experiments/openExperiment.ts")).openExperiment;
   readonly loadWorkshop: PagePort["loadWorkshop"] = async () =>
-    (await import("./workshop/openWorkshop.ts")).openWorkshop(this, (shown) =>
+    (await import("../workshop/openWorkshop.ts")).openWorkshop(this, (shown) =>
       this.#showToast(shown),
     );
   readonly playNodeRun: PagePort["playNodeRun"] = (replay) =>

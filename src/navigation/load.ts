@@ -1,17 +1,17 @@
 import type { ParsedNodeRun } from "@chronik/core/sim/program";
-import type { Intent, PageState, WorkshopRoute } from "../ui/page.ts";
-import type { LessonOpening } from "./lessons/openLesson.ts";
-import type { LiveRun, LiveRunHost } from "./live/liveRun.ts";
-import type { ObservedCluster } from "./live/observedCluster.ts";
-import type { WorkerLike } from "./session/port.ts";
-import { resultOfTask } from "./session/startWorker.ts";
-import { parseAddress } from "./share/address.ts";
-import { openHere } from "./share/openHere.ts";
-import { createOpening } from "./share/openRequest.ts";
-import type { FileRequest, Opening, OpenRequest } from "./share/openRequest.ts";
-import type { Parsed } from "./share/parsed.ts";
-import { nodeRunText, rejectFile } from "./share/runFile.ts";
-import { servedFile } from "./share/servedFile.ts";
+import type { Intent, PageState, WorkshopRoute } from "../../ui/page.ts";
+import type { LessonOpening } from "../lessons/openLesson.ts";
+import type { LiveRun, LiveRunHost } from "../live/liveRun.ts";
+import type { ObservedCluster } from "../live/observedCluster.ts";
+import type { WorkerLike } from "../session/port.ts";
+import { resultOfTask } from "../session/startWorker.ts";
+import { parseAddress } from "../share/address.ts";
+import { openHere } from "../share/openHere.ts";
+import { createOpening } from "../share/openRequest.ts";
+import type { FileRequest, Opening, OpenRequest } from "../share/openRequest.ts";
+import type { Parsed } from "../share/parsed.ts";
+import { nodeRunText, rejectFile } from "../share/runFile.ts";
+import { servedFile } from "../share/servedFile.ts";
 
 export type EditedRequest = Extract<Intent, { readonly kind: "openEdited" }>;
 
@@ -79,14 +79,14 @@ export async function load(
 ): Promise<Parsed<Loaded | LoadedNodeRun>> {
   switch (request.kind) {
     case "openLive": {
-      const { LiveRun } = await import("./live/liveRun.ts");
+      const { LiveRun } = await import("../live/liveRun.ts");
       const attached = await LiveRun.attach(request.search, host);
       return map(attached, (live) => ({ opening: live.opening, live }));
     }
     // The index has the first visit behind it, paused.
     case "openLessonIndex":
     case "openLesson": {
-      const { openLesson } = await import("./lessons/openLesson.ts");
+      const { openLesson } = await import("../lessons/openLesson.ts");
       return map(await openLesson(request.search), (lesson) => ({
         opening: lesson.opening,
         lesson,
@@ -95,7 +95,7 @@ export async function load(
     case "openEdited": {
       const { title, edit, run, atUs } = request;
       const address = location.search + location.hash;
-      const { EditedSession } = await import("./workshop/sandbox/editedSession.ts");
+      const { EditedSession } = await import("../workshop/sandbox/editedSession.ts");
       const edited = { title, address, createWorker: () => new EditedSession(edit) };
       const opening = createOpening({ run, viewAtUs: atUs, title, address });
       return { ok: true, value: { opening, edited } };
@@ -118,7 +118,7 @@ async function loadFile(
   const text = nodeRunText(file.bytes);
   if (text !== null) {
     const [{ openNodeRun }, read] = await Promise.all([
-      import("./nodeRun/nodeReplay.ts"),
+      import("../nodeRun/nodeReplay.ts"),
       resultOfTask<ParsedNodeRun>({ kind: "readNodeRun", text }),
     ]);
     if (typeof read === "string") return rejectFile(file.name, read);

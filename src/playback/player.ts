@@ -2,13 +2,13 @@ import type { ActionBody } from "@chronik/core/sim";
 import type { Actor } from "xstate";
 import type { WorldView } from "@chronik/core/view";
 import type { FrameBus } from "./frameBus.ts";
-import type { playbackMachine } from "./machines/playback.ts";
-import type { Command, Frame, Progress } from "./session/protocol.ts";
-import type { SessionPort } from "./session/port.ts";
+import type { playbackMachine } from "../machines/playback.ts";
+import type { Command, Frame, Progress } from "../session/protocol.ts";
+import type { SessionPort } from "../session/port.ts";
 import { Slowdown } from "./slowdown.ts";
 import { SentencePacer } from "./sentencePacer.ts";
-import type { PageStore } from "./store.ts";
-import type { ComparisonState, PlaybackState, ProduceByKey } from "../ui/page.ts";
+import type { PageStore } from "../app/store.ts";
+import type { ComparisonState, PlaybackState, ProduceByKey } from "../../ui/page.ts";
 
 /** A longer frame means that the page was hidden or busy; simulated time does not catch up afterward. */
 const FRAME_MAX_MS = 200;

@@ -1,7 +1,7 @@
-import type { PageState } from "../ui/page.ts";
-import { SPEED_DEFAULT } from "./machines/playback.ts";
+import type { PageState } from "../../ui/page.ts";
+import { SPEED_DEFAULT } from "../machines/playback.ts";
 import { readAutoSlow, readLessonProgress, readShowsRoutine, readTheme } from "./settings.ts";
-import type { Opening } from "./share/openRequest.ts";
+import type { Opening } from "../share/openRequest.ts";
 
 /** The state until the worker's first frame arrives. */
 export function initialState({ scenario, title, options, run }: Opening): PageState {

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { createActor } from "xstate";
-import type { Intent, PageState } from "../ui/page.ts";
+import type { Intent, PageState } from "../../ui/page.ts";
 import { createDispatch } from "./intents.ts";
-import { playbackMachine } from "./machines/playback.ts";
-import type { Command } from "./session/protocol.ts";
+import { playbackMachine } from "../machines/playback.ts";
+import type { Command } from "../session/protocol.ts";
 import { readAutoSlow } from "./settings.ts";
 import { createPageStore } from "./store.ts";
 

@@ -3,10 +3,10 @@ import { SCENARIOS } from "@chronik/core/sim/scenarios";
 import { group } from "d3-array";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { IS_FULL_SCALE, scaled } from "../core/base/testScale.contract.ts";
-import type { Command } from "../ui/controls/command/command.ts";
-import { CommandWalk, kindOf } from "./testing/commandWalk.ts";
-import { randomVisit } from "./testing/randomVisit.ts";
+import { IS_FULL_SCALE, scaled } from "../../core/base/testScale.contract.ts";
+import type { Command } from "../../ui/controls/command/command.ts";
+import { CommandWalk, kindOf } from "../testing/commandWalk.ts";
+import { randomVisit } from "../testing/randomVisit.ts";
 
 const WARM_UP_US = 3_000_000;
 const PAUSE_US = 40_000;

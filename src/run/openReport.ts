@@ -1,8 +1,8 @@
 import type { RunReport } from "@chronik/core/sim/report";
-import type { PagePort } from "../ui/pageContext.ts";
-import type { Opening } from "./share/openRequest.ts";
-import type { PageStore } from "./store.ts";
-import { resultOfTask } from "./session/startWorker.ts";
+import type { PagePort } from "../../ui/pageContext.ts";
+import type { Opening } from "../share/openRequest.ts";
+import type { PageStore } from "../app/store.ts";
+import { resultOfTask } from "../session/startWorker.ts";
 
 /** Actions that come from cluster setup or from external clients, not from a test's fault injection. */
 const CLIENT_ACTIONS = /^(?:createTopic|connect|send|close|syncWallClock|advertise|rejectClient)$/;

@@ -1,6 +1,6 @@
 import { formatSeconds } from "@chronik/core/base";
-import type { ProblemState, ToastState } from "../ui/page.ts";
-import type { Notice } from "./session/protocol.ts";
+import type { ProblemState, ToastState } from "../../ui/page.ts";
+import type { Notice } from "../session/protocol.ts";
 
 export type Toast = Omit<ToastState, "id">;
 

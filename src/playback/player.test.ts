@@ -1,13 +1,13 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { createActor } from "xstate";
 import type { WorldView } from "@chronik/core/view";
-import type { PageState } from "../ui/page.ts";
+import type { PageState } from "../../ui/page.ts";
 import { createFrameBus } from "./frameBus.ts";
-import { playbackMachine } from "./machines/playback.ts";
+import { playbackMachine } from "../machines/playback.ts";
 import { Player } from "./player.ts";
-import type { WorldPatch } from "./session/patch.ts";
-import type { Command, Frame } from "./session/protocol.ts";
-import { createPageStore } from "./store.ts";
+import type { WorldPatch } from "../session/patch.ts";
+import type { Command, Frame } from "../session/protocol.ts";
+import { createPageStore } from "../app/store.ts";
 
 const FRAME_MS = 16;
 const WORLD = { nodeNames: [], events: [], sentence: { eventId: 0 } } as unknown as WorldView;

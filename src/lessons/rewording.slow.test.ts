@@ -1,15 +1,15 @@
 import type { WorldView } from "@chronik/core/view";
 import { createElement } from "react";
 import { expect, test } from "vitest";
-import { preloadScenes, SelectedScene } from "../ui/scenes/Scene.tsx";
-import type { SceneProps } from "../ui/scenes/scene.ts";
-import { sceneBox } from "../ui/scenes/sceneBox.ts";
-import { TimePanel } from "../ui/controls/time/TimePanel.tsx";
-import { AllEvents } from "../ui/screens/lab/why/AllEvents.tsx";
-import { loadLesson } from "./lessons/lessons.ts";
-import { markupOf } from "./lessons/testing/drawing.ts";
-import { Prompter } from "./session/prompter.ts";
-import { Replay } from "./session/replay.ts";
+import { preloadScenes, SelectedScene } from "../../ui/scenes/Scene.tsx";
+import type { SceneProps } from "../../ui/scenes/scene.ts";
+import { sceneBox } from "../../ui/scenes/sceneBox.ts";
+import { TimePanel } from "../../ui/controls/time/TimePanel.tsx";
+import { AllEvents } from "../../ui/screens/lab/why/AllEvents.tsx";
+import { loadLesson } from "./lessons.ts";
+import { markupOf } from "./testing/drawing.ts";
+import { Prompter } from "../session/prompter.ts";
+import { Replay } from "../session/replay.ts";
 
 await preloadScenes();
 

@@ -1,8 +1,8 @@
 import type { MessageView, WorldView } from "@chronik/core/view";
 import { isSameList } from "@chronik/core/view";
-import type { Player } from "./player.ts";
-import type { Frame } from "./session/protocol.ts";
-import type { PageStore } from "./store.ts";
+import type { Player } from "../playback/player.ts";
+import type { Frame } from "../session/protocol.ts";
+import type { PageStore } from "../app/store.ts";
 
 type Respond = (message: MessageView | null) => void;
 

@@ -1,18 +1,18 @@
 import type { Action, Run } from "@chronik/core/sim";
-import type { PageState, Selection } from "../ui/page.ts";
-import { missingReason, withName } from "../ui/screens/lab/selection.ts";
+import type { PageState, Selection } from "../../ui/page.ts";
+import { missingReason, withName } from "../../ui/screens/lab/selection.ts";
 import type { HistoryMethod } from "./course.ts";
-import type { Opening } from "./share/openRequest.ts";
-import { shorten } from "./share/parsed.ts";
+import type { Opening } from "../share/openRequest.ts";
+import { shorten } from "../share/parsed.ts";
 import {
   formatSelection,
   parseGroup,
   parseSelection,
   withGroup,
   withSelection,
-} from "./share/selectionParameter.ts";
-import type { PageStore } from "./store.ts";
-import { isCovered } from "../ui/shared/isCovered.ts";
+} from "../share/selectionParameter.ts";
+import type { PageStore } from "../app/store.ts";
+import { isCovered } from "../../ui/shared/isCovered.ts";
 
 /** These open on top of another selection, to which Escape returns. */
 const STACKED: ReadonlySet<Selection["kind"]> = new Set(["why", "message", "messages", "requests"]);

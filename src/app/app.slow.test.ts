@@ -1,15 +1,15 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { DEFAULT_RUN_OPTIONS, RELEASE } from "@chronik/core/sim";
 import { scriptedActions } from "@chronik/core/sim/actions";
-import { FIRST_VISIT } from "../ui/screens/learn/firstVisit.ts";
-import type { LessonIntent, LessonState } from "../ui/screens/lesson/lesson.ts";
-import type { Intent } from "../ui/page.ts";
+import { FIRST_VISIT } from "../../ui/screens/learn/firstVisit.ts";
+import type { LessonIntent, LessonState } from "../../ui/screens/lesson/lesson.ts";
+import type { Intent } from "../../ui/page.ts";
 import { App } from "./app.ts";
-import { lesson as firstVisit } from "./lessons/firstVisit.ts";
-import { loadLesson } from "./lessons/lessons.ts";
-import { Rehearsal } from "./lessons/play/rehearsal.ts";
-import { FakeWorker } from "./session/fakeWorker.ts";
-import type { FrameMessage } from "./session/protocol.ts";
+import { lesson as firstVisit } from "../lessons/firstVisit.ts";
+import { loadLesson } from "../lessons/lessons.ts";
+import { Rehearsal } from "../lessons/play/rehearsal.ts";
+import { FakeWorker } from "../session/fakeWorker.ts";
+import type { FrameMessage } from "../session/protocol.ts";
 
 const workers: FakeWorker[] = [];
 const copied: string[] = [];

@@ -1,8 +1,8 @@
 import { formatSeconds } from "@chronik/core/base";
-import type { ProblemState } from "../ui/page.ts";
-import type { Failure } from "./session/protocol.ts";
-import { linkTo } from "./share/share.ts";
-import { HERE } from "./share/origin.ts";
+import type { ProblemState } from "../../ui/page.ts";
+import type { Failure } from "../session/protocol.ts";
+import { linkTo } from "../share/share.ts";
+import { HERE } from "../share/origin.ts";
 
 export const downloadFailed = (retry: () => void): ProblemState => ({
   title: "The download failed.",

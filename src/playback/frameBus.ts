@@ -1,4 +1,4 @@
-import type { FramePace, PagePort } from "../ui/pageContext.ts";
+import type { FramePace, PagePort } from "../../ui/pageContext.ts";
 
 /**
  * During playback, readouts update about 15 times per second: after 4 frames if the page is already

@@ -1,5 +1,5 @@
-import type { LessonProgress } from "../ui/screens/lesson/lesson.ts";
-import type { PageState } from "../ui/page.ts";
+import type { LessonProgress } from "../../ui/screens/lesson/lesson.ts";
+import type { PageState } from "../../ui/page.ts";
 
 /** Settings in `localStorage`. If storage is blocked, they last only for the current visit. */
 
