@@ -172,14 +172,16 @@ export class App implements PagePort {
     await waitFor(this.#lifecycle, (state) => state.matches({ request: "idle" }));
   }
 
-  /** Call once per animation frame. */
-  tick(wallMs: number): void {
+  /** Call once per animation frame. Returns whether it needs another one even if the store does not change. */
+  tick(wallMs: number): boolean {
     this.#explanations.update();
     this.#messages.update();
     if (this.#shown.run === null) this.#showScenario();
+    // An update of the URL may be waiting for its interval to end.
+    const isThrottled = wallMs < this.#nextKeepMs;
     this.#keepPausedTime(wallMs);
-    this.#course.lesson?.tick(wallMs);
-    this.#player.tick(wallMs);
+    const isLessonWaiting = this.#course.lesson?.tick(wallMs) ?? false;
+    return this.#player.tick(wallMs) || isLessonWaiting || isThrottled;
   }
 
   /** Discards a view that edited code has made impossible to render. Returns false if that cannot be the cause. */

@@ -12,20 +12,27 @@ export interface PageStore extends Omit<StoreApi<PageState>, "setState"> {
   isChanged(): boolean;
   /** Publishes all pending changes together. */
   flush(): void;
+  /** Asks for an animation frame, as every change does. A paused page gets no other frames. */
+  wake(): void;
+  /** Sets the function that requests that frame. */
+  onWake(requestFrame: () => void): void;
 }
 
 export function createPageStore(initial: PageState): PageStore {
   const { setState, ...store } = createStore<PageState>()(() => initial);
   let pending = initial;
+  let requestFrame: (() => void) | undefined;
+  function change(part: Partial<PageState>): void {
+    pending = { ...pending, ...part };
+    requestFrame?.();
+  }
   return {
     ...store,
     pending: () => pending,
-    change(part) {
-      pending = { ...pending, ...part };
-    },
-    changePlayback(part) {
-      pending = { ...pending, playback: { ...pending.playback, ...part } };
-    },
+    change,
+    changePlayback: (part) => change({ playback: { ...pending.playback, ...part } }),
+    wake: () => requestFrame?.(),
+    onWake: (request) => void (requestFrame = request),
     isChanged: () => pending !== store.getState(),
     flush: () => setState(pending, true),
   };

@@ -68,9 +68,9 @@ function setUp() {
       port.answered = sent.length - leftCount;
       player.frameArrived({ ...FRAME, ...frame }, { ...WORLD, ...world }, null);
     },
-    tick(passedMs = FRAME_MS): void {
+    tick(passedMs = FRAME_MS): boolean {
       wallMs += passedMs;
-      player.tick(wallMs);
+      return player.tick(wallMs);
     },
   };
 }
@@ -96,6 +96,7 @@ describe("live playback", () => {
 
   test("time keeps the selected speed at ten frames per second", () => {
     page.playback.send({ type: "play" });
+    page.tick(0);
     for (let frame = 0; frame < 10; frame++) {
       page.tick(100);
       page.answer({ nowUs: page.player.nowUs(), endUs: page.player.nowUs() });
@@ -113,8 +114,16 @@ describe("live playback", () => {
     expect(page.sent).toHaveLength(2);
   });
 
+  test("a pause needs no frames, and does not count as playback", () => {
+    expect(page.tick()).toBe(false);
+    page.playback.send({ type: "play" });
+    expect(page.tick(150)).toBe(true);
+    expect(page.frames.nowUs()).toBe(1_000_000 + 20_000 / 4);
+  });
+
   test("a hidden page resumes where it stopped", () => {
     page.playback.send({ type: "play" });
+    page.tick(0);
     page.tick(60_000);
     expect(page.frames.nowUs()).toBeLessThanOrEqual(1_000_000 + 50_000 / 4);
   });

@@ -10,6 +10,8 @@ import { SentencePacer } from "./sentencePacer.ts";
 import type { PageStore } from "../app/store.ts";
 import type { ComparisonState, PlaybackState, ProduceByKey } from "../../ui/page.ts";
 
+/** The length of an ordinary frame, rounded up. */
+const FRAME_MS = 20;
 /** A longer frame means that the page was hidden or busy; simulated time does not catch up afterward. */
 const FRAME_MAX_MS = 200;
 /** The time that such a frame counts for. */
@@ -20,10 +22,6 @@ const ADVANCE_MS = 25;
 const LEAD_MAX_MS = 50;
 /** Once the pointer has rested this long, the exact state under it is simulated. */
 const REST_MS = 120;
-/**
- * Caps each frame's contribution to the rest time, so that a slow frame does not look like a resting pointer.
- */
-const REST_FRAME_MS = 20;
 /** The refresh interval of the compared branch. */
 const COMPARE_MS = 200;
 
@@ -49,6 +47,7 @@ export class Player {
   #worldUs = 0;
   #stopAtUs = Infinity;
   #wallMs = 0;
+  #needsFrame = false;
   #advancedAtMs = 0;
   #jumping = false;
   /** Whether playback ends when the group in Manual mode has finished its step. */
@@ -171,18 +170,23 @@ export class Player {
     this.#store.changePlayback({ seeking: { atUs, toUs } });
   }
 
-  /** Call once per animation frame. */
-  tick(wallMs: number): void {
-    const frameMs = wallMs - (this.#wallMs || wallMs);
+  /** Call once per animation frame. Returns whether it needs another one even if the store does not change. */
+  tick(wallMs: number): boolean {
+    const gapMs = wallMs - (this.#wallMs || wallMs);
+    // A paused page gets no frames, and the pause must not count as playback.
+    const frameMs = this.#needsFrame ? gapMs : Math.min(gapMs, FRAME_MS);
     const passedMs = frameMs > FRAME_MAX_MS ? STALLED_FRAME_MS : frameMs;
     this.#wallMs = wallMs;
     this.#runTime(passedMs);
     this.#sendNext();
     if (this.#drag !== null) {
-      const restedMs = this.#drag.restedMs + Math.min(REST_FRAME_MS, passedMs);
+      // A slow frame must not look like a resting pointer.
+      const restedMs = this.#drag.restedMs + Math.min(FRAME_MS, passedMs);
       this.#drag = { ...this.#drag, restedMs };
     }
     this.#show();
+    this.#needsFrame = this.#timeRuns() || this.#drag !== null || this.#compared?.isFresh === false;
+    return this.#needsFrame;
   }
 
   /**

@@ -55,6 +55,7 @@ export class Explanations {
     const { ref, atUs, respond } = (event as CustomEvent<WhyDetail>).detail;
     event.preventDefault();
     this.#fromFixture.push({ ref, atUs, respond });
+    this.#store.wake();
   };
 
   frameArrived({ branch, explanation }: Frame): void {

@@ -31,6 +31,7 @@ export class Messages {
     addEventListener("chronik:message", (event) => {
       event.preventDefault();
       this.#queue.push((event as CustomEvent<Query>).detail);
+      store.wake();
     });
   }
 
@@ -61,6 +62,7 @@ export class Messages {
     this.#answer(null);
     const next = this.#queue.shift() ?? (id === null ? null : this.#refresh(id, world, isPaused));
     if (next === null) return;
+    if (this.#queue.length > 0) this.#store.wake();
     if (realBrokers != null) return next.respond(null);
     this.#respond = next.respond;
     this.#player.send({ kind: "describe", message: next.message, previews: next.previews });

@@ -164,14 +164,15 @@ export class LessonPlayer {
     else this.#holdStill(cue, beforeUs);
   }
 
-  /** Call once per animation frame. */
-  tick(wallMs: number): void {
+  /** Call once per animation frame. Returns whether it needs another one, even while paused. */
+  tick(wallMs: number): boolean {
     this.#wallMs = wallMs;
     this.#settlesAtMs ??= wallMs + SETTLE_MS;
     if (this.#progress.wait === "settling" && wallMs >= this.#settlesAtMs) {
       this.#change({ wait: null });
     }
     this.#pace();
+    return this.#progress.wait === "settling";
   }
 
   #go(position: Position): void {
