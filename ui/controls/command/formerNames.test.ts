@@ -3,7 +3,10 @@ import { paletteOptions } from "../palette/paletteOptions.ts";
 import { pageWith } from "./testing.ts";
 
 const state = pageWith({
-  nodes: [{ name: "n3", process: "crashed" }],
+  nodes: [
+    { name: "n2", role: "leader" },
+    { name: "n3", process: "crashed" },
+  ],
   world: {
     cuts: [{ nodes: ["n3"], sinceUs: 0 }],
     diskFaults: { n1: {}, n2: {}, n3: {} } as never,
@@ -18,6 +21,9 @@ test.each([
   ["Power on for all nodes", "powerOn"],
   ["End process of n1", "killProcess:n1"],
   ["Cut links of n1", "cut:n1"],
+  ["Cut the network", "cut:n2"],
+  ["Kill the leader", "kill:n2"],
+  ["Power loss", "kill:n1"],
   ["Heal links of n3", "cut:n3"],
   ["Start a cut with n1", "draftCut:n1"],
   ["Heal every cut", "healAll"],

@@ -1,10 +1,11 @@
 /** Command names from earlier releases, as patterns for the palette's query, and their replacements. */
 const RENAMED: readonly (readonly [former: RegExp, current: string])[] = [
   [/^cut (?:the )?power(?: of)?/i, "Power off"],
-  [/^power cut(?: for)?/i, "Power off"],
+  [/^power (?:cut|loss)(?: for| on)?/i, "Power off"],
   [/^power on for/i, "Power on"],
   [/^end process(?: of)?/i, "Kill process on"],
   [/^cut links of/i, "Isolate"],
+  [/^cut the network/i, "Isolate the leader"],
   [/^heal links of/i, "Reconnect"],
   [/^start a cut/i, "Isolate a group"],
   [/^heal every(?: cut)?/i, "Heal all network partitions"],

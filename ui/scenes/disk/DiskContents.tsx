@@ -47,7 +47,7 @@ export function DiskContents({ node }: { readonly node: string }): ReactNode {
           disabled={last === undefined}
           onClick={() => setCutAt(cutAt === null ? (last?.sizeBytes ?? 0) : null)}
         >
-          Power loss
+          Preview recovery
         </button>
       </div>
       <Files disk={disk} />

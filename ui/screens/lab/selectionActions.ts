@@ -74,7 +74,7 @@ function actionsFor(state: PageState): readonly Command[] {
   if (selection?.kind === "transaction")
     return transactionActions(selection.transactionalId, state);
   const leader = crownedNode(state)?.name ?? null;
-  return leaderFaults(LEADER, leader, ["Kill the leader", "Cut the network"], state);
+  return leaderFaults(LEADER, leader, ["Kill the leader", "Isolate the leader"], state);
 }
 
 /** Kills or isolates a leader. The buttons stay in place, disabled, while there is none. */
