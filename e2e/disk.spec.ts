@@ -128,9 +128,12 @@ test("a node with an outdated disk stays out of service until a majority can rep
   await cluster.showDisk(follower);
   const menu = cluster.disk().getByRole("button", { name: `${follower}’s disk` });
   const restore = page.getByRole("menuitem", { name: /^Restore an old disk/ });
+  const more = page.getByRole("menuitem", { name: "More…" });
   await menu.click();
-  await expect(restore).toBeDisabled();
-  await page.keyboard.press("Escape");
+  await more.click();
+  await expect(page.getByRole("menuitem", { name: /^Back up disk/ })).toBeVisible();
+  await expect(restore).toBeHidden();
+  await page.keyboard.press("Tab");
   await cluster.backUpDisk(follower);
   await cluster.produce({ partition: "orders-0", key: "k1", value: "kept" });
   await expect(cluster.requests().first()).toContainText("offset 0");
@@ -138,6 +141,7 @@ test("a node with an outdated disk stays out of service until a majority can rep
   await cluster.kill(third);
   await cluster.showDisk(follower);
   await menu.click();
+  await more.click();
   await restore.click();
   await expect(cluster.node(follower)).toHaveAccessibleName(/ without power .*, disk restored/);
   await cluster.restart(follower);

@@ -49,23 +49,39 @@ export async function runCommand(
   const missing = `Cannot run "${target.command}": the cluster diagram does not show its target.`;
   await whenPresent(object, missing, target.patience);
   const menu = await openMenu(page, way, object);
-  // Story mode starts with a short menu.
-  if (await itemOf(menu, "More…").isVisible()) await choose(page, way, menu, "More…");
   const path = target.submenu === undefined ? [target.command] : [target.submenu, target.command];
   try {
     for (const name of path) {
-      const obstacle = () => obstacleTo(name, itemOf(menu, name), itemOf(menu, /./));
+      const obstacle = async (): Promise<string | null> => {
+        // An item can appear on either side of "More…" while the cluster runs.
+        const turn = /^(More…|Back)$/;
+        const isElsewhere = name === path[0] && (await itemOf(menu, name).count()) === 0;
+        if (isElsewhere && (await itemOf(menu, turn).isVisible()))
+          await choose(page, way, menu, turn);
+        return obstacleTo(name, itemOf(menu, name), itemOf(menu, /./));
+      };
       await whenPossible(page, obstacle, target.patience);
       await choose(page, way, menu, name);
     }
-  } finally {
-    // A menu of checkboxes stays open. Escape closes the submenu first, then the menu.
-    for (let level = 0; level < 2 && (await menu.isVisible()); level++) {
-      await page.keyboard.press("Escape");
+  } catch (error) {
+    await closeMenu(page, menu);
+    // A menu hides a command that cannot apply, but the palette has the reason.
+    const [reason] = await disabledReasons(page, target.command, searchTextOf(target.command));
+    if (reason && error instanceof Error && !error.message.includes(reason)) {
+      error.message = `Cannot run "${target.command}": ${reason}`;
     }
+    throw error;
+  }
+  await closeMenu(page, menu);
+  await settled(page);
+}
+
+/** A menu of checkboxes stays open. Escape closes the submenu first, then the menu. */
+async function closeMenu(page: Page, menu: Locator): Promise<void> {
+  for (let level = 0; level < 2 && (await menu.isVisible()); level++) {
+    await page.keyboard.press("Escape");
   }
   await expect(menu).toBeHidden();
-  await settled(page);
 }
 
 /** Types a command into the palette and chooses the option with exactly that name. */
@@ -98,13 +114,22 @@ export async function runInPalette(
 
 /** Whether the page has a palette that lists a command starting with this text. */
 export async function offersCommand(page: Page, text: string): Promise<boolean> {
+  return (await disabledReasons(page, new RegExp(`^${text}`), text)).length > 0;
+}
+
+/** Searches the palette, and returns why each option with this name is disabled: "" if it is enabled. */
+async function disabledReasons(
+  page: Page,
+  name: string | RegExp,
+  text: string,
+): Promise<readonly string[]> {
   await page.keyboard.press("Control+k");
   const palette = paletteIn(page);
-  if (!(await palette.isVisible())) return false;
+  if (!(await palette.isVisible())) return [];
   await palette.getByRole("combobox", { name: "Command" }).fill(text);
-  const count = await palette.getByRole("option", { name: new RegExp(`^${text}`) }).count();
+  const reasons = await attributesOf(palette.getByRole("option", { name, exact: true }), "title");
   await page.keyboard.press("Escape");
-  return count > 0;
+  return reasons;
 }
 
 const paletteIn = (page: Page): Locator => page.getByRole("dialog", { name: "Commands" });

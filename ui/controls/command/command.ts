@@ -51,13 +51,7 @@ export type Effect =
   | { readonly kind: "why"; readonly ref: string; readonly atUs?: number | undefined }
   /** Opens the palette with this text filled in. */
   | { readonly kind: "palette"; readonly text: string }
-  /** `isFull` lists every command, even in Story mode. */
-  | {
-      readonly kind: "menu";
-      readonly ref: string;
-      readonly isFull?: boolean;
-      readonly submenu?: string;
-    };
+  | { readonly kind: "menu"; readonly ref: string; readonly submenu?: string };
 
 export type DialogName = "glossary" | "help" | "metrics" | "scorecard" | "share";
 

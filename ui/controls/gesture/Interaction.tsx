@@ -36,9 +36,8 @@ export function Interaction() {
       </div>
       {overlay?.kind === "menu" ? (
         <Menu
-          key={`${overlay.ref} ${overlay.isFull}`}
+          key={overlay.ref}
           of={overlay.ref}
-          isFull={overlay.isFull ?? false}
           submenu={overlay.submenu ?? null}
           at={overlay.at}
           onPerform={perform}

@@ -8,8 +8,6 @@ export type Overlay =
       readonly ref: string;
       /** The pointer's position, or the bounds of the object's element. */
       readonly at: DOMRectReadOnly;
-      /** List every command, even in Story mode. */
-      readonly isFull?: boolean;
       /** The name of the submenu to start in. */
       readonly submenu?: string;
     }

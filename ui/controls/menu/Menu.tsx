@@ -1,10 +1,10 @@
-import { useEffect, useLayoutEffect, useRef, useState } from "react";
+import { Fragment, useEffect, useLayoutEffect, useRef, useState } from "react";
 import type { KeyboardEvent } from "react";
 import type { Command } from "../command/command.ts";
 import type { ObjectCommands } from "../command/objectCommands.ts";
 import { useOverlayPopover } from "../gesture/useOverlayPopover.ts";
 import { Icon } from "../../shared/glyph/Icon.tsx";
-import { entryText, menuEntries, typedAhead } from "./menuEntries.ts";
+import { applicable, findSubmenu, menuEntries, startsSection, typedAhead } from "./menuEntries.ts";
 import type { MenuEntry } from "./menuEntries.ts";
 import { MenuItem } from "./MenuItem.tsx";
 import { usePlaced } from "./usePlaced.ts";
@@ -18,8 +18,6 @@ import { keyOf } from "../../shared/keys.ts";
 interface MenuProps {
   /** The object's brush id. The object stays highlighted while the menu is open. */
   readonly of: string;
-  /** List every command; otherwise Story mode shows only the main ones. */
-  readonly isFull: boolean;
   /** The name of the submenu to start in. */
   readonly submenu: string | null;
   readonly at: DOMRectReadOnly;
@@ -28,9 +26,9 @@ interface MenuProps {
 }
 
 /** An object's context menu. It closes when the object disappears. */
-export function Menu({ of, isFull, ...placed }: MenuProps) {
+export function Menu({ of, ...placed }: MenuProps) {
   const { onClose } = placed;
-  const own = useObjectCommands(of, isFull);
+  const own = useMenuCommands(of);
   useEffect(() => {
     if (own === null) onClose();
   }, [own, onClose]);
@@ -41,37 +39,40 @@ export function Menu({ of, isFull, ...placed }: MenuProps) {
   );
 }
 
-interface OpenMenuProps extends Omit<MenuProps, "isFull"> {
-  readonly own: ObjectCommands;
+interface MenuCommands extends ObjectCommands {
+  /** The commands that a lesson puts first. */
+  readonly chosen: readonly Command[] | null;
+}
+
+interface OpenMenuProps extends MenuProps {
+  readonly own: MenuCommands;
 }
 
 function OpenMenu({ own, of, submenu, at, onPerform, onClose }: OpenMenuProps) {
-  const [opened, setOpened] = useState(
-    own.commands.some((one) => one.submenu?.name === submenu) ? submenu : null,
-  );
+  const [wanted, setWanted] = useState(submenu);
   const root = useRef<HTMLDivElement>(null);
-  const entries = menuEntries(own.commands, opened);
+  const top = menuEntries(own.commands, own.chosen);
+  const inner = findSubmenu(top, wanted);
+  const opened = inner === null ? null : wanted;
+  const { entries, parent } = inner ?? { entries: top, parent: null };
   const popover = useOverlayPopover(root);
   usePlaced(root, at);
   useCloseOnWindowChange(onClose);
   const typeAhead = useTypeAhead();
   /** A long press opens the menu under the finger, and lifting that finger must not choose an item. */
   const wasPressed = useRef(false);
-  /** The item that opened the current submenu; it gets the focus back when the submenu closes. */
-  const submenuOpener = useRef<string | null>(null);
+  /** The submenu that was open before; its item gets the focus back. */
+  const previous = useRef<string | null>(null);
   useLayoutEffect(() => {
     const items = menuItems(root.current);
-    const back = items.find((item) => item.ariaLabel === submenuOpener.current);
-    (opened === null ? (back ?? items[0]) : (items[1] ?? items[0]))?.focus({ preventScroll: true });
+    const opener = items.find((item) => item.ariaHasPopup && item.ariaLabel === previous.current);
+    (opener ?? items[opened === null ? 0 : 1])?.focus({ preventScroll: true });
+    previous.current = opened;
   }, [opened]);
 
-  const open = (name: string | null): void => {
-    if (name !== null) submenuOpener.current = name;
-    setOpened(name);
-  };
   const choose = (entry: MenuEntry): void => {
     if (entry.kind === "submenu") {
-      open(entry.submenu.name);
+      setWanted(entry.submenu.name);
       return;
     }
     const { command } = entry;
@@ -102,11 +103,11 @@ function OpenMenu({ own, of, submenu, at, onPerform, onClose }: OpenMenuProps) {
           if (items[from]?.ariaHasPopup === "menu") items[from].click();
           return true;
         case "ArrowLeft":
-          if (opened !== null) open(null);
+          setWanted(parent);
           return true;
         case "Escape":
           if (opened === null) onClose();
-          else open(null);
+          else setWanted(null);
           return true;
         case "Tab":
           onClose();
@@ -148,13 +149,16 @@ function OpenMenu({ own, of, submenu, at, onPerform, onClose }: OpenMenuProps) {
           className="menu-item back"
           tabIndex={-1}
           data-text="Back"
-          onClick={() => open(null)}
+          onClick={() => setWanted(parent)}
         >
           <Icon name="previous" /> Back
         </button>
       )}
-      {entries.map((entry) => (
-        <MenuItem key={entryText(entry)} entry={entry} onChoose={() => choose(entry)} />
+      {entries.map((entry, index) => (
+        <Fragment key={entry.kind === "command" ? entry.command.id : entry.submenu.name}>
+          {startsSection(entries, index) ? <hr className="menu-rule" /> : null}
+          <MenuItem entry={entry} onChoose={() => choose(entry)} />
+        </Fragment>
       ))}
     </div>
   );
@@ -188,24 +192,29 @@ function useTypeAhead(): (texts: readonly string[], letter: string, from: number
   };
 }
 
-/**
- * An object's current commands. Story mode gets the short menu unless `isFull` is set. The result keeps its
- * identity while the menu would look the same.
- */
-function useObjectCommands(ref: string, isFull: boolean): ObjectCommands | null {
-  const last = useRef<ObjectCommands | null>(null);
+/** The commands that apply to an object. The result keeps its identity while the menu would look the same. */
+function useMenuCommands(ref: string): MenuCommands | null {
+  const last = useRef<MenuCommands | null>(null);
   const seen = useRef<PageState | null>(null);
   return useView((state) => {
     if (seen.current === state) return last.current;
     seen.current = state;
-    const isShort = state.density === "story" && !isFull;
-    const now = (isShort ? storyCommands : objectCommands)(ref, state);
+    const all = objectCommands(ref, state);
+    const chosen = state.density === "story" ? storyCommands(ref, state) : null;
+    const now = all && {
+      title: all.title,
+      commands: applicable(all.commands, last.current?.commands),
+      chosen: chosen && applicable(chosen.commands, last.current?.chosen ?? []),
+    };
     if (!readsTheSame(last.current, now)) last.current = now;
     return last.current;
   });
 }
 
-function readsTheSame(one: ObjectCommands | null, other: ObjectCommands | null): boolean {
+function readsTheSame(one: MenuCommands | null, other: MenuCommands | null): boolean {
   if (one === null || other === null) return one === other;
-  return areSameCommands(one.commands, other.commands);
+  return (
+    areSameCommands(one.commands, other.commands) &&
+    areSameCommands(one.chosen ?? [], other.chosen ?? [])
+  );
 }

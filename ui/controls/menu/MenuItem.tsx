@@ -2,7 +2,7 @@ import { Icon } from "../../shared/glyph/Icon.tsx";
 import { entryText } from "./menuEntries.ts";
 import type { MenuEntry } from "./menuEntries.ts";
 
-/** A menu item. A disabled command stays in place and shows the reason. */
+/** A menu item. A disabled command shows the reason. */
 export function MenuItem({ entry, onChoose }: { entry: MenuEntry; onChoose: () => void }) {
   const text = entryText(entry);
   const base = {
@@ -12,44 +12,37 @@ export function MenuItem({ entry, onChoose }: { entry: MenuEntry; onChoose: () =
     "data-text": text,
     onClick: onChoose,
   } as const;
-  const rule = entry.startsSection ? <hr className="menu-rule" /> : null;
   if (entry.kind === "submenu") {
     return (
-      <>
-        {rule}
-        <button {...base} role="menuitem" aria-haspopup="menu" aria-label={entry.submenu.name}>
-          <span>{text}</span>
-          <span className="more" aria-hidden="true">
-            ›
-          </span>
-        </button>
-      </>
+      <button {...base} role="menuitem" aria-haspopup="menu" aria-label={entry.submenu.name}>
+        <span>{text}</span>
+        <span className="more" aria-hidden="true">
+          ›
+        </span>
+      </button>
     );
   }
   const { name, key, disabledReason, isOn, submenu } = entry.command;
   // A selected option needs no explanation.
   const reason = isOn === true ? null : disabledReason;
   return (
-    <>
-      {rule}
-      <button
-        {...base}
-        role={ariaRole(isOn, submenu?.picks)}
-        aria-label={name}
-        {...(isOn === undefined ? {} : { "aria-checked": isOn })}
-        {...(disabledReason === null ? {} : { "aria-disabled": true, title: disabledReason })}
-        {...(key === undefined ? {} : { "aria-keyshortcuts": key })}
-      >
-        <span>
-          {isOn === undefined ? null : (
-            <span className="mark">{isOn ? <Icon name="check" /> : null}</span>
-          )}
-          {text}
-          {reason === null ? null : <span className="micro reason">{reason}</span>}
-        </span>
-        {key === undefined ? null : <kbd>{key}</kbd>}
-      </button>
-    </>
+    <button
+      {...base}
+      role={ariaRole(isOn, submenu?.picks)}
+      aria-label={name}
+      {...(isOn === undefined ? {} : { "aria-checked": isOn })}
+      {...(disabledReason === null ? {} : { "aria-disabled": true, title: disabledReason })}
+      {...(key === undefined ? {} : { "aria-keyshortcuts": key })}
+    >
+      <span>
+        {isOn === undefined ? null : (
+          <span className="mark">{isOn ? <Icon name="check" /> : null}</span>
+        )}
+        {text}
+        {reason === null ? null : <span className="micro reason">{reason}</span>}
+      </span>
+      {key === undefined ? null : <kbd>{key}</kbd>}
+    </button>
   );
 }
 

@@ -1,46 +1,98 @@
 import type { Command, Submenu } from "../command/command.ts";
 
-/** A menu item. `startsSection` puts a separator before it. */
-export type MenuEntry = { readonly startsSection: boolean } & (
+/** A menu item: a command, or a submenu with its items. */
+export type MenuEntry =
   | { readonly kind: "command"; readonly command: Command }
-  | {
-      readonly kind: "submenu";
-      readonly submenu: Submenu;
-      readonly commands: readonly Command[];
-    }
-);
+  | { readonly kind: "submenu"; readonly submenu: Submenu; readonly entries: readonly MenuEntry[] };
 
-/** The items of the menu, or of its open submenu. */
+const MORE: Submenu = { name: "More…", short: "More…", picks: "any" };
+const ITEMS_BEFORE_MORE = 6;
+
+/** The commands that a long menu shows before "More…", by the start of their id. */
+const MAIN_IDS = Object.values({
+  any: ["why"],
+  node: ["kill", "killProcess", "restart", "pause", "timeOut", "cut", "repair", "removeNode"],
+  disk: ["fault:lyingSync", "fault:slow", "tear", "failSync", "flipBit", "wipeDisk"],
+  partition: ["send", "read", "reassign", "producer", "consumer"],
+  client: ["commit", "abort", "crash"],
+}).flat();
+
+const isMain = (entry: MenuEntry): boolean =>
+  entry.kind === "command" && MAIN_IDS.some((id) => entry.command.id.startsWith(`${id}:`));
+
+/** A menu's main items, or those that a lesson has `chosen`, and then "More…" with the others. */
 export function menuEntries(
   commands: readonly Command[],
-  opened: string | null,
+  chosen: readonly Command[] | null = null,
 ): readonly MenuEntry[] {
-  const shown =
-    opened === null ? commands : commands.filter(({ submenu }) => submenu?.name === opened);
-  const seen = new Set<string>();
-  const entries: MenuEntry[] = [];
-  let section: string | null = null;
-  for (const command of shown) {
-    const { submenu } = command;
-    const startsSection = section !== null && command.section !== section;
-    if (submenu === undefined || opened !== null) {
-      entries.push({ kind: "command", command, startsSection });
-    } else if (!seen.has(submenu.name)) {
-      seen.add(submenu.name);
-      const own = commands.filter((one) => one.submenu?.name === submenu.name);
-      // Adjacent submenus get no separator.
-      const follows = entries.at(-1)?.kind === "submenu";
-      entries.push({
-        kind: "submenu",
-        submenu,
-        commands: own,
-        startsSection: startsSection && !follows,
-      });
-    } else continue;
-    ({ section } = command);
-  }
-  return entries;
+  const all = withSubmenus(commands);
+  const first = chosen === null ? mainEntries(all) : withSubmenus(chosen);
+  const names = new Set(first.map(entryName));
+  const entries = all
+    .filter((entry) => !names.has(entryName(entry)))
+    .sort((a, b) => Number(a.kind === "command") - Number(b.kind === "command"));
+  return entries.length === 0 ? first : [...first, { kind: "submenu", submenu: MORE, entries }];
 }
+
+function mainEntries(all: readonly MenuEntry[]): readonly MenuEntry[] {
+  // "More…" takes a line too, so it never hides a single item.
+  if (all.length <= ITEMS_BEFORE_MORE + 1) return all;
+  const ranked = all.toSorted((a, b) => Number(isMain(b)) - Number(isMain(a)));
+  return all.filter((entry) => ranked.indexOf(entry) < ITEMS_BEFORE_MORE);
+}
+
+/** Each submenu takes the place of its first command. */
+function withSubmenus(commands: readonly Command[]): readonly MenuEntry[] {
+  const item = (command: Command): MenuEntry => ({ kind: "command", command });
+  return commands.flatMap((command): MenuEntry | readonly MenuEntry[] => {
+    const { submenu } = command;
+    if (submenu === undefined) return item(command);
+    const own = commands.filter((one) => one.submenu?.name === submenu.name);
+    return own[0] === command ? { kind: "submenu", submenu, entries: own.map(item) } : [];
+  });
+}
+
+/**
+ * Hides the disabled commands, except for a selected option and those already `shown`, which may be under
+ * the pointer or have the focus. If nothing applies, all stay to give their reasons.
+ */
+export function applicable(
+  commands: readonly Command[],
+  shown: readonly Command[] = [],
+): readonly Command[] {
+  const kept = commands.filter(
+    ({ id, disabledReason, isOn }) =>
+      disabledReason === null || isOn === true || shown.some((one) => one.id === id),
+  );
+  return kept.length === 0 ? commands : kept;
+}
+
+/** A submenu's items and the name of the submenu that contains it; null if there is no such submenu. */
+export function findSubmenu(
+  entries: readonly MenuEntry[],
+  name: string | null,
+  parent: string | null = null,
+): { readonly entries: readonly MenuEntry[]; readonly parent: string | null } | null {
+  for (const entry of entries) {
+    if (entry.kind === "command") continue;
+    if (entry.submenu.name === name) return { entries: entry.entries, parent };
+    const found = findSubmenu(entry.entries, name, entry.submenu.name);
+    if (found !== null) return found;
+  }
+  return null;
+}
+
+/** Whether a separator precedes an item. Adjacent submenus get none, nor do adjacent one-item sections. */
+export function startsSection(entries: readonly MenuEntry[], at: number): boolean {
+  const [earlier, previous, own, next] = [-2, -1, 0, 1].map((offset) => {
+    const entry = entries[at + offset];
+    return entry?.kind === "command" ? entry.command.section : entry?.kind;
+  });
+  return at > 0 && own !== previous && (earlier === previous || own === next);
+}
+
+const entryName = (entry: MenuEntry): string =>
+  entry.kind === "submenu" ? entry.submenu.name : entry.command.name;
 
 export const entryText = (entry: MenuEntry): string =>
   entry.kind === "submenu" ? entry.submenu.short : (entry.command.short ?? entry.command.name);

@@ -16,13 +16,11 @@ test("Story mode offers only a node's main commands", () => {
     "Inspect n3’s disk",
     "Send a to n3",
     "Read from n3",
-    "More…",
   ]);
   const down = { name: "n3", process: "crashed", hasPower: false } as const;
   expect(namesOf("node:n3", { nodes: [down], page: { lesson } })).toEqual([
     "Power on n3",
     "Inspect n3’s disk",
-    "More…",
   ]);
 });
 
@@ -32,7 +30,6 @@ test("Story mode offers no simulated faults for a real broker", () => {
     "Kill n3’s process",
     "Send a to n3",
     "Read from n3",
-    "More…",
   ]);
 });
 
@@ -49,7 +46,6 @@ test("the client's menu sends and reads records", () => {
     "Send a with acks=1",
     "Send a with acks=0",
     "Read orders-0",
-    "More…",
   ]);
 });
 
@@ -62,8 +58,8 @@ test("the next record gets the next letter and an unused value", () => {
   expect(send?.does).toMatchObject([{ intent: { action: { key: "d", value: "8", acks: -1 } } }]);
 });
 
-test("other objects get their full menu", () => {
-  expect(namesOf("partition:orders-0", {})).toContain("Delete topic orders");
+test("other objects get the same menu as in the Lab", () => {
+  expect(namesOf("partition:orders-0", {})).toBeUndefined();
 });
 
 test("a lesson about the log offers elections, snapshots and a write with an unused name", () => {

@@ -9,27 +9,15 @@ import { createTopicCommand } from "./logCommands.ts";
 import { raftStoryCommands } from "./raftStoryCommands.ts";
 import { clientRecordCommands, replicaRecordCommands } from "./recordCommands.ts";
 
-/** The disk faults whose effect the Disk scene draws. */
-const DISK_IDS = /^(?:fault:lyingSync|fault:slow|tear|flipBit):/;
-
-/** An object's short menu in Story mode, ending with "More…". Only nodes, disks and the user's client need one. */
+/** The commands that a lesson puts before "More…" for a node or a client; null for other objects. */
 export function storyCommands(ref: string, state: PageState): ObjectCommands | null {
   const whole = objectCommands(ref, state);
   const node = state.world?.nodes[ref.replace(/^node:/, "")];
-  const isDisk = ref.startsWith("disk:");
-  if (whole === null || (node === undefined && !isDisk && ref !== "client:c1")) return whole;
-  const more: Command = {
-    id: "more",
-    name: "More…",
-    section: "more",
-    disabledReason: null,
-    does: [{ kind: "menu", ref, isFull: true }],
-  };
-  if (isDisk)
-    return { ...whole, commands: [...whole.commands.filter(({ id }) => DISK_IDS.test(id)), more] };
+  if (whole === null || (node === undefined && !ref.startsWith("client:"))) return null;
+  if (node === undefined && ref !== "client:c1") return whole;
   const own = node === undefined ? [] : nodeCommands(node, whole.commands, state);
   const records = possibleCommands(recordCommands(node, state), state);
-  return { title: whole.title, commands: [...own, ...records, more] };
+  return { title: whole.title, commands: [...own, ...records] };
 }
 
 function recordCommands(node: NodeView | undefined, state: PageState): readonly Command[] {
