@@ -7,8 +7,19 @@ const SCENARIOS = [{ name: "five-brokers", title: "Five brokers", about: "Two ma
 const names = (text: string, recent: readonly string[] = []): readonly string[] =>
   paletteOptions(text, pageWith(), recent, SCENARIOS).map(({ name }) => name);
 
-test("an empty query lists recent commands first, if they still exist", () => {
-  expect(names("", ["kill:n9", "pause:n3", "kill:n1"]).slice(0, 2)).toEqual([
+test.each([
+  [null, "Power off n2"],
+  [{ kind: "partition", partition: "orders-0" }, "Send a record to orders-0"],
+  [{ kind: "disk", node: "n1" }, "Tear the next write on n1"],
+] as const)("an empty query starts with the commands of the selection %j", (selection, first) => {
+  const state = pageWith({ page: { selection }, world: { writePaths: {} } });
+  const options = paletteOptions("", state, [], []);
+  expect(options[0]?.name).toBe(first);
+  expect(options.slice(0, 20).map(({ section }) => section)).not.toContain("phrase");
+});
+
+test("an empty query lists recent commands next, if they still exist", () => {
+  expect(names("", ["kill:n9", "pause:n3", "kill:n1"]).slice(6, 8)).toEqual([
     "Pause n3",
     "Power off n1",
   ]);

@@ -1,12 +1,13 @@
 import { withoutKey } from "../command/command.ts";
 import type { Command } from "../command/command.ts";
 import { withCurrentName } from "../command/formerNames.ts";
-import { allCommands, keyCommands } from "../command/objectCommands.ts";
+import { allCommands, keyCommands, objectCommands } from "../command/objectCommands.ts";
 import { pageCommands, scenarioCommands } from "../command/pageCommands.ts";
 import { PHRASE_COMMANDS, readPhrase } from "../command/phrases.ts";
 import { explainedCommands } from "../command/realBrokers.ts";
 import { searchCommands } from "../command/search.ts";
 import { eventCommands } from "../command/timeCommands.ts";
+import { applicable, menuEntries } from "../menu/menuEntries.ts";
 import type { PageState, ScenarioTitle } from "../../page.ts";
 import { hasOwnRuns } from "../../shared/isCovered.ts";
 
@@ -14,7 +15,7 @@ const OPTIONS_MAX = 40;
 
 /**
  * The options for a query, best first: a matching phrase, then search results with disabled ones last. An
- * empty query lists recent commands, the phrases, and commands with a shortcut.
+ * empty query lists the selection's commands, recent ones, those with a shortcut, and the phrases.
  */
 export function paletteOptions(
   text: string,
@@ -26,13 +27,33 @@ export function paletteOptions(
   const all = [...allCommands(state), ...scenarioCommands(scenarios)];
   if (text.trim() === "") {
     const recent = recentIds.flatMap((id) => all.find((command) => command.id === id) ?? []);
-    return offered([], [...recent, ...PHRASE_COMMANDS, ...keyCommands(state)], state);
+    const listed = [...selectionCommands(state), ...recent, ...keyCommands(state)];
+    return offered([], [...listed, ...PHRASE_COMMANDS], state);
   }
   const typed = readPhrase(text, state);
   const searched = [...all, ...PHRASE_COMMANDS, ...eventCommands(state)];
   const queries = new Set([withCurrentName(text), text]);
   const found = [...queries].flatMap((query) => searchCommands(searched, query));
-  return offered(typed === null ? [] : [typed], found, state);
+  return offered(typed === null ? [] : [typed], found, state).slice(0, OPTIONS_MAX);
+}
+
+/** The commands that the selected object's menu starts with. */
+function selectionCommands(state: PageState): readonly Command[] {
+  const commands = objectCommands(selectedRef(state), state)?.commands ?? [];
+  return menuEntries(applicable(commands)).flatMap((entry) =>
+    entry.kind === "command" ? entry.command : [],
+  );
+}
+
+/** The brush id of the selected object, or else of the node that the shortcuts act on. */
+function selectedRef({ selection, selectedNode, world }: PageState): string {
+  if (selection?.kind === "disk") return `disk:${selection.node}`;
+  if (selection?.kind === "partition") return `partition:${selection.partition}`;
+  if (selection?.kind === "group") return `group:${selection.group}`;
+  if (selection?.kind === "message") return `message:${selection.message}`;
+  const id = selection?.kind === "transaction" ? selection.transactionalId : null;
+  const producer = world?.transactions?.producers.findLast((one) => one.transactionalId === id);
+  return producer === undefined ? `node:${selectedNode}` : `client:${producer.name}`;
 }
 
 /** The Workshop hides the cluster, so only the commands that do not act on it are offered. */
@@ -64,7 +85,7 @@ function offered(
   const possible = explained.filter(({ disabledReason }) => disabledReason === null);
   const impossible = explained.filter(({ disabledReason }) => disabledReason !== null);
   const all = [...explainedCommands(typed, state), ...possible, ...impossible];
-  return distinct(all).slice(0, OPTIONS_MAX);
+  return distinct(all);
 }
 
 /** Keeps only the first command with each name. */
