@@ -46,8 +46,48 @@ test("Escape closes a top bar popover and returns focus to its button", async ({
   await cluster.open("?seed=1042&paused=1");
   const seed = page.getByRole("button", { name: /^Scenario: / });
   await seed.click();
-  await expect(page.getByRole("textbox", { name: "New seed" })).toBeFocused();
+  await expect(page.getByRole("button", { name: /^Three brokers/ })).toBeFocused();
   await page.keyboard.press("Escape");
   await expect(page.getByRole("dialog")).toBeHidden();
   await expect(seed).toBeFocused();
+});
+
+test("a node's menu has six items and More, and the arrow keys lead in and out", async ({
+  cluster,
+  page,
+}) => {
+  await cluster.open("?seed=1042&paused=1");
+  await cluster.node("n1").press("Enter");
+  await expect(page.getByRole("menuitem")).toHaveCount(7);
+  for (const [key, focused] of [
+    ["End", "More…"],
+    ["ArrowRight", "Clock on n1"],
+    ["ArrowDown", "Disk on n1"],
+    ["ArrowRight", "Lost cache on n1"],
+    ["ArrowLeft", "Disk on n1"],
+    ["ArrowLeft", "More…"],
+  ] as const) {
+    await page.keyboard.press(key);
+    await expect(page.locator(":focus")).toHaveAccessibleName(focused);
+  }
+});
+
+test("the scenario menu groups its scenarios, and fits a small window and a phone", async ({
+  cluster,
+  page,
+}) => {
+  await cluster.open("?scenario=seven-brokers&paused=1");
+  const menu = page.getByRole("dialog");
+  for (const [width, height] of [
+    [1280, 720],
+    [390, 664],
+  ] as const) {
+    await page.setViewportSize({ width, height });
+    await page.getByRole("button", { name: "Scenario: Seven brokers" }).click();
+    await expect(menu.getByRole("heading")).toHaveText(["Raft", "Kafka"]);
+    await expect(menu.getByRole("button", { name: /^(Seven brokers|Scorecard)/ })).toHaveCount(0);
+    await expect(menu.getByRole("spinbutton", { name: "nodes" })).toHaveValue("7");
+    await expect(menu.getByLabel("Trace hash")).toBeInViewport({ ratio: 1 });
+    await page.keyboard.press("Escape");
+  }
 });

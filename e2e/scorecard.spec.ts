@@ -3,8 +3,7 @@ import { runInPalette } from "./input.ts";
 
 test("the scorecard runs the planned tests and opens one of them", async ({ cluster, page }) => {
   await cluster.open("?seed=1042&paused=1");
-  await page.getByRole("button", { name: /^Scenario: / }).click();
-  await page.getByRole("button", { name: /^Scorecard/ }).click();
+  await runInPalette(page, "Scorecard: run the planned tests");
   const sheet = page.getByRole("dialog", { name: "Scorecard" });
   await expect(sheet).toBeFocused();
   await expect(sheet.getByRole("progressbar", { name: "Test progress" })).toBeVisible();

@@ -154,6 +154,8 @@ export type ComparedWorld = Pick<
 export interface ScenarioTitle {
   readonly name: string;
   readonly title: string;
+  /** The heading in the scenario menu, which omits a scenario without one. */
+  readonly group?: string;
   /** One sentence. */
   readonly about: string;
 }

@@ -14,6 +14,8 @@ export interface Scenario {
   /** The name used in the page's URL: lowercase letters, digits and dashes. */
   readonly name: string;
   readonly title: string;
+  /** The heading in the scenario menu. A scenario without one opens only by its name. */
+  readonly group?: "Raft" | "Kafka";
   /** A one-sentence description. */
   readonly about: string;
   /** The default seed. */
@@ -37,6 +39,7 @@ export interface Scenario {
 const THREE_BROKERS: Scenario = {
   name: "three-brokers",
   title: "Three brokers",
+  group: "Kafka",
   about: "The smallest cluster that survives the loss of a node.",
   seed: 1042,
   viewAtUs: null,
@@ -51,6 +54,7 @@ const THREE_BROKERS: Scenario = {
 const FIVE_IN_TROUBLE: Scenario = {
   name: "five-in-trouble",
   title: "Five brokers, two in trouble",
+  group: "Kafka",
   about:
     "One is isolated, one lost power during a write, and a commit waits for a third broker's fsync.",
   seed: 3860,
@@ -91,6 +95,7 @@ const FIVE_IN_TROUBLE: Scenario = {
 const LYING_DISK: Scenario = {
   name: "lying-disk",
   title: "A disk that lies",
+  group: "Kafka",
   about: "An fsync persisted nothing, the power failed, and an invariant is violated.",
   seed: 1042,
   viewAtUs: 6_900_000,
@@ -112,6 +117,7 @@ const LYING_DISK: Scenario = {
 const ROLLING_RESTART: Scenario = {
   name: "rolling-restart",
   title: "Rolling restart",
+  group: "Kafka",
   about: "The brokers restart one at a time, and no client loses a record.",
   seed: 1042,
   viewAtUs: 5_900_000,
@@ -142,6 +148,7 @@ const SHOWN_ORDERS = { node: "n1", partition: "orders-0", speed: 1 / 2 };
 const FORGETFUL_LOG: Scenario = {
   name: "forgetful-log",
   title: "A log that forgets",
+  group: "Kafka",
   about: "Records are kept for three seconds and then deleted, one segment at a time.",
   seed: 1042,
   viewAtUs: 6_000_000,
@@ -152,6 +159,7 @@ const FORGETFUL_LOG: Scenario = {
 const LAST_VALUES: Scenario = {
   name: "last-values",
   title: "The last value of each key",
+  group: "Kafka",
   about: "Every broker compacts its log, removing records whose key has a newer value.",
   seed: 1042,
   viewAtUs: 6_000_000,
@@ -163,6 +171,7 @@ const LAST_VALUES: Scenario = {
 const SLOW_DISK: Scenario = {
   name: "slow-disk",
   title: "Faster than the disk",
+  group: "Kafka",
   about: "A producer has to wait because a broker's disk cannot keep up.",
   seed: 1042,
   viewAtUs: 6_000_000,
@@ -179,6 +188,7 @@ const SLOW_DISK: Scenario = {
 const HUNDRED_PARTITIONS: Scenario = {
   name: "hundred-partitions",
   title: "A hundred partitions",
+  group: "Kafka",
   about: "Nine brokers with high latency, serving producers and consumers.",
   seed: 1042,
   viewAtUs: null,
@@ -208,6 +218,7 @@ const PAPER: readonly Scenario[] = [
   {
     name: "paper",
     title: "Raft as in the paper",
+    group: "Raft",
     about: "Five nodes with empty logs. Each record becomes one entry.",
     plays: true,
     ...openAtEnd(emptyLogs(5)),
@@ -215,12 +226,14 @@ const PAPER: readonly Scenario[] = [
   {
     name: "paper-manual",
     title: "One message at a time",
+    group: "Raft",
     about: "The same five nodes in Manual mode, where you deliver every message.",
     ...openAtEnd(byHand(5)),
   },
   {
     name: "figure-7",
     title: "The paper’s Figure 7",
+    group: "Raft",
     about: "A new leader, and six followers with missing or extra entries.",
     caption:
       "Figure 7: n2 to n7 are (a) to (f). Our leaders start each term with a no-op, so n1 also has entry 11.",
@@ -229,6 +242,7 @@ const PAPER: readonly Scenario[] = [
   {
     name: "figure-8",
     title: "The paper’s Figure 8 (c)",
+    group: "Raft",
     about: "An entry is on a majority of the disks, and can still be overwritten.",
     caption:
       "Figure 8 (c): our terms 1, 2 and 3 are the paper’s 2, 3 and 4. All entries but record a are new leaders’ no-ops.",

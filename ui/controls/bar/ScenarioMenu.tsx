@@ -2,15 +2,12 @@ import { type ReactNode, useState } from "react";
 import { usePage, useView } from "../../pageContext.ts";
 import { OptionField } from "../../panels/admin/OptionField.tsx";
 import { Icon } from "../../shared/glyph/Icon.tsx";
-import { toggleDialog } from "../command/perform.ts";
 import { Form } from "../form/Form.tsx";
 import { Popover } from "./Popover.tsx";
 import { SeedForm } from "./SeedForm.tsx";
 
-/** The open scenario's seed and trace hash, the built-in scenarios, and the scorecard. */
+/** The built-in scenarios, and then the open run's node count, seed and trace hash. */
 export function ScenarioMenu(): ReactNode {
-  const { dispatch, scenarios } = usePage();
-  const open = useView((state) => state.scenario.name);
   const title = useView((state) => state.scenario.title);
   // Real brokers have no seed or trace.
   const hasRun = useView((state) => state.realBrokers == null);
@@ -29,34 +26,52 @@ export function ScenarioMenu(): ReactNode {
       }
     >
       {(close) => (
-        <>
-          {hasRun ? <SeedForm close={close} /> : null}
-          {hasRun ? <NodesForm close={close} /> : null}
-          <ul className="scenarios" aria-label="Scenarios" onClick={close}>
-            {scenarios.map(({ name, title, about }) => (
-              <li key={name}>
-                <button
-                  type="button"
-                  aria-current={name === open}
-                  onClick={() => dispatch({ kind: "openScenario", name })}
-                >
-                  <b>{title}</b>
-                  <span className="small quiet">{about}</span>
-                </button>
-              </li>
-            ))}
-            <li>
-              <button type="button" onClick={() => toggleDialog("scorecard")}>
-                <b>Scorecard</b>
-                <span className="small quiet">
-                  Run the planned tests in this tab and see their results.
-                </span>
-              </button>
-            </li>
+        <div className="scenario-menu">
+          <ul aria-label="Scenarios">
+            <Group group="Raft" close={close} />
+            <Group group="Kafka" close={close} />
           </ul>
-        </>
+          {hasRun ? (
+            <div className="run-forms">
+              <NodesForm close={close} />
+              <SeedForm close={close} />
+            </div>
+          ) : null}
+        </div>
       )}
     </Popover>
+  );
+}
+
+function Group({
+  group,
+  close,
+}: {
+  readonly group: string;
+  readonly close: () => void;
+}): ReactNode {
+  const { dispatch, scenarios } = usePage();
+  const open = useView((state) => state.scenario.name);
+  const listed = scenarios.filter((scenario) => scenario.group === group);
+  return (
+    <li>
+      <h2>{group}</h2>
+      <ul className="scenarios" aria-label={group} onClick={close}>
+        {listed.map(({ name, title, about }) => (
+          <li key={name}>
+            <button
+              type="button"
+              aria-current={name === open}
+              autoFocus={name === open}
+              onClick={() => dispatch({ kind: "openScenario", name })}
+            >
+              <b>{title}</b>
+              <span className="small quiet">{about}</span>
+            </button>
+          </li>
+        ))}
+      </ul>
+    </li>
   );
 }
 
@@ -69,7 +84,7 @@ function NodesForm({ close }: { readonly close: () => void }): ReactNode {
     close();
   };
   return (
-    <Form className="seed-form" onSend={restart}>
+    <Form className="run-form" onSend={restart}>
       <OptionField label="nodes" name="nodeCount" value={nodeCount} onChange={setNodeCount} />
       <button type="submit" className="button">
         Start a new run
