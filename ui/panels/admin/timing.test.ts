@@ -7,7 +7,8 @@ test("the verdict compares the broadcast time with the minimum election timeout"
     tone: "ok",
     text: "Stable: the broadcast time is 84 ms and the election timeout at least 1000 ms.",
   });
-  expect(timingVerdict(DEFAULT_RUN_OPTIONS).tone).toBe("warn");
+  expect(timingVerdict(DEFAULT_RUN_OPTIONS).tone).toBe("ok");
+  expect(timingVerdict({ ...DEFAULT_RUN_OPTIONS, latencyMaxUs: 100_000 }).tone).toBe("warn");
   expect(timingVerdict({ ...DEFAULT_RUN_OPTIONS, latencyMaxUs: 488_000 })).toEqual({
     tone: "bad",
     text: "No stable Raft leader: the broadcast time is 1000 ms and the election timeout at least 1000 ms.",
