@@ -48,9 +48,10 @@ test("the diagram of all events zooms, scrubs, and opens a message's menu", asyn
   await expect(page.getByRole("menu")).toContainText("Show bytes");
   await page.keyboard.press("Escape");
 
-  const finerTick = diagram.getByText(/^\d+\.\d5\ss$/).first();
+  // At first, ticks are 50 ms apart, so that a message's flight is visible.
+  await expect(diagram.getByText(/^\d+\.\d5\ss$/).first()).toBeAttached();
+  const finerTick = diagram.getByText(/^\d+\.\d2\ss$/).first();
   await expect(finerTick).toBeHidden();
-  await diagram.press("+");
   await diagram.press("+");
   await expect(finerTick).toBeAttached();
 

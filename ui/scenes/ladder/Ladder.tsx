@@ -1,4 +1,4 @@
-import { line, linkHorizontal } from "d3-shape";
+import { line } from "d3-shape";
 import { memo, useMemo } from "react";
 import type { ReactNode } from "react";
 import { isEqual } from "@chronik/core/base";
@@ -23,7 +23,6 @@ interface LadderProps {
 }
 
 const polyline = line().digits(1);
-const connector = linkHorizontal();
 const pathOf = (...lines: readonly Point[][]): string => lines.map((one) => polyline(one)).join("");
 const translate = ([x, y]: Point): string => `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
 
@@ -216,10 +215,9 @@ interface RulesProps {
 }
 
 const LINE_HEIGHT = 19;
-const CONNECTOR_WIDTH = 28;
 
-/** Times go to the left of the lanes. Events go to the right, or over the lanes if there is no room. */
-function SideLabels({ rules, frame: { start, end, size } }: RulesProps): ReactNode {
+/** Times go to the left of the lanes, and events over them. */
+function SideLabels({ rules, frame: { start, size } }: RulesProps): ReactNode {
   let y = Infinity;
   return rules.toReversed().map(({ kind, at, label, tone, isStrong }, index) => {
     if (kind !== "event")
@@ -230,19 +228,17 @@ function SideLabels({ rules, frame: { start, end, size } }: RulesProps): ReactNo
       );
     // An event makes way for the one after it.
     y = Math.min(at, y - LINE_HEIGHT);
-    const x = end < size ? end + CONNECTOR_WIDTH : start;
     return (
-      <g key={index}>
-        {end < size ? (
-          <path
-            className="stroke-line none"
-            d={connector({ source: [end, at], target: [x, y] }) ?? ""}
-          />
-        ) : null}
-        <Label x={x} y={y} width={size - x} tone={tone === "bad" ? "bad" : "ink"} look="backed">
-          {label}
-        </Label>
-      </g>
+      <Label
+        key={index}
+        x={start}
+        y={y}
+        width={size - start}
+        tone={tone === "bad" ? "bad" : "ink"}
+        look="backed"
+      >
+        {label}
+      </Label>
     );
   });
 }

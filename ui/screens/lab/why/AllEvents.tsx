@@ -22,7 +22,7 @@ import { keyOf, modifierOf } from "../../../shared/keys.ts";
 /** The playhead's place, as a share of the height. */
 const PLAYHEAD = 0.86;
 /** At zoom 1, the diagram reaches as far back as the view's history. */
-const ZOOM_DEFAULT = 1.5;
+const ZOOM_DEFAULT = 5;
 const ZOOM_MAX = 200;
 const ZOOM_KEYS: Readonly<Record<string, number>> = { "+": 2, "=": 2, "-": 0.5 };
 /** During playback, the drawing slides on every frame and is redrawn at this interval of real time. */
@@ -31,9 +31,8 @@ const REDRAW_US = 200_000;
 const REACH = 100_000;
 const SLIDE = [`translateY(${REACH}px)`, `translateY(${-REACH}px)`];
 const TIMES_WIDTH = 60;
-const EVENTS_BESIDE_FROM = 680;
 
-/** Every message, disk write and event before the playhead, on a time axis. */
+/** Every message, disk write and failure before the playhead, on a time axis. */
 export function AllEvents(): ReactNode {
   const { dispatch, frames, store } = usePage();
   const world = useSampledWorld();
@@ -51,11 +50,9 @@ export function AllEvents(): ReactNode {
   const pastUs = LANES_WINDOW_US / level;
 
   const names = world?.nodeNames;
-  const isNarrow = width < EVENTS_BESIDE_FROM;
-  const end = isNarrow ? width : Math.round(width * 0.6);
   const frame = useMemo(
-    () => frameOf((names?.length ?? 0) + 1, width, { start: TIMES_WIDTH, end }),
-    [names, width, end],
+    () => frameOf((names?.length ?? 0) + 1, width, { start: TIMES_WIDTH, end: width }),
+    [names, width],
   );
   const lanes = useMemo(
     () => [
@@ -75,9 +72,9 @@ export function AllEvents(): ReactNode {
     if (world === null) return { spans: [] };
     const fromUs = (Math.floor((4 * world.nowUs) / pastUs) / 4 - 1) * pastUs;
     const toUs = fromUs + 2 * pastUs;
-    const drawn = eventsLadder(world, { fromUs, toUs, scale, soleNode, isNarrow });
+    const drawn = eventsLadder(world, { fromUs, toUs, scale, soleNode });
     return { ...drawn, rules: [...timeTicks(fromUs, toUs, playheadY / 40, scale), ...drawn.rules] };
-  }, [world, pastUs, scale, soleNode, isNarrow, playheadY]);
+  }, [world, pastUs, scale, soleNode, playheadY]);
 
   const layer = useRef<HTMLDivElement>(null);
   const slide = useTrack(layer, SLIDE);
@@ -145,11 +142,7 @@ export function AllEvents(): ReactNode {
               <Ladder model={model} frame={frame} lit={lit} />
             </svg>
           </div>
-          <div
-            className="all-events-future"
-            style={{ top: playheadY, width: end }}
-            aria-hidden="true"
-          >
+          <div className="all-events-future" style={{ top: playheadY, width }} aria-hidden="true">
             <span ref={clock} />
           </div>
         </div>

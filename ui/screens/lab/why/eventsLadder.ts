@@ -17,8 +17,6 @@ export interface Excerpt {
   readonly scale: (atUs: number) => number;
   /** If set, only this node's messages are drawn, without its fetches and heartbeats. */
   readonly soleNode: string | null;
-  /** Without room for the events' sentences, only faults and failures are shown. */
-  readonly isNarrow?: boolean;
 }
 
 type Drawn = Pick<
@@ -29,12 +27,12 @@ type Drawn = Pick<
 /** With more messages in the view, their lines would merge into a solid band. */
 export const isTooDense = (flights: readonly FlightView[]): boolean => flights.length > 600;
 
-/** Draws a part of the run to scale. All clients share the first lane. */
+/** Draws a part of the run to scale. All clients share the first lane. Only failures are labeled, because the Events tab lists the rest. */
 export function eventsLadder(world: Drawn, excerpt: Excerpt): Required<Omit<LadderModel, "marks">> {
-  const { fromUs, scale, isNarrow = false } = excerpt;
+  const { fromUs, scale } = excerpt;
   const laneOf = (name: string): number => world.nodeNames.indexOf(name) + 1;
   const rules = world.events
-    .filter(({ atUs, tone }) => atUs >= fromUs && (!isNarrow || tone === "bad"))
+    .filter(({ atUs, tone }) => atUs >= fromUs && tone === "bad")
     .slice(-EVENTS_MAX)
     .map(({ atUs, what, tone }): Rule => ({
       kind: "event",
