@@ -2,7 +2,7 @@ import type { PartitionView, SentRecordView } from "@chronik/core/view";
 import type { ReactNode } from "react";
 import { Actionable } from "../marks/Actionable.tsx";
 import { Cell } from "../marks/Cell.tsx";
-import { ClientPill } from "../marks/ClientPill.tsx";
+import { ClientPill, useClientName } from "../marks/ClientPill.tsx";
 import { Fitting, Label, Span } from "../marks/Label.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import { MARGIN } from "./diskLayout.ts";
@@ -27,6 +27,7 @@ const CELLS_MAX = 4;
 /** The records that the producer believes are safe, and the ones that the other replicas hold. */
 export function Footer(props: FooterProps): ReactNode {
   const { band, partition, sent, running, replicas, others } = props;
+  const client = useClientName("Producer");
   const box = useSceneBox();
   const size = Math.max(
     Math.min(band.height * 0.6, box.small * 2.5),
@@ -55,7 +56,7 @@ export function Footer(props: FooterProps): ReactNode {
         <>
           <Actionable
             of="client:c1"
-            label="Producer"
+            label={client}
             x={MARGIN - 3}
             y={y - size / 2 - 3}
             width={pillWidth + 6}
@@ -67,7 +68,7 @@ export function Footer(props: FooterProps): ReactNode {
               y={y}
               width={pillWidth}
               height={size}
-              text="Producer"
+              text={client}
               mark="producer"
             />
           </Actionable>

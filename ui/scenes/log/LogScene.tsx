@@ -23,7 +23,7 @@ import type { LogPicture } from "./picture.ts";
 import { ReadStrip, readStripHeight } from "./ReadStrip.tsx";
 import type { LogSpec } from "./spec.ts";
 import { Actionable } from "../marks/Actionable.tsx";
-import { ClientPill } from "../marks/ClientPill.tsx";
+import { ClientPill, useClientName } from "../marks/ClientPill.tsx";
 import { Label, Line, Span } from "../marks/Label.tsx";
 import type { LogParts, RowParts } from "./LogGuides.tsx";
 
@@ -135,6 +135,7 @@ function pictureSelector(
 /** The client, and the outcome of its latest requests. */
 function ClientRow({ picture: { requests }, layout }: LogParts): ReactNode {
   const { text } = useSceneBox();
+  const client = useClientName("Client");
   const [width, height] = [5.4 * text, 2.3 * text];
   const y = layout.clientY;
   const x = Math.max(width + text, layout.columns[0]?.x ?? 0);
@@ -142,7 +143,7 @@ function ClientRow({ picture: { requests }, layout }: LogParts): ReactNode {
     <>
       <Actionable
         of="client:c1"
-        label="Client"
+        label={client}
         x={2}
         y={y - height / 2}
         width={width}
@@ -154,7 +155,7 @@ function ClientRow({ picture: { requests }, layout }: LogParts): ReactNode {
           y={y}
           width={width}
           height={height}
-          text="Client"
+          text={client}
           mark="client"
         />
       </Actionable>

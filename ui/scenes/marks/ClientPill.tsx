@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { useView } from "../../pageContext.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import { ShapeText } from "./Label.tsx";
 import { placed, toneClass } from "./paint.ts";
@@ -27,4 +28,9 @@ export function ClientPill(props: ClientPillProps): ReactNode {
       </ShapeText>
     </g>
   );
+}
+
+/** The user's client has one name throughout the Lab. A lesson calls it by its role, as its text does. */
+export function useClientName(role: string): string {
+  return useView(({ selection }) => (selection ? "Client c1" : role));
 }

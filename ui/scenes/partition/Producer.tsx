@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import { Actionable } from "../marks/Actionable.tsx";
-import { ClientPill } from "../marks/ClientPill.tsx";
+import { ClientPill, useClientName } from "../marks/ClientPill.tsx";
 import { Fitting, Label, Line, Span } from "../marks/Label.tsx";
 import { placed } from "../marks/paint.ts";
 import { useSceneBox } from "../sceneBox.ts";
@@ -23,6 +23,7 @@ interface ProducerProps {
 export function Producer({ producer, layout, aside }: ProducerProps): ReactNode {
   const { width, small } = useSceneBox();
   const { pill, list, isColumn, settingsY } = layout;
+  const client = useClientName("Producer");
   const [x, y] = centerOf(pill);
   const settings = isColumn ? producer.settings : producer.settings.slice(-1);
   const fates = producer.records.map(({ key, fate }) => `${key}: ${fate.texts[0]}`).slice(-5);
@@ -46,8 +47,8 @@ export function Producer({ producer, layout, aside }: ProducerProps): ReactNode 
         </span>
         {aside}
       </Label>
-      <Actionable of="client:c1" label={["Producer", ...fates].join(". ")} {...pill} isRound>
-        <ClientPill {...pill} x={x} y={y} text="Producer" mark="producer" />
+      <Actionable of="client:c1" label={[client, ...fates].join(". ")} {...pill} isRound>
+        <ClientPill {...pill} x={x} y={y} text={client} mark="producer" />
       </Actionable>
       {isColumn ? (
         <List producer={producer} area={list} />

@@ -10,14 +10,11 @@ export const MARGIN = 12;
 
 const isClient = (lane: string): boolean => !/^n\d+$/.test(lane);
 
-/** With room for it, a sole client that sends records is called the producer. */
-export function lanesOf({ lanes, messages }: Explanation, isRoomy: boolean): readonly Lane[] {
-  const isProducer =
-    isRoomy &&
-    lanes.filter(isClient).length === 1 &&
-    messages.some(({ kind }) => kind === "produce");
+/** With room for it, a sole client has its full name. */
+export function lanesOf({ lanes }: Explanation, isRoomy: boolean): readonly Lane[] {
+  const isFull = isRoomy && lanes.filter(isClient).length === 1;
   return lanes.map((name) => ({
-    name: isProducer && isClient(name) ? "Producer" : name,
+    name: isFull && isClient(name) ? `Client ${name}` : name,
     isClient: isClient(name),
   }));
 }
