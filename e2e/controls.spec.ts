@@ -40,7 +40,7 @@ test("a fourth partition keeps the records of the one in use on the board", asyn
   await cluster.open("?seed=1042&paused=1");
   await page.getByRole("button", { name: "Send a record" }).click();
   await page.getByRole("button", { name: "New topic" }).click();
-  const form = page.getByRole("dialog", { name: "New topic" });
+  const form = page.getByRole("form", { name: "New topic" });
   await form.getByRole("spinbutton", { name: "partitions" }).fill("1");
   await form.getByRole("button", { name: "Create topic" }).click();
   await page.keyboard.press("Escape");

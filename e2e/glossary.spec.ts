@@ -23,6 +23,7 @@ test("a glossary term shows its definition on click and on Enter", async ({ clus
   await expect(leader).toBeFocused();
 
   await cluster.showPanel("Admin");
+  await page.getByRole("button", { name: "Topics", exact: true }).click();
   await cluster.region("Admin").getByRole("button", { name: "min ISR", exact: true }).click();
   await expect(definition).toContainText("acks=all");
   await page.keyboard.press("Escape");

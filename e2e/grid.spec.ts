@@ -43,6 +43,10 @@ test("at every width, all controls are clickable and text fields are readable", 
         await cluster.runCommand("Show the Partition scene");
         await page.getByRole("textbox", { name: "Key" }).fill("order-007");
       } else await cluster.showPanel(panel);
+      const folded = page
+        .getByRole("tabpanel")
+        .getByRole("button", { name: /^(Change:|[A-Z][a-z ]+$)/, expanded: false });
+      await folded.evaluateAll((all: HTMLElement[]) => all.forEach((one) => one.click()));
       const found = await page.locator("button, select, input").evaluateAll(outOfReach);
       faults.push(...found.map((fault) => `${width} px, ${panel}: ${fault}`));
       const isWide = await cluster

@@ -58,6 +58,7 @@ test("in a sandbox, forms work, and a blocked link says so", async ({ page }) =>
   const url = () => page.frames()[1]!.url();
   await frame.getByRole("button", { name: "Send a record" }).click();
   await expect.poll(url).toContain("#run=");
+  await frame.getByRole("button", { name: "Console", exact: true }).click();
   await frame.getByRole("combobox", { name: "command" }).press("Enter");
   await expect(frame.getByRole("log", { name: "Console output" })).toContainText("response from");
   await frame.getByRole("button", { name: "Run", exact: true }).focus();

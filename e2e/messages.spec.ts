@@ -59,7 +59,8 @@ test("a routine message that is not drawn can still be held with the mouse", asy
   page,
 }) => {
   await cluster.open("?seed=1042&paused=1");
-  await page.getByRole("button", { name: "Events", exact: true }).click();
+  await page.getByRole("button", { name: "Tools", exact: true }).click();
+  await page.getByRole("tab", { name: "Events" }).click();
   await page.getByRole("switch", { name: "Routine" }).uncheck();
   await page.keyboard.press("Escape");
   const fetch = cluster.message(/^fetch of orders-\d from n\d to n\d$/).first();

@@ -8,7 +8,6 @@ const SELECTIONS = [
   "Show the Log scene",
   "Show the Ready scene",
   "Show the Partition scene",
-  "Show requests",
 ];
 
 test("a long press opens a node's menu, with items large enough to tap", async ({
@@ -30,7 +29,7 @@ test("a long press opens a node's menu, with items large enough to tap", async (
 test("every control on a phone is at least 44 × 44 pixels", async ({ cluster, page }) => {
   await openPhone(cluster);
   const small: string[] = [];
-  for (const command of SELECTIONS) {
+  for (const command of [...SELECTIONS, "Show requests", "Show topics, nodes and console"]) {
     await cluster.runCommand(command);
     const controls = page.locator("button:visible, select:visible, input:visible");
     small.push(...(await controls.evaluateAll(tooSmall, command)));
@@ -84,7 +83,7 @@ function tooSmall(controls: readonly Element[], where: string): string[] {
     const [x, y] = [(left + right) / 2, (top + bottom) / 2];
     const isWord = control.closest("h1, h2, p") !== null;
     // Ignore the parts that a scrolling panel clips.
-    const frame = control.closest("main")?.getBoundingClientRect();
+    const frame = control.closest("main, [role=tabpanel]")?.getBoundingClientRect();
     const bottomEdge = frame?.bottom ?? innerHeight;
     const topEdge = frame?.top ?? 0;
     const isSeen = control.contains(document.elementFromPoint(x, y));

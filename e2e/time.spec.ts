@@ -77,7 +77,7 @@ test("the event list is searched, jumps to an event, and explains it", async ({
     .getByRole("button", { name: /^Why\?/ })
     .click();
   await expect(page).toHaveURL(/select=why:event:/);
-  await expect(page.getByRole("dialog", { name: "Events" })).toBeHidden();
+  await expect(page.getByRole("tabpanel", { name: "Events" })).toBeHidden();
   await expect(cluster.events().first()).toContainText("started a pre-vote");
 });
 

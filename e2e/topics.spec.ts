@@ -64,6 +64,7 @@ test("with racks, a consumer fetches from the replica in its own rack", async ({
 }) => {
   await cluster.open(ADDRESS);
   await cluster.showPanel("Admin");
+  await page.getByRole("button", { name: "Broker options", exact: true }).click();
   const brokers = page.getByRole("form", { name: "Brokers" });
   await brokers.getByRole("spinbutton", { name: "racks" }).fill("3");
   await brokers.getByRole("checkbox", { name: "fetch from the local rack" }).check();
@@ -72,6 +73,7 @@ test("with racks, a consumer fetches from the replica in its own rack", async ({
   await cluster.runFor(5);
   await cluster.showPanel("Clients");
   const consumer = page.getByRole("form", { name: "New consumer" });
+  await page.getByRole("button", { name: "Change: Consumer", exact: true }).click();
   await consumer.getByRole("radio", { name: "B" }).check({ force: true });
   await consumer.getByRole("button", { name: "Start consumer" }).click();
   await cluster.runUntil(
@@ -83,6 +85,7 @@ test("with racks, a consumer fetches from the replica in its own rack", async ({
 test("a single node runs without Raft", async ({ cluster, page }) => {
   await cluster.open(ADDRESS);
   await cluster.showPanel("Admin");
+  await page.getByRole("button", { name: "Broker options", exact: true }).click();
   const brokers = page.getByRole("form", { name: "Brokers" });
   await brokers.getByRole("checkbox", { name: "single node without Raft" }).check();
   await brokers.getByRole("button", { name: "Restart with these options" }).click();
@@ -102,6 +105,7 @@ test("a replica removed from the ISR with the form rejoins automatically", async
 }) => {
   await cluster.open(ADDRESS);
   await cluster.showPanel("Admin");
+  await page.getByRole("button", { name: "Topics", exact: true }).click();
   const form = page.getByRole("form", { name: "ISR", exact: true });
   const replica = form.getByRole("checkbox", { disabled: false }).first();
   await replica.uncheck();
@@ -122,7 +126,7 @@ test("the network and timers can be configured, and the page assesses the timer 
   page,
 }) => {
   await cluster.open(ADDRESS);
-  await cluster.showPanel("Admin");
+  await cluster.runCommand("Configure the network and timers");
   const dials = page.getByRole("form", { name: "Network" });
   await dials.getByRole("spinbutton", { name: "min latency (ms)" }).fill("100");
   await dials.getByRole("spinbutton", { name: "max latency (ms)" }).fill("200");
@@ -131,6 +135,7 @@ test("the network and timers can be configured, and the page assesses the timer 
   await cluster.runFor(1);
   await expectReplayed(cluster);
 
+  await page.getByRole("button", { name: "Timers", exact: true }).click();
   const timers = page.getByRole("form", { name: "Timers" });
   await timers.getByRole("spinbutton", { name: "election ticks" }).fill("12");
   await expect(timers.getByRole("status", { name: "Verdict" })).not.toBeEmpty();

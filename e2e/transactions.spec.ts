@@ -17,6 +17,7 @@ test("the Lab commits and aborts transactions, which a KIP-848 group reads", asy
   await expect(action("Begin")).toBeVisible();
   await expect(action("Commit")).toBeHidden();
   await cluster.showPanel("Clients");
+  await page.getByRole("button", { name: "Change: Consumer", exact: true }).click();
   await clients.getByRole("checkbox", { name: "KIP-848" }).check();
   await clients.getByRole("checkbox", { name: "read_committed" }).check();
   await clients.getByRole("button", { name: "Start consumer" }).click();

@@ -79,7 +79,8 @@ test("all panels agree on a five-broker cluster with two failed nodes", async ({
     await expect(cluster.events().filter({ hasText: text })).not.toHaveCount(0);
   }
   const listedCount = await cluster.events().count();
-  await page.getByRole("button", { name: "Events", exact: true }).click();
+  await page.getByRole("button", { name: "Tools", exact: true }).click();
+  await page.getByRole("tab", { name: "Events" }).click();
   await page.getByRole("switch", { name: "Routine" }).uncheck();
   await expect(cluster.events().filter({ hasText: "n4 lost power." })).toHaveCount(1);
   expect(await cluster.events().count()).toBeLessThan(listedCount);

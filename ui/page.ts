@@ -93,7 +93,7 @@ export interface PageState {
   readonly boot: "loading" | "ready" | "failed";
 }
 
-/** An object that has grown into its scene, or a panel that replaces the board. */
+/** An object that has grown into its scene, or a place in the sheet of tools. */
 export type Selection =
   | { readonly kind: "log" | "ready" | "disk"; readonly node: string }
   | { readonly kind: "partition"; readonly partition: string }
@@ -102,7 +102,8 @@ export type Selection =
   | { readonly kind: "why"; readonly question: Question }
   | { readonly kind: "message"; readonly message: number }
   /** "messages" is the space-time diagram of all events around the playhead. */
-  | { readonly kind: "messages" | "requests" | "clients" | "faults" | "admin" | "compare" };
+  | { readonly kind: "messages" | "compare" }
+  | { readonly kind: "clients" | "faults" | "requests" | "admin" | "events" };
 
 /** The Workshop's part of the URL. Neither field has been validated. */
 export interface WorkshopRoute {

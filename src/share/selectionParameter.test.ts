@@ -5,6 +5,7 @@ import { parseSelection, withSelection } from "./selectionParameter.ts";
 
 test.each<Selection>([
   { kind: "admin" },
+  { kind: "events" },
   { kind: "ready", node: "n3" },
   { kind: "partition", partition: "a.b-0" },
   { kind: "group", group: "a&b #c: d." },

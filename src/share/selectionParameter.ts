@@ -1,6 +1,6 @@
 import type { Selection } from "../../ui/page.ts";
 
-const PANELS = ["messages", "requests", "clients", "faults", "admin", "compare"] as const;
+const PANELS = ["messages", "requests", "clients", "faults", "admin", "events", "compare"] as const;
 
 /** The value of the URL's `select` parameter, such as "ready:n3" or "why:node:n1@5450000". */
 export function formatSelection(selection: Selection): string {

@@ -1,58 +1,27 @@
 import type { EventView } from "@chronik/core/view";
-import { memo, useRef, useState } from "react";
+import { memo, useState } from "react";
 import type { KeyboardEvent, ReactNode } from "react";
 import { usePage, useView } from "../../pageContext.ts";
 import { useBrush } from "../../shared/brush.ts";
-import { Drawing } from "../../shared/glyph/Icon.tsx";
 import { plainText } from "../../shared/glyph/Rich.tsx";
 import { WholeNames } from "../../shared/glyph/WholeNames.tsx";
-import { useMedia } from "../../shared/hooks/useMotion.ts";
 import { isScrubbing } from "../../shared/isScrubbing.ts";
 import { formatSeconds } from "../../shared/timeText.ts";
-import { Popover } from "../bar/Popover.tsx";
 import { EVENT_SEARCH } from "../focusTargets.ts";
 import { WhyButton } from "../WhyButton.tsx";
 import { Toggle } from "../form/Toggle.tsx";
 import { eventsWith, isKeyEvent, keyEvents } from "./eventSearch.ts";
 import { keyOf } from "../../shared/keys.ts";
 
-const LIST_ICON = ["M6 4h8M6 8h8M6 12h8M2.5 4h.2M2.5 8h.2M2.5 12h.2"];
 const NO_EVENTS: readonly EventView[] = [];
 const SHOWN_MAX = 60;
 /** While scrubbing, only the visible rows are rendered. */
 const DRAGGED_MAX = 12;
 
-/** Opens the event list. While that is closed, its items are still there for screen readers and tests. */
-export function EventsButton(): ReactNode {
-  const [isOpen, setOpen] = useState(false);
-  const box = useRef<HTMLDivElement>(null);
-  const open = (): void => box.current?.querySelector<HTMLElement>("[popover]")?.showPopover();
-  const button = (
-    <>
-      <Drawing shape={LIST_ICON} />
-      <span>Events</span>
-    </>
-  );
+/** While the Events tab is closed, its items are still there for screen readers and tests. */
+export function HiddenEvents(): ReactNode {
   return (
-    <div className="events-button" ref={box} onToggle={(e) => setOpen(e.newState === "open")}>
-      <Popover label="Events" button={button} className="" side="end-side">
-        {(close) => <Events onAsk={close} />}
-      </Popover>
-      {isOpen ? null : <HiddenEvents onFocus={open} />}
-    </div>
-  );
-}
-
-/** Stands in for the search field, so that the command that focuses the field opens the list. */
-function HiddenEvents({ onFocus }: { onFocus: () => void }): ReactNode {
-  return (
-    <section
-      id={EVENT_SEARCH}
-      className="hidden-text"
-      aria-label="What happened"
-      tabIndex={-1}
-      onFocus={onFocus}
-    >
+    <section className="hidden-text events-hidden" aria-label="What happened">
       <ol>
         {useEvents("").map((event) => (
           <HiddenRow key={event.id} event={event} />
@@ -76,18 +45,17 @@ function useEvents(text: string): readonly EventView[] {
 }
 
 interface EventsProps {
-  /** Called after a "Why?". An embedded list leaves it out, and has no such buttons. */
-  readonly onAsk?: () => void;
+  /** Whether the list leads to "Why?" and the space-time diagram. */
+  readonly hasLinks: boolean;
 }
 
 /** The event list, in which a click jumps to the event. */
-export function Events({ onAsk }: EventsProps): ReactNode {
+export function Events({ hasLinks }: EventsProps): ReactNode {
   const { dispatch } = usePage();
   const [text, setText] = useState("");
   const showsRoutine = useView((state) => state.showsRoutine);
   const events = useEvents(text);
-  // On a touch screen, the focus would raise a keyboard over the list.
-  const isTouch = useMedia("(pointer: coarse)");
+  const hasDiagram = useView(({ selection }) => selection?.kind === "messages");
   return (
     <section className="events" aria-label="What happened" onKeyDown={walkRows}>
       <div className="events-head">
@@ -98,7 +66,6 @@ export function Events({ onAsk }: EventsProps): ReactNode {
           aria-keyshortcuts="/"
           placeholder="Find an event"
           autoComplete="off"
-          autoFocus={onAsk !== undefined && !isTouch}
           value={text}
           onChange={(change) => setText(change.target.value)}
         />
@@ -109,6 +76,17 @@ export function Events({ onAsk }: EventsProps): ReactNode {
           onChange={(isShown) => dispatch({ kind: "showRoutine", isShown })}
         />
       </div>
+      {hasLinks ? (
+        <button
+          type="button"
+          className="link tool-link"
+          onClick={() =>
+            dispatch({ kind: "select", selection: { kind: hasDiagram ? "events" : "messages" } })
+          }
+        >
+          {hasDiagram ? "Hide the space-time diagram" : "Show the space-time diagram"}
+        </button>
+      ) : null}
       {events.length === 0 && text !== "" ? (
         <p className="quiet" role="status">
           No recent event matches “{text}”.
@@ -118,11 +96,9 @@ export function Events({ onAsk }: EventsProps): ReactNode {
         {events.map((event, at) => (
           <li key={event.id} className="offers-why">
             <Jump event={event} isExplained={at === 0} />
-            {onAsk === undefined || event.subject === undefined ? null : (
-              <span onClick={onAsk}>
-                <WhyButton subject={event.subject} fact={plainText(event.what)} />
-              </span>
-            )}
+            {hasLinks && event.subject !== undefined ? (
+              <WhyButton subject={event.subject} fact={plainText(event.what)} />
+            ) : null}
           </li>
         ))}
       </ol>
@@ -135,7 +111,7 @@ function walkRows(event: KeyboardEvent<HTMLElement>): void {
   const step = keyOf(event) === "ArrowDown" ? 1 : keyOf(event) === "ArrowUp" ? -1 : 0;
   if (step === 0 || !(event.target instanceof HTMLElement)) return;
   const stops = [
-    ...event.currentTarget.querySelectorAll<HTMLElement>("[type=search], li > button"),
+    ...event.currentTarget.querySelectorAll<HTMLElement>("[type=search], li > :first-child"),
   ];
   const next = stops[stops.indexOf(event.target) + step];
   if (next === undefined) return;

@@ -3,7 +3,6 @@ import { memo } from "react";
 import type { ReactNode } from "react";
 import { usePage, useView } from "../../pageContext.ts";
 import { formatSeconds } from "../../shared/timeText.ts";
-import { EventsButton } from "./Events.tsx";
 import { RunBranches } from "./RunBranches.tsx";
 import { BranchMarks } from "./RunMarks.tsx";
 import type { RunScale } from "./runScale.ts";
@@ -12,14 +11,14 @@ import { Transport } from "./Transport.tsx";
 
 const MIN_SPAN_US = 10_000_000;
 
-/** The Lab's bottom bar: the playback controls, the run's track and the events. */
-export function TimePanel({ withEvents = true }: { withEvents?: boolean }): ReactNode {
+/** The Lab's bottom bar: the playback controls and the run's track. */
+export function TimePanel({ children }: { readonly children?: ReactNode }): ReactNode {
   // While time is paused, the trace hash is the last thing to arrive after any command.
   const isBusy = useView(({ playback, scenario }) =>
     playback.mode === "paused" ? scenario.traceHash === undefined : playback.isActing === true,
   );
   return (
-    <div className="time-bar">
+    <footer className="time-bar">
       <section aria-label="Time" aria-busy={isBusy}>
         <Transport />
         <RunTrack minSpanUs={MIN_SPAN_US}>
@@ -34,8 +33,8 @@ export function TimePanel({ withEvents = true }: { withEvents?: boolean }): Reac
         </RunTrack>
         <ReplayProgress />
       </section>
-      {withEvents ? <EventsButton /> : null}
-    </div>
+      {children}
+    </footer>
   );
 }
 

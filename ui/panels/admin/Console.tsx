@@ -1,16 +1,49 @@
 import type { AdminAnswerView } from "@chronik/core/view";
 import { useEffect, useId, useRef, useState } from "react";
+import type { ReactNode } from "react";
 import { usePage, useView } from "../../pageContext.ts";
 import { Form } from "../../controls/form/Form.tsx";
 import { reveal } from "../../shared/frame.ts";
 
-/** Runs one admin command at a time and shows its response. */
+/** Runs one admin command at a time. */
 export function Console() {
   const { dispatch } = usePage();
-  const refusal = useView((state) => state.commandRefusal);
-  const response = useView((state) => state.world?.adminAnswers.at(-1) ?? null);
   const [line, setLine] = useState("cluster status");
   const list = useId();
+  const submit = (): void => {
+    if (line.trim() !== "") dispatch({ kind: "command", line });
+  };
+  return (
+    <Form className="console" label="Console" onSend={submit}>
+      <label className="field grow">
+        <span className="quiet">command</span>
+        <input
+          className="code"
+          list={list}
+          value={line}
+          maxLength={200}
+          autoComplete="off"
+          autoCapitalize="off"
+          spellCheck={false}
+          onChange={(event) => setLine(event.target.value)}
+        />
+        <datalist id={list}>
+          {COMMANDS.map((command) => (
+            <option key={command}>{command}</option>
+          ))}
+        </datalist>
+      </label>
+      <button type="submit" className="button">
+        Run
+      </button>
+    </Form>
+  );
+}
+
+/** The response to the last admin command, from the console or from a button. */
+export function ConsoleOutput(): ReactNode {
+  const refusal = useView((state) => state.commandRefusal);
+  const response = useView((state) => state.world?.adminAnswers.at(-1) ?? null);
   const answer = useRef<HTMLDivElement>(null);
   const output = refusal ?? (response === null ? "" : `${response.id} ${response.state}`);
   const previousOutput = useRef(output);
@@ -19,46 +52,18 @@ export function Console() {
     if (output !== previousOutput.current) reveal(answer.current);
     previousOutput.current = output;
   }, [output]);
-  const submit = (): void => {
-    if (line.trim() !== "") dispatch({ kind: "command", line });
-  };
   return (
-    <>
-      <Form className="console" label="Console" onSend={submit}>
-        <label className="field grow">
-          <span className="quiet">command</span>
-          <input
-            className="code"
-            list={list}
-            value={line}
-            maxLength={200}
-            autoComplete="off"
-            autoCapitalize="off"
-            spellCheck={false}
-            onChange={(event) => setLine(event.target.value)}
-          />
-          <datalist id={list}>
-            {COMMANDS.map((command) => (
-              <option key={command}>{command}</option>
-            ))}
-          </datalist>
-        </label>
-        <button type="submit" className="button">
-          Run
-        </button>
-      </Form>
-      <div
-        ref={answer}
-        className="console-answer small"
-        role="log"
-        aria-label="Console output"
-        data-request={response?.id}
-        data-state={refusal === null ? commandState(response) : "invalid"}
-      >
-        {refusal === null ? null : <p className="tone-bad">{refusal}</p>}
-        {refusal === null && response !== null ? <AdminResponse response={response} /> : null}
-      </div>
-    </>
+    <div
+      ref={answer}
+      className="console-answer small"
+      role="log"
+      aria-label="Console output"
+      data-request={response?.id}
+      data-state={refusal === null ? commandState(response) : "invalid"}
+    >
+      {refusal === null ? null : <p className="tone-bad">{refusal}</p>}
+      {refusal === null && response !== null ? <AdminResponse response={response} /> : null}
+    </div>
   );
 }
 

@@ -5,6 +5,7 @@ import { FieldForm } from "../../controls/form/FieldForm.tsx";
 import { NumberField } from "../../controls/form/NumberField.tsx";
 import { BrokerOptions } from "./BrokerOptions.tsx";
 import { useAct, usePage, useView } from "../../pageContext.ts";
+import { Fold } from "./Fold.tsx";
 import { OptionField } from "./OptionField.tsx";
 import { timingVerdict } from "./timing.ts";
 import type { Timing } from "./timing.ts";
@@ -21,14 +22,21 @@ export function Dials() {
   if (network === null) return null;
   const { latencyMinUs, latencyMaxUs } = network;
   const timing = { ...defaults, ...options, latencyMinUs, latencyMaxUs };
+  const restarts = <p className="quiet">A change starts a new run with seed {seed}.</p>;
   return (
     <>
-      <h2>Network (applies immediately)</h2>
-      <NetworkForm key={JSON.stringify(network)} network={network} />
-      <h2>Timers (new run with seed {seed})</h2>
-      <TimerForm key={JSON.stringify(timing)} timing={timing} seed={seed} />
-      <h2>Brokers (new run with seed {seed})</h2>
-      <BrokerOptions key={JSON.stringify(options)} options={options} seed={seed} />
+      <Fold title="Network" id={DIALS_FIRST}>
+        <p className="quiet">A change applies immediately.</p>
+        <NetworkForm key={JSON.stringify(network)} network={network} />
+      </Fold>
+      <Fold title="Timers">
+        {restarts}
+        <TimerForm key={JSON.stringify(timing)} timing={timing} seed={seed} />
+      </Fold>
+      <Fold title="Broker options">
+        {restarts}
+        <BrokerOptions key={JSON.stringify(options)} options={options} seed={seed} />
+      </Fold>
     </>
   );
 }
@@ -51,7 +59,6 @@ function NetworkForm({ network }: { network: NetworkView }) {
   return (
     <FieldForm label="Network" send="Set network" onSend={set}>
       <NumberField
-        id={DIALS_FIRST}
         label="min latency (ms)"
         value={minMs}
         min={1}

@@ -1,5 +1,5 @@
 import type { NodeView } from "@chronik/core/view";
-import { NodePill } from "../../shared/glyph/NodePill.tsx";
+import { Task } from "../../controls/form/Task.tsx";
 import { Word } from "../../shared/glyph/Word.tsx";
 import { useAct, useView } from "../../pageContext.ts";
 import { differsFromOther, fingerprint } from "./metadataHashes.ts";
@@ -14,51 +14,28 @@ export function Nodes() {
   return (
     <>
       <table className="facts-table nodes-table small" aria-label="Nodes">
-        <thead>
-          <tr>
-            <th scope="col">node</th>
-            <th scope="col">metadata log</th>
-            <th scope="col">broker</th>
-            <th scope="col">
-              <Word of="broker epoch">broker epoch</Word>
-            </th>
-            <th scope="col">metadata hash</th>
-            <th scope="col">
-              <span className="hidden-text">actions</span>
-            </th>
-          </tr>
-        </thead>
         <tbody>
           {nodes.map((name) => (
             <Row key={name} name={name} />
           ))}
         </tbody>
       </table>
-      <div className="buttons-row">
-        {isReal ? null : (
-          <button type="button" className="button" onClick={() => act({ kind: "addNode" })}>
-            Add a node
-          </button>
-        )}
-        <button
-          type="button"
-          className="button"
-          title="Spreads replicas evenly across the brokers"
-          onClick={() => act({ kind: "admin", command: { kind: "rebalance" } })}
-        >
-          Rebalance
-        </button>
-        <button
-          type="button"
-          className="button"
-          title="Moves leadership back to each partition’s first replica if it is in sync"
-          onClick={() =>
-            act({ kind: "admin", command: { kind: "electPreferredLeaders", topic: null } })
-          }
-        >
-          Elect preferred leaders
-        </button>
-      </div>
+      {isReal ? null : (
+        <Task
+          title="New node"
+          summary="Joins the cluster with an empty disk."
+          verb="Add"
+          action="Add a node"
+          onSend={() => act({ kind: "addNode" })}
+        />
+      )}
+      <Task
+        title="Replicas"
+        summary="Spread them evenly across the brokers."
+        verb="Rebalance"
+        action="Rebalance"
+        onSend={() => act({ kind: "admin", command: { kind: "rebalance" } })}
+      />
     </>
   );
 }
@@ -74,19 +51,21 @@ function Row({ name }: { name: string }) {
   const isDown = node.process !== "running";
   return (
     <tr>
-      <th scope="row">
-        <NodePill node={name} />
-      </th>
+      <th scope="row">{name}</th>
       <td>
-        {node.hasNoReplica
-          ? "no replica"
-          : node.membership === "outside"
-            ? "not a member"
-            : node.membership}
-      </td>
-      <td className={isDown || node.isFenced ? "tone-bad" : ""}>{brokerText(node)}</td>
-      <td>{node.brokerEpoch}</td>
-      <td>
+        <p>
+          {node.hasNoReplica
+            ? "no replica"
+            : node.membership === "outside"
+              ? "not a member"
+              : node.membership}
+          , <span className={isDown || node.isFenced ? "tone-bad" : ""}>{brokerText(node)}</span>
+          {node.brokerEpoch ? (
+            <>
+              , <Word of="broker epoch">epoch</Word> {node.brokerEpoch}
+            </>
+          ) : null}
+        </p>
         <StateHash node={node} differs={differs} />
       </td>
       <td>
@@ -127,12 +106,13 @@ interface StateHashProps {
 /** A node's metadata hash, with an identicon for comparing hashes at a glance. */
 function StateHash({ node, differs }: StateHashProps) {
   const { metadataHash, applied } = node;
-  if (metadataHash === "") return <span className="quiet">unknown</span>;
+  if (metadataHash === "") return <span className="quiet">metadata unknown</span>;
   const title = differs
     ? `Nodes that applied entry ${applied} should have identical metadata, but they differ`
     : `CRC-32C of the metadata after entry ${applied}`;
   return (
-    <span className={differs ? "state-hash tone-bad" : "state-hash"} title={title}>
+    <span className={differs ? "state-hash tone-bad" : "state-hash quiet"} title={title}>
+      metadata
       <svg width={4 * CELL} height={4 * CELL} aria-hidden="true">
         <path fill="currentColor" d={fingerprint(metadataHash, CELL)} />
       </svg>

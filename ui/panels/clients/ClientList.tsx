@@ -7,19 +7,16 @@ const FACTS_MAX = 4;
 
 export function ClientList() {
   const clients = useView((state) => state.world?.clients ?? NO_CLIENTS);
-  if (clients.length === 0) {
-    return (
-      <p className="small quiet">
-        You are c1. Producers and consumers that you start here run on their own.
-      </p>
-    );
-  }
+  if (clients.length === 0) return null;
   return (
-    <ul className="client-list small" aria-label="Running clients">
-      {clients.map((client) => (
-        <Client key={client.name} client={client} />
-      ))}
-    </ul>
+    <>
+      <h2>Running</h2>
+      <ul className="tool-list" aria-label="Running clients">
+        {clients.map((client) => (
+          <Client key={client.name} client={client} />
+        ))}
+      </ul>
+    </>
   );
 }
 
@@ -32,14 +29,16 @@ function Client({ client }: { client: ClientView }) {
   const stop = (crash: boolean): void => act({ kind: "stopClient", client: id, crash });
   return (
     <li>
-      <span>
-        <b>{name}</b> {what},{" "}
-        <span className={state === "failed" ? "tone-bad" : "quiet"}>{state}</span>
-      </span>
-      <span className="quiet grow cut-short" title={texts.join(", ")}>
-        {texts.slice(0, FACTS_MAX).join(", ")}
-        {rest > 0 ? ` and ${rest} more` : ""}
-      </span>
+      <div className="grow">
+        <p>
+          <b>{name}</b> {what},{" "}
+          <span className={state === "failed" ? "tone-bad" : "quiet"}>{state}</span>
+        </p>
+        <p className="quiet client-facts" title={texts.join(", ")}>
+          {texts.slice(0, FACTS_MAX).join(", ")}
+          {rest > 0 ? ` and ${rest} more` : ""}
+        </p>
+      </div>
       {kind === "guest" ? (
         <button
           type="button"

@@ -1,23 +1,33 @@
 import type { LossView } from "@chronik/core/view";
 import { ONLY_WATCHED } from "../../controls/command/realBrokers.ts";
 import { useView } from "../../pageContext.ts";
+import { reveal } from "../../shared/frame.ts";
+import { FaultsPanel } from "../faults/FaultsPanel.tsx";
+import { Requests } from "../request/Requests.tsx";
 import { ClientList } from "./ClientList.tsx";
 import { Groups } from "./Groups.tsx";
 import { Pending } from "./Pending.tsx";
 import { StartClients } from "./StartClients.tsx";
 import { Transactions } from "./Transactions.tsx";
 
-/** Running producers and consumers, their groups, and lost records. */
+/** The Clients tab. It scrolls to the part that is selected. */
 export function ClientsPanel() {
   const isWatched = useView((state) => state.realBrokers === "watched");
+  const kind = useView(({ selection }) => selection?.kind);
   return (
-    <section className="cluster" aria-label="Clients">
-      <Transactions />
-      {isWatched ? <p className="small quiet">{ONLY_WATCHED}</p> : <StartClients />}
+    <section aria-label="Clients">
+      <h2 ref={kind === "clients" ? reveal : null}>Start a client</h2>
+      {isWatched ? <p className="quiet">{ONLY_WATCHED}</p> : <StartClients />}
       <ClientList />
-      <Pending />
+      <Transactions />
       <Groups />
+      {isWatched ? null : <FaultsPanel />}
+      <div ref={kind === "requests" ? reveal : null}>
+        <h2>Requests</h2>
+        <Requests />
+      </div>
       <Losses />
+      <Pending />
     </section>
   );
 }

@@ -1,10 +1,11 @@
 import { useState } from "react";
+import type { ReactNode } from "react";
 import { transactionalProducer } from "../../controls/command/transactionCommands.ts";
 import { ACKS, ACKS_CHOICES } from "../../controls/form/acks.ts";
 import type { AcksChoice } from "../../controls/form/acks.ts";
-import { FieldForm } from "../../controls/form/FieldForm.tsx";
 import { CheckField, ChoiceField, TextField } from "../../controls/form/fields.tsx";
 import { NumberField } from "../../controls/form/NumberField.tsx";
+import { Task } from "../../controls/form/Task.tsx";
 import { topicOf } from "../../shared/partitionName.ts";
 import type { PageState } from "../../page.ts";
 import { usePage, useView } from "../../pageContext.ts";
@@ -25,34 +26,45 @@ export function StartClients() {
   const topics = [...new Set(names.map(topicOf))].filter((name) => !name.startsWith("__"));
   const [chosen, setChosen] = useState("");
   const topic = topics.includes(chosen) ? chosen : (topics[0] ?? "");
+  if (topic === "") return <p className="quiet">A client needs a topic, and there is none yet.</p>;
+  const topicField = (
+    <label className="field">
+      <span className="quiet">topic</span>
+      <select value={topic} onChange={(event) => setChosen(event.target.value)}>
+        {topics.map((name) => (
+          <option key={name}>{name}</option>
+        ))}
+      </select>
+    </label>
+  );
   return (
     <>
-      <label className="field">
-        <span className="quiet">topic</span>
-        <select value={topic} onChange={(event) => setChosen(event.target.value)}>
-          {topics.map((name) => (
-            <option key={name}>{name}</option>
-          ))}
-        </select>
-      </label>
-      <StartProducer topic={topic} />
-      <StartConsumer topic={topic} />
-      <StartTransactional topic={topic} />
+      <StartProducer topic={topic} topicField={topicField} />
+      <StartConsumer topic={topic} topicField={topicField} />
+      <StartTransactional />
     </>
   );
 }
 
-function StartProducer({ topic }: { topic: string }) {
+interface StartProps {
+  readonly topic: string;
+  readonly topicField: ReactNode;
+}
+
+function StartProducer({ topic, topicField }: StartProps) {
   const { dispatch } = usePage();
   const [recordsPerSecond, setRate] = useState(10);
   const [acks, setAcks] = useState<AcksChoice>("all");
   const [idempotent, setIdempotent] = useState(true);
   const isIdempotent = idempotent && acks === "all";
   return (
-    <FieldForm
+    <Task
+      title="Producer"
+      summary={`${recordsPerSecond} ${recordsPerSecond === 1 ? "record" : "records"}/s to ${topic}, acks=${acks}${acks === "all" && !idempotent ? ", not idempotent" : ""}.`}
       label="New producer"
-      send="Start producer"
-      disabled={topic === ""}
+      verb="Start"
+      action="Start producer"
+
       onSend={() =>
         dispatch({
           kind: "startClient",
@@ -66,6 +78,7 @@ function StartProducer({ topic }: { topic: string }) {
         })
       }
     >
+      {topicField}
       <NumberField
         label="records/s"
         value={recordsPerSecond}
@@ -81,11 +94,11 @@ function StartProducer({ topic }: { topic: string }) {
         disabled={acks !== "all"}
         onChange={setIdempotent}
       />
-    </FieldForm>
+    </Task>
   );
 }
 
-function StartConsumer({ topic }: { topic: string }) {
+function StartConsumer({ topic, topicField }: StartProps) {
   const { dispatch } = usePage();
   const [group, setGroup] = useState("readers");
   const racks = useView(racksText).split(" ");
@@ -94,6 +107,12 @@ function StartConsumer({ topic }: { topic: string }) {
   const [isIncremental, setIncremental] = useState(false);
   const [isReadCommitted, setReadCommitted] = useState(false);
   const name = group.trim();
+  const summary = [
+    `Reads ${topic} ${name === "" ? "without a group" : `in the group ${name}`}`,
+    isIncremental && name !== "" && "KIP-848",
+    isReadCommitted && "read_committed",
+    rack !== NO_RACK && `rack ${rack}`,
+  ];
   const start = (): void => {
     const client = {
       kind: "startConsumer",
@@ -105,7 +124,15 @@ function StartConsumer({ topic }: { topic: string }) {
     dispatch({ kind: "startClient", client: rack === NO_RACK ? client : { ...client, rack } });
   };
   return (
-    <FieldForm label="New consumer" send="Start consumer" disabled={topic === ""} onSend={start}>
+    <Task
+      title="Consumer"
+      summary={`${summary.filter(Boolean).join(", ")}.`}
+      label="New consumer"
+      verb="Start"
+      action="Start consumer"
+      onSend={start}
+    >
+      {topicField}
       <TextField label="group" className="grow" value={group} onChange={setGroup} />
       <CheckField
         label="KIP-848"
@@ -123,12 +150,12 @@ function StartConsumer({ topic }: { topic: string }) {
       {racks[0] === "" ? null : (
         <ChoiceField label="rack" value={rack} values={[NO_RACK, ...racks]} onChange={setRack} />
       )}
-    </FieldForm>
+    </Task>
   );
 }
 
 /** Real brokers do not report their transaction logs, so the page could not show the result. */
-function StartTransactional({ topic }: { topic: string }) {
+function StartTransactional() {
   const { dispatch } = usePage();
   const [id, setId] = useState("payments");
   const isReal = useView(({ realBrokers }) => realBrokers != null);
@@ -138,13 +165,16 @@ function StartTransactional({ topic }: { topic: string }) {
     dispatch({ kind: "select", selection: { kind: "transaction", transactionalId: id.trim() } });
   };
   return (
-    <FieldForm
+    <Task
+      title="Transactional producer"
+      summary={id.trim() === "" ? "Needs an id." : `With the id ${id.trim()}.`}
       label="New transactional producer"
-      send="Start transactional producer"
-      disabled={topic === "" || id.trim() === ""}
+      verb="Start"
+      action="Start transactional producer"
+      disabled={id.trim() === ""}
       onSend={start}
     >
       <TextField label="id" className="grow" value={id} onChange={setId} />
-    </FieldForm>
+    </Task>
   );
 }

@@ -58,6 +58,7 @@ export function FaultForm() {
       isPrimary
       onSend={() => act(draftToFault(isUnlimited ? { ...draft, times: UNLIMITED } : draft))}
     >
+      <p className="quiet wide">A fault hits the requests that match all its fields.</p>
       <Choice label="effect" options={effects} {...bind("effect")} />
       <Choice label="request" options={APIS} {...bind("api")} />
       <Choice label="error" options={ERRORS} {...bind("error")} />

@@ -1,7 +1,12 @@
 import type { RequestFaultView } from "@chronik/core/view";
+import { useState } from "react";
+import type { ReactNode } from "react";
 import { unsupportedReason } from "../../controls/command/realBrokers.ts";
 import { lostAcknowledgment } from "../../controls/command/requestFaultCommands.ts";
+import { CheckField } from "../../controls/form/fields.tsx";
+import { Task } from "../../controls/form/Task.tsx";
 import { useAct, usePage, useView } from "../../pageContext.ts";
+import { reveal } from "../../shared/frame.ts";
 import { selectPartition } from "../../shared/selectPartition.ts";
 import { FaultForm } from "./FaultForm.tsx";
 
@@ -9,15 +14,28 @@ const NO_FAULTS: readonly RequestFaultView[] = [];
 
 /** Injects faults into client requests, and lists them with their hits. */
 export function FaultsPanel() {
+  const { dispatch } = usePage();
   const disabledReason = useView(({ realBrokers }) =>
     realBrokers == null ? null : unsupportedReason("injectFault", realBrokers),
   );
+  const isSelected = useView(({ selection }) => selection?.kind === "faults");
   return (
-    <section className="cluster request-faults" aria-label="Faults">
+    <section ref={isSelected ? reveal : null} className="request-faults" aria-label="Faults">
+      <h2>Break the next request</h2>
       {disabledReason === null ? (
         <>
-          <Demonstration />
-          <FaultForm />
+          <LoseAcknowledgment />
+          <button
+            type="button"
+            className="link tool-link"
+            aria-expanded={isSelected}
+            onClick={() =>
+              dispatch({ kind: "select", selection: { kind: isSelected ? "clients" : "faults" } })
+            }
+          >
+            Another fault…
+          </button>
+          {isSelected ? <FaultForm /> : null}
           <FaultList />
         </>
       ) : (
@@ -27,42 +45,39 @@ export function FaultsPanel() {
   );
 }
 
-function Demonstration() {
+function LoseAcknowledgment(): ReactNode {
   const { dispatch, store } = usePage();
   const hasPartition = useView((state) => selectPartition(state) !== null);
-  const start = (idempotent: boolean): void => {
+  const [idempotent, setIdempotent] = useState(false);
+  const start = (): void => {
     for (const effect of lostAcknowledgment(store.getState(), idempotent)) {
-      if (effect.kind === "intent") dispatch(effect.intent);
+      if (effect.kind === "intent" && effect.intent.kind === "act") dispatch(effect.intent);
     }
   };
   return (
-    <div className="buttons-row small" role="group" aria-label="Lose an acknowledgment">
-      <span className="grow">Lose an acknowledgment</span>
-      {[false, true].map((idempotent) => (
-        <button
-          key={`${idempotent}`}
-          type="button"
-          className="button small-button"
-          title="Sends a record to the selected partition and drops the response, so that c1 retries"
-          disabled={!hasPartition}
-          onClick={() => start(idempotent)}
-        >
-          {idempotent ? "with" : "without"} idempotence
-        </button>
-      ))}
-    </div>
+    <Task
+      title="Lose its acknowledgment"
+      summary={`c1 retries, ${idempotent ? "with" : "without"} idempotence.`}
+      verb="Try"
+      action={`Try a lost acknowledgment ${idempotent ? "with" : "without"} idempotence`}
+      disabled={!hasPartition}
+      onSend={start}
+    >
+      <CheckField
+        label="idempotent"
+        title="Stores a retried batch only once"
+        checked={idempotent}
+        onChange={setIdempotent}
+      />
+    </Task>
   );
 }
 
 function FaultList() {
   const faults = useView(({ world }) => world?.requestFaults ?? NO_FAULTS);
-  if (faults.length === 0) {
-    return (
-      <p className="small quiet">A fault hits the client requests that match all its fields.</p>
-    );
-  }
+  if (faults.length === 0) return null;
   return (
-    <ul className="fault-list small" aria-label="Request faults">
+    <ul className="tool-list" aria-label="Request faults">
       {faults.toReversed().map((fault) => (
         <Fault key={fault.id} {...fault} />
       ))}

@@ -16,8 +16,6 @@ export function RequestPanel() {
   const list = useView(listTitle);
   const isNodeList = useView(({ inspected }) => inspected?.kind === "node");
   const inspection = useView((state) => state.world?.inspection ?? null);
-  const isInspecting = useView(({ inspected }) => inspected !== null);
-  if (!isInspecting) return null;
   return (
     <section className="cluster" aria-label="Request">
       <button

@@ -9,6 +9,7 @@ import { hasFailed } from "../../panels/request/requestRows.ts";
 import type { RequestRow } from "../../panels/request/requestRows.ts";
 import { useOutcomeText, useRequestRows } from "../../panels/request/Requests.tsx";
 import { requestName, requestTitle, shortResponseText } from "../../panels/request/requestText.ts";
+import { useTab } from "../../screens/lab/tools/tabs.ts";
 import { countText } from "../../shared/countText.ts";
 import { useList } from "../../shared/hooks/useList.ts";
 import { Choice } from "./marks.tsx";
@@ -17,23 +18,24 @@ import { SentTile } from "./PartitionColumn.tsx";
 /** The interactive client and its newest request. The earlier requests are listed only for screen readers. */
 export const ProducerRow = memo(function ProducerRow(): ReactNode {
   const [newest, ...earlier] = useRequestRows();
-  const running = useView(
-    ({ world }) => world?.clients.filter(({ kind }) => kind === "producer").length ?? 0,
-  );
+  // The Clients tab is the list of requests while it is open.
+  const isList = useTab() !== "clients";
   const kind = newest?.request.kind ?? "produce";
-  const producers = running > 1 ? `${running} producers` : "Producer";
   // An error name or an admin command may cover the acknowledged records, instead of being cut off.
   const isLong = newest !== undefined && (kind !== "produce" || hasFailed(newest.request));
   return (
-    <section className={isLong ? "board-producer is-long" : "board-producer"} aria-label="Requests">
+    <section
+      className={isLong ? "board-producer is-long" : "board-producer"}
+      aria-label={isList ? "Requests" : undefined}
+    >
       <Choice
         of="client:c1"
-        selects={{ kind: "requests" }}
+        selects={{ kind: "clients" }}
         className="board-pill"
-        title="Show all requests"
+        title="Show clients, faults and requests"
         tabIndex={0}
       >
-        {kind === "produce" ? producers : kind === "fetch" ? "Consumer" : "Client"}
+        Client c1
       </Choice>
       {newest === undefined ? null : (
         <>
@@ -41,7 +43,7 @@ export const ProducerRow = memo(function ProducerRow(): ReactNode {
             <li>
               <Newest {...newest} />
             </li>
-            {earlier.map((row) => (
+            {(isList ? earlier : []).map((row) => (
               <li key={row.request.id} className="hidden-text">
                 <RequestText {...row} />
               </li>

@@ -2,10 +2,11 @@ import type { WorldView } from "@chronik/core/view";
 import { groups } from "d3-array";
 import { memo } from "react";
 import type { ReactNode } from "react";
-import { Popover } from "../../controls/bar/Popover.tsx";
+import { selects } from "../../controls/command/panelCommands.ts";
+import { perform } from "../../controls/command/perform.ts";
+import { TOPICS } from "../../controls/focusTargets.ts";
 import { WhyButton } from "../../controls/WhyButton.tsx";
-import { useAct, useView } from "../../pageContext.ts";
-import { NewTopic } from "../../panels/admin/NewTopic.tsx";
+import { useAct, usePage, useView } from "../../pageContext.ts";
 import { useBrush } from "../../shared/brush.ts";
 import { countText } from "../../shared/countText.ts";
 import { Drawing } from "../../shared/glyph/Icon.tsx";
@@ -58,20 +59,7 @@ export const Partitions = memo(function Partitions(props: PartitionsProps): Reac
         </h2>
         {isCompact ? <RecentChange /> : null}
         {isCompact ? <Legend /> : null}
-        {canChange && !isEmbedded ? (
-          <Popover
-            label="New topic"
-            className="board-add"
-            side="end-side"
-            button={
-              <>
-                <Drawing shape={PLUS} /> Topic
-              </>
-            }
-          >
-            {() => <NewTopic />}
-          </Popover>
-        ) : null}
+        {canChange && !isEmbedded ? <AddTopic /> : null}
       </div>
       {names.length === 0 ? (
         <NoTopics canCreate={canChange} />
@@ -270,6 +258,18 @@ function Acknowledged({ topic }: { readonly topic: string }): ReactNode {
         <b>{countText(waiting)}</b> waiting
       </span>
     </p>
+  );
+}
+
+/** Leads to the form in the Cluster tab. */
+function AddTopic(): ReactNode {
+  const page = usePage();
+  const open = (): void =>
+    perform({ disabledReason: null, does: selects({ kind: "admin" }, TOPICS) }, page);
+  return (
+    <button type="button" className="button bare board-add" aria-label="New topic" onClick={open}>
+      <Drawing shape={PLUS} /> Topic
+    </button>
   );
 }
 

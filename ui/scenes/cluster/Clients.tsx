@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { newestRequest } from "../../panels/request/requestText.ts";
-import { useView } from "../../pageContext.ts";
+import { usePage, useView } from "../../pageContext.ts";
 import { Actionable } from "../marks/Actionable.tsx";
 import { Arrow } from "../marks/Arrow.tsx";
 import { Label } from "../marks/Label.tsx";
@@ -66,19 +66,28 @@ interface PillProps {
 }
 
 function Pill({ name, at: { x, y }, em, more }: PillProps): ReactNode {
+  const { dispatch } = usePage();
+  const isInLab = useView(({ density, embed }) => density === "lab" && embed === null);
+  const showClients = (): void => dispatch({ kind: "select", selection: { kind: "clients" } });
   const label = useView(({ world }) => {
     const client = world?.clients.find((one) => one.name === name);
     return client === undefined ? name : `${name}, ${client.what}, ${client.state}`;
   });
   const title = useView(({ world }) => {
     const client = world?.clients.find((one) => one.name === name);
-    if (client === undefined) return "Producer";
+    if (client === undefined) return `Client ${name}`;
     return client.kind === "guest" ? client.what || name : `${client.kind} ${name}`;
   });
   const [width, height] = [WIDTH, 2.3 * em];
   const box = { x: x - width / 2, y: y - height / 2, width, height };
   return (
-    <Actionable of={`client:${name}`} label={`Client ${label}`} {...box} isRound>
+    <Actionable
+      of={`client:${name}`}
+      label={`Client ${label}`}
+      {...box}
+      isRound
+      onSelect={isInLab ? showClients : undefined}
+    >
       <g className="mark-pill mark-client">
         <rect {...box} rx={height / 2} />
         <Label

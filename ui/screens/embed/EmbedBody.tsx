@@ -11,6 +11,8 @@ import { Actions } from "../lab/Actions.tsx";
 import { Announcer } from "../lab/Announcer.tsx";
 import { Cluster } from "../lab/Cluster.tsx";
 import { Subject } from "../lab/Subject.tsx";
+import { useTab } from "../lab/tools/tabs.ts";
+import { Tools } from "../lab/tools/Tools.tsx";
 
 const BOARD_PARTS: Partial<Record<PanelName, readonly BoardPart[]>> = {
   log: ["log"],
@@ -24,6 +26,7 @@ export function EmbedBody({ panels }: { readonly panels: readonly PanelName[] })
   const isWhy = useView(({ selection }) => selection?.kind === "why");
   const isMessage = useView(({ selection }) => selection?.kind === "message");
   const isSelected = useView(({ selection }) => selection !== null);
+  const tab = useTab();
   const parts = useMemo(() => panels.flatMap((name) => BOARD_PARTS[name] ?? []), [panels]);
   const has = (name: PanelName): boolean => panels.includes(name);
   return (
@@ -38,9 +41,10 @@ export function EmbedBody({ panels }: { readonly panels: readonly PanelName[] })
         <Cluster hasRing={has("cluster")} />
         {parts.length > 0 || isSelected ? <Subject parts={parts} /> : null}
         {(has("partitions") && !isWhy) || isMessage ? <Actions /> : null}
-        {has("events") ? <Events /> : null}
+        {tab === null ? null : <Tools tab={tab} />}
+        {has("events") && tab !== "events" ? <Events hasLinks={false} /> : null}
       </main>
-      {has("time") ? <TimePanel withEvents={false} /> : null}
+      {has("time") ? <TimePanel /> : null}
       <Announcer />
     </>
   );

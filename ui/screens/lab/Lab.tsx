@@ -1,26 +1,36 @@
 import type { ReactNode } from "react";
 import { TopBar } from "../../controls/bar/TopBar.tsx";
+import { HiddenEvents } from "../../controls/time/Events.tsx";
 import { TimePanel } from "../../controls/time/TimePanel.tsx";
 import { useView } from "../../pageContext.ts";
 import { Actions } from "./Actions.tsx";
 import { Announcer } from "./Announcer.tsx";
 import { Cluster } from "./Cluster.tsx";
 import { Subject } from "./Subject.tsx";
+import { showsBoard, useTab } from "./tools/tabs.ts";
+import { Tools } from "./tools/Tools.tsx";
+import { ToolsButton } from "./tools/ToolsButton.tsx";
 import { WhyActions } from "./why/WhyActions.tsx";
 
-/** The Lab: a headline, the ring and actions, beside the board or a selection. lab.css arranges them. */
+/** The Lab: a headline, the ring or the tools, and actions, beside the board or a selection. lab.css arranges them. */
 export function Lab(): ReactNode {
   const isWhy = useView(({ selection }) => selection?.kind === "why");
-  const isSelected = useView(({ selection }) => selection !== null);
+  const hasBoard = useView(showsBoard);
+  const tab = useTab();
+  const layout = tab !== null ? "has-tools" : hasBoard ? "" : "has-selection";
   return (
     <>
       <TopBar />
-      <main className={isSelected ? "lab-body has-selection" : "lab-body"}>
+      <main className={`lab-body ${layout}`}>
         <Cluster hasRing />
+        {tab === null ? null : <Tools tab={tab} />}
         <div className="lab-controls">{isWhy ? <WhyActions /> : <Actions />}</div>
         <Subject />
+        {tab === "events" ? null : <HiddenEvents />}
       </main>
-      <TimePanel />
+      <TimePanel>
+        <ToolsButton isOpen={tab !== null} />
+      </TimePanel>
       <Announcer />
     </>
   );

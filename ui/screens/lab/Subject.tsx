@@ -2,10 +2,7 @@ import { useEffect, useMemo, useRef } from "react";
 import type { ReactNode } from "react";
 import type { Selection } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
-import { AdminPanel } from "../../panels/admin/AdminPanel.tsx";
-import { ClientsPanel } from "../../panels/clients/ClientsPanel.tsx";
 import { ComparePanel } from "../../panels/compare/ComparePanel.tsx";
-import { FaultsPanel } from "../../panels/faults/FaultsPanel.tsx";
 import { RequestPanel } from "../../panels/request/RequestPanel.tsx";
 import { Requests } from "../../panels/request/Requests.tsx";
 import { Board, HiddenBoard } from "../../scenes/board/Board.tsx";
@@ -15,6 +12,7 @@ import type { SceneSpec } from "../../scenes/scene.ts";
 import { lazyWithFallback } from "../../shared/lazy.ts";
 import { missingReason, selectionTitle } from "./selection.ts";
 import { SelectionHead } from "./SelectionHead.tsx";
+import { showsBoard, useTab } from "./tools/tabs.ts";
 import { AllEvents } from "./why/AllEvents.tsx";
 import { WhySteps } from "./why/WhySteps.tsx";
 import { takeFocus } from "../../shared/frame.ts";
@@ -29,7 +27,6 @@ const ALL_PARTS: readonly BoardPart[] = ["log", "ready", "partitions", "requests
 const SHOWN_BY: Partial<Record<Selection["kind"], readonly BoardPart[]>> = {
   ready: ["ready"],
   partition: ["partitions", "requests"],
-  requests: ["requests"],
 };
 
 /** The board, or the selection that replaces it. */
@@ -39,6 +36,8 @@ export function Subject({
   readonly parts?: readonly BoardPart[];
 }): ReactNode {
   const selection = useView((state) => state.selection);
+  const hasBoard = useView(showsBoard);
+  const listsRequests = useTab() === "clients";
   const box = useRef<HTMLDivElement>(null);
   const shown = useRef(selection);
   // The control that changed the selection is usually gone, and the focus with it.
@@ -50,20 +49,25 @@ export function Subject({
   }, [selection]);
   const kind = selection?.kind;
   const hidden = useMemo(
-    () => parts.filter((part) => kind !== undefined && !SHOWN_BY[kind]?.includes(part)),
-    [parts, kind],
+    () =>
+      parts.filter((part) =>
+        part === "requests" && listsRequests
+          ? false
+          : kind !== undefined && !SHOWN_BY[kind]?.includes(part),
+      ),
+    [parts, kind, listsRequests],
   );
   return (
     <div
       ref={box}
       className="subject"
       role="group"
-      aria-label={selectionTitle(selection)}
+      aria-label={selectionTitle(hasBoard ? null : selection)}
       data-selection={kind ?? "overview"}
       tabIndex={-1}
     >
-      {selection === null ? (
-        <Board parts={parts} />
+      {selection === null || hasBoard ? (
+        parts.length > 0 && <Board parts={parts} />
       ) : (
         <>
           <SelectionHead selection={selection} />
@@ -92,18 +96,12 @@ function Selected({ selection }: { readonly selection: Selection }): ReactNode {
         </div>
       );
     case "requests":
-      return (
-        <div className="request-columns">
-          <Requests />
-          <RequestPanel />
-        </div>
-      );
+      return <RequestPanel />;
     case "clients":
-      return <ClientsPanel />;
     case "faults":
-      return <FaultsPanel />;
     case "admin":
-      return <AdminPanel />;
+    case "events":
+      return null;
     case "compare":
       return <ComparePanel />;
     default:

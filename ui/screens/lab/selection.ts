@@ -5,11 +5,12 @@ export const NODE_SCENES = { log: "Log", ready: "Ready", disk: "Disk" } as const
 const PANEL_TITLES = {
   why: "Why?",
   message: "Message",
-  messages: "All events",
+  messages: "Space-time diagram",
   requests: "Requests",
   clients: "Clients",
-  faults: "Request faults",
-  admin: "Admin",
+  faults: "Clients",
+  admin: "Cluster",
+  events: "Events",
   compare: "Comparison",
 } as const;
 

@@ -16,6 +16,7 @@ import { readySteps, timeCommands } from "../../controls/command/timeCommands.ts
 import { playDisabledReason } from "../../controls/time/playButton.ts";
 import type { PageState } from "../../page.ts";
 import { leaderOf } from "../../scenes/cluster/group.ts";
+import { showsBoard } from "./tools/tabs.ts";
 
 /**
  * The buttons beside the selection, in order. Each is a command whose `short` is its label and whose `section` is
@@ -29,8 +30,8 @@ export function selectionActions(state: PageState): readonly Command[] {
 
 /** The values that the actions depend on. The overview's rarely change, which saves work in every frame. */
 export function actionInputs(state: PageState): readonly unknown[] {
-  const { selection, world, realBrokers } = state;
-  if (selection !== null) return [state];
+  const { world, realBrokers } = state;
+  if (!showsBoard(state)) return [state];
   const leader = crownedNode(state);
   return [realBrokers, world?.nodeNames, world?.cuts, leader?.name, leader?.process];
 }
