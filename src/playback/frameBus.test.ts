@@ -16,15 +16,15 @@ const changing = { runs: true, changes: true };
 describe("the frame bus", () => {
   test("animates on every frame, and updates readouts when the page is already re-rendering", () => {
     const { frames, travels, readouts } = subscribed();
-    for (let us = 1; us <= 9; us++) frames.emit(us, us % 2 === 0 ? changing : calm);
-    expect(travels).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9]);
-    expect(readouts).toEqual([4, 8]);
+    for (let us = 1; us <= 12; us++) frames.emit(us, us % 2 === 0 ? changing : calm);
+    expect(travels).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]);
+    expect(readouts).toEqual([6, 12]);
   });
 
   test("eventually updates readouts even if nothing else changes", () => {
     const { frames, readouts } = subscribed();
-    for (let us = 1; us <= 13; us++) frames.emit(us, calm);
-    expect(readouts).toEqual([6, 12]);
+    for (let us = 1; us <= 19; us++) frames.emit(us, calm);
+    expect(readouts).toEqual([9, 18]);
   });
 
   test("updates readouts immediately while paused", () => {

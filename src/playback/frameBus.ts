@@ -1,11 +1,11 @@
 import type { FramePace, PagePort } from "../../ui/pageContext.ts";
 
 /**
- * During playback, readouts update about 15 times per second: after 4 frames if the page is already
- * re-rendering, and otherwise after 6.
+ * During playback, readouts update about 10 times per second: after 6 frames if the page is already
+ * re-rendering, and otherwise after 9.
  */
-const READOUT_FRAMES = 4;
-const READOUT_FRAMES_MAX = 6;
+const READOUT_FRAMES = 6;
+const READOUT_FRAMES_MAX = 9;
 
 export interface FrameBus extends Readonly<PagePort["frames"]> {
   /**

@@ -56,7 +56,7 @@ function setUp() {
   } as unknown as PageState);
   const frames = createFrameBus();
   const player = new Player({ port: () => port, store, frames, playback });
-  let wallMs = 0;
+  let wallMs = 1_000;
   return {
     sent,
     store,
@@ -108,7 +108,7 @@ describe("live playback", () => {
     page.playback.send({ type: "play" });
     for (let frame = 0; frame < 60; frame++) page.tick();
     expect(page.sent).toHaveLength(1);
-    expect(page.frames.nowUs()).toBe(1_000_000 + 50_000 / 4);
+    expect(page.frames.nowUs()).toBe(1_000_000 + 90_000 / 4);
     page.answer({ nowUs: 1_002_000, endUs: 1_002_000 });
     page.tick();
     expect(page.sent).toHaveLength(2);

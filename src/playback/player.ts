@@ -16,10 +16,10 @@ const FRAME_MS = 20;
 const FRAME_MAX_MS = 200;
 /** The time that such a frame counts for. */
 const STALLED_FRAME_MS = 50;
-/** Animations run in every frame, but new data is requested only about every other frame. */
-const ADVANCE_MS = 25;
+/** Animations run in every frame, but new data is requested only about every third frame. */
+const ADVANCE_MS = 45;
 /** How far the shown time may be ahead of the world, in wall-clock time, unless one frame takes longer. */
-const LEAD_MAX_MS = 50;
+const LEAD_MAX_MS = 90;
 /** Once the pointer has rested this long, the exact state under it is simulated. */
 const REST_MS = 120;
 /** The refresh interval of the compared branch. */

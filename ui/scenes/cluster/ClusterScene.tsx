@@ -1,6 +1,7 @@
 import type { RaftView, WorldView } from "@chronik/core/view";
 import type { ReactNode } from "react";
 import { usePage, useView } from "../../pageContext.ts";
+import { isPlaying } from "../../shared/isPlaying.ts";
 import { Drawing } from "../marks/Drawing.tsx";
 import type { SceneProps } from "../scene.ts";
 import { useSceneBox } from "../sceneBox.ts";
@@ -61,9 +62,7 @@ export function ClusterScene({
   const cut = useView(({ world }) => world?.cuts[0]?.nodes);
   const isRecorded = useView(isRecording);
   const phase = useView(({ lesson }) => lesson?.phase);
-  const isPlaying = useView(
-    ({ playback }) => playback.mode === "live" || playback.mode === "replaying",
-  );
+  const plays = useView(isPlaying);
   const members = nodes === undefined ? [] : membersOf({ nodes, logs });
   const group = raft?.followed ?? null;
   if (raft === undefined || network === undefined) return null;
@@ -177,7 +176,7 @@ export function ClusterScene({
         members={members}
         group={group?.group ?? undefined}
         ends={ends}
-        isOnlyNamed={before !== null && !isPlaying}
+        isOnlyNamed={before !== null && !plays}
       />
     </Drawing>
   );
