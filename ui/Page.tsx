@@ -29,7 +29,6 @@ export function Page() {
   const embed = useView((state) => (state.lesson === null ? state.embed : null));
   const hasProblem = useView((state) => state.problem !== null);
   const isEdited = useView((state) => state.editedCode !== null && !isCovered(state));
-  const hasToast = useView((state) => state.toast !== null);
   const isOwn = screen === "workshop" || screen === "nodeRun";
   // A report includes the caption in its own text.
   const hasCaption = useView(({ caption }) => caption !== "") && screen !== "report" && !isOwn;
@@ -47,7 +46,7 @@ export function Page() {
       {hasCaption ? <Caption /> : null}
       {embed !== null ? <EmbedBody panels={embed} /> : Screen === undefined ? null : <Screen />}
       {Dialog === null || isOwn ? null : <Dialog onClose={closeDialog} />}
-      {hasToast ? <Toast /> : null}
+      <Toast />
     </div>
   );
 }

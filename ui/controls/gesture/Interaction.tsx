@@ -100,10 +100,18 @@ function listen({ store, dispatch }: PagePort, perform: Perform): () => void {
     event.stopPropagation();
     dispatch({ kind: "cutDraft", nodes: toggled(cutDraft, name) });
   };
+  // A screen reader's press looks like a click of the mouse, except that its `mouseup` counts no clicks.
+  let isRealPointer = false;
+  const onMouseUp = ({ detail }: MouseEvent): void => void (isRealPointer = detail > 0);
+  const onClick = (event: MouseEvent): void => {
+    if (isRealPointer) releaseClicked(event);
+    isRealPointer = false;
+  };
   const listeners = new AbortController();
   const { signal } = listeners;
   document.addEventListener("click", onDraftClick, { signal, capture: true });
-  document.addEventListener("click", releaseClicked, { signal });
+  window.addEventListener("mouseup", onMouseUp, { signal, capture: true });
+  document.addEventListener("click", onClick, { signal });
   document.addEventListener("contextmenu", onMenu, { signal });
   document.addEventListener("dblclick", onMenu, { signal });
   document.addEventListener("keydown", onEnter, { signal, capture: true });

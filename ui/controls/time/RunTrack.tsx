@@ -7,6 +7,7 @@ import { usePage, useView } from "../../pageContext.ts";
 import { termClass } from "../../scenes/marks/hues.ts";
 import { useReadout } from "../../shared/hooks/useMotion.ts";
 import { useSize } from "../../shared/hooks/useSize.ts";
+import { isPlaying } from "../../shared/isPlaying.ts";
 import { formatSeconds } from "../../shared/timeText.ts";
 import { axisSpanUs, placeBands, runScale } from "./runScale.ts";
 import type { RunScale } from "./runScale.ts";
@@ -43,6 +44,7 @@ export function RunTrack(props: RunTrackProps): ReactNode {
   const endUs = (): number => store.getState().playback.endUs;
   const seek = (atUs: number): void => dispatch({ kind: "seek", atUs: Math.min(endUs(), atUs) });
 
+  const plays = useView(isPlaying);
   // A live run grows in every frame, so its end is a readout instead of a reason to render.
   useView(({ playback }) => (playback.mode === "live" ? null : playback.endUs));
   useReadout((nowUs) => {
@@ -52,7 +54,9 @@ export function RunTrack(props: RunTrackProps): ReactNode {
     simulated.current.style.clipPath = `inset(0 ${Math.floor(width - filled)}px 0 0)`;
     handle.current.style.transform = `translateX(${Math.round(scale(nowUs))}px)`;
     handle.current.setAttribute("aria-valuenow", String(Math.round(nowUs / 1000)));
-    handle.current.setAttribute("aria-valuetext", formatSeconds(nowUs));
+    // A screen reader speaks every new value of the focused slider.
+    if (!plays || document.activeElement !== handle.current)
+      handle.current.setAttribute("aria-valuetext", formatSeconds(nowUs));
     handle.current.setAttribute("aria-valuemax", String(Math.round(endUs() / 1000)));
   });
 

@@ -14,28 +14,32 @@ export function Toast() {
     const timer = setTimeout(() => dispatch({ kind: "dismissToast" }), SHOWN_MS);
     return () => clearTimeout(timer);
   }, [toast, dispatch]);
-  if (toast === null) return null;
+  // Screen readers ignore a live region that is inserted together with its text.
   return (
-    <div className="toast" role="status" key={toast.id}>
-      <p>
-        <b>
-          <WholeNames text={toast.text} />
-        </b>{" "}
-        {toast.detail}
-      </p>
-      {toast.undo ? (
-        <button type="button" className="button" onClick={() => dispatch({ kind: "undo" })}>
-          Undo
-        </button>
-      ) : null}
-      <button
-        type="button"
-        className="button icon-only"
-        aria-label="Dismiss"
-        onClick={() => dispatch({ kind: "dismissToast" })}
-      >
-        <Icon name="bad" />
-      </button>
+    <div className="toast-region" role="status">
+      {toast === null ? null : (
+        <div className="toast" key={toast.id}>
+          <p>
+            <b>
+              <WholeNames text={toast.text} />
+            </b>{" "}
+            {toast.detail}
+          </p>
+          {toast.undo ? (
+            <button type="button" className="button" onClick={() => dispatch({ kind: "undo" })}>
+              Undo
+            </button>
+          ) : null}
+          <button
+            type="button"
+            className="button icon-only"
+            aria-label="Dismiss"
+            onClick={() => dispatch({ kind: "dismissToast" })}
+          >
+            <Icon name="bad" />
+          </button>
+        </div>
+      )}
     </div>
   );
 }

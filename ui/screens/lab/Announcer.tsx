@@ -1,26 +1,22 @@
-import { useEffect, useRef, useState } from "react";
-import { plainText } from "../../shared/glyph/Rich.tsx";
+import type { ReactNode } from "react";
+import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
+import { plainText } from "../../shared/glyph/Rich.tsx";
 
-const APART_MIN_MS = 1_000;
-
-/** Announces the newest event to screen readers, at most once per second. */
-export function Announcer() {
-  const newest = useView((state) => state.world?.events.at(-1) ?? null);
-  const [text, setText] = useState("");
-  const announcedAtMs = useRef(0);
-  useEffect(() => {
-    if (newest === null) return;
-    const waitMs = Math.max(0, announcedAtMs.current + APART_MIN_MS - performance.now());
-    const timer = setTimeout(() => {
-      announcedAtMs.current = performance.now();
-      setText(`${plainText(newest.what)} ${plainText(newest.why)}`);
-    }, waitMs);
-    return () => clearTimeout(timer);
-  }, [newest]);
+/** Reads the headline to screen readers. */
+export function Announcer(): ReactNode {
+  const text = useView(announcement);
   return (
-    <div className="hidden-text" role="status" aria-live="polite" aria-label="Announcements">
+    <div className="hidden-text" role="status" aria-label="Announcements">
       {text}
     </div>
   );
+}
+
+function announcement({ sentence, message, playback, world }: PageState): string {
+  // A step in Manual mode has no toast, so its headline is read once it ends, even if it is unchanged.
+  if (sentence === null || (playback.isActing && world?.raft.followed?.isManual)) return "";
+  const ofMessage = message === "missing" ? undefined : message?.headline;
+  if (ofMessage !== undefined) return plainText(ofMessage);
+  return `${plainText(sentence.what)} ${plainText(sentence.why)}`;
 }

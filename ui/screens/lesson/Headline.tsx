@@ -1,7 +1,7 @@
 import { useEffect, useRef } from "react";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import { Icon } from "../../shared/glyph/Icon.tsx";
-import { headingOf } from "./heading.ts";
+import { announcementOf, headingOf } from "./heading.ts";
 import type { LessonState } from "./lesson.ts";
 import { Markup } from "./Markup.tsx";
 import { withoutMarkup } from "./spans.ts";
@@ -13,7 +13,7 @@ const KEEPS_FOCUS =
 
 /** The headline, which takes the focus whenever the lesson moves on. */
 export function Headline({ lesson }: { lesson: LessonState }) {
-  const { name, step, phase, sentence, reason, exercise, why } = lesson;
+  const { name, step, phase, exercise, why } = lesson;
   const { text, grade, outcome } = headingOf(lesson);
   const heading = useRef<HTMLHeadingElement>(null);
   // Asking for the hint removes the button that had the focus.
@@ -24,7 +24,6 @@ export function Headline({ lesson }: { lesson: LessonState }) {
     focusedAt.current = place;
     if (document.activeElement?.closest(KEEPS_FOCUS) == null) takeFocus(heading.current);
   }, [place]);
-  const news = phase === "watch" ? `${sentence} ${reason}` : (exercise?.failure ?? exercise?.hint);
   return (
     <div className="lesson-head" data-lesson-text>
       <h1 ref={heading} tabIndex={-1} className={grade ?? ""}>
@@ -45,7 +44,7 @@ export function Headline({ lesson }: { lesson: LessonState }) {
         </p>
       )}
       <div className="hidden-text" role="status">
-        {withoutMarkup(news ?? "")}
+        {withoutMarkup(announcementOf(lesson))}
       </div>
     </div>
   );

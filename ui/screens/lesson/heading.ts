@@ -22,3 +22,12 @@ export function headingOf({ phase, sentence, verdict, exercise }: LessonState): 
     ? { text: "Correct", grade: "right", outcome: sentence }
     : { text: "Not quite", grade: "wrong", outcome: sentence };
 }
+
+/** The text for screen readers, which do not notice a change of a headline that already has the focus. */
+export function announcementOf(lesson: LessonState): string {
+  const { phase, reason, exercise } = lesson;
+  const { text, outcome } = headingOf(lesson);
+  if (phase === "watch") return `${text} ${reason}`;
+  const detail = outcome || (exercise?.failure ?? exercise?.hint ?? "");
+  return detail === "" ? text : `${text}. ${detail}`;
+}
