@@ -9,10 +9,7 @@ async function open(page: Page): Promise<Cluster> {
   return cluster;
 }
 
-async function backToStory(page: Page): Promise<void> {
-  await page.getByRole("button", { name: "Menu" }).click();
-  await page.getByRole("button", { name: "Back to the Story" }).click();
-}
+const showLessons = (page: Page) => page.getByRole("button", { name: "Lessons" }).click();
 
 async function retry(page: Page): Promise<void> {
   await page.unrouteAll();
@@ -31,7 +28,7 @@ test("panels and dialogs work offline, and a screen that fails to download shows
   await expect(page.getByRole("dialog", { name: "Share" })).toBeVisible();
   await page.keyboard.press("Escape");
 
-  await backToStory(page);
+  await showLessons(page);
   const notice = page.getByRole("alert").filter({ hasText: "the server is not responding" });
   await expect(notice).toHaveCount(1);
   await notice.getByRole("button", { name: "Try again" }).click();
@@ -83,13 +80,15 @@ test("after a new release, an open page offers to reload and keeps its run", asy
   const { name } = await cluster.leader();
   await cluster.kill(name);
   await expect.poll(() => page.url()).toContain("#run=");
-  await backToStory(page);
+  await showLessons(page);
   const notice = page.getByRole("alert");
   await expect(notice).toContainText(
     "A new release is available. Reload to continue. Your run is saved.",
   );
   await page.unrouteAll();
   await notice.getByRole("button", { name: "Reload" }).click();
+  await expect(page.getByRole("heading", { name: /^Raft and Kafka/ })).toBeVisible();
+  await page.goBack();
   await expect(cluster.node(name)).toHaveAccessibleName(/without power/);
 });
 

@@ -37,7 +37,7 @@ test.describe("under a subpath", () => {
     test(`"${address}" links to ${guide}`, async ({ page, context }) => {
       await page.goto(`${FOLDER}${address}`);
       await expect(title(page)).toHaveText(heading);
-      if (address.includes("seed")) await press(page, "Menu");
+      await press(page, "Menu");
       const opening = context.waitForEvent("page");
       await page.getByRole("link", { name: "Guide" }).click();
       const opened = await opening;
@@ -64,6 +64,7 @@ test.describe("under a subpath", () => {
 
   test("a guide embeds a lesson, and follows the page's theme", async ({ page }) => {
     await page.goto(`${FOLDER}?lessons`);
+    await press(page, "Menu");
     await page.getByRole("button", { name: "Use the dark theme" }).click();
     await page.goto(`${FOLDER}manual/election.html#let-a-lesson-guide-you`);
     await expect(page.locator("html")).toHaveCSS("color-scheme", "dark");

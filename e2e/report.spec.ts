@@ -41,10 +41,12 @@ test("a failed test's report explains why the client had to wait", async ({
   const told = page.getByRole("region", { name: "What happened" });
   await expect(told).toContainText(/No order was acknowledged for \d+\.\d{3}\ss\./);
   await expect(told).toContainText(caption);
+  await page.getByRole("button", { name: "Menu", exact: true }).click();
   await expect(page.getByRole("link", { name: "Guide" })).toHaveAttribute(
     "href",
     "manual/test-cluster.html",
   );
+  await page.keyboard.press("Escape");
   await expect(told).toContainText(/n\d became the partition leader after \d+\.\d{3}\ss\./);
 
   // The report opens where the client recovers, and each step is one click away.
@@ -71,8 +73,7 @@ test("a failed test's report explains why the client had to wait", async ({
   await page.setViewportSize({ width: 1440, height: 900 });
   await page.getByRole("button", { name: "See what your-service sent" }).click();
   await expect(cluster.region("Request")).toContainText("Produce");
-  await page.getByRole("button", { name: "Menu", exact: true }).click();
-  await page.getByRole("button", { name: "Back to the Story" }).click();
+  await page.getByRole("button", { name: "Back to the report" }).click();
   await page.getByRole("button", { name: "Play from the power failure" }).click();
   await expect(page.getByRole("button", { name: "Pause" })).toBeVisible();
 });

@@ -94,7 +94,7 @@ test("the Lab runs edited code, marks it, and shares it only as shipped code", a
   await expect(cluster.region("What happened")).toContainText("was violated", SLOW);
   await expect(cluster.region("What happened")).toContainText("started a pre-vote");
   await expect(cluster.region("What happened")).not.toContainText("does not increase the term");
-  await expect(page).toHaveURL(/\?workshop=up-to-date-check$/);
+  await expect(page).toHaveURL(/\?view=lab&workshop=up-to-date-check$/);
   await button(page, "Share").click();
   await expect(page.getByRole("dialog")).toContainText("This run uses edited code");
   await expect(button(page, "Copy link")).toBeHidden();

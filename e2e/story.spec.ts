@@ -5,11 +5,6 @@ import { expect, test } from "./cluster.ts";
 const headline = (page: Page) => page.getByRole("heading", { level: 1 });
 const slowly = { timeout: 60_000 };
 
-async function backToStory(page: Page): Promise<void> {
-  await page.getByRole("button", { name: "Menu", exact: true }).click();
-  await page.getByRole("button", { name: "Back to the Story" }).click();
-}
-
 /** Opens the result's "Why?", goes to its first step, and closes it. */
 async function explainResult(page: Page): Promise<void> {
   const clock = page.locator("[role=timer]");
@@ -84,18 +79,16 @@ test("switching to the Lab keeps the current time and the open question", async 
   await expect(page.getByRole("region", { name: "Partitions" })).toBeVisible();
   await expect(question).toBeVisible();
   await expect(clock).toHaveText(moment ?? "");
-  await backToStory(page);
+  await page.getByRole("button", { name: "Back to the lesson" }).click();
   await expect(headline(page)).toHaveText("Both replicas are down.");
   await expect(clock).toHaveText(moment ?? "");
 });
 
-test("without a lesson, a node has a short menu, and “More…” opens the full one", async ({
+test("in a lesson, a node has a short menu, and “More…” opens the full one", async ({
   cluster,
   page,
 }) => {
-  await page.goto("/?seed=1042");
-  await backToStory(page);
-  await expect(page.getByRole("region", { name: "What you can do" })).toBeVisible();
+  await page.goto("/?lesson=first-visit&step=2-result");
   await cluster.node("n3").click();
   await expect(page.getByRole("menuitem").last()).toHaveText("More…");
   await page.getByRole("menuitem", { name: "Power off n3" }).click();
@@ -114,7 +107,7 @@ for (const [name, width, height, about] of [
   ["a window", 1280, 720, "What is this?"],
   ["a phone", 390, 844, "Menu"],
 ] as const) {
-  test(`Story mode explains Raft and Chronik, and has no axe violations, in ${name}`, async ({
+  test(`a lesson explains Raft and Chronik, and has no axe violations, in ${name}`, async ({
     page,
   }) => {
     await page.setViewportSize({ width, height });

@@ -246,7 +246,7 @@ test("the Workshop loads on demand, follows Back, and works by keyboard", async 
 
   await page.goto("/?workshop=apend-entries");
   await expect(page.getByRole("alert")).toContainText("“Append entries”, is shown instead");
-  await button(page, "Lab").click();
+  await button(page, "Open the Lab").click();
   await expect(cluster.leaderGlyph()).toBeVisible();
 });
 

@@ -1,6 +1,8 @@
 import { useStore } from "zustand";
 import { DIALOGS } from "./controls/bar/dialogs.ts";
-import { useScreen } from "./screens/screens.ts";
+import { selectScreen, useScreen } from "./screens/screens.ts";
+import type { ScreenName } from "./screens/screens.ts";
+import { useArrival } from "./screens/useArrival.ts";
 import { useBrushing } from "./shared/brush.ts";
 import { closeDialog, dialogStore } from "./controls/command/perform.ts";
 import { Interaction } from "./controls/gesture/Interaction.tsx";
@@ -13,7 +15,7 @@ import { Toast } from "./panels/notice/Toast.tsx";
 import { useView } from "./pageContext.ts";
 import { Caption } from "./panels/share/Caption.tsx";
 import { useFileDrop } from "./panels/share/fileDrop.ts";
-import { isCovered } from "./shared/isCovered.ts";
+import { isInLab } from "./route.ts";
 import "./styles/index.css";
 
 /** The screen shown when the page is embedded in an iframe. */
@@ -21,23 +23,31 @@ const EmbedBody = lazyWithFallback(
   async () => (await import("./screens/embed/EmbedBody.tsx")).EmbedBody,
 );
 
+const GRIDS: Readonly<Record<ScreenName, string>> = {
+  index: "story",
+  lesson: "story",
+  experiment: "story",
+  report: "story",
+  lab: "lab",
+  workshop: "workshop",
+  nodeRun: "nodeRun",
+};
+
 /** The root component. It handles layout only; each child subscribes to the state it shows. */
 export function Page() {
   const { name: screen, Screen } = useScreen();
   const isPhone = useIsPhone();
-  // An embedded lesson is a Story screen.
-  const embed = useView((state) => (state.lesson === null ? state.embed : null));
+  // An embedded lesson has its own layout.
+  const embed = useView((state) => (isInLab(state) && state.lesson === null ? state.embed : null));
   const hasProblem = useView((state) => state.problem !== null);
-  const isEdited = useView((state) => state.editedCode !== null && !isCovered(state));
-  const isOwn = screen === "workshop" || screen === "nodeRun";
-  // A report includes the caption in its own text.
-  const hasCaption = useView(({ caption }) => caption !== "") && screen !== "report" && !isOwn;
+  const isEdited = useView((state) => state.editedCode !== null && isInLab(state));
+  const hasCaption = useView((state) => state.caption !== "" && isInLab(state));
+  useArrival(useView(selectScreen) === screen);
   const dialog = useStore(dialogStore);
   useBrushing();
   useFileDrop();
   const Dialog = dialog === null ? null : DIALOGS[dialog];
-  const grid =
-    embed !== null ? "embed" : screen === "report" || screen === "experiment" ? "story" : screen;
+  const grid = embed === null ? GRIDS[screen] : "embed";
   return (
     <div className={`app ${grid}${isPhone ? " phone" : ""}`}>
       <Definitions />
@@ -45,7 +55,7 @@ export function Page() {
       {isEdited ? <EditedCode /> : hasProblem ? <Problem /> : null}
       {hasCaption ? <Caption /> : null}
       {embed !== null ? <EmbedBody panels={embed} /> : Screen === undefined ? null : <Screen />}
-      {Dialog === null || isOwn ? null : <Dialog onClose={closeDialog} />}
+      {Dialog === null ? null : <Dialog onClose={closeDialog} />}
       <Toast />
     </div>
   );

@@ -12,15 +12,18 @@ import type {
   WorldView,
 } from "@chronik/core/view";
 import type { Counterexample, Edit } from "@chronik/core/workshop";
-import type { Paper } from "./screens/learn/lessonAddress.ts";
+import type { AcksChoice } from "./controls/form/acks.ts";
+import type { Destination, Route } from "./route.ts";
 import type { LessonIntent, LessonProgress, LessonState } from "./screens/lesson/lesson.ts";
-import type { NodeRunPort } from "./screens/nodeRun/nodeRun.ts";
 
 /**
  * Everything that the page shows. `src` provides it; `ui` reads it through `useView` and dispatches intents.
  * Nothing else passes between the two.
  */
 export interface PageState {
+  readonly route: Route;
+  /** A new object whenever another screen or run is shown, and null on the first. Back and Forward are not `isNew`. */
+  readonly arrival: { readonly isNew: boolean } | null;
   /** Null until the worker sends its first frame. */
   readonly world: WorldView | null;
   /** The status line. During playback, each text stays long enough to be read. */
@@ -55,29 +58,18 @@ export interface PageState {
   readonly brush: string | null;
   /** The nodes that the user has picked to isolate; null when the user is not picking. */
   readonly cutDraft: readonly string[] | null;
+  readonly recordDraft: RecordDraft;
   /** The branch being compared with the current one, or null. */
   readonly comparison: ComparisonState | null;
-  /** The mode: Story shows the cluster with one explanation, Lab shows every panel. */
-  readonly density: "story" | "lab";
   /** The open lesson, or null. */
   readonly lesson: LessonState | null;
   /** The client report for a test's run; "playing" while it is being computed, null for other runs. */
   readonly report: RunReport | "playing" | null;
   readonly lessonProgress: LessonProgress;
-  /** Whether the lesson index is shown instead of the cluster. */
-  readonly showsLessons: boolean;
-  /** The lessons of the class link that is being followed, in order; null for the whole course. */
-  readonly classList: readonly string[] | null;
-  /** The task shown in the Workshop, which covers the cluster; null while the Workshop is closed. */
-  readonly workshop: WorkshopRoute | null;
-  /** The recorded failure of a user's own Raft, which covers the cluster while it is open. */
-  readonly nodeRun?: NodeRunPort | null;
-  /** Set while the simulation runs code that was edited in the Workshop. */
-  readonly editedCode: { readonly title: string } | null;
-  /** The printable view that replaces the index, or null. */
-  readonly paper: Paper | null;
-  /** Projector mode for classrooms: large text, and Space advances. */
-  readonly isProjected: boolean;
+  /** The `step` parameter at which each lesson was left. */
+  readonly lessonSteps: Readonly<Record<string, string>>;
+  /** Set while the simulation runs code that was edited in the Workshop, at `address`. */
+  readonly editedCode: { readonly title: string; readonly address: string } | null;
   /**
    * Set when the page shows real brokers: "watched" is read-only, "changeable" allows client and admin
    * actions, and "owned" also controls their processes.
@@ -105,12 +97,17 @@ export type Selection =
   | { readonly kind: "messages" | "compare" }
   | { readonly kind: "clients" | "faults" | "requests" | "admin" | "events" };
 
-/** The Workshop's part of the URL. Neither field has been validated. */
-export interface WorkshopRoute {
-  /** The ID of an exercise or a bug; "" for the last task shown, or else the next exercise. */
-  readonly task: string;
-  /** The URL's fragment, which holds the code of a shared link; "" if there is none. */
-  readonly hash: string;
+/** The contents of the form that sends a record. */
+interface RecordDraft {
+  /** Null for the next letter. */
+  readonly key: string | null;
+  /** Null for the next number. */
+  readonly value: string | null;
+  readonly acks: AcksChoice;
+  /** The node to send to; "" for the partition leader. */
+  readonly via: string;
+  /** The topic whose partition is chosen by key; null if the user picked a partition. */
+  readonly byKey: string | null;
 }
 
 /** The panels available to an embedded page. The status line and the invariant status are always shown. */
@@ -243,6 +240,7 @@ export type Intent =
   /** Requests the large details of a disk or partition while a panel shows them. */
   | { readonly kind: "lookAt"; readonly what: Partial<LookedAt> }
   | { readonly kind: "cutDraft"; readonly nodes: readonly string[] | null }
+  | { readonly kind: "recordDraft"; readonly part: Partial<RecordDraft> }
   | { readonly kind: "play" | "pause" | "goLive" }
   /** Steps by `by`, or by the selected unit. "moment" steps to the next change of any kind. */
   | { readonly kind: "nextEvent" | "previousEvent"; readonly by?: StepUnit | "moment" }
@@ -254,7 +252,6 @@ export type Intent =
   /** Opens a built-in scenario. `openRun` reopens the cluster with other options. */
   | { readonly kind: "openScenario"; readonly name: string }
   | { readonly kind: "openRun"; readonly seed: number; readonly options: Partial<RunOptions> }
-  | { readonly kind: "openAddress"; readonly search: string; readonly hash: string }
   | { readonly kind: "openFile"; readonly name: string; readonly bytes: Uint8Array }
   /** Opens a run in the Lab, paused at `atUs`, and simulates it with edited code. */
   | {
@@ -264,8 +261,8 @@ export type Intent =
       readonly run: Counterexample["run"];
       readonly atUs: number;
     }
-  /** Returns to the Workshop, or opens the current run on the shipped code. */
-  | { readonly kind: "leaveEdited"; readonly to: "workshop" | "shipped" }
+  /** Opens the current run on the shipped code. */
+  | { readonly kind: "openShipped" }
   | { readonly kind: "share"; readonly what: ShareKind }
   /** `isDone` is false while the user is still typing. */
   | { readonly kind: "setCaption"; readonly caption: string; readonly isDone: boolean }
@@ -281,14 +278,8 @@ export type Intent =
   | { readonly kind: "showRoutine"; readonly isShown: boolean }
   | { readonly kind: "selectNode"; readonly node: string }
   | { readonly kind: "selectPartition"; readonly partition: string }
-  | { readonly kind: "setDensity"; readonly density: PageState["density"] }
-  | { readonly kind: "openLesson"; readonly name: string }
-  | { readonly kind: "showLessons"; readonly isShown: boolean }
-  /** Shows a task in the Workshop; see `WorkshopRoute`. */
-  | { readonly kind: "openWorkshop"; readonly task: string }
-  /** Follows a link to a lesson or to the index, given as a query string. */
-  | { readonly kind: "openLessonLink"; readonly search: string }
-  | { readonly kind: "setProjected"; readonly isProjected: boolean }
+  /** With `replaces`, a screen changes fields of its own route without a new history entry. */
+  | { readonly kind: "navigate"; readonly to: Destination; readonly replaces?: boolean }
   | { readonly kind: "lesson"; readonly intent: LessonIntent }
   | { readonly kind: "brush"; readonly id: string | null }
   | { readonly kind: "setTheme"; readonly theme: PageState["theme"] }

@@ -10,33 +10,20 @@ import { loadLesson } from "../lessons/lessons.ts";
 import { Rehearsal } from "../lessons/play/rehearsal.ts";
 import { FakeWorker } from "../session/fakeWorker.ts";
 import type { FrameMessage } from "../session/protocol.ts";
+import { FakeTab } from "../testing/fakeTab.ts";
 
 const workers: FakeWorker[] = [];
 const copied: string[] = [];
-let address = "";
-/** The browser's history. */
-let visited = { urls: [""], at: 0 };
+let tab: FakeTab;
 let app: App;
 let wallMs = 0;
 
 beforeEach(() => {
   workers.length = 0;
   copied.length = 0;
-  vi.stubGlobal("document", { documentElement: { dataset: {} } });
-  vi.stubGlobal("addEventListener", () => {});
-  // A returning user who chose Lab mode.
-  const stored = (key: string): string | null => (key === "density" ? "lab" : null);
-  vi.stubGlobal("localStorage", { getItem: stored, setItem() {}, removeItem() {} });
-  visited = { urls: [], at: 0 };
-  const replaceState = (_: unknown, __: string, url: string): void => {
-    goTo(url);
-    visited.urls[visited.at] = address;
-  };
-  const pushState = (_: unknown, __: string, url: string): void => {
-    goTo(url);
-    visited = { urls: [...visited.urls.slice(0, visited.at + 1), address], at: visited.at + 1 };
-  };
-  vi.stubGlobal("history", { replaceState, pushState });
+  tab = new FakeTab();
+  // A returning user who has opened the Lab.
+  tab.stored.set("density", "lab");
   vi.stubGlobal("navigator", {
     clipboard: { writeText: (text: string) => Promise.resolve(copied.push(text)) },
   });
@@ -58,14 +45,14 @@ describe("opening the page", () => {
     expect(selectedPartition).toBe("orders-0");
     expect(playback).toMatchObject({ mode: "live", speed: 1 / 4 });
     expect(scenario).toMatchObject({ title: "Three brokers", seed: 1042 });
-    expect(address).toBe("https://example.org/play/?seed=1042");
+    expect(tab.url).toBe("https://example.org/play/?seed=1042");
   });
 
   test("reports an invalid link and opens the default scenario", async () => {
     await start("?seed=7#run=AAAA");
     expect(app.store.getState().problem?.title).toBe("This link cannot be opened.");
     expect(app.store.getState().boot).toBe("ready");
-    expect(address).toBe("https://example.org/play/?seed=1042");
+    expect(tab.url).toBe("https://example.org/play/?seed=1042");
   });
 });
 
@@ -91,12 +78,12 @@ test("a shared link opens at the same time with the same trace hash", async () =
   expect(opened.scenario.traceHash).toBe(shared.scenario.traceHash);
   app.dispatch({ kind: "seek", atUs: 2_000_000 });
   frame();
-  expect(address).toBe(copied[0]);
+  expect(tab.url).toBe(copied[0]);
   app.dispatch({ kind: "act", action: { kind: "kill", node: 2 } });
   frame();
-  await expect.poll(() => address).not.toBe(copied[0]);
+  await expect.poll(() => tab.url).not.toBe(copied[0]);
   // A reload restores the action.
-  await start(new URL(address).search + new URL(address).hash);
+  await start(new URL(tab.url).search + new URL(tab.url).hash);
   const { world, branch } = app.store.getState();
   expect(world?.nodes["n2"]?.process).toBe("crashed");
   expect(branch.name).toBe("A");
@@ -175,7 +162,7 @@ test("opening another run updates the title and resets the selection", async () 
   app.dispatch({ kind: "selectNode", node: "n3" });
   app.dispatch({ kind: "cutDraft", nodes: ["n3"] });
   app.dispatch({ kind: "openRun", seed: 3, options: { nodeCount: 1 } });
-  await expect.poll(() => address).toContain("#run=");
+  await expect.poll(() => tab.url).toContain("#run=");
   frame();
   const { selectedNode, cutDraft, scenario, world } = app.store.getState();
   expect(world?.nodeNames).toEqual(["n1"]);
@@ -185,7 +172,7 @@ test("opening another run updates the title and resets the selection", async () 
   expect(document.title).toContain("1 broker, custom settings");
 
   app.dispatch({ kind: "openSeed", text: "4" });
-  await expect.poll(() => address).toContain("seed=4");
+  await expect.poll(() => tab.url).toContain("seed=4");
   frame();
   expect(app.store.getState().world?.nodeNames).toEqual(["n1"]);
 
@@ -201,14 +188,14 @@ test("applies display parameters from the URL and keeps them there", async () =>
   await start(query);
   const { embed, theme, playback } = app.store.getState();
   expect([embed, theme, playback.speed, playback.mode]).toEqual([["log"], "dark", 2, "paused"]);
-  expect(address).toBe(`https://example.org/play/${query}`);
+  expect(tab.url).toBe(`https://example.org/play/${query}`);
 });
 
 test.each<[Intent, number]>([
   [{ kind: "openScenario", name: "three-brokers" }, 1 / 4],
   [{ kind: "openScenario", name: "five-in-trouble" }, 1 / 200],
   [{ kind: "openRun", seed: 7, options: {} }, 1 / 4],
-  [{ kind: "setDensity", density: "lab" }, 1 / 4],
+  [{ kind: "navigate", to: { screen: "lab" } }, 1 / 4],
 ])("the run that %j opens does not inherit a lesson's speed", async (intent, speed) => {
   await start("?lesson=first-visit");
   app.dispatch({ kind: "setSpeed", speed: 1 / 100 });
@@ -246,6 +233,7 @@ test("a failed assertion shows the seed and a link, and the next run gets a new 
   );
 
   app.dispatch({ kind: "openSeed", text: "8" });
+  await expect.poll(search).toBe("?seed=8");
   frame();
   expect(workers.map(({ terminated }) => terminated)).toEqual([true, false]);
   expect(app.store.getState()).toMatchObject({ boot: "ready", problem: null });
@@ -277,12 +265,11 @@ function frames(count: number): void {
 }
 
 const nowUs = () => app.store.pending().world?.nowUs;
-const search = () => new URL(address).search;
+const search = () => new URL(tab.url).search;
 
 /** Presses the browser's Back (-1) or Forward (1) button. */
 async function travel(by: -1 | 1): Promise<void> {
-  visited.at += by;
-  goTo(visited.urls[visited.at]!);
+  tab.go(by);
   await app.start();
   frames(3);
 }
@@ -292,7 +279,7 @@ const rehearsal = new Rehearsal(await loadLesson(NAME));
 const STEP_COUNT = rehearsal.lesson.steps.length;
 
 test("the first visit shows its cluster before its question, in the state that the question is about", async () => {
-  goTo(`?lesson=${FIRST_VISIT.name}`);
+  tab.push(`?lesson=${FIRST_VISIT.name}`);
   const worker = new FakeWorker();
   app = new App(() => worker, true);
   await app.start();
@@ -310,10 +297,13 @@ test("the first visit shows its cluster before its question, in the state that t
 test("an experiment follows the exercise, leaves the Lab, and has its own history entry", async () => {
   await start("?lesson=any-leader-at-any-price&step=exercise");
   await until("exercise", 2);
-  app.dispatch({ kind: "setDensity", density: "lab" });
+  app.dispatch({ kind: "navigate", to: { screen: "lab" } });
   lesson({ kind: "experiment" });
   await until("experiment", 3);
-  expect(app.store.pending()).toMatchObject({ density: "story", playback: { mode: "paused" } });
+  expect(app.store.pending()).toMatchObject({
+    route: { screen: "lesson" },
+    playback: { mode: "paused" },
+  });
   expect(search()).toBe("?lesson=any-leader-at-any-price&step=experiment");
   await travel(-1);
   await until("exercise", 2);
@@ -327,7 +317,7 @@ describe("a lesson", () => {
   beforeEach(() => start(`?lesson=${NAME}`));
 
   test("asks nothing until its scene is ready", async () => {
-    goTo(`?lesson=${NAME}&step=1-result`);
+    tab.push(`?lesson=${NAME}&step=1-result`);
     app = new App(() => new FakeWorker(), true);
     await app.start();
     expect(lessonState()).toMatchObject({ phase: "opening", question: null, verdict: null });
@@ -336,7 +326,7 @@ describe("a lesson", () => {
   test("waits for a prediction, tells all of its narration, and always ends at the same time", async () => {
     frames(100);
     expect(app.store.getState()).toMatchObject({
-      density: "story",
+      route: { screen: "lesson" },
       playback: { mode: "paused" },
       world: { nowUs: first.start.atUs },
       lesson: {
@@ -402,7 +392,7 @@ describe("a lesson", () => {
     ["Space", "1-result", press("continue"), { kind: "play" }],
     ["Try it", `${STEP_COUNT}-result`, press("continue"), press("hint")],
     ["Try again", "exercise", press("retry"), press("hint")],
-    ["Next lesson", "exercise", { kind: "openLesson", name: NAME }, press("act")],
+    ["Next lesson", "exercise", { kind: "navigate", to: { lesson: NAME } }, press("act")],
   ])("reveals nothing if %s is pressed again and again", async (label, step, once, again) => {
     const isRevealed = () => lessonState()?.phase !== "predict" && hint() !== null;
     await start(`?lesson=${NAME}&step=${step}`);
@@ -454,18 +444,18 @@ describe("a lesson", () => {
     lesson({ kind: "choose", answer: wrong });
     lesson({ kind: "act" });
     await until("result", 0);
-    app.dispatch({ kind: "showLessons", isShown: true });
+    app.dispatch({ kind: "navigate", to: { screen: "index" } });
     expect(search()).toBe("?lessons");
     await travel(-1);
     expect(app.store.pending()).toMatchObject({
-      showsLessons: false,
+      route: { screen: "lesson" },
       lesson: { verdict: { isCorrect: false } },
     });
     await travel(-1);
     expect([lessonState()?.phase, nowUs()]).toEqual(["predict", first.start.atUs]);
     await travel(1);
     await travel(1);
-    expect(app.store.pending().showsLessons).toBe(true);
+    expect(app.store.pending().route.screen).toBe("index");
   });
 
   test("copies the link to its step", async () => {
@@ -484,7 +474,7 @@ describe("a lesson", () => {
       lessonCount: 3,
       next: { name: "two-ask-at-once" },
     });
-    app.dispatch({ kind: "openLesson", name: "two-ask-at-once" });
+    app.dispatch({ kind: "navigate", to: { lesson: "two-ask-at-once" } });
     await expect.poll(search).toBe(`?lesson=two-ask-at-once&projector=1&${list}`);
     expect(lessonState()).toMatchObject({ number: 3, next: null });
   });
@@ -496,7 +486,7 @@ describe("a lesson", () => {
       detail: "The closest match is “Persist before acknowledging”.",
       link: { address: `?lesson=${NAME}` },
     });
-    expect(app.store.pending()).toMatchObject({ density: "story", showsLessons: true });
+    expect(app.store.pending()).toMatchObject({ route: { screen: "index" } });
   });
 
   test("with an unknown step shows an error and the closest step", async () => {
@@ -573,7 +563,7 @@ describe("an exercise", () => {
 
   test("stays solved in the Lab", async () => {
     await solve("first-visit");
-    app.dispatch({ kind: "setDensity", density: "lab" });
+    app.dispatch({ kind: "navigate", to: { screen: "lab" } });
     await until("exercise", firstVisit.steps.length);
     expect(isDone()).toBe(true);
   });
@@ -581,16 +571,16 @@ describe("an exercise", () => {
 
 describe("the first visit", () => {
   beforeEach(() => {
-    vi.stubGlobal("localStorage", { getItem: () => null, setItem() {}, removeItem() {} });
+    tab.stored.clear();
   });
 
   test("starts before the first election, and leads through every result to the exercise", async () => {
     await start("");
     expect(app.store.getState()).toMatchObject({
-      density: "story",
+      route: { screen: "lesson" },
       world: { summary: { leader: null } },
     });
-    expect(address).toBe("https://example.org/play/");
+    expect(tab.url).toBe("https://example.org/play/");
     for (const step of firstVisit.steps.keys()) {
       await until("predict", step);
       lesson({ kind: "choose", answer: 0 });
@@ -602,14 +592,14 @@ describe("the first visit", () => {
     await until("exercise", firstVisit.steps.length);
   });
 
-  test("explains a result in the Story, until the lesson moves on", async () => {
+  test("explains a result on its own screen, until the lesson moves on", async () => {
     await start("?lesson=first-visit&step=2-result");
     app.dispatch({
       kind: "select",
       selection: { kind: "why", question: lessonState()!.why!.question },
     });
     frames(3);
-    expect(app.store.pending().density).toBe("story");
+    expect(app.store.pending().route.screen).toBe("lesson");
     expect(app.store.pending().explanation?.fact).toBe("acknowledged");
     lesson({ kind: "continue" });
     expect(app.store.pending().selection).toBeNull();
@@ -618,17 +608,21 @@ describe("the first visit", () => {
   test("waits for a button press in projector mode", async () => {
     await start("?lesson=first-visit&projector=1");
     frames(100);
-    expect(app.store.getState()).toMatchObject({ isProjected: true, playback: { mode: "paused" } });
+    expect(app.store.getState()).toMatchObject({
+      route: { isProjected: true },
+      playback: { mode: "paused" },
+    });
     expect(lessonState()?.question?.button).not.toBeNull();
     lesson({ kind: "act" });
     await until("result", 0);
   });
 
-  test("stays paused behind the index", async () => {
+  test("is not opened by the index", async () => {
     await start("?lessons");
     frames(100);
     expect(app.store.getState()).toMatchObject({
       playback: { mode: "paused" },
+      world: null,
       lessonProgress: {},
     });
     expect(search()).toBe("?lessons");
@@ -636,11 +630,11 @@ describe("the first visit", () => {
 
   test("opens a cluster with a topic in the Lab", async () => {
     await start("");
-    app.dispatch({ kind: "setDensity", density: "lab" });
+    app.dispatch({ kind: "navigate", to: { screen: "lab" } });
     await expect.poll(search).toBe("?seed=1042");
     frame();
     expect(app.store.pending()).toMatchObject({
-      density: "lab",
+      route: { screen: "lab" },
       lesson: null,
       selectedPartition: "orders-0",
     });
@@ -649,7 +643,7 @@ describe("the first visit", () => {
   test.each(["on screen", "still on its way"])(
     "never appears under the Lab's URL, if its run is %s",
     async (when) => {
-      goTo("https://example.org/play/?lessons");
+      tab.push("?lesson=first-visit");
       const worker = new FakeWorker();
       app = new App(() => worker, true);
       await app.start();
@@ -658,7 +652,7 @@ describe("the first visit", () => {
       if (when !== "on screen") emit.mockImplementation((message) => void late.push(message));
       worker.work();
       emit.mockRestore();
-      app.dispatch({ kind: "setDensity", density: "lab" });
+      app.dispatch({ kind: "navigate", to: { screen: "lab" } });
       await expect.poll(search).toBe("?seed=1042");
       for (const message of late) worker.emit(message);
       expect(app.store.pending().scenario.seed).toBe(1042);
@@ -670,7 +664,7 @@ describe("the first visit", () => {
 });
 
 async function start(path: string): Promise<void> {
-  goTo(`https://example.org/play/${path}`);
+  tab.push(`https://example.org/play/${path}`);
   const create = (): FakeWorker => {
     const worker = new FakeWorker();
     workers.push(worker);
@@ -686,10 +680,4 @@ function frame(): void {
   for (const worker of workers) worker.work();
   wallMs += 16;
   app.tick(wallMs);
-}
-
-function goTo(url: string): void {
-  const { href, search, hash, origin, pathname } = new URL(url, address || undefined);
-  address = href;
-  vi.stubGlobal("location", { search, hash, origin, pathname });
 }

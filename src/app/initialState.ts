@@ -1,13 +1,30 @@
 import type { PageState } from "../../ui/page.ts";
 import { SPEED_DEFAULT } from "../machines/playback.ts";
-import { readAutoSlow, readLessonProgress, readShowsRoutine, readTheme } from "./settings.ts";
-import type { Opening } from "../share/openRequest.ts";
+import type { Loaded } from "../navigation/load.ts";
+import { SEED_DEFAULT } from "../share/openRequest.ts";
+import { readAutoSlow, readProgress, readShowsRoutine, readTheme } from "./settings.ts";
 
-/** The state until the worker's first frame arrives. */
-export function initialState({ scenario, title, options, run }: Opening): PageState {
+/** The preferences and other fields that outlast a run. Every other field starts again with the next one. */
+type Lasting =
+  | "route"
+  | "arrival"
+  | "embed"
+  | "boot"
+  | "playback"
+  | "showsRoutine"
+  | "lessonProgress"
+  | "lessonSteps"
+  | "theme";
+
+/** The state of a new page. */
+export function initialState(): PageState {
   return {
-    world: null,
-    sentence: null,
+    ...runState(null),
+    ...readProgress(),
+    route: { screen: "lab" },
+    arrival: null,
+    embed: null,
+    boot: "loading",
     playback: {
       mode: "paused",
       speed: SPEED_DEFAULT,
@@ -18,37 +35,47 @@ export function initialState({ scenario, title, options, run }: Opening): PageSt
       autoSlow: readAutoSlow(),
       slowedBy: null,
     },
-    scenario: { name: scenario, title, options, seed: run.seed, link: "" },
+    showsRoutine: readShowsRoutine(),
+    theme: readTheme(),
+  };
+}
+
+/** The state of a run until the worker's first frame arrives. */
+export function runState(loaded: Loaded | null): Required<Omit<PageState, Lasting>> {
+  const {
+    scenario: name = "",
+    title = "",
+    options = {},
+    run,
+    caption = "",
+  } = loaded?.opening ?? {};
+  const edited = loaded?.edited;
+  return {
+    world: null,
+    sentence: null,
+    sentenceAtUs: undefined,
+    scenario: { name, title, options, seed: run?.seed ?? SEED_DEFAULT, link: "" },
     branch: { name: "A", others: [], bands: [], marks: [], recordsAtUs: [] },
-    caption: "",
+    caption,
     selection: null,
     selectionsBelow: [],
     explanation: null,
     message: null,
     followed: null,
-    showsRoutine: readShowsRoutine(),
     selectedNode: "n1",
     selectedPartition: null,
     inspected: null,
     commandRefusal: null,
     brush: null,
     cutDraft: null,
+    recordDraft: { key: null, value: null, acks: "all", via: "", byKey: null },
     comparison: null,
-    density: "lab",
     lesson: null,
     report: null,
-    lessonProgress: readLessonProgress(),
-    showsLessons: false,
-    classList: null,
-    workshop: null,
-    editedCode: null,
-    paper: null,
-    isProjected: false,
-    embed: null,
-    isKept: true,
+    editedCode: edited === undefined ? null : { title: edited.title, address: edited.address },
+    realBrokers: null,
+    isKept: edited === undefined,
     toast: null,
     problem: null,
-    theme: readTheme(),
-    boot: "loading",
   };
 }

@@ -12,7 +12,10 @@ import type {
   Selection,
   ShareKind,
 } from "../../ui/page.ts";
-import type { CourseIntent } from "../navigation/course.ts";
+import { isInLab } from "../../ui/route.ts";
+import type { Destination } from "../../ui/route.ts";
+import type { LessonIntent } from "../../ui/screens/lesson/lesson.ts";
+import type { Move } from "../navigation/history.ts";
 import type { EditedRequest } from "../navigation/load.ts";
 import type { OpenRequest } from "../share/openRequest.ts";
 import { parseSeed } from "../share/openRequest.ts";
@@ -23,7 +26,6 @@ import { storeAutoSlow, storeShowsRoutine } from "./settings.ts";
 import type { PageStore } from "./store.ts";
 import { toast } from "./notices.ts";
 import type { Toast } from "./notices.ts";
-import { isCovered } from "../../ui/shared/isCovered.ts";
 
 export interface IntentParts {
   readonly store: PageStore;
@@ -33,11 +35,12 @@ export interface IntentParts {
     "jump" | "send" | "actAndSettle" | "playOn" | "scrub" | "endScrub" | "compare" | "cancel"
   >;
   readonly openSeed: (seed: number) => void;
-  readonly course: (intent: CourseIntent) => void;
+  readonly navigate: (to: Destination, move: Move) => void;
+  readonly lesson: (intent: LessonIntent) => void;
   readonly open: (request: OpenRequest | EditedRequest) => void;
-  readonly select: (selection: Selection | null) => void;
+  readonly select: (selection: Selection | null, move?: Move) => void;
   readonly follow: (partition: string | null) => void;
-  readonly leaveEdited: (to: "workshop" | "shipped") => void;
+  readonly openShipped: () => void;
   readonly share: (what: ShareKind) => void;
   readonly setCaption: (caption: string, isDone: boolean) => void;
   readonly applyTheme: (theme: PageState["theme"]) => void;
@@ -160,6 +163,8 @@ function changePage(intent: Intent, parts: IntentParts): void {
       return select(store, { brush: intent.id });
     case "cutDraft":
       return select(store, { cutDraft: intent.nodes });
+    case "recordDraft":
+      return select(store, { recordDraft: { ...store.pending().recordDraft, ...intent.part } });
     case "inspect":
       store.change({ inspected: intent.what });
       if (intent.what !== null) showInLab({ kind: "requests" }, parts);
@@ -175,24 +180,19 @@ function changePage(intent: Intent, parts: IntentParts): void {
     }
     case "openScenario":
     case "openRun":
-    case "openAddress":
     case "openFile":
     case "openEdited":
       return parts.open(intent);
-    case "leaveEdited":
-      return parts.leaveEdited(intent.to);
+    case "openShipped":
+      return parts.openShipped();
     case "share":
       return parts.share(intent.what);
     case "setCaption":
       return parts.setCaption(intent.caption, intent.isDone);
-    case "setDensity":
-    case "openLesson":
-    case "openLessonLink":
-    case "openWorkshop":
+    case "navigate":
+      return parts.navigate(intent.to, intent.replaces ? "replace" : "push");
     case "lesson":
-    case "showLessons":
-    case "setProjected":
-      return parts.course(intent);
+      return parts.lesson(intent.intent);
     case "dismissToast":
       return dropToast(store);
     case "dismissProblem":
@@ -220,19 +220,15 @@ function inGroup(
   return isOfMember && raftGroup !== null ? { ...action, raftGroup } : action;
 }
 
-/** A lesson opens and closes an explanation without leaving the Story. */
-function isShownByLesson(wanted: Selection | null, state: PageState): boolean {
-  const { lesson, selection } = state;
-  const isWhy = (wanted ?? selection)?.kind === "why";
-  return isWhy && lesson !== null && !isCovered(state);
+/** A lesson opens and closes an explanation on its own screen. */
+function isShownByLesson(wanted: Selection | null, { route, selection }: PageState): boolean {
+  return (wanted ?? selection)?.kind === "why" && route.screen === "lesson";
 }
 
 function showInLab(selection: Selection | null, parts: IntentParts): void {
-  const state = parts.store.pending();
-  if (state.density !== "lab" || isCovered(state)) {
-    parts.course({ kind: "setDensity", density: "lab" });
-  }
-  parts.select(selection);
+  const isEntering = !isInLab(parts.store.pending());
+  if (isEntering) parts.navigate({ screen: "lab" }, "push");
+  parts.select(selection, isEntering ? "replace" : "push");
   parts.store.flush();
 }
 

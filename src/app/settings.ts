@@ -4,8 +4,9 @@ import type { PageState } from "../../ui/page.ts";
 /** Settings in `localStorage`. If storage is blocked, they last only for the current visit. */
 
 const AUTO_SLOW = "autoSlow";
-const DENSITY = "density";
+const HOME = "density";
 const LESSONS = "lessons";
+const LESSON_STEPS = "lessonSteps";
 /** The Playwright fixture sets this key. */
 const ROUTINE = "chronik.routineEvents";
 const THEME = "theme";
@@ -18,30 +19,46 @@ export const readShowsRoutine = (): boolean => read(ROUTINE) === "on";
 
 export const storeShowsRoutine = (on: boolean): void => store(ROUTINE, on ? "on" : "off");
 
-/** The mode that the bare URL opens. New visitors get Story mode. */
-export const readDensity = (): PageState["density"] => (read(DENSITY) === "lab" ? "lab" : "story");
+/** The screen that the bare URL opens. New visitors get the introductory lesson. */
+export const readHome = (): "lesson" | "lab" => (read(HOME) === "lab" ? "lab" : "lesson");
 
-export const storeDensity = (density: PageState["density"]): void =>
-  store(DENSITY, density === "lab" ? density : null);
+export const storeHome = (home: "lesson" | "lab"): void =>
+  store(HOME, home === "lab" ? home : null);
 
-export function readLessonProgress(): LessonProgress {
-  const names = (read(LESSONS) ?? "").split(" ").filter((name) => name !== "");
-  return Object.fromEntries(
-    names.map((name) => (name.endsWith("?") ? [name.slice(0, -1), "begun"] : [name, "done"])),
-  );
+type Progress = Pick<PageState, "lessonProgress" | "lessonSteps">;
+
+/** Merges this tab's progress with that of the others. A lesson that is done anywhere stays done. */
+export function readProgress(own: Progress = { lessonProgress: {}, lessonSteps: {} }): Progress {
+  const stored = (read(LESSONS) ?? "")
+    .split(" ")
+    .filter((name) => name !== "")
+    .map((name) => (name.endsWith("?") ? [name.slice(0, -1), "begun"] : [name, "done"]));
+  const all = [...stored, ...Object.entries(own.lessonProgress)];
+  const done = all.filter(([, state]) => state === "done");
+  const steps = Object.fromEntries(new URLSearchParams(read(LESSON_STEPS) ?? ""));
+  return {
+    lessonProgress: Object.fromEntries([...all, ...done]) as LessonProgress,
+    lessonSteps: { ...own.lessonSteps, ...steps },
+  };
 }
 
-/** Merges progress with that of other tabs. A lesson that is done anywhere stays done. */
-export function withStoredProgress(...own: readonly LessonProgress[]): LessonProgress {
-  const all = [readLessonProgress(), ...own].flatMap((progress) => Object.entries(progress));
-  return Object.fromEntries([...all, ...all.filter(([, state]) => state === "done")]);
-}
-
-export function storeLessonProgress(progress: LessonProgress): void {
-  const names = Object.entries(progress).map(([name, state]) =>
-    state === "done" ? name : `${name}?`,
+/** Stores the state and the step of a lesson, and returns the whole progress. */
+export function noteProgress(
+  own: Progress,
+  name: string,
+  state: "begun" | "done",
+  step: string,
+): Progress {
+  const known = readProgress(own);
+  const lessonProgress = { ...known.lessonProgress };
+  if (lessonProgress[name] !== "done") lessonProgress[name] = state;
+  const lessonSteps = { ...known.lessonSteps, [name]: step };
+  const names = Object.entries(lessonProgress).map(([one, is]) =>
+    is === "done" ? one : `${one}?`,
   );
   store(LESSONS, names.join(" "));
+  store(LESSON_STEPS, String(new URLSearchParams(lessonSteps)));
+  return { lessonProgress, lessonSteps };
 }
 
 export function readTheme(): PageState["theme"] {

@@ -3,25 +3,24 @@ import { scriptedRun } from "@chronik/core/sim/actions";
 import { preloadScenes } from "../../ui/scenes/Scene.tsx";
 import { groupOfScene } from "../../ui/scenes/scene.ts";
 import { FIRST_VISIT } from "../../ui/screens/learn/firstVisit.ts";
-import type { Paper } from "../../ui/screens/learn/lessonAddress.ts";
 import type { ProblemState } from "../../ui/page.ts";
+import type { Address } from "../share/address.ts";
+import { findRunText, parseRunText } from "../share/link.ts";
 import { createOpening, SEED_DEFAULT } from "../share/openRequest.ts";
 import type { Opening } from "../share/openRequest.ts";
+import { shorten } from "../share/parsed.ts";
 import type { Parsed } from "../share/parsed.ts";
-import { parsePresentation } from "../share/presentation.ts";
+import { invalidParameter, parsePresentation } from "../share/presentation.ts";
 import type { Lesson, Step } from "./lesson.ts";
-import { parseClassList, parsePaper, parseStep, stepName, unknownLesson } from "./lessonLink.ts";
+import { parseClassList, parseStep, stepName, unknownLesson } from "./lessonLink.ts";
 import { lessonPlace } from "./lessonPlace.ts";
 import { findLesson, loadLesson } from "./lessons.ts";
-import type { Position } from "./play/cue.ts";
 import { LessonPlayer } from "./play/lessonPlayer.ts";
-import type { PlacedLesson } from "./play/lessonState.ts";
+import type { LessonStart } from "./play/lessonPlayer.ts";
 
 /** The lesson, step and mode that a URL selects. */
-export interface LessonOpening extends PlacedLesson {
-  readonly position: Position;
+export interface LessonOpening extends LessonStart {
   readonly isProjected: boolean;
-  readonly paper: Paper | null;
   /** Set if the URL had to be corrected. */
   readonly problem: ProblemState | null;
   /** The first visit's setup or an empty run, which the player replaces with the step's run. */
@@ -37,14 +36,11 @@ const EMPTY = {
 };
 
 /** Loads the lesson named in a query string, or the first visit if it names none. */
-export async function openLesson(search: string): Promise<Parsed<LessonOpening>> {
+export async function openLesson({ search, hash }: Address): Promise<Parsed<LessonOpening>> {
   const query = new URLSearchParams(search);
   const name = query.get("lesson") ?? FIRST_VISIT.name;
   const presentation = parsePresentation(query);
-  if (!presentation.ok) {
-    const title = "This URL has an invalid parameter.";
-    return { ok: false, problem: { title, detail: `${presentation.error}.` } };
-  }
+  if (!presentation.ok) return { ok: false, problem: invalidParameter(presentation.error) };
   if (findLesson(name) === undefined) return { ok: false, problem: unknownLesson(name) };
   const isProjected = query.get("projector") === "1";
   // The first visit shows only the Cluster scene.
@@ -56,7 +52,13 @@ export async function openLesson(search: string): Promise<Parsed<LessonOpening>>
   const position = parseStep(query.get("step"), lesson.steps.length, "experiment" in lesson);
   const classList = parseClassList(query.get("lessons"));
   const place = lessonPlace(name, classList.value);
-  const paper = parsePaper(query.get("view"));
+  const view = query.get("view") ?? "lab";
+  const unknownView = {
+    title: `A lesson has no view “${shorten(view)}”.`,
+    detail: "Use view=lab.",
+  };
+  const runText = findRunText(hash);
+  const linked = runText === null ? null : await parseRunText(runText, "The step starts over.");
   // A newcomer sees the cluster while the worker is still rehearsing the first step.
   const showsSetup = name === FIRST_VISIT.name && stepName(position.value) === "1";
   const { run, endsAtUs } = showsSetup ? scriptedRun(lesson.script) : EMPTY;
@@ -65,7 +67,7 @@ export async function openLesson(search: string): Promise<Parsed<LessonOpening>>
     viewAtUs: endsAtUs,
     followed: groupOfScene(lesson.scene),
     title: place.title || FIRST_VISIT_TITLE,
-    address: search === "" ? location.pathname : search,
+    address: search + hash,
     presentation: presentation.value,
   });
   const value = {
@@ -75,8 +77,12 @@ export async function openLesson(search: string): Promise<Parsed<LessonOpening>>
     place,
     position: position.value,
     isProjected,
-    paper: paper.value,
-    problem: position.problem ?? classList.problem ?? paper.problem,
+    own: linked?.ok ? { actions: linked.value.run.actions, atUs: linked.value.viewAtUs } : null,
+    chosen: {},
+    problem:
+      position.problem ??
+      classList.problem ??
+      (linked?.ok === false ? linked.problem : view === "lab" ? null : unknownView),
     opening,
     ...(showsSetup && { setupEndsAtUs: endsAtUs }),
     Player: LessonPlayer,

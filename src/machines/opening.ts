@@ -9,6 +9,8 @@ export type Load = (signal: AbortSignal) => Promise<() => void>;
 
 export type OpeningEvent =
   | { readonly type: "request"; readonly load: Load }
+  /** Another screen was shown, so a request that is still loading is discarded. */
+  | { readonly type: "cancel" }
   /** A run was sent to the worker. */
   | { readonly type: "open" }
   /** The worker sent a frame; `isIdle` if it has completed every command. */
@@ -42,7 +44,7 @@ export const openingMachine = setup({
                 queueMicrotask(event.output),
             },
           },
-          on: { request: { target: "loading", reenter: true } },
+          on: { request: { target: "loading", reenter: true }, cancel: "idle" },
         },
       },
     },

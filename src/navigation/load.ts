@@ -1,17 +1,18 @@
 import type { ParsedNodeRun } from "@chronik/core/sim/program";
-import type { Intent, PageState, WorkshopRoute } from "../../ui/page.ts";
+import type { Intent } from "../../ui/page.ts";
+import type { Route } from "../../ui/route.ts";
 import type { LessonOpening } from "../lessons/openLesson.ts";
 import type { LiveRun, LiveRunHost } from "../live/liveRun.ts";
 import type { ObservedCluster } from "../live/observedCluster.ts";
 import type { WorkerLike } from "../session/port.ts";
 import { resultOfTask } from "../session/startWorker.ts";
-import { parseAddress } from "../share/address.ts";
 import { openHere } from "../share/openHere.ts";
 import { createOpening } from "../share/openRequest.ts";
 import type { FileRequest, Opening, OpenRequest } from "../share/openRequest.ts";
 import type { Parsed } from "../share/parsed.ts";
 import { nodeRunText, rejectFile } from "../share/runFile.ts";
 import { servedFile } from "../share/servedFile.ts";
+import { currentAddress } from "./history.ts";
 
 export type EditedRequest = Extract<Intent, { readonly kind: "openEdited" }>;
 
@@ -20,15 +21,10 @@ export type PageRequest =
   | OpenRequest
   | EditedRequest
   | {
-      readonly kind: "openLesson" | "openLessonIndex" | "openLive" | "openServedFile";
+      readonly kind: "openLesson" | "openLive" | "openServedFile";
       readonly search: string;
+      readonly hash: string;
     };
-
-/** The Workshop opens no run, so there is nothing to `load`. */
-export interface WorkshopRequest {
-  readonly kind: "openWorkshop";
-  readonly route: WorkshopRoute;
-}
 
 /** A validated run, with the lesson or live cluster that it belongs to. */
 export interface Loaded {
@@ -36,14 +32,6 @@ export interface Loaded {
   readonly lesson?: LessonOpening;
   readonly live?: LiveRun | ObservedCluster;
   readonly edited?: EditedCode;
-}
-
-/** A node run file, which is played without the worker. */
-export interface LoadedNodeRun {
-  readonly nodeRun: NonNullable<PageState["nodeRun"]>;
-  readonly name: string;
-  /** The query that opens the file again; null unless it is on the page's server. */
-  readonly address: string | null;
 }
 
 /** Code from the Workshop, which the session runs in place of the shipped code. */
@@ -54,47 +42,27 @@ export interface EditedCode {
   createWorker(): WorkerLike;
 }
 
-/** Routes a URL. The bare URL opens the introductory lesson, unless the user last chose Lab mode. */
-export function requestFromUrl(
-  url: Pick<Location, "search" | "hash">,
-  mode: PageState["density"],
-): PageRequest | WorkshopRequest {
-  const { search, hash, query, hasLostRun } = parseAddress(url);
-  const task = query.get("workshop");
-  if (task !== null) return { kind: "openWorkshop", route: { task, hash } };
-  if (query.has("live")) return { kind: "openLive", search };
-  if (query.has("file")) return { kind: "openServedFile", search };
-  if (hash === "" && !hasLostRun) {
-    const isIntroduction = String(query) === "" && mode === "story";
-    if (isIntroduction || query.has("lesson")) return { kind: "openLesson", search };
-    if (query.has("lessons")) return { kind: "openLessonIndex", search };
-  }
-  return { kind: "openAddress", search, hash };
-}
-
-/** Rejects if a chunk cannot be loaded or a download fails midway. */
+/** A node run file needs no worker, so it becomes a route. Rejects if a chunk cannot be loaded or a download fails midway. */
 export async function load(
   request: PageRequest,
   host: LiveRunHost,
-): Promise<Parsed<Loaded | LoadedNodeRun>> {
+): Promise<Parsed<Loaded | Route>> {
   switch (request.kind) {
     case "openLive": {
       const { LiveRun } = await import("../live/liveRun.ts");
       const attached = await LiveRun.attach(request.search, host);
       return map(attached, (live) => ({ opening: live.opening, live }));
     }
-    // The index has the first visit behind it, paused.
-    case "openLessonIndex":
     case "openLesson": {
       const { openLesson } = await import("../lessons/openLesson.ts");
-      return map(await openLesson(request.search), (lesson) => ({
+      return map(await openLesson(request), (lesson) => ({
         opening: lesson.opening,
         lesson,
       }));
     }
     case "openEdited": {
       const { title, edit, run, atUs } = request;
-      const address = location.search + location.hash;
+      const address = currentAddress();
       const { EditedSession } = await import("../workshop/sandbox/editedSession.ts");
       const edited = { title, address, createWorker: () => new EditedSession(edit) };
       const opening = createOpening({ run, viewAtUs: atUs, title, address });
@@ -114,7 +82,7 @@ export async function load(
 async function loadFile(
   file: FileRequest,
   address: string | null,
-): Promise<Parsed<Loaded | LoadedNodeRun>> {
+): Promise<Parsed<Loaded | Route>> {
   const text = nodeRunText(file.bytes);
   if (text !== null) {
     const [{ openNodeRun }, read] = await Promise.all([
@@ -122,10 +90,12 @@ async function loadFile(
       resultOfTask<ParsedNodeRun>({ kind: "readNodeRun", text }),
     ]);
     if (typeof read === "string") return rejectFile(file.name, read);
-    return map(openNodeRun(file.name, read ?? text), (nodeRun) => ({
-      nodeRun,
+    return map(openNodeRun(file.name, read ?? text), (replay) => ({
+      screen: "nodeRun",
+      replay,
       name: file.name,
-      address,
+      // A file that is not on the page's server has no URL of its own.
+      address: address ?? (/[?&]file=/.test(location.search) ? "" : currentAddress()),
     }));
   }
   // A run that is too long for a link keeps the file's URL, so that a reload opens it again.

@@ -17,10 +17,9 @@ export function createNodePlayer(replay: NodeRunPort, page: PageState): NodeRunP
   const playback = createActor(playbackMachine).start();
   const store = createPageStore({
     ...page,
-    nodeRun: replay,
+    route: { screen: "nodeRun", replay, name: "", address: "" },
     explanation,
     selection: stall?.message ? { kind: "message", message: stall.message } : null,
-    density: "story",
     world: null,
     lesson: null,
     report: null,

@@ -14,7 +14,6 @@ import { sceneBox } from "../../ui/scenes/sceneBox.ts";
 import type { NodeRunPort } from "../../ui/screens/nodeRun/nodeRun.ts";
 import { initialState } from "../app/initialState.ts";
 import { markupOf } from "../lessons/testing/drawing.ts";
-import { defaultOpening } from "../share/opening.ts";
 import { nodeRunText } from "../share/runFile.ts";
 import { createNodePlayer } from "./nodePlayer.ts";
 import { openNodeRun } from "./nodeReplay.ts";
@@ -57,7 +56,7 @@ function drawn(replay: NodeRunPort, atUs = replay.summary.endUs): string {
   const scenes = replay.summary.scenes.map((spec) =>
     createElement(SelectedScene, { spec, isAnswerHidden: false, before: null, earlier: [] }),
   );
-  return markupOf(replay.viewAt(atUs), "story", sceneBox(900, 500), ...scenes);
+  return markupOf(replay.viewAt(atUs), "lesson", sceneBox(900, 500), ...scenes);
 }
 
 describe("a stored run of a Raft that ignores the last log term when it votes", () => {
@@ -102,7 +101,7 @@ describe("a stored run of a Raft that ignores the last log term when it votes", 
 
   test("plays from the start, and stops at the failure", () => {
     const replay = open(STORED);
-    const { store, dispatch, tick } = createNodePlayer(replay, initialState(defaultOpening()));
+    const { store, dispatch, tick } = createNodePlayer(replay, initialState());
     const atEnd = { world: { nowUs: replay.summary.endUs }, playback: { mode: "paused" } };
     expect(store.getState()).toMatchObject(atEnd);
     dispatch({ kind: "play" });
@@ -243,6 +242,6 @@ test("a missed deadline opens at the exchange that repeats, in the program's own
   ]);
   expect(whyOf(replay)).toContain("n3 rejected the request.");
   expect(replay.viewAt(atUs).flights.map(({ title }) => title)).toContain("AppendEntries 5");
-  const { store } = createNodePlayer(replay, initialState(defaultOpening()));
+  const { store } = createNodePlayer(replay, initialState());
   expect(store.getState()).toMatchObject({ world: { nowUs: atUs }, selection: { message } });
 });

@@ -47,7 +47,6 @@ export class Explanations {
     this.#branch = null;
     this.#asked = null;
     this.#mayRunAhead = true;
-    this.#store.change({ explanation: null });
   }
 
   /** Answers the Playwright fixture's question without selecting it. */

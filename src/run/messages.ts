@@ -38,7 +38,6 @@ export class Messages {
   /** Call when another run opens. */
   open(): void {
     this.#described = [];
-    this.#store.change({ message: null });
   }
 
   frameArrived({ message, traceHash }: Frame): void {

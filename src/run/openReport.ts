@@ -1,5 +1,6 @@
 import type { RunReport } from "@chronik/core/sim/report";
-import type { PagePort } from "../../ui/pageContext.ts";
+import type { Move } from "../navigation/history.ts";
+import type { Player } from "../playback/player.ts";
 import type { Opening } from "../share/openRequest.ts";
 import type { PageStore } from "../app/store.ts";
 import { resultOfTask } from "../session/startWorker.ts";
@@ -8,7 +9,9 @@ import { resultOfTask } from "../session/startWorker.ts";
 const CLIENT_ACTIONS = /^(?:createTopic|connect|send|close|syncWallClock|advertise|rejectClient)$/;
 
 /** Whether a test saved this run: it has a caption, or at least one action that changes the cluster. */
-const isRunOfTest = ({ run, caption, address, presentation }: Opening): boolean =>
+export const isRunOfTest = ({ run, caption, address, presentation }: Opening): boolean =>
+  // Only runs with external clients have advertised addresses.
+  run.options.advertisedAddresses !== undefined &&
   !address.startsWith("?live=") &&
   (presentation?.embed ?? null) === null &&
   (caption !== "" || run.actions.some(({ kind }) => !CLIENT_ACTIONS.test(kind)));
@@ -19,8 +22,10 @@ function timeIn(caption: string): number | null {
   return seconds === undefined ? null : Math.round(Number(seconds) * 1_000_000);
 }
 
-interface ReportPage extends Pick<PagePort, "dispatch"> {
+interface ReportHost {
   readonly store: PageStore;
+  readonly record: (move: Move) => void;
+  readonly reopen: () => void;
 }
 
 /**
@@ -29,12 +34,13 @@ interface ReportPage extends Pick<PagePort, "dispatch"> {
  */
 export async function openReport(
   opening: Opening,
-  { store, dispatch }: ReportPage,
+  { store, record, reopen: retry }: ReportHost,
+  player: Player,
   isOpen: () => boolean,
-  retry: () => void,
 ): Promise<void> {
-  if (!isOpen() || !isRunOfTest(opening)) return;
-  store.change({ density: "story", report: "playing" });
+  if (!isRunOfTest(opening)) return;
+  const opensReport = store.pending().route.screen === "report";
+  store.change({ report: "playing" });
   const { run, viewAtUs, caption } = opening;
   const lastActionUs = run.actions.at(-1)?.atUs ?? 0;
   const report = await resultOfTask<RunReport>({
@@ -43,18 +49,18 @@ export async function openReport(
     untilUs: Math.max(viewAtUs ?? 0, lastActionUs),
   });
   if (!isOpen()) return;
-  if (typeof report === "string") {
-    const problem = store.pending().problem ?? {
-      title: "Could not load the test report.",
-      detail: report,
-      retry,
-    };
-    return store.change({ report: null, density: "lab", problem });
+  const isShown = store.pending().route.screen === "report";
+  if (report === null || typeof report === "string") {
+    const failure = report
+      ? { title: "Could not load the test report.", detail: report, retry }
+      : null;
+    store.change({ report: null });
+    if (!isShown) return;
+    store.change({ route: { screen: "lab" }, problem: store.pending().problem ?? failure });
+    return record("replace");
   }
-  store.change(report === null ? { report, density: "lab" } : { report });
+  store.change({ report });
   // A test saves its run at the final time, whereas a link points to a time that the sender chose.
-  const isChosen = viewAtUs !== null && viewAtUs < lastActionUs;
-  if (report !== null && !isChosen) {
-    dispatch({ kind: "seek", atUs: timeIn(caption) ?? report.atUs });
-  }
+  const isChosen = (viewAtUs !== null && viewAtUs < lastActionUs) || opening.origin === undefined;
+  if (opensReport && !isChosen) player.jump({ kind: "seek", toUs: timeIn(caption) ?? report.atUs });
 }

@@ -9,7 +9,7 @@ import type {
 } from "@chronik/core/view";
 import type { ProduceByKey } from "../../ui/page.ts";
 import type { Lesson } from "../lessons/lesson.ts";
-import type { Cue, CuedPosition } from "../lessons/play/cue.ts";
+import type { Cue, CuedPosition, OwnRun } from "../lessons/play/cue.ts";
 import type { Attempt } from "../lessons/play/referee.ts";
 import type { WorldPatch } from "./patch.ts";
 
@@ -71,6 +71,8 @@ export type Command =
       readonly ticket: number;
       readonly lesson: Lesson;
       readonly position: CuedPosition;
+      /** Restores what the user had done there. */
+      readonly own?: OwnRun | null;
     };
 
 /**

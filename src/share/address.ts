@@ -8,7 +8,7 @@ const FRAGMENT = /(?:%23|#)(run|code)(?:=|%3D)|#(r|ru|run|c|co|cod|code)$/i;
 /** An ampersand from HTML source, perhaps escaped several times. */
 const AMPERSAND = /&(?:amp(?:;|%3B)|#0*38;|#x26;)+/gi;
 const PARAMETERS =
-  "caption embed file lesson lessons live panels paused projector raft release scenario seed select sliders speed step theme view workshop".split(
+  "caption embed file lesson lessons live panels paused projector raft release scenario seed select sliders speed step theme title view workshop".split(
     " ",
   );
 /** In quoted-printable email (RFC 2045), a trailing = is a soft line break and =3D encodes =. */
@@ -22,7 +22,7 @@ const BROKEN_NAME = /([?&]\w+)=(\w+=3D)/gi;
 const CAPTION = /([?&]caption=)((?:(?!%23run=)[^&#])*)/i;
 const RELEASE = /([?&]release=)([^&#]*)/;
 
-interface Address {
+export interface Address {
   readonly search: string;
   readonly hash: string;
 }
@@ -32,6 +32,11 @@ export interface ParsedAddress extends Address {
   readonly query: URLSearchParams;
   /** True if the URL has the trace hash of a run, but no run. */
   readonly hasLostRun: boolean;
+}
+
+export function splitAddress(address: string): Address {
+  const [search = "", hash = ""] = address.split(/(#.*)/s);
+  return { search, hash };
 }
 
 /**

@@ -12,7 +12,7 @@ export const SEED_DEFAULT = 1042;
 /** A request to open another run. */
 export type OpenRequest =
   | { readonly kind: "openAddress"; readonly search: string; readonly hash: string }
-  | { readonly kind: "openScenario"; readonly name: string }
+  | { readonly kind: "openScenario"; readonly name: string; readonly seed?: number }
   | { readonly kind: "openRun"; readonly seed: number; readonly options: Partial<RunOptions> }
   | { readonly kind: "openFile"; readonly name: string; readonly bytes: Uint8Array };
 

@@ -12,10 +12,14 @@ import { formatLink, parseRunText, rejectLink, findRunText } from "./link.ts";
 import { newerReleaseAdvice } from "./otherRelease.ts";
 import type { Parsed } from "./parsed.ts";
 import { reject, shorten } from "./parsed.ts";
-import { parsePresentation } from "./presentation.ts";
+import { invalidParameter, parsePresentation } from "./presentation.ts";
 import { readRunFile } from "./runFile.ts";
 import { HERE, parseOrigin } from "./origin.ts";
 import type { SharedRun } from "./sharedRun.ts";
+
+export const SHARED_TITLE = "A shared run";
+/** The longest file name. */
+const TITLE_LENGTH_MAX = 255;
 
 type OpenRequestOf<Kind extends OpenRequest["kind"]> = Extract<
   OpenRequest,
@@ -31,7 +35,7 @@ export async function openingOf(request: OpenRequest): Promise<Parsed<Opening>> 
     case "openAddress":
       return openAddress(request);
     case "openScenario":
-      return openScenario(request.name, null);
+      return openScenario(request.name, request.seed ?? null);
     case "openRun":
       return openOptions(request);
     case "openFile":
@@ -43,13 +47,7 @@ async function openAddress(request: OpenRequestOf<"openAddress">): Promise<Parse
   const { search, hash, query, hasLostRun } = parseAddress(request);
   if (hasLostRun) return rejectLink('Its run is missing, which is the part from "#run=" on.');
   const presentation = parsePresentation(query);
-  if (!presentation.ok) {
-    return reject(
-      "This URL has an invalid parameter.",
-      `${presentation.error}.`,
-      "Correct or remove it.",
-    );
-  }
+  if (!presentation.ok) return { ok: false, problem: invalidParameter(presentation.error) };
   if (hash.startsWith("#code="))
     return rejectLink("It has code for the Workshop, but names no task.");
   const opened = await openQuery(query, findRunText(hash));
@@ -82,7 +80,7 @@ async function openQuery(query: URLSearchParams, runText: string | null): Promis
     );
   }
   const shared = { ...linked.value, origin: origin.value, scenario: name, caption: "" };
-  return sharedOpening(shared, "A shared run");
+  return sharedOpening(shared, query.get("title")?.slice(0, TITLE_LENGTH_MAX) || SHARED_TITLE);
 }
 
 /** An empty name selects the default scenario. */
@@ -150,10 +148,14 @@ async function openFile({ name, bytes }: OpenRequestOf<"openFile">): Promise<Par
   return parsed.ok ? sharedOpening(parsed.value, name.replace(/\.jsonl?$/, "")) : parsed;
 }
 
-/** Opens a shared run. Only the name and title are taken from its scenario. */
+/** Opens a shared run. Only the name, title, speed and first selection are taken from its scenario. */
 async function sharedOpening(shared: SharedRun, title: string): Promise<Parsed<Opening>> {
   const known = findScenario(shared.scenario);
-  const named = { scenario: known?.name ?? "", title: known?.title ?? title };
+  const named = {
+    scenario: known?.name ?? "",
+    title: known?.title ?? title,
+    shown: known?.shown ?? null,
+  };
   const address = await formatUrl(shared);
   return { ok: true, value: createOpening({ ...shared, ...named, address }) };
 }

@@ -1,5 +1,5 @@
 import { EMBEDDABLE_PANELS } from "../../ui/page.ts";
-import type { PageState, PanelName } from "../../ui/page.ts";
+import type { PageState, PanelName, ProblemState } from "../../ui/page.ts";
 import type { Checked } from "./runSchema.ts";
 import { SPEED_MAX, SPEED_MIN } from "../machines/playback.ts";
 
@@ -42,6 +42,11 @@ export function parsePresentation(query: URLSearchParams): Checked<Presentation>
     value: { embed: isEmbedded ? names : null, theme: shown, speed: rate, paused: isPaused },
   };
 }
+
+export const invalidParameter = (error: string): ProblemState => ({
+  title: "This URL has an invalid parameter.",
+  detail: `${error}. Correct or remove it.`,
+});
 
 /** Returns null unless the value is 1 or absent. */
 function parseSwitch(text: string | null): boolean | null {

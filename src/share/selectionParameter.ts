@@ -70,7 +70,7 @@ export function parseGroup(search: string, byDefault: string | null): string | n
 }
 
 /** Replaces a parameter. It comes first, so that trailing punctuation never changes a name. */
-function withParameter(address: string, name: string, value: string | null): string {
+export function withParameter(address: string, name: string, value: string | null): string {
   const [, search = "", hash = ""] = /^\??([^#]*)(.*)$/s.exec(address) ?? [];
   const parts = search.split("&").filter((part) => part !== "" && !part.startsWith(`${name}=`));
   if (value !== null) {

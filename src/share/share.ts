@@ -2,6 +2,7 @@ import { formatSeconds } from "@chronik/core/base";
 import type { ShareKind } from "../../ui/page.ts";
 import { withCaption } from "../../ui/panels/share/caption.ts";
 import { download } from "../../ui/panels/share/download.ts";
+import { currentEntry, writeEntry } from "../navigation/history.ts";
 import { formatLink } from "./link.ts";
 import { playwrightScenario } from "./playwright.ts";
 import { formatRunFile, runFileName } from "./runFile.ts";
@@ -19,14 +20,14 @@ export async function linkTo(shared: SharedRun): Promise<string | null> {
 /** Returns the URL for a modified run, preserving the display parameters in the current query. */
 export function addressWith(link: string, search: string, caption: string): string {
   const { search: linked, hash } = new URL(link);
-  const isRelease = (part: string): boolean => part.startsWith("release=");
-  const others = search.slice(1).split("&");
-  const parts = [
-    ...others.filter((part) => !isRelease(part)),
-    ...linked.split("&").filter(isRelease),
-  ];
+  const isOrigin = (part: string): boolean => /^(?:scenario|release)=/.test(part);
+  // A reload must open the changed run, and not the file that it came from.
+  const kept = partsOf(search).filter((part) => !/^(?:release|file)=/.test(part));
+  const parts = [...new Set([...kept, ...partsOf(linked).filter(isOrigin)])];
   return `${withCaption(`?${parts.join("&")}`, caption)}${hash}`;
 }
+
+const partsOf = (search: string): string[] => search.slice(1).split("&");
 
 /** Copies or saves the run, and returns the confirmation toast. */
 export async function share(
@@ -59,8 +60,8 @@ export async function share(
   }
 }
 
-/** Copies the link to a lesson's step, given as a query string. */
-export const shareStep = (address: string): Promise<Toast> =>
+/** Copies the link to a lesson's step or to the index, given as a query string. */
+export const shareAddress = (address: string): Promise<Toast> =>
   copyOrSave(`${location.origin}${location.pathname}${address}`, "Link", "chronik-lesson.txt");
 
 async function shareLink(shared: SharedRun): Promise<Toast> {
@@ -76,7 +77,7 @@ async function shareLink(shared: SharedRun): Promise<Toast> {
   const detail = `It reproduces this run and opens at ${formatSeconds(shared.viewAtUs)}.`;
   if (await copied(whole)) return toast("Link copied.", detail);
   // Fall back to the address bar if the clipboard is unavailable.
-  history.replaceState(history.state, "", whole);
+  writeEntry("replace", currentEntry(), whole);
   return toast("The link is in the address bar.", detail);
 }
 

@@ -2,7 +2,6 @@ import sources from "virtual:region-sources";
 import { editOf, EXERCISES, FAMOUS_BUGS } from "@chronik/core/workshop";
 import type { PagePort } from "../../ui/pageContext.ts";
 import type { WorkshopPort } from "../../ui/screens/workshop/workshop.ts";
-import { pageTitle } from "../navigation/course.ts";
 import type { Toast } from "../app/notices.ts";
 import { copyOrSave } from "../share/share.ts";
 import type { PageStore } from "../app/store.ts";
@@ -32,8 +31,13 @@ export function openWorkshop(page: Page, showToast: (toast: Toast) => void): Wor
     openEngine,
     drafts: new Drafts(() => localStorage),
     showAddress(address, title) {
-      history.replaceState(null, "", address);
-      document.title = pageTitle(`${title} · Workshop`);
+      const { route } = store.pending();
+      if (route.screen !== "workshop") return;
+      page.dispatch({
+        kind: "navigate",
+        to: { ...route, desk: { address, title } },
+        replaces: true,
+      });
     },
     copyLink(address) {
       const link = `${location.origin}${location.pathname}${address}`;
@@ -42,7 +46,10 @@ export function openWorkshop(page: Page, showToast: (toast: Toast) => void): Wor
     showProblem: (problem) => store.change({ problem }),
     dispatch: page.dispatch,
   });
-  const follow = (): void => void workshop.follow(store.pending().workshop);
+  const follow = (): void => {
+    const { route } = store.pending();
+    void workshop.follow(route.screen === "workshop" ? route.wanted : null);
+  };
   store.subscribe(follow);
   follow();
   addEventListener("storage", () => workshop.storageChanged());

@@ -8,7 +8,8 @@ import type {
   Region,
   RegionSource,
 } from "@chronik/core/workshop";
-import type { Intent, ProblemState, WorkshopRoute } from "../../ui/page.ts";
+import type { Intent, ProblemState } from "../../ui/page.ts";
+import type { WorkshopRoute } from "../../ui/route.ts";
 import { workshopAddress } from "../../ui/screens/learn/lessonAddress.ts";
 import {
   isRunning,

@@ -4,9 +4,9 @@ import { draftCommands } from "./command/draftCommands.ts";
 import { keyCommands } from "./command/objectCommands.ts";
 import type { PageState } from "../page.ts";
 import { storedChoice } from "../shared/storedChoice.ts";
-import { hasOwnRuns } from "../shared/isCovered.ts";
 import type { Pressed } from "../shared/keys.ts";
 import { keyOf, modifierOf } from "../shared/keys.ts";
+import { hasOwnRuns, showsRun } from "../route.ts";
 
 /** Returns a key's name in the format that commands use: "K", "Shift+B", "Space", "Ctrl+K", "?". */
 function pressedKey(event: Pressed): string {
@@ -16,8 +16,8 @@ function pressedKey(event: Pressed): string {
   return event.shiftKey && /^[A-Z]$/.test(name) ? `Shift+${name}` : name;
 }
 
-/** The shortcuts that work before the cluster has started. */
-const EARLY = new Set(["?", "Escape", "Ctrl+K"]);
+/** The shortcuts that work without a cluster on screen. */
+const EARLY = new Set(["?", "Escape", "Ctrl+K", "O"]);
 
 /**
  * The command for a key pressed outside a field, or null. If `singleKeys` is false, single-character
@@ -30,7 +30,8 @@ export function keyCommand(
 ): Command | null {
   const key = pressedKey(pressed);
   if (hasOwnRuns(state) && key !== "Ctrl+K") return null;
-  if (state.world === null && !EARLY.has(key)) return null;
+  const isEarly = state.world === null || !showsRun(state);
+  if (isEarly && !EARLY.has(key)) return null;
   const commands = [...draftCommands(state), ...keyCommands(state)].filter(
     (command) => command.disabledReason === null && (singleKeys || !isSingleKey(command)),
   );

@@ -6,6 +6,7 @@ import { lazyWithFallback } from "../shared/lazy.ts";
 import { ClusterScene } from "./cluster/ClusterScene.tsx";
 import type { SceneProps } from "./scene.ts";
 import { sceneBox, SceneBoxContext } from "./sceneBox.ts";
+import { isOnProjector } from "../route.ts";
 
 const OtherScene = lazyWithFallback(async () => (await import("./OtherScene.tsx")).OtherScene);
 
@@ -14,7 +15,7 @@ export const preloadScenes: () => Promise<boolean> = OtherScene.preload;
 
 /** Draws the scene that `spec` selects. It fills its parent, which must have a size of its own. */
 export function Scene(props: SceneProps): ReactNode {
-  const isProjected = useView((state) => state.isProjected);
+  const isProjected = useView(isOnProjector);
   const hasWorld = useView((state) => state.world !== null);
   const [ref, { width, height }] = useSize<HTMLDivElement>({ width: 0, height: 0 });
   const box = useMemo(

@@ -6,9 +6,9 @@ export const defaultPartition = ({
   world,
   selectedPartition,
   lesson,
-  density,
+  route,
 }: PageState): string | null =>
-  (lesson === null || density === "lab" ? selectedPartition : null) ??
+  (lesson === null || route.screen === "lab" ? selectedPartition : null) ??
   world?.partitionNames.find((name) => !isInternal(name)) ??
   null;
 

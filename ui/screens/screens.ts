@@ -4,13 +4,13 @@ import { lazyWithFallback } from "../shared/lazy.ts";
 import type { PageState } from "../page.ts";
 import { usePage, useView } from "../pageContext.ts";
 import type { PagePort } from "../pageContext.ts";
-import { isRecording } from "../shared/isCovered.ts";
 
 type Screen = ComponentType;
 
 /** Each screen is its own chunk. The report screen explains a test's run. */
 const LOADERS = {
-  story: async (): Promise<Screen> => (await import("./story/Story.tsx")).Story,
+  index: async (): Promise<Screen> => (await import("./learn/LearnPage.tsx")).LearnPage,
+  lesson: async (): Promise<Screen> => (await import("./story/Story.tsx")).Story,
   lab: async (): Promise<Screen> => (await import("./lab/Lab.tsx")).Lab,
   report: async (): Promise<Screen> => (await import("./report/Report.tsx")).Report,
   nodeRun: async (): Promise<Screen> => (await import("./nodeRun/NodeRunScreen.tsx")).NodeRunScreen,
@@ -41,12 +41,8 @@ export async function loadScreen(name: ScreenName, page: PagePort): Promise<void
   if (!loaded.has(name)) loaded.set(name, screen);
 }
 
-export function selectScreen(state: PageState): ScreenName {
-  const { density, report, workshop, lesson, showsLessons } = state;
-  if (isRecording(state)) return "nodeRun";
-  if (workshop !== null) return "workshop";
-  if (density === "story" && lesson?.phase === "experiment" && !showsLessons) return "experiment";
-  return density === "story" && report !== null ? "report" : density;
+export function selectScreen({ route: { screen }, lesson }: PageState): ScreenName {
+  return screen === "lesson" && lesson?.phase === "experiment" ? "experiment" : screen;
 }
 
 /** The screen to render. The previous screen stays until the next one has loaded. */

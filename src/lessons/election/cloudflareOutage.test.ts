@@ -28,7 +28,7 @@ test.each([
     isAnswerHidden: false,
   };
   const scene = createElement(ClusterScene, props);
-  const markup = markupOf(replay.view(), "story", sceneBox(900, 600), scene);
+  const markup = markupOf(replay.view(), "lesson", sceneBox(900, 600), scene);
   for (const text of [settings, reason]) expect(markup).toContain(`>${text}<`);
   expect(markup).not.toMatch(/controller/i);
 });

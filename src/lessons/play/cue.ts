@@ -32,6 +32,12 @@ export function isOnCourse(actions: readonly Action[], cue: Cue, { at }: Positio
   return JSON.stringify(fixed) === JSON.stringify(run.actions);
 }
 
+/** A lesson's run after the user has acted in it: all of its actions, and the time on screen. */
+export interface OwnRun {
+  readonly actions: readonly Action[];
+  readonly atUs: number;
+}
+
 /** Whether the user has just done by hand what the question's button starts with. */
 export function isButtonAction(actions: readonly Action[], cue: Cue): boolean {
   const count = cue.start.run.actions.length;

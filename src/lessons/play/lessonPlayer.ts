@@ -7,13 +7,13 @@ import type { Player } from "../../playback/player.ts";
 import type { Frame } from "../../session/protocol.ts";
 import type { PageStore } from "../../app/store.ts";
 import { stepName } from "../lessonLink.ts";
-import type { Cue, CuedPosition, Position, StepCue } from "./cue.ts";
+import type { Cue, CuedPosition, OwnRun, Position, StepCue } from "./cue.ts";
 import { isButtonAction, isOnCourse } from "./cue.ts";
 import { deriveLessonState } from "./lessonState.ts";
 import type { PlacedLesson, Progress } from "./lessonState.ts";
 import { UNTRIED } from "./referee.ts";
 import type { Attempt } from "./referee.ts";
-import { isCovered } from "../../../ui/shared/isCovered.ts";
+import { showsRun } from "../../../ui/route.ts";
 
 /** The playback speed unless the lesson sets one. */
 export const SPEED_DEFAULT = 1 / 5;
@@ -34,12 +34,18 @@ interface LessonPlayerParts {
 }
 
 /** Whether the user got to a position with a button of the page, or with a URL. */
-type Arrival = "press" | "url";
+export type Arrival = "press" | "url";
+
+/** A lesson, and the state in which it opens. */
+export interface LessonStart extends PlacedLesson, Pick<Progress, "position" | "chosen"> {
+  readonly own: OwnRun | null;
+}
 
 interface AwaitedCue {
   readonly ticket: number;
   readonly position: Position;
   readonly by: Arrival;
+  readonly own: OwnRun | null;
 }
 
 /** Shared by all lessons, so that a cue that is still on its way cannot be mistaken for the next lesson's. */
@@ -59,10 +65,11 @@ export class LessonPlayer {
   /** Null restarts the wait in the next frame. */
   #settlesAtMs: number | null = null;
 
-  constructor(placed: PlacedLesson, position: Position, by: Arrival, parts: LessonPlayerParts) {
+  constructor(placed: LessonStart, by: Arrival, parts: LessonPlayerParts) {
+    const { position, chosen, own } = placed;
     this.#placed = placed;
     this.#parts = parts;
-    const unseen = { isHintShown: false, isCodeShown: false, chosen: {} };
+    const unseen = { isHintShown: false, isCodeShown: false, chosen };
     this.#progress = {
       position,
       cue: null,
@@ -73,29 +80,34 @@ export class LessonPlayer {
       attempt: UNTRIED,
       ...unseen,
     };
-    this.#request(position, by);
+    this.#request(position, by, own);
   }
 
   get name(): string {
     return this.#placed.name;
   }
 
-  /** The current `step` parameter. */
+  /** The `step` parameter. After a press, it changes once the next step is on screen. */
   get step(): string {
-    return stepName(this.#awaited?.position ?? this.#progress.position);
+    return stepName(this.#awaited?.by === "url" ? this.#awaited.position : this.#progress.position);
   }
 
-  /** Follows the browser's history. Work on the current step is kept. */
-  visit(position: Position): void {
-    if (stepName(position) !== this.step) this.#request(position, "url");
-    else this.resume();
+  /** Whether the step alone does not reproduce the run. */
+  get hasOwnActions(): boolean {
+    const { cue, isAstray } = this.#progress;
+    if (this.#awaited?.by === "url" || cue === null) return this.#awaited?.own != null;
+    return (
+      isAstray || (cue.kind === "exercise" && this.#actions.length > cue.start.run.actions.length)
+    );
   }
 
-  /** Continues an outcome, unless another screen covers the lesson. */
-  resume(): void {
-    const { store, playback } = this.#parts;
-    if (this.#progress.position.at !== "action" || isCovered(store.pending())) return;
-    playback.send({ type: "play" });
+  get chosen(): Progress["chosen"] {
+    return this.#progress.chosen;
+  }
+
+  /** Follows a URL. Work on the current step is kept, unless the URL has its own. */
+  visit(position: Position, own: OwnRun | null): void {
+    if (stepName(position) !== this.step || own !== null) this.#go(position, "url", own);
   }
 
   handle(intent: LessonIntent): void {
@@ -142,12 +154,13 @@ export class LessonPlayer {
     }
   }
 
-  frameArrived({ cue: sent, branch, nowUs, attempt, why }: Frame): void {
+  frameArrived(frame: Frame): void {
+    const { cue: sent, branch, nowUs, attempt, why } = frame;
     const [actionsBefore, beforeUs] = [this.#actions, this.#nowUs];
     this.#actions = branch?.run.actions ?? actionsBefore;
     this.#nowUs = nowUs;
     if (this.#awaited !== null) {
-      if (sent?.ticket === this.#awaited.ticket) this.#begin(this.#awaited, sent.cue, why);
+      if (sent?.ticket === this.#awaited.ticket) this.#begin(this.#awaited, sent.cue, frame);
       else if (this.#progress.cue === null && nowUs === this.#placed.setupEndsAtUs) {
         this.#change({ setup: this.#parts.store.pending().world });
       }
@@ -175,28 +188,28 @@ export class LessonPlayer {
     return this.#progress.wait === "settling";
   }
 
-  #go(position: Position): void {
-    this.#request(position, "press");
+  #go(position: Position, by: Arrival = "press", own: OwnRun | null = null): void {
+    const { store } = this.#parts;
+    // An open explanation is about the run that the next cue replaces.
+    if (store.pending().selection?.kind === "why")
+      store.change({ selection: null, selectionsBelow: [] });
+    this.#request(position, by, own);
   }
 
-  #request(wanted: Position, by: Arrival): void {
+  #request(wanted: Position, by: Arrival, own: OwnRun | null): void {
     if (wanted.at === "experiment") return this.#beginExperiment(by);
     const { lesson } = this.#placed;
     const playsImmediately =
       wanted.at === "question" && lesson.steps[wanted.step]?.act === undefined;
     const position: CuedPosition = playsImmediately ? { at: "action", step: wanted.step } : wanted;
     const ticket = ++lastTicket;
-    this.#awaited = { ticket, position, by };
+    this.#awaited = { ticket, position, by, own };
     this.#change({ wait: "simulating" });
-    const { store } = this.#parts;
-    // An open explanation is about the run that this cue replaces.
-    if (store.pending().selection?.kind === "why")
-      store.change({ selection: null, selectionsBelow: [] });
     this.#parts.playback.send({ type: "jump" });
-    this.#parts.player.jump({ kind: "cue", ticket, lesson, position });
+    this.#parts.player.jump({ kind: "cue", ticket, lesson, position, own });
   }
 
-  #begin({ position, by }: AwaitedCue, cue: Cue, why?: Frame["why"]): void {
+  #begin({ position, by, own }: AwaitedCue, cue: Cue, { why, attempt }: Frame): void {
     const hasMoved = stepName(position) !== stepName(this.#progress.position);
     this.#awaited = null;
     this.#settlesAtMs = null;
@@ -205,9 +218,9 @@ export class LessonPlayer {
       position,
       // Otherwise every later change would compare the cue's views with their copies on screen.
       cue: reuse(this.#progress.cue, cue),
-      isAstray: false,
+      isAstray: own !== null && !isOnCourse(this.#actions, cue, position),
       told: -1,
-      attempt: UNTRIED,
+      attempt: (own && attempt) ?? UNTRIED,
       isCodeShown: false,
       why: why ?? null,
       wait: by === "press" && this.#canGiveAway(position) ? "settling" : null,
@@ -215,7 +228,8 @@ export class LessonPlayer {
     if (by === "press" && hasMoved) this.#parts.onMoved(false);
     this.#setSpeed(null);
     this.#pace();
-    this.resume();
+    if (position.at === "action" && own === null && showsRun(this.#parts.store.pending()))
+      this.#parts.playback.send({ type: "play" });
   }
 
   #beginExperiment(by: Arrival): void {
@@ -224,8 +238,7 @@ export class LessonPlayer {
     this.#awaited = null;
     player.stopAt(null);
     playback.send({ type: "pause" });
-    // An exercise may have been solved in the Lab, which has no plot.
-    store.change({ density: "story", selection: null, selectionsBelow: [] });
+    store.change({ selection: null, selectionsBelow: [] });
     this.#change({ position: { at: "experiment" }, cue: null, wait: null, why: null });
     if (by === "press" && hasMoved) onMoved(false);
   }
@@ -277,8 +290,8 @@ export class LessonPlayer {
     const { atUs } = this.#progress.position.at === "result" ? end : start;
     this.#parts.player.stopAt(this.#nowUs < atUs ? atUs : null);
     // Playing on from a question would contradict its text, so that presses the question's button.
-    const isStory = this.#parts.store.pending().density === "story";
-    if (this.#nowUs > atUs && isStory && this.#isPlaying()) {
+    const showsText = this.#parts.store.pending().route.screen === "lesson";
+    if (this.#nowUs > atUs && showsText && this.#isPlaying()) {
       this.handle({ kind: "act" });
       if (this.#progress.wait === "settling") this.#seek(atUs);
     }

@@ -24,7 +24,7 @@ test("the solved exercise labels the no-op that committed entry 12, even on a ph
     earlier: [],
     isAnswerHidden: false,
   });
-  const cells = shapesOf(markupOf(replay.view(), "story", sceneBox(366, 440), scene));
+  const cells = shapesOf(markupOf(replay.view(), "lesson", sceneBox(366, 440), scene));
   const copies = cells.filter((cell) => hasMark(cell, "entry:14"));
   expect(copies.map(({ text }) => text)).toEqual(Array(5).fill("term 4no-op"));
 });

@@ -6,7 +6,6 @@ import { initialState } from "../../app/initialState.ts";
 import { startAction } from "../../app/intents.ts";
 import { choosePartition } from "../../session/choosePartition.ts";
 import { Prompter } from "../../session/prompter.ts";
-import { defaultOpening } from "../../share/opening.ts";
 import { lessonPlace } from "../lessonPlace.ts";
 import type { Lesson } from "../lesson.ts";
 import { deriveLessonState } from "../play/lessonState.ts";
@@ -79,10 +78,10 @@ export function menuActions(
     },
   );
   const state = {
-    ...initialState(defaultOpening()),
+    ...initialState(),
     world,
     lesson: shown,
-    density: "story" as const,
+    route: { screen: "lesson" } as const,
   };
   const clients = ["c1", ...world.clients.map((client) => client.name)];
   const refs = [

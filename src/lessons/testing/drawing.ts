@@ -9,20 +9,19 @@ import type { PagePort } from "../../../ui/pageContext.ts";
 import { SceneBoxContext } from "../../../ui/scenes/sceneBox.ts";
 import type { SceneBox } from "../../../ui/scenes/sceneBox.ts";
 import { initialState } from "../../app/initialState.ts";
-import { defaultOpening } from "../../share/opening.ts";
 
 /** Renders components without a browser, as a playing page would show this view. Every label has its longest wording. */
 export function markupOf(
   world: WorldView,
-  density: PageState["density"],
+  screen: "lab" | "lesson",
   box: SceneBox,
   ...parts: ReactNode[]
 ): string {
-  const state = initialState(defaultOpening());
+  const state = initialState();
   const store = createStore((): PageState => ({
     ...state,
     world,
-    density,
+    route: { screen },
     branch: { ...state.branch, ...world.run },
     playback: { ...state.playback, mode: "live" },
   }));

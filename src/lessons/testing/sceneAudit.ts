@@ -80,7 +80,7 @@ function* framesOf(
   const scene: SceneProps = { spec, before: past.view(), earlier: [], isAnswerHidden: false };
   const draw = (box: SceneBox): Frame => {
     const view = past.view();
-    const shapes = shapesOf(markupOf(view, "story", box, createElement(SelectedScene, scene)));
+    const shapes = shapesOf(markupOf(view, "lesson", box, createElement(SelectedScene, scene)));
     return { spec, shapes, parties: partiesOf(spec, shapes), view, past };
   };
   yield draw(DESKTOP);

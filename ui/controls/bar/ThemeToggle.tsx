@@ -4,7 +4,7 @@ import type { PageState } from "../../page.ts";
 import { usePage, useView } from "../../pageContext.ts";
 
 /** Cycles through the light, dark and system themes. */
-export function ThemeToggle({ words = false }: { words?: boolean }) {
+export function ThemeToggle() {
   const { dispatch } = usePage();
   const theme = useView((state) => state.theme);
   const systemDark = useMedia("(prefers-color-scheme: dark)");
@@ -13,12 +13,10 @@ export function ThemeToggle({ words = false }: { words?: boolean }) {
   return (
     <button
       type="button"
-      className={words ? "button bare" : "button bare icon-only"}
-      aria-label={label}
-      title={label}
+      className="button bare"
       onClick={() => dispatch({ kind: "setTheme", theme: next })}
     >
-      <Icon name="theme" /> {words ? label : null}
+      <Icon name="theme" /> {label}
     </button>
   );
 }

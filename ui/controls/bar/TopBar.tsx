@@ -1,86 +1,157 @@
 import type { ReactNode } from "react";
-import { usePage } from "../../pageContext.ts";
+import { usePage, useView } from "../../pageContext.ts";
+import type { Destination } from "../../route.ts";
+import { workshopAddress } from "../../screens/learn/lessonAddress.ts";
 import { Icon } from "../../shared/glyph/Icon.tsx";
-import type { IconName } from "../../shared/glyph/Icon.tsx";
+import { StoryIcon } from "../../shared/glyph/StoryIcon.tsx";
 import { useIsPhone } from "../../shared/layout.ts";
 import type { DialogName } from "../command/command.ts";
+import { otherScreen } from "../command/pageCommands.ts";
 import { toggleDialog } from "../command/perform.ts";
-import { openOverlay } from "../gesture/overlay.ts";
+import { About } from "./About.tsx";
 import { Brand } from "./Brand.tsx";
 import { GuideLink } from "./GuideLink.tsx";
 import { Popover } from "./Popover.tsx";
-import { SafetyChip } from "./SafetyChip.tsx";
-import { ScenarioMenu } from "./ScenarioMenu.tsx";
 import { ThemeToggle } from "./ThemeToggle.tsx";
-import { LessonsButton, WorkshopButton } from "./ScreenButtons.tsx";
+import { hasOwnRuns } from "../../route.ts";
 
-/** The Lab's top bar. On a phone, the links move into its menu. */
-export function TopBar(): ReactNode {
-  const { dispatch } = usePage();
+interface MenuProps {
+  /** Replaces the sharing of the open run. */
+  readonly onShare?: (() => void) | undefined;
+}
+
+interface TopBarProps extends MenuProps {
+  /** The screen's own controls, which replace the introduction. */
+  readonly children?: ReactNode;
+}
+
+/** The top bar of every screen. On a phone, its links move into the menu. */
+export function TopBar({ children, onShare }: TopBarProps): ReactNode {
   const isPhone = useIsPhone();
-  const links = (close?: () => void): ReactNode => (
-    <>
-      <LessonsButton />
-      <WorkshopButton />
-      <DialogButton name="share" text="Share" icon="share" close={close} />
-    </>
-  );
   return (
     <header className="bar">
-      <Brand compact={isPhone} />
-      <ScenarioMenu />
-      <SafetyChip compact={isPhone} />
+      <Brand compact={isPhone && children !== undefined} />
+      {children}
       <div className="end">
-        <button
-          type="button"
-          className="button find"
-          aria-label="Commands"
-          aria-keyshortcuts="Control+K"
-          onClick={() => openOverlay({ kind: "palette", text: "" })}
-        >
-          <Icon name="find" /> <span>Commands</span> <kbd>Ctrl K</kbd>
-        </button>
-        {isPhone ? null : links()}
-        <Popover label="Menu" side="end-side" className="icon-only" button={<Icon name="more" />}>
-          {(close) => (
-            <div className="menu-sheet">
-              {isPhone ? links(close) : null}
-              <button
-                type="button"
-                className="button bare"
-                onClick={() => dispatch({ kind: "setDensity", density: "story" })}
-              >
-                <Icon name="story" /> Back to the Story
-              </button>
-              <DialogButton name="metrics" text="Metrics" icon="metrics" close={close} />
-              <DialogButton name="glossary" text="Glossary" icon="legend" close={close} />
-              <DialogButton name="help" text="Help" icon="help" close={close} />
-              <GuideLink />
-              <ThemeToggle words />
-            </div>
-          )}
-        </Popover>
+        {isPhone || children !== undefined ? null : (
+          <Popover label="What is this?" side="end-side" className="" button="What is this?">
+            {() => <About />}
+          </Popover>
+        )}
+        {isPhone ? null : <Links onShare={onShare} />}
+        <SiteMenu onShare={onShare} />
       </div>
     </header>
   );
 }
 
-interface DialogButtonProps {
-  readonly name: DialogName;
-  readonly text: string;
-  readonly icon: IconName;
-  /** Closes the popover that contains the button. */
-  readonly close: (() => void) | undefined;
+export function SiteMenu({ onShare }: MenuProps): ReactNode {
+  const isPhone = useIsPhone();
+  const screen = useView(({ route }) => route.screen);
+  const hasClusterKeys = !useView(hasOwnRuns);
+  return (
+    <Popover label="Menu" side="end-side" className="icon-only" button={<Icon name="more" />}>
+      {(close) => (
+        <div className="menu-sheet">
+          {isPhone && screen === "lesson" ? <About /> : null}
+          {isPhone ? <Links onShare={onShare} close={close} /> : null}
+          {screen === "lab" ? (
+            <DialogButton name="metrics" close={close}>
+              <Icon name="metrics" /> Metrics
+            </DialogButton>
+          ) : null}
+          <DialogButton name="glossary" close={close}>
+            <Icon name="legend" /> Glossary
+          </DialogButton>
+          {hasClusterKeys ? (
+            <DialogButton name="help" close={close}>
+              <Icon name="help" /> Help
+            </DialogButton>
+          ) : null}
+          <GuideLink />
+          <ThemeToggle />
+        </div>
+      )}
+    </Popover>
+  );
 }
 
-function DialogButton({ name, text, icon, close }: DialogButtonProps): ReactNode {
+interface InMenu {
+  /** Closes the popover that contains the button. */
+  readonly close?: (() => void) | undefined;
+}
+
+function Links({ onShare, close }: MenuProps & InMenu): ReactNode {
+  const { dispatch } = usePage();
+  const screen = useView(({ route }) => route.screen);
+  const other = useView(otherScreen);
+  const leadsTo = (to: Destination, isCurrent: boolean = false) => ({
+    "aria-current": isCurrent ? ("page" as const) : undefined,
+    onClick(): void {
+      close?.();
+      dispatch({ kind: "navigate", to });
+    },
+  });
+  const copyLink = (): void => {
+    close?.();
+    if (onShare === undefined) dispatch({ kind: "share", what: "link" });
+    else onShare();
+  };
+  return (
+    <>
+      {other === "index" ? null : (
+        <button type="button" className="button other-screen" {...leadsTo({ screen: other })}>
+          {other === "lab" ? <Icon name="lab" /> : <StoryIcon name="back" />}
+          <span>{other === "lab" ? "Open the Lab" : `Back to the ${other}`}</span>
+        </button>
+      )}
+      <button
+        type="button"
+        className="button bare"
+        {...leadsTo({ screen: "index" }, screen === "index")}
+      >
+        <StoryIcon name="lessons" /> Lessons
+      </button>
+      {screen === "workshop" ? (
+        <span className="button bare" aria-current="page">
+          <Icon name="code" /> Workshop
+        </span>
+      ) : (
+        <button type="button" className="button bare" {...leadsTo(workshopAddress(""))}>
+          <Icon name="code" /> Workshop
+        </button>
+      )}
+      {screen === "lab" || screen === "report" ? (
+        <DialogButton name="share" close={close}>
+          <Icon name="share" /> Share
+        </DialogButton>
+      ) : screen === "nodeRun" ? null : (
+        <button
+          type="button"
+          className="button bare"
+          title="Copy a link to this screen"
+          onClick={copyLink}
+        >
+          <Icon name="share" /> Share
+        </button>
+      )}
+    </>
+  );
+}
+
+interface DialogButtonProps extends InMenu {
+  readonly name: DialogName;
+  readonly children: ReactNode;
+}
+
+function DialogButton({ name, children, close }: DialogButtonProps): ReactNode {
   const open = (): void => {
     close?.();
     toggleDialog(name);
   };
   return (
     <button type="button" className="button bare" aria-haspopup="dialog" onClick={open}>
-      <Icon name={icon} /> {text}
+      {children}
     </button>
   );
 }

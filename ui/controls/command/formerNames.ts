@@ -18,6 +18,7 @@ const RENAMED: readonly (readonly [former: RegExp, current: string])[] = [
   [/^show requests of/i, "Show requests from"],
   [/^(send a record to \S+) at /i, "$1 via "],
   [/^back to the question before/i, "Previous question"],
+  [/^back to the story/i, "Leave the Lab"],
   [/^10 ms on/i, "Forward 10 ms"],
   [/^slow down by itself.*/i, "Slow down automatically"],
   [/^set the network.*/i, "Configure the network and timers"],

@@ -12,8 +12,9 @@ const says = (intent: LessonIntent) => does({ kind: "lesson", intent });
 
 /** A lesson's keyboard commands. In the Lab, the same keys control the cluster. */
 export function lessonCommands(state: PageState): readonly Command[] {
-  const { lesson, density, playback, isProjected, showsLessons } = state;
-  if (lesson === null || density === "lab" || showsLessons) return [];
+  const { lesson, route, playback } = state;
+  if (lesson === null || route.screen !== "lesson") return [];
+  const { isProjected = false } = route;
   const commands: Command[] = [];
   if (lesson.canGoBack) {
     const back = says({ kind: "back" });

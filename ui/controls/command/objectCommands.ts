@@ -139,7 +139,7 @@ export function selectCommands({
   world,
   selectedNode,
   selection,
-  density,
+  route,
 }: PageState): readonly Command[] {
   const kind = selection !== null && "node" in selection ? selection.kind : "log";
   return (world?.nodeNames ?? []).map((node, at) => ({
@@ -150,7 +150,7 @@ export function selectCommands({
     section: "select",
     isOn: node === selectedNode,
     disabledReason: null,
-    does: density === "lab" ? selects({ kind, node }) : does({ kind: "selectNode", node }),
+    does: route.screen === "lab" ? selects({ kind, node }) : does({ kind: "selectNode", node }),
   }));
 }
 

@@ -3,20 +3,21 @@ import type { PageState, ScenarioTitle, ShareKind } from "../../page.ts";
 import { does, shows } from "./command.ts";
 import type { Command } from "./command.ts";
 import { panelCommands, selects } from "./panelCommands.ts";
-import { hasOwnRuns } from "../../shared/isCovered.ts";
+import { workshopAddress } from "../../screens/learn/lessonAddress.ts";
+import { isInLab } from "../../route.ts";
 
 /** Commands that control the page rather than the cluster. */
 export function pageCommands(state: PageState): readonly Command[] {
-  const { theme, density } = state;
-  const opensLab = density === "story" || hasOwnRuns(state);
+  const { theme } = state;
+  const screen = otherScreen(state);
   return [
     {
       ...base,
-      id: "density",
-      name: opensLab ? "Open the Lab" : "Back to the Story",
-      words: "mode density simple everything panels",
+      id: "otherScreen",
+      name: screen === "lab" ? "Open the Lab" : "Leave the Lab",
+      words: "back to the lessons report",
       key: "O",
-      does: does({ kind: "setDensity", density: opensLab ? "lab" : "story" }),
+      does: does({ kind: "navigate", to: { screen } }),
     },
     ...panelCommands(state),
     ...OTHERS,
@@ -40,6 +41,12 @@ export function pageCommands(state: PageState): readonly Command[] {
   ];
 }
 
+/** The Lab or, from there, the screen that its run belongs to. */
+export function otherScreen(state: PageState): "lab" | "lesson" | "report" | "index" {
+  if (!isInLab(state)) return "lab";
+  return state.lesson !== null ? "lesson" : state.report !== null ? "report" : "index";
+}
+
 /** One command per built-in scenario. */
 export function scenarioCommands(scenarios: readonly ScenarioTitle[]): readonly Command[] {
   return scenarios.map(({ name, title, about }) => ({
@@ -60,7 +67,7 @@ const OTHERS: readonly Command[] = [
     id: "workshop",
     name: "Open the Workshop",
     words: "edit code exercises famous bugs",
-    does: does({ kind: "openWorkshop", task: "" }),
+    does: does({ kind: "navigate", to: workshopAddress("") }),
   },
   {
     ...base,

@@ -44,12 +44,12 @@ export function leaveSelection({ dispatch, store }: PagePort): void {
 
 /** Leaves one thing per key press: a dialog, a popover or a text field, and otherwise the selection. */
 function escape(page: PagePort): void {
-  const { density, selection } = page.store.getState();
+  const { route, selection } = page.store.getState();
   const inner = document.querySelector(":popover-open, input:focus:read-write");
   if (
     inner === null &&
     dialogStore.getState() === null &&
-    density === "lab" &&
+    route.screen === "lab" &&
     selection !== null
   ) {
     leaveSelection(page);
@@ -59,7 +59,7 @@ function escape(page: PagePort): void {
   if (document.activeElement instanceof HTMLElement) document.activeElement.blur();
 }
 
-/** Long enough for the Lab to load when the command comes from Story mode. */
+/** Long enough for the Lab to load when the command comes from a lesson. */
 const FOCUS_FRAMES_MAX = 120;
 
 function focusWhenMounted(id: string, framesLeft = FOCUS_FRAMES_MAX): void {

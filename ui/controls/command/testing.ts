@@ -74,7 +74,7 @@ export function pageWith({ nodes = [], world, page, playback }: Given = {}): Pag
     cutDraft: null,
     brush: null,
     theme: "light",
-    density: "lab",
+    route: { screen: "lab" },
     lesson: null,
     workshop: null,
     followed: null,

@@ -14,6 +14,7 @@ import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
 import { storyCommands } from "./storyCommands.ts";
 import { keyOf } from "../../shared/keys.ts";
+import { isInLab } from "../../route.ts";
 
 interface MenuProps {
   /** The object's brush id. The object stays highlighted while the menu is open. */
@@ -200,7 +201,7 @@ function useMenuCommands(ref: string): MenuCommands | null {
     if (seen.current === state) return last.current;
     seen.current = state;
     const all = objectCommands(ref, state);
-    const chosen = state.density === "story" ? storyCommands(ref, state) : null;
+    const chosen = !isInLab(state) ? storyCommands(ref, state) : null;
     const now = all && {
       title: all.title,
       commands: applicable(all.commands, last.current?.commands),

@@ -82,7 +82,7 @@ function nodeCommands(
   ];
 }
 
-/** Story mode shows every command at the top level, under its full name. */
+/** A lesson shows every command at the top level, under its full name. */
 function atTopLevel(command: Command, name: string = command.name): Command {
   const { short: _, submenu: _submenu, isOn: _isOn, ...rest } = command;
   return { ...rest, name };

@@ -9,7 +9,7 @@ import { searchCommands } from "../command/search.ts";
 import { eventCommands } from "../command/timeCommands.ts";
 import { applicable, menuEntries } from "../menu/menuEntries.ts";
 import type { PageState, ScenarioTitle } from "../../page.ts";
-import { hasOwnRuns } from "../../shared/isCovered.ts";
+import { showsRun } from "../../route.ts";
 
 const OPTIONS_MAX = 40;
 
@@ -23,7 +23,7 @@ export function paletteOptions(
   recentIds: readonly string[],
   scenarios: readonly ScenarioTitle[],
 ): readonly Command[] {
-  if (hasOwnRuns(state)) return workshopOptions(text, state);
+  if (!showsRun(state)) return optionsWithoutRun(text, state, scenarios);
   const all = [...allCommands(state), ...scenarioCommands(scenarios)];
   if (text.trim() === "") {
     const recent = recentIds.flatMap((id) => all.find((command) => command.id === id) ?? []);
@@ -56,12 +56,16 @@ function selectedRef({ selection, selectedNode, world }: PageState): string {
   return producer === undefined ? `node:${selectedNode}` : `client:${producer.name}`;
 }
 
-/** The Workshop hides the cluster, so only the commands that do not act on it are offered. */
-function workshopOptions(text: string, state: PageState): readonly Command[] {
+/** While the cluster is hidden, only the commands that do not act on it are offered. */
+function optionsWithoutRun(
+  text: string,
+  state: PageState,
+  scenarios: readonly ScenarioTitle[],
+): readonly Command[] {
   const all = pageCommands(state)
-    .filter(({ id, section }) => id === "density" || section === "theme")
+    .filter(({ id, section }) => ["otherScreen", "workshop"].includes(id) || section === "theme")
     .map(withoutKey);
-  return text.trim() === "" ? all : searchCommands(all, text);
+  return text.trim() === "" ? all : searchCommands([...all, ...scenarioCommands(scenarios)], text);
 }
 
 /** Returns `found`, keeping any commands that were in `before` in their previous order. */

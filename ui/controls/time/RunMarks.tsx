@@ -52,7 +52,7 @@ export function RunMarks({ scale, marks }: RunMarksProps): ReactNode {
 export const BranchMarks = memo(function BranchMarks({ scale }: { scale: RunScale }): ReactNode {
   const { name, others, marks } = useView((state) => state.branch);
   // A test's clients care about partition leaders, not about the metadata leader.
-  const isReport = useView(({ report, density }) => report !== null && density === "story");
+  const isReport = useView(({ route }) => route.screen === "report");
   const forkedAtUs = Math.max(...others.map((other) => other.forkedAtUs));
   const shown = plainMarks(marks)
     .filter(({ kind }) => !isReport || kind !== "election")

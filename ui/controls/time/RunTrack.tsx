@@ -31,9 +31,9 @@ interface RunTrackProps {
 export function RunTrack(props: RunTrackProps): ReactNode {
   const { fromUs = 0, minSpanUs, untilUs = 0, showsTerms = true, children } = props;
   const { dispatch, frames, store } = usePage();
-  const spanUs = useView(({ playback, nodeRun }) =>
+  const spanUs = useView(({ playback, route }) =>
     // A recording cannot grow.
-    nodeRun != null
+    route.screen === "nodeRun"
       ? Math.max(playback.endUs, minSpanUs)
       : axisSpanUs(Math.max(playback.endUs, untilUs) - fromUs, minSpanUs),
   );

@@ -8,7 +8,7 @@ import { Popover } from "../bar/Popover.tsx";
 import { Clock } from "./Clock.tsx";
 import { playDisabledReason, playIntent } from "./playButton.ts";
 import { moveSlider } from "./sliderKeys.ts";
-import { isRecording } from "../../shared/isCovered.ts";
+import { isRecording } from "../../route.ts";
 
 const STEP_NAMES: Readonly<Record<StepUnit, string>> = {
   event: "event",

@@ -3,7 +3,7 @@ import { Problem } from "./Problem.tsx";
 
 /** Marks a run of edited code. The banner cannot be closed, and an error appears below it. */
 export function EditedCode() {
-  const { dispatch } = usePage();
+  const { dispatch, store } = usePage();
   const title = useView((state) => state.editedCode?.title);
   return (
     <div className="edited-code">
@@ -15,15 +15,11 @@ export function EditedCode() {
         <button
           type="button"
           className="button"
-          onClick={() => dispatch({ kind: "leaveEdited", to: "workshop" })}
+          onClick={() => dispatch({ kind: "navigate", to: store.getState().editedCode!.address })}
         >
           Back to the Workshop
         </button>
-        <button
-          type="button"
-          className="button"
-          onClick={() => dispatch({ kind: "leaveEdited", to: "shipped" })}
-        >
+        <button type="button" className="button" onClick={() => dispatch({ kind: "openShipped" })}>
           Use the shipped code
         </button>
       </section>

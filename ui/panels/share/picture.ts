@@ -38,8 +38,8 @@ async function draw(
   what: PictureName,
   title: string,
 ): Promise<Drawing | null> {
-  const { selection, density } = store.getState();
-  const mustSelect = what === "lanes" && density === "lab" && selection?.kind !== "messages";
+  const { selection, route } = store.getState();
+  const mustSelect = what === "lanes" && route.screen === "lab" && selection?.kind !== "messages";
   if (mustSelect) {
     dispatch({ kind: "select", selection: { kind: "messages" } });
     // One frame to mount the diagram, and one to draw it at its measured size.

@@ -36,7 +36,7 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
   const act = useAct();
   const node = useView(({ world }) => world?.nodes[name]);
   const isPressed = useView(({ selectedNode }) => selectedNode === name);
-  const isInLab = useView(({ density, embed }) => density === "lab" && embed === null);
+  const isInLab = useView(({ route, embed }) => route.screen === "lab" && embed === null);
   // The board of a partition's group has this button in each row, where it covers no label.
   const canRestart = useView(
     (state) =>

@@ -67,7 +67,7 @@ interface PillProps {
 
 function Pill({ name, at: { x, y }, em, more }: PillProps): ReactNode {
   const { dispatch } = usePage();
-  const isInLab = useView(({ density, embed }) => density === "lab" && embed === null);
+  const isInLab = useView(({ route, embed }) => route.screen === "lab" && embed === null);
   const showClients = (): void => dispatch({ kind: "select", selection: { kind: "clients" } });
   const label = useView(({ world }) => {
     const client = world?.clients.find((one) => one.name === name);

@@ -37,7 +37,7 @@ import {
   voteTally,
 } from "./tallies.ts";
 import { Votes } from "./Votes.tsx";
-import { isRecording } from "../../shared/isCovered.ts";
+import { isRecording } from "../../route.ts";
 
 const DETAILS: readonly ClusterDetail[] = ["timers", "votes"];
 const NO_RACE: Race = { runners: [], winners: [] };

@@ -13,7 +13,7 @@ import { isUp } from "./group.ts";
 import { direction, laneOf, pathOf, pointAt, wallsOf } from "./lanes.ts";
 import type { End, Lane, Wall } from "./lanes.ts";
 import { linkFaultText, linkSentence } from "./linkSentence.ts";
-import { isRecording } from "../../shared/isCovered.ts";
+import { isRecording } from "../../route.ts";
 
 const NO_CUTS: readonly CutView[] = [];
 const NO_FAULTS: readonly LinkView[] = [];

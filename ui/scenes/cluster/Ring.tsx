@@ -13,6 +13,7 @@ import type { LabLayout, Seat } from "./clusterLayout.ts";
 import { CutGesture } from "./CutGesture.tsx";
 import { CutHint, HealableCuts, Links } from "./Network.tsx";
 import { Traffic } from "./Traffic.tsx";
+import { isInLab } from "../../route.ts";
 
 interface RingProps {
   /** Draws the cluster as the clients of this partition see it: brokers are its replicas, not Raft nodes. */
@@ -36,7 +37,7 @@ export function Ring({ isRegion = true, ...props }: RingProps): ReactNode {
 
 function RingDrawing({ width, height, replicasOf }: Size & RingProps): ReactNode {
   const names = useList(({ world }) => world?.nodeNames ?? []);
-  const selection = useView((state) => (state.density === "lab" ? state.selection : null));
+  const selection = useView((state) => (isInLab(state) ? state.selection : null));
   const canCut = useView((state) => offers(state, "cut"));
   const leaders = useList(({ world }) =>
     names.filter((name) => world?.nodes[name]?.role === "leader"),

@@ -25,6 +25,7 @@ import { ColumnNames, Heading } from "./Heading.tsx";
 import { NodeButton, nodeText } from "./NodeButton.tsx";
 import { Row } from "./Row.tsx";
 import type { DiskSpec } from "./spec.ts";
+import { isInLab } from "../../route.ts";
 
 /** Any further replicas go into the footer. */
 const REPLICA_ROWS_MAX = 3;
@@ -33,7 +34,7 @@ const REPLICA_ROWS_MAX = 3;
 export function DiskScene(props: SceneProps<DiskSpec>): ReactNode {
   const box = useSceneBox();
   const name = useView((state) => props.spec.node ?? state.selectedNode);
-  const isLab = useView(({ density }) => density === "lab") && name !== "replicas";
+  const isLab = useView(isInLab) && name !== "replicas";
   const isReal = useView(({ realBrokers }) => realBrokers != null);
   const pathBox = useMemo(
     () => ({
@@ -193,7 +194,7 @@ function RowName({ row: { node }, band, layout, partition }: RowNameProps): Reac
 /** A partition with its own Raft group stores its records inside entries, which the scene does not decode. */
 function partitionOf(
   spec: DiskSpec,
-  { world, selectedNode, selectedPartition, density }: PageState,
+  { world, selectedNode, selectedPartition, route }: PageState,
 ): PartitionView | null {
   const name =
     spec.partition ?? selectedPartition ?? world?.partitionNames.find((one) => !isInternal(one));
@@ -206,7 +207,7 @@ function partitionOf(
   const writesOnlyMetadata =
     world?.readies[node]?.gate?.state === "writing" &&
     replica?.durableOffset === replica?.logEndOffset;
-  if ((isEmpty || writesOnlyMetadata) && density === "lab" && spec.partition === undefined)
+  if ((isEmpty || writesOnlyMetadata) && route.screen === "lab" && spec.partition === undefined)
     return null;
   return node === "replicas" || partition.replicas.includes(node) ? partition : null;
 }

@@ -45,8 +45,8 @@ export function LogMessages({ picture: { rows }, layout }: LogParts): ReactNode 
 }
 
 /** A question or a result is a still picture, in which messages would only cover entries. */
-function movingMessages({ world, lesson, nodeRun, playback }: PageState): FlightView[] {
-  if (nodeRun != null && !playback.inPast) return [];
+function movingMessages({ world, lesson, route, playback }: PageState): FlightView[] {
+  if (route.screen === "nodeRun" && !playback.inPast) return [];
   const isStill =
     lesson?.phase === "predict" || lesson?.phase === "result" || lesson?.exercise?.isDone;
   return world === null || isStill ? [] : shownMessages(world.flights, world.nowUs);

@@ -26,10 +26,11 @@ import { Actionable } from "../marks/Actionable.tsx";
 import { ClientPill, useClientName } from "../marks/ClientPill.tsx";
 import { Label, Line, Span } from "../marks/Label.tsx";
 import type { LogParts, RowParts } from "./LogGuides.tsx";
+import { isInLab } from "../../route.ts";
 
 /** The Raft log, with one row per node, below a strip of earlier states. */
 export function LogScene(props: SceneProps<LogSpec>): ReactNode {
-  const isLab = useView(({ density }) => density === "lab") && props.before === null;
+  const isLab = useView(isInLab) && props.before === null;
   return isLab ? <LabLogs /> : <LessonLogs {...props} />;
 }
 

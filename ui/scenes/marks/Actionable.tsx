@@ -2,8 +2,8 @@ import type { KeyboardEvent, ReactNode } from "react";
 import { useBrush } from "../../shared/brush.ts";
 import { openOverlay } from "../../controls/gesture/overlay.ts";
 import { usePage, useView } from "../../pageContext.ts";
-import { isRecording } from "../../shared/isCovered.ts";
 import { keyOf } from "../../shared/keys.ts";
+import { isRecording } from "../../route.ts";
 
 interface ActionableProps {
   /** The object's brush id, such as "node:n1", which selects its menu. */

@@ -17,12 +17,13 @@ import type { PartitionSpec } from "./spec.ts";
 import { TopicFigure } from "./TopicFigure.tsx";
 import { topicPicture } from "./topicPicture.ts";
 import { usePicture } from "./usePicture.ts";
+import { isInLab } from "../../route.ts";
 
 export function PartitionScene(props: SceneProps<PartitionSpec>): ReactNode {
   const { spec, isAnswerHidden, before } = props;
   const name = useView((state) => spec.topic ?? spec.partition ?? defaultPartition(state));
   useDetails("drawn", name);
-  const isLab = useView(({ density }) => density === "lab") && before === null;
+  const isLab = useView(isInLab) && before === null;
   const focus = focusOf(spec, isAnswerHidden, before, isLab);
   const picture = usePicture((world) =>
     (spec.topic === undefined ? partitionPicture : topicPicture)(world, name ?? "", focus),

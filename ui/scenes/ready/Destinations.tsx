@@ -14,6 +14,7 @@ import type { Peer } from "./peers.ts";
 import { CAPTION, LID } from "./placeChips.ts";
 import { bottomOf, centerOf, inset } from "./readyLayout.ts";
 import type { ReadyLayout, Rect } from "./readyLayout.ts";
+import { isInLab } from "../../route.ts";
 
 interface DestinationsProps {
   readonly log: LogRowView;
@@ -118,7 +119,7 @@ interface NodeMarkProps {
 }
 
 export function NodeMark({ node, ...place }: NodeMarkProps): ReactNode {
-  const isFilled = useView(({ density }) => density === "lab") && node.role === "leader";
+  const isFilled = useView(isInLab) && node.role === "leader";
   const term = isFilled ? node.term : undefined;
   return (
     <RaftNode

@@ -23,6 +23,7 @@ import type { ReadyPicture } from "./readyPicture.ts";
 import type { ReadySpec } from "./spec.ts";
 import { Steps } from "./Steps.tsx";
 import { Tray } from "./Tray.tsx";
+import { isInLab } from "../../route.ts";
 
 /** One node's Ready loop: its five steps, the parts of its Ready, and where each part goes. */
 export function ReadyScene({ spec, before, isAnswerHidden }: SceneProps<ReadySpec>): ReactNode {
@@ -33,7 +34,7 @@ export function ReadyScene({ spec, before, isAnswerHidden }: SceneProps<ReadySpe
   const logs = useView((state) => state.world?.logs);
   // A string, because a selector must not return a new array.
   const asking = useView(({ world }) => (world === null ? "" : askingNodes(name, world).join()));
-  const isLab = useView(({ density }) => density === "lab");
+  const isLab = useView(isInLab);
   const [node, log] = [nodes?.[name], logs?.[name]];
   const [early, , late] = ((ready?.interrupted ?? ready)?.stages ?? []).map(
     ({ items }) => items.length > 0,

@@ -9,9 +9,9 @@ import type { ExperimentPort, OpenExperiment } from "./experiment.ts";
 import { Plot } from "./Plot.tsx";
 import { keyOf } from "../../shared/keys.ts";
 import "./experiment.css";
-import { useSlidersInUrl } from "./useSlidersInUrl.ts";
+import { useSliders } from "./useSliders.ts";
 
-/** Story mode, with an experiment in place of the lesson's run. */
+/** A lesson, with an experiment in place of its run. */
 export function experimentScreen(open: OpenExperiment): ComponentType {
   function Experiment(props: LessonScreenProps): ReactNode {
     const { name } = props.lesson.experiment!;
@@ -37,7 +37,7 @@ function OpenedExperiment({
 
 function Sliders({ port, values }: { port: ExperimentPort; values: readonly number[] }): ReactNode {
   const id = useId();
-  const error = useSlidersInUrl(port, values);
+  const { error, move } = useSliders(port);
   return (
     <div className="sliders">
       {error === null ? null : (
@@ -60,7 +60,7 @@ function Sliders({ port, values }: { port: ExperimentPort; values: readonly numb
               max={stops.length - 1}
               value={stop}
               aria-valuetext={text}
-              onChange={({ target }) => port.move(at, stops[target.valueAsNumber]!)}
+              onChange={({ target }) => move(at, stops[target.valueAsNumber]!)}
             />
           </div>
         );

@@ -24,7 +24,7 @@ export function Plot({ port, state }: { port: ExperimentPort; state: PlotState }
   const open = async (row: number, seed: number): Promise<void> => {
     const url = new URL(await port.link(row, seed), location.href);
     if (isEmbedded) openTab(url.href);
-    else dispatch({ kind: "openAddress", search: url.search, hash: url.hash });
+    else dispatch({ kind: "navigate", to: url.search + url.hash });
   };
   return (
     <section className={`lesson-scene plot plot-${axis.kind}`} aria-label="Plot" aria-busy={isBusy}>

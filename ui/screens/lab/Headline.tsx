@@ -3,6 +3,7 @@ import { WhyButton } from "../../controls/WhyButton.tsx";
 import { useView } from "../../pageContext.ts";
 import { ExplainedText } from "../../shared/glyph/ExplainedText.tsx";
 import { plainText } from "../../shared/glyph/Rich.tsx";
+import { openingText } from "../../shared/openingText.ts";
 
 /** A longer headline is set in smaller type, so that the ring keeps its size. */
 const SHORT_MAX = 56;
@@ -13,6 +14,7 @@ export function Headline(): ReactNode {
   const atUs = useView((state) => state.sentenceAtUs);
   const isViolated = useView(({ world }) => world?.safety.violation != null);
   const hasFailed = useView((state) => state.boot === "failed");
+  const opening = useView(({ scenario }) => openingText(scenario.title));
   const isReal = useView((state) => state.realBrokers != null);
   const ofMessage = useView(({ message }) =>
     message === "missing" ? undefined : message?.headline,
@@ -29,7 +31,7 @@ export function Headline(): ReactNode {
   if (sentence === null) {
     return (
       <div className="headline">
-        <h1>{hasFailed ? "The cluster could not start." : "The cluster is starting."}</h1>
+        <h1>{hasFailed ? "The cluster could not start." : opening}</h1>
       </div>
     );
   }

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { TopBar } from "../../controls/bar/TopBar.tsx";
+import { LabBar } from "../../controls/bar/LabBar.tsx";
 import { HiddenEvents } from "../../controls/time/Events.tsx";
 import { TimePanel } from "../../controls/time/TimePanel.tsx";
 import { useView } from "../../pageContext.ts";
@@ -18,10 +18,11 @@ export function Lab(): ReactNode {
   const hasBoard = useView(showsBoard);
   const tab = useTab();
   const layout = tab !== null ? "has-tools" : hasBoard ? "" : "has-selection";
+  const isOpening = useView(({ world, boot }) => world === null && boot !== "failed");
   return (
     <>
-      <TopBar />
-      <main className={`lab-body ${layout}`}>
+      <LabBar />
+      <main aria-busy={isOpening} className={`lab-body ${layout}`}>
         <Cluster hasRing />
         {tab === null ? null : <Tools tab={tab} />}
         <div className="lab-controls">{isWhy ? <WhyActions /> : <Actions />}</div>

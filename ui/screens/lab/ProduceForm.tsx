@@ -1,5 +1,4 @@
 import type { ReactNode } from "react";
-import { create } from "zustand";
 import { isInternal } from "../../controls/command/partitionCommands.ts";
 import { raftPartitions } from "../../controls/command/raftGroupCommands.ts";
 import { ONLY_WATCHED } from "../../controls/command/realBrokers.ts";
@@ -7,7 +6,6 @@ import { firstReason } from "../../controls/command/command.ts";
 import { PRODUCE_KEY } from "../../controls/focusTargets.ts";
 import { Picker } from "../../controls/form/Picker.tsx";
 import { ACKS, ACKS_CHOICES } from "../../controls/form/acks.ts";
-import type { AcksChoice } from "../../controls/form/acks.ts";
 import { ChoiceField, TextField } from "../../controls/form/fields.tsx";
 import { usePage, useView } from "../../pageContext.ts";
 import { KEYS, nextRecord } from "../../scenes/partition/nextRecord.ts";
@@ -19,32 +17,11 @@ import { nextKey } from "./nextKey.ts";
 import { Form } from "../../controls/form/Form.tsx";
 import { leaderOf } from "../../scenes/cluster/group.ts";
 
-/** The form's contents, which outlast a selection. */
-interface Draft {
-  /** Null for the next letter. */
-  readonly key: string | null;
-  /** Null for the next number. */
-  readonly value: string | null;
-  readonly acks: AcksChoice;
-  /** The node to send to; "" for the partition leader. */
-  readonly via: string;
-  /** The topic whose partition is chosen by key; null if the user picked a partition. */
-  readonly byKey: string | null;
-}
-
-const useDraft = create<Draft>(() => ({
-  key: null,
-  value: null,
-  acks: "all",
-  via: "",
-  byKey: null,
-}));
-
 /** Sends one record. Without its fields, it sends the next letter to the leader, and the board follows its Raft group. */
 export function ProduceForm({ hasFields }: { readonly hasFields: boolean }): ReactNode {
   const { dispatch, store } = usePage();
-  const draft = useDraft();
-  const change = useDraft.setState;
+  const draft = useView((state) => state.recordDraft);
+  const change = (part: Partial<typeof draft>): void => dispatch({ kind: "recordDraft", part });
   const selected = useView((state) => selectPartition(state)?.name ?? "");
   const names = useList(({ world }) => world?.partitionNames ?? []);
   const nodes = useList(({ world }) => world?.nodeNames ?? []);

@@ -9,6 +9,7 @@ import { absoluteUrl, lessonAddress } from "./lessonAddress.ts";
 import { LessonLink } from "./LessonLink.tsx";
 import { durationText } from "./summary.ts";
 import type { Copier } from "./useCopy.ts";
+import { classListOf } from "../../route.ts";
 
 /** The lessons that a lecturer has chosen for a class link, in order. */
 export interface Choice {
@@ -53,7 +54,7 @@ function LessonRow({
 }: RowOptions & { lesson: LessonTitle; number: number }): ReactNode {
   const { name, title, about } = lesson;
   const progress = useView((state) => state.lessonProgress[name] ?? null);
-  const classList = useView((state) => state.classList);
+  const classList = useView(classListOf);
   const link = absoluteUrl(lessonAddress(name), location.href);
   const isCopied = copier.last?.isCopied === true && copier.last.text === link;
   return (

@@ -1,4 +1,4 @@
-import { useEffect, useRef } from "react";
+import { useEffect, useLayoutEffect, useRef } from "react";
 import type { ReactNode } from "react";
 import type { ChapterState, LessonTitle } from "../lesson/lesson.ts";
 import { usePage, useView } from "../../pageContext.ts";
@@ -12,34 +12,41 @@ import { TeachCard } from "./TeachCard.tsx";
 import { useClassDraft } from "./useClassDraft.ts";
 import { useCopy } from "./useCopy.ts";
 import type { Copier } from "./useCopy.ts";
-import { isForWholePage, useOwnKeys } from "./useOwnKeys.ts";
+import { TopBar } from "../../controls/bar/TopBar.tsx";
 import { takeFocus } from "../../shared/frame.ts";
+import { classListOf } from "../../route.ts";
 
 /** The lesson index, a class link's lessons, or their printable pages. */
 export function LearnPage(): ReactNode {
   const { chapters } = usePage();
-  const classList = useView((state) => state.classList);
-  const paper = useView((state) => state.paper);
+  const classList = useView(classListOf);
+  const paper = useView(({ route }) => (route.screen === "index" && route.paper) || null);
   const address = indexAddress(classList, paper);
   const copier = useCopy();
-  useOwnKeys(isForWholePage);
   const lessons = listLessons(chapters, classList);
   return (
-    <Scroller key={address}>
-      {paper !== null ? (
-        <PaperPage paper={paper} lessons={lessons} classList={classList} />
-      ) : classList !== null ? (
-        <ClassLessons lessons={lessons} copier={copier} />
-      ) : (
-        <WholeCourse chapters={chapters} copier={copier} />
-      )}
-      <CopyNotice last={copier.last} forget={copier.forget} />
-    </Scroller>
+    <>
+      <Scroller key={address}>
+        {paper !== null ? (
+          <PaperPage paper={paper} lessons={lessons} classList={classList} />
+        ) : classList !== null ? (
+          <ClassLessons lessons={lessons} copier={copier} />
+        ) : (
+          <WholeCourse chapters={chapters} copier={copier} />
+        )}
+        <CopyNotice last={copier.last} forget={copier.forget} />
+      </Scroller>
+      <TopBar />
+    </>
   );
 }
 
 function Scroller({ children }: { children: ReactNode }): ReactNode {
   const main = useRef<HTMLElement>(null);
+  const route = useView((state) => state.route);
+  useLayoutEffect(() => {
+    if (route.screen === "index") main.current?.scrollTo(0, route.scrollTop ?? 0);
+  }, [route]);
   // Focus the page so that it can be scrolled with the keyboard.
   useEffect(() => takeFocus(main.current), []);
   return (
@@ -111,7 +118,8 @@ function Introduction({
   lessons: readonly LessonTitle[];
 }): ReactNode {
   const progress = useView((state) => state.lessonProgress);
-  const classList = useView((state) => state.classList);
+  const classList = useView(classListOf);
+  const steps = useView((state) => state.lessonSteps);
   const { doneCount, next, isBegun } = summarizeProgress(lessons, progress);
   return (
     <header>
@@ -125,7 +133,10 @@ function Introduction({
       </p>
       <p className="learn-next">
         {next === null ? null : (
-          <LessonLink to={lessonAddress(next.name, { classList })} className="button primary large">
+          <LessonLink
+            to={lessonAddress(next.name, { classList, step: steps[next.name] ?? "1" })}
+            className="button primary large"
+          >
             {isBegun ? "Continue" : "Start"} with “{next.title}”
           </LessonLink>
         )}

@@ -14,7 +14,7 @@ export function LessonLink({ to, className, children }: LessonLinkProps): ReactN
   const open = (event: MouseEvent): void => {
     if (event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return;
     event.preventDefault();
-    dispatch({ kind: "openLessonLink", search: to });
+    dispatch({ kind: "navigate", to });
   };
   return (
     <a href={to} className={className} onClick={open}>

@@ -7,7 +7,6 @@ const CHOICES = ["paper", "three-brokers"];
 export function LabChoice(): ReactNode {
   const { dispatch, scenarios } = usePage();
   const open = (name: string): void => {
-    dispatch({ kind: "setDensity", density: "lab" });
     dispatch({ kind: "openScenario", name });
   };
   return (

@@ -1,7 +1,6 @@
 import { useState } from "react";
 import type { MouseEvent, ReactNode } from "react";
 import { useMedia } from "../../shared/hooks/useMotion.ts";
-import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
 import { Scene } from "../../scenes/Scene.tsx";
 import { Answers } from "./Answers.tsx";
@@ -19,6 +18,7 @@ import { PrimaryButton } from "./PrimaryButton.tsx";
 import { ProjectorKeys } from "./projector/ProjectorKeys.tsx";
 import { WhyDialog } from "./WhyDialog.tsx";
 import { useFit } from "./fit/useFit.ts";
+import { isOnProjector } from "../../route.ts";
 
 export interface LessonScreenProps {
   readonly lesson: LessonState;
@@ -34,10 +34,10 @@ export interface LessonScreenProps {
 /** A lesson on any screen. The parts are always the same, and arrangements.css places them. */
 export function LessonScreen({ lesson, isAlone, menu, sliders, plot }: LessonScreenProps) {
   const { name, phase, stepCount, sentence, reason, question, verdict, exercise } = lesson;
-  const isProjected = useView((state) => state.isProjected);
+  const isProjected = useView(isOnProjector);
   const isPaused = useView(({ playback }) => playback.mode === "paused");
   const isEmbedded = useView(({ embed }) => embed !== null);
-  const askedAtUs = useView(askedAt);
+  const isAsking = useView(({ selection }) => selection?.kind === "why");
   const arrangement = useArrangement();
   const primary = primaryAction(lesson, { isPaused, isProjected });
   const [isFullText, setFullText] = useState(false);
@@ -93,7 +93,7 @@ export function LessonScreen({ lesson, isAlone, menu, sliders, plot }: LessonScr
       </main>
       {isProjected ? <ProjectorKeys lesson={lesson} primary={primary} /> : null}
       {lesson.code?.isShown === true ? <CodePanel code={lesson.code} tasks={lesson.tasks} /> : null}
-      {askedAtUs === null ? null : <WhyDialog askedAtUs={askedAtUs} />}
+      {isAsking ? <WhyDialog /> : null}
       {isFullText ? (
         <LessonDialog title={sentence} className="full-text" onClose={() => setFullText(false)}>
           <Explanation lesson={lesson} />
@@ -102,12 +102,6 @@ export function LessonScreen({ lesson, isAlone, menu, sliders, plot }: LessonScr
       ) : null}
     </>
   );
-}
-
-/** The time of the first open question, from which the others have branched off; null if none is open. */
-function askedAt({ selection, selectionsBelow }: PageState): number | null {
-  if (selection?.kind !== "why") return null;
-  return (selectionsBelow.find((one) => one.kind === "why") ?? selection).question.atUs;
 }
 
 /** Each click rearranges the buttons, so the second click of a double click would press another one. */
@@ -120,7 +114,7 @@ function ignoreDoubleClick(event: MouseEvent): void {
 
 /** The text is beside the scene, below it in two columns, or stacked below it in one. */
 function useArrangement(): "beside" | "below" | "stacked" | "wall" {
-  const isProjected = useView((state) => state.isProjected);
+  const isProjected = useView(isOnProjector);
   const isEmbedded = useView(({ embed }) => embed !== null);
   const isWide = useMedia("(min-width: 1000px)");
   const hasTwoColumns = useMedia("(min-width: 640px)");

@@ -6,6 +6,7 @@ import type { LessonState } from "./lesson.ts";
 import { Markup } from "./Markup.tsx";
 import { SHOW_LESSONS } from "./primaryAction.ts";
 import { Steps } from "./Steps.tsx";
+import { isOnProjector } from "../../route.ts";
 
 interface PlaceProps {
   readonly lesson: LessonState;
@@ -16,7 +17,7 @@ interface PlaceProps {
 /** The lesson's title, its position in the course, and the ways out. */
 export function Place({ lesson, menu }: PlaceProps) {
   const { dispatch } = usePage();
-  const isProjected = useView((state) => state.isProjected);
+  const isProjected = useView(isOnProjector);
   const isEmbedded = useView(({ embed }) => embed !== null);
   const { number, lessonCount, address } = lesson;
   const title = (
@@ -52,7 +53,13 @@ export function Place({ lesson, menu }: PlaceProps) {
           type="button"
           className="lesson-exit"
           aria-keyshortcuts="Escape"
-          onClick={() => dispatch({ kind: "setProjected", isProjected: false })}
+          onClick={() =>
+            dispatch({
+              kind: "navigate",
+              to: { screen: "lesson", isProjected: false },
+              replaces: true,
+            })
+          }
         >
           Exit <kbd aria-hidden="true">Esc</kbd>
         </button>
@@ -65,17 +72,17 @@ export function Place({ lesson, menu }: PlaceProps) {
 
 const COPY = "Copy link to this step";
 
-export function CopyStepLink({ hasWords = false }: { hasWords?: boolean }) {
+function CopyStepLink() {
   const { dispatch } = usePage();
   return (
     <button
       type="button"
-      className={hasWords ? "button bare" : "button bare icon-only lesson-copy"}
+      className="button bare icon-only lesson-copy"
       aria-label={COPY}
       title={COPY}
       onClick={() => dispatch({ kind: "share", what: "link" })}
     >
-      <StoryIcon name="link" /> {hasWords ? COPY : null}
+      <StoryIcon name="link" />
     </button>
   );
 }

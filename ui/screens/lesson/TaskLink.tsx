@@ -12,6 +12,8 @@ export function TaskLink({ task, label }: { task: LessonTask; label: string }) {
       {label}
     </a>
   ) : (
-    <Link onPress={() => dispatch({ kind: "openWorkshop", task: task.id })}>{label}</Link>
+    <Link onPress={() => dispatch({ kind: "navigate", to: workshopAddress(task.id) })}>
+      {label}
+    </Link>
   );
 }

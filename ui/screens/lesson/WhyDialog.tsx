@@ -5,14 +5,10 @@ import { WhySteps } from "../lab/why/WhySteps.tsx";
 import { LessonDialog } from "./LessonDialog.tsx";
 
 /** The Lab's answer to "Why?", over the lesson. */
-export function WhyDialog({ askedAtUs }: { readonly askedAtUs: number }): ReactNode {
+export function WhyDialog(): ReactNode {
   const { dispatch } = usePage();
   const explanation = useView((state) => state.explanation);
-  const close = (): void => {
-    dispatch({ kind: "select", selection: null });
-    // Selecting a step moves the playhead away from what the lesson's text describes.
-    dispatch({ kind: "seek", atUs: askedAtUs });
-  };
+  const close = (): void => dispatch({ kind: "select", selection: null });
   return (
     <LessonDialog title={explanation?.title ?? "Why?"} className="why-dialog" onClose={close}>
       <p aria-live="polite">

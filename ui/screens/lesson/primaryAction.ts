@@ -1,4 +1,4 @@
-import type { Intent, PageState } from "../../page.ts";
+import type { Intent } from "../../page.ts";
 import type { LessonIntent, LessonState } from "./lesson.ts";
 
 /** The action of a lesson's main button. */
@@ -11,7 +11,7 @@ export interface PrimaryAction {
 
 interface Situation {
   readonly isPaused: boolean;
-  readonly isProjected: PageState["isProjected"];
+  readonly isProjected: boolean;
 }
 
 const toLesson = (label: string, intent: LessonIntent): PrimaryAction => ({
@@ -59,13 +59,9 @@ function nextLesson({ next, number }: LessonState): PrimaryAction {
   if (next === null) return { label: "All lessons", intents: SHOW_LESSONS, isOptional: false };
   return {
     label: number === 0 ? "Start the course" : "Next lesson",
-    intents: [{ kind: "openLesson", name: next.name }],
+    intents: [{ kind: "navigate", to: { lesson: next.name } }],
     isOptional: false,
   };
 }
 
-/** The index has no projector layout. */
-export const SHOW_LESSONS: readonly Intent[] = [
-  { kind: "setProjected", isProjected: false },
-  { kind: "showLessons", isShown: true },
-];
+export const SHOW_LESSONS: readonly Intent[] = [{ kind: "navigate", to: { screen: "index" } }];

@@ -2,9 +2,7 @@ import type { RunReport } from "@chronik/core/view";
 import { useIsPhone } from "../../shared/layout.ts";
 import { useView } from "../../pageContext.ts";
 import { Ring } from "../../scenes/cluster/Ring.tsx";
-import { PhoneBar } from "../story/PhoneBar.tsx";
-import { StoryBar } from "../story/StoryBar.tsx";
-import { StoryFrame } from "../story/StoryFrame.tsx";
+import { TopBar } from "../../controls/bar/TopBar.tsx";
 import { StoryTime } from "../story/StoryTime.tsx";
 import { ReportDetails } from "./ReportDetails.tsx";
 import { reportOf } from "./reportOf.ts";
@@ -19,7 +17,7 @@ export function Report() {
   const evidence = report === null ? null : <Evidence report={report} />;
   if (isPhone) {
     return (
-      <StoryFrame bar={<PhoneBar />}>
+      <>
         <ReportExplanation />
         <main className="scene-column report-scene">
           <Ring replicasOf={strip?.partition} />
@@ -29,11 +27,12 @@ export function Report() {
           <ReportActions />
           {evidence}
         </div>
-      </StoryFrame>
+        <TopBar />
+      </>
     );
   }
   return (
-    <StoryFrame bar={<StoryBar />}>
+    <>
       <div className="words">
         <ReportExplanation />
         <ReportActions />
@@ -45,7 +44,8 @@ export function Report() {
         </div>
       </main>
       <StoryTime />
-    </StoryFrame>
+      <TopBar />
+    </>
   );
 }
 

@@ -10,7 +10,7 @@ import type { PageState } from "../../page.ts";
 
 const MIN_SPAN_US = 4_000_000;
 
-/** Story mode's time controls: play, the clock and the time bar. */
+/** The time controls of a lesson or a report: play, the clock and the time bar. */
 export function StoryTime() {
   const disabledReason = useView(playDisabledReason);
   const speed = useView(speedWords);

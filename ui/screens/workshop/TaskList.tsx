@@ -113,7 +113,7 @@ function TaskLink({ task, isOpen, onChoose, children }: TaskLinkProps) {
     if (event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return;
     event.preventDefault();
     onChoose?.();
-    dispatch({ kind: "openWorkshop", task: task.id });
+    dispatch({ kind: "navigate", to: workshopAddress(task.id) });
   };
   return (
     <a href={workshopAddress(task.id)} aria-current={isOpen ? "page" : undefined} onClick={follow}>

@@ -2,7 +2,7 @@ import { useEffect, useEffectEvent, useState } from "react";
 import type { ComponentType } from "react";
 import { useStore } from "zustand";
 import { useMedia } from "../../shared/hooks/useMotion.ts";
-import { useIsPhone } from "../../shared/layout.ts";
+import { TopBar } from "../../controls/bar/TopBar.tsx";
 import { attemptAnnouncement } from "./stage/messages.ts";
 import { Stage } from "./stage/Stage.tsx";
 import type { StageView } from "./stage/Stage.tsx";
@@ -10,7 +10,6 @@ import { TaskList } from "./TaskList.tsx";
 import { WorkColumn } from "./WorkColumn.tsx";
 import { deskSubject } from "./workshop.ts";
 import type { Desk, WorkshopPort } from "./workshop.ts";
-import { WorkshopBar } from "./WorkshopBar.tsx";
 import { useWorkshop, WorkshopProvider } from "./workshopContext.ts";
 import { keyOf, modifierOf } from "../../shared/keys.ts";
 import "./workshop.css";
@@ -18,12 +17,11 @@ import "./workshop.css";
 /** The screen for editing the core's functions: the work column, the stage and the list of tasks. */
 export function workshopScreen(port: WorkshopPort): ComponentType {
   return function WorkshopScreen() {
-    const isPhone = useIsPhone();
     const desk = useStore(port.store, (state) => state.desk);
     return (
       <WorkshopProvider value={port}>
         {desk === null ? null : <DeskView key={desk.address} desk={desk} />}
-        <WorkshopBar isPhone={isPhone} />
+        <TopBar onShare={() => port.dispatch({ kind: "share" })} />
       </WorkshopProvider>
     );
   };

@@ -4,6 +4,7 @@ import type { MouseEvent, ReactNode } from "react";
 import { useBrush } from "../brush.ts";
 import { openOverlay } from "../../controls/gesture/overlay.ts";
 import { usePage } from "../../pageContext.ts";
+import { isInLab } from "../../route.ts";
 
 interface RichProps {
   readonly text: RichText;
@@ -33,7 +34,7 @@ function ObjectButton({ text, id }: { text: string; id: string }) {
   const [kind = "", name = ""] = id.split(":");
   const isWord = kind === "term" || kind === "entry";
   const press = ({ currentTarget }: MouseEvent): void => {
-    const isLab = store.getState().density === "lab";
+    const isLab = isInLab(store.getState());
     if (kind === "node" && isLab)
       dispatch({ kind: "select", selection: { kind: "log", node: name } });
     else if (kind === "partition" && isLab)

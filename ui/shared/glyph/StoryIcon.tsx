@@ -1,6 +1,6 @@
 import { Drawing } from "./Icon.tsx";
 
-/** Icons used only in Story mode. */
+/** Icons of the lessons. */
 export function StoryIcon({ name }: { name: keyof typeof SHAPES }) {
   return <Drawing shape={[SHAPES[name]]} />;
 }

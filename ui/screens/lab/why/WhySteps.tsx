@@ -10,7 +10,7 @@ import { plainText } from "../../../shared/glyph/Rich.tsx";
 import { useSize } from "../../../shared/hooks/useSize.ts";
 import { formatSeconds } from "../../../shared/timeText.ts";
 import { lanesOf, MARGIN, stepsLadder } from "./stepsLadder.ts";
-import { isRecording } from "../../../shared/isCovered.ts";
+import { isInLab, isRecording } from "../../../route.ts";
 
 /** In a narrower box, the sentences go below the diagram. */
 const BESIDE_FROM = 680;
@@ -43,7 +43,7 @@ function Steps({ explanation }: { readonly explanation: Explanation }): ReactNod
   );
   // The time alone cannot tell simultaneous steps apart.
   const current = steps[chosen]?.atUs === steps[reached]?.atUs ? chosen : reached;
-  const showsMessages = useView((state) => state.density === "lab" || isRecording(state));
+  const showsMessages = useView((state) => isInLab(state) || isRecording(state));
   const isBeside = width >= BESIDE_FROM;
   const rowHeight = isBeside ? height / steps.length : NARROW_ROW_HEIGHT;
   const laneCount = explanation.lanes.length;

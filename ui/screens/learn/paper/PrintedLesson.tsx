@@ -36,8 +36,8 @@ export function PrintedLesson(): ReactNode {
   }, [store]);
   useEffect(() => {
     const draw = (): void => {
-      const { lesson, world, showsLessons } = store.getState();
-      if (lesson === null || world === null || showsLessons) return;
+      const { lesson, world } = store.getState();
+      if (lesson === null || world === null) return;
       // The browser captures the page as soon as this handler returns.
       flushSync(() => setPages(pagesToPrint({ lesson, world }, asked.current)));
     };

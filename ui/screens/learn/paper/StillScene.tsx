@@ -25,7 +25,13 @@ export function StillScene({ scene, world }: { scene: SceneProps; world: WorldVi
 function stillPage(page: PagePort, world: WorldView): PagePort {
   const state = page.store.getState();
   const playback = { ...state.playback, mode: "paused" } as const;
-  const store = createStore(() => ({ ...state, world, playback, isProjected: false, brush: null }));
+  const store = createStore(() => ({
+    ...state,
+    world,
+    playback,
+    route: { screen: "lesson" } as const,
+    brush: null,
+  }));
   return {
     ...page,
     store,

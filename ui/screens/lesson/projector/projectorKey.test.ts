@@ -30,6 +30,6 @@ test("a letter picks the matching answer while the question is open", () => {
 test("letters do nothing if single-key shortcuts are off", () => {
   expect(press("a", PREDICTING, false)).toBeNull();
   expect(press("Escape", PREDICTING, false)).toEqual([
-    { kind: "setProjected", isProjected: false },
+    { kind: "navigate", to: { screen: "lesson", isProjected: false }, replaces: true },
   ]);
 });

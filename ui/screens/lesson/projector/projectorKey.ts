@@ -17,7 +17,7 @@ export function projectorKey(
 ): readonly Intent[] | null {
   switch (key) {
     case "Escape":
-      return [{ kind: "setProjected", isProjected: false }];
+      return [{ kind: "navigate", to: { screen: "lesson", isProjected: false }, replaces: true }];
     case " ":
     case "Enter":
     case "PageDown":

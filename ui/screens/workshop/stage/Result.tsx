@@ -12,6 +12,7 @@ import { Coverage } from "./Coverage.tsx";
 import { Heading, OUTDATED } from "./Heading.tsx";
 import { attemptMessage } from "./messages.ts";
 import { Examples, WrongCall } from "./Tests.tsx";
+import { workshopAddress } from "../../learn/lessonAddress.ts";
 
 interface ResultProps {
   readonly desk: Desk;
@@ -73,7 +74,7 @@ function Passed({ desk: { task }, attempt }: Pick<ResultProps, "desk" | "attempt
           <button
             type="button"
             className="button large primary"
-            onClick={() => page.dispatch({ kind: "openWorkshop", task: next.id })}
+            onClick={() => page.dispatch({ kind: "navigate", to: workshopAddress(next.id) })}
           >
             Next exercise
             <StoryIcon name="forward" />

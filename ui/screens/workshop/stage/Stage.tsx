@@ -11,6 +11,7 @@ import { Introduction } from "./Introduction.tsx";
 import type { Message } from "./messages.ts";
 import { Result } from "./Result.tsx";
 import { StagedResult } from "./StagedResult.tsx";
+import { workshopAddress } from "../../learn/lessonAddress.ts";
 
 /** The result of the code in the work column, the attempted fixes, or the failing run of one fix. */
 export type StageView = "result" | "fixes" | FixSubject;
@@ -120,7 +121,7 @@ function Consent({ task }: { task: string }) {
         <button
           type="button"
           className="button large"
-          onClick={() => page.dispatch({ kind: "openWorkshop", task })}
+          onClick={() => page.dispatch({ kind: "navigate", to: workshopAddress(task) })}
         >
           Discard
         </button>

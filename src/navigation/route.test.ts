@@ -1,9 +1,11 @@
 import { expect, test } from "vitest";
-import { requestFromUrl } from "./load.ts";
+import { parseRoute } from "./route.ts";
 import { openingOf } from "../share/opening.ts";
 
-const route = (address: string) =>
-  requestFromUrl(new URL(address, "https://example.org/"), "story");
+const route = (address: string) => {
+  const { search, hash } = new URL(address, "https://example.org/");
+  return parseRoute(search + hash, "lesson");
+};
 
 test.each(["?utm_source=news", "?fbclid=a-b", "#_=_", "?"])(
   "%s opens the introduction",
@@ -13,7 +15,7 @@ test.each(["?utm_source=news", "?fbclid=a-b", "#_=_", "?"])(
 );
 
 test("an unknown parameter may come first", () => {
-  expect(route("?utm_source=news&lessons").kind).toBe("openLessonIndex");
+  expect(route("?utm_source=news&lessons")).toMatchObject({ route: { screen: "index" } });
 });
 
 test.each([
@@ -27,7 +29,7 @@ test.each([
   "?lesson%3Da-b%26step%3D2",
   "?lesson=a-b?step=2#top",
 ])("repairs %s", (address) => {
-  expect(route(address)).toEqual({ kind: "openLesson", search: "?lesson=a-b&step=2" });
+  expect(route(address)).toEqual({ kind: "openLesson", search: "?lesson=a-b&step=2", hash: "" });
 });
 
 test.each([
@@ -36,7 +38,7 @@ test.each([
   "?workshop=vote#code=3D ab?utm_source=news",
   "?workshop=3Dvote#code=3D3Da=b",
 ])("finds the code in %s", (address) => {
-  expect(route(address)).toMatchObject({ route: { task: "vote", hash: "#code=3Dab" } });
+  expect(route(address)).toMatchObject({ route: { wanted: { task: "vote", hash: "#code=3Dab" } } });
 });
 
 test.each(["?live=3d0f", "?file=3D%20runs/a.jsonl?v=2"])("leaves %s alone", (search) => {

@@ -1,0 +1,147 @@
+/** Converts between URLs and routes, and titles them. Nothing here touches the browser. */
+import type { PageState, ProblemState } from "../../ui/page.ts";
+import { isOnProjector } from "../../ui/route.ts";
+import type { Route } from "../../ui/route.ts";
+import {
+  indexAddress,
+  lessonAddress,
+  workshopAddress,
+} from "../../ui/screens/learn/lessonAddress.ts";
+import { parseClassList, parsePaper } from "../lessons/lessonLink.ts";
+import type { OpenRun } from "../run/openRun.ts";
+import { isRunOfTest } from "../run/openReport.ts";
+import { parseAddress, splitAddress } from "../share/address.ts";
+import { SHARED_TITLE } from "../share/opening.ts";
+import { invalidParameter, parsePresentation } from "../share/presentation.ts";
+import {
+  parseSelection,
+  withGroup,
+  withParameter,
+  withSelection,
+} from "../share/selectionParameter.ts";
+import type { Loaded, PageRequest } from "./load.ts";
+
+/** A screen that needs no run. */
+export interface ScreenRequest {
+  readonly kind: "showScreen";
+  readonly route: Route;
+  /** Set if the URL had to be corrected. */
+  readonly problem: ProblemState | null;
+  readonly theme: PageState["theme"] | null;
+}
+
+/** `home` is the screen of the bare URL: the introductory lesson or the Lab. */
+export function parseRoute(address: string, home: "lesson" | "lab"): PageRequest | ScreenRequest {
+  const { search, hash, query, hasLostRun } = parseAddress(splitAddress(address));
+  const task = query.get("workshop");
+  if (task !== null) {
+    const route: Route = { screen: "workshop", wanted: { task, hash } };
+    const problem = query.get("view") === "lab" ? EDITED_RUN_LOST : null;
+    return { kind: "showScreen", route, problem, theme: null };
+  }
+  if (query.has("live")) return { kind: "openLive", search, hash };
+  if (query.has("file")) return { kind: "openServedFile", search, hash };
+  const hasNoRun = hash === "" && !hasLostRun;
+  // A shared run names its release, but the user's own actions in a lesson do not.
+  const hasOwnActions = hash.startsWith("#run=") && !query.has("release");
+  const isIntroduction = hasNoRun && String(query) === "" && home === "lesson";
+  if (isIntroduction || (query.has("lesson") && (hasNoRun || hasOwnActions)))
+    return { kind: "openLesson", search, hash };
+  if (hasNoRun && query.has("lessons")) return parseIndex(query);
+  return { kind: "openAddress", search, hash };
+}
+
+const EDITED_RUN_LOST: ProblemState = {
+  title: "A URL cannot hold a run of edited code.",
+  detail: "Its task is shown instead. Run the code, and open the result in the Lab.",
+};
+
+function parseIndex(query: URLSearchParams): ScreenRequest {
+  const classList = parseClassList(query.get("lessons"));
+  const paper = parsePaper(query.get("view"));
+  const shown = parsePresentation(query);
+  return {
+    kind: "showScreen",
+    route: { screen: "index", classList: classList.value, paper: paper.value },
+    problem: shown.ok ? (classList.problem ?? paper.problem) : invalidParameter(shown.error),
+    theme: shown.ok ? shown.value.theme : null,
+  };
+}
+
+/** The screen on which a query string shows a run. */
+export function routeOfRun({ opening, lesson, edited }: Loaded, search: string): Route {
+  const query = new URLSearchParams(search);
+  const isLab = query.get("view") === "lab" || edited !== undefined;
+  if (lesson === undefined) return { screen: !isLab && isRunOfTest(opening) ? "report" : "lab" };
+  const needsLab = (parseSelection(query.get("select") ?? "")?.kind ?? "why") !== "why";
+  if ((isLab || needsLab) && lesson.position.at !== "experiment") return { screen: "lab" };
+  return { screen: "lesson", isProjected: lesson.isProjected, sliders: query.get("sliders") };
+}
+
+/** The query and fragment that open this screen again; null until its run has loaded. */
+export function formatRoute(state: PageState, run: OpenRun | null): string | null {
+  const { route, selection, followed } = state;
+  if (route.screen === "index") return indexAddress(route.classList ?? null, route.paper);
+  if (route.screen === "nodeRun") return route.address;
+  if (route.screen === "workshop")
+    return route.desk?.address ?? workshopAddress(route.wanted.task) + route.wanted.hash;
+  if (run === null) return null;
+  const address = withParameter(runAddress(state, run), "view", viewOf(route, run));
+  return withSelection(withGroup(address, followed, run.opening.followed), selection);
+}
+
+function runAddress(state: PageState, run: OpenRun): string {
+  const { address, opening, lessonPlayer } = run;
+  const { search, hash } = splitAddress(address);
+  if (lessonPlayer === null) {
+    const isNamed = opening.scenario === "" && opening.title !== SHARED_TITLE;
+    const needsTitle = isNamed && hash.startsWith("#run=");
+    return needsTitle ? withParameter(address, "title", opening.title) : address;
+  }
+  const { name, step, hasOwnActions } = lessonPlayer;
+  const { route, selection } = state;
+  const isUntouched = step === "1" && route.screen === "lesson" && !hasOwnActions && !selection;
+  if (isUntouched && !new URLSearchParams(search).has("lesson")) return search;
+  const sliders = route.screen === "lesson" && step === "experiment" ? route.sliders : null;
+  return (
+    addressInView(name, step, state, run) +
+    (sliders == null ? "" : `&sliders=${encodeURIComponent(sliders)}`) +
+    (hasOwnActions ? hash : "")
+  );
+}
+
+/** The URL of a lesson's step, with the view, class list and theme of the open lesson. */
+export function addressInView(
+  name: string,
+  step: string,
+  state: PageState,
+  run: OpenRun | null,
+): string {
+  const view = state.embed !== null ? "embed" : isOnProjector(state) ? "projector" : "page";
+  const others = splitAddress(run?.address ?? "")
+    .search.split(/[?&]/)
+    .filter((part) => part !== "" && !LESSON_PARAMETER.test(part));
+  const classList = run?.lesson?.classList ?? null;
+  return [lessonAddress(name, { view, step, classList }), ...others].join("&");
+}
+
+const LESSON_PARAMETER = /^(?:lessons?|step|projector|embed|sliders|view|select|raft)(?:=|$)/;
+
+/** The URL names the Lab only if it could otherwise open the lesson, the Workshop or a report. */
+function viewOf({ screen }: Route, { lesson, edited, live, opening }: OpenRun): "lab" | null {
+  const hasClients = opening.run.options.advertisedAddresses !== undefined && live === undefined;
+  const hasOtherScreen = lesson !== undefined || edited !== undefined || hasClients;
+  return screen === "lab" && hasOtherScreen ? "lab" : null;
+}
+
+export function titleOf({ route, scenario }: PageState): string {
+  return [...titleParts(route, scenario.title), "Chronik Playground"].filter(Boolean).join(" · ");
+}
+
+const PAPER_TITLES = { notes: "Teaching notes", handout: "Handout" } as const;
+
+function titleParts(route: Route, runTitle: string): readonly string[] {
+  if (route.screen === "index") return [route.paper ? PAPER_TITLES[route.paper] : "Lessons"];
+  if (route.screen === "workshop") return [route.desk?.title ?? "", "Workshop"];
+  return [route.screen === "nodeRun" ? route.name : runTitle];
+}

@@ -1,0 +1,163 @@
+import type { Run } from "@chronik/core/sim";
+import { RELEASE } from "@chronik/core/sim";
+import type { ShareKind } from "../../ui/page.ts";
+import { toast } from "../app/notices.ts";
+import type { Toast } from "../app/notices.ts";
+import type { PageStore } from "../app/store.ts";
+import { currentAddress } from "../navigation/history.ts";
+import type { Move } from "../navigation/history.ts";
+import type { Player } from "../playback/player.ts";
+import type { Frame } from "../session/protocol.ts";
+import { splitAddress } from "../share/address.ts";
+import { addressWith, linkTo, share, shareAddress } from "../share/share.ts";
+import type { SharedRun } from "../share/sharedRun.ts";
+import type { OpenRun } from "./openRun.ts";
+
+interface LinksHost {
+  readonly store: PageStore;
+  readonly record: (move: Move) => void;
+  readonly showToast: (shown: Toast) => void;
+}
+
+/** Safari allows 100 changes of the history in 30 seconds. */
+const KEEP_INTERVAL_MS = 500;
+
+/** Keeps the open run in its URL and in its shareable link, and shares it. */
+export class Links {
+  readonly #host: LinksHost;
+  readonly #player: Player;
+  readonly #open: () => OpenRun | null;
+  /** The run and time that the displayed link and trace hash refer to; null until playback has settled. */
+  #still: { readonly run: Run; readonly frame: Frame } | null = null;
+  #nextKeepMs = 0;
+
+  constructor(host: LinksHost, player: Player, open: () => OpenRun | null) {
+    this.#host = host;
+    this.#player = player;
+    this.#open = open;
+    host.store.subscribe(({ selection, followed }, previous) => {
+      if (selection === previous.selection && followed === previous.followed) return;
+      void this.#showLink();
+      // The ID of an event applies only to this release, so the URL must not name another.
+      const isForeign = (open()?.opening.origin?.release ?? RELEASE) !== RELEASE;
+      if (selection?.kind === "why" && isForeign) void this.keepInAddress();
+    });
+  }
+
+  get isStill(): boolean {
+    return this.#still !== null;
+  }
+
+  /** Shows the link and trace hash once playback is paused and the page reflects the last command. */
+  update(): void {
+    const { store } = this.#host;
+    const { branch, frame } = this.#open() ?? {};
+    const isStill = store.pending().playback.mode === "paused" && this.#player.isSettled();
+    const still = branch && frame && isStill ? { run: branch.run, frame } : null;
+    if (still?.run === this.#still?.run && still?.frame.nowUs === this.#still?.frame.nowUs) return;
+    this.#still = still;
+    const { traceHash: _, ...scenario } = store.pending().scenario;
+    const known = still && { seed: still.run.seed, traceHash: still.frame.traceHash };
+    store.change({ scenario: { ...scenario, ...known, link: "" } });
+    void this.#showLink();
+  }
+
+  /** Call once per animation frame. Returns whether the URL is still behind. */
+  tick(wallMs: number): boolean {
+    if (this.#still === null) this.update();
+    if (!this.#isBehind()) return false;
+    if (wallMs < this.#nextKeepMs) return true;
+    this.#nextKeepMs = wallMs + KEEP_INTERVAL_MS;
+    // During playback only the history entry follows, because browsers list every URL as a visit.
+    if (this.#still === null) this.#host.record("replace");
+    else this.keepTime();
+    return false;
+  }
+
+  /** Moves the URL's run to the displayed time. */
+  keepTime(): void {
+    if (this.#isBehind()) void this.keepInAddress();
+  }
+
+  #isBehind(): boolean {
+    const { frame, addressAtUs } = this.#open() ?? {};
+    const isEmbedded = this.#host.store.pending().embed !== null;
+    return frame != null && addressAtUs !== null && addressAtUs !== frame.nowUs && !isEmbedded;
+  }
+
+  /** Stores the run in the URL, so that a reload restores it. */
+  async keepInAddress(): Promise<void> {
+    const { store, record } = this.#host;
+    const open = this.#open();
+    if (open?.branch == null || open.frame === null) return;
+    if (open.live ?? open.edited) return store.change({ isKept: false });
+    if (open.lessonPlayer?.hasOwnActions === false) {
+      open.addressAtUs = null;
+      return record("replace");
+    }
+    const shared = this.#shared(open.branch.run, open.frame);
+    open.addressAtUs = shared.viewAtUs;
+    const link = await linkTo(shared);
+    if (open.branch.run !== shared.run || open.addressAtUs !== shared.viewAtUs) return;
+    const { search } = splitAddress(open.address);
+    // If the run is too long for a link, the URL keeps the last version that fit.
+    if (link !== null) {
+      open.address = open.lesson
+        ? search + splitAddress(link).hash
+        : addressWith(link, search, shared.caption);
+    }
+    if (open !== this.#open()) return;
+    store.change({ isKept: link !== null });
+    record("replace");
+  }
+
+  /** Updates the URL only after editing ends, because browsers rate-limit history changes. */
+  setCaption(caption: string, isDone: boolean): void {
+    this.#host.store.change({ caption });
+    // A controlled input loses its caret unless it is updated synchronously.
+    this.#host.store.flush();
+    void this.#showLink();
+    if (isDone) void this.keepInAddress();
+  }
+
+  async share(what: ShareKind): Promise<void> {
+    const { store, showToast } = this.#host;
+    const { lesson, route, world, scenario } = store.pending();
+    const { branch, frame, edited } = this.#open() ?? {};
+    if (what === "link" && route.screen === "index")
+      return showToast(await shareAddress(currentAddress()));
+    if (what === "link" && route.screen === "lesson" && lesson && lesson.phase !== "astray")
+      return showToast(await shareAddress(lesson.address));
+    if (edited !== undefined) return showToast(EDITED_TOAST);
+    if (what === "perfetto" || what === "shiviz")
+      return this.#player.send({ kind: "export", what });
+    if (!branch || !frame || world === null) return showToast(toast("There is no run to share."));
+    const shared = this.#shared(branch.run, frame);
+    showToast(await share(what, { shared, world, title: scenario.title }));
+  }
+
+  /** Building a link is asynchronous, so the result may be stale when it arrives. */
+  async #showLink(): Promise<void> {
+    const { store } = this.#host;
+    const still = this.#still;
+    if (still === null || this.#open()?.edited !== undefined) return;
+    const { selection, caption } = store.pending();
+    const link = (await linkTo(this.#shared(still.run, still.frame))) ?? "";
+    const now = store.pending();
+    if (this.#still === still && now.caption === caption && now.selection === selection)
+      store.change({ scenario: { ...now.scenario, link } });
+  }
+
+  #shared(run: Run, { nowUs: viewAtUs, traceHash }: Frame): SharedRun {
+    const { caption, followed, selection: shown, scenario } = this.#host.store.pending();
+    // A link holds one branch, so it has nothing to compare.
+    const selection = shown?.kind === "compare" ? null : shown;
+    const origin = { release: RELEASE, traceHash };
+    return { run, viewAtUs, origin, scenario: scenario.name, caption, selection, followed };
+  }
+}
+
+const EDITED_TOAST = toast(
+  "A run of edited code cannot be shared or saved.",
+  "Share the code from the Workshop instead.",
+);

@@ -1,0 +1,57 @@
+import { RELEASE } from "@chronik/core/sim";
+import type { PlaybackState } from "../../ui/page.ts";
+import type { LessonPlayer } from "../lessons/play/lessonPlayer.ts";
+import type { Loaded } from "../navigation/load.ts";
+import type { BranchFrame, Frame } from "../session/protocol.ts";
+
+/** Everything that the page knows about one run, outside the store. The next run starts with a new object. */
+export interface OpenRun extends Loaded {
+  /** History entries name their run by this. */
+  readonly id: string;
+  lessonPlayer: LessonPlayer | null;
+  /** Both are null until the worker's first frame. */
+  branch: BranchFrame | null;
+  frame: Frame | null;
+  /** The query and fragment that reproduce the run, apart from the screen and the selection. */
+  address: string;
+  /** The time in `address`; null if it holds no actions, and `STALE` if it has to be rewritten. */
+  addressAtUs: number | null;
+  /** The state in which the user left the run; null while it is on screen. */
+  left: { readonly playback: PlaybackState; readonly caption: string } | null;
+}
+
+const STALE = -1;
+
+export function createOpenRun(id: string, loaded: Loaded): OpenRun {
+  const { edited } = loaded;
+  const opening = {
+    ...loaded.opening,
+    ...(edited && { scenario: "", title: `Edited: ${edited.title}`, address: edited.address }),
+  };
+  const { address, origin, viewAtUs } = opening;
+  const addressAtUs = !address.includes("#run=") ? null : origin === undefined ? STALE : viewAtUs;
+  const empty = { lessonPlayer: null, branch: null, frame: null, left: null };
+  return { ...loaded, ...empty, id, opening, address, addressAtUs };
+}
+
+/** Reopens a closed run's current branch where the user left it, even if it is too long for a link. */
+export function asLeft({ opening, edited, branch, frame, address, left }: OpenRun): Loaded {
+  const code = edited && { edited };
+  if (branch === null || frame === null || left === null) return { opening, ...code };
+  const { origin: _, ...own } = opening;
+  const { mode, speed } = left.playback;
+  const presentation = { embed: null, ...opening.presentation, theme: null, speed, paused: false };
+  const place = { run: branch.run, viewAtUs: frame.nowUs, plays: mode !== "paused" };
+  return { opening: { ...own, ...place, address, caption: left.caption, presentation }, ...code };
+}
+
+/** Moves a URL's run to the time that its history entry recorded during playback. */
+export function atTime(loaded: Loaded, atUs: number | null): Loaded {
+  const { lesson } = loaded;
+  if (atUs === null) return loaded;
+  if (lesson?.own) return { ...loaded, lesson: { ...lesson, own: { ...lesson.own, atUs } } };
+  // The URL's trace hash applies only to the URL's time.
+  const { origin, ...opening } = loaded.opening;
+  const isMoved = origin?.release === RELEASE && opening.viewAtUs !== atUs;
+  return isMoved ? { ...loaded, opening: { ...opening, viewAtUs: atUs } } : loaded;
+}
