@@ -81,13 +81,15 @@ for (const [name, colorScheme, viewport] of [
     for (const [key, dialog] of [
       ["?", "Help"],
       ["s", "Share"],
-      ["m", "Metrics"],
     ] as const) {
       await page.keyboard.press(key);
       await expect(page.getByRole("dialog", { name: dialog })).toBeVisible();
       await expectNoAxeViolations(page, dialog);
       await page.keyboard.press("Escape");
     }
+    await page.keyboard.press("m");
+    await expect(cluster.region("Comparison")).toBeVisible();
+    await expectNoAxeViolations(page, "Metrics");
     await runInPalette(page, "Scorecard: run the planned tests");
     await expect(page.getByRole("button", { name: /^Watch: / }).first()).toBeVisible();
     await expectNoAxeViolations(page, "the scorecard");

@@ -22,7 +22,9 @@ test("an action in the past forks a branch that can be compared and undone", asy
   await cluster.compareWith("A");
   const comparison = cluster.region("Comparison");
   await expect(comparison.getByRole("table", { name: "Nodes" })).toContainText(leader);
-  await expect(comparison).toContainText("Raft leader ≠ down");
+  await expect(comparison).toContainText("down → Raft leader");
+  const down = comparison.getByRole("row", { name: "Nodes down" }).getByRole("cell");
+  await expect(down).toHaveText(["1", "0", "−1"]);
   await page.keyboard.press("Escape");
 
   await cluster.undo();

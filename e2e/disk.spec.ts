@@ -220,7 +220,7 @@ test("the log shows which entries a snapshot covers, and the metrics count the s
     /: up to entry \d+ of term 1, members n1, n2, n3; 1 taken/,
   );
   await page.keyboard.press("m");
-  const figures = page.getByRole("dialog", { name: "Metrics" });
+  const figures = cluster.region("Comparison");
   await expect(figures.getByRole("row", { name: /^Snapshots taken 1 / })).toBeVisible();
   await expect(figures.getByRole("img", { name: /^n3’s log: \d+ B; peak/ })).toBeVisible();
 });

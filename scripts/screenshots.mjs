@@ -167,7 +167,7 @@ const STATES = {
     address: "?seed=1042&paused=1",
     async bring(page) {
       await page.keyboard.press("m");
-      await page.getByRole("dialog", { name: "Metrics" }).waitFor();
+      await page.getByRole("region", { name: "Comparison" }).waitFor();
       await killLeader(page);
       await page.keyboard.press("Space");
       await page.waitForTimeout(3_000);

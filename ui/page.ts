@@ -61,6 +61,8 @@ export interface PageState {
   readonly recordDraft: RecordDraft;
   /** The branch being compared with the current one, or null. */
   readonly comparison: ComparisonState | null;
+  /** The state that Metrics compares with unless a branch is compared; null until Metrics first opens in a run. */
+  readonly baseline: ComparedWorld | null;
   /** The open lesson, or null. */
   readonly lesson: LessonState | null;
   /** The client report for a test's run; "playing" while it is being computed, null for other runs. */
@@ -133,7 +135,7 @@ export interface ComparisonState {
   readonly other: ComparedWorld;
 }
 
-/** The fields that are compared between branches. */
+/** The fields that are compared between branches or times. */
 export type ComparedWorld = Pick<
   WorldView,
   | "nowUs"
@@ -146,6 +148,12 @@ export type ComparedWorld = Pick<
   | "partitionNames"
   | "partitions"
   | "events"
+  | "readies"
+  | "flights"
+  | "pending"
+  | "losses"
+  | "groups"
+  | "writtenLogs"
 >;
 
 /** An entry in the scenario list. */
@@ -248,6 +256,7 @@ export type Intent =
   | { readonly kind: "setAutoSlow"; readonly on: boolean }
   /** Cancels a long replay and leaves the playhead where it is. */
   | { readonly kind: "cancelSeek" }
+  | { readonly kind: "resetBaseline" }
   | { readonly kind: "compare"; readonly branch: string | null }
   /** Opens a built-in scenario. `openRun` reopens the cluster with other options. */
   | { readonly kind: "openScenario"; readonly name: string }

@@ -70,6 +70,7 @@ export function runState(loaded: Loaded | null): Required<Omit<PageState, Lastin
     cutDraft: null,
     recordDraft: { key: null, value: null, acks: "all", via: "", byKey: null },
     comparison: null,
+    baseline: null,
     lesson: null,
     report: null,
     editedCode: edited === undefined ? null : { title: edited.title, address: edited.address },

@@ -37,5 +37,7 @@ function part(world: WorldView): ComparedWorld {
   const { nowUs, summary, sentence, nodeNames, nodes, log, logs } = world;
   const { partitionNames, partitions, events } = world;
   const first = { nowUs, summary, sentence, nodeNames, nodes, log, logs };
-  return { ...first, partitionNames, partitions, events };
+  const { readies, flights, pending, losses, groups, writtenLogs } = world;
+  const counted = { readies, flights, pending, losses, groups, writtenLogs };
+  return { ...first, ...counted, partitionNames, partitions, events };
 }

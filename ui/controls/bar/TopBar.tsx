@@ -46,6 +46,7 @@ export function TopBar({ children, onShare }: TopBarProps): ReactNode {
 }
 
 export function SiteMenu({ onShare }: MenuProps): ReactNode {
+  const { dispatch } = usePage();
   const isPhone = useIsPhone();
   const screen = useView(({ route }) => route.screen);
   const hasClusterKeys = !useView(hasOwnRuns);
@@ -56,9 +57,16 @@ export function SiteMenu({ onShare }: MenuProps): ReactNode {
           {isPhone && screen === "lesson" ? <About /> : null}
           {isPhone ? <Links onShare={onShare} close={close} /> : null}
           {screen === "lab" ? (
-            <DialogButton name="metrics" close={close}>
+            <button
+              type="button"
+              className="button bare"
+              onClick={() => {
+                close();
+                dispatch({ kind: "select", selection: { kind: "compare" } });
+              }}
+            >
               <Icon name="metrics" /> Metrics
-            </DialogButton>
+            </button>
           ) : null}
           <DialogButton name="glossary" close={close}>
             <Icon name="legend" /> Glossary

@@ -53,7 +53,7 @@ export type Effect =
   | { readonly kind: "palette"; readonly text: string }
   | { readonly kind: "menu"; readonly ref: string; readonly submenu?: string };
 
-export type DialogName = "glossary" | "help" | "metrics" | "scorecard" | "share";
+export type DialogName = "glossary" | "help" | "scorecard" | "share";
 
 export const does = (intent: Intent): readonly Effect[] => [{ kind: "intent", intent }];
 

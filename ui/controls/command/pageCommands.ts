@@ -20,6 +20,14 @@ export function pageCommands(state: PageState): readonly Command[] {
       does: does({ kind: "navigate", to: { screen } }),
     },
     ...panelCommands(state),
+    {
+      ...base,
+      id: "figures",
+      name: "Show metrics",
+      words: "counts lag delta since compare baseline",
+      key: "M",
+      does: selects(state.selection?.kind === "compare" ? null : { kind: "compare" }),
+    },
     ...OTHERS,
     ...SHARES.map(([what, name, words]): Command => ({
       id: `share:${what}`,
@@ -75,14 +83,6 @@ const OTHERS: readonly Command[] = [
     name: "Configure the network and timers",
     words: "dials latency loss election timeout heartbeat fsync nodes options",
     does: selects({ kind: "admin" }, DIALS_FIRST),
-  },
-  {
-    ...base,
-    id: "figures",
-    name: "Show metrics",
-    words: "counts lag delta since",
-    key: "M",
-    does: shows("metrics"),
   },
   {
     ...base,

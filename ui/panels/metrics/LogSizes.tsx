@@ -20,6 +20,7 @@ export function LogSizes() {
   const text = `${selected}’s log: ${bytesText(now)}; peak on any node: ${bytesText(maxBytes)}`;
   return (
     <figure>
+      <h3>Log size</h3>
       <svg viewBox={`0 -1 ${WIDTH} ${HEIGHT + 2}`} role="img" aria-label={text}>
         {Object.entries(writtenSizes).map(([node, { sizesBytes, stepUs }]) => (
           <path
@@ -29,7 +30,7 @@ export function LogSizes() {
           />
         ))}
       </svg>
-      <figcaption className="micro quiet">{text}. Thin lines are the other nodes.</figcaption>
+      <figcaption className="small quiet">{text}. Thin lines are the other nodes.</figcaption>
     </figure>
   );
 }

@@ -2,7 +2,7 @@ import { useEffect, useMemo, useRef } from "react";
 import type { ReactNode } from "react";
 import type { Selection } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
-import { ComparePanel } from "../../panels/compare/ComparePanel.tsx";
+import { MetricsPanel } from "../../panels/metrics/MetricsPanel.tsx";
 import { RequestPanel } from "../../panels/request/RequestPanel.tsx";
 import { Requests } from "../../panels/request/Requests.tsx";
 import { Board, HiddenBoard } from "../../scenes/board/Board.tsx";
@@ -103,7 +103,7 @@ function Selected({ selection }: { readonly selection: Selection }): ReactNode {
     case "events":
       return null;
     case "compare":
-      return <ComparePanel />;
+      return <MetricsPanel />;
     default:
       return <SelectedScene selection={selection} />;
   }

@@ -11,7 +11,7 @@ const PANEL_TITLES = {
   faults: "Clients",
   admin: "Cluster",
   events: "Events",
-  compare: "Comparison",
+  compare: "Metrics",
 } as const;
 
 /** For example "Overview", "orders-0" or "n3’s Disk". */
@@ -26,7 +26,7 @@ export function selectionTitle(selection: Selection | null): string {
 
 /** Why there is nothing to show for a selection at the displayed time; null if there is. */
 export function missingReason(selection: Selection, state: PageState): string | null {
-  const { world, comparison, explanation } = state;
+  const { world, explanation } = state;
   const unless = (exists: boolean | undefined, what: string): string | null =>
     exists === true ? null : `There is no ${what} at this point in the run.`;
   switch (selection.kind) {
@@ -47,8 +47,6 @@ export function missingReason(selection: Selection, state: PageState): string | 
       return state.message === "missing"
         ? "No such message has been sent at this point in the run, or it is too old to be kept."
         : null;
-    case "compare":
-      return unless(comparison !== null, "comparison");
     case "why":
       return explanation?.fact === "unknown"
         ? explanation.answer.map(({ text }) => text).join("")

@@ -27,7 +27,7 @@ export interface ComparedCell {
 }
 
 export const NODE_COLUMNS = ["role", "term", "commit", "last"] as const;
-export const PARTITION_COLUMNS = ["partition leader", "ISR", "HW", "LEO"] as const;
+export const PARTITION_COLUMNS = ["leader", "ISR", "HW", "LEO"] as const;
 
 /** One row for each node in either branch. */
 export function comparedNodes(mine: ComparedWorld, theirs: ComparedWorld): readonly ComparedRow[] {

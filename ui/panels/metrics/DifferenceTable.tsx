@@ -4,17 +4,18 @@ import type { ComparedCell, ComparedRow } from "./differences.ts";
 
 interface DifferenceTableProps {
   readonly label: string;
+  readonly heading?: string;
   readonly columns: readonly string[];
   readonly rows: readonly ComparedRow[];
 }
 
-/** Equal values are shown once. Different values are bold and separated by ≠. */
-export function DifferenceTable({ label, columns, rows }: DifferenceTableProps) {
+/** Equal values are shown once. Otherwise an arrow leads to the current value. */
+export function DifferenceTable({ label, heading = label, columns, rows }: DifferenceTableProps) {
   return (
-    <table className="differences small" aria-label={label}>
+    <table aria-label={label}>
       <thead>
         <tr>
-          <th scope="col">{label}</th>
+          <th scope="col">{heading}</th>
           {columns.map((column) => (
             <th key={column} scope="col">
               {column}
@@ -39,10 +40,8 @@ export function DifferenceTable({ label, columns, rows }: DifferenceTableProps) 
 function Cell({ cell }: { cell: ComparedCell }) {
   if (!isDifferent(cell)) return <td className="quiet">{short(cell.mine)}</td>;
   return (
-    <td title={`${cell.mine} on this branch, ${cell.theirs} on the other`}>
-      <b>
-        {short(cell.mine)} <span aria-label="versus">≠</span> {short(cell.theirs)}
-      </b>
+    <td title={`From ${cell.theirs} to ${cell.mine}`}>
+      <span className="quiet">{short(cell.theirs)} →</span> <mark>{short(cell.mine)}</mark>
     </td>
   );
 }
