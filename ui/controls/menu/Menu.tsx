@@ -107,6 +107,7 @@ function OpenMenu({ own, of, submenu, at, onPerform, onClose }: OpenMenuProps) {
           setWanted(parent);
           return true;
         case "Escape":
+          // Two presses close the menu from any depth.
           if (opened === null) onClose();
           else setWanted(null);
           return true;

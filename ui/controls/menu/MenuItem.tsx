@@ -15,10 +15,7 @@ export function MenuItem({ entry, onChoose }: { entry: MenuEntry; onChoose: () =
   if (entry.kind === "submenu") {
     return (
       <button {...base} role="menuitem" aria-haspopup="menu" aria-label={entry.submenu.name}>
-        <span>{text}</span>
-        <span className="more" aria-hidden="true">
-          ›
-        </span>
+        {text}
       </button>
     );
   }
