@@ -32,10 +32,11 @@ export const lesson: Lesson = {
   scene: { kind: "cluster", group: "orders-0" },
   steps: [
     {
+      // index.html repeats the situation and the question.
       situation: {
         sentence: "A real Raft cluster is running in this tab.",
         reason:
-          "Raft keeps the same log on three nodes, so that the log survives a failure. First the nodes need a leader. Their election timers are running.",
+          "Raft keeps the same log on three nodes, so that the log survives a failure. First the nodes need a leader, so each one starts an election timer.",
       },
       question: "Which node will be elected?",
       answers: [

@@ -98,6 +98,7 @@ function stepState(
   const { answers, button } = cue;
   const chosen = progress.chosen[step] ?? null;
   const question = { text: cue.question, answers: answers.map(({ text }) => text), chosen, button };
+  const untouched = button === null && chosen === null ? { kept: cue.situation } : {};
   if (position.at !== "result") {
     // A step without a button accepts predictions until its narration starts.
     const isOpen = position.at === "question" || (button === null && told === -1);
@@ -106,6 +107,7 @@ function stepState(
       phase: isOpen ? "predict" : "watch",
       sentence,
       reason,
+      ...(!isOpen && untouched),
       question,
       canGoBack: step > 0 || !isOpen,
       canReplay: position.at === "question" && cue.earlier.length > 0,
@@ -116,6 +118,7 @@ function stepState(
   return {
     phase: "result",
     ...cue.result,
+    ...untouched,
     question,
     verdict: {
       isCorrect: prediction?.isCorrect ?? null,

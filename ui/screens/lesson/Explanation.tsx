@@ -3,11 +3,12 @@ import { Comparison } from "./Comparison.tsx";
 import { Goals } from "./Goals.tsx";
 import type { ExerciseState, LessonState } from "./lesson.ts";
 import { Markup } from "./Markup.tsx";
+import { Narration } from "./Narration.tsx";
 
 /** The text below the headline, in each phase. */
 export function Explanation({ lesson }: { lesson: LessonState }) {
-  const { phase, question, verdict, exercise } = lesson;
-  const reason = <Paragraph name="reason" text={lesson.reason} />;
+  const { phase, question, verdict, exercise, kept } = lesson;
+  const reason = <Paragraph name="reason" text={(kept ?? lesson).reason} />;
   if (phase === "opening") return null;
   if (exercise !== null) {
     return exercise.isDone ? (
@@ -23,7 +24,7 @@ export function Explanation({ lesson }: { lesson: LessonState }) {
     );
   }
   if (question === null) return reason;
-  if (phase === "predict") {
+  if (phase === "predict" || kept !== undefined) {
     return (
       <>
         {reason}
@@ -55,6 +56,7 @@ export function Advice({ exercise: { isDone, failure, hint } }: { exercise: Exer
 export function Conclusion({ lesson }: { lesson: LessonState }) {
   const { phase, reason, takeaway, experiment } = lesson;
   if (phase === "experiment") return <Paragraph name="note" text={experiment?.note ?? ""} />;
+  if (lesson.kept !== undefined) return <Narration lesson={lesson} />;
   if (takeaway === null)
     return phase === "result" ? <Paragraph name="reason" text={reason} /> : null;
   const { text, note, source, href } = takeaway;

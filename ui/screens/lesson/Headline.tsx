@@ -1,4 +1,5 @@
 import { useEffect, useRef } from "react";
+import type { ReactNode } from "react";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import { announcementOf, headingOf } from "./heading.ts";
@@ -13,7 +14,7 @@ const KEEPS_FOCUS =
 
 /** The headline, which takes the focus whenever the lesson moves on. */
 export function Headline({ lesson }: { lesson: LessonState }) {
-  const { name, step, phase, exercise, why } = lesson;
+  const { name, step, phase, exercise, kept } = lesson;
   const { text, grade, outcome } = headingOf(lesson);
   const heading = useRef<HTMLHeadingElement>(null);
   // Asking for the hint removes the button that had the focus.
@@ -28,16 +29,9 @@ export function Headline({ lesson }: { lesson: LessonState }) {
     <div className="lesson-head" data-lesson-text>
       <h1 ref={heading} tabIndex={-1} className={grade ?? ""}>
         {grade === null ? null : <Icon name={grade === "right" ? "check" : "bad"} />}
-        <Markup text={text} />
+        <Markup text={kept?.sentence ?? text} />
       </h1>{" "}
-      {why === null ? null : (
-        <WhyButton
-          subject={why.question.ref}
-          atUs={why.question.atUs}
-          fact={why.title}
-          label={why.title}
-        />
-      )}
+      {kept === undefined ? <Why lesson={lesson} /> : null}
       {outcome === "" ? null : (
         <p className="lesson-outcome">
           <Markup text={outcome} />
@@ -48,4 +42,11 @@ export function Headline({ lesson }: { lesson: LessonState }) {
       </div>
     </div>
   );
+}
+
+/** The button that explains a result. */
+export function Why({ lesson: { why } }: { readonly lesson: LessonState }): ReactNode {
+  if (why === null) return null;
+  const { question, title } = why;
+  return <WhyButton subject={question.ref} atUs={question.atUs} fact={title} label={title} />;
 }

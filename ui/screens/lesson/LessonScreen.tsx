@@ -1,5 +1,6 @@
 import { useState } from "react";
 import type { MouseEvent, ReactNode } from "react";
+import { TWO_COLUMNS, WIDE } from "../../shared/breakpoints.ts";
 import { useMedia } from "../../shared/hooks/useMotion.ts";
 import { useView } from "../../pageContext.ts";
 import { Scene } from "../../scenes/Scene.tsx";
@@ -44,9 +45,10 @@ export function LessonScreen({ lesson, isAlone, menu, sliders, plot }: LessonScr
   const texts = [name, phase, sentence, reason, question, exercise, primary?.label];
   // A prediction needs its reason, but a result on a small screen reads better without.
   const isSmall = arrangement === "below" || arrangement === "stacked";
-  const priority = isSmall && phase === "result" ? "type" : "words";
+  const priority = isSmall && phase === "result" && lesson.kept === undefined ? "type" : "words";
   const screen = useFit(priority, JSON.stringify([arrangement, isAlone, texts]));
   const endsFirstVisit = lesson.number === 0 && (exercise?.isDone ?? lesson.takeaway !== null);
+  const offersLab = endsFirstVisit && !isProjected && !isEmbedded;
   const shortcut = isProjected ? "Space" : primary?.isOptional === false ? "Enter" : null;
   return (
     <>
@@ -73,8 +75,10 @@ export function LessonScreen({ lesson, isAlone, menu, sliders, plot }: LessonScr
           {exercise === null ? null : <Advice exercise={exercise} />}
           {sliders}
           <Conclusion lesson={lesson} />
-          {primary === null ? null : <PrimaryButton action={primary} shortcut={shortcut} />}
-          {endsFirstVisit && !isProjected && !isEmbedded ? <LabChoice /> : null}
+          {primary === null || offersLab ? null : (
+            <PrimaryButton action={primary} shortcut={shortcut} />
+          )}
+          {offersLab ? <LabChoice /> : null}
         </div>
         {plot ?? (
           <section
@@ -86,7 +90,8 @@ export function LessonScreen({ lesson, isAlone, menu, sliders, plot }: LessonScr
         )}
         <Links
           lesson={lesson}
-          primaryLabel={primary?.label}
+          primary={primary}
+          hasButton={!offersLab}
           hasTimeline={!isAlone}
           onMore={() => setFullText(true)}
         />
@@ -116,8 +121,8 @@ function ignoreDoubleClick(event: MouseEvent): void {
 function useArrangement(): "beside" | "below" | "stacked" | "wall" {
   const isProjected = useView(isOnProjector);
   const isEmbedded = useView(({ embed }) => embed !== null);
-  const isWide = useMedia("(min-width: 1000px)");
-  const hasTwoColumns = useMedia("(min-width: 640px)");
+  const isWide = useMedia(WIDE);
+  const hasTwoColumns = useMedia(TWO_COLUMNS);
   if (isWide && !isEmbedded) return isProjected ? "wall" : "beside";
   return hasTwoColumns ? "below" : "stacked";
 }

@@ -4,12 +4,14 @@ import { Clock } from "../../controls/time/Clock.tsx";
 import type { LessonIntent, LessonState } from "./lesson.ts";
 import { Link } from "./Link.tsx";
 import { afterExercise, playOrPause } from "./primaryAction.ts";
+import type { PrimaryAction } from "./primaryAction.ts";
 import { TaskLink } from "./TaskLink.tsx";
 
 interface LinksProps {
   readonly lesson: LessonState;
-  /** The links do not repeat the primary button. */
-  readonly primaryLabel: string | undefined;
+  readonly primary: PrimaryAction | null;
+  /** Whether the primary action has its button; otherwise it is a link. */
+  readonly hasButton: boolean;
   /** Whether the timeline, which has its own play button and clock, is shown. */
   readonly hasTimeline: boolean;
   /** Shows the texts that did not fit. */
@@ -17,7 +19,7 @@ interface LinksProps {
 }
 
 /** A lesson's secondary actions. */
-export function Links({ lesson, primaryLabel, hasTimeline, onMore }: LinksProps) {
+export function Links({ lesson, primary, hasButton, hasTimeline, onMore }: LinksProps) {
   const { dispatch } = usePage();
   const isPaused = useView(({ playback }) => playback.mode === "paused");
   const isEmbedded = useView(({ embed }) => embed !== null);
@@ -27,7 +29,7 @@ export function Links({ lesson, primaryLabel, hasTimeline, onMore }: LinksProps)
   const isNearEnd = exercise === null ? takeaway !== null : !exercise.isDone;
   const next = afterExercise(lesson);
   const hasExperiment = lesson.experiment !== null;
-  const offersNext = (hasExperiment || !isEmbedded) && isNearEnd && next.label !== primaryLabel;
+  const offersNext = (hasExperiment || !isEmbedded) && isNearEnd && next.label !== primary?.label;
   const link = ({ label, intents }: { label: string; intents: readonly Intent[] }) => (
     <Link onPress={() => intents.forEach(dispatch)}>{label}</Link>
   );
@@ -54,6 +56,7 @@ export function Links({ lesson, primaryLabel, hasTimeline, onMore }: LinksProps)
       <span className="more">
         <Link onPress={onMore}>Full text</Link>
       </span>
+      {hasButton || primary === null ? null : link(primary)}
       {offersNext ? (
         <span className="end">{link(hasExperiment ? { ...next, label: "Experiment" } : next)}</span>
       ) : null}

@@ -48,6 +48,8 @@ export interface LessonState {
    */
   readonly sentence: string;
   readonly reason: string;
+  /** The situation, which stays on screen if the step has moved on before the user acted. */
+  readonly kept?: Pick<LessonState, "sentence" | "reason">;
   readonly scene: SceneProps;
   /** Set in the predict, watch and result phases. */
   readonly question: QuestionState | null;
