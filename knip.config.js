@@ -6,6 +6,7 @@ export default {
     ".": {
       entry: [
         "e2e/cluster.ts",
+        "src/firstPaint.ts",
         "src/worker.ts",
         "src/workshop/sandbox/worker.ts",
         "src/serviceWorker.ts",

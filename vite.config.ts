@@ -4,6 +4,7 @@ import { basename, dirname, join, relative } from "node:path";
 import react from "@vitejs/plugin-react";
 import type { Plugin, Rolldown } from "vite";
 import { defineConfig, transformWithOxc } from "vite";
+import { firstPaint } from "./scripts/build/firstPaint.ts";
 import { forbidFolder } from "./scripts/build/forbidFolder.mjs";
 import { markedLines } from "./scripts/build/markedLines.ts";
 import { NOTICES, notices } from "./scripts/build/notices.ts";
@@ -117,6 +118,7 @@ export default defineConfig({
     regionSources(),
     taskLinks(),
     react({ jsxImportSource: "@translatable" }),
+    firstPaint(join(import.meta.dirname, "src/firstPaint.ts")),
     contentSecurityPolicy(),
     site(import.meta.dirname, process.env["CHRONIK_SITE"]),
     workshopSandbox(import.meta.dirname, licenses.collect()),

@@ -1,3 +1,4 @@
+import { openingText } from "../../shared/openingText.ts";
 import type { LessonState } from "./lesson.ts";
 
 /** The headline of a lesson's current phase. */
@@ -9,9 +10,9 @@ export interface Heading {
   readonly outcome: string;
 }
 
-export function headingOf({ phase, sentence, verdict, exercise }: LessonState): Heading {
+export function headingOf({ title, phase, sentence, verdict, exercise }: LessonState): Heading {
   const plain = (text: string): Heading => ({ text, grade: null, outcome: "" });
-  if (phase === "opening") return plain("The cluster is starting.");
+  if (phase === "opening") return plain(openingText(title));
   if (exercise !== null) {
     if (exercise.isDone) return { text: "Solved", grade: "right", outcome: sentence };
     if (exercise.failure !== null) return { text: "Not this time", grade: "wrong", outcome: "" };

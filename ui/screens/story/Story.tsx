@@ -21,7 +21,7 @@ export function Story({ Experiment = LessonScreen }: StoryProps) {
   if (lesson === null) {
     return (
       <main className="opening" aria-busy>
-        <p>Loading…</p>
+        <p>Loading the lesson…</p>
       </main>
     );
   }

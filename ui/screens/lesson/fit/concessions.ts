@@ -41,3 +41,13 @@ export function concessionsFor(
   }
   return made;
 }
+
+/** Sets `data-fit` to the concessions with which the element does not scroll. */
+export function fit(element: HTMLElement | null, priority: Priority): void {
+  if (element === null) return;
+  const made = concessionsFor(priority, (tried) => {
+    element.dataset["fit"] = tried.join(" ");
+    return element.scrollHeight <= element.clientHeight;
+  });
+  element.dataset["fit"] = made.join(" ");
+}

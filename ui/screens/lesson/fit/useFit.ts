@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef } from "react";
 import type { RefObject } from "react";
-import { concessionsFor } from "./concessions.ts";
+import { fit } from "./concessions.ts";
 import type { Priority } from "./concessions.ts";
 
 /**
@@ -36,12 +36,3 @@ export function useFit(priority: Priority, content: string): RefObject<HTMLEleme
 
 const isTranslatedText = ({ addedNodes: [added] }: MutationRecord): boolean =>
   added instanceof Element && added.matches("[data-lesson-text] font");
-
-function fit(element: HTMLElement | null, priority: Priority): void {
-  if (element === null) return;
-  const made = concessionsFor(priority, (tried) => {
-    element.dataset["fit"] = tried.join(" ");
-    return element.scrollHeight <= element.clientHeight;
-  });
-  element.dataset["fit"] = made.join(" ");
-}

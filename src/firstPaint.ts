@@ -1,0 +1,23 @@
+/**
+ * Applies the theme, and shows a new visitor the introduction. On a slow network this runs seconds before the
+ * application, so it must import no library.
+ */
+import { layOutFirstPicture } from "../ui/screens/lesson/firstPicture.ts";
+import { readHome, readTheme, showTheme } from "./app/settings.ts";
+import { currentEntry } from "./navigation/history.ts";
+import { parseAddress } from "./share/address.ts";
+
+const { query, hash } = parseAddress(location);
+if (!query.has("theme")) showTheme(readTheme());
+const isLessonHome = readHome() === "lesson" || currentEntry() !== null;
+if (String(query) === "" && hash === "" && isLessonHome) {
+  const template = document.querySelector("template")!;
+  const picture = template.content.firstElementChild!;
+  template.replaceWith(picture);
+  const layOut = (): void => {
+    if (picture.isConnected) layOutFirstPicture(picture);
+  };
+  layOut();
+  addEventListener("resize", layOut);
+  document.fonts.addEventListener("loadingdone", layOut);
+}
