@@ -83,7 +83,7 @@ export const dev: Command = {
     try {
       if (typeof caFile === "string") await writeFile(caFile, cluster.ca!);
       const page = await watchMessage(cluster, port);
-      console.log(`Kafka runs at ${cluster.brokers.join(",")}\n${page}\nPress Ctrl+C to stop.`);
+      console.log(`Kafka runs at ${cluster.brokers.join(",")}\n${page}`);
     } catch (error) {
       await cluster.stop();
       throw error;
@@ -183,6 +183,8 @@ async function serveInput(cluster: Cluster): Promise<void> {
   });
   await new Promise<void>((resolve) => {
     for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => resolve());
+    // An earlier signal would end the process without saving the run.
+    console.log("Press Ctrl+C to stop.");
   });
   lines.close();
 }

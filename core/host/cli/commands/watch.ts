@@ -32,9 +32,9 @@ export const watch: Command = {
     });
     console.log(`Watch the brokers at ${page.address}`);
     if (mayChange) console.log("Anyone with this URL can change the cluster.");
-    console.log("Press Ctrl+C to stop.");
     for (const signal of ["SIGINT", "SIGTERM"] as const) {
       process.once(signal, () => page.close());
     }
+    console.log("Press Ctrl+C to stop.");
   },
 };
