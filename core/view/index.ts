@@ -88,5 +88,6 @@ export type * from "./opaque.ts";
 export type { Narration } from "./narration/facts.ts";
 export type { BatchReader } from "./readers.ts";
 export type * from "./model/message.ts";
+export type { RuleId } from "./decisions/rules.ts";
 
 export { groupActivity } from "./cluster/followedGroup.ts";

@@ -2,11 +2,11 @@ import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import type { BrokerEvent, RaftContext } from "../../broker/event.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
-import type { RaftDecision, VoteRequest } from "../../raft/trace.ts";
+import type { RaftDecision, RaftDetail, RaftEvent, VoteRequest } from "../../raft/trace.ts";
 import type { Delivery } from "../../sim/world/causeLog.ts";
-import type { RuleId } from "../model/message.ts";
 import { count, entryNoun, nodeNoun, say, termNoun } from "../narration/richText.ts";
 import type { Noun, RichText } from "../narration/richText.ts";
+import type { RuleId } from "./rules.ts";
 
 type Kind = RaftDecision["kind"];
 type Of<K extends Kind> = Extract<RaftDecision, { readonly kind: K }>;
@@ -49,8 +49,19 @@ const logEnd = (index: number, term: number): string =>
 const logs = (d: VoteRequest, n: Noun, conjunction: string): RichText =>
   say`${member(d.from)}'s log ${logEnd(d.candidateIndex, d.candidateTerm)}, ${conjunction} ${n}'s ${logEnd(d.lastIndex, d.lastTerm)}.`;
 
-/** The only place that puts Raft's decisions into words. `n` is the node that decided. */
-const RULINGS: { readonly [K in Kind]?: (d: Of<K>, n: Noun) => Ruling } = {
+/** `n` is the node that decided. */
+type Describe<K extends Kind> = (d: Of<K>, n: Noun) => Ruling;
+
+/** Details exist only to be shown, so each needs a row; most events are only lines of etcd's log. */
+type Rulings = { readonly [K in RaftDetail["kind"]]: Describe<K> | null } & {
+  readonly [K in RaftEvent["kind"]]?: Describe<K>;
+};
+
+/** The only place that puts Raft's decisions into words. */
+const RULINGS: Rulings = {
+  leaderFound: null,
+  messageQueued: null,
+
   termMatched: (d) => passed("term", say`Both nodes are in ${termNoun(d.term)}.`),
   higherTermReceived: (d, n) =>
     passed(
@@ -235,7 +246,7 @@ function rejection(d: Of<"voteRejected">, n: Noun): [RuleId, RichText] {
 
 /** Returns null for a step that no rule of a message covers. */
 export function rulingOf(decision: RaftDecision): Ruling | null {
-  const describe = RULINGS[decision.kind] as ((d: RaftDecision, n: Noun) => Ruling) | undefined;
+  const describe = RULINGS[decision.kind] as Describe<Kind> | null | undefined;
   return describe?.(decision, member(decision.node)) ?? null;
 }
 

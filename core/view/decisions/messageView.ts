@@ -4,7 +4,7 @@ import type { Delivery } from "../../sim/world/causeLog.ts";
 import { Commands } from "../cluster/commands.ts";
 import { flightView, messageNoun } from "../cluster/flightView.ts";
 import { payloadFacts } from "../cluster/requests/requestFacts.ts";
-import type { MessageView, RuleId, RuleView } from "../model/message.ts";
+import type { MessageView, RuleView } from "../model/message.ts";
 import { entryFacts } from "../narration/commandText.ts";
 import type { Narration } from "../narration/facts.ts";
 import { capitalize, say } from "../narration/richText.ts";
@@ -12,7 +12,8 @@ import type { Ruling } from "./decisions.ts";
 import { rulingOf } from "./decisions.ts";
 import type { PaperMessage } from "./paperMessage.ts";
 import { departureOf, paperMessage } from "./paperMessage.ts";
-import { RULES } from "./rules.ts";
+import type { Rule, RuleId } from "./rules.ts";
+import { RULES, rulesFor } from "./rules.ts";
 
 /** The outcome of a message. */
 export interface MessageFate extends Pick<Delivery, "loss" | "decisions"> {
@@ -36,10 +37,11 @@ export function messageView(
 ): MessageView {
   const { payload } = flight;
   const paper = payload.kind === "raft" ? paperMessage(payload.message) : otherMessage(payload);
-  const decisions = (narration === "explained" && paper.rules.length > 0 && fate.decisions) || [];
+  const rules = payload.kind === "raft" ? rulesFor(payload.message) : [];
+  const decisions = (narration === "explained" && rules.length > 0 && fate.decisions) || [];
   const rulings = decisions.flatMap((decision) => {
     const ruling = rulingOf(decision);
-    return ruling !== null && paper.rules.includes(ruling.rule) ? { ...ruling, decision } : [];
+    return ruling !== null && rules.includes(ruling.rule) ? { ...ruling, decision } : [];
   });
   const outcomes = rulings.filter(({ outcome }) => outcome !== undefined);
   const deciding =
@@ -63,7 +65,7 @@ export function messageView(
     isPreview,
     headline: say`This ${messageNoun(flight)} ${isPreview ? `would ${predicate[0]}` : predicate[1]}.`,
     decision: deciding?.decision ?? null,
-    rules: narration === "explained" ? ruleViews(paper.rules, rulings, deciding) : [],
+    rules: narration === "explained" ? ruleViews(rules, rulings, deciding) : [],
     response: response?.fields ?? null,
     departures: [...new Set(departures.filter((one) => one !== undefined))],
   };
@@ -76,7 +78,7 @@ function ruleViews(
 ): RuleView[] {
   const reached = ids.findLastIndex((id) => rulings.some(({ rule }) => rule === id));
   return ids.flatMap((id, at) => {
-    const { text, fields = [], otherwise, isRare, isBeyondPaper } = RULES[id];
+    const { text, fields = [], otherwise, isRare, isBeyondPaper }: Rule = RULES[id];
     const ruling = rulings.find(({ rule }) => rule === id);
     if (ruling === undefined && isRare) return [];
     const isPassed = at < reached && otherwise !== undefined;
@@ -131,6 +133,5 @@ function otherMessage(payload: Exclude<Payload, { kind: "raft" }>): PaperMessage
   return {
     name: capitalize(payloadFacts(payload).title),
     fields: Object.fromEntries(fields),
-    rules: [],
   };
 }

@@ -2,14 +2,12 @@ import { nodeName } from "../../base/format.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { Message } from "../../raft/message.ts";
 import type { RaftDecision } from "../../raft/trace.ts";
-import type { MessageFields, RuleId } from "../model/message.ts";
+import type { MessageFields } from "../model/message.ts";
 
 /** A message in the terms of the Raft paper's Figure 2. */
 export interface PaperMessage {
   readonly name: string;
   readonly fields: MessageFields;
-  /** The receiver's rules, in the order in which it applies them. */
-  readonly rules: readonly RuleId[];
   /** How the message differs from the paper's. */
   readonly departure?: string | undefined;
 }
@@ -31,13 +29,11 @@ export function paperMessage(m: Message): PaperMessage {
           entries: m.entries.length,
           leaderCommit,
         },
-        rules: ["term", "outdated", "consistency", "conflict", "store", "follow"],
       };
     case "MsgAppResp":
       return {
         name: "AppendEntries response",
         fields: { term, success: !reject, index, ...(reject && { hintIndex: m.rejectHint }) },
-        rules: reject ? ["term", "role", "retry"] : ["term", "role", "match", "commit"],
         departure: reject
           ? `${sender} adds a hint that the logs match at most up to index ${m.rejectHint}.`
           : "A response names its index, because the leader advances nextIndex as soon as it sends.",
@@ -47,7 +43,6 @@ export function paperMessage(m: Message): PaperMessage {
       return {
         name: type === "MsgVote" ? "RequestVote" : "PreVote",
         fields: { term, candidateId: sender, lastLogIndex: index, lastLogTerm: logTerm },
-        rules: ["lease", "term", "vote", "upToDate"],
         departure: type === "MsgVote" ? undefined : PRE_VOTE,
       };
     case "MsgVoteResp":
@@ -55,30 +50,27 @@ export function paperMessage(m: Message): PaperMessage {
       return {
         name: type === "MsgVoteResp" ? "RequestVote response" : "PreVote response",
         fields: { term, voteGranted: !reject },
-        rules: ["term", "role", "tally"],
         departure: type === "MsgVoteResp" ? undefined : PRE_VOTE,
       };
     case "MsgHeartbeat":
       return {
         name: "Heartbeat",
         fields: { term, leaderId: sender, leaderCommit },
-        rules: ["term", "timer", "follow"],
         departure:
           "A heartbeat has no prevLogIndex and no consistency check, so its leaderCommit stops at the follower’s matchIndex.",
       };
     case "MsgHeartbeatResp":
-      return { name: "Heartbeat response", fields: { term }, rules: ["term", "role", "probe"] };
+      return { name: "Heartbeat response", fields: { term } };
     case "MsgSnap": {
       const { index: lastIncludedIndex = 0, term: lastIncludedTerm = 0 } =
         m.snapshot?.metadata ?? {};
       return {
         name: "InstallSnapshot",
         fields: { term, leaderId: sender, lastIncludedIndex, lastIncludedTerm },
-        rules: [],
       };
     }
     default:
-      return { name: type, fields: { term, index, entries: m.entries.length }, rules: [] };
+      return { name: type, fields: { term, index, entries: m.entries.length } };
   }
 }
 

@@ -1,25 +1,7 @@
 import type { RaftDecision } from "../../raft/trace.ts";
+import type { RuleId } from "../decisions/rules.ts";
 import type { RichText } from "../narration/richText.ts";
 import type { FlightView } from "./network.ts";
-
-/** A rule by which a node handles a Raft message. */
-export type RuleId =
-  | "term"
-  | "role"
-  | "outdated"
-  | "consistency"
-  | "conflict"
-  | "store"
-  | "follow"
-  | "lease"
-  | "vote"
-  | "upToDate"
-  | "tally"
-  | "match"
-  | "retry"
-  | "commit"
-  | "timer"
-  | "probe";
 
 /** One message, with its fields and what its receiver decided, or would decide. */
 export interface MessageView {
