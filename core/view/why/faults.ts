@@ -1,4 +1,11 @@
-import type { Action, CausedEvent, Delivery, DiskFault, RunOptions } from "../../sim/index.ts";
+import type {
+  Action,
+  ActionOf,
+  CausedEvent,
+  Delivery,
+  DiskFault,
+  RunOptions,
+} from "../../sim/index.ts";
 
 /** A period in which a fault was in force. */
 export interface Fault {
@@ -38,63 +45,144 @@ export interface Blame {
 /** A fault must account for this share of a silence, so that a brief disturbance is not blamed for it. */
 const SHARE_MIN = 0.2;
 
-const CRASHING_ACTIONS: ReadonlySet<Action["kind"]> = new Set<Action["kind"]>([
-  "kill",
-  "killProcess",
-  "powerCut",
-  "wipeDisk",
-  "restoreDisk",
-]);
-
-/** The other disk faults only change what a power failure destroys of the unsynced data. */
-const DISK_FAULTS: { readonly [fault in DiskFault]?: NodeFaultKind } = {
+const DISK_FAULTS: Readonly<Record<DiskFault, NodeFaultKind | null>> = {
   slow: "slowDisk",
   full: "fullDisk",
   lyingSync: "lyingDisk",
+  // These only change what a power failure destroys of the unsynced data.
+  lostCache: null,
+  tornSectors: null,
+  lostNames: null,
+};
+
+type Effect<A> = (log: FaultLog, event: CausedEvent, action: A) => void;
+
+const crash: Effect<unknown> = (log, event) => log.expectCrash(event);
+
+const harmDisk: Effect<ActionOf<"tear" | "failSync" | "flipBit">> = (log, event, { kind, node }) =>
+  log.setOnNode(kind, event, kind, node);
+
+const replaceDisk: Effect<ActionOf<"wipeDisk" | "restoreDisk">> = (log, event, { node }) => {
+  log.expectCrash(event);
+  log.setOnNode("disk", event, "replacedDisk", node);
+};
+
+const disturbMessage: Effect<ActionOf<"dropMessage" | "holdMessage" | "delayMessage">> = (
+  log,
+  event,
+  { message },
+) => log.set(`message ${message}`, event, "message", message);
+
+/** The faults that each action starts or ends; null if there are none. */
+const EFFECTS: { readonly [Kind in Action["kind"]]: Effect<ActionOf<Kind>> | null } = {
+  kill: crash,
+  killProcess: crash,
+  powerCut: crash,
+  pause: (log, event, { node }) => log.setOnNode("paused", event, "paused", node),
+  resume: (log, event, { node }) => log.setOnNode("paused", event, null, node),
+  holdStage: (log, event, { stage, on, node }) =>
+    log.setOnNode(stage, event, on ? "held" : null, node),
+  skewClock: (log, event, { percent, node }) => {
+    const kind = percent > 100 ? "fastClock" : "slowClock";
+    log.setOnNode("clock", event, percent === 100 ? null : kind, node);
+  },
+  diskFault: (log, event, { fault, on, node }) => {
+    const kind = DISK_FAULTS[fault];
+    if (kind !== null) log.setOnNode(kind, event, on ? kind : null, node);
+  },
+  tear: harmDisk,
+  failSync: harmDisk,
+  flipBit: harmDisk,
+  wipeDisk: replaceDisk,
+  restoreDisk: replaceDisk,
+  dropMessage: disturbMessage,
+  holdMessage: disturbMessage,
+  delayMessage: disturbMessage,
+  cut: (log, event, { nodes }) => log.cut(event, nodes),
+  heal: (log, event, { nodes }) => log.heal(event, nodes),
+  setLink: (log, event, action) => {
+    log.setLink(event, action, action.from, action.to);
+    if (action.bothWays) log.setLink(event, action, action.to, action.from);
+  },
+  setNetwork: (log, event, action) => log.setNetwork(event, action),
+
+  // Answers find these by their own events, or in the history of a message.
+  restart: null,
+  powerOn: null,
+  timeOut: null,
+  setManual: null,
+  releaseMessage: null,
+  deliverMessage: null,
+  deliverInbox: null,
+  injectFault: null,
+  removeFault: null,
+  clearFaults: null,
+
+  // No question is about wall clocks or consumer groups.
+  moveWallClock: null,
+  syncWallClock: null,
+  advanceTime: null,
+  ageSession: null,
+  expireMember: null,
+  rebalance: null,
+
+  // Operations on the cluster.
+  dropInbox: null,
+  disconnect: null,
+  addNode: null,
+  addLearner: null,
+  promote: null,
+  removeNode: null,
+  repair: null,
+  handOver: null,
+  snapshot: null,
+  backUpDisk: null,
+  cleanLogs: null,
+  heartbeat: null,
+  duplicateMessage: null,
+  setPreVote: null,
+  setCheckQuorum: null,
+  advertise: null,
+  retireTopic: null,
+  startTest: null,
+
+  // The work of clients.
+  produce: null,
+  consume: null,
+  readMetadata: null,
+  createTopic: null,
+  deleteTopic: null,
+  admin: null,
+  startProducer: null,
+  startConsumer: null,
+  stopClient: null,
+  connect: null,
+  send: null,
+  close: null,
+  rejectClient: null,
+  startTransactionalProducer: null,
+  startProcessor: null,
+  beginTransaction: null,
+  produceInTransaction: null,
+  sendOffsetsToTransaction: null,
+  commitTransaction: null,
+  abortTransaction: null,
 };
 
 /** The faults of a run, and the messages that they have blocked. */
 export class Faults {
-  readonly all: Fault[] = [];
-  /** The faults in force, by what they affect. */
-  readonly #open = new Map<string, Fault>();
+  readonly all: readonly Fault[];
   readonly #options: RunOptions;
-  readonly #actorOf: (event: CausedEvent) => string;
-  /** The network partitions in force. */
-  #cuts: { readonly event: CausedEvent; readonly nodes: readonly number[] }[] = [];
 
   constructor(
     events: readonly CausedEvent[],
     options: RunOptions,
     actorOf: (event: CausedEvent) => string,
   ) {
-    this.#actorOf = actorOf;
+    const log = new FaultLog(options, actorOf);
+    for (const one of events) log.add(one);
+    this.all = log.all;
     this.#options = options;
-    let action: CausedEvent | null = null;
-    for (const one of events) {
-      const { event, node } = one;
-      switch (event.kind) {
-        case "actionTaken":
-          action = CRASHING_ACTIONS.has(event.action.kind) ? one : null;
-          this.#act(one, event.action);
-          break;
-        case "powerLost":
-        case "processKilled":
-        case "stopped":
-        case "outOfService":
-          if (this.#open.has(`down ${node}`)) break;
-          for (const [key, fault] of this.#open) {
-            const endsWithProcess = fault.kind === "paused" || fault.kind === "held";
-            if (endsWithProcess && fault.target === node) this.#set(key, one, null);
-          }
-          this.#set(`down ${node}`, action?.turn === one.turn ? action : one, "down", node);
-          break;
-        case "processStarted":
-          this.#set(`down ${node}`, one, null);
-          break;
-        default:
-      }
-    }
   }
 
   /** The first fault of these kinds, in this order, that affected a node at some time in the period. */
@@ -209,9 +297,59 @@ export class Faults {
     // If several faults cut a link, the later ones changed nothing.
     return (kind === "cut" ? this.all.find(matches) : this.all.findLast(matches)) ?? null;
   }
+}
+
+/** Turns a run's events into the periods of its faults. */
+class FaultLog {
+  readonly all: Fault[] = [];
+  /** The faults in force, by what they affect. */
+  readonly #open = new Map<string, Fault>();
+  readonly #options: RunOptions;
+  readonly #actorOf: (event: CausedEvent) => string;
+  /** The network partitions in force. */
+  #cuts: { readonly event: CausedEvent; readonly nodes: readonly number[] }[] = [];
+  /** The latest action, if it ends processes. */
+  #crash: CausedEvent | null = null;
+
+  constructor(options: RunOptions, actorOf: (event: CausedEvent) => string) {
+    this.#options = options;
+    this.#actorOf = actorOf;
+  }
+
+  add(one: CausedEvent): void {
+    const { event, node } = one;
+    switch (event.kind) {
+      case "actionTaken":
+        this.#crash = null;
+        return EFFECTS[event.action.kind]?.(this, one, event.action as never);
+      case "powerLost":
+      case "processKilled":
+      case "stopped":
+      case "outOfService":
+        if (this.#open.has(`down ${node}`)) return;
+        for (const [key, fault] of this.#open) {
+          const endsWithProcess = fault.kind === "paused" || fault.kind === "held";
+          if (endsWithProcess && fault.target === node) this.set(key, one, null);
+        }
+        return this.setOnNode(
+          "down",
+          this.#crash?.turn === one.turn ? this.#crash : one,
+          "down",
+          node,
+        );
+      case "processStarted":
+        return this.setOnNode("down", one, null, node);
+      default:
+    }
+  }
+
+  /** Blames an action for the processes that end in its turn. */
+  expectCrash(action: CausedEvent): void {
+    this.#crash = action;
+  }
 
   /** Ends the fault with this key, and starts another unless `kind` is null. */
-  #set(key: string, event: CausedEvent, kind: Fault["kind"] | null, target = 0, to = 0): void {
+  set(key: string, event: CausedEvent, kind: Fault["kind"] | null, target = 0, to = 0): void {
     const open = this.#open.get(key);
     if (open !== undefined) open.toUs = event.atUs;
     this.#open.delete(key);
@@ -221,72 +359,34 @@ export class Faults {
     this.all.push(fault);
   }
 
-  #act(event: CausedEvent, action: Action): void {
-    const onNode = (key: string, kind: NodeFaultKind | null, node: number): void =>
-      this.#set(`${key} ${node}`, event, kind, node);
-    switch (action.kind) {
-      case "pause":
-      case "resume":
-        return onNode("paused", action.kind === "pause" ? "paused" : null, action.node);
-      case "holdStage":
-        return onNode(action.stage, action.on ? "held" : null, action.node);
-      case "skewClock": {
-        const kind = action.percent > 100 ? "fastClock" : "slowClock";
-        return onNode("clock", action.percent === 100 ? null : kind, action.node);
-      }
-      case "diskFault": {
-        const kind = DISK_FAULTS[action.fault];
-        return kind && onNode(kind, action.on ? kind : null, action.node);
-      }
-      case "tear":
-      case "failSync":
-      case "flipBit":
-        return onNode(action.kind, action.kind, action.node);
-      case "wipeDisk":
-      case "restoreDisk":
-        return onNode("disk", "replacedDisk", action.node);
-      case "dropMessage":
-      case "holdMessage":
-      case "delayMessage":
-        return this.#set(`message ${action.message}`, event, "message", action.message);
-      case "cut":
-        this.#cuts.push({ event, nodes: action.nodes });
-        return this.#updateCuts(event);
-      case "heal":
-        this.#cuts = this.#cuts.map((cut) => ({
-          event: cut.event,
-          nodes: cut.nodes.filter((node) => action.nodes?.includes(node) === false),
-        }));
-        return this.#updateCuts(event);
-      case "setLink":
-        this.#setLink(event, action, action.from, action.to);
-        if (action.bothWays) this.#setLink(event, action, action.to, action.from);
-        return;
-      case "setNetwork":
-        for (const [from, to] of LINKS) {
-          const isSlow = action.latencyMaxUs > this.#options.latencyMaxUs;
-          this.#set(
-            `all lossy ${from}>${to}`,
-            event,
-            action.lossPercent > 0 ? "lossy" : null,
-            from,
-            to,
-          );
-          this.#set(`all slow ${from}>${to}`, event, isSlow ? "slowLink" : null, from, to);
-        }
-        return;
-      default:
+  setOnNode(key: string, event: CausedEvent, kind: NodeFaultKind | null, node: number): void {
+    this.set(`${key} ${node}`, event, kind, node);
+  }
+
+  cut(event: CausedEvent, nodes: readonly number[]): void {
+    this.#cuts.push({ event, nodes });
+    this.#updateCuts(event);
+  }
+
+  heal(event: CausedEvent, nodes: readonly number[] = NODES): void {
+    this.#cuts = this.#cuts.map((cut) => ({
+      event: cut.event,
+      nodes: cut.nodes.filter((node) => !nodes.includes(node)),
+    }));
+    this.#updateCuts(event);
+  }
+
+  setNetwork(event: CausedEvent, { latencyMaxUs, lossPercent }: ActionOf<"setNetwork">): void {
+    const isSlow = latencyMaxUs > this.#options.latencyMaxUs;
+    for (const [from, to] of LINKS) {
+      this.set(`all lossy ${from}>${to}`, event, lossPercent > 0 ? "lossy" : null, from, to);
+      this.set(`all slow ${from}>${to}`, event, isSlow ? "slowLink" : null, from, to);
     }
   }
 
-  #setLink(
-    event: CausedEvent,
-    action: Action & { kind: "setLink" },
-    from: number,
-    to: number,
-  ): void {
+  setLink(event: CausedEvent, action: ActionOf<"setLink">, from: number, to: number): void {
     const set = (kind: Fault["kind"], isOn: boolean): void =>
-      this.#set(`${kind} ${from}>${to}`, event, isOn ? kind : null, from, to);
+      this.set(`${kind} ${from}>${to}`, event, isOn ? kind : null, from, to);
     set("cut", action.isCut);
     set("lossy", action.lossPercent > 0);
     set("slowLink", action.extraLatencyUs > 0);
@@ -298,7 +398,7 @@ export class Faults {
       for (const [from, to] of LINKS) {
         const key = `cut ${event.id} ${from}>${to}`;
         const isCut = nodes.includes(from) !== nodes.includes(to);
-        if (isCut !== this.#open.has(key)) this.#set(key, change, isCut ? "cut" : null, from, to);
+        if (isCut !== this.#open.has(key)) this.set(key, change, isCut ? "cut" : null, from, to);
       }
     }
     this.#cuts = this.#cuts.filter(({ nodes }) => nodes.length > 0);
