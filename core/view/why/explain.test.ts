@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { plainText } from "../../base/richText.ts";
 import { CauseLog, World } from "../../sim/index.ts";
+import { byHand } from "../../sim/paperScripts.ts";
 import { SCENARIOS } from "../../sim/scenarios.ts";
 import { scriptedRun } from "../../sim/story/scriptedRun.ts";
 import type { ExplainedFact, Explanation } from "../model/why.ts";
@@ -151,6 +152,14 @@ const CASES: readonly Case[] = [
     steps: ["recordsAppended n1", "message n1"],
   },
   {
+    name: "a request gets no response because its client was disconnected",
+    script:
+      "produce orders 0 key=a value=x; run 1s; produce orders 0 key=b value=x; run 70ms; disconnect; run 70ms",
+    ref: "record",
+    fact: "unanswered",
+    faults: ["disconnect 5.07"],
+  },
+  {
     name: "a record is acknowledged without the follower that lagged",
     script: "kill n3; run 100ms; produce orders 0 key=a value=x; run 3s",
     options: SLOW_SESSIONS,
@@ -243,6 +252,17 @@ test("names what did not happen, and the fault that prevented it", () => {
     expect.objectContaining({ kind: "heartbeat", from: "n2", fate: "lost" }),
   );
   expect(spans).toContainEqual(expect.objectContaining({ kind: "silent", lane: "n2" }));
+});
+
+test("blames each lost vote request on the action that emptied its inbox", () => {
+  const drops = "dropInbox orders-0 node=n2\ndropInbox orders-0";
+  const { run, endsAtUs } = scriptedRun(byHand(3, "timeOut n1 raftGroup=orders-0", drops));
+  const causes = new CauseLog();
+  const world = new World(run, { causes, followedGroup: "orders-0" });
+  world.runUntil(endsAtUs);
+  const { answer } = explain({ ref: "campaign:n1", atUs: endsAtUs }, { world, causes, group: 1 });
+  expect(plainText(answer)).toContain("you dropped the messages to n2");
+  expect(plainText(answer)).toContain("dropped all messages");
 });
 
 test("folds a side chain into a step whose question explains it", () => {

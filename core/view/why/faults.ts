@@ -34,7 +34,9 @@ export type NodeFaultKind =
   | "tear"
   | "failSync"
   | "flipBit"
-  | "replacedDisk";
+  | "replacedDisk"
+  | "droppedInbox"
+  | "disconnect";
 
 /** A fault, and the first message that it kept from arriving in time, if there was one. */
 export interface Blame {
@@ -98,6 +100,13 @@ const EFFECTS: { readonly [Kind in Action["kind"]]: Effect<ActionOf<Kind>> | nul
   dropMessage: disturbMessage,
   holdMessage: disturbMessage,
   delayMessage: disturbMessage,
+  dropInbox: (log, event, { node }) => {
+    for (const to of node === undefined ? NODES : [node])
+      log.setOnNode("inbox", event, "droppedInbox", to);
+  },
+  disconnect: (log, event) => {
+    for (const node of NODES) log.setOnNode("clients", event, "disconnect", node);
+  },
   cut: (log, event, { nodes }) => log.cut(event, nodes),
   heal: (log, event, { nodes }) => log.heal(event, nodes),
   setLink: (log, event, action) => {
@@ -127,8 +136,6 @@ const EFFECTS: { readonly [Kind in Action["kind"]]: Effect<ActionOf<Kind>> | nul
   rebalance: null,
 
   // Operations on the cluster.
-  dropInbox: null,
-  disconnect: null,
   addNode: null,
   addLearner: null,
   promote: null,
@@ -199,6 +206,17 @@ export class Faults {
     return null;
   }
 
+  /** The first fault of this kind on a node that a matching event started. */
+  startedOn(
+    node: number,
+    kind: NodeFaultKind,
+    matches: (event: CausedEvent) => boolean,
+  ): Fault | null {
+    return (
+      this.all.find((one) => one.kind === kind && one.target === node && matches(one.event)) ?? null
+    );
+  }
+
   /** The fault behind the end of a process; null if the event is a role change. */
   crashAt({ id, node, event }: CausedEvent): Fault | null {
     if (event.kind === "roleChanged") return null;
@@ -232,7 +250,9 @@ export class Faults {
     if (lostAtUs !== null && lostAtUs <= atUs) {
       if (loss === "cut") return this.#find("cut", from.id, to.id, lostAtUs, lostAtUs);
       if (loss === "loss") return this.#find("lossy", from.id, to.id, sentAtUs, sentAtUs);
-      return loss === "nodeDown" ? this.onNode(to.id, ["down"], lostAtUs) : own;
+      if (loss === "nodeDown") return this.onNode(to.id, ["down"], lostAtUs);
+      if (own?.event.atUs === lostAtUs || flight.payload.kind !== "raft") return own;
+      return this.startedOn(to.id, "droppedInbox", (event) => event.atUs === lostAtUs) ?? own;
     }
     if (own !== null || to.kind !== "node") return own;
     if (arrivesAtUs < endUs) return this.onNode(to.id, ["paused"], arrivesAtUs);

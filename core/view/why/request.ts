@@ -278,7 +278,7 @@ function unanswered(ladder: Ladder, past: Past, exchange: Exchange, handling: Ha
   return ladder.blamed(say`${n} has received the request but cannot respond`, pause);
 }
 
-/** Draws and describes why a broker closed a connection, unless the request's own way already shows that. */
+/** Draws and describes why a connection was closed, unless the request's own way already shows that. */
 function drawClosing(
   ladder: Ladder,
   past: Past,
@@ -287,6 +287,12 @@ function drawClosing(
 ): RichText | null {
   const [n, closing] = [nodeNoun(request.node), turn.message?.sentIn];
   if (closing === undefined || message === null) return null;
+  const disconnect = past.faults.startedOn(
+    request.node,
+    "disconnect",
+    (one) => one.turn === closing,
+  );
+  if (disconnect !== null) return ladder.blamed(say`No response could arrive`, disconnect);
   const crash = past.faults.onNode(request.node, ["down"], closing.atUs);
   if (crash !== null)
     return past.isHandled(message) || past.isLost(message)
