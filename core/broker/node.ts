@@ -4,6 +4,7 @@ import type { NodeId } from "../base/ids.ts";
 import type { DiskCompletion } from "../wal/disk.ts";
 import { WalWriter } from "../wal/index.ts";
 import type { Request } from "../wire/index.ts";
+import { isForController } from "./apis/forwarding/forwardedRequest.ts";
 import type { Clock } from "./clock.ts";
 import type { BrokerConfig } from "./config.ts";
 import { defaultsUpdater } from "./topicDefaults.ts";
@@ -273,17 +274,9 @@ export class BrokerNode {
       case "produce":
       case "addPartitionsToTxn":
       case "writeTxnMarkers":
-      // Forwarded to the controller on behalf of a client.
-      case "describeQuorum":
-      case "unregisterBroker":
-      case "alterPartitionReassignments":
-      case "createPartitions":
-      case "createTopics":
-      case "deleteTopics":
-      case "electLeaders":
         return this.serving.peerRequest(origin, request);
       default:
-        return;
+        if (isForController(request)) this.serving.peerRequest(origin, request);
     }
   }
 

@@ -1,19 +1,17 @@
 import { NO_NODE } from "../../../base/ids.ts";
 import type { NodeId } from "../../../base/ids.ts";
-import type { ClientRequest, RequestOf, Response } from "../../../wire/index.ts";
+import type { ClientRequest, Response } from "../../../wire/index.ts";
 import { connectionOf } from "../../outbox.ts";
 import type { Origin } from "../../outbox.ts";
 import { roundTripTimeoutUs } from "../../timeouts.ts";
 import { isStrict } from "../configs/strictClients.ts";
+import { isForController } from "./forwardedRequest.ts";
+import type { ForwardedRequest } from "./forwardedRequest.ts";
 import { withSeenTopics } from "./seenTopics.ts";
 import type { BrokerContext } from "../../context.ts";
 
 /** The timeout of requests that have none. Fixed because a timeout withdraws no proposal, so a retry continues. */
 export const DEFAULT_TIMEOUT_MS = 10_000;
-
-type ForwardedRequest =
-  | RequestOf<"describeQuorum" | "electLeaders" | "unregisterBroker">
-  | RequestOf<"alterPartitionReassignments" | "createPartitions" | "createTopics" | "deleteTopics">;
 
 interface Forwarded {
   readonly origin: Origin;
@@ -81,20 +79,5 @@ export class ControllerForwarding {
     for (const [correlationId, { origin }] of this.#forwarded) {
       if (connectionOf(origin) === connection) this.#forwarded.delete(correlationId);
     }
-  }
-}
-
-function isForController(request: ClientRequest): request is ForwardedRequest {
-  switch (request.api) {
-    case "describeQuorum":
-    case "unregisterBroker":
-    case "alterPartitionReassignments":
-    case "createPartitions":
-    case "createTopics":
-    case "deleteTopics":
-    case "electLeaders":
-      return true;
-    default:
-      return false;
   }
 }
