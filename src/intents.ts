@@ -123,20 +123,13 @@ function dispatch(intent: Intent, parts: IntentParts): void {
     case "undo":
       dropToast(store);
       return player.jump({ kind: intent.kind });
-    default:
-      return changePage(intent, parts);
-  }
-}
 
-function changePage(intent: Intent, parts: IntentParts): void {
-  const { store, player } = parts;
-  switch (intent.kind) {
     case "follow":
       parts.follow(intent.partition);
       return store.flush();
     case "select":
       // The message must not arrive while it is being read.
-      if (intent.selection?.kind === "message") parts.playback.send({ type: "pause" });
+      if (intent.selection?.kind === "message") playback.send({ type: "pause" });
       if (!isShownByLesson(intent.selection, store.pending()))
         return showInLab(intent.selection, parts);
       parts.select(intent.selection);
@@ -198,6 +191,7 @@ function changePage(intent: Intent, parts: IntentParts): void {
     case "dismissProblem":
       return store.change({ problem: null });
     default:
+      intent satisfies never;
   }
 }
 

@@ -1,7 +1,5 @@
 import type { Selection } from "../../ui/page.ts";
 
-const PANELS = ["messages", "requests", "clients", "faults", "admin", "compare"] as const;
-
 /** The value of the URL's `select` parameter, such as "ready:n3" or "why:node:n1@5450000". */
 export function formatSelection(selection: Selection): string {
   switch (selection.kind) {
@@ -20,35 +18,39 @@ export function formatSelection(selection: Selection): string {
     case "why":
       return `why:${selection.question.ref}@${selection.question.atUs}`;
     default:
-      return selection.kind;
+      // A selection with another field needs a case, or its link would lose that field.
+      return (selection satisfies Record<string, Selection["kind"]>).kind;
   }
 }
 
+/** Reads the text after the colon. Null for a panel, whose parameter is only its kind. */
+const PARSERS: Readonly<Record<Selection["kind"], ((name: string) => Selection | null) | null>> = {
+  log: (node) => (node === "" ? null : { kind: "log", node }),
+  ready: (node) => (node === "" ? null : { kind: "ready", node }),
+  disk: (node) => (node === "" ? null : { kind: "disk", node }),
+  partition: (partition) => ({ kind: "partition", partition }),
+  group: (group) => ({ kind: "group", group }),
+  transaction: (transactionalId) => ({ kind: "transaction", transactionalId }),
+  message: (id) => (/^\d{1,15}$/.test(id) ? { kind: "message", message: Number(id) } : null),
+  why: (question) => {
+    const [, ref, atUs] = /^([\w.:-]+)@(\d{1,15})$/.exec(question) ?? [];
+    return ref === undefined ? null : { kind: "why", question: { ref, atUs: Number(atUs) } };
+  },
+  messages: null,
+  requests: null,
+  clients: null,
+  faults: null,
+  admin: null,
+  compare: null,
+};
+
 /** Returns null if the text is not a selection. The object that it names may not exist. */
 export function parseSelection(text: string): Selection | null {
-  const panel = PANELS.find((kind) => kind === text);
-  if (panel !== undefined) return { kind: panel };
-  const [, kind, name = ""] = /^(\w+):(.*)$/s.exec(text) ?? [];
-  switch (kind) {
-    case "log":
-    case "ready":
-    case "disk":
-      return name === "" ? null : { kind, node: name };
-    case "partition":
-      return { kind, partition: name };
-    case "group":
-      return { kind, group: name };
-    case "transaction":
-      return { kind, transactionalId: name };
-    case "message":
-      return /^\d{1,15}$/.test(name) ? { kind, message: Number(name) } : null;
-    case "why": {
-      const [, ref, atUs] = /^([\w.:-]+)@(\d{1,15})$/.exec(name) ?? [];
-      return ref === undefined ? null : { kind, question: { ref, atUs: Number(atUs) } };
-    }
-    default:
-      return null;
-  }
+  const [, kind = "", name] = /^(\w+)(?::(.*))?$/s.exec(text) ?? [];
+  if (!Object.hasOwn(PARSERS, kind)) return null;
+  const parse = PARSERS[kind as Selection["kind"]];
+  if (name !== undefined) return parse?.(name) ?? null;
+  return parse === null ? ({ kind } as Selection) : null;
 }
 
 export const withSelection = (address: string, selection: Selection | null): string =>

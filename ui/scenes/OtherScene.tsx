@@ -1,4 +1,4 @@
-import type { ReactNode } from "react";
+import type { ReactElement } from "react";
 import { DiskScene } from "./disk/DiskScene.tsx";
 import { GroupScene } from "./group/GroupScene.tsx";
 import { HistoryScene } from "./history/HistoryScene.tsx";
@@ -11,7 +11,7 @@ import type { SceneProps, SceneSpec } from "./scene.ts";
 type OtherSceneProps = SceneProps<Exclude<SceneSpec, { kind: "cluster" }>>;
 
 /** The scenes that the first screen does not show. They load together, because they share much of their code. */
-export function OtherScene({ spec, ...props }: OtherSceneProps): ReactNode {
+export function OtherScene({ spec, ...props }: OtherSceneProps): ReactElement {
   switch (spec.kind) {
     case "log":
       return <LogScene spec={spec} {...props} />;
