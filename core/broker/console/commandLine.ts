@@ -3,7 +3,7 @@ import type { FieldTable } from "../../base/field.ts";
 import { nodeId } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { isTopicName, TOPIC_OPTIONS } from "../../metadata/index.ts";
-import type { OptionValue } from "../../metadata/index.ts";
+import type { OptionValue, TopicConfig } from "../../metadata/index.ts";
 import { parseOption, valuesText } from "../../metadata/optionValue.ts";
 import type { AdminCommand } from "../../wire/index.ts";
 import { ADMIN_COMMANDS, isAddress } from "./commands.ts";
@@ -96,8 +96,13 @@ const RAFT_PORT: Suffix = {
       : null,
 };
 
+type FieldName<Command> = Command extends unknown ? keyof Command : never;
+
+/** The fields that neither `PARTITION` nor `NAMED_OPTIONS` can read. */
+type PositionalField = Exclude<FieldName<AdminCommand>, "kind" | "partition" | keyof TopicConfig>;
+
 /** Parameters by field name. */
-const PARAMETERS: Readonly<Record<string, Parameter>> = {
+const PARAMETERS: Readonly<Record<string, Parameter> & Record<PositionalField, Parameter>> = {
   topic: { ...parameter("topic", "TOPIC", "a topic name", readTopic), flag: "topic" },
   node: { ...parameter("node", "NODE", "a node", readNode), flag: "id" },
   address: {

@@ -28,6 +28,9 @@ type Kind = ActionBody["kind"];
 /** Each of these actions has a method of the same name. */
 const CLUSTER_ACTIONS = { ...nodeActions, ...diskActions, ...networkActions, ...raftActions };
 
+/** `Pick` rejects an action whose method `ActionMethods` does not declare. */
+type MethodName = keyof Pick<ActionMethods, keyof typeof CLUSTER_ACTIONS>;
+
 /** Enough election timeouts for several split votes and the recovery that follows. */
 const ELECTIONS_MAX = 30;
 
@@ -85,7 +88,7 @@ export function actionMethods(context: ClusterContext): ActionMethods {
 
   const immediateMethods = Object.fromEntries(
     (Object.keys(CLUSTER_ACTIONS) as Kind[]).map((kind) => [kind, immediate(kind)]),
-  ) as Record<keyof typeof CLUSTER_ACTIONS, ReturnType<typeof immediate>>;
+  ) as Record<MethodName, ReturnType<typeof immediate>>;
 
   return {
     ...immediateMethods,

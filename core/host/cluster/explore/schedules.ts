@@ -1,5 +1,6 @@
 /** Plans the schedules of a search from the requests that the test sends without faults. */
 import { isDeepStrictEqual } from "node:util";
+import type { ApiName } from "../../../wire/index.ts";
 import type { ClusterRequest, FaultOptions } from "../faults/methods.ts";
 
 export type Schedule = readonly FaultOptions[];
@@ -22,7 +23,7 @@ interface Target {
   readonly isPolled?: boolean;
 }
 
-type Targets = Partial<Record<string, Target>>;
+type Targets = Partial<Record<ApiName, Target>>;
 
 const HEARTBEAT: Target = {
   error: "NOT_COORDINATOR",
@@ -126,7 +127,7 @@ function requestStreams({ runs }: Baseline): Stream[] {
     ({ api, recordBytes }) => api === "Fetch" && recordBytes > 0,
   );
   for (const [at, { api, clientId, topics, groups, acks }] of runs[0].entries()) {
-    const target = WORK_TARGETS[api] ?? STARTUP_TARGETS[api];
+    const target = WORK_TARGETS[api as ApiName] ?? STARTUP_TARGETS[api as ApiName];
     if (target === undefined || (api === "Fetch" && at > lastFetch)) continue;
     for (const topic of groups.length > 0 || topics.length === 0 ? [undefined] : topics) {
       const match = {
