@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readArguments, readCount } from "../../core/host/cli/command.ts";
 import type { CommandOption } from "../../core/host/cli/command.ts";
+import { STARTERS } from "../../core/host/program/init.ts";
 import { CommandError } from "../../core/host/terminal/commandError.ts";
 import type { Check } from "./check.ts";
 import { PORCUPINE } from "./porcupine.ts";
@@ -11,12 +12,7 @@ import { CHRONIK, ETCD, GOROUTINES, RAFT_RS } from "./programs.ts";
 import { programCheck, starterCheck } from "./searches.ts";
 
 const CHECKS: Readonly<Record<string, Check>> = {
-  python: starterCheck("python"),
-  go: starterCheck("go"),
-  "go-goroutines": starterCheck("go-goroutines"),
-  rust: starterCheck("rust"),
-  java: starterCheck("java"),
-  typescript: starterCheck("typescript"),
+  ...Object.fromEntries(Object.keys(STARTERS).map((name) => [name, starterCheck(name)])),
   goroutines: programCheck(GOROUTINES),
   etcd: programCheck(ETCD),
   "raft-rs": programCheck(RAFT_RS),
