@@ -29,31 +29,31 @@ jobs:
     # One deployment runs at a time, and only the newest queued one is kept.
     concurrency: page
     steps:
-      - uses: actions/checkout@v4.2.2
+      - uses: actions/checkout@v7.0.1
         with:
           # The pages of earlier releases are built from their commits.
           fetch-depth: 0
-      - uses: actions/setup-node@v4.4.0
+      - uses: actions/setup-node@v7.0.0
         with:
           node-version: "24"
-      - uses: actions/cache@v4.2.3
+      - uses: actions/cache@v5.0.1
         with:
           path: node_modules/.cache/chronik/releases
           key: releases-${{ hashFiles('releases.json') }}
           restore-keys: releases-
       - id: pages
-        uses: actions/configure-pages@v5.0.0
+        uses: actions/configure-pages@v6.0.0
       - run: npm install --no-save --no-audit --no-fund
       # The lessons link their code excerpts to this repository.
       - run: npm pkg set "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
       - run: npm run site
         env:
           CHRONIK_SITE: ${{ steps.pages.outputs.base_url }}
-      - uses: actions/upload-pages-artifact@v3.0.1
+      - uses: actions/upload-pages-artifact@v5.0.0
         with:
           path: dist
       - id: deployment
-        uses: actions/deploy-pages@v4.0.5
+        uses: actions/deploy-pages@v5.0.0
 
   packages:
     needs: ci
@@ -63,8 +63,8 @@ jobs:
       contents: read
       id-token: write
     steps:
-      - uses: actions/checkout@v4.2.2
-      - uses: actions/setup-node@v4.4.0
+      - uses: actions/checkout@v7.0.1
+      - uses: actions/setup-node@v7.0.0
         with:
           node-version: "24"
       - name: Check that the tag matches both package versions
