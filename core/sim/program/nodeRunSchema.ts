@@ -44,7 +44,7 @@ const HEADER: FieldTable = {
     (format) => format === NODE_RUN_FORMAT,
     `${NODE_RUN_FORMAT}, so "raft check" did not write this file`,
   ),
-  version: { ...choice({ 1: 1, 2: 2 }), noun: "1 or 2, so the file needs a later release" },
+  version: choice({ 1: 1, 2: 2 }),
   release,
   seed,
   options: custom(isRecord, "an object"),
@@ -88,8 +88,12 @@ const CALL: FieldTable = {
 
 export function headerError(header: unknown): string | null {
   if (!isRecord(header)) return "the header is not an object";
-  const table =
-    header["version"] === 1 ? HEADER : { ...HEADER, steps: integer(1, RUN_STEPS_MAX + 1) };
+  const { format, version } = header;
+  if (format === NODE_RUN_FORMAT && typeof version === "string")
+    return "version is a string, but must be the number 1 or 2, without quotes";
+  if (format === NODE_RUN_FORMAT && typeof version === "number" && version >= 3)
+    return `version is not 1 or 2 but ${version}, so the file needs a later release`;
+  const table = version === 1 ? HEADER : { ...HEADER, steps: integer(1, RUN_STEPS_MAX + 1) };
   return fieldsError(table, header, "") ?? optionsError(header["options"] as Line);
 }
 

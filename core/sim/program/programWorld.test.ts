@@ -421,7 +421,14 @@ describe("a run file", () => {
   test.each([
     ["Step 5 is missing", lines.slice(0, -1).join("\n")],
     ["Message 9 is missing", file.replace('"sent":[1]', '"sent":[9]')],
-    ["Line 1: version is not 1 or 2", file.replace('"version":2', '"version":3')],
+    [
+      "Line 1: version is a string, but must be the number",
+      file.replace('"version":2', '"version":"2"'),
+    ],
+    [
+      "Line 1: version is not 1 or 2 but 3, so the file needs a later release",
+      file.replace('"version":2', '"version":3'),
+    ],
     ["Line 1: options.stage is not election", file.replace("persistence", "paxos")],
     ["Line 2: method is missing", file.replace("timeOut", "call")],
     ["state.role is not follower", file.replace('"role":"leader"', '"role":"king"')],
