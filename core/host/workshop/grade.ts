@@ -1,4 +1,5 @@
-import { readFile, stat } from "node:fs/promises";
+import { readdir, readFile, stat } from "node:fs/promises";
+import { join } from "node:path";
 import { decodeText } from "../../base/decodeText.ts";
 import { EXERCISES } from "../../workshop/index.ts";
 import type { Counterexample, Exercise, FailedCall, JobResult } from "../../workshop/index.ts";
@@ -35,6 +36,14 @@ const FILE_BYTES_MAX = 100_000;
 const NO_VERDICT = { runs: null, rule: null, counterexample: null };
 const CAUSES = { hang: "timeout", memory: "memory", stopped: "error", engine: "error" } as const;
 
+/** Lists the solutions in a directory. Any other path stands for itself, so that `grade` reports its problem. */
+export async function solutionsAt(path: string): Promise<string[]> {
+  const names = await readdir(path).catch((): string[] => []);
+  // An archive from macOS has a hidden "._" file beside each solution.
+  const solutions = names.filter((name) => /^[^.].*\.[jt]s$/i.test(name)).toSorted();
+  return solutions.length === 0 ? [path] : solutions.map((name) => join(path, name));
+}
+
 /** Grades one file. A problem with the file is a grade too, so that the other files are still graded. */
 export async function grade(file: string, grading: Grading): Promise<Grade> {
   let { exercise } = grading;
@@ -63,6 +72,12 @@ export const functionName = ({ region }: Exercise): string => /[\w$]+$/.exec(reg
 
 async function readSolution(file: string): Promise<string> {
   const stats = await stat(file);
+  if (stats.isDirectory()) {
+    const problem = (await readdir(file)).length === 0 ? "is empty" : "has no .ts or .js files";
+    throw new Error(
+      `The directory ${file} ${problem}. Specify the solutions, or the directory that directly contains them.`,
+    );
+  }
   if (!stats.isFile())
     throw new Error(`${file} is not a regular file. Specify the files of the solutions.`);
   if (stats.size > FILE_BYTES_MAX) {

@@ -11,7 +11,7 @@ import { print, table } from "../cli/print.ts";
 import { CommandError } from "../terminal/commandError.ts";
 import { withFileErrors } from "../terminal/fileError.ts";
 import { printable } from "../terminal/printable.ts";
-import { functionName, grade, USE_RAFT_CHECK } from "./grade.ts";
+import { functionName, grade, solutionsAt, USE_RAFT_CHECK } from "./grade.ts";
 import type { Grade, Grading } from "./grade.ts";
 import { engineScript } from "./runIsolated.ts";
 
@@ -19,7 +19,7 @@ import { engineScript } from "./runIsolated.ts";
 const PROCESSES_MAX = 4;
 const CELL_LENGTH_MAX = 300;
 
-export async function check(files: readonly string[], values: OptionValues): Promise<void> {
+export async function check(paths: readonly string[], values: OptionValues): Promise<void> {
   const { exercise, save, json } = values;
   const grading: Grading = {
     exercise: exercise === undefined ? null : exerciseNamed(String(exercise)),
@@ -30,6 +30,7 @@ export async function check(files: readonly string[], values: OptionValues): Pro
   if (typeof save === "string") {
     await withFileErrors("create", save, () => mkdir(save, { recursive: true }));
   }
+  const files = (await Promise.all(paths.map(solutionsAt))).flat();
   const grades = await gradeAll(files, grading);
 
   const reports = [];

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -89,6 +89,22 @@ describe("chronik workshop", () => {
       /^FILE +EXERCISE +RESULT +RUNS +DETAIL\n(.* up-to-date-check +passed +1 .*\n){2}$/,
     );
     expect(code).toBe(0);
+  });
+
+  test("grades the solutions in a directory by name, and reports a directory without any", async () => {
+    const paths = ["my class", "empty", "nested"].map((name) => join(folder, name));
+    for (const path of [...paths, join(folder, "nested/ann")]) mkdirSync(path);
+    const [bob, ann] = ["bob.js", "ann.ts", "._ann.ts", "notes.md", "../nested/ann/a.ts"].map(
+      (name) => file(`my class/${name}`, solution(CORRECT)),
+    );
+    const { code, out } = await workshop("check", ...paths, "--runs=1", "--json");
+    expect(JSON.parse(out)).toMatchObject([
+      { file: ann, result: "passed" },
+      { file: bob, result: "passed" },
+      { result: "error", message: expect.stringContaining(`${paths[1]} is empty. Specify`) },
+      { result: "error", message: expect.stringContaining(`${paths[2]} has no .ts or .js files`) },
+    ]);
+    expect(code).toBe(1);
   });
 
   test("lists the exercises and prints their starter files", async () => {

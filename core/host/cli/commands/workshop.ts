@@ -5,9 +5,10 @@ export const workshop: Command = {
   summary: "Grade solutions to the Workshop's exercises",
   words: [
     {
-      form: "check FILE...",
+      form: "check PATH...",
       meaning:
-        "Search for a run on which each solution fails. This executes the files with your permissions, so " +
+        "Search for a run on which each solution fails. A directory stands for its .ts and .js files. " +
+        "This executes the files with your permissions, so " +
         "grade code that you do not trust in a container. Exits with 1 unless every file passes",
     },
     { form: "list", meaning: "List the exercises" },
@@ -22,7 +23,7 @@ export const workshop: Command = {
   },
   examples: [
     "chronik workshop starter up-to-date-check > isUpToDate.ts",
-    "chronik workshop check submissions/*.ts --json > grades.json",
+    "chronik workshop check submissions --json > grades.json",
   ],
   async run(values, [action, ...words]) {
     // Other commands, such as the broker, must not load the exercises or the simulator.
@@ -31,7 +32,7 @@ export const workshop: Command = {
     const isList = action === "list" && words.length === 0;
     if (!isList && !(action === "starter" && words.length === 1)) {
       throw new CommandError(
-        'chronik workshop requires "check FILE...", "list" or "starter ID".',
+        'chronik workshop requires "check PATH...", "list" or "starter ID".',
         2,
       );
     }
