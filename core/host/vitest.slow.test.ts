@@ -105,7 +105,7 @@ test("saves runs only for failed tests", () => {
 test("prints a summary and the command that opens the run", () => {
   expect(output).toContain("1 order was acknowledged. Every response arrived within");
   expect(output).toMatch(
-    /npx --no-install chronik --open "failed-runs\/orders\.test\.js-fails-a-b-\w+\.jsonl"/,
+    /npx --no-install chronik --open failed-runs\/orders\.test\.js-fails-a-b-\w+\.jsonl\s/,
   );
 });
 

@@ -13,6 +13,7 @@ import type { TestContext } from "vitest";
 import { runFileName } from "./cluster/runFileName.ts";
 import { onClusterStarted } from "./cluster/startedClusters.ts";
 import type { Cluster } from "./cluster/testCluster.ts";
+import { CHRONIK, shellWords } from "./terminal/shellWords.ts";
 
 const FOLDER = "failed-runs";
 /** Summarizing a run replays it, which can be slow. */
@@ -76,7 +77,7 @@ async function save(clusters: readonly Cluster[], task: TestContext["task"]): Pr
       const file = `${FOLDER}/${runFileName(task.fullName)}${number}.jsonl`;
       await cluster.save(file, { caption: `${task.name}: ${reason}` });
       const summary = (await summarizeRun(file)).replace(/^/gm, "  ");
-      lines.push(summary, `  npx --no-install chronik --open "${file}"`);
+      lines.push(summary, `  ${CHRONIK} --open ${shellWords([file])}`);
     }
   } catch (problem) {
     lines.push(`  Cannot save the cluster's run: ${String(problem)}`);

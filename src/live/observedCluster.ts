@@ -280,12 +280,12 @@ const FRAME = {
   attempt: null,
 } as const;
 
-const HOW_TO_CHANGE = "Run “chronik watch --allow-changes” to enable changes.";
+const HOW_TO_CHANGE = "Restart chronik watch with --allow-changes to enable changes.";
 const ENDED = toast(
   "The connection to chronik watch was lost.",
-  "Run “chronik watch” again and open the URL that it prints.",
+  "Restart chronik watch, and open the URL that it prints.",
 );
 const DEMO_ENDED = toast(
   "The demo has exited, and its brokers have stopped.",
-  "Run “chronik demo” again and open the URL that it prints.",
+  "Restart chronik demo, and open the URL that it prints.",
 );

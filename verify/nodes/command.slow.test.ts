@@ -317,7 +317,7 @@ test.each(["SIGINT", "SIGTERM", "SIGHUP", "SIGKILL"] as const)(
 test("init copies a starter, and writes nothing if one of its files exists", async () => {
   const folder = project();
   expect((await raft(folder, "init", "go", "my raft")).out).toMatch(
-    /cd 'my raft'\n {2}go build\n.*election -- \.\/node\n/,
+    /cd "my raft"\n {2}go build\n {2}npx --no-install chronik .*election -- \.\/node\n/,
   );
   expect(readdirSync(join(folder, "my raft"))).toEqual(["go.mod", "node.go"]);
   writeFileSync(join(folder, "node.go"), "mine");

@@ -6,6 +6,7 @@ import type { DataDirectory } from "../storage/disk/dataDirectory.ts";
 import { ClusterPeers } from "./net/clusterPeers.ts";
 import { handshakeOf } from "./net/handshake.ts";
 import type { ClusterDescription, Handshake } from "./net/handshake.ts";
+import { CHRONIK, shellWords } from "../terminal/shellWords.ts";
 
 interface MembershipHost {
   /** Stops the broker, applies a change to its data directory, and starts it again within this process. */
@@ -70,8 +71,8 @@ export class Membership {
     const { id, addresses } = this.#options;
     this.#host.restart(broker, () => this.#directory.save({ name, isNamed, clusterId, voters }));
     if (voters.includes(nodeId(id))) return;
-    const command = `chronik cluster add-node --id ${id} --addr ${addresses[id - 1]}`;
-    const text = `Found cluster ${clusterId}. If this broker is new, run "${command}".`;
+    const command = `${CHRONIK} cluster add-node --id ${id} --addr ${shellWords([addresses[id - 1]!])}`;
+    const text = `Found cluster ${clusterId}. If this broker is new, run: ${command}`;
     warnOperator(this.#options, "joining", text);
   }
 }

@@ -54,7 +54,13 @@ test.each([
 ])("rejects %j with exit code 2 and a hint", async (args, message) => {
   const { code, ran, out, err } = await run(...args);
   expect([code, ran, out]).toEqual([2, [], ""]);
-  expect(err).toBe(`chronik: ${message}\nRun "chronik --help" for usage.`);
+  expect(err).toBe(`chronik: ${message}\nRun "npx --no-install chronik --help" for usage.`);
+});
+
+test("every example in the help runs from a local installation, and needs no expansion of ~ or *", () => {
+  for (const example of Object.values(COMMANDS).flatMap(({ examples = [] }) => examples)) {
+    expect(example).toMatch(/^(echo \S+ \| )?npx --no-install chronik [^~*]+$/);
+  }
 });
 
 test("a runtime failure exits with code 1 and prints no hint", async () => {

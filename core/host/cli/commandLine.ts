@@ -4,6 +4,7 @@ import { version } from "../packageFiles.ts";
 import { CommandError } from "../terminal/commandError.ts";
 import { describeFileError, isSystemError } from "../terminal/fileError.ts";
 import { printable } from "../terminal/printable.ts";
+import { CHRONIK } from "../terminal/shellWords.ts";
 import { createParser, readArguments } from "./command.ts";
 import type { Command } from "./command.ts";
 import { isClosedPipe, outputError } from "./print.ts";
@@ -38,7 +39,7 @@ export async function runCommandLine(args: readonly string[], commands: Commands
       console.error(error);
       return failureCode;
     }
-    const hint = error.exitCode === 2 ? '\nRun "chronik --help" for usage.' : "";
+    const hint = error.exitCode === 2 ? `\nRun "${CHRONIK} --help" for usage.` : "";
     console.error(`chronik: ${printable(error.message)}${hint}`);
     return failureCode ?? error.exitCode;
   }
@@ -72,7 +73,7 @@ async function dispatch(args: readonly string[], commands: Commands): Promise<nu
 
 function overview(defaultName: string, { options }: Command, commands: Commands): string {
   return help("chronik", {
-    summary: `The default command is "${defaultName}", whose options are listed below.\nRun "chronik <command> --help" for the options of other commands.`,
+    summary: `The default command is "${defaultName}", whose options are listed below.\nRun "${CHRONIK} COMMAND --help" for the options of other commands.`,
     options,
     words: Object.entries(commands).map(([form, { summary }]) => ({ form, meaning: summary })),
   });

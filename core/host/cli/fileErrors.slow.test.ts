@@ -39,7 +39,9 @@ test.each([
 test.each(["users list --users", "topics list --users", "broker --users"])(
   "chronik %s explains why it cannot read the users file",
   async (command) => {
-    expect(await fail(command, missing)).toContain('Create it with "chronik users add');
+    expect(await fail(command, missing)).toContain(
+      "Create it with: npx --no-install chronik users add",
+    );
     expect(await fail(command, folder)).toContain("it is a directory. Specify a file.");
     expect(await fail(command, file)).toContain(`The users file ${file} is invalid`);
   },

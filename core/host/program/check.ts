@@ -12,7 +12,7 @@ import { print } from "../cli/print.ts";
 import { CommandError } from "../terminal/commandError.ts";
 import { withFileErrors } from "../terminal/fileError.ts";
 import { printable } from "../terminal/printable.ts";
-import { CHRONIK, shellWords } from "../terminal/shellWords.ts";
+import { CHRONIK, PYTHON, shellWords } from "../terminal/shellWords.ts";
 import { suggest } from "../terminal/suggest.ts";
 import { buildSolution } from "./course/build.ts";
 import { Leftovers } from "./leftovers.ts";
@@ -76,7 +76,10 @@ export async function check(words: readonly string[], values: OptionValues): Pro
 async function search(target: Target, values: OptionValues): Promise<Result> {
   const plan = readPlan(values);
   if (!target.words[0])
-    throw new CommandError('Name the program after "--": chronik raft check -- python3 node.py', 2);
+    throw new CommandError(
+      `Name the program after "--": ${CHRONIK} raft check -- ${PYTHON} node.py`,
+      2,
+    );
   const file = String(values["out"] ?? "raft-failure.jsonl");
   await withFileErrors("write", file, () => {
     const isNew = !existsSync(file);

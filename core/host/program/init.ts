@@ -5,7 +5,7 @@ import { print } from "../cli/print.ts";
 import { sourceFolder } from "../packageFiles.ts";
 import { CommandError } from "../terminal/commandError.ts";
 import { withFileErrors } from "../terminal/fileError.ts";
-import { CHRONIK, shellWords } from "../terminal/shellWords.ts";
+import { CHRONIK, PYTHON, shellWords } from "../terminal/shellWords.ts";
 import { suggest } from "../terminal/suggest.ts";
 import { IS_WINDOWS } from "./processTree.ts";
 
@@ -23,7 +23,7 @@ const GO = IS_WINDOWS
 
 /** By folder in `core/starters`. */
 export const STARTERS: Readonly<Record<string, Starter>> = {
-  python: { edit: "node.py", run: `${IS_WINDOWS ? "python" : "python3"} node.py` },
+  python: { edit: "node.py", run: `${PYTHON} node.py` },
   go: { edit: "node.go", ...GO },
   "go-goroutines": { edit: "raft.go", ...GO },
   rust: { edit: "node.rs", build: "cargo build --release", run: "target/release/node" },

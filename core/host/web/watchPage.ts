@@ -9,7 +9,7 @@ const INTERVAL_MS = 200;
 const TYPE = "application/x-chronik-brokers";
 
 const READ_ONLY =
-  "These brokers are read-only. Run “chronik watch --allow-changes” to let the page change them.";
+  "These brokers are read-only. Restart chronik watch with --allow-changes to let the page change them.";
 
 /** Serves the page that shows the watched brokers and, unless `requests` is null, lets the user change them. */
 export async function serveWatchPage(

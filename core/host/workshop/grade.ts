@@ -4,6 +4,7 @@ import { decodeText } from "../../base/decodeText.ts";
 import { EXERCISES } from "../../workshop/index.ts";
 import type { Counterexample, Exercise, FailedCall, JobResult } from "../../workshop/index.ts";
 import { withFileErrors } from "../terminal/fileError.ts";
+import { CHRONIK } from "../terminal/shellWords.ts";
 import { runIsolated } from "./runIsolated.ts";
 
 export interface Grading {
@@ -29,8 +30,7 @@ export interface Grade {
   readonly counterexample: Counterexample | null;
 }
 
-export const USE_RAFT_CHECK =
-  'Grade a whole Raft with "chronik raft check -- node --import tsx FILE". "chronik raft init typescript" writes its starter.';
+export const USE_RAFT_CHECK: string = `Grade a whole Raft with "${CHRONIK} raft check -- node --import tsx FILE". "${CHRONIK} raft init typescript" writes its starter.`;
 
 const FILE_BYTES_MAX = 100_000;
 const NO_VERDICT = { runs: null, rule: null, counterexample: null };

@@ -11,6 +11,7 @@ import { print, table } from "../cli/print.ts";
 import { CommandError } from "../terminal/commandError.ts";
 import { withFileErrors } from "../terminal/fileError.ts";
 import { printable } from "../terminal/printable.ts";
+import { CHRONIK } from "../terminal/shellWords.ts";
 import { functionName, grade, solutionsAt, USE_RAFT_CHECK } from "./grade.ts";
 import type { Grade, Grading } from "./grade.ts";
 import { engineScript } from "./runIsolated.ts";
@@ -91,7 +92,7 @@ function exerciseNamed(id: string): Exercise {
   const exercise = EXERCISES.find((one) => one.id === id);
   if (exercise !== undefined) return exercise;
   if (id === "whole-raft") throw new CommandError(USE_RAFT_CHECK, 2);
-  throw new CommandError(`Unknown exercise "${id}". "chronik workshop list" prints the IDs.`, 2);
+  throw new CommandError(`Unknown exercise "${id}". "${CHRONIK} workshop list" prints the IDs.`, 2);
 }
 
 /** Writes a run file named after the solution, and returns its path. Existing files are kept. */

@@ -2,7 +2,9 @@
 // the Raft paper. The other files supply the network, the disk and a fake clock.
 //
 //	go build
-//	chronik raft check --stage election -- ./node
+//	npx --no-install chronik raft check --stage election -- ./node
+//
+// On Windows, build with "go build -o raft.exe", and check ./raft.exe.
 //
 // Use time, math/rand, channels and sync as usual, and fmt.Println to debug. One process runs all
 // nodes, so keep all state in the Raft struct. You need not stop your goroutines. Avoid math/rand/v2,

@@ -1,7 +1,9 @@
 // A Raft node. Fill in the four handlers, following Figure 2 of the Raft paper.
 //
 //	go build
-//	chronik raft check --stage election -- ./node
+//	npx --no-install chronik raft check --stage election -- ./node
+//
+// On Windows, build with "go build -o raft.exe", and check ./raft.exe.
 //
 // The checker supplies time, randomness, the network and the disk, so use no clocks, goroutines or
 // files. One process runs all nodes, so keep all state in the Node. Use fmt.Println to debug,

@@ -1,7 +1,7 @@
 // A Raft node. Fill in the four handlers, following Figure 2 of the Raft paper.
 //
 //     mvn -q package
-//     chronik raft check --stage election -- java -jar target/node.jar
+//     npx --no-install chronik raft check --stage election -- java -jar target/node.jar
 //
 // The checker supplies time, randomness, the network and the disk, so use no clocks, threads or
 // files. One process runs all nodes, so keep no state in static fields. Use System.out to debug,

@@ -1,10 +1,11 @@
 """A Raft node. Fill in the four handlers, following Figure 2 of the Raft paper.
 
-    chronik raft check --stage election -- python3 node.py
+    npx --no-install chronik raft check --stage election -- python3 node.py
 
 The checker supplies time, randomness, the network and the disk, so use no clocks, threads or
 files. One process runs all nodes, so keep all state in the Node. Use print() to debug, or
 step through a failed run with: python3 -m pdb node.py raft-failure.jsonl
+On Windows, write python instead of python3.
 """
 
 import json

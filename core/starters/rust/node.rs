@@ -1,7 +1,7 @@
 //! A Raft node. Fill in the four handlers, following Figure 2 of the Raft paper.
 //!
 //!     cargo build --release
-//!     chronik raft check --stage election -- target/release/node
+//!     npx --no-install chronik raft check --stage election -- target/release/node
 //!
 //! The checker supplies time, randomness, the network and the disk, so use no clocks, threads or
 //! files. Prefer `BTreeMap` to `HashMap`, whose order is random. One process runs all nodes, so

@@ -105,7 +105,7 @@ export function step({ step, now, src, dest, body }: Fields): Fields[] {
 }
 
 // The Workshop calls step() itself. In a terminal, run `npm install`, and then:
-//     chronik raft check --stage election -- node --import tsx node.ts
+//     npx --no-install chronik raft check --stage election -- node --import tsx node.ts
 // To debug a failed run: node --import tsx --inspect-brk node.ts raft-failure.jsonl
 if (typeof process !== "undefined") {
   globalThis.console = new console.Console(process.stderr); // Keeps logs out of the protocol.

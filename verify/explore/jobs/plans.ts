@@ -166,7 +166,7 @@ function properties(seed: number, part: number): Job {
     kind: "process",
     args: ["node_modules/vitest/vitest.mjs", ...args],
     env: { CHRONIK_TEST_SCALE: "full", CHRONIK_SEED: `${seed}` },
-    command: `CHRONIK_TEST_SCALE=full CHRONIK_SEED=${seed} npx vitest ${args.join(" ")}`,
+    command: `In bash or zsh: CHRONIK_TEST_SCALE=full CHRONIK_SEED=${seed} npx vitest ${args.join(" ")}`,
   };
 }
 

@@ -1,4 +1,4 @@
-/** Usage: chronik raft check -- node --import tsx verify/nodes/chronik/main.ts */
+/** Usage: npx --no-install chronik raft check -- node --import tsx verify/nodes/chronik/main.ts */
 import { createInterface } from "node:readline";
 import { step } from "./node.ts";
 

@@ -19,6 +19,7 @@ import { SCRAM_MECHANISMS } from "./scram.ts";
 import type { ScramKeys, ScramMechanism } from "./scram.ts";
 import { SecurityFileError } from "./securityFileError.ts";
 import { readWholeFile } from "../../terminal/readWholeFile.ts";
+import { CHRONIK, shellWords } from "../../terminal/shellWords.ts";
 
 export type UserKeys = { readonly [Each in ScramMechanism]: ScramKeys };
 
@@ -48,7 +49,7 @@ export function readUsersFile(path: string, whenMissing?: UsersFile): UsersFile 
     if (code === "ENOENT" && whenMissing !== undefined) return whenMissing;
     throw new SecurityFileError(
       code === "ENOENT"
-        ? `The users file ${path} does not exist. Create it with "chronik users add NAME --users ${path}".`
+        ? `The users file ${path} does not exist. Create it with: ${CHRONIK} users add NAME --users ${shellWords([path])}`
         : describeFileError("read the users file", path, error),
     );
   }

@@ -1,4 +1,5 @@
 import { CommandError } from "../../terminal/commandError.ts";
+import { CHRONIK } from "../../terminal/shellWords.ts";
 import type { HostValues } from "./hostSettings.ts";
 import { PROTOCOLS } from "./listenerValues.ts";
 import type { NamedAddress } from "./listenerValues.ts";
@@ -61,7 +62,7 @@ export function checkListeners(values: HostValues): readonly string[] {
 function checkProtocol(subject: string, wanted: string, { users, keystore }: HostValues): string {
   if (wanted.includes("SASL") && users === undefined) {
     throw new CommandError(
-      `${subject} requires SASL, but there are no users. Create them with "chronik users add", and pass --users FILE.`,
+      `${subject} requires SASL, but there are no users. Create them with "${CHRONIK} users add NAME --users FILE", and pass --users FILE.`,
       2,
     );
   }

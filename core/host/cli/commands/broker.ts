@@ -1,4 +1,5 @@
 import { CommandError } from "../../terminal/commandError.ts";
+import { CHRONIK } from "../../terminal/shellWords.ts";
 import type { Command } from "../command.ts";
 import { tuneHeapGrowth } from "../heapGrowth.ts";
 import { CONNECTION_LIMITS } from "../../broker/net/connectionLimits.ts";
@@ -32,10 +33,10 @@ export const broker: Command = {
     "raft-cluster": { summary: "implied by --peers and --cluster", isAlias: true },
   },
   examples: [
-    "chronik broker",
-    "chronik broker --id 1 --cluster a.example:9092,b.example:9092,c.example:9092",
-    "chronik broker --node-id 1 --peers 2@127.0.0.1:9193,3@127.0.0.1:9194",
-    "chronik broker --config server.properties --num.partitions 6",
+    `${CHRONIK} broker`,
+    `${CHRONIK} broker --id 1 --cluster a.example:9092,b.example:9092,c.example:9092`,
+    `${CHRONIK} broker --node-id 1 --peers 2@127.0.0.1:9193,3@127.0.0.1:9194`,
+    `${CHRONIK} broker --config server.properties --num.partitions 6`,
   ],
   async run(values) {
     tuneHeapGrowth();

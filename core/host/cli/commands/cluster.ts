@@ -2,6 +2,7 @@ import { ADMIN_FLAGS, adminText, COMMAND_HELP, parseAdminCommand } from "../../.
 import { ErrorCode, errorName } from "../../../wire/index.ts";
 import type { AdminCommand, AdminResponse } from "../../../wire/index.ts";
 import { CommandError } from "../../terminal/commandError.ts";
+import { CHRONIK } from "../../terminal/shellWords.ts";
 import type { Command } from "../command.ts";
 import { sendAdminRequest } from "../../client/adminClient.ts";
 import { CREDENTIAL_OPTIONS, readCredentials } from "../credentialOptions.ts";
@@ -22,9 +23,9 @@ export const cluster: Command = {
     ...CREDENTIAL_OPTIONS,
   },
   examples: [
-    "chronik cluster partition-info orders-0",
-    "chronik cluster add-node --id 4 --addr d.example:9095 --raft-port 9195",
-    "chronik cluster remove-node --id 3",
+    `${CHRONIK} cluster partition-info orders-0`,
+    `${CHRONIK} cluster add-node --id 4 --addr d.example:9095 --raft-port 9195`,
+    `${CHRONIK} cluster remove-node --id 3`,
   ],
   async run(values, words) {
     const { at = ADDRESSES_DEFAULT, json } = values;

@@ -1,5 +1,6 @@
 import { CREDENTIAL_OPTIONS } from "../credentialOptions.ts";
 import { CommandError } from "../../terminal/commandError.ts";
+import { CHRONIK } from "../../terminal/shellWords.ts";
 import { readCount } from "../command.ts";
 import type { Command, OptionValues } from "../command.ts";
 import type { Cluster } from "../../client/cluster.ts";
@@ -39,8 +40,8 @@ export const consume: Command = {
     ...CREDENTIAL_OPTIONS,
   },
   examples: [
-    "chronik consume orders --until-end --json",
-    "chronik consume orders --group billing --from 2026-12-24T08:00Z",
+    `${CHRONIK} consume orders --until-end --json`,
+    `${CHRONIK} consume orders --group billing --from 2026-12-24T08:00Z`,
   ],
   async run(values, words) {
     const [topic, another] = words;

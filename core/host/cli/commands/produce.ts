@@ -4,6 +4,7 @@ import type { Readable } from "node:stream";
 import { readsPasswordFromStdin, CREDENTIAL_OPTIONS } from "../credentialOptions.ts";
 import { CommandError } from "../../terminal/commandError.ts";
 import { describeFileError, isSystemError, withFileErrors } from "../../terminal/fileError.ts";
+import { CHRONIK } from "../../terminal/shellWords.ts";
 import { readCount } from "../command.ts";
 import type { Command, OptionValues } from "../command.ts";
 import { linesOf, LineTooLong } from "../lines.ts";
@@ -39,8 +40,8 @@ export const produce: Command = {
     ...CREDENTIAL_OPTIONS,
   },
   examples: [
-    "echo 'order-1:paid' | chronik produce orders --key-separator :",
-    "chronik produce orders --file orders.txt --at broker.example:9092",
+    `echo 'order-1:paid' | ${CHRONIK} produce orders --key-separator :`,
+    `${CHRONIK} produce orders --file orders.txt --at broker.example:9092`,
   ],
   async run(values, words) {
     const [topic, another] = words;

@@ -1,4 +1,5 @@
 import { CommandError } from "../../terminal/commandError.ts";
+import { CHRONIK, PYTHON } from "../../terminal/shellWords.ts";
 import type { Command } from "../command.ts";
 
 export const raft: Command = {
@@ -37,10 +38,10 @@ export const raft: Command = {
     "no-open": { summary: "do not open a finding in the page" },
   },
   examples: [
-    "chronik raft check --course mit ~/6.5840",
-    "chronik raft init python",
-    "chronik raft check --stage election -- python3 node.py",
-    "chronik raft check --replay raft-failure.jsonl -- python3 node.py",
+    `${CHRONIK} raft check --course mit "$HOME/6.5840"`,
+    `${CHRONIK} raft init python`,
+    `${CHRONIK} raft check --stage election -- ${PYTHON} node.py`,
+    `${CHRONIK} raft check --replay raft-failure.jsonl -- ${PYTHON} node.py`,
   ],
   failureCode: 2,
   async run(values, [action, ...words]) {

@@ -10,6 +10,7 @@ import { CommandError } from "../../terminal/commandError.ts";
 import { readCount } from "../command.ts";
 import type { Command, OptionValues } from "../command.ts";
 import { printable } from "../../terminal/printable.ts";
+import { CHRONIK } from "../../terminal/shellWords.ts";
 import { throwIfFailed, withRetries } from "../../client/cluster.ts";
 import type { Cluster } from "../../client/cluster.ts";
 import { createTopics } from "../../client/createTopics.ts";
@@ -61,8 +62,8 @@ export const topics: Command = {
     ...CREDENTIAL_OPTIONS,
   },
   examples: [
-    "chronik topics create orders --partitions 6 --config min.insync.replicas=2",
-    "chronik topics describe orders --at broker.example:9092",
+    `${CHRONIK} topics create orders --partitions 6 --config min.insync.replicas=2`,
+    `${CHRONIK} topics describe orders --at broker.example:9092`,
   ],
   async run(values, [word = "", ...names]) {
     const act = Object.hasOwn(ACTS, word) ? ACTS[word] : undefined;

@@ -1,4 +1,5 @@
 import { CommandError } from "../../terminal/commandError.ts";
+import { CHRONIK } from "../../terminal/shellWords.ts";
 import type { Command } from "../command.ts";
 
 export const workshop: Command = {
@@ -22,8 +23,8 @@ export const workshop: Command = {
     json: { summary: "print JSON instead of a table" },
   },
   examples: [
-    "chronik workshop starter up-to-date-check > isUpToDate.ts",
-    "chronik workshop check submissions --json > grades.json",
+    `${CHRONIK} workshop starter up-to-date-check > isUpToDate.ts`,
+    `${CHRONIK} workshop check submissions --json > grades.json`,
   ],
   async run(values, [action, ...words]) {
     // Other commands, such as the broker, must not load the exercises or the simulator.

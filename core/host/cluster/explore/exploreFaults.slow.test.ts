@@ -70,7 +70,7 @@ describe("a finding", () => {
     expect(code).toBe(
       '  await cluster.injectFault({ api: "Produce", clientId: "shop", topic: "orders", onCall: 1, effect: "dropResponse" });',
     );
-    const [header] = readFileSync(/--open "(.*)"/.exec(command!)![1]!, "utf8").split("\n");
+    const [header] = readFileSync(/--open "?([^"]*)/.exec(command!)![1]!, "utf8").split("\n");
     expect(JSON.parse(header!)).toMatchObject({ caption: title });
     expect(error.cause).toEqual(new Error("The order was written twice."));
   });

@@ -3,6 +3,7 @@ import { formatCount } from "../../../base/format.ts";
 import type { FaultOptions } from "../faults/methods.ts";
 import type { Exploration, ExploreProgress, Finding, TriedSchedule } from "./exploration.ts";
 import type { Schedule } from "./schedules.ts";
+import { CHRONIK, shellWords } from "../../terminal/shellWords.ts";
 
 const ERROR_LINES_MAX = 20;
 const SUMMARY_LENGTH_MAX = 160;
@@ -31,7 +32,7 @@ export function findingText(finding: Finding, { tried, elapsedMs }: Totals): str
     "To reproduce the failure, add this to the test, right after its cluster has started:",
     indented(code),
     "To open the failed run:",
-    indented(`npx --no-install chronik --open "${file}"`),
+    indented(`${CHRONIK} --open ${shellWords([file])}`),
     `exploreFaults tried ${formatCount(tried.length, "schedule")} in ${seconds(elapsedMs)}, and confirmed the failure with a rerun.`,
   ].join("\n\n");
 }
