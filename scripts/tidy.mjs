@@ -29,6 +29,9 @@ const BROKER_FOLDERS = [
 /** A constant with a literal duration. The groups are its doc comment and its name. */
 const TIME_CONSTANT =
   /(\/\*\*(?:(?!\*\/)[^])*\*\/\s*)?(?:export )?const ((?!\w*PER_)\w*(?:_US|TICKS|(?:TIMEOUT|INTERVAL|RETRY|BACKOFF|DELAY|WAIT)\w*_MS)(?:_MIN|_MAX)?)(?:: number)? =\s[{\d]/g;
+/** Syntax that fails in interactive zsh or in Windows PowerShell, and commands that are missing or differ there. */
+const UNPORTABLE =
+  /(^|\s)[#~]|[&*<`\\]|\|\||\$(?!HOME\b)|'.*".*'|(^|[|;])\s*(\w+=|(chronik|curl|export|for|if|timeout)(\s|$))/;
 
 const files = execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard"], {
   cwd: root,
@@ -121,6 +124,18 @@ const rules = [
       /\b(npx( -y| --yes)?|npm (i|install)( -\S+)*) (@chronik\/core|chronik(-playground)?)(?![\w@/-])/.exec(
         text,
       )?.[0] ?? null,
+  },
+  {
+    name: "sh blocks paste into bash, zsh and PowerShell; otherwise write a bash block, and name bash in the paragraph above",
+    applies: (path) => path.endsWith(".md"),
+    violation: (text) =>
+      [...text.matchAll(/^ *```(sh|shell|bash|zsh|powershell)\n([^]*?)\n *```/gm)].flatMap(
+        ({ 1: shell, 2: code, index }) => {
+          const above = text.slice(0, index).trimEnd().split("\n\n").at(-1).toLowerCase();
+          const isLabeled = !shell.startsWith("sh") && above.includes(shell);
+          return isLabeled ? [] : code.split("\n").filter((line) => UNPORTABLE.test(line));
+        },
+      )[0] ?? null,
   },
   {
     name: "no machine paths or registry URLs",

@@ -32,7 +32,9 @@ function commandsOf(heading: string): string[][] {
     /([a-d])\.example:9092/g,
     (_, host: string) => `127.0.0.1:${PORT + "abcd".indexOf(host)}`,
   );
-  return [...local.matchAll(/^chronik (.*)$/gm)].map(([, line]) => line!.split(" "));
+  return [...local.matchAll(/^npx --no-install chronik (.*)$/gm)].map(([, line]) =>
+    line!.split(" "),
+  );
 }
 
 async function follow(heading: string): Promise<void> {
