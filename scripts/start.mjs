@@ -15,7 +15,7 @@ if (!(await isFree(port))) {
   fail(`Port ${port} is already in use. Choose another: npm start -- --port ${port + 1}`);
 }
 const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-const page = release === undefined || release === version ? null : pageOf(release);
+const page = release === undefined || release === version ? null : await pageOf(release);
 ensurePackages();
 if (page === null) {
   say("Building the page ...");

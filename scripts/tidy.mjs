@@ -87,6 +87,11 @@ const rules = [
     violation: (text) => /font-?[sS]ize/.exec(text)?.[0] ?? null,
   },
   {
+    name: "copy with cp from node:fs/promises, because cpSync crashes on Windows if a path has an accent",
+    applies: (path) => /^(core|scripts)\/.*(?<!\.test|\.contract)\.(ts|mjs)$/.test(path),
+    violation: (text) => /\bcpSync(?=\()/.exec(text)?.[0] ?? null,
+  },
+  {
     name: "no unfinished work",
     applies: (path) => /\.(ts|tsx|mjs)$/.test(path) && path !== "scripts/tidy.mjs",
     violation: (text) => /\b(TODO|FIXME|XXX|HACK)\b/.exec(text)?.[0] ?? null,

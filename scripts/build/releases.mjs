@@ -1,6 +1,7 @@
 /** Builds the pages of earlier releases, which the site keeps for old links. */
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { cp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fail, installPackages, root, run, say } from "../install.mjs";
@@ -39,9 +40,9 @@ function parsed(path) {
  * Returns the directory with the page of a release, which is built once from git with that release's
  * dependencies.
  *
- * @returns {string}
+ * @returns {Promise<string>}
  */
-export function pageOf(version) {
+export async function pageOf(version) {
   const releases = readReleases();
   const commit = Object.hasOwn(releases, version) ? releases[version] : null;
   if (commit === null) {
@@ -64,7 +65,7 @@ export function pageOf(version) {
   run("npm", build, { CHRONIK_SITE: undefined }, checkout);
   // Copy and rename, so that an interruption leaves no partial page.
   const copy = `${page}.${process.pid}`;
-  cpSync(join(checkout, "dist"), copy, { recursive: true });
+  await cp(join(checkout, "dist"), copy, { recursive: true });
   renameSync(copy, page);
   remove();
   return page;

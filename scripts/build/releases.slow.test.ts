@@ -35,7 +35,7 @@ function git(...args: readonly string[]): string {
 
 /** Calls `pageOf` in the small project. */
 function pageOf(version: string) {
-  const script = `import { pageOf } from "./scripts/build/releases.mjs"; console.log(pageOf("${version}"));`;
+  const script = `import { pageOf } from "./scripts/build/releases.mjs"; console.log(await pageOf("${version}"));`;
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
     ["--input-type=module", "-e", script],

@@ -1,5 +1,6 @@
 /** Renders the manual with Eleventy, and indexes it with Pagefind. All URLs are relative, so it runs from any folder. */
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cp } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { Eleventy } from "@11ty/eleventy";
 import syntaxHighlight from "@11ty/eleventy-plugin-syntaxhighlight";
@@ -44,7 +45,7 @@ export async function render(out) {
   rmSync(out, { recursive: true, force: true });
   for (const { outputPath, content } of pages) write(join(out, basename(outputPath)), content);
   for (const path of ASSETS)
-    cpSync(join(root, path), join(out, basename(path)), { recursive: true });
+    await cp(join(root, path), join(out, basename(path)), { recursive: true });
   await writeSearchIndex(out);
 }
 
@@ -112,7 +113,7 @@ async function writeSearchIndex(/** @type {string} */ out) {
     if (!UNUSED.test(path)) write(join(out, "pagefind", path), content);
   }
   await pagefind.close();
-  cpSync(
+  await cp(
     join(import.meta.dirname, "node_modules/pagefind/LICENSE/LICENSE"),
     join(out, "pagefind/LICENSE.txt"),
   );

@@ -5,15 +5,15 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import { root } from "../../scripts/install.mjs";
-import { cloneCheckout, freePort, UserFolder } from "./userFolder.ts";
+import { AWKWARD_NAME, cloneCheckout, freePort, UserFolder } from "./userFolder.ts";
 
 const README = readFileSync(join(root, "README.md"), "utf8");
 let clone: UserFolder;
-beforeEach(() => void (clone = cloneCheckout()));
+beforeEach(() => void (clone = cloneCheckout(AWKWARD_NAME)));
 afterEach(() => clone.remove());
 
 test("npm start serves the page, the manual and the API reference", async () => {
-  expect(README).toMatch(/^npm start /m);
+  expect(README).toMatch(/^npm start\s/m);
   const port = await freePort();
   // A process group, because npm does not forward signals through its shell.
   const server = spawn("npm", ["start", "--", "--port", `${port}`], {
@@ -38,7 +38,7 @@ test("npm start serves the page, the manual and the API reference", async () => 
 });
 
 test("npm test installs its tools and runs tests", () => {
-  expect(README).toMatch(/^npm test /m);
+  expect(README).toMatch(/^npm test\s/m);
   // One test file is enough, because CI runs the whole suite in a fresh clone.
   expect(clone.run("npm", ["test", "--", "core/base/varint"])).toMatch(/^\d+ passed, 0 failed$/m);
 });

@@ -23,11 +23,15 @@ export const RESOLUTIONS = [
   ["esnext", "bundler"],
 ] as const;
 
+/** A folder name that breaks unquoted commands, and URLs that are used as paths. */
+export const AWKWARD_NAME = "chronik José";
+
 /** An empty project in which a test installs a package, as a user would. */
 export class UserFolder {
-  readonly path = mkdtempSync(join(realpathSync(tmpdir()), "chronik-user-"));
+  readonly path: string;
 
-  constructor() {
+  constructor(name = "chronik-user") {
+    this.path = mkdtempSync(join(realpathSync(tmpdir()), `${name}-`));
     this.write("package.json", '{ "private": true, "type": "module" }');
   }
 
@@ -123,8 +127,8 @@ export function everythingOf(name: string): string {
 }
 
 /** A new git repository with the files of this checkout, including uncommitted changes. */
-export function cloneCheckout(): UserFolder {
-  const clone = new UserFolder();
+export function cloneCheckout(name?: string): UserFolder {
+  const clone = new UserFolder(name);
   const ignored =
     /(^|[/\\])(node_modules|dist|coverage|test-results|playwright-report|\.git|core[/\\]docs)$/;
   cpSync(root, clone.path, {
