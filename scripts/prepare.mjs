@@ -12,7 +12,7 @@ if (isPacked) {
   // The build may run `npm install`, which must not trigger another build.
   delete process.env.npm_package_resolved;
   await import("./build/buildCore.mjs");
-  addDocumentedPaths();
+  await addDocumentedPaths();
 } else if (existsSync(join(root, "node_modules", "typescript"))) {
   // The check skips installs without development dependencies.
   notePackages();

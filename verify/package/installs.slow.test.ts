@@ -111,10 +111,11 @@ describe("installation", () => {
 
     test("the links in the documentation work", () => expect(user.brokenLinks(NAME)).toEqual([]));
 
-    test("the paths that the README names exist", () => {
+    test("the paths that the README and the manual name exist", () => {
       const readme = readFileSync(join(root, "core/README.md"), "utf8");
       const paths = readme.match(/(?<=`)(?:dist|docs|examples)\/[^`]+(?=`)/g)!;
       expect(paths).toContain("dist/page/third-party-notices.txt");
+      paths.push("examples/etcd/node.go", "examples/raft-rs/src/node.rs");
       const installed = join(user.path, "node_modules", NAME);
       expect(paths.filter((path) => !existsSync(join(installed, path)))).toEqual([]);
     });
