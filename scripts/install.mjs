@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
+import { delimiter, dirname, join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
 export const root = fileURLToPath(new URL("..", import.meta.url));
@@ -188,7 +188,63 @@ export function run(command, args, environment = {}, folder = root) {
     stdio: "inherit",
     env: { ...process.env, ...environment },
   });
-  if (result.status !== 0) process.exit(result.status ?? 1);
+  const name = command.startsWith(MODULES) ? packageOf(command) : command;
+  checkExited(name, result);
+  if (result.status === 0) return;
+  const fix =
+    name === command ? "" : ` If ${name} itself is broken, delete ${MODULES} and try again.`;
+  console.error(
+    `"${[name, ...args].join(" ")}" failed with exit code ${result.status}. Fix any error above.${fix}`,
+  );
+  process.exit(result.status);
+}
+
+/**
+ * Exits if a program could not start or was killed, because it has then printed no error of its own.
+ *
+ * @param {string} name
+ * @param {import("node:child_process").SpawnSyncReturns<unknown>} result
+ */
+export function checkExited(name, { status, signal, error }) {
+  if (status !== null) return;
+  fail(
+    signal === null
+      ? `Could not start ${name} (${error.code}). Install ${name}, and make sure that it is on the PATH.`
+      : `${name} was killed by ${signal}. Check that enough memory is free, and try again.`,
+  );
+}
+
+/**
+ * Runs `start`, which loads or launches a tool, and exits with the tool's name if that fails.
+ *
+ * @template T
+ * @param {string} name
+ * @param {string} folder The folder whose package.json lists the tool.
+ * @param {() => Promise<T>} start
+ * @returns {Promise<T>}
+ */
+export async function startTool(name, folder, start) {
+  // Pagefind's promise never settles if its binary exits.
+  const onIdle = () => failToStart(name, "it exited without a response", folder);
+  process.once("beforeExit", onIdle);
+  try {
+    return await start();
+  } catch (error) {
+    return failToStart(name, error.message.split("\n")[0], folder);
+  } finally {
+    process.off("beforeExit", onIdle);
+  }
+}
+
+/** @type {(name: string, cause: string, folder: string) => never} */
+const failToStart = (name, cause, folder) =>
+  fail(
+    `Could not start ${name} (${cause}). Delete ${join(folder, "node_modules")}, and run the command again to reinstall it.`,
+  );
+
+function packageOf(/** @type {string} */ script) {
+  const [first, second] = relative(MODULES, script).split(sep);
+  return first.startsWith("@") ? `${first}/${second}` : first;
 }
 
 const MODULES = join(root, "node_modules");
@@ -202,7 +258,9 @@ const PACKAGES = {
 /** The script behind an installed command. Start it with `run` or `withoutShell`. */
 export function tool(name) {
   const folder = join(MODULES, PACKAGES[name] ?? name);
-  const { bin } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+  const manifest = join(folder, "package.json");
+  if (!existsSync(manifest)) failToStart(name, "it is not installed", root);
+  const { bin } = JSON.parse(readFileSync(manifest, "utf8"));
   return join(folder, bin[name] ?? bin);
 }
 

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { checkNode, ensurePackages, fail, root, run, say, tool } from "./install.mjs";
+import { checkNode, ensurePackages, fail, root, run, say, startTool, tool } from "./install.mjs";
 import { pageOf } from "./build/releases.mjs";
 import { documentationInBackground } from "./manual/inBackground.mjs";
 
@@ -22,7 +22,7 @@ if (page === null) {
   run(tool("vite"), ["build", "--logLevel", "warn"]);
 }
 
-const { preview } = await import("vite");
+const { preview } = await startTool("vite", root, () => import("vite"));
 const server = await preview({
   root,
   logLevel: "warn",

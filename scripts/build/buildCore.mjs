@@ -17,11 +17,10 @@ compileDeclarations(dist);
 const { copyGuides } = await import("./copyGuides.mjs");
 copyGuides(join(root, "core", "docs"));
 
-await bundleModules(dist);
-await bundleCommonJs(dist);
-
 // An install from git may inherit another NODE_ENV from the user's shell.
 const environment = { NODE_ENV: "production" };
 run(tool("vite"), ["build", "--logLevel=warn", `--outDir=${join(dist, "page")}`], environment);
+await bundleModules(dist);
+await bundleCommonJs(dist);
 await buildReference({ dist, out: join(dist, "page", "api") });
 await buildManual(join(dist, "page"));

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:
 import { cp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fail, installPackages, root, run, say } from "../install.mjs";
+import { checkExited, fail, installPackages, root, run, say } from "../install.mjs";
 
 const PAGES = join(root, "node_modules", ".cache", "chronik", "releases");
 
@@ -75,12 +75,18 @@ export async function pageOf(version) {
 function extract(version, commit, folder) {
   const maxBuffer = 2 ** 30;
   const archive = spawnSync("git", ["archive", commit], { cwd: root, maxBuffer });
+  checkExited("git", archive);
   if (archive.status !== 0) {
     fail(
       `The commit of release ${version} is missing. Clone the repository with git, or, in a shallow ` +
         'clone, run "git fetch --unshallow".',
     );
   }
-  const { status } = spawnSync("tar", ["-x", "-f", "-"], { cwd: folder, input: archive.stdout });
-  if (status !== 0) fail(`Could not unpack release ${version}. Make sure that tar is installed.`);
+  const tar = spawnSync("tar", ["-x", "-f", "-"], { cwd: folder, input: archive.stdout });
+  checkExited("tar", tar);
+  if (tar.status !== 0) {
+    fail(
+      `${tar.stderr}tar could not unpack release ${version}. Check that ${tmpdir()} has free space.`,
+    );
+  }
 }

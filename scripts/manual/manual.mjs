@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { ensurePackages, fail, root } from "../install.mjs";
+import { ensurePackages, fail, startTool } from "../install.mjs";
+import { writeSearchIndex } from "./searchIndex.mjs";
 
 /**
  * Builds the manual into `site/manual`, and installs its generator on first use. Exits with status 1 if a link is broken.
@@ -7,9 +8,14 @@ import { ensurePackages, fail, root } from "../install.mjs";
  * @param {string} site
  */
 export async function buildManual(site) {
-  ensurePackages(join(root, "scripts", "manual"));
-  const { findBrokenLinks, render } = await import("./render.mjs");
+  ensurePackages(import.meta.dirname);
+  const { findBrokenLinks, render } = await startTool(
+    "Eleventy",
+    import.meta.dirname,
+    () => import("./render.mjs"),
+  );
   const problems = findBrokenLinks(site);
   if (problems.length > 0) fail(problems.join("\n"));
   await render(join(site, "manual"));
+  await writeSearchIndex(site);
 }

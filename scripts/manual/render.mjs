@@ -1,13 +1,12 @@
-/** Renders the manual with Eleventy, and indexes it with Pagefind. All URLs are relative, so it runs from any folder. */
+/** Renders the manual with Eleventy. All URLs are relative, so it runs from any folder. */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { cp } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+import { basename, join } from "node:path";
 import { Eleventy } from "@11ty/eleventy";
 import syntaxHighlight from "@11ty/eleventy-plugin-syntaxhighlight";
 import { slug } from "github-slugger";
 import anchors from "markdown-it-anchor";
-import * as pagefind from "pagefind";
-import { fail, root } from "../install.mjs";
+import { root } from "../install.mjs";
 import { brokenLinks, exists, linksOf, replaceLinks } from "../markdownLinks.mjs";
 import { CONTENTS, IMAGES, LOCAL_SITE, PAGES, readRelinked } from "./pages.mjs";
 
@@ -19,8 +18,6 @@ const ASSETS = [
   "ui/styles/tokens.css",
   "node_modules/@fontsource-variable/inter/files/inter-latin-wght-normal.woff2",
 ];
-/** Pagefind's other user interfaces, and its support for other languages. */
-const UNUSED = /^pagefind-(ui|modular-ui|highlight)\.|^wasm\.unknown/;
 
 /**
  * @param {string} site Links to the API reference are checked if this folder has one.
@@ -43,10 +40,11 @@ export async function render(out) {
   const eleventy = new Eleventy(THEME, undefined, { configPath: false, config: configure });
   const pages = await eleventy.toJSON();
   rmSync(out, { recursive: true, force: true });
-  for (const { outputPath, content } of pages) write(join(out, basename(outputPath)), content);
+  mkdirSync(out, { recursive: true });
+  for (const { outputPath, content } of pages)
+    writeFileSync(join(out, basename(outputPath)), content);
   for (const path of ASSETS)
     await cp(join(root, path), join(out, basename(path)), { recursive: true });
-  await writeSearchIndex(out);
 }
 
 function configure(/** @type {import("@11ty/eleventy/UserConfig").default} */ config) {
@@ -103,23 +101,4 @@ function readNavigation() {
       href,
     })),
   }));
-}
-
-async function writeSearchIndex(/** @type {string} */ out) {
-  const { index } = await pagefind.createIndex();
-  const { errors } = await index.addDirectory({ path: out });
-  if (errors.length > 0) fail(`Could not index the manual: ${errors.join("; ")}`);
-  for (const { path, content } of (await index.getFiles()).files) {
-    if (!UNUSED.test(path)) write(join(out, "pagefind", path), content);
-  }
-  await pagefind.close();
-  await cp(
-    join(import.meta.dirname, "node_modules/pagefind/LICENSE/LICENSE"),
-    join(out, "pagefind/LICENSE.txt"),
-  );
-}
-
-function write(/** @type {string} */ file, /** @type {string | Uint8Array} */ content) {
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, content);
 }

@@ -5,7 +5,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { compileDeclarations } from "../build/compile.mjs";
-import { ensurePackages, root } from "../install.mjs";
+import { ensurePackages, root, startTool } from "../install.mjs";
 
 const FOLDER = join(root, "scripts", "reference");
 
@@ -17,7 +17,7 @@ const FOLDER = join(root, "scripts", "reference");
  */
 export async function buildReference({ out, dist = temporaryDeclarations() }) {
   ensurePackages(FOLDER);
-  const { runTypeDoc } = await import("./typedoc.mjs");
+  const { runTypeDoc } = await startTool("TypeDoc", FOLDER, () => import("./typedoc.mjs"));
   if (!(await runTypeDoc(dist, out))) process.exit(1);
 }
 
