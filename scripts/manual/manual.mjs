@@ -1,4 +1,3 @@
-import { join } from "node:path";
 import { ensurePackages, fail, startTool } from "../install.mjs";
 import { writeSearchIndex } from "./searchIndex.mjs";
 
@@ -16,6 +15,6 @@ export async function buildManual(site) {
   );
   const problems = findBrokenLinks(site);
   if (problems.length > 0) fail(problems.join("\n"));
-  await render(join(site, "manual"));
+  await render(site);
   await writeSearchIndex(site);
 }

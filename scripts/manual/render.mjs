@@ -9,6 +9,7 @@ import anchors from "markdown-it-anchor";
 import { root } from "../install.mjs";
 import { brokenLinks, exists, linksOf, replaceLinks } from "../markdownLinks.mjs";
 import { CONTENTS, IMAGES, LOCAL_SITE, PAGES, readRelinked } from "./pages.mjs";
+import { withSiteTarball } from "./siteTarball.mjs";
 
 const THEME = join(import.meta.dirname, "theme");
 const ASSETS = [
@@ -35,9 +36,13 @@ export function findBrokenLinks(site) {
   });
 }
 
-/** @param {string} out */
-export async function render(out) {
-  const eleventy = new Eleventy(THEME, undefined, { configPath: false, config: configure });
+/** @param {string} site */
+export async function render(site) {
+  const out = join(site, "manual");
+  const eleventy = new Eleventy(THEME, undefined, {
+    configPath: false,
+    config: (config) => configure(config, site),
+  });
   const pages = await eleventy.toJSON();
   rmSync(out, { recursive: true, force: true });
   mkdirSync(out, { recursive: true });
@@ -47,7 +52,11 @@ export async function render(out) {
     await cp(join(root, path), join(out, basename(path)), { recursive: true });
 }
 
-function configure(/** @type {import("@11ty/eleventy/UserConfig").default} */ config) {
+/**
+ * @param {import("@11ty/eleventy/UserConfig").default} config
+ * @param {string} site
+ */
+function configure(config, site) {
   config.setTemplateFormats(["md"]);
   config.setIncludesDirectory(".");
   config.addPlugin(syntaxHighlight, { preAttributes: { tabindex: 0 } });
@@ -63,7 +72,7 @@ function configure(/** @type {import("@11ty/eleventy/UserConfig").default} */ co
   });
   config.addGlobalData("navigation", readNavigation());
   for (const path of PAGES) {
-    const text = readPage(path);
+    const text = withSiteTarball(readPage(path), site);
     config.addTemplate(basename(path), text, {
       layout: "layout.njk",
       templateEngineOverride: "md",

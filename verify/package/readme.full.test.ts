@@ -1,10 +1,11 @@
 /** Runs the README's commands, each in a fresh clone with nothing installed. */
 import { spawn } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { root } from "../../scripts/install.mjs";
+import { TARBALL } from "../../scripts/manual/siteTarball.mjs";
 import { AWKWARD_NAME, cloneCheckout, freePort, UserFolder } from "./userFolder.ts";
 
 const README = readFileSync(join(root, "README.md"), "utf8");
@@ -44,10 +45,32 @@ test("npm test installs its tools and runs tests", () => {
 });
 
 test("npm pack -w core installs its tools and packs the core", () => {
-  expect(readFileSync(join(root, "docs/install.md"), "utf8")).toMatch(/^npm pack -w core /m);
+  expect(readFileSync(join(root, "docs/install.md"), "utf8")).toMatch(/^npm pack -w core$/m);
   clone.run("npm", ["pack", "-w", "core"]);
   const user = new UserFolder();
   onTestFinished(() => user.remove());
   user.install(...clone.tarballs());
   user.importAll("@chronik/core");
+});
+
+test("npm run site adds the tarball, which has none of the site's own files and is not cached offline", () => {
+  // The clone has no history, so an earlier release's page is put into the cache.
+  const commit = "a".repeat(40);
+  const cached = `node_modules/.cache/chronik/releases/${commit}`;
+  mkdirSync(join(clone.path, cached), { recursive: true });
+  clone.write(`${cached}/index.html`, "as it was");
+  clone.write("releases.json", JSON.stringify({ "0.1.0": commit }));
+  vi.stubEnv("CHRONIK_SITE", "http://localhost/course/");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  clone.run("npm", ["run", "site"]);
+
+  const read = (path: string): string => readFileSync(join(clone.path, "dist", path), "utf8");
+  expect(read("index.html")).toContain("http://localhost/course/preview.png");
+  expect(read("v/0.1.0/index.html")).toBe("as it was");
+  expect(read("api/index.html")).toContain("<title>@chronik/core");
+  expect(read("manual/install.html")).toContain(`href="../${TARBALL}"`);
+  expect(read("serviceWorker.js")).not.toContain(".tgz");
+  const packed = clone.run("tar", ["-tzf", `dist/${TARBALL}`]).split("\n");
+  expect(packed).toContain("package/dist/page/manual/install.html");
+  expect(packed.filter((path) => /\.tgz$|\/v\/|preview\.png$/.test(path))).toEqual([]);
 });

@@ -7,6 +7,8 @@ import { RELEASE } from "../../core/sim/run/release.ts";
 import { root } from "../../scripts/install.mjs";
 import { cloneCheckout, UserFolder } from "./userFolder.ts";
 
+export const PACK_TIMEOUT_MS = 900_000;
+
 export interface Tarballs {
   readonly core: string;
   readonly project: string;
