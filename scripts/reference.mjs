@@ -1,7 +1,9 @@
 /** `npm run reference`: builds the API reference into `dist/api`. */
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { checkNode, ensurePackages, root, say } from "./install.mjs";
+import { writeSearchIndex } from "./manual/searchIndex.mjs";
 import { readOptions } from "./options.mjs";
 import { buildReference } from "./reference/reference.mjs";
 
@@ -15,4 +17,8 @@ checkNode();
 ensurePackages();
 const out = values.check ? undefined : join(root, "dist", "api");
 await buildReference({ out });
-if (out !== undefined) say(`The API reference is at ${pathToFileURL(join(out, "index.html"))}`);
+if (out !== undefined) {
+  // `npm start` builds the manual first, when there are no methods to index yet.
+  if (existsSync(join(root, "dist", "manual"))) await writeSearchIndex(join(root, "dist"));
+  say(`The API reference is at ${pathToFileURL(join(out, "index.html"))}`);
+}

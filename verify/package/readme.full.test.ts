@@ -3,9 +3,11 @@ import { spawn } from "node:child_process";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { chromium } from "@playwright/test";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { root } from "../../scripts/install.mjs";
+import { ensureChromium, root } from "../../scripts/install.mjs";
 import { TARBALL } from "../../scripts/manual/siteTarball.mjs";
+import { expectSearchFindsMethods } from "./manualSearch.ts";
 import { AWKWARD_NAME, cloneCheckout, freePort, UserFolder } from "./userFolder.ts";
 
 const README = readFileSync(join(root, "README.md"), "utf8");
@@ -36,6 +38,9 @@ test("npm start serves the page, the manual and the API reference", async () => 
       `<title>${title}`,
     );
   }
+  const browser = await chromium.launch({ executablePath: ensureChromium() });
+  onTestFinished(() => browser.close());
+  await expectSearchFindsMethods(await browser.newPage(), `http://localhost:${port}`);
 });
 
 test("npm test installs its tools and runs tests", () => {

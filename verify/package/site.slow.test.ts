@@ -12,6 +12,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { serveFolder } from "../../core/host/web/staticServer.ts";
 import { ensureChromium, root } from "../../scripts/install.mjs";
 import { TARBALL } from "../../scripts/manual/siteTarball.mjs";
+import { expectSearchFindsMethods } from "./manualSearch.ts";
 import { PACK_TIMEOUT_MS, packOnce } from "./tarballs.ts";
 import { AWKWARD_NAME, UserFolder } from "./userFolder.ts";
 
@@ -88,3 +89,6 @@ test("a site without the tarball shows the steps from a clone", async () => {
     `npm install --save-dev "FOLDER/${TARBALL}"`,
   ]);
 });
+
+test("the search finds the methods in the API reference", () =>
+  expectSearchFindsMethods(page, `${origin}/${PACKAGED_SITE}`));
