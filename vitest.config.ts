@@ -45,7 +45,6 @@ export default defineConfig({
       `--import=${new URL("scripts/stripTypes.mjs", import.meta.url)}`,
     ],
     sequence: { sequencer: LongTestsFirst },
-    globalSetup: ["verify/package/packFolder.ts"],
     setupFiles: ["scripts/testSetup.ts"],
     // No unit test measures time, and the longest ones mostly wait for other processes' timeouts.
     maxWorkers: availableParallelism() + (TIER === "quick" ? 0 : 1),

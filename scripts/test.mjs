@@ -119,12 +119,13 @@ function browserStep(name, args) {
 }
 
 function step(name, command, args, variables = {}) {
-  const { status } = spawnSync(...withoutShell(command, args), {
+  const { status, signal, error } = spawnSync(...withoutShell(command, args), {
     cwd: root,
     stdio: "inherit",
     env: { ...environment, ...variables },
   });
-  if (status !== 0) failedSteps.push(name);
+  // A tool that could not start, or was killed, has printed no error.
+  if (status !== 0) failedSteps.push(status === null ? `${name} (${signal ?? error})` : name);
 }
 
 function summarize() {

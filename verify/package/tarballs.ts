@@ -1,9 +1,7 @@
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
-import { expect, inject } from "vitest";
 import { IS_FULL_SCALE } from "../../core/base/testScale.contract.ts";
 import { RELEASE } from "../../core/sim/run/release.ts";
+import { buildOnce } from "../../scripts/build/testBundle.ts";
 import { root } from "../../scripts/install.mjs";
 import { cloneCheckout, UserFolder } from "./userFolder.ts";
 
@@ -16,17 +14,8 @@ export interface Tarballs {
 
 /** The first test file that calls this packs both packages, and the others wait for it. */
 export async function packOnce(): Promise<Tarballs> {
-  const folder = join(inject("packFolder"), "tarballs");
-  const finished = join(folder, "finished");
-  const isFirst = mkdirSync(folder, { recursive: true }) !== undefined;
-  try {
-    if (isFirst) pack(folder);
-  } finally {
-    if (isFirst) writeFileSync(finished, "");
-  }
-  while (!existsSync(finished)) await sleep(200);
+  const folder = await buildOnce("tarballs", pack);
   const core = join(folder, `chronik-core-${RELEASE}.tgz`);
-  expect(existsSync(core), "packing succeeded").toBe(true);
   return { core, project: join(folder, `chronik-playground-${RELEASE}.tgz`) };
 }
 
