@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { checkNode, ensurePackages, fail, root, run, say, tool } from "./install.mjs";
+import { checkNode, ensurePackages, fail, root, run, say, startTool, tool } from "./install.mjs";
 import { pageOf } from "./build/releases.mjs";
 import { documentationInBackground } from "./manual/inBackground.mjs";
 
@@ -15,14 +15,14 @@ if (!(await isFree(port))) {
   fail(`Port ${port} is already in use. Choose another: npm start -- --port ${port + 1}`);
 }
 const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-const page = release === undefined || release === version ? null : pageOf(release);
+const page = release === undefined || release === version ? null : await pageOf(release);
 ensurePackages();
 if (page === null) {
   say("Building the page ...");
   run(tool("vite"), ["build", "--logLevel", "warn"]);
 }
 
-const { preview } = await import("vite");
+const { preview } = await startTool("vite", root, () => import("vite"));
 const server = await preview({
   root,
   logLevel: "warn",

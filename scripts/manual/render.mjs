@@ -1,14 +1,15 @@
-/** Renders the manual with Eleventy, and indexes it with Pagefind. All URLs are relative, so it runs from any folder. */
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+/** Renders the manual with Eleventy. All URLs are relative, so it runs from any folder. */
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cp } from "node:fs/promises";
+import { basename, join } from "node:path";
 import { Eleventy } from "@11ty/eleventy";
 import syntaxHighlight from "@11ty/eleventy-plugin-syntaxhighlight";
 import { slug } from "github-slugger";
 import anchors from "markdown-it-anchor";
-import * as pagefind from "pagefind";
-import { fail, root } from "../install.mjs";
+import { root } from "../install.mjs";
 import { brokenLinks, exists, linksOf, replaceLinks } from "../markdownLinks.mjs";
 import { CONTENTS, IMAGES, LOCAL_SITE, PAGES, readRelinked } from "./pages.mjs";
+import { withSiteTarball } from "./siteTarball.mjs";
 
 const THEME = join(import.meta.dirname, "theme");
 const ASSETS = [
@@ -18,8 +19,6 @@ const ASSETS = [
   "ui/styles/tokens.css",
   "node_modules/@fontsource-variable/inter/files/inter-latin-wght-normal.woff2",
 ];
-/** Pagefind's other user interfaces, and its support for other languages. */
-const UNUSED = /^pagefind-(ui|modular-ui|highlight)\.|^wasm\.unknown/;
 
 /**
  * @param {string} site Links to the API reference are checked if this folder has one.
@@ -37,18 +36,27 @@ export function findBrokenLinks(site) {
   });
 }
 
-/** @param {string} out */
-export async function render(out) {
-  const eleventy = new Eleventy(THEME, undefined, { configPath: false, config: configure });
+/** @param {string} site */
+export async function render(site) {
+  const out = join(site, "manual");
+  const eleventy = new Eleventy(THEME, undefined, {
+    configPath: false,
+    config: (config) => configure(config, site),
+  });
   const pages = await eleventy.toJSON();
   rmSync(out, { recursive: true, force: true });
-  for (const { outputPath, content } of pages) write(join(out, basename(outputPath)), content);
+  mkdirSync(out, { recursive: true });
+  for (const { outputPath, content } of pages)
+    writeFileSync(join(out, basename(outputPath)), content);
   for (const path of ASSETS)
-    cpSync(join(root, path), join(out, basename(path)), { recursive: true });
-  await writeSearchIndex(out);
+    await cp(join(root, path), join(out, basename(path)), { recursive: true });
 }
 
-function configure(/** @type {import("@11ty/eleventy/UserConfig").default} */ config) {
+/**
+ * @param {import("@11ty/eleventy/UserConfig").default} config
+ * @param {string} site
+ */
+function configure(config, site) {
   config.setTemplateFormats(["md"]);
   config.setIncludesDirectory(".");
   config.addPlugin(syntaxHighlight, { preAttributes: { tabindex: 0 } });
@@ -64,7 +72,7 @@ function configure(/** @type {import("@11ty/eleventy/UserConfig").default} */ co
   });
   config.addGlobalData("navigation", readNavigation());
   for (const path of PAGES) {
-    const text = readPage(path);
+    const text = withSiteTarball(readPage(path), site);
     config.addTemplate(basename(path), text, {
       layout: "layout.njk",
       templateEngineOverride: "md",
@@ -102,23 +110,4 @@ function readNavigation() {
       href,
     })),
   }));
-}
-
-async function writeSearchIndex(/** @type {string} */ out) {
-  const { index } = await pagefind.createIndex();
-  const { errors } = await index.addDirectory({ path: out });
-  if (errors.length > 0) fail(`Could not index the manual: ${errors.join("; ")}`);
-  for (const { path, content } of (await index.getFiles()).files) {
-    if (!UNUSED.test(path)) write(join(out, "pagefind", path), content);
-  }
-  await pagefind.close();
-  cpSync(
-    join(import.meta.dirname, "node_modules/pagefind/LICENSE/LICENSE"),
-    join(out, "pagefind/LICENSE.txt"),
-  );
-}
-
-function write(/** @type {string} */ file, /** @type {string | Uint8Array} */ content) {
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, content);
 }
