@@ -31,6 +31,11 @@ const FITTING_MAX = 24;
 export const FEW_MAX = 12;
 /** The width of the partition in use, in slim columns. */
 const USED_SPAN = 4;
+/** The names of the internal topics are wider than their columns. */
+const SHORT_NAMES = new Map([
+  ["__consumer_offsets", "Offsets"],
+  ["__transaction_state", "Txn state"],
+]);
 const PLUS = ["M8 3v10M3 8h10"];
 
 /** A column per partition: with its newest records, or in a compact board only with its replicas, unless it is in use. */
@@ -71,8 +76,8 @@ export const Partitions = memo(function Partitions(props: PartitionsProps): Reac
           {isCompact
             ? topics.map(([topic, own]) => (
                 <div key={topic} className="board-topic">
-                  <h3 title={topic} translate="no">
-                    <span className="cut-short">{topic}</span>
+                  <h3 title={topic} aria-label={topic} translate="no">
+                    <span className="cut-short">{SHORT_NAMES.get(topic) ?? topic}</span>
                   </h3>
                   {own.map((name) => (
                     <SlimColumn
