@@ -53,6 +53,7 @@ test("the diagram of all events zooms, scrubs, and opens a message's menu", asyn
   const finerTick = diagram.getByText(/^\d+\.\d2\ss$/).first();
   await expect(finerTick).toBeHidden();
   await diagram.press("+");
+  await diagram.press("+");
   await expect(finerTick).toBeAttached();
 
   // The picture follows the pointer, so dragging it down goes back in time.
@@ -61,6 +62,6 @@ test("the diagram of all events zooms, scrubs, and opens a message's menu", asyn
     sourcePosition: { x: 20, y: 50 },
     targetPosition: { x: 20, y: 350 },
   });
-  await expect.poll(() => cluster.seconds()).toBeLessThan(before - 0.1);
-  expect(await cluster.seconds()).toBeGreaterThan(before - 0.3);
+  await expect.poll(() => cluster.seconds()).toBeLessThan(before - 0.03);
+  expect(await cluster.seconds()).toBeGreaterThan(before - 0.09);
 });

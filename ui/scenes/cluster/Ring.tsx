@@ -4,6 +4,7 @@ import { useList } from "../../shared/hooks/useList.ts";
 import { useSize } from "../../shared/hooks/useSize.ts";
 import type { Size } from "../../shared/hooks/useSize.ts";
 import { useView } from "../../pageContext.ts";
+import { showsBoard } from "../../screens/lab/tools/tabs.ts";
 import { Drawing } from "../marks/Drawing.tsx";
 import { SceneBoxContext } from "../sceneBox.ts";
 import { Broker, offers } from "./Broker.tsx";
@@ -42,9 +43,10 @@ function RingDrawing({ width, height, replicasOf }: Size & RingProps): ReactNode
   const leaders = useList(({ world }) =>
     names.filter((name) => world?.nodes[name]?.role === "leader"),
   );
-  // A panel that replaces the board leaves the primary actions, and so the ring, as they are.
+  // The tools, a message and a comparison leave the ring as it is.
+  const hasBoard = useView(showsBoard);
   const isSmall =
-    selection !== null && selection.kind !== "message" && Object.keys(selection).length > 1;
+    selection !== null && !hasBoard && selection.kind !== "message" && selection.kind !== "compare";
   const clients = useList(({ world, report }) =>
     isSmall || isCrowded(names.length)
       ? []

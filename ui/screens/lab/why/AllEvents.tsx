@@ -1,5 +1,5 @@
 import { LANES_WINDOW_US } from "@chronik/core/view";
-import type { Explanation, WorldView } from "@chronik/core/view";
+import type { WorldView } from "@chronik/core/view";
 import { scaleLinear } from "d3-scale";
 import { select } from "d3-selection";
 import { zoom, zoomIdentity } from "d3-zoom";
@@ -7,6 +7,7 @@ import type { D3ZoomEvent } from "d3-zoom";
 import { useEffect, useEffectEvent, useMemo, useRef, useState } from "react";
 import type { KeyboardEvent, MouseEvent, ReactNode, RefObject } from "react";
 import { openOverlay } from "../../../controls/gesture/overlay.ts";
+import type { PageState } from "../../../page.ts";
 import { usePage, useView } from "../../../pageContext.ts";
 import { Ladder, LaneHeads } from "../../../scenes/ladder/Ladder.tsx";
 import { frameOf, timeTicks } from "../../../scenes/ladder/model.ts";
@@ -16,13 +17,12 @@ import { useSize } from "../../../shared/hooks/useSize.ts";
 import { setText } from "../../../shared/setText.ts";
 import { formatSeconds } from "../../../shared/timeText.ts";
 import { useTrack } from "../../../shared/track.ts";
-import { eventsLadder, isTooDense } from "./eventsLadder.ts";
+import { eventsLadder, isTooDense, readableSpanUs } from "./eventsLadder.ts";
 import { keyOf, modifierOf } from "../../../shared/keys.ts";
 
 /** The playhead's place, as a share of the height. */
 const PLAYHEAD = 0.86;
 /** At zoom 1, the diagram reaches as far back as the view's history. */
-const ZOOM_DEFAULT = 5;
 const ZOOM_MAX = 200;
 const ZOOM_KEYS: Readonly<Record<string, number>> = { "+": 2, "=": 2, "-": 0.5 };
 /** During playback, the drawing slides on every frame and is redrawn at this interval of real time. */
@@ -34,6 +34,11 @@ const TIMES_WIDTH = 60;
 
 /** Every message, disk write and failure before the playhead, on a time axis. */
 export function AllEvents(): ReactNode {
+  // The first zoom depends on the run's messages.
+  return useView(({ world }) => world !== null) ? <Diagram /> : null;
+}
+
+function Diagram(): ReactNode {
   const { dispatch, frames, store } = usePage();
   const world = useSampledWorld();
   const lit = useView(({ brush }) =>
@@ -162,11 +167,12 @@ function useSampledWorld(): WorldView | null {
   });
 }
 
-/** Fits the steps of the explanation that the user comes from, as far as the view's history reaches. */
-function firstZoom(explanation: Explanation | null): number {
+/** Fits the steps of the explanation that the user comes from, or else a few messages, as far as the view's history reaches. */
+function firstZoom({ explanation, world }: PageState): number {
   const [first, last] = [explanation?.steps[0], explanation?.steps.at(-1)];
-  if (first === undefined || last === undefined || first.atUs === last.atUs) return ZOOM_DEFAULT;
-  return Math.max(1, Math.min(ZOOM_MAX, (0.9 * LANES_WINDOW_US) / (last.atUs - first.atUs)));
+  const stepsUs = (last?.atUs ?? 0) - (first?.atUs ?? 0);
+  const spanUs = stepsUs > 0 ? stepsUs / 0.9 : readableSpanUs(world?.flights ?? []);
+  return Math.max(1, Math.min(ZOOM_MAX, LANES_WINDOW_US / spanUs));
 }
 
 /** The wheel and a pinch zoom around the playhead. Panning scrubs, because the playhead stays in its place. */
@@ -175,7 +181,7 @@ function useZoom(
   seekBy: (fromUs: number, pixels: number) => void,
 ): readonly [level: number, zoomBy: (factor: number) => void] {
   const { dispatch, frames, store } = usePage();
-  const [first] = useState(() => firstZoom(store.getState().explanation));
+  const [first] = useState(() => firstZoom(store.getState()));
   const [level, setLevel] = useState(first);
   const behavior = useMemo(
     () => zoom<HTMLDivElement, unknown>().scaleExtent([1, ZOOM_MAX]).clickDistance(3),

@@ -1,5 +1,6 @@
 import { flightLabel } from "@chronik/core/view";
 import type { FlightView, WorldView } from "@chronik/core/view";
+import { median } from "d3-array";
 import type { LadderModel, LaneMessage, LaneSpan, Rule } from "../../../scenes/ladder/model.ts";
 import { plainText } from "../../../shared/glyph/Rich.tsx";
 
@@ -26,6 +27,15 @@ type Drawn = Pick<
 
 /** With more messages in the view, their lines would merge into a solid band. */
 export const isTooDense = (flights: readonly FlightView[]): boolean => flights.length > 600;
+
+const FLIGHTS_PER_SCREEN = 10;
+const SPAN_MIN_US = 50_000;
+
+/** The time to show at first, so that a typical arrow has the same slope on any network. */
+export function readableSpanUs(flights: readonly FlightView[]): number {
+  const typicalUs = median(flights, ({ sentAtUs, arrivesAtUs }) => arrivesAtUs - sentAtUs);
+  return Math.max(SPAN_MIN_US, FLIGHTS_PER_SCREEN * (typicalUs ?? Infinity));
+}
 
 /** Draws a part of the run to scale. All clients share the first lane. Only failures are labeled, because the Events tab lists the rest. */
 export function eventsLadder(world: Drawn, excerpt: Excerpt): Required<Omit<LadderModel, "marks">> {

@@ -8,7 +8,7 @@ import type {
 import { describe, expect, test } from "vitest";
 import { frameOf, timeTicks } from "../../../scenes/ladder/model.ts";
 import { place } from "../../../scenes/ladder/placement.ts";
-import { eventsLadder } from "./eventsLadder.ts";
+import { eventsLadder, readableSpanUs } from "./eventsLadder.ts";
 import { stepsLadder } from "./stepsLadder.ts";
 
 const step = (lane: string, atUs: number): ExplanationStep =>
@@ -114,6 +114,13 @@ describe("the diagram of all events", () => {
       "lost 150",
       "pending 500",
     ]);
+  });
+
+  test("opens at ten typical flight times, whatever one delayed message takes", () => {
+    const flights = [20_000, 30_000, 900_000].map((arrivesAtUs, id) =>
+      flight(id, { sentAtUs: 0, arrivesAtUs }),
+    );
+    expect(readableSpanUs(flights)).toBe(300_000);
   });
 
   const fetches = Array.from({ length: 5_000 }, (_, at) => flight(10 + at, { kind: "fetch" }));
