@@ -118,10 +118,12 @@ test("copies a run as a Playwright test and as a scenario file", async ({ cluste
 
 test("saves the cluster and the space-time diagram as SVG and PNG", async ({ cluster }) => {
   await cluster.open("?seed=9&paused=1");
+  await cluster.showPanel("Clients");
   for (const what of ["cluster", "space-time diagram"]) {
     const svg = await saved(cluster, `Save ${what} as SVG`);
     expect(svg.text).toContain("<svg");
     expect(svg.text).not.toContain("<script");
+    expect(svg.text).not.toContain("Transactional");
     const png = await saved(cluster, `Save ${what} as PNG`);
     expect(png.bytes.subarray(1, 4).toString()).toBe("PNG");
     expect(png.bytes.length).toBeGreaterThan(5_000);

@@ -2,6 +2,7 @@ import type { PagePort } from "../../pageContext.ts";
 import { download } from "./download.ts";
 import { drawingOf } from "./drawing.ts";
 import type { Drawing } from "./drawing.ts";
+import { showsBoard } from "../../screens/lab/tools/tabs.ts";
 
 /** The parts of the page that can be saved as an image. */
 export const PICTURES = {
@@ -32,16 +33,20 @@ export async function savePicture(
   return download(file, blob);
 }
 
-/** The diagram exists only while it is selected, so the Lab selects it for as long as drawing takes. */
+/** The diagram exists only while it is selected, and the tools cover the ring, so drawing may change the selection. */
 async function draw(
   { store, dispatch }: PagePort,
   what: PictureName,
   title: string,
 ): Promise<Drawing | null> {
   const { selection, route } = store.getState();
-  const mustSelect = what === "lanes" && route.screen === "lab" && selection?.kind !== "messages";
+  const isHidden =
+    what === "lanes"
+      ? selection?.kind !== "messages"
+      : selection !== null && showsBoard(store.getState());
+  const mustSelect = route.screen === "lab" && isHidden;
   if (mustSelect) {
-    dispatch({ kind: "select", selection: { kind: "messages" } });
+    dispatch({ kind: "select", selection: what === "lanes" ? { kind: "messages" } : null });
     // One frame to mount the diagram, and one to draw it at its measured size.
     await nextFrame();
     await nextFrame();
