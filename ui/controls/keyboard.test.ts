@@ -117,7 +117,7 @@ describe("keyboard shortcuts", () => {
     expect(shown(press("a"))).toEqual(["admin"]);
     expect(shown(press("C"))).toEqual(["clients"]);
     expect(shown(press("s"))).toEqual(["share"]);
-    expect(shown(press("/"))).toEqual(["event-search"]);
+    expect(shown(press("/"))).toEqual(["events", "event-search"]);
   });
 
   test("that use a single key can be turned off (WCAG 2.1.4)", () => {

@@ -6,7 +6,7 @@ import { acts, firstReason } from "./command.ts";
 import type { Command, Effect } from "./command.ts";
 import { selects } from "./panelCommands.ts";
 
-/** The faults that the palette offers directly. The Faults panel offers all. */
+/** The faults that the palette offers directly. The Clients tab offers all. */
 const COMMON: readonly Omit<ActionOf<"injectFault">, "kind">[] = [
   { api: "Produce", effect: "dropResponse" },
   { api: "Produce", effect: "dropRequest" },

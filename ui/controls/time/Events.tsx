@@ -45,12 +45,12 @@ function useEvents(text: string): readonly EventView[] {
 }
 
 interface EventsProps {
-  /** Whether the list leads to "Why?" and the space-time diagram. */
-  readonly hasLinks: boolean;
+  /** Unlike an embedded list, the Events tab leads to "Why?" and the space-time diagram. */
+  readonly isTab: boolean;
 }
 
 /** The event list, in which a click jumps to the event. */
-export function Events({ hasLinks }: EventsProps): ReactNode {
+export function Events({ isTab }: EventsProps): ReactNode {
   const { dispatch } = usePage();
   const [text, setText] = useState("");
   const showsRoutine = useView((state) => state.showsRoutine);
@@ -60,7 +60,7 @@ export function Events({ hasLinks }: EventsProps): ReactNode {
     <section className="events" aria-label="What happened" onKeyDown={walkRows}>
       <div className="events-head">
         <input
-          id={EVENT_SEARCH}
+          id={isTab ? EVENT_SEARCH : undefined}
           type="search"
           aria-label="Find an event"
           aria-keyshortcuts="/"
@@ -76,7 +76,7 @@ export function Events({ hasLinks }: EventsProps): ReactNode {
           onChange={(isShown) => dispatch({ kind: "showRoutine", isShown })}
         />
       </div>
-      {hasLinks ? (
+      {isTab ? (
         <button
           type="button"
           className="link tool-link"
@@ -96,7 +96,7 @@ export function Events({ hasLinks }: EventsProps): ReactNode {
         {events.map((event, at) => (
           <li key={event.id} className="offers-why">
             <Jump event={event} isExplained={at === 0} />
-            {hasLinks && event.subject !== undefined ? (
+            {isTab && event.subject !== undefined ? (
               <WhyButton subject={event.subject} fact={plainText(event.what)} />
             ) : null}
           </li>

@@ -19,15 +19,15 @@ export function Dials() {
   const options = useView((state) => state.scenario.options);
   const seed = useView((state) => state.scenario.seed);
   const { defaults } = usePage().runOptions;
-  if (network === null) return null;
-  const { latencyMinUs, latencyMaxUs } = network;
+  // The sections stay unfolded while a new run opens.
+  const { latencyMinUs, latencyMaxUs } = network ?? defaults;
   const timing = { ...defaults, ...options, latencyMinUs, latencyMaxUs };
   const restarts = <p className="quiet">A change starts a new run with seed {seed}.</p>;
   return (
     <>
       <Fold title="Network" id={DIALS_FIRST}>
         <p className="quiet">A change applies immediately.</p>
-        <NetworkForm key={JSON.stringify(network)} network={network} />
+        {network && <NetworkForm key={JSON.stringify(network)} network={network} />}
       </Fold>
       <Fold title="Timers">
         {restarts}

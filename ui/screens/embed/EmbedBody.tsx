@@ -42,7 +42,7 @@ export function EmbedBody({ panels }: { readonly panels: readonly PanelName[] })
         {parts.length > 0 || isSelected ? <Subject parts={parts} /> : null}
         {(has("partitions") && !isWhy) || isMessage ? <Actions /> : null}
         {tab === null ? null : <Tools tab={tab} />}
-        {has("events") && tab !== "events" ? <Events hasLinks={false} /> : null}
+        {has("events") && tab !== "events" ? <Events isTab={false} /> : null}
       </main>
       {has("time") ? <TimePanel /> : null}
       <Announcer />

@@ -1,4 +1,4 @@
-import { useEffect, useId, useRef } from "react";
+import { useId } from "react";
 import type { KeyboardEvent, MouseEvent, ReactNode } from "react";
 import { TOOLS_BUTTON } from "../../../controls/focusTargets.ts";
 import { Events } from "../../../controls/time/Events.tsx";
@@ -15,18 +15,18 @@ import type { Tab } from "./tabs.ts";
 const PANELS: Readonly<Record<Tab, ReactNode>> = {
   clients: <ClientsPanel />,
   admin: <AdminPanel />,
-  events: <Events hasLinks />,
+  events: <Events isTab />,
 };
+
+/** A new panel takes the focus rather than its tab, which would keep Space and the arrows from controlling time. */
+function focusPanel(panel: HTMLElement | null): void {
+  if (document.activeElement?.closest(".tools") == null) takeFocus(panel);
+}
 
 /** The sheet of tools. It takes the ring's place, so that the board shows their effect. */
 export function Tools({ tab }: { readonly tab: Tab }): ReactNode {
   const { dispatch } = usePage();
   const id = useId();
-  const panel = useRef<HTMLDivElement>(null);
-  // The panel takes the focus rather than its tab, which would keep Space and the arrows from controlling time.
-  useEffect(() => {
-    if (document.activeElement?.closest(".tools") == null) takeFocus(panel.current);
-  }, [tab]);
   const close = ({ detail }: MouseEvent): void => {
     if (detail === 0) takeFocus(document.getElementById(TOOLS_BUTTON));
     dispatch({ kind: "select", selection: null });
@@ -70,7 +70,7 @@ export function Tools({ tab }: { readonly tab: Tab }): ReactNode {
       </div>
       <div
         key={tab}
-        ref={panel}
+        ref={focusPanel}
         id={id}
         className="tools-panel"
         role="tabpanel"
