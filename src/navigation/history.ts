@@ -8,8 +8,6 @@ export interface Entry {
   readonly id: string;
   /** The ID of the run on screen, or null. */
   readonly run: string | null;
-  /** The run's time, which the URL follows only while playback is paused. */
-  readonly atUs: number | null;
 }
 
 let idCount = 0;
@@ -34,4 +32,21 @@ export function writeEntry(move: Move, entry: Entry | null, address: string): vo
 
 export function writeTitle(title: string): void {
   if (document.title !== title) document.title = title;
+}
+
+/** Keeps an entry's time for a reload. The URL follows it only while paused, because each change is a navigation. */
+export function storeTime(entryId: string, atUs: number): void {
+  try {
+    sessionStorage.setItem(`time ${entryId}`, `${atUs}`);
+  } catch {
+    // Storage is blocked or full, so a reload opens at the URL's time.
+  }
+}
+
+export function readTime(entryId: string): number | null {
+  try {
+    return Number(sessionStorage.getItem(`time ${entryId}`)) || null;
+  } catch {
+    return null;
+  }
 }

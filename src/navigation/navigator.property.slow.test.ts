@@ -146,6 +146,8 @@ test("the URL reopens the same screen, and leaving followed by Back changes noth
         await visit.click(to(away));
         await travel(at - tab.at);
         expect(visit.screen(), `${away} and back to ${url}`).toEqual(screen);
+        if (work.lesson === null && screen.screen === "lab")
+          expect(visit.work().branch).toEqual(work.branch);
       }
 
       const other = new FakeTab();

@@ -11,17 +11,23 @@ import { downloadFailed } from "../run/failure.ts";
 import { asLeft, atTime } from "../run/openRun.ts";
 import type { OpenRun } from "../run/openRun.ts";
 import type { Runner } from "../run/runner.ts";
+import { remember } from "../session/remember.ts";
 import { parseAddress } from "../share/address.ts";
 import { defaultOpening } from "../share/opening.ts";
-import { currentAddress, currentEntry, newId, writeEntry, writeTitle } from "./history.ts";
+import {
+  currentAddress,
+  currentEntry,
+  newId,
+  readTime,
+  storeTime,
+  writeEntry,
+  writeTitle,
+} from "./history.ts";
 import type { Entry, Move } from "./history.ts";
 import { load } from "./load.ts";
 import type { Loaded, PageRequest } from "./load.ts";
 import { addressInView, formatRoute, parseRoute, routeOfRun, titleOf } from "./route.ts";
 import type { ScreenRequest } from "./route.ts";
-
-/** How many runs and screens Back finds as they were left. Older ones open from their URLs. */
-const REMEMBERED_MAX = 20;
 
 /** Owns the screen. Clicks, Back, Forward and Reload all arrive here. */
 export class Navigator {
@@ -120,13 +126,13 @@ export class Navigator {
     const isFollowing = this.#runner.lifecycle.getSnapshot().matches({ request: "loading" });
     if (address === null || (isFollowing && current?.id !== this.#entryId)) return;
     const run = showsRun(state) ? this.#runner.run : null;
-    const place = { run: run?.id ?? null, atUs: run?.frame?.nowUs ?? null };
-    const isSame =
-      address === currentAddress() && place.run === current?.run && !isRecording(state);
+    const runId = run?.id ?? null;
+    const isSame = address === currentAddress() && runId === current?.run && !isRecording(state);
     // An embedded page shares its history with the page around it.
     const isNew = move === "push" && !isSame && (run === null || state.embed === null);
     this.#entryId = isNew ? newId() : (current?.id ?? newId());
-    writeEntry(isNew ? "push" : "replace", { id: this.#entryId, ...place }, address);
+    writeEntry(isNew ? "push" : "replace", { id: this.#entryId, run: runId }, address);
+    if (run?.frame) storeTime(this.#entryId, run.frame.nowUs);
     writeTitle(titleOf(state));
   }
 
@@ -169,7 +175,12 @@ export class Navigator {
       ...(edited && { edited }),
       ...(lesson && chosen && { lesson: { ...lesson, chosen } }),
     };
-    this.#openRun(atTime(whole, entry?.atUs ?? null), search, move, entry?.run ?? undefined);
+    this.#openRun(
+      atTime(whole, entry && readTime(entry.id)),
+      search,
+      move,
+      entry?.run ?? undefined,
+    );
     this.#reopen = () => this.open(request, "replace");
   }
 
@@ -255,9 +266,3 @@ const NOTHING_FLOATS = { toast: null, problem: null, brush: null, cutDraft: null
 /** The parts of a lesson's URL that are fixed once the lesson is open. */
 const viewKey = ({ classList, isProjected, opening }: LessonOpening): string =>
   JSON.stringify([classList, isProjected, opening.presentation]);
-
-function remember<Value>(known: Map<string, Value>, id: string, value: Value): void {
-  known.delete(id);
-  known.set(id, value);
-  if (known.size > REMEMBERED_MAX) known.delete([...known.keys()][0]!);
-}

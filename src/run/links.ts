@@ -68,7 +68,7 @@ export class Links {
     if (!this.#isBehind()) return false;
     if (wallMs < this.#nextKeepMs) return true;
     this.#nextKeepMs = wallMs + KEEP_INTERVAL_MS;
-    // During playback only the history entry follows, because browsers list every URL as a visit.
+    // During playback this stores only the time, and leaves the URL alone.
     if (this.#still === null) this.#host.record("replace");
     else this.keepTime();
     return false;

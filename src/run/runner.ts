@@ -147,7 +147,13 @@ export class Runner {
     this.playback.send({ type: starts ? "goLive" : "jump" });
     this.player.stopAt(null);
     const { followed } = store.pending();
-    this.player.jump({ kind: "open", run: opening.run, viewAtUs, followed });
+    this.player.jump({
+      kind: "open",
+      run: opening.run,
+      viewAtUs,
+      followed,
+      ...(!lesson && !live && { id }),
+    });
     if (isNewWorker) this.player.send({ kind: "lookAt", what: this.lookedAt });
 
     this.#live = live;

@@ -21,6 +21,8 @@ export type Command =
       readonly run: Run;
       readonly viewAtUs: number | null;
       readonly followed?: string | null;
+      /** A run that opens again under the same ID gets its branches back. */
+      readonly id?: string;
     }
   /** Replays the run for a partition's Raft group, or with null for the metadata group. */
   | { readonly kind: "follow"; readonly partition: string | null }

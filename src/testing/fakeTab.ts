@@ -23,11 +23,12 @@ export class FakeTab {
     vi.stubGlobal("location", new URL(this.url));
     vi.stubGlobal("document", this.document);
     vi.stubGlobal("addEventListener", () => {});
-    vi.stubGlobal("localStorage", {
+    const storage = {
       getItem: (key: string) => this.stored.get(key) ?? null,
       setItem: (key: string, value: string) => this.stored.set(key, value),
       removeItem: (key: string) => this.stored.delete(key),
-    });
+    };
+    vi.stubGlobal("localStorage", storage).stubGlobal("sessionStorage", storage);
     vi.stubGlobal("history", {
       state: this.entries[this.at]?.state,
       pushState: (state: unknown, _: string, url: string) => this.push(url, state),
