@@ -277,6 +277,8 @@ export class Runner {
     const isIdle = this.#port.idle();
     this.lifecycle.send({ type: "frame", isIdle });
     this.selector.focusFirst(opening, world);
+    // Metrics counts from the time at which the run opens, not from a view on the way there.
+    if (this.#host.store.pending().baseline !== null) this.#host.store.change({ baseline: world });
     if (!isIdle) return;
     this.selector.checkGroup(opening.run);
     this.selector.check();
