@@ -93,6 +93,7 @@ function Links({ onShare, close }: MenuProps & InMenu): ReactNode {
   const { dispatch } = usePage();
   const screen = useView(({ route }) => route.screen);
   const other = useView(otherScreen);
+  const otherName = other === "lab" ? "Open the Lab" : `Back to the ${other}`;
   const leadsTo = (to: Destination, isCurrent: boolean = false) => ({
     "aria-current": isCurrent ? ("page" as const) : undefined,
     onClick(): void {
@@ -108,9 +109,15 @@ function Links({ onShare, close }: MenuProps & InMenu): ReactNode {
   return (
     <>
       {other === "index" ? null : (
-        <button type="button" className="button other-screen" {...leadsTo({ screen: other })}>
+        <button
+          type="button"
+          className="button other-screen"
+          aria-label={otherName}
+          title={otherName}
+          {...leadsTo({ screen: other })}
+        >
           {other === "lab" ? <Icon name="lab" /> : <StoryIcon name="back" />}
-          <span>{other === "lab" ? "Open the Lab" : `Back to the ${other}`}</span>
+          <span>{otherName}</span>
         </button>
       )}
       <button
