@@ -2,7 +2,7 @@
  * Applies the theme, and shows a new visitor the introduction. On a slow network this runs seconds before the
  * application, so it must import no library.
  */
-import { layOutFirstPicture } from "../ui/screens/lesson/firstPicture.ts";
+import { layOutFirstPicture } from "../ui/screens/lesson/firstPicture/firstPicture.ts";
 import { readHome, readTheme, showTheme } from "./app/settings.ts";
 import { currentEntry } from "./navigation/history.ts";
 import { parseAddress } from "./share/address.ts";

@@ -1,7 +1,7 @@
-import { clusterLayout } from "../../scenes/cluster/clusterLayout.ts";
-import { sceneBox } from "../../scenes/textSizes.ts";
-import { TWO_COLUMNS, WIDE, WIDER_THAN_PHONE } from "../../shared/breakpoints.ts";
-import { fit } from "./fit/concessions.ts";
+import { clusterLayout } from "../../../scenes/cluster/clusterLayout.ts";
+import { sceneBox } from "../../../scenes/textSizes.ts";
+import { TWO_COLUMNS, WIDE, WIDER_THAN_PHONE } from "../../../shared/breakpoints.ts";
+import { fit } from "../fit/concessions.ts";
 
 const matches = (query: string): boolean => matchMedia(query).matches;
 
