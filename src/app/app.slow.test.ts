@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { DEFAULT_RUN_OPTIONS, RELEASE } from "@chronik/core/sim";
 import { scriptedActions } from "@chronik/core/sim/actions";
-import { FIRST_VISIT } from "../../ui/screens/learn/firstVisit.ts";
 import type { LessonIntent, LessonState } from "../../ui/screens/lesson/lesson.ts";
 import type { Intent } from "../../ui/page.ts";
 import { App } from "./app.ts";
@@ -277,22 +276,6 @@ async function travel(by: -1 | 1): Promise<void> {
 const NAME = "save-first-then-answer";
 const rehearsal = new Rehearsal(await loadLesson(NAME));
 const STEP_COUNT = rehearsal.lesson.steps.length;
-
-test("the first visit shows its cluster before its question, in the state that the question is about", async () => {
-  tab.push(`?lesson=${FIRST_VISIT.name}`);
-  const worker = new FakeWorker();
-  app = new App(() => worker, true);
-  await app.start();
-  const shown: (LessonState | null)[] = [];
-  const emit = worker.emit.bind(worker);
-  worker.emit = (message) => {
-    emit(message);
-    shown.push(app.store.pending().lesson);
-  };
-  worker.work();
-  expect(shown.map((lesson) => lesson?.phase)).toEqual(["opening", "predict"]);
-  expect(shown[0]?.scene.before?.nodes).toEqual(shown[1]?.scene.before?.nodes);
-});
 
 test("an experiment follows the exercise, leaves the Lab, and has its own history entry", async () => {
   await start("?lesson=any-leader-at-any-price&step=exercise");

@@ -1,5 +1,4 @@
 import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
-import { scriptedRun } from "@chronik/core/sim/actions";
 import { preloadScenes } from "../../ui/scenes/Scene.tsx";
 import { groupOfScene } from "../../ui/scenes/scene.ts";
 import { FIRST_VISIT } from "../../ui/screens/learn/firstVisit.ts";
@@ -12,7 +11,7 @@ import { shorten } from "../share/parsed.ts";
 import type { Parsed } from "../share/parsed.ts";
 import { invalidParameter, parsePresentation } from "../share/presentation.ts";
 import type { Lesson, Step } from "./lesson.ts";
-import { parseClassList, parseStep, stepName, unknownLesson } from "./lessonLink.ts";
+import { parseClassList, parseStep, unknownLesson } from "./lessonLink.ts";
 import { lessonPlace } from "./lessonPlace.ts";
 import { findLesson, loadLesson } from "./lessons.ts";
 import { LessonPlayer } from "./play/lessonPlayer.ts";
@@ -23,17 +22,12 @@ export interface LessonOpening extends LessonStart {
   readonly isProjected: boolean;
   /** Set if the URL had to be corrected. */
   readonly problem: ProblemState | null;
-  /** The first visit's setup or an empty run, which the player replaces with the step's run. */
+  /** An empty run, which the player replaces with the step's run. */
   readonly opening: Opening;
   readonly Player: typeof LessonPlayer;
 }
 
 const FIRST_VISIT_TITLE = "A Raft cluster elects a leader, stores a record and survives a failure.";
-
-const EMPTY = {
-  run: { seed: SEED_DEFAULT, options: DEFAULT_RUN_OPTIONS, actions: [] },
-  endsAtUs: 0,
-};
 
 /** Loads the lesson named in a query string, or the first visit if it names none. */
 export async function openLesson({ search, hash }: Address): Promise<Parsed<LessonOpening>> {
@@ -59,12 +53,9 @@ export async function openLesson({ search, hash }: Address): Promise<Parsed<Less
   };
   const runText = findRunText(hash);
   const linked = runText === null ? null : await parseRunText(runText, "The step starts over.");
-  // A newcomer sees the cluster while the worker is still rehearsing the first step.
-  const showsSetup = name === FIRST_VISIT.name && stepName(position.value) === "1";
-  const { run, endsAtUs } = showsSetup ? scriptedRun(lesson.script) : EMPTY;
   const opening = createOpening({
-    run,
-    viewAtUs: endsAtUs,
+    run: { seed: SEED_DEFAULT, options: DEFAULT_RUN_OPTIONS, actions: [] },
+    viewAtUs: 0,
     followed: groupOfScene(lesson.scene),
     title: place.title || FIRST_VISIT_TITLE,
     address: search + hash,
@@ -84,7 +75,6 @@ export async function openLesson({ search, hash }: Address): Promise<Parsed<Less
       classList.problem ??
       (linked?.ok === false ? linked.problem : view === "lab" ? null : unknownView),
     opening,
-    ...(showsSetup && { setupEndsAtUs: endsAtUs }),
     Player: LessonPlayer,
   };
   return { ok: true, value };

@@ -161,9 +161,6 @@ export class LessonPlayer {
     this.#nowUs = nowUs;
     if (this.#awaited !== null) {
       if (sent?.ticket === this.#awaited.ticket) this.#begin(this.#awaited, sent.cue, frame);
-      else if (this.#progress.cue === null && nowUs === this.#placed.setupEndsAtUs) {
-        this.#change({ setup: this.#parts.store.pending().world });
-      }
       return;
     }
     const { cue } = this.#progress;

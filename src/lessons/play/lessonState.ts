@@ -1,4 +1,3 @@
-import type { WorldView } from "@chronik/core/view";
 import { lessonAddress } from "../../../ui/screens/learn/lessonAddress.ts";
 import type { LessonState } from "../../../ui/screens/lesson/lesson.ts";
 import type { LessonPlace } from "../lessonPlace.ts";
@@ -12,8 +11,6 @@ export interface PlacedLesson {
   readonly lesson: Lesson;
   readonly classList: readonly string[] | null;
   readonly place: LessonPlace;
-  /** Set if the lesson's setup is simulated, up to this time, before the first cue. */
-  readonly setupEndsAtUs?: number;
 }
 
 /** Where the user is in a lesson, and what they have done there. */
@@ -21,8 +18,6 @@ export interface Progress {
   readonly position: Position;
   /** Null until the first cue arrives, and during the experiment. */
   readonly cue: Cue | null;
-  /** The state in which the step begins, if it is known before the cue. */
-  readonly setup?: WorldView | null;
   readonly isAstray: boolean;
   readonly wait: LessonState["wait"];
   readonly why: LessonState["why"];
@@ -52,7 +47,7 @@ export function deriveLessonState(placed: PlacedLesson, progress: Progress): Les
   const scene = {
     spec: (lesson.steps[step] ?? lesson.exercise).scene ?? lesson.scene,
     isAnswerHidden: cue === null,
-    before: cue?.before ?? progress.setup ?? null,
+    before: cue?.before ?? null,
     earlier: cue?.kind === "step" ? cue.earlier : [],
   };
   const opening: LessonState = {

@@ -24,7 +24,7 @@ export interface LessonState {
   /** The number of predictions. The exercise is not counted. */
   readonly stepCount: number;
   /**
-   * - "opening": the run is still being simulated, so there is no question yet, and usually no scene.
+   * - "opening": the run is still being simulated, so there is no question or scene yet.
    * - "predict": the question is open.
    * - "watch": the outcome is playing.
    * - "result": the outcome has happened.

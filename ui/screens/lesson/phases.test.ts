@@ -12,6 +12,10 @@ describe("the headline", () => {
     expect(headingOf(result(false))).toEqual({ text: "Not quite", grade: "wrong", outcome });
   });
 
+  test("names the lesson while it opens", () => {
+    expect(headingOf({ ...PREDICTING, phase: "opening" }).text).toContain(PREDICTING.title);
+  });
+
   test("states what happened if there was no prediction", () => {
     expect(headingOf(result(null))).toMatchObject({ text: "Half of it is left.", grade: null });
   });
