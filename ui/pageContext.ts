@@ -44,7 +44,7 @@ export interface PagePort {
 
 /** Replaces these parts of the page for a recording's scenes and time controls. */
 export interface NodeRunPlayer extends Pick<PagePort, "store" | "frames" | "dispatch"> {
-  /** Call once per animation frame. */
+  /** Call once per animation frame during playback. */
   readonly tick: (wallMs: number) => void;
 }
 

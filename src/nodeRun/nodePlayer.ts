@@ -30,15 +30,19 @@ export function createNodePlayer(replay: NodeRunPort, page: PageState): NodeRunP
   });
   let nowUs = stall?.atUs ?? endUs;
   let lastWallMs = Infinity;
-  let isStale = true;
 
   function seek(atUs: number): void {
     nowUs = Math.max(0, Math.min(endUs, atUs));
     playback.send({ type: "jump" });
   }
 
+  /** Shows the result immediately, because a paused player gets no frames. */
   function dispatch(intent: Intent): void {
-    isStale = true;
+    handle(intent);
+    tick(lastWallMs);
+  }
+
+  function handle(intent: Intent): void {
     switch (intent.kind) {
       case "play":
         if (nowUs === endUs) nowUs = 0;
@@ -48,9 +52,7 @@ export function createNodePlayer(replay: NodeRunPort, page: PageState): NodeRunP
       case "scrubEnd":
         return playback.send({ type: intent.kind });
       case "setSpeed":
-        playback.send({ type: "setSpeed", speed: intent.speed });
-        // A controlled radio button must be updated synchronously.
-        return tick(lastWallMs);
+        return playback.send({ type: "setSpeed", speed: intent.speed });
       case "select":
         return store.change({
           selection: intent.selection?.kind === "message" ? intent.selection : null,
@@ -71,14 +73,13 @@ export function createNodePlayer(replay: NodeRunPort, page: PageState): NodeRunP
 
   function tick(wallMs: number): void {
     const elapsedMs = wallMs > lastWallMs ? Math.min(FRAME_MS_MAX, wallMs - lastWallMs) : 0;
-    lastWallMs = wallMs;
     const { speed } = playback.getSnapshot().context;
     if (playback.getSnapshot().hasTag("runs")) {
       nowUs += Math.round(elapsedMs * 1_000 * speed);
       if (nowUs >= endUs) seek(endUs);
-    } else if (!isStale) return;
-    isStale = false;
+    }
     const runs = playback.getSnapshot().hasTag("runs");
+    lastWallMs = runs ? wallMs : Infinity;
     store.change({ world: reuse(store.pending().world, replay.viewAt(nowUs)) });
     store.changePlayback({ mode: runs ? "replaying" : "paused", speed, inPast: nowUs < endUs });
     frames.emit(nowUs, { runs, changes: true });

@@ -121,6 +121,16 @@ describe("live playback", () => {
     expect(page.frames.nowUs()).toBe(1_000_000 + 20_000 / 4);
   });
 
+  test("a drag and a stale comparison need frames even while paused", () => {
+    page.player.scrub(500_000);
+    expect(page.tick()).toBe(true);
+    page.player.endScrub();
+    page.player.compare("B");
+    expect(page.tick()).toBe(false);
+    page.answer({ patch: {} as WorldPatch });
+    expect(page.tick()).toBe(true);
+  });
+
   test("a hidden page resumes where it stopped", () => {
     page.playback.send({ type: "play" });
     page.tick(0);

@@ -15,6 +15,7 @@ import { WhySteps } from "../lab/why/WhySteps.tsx";
 import type { NodeRunPort } from "./nodeRun.ts";
 import { Steps } from "./Steps.tsx";
 import { Schedule, Verdict } from "./Verdict.tsx";
+import { isPlaying } from "../../shared/isPlaying.ts";
 import { keyOf } from "../../shared/keys.ts";
 import "./nodeRun.css";
 
@@ -110,9 +111,11 @@ function Stage({ replay }: { readonly replay: NodeRunPort }): ReactNode {
 
 /** Sends animation frames and the Lab's time keys to the player, until the returned function is called. */
 function drive(player: NodeRunPlayer, keyTarget: HTMLElement): () => void {
-  let request = requestAnimationFrame(function frame(wallMs) {
-    player.tick(wallMs);
-    request = requestAnimationFrame(frame);
+  let request = 0;
+  // Each tick changes the store, which requests the next one.
+  const unsubscribe = player.store.subscribe((state) => {
+    cancelAnimationFrame(request);
+    if (isPlaying(state)) request = requestAnimationFrame(player.tick);
   });
   const onKey = (event: KeyboardEvent): void => {
     const intents: Partial<Record<string, Intent>> = {
@@ -126,6 +129,7 @@ function drive(player: NodeRunPlayer, keyTarget: HTMLElement): () => void {
   };
   keyTarget.addEventListener("keydown", onKey);
   return () => {
+    unsubscribe();
     cancelAnimationFrame(request);
     keyTarget.removeEventListener("keydown", onKey);
   };
