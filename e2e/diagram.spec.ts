@@ -62,6 +62,8 @@ test("the diagram of all events zooms, scrubs, and opens a message's menu", asyn
     sourcePosition: { x: 20, y: 50 },
     targetPosition: { x: 20, y: 350 },
   });
-  await expect.poll(() => cluster.seconds()).toBeLessThan(before - 0.03);
-  expect(await cluster.seconds()).toBeGreaterThan(before - 0.09);
+  // A drag shows the nearest keyframe before the exact time.
+  await expect
+    .poll(async () => Math.abs(before - 0.06 - (await cluster.seconds())))
+    .toBeLessThan(0.02);
 });
