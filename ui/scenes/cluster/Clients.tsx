@@ -19,7 +19,8 @@ export function clientEnds(layout: LabLayout, clients: readonly string[]): Recor
   const pitch = 2 * half + 8;
   const left = Math.max(half + 4, seats[0]!.x - outline - 38 - half);
   const last = Math.max(0, Math.floor((ring.width - left - half) / pitch));
-  const y = Math.max(CLIENT_ROW / 2, seats[0]!.y - 2 * outline - CLIENT_ROW / 2);
+  const clearance = 2 * outline + (seats[0]!.side === "above" ? 4 * box.text : 0);
+  const y = Math.max(CLIENT_ROW / 2, seats[0]!.y - clearance - CLIENT_ROW / 2);
   // With more nodes, the last one's label needs the room.
   const lift = seats[0]!.side === "above" ? 2.2 * outline : seats.length > 3 ? outline / 2 : 0;
   const endOf = (at: number): End =>
