@@ -41,6 +41,14 @@ describe("a menu", () => {
     },
   );
 
+  test("leads to all commands of the same name, as in an inbox of heartbeats", () => {
+    const same = Array.from({ length: 9 }, (_, at) => ({
+      ...commandsOf("node:n1")[0]!,
+      id: `${at}`,
+    }));
+    expect(reachable(menuEntries(same))).toHaveLength(9);
+  });
+
   test("starts with the commands that a lesson chose", () => {
     const all = commandsOf("node:n1");
     const entries = menuEntries(all, all.slice(0, 1));

@@ -27,9 +27,9 @@ export function menuEntries(
 ): readonly MenuEntry[] {
   const all = withSubmenus(commands);
   const first = chosen === null ? mainEntries(all) : withSubmenus(chosen);
-  const names = new Set(first.map(entryName));
+  const keys = new Set(first.map(entryKey));
   const entries = all
-    .filter((entry) => !names.has(entryName(entry)))
+    .filter((entry) => !keys.has(entryKey(entry)))
     .sort((a, b) => Number(a.kind === "command") - Number(b.kind === "command"));
   return entries.length === 0 ? first : [...first, { kind: "submenu", submenu: MORE, entries }];
 }
@@ -91,8 +91,9 @@ export function startsSection(entries: readonly MenuEntry[], at: number): boolea
   return at > 0 && own !== previous && (earlier === previous || own === next);
 }
 
-const entryName = (entry: MenuEntry): string =>
-  entry.kind === "submenu" ? entry.submenu.name : entry.command.name;
+/** Two messages can have the same name, and a lesson can rename a command. */
+const entryKey = (entry: MenuEntry): string =>
+  entry.kind === "submenu" ? entry.submenu.name : `${entry.command.id} ${entry.command.name}`;
 
 export const entryText = (entry: MenuEntry): string =>
   entry.kind === "submenu" ? entry.submenu.short : (entry.command.short ?? entry.command.name);
