@@ -58,3 +58,13 @@ test("the URL keeps an experiment's sliders, and reports invalid ones", async ({
   await page.reload();
   await expect(rule).toHaveAttribute("aria-valuetext", "etcd");
 });
+
+test("the label of Isolate the leader fits at every width", async ({ cluster, page }) => {
+  await cluster.open("?seed=1042&paused=1");
+  const label = page.getByText("Isolate the leader");
+  for (const width of [320, 360, 600, 700, 768, 900, 1024, 1100, 1280]) {
+    await page.setViewportSize({ width, height: 900 });
+    const overflow = () => label.evaluate((text) => text.scrollWidth - text.clientWidth);
+    await expect.poll(overflow, `at ${width} px`).toBe(0);
+  }
+});
