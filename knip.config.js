@@ -49,6 +49,7 @@ export default {
         "host/program/guardProcess.ts",
         "host/program/pipeThread.ts",
         "host/program/searchThread.ts",
+        "host/testing/troubledRun.ts",
         "host/workshop/gradingProcess.ts",
       ],
       project: ["**/*.ts", "!dist/**", "!starters/**"],

@@ -20,7 +20,7 @@ test.describe("with one frame a second", () => {
     await page.goto("/?lessons");
     const frameMs = await page.evaluate(async () => {
       const firstMs = await new Promise(requestAnimationFrame);
-      return Number(await new Promise(requestAnimationFrame)) - Number(firstMs);
+      return (await new Promise(requestAnimationFrame)) - firstMs;
     });
     expect(frameMs).toBeGreaterThan(900);
   });

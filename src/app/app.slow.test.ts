@@ -1,39 +1,32 @@
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
 import { DEFAULT_RUN_OPTIONS, RELEASE } from "@chronik/core/sim";
 import { scriptedActions } from "@chronik/core/sim/actions";
 import type { LessonIntent, LessonState } from "../../ui/screens/lesson/lesson.ts";
 import type { Intent } from "../../ui/page.ts";
-import { App } from "./app.ts";
 import { lesson as firstVisit } from "../lessons/firstVisit.ts";
 import { loadLesson } from "../lessons/lessons.ts";
 import { Rehearsal } from "../lessons/play/rehearsal.ts";
 import { FakeWorker } from "../session/fakeWorker.ts";
 import type { FrameMessage } from "../session/protocol.ts";
-import { FakeTab } from "../testing/fakeTab.ts";
+import {
+  app,
+  copied,
+  frame,
+  frames,
+  lessonState,
+  nowUs,
+  openTabForEachTest,
+  reload,
+  search,
+  start,
+  startWith,
+  tab,
+  travel,
+  until,
+  workers,
+} from "../testing/runningApp.ts";
 
-const workers: FakeWorker[] = [];
-const copied: string[] = [];
-let tab: FakeTab;
-let app: App;
-let wallMs = 0;
-
-beforeEach(() => {
-  workers.length = 0;
-  copied.length = 0;
-  tab = new FakeTab();
-  // A returning user who has opened the Lab.
-  tab.stored.set("density", "lab");
-  vi.stubGlobal("navigator", {
-    clipboard: { writeText: (text: string) => Promise.resolve(copied.push(text)) },
-  });
-});
-
-afterEach(async () => {
-  // Links are built asynchronously and read `location`, so wait before removing the stubs.
-  await vi.dynamicImportSettled();
-  await new Promise((resolve) => setTimeout(resolve));
-  vi.unstubAllGlobals();
-});
+openTabForEachTest();
 
 describe("opening the page", () => {
   test("shows a running cluster, selects its leader and puts the seed in the URL", async () => {
@@ -239,39 +232,12 @@ test("a failed assertion shows the seed and a link, and the next run gets a new 
   expect(app.store.getState().scenario.seed).toBe(8);
 });
 
-const lessonState = () => app.store.pending().lesson;
 const lesson = (intent: LessonIntent): void => app.dispatch({ kind: "lesson", intent });
 const press = (kind: "act" | "continue" | "hint" | "retry"): Intent => ({
   kind: "lesson",
   intent: { kind },
 });
 const hint = () => lessonState()?.exercise?.hint;
-
-/** Renders frames until the lesson reaches this phase of this step. */
-async function until(phase: LessonState["phase"], step: number): Promise<void> {
-  await vi.dynamicImportSettled();
-  await new Promise((resolve) => setTimeout(resolve));
-  frame();
-  for (let count = 0; count < 8_000; count++) {
-    if (lessonState()?.phase === phase && lessonState()?.step === step) break;
-    frame();
-  }
-  expect(lessonState()).toMatchObject({ phase, step });
-}
-
-function frames(count: number): void {
-  for (let at = 0; at < count; at++) frame();
-}
-
-const nowUs = () => app.store.pending().world?.nowUs;
-const search = () => new URL(tab.url).search;
-
-/** Presses the browser's Back (-1) or Forward (1) button. */
-async function travel(by: -1 | 1): Promise<void> {
-  tab.go(by);
-  await app.start();
-  frames(3);
-}
 
 const NAME = "save-first-then-answer";
 const rehearsal = new Rehearsal(await loadLesson(NAME));
@@ -292,86 +258,6 @@ test("an experiment follows the exercise, leaves the Lab, and has its own histor
   await until("exercise", 2);
 });
 
-describe("navigation", () => {
-  const KILL: Intent = { kind: "act", action: { kind: "kill", node: 2 } };
-  const processOfN2 = () => app.store.pending().world?.nodes["n2"]?.process;
-
-  test("Back from a lesson returns to the Lab's time, branches and undo", async () => {
-    await start("?paused=1");
-    for (const intent of [
-      { kind: "seek", atUs: 3e6 },
-      KILL,
-      { kind: "runFor", spanUs: 3e6 },
-    ] as const) {
-      app.dispatch(intent);
-      frames(2);
-    }
-    app.dispatch({ kind: "navigate", to: `?lesson=${NAME}` });
-    await until("predict", 0);
-    await travel(-1);
-    expect([nowUs(), processOfN2(), app.store.pending().branch.name]).toEqual([
-      6e6,
-      "crashed",
-      "B",
-    ]);
-    app.dispatch({ kind: "undo" });
-    frames(2);
-    expect(processOfN2()).toBe("running");
-  });
-
-  test("the index pauses a run, and Back resumes it", async () => {
-    await start("");
-    app.dispatch({ kind: "navigate", to: { screen: "index" } });
-    expect(app.store.pending().playback.mode).toBe("paused");
-    await travel(-1);
-    expect(app.store.pending().playback.mode).toBe("live");
-  });
-
-  test("a reload during playback keeps the actions and the time", async () => {
-    await start("");
-    app.dispatch(KILL);
-    frames(2);
-    await expect.poll(() => tab.url).toContain("#run=");
-    const url = tab.url;
-    frames(400);
-    const leftAtUs = nowUs()!;
-    expect(tab.url).toBe(url);
-    await reload();
-    expect([processOfN2(), app.store.pending().problem]).toEqual(["crashed", null]);
-    expect(leftAtUs - nowUs()!).toBeLessThan(150_000);
-  });
-
-  test("another scenario starts with none of the previous run's state", async () => {
-    await start("?scenario=figure-8&select=log:n5");
-    app.dispatch({ kind: "recordDraft", part: { acks: "0", via: "n3" } });
-    app.dispatch({ kind: "openScenario", name: "three-brokers" });
-    await expect.poll(search).toBe("?seed=1042");
-    expect(app.store.pending()).toMatchObject({
-      world: null,
-      selection: null,
-      caption: "",
-      recordDraft: { acks: "all", via: "" },
-    });
-  });
-
-  test("a link of another release opens without its event's question, and says so", async () => {
-    vi.stubGlobal("fetch", async () => Response.json({}));
-    const run = btoa(JSON.stringify({ v: 1, seed: 7, options: {}, actions: [], at: 3e6 }));
-    await start(`?select=why:event:20@3000000&release=0.0.9#run=${run}`);
-    expect(app.store.pending()).toMatchObject({
-      selection: null,
-      world: { nowUs: 3e6 },
-      problem: { title: "This link asks about an event of release 0.0.9." },
-    });
-  });
-
-  test("an exercise whose actions are truncated starts over, and says so", async () => {
-    await start(`?lesson=${NAME}&step=exercise#run=AAAA`);
-    expect(lessonState()?.phase).toBe("exercise");
-    expect(app.store.pending().problem?.detail).toContain("The step starts over.");
-  });
-});
-
 describe("a lesson", () => {
   const first = rehearsal.step(0);
   const correct = first.answers.findIndex(({ isCorrect }) => isCorrect);
@@ -381,8 +267,7 @@ describe("a lesson", () => {
 
   test("asks nothing until its scene is ready", async () => {
     tab.push(`?lesson=${NAME}&step=1-result`);
-    app = new App(() => new FakeWorker(), true);
-    await app.start();
+    await startWith(() => new FakeWorker());
     expect(lessonState()).toMatchObject({ phase: "opening", question: null, verdict: null });
   });
 
@@ -716,8 +601,7 @@ describe("the first visit", () => {
     async (when) => {
       tab.push("?lesson=first-visit");
       const worker = new FakeWorker();
-      app = new App(() => worker, true);
-      await app.start();
+      await startWith(() => worker);
       const late: FrameMessage[] = [];
       const emit = vi.spyOn(worker, "emit");
       if (when !== "on screen") emit.mockImplementation((message) => void late.push(message));
@@ -733,26 +617,3 @@ describe("the first visit", () => {
     },
   );
 });
-
-async function start(path: string): Promise<void> {
-  tab.push(`https://example.org/play/${path}`);
-  await reload();
-}
-
-async function reload(): Promise<void> {
-  const create = (): FakeWorker => {
-    const worker = new FakeWorker();
-    workers.push(worker);
-    return worker;
-  };
-  app = new App(create, true);
-  await app.start();
-  frame();
-}
-
-/** Lets the workers catch up, then renders a frame. */
-function frame(): void {
-  for (const worker of workers) worker.work();
-  wallMs += 16;
-  app.tick(wallMs);
-}

@@ -1,0 +1,92 @@
+import { expect, test, vi } from "vitest";
+import type { Intent } from "../../ui/page.ts";
+import {
+  app,
+  frames,
+  lessonState,
+  nowUs,
+  openTabForEachTest,
+  reload,
+  search,
+  start,
+  tab,
+  travel,
+  until,
+} from "../testing/runningApp.ts";
+
+openTabForEachTest();
+
+const NAME = "save-first-then-answer";
+const KILL: Intent = { kind: "act", action: { kind: "kill", node: 2 } };
+const processOfN2 = () => app.store.pending().world?.nodes["n2"]?.process;
+
+test("Back from a lesson returns to the Lab's time, branches and undo", async () => {
+  await start("?paused=1");
+  for (const intent of [
+    { kind: "seek", atUs: 3e6 },
+    KILL,
+    { kind: "runFor", spanUs: 3e6 },
+  ] as const) {
+    app.dispatch(intent);
+    frames(2);
+  }
+  app.dispatch({ kind: "navigate", to: `?lesson=${NAME}` });
+  await until("predict", 0);
+  await travel(-1);
+  expect([nowUs(), processOfN2(), app.store.pending().branch.name]).toEqual([6e6, "crashed", "B"]);
+  app.dispatch({ kind: "undo" });
+  frames(2);
+  expect(processOfN2()).toBe("running");
+});
+
+test("the index pauses a run, and Back resumes it", async () => {
+  await start("");
+  app.dispatch({ kind: "navigate", to: { screen: "index" } });
+  expect(app.store.pending().playback.mode).toBe("paused");
+  await travel(-1);
+  expect(app.store.pending().playback.mode).toBe("live");
+});
+
+test("a reload during playback keeps the actions and the time", async () => {
+  await start("");
+  app.dispatch(KILL);
+  frames(2);
+  await expect.poll(() => tab.url).toContain("#run=");
+  const url = tab.url;
+  frames(400);
+  const leftAtUs = nowUs()!;
+  expect(tab.url).toBe(url);
+  await reload();
+  expect([processOfN2(), app.store.pending().problem]).toEqual(["crashed", null]);
+  expect(leftAtUs - nowUs()!).toBeLessThan(150_000);
+});
+
+test("another scenario starts with none of the previous run's state", async () => {
+  await start("?scenario=figure-8&select=log:n5");
+  app.dispatch({ kind: "recordDraft", part: { acks: "0", via: "n3" } });
+  app.dispatch({ kind: "openScenario", name: "three-brokers" });
+  await expect.poll(search).toBe("?seed=1042");
+  expect(app.store.pending()).toMatchObject({
+    world: null,
+    selection: null,
+    caption: "",
+    recordDraft: { acks: "all", via: "" },
+  });
+});
+
+test("a link of another release opens without its event's question, and says so", async () => {
+  vi.stubGlobal("fetch", async () => Response.json({}));
+  const run = btoa(JSON.stringify({ v: 1, seed: 7, options: {}, actions: [], at: 3e6 }));
+  await start(`?select=why:event:20@3000000&release=0.0.9#run=${run}`);
+  expect(app.store.pending()).toMatchObject({
+    selection: null,
+    world: { nowUs: 3e6 },
+    problem: { title: "This link asks about an event of release 0.0.9." },
+  });
+});
+
+test("an exercise whose actions are truncated starts over, and says so", async () => {
+  await start(`?lesson=${NAME}&step=exercise#run=AAAA`);
+  expect(lessonState()?.phase).toBe("exercise");
+  expect(app.store.pending().problem?.detail).toContain("The step starts over.");
+});
