@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { DEFAULT_RUN_OPTIONS, RELEASE } from "@chronik/core/sim";
 import { scriptedActions } from "@chronik/core/sim/actions";
-import type { LessonIntent, LessonState } from "../../ui/screens/lesson/lesson.ts";
+import type { LessonIntent } from "../../ui/screens/lesson/lesson.ts";
 import type { Intent } from "../../ui/page.ts";
 import { lesson as firstVisit } from "../lessons/firstVisit.ts";
 import { loadLesson } from "../lessons/lessons.ts";
