@@ -20,6 +20,7 @@ import {
   watch,
 } from "./pageBrowser.ts";
 import { measureExperiments } from "./pageExperiments.ts";
+import { measureFrames } from "./pageFrames.ts";
 import { measureLoad } from "./pageLoad.ts";
 import { paceMs } from "./pace.ts";
 import {
@@ -51,18 +52,20 @@ const RUNS_MAX = 4;
 /** The default length of the run that is scrubbed. */
 const EVENTS = 1_000_000;
 
-const USAGE = `Usage: npm run bench -- page [NAME...] [--quick] [--dist DIR] [--json]
+const USAGE = `Usage: npm run bench -- page [NAME...] [--quick] [--dist DIR] [--base DIR] [--json]
 Builds the page and measures it in a headless Chromium.
-  NAME        load, story, scenes, lab, paper, experiments, workshop, calm, busy, heap or scrub (default: all)
+  NAME        load, frames, story, scenes, lab, paper, experiments, workshop, calm, busy, heap or scrub (default: all)
   --quick     watch the heap for one minute instead of ten
   --events N  number of events in the scrubbed run (default: 1000000)
   --dist DIR  measure an existing build
+  --base DIR  compare the frames with those of another build
   --json      print JSON instead of a table
 `;
 
 interface Setting {
   readonly browser: Browser;
   readonly server: PageServer;
+  readonly base: PageServer | undefined;
   readonly quick: boolean;
   readonly events: number;
 }
@@ -71,6 +74,7 @@ type Part = (setting: Setting) => Promise<readonly Figure[]>;
 
 const PARTS: Readonly<Record<string, Part>> = {
   load: ({ browser, server }) => measureLoad(browser, server),
+  frames: ({ browser, server, base }) => measureFrames(browser, server.origin, base?.origin),
   story: ({ browser, server }) => measureStory(browser, server.origin),
   scenes: ({ browser, server }) => measureScenes(browser, server.origin),
   lab: ({ browser, server }) => measureLab(browser, server.origin),
@@ -91,6 +95,7 @@ export async function measurePage(args: readonly string[]): Promise<void> {
       quick: { type: "boolean", default: false },
       events: { type: "string", default: String(EVENTS) },
       json: { type: "boolean", default: false },
+      base: { type: "string" },
       dist: { type: "string" },
     },
   });
@@ -103,18 +108,21 @@ export async function measurePage(args: readonly string[]): Promise<void> {
   const names = positionals.length === 0 ? Object.keys(PARTS) : positionals;
   const folder =
     values.dist === undefined ? await buildPage() : existingFolder("bench", values.dist);
+  const base =
+    values.base === undefined ? undefined : await servePage(existingFolder("bench", values.base));
   const server = await servePage(folder);
   const browser = await launchBrowser();
   const pace = { what: "reference workload", unit: "ms" };
   const figures: Figure[] = [{ ...pace, value: await paceMs(browser) }];
   for (const name of names) {
     showProgress(`${name} ...`);
-    const setting = { browser, server, events, quick: values.quick };
+    const setting = { browser, server, base, events, quick: values.quick };
     figures.push(...(await undisturbed(PARTS[name]!, setting)));
   }
   showProgress("");
   await browser.close();
   server.close();
+  base?.close();
   console.log(values.json ? JSON.stringify(figures) : tableOfFigures(figures));
 }
 

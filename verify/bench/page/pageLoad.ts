@@ -7,6 +7,7 @@ import type { Figure } from "./pageTable.ts";
 const VISITS = 5;
 const ROUND_TRIP_MS = 40;
 const FIRST_PAINT_MS_MAX = 500;
+const FIRST_PICTURE_MS_MAX = 1_500;
 
 interface Network {
   readonly megabits: number;
@@ -23,16 +24,19 @@ interface Mode {
   readonly path: string;
   /** Matches once the cluster is running on screen. */
   readonly selector: string;
+  /** Matches once the nodes are drawn, if that happens earlier. */
+  readonly picture?: string;
 }
 
 const MODES: readonly Mode[] = [
   { name: "Lab", path: "/?seed=1042", selector: '[aria-label*=", leader of term "]' },
   // The introductory lesson starts before the first election.
-  { name: "Story", path: "/", selector: '[aria-label^="n1, "]' },
+  { name: "Story", path: "/", selector: '[aria-label^="n1, "]', picture: ".mark-node" },
 ];
 
 interface Visit {
   readonly paintMs: number;
+  readonly pictureMs: number;
   readonly runningMs: number;
   readonly bytes: number;
 }
@@ -63,6 +67,14 @@ export async function measureLoad(
           max: network.runningMsMax,
         },
       );
+      if (mode.picture === undefined) continue;
+      const value = median(visits, (each) => each.pictureMs)!;
+      figures.push({
+        what: `${where}: first picture`,
+        value,
+        unit: "ms",
+        max: FIRST_PICTURE_MS_MAX,
+      });
     }
     figures.push({ what: `${mode.name}: downloaded`, value: bytes / 1_000, unit: "kB" });
   }
@@ -72,7 +84,7 @@ export async function measureLoad(
 async function visit(
   browser: Browser,
   server: PageServer,
-  { path, selector }: Mode,
+  { path, selector, picture = selector }: Mode,
   { megabits }: Network,
 ): Promise<Visit> {
   const page = await openWindow(browser, { serviceWorkers: "block" });
@@ -87,13 +99,16 @@ async function visit(
   });
   server.takeSent();
   await page.goto(`${server.origin}${path}`, { waitUntil: "commit" });
-  const runningMs = await page.evaluate(shownAtMs, selector);
+  const [pictureMs, runningMs] = await Promise.all([
+    page.evaluate(shownAtMs, picture),
+    page.evaluate(shownAtMs, selector),
+  ]);
   const paintMs = await page.evaluate(
     () => performance.getEntriesByName("first-contentful-paint")[0]?.startTime ?? Number.NaN,
   );
   await page.context().close();
   const sent = server.takeSent();
-  return { paintMs, runningMs, bytes: sent.reduce((sum, file) => sum + file.bytes, 0) };
+  return { paintMs, pictureMs, runningMs, bytes: sent.reduce((sum, file) => sum + file.bytes, 0) };
 }
 
 /**
