@@ -1,3 +1,4 @@
+import type { Locator } from "@playwright/test";
 import { expect, test, type Cluster } from "./cluster.ts";
 import { openMenu, settled } from "./input.ts";
 
@@ -66,6 +67,38 @@ test("switching between selections keeps the diagram in place, with no horizonta
     expect(overflow).toBeLessThanOrEqual(0);
   }
 });
+
+test("five nodes and two clients fit, also above Metrics and a scene", async ({
+  cluster,
+  page,
+}) => {
+  const button = (name: string): Locator => page.getByRole("button", { name, exact: true });
+  await cluster.open("?scenario=five-brokers&paused=1&select=clients");
+  for (const name of ["Start producer", "Start consumer", "Close the tools"]) {
+    await button(name).tap();
+  }
+  await cluster.kill("n2");
+  await expect(button("Try Raft as in the paper")).toBeInViewport({ ratio: 1 });
+  const labels = page.locator(".cluster-label :is(.mark-row, button), .ring .mark-pill > rect");
+  await page.keyboard.press("m");
+  await expect(button("Reset baseline")).toBeVisible();
+  await expect(button("Send a record")).toBeInViewport({ ratio: 1 });
+  await expect.poll(() => labels.evaluateAll(overlapping)).toEqual([]);
+  await cluster.runCommand("Show the Log scene");
+  await expect.poll(() => labels.evaluateAll(overlapping)).toEqual([]);
+});
+
+/** Runs in the page. Lists the pairs of elements that share more than an edge. */
+function overlapping(elements: readonly Element[]): string[] {
+  return elements.flatMap((one, at) =>
+    elements.slice(at + 1).flatMap((other) => {
+      const [a, b] = [one.getBoundingClientRect(), other.getBoundingClientRect()];
+      const width = Math.min(a.right, b.right) - Math.max(a.left, b.left);
+      const height = Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top);
+      return width > 1 && height > 1 ? [`${one.textContent} and ${other.textContent}`] : [];
+    }),
+  );
+}
 
 async function openPhone(cluster: Cluster): Promise<void> {
   await cluster.page.goto("/?seed=1042");

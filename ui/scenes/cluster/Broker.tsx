@@ -8,6 +8,7 @@ import { conditionOf } from "../marks/condition.ts";
 import { Label } from "../marks/Label.tsx";
 import { Pennant } from "../marks/Pennant.tsx";
 import { Replica } from "../marks/Replica.tsx";
+import { MARGIN, TIGHT_OVERHANG } from "./clusterLayout.ts";
 import type { LabLayout, Seat } from "./clusterLayout.ts";
 import { isUp, isVoter } from "./group.ts";
 import { roleLine, stateLine, termLine } from "./memberWords.ts";
@@ -62,17 +63,19 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
         Restart
       </button>
     ) : null;
-  const { radius, outline, isLow, lineCount } = layout;
+  const { radius, outline, isLow, isTight, lineCount } = layout;
   const isButtonApart = isLow && seat.side === "below";
-  // The button takes the place of a third line, or of the only one.
-  const room = lineCount - (restart !== null && !isButtonApart && lineCount !== 2 ? 1 : 0);
+  // The button takes the place of the last line, unless there are two with room below them.
+  const replacesLine = restart !== null && !isButtonApart && (isTight || lineCount !== 2);
+  const room = lineCount - (replacesLine ? 1 : 0);
+  const labelRise = layout.labelRise + (replacesLine && isTight ? TIGHT_OVERHANG : 0);
   const outward = seat.x > layout.ring.width / 2 ? 1 : -1;
   const isTop = seat === layout.seats[0];
   return (
     <RingNode
       node={node}
       seat={seat}
-      layout={layout}
+      layout={{ ...layout, labelRise }}
       lines={linesOf(node, leads, room, props)}
       footer={isButtonApart ? null : restart}
       showsTimer={!isReplica}
@@ -103,7 +106,7 @@ export const Broker = memo(function Broker(props: BrokerProps): ReactNode {
           y={-outline - 4}
           anchor="middle"
           edge="bottom"
-          within={[4 - seat.x, layout.ring.width - seat.x - 4]}
+          within={[MARGIN - seat.x, layout.ring.width - seat.x - MARGIN]}
         >
           {restart}
         </Label>

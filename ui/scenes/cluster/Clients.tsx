@@ -4,6 +4,7 @@ import { usePage, useView } from "../../pageContext.ts";
 import { Actionable } from "../marks/Actionable.tsx";
 import { Arrow } from "../marks/Arrow.tsx";
 import { Label } from "../marks/Label.tsx";
+import { MARGIN } from "./clusterLayout.ts";
 import type { LabLayout } from "./clusterLayout.ts";
 import { laneOf } from "./lanes.ts";
 import type { End } from "./lanes.ts";
@@ -17,12 +18,15 @@ export function clientEnds(layout: LabLayout, clients: readonly string[]): Recor
   const { box, seats, outline, ring } = layout;
   const half = WIDTH / 2;
   const pitch = 2 * half + 8;
-  const left = Math.max(half + 4, seats[0]!.x - outline - 38 - half);
+  const wanted = seats[0]!.x - outline - 38 - half;
+  const left = Math.max(half + MARGIN, wanted);
   const last = Math.max(0, Math.floor((ring.width - left - half) / pitch));
   const clearance = 2 * outline + (seats[0]!.side === "above" ? 4 * box.text : 0);
   const y = Math.max(CLIENT_ROW / 2, seats[0]!.y - clearance - CLIENT_ROW / 2);
+  // Pushed toward the top node, the client rises to leave room for its arrow.
+  const rise = Math.min(outline, 2 * (left - wanted));
   // With more nodes, the last one's label needs the room.
-  const lift = seats[0]!.side === "above" ? 2.2 * outline : seats.length > 3 ? outline / 2 : 0;
+  const lift = seats[0]!.side === "above" ? 2.2 * outline : seats.length > 3 ? outline / 2 : rise;
   const endOf = (at: number): End =>
     at === 0
       ? { x: left, y: seats[0]!.y - lift, gap: half }
@@ -46,7 +50,7 @@ export function Clients({ layout, names, ends }: ClientsProps): ReactNode {
   const [from, to] = own && broker ? laneOf(own, broker, 6) : [];
   const all = Object.entries(ends);
   return (
-    <>
+    <g className={all.length > 1 ? "has-client-row" : undefined}>
       {from && to ? <Arrow from={[from.x, from.y]} to={[to.x, to.y]} tone="client" /> : null}
       {all.map(([name, end]) => {
         const [first, ...more] = all.filter(([, { x, y }]) => x === end.x && y === end.y);
@@ -54,7 +58,7 @@ export function Clients({ layout, names, ends }: ClientsProps): ReactNode {
           <Pill key={name} name={name} at={end} em={layout.box.text} more={more.length} />
         ) : null;
       })}
-    </>
+    </g>
   );
 }
 

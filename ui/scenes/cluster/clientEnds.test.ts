@@ -12,3 +12,9 @@ test.each([230, 300, 400, 500])(
     }
   },
 );
+
+test("the first client keeps clear of the edge of the narrowest ring", () => {
+  const layout = labLayout(340, 500, { nodeCount: 3, isSmall: false, top: 0 });
+  const { x, gap } = clientEnds(layout, ["c1"])["c1"]!;
+  expect(x - gap).toBeGreaterThanOrEqual(12);
+});

@@ -95,6 +95,8 @@ export interface LabLayout extends RingLayout {
   readonly isCrowded: boolean;
   /** A label below a node has no room for a button or a third line. */
   readonly isLow: boolean;
+  /** The labels are so close that a button must replace a line. */
+  readonly isTight: boolean;
 }
 
 interface LabContents {
@@ -107,9 +109,13 @@ interface LabContents {
 
 export const isCrowded = (nodeCount: number): boolean => nodeCount > 5;
 
+/** The least distance from a pill or a button to the side of the ring. */
+export const MARGIN = 12;
 const LOW_BELOW = 340;
 const WIDE_FROM = 540;
 const BUTTON_HEIGHT = 34;
+/** How far a tight label with a button extends beyond two lines, at each end. */
+export const TIGHT_OVERHANG = 8;
 
 export function labLayout(width: number, height: number, contents: LabContents): LabLayout {
   const { nodeCount, isSmall, top } = contents;
@@ -123,12 +129,14 @@ export function labLayout(width: number, height: number, contents: LabContents):
     : { width, height, small: 12, text: 13, large: 14 };
   const line = LINE * box.text;
   const isStacked = width < WIDE_FROM && (isFew ? !isSmall && ring.height > 200 : !isLow);
+  const isTight = isLow && !isFew && !isMany;
+  const buttonHeight = isLow && isStacked ? 0 : isTight ? TIGHT_OVERHANG : BUTTON_HEIGHT;
   const largest = (isFew ? 37 : isMany ? 21 : 28) * (isSmall && isFew ? 0.63 : 1);
   const layout = seated(ring, box.text, {
     nodeCount,
     radius: Math.max(13, Math.min(largest, ring.height / (isFew ? 9 : isMany ? 17 : 13))),
     lineCount: isLow && isMany ? 1 : isMany || (isLow && (isStacked || !isFew)) ? 2 : 3,
-    labelHeight: (isMany ? line : 2 * line) + (isLow && isStacked ? 0 : BUTTON_HEIGHT),
+    labelHeight: (isMany ? line : 2 * line) + buttonHeight,
     labelRise: isLow && isMany ? line / 2 : line,
     labelWidth: 7.4 * box.text,
     isStacked: (at) => (at === 0 ? isMany || (isStacked && nodeCount > 4) : isStacked),
@@ -136,7 +144,7 @@ export function labLayout(width: number, height: number, contents: LabContents):
     stackedMargin: isFew ? 0.23 * width : Math.max(4.4 * box.text, 0.155 * width),
     spanMax: width * (!isFew ? 0.74 : isSmall ? 0.28 : 0.54),
   });
-  return { ...layout, box, isCrowded: isMany, isLow };
+  return { ...layout, box, isCrowded: isMany, isLow, isTight };
 }
 
 interface Seating extends Pick<RingLayout, "radius" | "labelRise" | "lineCount"> {
