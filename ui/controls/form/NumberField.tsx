@@ -4,16 +4,14 @@ interface NumberFieldProps {
   readonly min: number;
   readonly max: number;
   readonly onChange: (value: number) => void;
-  readonly id?: string;
 }
 
 /** An integer field. The browser enforces the bounds. */
-export function NumberField({ label, value, min, max, onChange, id }: NumberFieldProps) {
+export function NumberField({ label, value, min, max, onChange }: NumberFieldProps) {
   return (
     <label className="field number">
       <span className="quiet">{label}</span>
       <input
-        id={id}
         type="number"
         value={value}
         min={min}

@@ -5,6 +5,7 @@ import { usePage, useView } from "../../pageContext.ts";
 import { SPEEDS, speedAtStep, speedStep, speedText } from "./speedSteps.ts";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import { Popover } from "../bar/Popover.tsx";
+import { Toggle } from "../form/Toggle.tsx";
 import { Clock } from "./Clock.tsx";
 import { playDisabledReason, playIntent } from "./playButton.ts";
 import { moveSlider } from "./sliderKeys.ts";
@@ -148,18 +149,12 @@ function PlaybackOptions(): ReactNode {
             textOf={(unit) => STEP_NAMES[unit]}
             onChoose={(unit) => dispatch({ kind: "setStepBy", unit })}
           />
-          <label
-            className="toggle"
+          <Toggle
+            label="Auto-slow"
             title="Slow down for elections, data loss and invariant violations"
-          >
-            Auto-slow
-            <input
-              type="checkbox"
-              role="switch"
-              checked={autoSlow}
-              onChange={() => dispatch({ kind: "setAutoSlow", on: !autoSlow })}
-            />
-          </label>
+            isOn={autoSlow}
+            onChange={(on) => dispatch({ kind: "setAutoSlow", on })}
+          />
         </>
       )}
     </div>

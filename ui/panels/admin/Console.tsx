@@ -4,6 +4,7 @@ import type { ReactNode } from "react";
 import { usePage, useView } from "../../pageContext.ts";
 import { Form } from "../../controls/form/Form.tsx";
 import { reveal } from "../../shared/frame.ts";
+import { TableHead } from "../../shared/TableHead.tsx";
 
 /** Runs one admin command at a time. */
 export function Console() {
@@ -106,15 +107,7 @@ function AdminResponse({ response }: { response: AdminAnswerView }) {
       )}
       {response.rows.length === 0 ? null : (
         <table className="facts-table code" aria-label={`Response to ${response.command}`}>
-          <thead>
-            <tr>
-              {response.columns.map((column) => (
-                <th key={column} scope="col">
-                  {column}
-                </th>
-              ))}
-            </tr>
-          </thead>
+          <TableHead columns={response.columns} />
           <tbody>
             {response.rows.map((row, at) => (
               <tr key={at}>

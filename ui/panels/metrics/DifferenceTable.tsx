@@ -1,6 +1,7 @@
 import { countText } from "../../shared/countText.ts";
 import { isDifferent } from "./differences.ts";
 import type { ComparedCell, ComparedRow } from "./differences.ts";
+import { TableHead } from "../../shared/TableHead.tsx";
 
 interface DifferenceTableProps {
   readonly label: string;
@@ -13,16 +14,7 @@ interface DifferenceTableProps {
 export function DifferenceTable({ label, heading = label, columns, rows }: DifferenceTableProps) {
   return (
     <table aria-label={label}>
-      <thead>
-        <tr>
-          <th scope="col">{heading}</th>
-          {columns.map((column) => (
-            <th key={column} scope="col">
-              {column}
-            </th>
-          ))}
-        </tr>
-      </thead>
+      <TableHead columns={[heading, ...columns]} />
       <tbody>
         {rows.map(({ name, cells }) => (
           <tr key={name}>

@@ -16,6 +16,7 @@ import {
 import { DifferenceTable } from "./DifferenceTable.tsx";
 import { LogSizes } from "./LogSizes.tsx";
 import { metricRows } from "./metrics.ts";
+import { TableHead } from "../../shared/TableHead.tsx";
 
 /** Compares the displayed state with another branch at the same time, or else with a baseline. */
 export function MetricsPanel(): ReactNode {
@@ -134,15 +135,7 @@ function Tables({ other, mine, titles }: TablesProps): ReactNode {
   return (
     <>
       <table className="metrics-totals" aria-label="Totals">
-        <thead>
-          <tr>
-            {["Totals", ...titles, "change"].map((title, at) => (
-              <th key={at} scope="col">
-                {title}
-              </th>
-            ))}
-          </tr>
-        </thead>
+        <TableHead columns={["Totals", ...titles, "change"]} />
         <tbody>
           {metricRows(other, mine).map(({ name, was, now, change }) => (
             <tr key={name}>

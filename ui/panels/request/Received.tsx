@@ -1,6 +1,7 @@
 import type { ReceivedView } from "@chronik/core/view";
 import { usePage, useView } from "../../pageContext.ts";
 import { formatSeconds, spanText } from "../../shared/timeText.ts";
+import { TableHead } from "../../shared/TableHead.tsx";
 
 const NOTHING: readonly ReceivedView[] = [];
 
@@ -21,14 +22,7 @@ export function Received({ title, other }: ReceivedProps) {
         <p className="small quiet">No requests yet.</p>
       ) : (
         <table className="facts-table small">
-          <thead>
-            <tr>
-              <th>time</th>
-              <th>{other}</th>
-              <th>request</th>
-              <th>response</th>
-            </tr>
-          </thead>
+          <TableHead columns={["time", other, "request", "response"]} />
           <tbody>
             {received.toReversed().map((one) => (
               <tr key={one.id}>

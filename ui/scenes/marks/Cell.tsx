@@ -23,8 +23,6 @@ interface CellProps {
   readonly text?: string | readonly string[] | undefined;
   /** Defaults to a size that suits the cell. */
   readonly textSize?: number | undefined;
-  /** The distance of `text` from the left edge. Default: centered. */
-  readonly textStart?: number | undefined;
   /** Small text before `text`, such as "term". Dropped if it does not fit. */
   readonly prefix?: string | undefined;
   /** Small text below `text`, such as "lost". Dropped if it does not fit. */
@@ -64,7 +62,7 @@ export const Cell = memo(function Cell(props: CellProps): ReactNode {
 });
 
 function CellText(props: CellProps & { readonly room: number }): ReactNode {
-  const { width, height, room, text = "", prefix = "", note = "", textStart } = props;
+  const { width, height, room, text = "", prefix = "", note = "" } = props;
   const { small } = useSceneBox();
   const [texts, notes] = [[text].flat(), [note].flat().filter((each) => each !== "")];
   const longest = texts[0] ?? "";
@@ -74,7 +72,7 @@ function CellText(props: CellProps & { readonly room: number }): ReactNode {
   const shrunk = suiting * Math.min(1, (SHORT + 1) / longest.length);
   const size = Math.max(small, props.textSize ?? Math.floor(shrunk));
   const hasNote = notes.length > 0 && (longest === "" ? 0 : size) + small * 1.2 + 8 <= height;
-  if (longest.length <= SHORT && prefix === "" && !hasNote && textStart === undefined)
+  if (longest.length <= SHORT && prefix === "" && !hasNote)
     return longest === "" ? null : (
       <ShapeText x={width / 2} y={height / 2} size={size} isStrong>
         {longest}
@@ -82,9 +80,9 @@ function CellText(props: CellProps & { readonly room: number }): ReactNode {
     );
   return (
     <Label
-      x={textStart ?? width / 2}
+      x={width / 2}
       y={height / 2}
-      anchor={textStart === undefined ? "middle" : "start"}
+      anchor="middle"
       width={room}
       size={size}
       className="is-tight"

@@ -1,10 +1,8 @@
+import { Drawing } from "../../shared/glyph/Icon.tsx";
+
 /** Icons used only on the lesson index. */
 export function LearnIcon({ name }: { name: keyof typeof PATHS }) {
-  return (
-    <svg className="icon" viewBox="0 0 16 16" width="16" height="16" aria-hidden="true">
-      <path d={PATHS[name]} />
-    </svg>
-  );
+  return <Drawing shape={[PATHS[name]]} />;
 }
 
 const PATHS = {

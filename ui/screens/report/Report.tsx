@@ -19,7 +19,7 @@ export function Report() {
     return (
       <>
         <ReportExplanation />
-        <main className="scene-column report-scene">
+        <main className="scene-column">
           <Ring replicasOf={strip?.partition} />
         </main>
         <StoryTime />

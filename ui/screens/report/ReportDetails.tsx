@@ -5,6 +5,7 @@ import { Link } from "../lesson/Link.tsx";
 import { usePage } from "../../pageContext.ts";
 import { formatSeconds } from "../../shared/timeText.ts";
 import { useSize } from "../../shared/hooks/useSize.ts";
+import { TableHead } from "../../shared/TableHead.tsx";
 
 /** Below this width, a table of seven columns is unreadable, so partitions are described in sentences. */
 const TABLE_FROM = 600;
@@ -118,15 +119,7 @@ const COLUMNS = [
 function ProgressTable({ partitions }: Pick<ReportGroup, "partitions">) {
   return (
     <table className="report-progress">
-      <thead>
-        <tr>
-          {COLUMNS.map((column) => (
-            <th key={column} scope="col">
-              {column}
-            </th>
-          ))}
-        </tr>
-      </thead>
+      <TableHead columns={COLUMNS} />
       <tbody>
         {partitions.map((progress) => (
           <tr key={partitionName(progress)}>
