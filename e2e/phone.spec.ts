@@ -78,7 +78,7 @@ test("five nodes and two clients fit, also above Metrics and a scene", async ({
     await button(name).tap();
   }
   await cluster.kill("n2");
-  await expect(button("Try Raft as in the paper")).toBeInViewport({ ratio: 1 });
+  await expect(button("Try plain Raft")).toBeInViewport({ ratio: 1 });
   const labels = page.locator(".cluster-label :is(.mark-row, button), .ring .mark-pill > rect");
   await page.keyboard.press("m");
   await expect(button("Reset baseline")).toBeVisible();

@@ -87,11 +87,9 @@ export function Events({ isTab }: EventsProps): ReactNode {
           {hasDiagram ? "Hide the space-time diagram" : "Show the space-time diagram"}
         </button>
       ) : null}
-      {events.length === 0 && text !== "" ? (
-        <p className="quiet" role="status">
-          No recent event matches “{text}”.
-        </p>
-      ) : null}
+      <p className="quiet" role="status">
+        {events.length === 0 && text !== "" ? `No recent event matches “${text}”.` : ""}
+      </p>
       <ol>
         {events.map((event, at) => (
           <li key={event.id} className="offers-why">

@@ -96,7 +96,8 @@ function OptionField({ option, value, onChange }: OptionFieldProps) {
 /** The response to the last CreateTopics request. */
 function LastResponse() {
   const request = useView(lastCreation);
-  if (request === null) return null;
+  // The live region must exist before its text.
+  if (request === null) return <p className="hidden-text" role="status" />;
   const response = responseText(request) ?? "no response yet";
   const failed = request.state === "error" || request.state === "unanswered";
   return (

@@ -29,7 +29,7 @@ export function OtherScenario(): ReactNode {
   return usesIsr ? (
     <p className="board-other">
       {hasSent ? <span>In ISR mode, followers fetch a record, so it bypasses Raft.</span> : null}{" "}
-      {link("paper", "Try Raft as in the paper")}
+      {link("paper", "Try plain Raft")}
     </p>
   ) : null;
 }
