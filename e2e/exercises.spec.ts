@@ -180,5 +180,8 @@ async function letTimeRun(page: Page, seconds: number): Promise<void> {
   const [before] = await clock.allTextContents();
   if (before === undefined) return;
   await runInPalette(page, `Run for ${seconds.toFixed(3)} s`);
-  await expect(clock.getByText(before, { exact: true })).toHaveCount(0);
+  // A playing clock shows only tenths, so the text also changes when it merely pauses.
+  const isBehind = (text: string): boolean =>
+    parseFloat(text) < parseFloat(before) + seconds - 0.002;
+  await expect.poll(async () => (await clock.allTextContents()).filter(isBehind)).toEqual([]);
 }

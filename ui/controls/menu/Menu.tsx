@@ -70,6 +70,10 @@ function OpenMenu({ own, of, submenu, at, onPerform, onClose }: OpenMenuProps) {
     (opener ?? items[opened === null ? 0 : 1])?.focus({ preventScroll: true });
     previous.current = opened;
   }, [opened]);
+  // As the run changes, the focused item may move to the other side of "More…".
+  useLayoutEffect(() => {
+    if (document.activeElement === document.body) root.current?.focus({ preventScroll: true });
+  });
 
   const choose = (entry: MenuEntry): void => {
     if (entry.kind === "submenu") {

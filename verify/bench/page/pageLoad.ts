@@ -31,7 +31,7 @@ interface Mode {
 const MODES: readonly Mode[] = [
   { name: "Lab", path: "/?seed=1042", selector: '[aria-label*=", leader of term "]' },
   // The introductory lesson starts before the first election.
-  { name: "Story", path: "/", selector: '[aria-label^="n1, "]', picture: ".mark-node" },
+  { name: "Introduction", path: "/", selector: '[aria-label^="n1, "]', picture: ".mark-node" },
 ];
 
 interface Visit {

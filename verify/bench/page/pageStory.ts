@@ -12,8 +12,17 @@ export async function measureStory(browser: Browser, origin: string): Promise<re
   const leaderAtMs = await page.evaluate(() => performance.now());
   await page.context().close();
   return [
-    { what: "Story: time to first leader", value: leaderAtMs / 1_000, unit: "s", min: 8, max: 15 },
-    await slowed(browser, origin, { what: "Story, CPU 4x slower: frames per second", min: 55 }),
+    {
+      what: "Introduction: time to first leader",
+      value: leaderAtMs / 1_000,
+      unit: "s",
+      min: 8,
+      max: 15,
+    },
+    await slowed(browser, origin, {
+      what: "Introduction, CPU 4x slower: frames per second",
+      min: 55,
+    }),
     await slowed(browser, `${origin}/?seed=1042`, {
       what: "Lab, CPU 4x slower: frames per second",
       min: 55,
