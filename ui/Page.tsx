@@ -23,14 +23,14 @@ const EmbedBody = lazyWithFallback(
   async () => (await import("./screens/embed/EmbedBody.tsx")).EmbedBody,
 );
 
-const GRIDS: Readonly<Record<ScreenName, string>> = {
-  index: "story",
-  lesson: "story",
-  experiment: "story",
-  report: "story",
-  lab: "lab",
-  workshop: "workshop",
-  nodeRun: "nodeRun",
+const SCREENS: Readonly<Record<ScreenName, { readonly grid: string; readonly noun: string }>> = {
+  index: { grid: "story", noun: "the lessons" },
+  lesson: { grid: "story", noun: "the lesson" },
+  experiment: { grid: "story", noun: "the experiment" },
+  report: { grid: "story", noun: "the report" },
+  lab: { grid: "lab", noun: "the Lab" },
+  workshop: { grid: "workshop", noun: "the Workshop" },
+  nodeRun: { grid: "nodeRun", noun: "the recording" },
 };
 
 /** The root component. It handles layout only; each child subscribes to the state it shows. */
@@ -42,20 +42,24 @@ export function Page() {
   const hasProblem = useView((state) => state.problem !== null);
   const isEdited = useView((state) => state.editedCode !== null && isInLab(state));
   const hasCaption = useView((state) => state.caption !== "" && isInLab(state));
-  useArrival(useView(selectScreen) === screen);
+  const wanted = useView(selectScreen);
+  const loading =
+    useView((state) => state.loading) ?? (wanted === screen ? null : SCREENS[wanted].noun);
+  useArrival(wanted === screen);
   const dialog = useStore(dialogStore);
   useBrushing();
   useFileDrop();
   const Dialog = dialog === null ? null : DIALOGS[dialog];
-  const grid = embed === null ? GRIDS[screen] : "embed";
+  const grid = embed === null ? SCREENS[screen].grid : "embed";
   return (
-    <div className={`app ${grid}${isPhone ? " phone" : ""}`}>
+    <div className={`app ${grid}${isPhone ? " phone" : ""}`} aria-busy={loading !== null}>
       <Definitions />
       <Interaction />
       {isEdited ? <EditedCode /> : hasProblem ? <Problem /> : null}
       {hasCaption ? <Caption /> : null}
       {embed !== null ? <EmbedBody panels={embed} /> : Screen === undefined ? null : <Screen />}
       {Dialog === null ? null : <Dialog onClose={closeDialog} />}
+      {loading === null ? null : <p className="loading-note">Opening {loading}…</p>}
       <Toast />
     </div>
   );

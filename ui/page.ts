@@ -24,6 +24,8 @@ export interface PageState {
   readonly route: Route;
   /** A new object whenever another screen or run is shown, and null on the first. Back and Forward are not `isNew`. */
   readonly arrival: { readonly isNew: boolean } | null;
+  /** The name of a lesson or a run that is loading while the previous screen is still shown. */
+  readonly loading: string | null;
   /** Null until the worker sends its first frame. */
   readonly world: WorldView | null;
   /** The status line. During playback, each text stays long enough to be read. */
@@ -35,6 +37,8 @@ export interface PageState {
   readonly branch: BranchState;
   /** The caption of a shared run, exactly as typed; "" if there is none. */
   readonly caption: string;
+  /** The caption that the user has closed. */
+  readonly closedCaption: string;
   /** What the Lab shows instead of the overview, or null. */
   readonly selection: Selection | null;
   /** The selections that the current one was opened on top of. Escape returns to the last. */
@@ -297,7 +301,7 @@ export type Intent =
   /** Starts a branch in the past without an action. Later events stay on the old branch. */
   | { readonly kind: "fork" }
   | { readonly kind: "undo" }
-  | { readonly kind: "dismissToast" | "dismissProblem" };
+  | { readonly kind: "dismissToast" | "dismissCaption" | "dismissProblem" };
 
 /** A record whose partition is chosen by its key. */
 export type ProduceByKey = Omit<ActionOf<"produce">, "partition"> & { readonly partition: null };

@@ -1,7 +1,7 @@
 import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
 import { RUN_OPTIONS, runOptionsError } from "@chronik/core/sim/actions";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";
-import type { PagePort } from "../../ui/pageContext.ts";
+import type { NodeRunPlayer, PagePort } from "../../ui/pageContext.ts";
 import { CHAPTERS } from "../lessons/lessons.ts";
 import { writeNotes } from "../lessons/writeNotes.ts";
 import { Navigator } from "../navigation/navigator.ts";
@@ -39,8 +39,13 @@ export class App implements PagePort {
     (await import("../workshop/openWorkshop.ts")).openWorkshop(this, (shown) =>
       this.#showToast(shown),
     );
-  readonly playNodeRun: PagePort["playNodeRun"] = (replay) =>
-    createNodePlayer(replay, this.store.getState());
+  readonly playNodeRun: PagePort["playNodeRun"] = (replay) => {
+    const player = this.#nodePlayers.get(replay) ?? createNodePlayer(replay, this.store.getState());
+    this.#nodePlayers.set(replay, player);
+    return player;
+  };
+  /** Back finds a recording at the time at which it was left. */
+  readonly #nodePlayers = new WeakMap<object, NodeRunPlayer>();
   readonly #runner: Runner;
   readonly #navigator: Navigator;
   #toastCount = 0;

@@ -8,6 +8,7 @@ import { readAutoSlow, readProgress, readShowsRoutine, readTheme } from "./setti
 type Lasting =
   | "route"
   | "arrival"
+  | "loading"
   | "embed"
   | "boot"
   | "playback"
@@ -23,6 +24,7 @@ export function initialState(): PageState {
     ...readProgress(),
     route: { screen: "lab" },
     arrival: null,
+    loading: null,
     embed: null,
     boot: "loading",
     playback: {
@@ -57,6 +59,7 @@ export function runState(loaded: Loaded | null): Required<Omit<PageState, Lastin
     scenario: { name, title, options, seed: run?.seed ?? SEED_DEFAULT, link: "" },
     branch: { name: "A", others: [], bands: [], marks: [], recordsAtUs: [] },
     caption,
+    closedCaption: "",
     selection: null,
     selectionsBelow: [],
     explanation: null,

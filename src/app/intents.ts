@@ -190,6 +190,8 @@ function dispatch(intent: Intent, parts: IntentParts): void {
       return parts.lesson(intent.intent);
     case "dismissToast":
       return dropToast(store);
+    case "dismissCaption":
+      return select(store, { closedCaption: store.pending().caption });
     case "dismissProblem":
       return store.change({ problem: null });
     default:

@@ -7,11 +7,10 @@ import type { Address } from "../share/address.ts";
 import { findRunText, parseRunText } from "../share/link.ts";
 import { createOpening, SEED_DEFAULT } from "../share/openRequest.ts";
 import type { Opening } from "../share/openRequest.ts";
-import { shorten } from "../share/parsed.ts";
 import type { Parsed } from "../share/parsed.ts";
 import { invalidParameter, parsePresentation } from "../share/presentation.ts";
 import type { Lesson, Step } from "./lesson.ts";
-import { parseClassList, parseStep, unknownLesson } from "./lessonLink.ts";
+import { parseClassList, parsePaper, parseStep, unknownLesson } from "./lessonLink.ts";
 import { lessonPlace } from "./lessonPlace.ts";
 import { findLesson, loadLesson } from "./lessons.ts";
 import { LessonPlayer } from "./play/lessonPlayer.ts";
@@ -46,11 +45,7 @@ export async function openLesson({ search, hash }: Address): Promise<Parsed<Less
   const position = parseStep(query.get("step"), lesson.steps.length, "experiment" in lesson);
   const classList = parseClassList(query.get("lessons"));
   const place = lessonPlace(name, classList.value);
-  const view = query.get("view") ?? "lab";
-  const unknownView = {
-    title: `A lesson has no view “${shorten(view)}”.`,
-    detail: "Use view=lab.",
-  };
+  const view = query.get("view");
   const runText = findRunText(hash);
   const linked = runText === null ? null : await parseRunText(runText, "The step starts over.");
   const opening = createOpening({
@@ -73,7 +68,7 @@ export async function openLesson({ search, hash }: Address): Promise<Parsed<Less
     problem:
       position.problem ??
       classList.problem ??
-      (linked?.ok === false ? linked.problem : view === "lab" ? null : unknownView),
+      (linked?.ok === false ? linked.problem : view === "lab" ? null : parsePaper(view).problem),
     opening,
     Player: LessonPlayer,
   };

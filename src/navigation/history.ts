@@ -33,20 +33,3 @@ export function writeEntry(move: Move, entry: Entry | null, address: string): vo
 export function writeTitle(title: string): void {
   if (document.title !== title) document.title = title;
 }
-
-/** Keeps an entry's time for a reload. The URL follows it only while paused, because each change is a navigation. */
-export function storeTime(entryId: string, atUs: number): void {
-  try {
-    sessionStorage.setItem(`time ${entryId}`, `${atUs}`);
-  } catch {
-    // Storage is blocked or full, so a reload opens at the URL's time.
-  }
-}
-
-export function readTime(entryId: string): number | null {
-  try {
-    return Number(sessionStorage.getItem(`time ${entryId}`)) || null;
-  } catch {
-    return null;
-  }
-}

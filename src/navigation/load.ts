@@ -1,5 +1,5 @@
 import type { ParsedNodeRun } from "@chronik/core/sim/program";
-import type { Intent } from "../../ui/page.ts";
+import type { Intent, PageState } from "../../ui/page.ts";
 import type { Route } from "../../ui/route.ts";
 import type { LessonOpening } from "../lessons/openLesson.ts";
 import type { LiveRun, LiveRunHost } from "../live/liveRun.ts";
@@ -32,6 +32,8 @@ export interface Loaded {
   readonly lesson?: LessonOpening;
   readonly live?: LiveRun | ObservedCluster;
   readonly edited?: EditedCode;
+  /** For a run that was open before: the state in which the user left it. */
+  readonly earlier?: PageState;
 }
 
 /** Code from the Workshop, which the session runs in place of the shipped code. */

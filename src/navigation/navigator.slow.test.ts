@@ -90,3 +90,47 @@ test("an exercise whose actions are truncated starts over, and says so", async (
   expect(lessonState()?.phase).toBe("exercise");
   expect(app.store.pending().problem?.detail).toContain("The step starts over.");
 });
+
+async function kill(): Promise<void> {
+  app.dispatch(KILL);
+  frames(2);
+  await expect.poll(() => tab.url).toContain("#run=");
+}
+
+test("a run still reaches its URL after Back and Forward in one frame", async () => {
+  await start("?seed=7&paused=1");
+  app.dispatch({ kind: "navigate", to: "?seed=8&paused=1" });
+  await expect.poll(search).toContain("seed=8");
+  frames(2);
+  tab.go(-1);
+  await app.start();
+  await travel(1);
+  await kill();
+});
+
+test.each(["?paused=1", `?lesson=${NAME}&step=exercise`])(
+  "after a reload, an older entry of %s has the newer actions",
+  async (address) => {
+    await start(address);
+    app.dispatch({ kind: "select", selection: { kind: "log", node: "n1" } });
+    await kill();
+    app.dispatch({ kind: "navigate", to: { screen: "index" } });
+    await reload();
+    await travel(-2);
+    expect([processOfN2(), app.store.pending().selection]).toEqual(["crashed", null]);
+  },
+);
+
+test("the index continues an exercise that began on the projector, and keeps its class", async () => {
+  const address = `?lesson=${NAME}&step=exercise&lessons=${NAME}`;
+  await start(`${address}&projector=1`);
+  await kill();
+  app.dispatch({ kind: "navigate", to: "?workshop" });
+  app.dispatch({ kind: "navigate", to: { screen: "index" } });
+  expect(search()).toBe(`?lessons=${NAME}`);
+  app.dispatch({ kind: "navigate", to: address });
+  expect(app.store.pending().loading).toBe("“Persist before acknowledging”");
+  await expect.poll(search).toBe(address);
+  frames(2);
+  expect(processOfN2()).toBe("crashed");
+});

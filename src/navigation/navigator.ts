@@ -1,11 +1,11 @@
 import { waitFor } from "xstate";
 import type { ProblemState } from "../../ui/page.ts";
-import { classListOf, isInLab, isRecording, showsRun } from "../../ui/route.ts";
+import { classListOf, isInLab, isOnProjector, isRecording, showsRun } from "../../ui/route.ts";
 import type { Destination, Route } from "../../ui/route.ts";
 import { FIRST_VISIT } from "../../ui/screens/learn/firstVisit.ts";
 import { readHome, showTheme, storeHome } from "../app/settings.ts";
 import type { PageStore } from "../app/store.ts";
-import { stepName } from "../lessons/lessonLink.ts";
+import { parseClassList, stepName } from "../lessons/lessonLink.ts";
 import type { LessonOpening } from "../lessons/openLesson.ts";
 import { downloadFailed } from "../run/failure.ts";
 import { asLeft, atTime } from "../run/openRun.ts";
@@ -14,19 +14,19 @@ import type { Runner } from "../run/runner.ts";
 import { remember } from "../session/remember.ts";
 import { parseAddress } from "../share/address.ts";
 import { defaultOpening } from "../share/opening.ts";
-import {
-  currentAddress,
-  currentEntry,
-  newId,
-  readTime,
-  storeTime,
-  writeEntry,
-  writeTitle,
-} from "./history.ts";
+import { currentAddress, currentEntry, newId, writeEntry, writeTitle } from "./history.ts";
 import type { Entry, Move } from "./history.ts";
 import { load } from "./load.ts";
 import type { Loaded, PageRequest } from "./load.ts";
-import { addressInView, formatRoute, parseRoute, routeOfRun, titleOf } from "./route.ts";
+import { readNote, runKey, storeNote, withLatestActions } from "./notes.ts";
+import {
+  addressInView,
+  formatRoute,
+  parseRoute,
+  requestTitle,
+  routeOfRun,
+  titleOf,
+} from "./route.ts";
 import type { ScreenRequest } from "./route.ts";
 
 /** Owns the screen. Clicks, Back, Forward and Reload all arrive here. */
@@ -37,13 +37,16 @@ export class Navigator {
   #entryId = "";
   /** By run ID, with the most recently opened last. */
   readonly #runs = new Map<string, OpenRun>();
-  /** By entry ID: the routes that hold more than their URLs. */
-  readonly #routes = new Map<string, Route>();
+  /** By entry ID. */
+  readonly #nodeRuns = new Map<string, Route>();
+  /** The lessons of the class link that the user last followed. */
+  #classList: readonly string[] | null = null;
   #reopen = (): void => this.#openRun({ opening: defaultOpening() }, "", "replace");
 
   constructor(store: PageStore, runner: Runner) {
     this.#store = store;
     this.#runner = runner;
+    addEventListener("pagehide", () => this.#noteScreen());
   }
 
   /** Shows the browser's current entry, and resolves once its run, if any, has been sent to the worker. */
@@ -51,16 +54,22 @@ export class Navigator {
     const { search, hash } = parseAddress(location);
     const entry = currentEntry();
     writeEntry("replace", entry, search + hash);
-    const route = this.#routes.get(entry?.id ?? "");
+    const route = this.#nodeRuns.get(entry?.id ?? "");
     const run = this.#runs.get(entry?.run ?? "");
     const isOpen = run !== undefined && run === this.#runner.usableRun;
     if (route !== undefined) this.#show(route, "replace");
     else if (run === undefined || run.lesson !== undefined || (run.live !== undefined && !isOpen)) {
+      const address = withLatestActions(entry?.run ?? "", search + hash);
       // The Lab never leaves its entry with the bare URL.
-      this.open(parseRoute(search + hash, entry === null ? readHome() : "lesson"), "replace");
+      this.open(parseRoute(address, entry === null ? readHome() : "lesson"), "replace");
     } else if (isOpen) this.#revisit(run, search, "replace");
     else this.#openRun(asLeft(run), search, "replace", run.id);
     await waitFor(this.#runner.lifecycle, (state) => state.matches({ request: "idle" }));
+    const file =
+      route === undefined && entry?.id === this.#entryId ? readNote("file", entry.id) : null;
+    if (file === null) return;
+    const detail = "A reload cannot read your file. Drop it on this page again.";
+    this.#store.change({ problem: { title: `${file} is no longer open.`, detail } });
   }
 
   navigate(to: Destination, move: Move): void {
@@ -70,19 +79,15 @@ export class Navigator {
     if ("lesson" in to) return this.navigate(addressInView(to.lesson, "1", state, run), move);
     if (move === "replace") {
       // A screen that is still rendered may report a change after it was left.
-      if (to.screen === state.route.screen)
-        this.#store.change({ route: { ...state.route, ...to } });
-      return this.#arrive("replace", false);
+      if (to.screen !== state.route.screen) return;
+      const route = { ...state.route, ...to };
+      const isOtherLayout = isOnProjector({ route }) !== isOnProjector(state);
+      this.#store.change({ route, ...(isOtherLayout && { arrival: { isNew: false } }) });
+      this.record("replace");
+      return this.#store.flush();
     }
     if (to.screen === "lab") return this.#enterLab();
-    if (to.screen === "index")
-      return this.#show(
-        {
-          classList: showsRun(state) ? (run?.lesson?.classList ?? null) : classListOf(state),
-          ...to,
-        },
-        move,
-      );
+    if (to.screen === "index") return this.#show({ classList: this.#classList, ...to }, move);
     if (to.screen === "lesson") storeHome("lesson");
     this.#show(to, move, () => selector.revisit(""));
   }
@@ -91,13 +96,15 @@ export class Navigator {
     if (request.kind === "showScreen") {
       const { route, problem, theme } = request;
       if (theme !== null) showTheme(theme);
-      return this.#show(route, move, () =>
+      const scrollTop = move === "replace" && readNote("scrollTop", currentEntry()?.id ?? "");
+      return this.#show({ ...route, ...(scrollTop && { scrollTop }) }, move, () =>
         this.#store.change({ problem, ...(theme && { theme }) }),
       );
     }
     // The first screen downloads together with its run.
     if (this.#entryId === "" && request.kind === "openLesson")
       this.#store.change({ route: { screen: "lesson" } });
+    if (this.#entryId !== "") this.#store.change({ loading: requestTitle(request) });
     this.#runner.lifecycle.send({
       type: "request",
       load: async (signal) => {
@@ -120,11 +127,16 @@ export class Navigator {
 
   /** Writes the screen's URL and title. Call after any change that they describe. */
   record(move: Move): void {
+    // The browser's entry belongs to another screen while that loads, and after it has failed to load.
+    const isCurrent = currentEntry()?.id === this.#entryId;
+    if (isCurrent || (move === "push" && this.#store.pending().loading === null)) this.#write(move);
+  }
+
+  #write(move: Move): void {
     const state = this.#store.pending();
     const address = formatRoute(state, this.#runner.run);
     const current = currentEntry();
-    const isFollowing = this.#runner.lifecycle.getSnapshot().matches({ request: "loading" });
-    if (address === null || (isFollowing && current?.id !== this.#entryId)) return;
+    if (address === null) return;
     const run = showsRun(state) ? this.#runner.run : null;
     const runId = run?.id ?? null;
     const isSame = address === currentAddress() && runId === current?.run && !isRecording(state);
@@ -132,7 +144,9 @@ export class Navigator {
     const isNew = move === "push" && !isSame && (run === null || state.embed === null);
     this.#entryId = isNew ? newId() : (current?.id ?? newId());
     writeEntry(isNew ? "push" : "replace", { id: this.#entryId, run: runId }, address);
-    if (run?.frame) storeTime(this.#entryId, run.frame.nowUs);
+    // While a lesson moves to another step, the time is still that of the previous one.
+    if (run?.frame && state.lesson?.wait !== "simulating")
+      storeNote("run", runKey(run.id, address), { address, atUs: run.frame.nowUs });
     writeTitle(titleOf(state));
   }
 
@@ -150,7 +164,7 @@ export class Navigator {
       (run?.edited !== undefined && route.screen === "workshop");
     if (run !== null && !staysBehind) return this.#show({ screen: "lab" }, "push");
     const last = [...this.#runs.values()].findLast(
-      (one) => one !== this.#runner.run && !(one.lesson ?? one.edited ?? one.live),
+      (one) => !(one.lesson ?? one.edited ?? one.live),
     );
     const loaded = last === undefined ? { opening: defaultOpening() } : asLeft(last);
     this.#openRun(loaded, "?view=lab", "push", last?.id);
@@ -175,12 +189,8 @@ export class Navigator {
       ...(edited && { edited }),
       ...(lesson && chosen && { lesson: { ...lesson, chosen } }),
     };
-    this.#openRun(
-      atTime(whole, entry && readTime(entry.id)),
-      search,
-      move,
-      entry?.run ?? undefined,
-    );
+    const atUs = readNote("run", runKey(entry?.run ?? "", search ?? ""))?.atUs ?? null;
+    this.#openRun(atTime(whole, atUs), search, move, entry?.run ?? undefined);
     this.#reopen = () => this.open(request, "replace");
   }
 
@@ -191,14 +201,20 @@ export class Navigator {
     if (entry !== null) return entry.run === run.id;
     const isReturn =
       !showsRun(this.#store.pending()) && run.lessonPlayer?.step === stepName(wanted.position);
-    return viewKey(wanted) === viewKey(run.lesson) && (move === "replace" || isReturn);
+    if (move === "replace") return viewKey(wanted) === viewKey(run.lesson);
+    // The projector plays another version of the lesson, which waits for the class.
+    const isSameClass = String(wanted.classList) === String(run.lesson.classList);
+    return isReturn && isSameClass && !wanted.isProjected && this.#store.pending().embed === null;
   }
 
   /** Returns to the open run, with the screen and selection of a query string. */
   #revisit(loaded: Loaded, search: string, move: Move, step?: LessonOpening): void {
-    const route = routeOfRun(loaded, search);
+    const left = move === "push" ? this.#runner.run?.left?.route : undefined;
+    const sliders = left?.screen === "lesson" && left.sliders;
+    const route = { ...routeOfRun(loaded, search), ...(sliders && { sliders }) };
     const hasNoReport = route.screen === "report" && this.#store.pending().report === null;
     this.#show(hasNoReport ? { screen: "lab" } : route, move, () => {
+      this.#store.change({ problem: null });
       if (step !== undefined) this.#runner.visit(step);
       this.#runner.selector.revisit(search);
     });
@@ -218,8 +234,8 @@ export class Navigator {
   #show(route: Route, move: Move, prepare?: () => void): void {
     this.#leave(move);
     const isOther = route.screen !== this.#store.pending().route.screen || !showsRun({ route });
-    this.#store.change({ route, ...(isOther && NOTHING_FLOATS) });
     this.#runner.setShown(showsRun({ route }));
+    this.#store.change({ route, ...(isOther && NOTHING_FLOATS) });
     prepare?.();
     this.#arrive(move, isOther);
   }
@@ -228,23 +244,40 @@ export class Navigator {
   #leave(move: Move): void {
     if (move === "push") this.record("replace");
     this.#runner.lifecycle.send({ type: "cancel" });
+    this.#noteScreen();
+  }
+
+  #noteScreen(): void {
     const { route } = this.#store.pending();
-    if (route.screen === "nodeRun") remember(this.#routes, this.#entryId, route);
-    if (route.screen !== "index") return;
-    const scrollTop = document.querySelector("main")?.scrollTop ?? 0;
-    remember(this.#routes, this.#entryId, { ...route, scrollTop });
+    if (route.screen === "index") {
+      // On a phone the window scrolls, and otherwise the list.
+      const scrollTop = (document.querySelector("main")?.scrollTop ?? 0) + scrollY;
+      storeNote("scrollTop", this.#entryId, scrollTop);
+    } else if (route.screen === "nodeRun") {
+      remember(this.#nodeRuns, this.#entryId, route);
+      if (!/[?&]file=/.test(route.address)) storeNote("file", this.#entryId, route.name);
+    }
   }
 
   #arrive(move: Move, isOtherScreen: boolean): void {
-    if (isOtherScreen && this.#entryId !== "")
-      this.#store.change({ arrival: { isNew: move === "push" } });
-    this.record(move);
+    const state = this.#store.pending();
+    const { lesson } = this.#runner.run ?? {};
+    if (state.route.screen === "index") this.#classList = classListOf(state);
+    else if (showsRun(state) && lesson !== undefined) this.#classList = lesson.classList;
+    const arrival =
+      isOtherScreen && this.#entryId !== "" ? { isNew: move === "push" } : state.arrival;
+    this.#store.change({ arrival, loading: null });
+    this.#write(move);
     this.#store.flush();
   }
 
   #reject(problem: ProblemState, request: PageRequest, move: Move): void {
     if (request.kind !== "openLesson") return this.#stay(problem, request, move);
-    this.open({ kind: "showScreen", route: { screen: "index" }, problem, theme: null }, move);
+    const classList = parseClassList(new URLSearchParams(request.search).get("lessons")).value;
+    this.open(
+      { kind: "showScreen", route: { screen: "index", classList }, problem, theme: null },
+      move,
+    );
   }
 
   /** Keeps the current screen or, if there is none, opens the default scenario. */
@@ -255,8 +288,9 @@ export class Navigator {
       const address = request.kind === "openServedFile" ? request.search : opening.address;
       this.#openRun({ opening: { ...opening, address } }, null, move);
     }
-    this.record("replace");
-    this.#store.change({ problem });
+    // An entry that has opened before keeps its URL, which may hold the user's actions.
+    if (currentEntry() === null) this.#write("replace");
+    this.#store.change({ problem, loading: null });
   }
 }
 

@@ -8,6 +8,7 @@ import {
   workshopAddress,
 } from "../../ui/screens/learn/lessonAddress.ts";
 import { parseClassList, parsePaper } from "../lessons/lessonLink.ts";
+import { findLesson } from "../lessons/lessons.ts";
 import type { OpenRun } from "../run/openRun.ts";
 import { isRunOfTest } from "../run/openReport.ts";
 import { parseAddress, splitAddress } from "../share/address.ts";
@@ -136,6 +137,14 @@ function viewOf({ screen }: Route, { lesson, edited, live, opening }: OpenRun): 
 
 export function titleOf({ route, scenario }: PageState): string {
   return [...titleParts(route, scenario.title), "Chronik Playground"].filter(Boolean).join(" · ");
+}
+
+/** Names what a request opens, before it has loaded. */
+export function requestTitle(request: PageRequest): string {
+  if (request.kind === "openFile") return request.name;
+  if (request.kind !== "openLesson") return "the run";
+  const lesson = findLesson(new URLSearchParams(request.search).get("lesson") ?? "");
+  return lesson === undefined ? "the lesson" : `“${lesson.title}”`;
 }
 
 const PAPER_TITLES = { notes: "Teaching notes", handout: "Handout" } as const;

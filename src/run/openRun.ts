@@ -1,5 +1,5 @@
 import { RELEASE } from "@chronik/core/sim";
-import type { PlaybackState } from "../../ui/page.ts";
+import type { PageState } from "../../ui/page.ts";
 import type { LessonPlayer } from "../lessons/play/lessonPlayer.ts";
 import type { Loaded } from "../navigation/load.ts";
 import type { BranchFrame, Frame } from "../session/protocol.ts";
@@ -17,7 +17,7 @@ export interface OpenRun extends Loaded {
   /** The time in `address`; null if it holds no actions, and `STALE` if it has to be rewritten. */
   addressAtUs: number | null;
   /** The state in which the user left the run; null while it is on screen. */
-  left: { readonly playback: PlaybackState; readonly caption: string } | null;
+  left: PageState | null;
 }
 
 const STALE = -1;
@@ -36,13 +36,13 @@ export function createOpenRun(id: string, loaded: Loaded): OpenRun {
 
 /** Reopens a closed run's current branch where the user left it, even if it is too long for a link. */
 export function asLeft({ opening, edited, branch, frame, address, left }: OpenRun): Loaded {
-  const code = edited && { edited };
-  if (branch === null || frame === null || left === null) return { opening, ...code };
+  const known = { ...(edited && { edited }), ...(left && { earlier: left }) };
+  if (branch === null || frame === null || left === null) return { opening, ...known };
   const { origin: _, ...own } = opening;
   const { mode, speed } = left.playback;
   const presentation = { embed: null, ...opening.presentation, theme: null, speed, paused: false };
   const place = { run: branch.run, viewAtUs: frame.nowUs, plays: mode !== "paused" };
-  return { opening: { ...own, ...place, address, caption: left.caption, presentation }, ...code };
+  return { opening: { ...own, ...place, address, caption: left.caption, presentation }, ...known };
 }
 
 /** Moves a URL's run to the time that its history entry recorded during playback. */

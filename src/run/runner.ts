@@ -159,7 +159,8 @@ export class Runner {
     this.#live = live;
     live?.start();
     if (lesson !== undefined) this.#startLesson(run, lesson, by);
-    if (edited === undefined)
+    if (run.earlier !== undefined) this.#restore(run.earlier);
+    if (edited === undefined && store.pending().report === null)
       void openReport(opening, this.#host, this.player, () => this.#run === run);
     return run;
   }
@@ -168,9 +169,8 @@ export class Runner {
   setShown(isShown: boolean): void {
     const run = this.#run;
     if (run === null || isShown === (run.left === null)) return;
-    const { playback, caption } = this.#host.store.pending();
     const mode = run.left?.playback.mode ?? "paused";
-    run.left = isShown ? null : { playback, caption };
+    run.left = isShown ? null : this.#host.store.pending();
     if (mode === "live" && this.#live !== null) {
       this.playback.send({ type: "goLive" });
       this.player.jump({ kind: "seekEnd" });
@@ -203,6 +203,15 @@ export class Runner {
     void this.#failed({ kind: "failure", message, run: null, atUs: 0 });
     store.flush();
     return true;
+  }
+
+  /** Takes over the state that neither the URL nor the worker has kept. */
+  #restore({ recordDraft, baseline, closedCaption, report, comparison }: PageState): void {
+    const { store } = this.#host;
+    store.change({ recordDraft, baseline, closedCaption });
+    // A report describes the test's run, and not a branch that the user has added.
+    if (report !== "playing") store.change({ report });
+    if (comparison !== null) this.player.compare(comparison.name);
   }
 
   #startLesson(run: OpenRun, lesson: LessonOpening, by: Arrival): void {

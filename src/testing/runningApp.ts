@@ -81,8 +81,8 @@ export function frames(count: number): void {
 export const nowUs = () => app.store.pending().world?.nowUs;
 export const search = () => new URL(tab.url).search;
 
-/** Presses the browser's Back (-1) or Forward (1) button. */
-export async function travel(by: -1 | 1): Promise<void> {
+/** Moves through the browser's history. */
+export async function travel(by: number): Promise<void> {
   tab.go(by);
   await app.start();
   frames(3);

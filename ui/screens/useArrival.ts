@@ -21,8 +21,13 @@ export function useArrival(isRendered: boolean): void {
     [store],
   );
   useEffect(() => {
-    // A control that has survived, such as a form that opens another run, keeps the focus.
-    if (arrival === null || !isRendered || document.activeElement?.closest("main :not(h1)")) return;
+    // A command may have led to a tool, a field or a dialog, which keeps the focus.
+    if (
+      arrival === null ||
+      !isRendered ||
+      document.activeElement?.closest(".tools, main input, dialog")
+    )
+      return;
     if (arrival.isNew) scrollTo(0, 0);
     const heading = document.querySelector("h1");
     heading?.setAttribute("tabindex", "-1");

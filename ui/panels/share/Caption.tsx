@@ -1,4 +1,3 @@
-import { useState } from "react";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import { Rich } from "../../shared/glyph/Rich.tsx";
 import { usePage, useView } from "../../pageContext.ts";
@@ -10,7 +9,8 @@ const NO_NODES: readonly string[] = [];
 export function Caption() {
   const caption = useView((state) => state.caption);
   const nodes = useView((state) => state.world?.nodeNames ?? NO_NODES);
-  const [closed, setClosed] = useState("");
+  const closed = useView((state) => state.closedCaption);
+  const { dispatch } = usePage();
   if (caption === closed || caption.trim() === "") return null;
   return (
     <section className="caption" aria-label="Caption">
@@ -27,7 +27,7 @@ export function Caption() {
         type="button"
         className="button bare icon-only"
         aria-label="Close caption"
-        onClick={() => setClosed(caption)}
+        onClick={() => dispatch({ kind: "dismissCaption" })}
       >
         <Icon name="bad" />
       </button>

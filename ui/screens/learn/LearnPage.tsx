@@ -45,7 +45,8 @@ function Scroller({ children }: { children: ReactNode }): ReactNode {
   const main = useRef<HTMLElement>(null);
   const route = useView((state) => state.route);
   useLayoutEffect(() => {
-    if (route.screen === "index") main.current?.scrollTo(0, route.scrollTop ?? 0);
+    if (route.screen !== "index") return;
+    for (const scroller of [main.current, window]) scroller?.scrollTo(0, route.scrollTop ?? 0);
   }, [route]);
   // Focus the page so that it can be scrolled with the keyboard.
   useEffect(() => takeFocus(main.current), []);

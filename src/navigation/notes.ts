@@ -1,0 +1,56 @@
+/**
+ * Keeps, across reloads, what a history entry cannot: a page may change only the current entry, and each change
+ * counts as a navigation.
+ */
+import { splitAddress } from "../share/address.ts";
+import { withParameter } from "../share/selectionParameter.ts";
+
+interface Notes {
+  /** By run, and in a lesson also by step. */
+  readonly run: { readonly address: string; readonly atUs: number };
+  /** By entry. */
+  readonly scrollTop: number;
+  /** By entry: the name of a file that no URL can open. */
+  readonly file: string;
+}
+
+export function storeNote<Kind extends keyof Notes>(
+  kind: Kind,
+  id: string,
+  note: Notes[Kind],
+): void {
+  try {
+    // If storage is full, an outdated note must not remain.
+    sessionStorage.removeItem(`${kind} ${id}`);
+    sessionStorage.setItem(`${kind} ${id}`, JSON.stringify(note));
+  } catch {
+    // Storage is blocked or full, so the entry opens from its URL alone.
+  }
+}
+
+export function readNote<Kind extends keyof Notes>(kind: Kind, id: string): Notes[Kind] | null {
+  try {
+    return JSON.parse(sessionStorage.getItem(`${kind} ${id}`) ?? "null") as Notes[Kind] | null;
+  } catch {
+    return null;
+  }
+}
+
+const queryOf = (address: string): URLSearchParams =>
+  new URLSearchParams(splitAddress(address).search);
+
+export const runKey = (runId: string, address: string): string =>
+  `${runId} ${queryOf(address).get("step") ?? ""}`;
+
+/** The parameters that differ between the entries of one run. */
+const OF_ENTRY = ["select", "view", "projector"];
+
+/** An entry's URL with the actions that the user has since taken in other entries of its run. */
+export function withLatestActions(runId: string, address: string): string {
+  const latest = readNote("run", runKey(runId, address))?.address ?? "";
+  if (!latest.includes("#run=")) return address;
+  return OF_ENTRY.reduce(
+    (url, name) => withParameter(url, name, queryOf(address).get(name)),
+    latest,
+  );
+}
