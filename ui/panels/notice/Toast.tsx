@@ -1,4 +1,4 @@
-import { useEffect } from "react";
+import { Fragment, useEffect } from "react";
 import { Icon } from "../../shared/glyph/Icon.tsx";
 import { WholeNames } from "../../shared/glyph/WholeNames.tsx";
 import { usePage, useView } from "../../pageContext.ts";
@@ -16,9 +16,9 @@ export function Toast() {
   }, [toast, dispatch]);
   // Screen readers ignore a live region that is inserted together with its text.
   return (
-    <div className="toast-region" role="status">
+    <div className={toast === null ? "hidden-text" : "toast"} role="status">
       {toast === null ? null : (
-        <div className="toast" key={toast.id}>
+        <Fragment key={toast.id}>
           <p>
             <b>
               <WholeNames text={toast.text} />
@@ -38,7 +38,7 @@ export function Toast() {
           >
             <Icon name="bad" />
           </button>
-        </div>
+        </Fragment>
       )}
     </div>
   );
