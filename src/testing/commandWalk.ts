@@ -108,7 +108,7 @@ export class CommandWalk {
       selection: null,
       comparison: null,
       lesson: null,
-      workshop: null,
+      route: { screen: "lab" },
       cutDraft: null,
       brush: null,
       theme: "light",
