@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka, logLevel } from "kafkajs";
 import type { KafkaConfig, SASLOptions } from "kafkajs";
-import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { encodeRequest } from "../../../wire/index.ts";
 import { REQUEST_SAMPLES } from "../../../wire/testing/samples.ts";
 import { Connection } from "../../client/connection.ts";
@@ -185,10 +185,17 @@ test("renewed certificates and updated users take effect without a restart", asy
   await expect(use({ ssl, sasl: sasl("plain", "later", "dave") })).rejects.toThrow();
 });
 
+/** Moves the clock, because newer versions of OpenSSL reject a negative validity. */
+function expiredKeystore() {
+  const clock = vi.spyOn(Date, "now").mockReturnValue(new Date().getTime() + 2 * 86_400_000);
+  onTestFinished(() => clock.mockRestore());
+  return certificates.issue("old", "DNS:old");
+}
+
 test.each([
   ["missing", () => join(folder, "none.pem"), /Cannot read .*none\.pem/],
   ["missing its key", () => certificates.ca, /has no unencrypted private key/],
-  ["expired", () => certificates.issue("old", "DNS:old", -1), /expired on/],
+  ["expired", expiredKeystore, /expired on/],
   ["not PEM", () => usersFile, /has no certificate/],
 ])("rejects a keystore that is %s", (_, path, reason) => {
   expect(() => readTlsFiles({ keystore: path() })).toThrow(reason);
