@@ -33,7 +33,9 @@ const NEW_EPOCH = "@new.topics.0.partitions.0.leaderEpoch";
 
 /** Stops a broker that has a replica of $t, and waits until the others know that it is fenced. */
 function fence(broker: number): Steps {
-  return [stop(broker), metadata("$t", { until: { offlineReplicas: 1 }, quiet: true }), settle];
+  // A Raft group may still be electing its next leader by then.
+  const until = { offlineReplicas: 1, errorCode: "NONE" };
+  return [stop(broker), metadata("$t", { until, quiet: true }), settle];
 }
 
 function inSync(name: string, isrNodes: number): Steps {
