@@ -39,6 +39,9 @@ class Visit {
       vi.clearAllMocks();
       await new Promise((resolve) => setTimeout(resolve));
       this.#worker.work();
+      // A URL names a lesson's question or its result, but no time in between.
+      if (this.app.store.pending().lesson?.phase === "watch")
+        this.app.dispatch({ kind: "lesson", intent: { kind: "skip" } });
       this.app.dispatch({ kind: "pause" });
       this.app.tick((this.#wallMs += 1_000));
     }
