@@ -5,6 +5,7 @@ import { playDisabledReason, playIntent } from "../time/playButton.ts";
 import { formatSeconds } from "../../shared/timeText.ts";
 import { does, firstReason, withoutKey } from "./command.ts";
 import type { Command, Submenu } from "./command.ts";
+import { isPlaying } from "../../shared/isPlaying.ts";
 
 const BACK_US = -10_000;
 const ON_US = 10_000;
@@ -15,9 +16,9 @@ export function timeCommands(state: PageState): readonly Command[] {
 }
 
 function playCommands(state: PageState): readonly Command[] {
-  const { mode, speed, autoSlow } = state.playback;
+  const { speed, autoSlow } = state.playback;
   const disabledReason = playDisabledReason(state);
-  const runs = disabledReason === null && (mode === "live" || mode === "replaying");
+  const runs = disabledReason === null && isPlaying(state);
   const step = speedStep(speed);
   const base = { section: "play", disabledReason: null };
   return [
@@ -28,7 +29,7 @@ function playCommands(state: PageState): readonly Command[] {
       words: "stop start run",
       key: "Space",
       disabledReason,
-      does: does(playIntent(mode)),
+      does: does(playIntent(state)),
     },
     {
       ...base,

@@ -10,6 +10,7 @@ import { Clock } from "./Clock.tsx";
 import { playDisabledReason, playIntent } from "./playButton.ts";
 import { moveSlider } from "./sliderKeys.ts";
 import { isRecording } from "../../route.ts";
+import { isPlaying } from "../../shared/isPlaying.ts";
 
 const STEP_NAMES: Readonly<Record<StepUnit, string>> = {
   event: "event",
@@ -59,10 +60,10 @@ function clockNote(state: PageState): string {
 
 /** Has a title only if the run cannot continue, which the Playwright fixture relies on. */
 export function PlayButton(): ReactNode {
-  const { dispatch } = usePage();
-  const mode = useView((state) => state.playback.mode);
+  const { dispatch, store } = usePage();
+  const plays = useView(isPlaying);
   const disabledReason = useView(playDisabledReason);
-  const runs = disabledReason === null && (mode === "live" || mode === "replaying");
+  const runs = disabledReason === null && plays;
   return (
     <button
       type="button"
@@ -70,7 +71,7 @@ export function PlayButton(): ReactNode {
       aria-label={runs ? "Pause" : "Play"}
       aria-keyshortcuts="Space"
       title={disabledReason ?? undefined}
-      onClick={() => dispatch(playIntent(mode))}
+      onClick={() => dispatch(playIntent(store.getState()))}
     >
       <Icon name={runs ? "pause" : "play"} />
     </button>

@@ -1,8 +1,9 @@
-import type { Intent, PlaybackState, PageState } from "../../page.ts";
+import type { Intent, PageState } from "../../page.ts";
+import { isPlaying } from "../../shared/isPlaying.ts";
 
 /** The intent for the play button and the Space key. */
-export function playIntent(mode: PlaybackState["mode"]): Intent {
-  return mode === "live" || mode === "replaying" ? { kind: "pause" } : { kind: "play" };
+export function playIntent(state: PageState): Intent {
+  return isPlaying(state) ? { kind: "pause" } : { kind: "play" };
 }
 
 /**

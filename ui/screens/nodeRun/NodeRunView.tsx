@@ -119,7 +119,7 @@ function drive(player: NodeRunPlayer, keyTarget: HTMLElement): () => void {
   });
   const onKey = (event: KeyboardEvent): void => {
     const intents: Partial<Record<string, Intent>> = {
-      " ": playIntent(player.store.getState().playback.mode),
+      " ": playIntent(player.store.getState()),
       ...(singleKeys() && { ",": { kind: "previousEvent" }, ".": { kind: "nextEvent" } }),
     };
     const intent = intents[keyOf(event)];

@@ -19,6 +19,7 @@ import { formatSeconds } from "../../../shared/timeText.ts";
 import { useTrack } from "../../../shared/track.ts";
 import { eventsLadder, isTooDense, readableSpanUs } from "./eventsLadder.ts";
 import { keyOf, modifierOf } from "../../../shared/keys.ts";
+import { isPlaying } from "../../../shared/isPlaying.ts";
 
 /** The playhead's place, as a share of the height. */
 const PLAYHEAD = 0.86;
@@ -159,10 +160,10 @@ function Diagram(): ReactNode {
 /** The world, updated only at intervals during playback. */
 function useSampledWorld(): WorldView | null {
   const kept = useRef<WorldView | null>(null);
-  return useView(({ world, playback: { mode, speed } }) => {
+  return useView((state) => {
+    const { world, playback } = state;
     const ageUs = Math.abs((world?.nowUs ?? Infinity) - (kept.current?.nowUs ?? -Infinity));
-    const isPlaying = mode === "live" || mode === "replaying";
-    if (!isPlaying || ageUs >= speed * REDRAW_US) kept.current = world;
+    if (!isPlaying(state) || ageUs >= playback.speed * REDRAW_US) kept.current = world;
     return kept.current;
   });
 }
