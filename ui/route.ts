@@ -14,7 +14,7 @@ export type Route =
     }
   | {
       readonly screen: "index";
-      /** The lessons of a class link, or null for the whole course. Defaults to those of the open lesson. */
+      /** The lessons of a class link, or null for the whole course. Defaults to the last class link followed. */
       readonly classList?: readonly string[] | null;
       /** The printable view that replaces the list. */
       readonly paper?: Paper | null;

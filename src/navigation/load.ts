@@ -39,7 +39,7 @@ export interface Loaded {
 /** Code from the Workshop, which the session runs in place of the shipped code. */
 export interface EditedCode {
   readonly title: string;
-  /** The Workshop's URL. The page keeps it, because a link to the run would open it on the shipped code. */
+  /** The Workshop's URL, which the Lab's derives from, because a link to the run would open it on the shipped code. */
   readonly address: string;
   createWorker(): WorkerLike;
 }

@@ -48,7 +48,7 @@ class Visit {
     return this;
   }
 
-  /** What a URL must reproduce. */
+  /** The state that a URL must reproduce. */
   screen() {
     const state = this.app.store.pending();
     const { route, scenario, lesson, selection, caption, followed, playback, problem } = state;
@@ -62,7 +62,7 @@ class Visit {
     return { ...page, ...run, selection, caption, followed, step };
   }
 
-  /** What only the open run holds. */
+  /** The state that only the open run has. */
   work() {
     const { branch, recordDraft, lesson, selectedNode } = this.app.store.pending();
     return { branch, recordDraft, lesson, selectedNode };

@@ -45,7 +45,7 @@ export function asLeft({ opening, edited, branch, frame, address, left }: OpenRu
   return { opening: { ...own, ...place, address, caption: left.caption, presentation }, ...known };
 }
 
-/** Moves a URL's run to the time that its history entry recorded during playback. */
+/** Moves a URL's run to the time that was last stored during playback. */
 export function atTime(loaded: Loaded, atUs: number | null): Loaded {
   const { lesson } = loaded;
   if (atUs === null) return loaded;

@@ -36,7 +36,7 @@ const FILE_BYTES_MAX = 100_000;
 const NO_VERDICT = { runs: null, rule: null, counterexample: null };
 const CAUSES = { hang: "timeout", memory: "memory", stopped: "error", engine: "error" } as const;
 
-/** Lists the solutions in a directory. Any other path stands for itself, so that `grade` reports its problem. */
+/** Lists the solutions in a directory. Any other path is returned unchanged, so that `grade` reports its problem. */
 export async function solutionsAt(path: string): Promise<string[]> {
   const names = await readdir(path).catch((): string[] => []);
   // An archive from macOS has a hidden "._" file beside each solution.

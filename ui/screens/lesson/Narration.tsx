@@ -3,7 +3,7 @@ import { Why } from "./Headline.tsx";
 import type { LessonState } from "./lesson.ts";
 import { Markup } from "./Markup.tsx";
 
-/** The events of a step that plays by itself, below the text that the user may still be reading. */
+/** The events of a step that plays automatically, below the text that the user may still be reading. */
 export function Narration({ lesson }: { readonly lesson: LessonState }): ReactNode {
   return (
     <div className="lesson-narration" data-lesson-text>

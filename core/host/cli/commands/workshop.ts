@@ -8,7 +8,7 @@ export const workshop: Command = {
     {
       form: "check PATH...",
       meaning:
-        "Search for a run on which each solution fails. A directory stands for its .ts and .js files. " +
+        "Search for a run on which each solution fails. A directory expands to its .ts and .js files. " +
         "This executes the files with your permissions, so " +
         "grade code that you do not trust in a container. Exits with 1 unless every file passes",
     },
