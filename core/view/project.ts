@@ -82,6 +82,10 @@ export class Projector {
   #isFactual = false;
   /** The actions that the event list attributes to "the lesson". Add each before the next projection. */
   readonly lessonActions = new Set<Action>();
+  /** The actions that belong to the same step as the one before them. Add each before the next projection. */
+  readonly continuingActions = new Set<Action>();
+  /** The actions that set up a scenario, which are not the user's. Add each before the next projection. */
+  readonly setupActions = new Set<Action>();
   /** The result of each node's most recent recovery. */
   readonly #recovered = new Map<number, Recovered>();
   readonly #run = new RunFold();

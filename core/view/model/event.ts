@@ -20,7 +20,7 @@ export interface EventView {
   readonly isIntervention?: true;
 }
 
-/** The status sentence, which describes the latest important event or the cluster's state. */
+/** The status sentence, which sums up the latest step or describes the cluster's state. */
 export interface SentenceView {
   /** The id of the described event; 0 if the sentence describes the current state. */
   readonly eventId: number;
@@ -28,4 +28,6 @@ export interface SentenceView {
   readonly subject?: string;
   readonly what: RichText;
   readonly why: RichText;
+  /** In Manual mode, the main decision of each node that took one in the step, keyed by node name. */
+  readonly decided?: Readonly<Record<string, { readonly text: string; readonly tone: Tone }>>;
 }
