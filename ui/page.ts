@@ -15,6 +15,7 @@ import type { Counterexample, Edit } from "@chronik/core/workshop";
 import type { AcksChoice } from "./controls/form/acks.ts";
 import type { Destination, Route } from "./route.ts";
 import type { LessonIntent, LessonProgress, LessonState } from "./screens/lesson/lesson.ts";
+import type { StageMove, StageState } from "./screens/lesson/projector/stage.ts";
 
 /**
  * Everything that the page shows. `src` provides it; `ui` reads it through `useView` and dispatches intents.
@@ -69,6 +70,8 @@ export interface PageState {
   readonly baseline: ComparedWorld | null;
   /** The open lesson, or null. */
   readonly lesson: LessonState | null;
+  /** Null outside the stage, and until its run has opened. */
+  readonly stage?: StageState | null;
   /** The client report for a test's run; "playing" while it is being computed, null for other runs. */
   readonly report: RunReport | "playing" | null;
   readonly lessonProgress: LessonProgress;
@@ -294,6 +297,7 @@ export type Intent =
   /** With `replaces`, a screen changes fields of its own route without a new history entry. */
   | { readonly kind: "navigate"; readonly to: Destination; readonly replaces?: boolean }
   | { readonly kind: "lesson"; readonly intent: LessonIntent }
+  | { readonly kind: "stage"; readonly move: StageMove }
   | { readonly kind: "brush"; readonly id: string | null }
   | { readonly kind: "setTheme"; readonly theme: PageState["theme"] }
   | { readonly kind: "openSeed"; readonly text: string }

@@ -3,7 +3,8 @@ import type { NodeRunPort } from "./screens/nodeRun/nodeRun.ts";
 
 /** The screen. The Lab, a lesson and a report show the open run; the others leave it paused, if there is one. */
 export type Route =
-  | { readonly screen: "lab" }
+  /** On a projector, the Lab is the stage. */
+  | { readonly screen: "lab"; readonly isProjected?: boolean }
   | { readonly screen: "report" }
   | {
       readonly screen: "lesson";
@@ -62,7 +63,9 @@ export const hasOwnRuns = (state: Routed): boolean =>
   state.route.screen === "workshop" || isRecording(state);
 
 export const isOnProjector = ({ route }: Routed): boolean =>
-  route.screen === "lesson" && route.isProjected === true;
+  "isProjected" in route && route.isProjected;
+
+export const isOnStage = (state: Routed): boolean => isInLab(state) && isOnProjector(state);
 
 export const classListOf = ({ route }: Routed): readonly string[] | null =>
   (route.screen === "index" && route.classList) || null;

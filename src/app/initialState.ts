@@ -75,6 +75,7 @@ export function runState(loaded: Loaded | null): Required<Omit<PageState, Lastin
     comparison: null,
     baseline: null,
     lesson: null,
+    stage: null,
     report: null,
     editedCode: edited === undefined ? null : { title: edited.title, address: edited.address },
     realBrokers: null,

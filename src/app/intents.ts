@@ -188,6 +188,8 @@ function dispatch(intent: Intent, parts: IntentParts): void {
       return parts.navigate(intent.to, intent.replaces ? "replace" : "push");
     case "lesson":
       return parts.lesson(intent.intent);
+    case "stage":
+      return;
     case "dismissToast":
       return dropToast(store);
     case "dismissCaption":

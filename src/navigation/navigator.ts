@@ -1,6 +1,13 @@
 import { waitFor } from "xstate";
 import type { ProblemState } from "../../ui/page.ts";
-import { classListOf, isInLab, isOnProjector, isRecording, showsRun } from "../../ui/route.ts";
+import {
+  classListOf,
+  isInLab,
+  isOnProjector,
+  isOnStage,
+  isRecording,
+  showsRun,
+} from "../../ui/route.ts";
 import type { Destination, Route } from "../../ui/route.ts";
 import { FIRST_VISIT } from "../../ui/screens/learn/firstVisit.ts";
 import { readHome, showTheme, storeHome } from "../app/settings.ts";
@@ -86,6 +93,12 @@ export class Navigator {
       this.record("replace");
       return this.#store.flush();
     }
+    if (
+      to.screen === "lab" &&
+      isInLab(state) &&
+      isOnProjector({ route: to }) !== isOnProjector(state)
+    )
+      return this.#show(to, move);
     if (to.screen === "lab") return this.#enterLab();
     if (to.screen === "index") return this.#show({ classList: this.#classList, ...to }, move);
     if (to.screen === "lesson") storeHome("lesson");
@@ -233,7 +246,11 @@ export class Navigator {
   /** Changes only the screen. `prepare` runs once the route is set, and before it is recorded. */
   #show(route: Route, move: Move, prepare?: () => void): void {
     this.#leave(move);
-    const isOther = route.screen !== this.#store.pending().route.screen || !showsRun({ route });
+    const before = this.#store.pending();
+    const isOther =
+      route.screen !== before.route.screen ||
+      !showsRun({ route }) ||
+      isOnStage({ route }) !== isOnStage(before);
     this.#runner.setShown(showsRun({ route }));
     this.#store.change({ route, ...(isOther && NOTHING_FLOATS) });
     prepare?.();

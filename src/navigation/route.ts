@@ -73,6 +73,8 @@ function parseIndex(query: URLSearchParams): ScreenRequest {
 export function routeOfRun({ opening, lesson, edited }: Loaded, search: string): Route {
   const query = new URLSearchParams(search);
   const isLab = query.get("view") === "lab" || edited !== undefined;
+  const isProjected = query.get("projector") === "1";
+  if (isProjected && (lesson === undefined || isLab)) return { screen: "lab", isProjected };
   if (lesson === undefined) return { screen: !isLab && isRunOfTest(opening) ? "report" : "lab" };
   const needsLab = (parseSelection(query.get("select") ?? "")?.kind ?? "why") !== "why";
   if ((isLab || needsLab) && lesson.position.at !== "experiment") return { screen: "lab" };
@@ -87,7 +89,9 @@ export function formatRoute(state: PageState, run: OpenRun | null): string | nul
   if (route.screen === "workshop")
     return route.desk?.address ?? workshopAddress(route.wanted.task) + route.wanted.hash;
   if (run === null) return null;
-  const address = withParameter(runAddress(state, run), "view", viewOf(route, run));
+  const viewed = withParameter(runAddress(state, run), "view", viewOf(route, run));
+  const projector = isOnProjector(state) ? "1" : null;
+  const address = run.lesson ? viewed : withParameter(viewed, "projector", projector);
   return withSelection(withGroup(address, followed, run.opening.followed), selection);
 }
 

@@ -3,7 +3,7 @@ import { useOwnKeys } from "../../learn/useOwnKeys.ts";
 import { usePage } from "../../../pageContext.ts";
 import type { LessonState } from "../lesson.ts";
 import type { PrimaryAction } from "../primaryAction.ts";
-import { projectorKey } from "./projectorKey.ts";
+import { isWithin, projectorKey } from "./projectorKey.ts";
 import { keyOf, modifierOf } from "../../../shared/keys.ts";
 
 interface ProjectorKeysProps {
@@ -31,6 +31,3 @@ export function ProjectorKeys({ lesson, primary }: ProjectorKeysProps) {
   });
   return null;
 }
-
-const isWithin = ({ target }: KeyboardEvent, selector: string): boolean =>
-  target instanceof Element && target.closest(selector) !== null;

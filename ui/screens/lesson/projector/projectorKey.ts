@@ -30,3 +30,6 @@ export function projectorKey(
   const answer = lesson.question.answers.findIndex((_, at) => letterOf(at) === key.toUpperCase());
   return answer < 0 ? null : [{ kind: "lesson", intent: { kind: "choose", answer } }];
 }
+
+export const isWithin = ({ target }: KeyboardEvent, selector: string): boolean =>
+  target instanceof Element && target.closest(selector) !== null;
