@@ -279,6 +279,9 @@ export class Projector {
       ),
       raft: {
         ...this.#raft.view(world, leader),
+        ...(members?.votersOutgoing[0] !== undefined && {
+          joint: { old: members.votersOutgoing.map(nodeName), new: members.voters.map(nodeName) },
+        }),
         ...(context.followed !== null && {
           followed: {
             partition: context.followed,
@@ -395,7 +398,7 @@ export class Projector {
         const torn = this.#writeLabels.tornEntries(node);
         return logRowView(logs[at]!, leader, known, this.#cells, torn, context);
       }),
-      quorum: quorumView(logs, leader, members?.voters ?? []),
+      quorum: quorumView(logs, leader, members),
     };
   }
 

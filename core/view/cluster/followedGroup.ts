@@ -119,7 +119,9 @@ export function statusOf({ broker, remains }: MemberProcess): RaftStatus | null 
     confState: {
       ...confState,
       voters: nodes(confState.voters),
+      votersOutgoing: nodes(confState.votersOutgoing),
       learners: nodes(confState.learners),
+      learnersNext: nodes(confState.learnersNext),
     },
   };
 }

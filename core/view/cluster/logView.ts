@@ -6,6 +6,7 @@ import type { Commands } from "./commands.ts";
 import type { EventContext } from "./eventContext.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { MemberProcess, MemberSource } from "./followedGroup.ts";
+import type { Members } from "./nodeView.ts";
 import { majorityOf } from "../../metadata/majority.ts";
 import type { WrittenEntries } from "../disk/writeLabels.ts";
 import type {
@@ -129,6 +130,8 @@ export function logRowView(
   const stranded = isRunning ? strandedIndexes(log, leader) : NO_INDEXES;
   const tornIndex = isRunning ? null : firstLost(log, tornEntries);
   const { note, tone } = logNote(log, leader, stranded, tornIndex, hasDiskLied);
+  const snapshotIndex = Math.max(0, (log.broker?.raft?.firstIndex ?? 1) - 1);
+  const snapshotTerm = log.broker?.raft?.termAt(snapshotIndex as Index);
   return {
     node: nodeName(log.process.node),
     cells: log.entries.map((entry) => known.of(entry, cellState(entry, log))),
@@ -137,7 +140,8 @@ export function logRowView(
     appliedKnown: isRunning,
     lastIndex: log.lastIndex,
     persistedIndex: log.persistedIndex,
-    snapshotIndex: Math.max(0, (log.broker?.raft?.firstIndex ?? 1) - 1),
+    snapshotIndex,
+    snapshotTerm: typeof snapshotTerm === "number" ? snapshotTerm : 0,
     note,
     noteTone: tone,
     tornIndex,
@@ -264,11 +268,11 @@ function progressView(progress: ProgressStatus, isItself: boolean): ProgressView
 export function quorumView(
   logs: readonly NodeLog[],
   leader: NodeLog | null,
-  voters: readonly NodeId[],
+  members: Members | null,
 ): QuorumView | null {
   const entry = leader?.entries.at(-1);
   if (leader === null || entry === undefined || entry.index <= leader.commit) return null;
-  return {
+  const among = (voters: readonly NodeId[]): QuorumView => ({
     index: entry.index,
     needed: majorityOf(voters.length),
     holders: logs
@@ -281,8 +285,14 @@ export function quorumView(
           state: !has ? "none" : entry.index <= log.persistedIndex ? "disk" : "memory",
         };
       }),
-  };
+  });
+  const { voters = [], votersOutgoing = [] } = members ?? {};
+  const [incoming, outgoing] = [among(voters), among(votersOutgoing)];
+  return votersOutgoing.length > 0 && missing(outgoing) > missing(incoming) ? outgoing : incoming;
 }
+
+const missing = ({ needed, holders }: QuorumView): number =>
+  needed - holders.filter(({ state }) => state === "disk").length;
 
 const range = (from: number, to: number): number[] =>
   Array.from({ length: Math.max(0, to - from + 1) }, (_, at) => from + at);

@@ -31,6 +31,8 @@ export interface LogRowView {
   readonly persistedIndex: number;
   /** The last index that was compacted into a snapshot; 0 if none. */
   readonly snapshotIndex: number;
+  /** The term of the entry at `snapshotIndex`. */
+  readonly snapshotTerm?: number;
   /** A short status, such as "on disk", "writing 20", "stranded 17, 18" or "19 is torn". */
   readonly note: string;
   readonly noteTone: Tone;
@@ -81,6 +83,8 @@ export interface LogCellView {
   readonly state: "memory" | "disk" | "committed";
   /** Absent if the entry is not known. A "noOp" is a new leader's empty entry. */
   readonly kind?: MetadataCommand["kind"] | "noOp" | "membership" | "records";
+  /** The effect of a "membership" entry. "voters" adds or removes one member without a joint configuration. */
+  readonly change?: "learners" | "enterJoint" | "leaveJoint" | "voters";
   /** The topic, resource or node that the command is about, or the key of the last record. */
   readonly subject?: string;
   /** The command in one word, such as "topic". */
@@ -107,6 +111,7 @@ export interface ProgressView {
 /** The replication state of the leader's newest uncommitted entry. */
 export interface QuorumView {
   readonly index: number;
+  /** In a joint configuration, this and `holders` describe the set of voters that lacks more replicas. */
   readonly needed: number;
   readonly holders: readonly {
     readonly node: string;

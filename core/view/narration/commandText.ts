@@ -1,4 +1,10 @@
 import type { MetadataCommand } from "../../metadata/command.ts";
+import {
+  asV2,
+  decodeConfChange,
+  entersJoint,
+  leavesJoint,
+} from "../../raft/membership/confChange.ts";
 import type { Entry } from "../../raft/message.ts";
 import type { EntryCommand } from "../cluster/commands.ts";
 import {
@@ -15,20 +21,42 @@ import type { LogCellView } from "../model/log.ts";
 import type { RichText } from "../model/text.ts";
 import { NO_NODE } from "../../base/ids.ts";
 
+/** Without its data, a membership entry is described only in general. */
+type DescribedEntry = Pick<Entry, "type"> & { readonly data?: Uint8Array | undefined };
+
+type Change = NonNullable<LogCellView["change"]>;
+
+const CHANGE_WORDS: Readonly<Record<Change, string>> = {
+  learners: "learners",
+  enterJoint: "old + new",
+  leaveJoint: "new",
+  voters: "voters",
+};
+
+function changeOf({ type, data }: DescribedEntry): Change {
+  const decoded = data && decodeConfChange({ type, data });
+  if (decoded === undefined || "error" in decoded) return "voters";
+  const change = asV2(decoded);
+  if (leavesJoint(change)) return "leaveJoint";
+  if (change.changes.every((one) => one.type === "ConfChangeAddLearnerNode")) return "learners";
+  return entersJoint(change) ? "enterJoint" : "voters";
+}
+
 /** Returns the one-word heading of a log column. `command` is the decoded entry. */
-export function entryWord({ type }: Pick<Entry, "type">, command: EntryCommand | null): string {
-  if (type !== "EntryNormal") return "voters";
+export function entryWord(entry: DescribedEntry, command: EntryCommand | null): string {
+  if (entry.type !== "EntryNormal") return CHANGE_WORDS[changeOf(entry)];
   // A new leader's empty entry has no command.
   return command === null ? "no-op" : WORDS[command.kind];
 }
 
 /** Returns an entry's kind and subject, and a label such as "create orders" or "fence n2". */
 export function entryFacts(
-  entry: Pick<Entry, "type">,
+  entry: DescribedEntry,
   command: EntryCommand | null,
-): Pick<LogCellView, "kind" | "subject" | "command" | "label"> {
+): Pick<LogCellView, "kind" | "change" | "subject" | "command" | "label"> {
   const word = entryWord(entry, command);
-  if (entry.type !== "EntryNormal") return { kind: "membership", command: word, label: word };
+  if (entry.type !== "EntryNormal")
+    return { kind: "membership", change: changeOf(entry), command: word, label: word };
   if (command === null) return { kind: "noOp", command: word, label: word };
   if (command.kind === "records") {
     const label = entryText(entry, command);
