@@ -278,6 +278,12 @@ export class BaseBroker {
     return this.#node?.reads?.last ?? null;
   }
 
+  /** The progress of the most recent `readRecord` input for a partition, or without one, `lastRead`. */
+  lastReadOf(raftGroup?: string): MetadataRead | null {
+    if (raftGroup === undefined) return this.lastRead;
+    return this.raftPartitions?.groups.get(raftGroup)?.reads.last ?? null;
+  }
+
   /** The cluster metadata up to `appliedIndex`, which may lag behind the controller's. */
   get metadata(): ClusterMetadata {
     return this.#node?.context.state.metadata ?? EMPTY_METADATA;
@@ -387,6 +393,9 @@ function dispatch(node: BrokerNode, input: BrokerInput, moreFollow: boolean): st
       break;
     case "readMetadata":
       node.reads?.start(input.mode);
+      break;
+    case "readRecord":
+      node.serving.raftPartitions.wake(input.raftGroup)?.reads.start(input.mode);
       break;
     case "takeSnapshot":
       node.group(input.raftGroup)?.snapshots.take();

@@ -30,7 +30,7 @@ export {
 } from "./network/peerCodec.ts";
 export type { PeerMessageDecoded } from "./network/peerCodec.ts";
 export { joinFlushed } from "./segments/joinedBatches.ts";
-export type { MetadataRead, ReadFailure, ReadMode } from "./consensus/metadataRead.ts";
+export type { LastRecord, MetadataRead, ReadFailure, ReadMode } from "./consensus/metadataRead.ts";
 export type {
   BrokerEvent,
   LeadershipSourceName,

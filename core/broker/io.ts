@@ -42,6 +42,8 @@ export type BrokerInput =
   | { readonly kind: "heartbeat"; readonly raftGroup?: string | undefined }
   /** Reads the topic list. `Broker.lastRead` and events report the progress. */
   | { readonly kind: "readMetadata"; readonly mode: ReadMode }
+  /** Reads the last record of a partition in "raft" mode. `Broker.lastReadOf` reports the progress. */
+  | { readonly kind: "readRecord"; readonly mode: ReadMode; readonly raftGroup: string }
   /** Takes a snapshot now. */
   | { readonly kind: "takeSnapshot"; readonly raftGroup?: string | undefined }
   /** Ends a group member's session now. Ignored unless this broker coordinates the group. */

@@ -10,7 +10,7 @@ import type { BrokerConfig } from "./config.ts";
 import { defaultsUpdater } from "./topicDefaults.ts";
 import { Generations } from "./consensus/generations.ts";
 import { LocalMetadataLog } from "./consensus/localMetadataLog.ts";
-import { MetadataReads } from "./consensus/metadataReads.ts";
+import { GroupReads } from "./consensus/groupReads.ts";
 import { MetadataState } from "./consensus/metadataState.ts";
 import { metadataPeers, RaftMetadataLog } from "./consensus/raftMetadataLog.ts";
 import { ReadyLoop } from "./consensus/readyLoop.ts";
@@ -39,7 +39,7 @@ export class BrokerNode {
   /** Null on a standalone node. */
   readonly readyLoop: ReadyLoop | null;
   /** Null on a standalone node. */
-  readonly reads: MetadataReads | null;
+  readonly reads: GroupReads | null;
   /** The logs, hard states and snapshots of all Raft groups. */
   readonly store: RaftStore;
   readonly snapshots: Snapshots;
@@ -137,7 +137,8 @@ export class BrokerNode {
     this.#controller = new Controller(context);
     const controller = this.#controller;
     const { readyLoop } = this;
-    this.reads = readyLoop === null ? null : new MetadataReads(context, readyLoop);
+    this.reads =
+      readyLoop && new GroupReads(context, readyLoop, () => () => context.state.readTopics());
     const parts = {
       context,
       partitions,

@@ -110,6 +110,7 @@ export type {
 } from "./actions/clientActions.ts";
 export type {
   ReadMetadataAction,
+  ReadRecordAction,
   SetCheckQuorumAction,
   SetPreVoteAction,
 } from "./actions/raftActions.ts";

@@ -204,7 +204,7 @@ export class Projector {
       }
       if (!isFollowed) continue;
       this.#writeLabels.observe(event, context);
-      this.#raft.observe(event);
+      this.#raft.observe(event, context.followed);
       if (event.event.kind === "actionTaken") this.#lastActionId = event.id;
       context.observe(event);
       this.#run.observe(event, context, view);

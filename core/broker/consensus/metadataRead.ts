@@ -1,4 +1,4 @@
-import type { Index, NodeId } from "../../base/ids.ts";
+import type { Index, NodeId, Offset } from "../../base/ids.ts";
 
 /**
  * A "local" read returns whatever the node has applied. A "readIndex" read is linearizable. A "lease" read
@@ -14,10 +14,17 @@ export const READ_MODES = ["local", "readIndex", "lease"] as const;
  */
 export type ReadMode = (typeof READ_MODES)[number];
 
-/** Why a metadata read ended without a result. The read may be retried in every case. */
+/** Why a read ended without a result. The read may be retried in every case. */
 export type ReadFailure = "noLeader" | "leaderChanged" | "timedOut";
 
-/** The progress of one read of the topic list. */
+/** The last record of a partition, with its key and value decoded as UTF-8. */
+export interface LastRecord {
+  readonly offset: Offset;
+  readonly key: string | null;
+  readonly value: string | null;
+}
+
+/** The progress of one read: of the topic list in the metadata group, or of the last record in a partition's. */
 export interface MetadataRead {
   /** Starts at 1 after each restart. */
   readonly number: number;
@@ -33,5 +40,10 @@ export interface MetadataRead {
   /** The state that a served read saw. */
   readonly appliedIndex?: Index;
   readonly topics?: readonly string[];
+  /** Null if the partition has no record. */
+  readonly record?: LastRecord | null;
   readonly failure?: ReadFailure;
 }
+
+/** The result of a served read. */
+export type ReadValue = Pick<MetadataRead, "appliedIndex" | "topics" | "record">;

@@ -17,6 +17,7 @@ import {
 import type { Entry, Snapshot } from "../../raft/message.ts";
 import type { Outbox } from "../outbox.ts";
 import type { Partitions } from "../replicas/partitions.ts";
+import type { ReadValue } from "./metadataRead.ts";
 
 /** The cluster metadata that this broker has applied so far. */
 export class MetadataState {
@@ -44,6 +45,10 @@ export class MetadataState {
   }
 
   /** The term of the last applied entry. */
+  readTopics(): ReadValue {
+    return { appliedIndex: this.appliedIndex, topics: [...this.metadata.topics.keys()] };
+  }
+
   get appliedTerm(): Term {
     return this.#appliedTerm;
   }

@@ -12,6 +12,7 @@ import { majorityOf, possibleVoters } from "../../metadata/majority.ts";
 import type { ConfChangeSingle, RawNode } from "../../raft/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { CurrentLeader } from "../../wire/index.ts";
+import type { GroupReads } from "../consensus/groupReads.ts";
 import type { OpenReady } from "../consensus/openReady.ts";
 import type { ReadyLoop } from "../consensus/readyLoop.ts";
 import type { Snapshots } from "../consensus/snapshots.ts";
@@ -36,6 +37,7 @@ export class PartitionGroup {
   readonly snapshots: Snapshots;
   readonly memberSnapshots: MemberSnapshots;
   readonly state: PartitionState;
+  readonly reads: GroupReads;
   metadata: PartitionMetadata;
   /** True while the group is in the run queue. */
   isQueued = false;
@@ -61,6 +63,7 @@ export class PartitionGroup {
     snapshots: Snapshots,
     memberSnapshots: MemberSnapshots,
     state: PartitionState,
+    reads: GroupReads,
   ) {
     this.key = key;
     this.group = metadata.group;
@@ -69,6 +72,7 @@ export class PartitionGroup {
     this.snapshots = snapshots;
     this.memberSnapshots = memberSnapshots;
     this.state = state;
+    this.reads = reads;
     this.#term = loop.raft.term;
   }
 

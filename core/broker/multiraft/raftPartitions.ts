@@ -15,6 +15,7 @@ import { ErrorCode } from "../../wire/index.ts";
 import type { CurrentLeader } from "../../wire/index.ts";
 import type { Clock } from "../clock.ts";
 import type { BrokerConfig } from "../config.ts";
+import { GroupReads } from "../consensus/groupReads.ts";
 import { ReadyLoop } from "../consensus/readyLoop.ts";
 import type { GroupPeers } from "../consensus/readyLoop.ts";
 import { Snapshots } from "../consensus/snapshots.ts";
@@ -27,6 +28,7 @@ import type { RaftStore } from "../storage/raftStore.ts";
 import { replicationTimeoutUs } from "../timeouts.ts";
 import { EntryObserver } from "./entryObserver.ts";
 import { generationOfMember, memberId, nodeOfMember } from "../consensus/memberId.ts";
+import { queryLastRecord } from "./lastRecord.ts";
 import { MemberSnapshots } from "./memberSnapshots.ts";
 import { PartitionGroup } from "./partitionGroup.ts";
 import { PartitionState } from "./partitionState.ts";
@@ -157,6 +159,7 @@ export class RaftPartitions {
     const group = this.#groups.get(key);
     if (group === undefined) return this.#dropUnassigned(this.#parts.store.recoveredGroupOf(key));
     group.state.leadershipLost(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    group.reads.close();
     this.#groups.delete(key);
     this.#byNumber.delete(group.group);
     this.#leaders.delete(key);
@@ -228,7 +231,10 @@ export class RaftPartitions {
     });
     const { term, lastIndex } = loop.raft;
     events?.event({ kind: "groupOpened", term, lastIndex, replicas: metadata.replicas });
-    return new PartitionGroup(metadata, key, loop, snapshots, memberSnapshots, state);
+    const reads = new GroupReads({ config, clock, state, out: events }, loop, () =>
+      queryLastRecord(state, reader, config),
+    );
+    return new PartitionGroup(metadata, key, loop, snapshots, memberSnapshots, state, reads);
   }
 
   // Running the groups
@@ -241,6 +247,7 @@ export class RaftPartitions {
       group.snapshots.tick();
       group.memberSnapshots.tick(replicationTimeoutUs(config) / config.tickUs);
       group.releaseSegments();
+      group.reads.run();
       if (config.controls?.manualGroups?.has(group.group) !== true) {
         loop.tick();
         if (group.campaignTicks > 0) this.#campaignAgain(group);
@@ -270,6 +277,7 @@ export class RaftPartitions {
     if (message === null) return;
     const isSame = sender === from && message.to === this.#self;
     group.loop.step(isSame ? message : { ...message, from: sender, to: this.#self });
+    group.reads.messageHandled(message);
     this.#touched(group);
   }
 
@@ -307,6 +315,7 @@ export class RaftPartitions {
       this.#observer?.willRun(group, this.#parts.wal.durableSequence);
       group.loop.run();
       this.#observer?.ran(group);
+      group.reads.run();
       if (group.memberSnapshots.isCopying) this.#copying.add(group);
       if (group.state.appliedIndex > appliedIndex) this.#parts.onProgress();
       const isWaiting = group.openReady !== null;

@@ -6,8 +6,8 @@ import { READ_MODES } from "../../broker/consensus/metadataRead.ts";
 import type { ReadMode } from "../../broker/consensus/metadataRead.ts";
 import { label } from "./action.ts";
 import type { ActionTable } from "./action.ts";
-import { node, onOff } from "./fields.ts";
-import { mustStep, mustVote, nodeActions, processOf } from "./nodeActions.ts";
+import { node, onOff, raftGroup } from "./fields.ts";
+import { mustRunGroup, mustStep, mustVote, nodeActions, processOf } from "./nodeActions.ts";
 import type { NodeAction } from "./nodeActions.ts";
 
 /** Actions on Raft's reads, elections and membership. */
@@ -38,6 +38,30 @@ const readMetadata: ActionTable<ReadMetadataAction> = {
   }),
   command: ({ mode }, node) => ({
     name: `Read topics on ${node} ${READ_WORDS[mode]}`,
+    short: READ_WORDS[mode],
+  }),
+};
+
+/** Reads the last record from a node's replica of a partition. */
+export interface ReadRecordAction extends Omit<ReadMetadataAction, "kind"> {
+  readonly kind: "readRecord";
+  /** A partition in "raft" mode, such as "orders-0". */
+  readonly raftGroup: string;
+}
+
+const readRecord: ActionTable<ReadRecordAction> = {
+  fields: { ...readMetadata.fields, raftGroup },
+  words: ["node", "mode"],
+  isTraced: true,
+  check: (action, world) => mustRunGroup(action, world, "read"),
+  take: ({ kind, node, mode, raftGroup }, world) =>
+    world.step(processOf(node, world), { kind, mode, raftGroup }),
+  describe: ({ mode }, { name }) => ({
+    did: say`read the last record on ${name} ${READ_WORDS[mode]}`,
+    effect: say`${name} started a read`,
+  }),
+  command: ({ mode }, node) => ({
+    name: `Read the last record on ${node} ${READ_WORDS[mode]}`,
     short: READ_WORDS[mode],
   }),
 };
@@ -120,4 +144,11 @@ const promote: ActionTable<NodeAction<"promote">> = {
   command: label("Promote"),
 };
 
-export const raftActions = { readMetadata, setPreVote, setCheckQuorum, addLearner, promote };
+export const raftActions = {
+  readMetadata,
+  readRecord,
+  setPreVote,
+  setCheckQuorum,
+  addLearner,
+  promote,
+};

@@ -36,7 +36,7 @@ export class TopicHistory {
     if (action?.kind === "readMetadata") {
       this.#newRead = this.history.call(action.node, { type: "read", key }, atUs);
       this.modes.set(this.#newRead, action.mode);
-    } else if (event.kind === "readProgressed") {
+    } else if (event.kind === "readProgressed" && event.group === undefined) {
       this.#readProgressed(node, event.read, atUs);
     } else if (event.kind === "operationEnded" && event.createdTopic === key) {
       if (creation.result === null) this.history.finish(creation, { type: "write_ok" }, atUs);

@@ -42,6 +42,7 @@ const COMPARISONS: Readonly<Record<string, Comparison>> = {
  *     claim raft candidates=2 learners=n4            the metadata group's election and membership
  *     claim raft orders-0 leader=n2 term=2           the same for a partition's Raft group
  *     claim reads n1 state=served topics=orders      the node's last `readMetadata`
+ *     claim reads n1 orders-0 key=a value=1          its last `readRecord`
  *     claim history misfit=n3 order=(missing, create) the last topic's creation, and the reads since
  *     claim n2 role=follower term=2 last=10          a node's state
  *     claim orders-0 leader=n2 isr=(n2, n3)          a partition's state
@@ -102,7 +103,7 @@ export function factOf(world: World, tally: Tally, words: string): string | null
   return factsOf(world, tally, subject)(name);
 }
 
-function factsOf(world: World, tally: Tally, [subject, node]: readonly string[]): Facts {
+function factsOf(world: World, tally: Tally, [subject, node, raftGroup]: readonly string[]): Facts {
   switch (subject) {
     case undefined:
       return accountFacts(world);
@@ -123,7 +124,10 @@ function factsOf(world: World, tally: Tally, [subject, node]: readonly string[])
     case "raft":
       return groupFacts(world, node);
     case "reads":
-      return readFacts(world.processes.find((each) => nodeName(each.node) === node));
+      return readFacts(
+        world.processes.find((each) => nodeName(each.node) === node),
+        raftGroup,
+      );
     case "history":
       return historyFacts(tally.topic.history);
     case "cluster":

@@ -82,9 +82,9 @@ export function groupFacts(world: World, partition?: string): Facts {
 const nameOf = (member: RaftStatus | undefined): string =>
   member === undefined ? "none" : nodeName(nodeOfMember(member.id));
 
-/** The facts about a node's most recent read of the metadata. */
-export function readFacts(process: Process | undefined): Facts {
-  const read = process?.broker?.lastRead ?? null;
+/** The facts about a node's most recent read of a partition, or by default of the metadata. */
+export function readFacts(process: Process | undefined, raftGroup?: string): Facts {
+  const read = process?.broker?.lastReadOf(raftGroup) ?? null;
   return (name) => {
     switch (name) {
       case "state":
@@ -97,6 +97,9 @@ export function readFacts(process: Process | undefined): Facts {
         return String(read?.index ?? "none");
       case "topics":
         return read?.topics?.join(" ") ?? "none";
+      case "key":
+      case "value":
+        return read?.record?.[name] ?? "none";
       case "failure":
         return read?.failure ?? "none";
       default:

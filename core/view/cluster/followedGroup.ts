@@ -176,6 +176,7 @@ const RAFT_EVENTS: ReadonlySet<WorldEvent["event"]["kind"]> = new Set([
   "snapshotSent",
   "snapshotSendFailed",
   "membershipChanged",
+  "readProgressed",
 ]);
 
 /** The number of the Raft group that an event belongs to, which is 0 for the metadata; null for all other events. */

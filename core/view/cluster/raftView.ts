@@ -14,6 +14,8 @@ const READS_MAX = 6;
 interface Applied {
   readonly index: number;
   readonly topics: readonly string[];
+  /** The entry with the followed partition's last record. */
+  readonly recordIndex: number;
 }
 
 /** Builds `RaftView` from the events so far. */
@@ -26,14 +28,14 @@ export class RaftFold {
   #rejections: RaftView["rejections"] = {};
   #deposed: RaftView["deposed"];
   #reads: readonly MetadataReadView[] = [];
-  #applied: Applied = { index: 0, topics: [] };
+  #applied: Applied = { index: 0, topics: [], recordIndex: 0 };
   /** Keyed by node and read number. */
   readonly #openReads = new Map<
     string,
     { readonly view: MetadataReadView; readonly applied: Applied }
   >();
 
-  observe({ id, atUs, node, event }: WorldEvent): void {
+  observe({ id, atUs, node, event }: WorldEvent, followed: string | null): void {
     switch (event.kind) {
       case "processStarted":
         this.#nodeCount = Math.max(this.#nodeCount, node);
@@ -77,9 +79,17 @@ export class RaftFold {
         let { topics } = this.#applied;
         if (command.kind === "createTopic") topics = [...topics, command.topic];
         if (command.kind === "deleteTopic") topics = topics.filter((one) => one !== command.topic);
-        this.#applied = { index, topics };
+        this.#applied = { ...this.#applied, index, topics };
         return;
       }
+      case "recordsAppended":
+        if (
+          event.entry &&
+          `${event.topic}-${event.partition}` === followed &&
+          event.entry.index > this.#applied.recordIndex
+        )
+          this.#applied = { ...this.#applied, recordIndex: event.entry.index };
+        return;
       case "readProgressed":
         return this.#readProgressed(id, atUs, nodeName(node), event.read);
       case "powerLost":
@@ -115,7 +125,7 @@ export class RaftFold {
   }
 
   #readProgressed(eventId: number, atUs: number, node: string, read: MetadataRead): void {
-    const { mode, state, topics = null, appliedIndex = 0 } = read;
+    const { mode, state, topics = null, record, appliedIndex = 0 } = read;
     const key = `${node} ${read.number}`;
     const open = this.#openReads.get(key);
     const applied = open?.applied ?? this.#applied;
@@ -131,10 +141,13 @@ export class RaftFold {
       index: read.index ?? null,
       leaseLeftUs: read.leaseLeftUs ?? null,
       topics,
+      ...(record !== undefined && { record }),
       isStale:
-        topics !== null &&
-        appliedIndex < applied.index &&
-        !isSameList(topics.toSorted(), applied.topics.toSorted()),
+        record !== undefined
+          ? appliedIndex < applied.recordIndex
+          : topics !== null &&
+            appliedIndex < applied.index &&
+            !isSameList(topics.toSorted(), applied.topics.toSorted()),
       failure: read.failure ?? null,
     };
     if (isOver) this.#openReads.delete(key);

@@ -1,4 +1,4 @@
-import type { ReadFailure, ReadMode } from "../../broker/consensus/metadataRead.ts";
+import type { LastRecord, ReadFailure, ReadMode } from "../../broker/consensus/metadataRead.ts";
 import type { VoteRefusal } from "../../broker/event.ts";
 import type { NodeView } from "./node.ts";
 
@@ -16,7 +16,7 @@ export interface RaftView {
   readonly rejections: Readonly<Record<string, RejectionView>>;
   /** The last leader that a higher term deposed, and the sender of that term. Absent after the next election. */
   readonly deposed?: { readonly node: string; readonly by: string; readonly term: number };
-  /** The most recent reads of the metadata, oldest first. */
+  /** The most recent reads in the followed group, oldest first. */
   readonly reads: readonly MetadataReadView[];
   /** Absent while the view follows the metadata group. */
   readonly followed?: FollowedGroupView;
@@ -46,7 +46,7 @@ export interface RejectionView {
   readonly reason: VoteRefusal;
 }
 
-/** The progress of a read of the metadata. `index` must be applied before the read is served. */
+/** The progress of a read. `index` must be applied before the read is served. */
 export interface MetadataReadView {
   readonly id: number;
   readonly node: string;
@@ -59,8 +59,10 @@ export interface MetadataReadView {
   readonly index: number | null;
   /** Null unless a lease replaced the confirmation. Measured by the node's own clock. */
   readonly leaseLeftUs: number | null;
-  /** The value returned; null until the read is served. */
+  /** The value returned by the metadata group; null until such a read is served. */
   readonly topics: readonly string[] | null;
+  /** The value returned by a partition's group; null if it has no record. */
+  readonly record?: LastRecord | null;
   /** The value misses a change that was applied somewhere before the read started. */
   readonly isStale: boolean;
   readonly failure: ReadFailure | "nodeDown" | null;

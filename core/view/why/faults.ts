@@ -157,6 +157,7 @@ const EFFECTS: { readonly [Kind in Action["kind"]]: Effect<ActionOf<Kind>> | nul
   produce: null,
   consume: null,
   readMetadata: null,
+  readRecord: null,
   createTopic: null,
   deleteTopic: null,
   admin: null,

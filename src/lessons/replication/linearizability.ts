@@ -1,4 +1,4 @@
-import lines from "lines:core/broker/consensus/metadataReads.ts#linearizability";
+import lines from "lines:core/broker/consensus/groupReads.ts#linearizability";
 import type { Lesson } from "../lesson.ts";
 
 const START = `

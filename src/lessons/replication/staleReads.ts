@@ -1,4 +1,4 @@
-import lines from "lines:core/broker/consensus/metadataReads.ts#an-old-leader-answers-a-read";
+import lines from "lines:core/broker/consensus/groupReads.ts#an-old-leader-answers-a-read";
 import type { Lesson } from "../lesson.ts";
 
 export const lesson: Lesson = {

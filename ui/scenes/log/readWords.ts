@@ -60,16 +60,20 @@ function checkOf(read: MetadataReadView, { votesNeeded, clockPercent }: Reader):
 function outcomeOf({
   state,
   topics,
+  record,
   isStale,
   failure,
 }: MetadataReadView): Pick<ReadWords, "outcome" | "tone"> {
   if (failure !== null)
     return { outcome: [`failed: ${FAILURES[failure]}`, "failed"], tone: "warn" };
-  if (topics === null) {
+  if (state !== "served") {
     const reason = state === "applying" ? "waits for the entry" : "waits for a majority";
     return { outcome: [reason, "waiting"], tone: "warn" };
   }
-  const values = [topics.join(", ") || "no topics", `${topics.length} topics`];
+  const values =
+    topics === null
+      ? [record ? `record ${record.key ?? record.value}` : "no record"]
+      : [topics.join(", ") || "no topics", `${topics.length} topics`];
   return isStale
     ? {
         outcome: [

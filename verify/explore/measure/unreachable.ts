@@ -23,7 +23,7 @@ const REASONS: Readonly<Record<string, readonly string[]>> = {
       "wal/walWriter.ts#constructor",
       "wal/walWriter.ts##nextRemoval",
       "wal/walWriter.ts#releaseBefore",
-      "broker/consensus/metadataReads.ts#run",
+      "broker/consensus/groupReads.ts#run",
       "broker/consensus/metadataState.ts##configured",
       "broker/controller/controller.ts##areRacksKnown",
       "broker/controller/elector.ts#smallerIsr",

@@ -140,13 +140,16 @@ const READ_FAILURES = {
   timedOut: "the leader did not confirm the read in time",
 } as const;
 
-/** Passes when the broker has served its latest metadata read. */
-export function hasRead(world: World, node: number): Check {
-  return whileRunning(world, node, ({ lastRead }) => {
+/** Passes when the broker has served its latest read of a partition, or by default of the metadata. */
+export function hasRead(world: World, node: number, raftGroup?: string): Check {
+  return whileRunning(world, node, (broker) => {
+    const lastRead = broker.lastReadOf(raftGroup);
     if (lastRead?.failure === undefined) {
       return lastRead?.state === "served" ? null : `n${node} has not served the read.`;
     }
-    throw new Error(`n${node} could not read the metadata: ${READ_FAILURES[lastRead.failure]}.`);
+    throw new Error(
+      `n${node} could not read ${raftGroup ?? "the metadata"}: ${READ_FAILURES[lastRead.failure]}.`,
+    );
   });
 }
 

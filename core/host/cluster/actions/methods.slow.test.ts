@@ -114,6 +114,18 @@ test("admin, snapshot and readMetadata resolve to their outcome", async () => {
   expect(await cluster.readMetadata({ node: "n2", mode: "readIndex" })).toContain("orders");
 });
 
+test("readRecord resolves to the last record of a partition in raft mode", async () => {
+  const cluster = await clusterForTest();
+  await cluster.createTopic({ topic: "orders", configs: { "replication.mode": "raft" } });
+  const read = { node: "n2", mode: "readIndex", raftGroup: "orders-0" } as const;
+  expect(await cluster.readRecord({ ...read, mode: "local" })).toBeNull();
+  for (const value of ["1", "2"]) await cluster.produce({ topic: "orders", value });
+  expect(await cluster.readRecord(read)).toEqual({ offset: 1, key: null, value: "2" });
+  await expect(cluster.readRecord({ ...read, raftGroup: "users-0" })).rejects.toThrow(
+    "There is no Raft group users-0.",
+  );
+});
+
 test("invalid arguments are rejected by name", async () => {
   const cluster = await clusterForTest();
   const cases: readonly (readonly [Promise<unknown>, string])[] = [

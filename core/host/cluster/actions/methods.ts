@@ -133,6 +133,12 @@ export function actionMethods(context: ClusterContext): ActionMethods {
       await until(hasRead(world, node));
       return broker!.lastRead!.topics!;
     },
+    readRecord: async (options) => {
+      const node = take("readRecord", options);
+      const { broker } = world.processes[node - 1]!;
+      await until(hasRead(world, node, options.raftGroup));
+      return broker!.lastReadOf(options.raftGroup)?.record ?? null;
+    },
 
     startProducer: immediate("startProducer"),
     startConsumer: immediate("startConsumer"),

@@ -1,3 +1,4 @@
+import type { LastRecord } from "../../../broker/index.ts";
 import type { ActionBody, ActionOf, DiskFault } from "../../../sim/index.ts";
 import type { AdminCommand, AdminResult } from "../../../wire/index.ts";
 import type { BrokerId } from "../arguments.ts";
@@ -116,7 +117,7 @@ export interface DiskMethods {
   restoreDisk(broker: BrokerId): Promise<void>;
 }
 
-/** Controls of the Raft group that replicates the metadata. */
+/** Controls of the Raft group that replicates the metadata, and reads on any group. */
 export interface RaftMethods {
   /** Fires a broker's election timer. Does not wait for the election, which the broker may lose. */
   timeOut(broker: BrokerId): Promise<void>;
@@ -137,6 +138,13 @@ export interface RaftMethods {
     readonly node: BrokerId;
     readonly mode: ActionOf<"readMetadata">["mode"];
   }): Promise<readonly string[]>;
+  /** Resolves to the last record in a broker's replica of a partition in raft mode, or to null if it has none. */
+  readRecord(options: {
+    readonly node: BrokerId;
+    readonly mode: ActionOf<"readRecord">["mode"];
+    /** The partition, such as "orders-0". */
+    readonly raftGroup: string;
+  }): Promise<LastRecord | null>;
 }
 
 /** Producers and consumers that run inside the simulation, for background load. They are numbered 2 to 20. */

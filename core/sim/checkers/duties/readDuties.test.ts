@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { MetadataReads } from "../../../broker/consensus/metadataReads.ts";
+import { GroupReads } from "../../../broker/consensus/groupReads.ts";
 import { threeBrokers } from "../../run/scenario.ts";
 import { World } from "../../world/world.ts";
 
@@ -20,14 +20,14 @@ function violation(): string | undefined {
 
 test("a leader must use its lease", () => {
   expect(violation()).toBeUndefined();
-  const start = Reflect.get(MetadataReads.prototype, "start");
-  vi.spyOn(MetadataReads.prototype, "start").mockImplementation(function (this: MetadataReads) {
+  const start = Reflect.get(GroupReads.prototype, "start");
+  vi.spyOn(GroupReads.prototype, "start").mockImplementation(function (this: GroupReads) {
     start.call(this, "readIndex");
   });
   expect(violation()).toMatch(/^n\d did not use its lease for a read/);
 });
 
 test("a leader must act on the confirmation of a read", () => {
-  vi.spyOn(MetadataReads.prototype, "run").mockReturnValue();
+  vi.spyOn(GroupReads.prototype, "run").mockReturnValue();
   expect(violation()).toMatch(/^n\d has not acted on the confirmation of a read/);
 });

@@ -1,16 +1,20 @@
 import type { MetadataRead, ReadMode } from "../../../broker/consensus/metadataRead.ts";
-import { createTopic, isolate, plain } from "../faults/moves.ts";
+import { isolate, plain } from "../faults/moves.ts";
 import type { Process } from "../../node/process.ts";
 import type { World } from "../../world/world.ts";
 import type { Director, Move, Profile } from "../director.ts";
 import { electionRound, startTransfer } from "./electionRound.ts";
 import { CONFIGS, MESSAGE_SIZES, nodeCounts } from "./options.ts";
-import { anyPair, FAST_TIMING, RAFT, raftSituation } from "./raft.ts";
+import { anyPair, electLeaders, FAST_TIMING, grow, RAFT, raftSituation } from "./raft.ts";
 
 const read =
   (mode: ReadMode): Move =>
-  (director, { node }) =>
+  (director, { node, broker }) => {
     director.act({ kind: "readMetadata", node, mode });
+    const groups = [...(broker?.raftPartitions?.groups.keys() ?? [])];
+    if (groups.length > 0)
+      director.act({ kind: "readRecord", node, mode, raftGroup: director.pick(groups)! });
+  };
 
 /** A read on every node finds the one that is behind. */
 const readEverywhere: Move = (director) => {
@@ -18,7 +22,7 @@ const readEverywhere: Move = (director) => {
   for (const process of director.world.processes) read(mode)(director, process);
 };
 
-/** Linearizable reads of the metadata, on new leaders, deposed leaders and followers. */
+/** Linearizable reads of the metadata and of partitions in raft mode, on new leaders, deposed leaders and followers. */
 export const READS: Profile = {
   ...RAFT,
   options: [
@@ -29,6 +33,7 @@ export const READS: Profile = {
     MESSAGE_SIZES,
     CONFIGS,
   ],
+  setup: (director) => (director.oneIn(2) ? director.calm() : electLeaders(director)),
   round(director) {
     if (director.oneIn(5)) return readOnLaggard(director);
     if (director.oneIn(5)) return readOnSuccessor(director);
@@ -37,7 +42,7 @@ export const READS: Profile = {
     if (director.oneIn(2)) readEverywhere(director, director.anyNode());
   },
   requests: [
-    [createTopic(1), 2],
+    [grow(1), 2],
     [read("readIndex"), 2],
     [read("lease"), 1],
     [read("local"), 1],
@@ -56,6 +61,12 @@ export const READS: Profile = {
       anyRead(world, ({ state, confirmedBy, mode }) => {
         return state === "served" && mode === "readIndex" && confirmedBy.length === 0;
       }),
+    "a read of a partition's last record": ({ processes }) =>
+      processes.some(({ broker }) =>
+        [...(broker?.raftPartitions?.groups.values() ?? [])].some(
+          ({ reads }) => reads.last?.record,
+        ),
+      ),
     "a read served under a lease": (world) =>
       anyRead(world, ({ leaseLeftUs }) => leaseLeftUs !== undefined),
     "a read that fails because the leader changed": (world) =>
@@ -75,7 +86,7 @@ function readOnLaggard(director: Director): void {
   if (leader === undefined) return electionRound(director);
   const follower = director.otherThan(leader);
   director.act({ kind: "cut", nodes: [follower.node] });
-  createTopic(1)(director, leader);
+  grow(1)(director, leader);
   director.calm();
   director.act({ kind: "heal" });
   read("readIndex")(director, follower);
@@ -86,7 +97,7 @@ function readOnLaggard(director: Director): void {
 function readOnSuccessor(director: Director): void {
   const leader = director.anyLeader();
   if (leader === undefined) return electionRound(director);
-  createTopic(1)(director, leader);
+  grow(1)(director, leader);
   director.until(["applied"], "roundTrip", [leader.node]);
   isolate(director, leader);
   director.act({ kind: "timeOut", node: director.otherThan(leader).node });

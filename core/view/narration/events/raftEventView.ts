@@ -279,10 +279,11 @@ const FAILURES: Readonly<Record<ReadFailure, string>> = {
 
 function readProgressed(node: number, read: MetadataRead): EventDraft | null {
   const n = nodeNoun(node);
-  const { state, confirmedBy, topics = [], failure } = read;
+  const { state, confirmedBy, topics = [], record, failure } = read;
   if (failure !== undefined) return draft(2, "warn", say`A read on ${n} failed.`, readReason(read));
   if (state === "served") {
-    const value = topics.length === 0 ? "no topics" : topics.join(", ");
+    const found = record ? `record ${record.key ?? record.value}` : "no record";
+    const value = record === undefined ? topics.join(", ") || "no topics" : found;
     return draft(2, "plain", say`A read on ${n} returned ${value}.`, readReason(read));
   }
   if (state !== "confirming" || confirmedBy.length > 1) return null;

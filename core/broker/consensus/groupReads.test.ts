@@ -1,16 +1,16 @@
 import { expect, test } from "vitest";
 import { nodeId } from "../../base/ids.ts";
-import { EMPTY_METADATA } from "../../metadata/index.ts";
 import type { Message } from "../../raft/index.ts";
 import { DEFAULT_BROKER_CONFIG } from "../config.ts";
 import type { BrokerContext } from "../context.ts";
 import { Outbox } from "../outbox.ts";
-import { MetadataReads } from "./metadataReads.ts";
+import { GroupReads } from "./groupReads.ts";
+import type { ReadValue } from "./metadataRead.ts";
 import type { ReadyLoop } from "./readyLoop.ts";
 
 /** A read on n1, which leads three nodes and has not applied the read index yet. */
 function startRead() {
-  const state = { metadata: EMPTY_METADATA, appliedIndex: 4 };
+  const state = { appliedIndex: 4 };
   const readStates: object[] = [];
   let request: Uint8Array | null = null;
   const raft = {
@@ -27,7 +27,11 @@ function startRead() {
   const out = new Outbox(false, 0);
   const context: object = { config: DEFAULT_BROKER_CONFIG, clock: { nowUs: 0 }, state, out };
   const loop: object = { raft, takeReadStates: () => readStates.splice(0) };
-  const reads = new MetadataReads(context as BrokerContext, loop as ReadyLoop);
+  const reads = new GroupReads(
+    context as BrokerContext,
+    loop as ReadyLoop,
+    () => () => state as ReadValue,
+  );
   reads.start("readIndex");
   const respond = (from: number): void => {
     if (request !== null && raft.role === "leader")

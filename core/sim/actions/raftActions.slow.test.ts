@@ -1,0 +1,92 @@
+import { afterEach, describe, expect, test, vi } from "vitest";
+import { GroupReads } from "../../broker/consensus/groupReads.ts";
+import { scriptedRun } from "../story/scriptedRun.ts";
+import { World } from "../world/world.ts";
+
+const raftGroup = "orders-0";
+const DELIVER = "deliverInbox orders-0";
+const DROP = "dropInbox orders-0";
+const rounds = (count: number) => Array<string>(count).fill(DELIVER);
+const to = (...nodes: number[]) => nodes.map((node) => `${DELIVER} node=n${node}`);
+const timeOut = (node: number) => `timeOut n${node} raftGroup=orders-0`;
+const read = (node: number, mode: string) => `readRecord n${node} ${mode} raftGroup=orders-0`;
+const send = (node: number, key: string) => `produce orders 0 key=${key} value=1 node=n${node}`;
+
+/** Takes the steps in Manual mode, after n1 has been elected by three voters and has committed record a. */
+function play(steps: (string | string[])[], options = "checkQuorum=false") {
+  const all = [timeOut(1), rounds(6), send(1, "a"), rounds(4), ...steps].flat();
+  const { run, endsAtUs } = scriptedRun(`
+    cluster emptyRaftLogs=true preVote=false produceTimeoutMs=86400000 clientRequestTimeoutUs=86400s ${options}
+    timeOut n1
+    run 700ms
+    createTopic orders replicationMode=raft node=n1
+    run 800ms
+    setManual orders-0 on
+    ${all.map((step) => `${step}\nrun 150ms`).join("\n")}`);
+  const world = new World(run);
+  world.runUntil(endsAtUs);
+  const groupOn = (node: number) =>
+    world.processes[node - 1]!.broker!.raftPartitions!.groups.get(raftGroup)!;
+  return { world, groupOn, readOn: (node: number) => groupOn(node).reads.last };
+}
+
+/** n3 leads term 2 and has committed record b. n1 has heard nothing of it. */
+const DEPOSED = [timeOut(3), to(2, 3, 2, 3), send(3, "b"), to(2, 3), DROP].flat();
+
+afterEach(() => void vi.restoreAllMocks());
+
+describe("readRecord", () => {
+  test.each([
+    [1, 2],
+    [2, 4],
+  ])("on n%i is served after %i deliveries, however late they come", (node, count) => {
+    const steps = [read(node, "readIndex"), "run 5s", rounds(count - 1)];
+    expect(play(steps).readOn(node)).toMatchObject({ state: "confirming" });
+    expect(play([...steps, DELIVER]).readOn(node)).toMatchObject({ record: { key: "a" } });
+  });
+
+  test("on a deposed leader is stale if local, and is never served with ReadIndex", () => {
+    const { readOn, world } = play([DEPOSED, read(1, "local"), read(3, "local")]);
+    expect([readOn(1)?.record?.key, readOn(3)?.record?.key, world.violation]).toEqual([
+      "a",
+      "b",
+      null,
+    ]);
+    const steps = [DEPOSED, read(1, "readIndex"), rounds(4), "run 5s"];
+    expect(play(steps).readOn(1)).toMatchObject({ state: "confirming", confirmedBy: [1] });
+    expect(play([...steps, "setManual orders-0 off", "run 1s"]).readOn(1)).toMatchObject({
+      failure: "leaderChanged",
+    });
+  });
+
+  test("times out once timers run", () => {
+    const steps = ["cut n1", read(1, "readIndex"), "setManual orders-0 off", "run 3s"];
+    expect(play(steps).readOn(1)).toMatchObject({ failure: "timedOut" });
+  });
+
+  test("uses a lease only while timers run", () => {
+    const leased = (...steps: string[]) =>
+      play([read(1, "readIndex"), rounds(2), steps, read(1, "lease")], "").readOn(1);
+    expect(leased()).toMatchObject({ state: "confirming" });
+    expect(leased("setManual orders-0 off")?.leaseLeftUs).toBeGreaterThan(0);
+  });
+
+  test("finds a record that is only on disk", () => {
+    const { readOn, groupOn } = play(
+      ["run 1s", read(1, "local"), "run 200ms"],
+      "partitionFlushBytes=1 partitionMemoryBytes=0",
+    );
+    expect(groupOn(1).state.log.batches.at(-1)?.bytes).toBeNull();
+    expect(readOn(1)?.record).toEqual({ offset: 0, key: "a", value: "1" });
+  });
+
+  test("violates linearizability if a deposed leader skips the confirmation", () => {
+    const start = Reflect.get(GroupReads.prototype, "start");
+    vi.spyOn(GroupReads.prototype, "start").mockImplementation(function (this: GroupReads) {
+      start.call(this, "local");
+    });
+    expect(play([DEPOSED, read(1, "readIndex")]).world.violation?.rule).toBe(
+      "Reads are linearizable",
+    );
+  });
+});
