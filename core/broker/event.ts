@@ -132,6 +132,8 @@ export type BrokerEvent = RaftContext &
         readonly kind: "membershipChanged";
         readonly voters: readonly NodeId[];
         readonly learners: readonly NodeId[];
+        /** The old voters of a joint configuration; absent in any other. */
+        readonly votersOutgoing?: readonly NodeId[];
       }
     | { readonly kind: "joinAsked"; readonly generation: number }
     /** See `Broker.outOfService` and `repairObstacle`. Emitted again when the reason changes. */

@@ -138,6 +138,7 @@ function restore(r: Raft, snapshot: Snapshot): boolean {
   // A requested snapshot replaces even a matching log, but it must cover the whole log:
   // acknowledged entries must not be lost.
   const isRequested = r.requestedSnapshot !== NO_INDEX && index >= r.requestedSnapshot;
+  // rule newer
   if (index < r.log.committed || (index === r.log.committed && !isRequested)) return false;
   assert(r.role === "follower", "only a follower may restore a snapshot");
   const members = [confState.voters, confState.learners, confState.votersOutgoing];
@@ -148,13 +149,16 @@ function restore(r: Raft, snapshot: Snapshot): boolean {
   // The host is applying a membership change that this snapshot already contains, so restoring would apply it
   // twice. The leader will send another snapshot.
   if (r.log.hasUnapplied(isConfChange, r.log.applying)) return false;
+  // rule retain
   if (!isRequested && r.log.matchesTerm(index, term)) {
     // The log contains all entries of the snapshot, so only the commit index moves.
     traceRestore(r, "commitFastForwarded", snapshot);
     r.log.commitTo(index);
     return false;
   }
+  // rule discard
   r.log.restore(snapshot);
+  // rule reset
   r.switchToConfState(confState);
   r.requestedSnapshot = NO_INDEX;
   traceRestore(r, "logRestored", snapshot);

@@ -62,7 +62,7 @@ describe("five brokers, two in trouble", () => {
     );
     expect(preVotes.map(({ to }) => to).sort()).toEqual(["n1", "n2", "n3", "n4"]);
     const event = view.events.findLast(({ what }) => plainText(what).startsWith("n5 asked"));
-    expect(plainText(event!.why)).toBe("The network is partitioned between them.");
+    expect(plainText(event!.why)).toBe("The network is cut between them.");
   });
 
   test("n4 lost power in the middle of a write", () => {

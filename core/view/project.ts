@@ -189,6 +189,8 @@ export class Projector {
   #describeEvents(world: WorldSource): EventContext {
     const context = (this.#context ??= new EventContext(world.options.nodeCount, this.#followed));
     context.lessonActions = this.lessonActions;
+    context.setupActions = this.setupActions;
+    context.isPlain = context.followed !== null && world.options.emptyRaftLogs === true;
     const described: EventView[] = [];
     const describeMore: DescribeEvent = (event, context) =>
       this.#brokers.describe(event, context, world.history.requests);
@@ -225,6 +227,7 @@ export class Projector {
       ...slices,
       heartbeatUs: heartbeatTicks * tickUs,
       ...(silentPowerOff && { silenceTimeoutUs: clientRequestTimeoutUs }),
+      configurationOf: (node) => context.configurationOf(node),
       diskOf: (name) => this.#diskOf(world, name)?.disk ?? null,
     };
     const stateSentence = this.#isFactual ? factualSentence : this.#brokers.sentence;

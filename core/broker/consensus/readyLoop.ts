@@ -288,11 +288,12 @@ export class ReadyLoop {
 
   #setConfState(confState: ConfState): void {
     this.#confState = confState;
-    const { voters, learners } = confState;
+    const { voters, learners, votersOutgoing } = confState;
     this.#events?.event({
       kind: "membershipChanged",
       voters: voters.map(nodeOfMember),
       learners: learners.map(nodeOfMember),
+      ...(votersOutgoing.length > 0 && { votersOutgoing: votersOutgoing.map(nodeOfMember) }),
     });
   }
 

@@ -16,6 +16,7 @@ import { IsrEntries } from "./isrEntries.ts";
 import { Losses } from "./losses.ts";
 import { ExternalClientViews } from "./requests/externalClients.ts";
 import { hitLabel, requestFaultViews } from "./requests/faultViews.ts";
+import { plainEventView } from "../narration/events/plainEventView.ts";
 import { requestFaultEventView } from "../narration/events/requestFaultEventView.ts";
 import { LastRequests, requestOf } from "./requests/lastRequests.ts";
 import { lookupView } from "./requests/lookupView.ts";
@@ -99,6 +100,8 @@ export class BrokerViews {
     context: EventContext,
     requests: readonly RequestRecord[],
   ): EventDraft | null {
+    const plain = context.isPlain ? plainEventView(event, requests) : undefined;
+    if (plain !== undefined) return plain;
     return (
       this.#describeOptional?.(event.node, event.event) ??
       requestFaultEventView(event, requests, this.served) ??

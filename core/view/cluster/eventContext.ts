@@ -10,7 +10,8 @@ import type { TakenRecords } from "./lostRecords.ts";
 import type { LogHistoryView } from "../model/log.ts";
 import type { PartitionView } from "../model/partition.ts";
 import type { DiskChange } from "../model/node.ts";
-import { majorityOf } from "../../metadata/majority.ts";
+import { isMajority } from "../narration/majority.ts";
+import type { Configuration } from "../narration/majority.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { TopicPartition } from "../narration/richText.ts";
 
@@ -76,8 +77,8 @@ const LOOKUPS_MAX = 30;
  * it requires the previous state.
  */
 export class EventContext {
-  /** Every node that has ever been a voter in the metadata group. */
-  readonly everVoted: Set<number>;
+  /** Every node that has ever been a voter in the group. */
+  everVoted: Set<number>;
   readonly nodes = new Map<number, NodeContext>();
   readonly partitions = new Map<string, PartitionContext>();
   readonly logHistories = new Map<number, LogHistoryView>();
@@ -96,7 +97,9 @@ export class EventContext {
   /** The highest index that any node has applied. A command is described only once. */
   appliedIndex = 0;
   /** The Raft group's members, according to the last change that a leader applied. */
-  members: { readonly voters: readonly number[]; readonly learners: readonly number[] };
+  members: Configuration;
+  /** The configuration that each member of a followed group has applied. */
+  readonly #configurations = new Map<number, Configuration>();
   /** Running producers. Individual records are not described while this set is non-empty. */
   readonly producers = new Set<number>();
   /** The most recent leader lookups. */
@@ -114,7 +117,10 @@ export class EventContext {
   /** That group's number, or -1 until it exists. */
   group: number;
   isManual = false;
+  /** The run shows Raft as in the paper, without Kafka's words. */
+  isPlain = false;
   lessonActions: ReadonlySet<Action> = new Set();
+  setupActions: ReadonlySet<Action> = new Set();
   /** The actor of the latest action. */
   lastActor = "You";
 
@@ -149,6 +155,7 @@ export class EventContext {
   }
 
   actorOf(action: Action): string {
+    if (this.setupActions.has(action)) return "The scenario";
     return this.lessonActions.has(action) ? "The lesson" : "You";
   }
 
@@ -160,12 +167,9 @@ export class EventContext {
     return this.partitions.get(partitionName(topic, partition));
   }
 
-  get voterCount(): number {
-    return this.members.voters.length;
-  }
-
-  get majority(): number {
-    return majorityOf(this.voterCount);
+  /** The configuration by which a node counts votes and acks. */
+  configurationOf(node: number): Configuration {
+    return this.#configurations.get(node) ?? this.members;
   }
 
   runningNodes(): number[] {
@@ -187,8 +191,7 @@ export class EventContext {
 
   /** Whether `from` can exchange messages with a majority of voters, counting itself if it is a voter. */
   reachesMajority(from: number): boolean {
-    const { voters } = this.members;
-    return this.reachableFrom(from).filter((to) => voters.includes(to)).length >= this.majority;
+    return isMajority(this.configurationOf(from), this.reachableFrom(from));
   }
 
   /** Returns the highest-term leader that can currently commit, or null. */
@@ -321,6 +324,8 @@ export class EventContext {
         // The topic is new, or was deleted and created again.
         this.group = event.group;
         this.members = { voters: event.replicas, learners: [] };
+        for (const replica of event.replicas) this.#configurations.set(replica, this.members);
+        this.everVoted = new Set(event.replicas);
         this.committedIndex = 0;
         this.isManual = false;
         break;
@@ -377,6 +382,7 @@ export class EventContext {
         node.hasAskedToJoin = true;
         break;
       case "membershipChanged":
+        if (this.followed !== null) this.#configurations.set(id, event);
         if (node.role !== "leader") break;
         this.members = event;
         for (const voter of event.voters) this.everVoted.add(voter);
@@ -424,6 +430,7 @@ export class EventContext {
     }
     if (event.to !== "leader") return;
     this.campaigners = [];
+    this.members = this.configurationOf(id);
     this.leaders.set(event.term, id);
   }
 

@@ -4,7 +4,7 @@ import type { BrokerEvent, RaftContext } from "../../broker/event.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { RaftDecision, RaftDetail, RaftEvent, VoteRequest } from "../../raft/trace.ts";
 import type { Delivery } from "../../sim/world/causeLog.ts";
-import { count, entryNoun, nodeNoun, say, termNoun } from "../narration/richText.ts";
+import { count, entryNoun, entrySpan, nodeNoun, say, termNoun } from "../narration/richText.ts";
 import type { Noun, RichText } from "../narration/richText.ts";
 import type { RuleId } from "./rules.ts";
 
@@ -109,11 +109,11 @@ const RULINGS: Rulings = {
     const word = type === "MsgVoteResp" ? "vote" : "pre-vote";
     const has = say`${n} has ${count(granted, word, `${word}s`)}`;
     if (result === "pending")
-      return passed("tally", say`${has}, which is not a majority yet.`, is("counted"));
+      return passed("tally", say`${has}, which is not enough yet.`, is("counted"));
     if (result === "lost")
       return failed(
         "tally",
-        say`With ${count(rejected, "rejection", "rejections")}, ${n} cannot reach a majority.`,
+        say`With ${count(rejected, "rejection", "rejections")}, ${n} cannot win.`,
         does("end", "ended", `${n.text}'s campaign`),
       );
     return passed(
@@ -152,8 +152,7 @@ const RULINGS: Rulings = {
       does("truncate", "truncated", `${n.text}'s log`),
     ),
   entriesMissing: ({ firstIndex, lastIndex }, n) => {
-    const entries =
-      firstIndex === lastIndex ? `entry ${lastIndex}` : `entries ${firstIndex} to ${lastIndex}`;
+    const entries = entrySpan(firstIndex, lastIndex);
     return passed(
       "store",
       say`${n} appends ${entries}.`,
@@ -177,6 +176,27 @@ const RULINGS: Rulings = {
           say`leaderCommit is ${leaderCommit}, and ${n}'s commitIndex moves from ${previous} to ${commit}.`,
           does("commit", "committed", `entry ${commit} on ${n.text}`),
         ),
+
+  commitFastForwarded: (d, n) =>
+    passed(
+      "retain",
+      say`${n} has ${entryNoun(d.snapshotIndex)} of ${termNoun(d.snapshotTerm)}, so only its commitIndex moves.`,
+      does("commit", "committed", `entry ${d.snapshotIndex} on ${n.text}`),
+    ),
+  snapshotIgnored: (d, n) =>
+    failed(
+      "newer",
+      say`lastIncludedIndex is ${d.snapshotIndex}, and ${n}'s commitIndex is ${d.commit}.`,
+      is("skipped"),
+    ),
+  logRestored: (d, n) =>
+    passed(
+      "discard",
+      say`${n}'s log now starts after ${entryNoun(d.snapshotIndex)}.`,
+      does("replace", "replaced", `${n.text}'s log`),
+    ),
+  snapshotRestored: (d, n) =>
+    passed("reset", say`${n} takes the state as of ${entryNoun(d.snapshotIndex)}.`),
 
   ackCounted: (d) =>
     passed("match", say`matchIndex for ${member(d.from)} is now ${d.match}.`, is("counted")),
@@ -211,7 +231,7 @@ const RULINGS: Rulings = {
       does("leave", "left", `entry ${d.index} uncommitted`),
     ),
   commitUnchanged: (d) =>
-    failed("commit", say`No majority has acknowledged ${entryNoun(d.previous + 1)} yet.`),
+    failed("commit", say`Too few voters have acknowledged ${entryNoun(d.previous + 1)} so far.`),
   followerProbed: (d, n) =>
     passed(
       "probe",
@@ -250,13 +270,20 @@ export function rulingOf(decision: RaftDecision): Ruling | null {
   return describe?.(decision, member(decision.node)) ?? null;
 }
 
+/** Raft also reports a snapshot as ignored when it has used it to move the commit index. */
+export const distinct = (decisions: readonly RaftDecision[]): readonly RaftDecision[] =>
+  decisions.filter(
+    ({ kind }, at) =>
+      kind !== "snapshotIgnored" || decisions[at - 1]?.kind !== "commitFastForwarded",
+  );
+
 /** The reason for an event. It is empty for real brokers, whose decisions the page does not see. */
 export const reasonFor = ({ decision }: RaftContext): RichText =>
   (decision && rulingOf(decision)?.sentence) ?? [];
 
 /** The sentences of the rules that decided something when a node handled a message. */
 export function rulingsOn({ decisions = [] }: Pick<Delivery, "decisions">): RichText {
-  const sentences = decisions.flatMap((one) =>
+  const sentences = distinct(decisions).flatMap((one) =>
     one.kind === "termMatched" ? [] : (rulingOf(one) ?? []),
   );
   return sentences.flatMap(({ sentence }, at) => say`${at === 0 ? "" : " "}${sentence}`);

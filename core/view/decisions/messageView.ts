@@ -9,7 +9,7 @@ import { entryFacts } from "../narration/commandText.ts";
 import type { Narration } from "../narration/facts.ts";
 import { capitalize, say } from "../narration/richText.ts";
 import type { Ruling } from "./decisions.ts";
-import { rulingOf } from "./decisions.ts";
+import { distinct, rulingOf } from "./decisions.ts";
 import type { PaperMessage } from "./paperMessage.ts";
 import { departureOf, paperMessage } from "./paperMessage.ts";
 import type { Rule, RuleId } from "./rules.ts";
@@ -39,7 +39,7 @@ export function messageView(
   const paper = payload.kind === "raft" ? paperMessage(payload.message) : otherMessage(payload);
   const rules = payload.kind === "raft" ? rulesFor(payload.message) : [];
   const decisions = (narration === "explained" && rules.length > 0 && fate.decisions) || [];
-  const rulings = decisions.flatMap((decision) => {
+  const rulings = distinct(decisions).flatMap((decision) => {
     const ruling = rulingOf(decision);
     return ruling !== null && rules.includes(ruling.rule) ? { ...ruling, decision } : [];
   });
@@ -55,7 +55,11 @@ export function messageView(
       : [],
   );
   const predicate = deciding?.outcome ?? fateText(flight, fate);
-  const departures = [paper.departure, ...decisions.map(departureOf), response?.departure];
+  const departures = [
+    paper.departure,
+    ...decisions.map((one) => departureOf(one, response)),
+    response?.departure,
+  ];
   return {
     flight: flightView(flight),
     name: paper.name,

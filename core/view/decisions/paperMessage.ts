@@ -29,8 +29,14 @@ export function paperMessage(m: Message): PaperMessage {
           entries: m.entries.length,
           leaderCommit,
         },
+        departure: m.entries.some((entry) => entry.type !== "EntryNormal")
+          ? "As in etcd, a configuration takes effect when it is applied, not when it is appended."
+          : undefined,
       };
     case "MsgAppResp":
+      // Index 0 matches every log, so only a stale term is rejected there.
+      if (reject && index === 0)
+        return { name: "AppendEntries response", fields: { term, success: false } };
       return {
         name: "AppendEntries response",
         fields: { term, success: !reject, index, ...(reject && { hintIndex: m.rejectHint }) },
@@ -67,6 +73,8 @@ export function paperMessage(m: Message): PaperMessage {
       return {
         name: "InstallSnapshot",
         fields: { term, leaderId: sender, lastIncludedIndex, lastIncludedTerm },
+        departure:
+          "The snapshot is one message, not chunks, and an AppendEntries response answers it.",
       };
     }
     default:
@@ -75,14 +83,16 @@ export function paperMessage(m: Message): PaperMessage {
 }
 
 /** How a decision differs from the paper's, if it does. */
-export function departureOf(decision: RaftDecision): string | undefined {
+export function departureOf(decision: RaftDecision, response?: PaperMessage): string | undefined {
   switch (decision.kind) {
+    case "staleLeaderRejected":
+      return response?.fields["success"]
+        ? "Only the response’s term matters: it makes the sender step down."
+        : undefined;
     case "lowerTermIgnored":
       return decision.type.endsWith("Resp")
         ? undefined
         : "A stale request gets no response. The paper rejects it.";
-    case "staleLeaderRejected":
-      return "Only the response’s term matters: it makes the sender step down.";
     case "voteIgnored":
       return "The request gets no response. While timers are stopped, this lease never ends.";
     case "becameLeader":

@@ -28,7 +28,7 @@ export const RULES = {
     isBeyondPaper: true,
   },
   term: {
-    messages: ["MsgApp", "MsgHeartbeat", ...VOTE_REQUESTS, ...RESPONSES],
+    messages: ["MsgApp", "MsgHeartbeat", "MsgSnap", ...VOTE_REQUESTS, ...RESPONSES],
     text: "The sender’s term must not be stale.",
     fields: ["term"],
   },
@@ -107,6 +107,27 @@ export const RULES = {
   probe: {
     messages: ["MsgHeartbeatResp"],
     text: "Send a follower the entries that it is missing.",
+  },
+  newer: {
+    messages: ["MsgSnap"],
+    text: "Skip a snapshot that is outdated or cannot be used yet.",
+    fields: ["lastIncludedIndex"],
+    isRare: true,
+    isBeyondPaper: true,
+  },
+  retain: {
+    messages: ["MsgSnap"],
+    text: "If the log has the snapshot’s last entry, keep the log.",
+    fields: ["lastIncludedIndex", "lastIncludedTerm"],
+    otherwise: "The log has no such entry.",
+  },
+  discard: {
+    messages: ["MsgSnap"],
+    text: "Otherwise, discard the entire log.",
+  },
+  reset: {
+    messages: ["MsgSnap"],
+    text: "Load the snapshot’s state and configuration.",
   },
 } satisfies Record<string, Rule>;
 

@@ -29,6 +29,14 @@ export const nodeSet = (nodes: readonly number[]): RichText =>
 export const count = (number: number, one: string, many: string): string =>
   `${number} ${number === 1 ? one : many}`;
 
+/** Spells out a number of nodes, so that it is not mistaken for an index or a term. */
+export const spelled = (number: number): string =>
+  "no one two three four five six seven eight nine".split(" ")[number] ?? String(number);
+
+/** Returns "entry 4" or "entries 4 to 6". */
+export const entrySpan = (from: number, to: number): string =>
+  from === to ? `entry ${from}` : `entries ${from} to ${to}`;
+
 /** Returns "offset 4" or "offsets 4 to 6". */
 export const offsetRange = (from: number, to: number): string =>
   from === to ? `offset ${from}` : `offsets ${from} to ${to}`;

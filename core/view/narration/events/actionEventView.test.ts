@@ -156,7 +156,7 @@ describe("message faults", () => {
 
   test("a lost vote request is explained, unless the user dropped it", () => {
     expect(lostVote("loss")).toMatch(/message was lost\. The link drops some of its messages\.$/);
-    expect(lostVote("cut")).toMatch(/The network is partitioned between them\.$/);
+    expect(lostVote("cut")).toMatch(/The network is cut between them\.$/);
     expect(lostVote("nodeDown")).toMatch(/n2 is down\.$/);
     expect(lostVote("dropped")).toBeNull();
   });

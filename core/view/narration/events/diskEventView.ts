@@ -9,6 +9,7 @@ import {
   firstSentenceOf,
   nodeList,
   nodeNoun,
+  nodeSet,
   say,
   seconds,
 } from "../richText.ts";
@@ -168,14 +169,29 @@ function memberEvent(node: NodeId, event: Event, context: EventContext): EventDr
     );
   }
   if (event.kind !== "membershipChanged" || context.node(node).role !== "leader") return null;
-  return membershipChanged(event, context);
+  return membershipChanged(node, event, context);
 }
 
 function membershipChanged(
+  node: NodeId,
   event: Of<"membershipChanged">,
   context: EventContext,
 ): EventDraft | null {
-  const { voters, learners } = event;
+  const { voters, learners, votersOutgoing } = event;
+  if (votersOutgoing !== undefined)
+    return draft(
+      2,
+      "ok",
+      say`${nodeNoun(node)} entered the joint configuration.`,
+      say`It needs a majority of ${nodeSet(votersOutgoing)} and a majority of ${nodeSet(voters)}.`,
+    );
+  if (context.members.votersOutgoing !== undefined)
+    return draft(
+      2,
+      "ok",
+      say`The ${voters.length === 1 ? "only voter is" : "voters are"} now ${nodeList(voters)}.`,
+      say`${nodeNoun(node)} left the joint configuration, so it needs only their majority.`,
+    );
   const promoted = voters.filter((voter) => !context.members.voters.includes(voter));
   if (promoted.length > 0) {
     return draft(
@@ -190,8 +206,8 @@ function membershipChanged(
     return draft(
       2,
       "ok",
-      say`${nodeList(learns)} is a learner.`,
-      say`It receives every entry, but cannot vote until it has caught up.`,
+      say`${nodeList(learns)} ${learns.length === 1 ? "is a learner" : "are learners"}.`,
+      say`${learns.length === 1 ? "It" : "Each"} receives every entry, but cannot vote until it has caught up.`,
     );
   }
   const members: readonly number[] = [...voters, ...learners];

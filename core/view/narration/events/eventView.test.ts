@@ -196,7 +196,7 @@ describe("narration of the log", () => {
     const change = { ...event, entryType: "EntryConfChangeV2", command: null } as const;
     expect(describer.describe(2, change)).toBe(
       "1 plain: n2 proposed entry 20 (voters). " +
-        "The entry changes the membership, one node at a time.",
+        "The membership changes once the entry is committed and applied.",
     );
   });
 

@@ -15,6 +15,7 @@ import {
   say,
   termNoun,
 } from "../richText.ts";
+import { isMajority, majorityText } from "../majority.ts";
 import type { Noun } from "../richText.ts";
 import type { EventContext, NodeContext } from "../../cluster/eventContext.ts";
 import type { RichText } from "../../model/text.ts";
@@ -91,7 +92,7 @@ function proposal(event: Extract<BrokerEvent, { kind: "entryProposed" }>): RichT
   const { entryType, term } = event;
   const command = proposedCommand(event);
   if (entryType !== "EntryNormal")
-    return say`The entry changes the membership, one node at a time.`;
+    return say`The membership changes once the entry is committed and applied.`;
   return command === null
     ? say`A new Raft leader starts ${termNoun(term)} by appending an empty entry.`
     : say`Command: ${commandText(command)}.`;
@@ -120,7 +121,7 @@ function roleChanged(node: NodeId, event: RoleChanged, context: EventContext): E
     isImportant ? 2 : 1,
     "plain",
     say`${nodeNoun(node)} abandoned its campaign.`,
-    abandonReason(event, context),
+    abandonReason(node, event, context),
   );
 }
 
@@ -171,13 +172,14 @@ function elected(node: NodeId, event: RoleChanged, context: EventContext): Event
 }
 
 function becameCandidate(node: NodeId, event: RoleChanged, context: EventContext): EventDraft {
+  const needed = majorityText(context.configurationOf(node), "votes");
   return draft(
     2,
     "plain",
     say`${nodeNoun(node)} is a candidate in ${termNoun(event.term)}.`,
     event.cause === "preVoteWon"
-      ? say`It won the pre-vote and needs ${context.majority} of ${context.voterCount} votes.`
-      : say`${timerExpired(event.cause, context.node(node))}; it needs ${context.majority} of ${context.voterCount} votes.`,
+      ? say`It won the pre-vote and needs ${needed}.`
+      : say`${timerExpired(event.cause, context.node(node))}; it needs ${needed}.`,
   );
 }
 
@@ -186,7 +188,9 @@ function electionFailed(node: NodeId, event: RoleChanged, context: EventContext)
   const lostTerm = context.node(node).roleTerm;
   const winner = context
     .rivals(node, lostTerm)
-    .find((rival) => 1 + context.voters(rival, lostTerm, true).length >= context.majority);
+    .find((rival) =>
+      isMajority(context.configurationOf(rival), [rival, ...context.voters(rival, lostTerm, true)]),
+    );
   const what = say`${nodeNoun(node)} was not elected in ${termNoun(lostTerm)}.`;
   // If another node won, that node's election is the more important event.
   return winner === undefined
@@ -205,25 +209,27 @@ function electionFailedReason(
   if (rivals.length > 0) return say`The vote was split: other votes went to ${nodeList(rivals)}.`;
   if (refused.length > 0) return say`${nodeList(refused)} did not grant its vote request.`;
   if (event.cause === "higherTerm") return say`It learned of the newer ${termNoun(event.term)}.`;
-  return say`Too few votes arrived in time; it needs ${context.majority} of ${context.voterCount}.`;
+  return say`Too few votes arrived in time; it needs ${majorityText(context.configurationOf(node))}.`;
 }
 
 function steppedDown(node: NodeId, event: RoleChanged): EventDraft {
   const why =
     event.cause === "quorumLost"
       ? say`It did not hear from a majority within an election timeout.`
-      : say`It learned of the newer ${termNoun(event.term)}.`;
+      : event.cause === "electionLost"
+        ? say`It is no longer a voter.`
+        : say`It learned of the newer ${termNoun(event.term)}.`;
   return draft(2, "warn", say`${nodeNoun(node)} stepped down as Raft leader.`, why);
 }
 
-function abandonReason(event: RoleChanged, context: EventContext): RichText {
+function abandonReason(node: NodeId, event: RoleChanged, context: EventContext): RichText {
   switch (event.cause) {
     case "leaderFound":
       return say`It heard from the Raft leader of ${termNoun(event.term)}.`;
     case "higherTerm":
       return say`It learned of the newer ${termNoun(event.term)}.`;
     default:
-      return say`Too few nodes would vote for it; it needs ${context.majority} of ${context.voterCount}.`;
+      return say`Too few nodes would vote for it; it needs ${majorityText(context.configurationOf(node))}.`;
   }
 }
 
@@ -253,7 +259,7 @@ function committed(
     liars.length === 0
       ? reasonFor(event)
       : reportedOnDisk(
-          say`${context.majority} of ${context.voterCount} nodes say that they have ${them}`,
+          say`${majorityText(context.members, "nodes")} say that they have ${them}`,
           liars,
         ),
   );

@@ -3,6 +3,7 @@ import { messageNoun } from "../../cluster/flightView.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
 import { asSentence, count, entryNoun, nodeNoun, say, termNoun } from "../richText.ts";
+import { isMajority, JOINT_RULE } from "../majority.ts";
 import type { EventContext } from "../../cluster/eventContext.ts";
 import type { RichText } from "../../model/text.ts";
 
@@ -77,14 +78,16 @@ function nodeLost(
   context: EventContext,
 ): EventDraft {
   const node = context.node(id);
-  const { voters } = context.members;
-  const left = context.runningNodes().filter((other) => other !== id && voters.includes(other));
-  const why =
-    left.length < context.majority
-      ? say`${onlyRunning(left.length, context.voterCount)}, so nothing can be committed.`
-      : node.role === "leader"
-        ? say`It was the Raft leader in ${termNoun(node.term)}; the others notice when their election timers expire.`
-        : say`${loss}`;
+  const { voters, votersOutgoing } = context.members;
+  const left = context.runningNodes().filter((other) => other !== id);
+  const lack = votersOutgoing
+    ? JOINT_RULE
+    : `${onlyRunning(left.filter((other) => voters.includes(other)).length, voters.length)}, so nothing can be committed.`;
+  const why = !isMajority(context.members, left)
+    ? say`${lack}`
+    : node.role === "leader"
+      ? say`It was the Raft leader in ${termNoun(node.term)}; the others notice when their election timers expire.`
+      : say`${loss}`;
   return draft(context.isOneOfAll(atUs) ? 1 : 2, "bad", what, why);
 }
 
@@ -163,7 +166,7 @@ function messageLost(
 function lossReason(reason: "cut" | "loss" | "nodeDown", to: number): RichText {
   switch (reason) {
     case "cut":
-      return say`The network is partitioned between them.`;
+      return say`The network is cut between them.`;
     case "loss":
       return say`The link drops some of its messages.`;
     case "nodeDown":

@@ -1,5 +1,6 @@
+import { JOINT_RULE } from "../majority.ts";
 import { nameNoun, say, seconds, termNoun } from "../richText.ts";
-import { isActive, nodesOf, termOf, votersOf } from "./sceneWords.ts";
+import { isActive, isJoint, nodesOf, termOf, votersOf } from "./sceneWords.ts";
 import type { Scene, Sentences } from "./sentence.ts";
 import type { NodeView } from "../../model/node.ts";
 
@@ -13,7 +14,9 @@ export function withoutLeader(scene: Scene): Sentences | null {
     const word = candidate.role === "candidate" ? "votes" : "pre-votes";
     return {
       ...state,
-      why: say`${nameNoun(candidate.name)} has ${votes} of ${votersOf(scene).length} ${word} and needs ${candidate.votesNeeded}.`,
+      why: isJoint(scene, candidate)
+        ? say`${JOINT_RULE}`
+        : say`${nameNoun(candidate.name)} has ${votes} of ${votersOf(scene).length} ${word} and needs ${candidate.votesNeeded}.`,
     };
   }
   const first = nextTimer(active);

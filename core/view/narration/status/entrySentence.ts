@@ -1,6 +1,18 @@
-import { atStart, entryNoun, joined, nameNoun, reportedOnDisk, say } from "../richText.ts";
+import { JOINT_RULE, majorityText } from "../majority.ts";
+import { atStart, joined, nameNoun, reportedOnDisk, say, spelled } from "../richText.ts";
 import { reachableVoters, faultOf, NODE_FAULTS } from "../../cluster/reach.ts";
-import { entryOf, entryRef, hasHave, nameList, names, nodesOf, onDisk } from "./sceneWords.ts";
+import {
+  configurationOf,
+  entryName,
+  entryOf,
+  entryRef,
+  hasHave,
+  isJoint,
+  nameList,
+  names,
+  nodesOf,
+  onDisk,
+} from "./sceneWords.ts";
 import type { Scene, Sentences } from "./sentence.ts";
 import type { QuorumView } from "../../model/log.ts";
 import type { NodeView } from "../../model/node.ts";
@@ -167,11 +179,26 @@ export function entryWaiting({ quorum }: Scene): Sentences | null {
 export function entryWithheld({ raft, logs, summary }: Scene): Sentences | null {
   const index = raft?.withheldIndex;
   if (index === undefined) return null;
-  const cell = logs[summary.leader ?? ""]?.cells.find((one) => one.index === index);
-  const entry = { ...entryNoun(index), ...(cell?.kind === "records" && { text: cell.command }) };
   return {
-    what: say`${atStart(entry)} is on a majority, but not committed.`,
+    what: say`${atStart(entryName(logs[summary.leader ?? ""], index))} is on a majority, but not committed.`,
     why: say`It is from an earlier term, so it waits for an entry of the leader's own term.`,
     subject: entryRef(logs[summary.leader ?? ""], index),
+  };
+}
+
+/** Describes an entry for which a leader lacks acks. */
+export function entryShort(scene: Scene, leader: NodeView | null, index: number): Sentences | null {
+  const log = scene.logs[leader?.name ?? ""];
+  if (leader === null || log === undefined || index <= scene.summary.commit) return null;
+  const subject = entryRef(log, index);
+  if (!log.cells.some((cell) => cell.index === index)) return null;
+  const members = nodesOf(scene).filter(({ hasNoReplica }) => !hasNoReplica);
+  const holders = members.filter(({ name }) => entryRef(scene.logs[name], index) === subject);
+  return {
+    what: say`${atStart(entryName(log, index))} is on ${spelled(holders.length)} of ${spelled(members.length)} nodes, but is not committed.`,
+    why: isJoint(scene, leader)
+      ? say`${JOINT_RULE}`
+      : say`${nameNoun(leader.name)} needs to know that ${majorityText(configurationOf(scene, leader), "voters")} have it.`,
+    subject,
   };
 }

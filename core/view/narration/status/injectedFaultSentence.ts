@@ -65,7 +65,7 @@ export function faultyLink(scene: Scene): Sentences | null {
   if (lossPercent > 0) {
     return {
       what: say`The link ${way} drops ${lossPercent}% of messages.`,
-      why: say`Brokers resend lost messages as needed, so this only causes delays.`,
+      why: say`Nodes resend lost messages as needed, so this only causes delays.`,
     };
   }
   return {
@@ -91,7 +91,7 @@ export function lossyNetwork({ network }: Scene): Sentences | null {
   if (network.lossPercent === 0) return null;
   return {
     what: say`Every link between brokers drops ${network.lossPercent}% of messages.`,
-    why: say`Brokers resend as needed, but losing too many heartbeats in a row triggers an election.`,
+    why: say`Nodes resend as needed, but losing too many heartbeats in a row triggers an election.`,
   };
 }
 

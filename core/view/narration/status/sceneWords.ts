@@ -1,3 +1,5 @@
+import { isMajority } from "../majority.ts";
+import type { Configuration } from "../majority.ts";
 import { atStart, entryNoun, joined, nameNoun, termNoun } from "../richText.ts";
 import type { Noun } from "../richText.ts";
 import type { Scene } from "./sentence.ts";
@@ -15,6 +17,29 @@ export const isActive = (node: NodeView): boolean =>
 
 export const votersOf = (scene: Scene): NodeView[] =>
   nodesOf(scene).filter(({ membership }) => membership === "voter");
+
+/** The configuration by which a node counts; by default, the leader's. */
+export const configurationOf = (
+  scene: Scene,
+  node = scene.nodes[scene.summary.leader ?? ""],
+): Configuration =>
+  (scene.raft?.followed && scene.configurationOf?.(node?.id ?? 0)) ?? {
+    voters: votersOf(scene).map(({ id }) => id),
+    learners: [],
+  };
+
+export const isJoint = (scene: Scene, node?: NodeView): boolean =>
+  configurationOf(scene, node).votersOutgoing !== undefined;
+
+export const formMajority = (
+  scene: Scene,
+  nodes: readonly NodeView[],
+  counter?: NodeView,
+): boolean =>
+  isMajority(
+    configurationOf(scene, counter),
+    nodes.map(({ id }) => id),
+  );
 
 export const termOf = (node: NodeView): Noun => termNoun(node.term);
 
@@ -47,4 +72,11 @@ export function entryRef(log: LogRowView | undefined, index: number): string {
     log?.cells.find((cell) => cell.index === index)?.term ??
     (index === log?.lastIndex ? log.lastTerm : undefined);
   return term === undefined ? `entry:${index}` : `entry:${index}:${term}`;
+}
+
+/** Names an entry after its last record, if it has any. */
+export function entryName(log: LogRowView | undefined, index: number): Noun {
+  const cell = log?.cells.find((one) => one.index === index);
+  const isNamed = cell?.kind === "records" && cell.subject;
+  return { ...entryNoun(index), ...(isNamed && { text: `record ${cell.subject}` }) };
 }

@@ -4,6 +4,7 @@ import type { RaftView } from "../../model/raft.ts";
 import type { RequestView } from "../../model/request.ts";
 import type { RichText } from "../../model/text.ts";
 import type { WorldView } from "../../model/world.ts";
+import type { Configuration } from "../majority.ts";
 
 /** How long an important event stays in the status sentence. */
 const EVENT_SHOWN_US = 2_500_000;
@@ -31,6 +32,8 @@ export type Scene = Pick<
 > & {
   readonly raft?: Pick<RaftView, "checkQuorum" | "withheldIndex" | "followed">;
   readonly heartbeatUs: number;
+  /** The configuration that a node has applied or, for 0, the last leader's. */
+  readonly configurationOf?: (node: number) => Configuration;
   /** How long a client waits for a powered-off node. Absent if such a node refuses connections. */
   readonly silenceTimeoutUs?: number;
   /** Returns null for an unknown node. */

@@ -352,7 +352,7 @@ describe("the sentence about problems", () => {
   test("reports lossy and slow links", () => {
     expect(said({ ...calm, links: [link("n1", "n2", { lossPercent: 30 })] })).toBe(
       "The link from n1 to n2 drops 30% of messages. " +
-        "Brokers resend lost messages as needed, so this only causes delays.",
+        "Nodes resend lost messages as needed, so this only causes delays.",
     );
     expect(said({ ...calm, links: [link("n1", "n2", { extraLatencyUs: 200_000 })] })).toBe(
       "Messages from n1 to n2 take 200 ms longer. Every round trip over that link is slower.",

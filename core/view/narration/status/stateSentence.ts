@@ -6,8 +6,15 @@ import {
   faultyLink,
 } from "./injectedFaultSentence.ts";
 import { standaloneSentence } from "./standaloneSentence.ts";
-import { decisiveEntry, entryReported, entryWaiting, entryWithheld } from "./entrySentence.ts";
+import {
+  decisiveEntry,
+  entryReported,
+  entryShort,
+  entryWaiting,
+  entryWithheld,
+} from "./entrySentence.ts";
 import { campaignsAlone, withoutLeader } from "./electionSentence.ts";
+import { JOINT_RULE, majorityText } from "../majority.ts";
 import { reachableVoters, faultOf, NODE_FAULTS } from "../../cluster/reach.ts";
 import {
   atStart,
@@ -21,7 +28,10 @@ import {
   seconds,
 } from "../richText.ts";
 import {
+  configurationOf,
   entryRef,
+  formMajority,
+  isJoint,
   isActive,
   isAre,
   leaderTerm,
@@ -67,6 +77,8 @@ const KINDS: readonly Kind[] = [
   leaderPaused,
   leaderAlone,
   entryWithheld,
+  (scene) =>
+    isJoint(scene) && scene.quorum ? entryShort(scene, leaderOf(scene), scene.quorum.index) : null,
   aboutEntry(entryReported),
   aboutEntry(decisiveEntry),
   requestWaiting,
@@ -126,8 +138,7 @@ function repairWaiting(scene: Scene): Sentences | null {
 function withoutMajority(scene: Scene): Sentences | null {
   const voters = votersOf(scene);
   const active = voters.filter(isActive);
-  const needed = voters[0]?.votesNeeded ?? 0;
-  if (active.length >= needed) return null;
+  if (voters.length === 0 || formMajority(scene, nodesOf(scene).filter(isActive))) return null;
   const down = voters.filter(({ process }) => process !== "running");
   const paused = voters.filter((node) => node.process === "running" && node.isPaused);
   const lost = voters.filter((node) => node.isOutOfService && !node.isPaused);
@@ -137,15 +148,18 @@ function withoutMajority(scene: Scene): Sentences | null {
   if (down.length > 0) lacks.push(say`${names(down)} ${isAre(down)} down`);
   if (paused.length > 0) lacks.push(say`${names(paused)} ${isAre(paused)} paused`);
   if (lost.length > 0) lacks.push(say`${names(lost)} ${isAre(lost)} out of service`);
+  const hasOthers = nodesOf(scene).filter(isActive).length > active.length;
   const state = lost.length > 0 ? "in service" : paused.length > 0 ? "active" : "running";
   return {
     what:
       active.length > 0
-        ? say`Only ${names(active)} ${isAre(active)} ${state}, so nothing can be committed.`
+        ? say`${hasOthers ? "Of the voters, only" : "Only"} ${names(active)} ${isAre(active)} ${state}, so nothing can be committed.`
         : down.length === voters.length
-          ? say`No node is running.`
+          ? say`No ${hasOthers ? "voter" : "node"} is running.`
           : say`None of the running nodes is ${state}.`,
-    why: say`${needed} of ${voters.length} nodes are needed; ${joined(lacks)}.`,
+    why: isJoint(scene)
+      ? say`${JOINT_RULE}`
+      : say`${majorityText(configurationOf(scene), "nodes")} are needed; ${joined(lacks)}.`,
     ...(active[0] && { subject: `quorum:${active[0].name}` }),
   };
 }
@@ -164,13 +178,12 @@ function leaderPaused(scene: Scene): Sentences | null {
 function leaderAlone(scene: Scene): Sentences | null {
   const leader = leaderOf(scene);
   if (leader === null) return null;
-  const voters = votersOf(scene);
-  if (reachableVoters(scene, leader.name, voters).length >= leader.votesNeeded) return null;
+  if (formMajority(scene, reachableVoters(scene, leader.name, nodesOf(scene)))) return null;
   return {
     what: leader.isolated
       ? say`${nameNoun(leader.name)} is the Raft leader in ${termOf(leader)} but is isolated.`
       : say`${nameNoun(leader.name)} is the Raft leader in ${termOf(leader)} but has no quorum.`,
-    why: withoutQuorum(scene),
+    why: isJoint(scene) ? say`${JOINT_RULE}` : withoutQuorum(scene),
     subject: `quorum:${leader.name}`,
   };
 }

@@ -15,6 +15,10 @@ import outdated from "lines:core/raft/replication.ts#outdated";
 import match from "lines:core/raft/replication.ts#match";
 import retry from "lines:core/raft/replication.ts#retry";
 import probe from "lines:core/raft/replication.ts#probe";
+import newer from "lines:core/raft/replication.ts#newer";
+import retain from "lines:core/raft/replication.ts#retain";
+import discard from "lines:core/raft/replication.ts#discard";
+import reset from "lines:core/raft/replication.ts#reset";
 import newerTerm from "lines:core/raft/step.ts#the-old-leader-returns";
 import type { CodeLines } from "../../lesson/codeLines.ts";
 
@@ -35,6 +39,10 @@ const SOURCES: Readonly<Record<RuleId, CodeLines>> = {
   match,
   retry,
   probe,
+  newer,
+  retain,
+  discard,
+  reset,
 };
 
 /** The lines of the core that decide a rule, with one line of context on each side. */
