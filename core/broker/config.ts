@@ -53,6 +53,8 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
   readonly maxElectionTicks?: number;
   /** See `RaftConfig.keepElectionTimer`. Default: false. */
   readonly keepElectionTimer?: boolean;
+  /** See `RaftConfig.rejectStaleTerms`. Default: false. */
+  readonly rejectStaleTerms?: boolean;
   /** The number of ticks between a Raft leader's heartbeats. Default: 2. */
   readonly heartbeatTicks: number;
   /** Run a pre-vote before incrementing the term (Raft thesis, 9.6). Default: true. */

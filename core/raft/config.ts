@@ -28,6 +28,11 @@ export interface RaftConfig {
    * from a leader (Raft paper, Figure 2). A candidate that cannot win then delays no other. Default: false, as in etcd.
    */
   readonly keepElectionTimer?: boolean;
+  /**
+   * Rejects every request from an earlier term, so that its sender learns the current one (Raft paper, Figure 2).
+   * Default: false, as in etcd, which ignores most such requests.
+   */
+  readonly rejectStaleTerms?: boolean;
   /** Interval between a leader's heartbeats. Must be less than `electionTicks`. */
   readonly heartbeatTicks: number;
   /** The persisted state and the stable log. Only the host writes to it. */

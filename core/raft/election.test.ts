@@ -50,6 +50,30 @@ describe("an election (Raft paper, section 5.2)", () => {
     },
   );
 
+  test.each([
+    ["MsgVote", "MsgVoteResp"],
+    ["MsgApp", "MsgAppResp"],
+    ["MsgHeartbeat", "MsgAppResp"],
+  ] as const)("rejects a %s from an earlier term only with rejectStaleTerms", (request, type) => {
+    const responses = [false, true].map((rejectStaleTerms) => {
+      const { node } = new TestNode(3, { hardState: hardState(2, 0, 0) }, { rejectStaleTerms });
+      node.step(from(2, request, { term: 1 }));
+      return node.hasReady() ? node.ready().persistedMessages : [];
+    });
+    expect(responses).toMatchObject([[], [{ type, to: 2, term: 2, reject: true }]]);
+  });
+
+  test("does not count the rejection of a request from an earlier term", () => {
+    const voter = new TestNode(3, { hardState: hardState(2, 0, 0) }, { rejectStaleTerms: true })
+      .node;
+    voter.step(from(2, "MsgVote", { term: 1 }));
+    const { logTerm } = voter.ready().persistedMessages[0]!;
+    const { node } = new TestNode(3, { hardState: hardState(1, 0, 0) });
+    node.campaign();
+    for (const id of [2, 3]) node.step(from(id, "MsgVoteResp", { term: 2, reject: true, logTerm }));
+    expect(node.role).toBe("candidate");
+  });
+
   test("is won with a majority of the votes, and the voters follow the new leader", () => {
     const cluster = new Cluster(5);
     cluster.elect(3);

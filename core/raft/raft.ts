@@ -63,6 +63,7 @@ export class Raft {
   readonly trace: RaftTrace | undefined;
   readonly tracker: ProgressTracker;
   readonly lease: Lease;
+  readonly rejectStaleTerms: boolean;
   /** The commit index in Storage when this node started, which the option `applied` may exceed. */
   readonly storedCommit: Index;
 
@@ -121,6 +122,7 @@ export class Raft {
     this.trace = config.trace;
     this.lease = new Lease(config);
     this.#random = config.random;
+    this.rejectStaleTerms = config.rejectStaleTerms ?? false;
     this.#keepElectionTimer = config.keepElectionTimer ?? false;
     const maxElectionTicks = maxElectionTicksOf(config);
     this.#electionSpreadTicks = maxElectionTicks - config.electionTicks;

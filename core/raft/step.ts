@@ -132,13 +132,18 @@ function handleHigherTerm(r: Raft, m: Message): boolean {
 
 function handleLowerTerm(r: Raft, m: Message): void {
   const fromLeader = m.type === "MsgHeartbeat" || m.type === "MsgApp";
-  if (fromLeader && (r.checkQuorum || r.preVote)) {
+  if (r.rejectStaleTerms && (fromLeader || m.type === "MsgSnap")) {
+    traceTerm(r, "staleLeaderRejected", m);
+    const response = message("MsgAppResp", m.from);
+    response.reject = true;
+    r.send(response);
+  } else if (fromLeader && (r.checkQuorum || r.preVote)) {
     // This node may have a higher term because it campaigned while partitioned. With CheckQuorum or PreVote,
     // its vote requests are ignored, so this response is the only way to make the stale leader step down and
     // let the node rejoin.
     traceTerm(r, "staleLeaderRejected", m);
     r.send(message("MsgAppResp", m.from));
-  } else if (m.type === "MsgPreVote") {
+  } else if (m.type === "MsgPreVote" || (r.rejectStaleTerms && m.type === "MsgVote")) {
     // Without a rejection the cluster could deadlock: the candidate's log may be the only one that
     // is up to date, while its term is too low.
     r.trace?.event({
@@ -147,7 +152,9 @@ function handleLowerTerm(r: Raft, m: Message): void {
       ...voteRequestOf(r, m),
       reason: "staleTerm",
     });
-    const response = message("MsgPreVoteResp", m.from);
+    const response = message(`${m.type}Resp`, m.from);
+    // The request's term keeps a candidate that has caught up since from counting this against its new election.
+    if (m.type === "MsgVote") response.logTerm = m.term;
     response.term = r.term;
     response.reject = true;
     r.send(response);
@@ -181,8 +188,8 @@ function stepCandidate(r: Raft, m: Message): StepResult {
       r.becomeFollower(m.term, m.from);
       return stepFollower(r, m);
     case "MsgVoteResp":
-      // A late response from the pre-vote phase is ignored.
-      if (r.role === "candidate") handleVoteResponse(r, m);
+      // A late response from the pre-vote phase, or to the request of an earlier term, is ignored.
+      if (r.role === "candidate" && !(m.reject && m.logTerm !== NO_TERM)) handleVoteResponse(r, m);
       else ignore(r);
       return "ok";
     case "MsgPreVoteResp":

@@ -104,6 +104,7 @@ export type {
 export type * from "./opaque.ts";
 export type {
   AdminAction,
+  ResendAction,
   StartConsumerAction,
   StartProducerAction,
   StopClientAction,
@@ -114,6 +115,7 @@ export type {
   SetCheckQuorumAction,
   SetPreVoteAction,
 } from "./actions/raftActions.ts";
+export type { AddVoterAction, SetVotersAction } from "./actions/voterActions.ts";
 export type { RetireTopicAction } from "./actions/retireTopic.ts";
 export type { DiskFaultAction, FlipBitAction } from "./actions/diskActions.ts";
 export type {

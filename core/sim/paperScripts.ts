@@ -4,7 +4,7 @@ const GROUP = "orders-0";
 
 /** One partition whose Raft group is in term 0. The client waits for a day, because Manual mode may take as long. */
 export const emptyLogs = (nodeCount: number): string => `
-  cluster nodeCount=${nodeCount} emptyRaftLogs=true preVote=false checkQuorum=false commitInVotes=false keepElectionTimer=true oneEntryPerMessage=true produceTimeoutMs=86400000 clientRequestTimeoutUs=86400s
+  cluster nodeCount=${nodeCount} emptyRaftLogs=true preVote=false checkQuorum=false commitInVotes=false keepElectionTimer=true rejectStaleTerms=true snapshotTrailingEntries=0 oneEntryPerMessage=true produceTimeoutMs=86400000 clientRequestTimeoutUs=86400s
   timeOut n1
   run until=700ms
   createTopic orders replicationMode=raft replicationFactor=${nodeCount} node=n1

@@ -290,6 +290,7 @@ export class Projector {
             partition: context.followed,
             group: followed?.group ?? null,
             controller: summaryView(world.processes, 0).leader,
+            ...(world.options.emptyRaftLogs && { isPlain: true }),
             isManual: world.manualGroups?.has(followed?.group ?? 0) ?? false,
           },
         }),

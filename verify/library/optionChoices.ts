@@ -27,7 +27,14 @@ const TIMING: Row = [
   FAST,
   { ...FAST, latencyMinUs: 20, latencyMaxUs: 200 },
   { ...FAST, electionTicks: 3, heartbeatTicks: 1, maxElectionTicks: 7 },
-  { ...FAST, electionTicks: 5, heartbeatTicks: 3, tickUs: 15_000, keepElectionTimer: true },
+  {
+    ...FAST,
+    electionTicks: 5,
+    heartbeatTicks: 3,
+    tickUs: 15_000,
+    keepElectionTimer: true,
+    rejectStaleTerms: true,
+  },
   // Ticks fall between the stages of a Ready, and timeouts are fixed.
   { ...FAST, tickUs: 4_000, maxElectionTicks: 5 },
 ];

@@ -62,6 +62,7 @@ const SHARED_OPTIONS = [
   "electionTicks",
   "maxElectionTicks",
   "keepElectionTimer",
+  "rejectStaleTerms",
   "heartbeatTicks",
   "maxCommittedSizePerReadyBytes",
   "maxUncommittedSizeBytes",

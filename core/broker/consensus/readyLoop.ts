@@ -117,6 +117,7 @@ export class ReadyLoop {
       electionTicks,
       maxElectionTicks: maxElectionTicksOf(config),
       keepElectionTimer: config.keepElectionTimer ?? false,
+      rejectStaleTerms: config.rejectStaleTerms ?? false,
       heartbeatTicks,
       preVote,
       checkQuorum,

@@ -113,7 +113,7 @@ export interface ActionWorld {
   readonly restart: (process: NodeProcess) => void;
   readonly resume: (process: NodeProcess) => void;
   readonly setWallClock: (toMs: number) => void;
-  readonly addNode: () => void;
+  readonly addNode: (onJoined?: (node: number) => void) => void;
   readonly flipBit: (process: NodeProcess, file: string, byte: number, bit: number) => void;
   readonly replaceDisk: (process: NodeProcess, backup: DiskBackup | null) => void;
 }

@@ -23,6 +23,7 @@ import { handOver, nodeActions } from "./nodeActions.ts";
 import { raftActions } from "./raftActions.ts";
 import { requestFaultActions } from "./requestFaultActions.ts";
 import { transactionActions } from "./transactionActions.ts";
+import { voterActions } from "./voterActions.ts";
 
 /** All action definitions, by kind. */
 export const ACTIONS = {
@@ -34,6 +35,7 @@ export const ACTIONS = {
   ...externalClientActions,
   ...raftActions,
   ...manualActions,
+  ...voterActions,
   ...groupActions,
   ...requestFaultActions,
   ...transactionActions,

@@ -64,6 +64,26 @@ const produce: ActionTable<ProduceOperation> = {
   }),
 };
 
+/** Client 1 sends its latest record again, with the same sequence number if the record is idempotent. */
+export interface ResendAction extends Pick<ProduceOperation, "node"> {
+  readonly kind: "resend";
+}
+
+const resend: ActionTable<ResendAction> = {
+  fields: { node: nullable(node) },
+  words: [],
+  defaults: { node: null },
+  check: (_, world) => {
+    const record = world.clients.lastRecord;
+    return record === null
+      ? "There is no record to resend. Send one first."
+      : mustHavePartition(record, world);
+  },
+  take: ({ node }, { clients }) => clients.resend(node),
+  describe: () => ({ did: "resent the last record", effect: "a client resent a record" }),
+  command: () => ({ name: "Resend the last record" }),
+};
+
 const consume: ActionTable<ConsumeOperation> = {
   fields: { topic, partition, node: nullable(node) },
   words: ["topic", "partition"],
@@ -107,12 +127,13 @@ const createTopic: ActionTable<CreateTopicOperation> = {
   defaults: { partitionCount: 1, replicationFactor: 3, minInsyncReplicas: 2 },
   check: (action, { topics, options }) => {
     const { partitionCount, replicationFactor, minInsyncReplicas, configs } = action;
+    const { initialVoters = options.nodeCount } = options;
     if (
       options.emptyRaftLogs &&
       action.replicationMode === "raft" &&
-      replicationFactor !== options.nodeCount
+      replicationFactor !== initialVoters
     ) {
-      return `Every Raft group in this run starts with ${options.nodeCount} voters. Use that replication factor, not ${replicationFactor}.`;
+      return `Every Raft group in this run starts with ${initialVoters} voters. Use that replication factor, not ${replicationFactor}.`;
     }
     if (replicationFactor <= NODES_MAX && minInsyncReplicas > replicationFactor) {
       return `min.insync.replicas must be an integer from 1 to the replication factor (${replicationFactor}).`;
@@ -354,6 +375,7 @@ export function mustNotRun(
 
 export const clientActions = {
   produce,
+  resend,
   consume,
   createTopic,
   deleteTopic,

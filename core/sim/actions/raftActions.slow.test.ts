@@ -90,3 +90,34 @@ describe("readRecord", () => {
     );
   });
 });
+
+test("with rejectStaleTerms, a deposed leader's heartbeats end its term and its read", () => {
+  const { readOn, groupOn } = play(
+    [DEPOSED, read(1, "readIndex"), rounds(2)],
+    "checkQuorum=false rejectStaleTerms=true",
+  );
+  expect([readOn(1)?.failure, groupOn(1).raft.role]).toEqual(["leaderChanged", "follower"]);
+});
+
+describe.each([
+  [false, 3],
+  [true, 2],
+])("a resent record with idempotent=%s leaves %i records", (idempotent, count) => {
+  test.each([
+    ["while the client waits", [], 1],
+    ["after its acknowledgment", rounds(4), 1],
+    ["on a new leader", [DELIVER, "kill n1", timeOut(2), rounds(6)].flat(), 2],
+  ])("%s", (_, between, node) => {
+    const first = `${send(1, "b")} idempotent=${idempotent}\nrun 1s`;
+    const { world, groupOn } = play([first, between, `resend node=n${node}`, rounds(6)]);
+    expect(world.violation).toBeNull();
+    expect(groupOn(node).state.log.logEndOffset).toBe(count);
+    expect(world.history.operations.at(-1)).toMatchObject({ id: 3, state: "done" });
+  });
+});
+
+test("initialVoters leaves the other nodes outside the group", () => {
+  const { world, groupOn } = play([], "nodeCount=5 initialVoters=3");
+  expect(groupOn(1).loop.confState.voters).toEqual([1, 2, 3]);
+  expect([groupOn(1).raft.commit, groupOn(4), world.violation]).toEqual([2, undefined, null]);
+});

@@ -30,6 +30,10 @@ export interface ClientSide {
   isRunning(client: number): boolean;
   /** Starts an operation on the interactive client, which retries it until it succeeds or times out. */
   invoke(operation: ClientOperation): void;
+  /** The interactive client's latest record. */
+  readonly lastRecord: ProduceOperation | null;
+  /** Starts another attempt to send `lastRecord`. See `ProduceOperation.node`. */
+  resend(node: number | null): void;
   startProducer(settings: ProducerSettings): void;
   startConsumer(settings: ConsumerSettings): void;
   startTransactional(settings: TransactionalSettings | ProcessorSettings): void;
@@ -37,7 +41,7 @@ export interface ClientSide {
   takeStep(client: number, step: TransactionStep): void;
   stop(client: number, isCrash: boolean): void;
   /** Asks the cluster to accept a new node. */
-  requestAddNode(node: NodeId, address: string): void;
+  requestAddNode(node: NodeId, address: string, onDone?: () => void): void;
   /**
    * Converts a payload that has reached a broker into an input. Returns null if the broker should ignore it.
    */
@@ -219,6 +223,8 @@ export interface CreateTopicOperation extends Partial<TopicConfig> {
 export interface AdminOperation {
   readonly kind: "admin" | "repair";
   readonly command: AdminCommand;
+  /** Called once the command has succeeded. */
+  readonly onDone?: (() => void) | undefined;
 }
 
 /**

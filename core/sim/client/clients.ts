@@ -49,6 +49,7 @@ export function createClients(
 /** Starts and stops the clients. Their messages are routed by `Connections`. */
 class Clients extends Connections implements ClientSide {
   readonly invoke: InteractiveClient["invoke"];
+  readonly #interactive: InteractiveClient;
   readonly repairing: ReadonlySet<number>;
   readonly #createProgram: CreateProgram;
   readonly #programs = new Map<number, Program>();
@@ -63,6 +64,7 @@ class Clients extends Connections implements ClientSide {
     super(world, createExternalClients);
     this.#createProgram = newProgram;
     const interactive = new InteractiveClient(...this.attach(INTERACTIVE_CLIENT));
+    this.#interactive = interactive;
     this.invoke = interactive.invoke.bind(interactive);
     this.repairing = interactive.repairing;
   }
@@ -76,12 +78,20 @@ class Clients extends Connections implements ClientSide {
     ];
   }
 
+  get lastRecord(): ClientSide["lastRecord"] {
+    return this.#interactive.lastRecord;
+  }
+
+  resend(node: number | null): void {
+    this.#interactive.resend(node);
+  }
+
   isRunning(client: number): boolean {
     return this.#programs.get(client)?.isOver === false;
   }
 
-  requestAddNode(node: NodeId, address: string): void {
-    this.invoke({ kind: "admin", command: { kind: "addNode", node, address } });
+  requestAddNode(node: NodeId, address: string, onDone?: () => void): void {
+    this.invoke({ kind: "admin", command: { kind: "addNode", node, address }, onDone });
   }
 
   startProducer(settings: ProducerSettings): void {

@@ -88,6 +88,11 @@ export class HistoryLog implements History {
     return id;
   }
 
+  /** Reopens an operation for another attempt. */
+  resumeOperation(id: number): void {
+    this.#operations[id - 1] = { ...this.#operations[id - 1]!, endedAtUs: null, state: "running" };
+  }
+
   endOperation(id: number, state: "done" | "gaveUp", nowUs: number): void {
     const operation = this.#operations[id - 1];
     assert(operation?.state === "running", "an operation must end only once");

@@ -1,3 +1,4 @@
+import { required } from "../../base/assert.ts";
 import { NO_NODE, nodeId, offset } from "../../base/ids.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
 import { wallClockMs } from "../../broker/clock.ts";
@@ -43,6 +44,8 @@ interface Operation<Invocation extends ClientOperation = ClientOperation> {
   fetchOffset: Offset;
   /** Assigned to an idempotent record at its first attempt, and repeated by every retry. */
   stamp?: Stamp;
+  /** Set once a resend has taken over the operation, so that earlier attempts neither repeat nor end it. */
+  isReplaced?: true;
 }
 
 /** The fields of a batch by which a broker recognizes a retry. */
@@ -77,6 +80,7 @@ export class InteractiveClient {
   readonly #network: NetworkClient;
   readonly #metadata: MetadataCache;
   #identity: Identity | null = null;
+  #lastProduce: Operation<ProduceOperation> | null = null;
 
   constructor(options: RunOptions, host: ClientHost, history: HistoryLog, network: NetworkClient) {
     this.#client = network.client;
@@ -95,19 +99,35 @@ export class InteractiveClient {
       : clientCreateTimeoutUs;
     if (invocation.kind === "repair") this.repairing.add(repairedNode(invocation));
     const record = invocation.kind === "produce" ? invocation : undefined;
-    this.#attempt({
+    const operation: Operation = {
       id: this.#history.startOperation(this.#client, invocation.kind, nowUs, record),
       invocation,
       deadlineUs: nowUs + timeoutUs,
       attempt: 0,
       metadataAttempt: 0,
       fetchOffset: offset(0),
-    });
+    };
+    if (record !== undefined) this.#lastProduce = operation as Operation<ProduceOperation>;
+    this.#attempt(operation);
+  }
+
+  get lastRecord(): ProduceOperation | null {
+    return this.#lastProduce?.invocation ?? null;
+  }
+
+  resend(node: number | null): void {
+    const last = required(this.#lastProduce, "a record must be sent before it is resent");
+    const deadlineUs = this.#host.nowUs + this.#options.clientDeliveryTimeoutUs;
+    this.#lastProduce = { ...last, invocation: { ...last.invocation, node }, deadlineUs };
+    last.isReplaced = true;
+    this.#history.resumeOperation(last.id);
+    this.#attempt(this.#lastProduce);
   }
 
   /** Sends the next request of the operation. */
   #attempt(operation: Operation): void {
     const { invocation } = operation;
+    if (operation.isReplaced) return;
     if (this.#host.nowUs > operation.deadlineUs) return this.#end(operation, "gaveUp");
     const node = this.#nodeFor(invocation);
     if (node === null || this.#lacksTopicId(operation)) return this.#refreshMetadata(operation);
@@ -289,9 +309,7 @@ export class InteractiveClient {
       topics: [
         {
           topic,
-          partitionCount,
-          replicationFactor,
-          assignments: [],
+          ...placementOf(invocation, this.#options),
           configs: configsOf(invocation),
         },
       ],
@@ -389,7 +407,8 @@ export class InteractiveClient {
     });
   }
 
-  #end({ id, invocation, stamp }: Operation, state: "done" | "gaveUp"): void {
+  #end({ id, invocation, stamp, isReplaced }: Operation, state: "done" | "gaveUp"): void {
+    if (isReplaced) return;
     if (invocation.kind === "repair") this.repairing.delete(repairedNode(invocation));
     if (invocation.kind === "produce" && state === "gaveUp") {
       const { topic, partition, value, idempotent = false } = invocation;
@@ -401,6 +420,7 @@ export class InteractiveClient {
     this.#history.endOperation(id, state, this.#host.nowUs);
     const hasCreated = invocation.kind === "createTopic" && state === "done";
     this.#host.operationEnded(id, hasCreated ? invocation.topic : undefined);
+    if (invocation.kind === "admin" && state === "done") invocation.onDone?.();
   }
 }
 
@@ -408,6 +428,21 @@ function nextStamp({ sequences, ...producer }: Identity, partition: string): Sta
   const baseSequence = sequences.get(partition) ?? 0;
   sequences.set(partition, baseSequence + 1);
   return { ...producer, baseSequence };
+}
+
+/** A Raft group with `initialVoters` must be placed on exactly those nodes. */
+function placementOf(
+  { partitionCount, replicationFactor, replicationMode }: CreateTopicOperation,
+  { initialVoters }: RunOptions,
+): Omit<CreatableTopic, "topic" | "configs"> {
+  if (initialVoters === undefined || replicationMode !== "raft")
+    return { partitionCount, replicationFactor, assignments: [] };
+  const brokerIds = Array.from({ length: initialVoters }, (_, at) => nodeId(at + 1));
+  const assignments = Array.from({ length: partitionCount }, (_, partition) => ({
+    partition,
+    brokerIds,
+  }));
+  return { partitionCount: -1, replicationFactor: -1, assignments };
 }
 
 /** Omits options at their default values, except for min.insync.replicas, which every action specifies. */

@@ -45,7 +45,9 @@ export function brokerSettings(
     ...(shippedConfig && { ...shipped, joinBatches, ...changedOptions(options) }),
     ...(indexSegments && { segmentIndexes: shippedConfig ? joinedIndexes : segmentIndexes }),
     ...(options.emptyRaftLogs && {
-      partitionVoters: Array.from({ length: options.nodeCount }, (_, at) => nodeId(at + 1)),
+      partitionVoters: Array.from({ length: options.initialVoters ?? options.nodeCount }, (_, at) =>
+        nodeId(at + 1),
+      ),
     }),
     commitInVotes: options.commitInVotes ?? false,
     decodeBatch: codecs.decodeCompressedBatch,

@@ -50,6 +50,8 @@ export const RUN_OPTIONS = {
   maxElectionTicks: optional(atLeast(3)),
   /** A higher term alone does not restart an election timer, as in the Raft paper. Default false, as in etcd. */
   keepElectionTimer: optional(boolean),
+  /** Nodes reject every request from an earlier term, as in the Raft paper. Default false, as in etcd. */
+  rejectStaleTerms: optional(boolean),
   /** The number of ticks between a leader's heartbeats. Default 2. */
   heartbeatTicks: withDefault(atLeast(1), 2),
   /** The minimum one-way latency between brokers. Default 25 ms. */
@@ -255,6 +257,8 @@ export const RUN_OPTIONS = {
    * voters. Default false, in which case its first entries name the voters.
    */
   emptyRaftLogs: optional(boolean),
+  /** With `emptyRaftLogs`, only this many nodes start as the voters of such a group, from n1 on. Default all. */
+  initialVoters: optional(integer(1, NODES_MAX)),
   /** Disk marks keep a broker out of service if its log has lost synced records. Default true. */
   keepDiskMarks: optional(boolean),
   /**

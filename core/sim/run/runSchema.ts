@@ -35,6 +35,12 @@ function findConflict(options: RunOptions): string | null {
   if (options.electionTicks >= (options.maxElectionTicks ?? Infinity)) {
     return `${named("electionTicks")} must be less than ${named("maxElectionTicks")}`;
   }
+  if (options.initialVoters !== undefined && !options.emptyRaftLogs) {
+    return `${named("initialVoters")} requires emptyRaftLogs`;
+  }
+  if ((options.initialVoters ?? 0) > options.nodeCount) {
+    return `${named("initialVoters")} must not exceed ${named("nodeCount")}`;
+  }
   const slowest = options.writeMaxUs > options.syncMaxUs ? "writeMaxUs" : "syncMaxUs";
   if (options.slowDiskFactor * options[slowest] <= TIME_MAX_US) return null;
   return `${named("slowDiskFactor")} times ${named(slowest)} must not exceed a year`;

@@ -554,9 +554,9 @@ export class BaseWorld {
       restart: (process) => nodes.restart(process),
       resume: (process) => nodes.resume(process),
       setWallClock: (toMs) => nodes.setWallClock(toMs),
-      addNode: () => {
+      addNode: (onJoined) => {
         const { node, address } = nodes.add();
-        clients.requestAddNode(node, address);
+        clients.requestAddNode(node, address, () => onJoined?.(node));
       },
       flipBit: (process, file, byte, bit) => nodes.flipBit(process, file, byte, bit),
       replaceDisk: (process, backup) => nodes.replaceDisk(process, backup),

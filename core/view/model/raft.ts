@@ -36,6 +36,8 @@ export interface FollowedGroupView {
   /** The leader of the metadata group. */
   readonly controller: string | null;
   readonly isManual: boolean;
+  /** The run presents this group as the Raft of the paper, and hides the Kafka around it. */
+  readonly isPlain?: boolean;
 }
 
 /** A vote or pre-vote that a node did not grant, with the reason. */

@@ -37,7 +37,7 @@ const ELECTIONS_MAX = 30;
 /** Starts an action without waiting for its outcome. A new broker gets its port first. */
 export async function startAction(context: ClusterContext, action: ActionBody): Promise<void> {
   context.throwIfHalted();
-  if (action.kind !== "addNode" && action.kind !== "addLearner") context.act(action);
+  if (!["addNode", "addLearner", "addVoter"].includes(action.kind)) context.act(action);
   else await context.gateway.addBroker(() => context.act(action));
 }
 

@@ -93,7 +93,7 @@ export class ElectionDuties {
       if (isCertain) this.#ticksMax = 0;
     }
     const awaited = before.role === "candidate" ? "MsgVoteResp" : "MsgPreVoteResp";
-    if (type === awaited) this.#count(message, turn);
+    if (type === awaited && message.logTerm === 0) this.#count(message, turn);
     if (type === "MsgPreVoteResp" && !reject) return 0;
     if (isCertain) this.#requireTerm(message);
     const isCalled = type === "MsgTimeoutNow" && before.role === "follower" && mustStand(before);
