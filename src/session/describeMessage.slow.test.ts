@@ -78,7 +78,7 @@ test.each([
     "+term +consistency +conflict +store! +follow",
   ],
   [
-    "append would be ignored for its stale term",
+    "append would be rejected for its stale term",
     then(FIGURE_8, timeOut("n3")),
     "n3",
     "-term! consistency conflict store follow",
