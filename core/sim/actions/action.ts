@@ -99,7 +99,10 @@ export interface ActionWorld {
   /** Sorted by node ID. */
   readonly processes: readonly NodeProcess[];
   readonly clients: ClientSide;
-  readonly network: Pick<Network, "sentCount" | "flight" | "inFlight" | "manualGroups">;
+  readonly network: Pick<
+    Network,
+    "sentCount" | "flight" | "inFlight" | "manualGroups" | "flowingGroup"
+  >;
   readonly networkFaults: NetworkFaults;
   readonly requestFaults: RequestFaults;
   /** The partition count of every topic whose creation was requested. */

@@ -23,5 +23,5 @@ export type { RunFacts } from "../run/runText.ts";
 export { directiveOf } from "../story/storyAction.ts";
 export { scriptedActions, scriptedRun } from "../story/scriptedRun.ts";
 export type { ScriptedActions, ScriptedRun } from "../story/scriptedRun.ts";
-export type { InboxAction, SetManualAction } from "./manualActions.ts";
+export type { DeliverInboxAction, InboxAction, SetManualAction } from "./manualActions.ts";
 export type { MemberAction } from "./nodeActions.ts";

@@ -1,5 +1,5 @@
 /** Manual mode, in which the user takes the place of a Raft group's timers and network. */
-import { optional } from "../../base/field.ts";
+import { boolean, optional } from "../../base/field.ts";
 import { say } from "../../base/richText.ts";
 import type { MovingFlight } from "../network/network.ts";
 import type { ActionTable, ActionWorld } from "./action.ts";
@@ -85,7 +85,7 @@ function inboxAction<Kind extends string>(
   };
 }
 
-const deliverInbox = inboxAction<"deliverInbox">(
+const deliverRound = inboxAction<"deliverInbox">(
   {
     verb: "Deliver",
     past: "delivered",
@@ -93,6 +93,28 @@ const deliverInbox = inboxAction<"deliverInbox">(
   },
   (flight, world) => world.deliver(flight),
 );
+
+/** Delivers a group's held messages. */
+export interface DeliverInboxAction extends InboxAction<"deliverInbox"> {
+  /** Also delivers every message that follows, until the next action. Default false. */
+  readonly untilQuiet?: boolean;
+}
+
+const deliverInbox: ActionTable<DeliverInboxAction> = {
+  ...deliverRound,
+  fields: { ...deliverRound.fields, untilQuiet: optional(boolean) },
+  check: (action, world) =>
+    action.untilQuiet && action.node !== undefined
+      ? "untilQuiet delivers to all nodes. Omit node."
+      : deliverRound.check!(action, world),
+  take: (action, world) => {
+    if (action.untilQuiet)
+      world.network.flowingGroup = raftPartitionOf(action.raftGroup, world)!.group;
+    deliverRound.take(action, world);
+  },
+  command: (action, name) =>
+    action.untilQuiet ? { name: "Deliver until quiet" } : deliverRound.command!(action, name),
+};
 
 const dropInbox = inboxAction<"dropInbox">(
   { verb: "Drop", past: "dropped", note: "Their senders are not notified." },

@@ -170,6 +170,8 @@ export class Network {
   deliveryOrder: DeliveryOrder | null = null;
   /** The numbers of the Raft groups whose messages are held on arrival. */
   readonly manualGroups = new Set<number>();
+  /** The group in Manual mode whose messages are delivered on arrival until the next action. */
+  flowingGroup: number | null = null;
 
   /** If `keepRecent` is false, finished flights are not retained. */
   constructor(
@@ -296,7 +298,12 @@ export class Network {
     if (!this.#inFlight.has(flight)) return "notNow";
     if (this.deliveryOrder !== null && this.deliveryOrder.mustWait(flight, nowUs)) return "notNow";
     const { payload } = flight;
-    if (payload.kind === "raft" && !flight.isInInbox && this.manualGroups.has(payload.group)) {
+    if (
+      payload.kind === "raft" &&
+      !flight.isInInbox &&
+      this.manualGroups.has(payload.group) &&
+      payload.group !== this.flowingGroup
+    ) {
       flight.isInInbox = true;
       flight.heldAtUs = nowUs;
       return "notNow";

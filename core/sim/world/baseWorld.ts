@@ -530,6 +530,7 @@ export class BaseWorld {
       const message = "message" in action ? this.#network.flight(action.message) : null;
       this.#emit(NO_NODE, { kind: "actionTaken", action, ...(message !== null && { message }) });
       this.#progress?.acting(action);
+      this.#network.flowingGroup = null;
       this.#actions.takeAction(action, this.#actionWorld);
     }
   }

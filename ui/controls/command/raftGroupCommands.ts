@@ -63,9 +63,17 @@ export function inboxCommands(name: string | null, state: PageState): readonly C
     messagesTo(one, state),
   );
   const isEmpty = messages.every(({ heldAtUs }) => heldAtUs === null);
-  return (["deliverInbox", "dropInbox"] as const).map((kind) => ({
+  const commands = (["deliverInbox", "dropInbox"] as const).map((kind) => ({
     id: `${kind}:${name ?? ""}`,
     ...forAction({ kind, raftGroup, ...(node !== undefined && { node }) }),
+  }));
+  if (name === null)
+    commands.push({
+      id: "untilQuiet",
+      ...forAction({ kind: "deliverInbox", raftGroup, untilQuiet: true }),
+    });
+  return commands.map((command) => ({
+    ...command,
     words: "inbox messages manual",
     section: "raft",
     disabledReason: firstReason([isEmpty, "No message is waiting."]),
