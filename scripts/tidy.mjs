@@ -115,6 +115,7 @@ const rules = [
         "@chronik/core/workshop/engine",
         // Only the page uses these.
         "@chronik/core/sim/base",
+        "@chronik/core/sim/paperScripts",
         "@chronik/core/sim/program",
         "@chronik/core/view/parts",
       ];

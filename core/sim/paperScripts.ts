@@ -10,28 +10,32 @@ export const emptyLogs = (nodeCount: number): string => `
   createTopic orders replicationMode=raft replicationFactor=${nodeCount} node=n1
   run until=1500ms`;
 
-/** Leaves enough time after each step for its writes and messages, whatever the seed. */
-export const byHand = (
-  nodeCount: number,
-  ...steps: readonly (string | readonly string[])[]
-): string =>
-  [
-    emptyLogs(nodeCount),
-    `setManual ${GROUP} on`,
-    "run 1ms",
-    ...steps.flat().flatMap((step) => [step, "run 200ms"]),
-  ].join("\n");
+type Steps = readonly (string | readonly string[])[];
 
-const DELIVER = `deliverInbox ${GROUP}`;
-const DROP = `dropInbox ${GROUP}`;
-const deliverTo = (...nodes: number[]): string[] => nodes.map((node) => `${DELIVER} node=n${node}`);
-const dropFor = (...nodes: number[]): string[] => nodes.map((node) => `${DROP} node=n${node}`);
+/** Leaves enough time after each step for its writes and messages, whatever the seed. */
+export const inTurn = (...steps: Steps): string =>
+  steps
+    .flat()
+    .map((step) => `${step}\nrun 200ms`)
+    .join("\n");
+
+export const byHand = (nodeCount: number, ...steps: Steps): string =>
+  [emptyLogs(nodeCount), `setManual ${GROUP} on`, "run 1ms", inTurn(...steps)].join("\n");
+
+export const DELIVER = `deliverInbox ${GROUP}`;
+export const UNTIL_QUIET = `${DELIVER} untilQuiet=true\nrun 500ms`;
+export const DROP = `dropInbox ${GROUP}`;
+export const deliverTo = (...nodes: number[]): string[] =>
+  nodes.map((node) => `${DELIVER} node=n${node}`);
+export const dropFor = (...nodes: number[]): string[] =>
+  nodes.map((node) => `${DROP} node=n${node}`);
 const roundTrips = (count: number): string[] => Array<string>(2 * count).fill(DELIVER);
-const timeOut = (node: number): string => `timeOut n${node} raftGroup=${GROUP}`;
-const elect = (node: number): string[] => [timeOut(node), ...roundTrips(1)];
+export const timeOut = (node: number): string => `timeOut n${node} raftGroup=${GROUP}`;
+export const heartbeat = (node: number): string => `heartbeat n${node} raftGroup=${GROUP}`;
+export const elect = (node: number): string[] => [timeOut(node), ...roundTrips(1)];
 /** The node may have to wait for a new controller before it opens the group. */
-const restart = (node: number): string => `restart n${node}\nrun 4s`;
-const send = (node: number, keys: string): string[] =>
+export const restart = (node: number): string => `restart n${node}\nrun 4s`;
+export const send = (node: number, keys: string): string[] =>
   keys
     .split("")
     .map((key) => `produce orders 0 key=${key} value=${parseInt(key, 36) - 9} node=n${node}`);

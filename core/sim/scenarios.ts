@@ -245,7 +245,7 @@ const PAPER: readonly Scenario[] = [
     group: "Raft",
     about: "An entry is on a majority of the disks, and can still be overwritten.",
     caption:
-      "Figure 8 (c): our terms 1, 2 and 3 are the paper’s 2, 3 and 4. All entries but record a are new leaders’ no-ops.",
+      "Figure 8 (c): our terms 1 to 3 are the paper’s 2 to 4. Unlike S2, n2 already has entry 3, so it will not vote for n5.",
     ...openAtEnd(FIGURE_8),
   },
 ];

@@ -75,6 +75,7 @@ export class App implements PagePort {
       openSeed: (seed) => this.#openSeed(seed),
       openShipped: () => this.#openShipped(),
       lesson: (intent) => runner.run?.lessonPlayer?.handle(intent),
+      stage: (move) => runner.remote?.press(move),
       select: (wanted, move) => selector.select(wanted, move),
       follow: (partition) => selector.follow(partition),
       share: (what) => void links.share(what),

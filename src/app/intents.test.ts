@@ -45,6 +45,7 @@ function setUp() {
     openSeed: (seed) => void seeds.push(seed),
     navigate: () => void calls.push("navigate"),
     lesson: () => {},
+    stage: () => {},
     open: (request) => void calls.push(request.kind),
     select: (selection) => store.change({ selection }),
     openShipped: () => {},

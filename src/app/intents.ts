@@ -12,9 +12,10 @@ import type {
   Selection,
   ShareKind,
 } from "../../ui/page.ts";
-import { isInLab } from "../../ui/route.ts";
+import { isInLab, isOnStage } from "../../ui/route.ts";
 import type { Destination } from "../../ui/route.ts";
 import type { LessonIntent } from "../../ui/screens/lesson/lesson.ts";
+import type { StageMove } from "../../ui/screens/lesson/projector/stage.ts";
 import type { Move } from "../navigation/history.ts";
 import type { EditedRequest } from "../navigation/load.ts";
 import type { OpenRequest } from "../share/openRequest.ts";
@@ -37,6 +38,7 @@ export interface IntentParts {
   readonly openSeed: (seed: number) => void;
   readonly navigate: (to: Destination, move: Move) => void;
   readonly lesson: (intent: LessonIntent) => void;
+  readonly stage: (move: StageMove) => void;
   readonly open: (request: OpenRequest | EditedRequest) => void;
   readonly select: (selection: Selection | null, move?: Move) => void;
   readonly follow: (partition: string | null) => void;
@@ -125,9 +127,16 @@ function dispatch(intent: Intent, parts: IntentParts): void {
       dropToast(store);
       return player.jump({ kind: "switchBranch", name: intent.name });
     case "fork":
-    case "undo":
       dropToast(store);
-      return player.jump({ kind: intent.kind });
+      return player.jump(intent);
+    case "undo": {
+      const isManual = store.pending().world?.raft.followed?.isManual;
+      if (isManual && isOnStage(store.pending())) return parts.stage("back");
+      // A step that is still playing would otherwise continue from the earlier state.
+      if (isManual) playback.send({ type: "jump" });
+      dropToast(store);
+      return player.jump(intent);
+    }
 
     case "follow":
       parts.follow(intent.partition);
@@ -189,7 +198,7 @@ function dispatch(intent: Intent, parts: IntentParts): void {
     case "lesson":
       return parts.lesson(intent.intent);
     case "stage":
-      return;
+      return parts.stage(intent.move);
     case "dismissToast":
       return dropToast(store);
     case "dismissCaption":

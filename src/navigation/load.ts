@@ -1,6 +1,7 @@
 import type { ParsedNodeRun } from "@chronik/core/sim/program";
 import type { Intent, PageState } from "../../ui/page.ts";
 import type { Route } from "../../ui/route.ts";
+import type { Slide } from "../lessons/lectures/chapter.ts";
 import type { LessonOpening } from "../lessons/openLesson.ts";
 import type { LiveRun, LiveRunHost } from "../live/liveRun.ts";
 import type { ObservedCluster } from "../live/observedCluster.ts";
@@ -21,7 +22,7 @@ export type PageRequest =
   | OpenRequest
   | EditedRequest
   | {
-      readonly kind: "openLesson" | "openLive" | "openServedFile";
+      readonly kind: "openLesson" | "openChapter" | "openLive" | "openServedFile";
       readonly search: string;
       readonly hash: string;
     };
@@ -30,6 +31,9 @@ export type PageRequest =
 export interface Loaded {
   readonly opening: Opening;
   readonly lesson?: LessonOpening;
+  /** For a chapter: the slides of both lectures, and the one that opens. */
+  readonly slides?: readonly Slide[];
+  readonly slide?: Slide;
   readonly live?: LiveRun | ObservedCluster;
   readonly edited?: EditedCode;
   /** For a run that was open before: the state in which the user left it. */
@@ -62,6 +66,8 @@ export async function load(
         lesson,
       }));
     }
+    case "openChapter":
+      return (await import("../lessons/lectures/openChapter.ts")).openChapter(request);
     case "openEdited": {
       const { title, edit, run, atUs } = request;
       const address = currentAddress();

@@ -64,8 +64,16 @@ export class Navigator {
     const route = this.#nodeRuns.get(entry?.id ?? "");
     const run = this.#runs.get(entry?.run ?? "");
     const isOpen = run !== undefined && run === this.#runner.usableRun;
+    const isOtherSlide =
+      run?.slide !== undefined &&
+      !(isOpen && runKey(run.id, search) === runKey(run.id, run.address));
     if (route !== undefined) this.#show(route, "replace");
-    else if (run === undefined || run.lesson !== undefined || (run.live !== undefined && !isOpen)) {
+    else if (
+      run === undefined ||
+      run.lesson !== undefined ||
+      isOtherSlide ||
+      (run.live !== undefined && !isOpen)
+    ) {
       const address = withLatestActions(entry?.run ?? "", search + hash);
       // The Lab never leaves its entry with the bare URL.
       this.open(parseRoute(address, entry === null ? readHome() : "lesson"), "replace");
@@ -177,7 +185,7 @@ export class Navigator {
       (run?.edited !== undefined && route.screen === "workshop");
     if (run !== null && !staysBehind) return this.#show({ screen: "lab" }, "push");
     const last = [...this.#runs.values()].findLast(
-      (one) => !(one.lesson ?? one.edited ?? one.live),
+      (one) => !(one.lesson ?? one.slide ?? one.edited ?? one.live),
     );
     const loaded = last === undefined ? { opening: defaultOpening() } : asLeft(last);
     this.#openRun(loaded, "?view=lab", "push", last?.id);

@@ -42,6 +42,7 @@ export function parseRoute(address: string, home: "lesson" | "lab"): PageRequest
   }
   if (query.has("live")) return { kind: "openLive", search, hash };
   if (query.has("file")) return { kind: "openServedFile", search, hash };
+  if (query.has("chapter")) return { kind: "openChapter", search, hash };
   const hasNoRun = hash === "" && !hasLostRun;
   // A shared run names its release, but the user's own actions in a lesson do not.
   const hasOwnActions = hash.startsWith("#run=") && !query.has("release");
@@ -70,10 +71,10 @@ function parseIndex(query: URLSearchParams): ScreenRequest {
 }
 
 /** The screen on which a query string shows a run. */
-export function routeOfRun({ opening, lesson, edited }: Loaded, search: string): Route {
+export function routeOfRun({ opening, lesson, edited, slide }: Loaded, search: string): Route {
   const query = new URLSearchParams(search);
   const isLab = query.get("view") === "lab" || edited !== undefined;
-  const isProjected = query.get("projector") === "1";
+  const isProjected = query.get("projector") === "1" || (slide !== undefined && !isLab);
   if (isProjected && (lesson === undefined || isLab)) return { screen: "lab", isProjected };
   if (lesson === undefined) return { screen: !isLab && isRunOfTest(opening) ? "report" : "lab" };
   const needsLab = (parseSelection(query.get("select") ?? "")?.kind ?? "why") !== "why";
@@ -132,11 +133,12 @@ export function addressInView(
 
 const LESSON_PARAMETER = /^(?:lessons?|step|projector|embed|sliders|view|select|raft)(?:=|$)/;
 
-/** The URL names the Lab only if it could otherwise open the lesson, the Workshop or a report. */
-function viewOf({ screen }: Route, { lesson, edited, live, opening }: OpenRun): "lab" | null {
+/** The URL names the Lab only if it could otherwise open the lesson, the stage, the Workshop or a report. */
+function viewOf(route: Route, { lesson, edited, live, opening, slide }: OpenRun): "lab" | null {
+  if (slide !== undefined) return isOnProjector({ route }) ? null : "lab";
   const hasClients = opening.run.options.advertisedAddresses !== undefined && live === undefined;
   const hasOtherScreen = lesson !== undefined || edited !== undefined || hasClients;
-  return screen === "lab" && hasOtherScreen ? "lab" : null;
+  return route.screen === "lab" && hasOtherScreen ? "lab" : null;
 }
 
 export function titleOf({ route, scenario }: PageState): string {
@@ -146,6 +148,7 @@ export function titleOf({ route, scenario }: PageState): string {
 /** Names what a request opens, before it has loaded. */
 export function requestTitle(request: PageRequest): string {
   if (request.kind === "openFile") return request.name;
+  if (request.kind === "openChapter") return "the chapter";
   if (request.kind !== "openLesson") return "the run";
   const lesson = findLesson(new URLSearchParams(request.search).get("lesson") ?? "");
   return lesson === undefined ? "the lesson" : `“${lesson.title}”`;

@@ -25,6 +25,9 @@ const REST_MS = 120;
 /** The refresh interval of the compared branch. */
 const COMPARE_MS = 200;
 
+/** The page is busy until it shows the outcome of these commands. */
+const ACTING: ReadonlySet<Command["kind"]> = new Set(["act", "undo", "retract", "reach", "follow"]);
+
 interface PlayerParts {
   readonly port: () => SessionPort;
   readonly store: PageStore;
@@ -95,10 +98,7 @@ export class Player {
     this.#awaited = true;
     this.#port().send(command);
     // A live cluster takes an action itself, and no frame responds to it.
-    if (
-      (command.kind === "act" || command.kind === "undo" || command.kind === "follow") &&
-      !this.#port().idle()
-    )
+    if (ACTING.has(command.kind) && !this.#port().idle())
       this.#store.changePlayback({ isActing: true });
   }
 

@@ -1,6 +1,7 @@
 import type { Run } from "@chronik/core/sim";
 import { RELEASE } from "@chronik/core/sim";
 import type { ShareKind } from "../../ui/page.ts";
+import { isOnStage } from "../../ui/route.ts";
 import { toast } from "../app/notices.ts";
 import type { Toast } from "../app/notices.ts";
 import type { PageStore } from "../app/store.ts";
@@ -11,7 +12,9 @@ import type { Frame } from "../session/protocol.ts";
 import { splitAddress } from "../share/address.ts";
 import { addressWith, linkTo, share, shareAddress } from "../share/share.ts";
 import type { SharedRun } from "../share/sharedRun.ts";
+import { slideAddress } from "./openRun.ts";
 import type { OpenRun } from "./openRun.ts";
+import { isOnScript } from "./stageState.ts";
 
 interface LinksHost {
   readonly store: PageStore;
@@ -35,7 +38,8 @@ export class Links {
     this.#host = host;
     this.#player = player;
     this.#open = open;
-    host.store.subscribe(({ selection, followed }, previous) => {
+    host.store.subscribe(({ selection, followed, route }, previous) => {
+      if (isOnStage({ route }) !== isOnStage(previous)) void this.#showLink();
       if (selection === previous.selection && followed === previous.followed) return;
       void this.#showLink();
       // The ID of an event applies only to this release, so the URL must not name another.
@@ -91,7 +95,8 @@ export class Links {
     const open = this.#open();
     if (open?.branch == null || open.frame === null) return;
     if (open.live ?? open.edited) return store.change({ isKept: false });
-    if (open.lessonPlayer?.hasOwnActions === false) {
+    if (open.lessonPlayer?.hasOwnActions === false || isOnScript(open)) {
+      if (open.slide) open.address = slideAddress(open.slide, open.address);
       open.addressAtUs = null;
       return record("replace");
     }
@@ -132,7 +137,7 @@ export class Links {
     if (what === "perfetto" || what === "shiviz")
       return this.#player.send({ kind: "export", what });
     if (!branch || !frame || world === null) return showToast(toast("There is no run to share."));
-    const shared = this.#shared(branch.run, frame);
+    const shared = { ...this.#shared(branch.run, frame), ...(what === "link" && this.#stage()) };
     showToast(await share(what, { shared, world, title: scenario.title }));
   }
 
@@ -142,10 +147,17 @@ export class Links {
     const still = this.#still;
     if (still === null || this.#open()?.edited !== undefined) return;
     const { selection, caption } = store.pending();
-    const link = (await linkTo(this.#shared(still.run, still.frame))) ?? "";
+    const link =
+      (await linkTo({ ...this.#shared(still.run, still.frame), ...this.#stage() })) ?? "";
     const now = store.pending();
     if (this.#still === still && now.caption === caption && now.selection === selection)
       store.change({ scenario: { ...now.scenario, link } });
+  }
+
+  #stage(): Pick<SharedRun, "stage"> {
+    const slide = this.#open()?.slide;
+    if (!isOnStage(this.#host.store.pending())) return {};
+    return { stage: slide ? slideAddress(slide, "?projector=1") : "?projector=1" };
   }
 
   #shared(run: Run, { nowUs: viewAtUs, traceHash }: Frame): SharedRun {

@@ -20,7 +20,7 @@ import type { FrameBus } from "../playback/frameBus.ts";
 import { Player } from "../playback/player.ts";
 import { openSessionPort } from "../session/port.ts";
 import type { SessionPort, WorkerLike } from "../session/port.ts";
-import type { BranchFrame, Failure, Frame } from "../session/protocol.ts";
+import type { BranchFrame, Command, Failure, Frame } from "../session/protocol.ts";
 import { otherCourse } from "../share/otherRelease.ts";
 import { save } from "../share/share.ts";
 import { Explanations } from "./explanations.ts";
@@ -30,6 +30,7 @@ import { Messages } from "./messages.ts";
 import { openReport } from "./openReport.ts";
 import { createOpenRun } from "./openRun.ts";
 import type { OpenRun } from "./openRun.ts";
+import { Remote } from "./remote.ts";
 import { Selector } from "./selector.ts";
 
 export interface RunnerHost {
@@ -68,6 +69,7 @@ export class Runner {
   readonly liveHost: LiveRunHost;
   /** The panels do not repeat this request when the worker is replaced. */
   lookedAt: Partial<LookedAt> = {};
+  remote: Remote | null = null;
   readonly #host: RunnerHost;
   readonly #explanations: Explanations;
   readonly #messages: Messages;
@@ -124,6 +126,7 @@ export class Runner {
       this.#port = this.#openPort(edited?.createWorker() ?? createWorker());
     }
     this.#run = run;
+    this.remote = this.#createRemote(run);
     this.lifecycle.send({ type: "open" });
 
     const theme = presentation?.theme ?? before.theme;
@@ -152,7 +155,8 @@ export class Runner {
       run: opening.run,
       viewAtUs,
       followed,
-      ...(!lesson && !live && { id }),
+      script: opening.script ?? [],
+      ...(!lesson && !live && !run.slide && { id }),
     });
     if (isNewWorker) this.player.send({ kind: "lookAt", what: this.lookedAt });
 
@@ -186,6 +190,7 @@ export class Runner {
 
   /** Call once per animation frame. Returns whether it needs another one. */
   tick(wallMs: number): boolean {
+    this.remote?.update();
     this.#explanations.update();
     this.#messages.update();
     const isLinkBehind = this.links.tick(wallMs);
@@ -212,6 +217,22 @@ export class Runner {
     // A report describes the test's run, and not a branch that the user has added.
     if (report !== "playing") store.change({ report });
     if (comparison !== null) this.player.compare(comparison.name);
+  }
+
+  #createRemote(run: OpenRun): Remote {
+    const { store, record } = this.#host;
+    const jump = (command: Command): void => {
+      if (store.pending().selection !== null) this.selector.select(null, "replace");
+      store.change({ toast: null });
+      this.playback.send({ type: "jump" });
+      this.player.jump(command);
+    };
+    return new Remote(run, {
+      store,
+      record,
+      jump,
+      isIdle: () => (this.#live ?? this.#port).idle(),
+    });
   }
 
   #startLesson(run: OpenRun, lesson: LessonOpening, by: Arrival): void {
@@ -264,6 +285,7 @@ export class Runner {
     run.frame = frame;
     this.player.frameArrived(frame, world, comparison);
     run.lessonPlayer?.frameArrived(frame);
+    this.remote?.frameArrived();
     this.#explanations.frameArrived(frame);
     this.#messages.frameArrived(frame);
     const state = this.#workerState();
@@ -272,6 +294,7 @@ export class Runner {
       store.change(stateFromFrame(store.pending(), world, run.branch, frame.branch !== null));
     if (before !== null && frame.branch !== null && !isSameRun(before, frame.branch))
       void this.links.keepInAddress();
+    this.remote?.update();
     this.links.update();
     this.player.showScrubbed();
     if (run.left !== null) return;
@@ -317,7 +340,7 @@ function undoToast(before: BranchFrame, after: BranchFrame, world: WorldView): T
   return text === null ? null : toast(text, "", true);
 }
 
-/** A branch only ever gains actions; an undo creates a branch with a new name. */
+/** A command adds actions to a branch or removes them, but never does both. */
 function isSameRun(one: BranchFrame, other: BranchFrame): boolean {
   return (
     one.name === other.name &&

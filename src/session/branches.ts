@@ -50,6 +50,16 @@ export class Branches {
     this.replace({ ...current, run: { ...current.run, actions: [...actions] } });
   }
 
+  /** Ends the current branch just before its last action. */
+  retract(): void {
+    const { current } = this;
+    const { atUs } = current.run.actions.at(-1)!;
+    const run = { ...current.run, actions: current.run.actions.slice(0, -1) };
+    const keyframes = current.keyframes.forkedAt(atUs);
+    keyframes.shareWith(this.#all.length);
+    this.replace({ ...current, run, keyframes, endUs: atUs, time: null, timeEndUs: atUs });
+  }
+
   /** Starts a branch at `atUs` and makes it current. */
   fork(actions: readonly Action[], atUs: number, parent: Branch["parent"]): void {
     const run = { ...this.current.run, actions: [...actions] };

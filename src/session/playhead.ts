@@ -12,6 +12,7 @@ import type { Branches } from "./branches.ts";
 import type { CreateWorld } from "./createWorld.ts";
 import type { Picture } from "./keyframes.ts";
 import { ReplayCache } from "./replayCache.ts";
+import type { ActionRole } from "../share/script.ts";
 import type { Notice, StepUnit } from "./protocol.ts";
 import { Replay } from "./replay.ts";
 
@@ -37,8 +38,8 @@ const REPLAY_AFTER_US = 10_000_000;
  */
 export class Playhead {
   readonly replays = new ReplayCache();
-  /** The actions of the open lesson's scripts, which are not the user's. */
-  readonly lessonActions = new Set<Action>();
+  /** The actions that come from a script. */
+  readonly roles = new WeakMap<Action, ActionRole>();
   readonly #branches: Branches;
   readonly #narration: Narration;
   readonly #createWorld: CreateWorld;
@@ -309,7 +310,7 @@ export class Playhead {
       this.#narration,
       this.#createWorld,
       this.followed,
-      this.lessonActions,
+      this.roles,
     );
     replay.inspect(this.#inspected);
     replay.lookAt(this.#lookedAt);

@@ -11,6 +11,8 @@ import type { ProduceByKey } from "../../ui/page.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import type { Cue, CuedPosition, OwnRun } from "../lessons/play/cue.ts";
 import type { Attempt } from "../lessons/play/referee.ts";
+import type { RunPoint } from "../lessons/play/rehearsal.ts";
+import type { ScriptedAction } from "../share/script.ts";
 import type { WorldPatch } from "./patch.ts";
 
 /** A request from the page to the session. The session responds with a frame. */
@@ -23,7 +25,11 @@ export type Command =
       readonly followed?: string | null;
       /** A run that opens again under the same ID gets its branches back. */
       readonly id?: string;
+      /** Applies as far as the run has the same actions. */
+      readonly script?: readonly ScriptedAction[];
     }
+  /** Moves to a chapter's slide, discarding whatever the user did. */
+  | ({ readonly kind: "reach"; readonly script: readonly ScriptedAction[] } & RunPoint)
   /** Replays the run for a partition's Raft group, or with null for the metadata group. */
   | { readonly kind: "follow"; readonly partition: string | null }
   /** Simulates up to `toUs`, or as far as one time slice allows. `untilIdle` stops where a group in Manual mode rests. */
@@ -53,6 +59,8 @@ export type Command =
       readonly kind: "act";
       readonly action: ActionBody | ProduceByKey;
       readonly whenIdle?: boolean;
+      /** Finishes this step too before the frame is sent. */
+      readonly settles?: boolean;
     }
   /** Describes a message in the next frame. With `previews`, one in flight is delivered in a copy of the world. */
   | { readonly kind: "describe"; readonly message: number; readonly previews: boolean }
@@ -60,6 +68,8 @@ export type Command =
   | { readonly kind: "fork" }
   /** Undoes the branch's last action. */
   | { readonly kind: "undo" }
+  /** Deletes the branch's last action, even if the run was opened with it. */
+  | { readonly kind: "retract" }
   | { readonly kind: "switchBranch"; readonly name: string }
   /** Selects the object whose bytes subsequent frames include. */
   | { readonly kind: "inspect"; readonly what: Inspected | null }

@@ -12,6 +12,7 @@ import type {
 import { createBaseWorld } from "./createWorld.ts";
 import type { CreateWorld } from "./createWorld.ts";
 import type { Picture } from "./keyframes.ts";
+import type { ActionRole } from "../share/script.ts";
 import type { StepUnit } from "./protocol.ts";
 
 /** The amount of simulated time between two checks of the wall clock. */
@@ -51,7 +52,7 @@ export class Replay {
     narration: Narration = "explained",
     createWorld: CreateWorld = createBaseWorld,
     followedGroup: string | null = null,
-    lessonActions: ReadonlySet<Action> = new Set(),
+    roles: WeakMap<Action, ActionRole> = new WeakMap(),
   ) {
     this.#followedGroup = followedGroup;
     this.#projector = new Projector(shown);
@@ -60,12 +61,9 @@ export class Replay {
     this.narration = narration;
     const onEvent = (event: WorldEvent): void => {
       this.#eventCount = event.id;
-      if (
-        event.event.kind === "actionTaken" &&
-        this.#applying !== null &&
-        lessonActions.has(this.#applying)
-      )
-        this.#projector.lessonActions.add(event.event.action);
+      const role = this.#applying && roles.get(this.#applying);
+      if (event.event.kind === "actionTaken" && role && role !== "step")
+        this.#projector[`${role}Actions`].add(event.event.action);
       this.#projector.onEvent(event);
     };
     this.#world = createWorld(
@@ -101,6 +99,10 @@ export class Replay {
 
   get hasLeader(): boolean {
     return this.#world.processes.some(({ broker }) => broker?.raft?.role === "leader");
+  }
+
+  get isManual(): boolean {
+    return this.#world.manualGroups.size > 0;
   }
 
   get halted(): boolean {
@@ -205,11 +207,7 @@ export class Replay {
 
   /** See `groupActivity`. An action counts as work until time has passed, so that each one can be rewound. */
   get activity(): ReturnType<typeof groupActivity> {
-    if (
-      this.#followedGroup === null ||
-      this.#world.manualGroups.size === 0 ||
-      this.#world.nextEventAtUs() === null
-    )
+    if (this.#followedGroup === null || !this.isManual || this.#world.nextEventAtUs() === null)
       return "idle";
     if (this.#appliedActions.at(-1)?.atUs === this.nowUs) return "busy";
     return groupActivity(this.#world, this.#followedGroup);

@@ -44,7 +44,8 @@ export async function formatLink(shared: SharedRun): Promise<Parsed<string>> {
   const shorter = deflated.length < plain.length ? deflated : plain;
   if (shorter.length > LINK_LENGTH_MAX) return tooLong(`It is ${shorter.length} characters long.`);
   const name = scenario === "" ? "" : `scenario=${scenario}&`;
-  const query = withSelection(`?${name}seed=${seed}${formatOrigin(origin)}`, selection);
+  const start = shared.stage === undefined ? "?" : `${shared.stage}&`;
+  const query = withSelection(`${start}${name}seed=${seed}${formatOrigin(origin)}`, selection);
   const { followed = defaultGroup(run) } = shared;
   const search = withCaption(withGroup(query, followed, defaultGroup(run)), caption);
   return { ok: true, value: `${search}${HASH}${shorter}` };

@@ -1,4 +1,5 @@
 import type { Run, RunOptions } from "@chronik/core/sim";
+import type { ScriptedAction } from "./script.ts";
 import { SEED_MAX } from "./limits.ts";
 import type { Parsed } from "./parsed.ts";
 import { shorten } from "./parsed.ts";
@@ -29,6 +30,8 @@ export interface Opening {
   readonly followed: string | null;
   /** The name of the scenario that the run started from, or "". */
   readonly scenario: string;
+  /** The actions of that scenario, or of a chapter. */
+  readonly script?: readonly ScriptedAction[];
   readonly title: string;
   /** The sender's caption, or "". */
   readonly caption: string;

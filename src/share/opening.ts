@@ -1,10 +1,11 @@
-import type { Action } from "@chronik/core/sim";
+import type { Action, Run } from "@chronik/core/sim";
 import { firstVisit } from "@chronik/core/sim";
 import { completeRunOptions, runOptionsError } from "@chronik/core/sim/actions";
 import { pageOptions } from "@chronik/core/sim/base";
 import type { Scenario } from "@chronik/core/sim/scenarios";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";
 import { normalizeCaption } from "../../ui/panels/share/caption.ts";
+import type { ScriptedAction } from "./script.ts";
 import type { OpenRequest, Opening } from "./openRequest.ts";
 import { createOpening, parseSeed, SEED_DEFAULT } from "./openRequest.ts";
 import { parseAddress } from "./address.ts";
@@ -111,6 +112,7 @@ function scenarioOpening(scenario: Scenario, seed: number): Opening {
     run,
     viewAtUs,
     scenario: scenario.name,
+    script: setupOf(run),
     title,
     address,
     shown,
@@ -153,6 +155,7 @@ async function sharedOpening(shared: SharedRun, title: string): Promise<Parsed<O
   const known = findScenario(shared.scenario);
   const named = {
     scenario: known?.name ?? "",
+    script: known ? setupOf(known.run(shared.run.seed)) : [],
     title: known?.title ?? title,
     shown: known?.shown ?? null,
   };
@@ -165,6 +168,9 @@ async function formatUrl(shared: SharedRun): Promise<string> {
   const link = await formatLink(shared);
   return link.ok ? link.value : `?seed=${shared.run.seed}`;
 }
+
+const setupOf = ({ actions }: Run): ScriptedAction[] =>
+  actions.map((action) => ({ action, role: "setup" }));
 
 const findScenario = (name: string): Scenario | undefined =>
   SCENARIOS.find((scenario) => scenario.name === name);

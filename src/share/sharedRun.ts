@@ -16,6 +16,8 @@ export interface SharedRun {
   /** Only a link keeps the selection and the followed Raft group. */
   readonly selection?: Selection | null;
   readonly followed?: string | null;
+  /** The query string that opens a link on the stage. */
+  readonly stage?: string;
 }
 
 /** The page's state at the time of sharing. */

@@ -53,6 +53,7 @@ export class CommandWalk {
       follow: ignore,
       navigate: ignore,
       lesson: ignore,
+      stage: ignore,
       openSeed: ignore,
       open: ignore,
       select: ignore,

@@ -41,6 +41,7 @@ const COMPARISONS: Readonly<Record<string, Comparison>> = {
  *     claim cluster leader=n2 states=1               the cluster's state
  *     claim raft candidates=2 learners=n4            the metadata group's election and membership
  *     claim raft orders-0 leader=n2 term=2           the same for a partition's Raft group
+ *     claim raft orders-0 logs=(112 11 down)         one value per node; also terms, votes, commits, inboxes
  *     claim reads n1 state=served topics=orders      the node's last `readMetadata`
  *     claim reads n1 orders-0 key=a value=1          its last `readRecord`
  *     claim history misfit=n3 order=(missing, create) the last topic's creation, and the reads since

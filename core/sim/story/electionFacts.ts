@@ -1,5 +1,7 @@
 import { nodeName } from "../../base/format.ts";
+import { index, NO_NODE } from "../../base/ids.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
+import type { Broker } from "../../broker/index.ts";
 import type { PartitionKey } from "../../metadata/index.ts";
 import type { RaftStatus } from "../../raft/index.ts";
 import type { KeyHistory } from "../checkers/linearizability.ts";
@@ -11,11 +13,9 @@ type Facts = (name: string) => string | null;
 
 /** The facts about the running members of a partition's Raft group or, by default, of the metadata group. */
 export function groupFacts(world: World, partition?: string): Facts {
-  const members = world.processes.flatMap(({ state, broker }) => {
-    const group = broker?.raftPartitions?.groups.get(partition as PartitionKey);
-    const raft = partition === undefined ? broker?.raft : group?.raft;
-    return state === "running" && raft != null ? [raft.status()] : [];
-  });
+  const members = world.processes.flatMap((process) =>
+    process.state === "running" ? (raftOf(process, partition)?.status() ?? []) : [],
+  );
   const term = Math.max(0, ...members.map((member) => member.term));
   const current = members.filter((member) => member.term === term);
   const leader = current.find(({ role }) => role === "leader");
@@ -73,10 +73,58 @@ export function groupFacts(world: World, partition?: string): Facts {
         return String(world.links.length);
       case "latencyMs":
         return String(world.network.latencyMinUs / 1_000);
+      case "leaders":
+        return members
+          .filter(({ role }) => role === "leader")
+          .map(nameOf)
+          .join(" ");
+      case "next":
+        return leader?.progress.map(({ next }) => next).join(" ") ?? "none";
       default:
-        return null;
+        return factOfEachNode(world, partition, name);
     }
   };
+}
+
+function raftOf({ broker }: Process, partition?: string): Broker["raft"] {
+  const group = broker?.raftPartitions?.groups.get(partition as PartitionKey);
+  return (partition === undefined ? broker : group)?.raft ?? null;
+}
+
+const MEMBER_FACTS = new Map<
+  string,
+  (raft: NonNullable<Broker["raft"]>, world: World) => string | number
+>([
+  ["terms", ({ term }) => term],
+  ["votes", ({ vote }) => (vote === NO_NODE ? "-" : nodeName(nodeOfMember(vote)))],
+  ["commits", ({ commit }) => commit],
+  // Each entry's term, or "s" if a snapshot has replaced it.
+  [
+    "logs",
+    (raft) =>
+      Array.from({ length: raft.lastIndex }, (_, at) =>
+        at + 1 < raft.firstIndex ? "s" : raft.termAt(index(at + 1)),
+      ).join("") || "-",
+  ],
+  [
+    "inboxes",
+    (raft, world) =>
+      world
+        .flights()
+        .filter(({ to, heldAtUs }) => heldAtUs !== null && to.id === nodeOfMember(raft.status().id))
+        .length,
+  ],
+]);
+
+/** A fact with one value per node, such as "1 1 down". */
+function factOfEachNode(world: World, partition: string | undefined, name: string): string | null {
+  const fact = MEMBER_FACTS.get(name);
+  if (fact === undefined) return null;
+  const values = world.processes.map((process) => {
+    const raft = raftOf(process, partition);
+    return process.state !== "running" ? "down" : raft === null ? "-" : fact(raft, world);
+  });
+  return values.join(" ");
 }
 
 const nameOf = (member: RaftStatus | undefined): string =>

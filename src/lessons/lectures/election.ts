@@ -1,0 +1,54 @@
+import {
+  byHand,
+  DELIVER,
+  deliverTo,
+  dropFor,
+  elect,
+  inTurn,
+  timeOut,
+  UNTIL_QUIET,
+} from "@chronik/core/sim/paperScripts";
+import type { Chapter } from "./chapter.ts";
+
+export const election: Chapter = [
+  {
+    script: byHand(5),
+    question: "n1’s election timer expires. What does it do?",
+    situation: "All five nodes are followers in term 0, and none has heard from a leader.",
+    given: ["raft orders-0 terms=(0 0 0 0 0) leader=none candidates=0"],
+    act: { label: "Time out n1", script: inTurn(timeOut(1)) },
+    note: "A candidate increments its term, votes for itself, and sends RequestVote to all others.",
+    checks: ["raft orders-0 candidate=n1 terms=(1 0 0 0 0) votes=(n1 - - - -) inboxes=(0 1 1 1 1)"],
+  },
+  {
+    question: "Only n2 and n3 respond. Can n1 win?",
+    situation: "The requests to n4 and n5 are delayed.",
+    act: { label: "Deliver to n2, n3, n1", script: inTurn(deliverTo(2, 3, 1)) },
+    note: "Three of five are a majority. A new leader starts its term with a no-op entry (§8).",
+    checks: ["raft orders-0 leader=n1 votes=(n1 n1 n1 - -) logs=(1 - - - -)"],
+  },
+  {
+    script: inTurn(UNTIL_QUIET, "cut n1", timeOut(2), dropFor(5), timeOut(3)),
+    question: "n2 and n3 both time out. Who gets each vote?",
+    situation: "n1 is isolated. n2’s request reaches n4 first, but its request to n5 was lost.",
+    given: ["raft orders-0 candidates=2 inboxes=(0 1 1 2 1)", "n1 side=1"],
+    act: { label: "Deliver this round", script: inTurn(DELIVER) },
+    note: "A node votes for at most one candidate per term: first come, first served.",
+    checks: ["raft orders-0 votes=(n1 n2 n3 n2 n3)"],
+  },
+  {
+    question: "The responses arrive. Who leads term 2?",
+    situation: "Four of the five nodes have voted in this term.",
+    given: ["raft orders-0 terms=(1 2 2 2 2)"],
+    act: { label: "Deliver this round", script: inTurn(DELIVER) },
+    note: "The vote is split. A majority is three of all five nodes, however many can be reached.",
+    checks: ["raft orders-0 leader=none candidates=2 mostVotes=2 inboxes=(0 0 0 0 0)"],
+  },
+  {
+    question: "n3 times out first. Will n2 and n4 vote for it?",
+    situation: "Election timeouts are random, so two candidates rarely retry at the same time.",
+    act: { label: "Let n3 campaign", script: inTurn(elect(3)) },
+    note: "A higher term makes every node a follower that is free to vote again.",
+    checks: ["raft orders-0 leader=n3 term=3 votes=(n1 n3 n3 n3 n3)"],
+  },
+];

@@ -1,0 +1,14 @@
+import { LECTURE_CHAPTERS } from "../../../ui/screens/learn/lectures.ts";
+import type { ChapterTitle } from "../../../ui/screens/learn/lectures.ts";
+import { slidesOf } from "./chapter.ts";
+import type { Chapter, Slide } from "./chapter.ts";
+import { election } from "./election.ts";
+import { replication } from "./replication.ts";
+import { safety } from "./safety.ts";
+
+const CHAPTERS: Partial<Record<ChapterTitle["name"], Chapter>> = { election, replication, safety };
+
+/** Both lectures, in the order in which Forward shows them. */
+export const SLIDES: readonly Slide[] = LECTURE_CHAPTERS.flatMap((chapter) =>
+  CHAPTERS[chapter.name] ? slidesOf(chapter, CHAPTERS[chapter.name]!) : [],
+);

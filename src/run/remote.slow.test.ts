@@ -1,0 +1,167 @@
+import { expect, test, vi } from "vitest";
+import type { ActionBody } from "@chronik/core/sim";
+import { isOnStage } from "../../ui/route.ts";
+import type { StageMove } from "../../ui/screens/lesson/projector/stage.ts";
+import { findRunText, parseRunText } from "../share/link.ts";
+import {
+  app,
+  copied,
+  frame,
+  frames,
+  openTabForEachTest,
+  reload,
+  search,
+  start,
+  tab,
+  travel,
+} from "../testing/runningApp.ts";
+import { createWorld } from "../workerExtras.ts";
+
+openTabForEachTest();
+
+const state = () => app.store.pending();
+const shown = () => [state().stage, state().scenario.traceHash, state().sentence?.what];
+
+function settle(): void {
+  do frame();
+  while (state().playback.isActing);
+  frames(2);
+}
+
+function press(move: StageMove, times = 1): void {
+  for (let count = 0; count < times; count++) app.dispatch({ kind: "stage", move });
+  settle();
+}
+
+function act(action: ActionBody): void {
+  app.dispatch({ kind: "act", action });
+  settle();
+}
+
+/** Links are built asynchronously. */
+const addressCatchesUp = () =>
+  vi.waitFor(() => {
+    frames(40);
+    expect(search()).toContain(state().scenario.traceHash!.slice(0, 6));
+  });
+
+test("asks before a step, and leaves the headline to the run after it", async () => {
+  await start("?chapter=election");
+  expect(state().stage).toMatchObject({
+    question: expect.stringContaining("?"),
+    forwardLabel: "Time out n1",
+    canGoBack: false,
+  });
+  const asked = shown();
+  press("forward");
+  expect(state().stage).toMatchObject({ question: null, forwardLabel: "Next question" });
+  press("back");
+  expect(shown()).toEqual(asked);
+});
+
+test("loses no quick press across chapters, and each step equals its URL", async () => {
+  await start("?chapter=election&step=5&projector=1");
+  const first = shown();
+  press("forward", 7);
+  expect(search()).toBe("?projector=1&chapter=replication&step=3-result");
+  const last = shown();
+  await reload();
+  expect(shown()).toEqual(last);
+  press("back", 7);
+  expect(shown()).toEqual(first);
+  await travel(-7);
+  expect(shown()).toEqual(last);
+});
+
+test("withdraws its texts off the script, and Back leads to them again after a reload", async () => {
+  await start("?chapter=election&step=2&projector=1");
+  const [asked, address] = [shown(), tab.url];
+  act({ kind: "timeOut", node: 1 });
+  expect(state().stage).toMatchObject({
+    question: null,
+    note: null,
+    forwardLabel: "Deliver this round",
+  });
+  press("forward", 2);
+  expect(state().world?.summary.leader).toBe("n1");
+  const own = shown();
+  await addressCatchesUp();
+  await reload();
+  expect(shown()).toEqual(own);
+  press("back", 3);
+  expect([shown(), tab.url]).toEqual([asked, address]);
+  expect(state()).toMatchObject({ toast: null, branch: { name: "A", others: [] } });
+});
+
+test("withdraws its texts at another time", async () => {
+  await start("?chapter=election&step=2-result");
+  const result = shown();
+  app.dispatch({ kind: "seek", atUs: 1_600_000 });
+  settle();
+  expect(state().stage?.note).toBeNull();
+  press("back");
+  expect(shown()).toEqual(result);
+});
+
+test("shares a link that opens the step, and replays to the same trace without the page", async () => {
+  await start("?chapter=safety&step=2-result");
+  const sent = shown();
+  app.dispatch({ kind: "share", what: "link" });
+  await vi.waitFor(() => expect(copied).toHaveLength(1));
+  const link = new URL(copied[0]!);
+  await start(link.search + link.hash);
+  expect(shown()).toEqual(sent);
+  const parsed = await parseRunText(findRunText(link.hash)!);
+  if (!parsed.ok) throw new Error(parsed.problem.detail);
+  const world = createWorld(parsed.value.run, {});
+  world.runUntil(parsed.value.viewAtUs);
+  expect(world.traceHash()).toBe(state().scenario.traceHash);
+});
+
+test("keeps the step on the way to the Lab and back", async () => {
+  await start("?chapter=election&step=2");
+  const asked = shown();
+  app.dispatch({ kind: "navigate", to: { screen: "lab" } });
+  await reload();
+  expect(isOnStage(state())).toBe(false);
+  await travel(-1);
+  expect(shown()).toEqual(asked);
+});
+
+test("without a chapter, delivers rounds, suggests what to do next, and keeps the setup", async () => {
+  await start("?scenario=paper-manual&projector=1");
+  const opened = shown();
+  press("forward");
+  expect(state().stage?.note).toBe("No message is waiting. Click a node to time it out.");
+  act({ kind: "timeOut", node: 2 });
+  expect(state().stage?.note).toBeNull();
+  press("forward", 10);
+  expect(state().stage?.note).toContain("heartbeat from n2");
+  press("back", 10);
+  expect(shown()).toEqual(opened);
+});
+
+test("delivers until quiet in one step, which Undo takes back without a branch or a toast", async () => {
+  await start("?scenario=paper-manual&speed=10");
+  act({ kind: "timeOut", node: 2 });
+  const before = shown();
+  act({ kind: "deliverInbox", raftGroup: "orders-0", untilQuiet: true });
+  expect(state().world?.summary).toMatchObject({ leader: "n2", commit: 1 });
+  app.dispatch({ kind: "undo" });
+  settle();
+  expect(shown()).toEqual(before);
+  expect(state()).toMatchObject({
+    toast: null,
+    branch: { name: "A", others: [] },
+    playback: { inPast: false },
+  });
+});
+
+test.each([
+  ["chapter=paxos", "The chapters are election, "],
+  ["chapter=safety&step=70", "Its steps are 1, 1-result, "],
+  ["chapter=safety&seed=7", "seed does not apply to a chapter."],
+])("rejects %s", async (query, detail) => {
+  await start(`?${query}`);
+  expect(state().problem?.detail).toContain(detail);
+});
