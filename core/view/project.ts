@@ -26,7 +26,14 @@ import type { DescribeEvent } from "./narration/events/eventView.ts";
 import { Inspector } from "./inspector/inspector.ts";
 import { flightView, FlightViews } from "./cluster/flightView.ts";
 import { topicHistoryView } from "./cluster/historyView.ts";
-import { LogCells, logHeadView, logRowView, nodeLogs, quorumView } from "./cluster/logView.ts";
+import {
+  LogCells,
+  logHeadView,
+  logRowView,
+  nodeLogs,
+  quorumView,
+  TruncatedEntries,
+} from "./cluster/logView.ts";
 import { cutViews, linkViews, nodeView, writeView } from "./cluster/nodeView.ts";
 import { cached, Memos } from "./memo.ts";
 import type { Members } from "./cluster/nodeView.ts";
@@ -90,6 +97,7 @@ export class Projector {
   readonly #recovered = new Map<number, Recovered>();
   readonly #run = new RunFold();
   readonly #raft = new RaftFold();
+  readonly #truncated = new TruncatedEntries();
   readonly #topic = new TopicHistory();
   readonly #flights = new FlightViews();
   /** Cached by identity: an interrupted write is replaced by a new object. */
@@ -205,6 +213,10 @@ export class Projector {
         this.#topic.observe(event);
       }
       if (!isFollowed) continue;
+      this.#truncated.observe(
+        event,
+        event.event.kind === "actionTaken" && !this.continuingActions.has(event.event.action),
+      );
       this.#writeLabels.observe(event, context);
       this.#raft.observe(event, context.followed);
       if (event.event.kind === "actionTaken") this.#lastActionId = event.id;
@@ -400,7 +412,8 @@ export class Projector {
       logs: byName(processes, ({ node }, at) => {
         const known = progress.find(({ id }) => id === node) ?? null;
         const torn = this.#writeLabels.tornEntries(node);
-        return logRowView(logs[at]!, leader, known, this.#cells, torn, context);
+        const row = logRowView(logs[at]!, leader, known, this.#cells, torn, context);
+        return { ...row, truncated: this.#truncated.of(node, this.#cells) };
       }),
       quorum: quorumView(logs, leader, members),
     };

@@ -1,6 +1,7 @@
 import type { Index, NodeId } from "../../base/ids.ts";
 import type { Entry } from "../../raft/message.ts";
 import type { ProgressStatus } from "../../raft/index.ts";
+import type { WorldEvent } from "../../sim/index.ts";
 import { entryFacts, entryText, entryWord } from "../narration/commandText.ts";
 import type { Commands } from "./commands.ts";
 import type { EventContext } from "./eventContext.ts";
@@ -301,4 +302,27 @@ const range = (from: number, to: number): number[] =>
 function indexRange(indexes: readonly number[]): string {
   if (indexes.length <= 2) return indexes.join(", ");
   return `${indexes[0]} to ${indexes.at(-1)}`;
+}
+
+/** Remembers the end of each log, because a truncation reports only indexes. */
+export class TruncatedEntries {
+  readonly #tails = new Map<number, readonly Entry[]>();
+  readonly #truncated = new Map<number, readonly Entry[]>();
+
+  observe({ node, event }: WorldEvent, startsStep: boolean): void {
+    if (startsStep) this.#truncated.clear();
+    if (event.kind === "logTruncated") {
+      const isTruncated = ({ index }: Entry): boolean =>
+        index >= event.fromIndex && index <= event.toIndex;
+      this.#truncated.set(node, this.#tails.get(node)?.filter(isTruncated) ?? []);
+    } else if (event.kind === "readyTaken" && event.ready?.entries.length) {
+      const { entries } = event.ready;
+      const kept = this.#tails.get(node)?.filter(({ index }) => index < entries[0]!.index) ?? [];
+      this.#tails.set(node, [...kept, ...entries].slice(-LOG_COLUMNS_MAX));
+    }
+  }
+
+  of(node: number, known: LogCells): readonly LogCellView[] {
+    return (this.#truncated.get(node) ?? []).map((entry) => known.of(entry, "disk"));
+  }
 }

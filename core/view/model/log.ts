@@ -53,6 +53,8 @@ export interface LogRowView {
   /** Replaces `topics` if the state machine is a key-value store: "x=3" for each key. */
   readonly values?: readonly string[];
   readonly history?: LogHistoryView;
+  /** The last of the entries that a leader has truncated since the user's last step began. */
+  readonly truncated?: readonly LogCellView[];
 }
 
 /** The most recent events of each kind that concern a node's log. */
