@@ -9,7 +9,7 @@ const tokensCss = readFileSync(new URL("./tokens.css", import.meta.url), "utf8")
 const TEXT = 4.5;
 const GRAPHIC = 3;
 const SURFACES = ["surface-stage", "surface-panel", "surface-selected"];
-const TERMS = [0, 1, 2, 3, 4, 5];
+const TERMS = Array.from({ length: 12 }, (_, hue) => hue);
 const MESSAGES = ["vote", "append", "snapshot", "client"];
 const STATUSES = ["status-ok", "status-warn", "status-bad"];
 

@@ -4,7 +4,7 @@ import { select } from "d3-selection";
 import { memo, useEffect, useEffectEvent, useMemo, useRef } from "react";
 import type { ReactNode } from "react";
 import { usePage, useView } from "../../pageContext.ts";
-import { termClass } from "../../scenes/marks/hues.ts";
+import { termToken } from "../../scenes/marks/hues.ts";
 import { useReadout } from "../../shared/hooks/useMotion.ts";
 import { useSize } from "../../shared/hooks/useSize.ts";
 import { isPlaying } from "../../shared/isPlaying.ts";
@@ -112,7 +112,7 @@ const TermBands = memo(function TermBands({ scale }: { scale: RunScale }): React
     band.leader === null ? (
       <rect key={x} className="fill-line" x={x} y="3" width={width} height="2" />
     ) : (
-      <rect key={x} className={termClass(band.term)} x={x} width={width} height="8" />
+      <rect key={x} fill={`var(--${termToken(band.term)})`} x={x} width={width} height="8" />
     ),
   );
 });

@@ -1,4 +1,5 @@
 import type { CSSProperties } from "react";
+import { termHue, termToken } from "./hues.ts";
 
 /** The color of a line or of text. */
 export type Tone = "ink" | "quiet" | "line" | "inverse" | "ok" | "warn" | "bad" | "client" | "vote";
@@ -16,7 +17,7 @@ export function hueStyle(hue: Hue): CSSProperties {
       ? ["message-client", "message-label", "client"]
       : hue === "ink" || hue === "warn"
         ? [hue === "ink" ? "ink-secondary" : "status-warn", "ink-inverse", "ink"]
-        : [`term-${hue % 6}`, `term-${hue % 6}-label`, hue % 6];
+        : [termToken(hue), `${termToken(hue)}-label`, termHue(hue)];
   return {
     "--hue": `var(--${fill})`,
     "--on-hue": `var(--${label})`,

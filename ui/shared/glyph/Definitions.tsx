@@ -1,4 +1,4 @@
-const HUES = [0, 1, 2, 3, 4, 5];
+const HUES = Array.from({ length: 12 }, (_, hue) => hue);
 const ROTATED = "rotate(45)";
 
 /** The patterns shared by all drawings. Hatching marks data that a crash would lose. */
@@ -7,20 +7,20 @@ export function Definitions() {
     <svg className="definitions" aria-hidden="true" width="0" height="0">
       <defs>
         {HUES.map((hue) => (
-          <Hatch key={hue} id={`hatch-${hue}`} className={`term-${hue}`} />
+          <Hatch key={hue} id={`hatch-${hue}`} token={`term-${hue}`} />
         ))}
-        <Hatch id="hatch-client" className="fill-client" />
-        <Hatch id="hatch-ink" className="fill-ink-2" />
+        <Hatch id="hatch-client" token="message-client" />
+        <Hatch id="hatch-ink" token="ink-secondary" />
       </defs>
     </svg>
   );
 }
 
-function Hatch({ id, className }: { id: string; className: string }) {
+function Hatch({ id, token }: { id: string; token: string }) {
   return (
     <pattern id={id} width="5" height="5" patternUnits="userSpaceOnUse" patternTransform={ROTATED}>
       <rect className="hatch-ground" width="5" height="5" />
-      <rect className={className} width="2.4" height="5" />
+      <rect fill={`var(--${token})`} width="2.4" height="5" />
     </pattern>
   );
 }

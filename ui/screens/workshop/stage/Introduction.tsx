@@ -1,6 +1,6 @@
 import type { WorkshopTask } from "@chronik/core/workshop";
 import type { CSSProperties } from "react";
-import { termClass } from "../../../scenes/marks/hues.ts";
+import { termToken } from "../../../scenes/marks/hues.ts";
 import { EXAMPLES } from "./examples.ts";
 import type { Example, ExampleRow } from "./examples.ts";
 import { Heading } from "./Heading.tsx";
@@ -93,7 +93,7 @@ function Row({ name, role, term, first, cells, values }: ExampleRow) {
 
 function termStyle(term: number | undefined): CSSProperties {
   if (term === undefined || Number.isNaN(term)) return {};
-  const token = termClass(term);
+  const token = termToken(term);
   return { backgroundColor: `var(--${token})`, color: `var(--${token}-label)` };
 }
 
