@@ -1,3 +1,4 @@
+import type { ComponentProps } from "react";
 import { createStore } from "zustand/vanilla";
 import { refOf } from "../../shared/brush.ts";
 
@@ -48,6 +49,14 @@ export function openOverlay(next: Overlay): void {
     returnFocusTo: wasClicked ? null : isFromOverlay ? returnFocusTo : focused,
   });
 }
+
+/** The attributes of a button that opens an object's menu. */
+export const opensMenu = (ref: string): ComponentProps<"button"> => ({
+  type: "button",
+  "aria-haspopup": "menu",
+  onClick: ({ currentTarget }) =>
+    openOverlay({ kind: "menu", ref, at: currentTarget.getBoundingClientRect() }),
+});
 
 /** Closes the overlay and returns the focus to the element that had it before. */
 export function closeOverlay(): void {

@@ -1,15 +1,15 @@
-import type { ActionBody, FlightView } from "@chronik/core/view";
+import type { ActionBody } from "@chronik/core/view";
 import { commandLabel, flightLabel } from "@chronik/core/view";
 import type { ReactNode } from "react";
 import { memo } from "react";
 import { messagesTo } from "../../controls/command/raftGroupCommands.ts";
 import { Toggle } from "../../controls/form/Toggle.tsx";
-import { openOverlay } from "../../controls/gesture/overlay.ts";
+import { opensMenu } from "../../controls/gesture/overlay.ts";
 import { useAct, useNodeId, usePage, useView } from "../../pageContext.ts";
 import { useList } from "../../shared/hooks/useList.ts";
 import { isUp, isVoter } from "../cluster/group.ts";
 import { messageHue } from "../marks/hues.ts";
-import { messageNoun } from "./labels.ts";
+import { shortTitle } from "./labels.ts";
 import { Choice } from "./marks.tsx";
 import "./inboxes.css";
 
@@ -20,7 +20,6 @@ export const Inboxes = memo(function Inboxes(props: {
   readonly room: number;
 }): ReactNode {
   const { nodes, raftGroup, room } = props;
-  const { dispatch } = usePage();
   const act = useAct();
   const isManual = useView(({ world }) => world?.raft.followed?.isManual ?? false);
   return (
@@ -43,18 +42,24 @@ export const Inboxes = memo(function Inboxes(props: {
       {nodes.map((node) => (
         <Inbox key={node} {...{ node, raftGroup, room, isManual }} />
       ))}
-      {isManual ? (
-        <div className="inbox-all">
-          <Step action={{ kind: "deliverInbox", raftGroup }} />
-          <Step action={{ kind: "dropInbox", raftGroup }} />
-          <button type="button" className="inbox-step" onClick={() => dispatch({ kind: "undo" })}>
-            Undo
-          </button>
-        </div>
-      ) : null}
+      {isManual ? <AllInboxes raftGroup={raftGroup} /> : null}
     </section>
   );
 });
+
+/** The buttons that act on every inbox. */
+export function AllInboxes({ raftGroup }: { readonly raftGroup: string }): ReactNode {
+  const { dispatch } = usePage();
+  return (
+    <div className="inbox-all">
+      <Step action={{ kind: "deliverInbox", raftGroup }} />
+      <Step action={{ kind: "dropInbox", raftGroup }} />
+      <button type="button" className="inbox-step" onClick={() => dispatch({ kind: "undo" })}>
+        Undo
+      </button>
+    </div>
+  );
+}
 
 interface InboxProps {
   readonly node: string;
@@ -108,17 +113,9 @@ function Inbox({ node: name, raftGroup, room, isManual }: InboxProps): ReactNode
       </div>
       {foldedCount > 0 ? (
         <button
-          type="button"
           className="inbox-more"
-          aria-haspopup="menu"
           aria-label={`+${foldedCount} more for ${name}`}
-          onClick={({ currentTarget }) =>
-            openOverlay({
-              kind: "menu",
-              ref: `inbox:${name}`,
-              at: currentTarget.getBoundingClientRect(),
-            })
-          }
+          {...opensMenu(`inbox:${name}`)}
         >
           +{foldedCount}
         </button>
@@ -157,12 +154,4 @@ function Step({
       {short}
     </button>
   );
-}
-
-/** For example "append 4" or "vote request". */
-function shortTitle(flight: FlightView): string {
-  const { kind, answer, lastIndex, caption } = flight;
-  if (kind === "heartbeat" && answer) return "heartbeat ack";
-  if (lastIndex === undefined) return messageNoun(flight);
-  return answer ? caption : `append ${caption}`;
 }

@@ -139,3 +139,11 @@ export function messageNoun({
   const noun = kind === "preVote" ? "pre-vote" : kind;
   return answer || kind === "snapshot" ? noun : `${noun} request`;
 }
+
+/** For example "append 4" or "vote request". */
+export function shortTitle(flight: FlightView): string {
+  const { kind, answer, lastIndex, caption } = flight;
+  if (kind === "heartbeat" && answer) return "heartbeat ack";
+  if (lastIndex === undefined) return messageNoun(flight);
+  return answer ? caption : `append ${caption}`;
+}

@@ -8,84 +8,109 @@ import { useView } from "../../pageContext.ts";
 import { useReadout } from "../../shared/hooks/useMotion.ts";
 import { setText } from "../../shared/setText.ts";
 import { roleLine } from "../cluster/memberWords.ts";
-import { Fitting, Label, Line, Span } from "../marks/Label.tsx";
+import { Label, ShapeText } from "../marks/Label.tsx";
+import { placed } from "../marks/paint.ts";
+import { spanOf } from "./layout.ts";
 import { useSceneBox } from "../sceneBox.ts";
 import { entryWords, nodeWords } from "./labWords.ts";
 import type { LogParts, RowParts } from "./LogGuides.tsx";
 import type { Note } from "./notes.ts";
 import type { Row } from "./picture.ts";
 
-/** The parts of the Log scene that only the Lab shows. */
+/** The parts of the table that only the Lab and the stage show. */
 
-/** The shading of the selected node, each entry's command, and the headings of the leader's progress. */
-export function LabHead({ picture: { rows, lab }, layout }: LogParts): ReactNode {
-  const { width, small } = useSceneBox();
-  const { rowYs, rowGap, cellHeight, columns, progress, isStacked, gridY } = layout;
-  const selected = useView(({ selectedNode }) => selectedNode);
-  const top = rowYs[rows.findIndex(({ name }) => name === selected)];
-  const above = rowGap / 2 + (isStacked ? 1.5 * small : 0);
-  const heading = { y: gridY - 0.3 * small, edge: "bottom", size: small, tone: "quiet" } as const;
+/** In units of the mark's height. */
+const MARKS = {
+  match: "M-.5 0a.5 .5 0 1 0 1 0a.5 .5 0 1 0-1 0",
+  next: "M0-.5l.7 1h-1.4z",
+  commit: "M-.18-1h.36v2h-.36z",
+};
+
+export function Legend(): ReactNode {
   return (
-    <g aria-hidden="true">
-      {top === undefined ? null : (
-        <rect
-          className="log-band"
-          y={top - above}
-          width={width}
-          height={above + cellHeight + rowGap / 2}
-          rx={12}
-        />
-      )}
-      {columns.map(({ first, x, width: own, isContext }) =>
-        isContext ? null : (
-          <Label key={first} {...heading} x={x + own / 2} anchor="middle" width={own}>
-            <Fitting texts={[lab?.words[first] ?? "", ""]} />
-          </Label>
-        ),
-      )}
-      {progress === null || !lab?.leader ? null : (
-        <Label
-          {...heading}
-          x={progress.x + progress.width}
-          anchor="end"
-          width={progress.width}
-          className="log-progress"
-        >
-          <Line>as {lab.leader} sees them</Line>
-          <Span isCode>matchIndex</Span>
-          <Span isCode>nextIndex</Span>
-          <Span isCode>state</Span>
-        </Label>
-      )}
-    </g>
+    <span className="log-legend" aria-hidden="true">
+      {Object.entries(MARKS).map(([name, d]) => (
+        <span key={name}>
+          <svg viewBox="-1 -1 2 2">
+            <path className="fill-ink" d={d} />
+          </svg>
+          {name}
+        </span>
+      ))}
+    </span>
   );
 }
 
-/** The leader's matchIndex, nextIndex and state for one node. */
+/** The leader's matchIndex and nextIndex for a follower, below its cells. */
 export function Progress({ row: { progress }, layout }: RowParts): ReactNode {
+  if (progress === null || progress.state === "itself") return null;
+  const { cellHeight, rowGap, gap } = layout;
+  return (["match", "next"] as const).map((name) => {
+    const index = progress[name];
+    const { x, width } = spanOf(layout, index, index);
+    // The next index may have no column yet.
+    const place = placed(x + (width === 0 ? 2 * gap : width / 2), cellHeight + rowGap * 0.35);
+    return (
+      <g
+        key={name}
+        className="mark-moves"
+        style={place}
+        role="img"
+        aria-label={`${name}Index ${index}`}
+      >
+        {index === 0 ? null : (
+          <path className="fill-ink" d={MARKS[name]} transform={`scale(${rowGap * 0.46})`} />
+        )}
+      </g>
+    );
+  });
+}
+
+/** The old and the new voters of a joint configuration, each with its count. */
+export function Voters({ picture: { rows, voterSets }, layout }: LogParts): ReactNode {
   const { small } = useSceneBox();
-  if (progress === null || layout.progress === null) return null;
-  const { x, width } = layout.progress;
-  return (
-    <Label
-      x={x + width}
-      y={layout.cellHeight / 2}
-      anchor="end"
-      width={width}
-      className="log-progress is-tight"
-    >
-      <span role="img" aria-label={`matchIndex ${progress.match}`}>
-        {progress.match}
-      </span>
-      <span role="img" aria-label={`nextIndex ${progress.next}`}>
-        {progress.next}
-      </span>
-      <Span tone="quiet">{progress.state === "itself" ? "" : progress.state}</Span>
-      <Line size={small} tone={progress.active ? "quiet" : "warn"}>
-        {remarksOf(progress).join(", ")}
-      </Line>
-    </Label>
-  );
+  const { rowYs, rowTop, pitch, headY, nextIndexY } = layout;
+  const yOf = (at: number): number => rowYs[at]! + rowTop + pitch / 2;
+  return voterSets.map(({ name, voters, subject, counted, hasMajority }, column) => {
+    const { x, width } = layout.voters[column]!;
+    const places = rows.flatMap((row, at) => (voters.includes(row.name) ? at : []));
+    const count = `${counted.length} of ${voters.length}`;
+    const band = places.map((at) => `${places.includes(at - 1) ? "L" : "M"}0 ${yOf(at)}v0`);
+    return (
+      <g
+        key={name}
+        className={hasMajority ? "log-voters has-majority" : "log-voters"}
+        style={placed(x + width / 2, 0)}
+        role="img"
+        aria-label={`${name} voters ${voters.join(", ")}${hasMajority === null ? "" : `; ${subject}: ${count}`}`}
+      >
+        <path d={band.join("")} strokeWidth={Math.min(width, pitch - 4)} />
+        <ShapeText y={headY} isStrong>
+          {name}
+        </ShapeText>
+        {places.map((at) => (
+          <g
+            key={at}
+            className={counted.includes(rows[at]!.name) ? "is-counted" : undefined}
+            transform={`translate(0 ${yOf(at)}) scale(${small / 20})`}
+          >
+            <circle r={16} />
+            <path className="mark-stroke mark-inverse" strokeWidth={3} d="M-7 0l5 6l9-12" />
+          </g>
+        ))}
+        {hasMajority === null ? null : (
+          <ShapeText y={nextIndexY} tone={hasMajority ? "client" : "bad"} isStrong>
+            {count}
+          </ShapeText>
+        )}
+        {column > 0 ? null : (
+          <Label x={-width / 2 - small} y={nextIndexY} anchor="end" tone="quiet">
+            {subject}
+          </Label>
+        )}
+      </g>
+    );
+  });
 }
 
 function remarksOf({ state, isLearner, active, inflight }: ProgressView): string[] {
@@ -94,7 +119,7 @@ function remarksOf({ state, isLearner, active, inflight }: ProgressView): string
   return [...(isLearner ? ["learner"] : []), ...traffic];
 }
 
-/** The same as a note, for a box that is too narrow for the table. */
+/** The leader's record of a node, in words. */
 export function progressNote({ progress }: Row): Note | null {
   if (progress === null) return null;
   const { match, next, state } = progress;

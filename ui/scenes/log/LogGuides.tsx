@@ -21,31 +21,45 @@ export interface RowParts extends LogParts {
   readonly onPick?: ((node: string, index: number) => void) | undefined;
 }
 
-/** The indexes, and a band behind the one in question. */
+/** The headings, the lines between the rows, and a band behind the index in question. */
 export function Head({ picture, layout }: LogParts): ReactNode {
-  const { small, text, large } = useSceneBox();
-  const { headY, columns, pad, machines, rowYs, cellHeight, rowGap } = layout;
-  const focus = columns.find(({ first, isContext }) => first === picture.focus.index && !isContext);
+  const { width, small, text, large } = useSceneBox();
+  const { headY, columns, pad, machines, rowYs, rowTop, pitch, gridY, status, notes } = layout;
+  const { isLab } = picture;
+  const focus = columns.find(
+    ({ first, last, isContext }) => first === picture.focus.index && first === last && !isContext,
+  );
   const isCompacted = picture.rows.some(
     ({ snapshotIndex }) => snapshotIndex >= picture.focus.index,
   );
-  const top = headY - small * 0.95;
-  const bottom = (rowYs.at(-1) ?? 0) + cellHeight + rowGap / 2;
-  const left = columns[0]?.x ?? 0;
+  const top = gridY;
+  const bottom = (rowYs.at(-1) ?? 0) + rowTop + pitch;
+  const heading = { y: headY, size: small, tone: "quiet" } as const;
   return (
     <g aria-hidden="true">
-      {focus === undefined || layout.isStacked || isCompacted || picture.lab !== null ? null : (
+      {focus === undefined || layout.isStacked || isCompacted ? null : (
         <rect
           className="log-band mark-moves"
           style={placed(focus.x - pad - 1, top)}
           width={focus.width + 2 * pad + 2}
           height={bottom - top}
-          rx={10}
         />
       )}
-      <Label x={left - 8} y={headY} anchor="end" within={[0, left]} size={small} tone="quiet">
-        <Fitting texts={["Raft log index", "index"]} />
-      </Label>
+      <path
+        className="log-rules mark-reshapes"
+        d={rowYs.map((y) => `M0 ${Math.round(y + rowTop) + 0.5}H${width}`).join("")}
+      />
+      {layout.isStacked ? null : (
+        <Label {...status} {...heading} className="log-status">
+          <span>term</span>
+          <span>vote</span>
+        </Label>
+      )}
+      {layout.isStacked || !picture.hasInboxes ? null : (
+        <Label {...notes} {...heading}>
+          <Fitting texts={["inbox, or what it just did", "inbox"]} />
+        </Label>
+      )}
       {columns.map((column) => (
         <Label
           key={column.first}
@@ -53,11 +67,16 @@ export function Head({ picture, layout }: LogParts): ReactNode {
           y={headY}
           anchor="middle"
           width={column.width + layout.gap}
-          size={column === focus ? large : column.width > 4 * text ? text : small}
+          size={isLab ? small : column === focus ? large : column.width > 4 * text ? text : small}
           tone={column === focus ? "ink" : "quiet"}
           isStrong={column === focus}
         >
-          <Fitting texts={headingsOf(column)} />
+          <Fitting
+            texts={[
+              ...(column === focus && !isLab ? [`index ${column.first}`] : []),
+              ...headingsOf(column),
+            ]}
+          />
         </Label>
       ))}
       {machines === null ? null : (
@@ -156,17 +175,19 @@ export function Positions({ picture, layout }: LogParts): ReactNode {
     <>
       {commit === null ? null : (
         <>
-          <PositionLine
-            x={lineAfter(layout, commit.index)}
-            y={layout.commitY}
-            toY={layout.gridY}
-            label={commit.label}
-            was={wasOf(commit.was, 0)}
-            mark="commit-index"
-          />
+          {picture.isLab ? null : (
+            <PositionLine
+              x={lineAfter(layout, commit.index)}
+              y={layout.commitY}
+              toY={layout.gridY}
+              label={commit.label}
+              was={wasOf(commit.was, 0)}
+              mark="commit-index"
+            />
+          )}
           <path
             className="mark-stroke mark-reshapes"
-            strokeWidth={3}
+            strokeWidth={picture.isLab ? layout.gap / 2 : 3}
             d={commitPath(picture, commit.index, layout)}
             data-mark="commit-line"
           />
@@ -187,10 +208,10 @@ export function Positions({ picture, layout }: LogParts): ReactNode {
 }
 
 /** A stroke through each row. Joining them around conflicting entries would draw a box around those entries. */
-function commitPath({ rows }: LogPicture, index: number, layout: LogLayout): string {
+function commitPath({ rows, isLab }: LogPicture, index: number, layout: LogLayout): string {
   const { rowYs, cellHeight, rowGap, isStacked } = layout;
   // A stacked row has its words where the line would continue.
-  const reach = isStacked ? 2 : rowGap / 2;
+  const reach = isStacked || isLab ? 2 : rowGap / 2;
   const strokes = rows.map(({ commit }, at) => {
     const [x, top] = [lineAfter(layout, commit ?? index), (rowYs[at] ?? 0) - reach];
     return `M${x} ${top}v${cellHeight + 2 * reach}`;

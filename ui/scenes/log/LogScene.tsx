@@ -9,12 +9,14 @@ import type { SceneProps } from "../scene.ts";
 import { SceneBoxContext, useSceneBox } from "../sceneBox.ts";
 import { EmptyScene } from "../marks/EmptyScene.tsx";
 import { Footed } from "../marks/Footed.tsx";
-import { LabHead, LogFacts } from "./LabDetails.tsx";
+import { AllInboxes } from "../board/Inboxes.tsx";
+import { ClientResults } from "./ClientResults.tsx";
+import { Legend, LogFacts, Voters } from "./LabDetails.tsx";
 import type { Picked } from "./LabDetails.tsx";
 import { EarlierStrip, stripHeight } from "./EarlierStrip.tsx";
 import { asksFor } from "./facts.ts";
 import type { LogInput } from "./facts.ts";
-import { columnsMax, logLayout } from "./layout.ts";
+import { columnsMax, isNarrow, logLayout } from "./layout.ts";
 import { Cuts, FocusOutline, Head, Positions } from "./LogGuides.tsx";
 import { LogMessages } from "./LogMessages.tsx";
 import { NodeRow } from "./NodeRow.tsx";
@@ -26,22 +28,30 @@ import { Actionable } from "../marks/Actionable.tsx";
 import { ClientPill, useClientName } from "../marks/ClientPill.tsx";
 import { Label, Line, Span } from "../marks/Label.tsx";
 import type { LogParts, RowParts } from "./LogGuides.tsx";
-import { isInLab } from "../../route.ts";
+import { isInLab, isOnStage } from "../../route.ts";
 
 /** The Raft log, with one row per node, below a strip of earlier states. */
 export function LogScene(props: SceneProps<LogSpec>): ReactNode {
   const isLab = useView(isInLab) && props.before === null;
-  return isLab ? <LabLogs /> : <LessonLogs {...props} />;
+  return isLab ? <LabLogs isAnswerHidden={props.isAnswerHidden} /> : <LessonLogs {...props} />;
 }
 
-/** The ring draws the messages, and the footer counts an entry's replicas. */
-const LAB_SPEC: LogSpec = { kind: "log", show: ["commit"] };
+/** The ring draws the messages in flight, and the footer counts an entry's replicas. */
+const WITH_COMMANDS: LogSpec = { kind: "log", show: ["commit", "commands"] };
+const TERMS_ONLY: LogSpec = { kind: "log", show: ["commit"] };
 
 /** The heights of the headings and of a row, in em. */
-const LAB_EM = { head: 5.2, rowMin: 2.6, stackedRowMin: 3.7, rowMax: 7.1 };
+const LAB_EM = { head: 2, rowMin: 2, stackedRowMin: 4.2, rowMax: 4.3, stackedRowMax: 6.4 };
 
-function LabLogs(): ReactNode {
-  const { width, text } = useSceneBox();
+function LabLogs({ isAnswerHidden }: Pick<SceneProps, "isAnswerHidden">): ReactNode {
+  const given = useSceneBox();
+  // The table has one text size.
+  const box = useMemo(() => ({ ...given, small: given.text }), [given]);
+  const isStage = useView(isOnStage);
+  const showsRecords = useView(({ stage }) => stage?.showsRecords !== false) || !isStage;
+  const manualGroup = useView(({ world, followed }) =>
+    world?.raft.followed?.isManual ? followed : null,
+  );
   const count = useView(({ world }) => world?.nodeNames.length ?? 0);
   const last = useView(({ world }) => world?.summary.lastIndex ?? 0);
   const isStandalone = useView(({ world }) =>
@@ -52,21 +62,37 @@ function LabLogs(): ReactNode {
     return (
       <EmptyScene words="There is no Raft log: this node keeps its metadata in its own write-ahead log." />
     );
-  const { head, rowMin, stackedRowMin, rowMax } = LAB_EM;
+  const { head, rowMin, stackedRowMin, rowMax, stackedRowMax } = LAB_EM;
+  const footer = (
+    <>
+      {showsRecords ? <ClientResults /> : null}
+      {isStage ? null : (
+        <>
+          <div className="log-tools">
+            <Legend />
+            {manualGroup === null ? null : <AllInboxes raftGroup={manualGroup} />}
+          </div>
+          <LogFacts picked={picked} />
+        </>
+      )}
+    </>
+  );
   return (
-    <Footed
-      footer={<LogFacts picked={picked} />}
-      heightMin={head + count * (width < 40 * text ? stackedRowMin : rowMin)}
-      heightMax={head + count * rowMax}
-    >
-      <Logs
-        spec={LAB_SPEC}
-        isAnswerHidden={false}
-        before={null}
-        isLab
-        onPick={(node, index) => setPicked({ node, index, whileLastIs: last })}
-      />
-    </Footed>
+    <SceneBoxContext value={box}>
+      <Footed
+        footer={footer}
+        heightMin={head + count * (isNarrow(box) ? stackedRowMin : rowMin)}
+        heightMax={isStage ? Infinity : head + count * (isNarrow(box) ? stackedRowMax : rowMax)}
+      >
+        <Logs
+          spec={showsRecords ? WITH_COMMANDS : TERMS_ONLY}
+          isAnswerHidden={isAnswerHidden}
+          before={null}
+          isLab
+          onPick={(node, index) => setPicked({ node, index, whileLastIs: last })}
+        />
+      </Footed>
+    </SceneBoxContext>
   );
 }
 
@@ -92,9 +118,10 @@ function LessonLogs({ earlier, ...props }: SceneProps<LogSpec>): ReactNode {
 function Logs(props: Omit<LogInput, "world"> & Pick<RowParts, "onPick">): ReactNode {
   const { spec, isAnswerHidden, before, isLab = false, onPick } = props;
   const box = useSceneBox();
+  const isJoint = useView(({ world }) => world?.raft.joint !== undefined);
   const select = useMemo(
-    () => pictureSelector({ spec, isAnswerHidden, before, isLab }, columnsMax(box, isLab)),
-    [spec, isAnswerHidden, before, isLab, box],
+    () => pictureSelector({ spec, isAnswerHidden, before, isLab }, columnsMax(box, isLab, isJoint)),
+    [spec, isAnswerHidden, before, isLab, box, isJoint],
   );
   const picture = useView(select);
   if (picture === null) return null;
@@ -104,7 +131,7 @@ function Logs(props: Omit<LogInput, "world"> & Pick<RowParts, "onPick">): ReactN
     <div className="log-rows">
       <Drawing label="Each node’s Raft log">
         <Head {...parts} />
-        {isLab ? <LabHead {...parts} /> : null}
+        <Voters {...parts} />
         <Cuts {...parts} />
         {picture.rows.map((row, at) => (
           <NodeRow key={row.name} row={row} y={layout.rowYs[at] ?? 0} onPick={onPick} {...parts} />

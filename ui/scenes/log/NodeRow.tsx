@@ -4,25 +4,27 @@ import { Fitting, Label, Line, Span } from "../marks/Label.tsx";
 import { placed, toneClass } from "../marks/paint.ts";
 import { RaftNode } from "../marks/RaftNode.tsx";
 import { useSceneBox } from "../sceneBox.ts";
+import { Inbox } from "./Inbox.tsx";
 import { Countdown, Progress, progressNote } from "./LabDetails.tsx";
 import { spanOf } from "./layout.ts";
 import type { LogLayout } from "./layout.ts";
 import type { RowParts } from "./LogGuides.tsx";
 import type { Note } from "./notes.ts";
 import type { Row } from "./picture.ts";
+import { voteText } from "./labWords.ts";
 import { RowCells } from "./RowCells.tsx";
 
 /** A node with its log, its note and its state machine. The origin is at the top of its cells. */
 export function NodeRow({ y, ...parts }: RowParts & { readonly y: number }): ReactNode {
   const { row, layout, picture } = parts;
-  const note = row.note ?? (layout.progress === null ? progressNote(row) : null);
+  const note = row.note ?? (picture.hasInboxes ? null : progressNote(row));
   const { radius, cellHeight, isStacked, columns, rowGap } = layout;
   const height = Math.max(2 * radius, cellHeight) + Math.min(6, rowGap);
   return (
     <g className="mark-moves" style={placed(0, y)}>
       <Actionable
         of={`node:${row.name}`}
-        label={`${row.name}, ${row.title.toLowerCase()}, term ${row.term}`}
+        label={`${row.name}, ${row.title.toLowerCase()}, term ${row.term}${voteText(row)}`}
         x={1}
         y={(cellHeight - height) / 2}
         width={(columns[0]?.x ?? 0) - 5}
@@ -30,17 +32,23 @@ export function NodeRow({ y, ...parts }: RowParts & { readonly y: number }): Rea
       >
         <RaftNode
           x={layout.nodeX}
-          y={cellHeight / 2}
+          y={cellHeight / 2 + (picture.isLab && !isStacked ? rowGap * 0.3 : 0)}
           radius={radius}
           name={row.name}
           role={row.role}
           condition={row.condition}
-          term={picture.lab !== null && row.role === "leader" ? row.term : undefined}
+          term={picture.hues[row.term]}
         />
         {isStacked ? null : <Status {...parts} />}
       </Actionable>
       <RowCells {...parts} />
-      {isStacked ? <StackedWords {...parts} note={note} /> : <SideNote {...parts} note={note} />}
+      {picture.hasInboxes ? (
+        <Inbox {...parts} />
+      ) : isStacked ? (
+        <StackedWords {...parts} note={note} />
+      ) : (
+        <SideNote {...parts} note={note} />
+      )}
       <Progress {...parts} />
       {isStacked ? null : <MessageArrow {...parts} />}
       <Machine {...parts} />
@@ -54,24 +62,29 @@ interface NoteParts extends RowParts {
 
 const SHORT_TITLES: Readonly<Partial<Record<Row["role"], string>>> = { preCandidate: "Pre-vote" };
 
-function Status({ row, picture, layout: { status, cellHeight, rowGap } }: RowParts): ReactNode {
-  const { text } = useSceneBox();
+/** The term and the vote, above the role or condition. */
+function Status({ row, picture: { isLab, hasInboxes }, layout }: RowParts): ReactNode {
+  const { text, large } = useSceneBox();
+  const { status, rowTop, pitch } = layout;
   const isDown = row.condition !== "up";
-  const isFault = isDown && picture.lab !== null;
-  const short = SHORT_TITLES[row.role];
+  const title = hasInboxes && row.isTitleDrawn ? "" : row.title;
+  const room = Math.max(0, Math.floor(pitch / (1.1 * text)) - 1);
+  const lines = room === 0 ? [] : [title, row.subtitle].filter(Boolean).slice(-room);
   return (
-    <Label {...status} y={cellHeight / 2} className="is-tight" mark={`term:${row.term}`}>
-      <Line
-        tone={isFault ? "bad" : isDown ? "quiet" : "ink"}
-        isStrong={isFault || (row.isEmphasized && !isDown)}
-      >
-        <Fitting texts={short === undefined ? [row.title] : [row.title, short]} />
-      </Line>
-      {cellHeight + rowGap < 2.3 * text ? null : (
-        <Line tone={row.isEmphasized ? "ink" : "quiet"} isStrong={row.isEmphasized && isDown}>
-          {row.subtitle}
+    <Label {...status} y={rowTop + pitch / 2} className="log-status" mark={`term:${row.term}`}>
+      <Span size={pitch > 2.6 * text ? large : text} isStrong>
+        {row.term}
+      </Span>
+      <span>{row.votedFor ?? "–"}</span>
+      {lines.map((line) => (
+        <Line
+          key={line}
+          tone={isDown && isLab ? "bad" : row.isEmphasized ? "ink" : "quiet"}
+          isStrong={row.isEmphasized}
+        >
+          <Fitting texts={[line, SHORT_TITLES[row.role] ?? []].flat()} />
         </Line>
-      )}
+      ))}
     </Label>
   );
 }
@@ -170,7 +183,7 @@ function StackedWords({ row, note, layout }: NoteParts): ReactNode {
     >
       <Span tone={row.isEmphasized ? "ink" : "quiet"} isStrong={row.isEmphasized}>
         <Fitting
-          texts={[`${row.title}, ${row.subtitle}`, row.title, ""]}
+          texts={[`${row.title}, ${row.subtitle || `term ${row.term}`}`, row.title, ""]}
           after={note?.lines.length ?? 0}
         />
       </Span>

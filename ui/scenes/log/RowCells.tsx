@@ -7,7 +7,7 @@ import type { LostEntry } from "./facts.ts";
 import { spanOf } from "./layout.ts";
 import type { LogLayout } from "./layout.ts";
 import type { RowParts } from "./LogGuides.tsx";
-import type { Row } from "./picture.ts";
+import type { LogPicture, Row } from "./picture.ts";
 
 /** A node's snapshot and entries. An overwritten entry stays visible below the one that replaced it. */
 export function RowCells({ row, picture, layout, onPick }: RowParts): ReactNode {
@@ -16,7 +16,9 @@ export function RowCells({ row, picture, layout, onPick }: RowParts): ReactNode 
   const lostHeight =
     height >= 2.4 * small + 3 ? Math.max(1.2 * small, height * 0.4) : height * 0.25;
   const lost = row.lost.filter(({ index }) =>
-    layout.columns.some(({ first, isContext }) => first === index && !isContext),
+    layout.columns.some(
+      ({ first, last, isContext }) => first === index && last === index && !isContext,
+    ),
   );
   const pickable = ({
     first,
@@ -37,19 +39,20 @@ export function RowCells({ row, picture, layout, onPick }: RowParts): ReactNode 
       role={onPick === undefined ? "img" : "group"}
       aria-label={`${row.name}’s log: ${spokenLog(row)}`}
     >
-      {row.snapshotIndex === 0 ? null : <Snapshot row={row} layout={layout} />}
+      {row.snapshotIndex === 0 ? null : <Snapshot row={row} picture={picture} layout={layout} />}
       {row.pieces.map((piece) => (
         <g key={`${piece.first} ${piece.term}`} className="mark-appears" {...pickable(piece)}>
           <Entry
             piece={piece}
-            isFaded={picture.lab !== null && row.condition === "down"}
+            picture={picture}
+            isFaded={picture.isLab && row.condition === "down"}
             layout={layout}
             height={
               lost.some(({ index }) => index === piece.first) ? height - lostHeight - 3 : height
             }
             showsCommand={
               picture.showsCommands ||
-              (piece.entry?.kind === "noOp" && piece.first > picture.focus.index)
+              (!picture.isLab && piece.entry?.kind === "noOp" && piece.first > picture.focus.index)
             }
           />
         </g>
@@ -70,12 +73,12 @@ export function RowCells({ row, picture, layout, onPick }: RowParts): ReactNode 
   );
 }
 
-/** A snapshot is smaller than the entries that it replaced, whose place stays empty. */
-function Snapshot({ row, layout }: Pick<RowParts, "row" | "layout">): ReactNode {
-  const { snapshotIndex: index, compacted } = row;
+/** In a lesson, a snapshot is smaller than the entries that it replaced, whose place stays empty. */
+function Snapshot({ row, picture: { isLab }, layout }: RowParts): ReactNode {
+  const { snapshotIndex: index, snapshotTerm: term, compacted } = row;
   const { small, text } = useSceneBox();
   const span = spanOf(layout, 1, index);
-  const width = span.width >= 15 * text ? 7.5 * text : span.width;
+  const width = span.width >= 15 * text && !isLab ? 7.5 * text : span.width;
   const freed = span.width - width - layout.gap;
   const cell = { y: 0, height: layout.cellHeight, hue: "ink" } as const;
   return (
@@ -97,7 +100,15 @@ function Snapshot({ row, layout }: Pick<RowParts, "row" | "layout">): ReactNode 
         look="solid"
         textSize={text}
         text={["Snapshot", "S"]}
-        note={`up to entry ${index}`}
+        note={
+          isLab
+            ? [
+                `last included index ${index}, term ${term}`,
+                `index ${index}, term ${term}`,
+                `up to ${index}`,
+              ]
+            : `up to entry ${index}`
+        }
         mark="snapshot"
       />
     </g>
@@ -107,7 +118,10 @@ function Snapshot({ row, layout }: Pick<RowParts, "row" | "layout">): ReactNode 
 /** The words for a command, from the longest to the shortest. */
 function commandNames(entry: LogCellView | undefined): string[] {
   if (entry?.label === undefined) return [];
-  const { kind, subject = "", command, label } = entry;
+  const { kind, change, subject = "", command, label } = entry;
+  if (kind === "records") return [subject];
+  if (change === "enterJoint") return [label, "joint"];
+  if (change === "learners") return [label, "learn"];
   if (kind === "assignPartition") return ["assign replicas", "replicas"];
   if (kind === "registerBroker") return [`register ${subject}`, "register"];
   return [label, kind === "createTopic" ? subject : command];
@@ -115,6 +129,7 @@ function commandNames(entry: LogCellView | undefined): string[] {
 
 interface EntryProps {
   readonly piece: Piece;
+  readonly picture: LogPicture;
   readonly layout: LogLayout;
   readonly height: number;
   readonly showsCommand: boolean;
@@ -122,33 +137,54 @@ interface EntryProps {
   readonly isFaded?: boolean;
 }
 
-function Entry({ piece, layout, height, showsCommand, isFaded }: EntryProps): ReactNode {
+function Entry({ piece, picture, layout, height, showsCommand, isFaded }: EntryProps): ReactNode {
   const { small, large } = useSceneBox();
-  const { first, last, look, term, isMixed, entry } = piece;
+  const { first, last, look, term, firstTerm, entry } = piece;
   const span = spanOf(layout, first, last);
-  const number = isMixed ? "…" : term === 0 ? "" : String(term);
-  const marks = [first === last && `entry:${first}`, term > 0 && !isMixed && `term:${term}`];
+  const marks = [
+    first === last && `entry:${first}`,
+    term > 0 && firstTerm === term && `term:${term}`,
+  ];
   const isPale = look === "pale";
-  const notes = showsCommand && !isPale ? commandNames(entry) : [];
-  const size = Math.min(
+  const notes = showsCommand && !isPale && first === last ? commandNames(entry) : [];
+  const isLow = height < 2.2 * small + 8;
+  const lessonSize = Math.min(
     2.1 * small,
     Math.max(large, span.width * 0.36),
     notes.length === 0 ? height * 0.55 : Math.max(small, height - 1.2 * small - 20),
   );
+  const labSize =
+    firstTerm !== term
+      ? small
+      : Math.min(1.25 * small, notes.length === 0 ? height * 0.7 : height - 1.2 * small - 8);
+  const inline = picture.isLab && isLow ? notes.map((name) => `${term} ${name}`) : [];
   return (
     <Cell
       {...span}
       y={0}
       height={height}
       look={isFaded && look === "solid" ? "pale" : look}
-      hue={term === 0 || isMixed ? "ink" : term}
-      text={span.width >= small ? number : ""}
-      textSize={isPale ? Math.min(large, height * 0.6) : Math.floor(size)}
-      prefix={isPale ? "" : "term"}
+      hue={picture.hues[firstTerm] ?? "ink"}
+      text={span.width >= small && look !== "empty" ? [...inline, ...termTexts(piece)] : ""}
+      textSize={
+        isPale ? Math.min(large, height * 0.6) : Math.floor(picture.isLab ? labSize : lessonSize)
+      }
+      prefix={isPale || picture.isLab ? "" : "term"}
       note={notes}
       mark={marks.filter(Boolean).join(" ")}
     />
   );
+}
+
+/** A range always shows its first term, because that is where logs conflict. */
+function termTexts({ firstTerm, term, look }: Piece): string[] {
+  if (firstTerm === 0) return ["…"];
+  if (firstTerm === term) return [String(term)];
+  return [
+    `${firstTerm}–${term || "…"}`,
+    `${firstTerm}+`,
+    look === "pale" ? "…" : String(firstTerm),
+  ];
 }
 
 function Lost({
@@ -156,7 +192,7 @@ function Lost({
   layout,
   height,
   showsCommand,
-}: Omit<EntryProps, "piece"> & { readonly entry: LostEntry }): ReactNode {
+}: Omit<EntryProps, "piece" | "picture"> & { readonly entry: LostEntry }): ReactNode {
   const { small, text } = useSceneBox();
   const { index, term } = entry;
   const span = spanOf(layout, index, index);
@@ -184,10 +220,10 @@ function spokenLog({ snapshotIndex, pieces, lost, commit }: Row): string {
     ...(snapshotIndex > 0 ? [`snapshot up to entry ${snapshotIndex}`] : []),
     ...pieces
       .filter(({ look }) => look !== "empty")
-      .map(({ first, last, term, look }) =>
+      .map(({ first, last, term, firstTerm, look }) =>
         first === last
           ? `entry ${first} from term ${term}${look === "unsynced" ? ", not synced" : ""}`
-          : `entries ${first} to ${last}`,
+          : `entries ${first} to ${last}${firstTerm > 0 ? `, starting in term ${firstTerm}` : ""}`,
       ),
     ...lost.map(({ index }) => `lost its earlier entry ${index}`),
     ...(commit === null

@@ -1,5 +1,5 @@
 import type { LogCellView, LogRowView } from "@chronik/core/view";
-import { breaksOf, termAt } from "../board/logColumns.ts";
+import { termAt } from "../board/logColumns.ts";
 import { committedIn, entryAt, focusOf, highestCommit, lostEntries, shows } from "./facts.ts";
 import type { LogInput } from "./facts.ts";
 
@@ -18,8 +18,8 @@ export interface Piece {
   readonly look: "solid" | "unsynced" | "pale" | "empty";
   /** The term of the last entry; 0 if it is unknown. */
   readonly term: number;
-  /** Whether earlier entries of the range may be from earlier terms. */
-  readonly isMixed: boolean;
+  /** The same for the first entry. */
+  readonly firstTerm: number;
   /** The last entry, if the view has it. */
   readonly entry?: LogCellView | undefined;
 }
@@ -35,6 +35,7 @@ export function columnsOf(input: LogInput, countMax: number): Column[] {
     Math.max(log.lastIndex, lostEntries(input, log).at(-1)?.index ?? 0),
   );
   const end = Math.max(focus, ...ends);
+  if (input.isLab) return foldedColumns(Object.values(world.logs), end, countMax);
   const wanted = spec.from ?? spec.entry?.index ?? end - DEFAULT_COUNT + 1;
   const to =
     spec.to !== undefined && spec.to >= world.log.firstIndex
@@ -58,9 +59,40 @@ export function columnsOf(input: LogInput, countMax: number): Column[] {
   const commits = shows(input, "commit")
     ? [highestCommit(world), ...Object.values(world.logs).map((log) => committedIn(world, log))]
     : [];
-  // In the Lab, every log has its own commit line.
-  const edges = [split, ...(input.isLab ? Object.values(world.logs).flatMap(breaksOf) : commits)];
+  const edges = [split, ...commits];
   return [...context(1, from - 1, edges), ...full, ...context(last + 1, end, edges)];
+}
+
+/** A range needs a wider column than an index. */
+const FOLDED_SHARE = 0.8;
+
+/** Columns for the whole log. The first index at which two logs conflict always starts one, even beyond `countMax`. */
+function foldedColumns(logs: readonly LogRowView[], end: number, countMax: number): Column[] {
+  const conflicts = logs.flatMap((log, at) => [
+    ...log.stranded.slice(0, 1),
+    ...logs.slice(0, at).flatMap((other) => firstConflict(log, other) ?? []),
+  ]);
+  const ends = new Set([0, end, ...conflicts.map((index) => index - 1)]);
+  const count = end <= countMax ? end : Math.floor(countMax * FOLDED_SHARE);
+  const wanted = [
+    end - 1,
+    ...logs.map(({ snapshotIndex }) => snapshotIndex),
+    ...logs.map(({ lastIndex }) => lastIndex),
+    ...logs.map(({ commit }) => commit),
+    ...conflicts,
+    ...Array.from({ length: count }, (_, at) => end - at),
+  ];
+  for (const index of wanted) if (ends.size <= count && index < end) ends.add(index);
+  const sorted = [...ends].sort((a, b) => a - b);
+  return sorted.slice(1).map((last, at) => ({ first: sorted[at]! + 1, last, isContext: false }));
+}
+
+function firstConflict(log: LogRowView, other: LogRowView): number | undefined {
+  const early = (log.earlyTerms ?? []).map((_, at) => at + 1);
+  return [...early, ...log.cells.map(({ index }) => index)].find((index) => {
+    const [own, theirs] = [termAt(log, index), termAt(other, index)];
+    return own > 0 && theirs > 0 && own !== theirs;
+  });
 }
 
 /** Collapses a range into columns, with a break after each of the `edges` inside it. */
@@ -78,9 +110,9 @@ export function piecesOf(log: LogRowView, columns: readonly Column[]): Piece[] {
     const entry = entryAt(log, last);
     // Terms never decrease, so an entry before the view's window is from the next known term or earlier.
     const bound = log.cells.find(({ index }) => index > last)?.term ?? log.lastTerm ?? 0;
-    const term = termAt(log, last) || bound;
-    const isMixed = term > 1 && termAt(log, first) !== term;
+    const term = termAt(log, last) || (bound === 1 ? 1 : 0);
+    const firstTerm = term === 1 ? 1 : termAt(log, first);
     const look = column.isContext ? "pale" : entry?.state === "memory" ? "unsynced" : "solid";
-    return [{ first, last, look, term, isMixed, entry }];
+    return [{ first, last, look, term, firstTerm, entry }];
   });
 }

@@ -31,6 +31,9 @@ export const asksFor = ({ show = DEFAULT_DETAILS }: LogSpec, detail: LogDetail):
 export const shows = ({ spec, isAnswerHidden }: LogInput, detail: LogDetail): boolean =>
   asksFor(spec, detail) && !(isAnswerHidden && spec.answer?.includes(detail));
 
+export const isManual = ({ world, isLab = false }: LogInput): boolean =>
+  isLab && world.raft.followed?.isManual === true;
+
 /** Whether something happened during this step or, in the Lab, a moment ago. */
 export const isRecent = ({ before, world }: LogInput, atUs: number): boolean =>
   atUs > (before?.nowUs ?? world.nowUs - LANES_WINDOW_US);
@@ -98,6 +101,10 @@ export function committedIn(world: WorldView, log: LogRowView): number {
 
 /** The entries that a leader overwrote, or that a crash destroyed, in index order. */
 export function lostEntries(input: LogInput, log: LogRowView): LostEntry[] {
+  if (isManual(input))
+    return (log.truncated ?? [])
+      .filter(({ index }) => index > log.lastIndex)
+      .map((entry) => ({ index: entry.index, term: entry.term, entry }));
   const lost = new Map<number, LostEntry>();
   const { firstIndex } = input.world.log;
   const truncation = log.history?.truncation;

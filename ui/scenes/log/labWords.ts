@@ -1,6 +1,7 @@
 import type { WorldView } from "@chronik/core/view";
 import { bytesText } from "../../shared/timeText.ts";
 import { entryAt, leaderLog, membersOf } from "./facts.ts";
+import type { Row } from "./picture.ts";
 
 export interface EntryWords {
   readonly index: number;
@@ -33,7 +34,7 @@ export function entryWords(world: WorldView, index: number, node: string): Entry
     contents: `of term ${term}, ${bytesText(bytes)}: ${text}.`,
     fate: isCommitted
       ? "It is committed."
-      : stored < needed
+      : stored < needed && world.raft.joint === undefined
         ? `It is on ${disks} and needs ${needed}.`
         : `It is on ${disks}, but is not committed.`,
     fact: `Entry ${index} is ${isCommitted ? "committed" : "not committed"}`,
@@ -52,3 +53,6 @@ export function nodeWords({ logs, writtenLogs }: WorldView, name: string): strin
   const { index, term, members } = snapshot;
   return `${positions} Snapshot up to entry ${index} of term ${term}, members ${members.join(", ")}; ${taken}.`;
 }
+
+export const voteText = ({ votedFor }: Row): string =>
+  votedFor === null ? "" : `, voted for ${votedFor}`;

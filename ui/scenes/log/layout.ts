@@ -28,11 +28,14 @@ export interface LogLayout {
   /** The space between the entry in question and its outline. */
   readonly pad: number;
   readonly notes: Span;
-  /** The node's role and term. */
+  /** The node's term, vote and role. */
   readonly status: Span;
   readonly machines: Span | null;
-  /** The table of the leader's progress; null if the box is too narrow for one. */
-  readonly progress: Span | null;
+  /** The columns of a joint configuration's old and new voters. */
+  readonly voters: readonly Span[];
+  /** The top of a row, relative to its cells, and its height. */
+  readonly rowTop: number;
+  readonly pitch: number;
   /** The middle of each network partition's line. */
   readonly cutYs: readonly number[];
   readonly nextIndexY: number;
@@ -42,21 +45,23 @@ export interface LogLayout {
 /** The widths of the columns of text, in ems of the box's `text` size. Longer text wraps or is shortened. */
 const STATUS_EM = { narrow: 6.3, roomy: 7.8 };
 const NOTES_EM = { min: 7.4, narrow: 8.6, roomy: 11.4 };
-const PROGRESS_EM = 17;
+const INBOX_EM = { joint: 10.4, alone: 16 };
 /** Rows are stacked if their cells would be narrower than this. */
 const CELL_MIN_EM = 2.8;
 
-const hasTable = ({ width, text }: SceneBox): boolean => width >= 52 * text;
+export const isNarrow = ({ width, small }: SceneBox): boolean => width < 44 * small;
 
 /** The number of full columns that a box has room for. */
-export function columnsMax(box: SceneBox, isLab = false): number {
+export function columnsMax(box: SceneBox, isLab = false, isJoint = false): number {
   const ems = box.width / box.small;
-  if (isLab && hasTable(box)) return Math.max(3, Math.floor((ems - 48) / 6));
-  return Math.max(4, Math.min(10, Math.floor((ems - 24) / 4.5)));
+  if (!isLab) return Math.max(4, Math.min(10, Math.floor((ems - 24) / 4.5)));
+  const count = isNarrow(box) ? (ems - 4) / 2 : (ems - 26) / 2.7;
+  return Math.max(4, Math.floor(count) - (isJoint ? 3 : 0));
 }
 
 /** Sizes are in ems of the box's smallest text, so that the projector scales them. */
 export function logLayout(picture: LogPicture, spec: LogSpec, box: SceneBox): LogLayout {
+  if (picture.isLab) return arranged(picture, spec, box, isNarrow(box));
   const beside = arranged(picture, spec, box, false);
   const isSqueezed = beside.columns.some(
     ({ isContext, width }) => !isContext && width < CELL_MIN_EM * box.small,
@@ -77,35 +82,51 @@ function arranged(
   return { isStacked, ...rows, ...columnLayout(picture, spec, box, isStacked, rows.radius) };
 }
 
-function rowLayout({ rows, lab }: LogPicture, spec: LogSpec, box: SceneBox, isStacked: boolean) {
+function rowLayout(
+  { rows, isLab, voterSets }: LogPicture,
+  spec: LogSpec,
+  box: SceneBox,
+  isStacked: boolean,
+) {
   const { height, small: em, text } = box;
-  const commitHeight = asksFor(spec, "commit") ? 2 * text + 2 : 0;
-  const indexHeight = 1.9 * em;
-  // The Lab names each entry below its index.
-  const headHeight = indexHeight + (lab === null ? 0 : 1.5 * em);
-  const nextHeight = asksFor(spec, "nextIndex") ? 2 * text + 4 : 0;
+  const commitHeight = asksFor(spec, "commit") && !isLab ? 2 * text + 2 : 0;
+  const headHeight = 1.9 * em;
+  const nextHeight = asksFor(spec, "nextIndex")
+    ? 2 * text + 4
+    : voterSets.length > 0
+      ? 2 * text
+      : 0;
   const clientHeight = asksFor(spec, "client") ? 2.7 * text + 4 : 0;
   const cutHeight = 1.2 * em;
   const cuts = rows.at(-1)?.side ?? 0;
   const fixed = commitHeight + headHeight + nextHeight + clientHeight + cuts * cutHeight;
-  const pitch = Math.min((isStacked ? 8 : 10.5) * em, (height - fixed) / Math.max(1, rows.length));
-  const rowGap = Math.max(6, Math.min(2 * em, pitch * (isStacked ? 0.1 : 0.22)));
-  const lineHeight = isStacked ? 1.5 * em : 0;
-  const cellHeight = pitch - rowGap - lineHeight;
-  const top = Math.max(0, (height - fixed - pitch * rows.length) * 0.35);
-  const gridY = top + commitHeight + headHeight;
-  const rowYs = rows.map(
-    ({ side }, at) => gridY + at * pitch + side * cutHeight + rowGap / 2 + lineHeight,
+  const pitch = Math.min(
+    (isLab ? (isStacked ? 6.4 : 4.3) : isStacked ? 8 : 10.5) * em,
+    (height - fixed) / Math.max(1, rows.length),
   );
+  const rowGap = isLab
+    ? Math.min(1.2 * em, pitch * (isStacked ? 0.2 : 0.36))
+    : Math.max(6, Math.min(2 * em, pitch * (isStacked ? 0.1 : 0.22)));
+  const lineHeight = isStacked ? (isLab ? 2 : 1.5) * em : 0;
+  // The leader's marks go below the cells.
+  const above = rowGap * (isLab ? 0.33 : 0.5) + lineHeight;
+  const cellHeight = pitch - rowGap - lineHeight;
+  const top = isLab ? 0 : Math.max(0, (height - fixed - pitch * rows.length) * 0.35);
+  const gridY = top + commitHeight + headHeight;
+  const rowYs = rows.map(({ side }, at) => gridY + at * pitch + side * cutHeight + above);
   const bottom = gridY + rows.length * pitch + cuts * cutHeight;
   return {
     commitY: top + text,
-    headY: gridY - headHeight + indexHeight / 2,
+    headY: gridY - headHeight / 2,
     gridY,
     rowYs,
     cellHeight,
     rowGap,
-    radius: Math.max(0.95 * em, Math.min(1.85 * em, pitch * 0.29)),
+    rowTop: -above,
+    pitch,
+    radius: isLab
+      ? Math.max(0.8 * em, Math.min(1.12 * em, pitch * 0.33))
+      : Math.max(0.95 * em, Math.min(1.85 * em, pitch * 0.29)),
     cutYs: rows.flatMap(({ side }, at) =>
       side > (rows[at - 1]?.side ?? 0) ? gridY + at * pitch + (side - 0.5) * cutHeight : [],
     ),
@@ -122,22 +143,25 @@ function columnLayout(
   radius: number,
 ) {
   const { width, small: em, text } = box;
-  const { columns, lab } = picture;
+  const { columns, isLab, voterSets } = picture;
   const isRoomy = width >= 55 * em;
   // The commit index needs room beside the outline of the entry in question.
-  const gap =
-    (isRoomy ? 12 : 8) *
-    (lab === null && asksFor(spec, "commit") && columns.length <= 6 && width >= 30 * em ? 2 : 1);
-  const fit = isRoomy ? "roomy" : "narrow";
-  // The Lab leaves room for the shading of the selected row.
-  const nodeX = radius + (lab !== null && isRoomy ? em : 4);
+  const gap = isLab
+    ? 0.4 * em
+    : (isRoomy ? 12 : 8) *
+      (asksFor(spec, "commit") && columns.length <= 6 && width >= 30 * em ? 2 : 1);
+  const fit = isRoomy && !isLab ? "roomy" : "narrow";
+  const nodeX = radius + 4;
   const statusX = nodeX + radius + (isRoomy ? 0.8 : 0.45) * em;
-  const left = isStacked ? nodeX + radius + 0.7 * em : statusX + STATUS_EM[fit] * text;
-  const tableWidth = lab !== null && hasTable(box) && !isStacked ? PROGRESS_EM * text : 0;
+  const left = isStacked
+    ? nodeX + radius + 0.7 * em
+    : statusX + (STATUS_EM[fit] + (isLab ? 0.7 : 0)) * text;
+  const voterWidth = (isStacked ? 3.3 : 4) * em;
+  const votersWidth = voterSets.length * voterWidth;
   const machineWidth = asksFor(spec, "applied")
     ? Math.min(12 * em, Math.max(7.2 * em, width * 0.17))
     : 0;
-  const right = width - tableWidth - 2 - (machineWidth > 0 ? machineWidth + gap : 0);
+  const right = width - votersWidth - 2 - (machineWidth > 0 ? machineWidth + gap : 0);
   const contextMin = ({ first, last }: Column): number =>
     (isRoomy ? 2.6 : first === last ? 1.7 : 2.2) * em;
   const fullCount = columns.filter(({ isContext }) => !isContext).length;
@@ -145,12 +169,17 @@ function columnLayout(
   const fixed = contexts.reduce((sum, column) => sum + contextMin(column), columns.length * gap);
   const room = right - left - fixed;
   // Reserved even without notes, so that the layout does not change when one appears.
-  const wanted = NOTES_EM[lab === null ? fit : "min"] * text;
-  const lead = (isRoomy ? 1.6 : 0.4) * em;
+  const wanted = (isLab ? INBOX_EM[votersWidth > 0 ? "joint" : "alone"] : NOTES_EM[fit]) * text;
+  const lead = (isLab ? 1 : isRoomy ? 1.6 : 0.4) * em;
   const noteRoom = isStacked
-    ? 0
-    : Math.max(0, Math.min(wanted + lead, room - fullCount * 2.5 * em));
-  const cellWidth = Math.max(em, Math.min(13 * em, (room - noteRoom) / Math.max(1, fullCount)));
+    ? isLab
+      ? lead
+      : 0
+    : Math.max(0, Math.min(wanted + lead, room - fullCount * (isLab ? 2 : 2.5) * em));
+  const cellWidth = Math.max(
+    em,
+    Math.min((isLab ? 5.5 : 13) * em, (room - noteRoom) / Math.max(1, fullCount)),
+  );
   const spare = Math.max(0, room - noteRoom - cellWidth * fullCount) / Math.max(1, contexts.length);
   let x = left;
   const placed = columns.map((column) => {
@@ -159,17 +188,23 @@ function columnLayout(
     return { ...column, x: x - own - gap, width: own };
   });
   const machineX = Math.min(right + gap, x + noteRoom + gap + 2 * em);
-  const notesEnd = machineWidth > 0 ? machineX - gap : width - tableWidth;
+  const notesEnd = machineWidth > 0 ? machineX - gap : width;
+  // The inboxes stay in place while the logs grow.
+  const votersX = (isLab ? right - noteRoom : x) + lead;
+  const notesX = votersX + votersWidth;
   return {
     nodeX,
     status: { x: statusX, width: left - statusX - 4 },
-    progress: tableWidth > 0 ? { x: width - tableWidth, width: tableWidth - em } : null,
+    voters: voterSets.map((_, at) => ({
+      x: votersX + at * voterWidth,
+      width: voterWidth - 0.8 * em,
+    })),
     columns: placed,
     gap,
     pad: isRoomy ? 5 : 3.5,
     notes: isStacked
-      ? { x: left, width: width - left }
-      : { x: x + lead, width: notesEnd - x - lead },
+      ? { x: left, width: width - left - votersWidth }
+      : { x: notesX, width: notesEnd - notesX },
     machines: machineWidth > 0 ? { x: machineX, width: machineWidth } : null,
   };
 }
@@ -180,7 +215,9 @@ export function spanOf({ columns }: LogLayout, first: number, last: number): Spa
     const column = columns.find((each) => index <= each.last) ?? columns.at(-1);
     if (column === undefined) return 0;
     const share = (index + side - column.first) / (column.last - column.first + 1);
-    return column.x + column.width * Math.max(0, Math.min(1, share));
+    // A log that ends inside a folded column keeps room for its term.
+    const least = column.isContext || share <= 0 ? 0 : 0.6;
+    return column.x + column.width * (least + (1 - least) * Math.max(0, Math.min(1, share)));
   };
   const x = edge(first, 0);
   return { x, width: edge(last, 1) - x };

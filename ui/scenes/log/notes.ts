@@ -8,6 +8,7 @@ import {
   entryAt,
   focusOf,
   highestCommit,
+  isManual,
   isRecent,
   leaderLog,
   lostEntries,
@@ -45,6 +46,10 @@ export function notesOf(input: LogInput, columns: readonly Column[]): Map<string
       if (note !== null) notes.set(member.node.name, note);
     }
   };
+  if (isManual(input)) {
+    if (!input.isAnswerHidden) fill(decisionNote);
+    return notes;
+  }
   fill(lossNote);
   if (input.isLab) fill(statusNote);
   fill(snapshotNote);
@@ -68,6 +73,11 @@ export function notesOf(input: LogInput, columns: readonly Column[]): Map<string
 }
 
 const note = (tone: Tone, title: string, ...lines: string[]): Note => ({ title, lines, tone });
+
+function decisionNote({ world }: LogInput, { node }: Member): Note | null {
+  const decided = world.sentence.decided?.[node.name];
+  return decided ? note(decided.tone === "plain" ? "ink" : "bad", decided.text) : null;
+}
 
 function lossNote(input: LogInput, { log }: Member): Note | null {
   const lost = lostEntries(input, log);

@@ -18,6 +18,7 @@ import {
   focusOf,
   highestCommit,
   leaderLog,
+  isManual,
   lostEntries,
   membersOf,
   probedLog,
@@ -26,6 +27,9 @@ import {
   withSelectedEntry,
 } from "./facts.ts";
 import type { LogInput, LostEntry, Member } from "./facts.ts";
+import { distinctHues } from "../marks/hues.ts";
+import { voterSets } from "./voterSets.ts";
+import type { VoterSet } from "./voterSets.ts";
 import { notesOf } from "./notes.ts";
 import type { Note } from "./notes.ts";
 
@@ -41,12 +45,13 @@ export interface LogPicture {
   readonly showsCommands: boolean;
   /** The entry in question is outlined only where a note explains why. */
   readonly isOutlined: boolean;
-  /** Null in a lesson. */
-  readonly lab: {
-    readonly leader: string | null;
-    /** The command at each index, in one word. */
-    readonly words: Readonly<Record<number, string>>;
-  } | null;
+  /** Maps a term to the term whose color it has. */
+  readonly hues: Readonly<Record<number, number>>;
+  /** The old and the new voters of a joint configuration; otherwise empty. */
+  readonly voterSets: readonly VoterSet[];
+  /** The Lab and the stage show the whole log, and each node's own commit index, progress and inbox. */
+  readonly isLab: boolean;
+  readonly hasInboxes: boolean;
 }
 
 export interface Row {
@@ -55,11 +60,17 @@ export interface Row {
   readonly role: RoleView;
   readonly condition: Condition;
   readonly term: number;
-  /** For example "Leader" and "term 2". */
+  readonly votedFor: string | null;
+  /** For example "Leader" and "slow disk". The subtitle is usually empty. */
   readonly title: string;
   readonly subtitle: string;
   readonly isEmphasized: boolean;
+  /** Whether the node's circle already says what the title does. */
+  readonly isTitleDrawn: boolean;
+  /** The nodes whose link to this one is cut. */
+  readonly cutFrom: readonly string[];
   readonly snapshotIndex: number;
+  readonly snapshotTerm: number;
   /** Explains the space before the snapshot, from the longest wording to the shortest. */
   readonly compacted: readonly string[];
   readonly pieces: readonly Piece[];
@@ -95,14 +106,15 @@ const REQUESTS_MAX = 2;
 export function logPicture(given: LogInput, columnsMax: number): LogPicture {
   const input = { ...given, world: withSelectedEntry(given.world, given.spec) };
   const columns = columnsOf(input, columnsMax);
-  const focus = focusOf(input);
+  const { isLab = false } = input;
+  const focus = isLab ? { index: checkedIndex(input.world), term: null } : focusOf(input);
   const notes = notesOf(input, columns);
   const commit = shows(input, "commit") ? commitOf(input) : null;
   const isAwaited = Object.values(input.world.logs).every(
     ({ lastIndex }) => lastIndex < focus.index,
   );
   const awaited: Piece[] = isAwaited
-    ? [{ first: focus.index, last: focus.index, look: "empty", term: 0, isMixed: false }]
+    ? [{ first: focus.index, last: focus.index, look: "empty", term: 0, firstTerm: 0 }]
     : [];
   const rows = sidesOf(input.world).flatMap((members, side) =>
     members.map(({ node, log }): Row => {
@@ -118,8 +130,19 @@ export function logPicture(given: LogInput, columnsMax: number): LogPicture {
         role: node.role,
         condition: conditionOf(node),
         term: node.term,
+        votedFor: node.votedFor,
         ...nodeWords(input, node),
+        isTitleDrawn:
+          conditionOf(node) === "up" &&
+          node.membership === "voter" &&
+          (node.role === "leader" || node.role === "follower"),
+        cutFrom: isLab
+          ? input.world.links
+              .filter(({ to, isCut }) => isCut && to === node.name)
+              .map(({ from }) => from)
+          : [],
         snapshotIndex: log.snapshotIndex,
+        snapshotTerm: log.snapshotTerm ?? 0,
         compacted: compactedWords(log, input.world),
         pieces: [...piecesOf(log, columns), ...awaited],
         lost: lostEntries(input, log),
@@ -141,15 +164,22 @@ export function logPicture(given: LogInput, columnsMax: number): LogPicture {
       : [],
     showsCommands: shows(input, "commands"),
     isOutlined: shows(input, "copies") || shows(input, "nextIndex"),
-    lab: input.isLab
-      ? {
-          leader: input.world.summary.leader,
-          words: Object.fromEntries(
-            input.world.log.columns.map(({ index, word }) => [index, word]),
-          ),
-        }
-      : null,
+    hues: distinctHues(
+      rows.flatMap(({ term, pieces }) => [term, ...pieces.map(({ firstTerm }) => firstTerm)]),
+    ),
+    voterSets: isLab ? voterSets(input) : [],
+    isLab,
+    hasInboxes: isManual(input),
   };
+}
+
+/** The prevLogIndex that the waiting probes and rejections are about; 0 unless there is exactly one. */
+function checkedIndex({ flights, logs }: WorldView): number {
+  const indexes = flights
+    .filter(({ kind, isInInbox, lostAtUs }) => kind === "append" && isInInbox && lostAtUs === null)
+    .filter(({ answer, refused, to }) => (answer ? refused : logs[to]?.progress?.state === "Probe"))
+    .map(({ logIndex }) => logIndex);
+  return new Set(indexes).size === 1 ? (indexes[0] ?? 0) : 0;
 }
 
 /** A node discards entries when it takes a snapshot, whereas a leader's snapshot covers entries that it never had. */
@@ -196,28 +226,27 @@ function nodeWords(
 ): Pick<Row, "title" | "subtitle" | "isEmphasized"> {
   const { spec, isAnswerHidden, world } = input;
   const condition = conditionText(node);
-  const term = `term ${node.term}`;
   if (condition !== null) {
     const title = capitalize(condition);
     const restarts = isAnswerHidden ? spec.restarting?.includes(node.name) : undefined;
-    if (restarts === undefined) return { title, subtitle: term, isEmphasized: false };
+    if (restarts === undefined) return { title, subtitle: "", isEmphasized: false };
     return { title, subtitle: restarts ? "will restart" : "stays down", isEmphasized: restarts };
   }
   const faults = world.diskFaults[node.name];
-  const subtitle = faults?.lyingSync ? "lying disk" : faults?.slow ? "slow disk" : term;
+  const subtitle = faults?.lyingSync ? "lying disk" : faults?.slow ? "slow disk" : "";
   const titles = { learner: "Learner", outside: "Not a member" };
   const title =
     node.membership === "learner" || node.membership === "outside"
       ? titles[node.membership]
       : // The Lab also has partition leaders.
-        input.isLab && node.role === "leader"
+        input.isLab && world.raft.followed === undefined && node.role === "leader"
         ? "Raft leader"
         : ROLE_TITLES[node.role];
   return { title, subtitle, isEmphasized: node.role !== "follower" };
 }
 
-/** The highest commit index, which is named after its leader or its only node unless all nodes agree or each has a line. */
-function commitOf({ world, before, isLab }: LogInput): Position | null {
+/** The highest commit index, which is named after its leader or its only node unless all nodes agree. */
+function commitOf({ world, before }: LogInput): Position | null {
   const members = membersOf(world);
   const index = highestCommit(world);
   const ahead = members.filter(({ log }) => log.commit === index);
@@ -226,7 +255,7 @@ function commitOf({ world, before, isLab }: LogInput): Position | null {
   const { name } = owner.node;
   const old = before === null ? index : highestCommit(before);
   const isShared =
-    isLab || ahead.length === members.length || (ahead.length > 1 && owner.node.role !== "leader");
+    ahead.length === members.length || (ahead.length > 1 && owner.node.role !== "leader");
   const label = isShared ? `Commit index ${index}` : `${name}’s commit index ${index}`;
   return { node: name, index, was: old === index ? null : old, label };
 }
