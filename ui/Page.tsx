@@ -29,6 +29,7 @@ const SCREENS: Readonly<Record<ScreenName, { readonly grid: string; readonly nou
   experiment: { grid: "story", noun: "the experiment" },
   report: { grid: "story", noun: "the report" },
   lab: { grid: "lab", noun: "the Lab" },
+  stage: { grid: "on-stage", noun: "the stage" },
   workshop: { grid: "workshop", noun: "the Workshop" },
   nodeRun: { grid: "nodeRun", noun: "the recording" },
 };

@@ -4,6 +4,7 @@ import { lazyWithFallback } from "../shared/lazy.ts";
 import type { PageState } from "../page.ts";
 import { usePage, useView } from "../pageContext.ts";
 import type { PagePort } from "../pageContext.ts";
+import { isOnStage } from "../route.ts";
 
 type Screen = ComponentType;
 
@@ -12,6 +13,7 @@ const LOADERS = {
   index: async (): Promise<Screen> => (await import("./learn/LearnPage.tsx")).LearnPage,
   lesson: async (): Promise<Screen> => (await import("./story/Story.tsx")).Story,
   lab: async (): Promise<Screen> => (await import("./lab/Lab.tsx")).Lab,
+  stage: async (): Promise<Screen> => (await import("./stage/Stage.tsx")).Stage,
   report: async (): Promise<Screen> => (await import("./report/Report.tsx")).Report,
   nodeRun: async (): Promise<Screen> => (await import("./nodeRun/NodeRunScreen.tsx")).NodeRunScreen,
   experiment: async (page: PagePort): Promise<Screen> => {
@@ -41,7 +43,9 @@ export async function loadScreen(name: ScreenName, page: PagePort): Promise<void
   if (!loaded.has(name)) loaded.set(name, screen);
 }
 
-export function selectScreen({ route: { screen }, lesson }: PageState): ScreenName {
+export function selectScreen({ route, lesson }: PageState): ScreenName {
+  const { screen } = route;
+  if (isOnStage({ route })) return "stage";
   return screen === "lesson" && lesson?.phase === "experiment" ? "experiment" : screen;
 }
 

@@ -1,6 +1,7 @@
 import { flightLabel } from "@chronik/core/view";
 import type { PageState } from "../../page.ts";
 import { groupNames, transactionalIds } from "../../screens/lab/selection.ts";
+import { stageMenu } from "../../screens/stage/stageMenu.ts";
 import { acksCommands, clientCommands, joinCommands, requestCommands } from "./clientCommands.ts";
 import { clusterCommands, powerCommands } from "./clusterCommands.ts";
 import type { Command } from "./command.ts";
@@ -80,6 +81,8 @@ function ownCommands(ref: string, state: PageState): ObjectCommands | null {
       }));
       return { title: `${name}’s inbox`, commands: [...inboxCommands(name, state), ...messages] };
     }
+    case "lecture":
+      return { title: name, commands: stageMenu(name, allCommands(state), state) };
     case "partition":
     case "record":
       return { title: name, commands: partitionCommands(name, state) };

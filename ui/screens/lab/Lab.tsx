@@ -9,7 +9,7 @@ import { Cluster } from "./Cluster.tsx";
 import { Subject } from "./Subject.tsx";
 import { showsBoard, useTab } from "./tools/tabs.ts";
 import { Tools } from "./tools/Tools.tsx";
-import { ToolsButton } from "./tools/ToolsButton.tsx";
+import { PresentButton, ToolsButton } from "./tools/ToolsButton.tsx";
 import { WhyActions } from "./why/WhyActions.tsx";
 
 /** The Lab: a headline, the ring or the tools, and actions, beside the board or a selection. lab.css arranges them. */
@@ -30,6 +30,7 @@ export function Lab(): ReactNode {
         {tab === "events" ? null : <HiddenEvents />}
       </main>
       <TimePanel>
+        <PresentButton />
         <ToolsButton isOpen={tab !== null} />
       </TimePanel>
       <Announcer />

@@ -3,6 +3,7 @@ import type { ReactNode } from "react";
 import { WhyButton } from "../../../controls/WhyButton.tsx";
 import type { Selection } from "../../../page.ts";
 import { useView } from "../../../pageContext.ts";
+import { isOnStage } from "../../../route.ts";
 import { Icon } from "../../../shared/glyph/Icon.tsx";
 import { plainText } from "../../../shared/glyph/Rich.tsx";
 import { SourceLine, SourceLink } from "../../lesson/SourceLine.tsx";
@@ -17,10 +18,11 @@ export function MessageDetails({ selection }: { readonly selection: Selection })
   const missing = useView((state) => missingReason(selection, state));
   const isEdited = useView(({ editedCode }) => editedCode !== null);
   const group = useView(({ world }) => world?.raft.followed?.group);
+  const isAnswerHidden = useView((state) => isOnStage(state) && state.stage?.question != null);
   if (message === null || message === "missing")
     return <p className="message-details quiet">{missing}</p>;
   const { name, flight, rules } = message;
-  const compared = rules.find(({ isDeciding }) => isDeciding)?.fields ?? [];
+  const compared = isAnswerHidden ? [] : (rules.find(({ isDeciding }) => isDeciding)?.fields ?? []);
   return (
     <div className="message-details">
       <MessageFields label="Fields" message={message} compared={compared}>
@@ -30,7 +32,7 @@ export function MessageDetails({ selection }: { readonly selection: Selection })
       </MessageFields>
       <ComparedLogs message={message} />
       {rules.length > 0 ? (
-        <Rules message={message} />
+        <Rules message={message} isAnswerHidden={isAnswerHidden} />
       ) : isEdited ? (
         <p className="message-rules quiet">
           The code is edited, so the rules of the shipped code are hidden.
@@ -40,7 +42,13 @@ export function MessageDetails({ selection }: { readonly selection: Selection })
   );
 }
 
-function Rules({ message }: { readonly message: MessageView }): ReactNode {
+function Rules({
+  message,
+  isAnswerHidden,
+}: {
+  readonly message: MessageView;
+  readonly isAnswerHidden: boolean;
+}): ReactNode {
   const { flight, state, isPreview, rules, decision, response, departures } = message;
   const when = isPreview
     ? "if delivered now"
@@ -56,10 +64,10 @@ function Rules({ message }: { readonly message: MessageView }): ReactNode {
       </h2>
       <ol>
         {rules.map((rule) => (
-          <Rule key={rule.id} rule={rule} />
+          <Rule key={rule.id} rule={rule} isAnswerHidden={isAnswerHidden} />
         ))}
       </ol>
-      <footer>
+      <footer hidden={isAnswerHidden}>
         <p>
           {decision === null || flight.answer ? null : (
             <b>{response === null ? "No response" : "Response"}</b>
@@ -80,8 +88,15 @@ function Rules({ message }: { readonly message: MessageView }): ReactNode {
   );
 }
 
-function Rule({ rule }: { readonly rule: RuleView }): ReactNode {
+function Rule({
+  rule,
+  isAnswerHidden,
+}: {
+  readonly rule: RuleView;
+  readonly isAnswerHidden: boolean;
+}): ReactNode {
   const { text, isInPaper, verdict, isDeciding, sentence } = rule;
+  if (isAnswerHidden) return <li className={isInPaper ? "is-numbered" : undefined}>{text}</li>;
   return (
     <li className={`is-${verdict}${isInPaper ? " is-numbered" : ""}`} aria-current={isDeciding}>
       <p>

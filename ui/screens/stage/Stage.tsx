@@ -1,0 +1,113 @@
+import type { ReactNode } from "react";
+import { HiddenEvents } from "../../controls/time/Events.tsx";
+import { WhyButton } from "../../controls/WhyButton.tsx";
+import type { PageState } from "../../page.ts";
+import { useView } from "../../pageContext.ts";
+import { Ring } from "../../scenes/cluster/Ring.tsx";
+import { Legend } from "../../scenes/log/LabDetails.tsx";
+import { Scene, wallScale } from "../../scenes/Scene.tsx";
+import { plainText } from "../../shared/glyph/Rich.tsx";
+import { useSize } from "../../shared/hooks/useSize.ts";
+import { openingText } from "../../shared/openingText.ts";
+import { Subject } from "../lab/Subject.tsx";
+import { useTab } from "../lab/tools/tabs.ts";
+import { Tools } from "../lab/tools/Tools.tsx";
+import { useStageKeys } from "../lesson/projector/useStageKeys.ts";
+import { StageBar } from "./StageBar.tsx";
+import "./stage.css";
+
+const TABLE = { spec: { kind: "log" }, before: null, earlier: [] } as const;
+
+/** The selections that have a layout for large type. */
+const LARGE = new Set(["message", "why", "ready", "disk", "partition", "group", "transaction"]);
+
+/** The Lab on a projector: a headline, the table or a selection, and the buttons of a lecture. */
+export function Stage(): ReactNode {
+  useStageKeys();
+  const isBusy = useView(({ stage, playback }) => stage == null || playback.isActing === true);
+  const isAsking = useView(({ stage }) => stage?.question != null);
+  const kind = useView(
+    ({ selection, world }) =>
+      selection?.kind ?? (world === null || world.raft.followed?.isManual ? "log" : "board"),
+  );
+  return (
+    <main className="stage-screen" aria-busy={isBusy}>
+      <Words hasLegend={kind === "log"} />
+      <div className="stage-picture">
+        {kind === "log" ? (
+          <Scene {...TABLE} isAnswerHidden={isAsking} />
+        ) : LARGE.has(kind) ? (
+          <Subject />
+        ) : (
+          <Enlarged hasRing={kind === "board"} />
+        )}
+      </div>
+      <StageBar />
+      {kind === "events" ? null : <HiddenEvents />}
+    </main>
+  );
+}
+
+/** A longer headline is set in smaller type, so that the table stays in place. */
+const SHORT_MAX = 60;
+
+function Words({ hasLegend }: { readonly hasLegend: boolean }): ReactNode {
+  const headline = useView((state) => wordsOf(state).headline);
+  const reason = useView((state) => wordsOf(state).reason);
+  const subject = useView((state) => wordsOf(state).subject);
+  const atUs = useView((state) => state.sentenceAtUs);
+  const isActing = useView(({ playback }) => playback.isActing === true);
+  return (
+    <header className={headline.length > SHORT_MAX ? "stage-words is-long" : "stage-words"}>
+      <div>
+        <h1>{headline}</h1>
+        {subject === undefined ? null : (
+          <WhyButton subject={subject} atUs={atUs} fact="Explain the headline" />
+        )}
+      </div>
+      <p>{reason}</p>
+      {hasLegend ? <Legend /> : null}
+      <span className="hidden-text" role="status" aria-label="Announcements">
+        {isActing ? "" : `${headline} ${reason}`}
+      </span>
+    </header>
+  );
+}
+
+function wordsOf(state: PageState): {
+  headline: string;
+  reason: string;
+  subject?: string | undefined;
+} {
+  const { stage, sentence, selection, explanation, message, scenario } = state;
+  if (selection?.kind === "why")
+    return { headline: explanation?.title ?? "Why?", reason: plainText(explanation?.answer ?? []) };
+  if (stage?.question != null) return { headline: stage.question, reason: stage.note ?? "" };
+  if (message !== null && message !== "missing")
+    return { headline: plainText(message.headline), reason: "" };
+  if (sentence === null) return { headline: openingText(scenario.title), reason: "" };
+  const { what, why, subject } = sentence;
+  return { headline: plainText(what), reason: stage?.note ?? plainText(why), subject };
+}
+
+/** Enlarges the Lab's smallest text to the stage's. */
+const ENLARGEMENT = 20 / 11;
+
+/** The ring or the tools beside the board, as in the Lab. */
+function Enlarged({ hasRing }: { readonly hasRing: boolean }): ReactNode {
+  const [ref, { width, height }] = useSize<HTMLDivElement>({ width: 0, height: 0 });
+  const tab = useTab();
+  const wall = wallScale(true);
+  const scale = wall === null ? 1 : wall * ENLARGEMENT;
+  return (
+    <div className="scene-view" ref={ref}>
+      <div
+        className="stage-enlarged"
+        style={{ width: width / scale, height: height / scale, transform: `scale(${scale})` }}
+      >
+        {hasRing ? <Ring /> : null}
+        {tab === null ? <Subject /> : <Tools tab={tab} />}
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,91 @@
+import type { ReactNode } from "react";
+import { leaveSelection } from "../../controls/command/perform.ts";
+import { opensMenu } from "../../controls/gesture/overlay.ts";
+import { playIntent } from "../../controls/time/playButton.ts";
+import { usePage, useView } from "../../pageContext.ts";
+import { Icon } from "../../shared/glyph/Icon.tsx";
+import { isPlaying } from "../../shared/isPlaying.ts";
+import { Actions } from "../lab/Actions.tsx";
+import { ProduceForm } from "../lab/ProduceForm.tsx";
+
+/** The way out, the chapters, the actions, and Back and Forward. */
+export function StageBar(): ReactNode {
+  const page = usePage();
+  const { dispatch, store } = page;
+  const stage = useView((state) => state.stage);
+  const title = useView(({ scenario }) => scenario.title);
+  const selected = useView(({ selection }) => selection?.kind);
+  const isManual = useView(({ world }) => world?.raft.followed?.isManual === true);
+  const plays = useView(isPlaying);
+  return (
+    <section className="stage-bar" aria-label="Lecture">
+      <button
+        type="button"
+        className="button bare"
+        aria-label="Exit to the Lab"
+        title="Exit to the Lab"
+        onClick={() => dispatch({ kind: "navigate", to: { screen: "lab", isProjected: false } })}
+      >
+        <Icon name="bad" />
+      </button>
+      <button
+        className="button bare stage-chapter"
+        title="Chapters"
+        {...opensMenu("lecture:chapters")}
+      >
+        <span className="cut-short">{stage?.chapter?.title ?? title}</span> <Icon name="down" />
+      </button>
+      <div className="stage-actions">
+        {selected === "message" ? (
+          <Actions />
+        ) : selected === "why" ? null : (
+          <ProduceForm hasFields={false} />
+        )}
+        {selected !== undefined ? (
+          <button
+            type="button"
+            className="button"
+            aria-keyshortcuts="Escape"
+            onClick={() => leaveSelection(page)}
+          >
+            Close
+          </button>
+        ) : isManual ? (
+          <button className="button" {...opensMenu("lecture:reads")}>
+            Read
+          </button>
+        ) : null}
+        {isManual ? null : (
+          <button
+            type="button"
+            className="button"
+            aria-label={plays ? "Pause" : "Play"}
+            onClick={() => dispatch(playIntent(store.getState()))}
+          >
+            <Icon name={plays ? "pause" : "play"} />
+          </button>
+        )}
+        <button className="button" aria-label="More actions" {...opensMenu("lecture:actions")}>
+          <Icon name="more" />
+        </button>
+      </div>
+      <button
+        type="button"
+        className="button stage-back"
+        aria-keyshortcuts="PageUp"
+        aria-disabled={stage?.canGoBack !== true}
+        onClick={() => dispatch({ kind: "stage", move: "back" })}
+      >
+        <Icon name="send" /> Back
+      </button>
+      <button
+        type="button"
+        className="button primary stage-forward"
+        aria-keyshortcuts="PageDown"
+        onClick={() => dispatch({ kind: "stage", move: "forward" })}
+      >
+        {stage?.forwardLabel ?? "Forward"} <Icon name="send" />
+      </button>
+    </section>
+  );
+}

@@ -1,0 +1,45 @@
+import { does } from "../../controls/command/command.ts";
+import type { Command } from "../../controls/command/command.ts";
+import type { PageState } from "../../page.ts";
+import { chapterAddress, LECTURE_CHAPTERS } from "../learn/lectures.ts";
+
+/** The ids of the commands behind "More actions". */
+const ACTIONS = [
+  "deliverUntilQuiet",
+  "dropInbox:",
+  "resend",
+  "healAll",
+  "addNode",
+  "manual",
+  "palette",
+];
+
+/** The commands of one of the menus in the stage's bar. */
+export function stageMenu(
+  menu: string,
+  all: readonly Command[],
+  { stage, world }: PageState,
+): readonly Command[] {
+  if (menu === "actions") return ACTIONS.flatMap((id) => all.filter((one) => one.id === id));
+  if (menu === "reads") {
+    const nodes = Object.values(world?.nodes ?? {});
+    return nodes.flatMap(({ name, role }) => {
+      const submenu = {
+        name: `Read on ${name}`,
+        short: `On ${name}${role === "leader" ? " (leader)" : ""}`,
+        picks: "any",
+      } as const;
+      return all
+        .filter(({ id }) => id.startsWith("readRecord:") && id.endsWith(`:${name}`))
+        .map((command) => ({ ...command, submenu }));
+    });
+  }
+  return LECTURE_CHAPTERS.map(({ name, title }) => ({
+    id: `chapter:${name}`,
+    name: title,
+    section: "raft",
+    isOn: name === stage?.chapter?.name,
+    disabledReason: null,
+    does: does({ kind: "navigate", to: chapterAddress(name) }),
+  }));
+}
