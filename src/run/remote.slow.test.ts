@@ -63,7 +63,7 @@ test("loses no quick press across chapters, and each step equals its URL", async
   await start("?chapter=election&step=5&projector=1");
   const first = shown();
   press("forward", 7);
-  expect(search()).toBe("?projector=1&chapter=replication&step=3-result");
+  expect(search()).toBe("?projector=1&chapter=replication&step=2-result");
   const last = shown();
   await reload();
   expect(shown()).toEqual(last);

@@ -4,6 +4,7 @@ import {
   deliverTo,
   dropFor,
   elect,
+  heartbeat,
   inTurn,
   timeOut,
   UNTIL_QUIET,
@@ -50,5 +51,14 @@ export const election: Chapter = [
     act: { label: "Let n3 campaign", script: inTurn(elect(3)) },
     note: "A higher term makes every node a follower that is free to vote again.",
     checks: ["raft orders-0 leader=n3 term=3 votes=(n1 n3 n3 n3 n3)"],
+  },
+  {
+    script: inTurn(UNTIL_QUIET, "heal", heartbeat(1)),
+    question: "n1 is back, and sends heartbeats. Who follows it?",
+    situation: "n1 has missed two elections, and still considers itself the leader.",
+    given: ["raft orders-0 leaders=(n1 n3) terms=(1 3 3 3 3)", "n1 side=5"],
+    act: { label: "Deliver two rounds", script: inTurn(DELIVER, DELIVER) },
+    note: "A request with a stale term is rejected, and the response carries the current term (§5.1).",
+    checks: ["raft orders-0 leaders=n3 terms=(3 3 3 3 3)"],
   },
 ];

@@ -2,11 +2,19 @@ import { LECTURE_CHAPTERS } from "../../../ui/screens/learn/lectures.ts";
 import type { ChapterTitle } from "../../../ui/screens/learn/lectures.ts";
 import { slidesOf } from "./chapter.ts";
 import type { Chapter, Slide } from "./chapter.ts";
+import { clients } from "./clients.ts";
+import { compaction } from "./compaction.ts";
 import { election } from "./election.ts";
 import { replication } from "./replication.ts";
 import { safety } from "./safety.ts";
 
-const CHAPTERS: Partial<Record<ChapterTitle["name"], Chapter>> = { election, replication, safety };
+const CHAPTERS: Partial<Record<ChapterTitle["name"], Chapter>> = {
+  election,
+  replication,
+  safety,
+  compaction,
+  clients,
+};
 
 /** Both lectures, in the order in which Forward shows them. */
 export const SLIDES: readonly Slide[] = LECTURE_CHAPTERS.flatMap((chapter) =>

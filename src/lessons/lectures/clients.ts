@@ -1,0 +1,88 @@
+import {
+  byHand,
+  DELIVER,
+  DROP,
+  heartbeat,
+  inTurn,
+  send,
+  timeOut,
+  UNTIL_QUIET,
+} from "@chronik/core/sim/paperScripts";
+import type { Chapter } from "./chapter.ts";
+
+const read = (node: number, mode: string): string =>
+  `readRecord n${node} ${mode} raftGroup=orders-0`;
+
+/** n1 fails before it can respond, and n2 commits the record. A client's first serial number takes time to assign. */
+const unanswered = (hasSerial: boolean): string =>
+  byHand(
+    3,
+    [timeOut(1), UNTIL_QUIET, `${send(1, "a")[0]} idempotent=${hasSerial}\nrun 1s`, DELIVER, DROP],
+    ["kill n1", timeOut(2), UNTIL_QUIET],
+  );
+const UNANSWERED = [
+  "raft orders-0 leader=n2 logs=(down 112 112)",
+  "orders-0 n2 holds=(a=1)",
+  "acknowledged=0",
+];
+const RESEND = { label: "Resend record a", script: inTurn("resend node=n2", UNTIL_QUIET) };
+
+export const clients: Chapter = [
+  {
+    script: byHand(
+      3,
+      [timeOut(1), UNTIL_QUIET, ...send(1, "a"), UNTIL_QUIET],
+      ["cut n1", timeOut(2), UNTIL_QUIET, ...send(2, "b"), UNTIL_QUIET],
+    ),
+    question: "A client asks n1 for the last record. What does it get?",
+    situation: "n1 is isolated, and n2 has since committed record b. n1 reads only its own state.",
+    given: ["raft orders-0 leaders=(n1 n2) commits=(2 4 4)", "n1 side=1", "acknowledged=2"],
+    act: { label: "Read locally on n1", script: inTurn(read(1, "local")) },
+    note: "Record b was acknowledged before the read began, so this read is not linearizable.",
+    checks: ["reads n1 orders-0 state=served key=a"],
+  },
+  {
+    question: "What does n1 return with ReadIndex?",
+    situation:
+      "With ReadIndex, a leader notes its commit index, and sends heartbeats before it responds.",
+    act: { label: "ReadIndex on n1", script: inTurn(read(1, "readIndex")) },
+    note: "No majority confirms that n1 still leads, so the client waits instead of reading stale data.",
+    checks: ["reads n1 orders-0 state=confirming confirmedBy=n1"],
+  },
+  {
+    question: "Can n2 serve the same read without n1?",
+    situation: "n2 has committed its no-op, so it knows which entries are committed.",
+    act: { label: "ReadIndex on n2", script: inTurn(read(2, "readIndex"), DELIVER, DELIVER) },
+    note: "n2 and n3 are a majority. The read took one round trip, and added nothing to the log.",
+    checks: ["reads n2 orders-0 state=served key=b", "raft orders-0 logs=(11 1122 1122)"],
+  },
+  {
+    script: inTurn("heal", heartbeat(1)),
+    question: "The network heals. What becomes of n1’s read?",
+    situation: "n1 has sent its heartbeats again.",
+    given: ["reads n1 orders-0 state=confirming", "raft orders-0 inboxes=(0 1 1)"],
+    act: { label: "Deliver two rounds", script: inTurn(DELIVER, DELIVER) },
+    note: "n1 learned of term 2 and gave up the read. The client has to ask the new leader.",
+    checks: ["reads n1 orders-0 state=failed", "raft orders-0 leaders=n2 terms=(2 2 2)"],
+  },
+  {
+    script: unanswered(false),
+    question: "The client resends record a. How often is it applied?",
+    situation:
+      "A new run: n1 replicated record a, but failed before it could respond. n2 now leads.",
+    given: UNANSWERED,
+    act: RESEND,
+    note: "Twice: n2 cannot tell a retry from a new command.",
+    checks: ["orders-0 n2 holds=(a=1, a=1)"],
+  },
+  {
+    script: unanswered(true),
+    question: "How often is it applied if it has a serial number?",
+    situation:
+      "The same failure, but this client numbers its commands, and a retry keeps its number.",
+    given: UNANSWERED,
+    act: RESEND,
+    note: "Once: the log has it twice, but the state machine skips a serial number that it has applied.",
+    checks: ["orders-0 n2 holds=(a=1)", "raft orders-0 commits=(down 4 4)", "acknowledged=1"],
+  },
+];
