@@ -162,6 +162,9 @@ export class LogScan {
     this.#recordCount++;
     this.index.append(record, sequence);
     if (record.kind === "hardState") this.#hardStates.set(record.group, record);
+    // An empty snapshot drops the group, which the node may later join as a new member.
+    if (record.kind === "snapshot" && record.installed && record.index === 0)
+      this.#hardStates.delete(record.group);
     this.#visit(found);
   }
 

@@ -223,3 +223,18 @@ describe("after a crash at any operation", () => {
     },
   );
 });
+
+test("a forgotten group's snapshot cannot return once syncRemovals is true", () => {
+  const disk = diskWith(7);
+  const store = storeOn(disk);
+  store.forget(0);
+  settle(store, disk);
+  expect(store.syncRemovals()).toBe(false);
+  const operation = store.nextOperation()!;
+  expect([operation.kind, store.syncRemovals()]).toEqual(["syncDirectory", false]);
+  store.save({ ...snapshotAt(1), group: 2 });
+  store.complete(disk.complete(operation));
+  expect(store.syncRemovals()).toBe(true);
+  expect(store.nextOperation()?.kind).toBe("create");
+  expect([...disk.crash().keys()]).toEqual([]);
+});

@@ -45,6 +45,8 @@ export class SnapshotStore {
   #save: Save | null = null;
   #inFlight: DiskOperation | null = null;
   #failure: string | null = null;
+  /** Whether a power failure could bring back leftovers or a forgotten group's snapshots. */
+  #forgotten: "durable" | "unsynced" | "syncWanted" | "syncing" = "unsynced";
 
   /** `nextOperationId` is shared by all disk operations of a node. */
   constructor(found: SnapshotsFound, nextOperationId: () => number) {
@@ -85,12 +87,21 @@ export class SnapshotStore {
     );
     this.#removals.push(...this.#filesOf(group).superseded);
     this.#groups.delete(group);
+    this.#forgotten = "unsynced";
+  }
+
+  /** Makes the removal of leftovers and forgotten snapshots durable. Call it until it returns true. */
+  syncRemovals(): boolean {
+    if (this.#forgotten === "unsynced") this.#forgotten = "syncWanted";
+    return this.#forgotten === "durable";
   }
 
   /** Returns the next disk operation, or null if one is in flight or there is nothing to do. */
   nextOperation(): DiskOperation | null {
     if (this.#inFlight !== null || this.#failure !== null) return null;
-    const operation = this.#nextRemoval() ?? this.#nextStep();
+    const operation = this.#nextRemoval() ?? this.#nextStep() ?? this.#nextSync();
+    if (operation?.kind === "syncDirectory" && this.#forgotten === "syncWanted")
+      this.#forgotten = "syncing";
     this.#inFlight = operation;
     return operation;
   }
@@ -114,8 +125,10 @@ export class SnapshotStore {
       else this.#failure = error.message;
       return { outcome: this.#failure === null ? "full" : "failed", reason: error.message };
     }
+    if (operation.kind === "syncDirectory" && this.#forgotten === "syncing")
+      this.#forgotten = "durable";
     const save = this.#save;
-    if (operation.kind === "remove" || save === null) return { outcome: "completed" };
+    if (save === null || operation.kind !== STEPS[save.step]) return { outcome: "completed" };
     save.step++;
     if (save.step < STEPS.length) return { outcome: "completed" };
     return this.#saved(save.snapshot);
@@ -124,6 +137,11 @@ export class SnapshotStore {
   #nextRemoval(): DiskOperation | null {
     const file = this.#removals.shift();
     return file === undefined ? null : { kind: "remove", id: this.#nextOperationId(), file };
+  }
+
+  #nextSync(): DiskOperation | null {
+    if (this.#forgotten !== "syncWanted") return null;
+    return { kind: "syncDirectory", id: this.#nextOperationId() };
   }
 
   #nextStep(): DiskOperation | null {
