@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
+import { NO_BYTES } from "../../base/bytes.ts";
 import { index, leaderEpoch, nodeId, offset, term } from "../../base/ids.ts";
+import { encodeConfChange } from "../../raft/index.ts";
 import { freshWal, WalWriter } from "../../wal/index.ts";
 import type { WalRecord } from "../../wal/index.ts";
 import { PlainDisk } from "../../wal/testing/plainDisk.ts";
@@ -70,4 +72,28 @@ test("a member of a cluster does not start from a standalone node's disk", () =>
   expect(startedOn([{ kind: "entry", entryType: "EntryNormal", ...entry }]).stopped).toContain(
     "The disk belongs to a standalone node, but this is a member of a cluster.",
   );
+});
+
+test("a membership change is committed if the log has a later one, although a torn write lost the commit index", () => {
+  const changes = [4, 5].map((node, at): WalRecord => {
+    const change = {
+      id: 0,
+      type: "ConfChangeAddNode",
+      nodeId: nodeId(node),
+      context: NO_BYTES,
+    } as const;
+    const { type: entryType, data } = encodeConfChange(change);
+    return {
+      kind: "entry",
+      group: 0,
+      term: term(1),
+      index: index(at + 1),
+      entryType,
+      data,
+      context: null,
+    };
+  });
+  const hardState = { group: 0, term: term(1), vote: nodeId(2), commit: index(0) };
+  const broker = startedOn([{ kind: "hardState", ...hardState }, ...changes]);
+  expect(broker.raft?.status().confState.voters).toEqual([1, 2, 3, 4]);
 });

@@ -1,9 +1,9 @@
 import { required, unreachable } from "../../base/assert.ts";
 import { NO_INDEX, NO_NODE, NO_TERM } from "../../base/ids.ts";
-import type { Offset } from "../../base/ids.ts";
+import type { Index, Offset } from "../../base/ids.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
-import { confStateOf } from "../../raft/index.ts";
+import { confStateOf, NO_LIMIT_BYTES } from "../../raft/index.ts";
 import type { MemoryStorage, SnapshotMetadata } from "../../raft/index.ts";
 import type { DiskImage } from "../../wal/disk.ts";
 import { findSnapshots } from "../../wal/index.ts";
@@ -147,9 +147,25 @@ function finishGroups(
     );
     if (!result.ok && group === METADATA_GROUP) return result.sentence;
     if (!result.ok) return `Raft group ${group}: ${result.sentence}`;
+    commitEarlierChanges(result.storage);
     groups.set(group, { storage: result.storage, unmarked: result.unmarked });
   }
   return groups;
+}
+
+/**
+ * A leader proposes a membership change only after the previous one is committed. If a torn write lost that
+ * commit index, the node would be two configurations behind, and could win an election among former voters.
+ */
+function commitEarlierChanges(storage: MemoryStorage): void {
+  const { hardState } = storage.initialState();
+  if (hardState === null) return;
+  const from = Math.max(hardState.commit + 1, storage.firstIndex()) as Index;
+  if (from >= storage.lastIndex()) return;
+  const entries = storage.entries(from, (storage.lastIndex() + 1) as Index, NO_LIMIT_BYTES);
+  if (typeof entries === "string") return;
+  const commit = entries.filter(({ type }) => type !== "EntryNormal").at(-2)?.index;
+  if (commit !== undefined) storage.setHardState({ ...hardState, commit });
 }
 
 function groupOf(recovering: Map<number, RecoveredGroup>, group: number): RecoveredGroup {
