@@ -137,6 +137,11 @@ export type PeerMessage = { readonly stamp?: DiskStamp } & (
       readonly toGeneration: number;
       /** The end of the sender's partition log, so that the leader can skip earlier records. */
       readonly logEndOffset?: Offset;
+      /**
+       * How often reassignments have added the sender's replica; absent if never. `toGeneration` includes the
+       * receiver's count.
+       */
+      readonly joins?: number;
     }
   | {
       readonly kind: "request";

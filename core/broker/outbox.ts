@@ -69,6 +69,7 @@ export class Outbox {
     message: Message,
     toGeneration: number,
     logEndOffset: Offset = offset(0),
+    joins = 0,
   ): void {
     const { generation } = this;
     this.#send(message.to, {
@@ -78,6 +79,7 @@ export class Outbox {
       generation,
       toGeneration,
       logEndOffset,
+      ...(joins > 0 && { joins }),
     });
   }
 

@@ -10,9 +10,10 @@ import {
   deleteRecords,
   reportPartitionLeader,
   setPartitionLeader,
+  transferLeadership,
   updateIsr,
 } from "./partitionCommands.ts";
-import { completeReassignment, reassignPartition } from "./reassignment.ts";
+import { completeReassignment, prepareVoters, reassignPartition } from "./reassignment.ts";
 import { alterTopic, createPartitions, createTopic, deleteTopic } from "./topicCommands.ts";
 
 /**
@@ -68,6 +69,8 @@ const APPLIERS: {
   setPartitionLeader,
   updateIsr,
   reassignPartition,
+  prepareVoters,
+  transferLeadership,
   completeReassignment,
   reportPartitionLeader,
   deleteRecords,

@@ -1,5 +1,5 @@
 import type { LeaderEpoch, NodeId, Offset, PartitionEpoch } from "../base/ids.ts";
-import type { GroupHash } from "./command.ts";
+import type { GroupHash, PartitionTarget, SeenEpochs } from "./command.ts";
 import type { OtherOptions } from "./otherOptionChanges.ts";
 import type { TopicConfig } from "./topicOptions.ts";
 
@@ -93,7 +93,21 @@ export interface PartitionMetadata {
   readonly forcedEpoch?: LeaderEpoch;
   /** In "raft" mode, the replicas on removed nodes that are known to have left the group. */
   readonly departed?: readonly NodeId[];
+  /** In "raft" mode, the group's first members. Absent until a reassignment changes `replicas`. */
+  readonly founders?: readonly Founder[];
+  /** In "raft" mode, how often reassignments have added each node, including nodes that have left again. */
+  readonly joins?: readonly { readonly node: NodeId; readonly count: number }[];
+  /**
+   * In "raft" mode, the targets to which the group may have switched during this reassignment, oldest first.
+   * Their replicas stay until it completes, even if it is canceled.
+   */
+  readonly preparedVoters?: readonly (readonly NodeId[])[];
+  /** In "raft" mode, the replica to which the current leader should transfer its leadership. */
+  readonly transferee?: NodeId;
 }
+
+/** A disk with which a partition's Raft group was created. */
+export type Founder = Pick<NodeMetadata, "node" | "generation">;
 
 /** "orders-1" for partition 1 of topic "orders", as Kafka prints it. */
 export type PartitionKey = string & { readonly __partitionKey?: never };
@@ -101,6 +115,12 @@ export type PartitionKey = string & { readonly __partitionKey?: never };
 /** The key of a partition in `ClusterMetadata.partitions`, such as "orders-0". */
 export function partitionKey(topic: string, partition: number): PartitionKey {
   return `${topic}-${partition}`;
+}
+
+/** The epochs that a command expects; it has no effect if they have changed (KIP-497). */
+export function seenEpochs(of: PartitionMetadata): PartitionTarget & SeenEpochs {
+  const { topic, partition, leaderEpoch, partitionEpoch } = of;
+  return { topic, partition, leaderEpoch, partitionEpoch };
 }
 
 /** Returns the replicas that a partition will have once its reassignment completes. */
@@ -115,8 +135,10 @@ export function originOf({ replicas, addingReplicas }: PartitionMetadata): reado
 }
 
 /** Whether a reassignment is still adding or removing replicas. */
-export function isReassigning({ addingReplicas, removingReplicas }: PartitionMetadata): boolean {
-  return addingReplicas.length + removingReplicas.length > 0;
+export function isReassigning(of: PartitionMetadata): boolean {
+  return (
+    of.addingReplicas.length + of.removingReplicas.length > 0 || of.preparedVoters !== undefined
+  );
 }
 
 /** As in Kafka, partition 0 determines the replication factor of a topic and of its new partitions. */
@@ -140,7 +162,7 @@ export function servedPartitionCount(state: ClusterMetadata, of: TopicMetadata):
 
 /** Whether a new partition's Raft group is about to report its first leader. */
 export function isElectingFirstLeader(state: ClusterMetadata, of: PartitionMetadata): boolean {
-  return of.group > 0 && of.leaderEpoch === 0 && isMajorityAlive(state, of.replicas);
+  return of.group > 0 && of.leaderEpoch === 0 && isMajorityAlive(state, originOf(of));
 }
 
 /** Whether more than half of `nodes` pass `isAlive`. False for an empty list. */

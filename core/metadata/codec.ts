@@ -191,6 +191,12 @@ const READERS: Readers = {
     replicas: fields.nodes("replicas"),
     ...epochFields(fields),
   }),
+  prepareVoters: (fields) => ({ ...partitionFields(fields), ...epochFields(fields) }),
+  transferLeadership: (fields) => ({
+    ...partitionFields(fields),
+    leader: fields.node("leader"),
+    ...epochFields(fields),
+  }),
   completeReassignment: (fields) => ({
     ...partitionFields(fields),
     ...epochFields(fields),

@@ -196,8 +196,22 @@ export interface ReassignPartition extends PartitionTarget, SeenEpochs {
 }
 
 /**
+ * Allows a Raft group to make the target of its reassignment its voters. Until then the new replicas are
+ * learners, so a cancellation can remove them without the group's quorum.
+ */
+export interface PrepareVoters extends PartitionTarget, SeenEpochs {
+  readonly kind: "prepareVoters";
+}
+
+/** Requests that the leader of a Raft group transfer its leadership. The next election ends the request. */
+export interface TransferLeadership extends PartitionTarget, SeenEpochs {
+  readonly kind: "transferLeadership";
+  readonly leader: NodeId;
+}
+
+/**
  * Completes a reassignment once the new replicas are in sync: removes the old replicas and, if the leader was
- * one of them, elects a new leader.
+ * one of them, elects a new leader. In "raft" mode, the leader proposes it once they have left the group.
  */
 export interface CompleteReassignment extends PartitionTarget, SeenEpochs {
   readonly kind: "completeReassignment";
@@ -258,6 +272,8 @@ export type MetadataCommand =
   | SetPartitionLeader
   | UpdateIsr
   | ReassignPartition
+  | PrepareVoters
+  | TransferLeadership
   | CompleteReassignment
   | ReportPartitionLeader
   | DeleteRecords

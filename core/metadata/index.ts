@@ -32,6 +32,7 @@ export {
 } from "./clusterMetadata.ts";
 export type {
   ClusterMetadata,
+  Founder,
   NodeMetadata,
   PartitionKey,
   PartitionMetadata,
@@ -54,12 +55,14 @@ export type {
   FenceBroker,
   GroupHash,
   MetadataCommand,
+  PrepareVoters,
   ReassignPartition,
   RegisterBroker,
   RemoveNode,
   ReportPartitionLeader,
   SetPartitionLeader,
   UnfenceBroker,
+  TransferLeadership,
   UpdateIsr,
 } from "./command.ts";
 export type { CommandApplied } from "./commandApplied.ts";

@@ -105,6 +105,11 @@ function writePartition(writer: ByteWriter, partition: PartitionMetadata): void 
   if (partition.logStartOffset !== undefined) writer.i64(partition.logStartOffset);
   if (partition.forcedEpoch !== undefined) writeText(writer, `forced=${partition.forcedEpoch}`);
   if (partition.departed !== undefined) writeNodes(writer, partition.departed);
+  const { founders = [], joins = [], preparedVoters = [], transferee } = partition;
+  for (const { node, generation } of founders) writeText(writer, `founder=${node}.${generation}`);
+  for (const { node, count } of joins) writeText(writer, `joins=${node}.${count}`);
+  for (const voters of preparedVoters) writeText(writer, `prepared=${voters.join()}`);
+  if (transferee !== undefined) writeText(writer, `transferee=${transferee}`);
 }
 
 /** Omits `grownFrom`, for the same reason. */

@@ -7,9 +7,11 @@ import type {
   AssignPartition,
   CompleteReassignment,
   DeleteRecords,
+  PrepareVoters,
   ReassignPartition,
   ReportPartitionLeader,
   SetPartitionLeader,
+  TransferLeadership,
   UpdateIsr,
 } from "./command.ts";
 import { changed, isCountFrom, noOp } from "./commandApplied.ts";
@@ -117,7 +119,7 @@ function isrProblem(
 
 /**
  * The Raft group has already elected the leader, so any later term is accepted. A leader also reports again
- * within its term when a node with a replaced disk becomes a voter.
+ * within its term when the voters change.
  */
 export function reportPartitionLeader(
   state: ClusterMetadata,
@@ -134,6 +136,8 @@ export function reportPartitionLeader(
       `partition epoch is ${current.partitionEpoch}, not ${command.partitionEpoch}`,
     );
   }
+  if (current.founders !== undefined && command.partitionEpoch === undefined)
+    return noOp(state, `the report predates a reassignment of ${key}`);
   const isr = current.replicas.filter(
     (replica) => isMember(state, replica) && (command.isr?.includes(replica) ?? true),
   );
@@ -145,13 +149,27 @@ export function reportPartitionLeader(
   }
   if (!isr.includes(leader)) return noOp(state, `node ${leader} is not a replica of ${key}`);
   const partitionEpoch = (current.partitionEpoch + 1) as PartitionEpoch;
+  const { transferee: _, ...elected } = current;
   return changePartition(state, key, {
-    ...current,
+    ...(isSameLeader ? current : elected),
     leader,
     leaderEpoch,
     isr,
     partitionEpoch,
     ...(departed && { departed }),
+  });
+}
+
+export function transferLeadership(
+  state: ClusterMetadata,
+  command: TransferLeadership,
+): CommandApplied {
+  return changeIfCurrent(state, command, (current, key) => {
+    const { leader } = command;
+    if (current.group === 0) return `${key} is not replicated by a Raft group`;
+    if (leader === current.leader) return `node ${leader} already leads ${key}`;
+    if (!current.isr.includes(leader)) return `node ${leader} is not a voter of ${key}`;
+    return { ...current, transferee: leader };
   });
 }
 
@@ -177,13 +195,22 @@ export function deleteRecords(state: ClusterMetadata, command: DeleteRecords): C
  */
 export function changeIfCurrent(
   state: ClusterMetadata,
-  seen: SetPartitionLeader | UpdateIsr | ReassignPartition | CompleteReassignment,
+  seen:
+    | SetPartitionLeader
+    | UpdateIsr
+    | ReassignPartition
+    | PrepareVoters
+    | TransferLeadership
+    | CompleteReassignment,
   change: (current: PartitionMetadata, key: PartitionKey) => PartitionMetadata | string,
 ): CommandApplied {
   const key = partitionKey(seen.topic, seen.partition);
   const current = state.partitions.get(key);
   if (current === undefined) return noOp(state, `${key} is not assigned`);
-  if (current.group !== 0)
+  // Commands without a topic ID come from releases that could not move a Raft group.
+  const isForIsrMode =
+    seen.kind === "setPartitionLeader" || seen.kind === "updateIsr" || seen.topicId === undefined;
+  if (current.group !== 0 && isForIsrMode)
     return noOp(state, `${key} is replicated by Raft group ${current.group}`);
   if (seen.leaderEpoch !== current.leaderEpoch) {
     return noOp(state, `leader epoch is ${current.leaderEpoch}, not ${seen.leaderEpoch}`);

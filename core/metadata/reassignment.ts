@@ -2,9 +2,10 @@ import { NO_NODE } from "../base/ids.ts";
 import type { LeaderEpoch, NodeId } from "../base/ids.ts";
 import { isAlive, isReassigning, originOf, targetOf } from "./clusterMetadata.ts";
 import type { ClusterMetadata, PartitionKey, PartitionMetadata } from "./clusterMetadata.ts";
-import type { CompleteReassignment, ReassignPartition } from "./command.ts";
+import type { CompleteReassignment, PrepareVoters, ReassignPartition } from "./command.ts";
 import type { CommandApplied } from "./commandApplied.ts";
 import { changeIfCurrent } from "./partitionCommands.ts";
+import { foundersOf, isPrepared, joinsOf } from "./raftGroup.ts";
 import { replicasProblem } from "./topicCommands.ts";
 
 /**
@@ -24,12 +25,38 @@ export function reassignPartition(
     // Original replicas need not be members, so that a reassignment can always be canceled.
     const problem = replicasProblem(state, key, target, replicationFactor, origin);
     if (problem !== null) return problem;
-    const removingReplicas = without(origin, target);
     const replicas = replicasDuringMove(current, target);
+    const removingReplicas = without(replicas, target);
     if (target.join() === targetOf(current).join())
       return `${key} is already assigned to these replicas`;
-    const addingReplicas = without(target, origin);
-    return moved(state, key, { ...current, addingReplicas, removingReplicas }, replicas);
+    const addingReplicas = without(replicas, origin);
+    const moving = current.group === 0 ? current : withNewMembers(state, current, replicas);
+    return moved(state, key, { ...moving, addingReplicas, removingReplicas }, replicas);
+  });
+}
+
+/** Counts each added replica's join, which gives it a member ID that the Raft group has never used. */
+function withNewMembers(
+  state: ClusterMetadata,
+  current: PartitionMetadata,
+  replicas: readonly NodeId[],
+): PartitionMetadata {
+  // The preferred leader may have changed, so a requested transfer ends.
+  const { transferee: _, joins: earlier = [], ...kept } = current;
+  const added = without(replicas, current.replicas);
+  const joins = [
+    ...earlier.filter(({ node }) => !added.includes(node)),
+    ...added.map((node) => ({ node, count: joinsOf(current, node) + 1 })),
+  ];
+  return { ...kept, founders: foundersOf(state, current), joins };
+}
+
+export function prepareVoters(state: ClusterMetadata, command: PrepareVoters): CommandApplied {
+  return changeIfCurrent(state, command, (current, key) => {
+    if (current.group === 0) return `${key} is not replicated by a Raft group`;
+    if (!isReassigning(current)) return `${key} is not being reassigned`;
+    if (isPrepared(current)) return `the new voters of ${key} are already prepared`;
+    return { ...current, preparedVoters: [...(current.preparedVoters ?? []), targetOf(current)] };
   });
 }
 
@@ -66,7 +93,8 @@ export function replicasDuringMove(
   current: PartitionMetadata,
   target: readonly NodeId[],
 ): readonly NodeId[] {
-  return [...target, ...without(originOf(current), target)];
+  const needed = new Set([originOf(current), ...(current.preparedVoters ?? [])].flat());
+  return [...target, ...without([...needed], target)];
 }
 
 /** Removes the replicas that are not in the target. */
@@ -77,11 +105,16 @@ export function completeReassignment(
   return changeIfCurrent(state, command, (current, key) => {
     const { addingReplicas, isr } = current;
     if (!isReassigning(current)) return `${key} is not being reassigned`;
-    const [behind] = without(addingReplicas, isr);
-    if (behind !== undefined) return `node ${behind} is not in the ISR of ${key} yet`;
-    if (!isReassigned(state, current)) return `too few replicas would be in the ISR of ${key}`;
     const target = targetOf(current);
-    return moved(state, key, { ...current, addingReplicas: [], removingReplicas: [] }, target);
+    if (current.group === 0) {
+      const [behind] = without(addingReplicas, isr);
+      if (behind !== undefined) return `node ${behind} is not in the ISR of ${key} yet`;
+      if (!isReassigned(state, current)) return `too few replicas would be in the ISR of ${key}`;
+    } else if (!isPrepared(current) || without(isr, target).length > 0) {
+      return `the Raft group of ${key} has not changed its voters yet`;
+    }
+    const { preparedVoters: _, ...kept } = current;
+    return moved(state, key, { ...kept, addingReplicas: [], removingReplicas: [] }, target);
   });
 }
 
@@ -97,6 +130,11 @@ function moved(
 ): PartitionMetadata | string {
   const isr = replicas.filter((replica) => current.isr.includes(replica));
   if (isr.length === 0) return `no remaining replica of ${key} is in sync`;
+  if (current.group !== 0) {
+    // Only the group elects a leader, and its term is the leader epoch.
+    if (isr.includes(current.leader)) return { ...current, replicas, isr };
+    return `node ${current.leader} still leads ${key}`;
+  }
   const stays = current.leader === NO_NODE || isr.includes(current.leader);
   const leader = stays ? current.leader : isr.find((node) => isAlive(state, node));
   if (leader === undefined) return `no live replica would be left to lead ${key}`;

@@ -162,7 +162,11 @@ function checkPartition(
   if (replicas.slice(target.length).join() !== removingReplicas.join()) {
     fields.reject("removingReplicas", "must match the end of the replica list");
   }
-  if (!isSubsequence(addingReplicas, target)) {
+  const prepared = moving.preparedVoters?.flat() ?? [];
+  if (!prepared.every((node) => replicas.includes(node)))
+    fields.reject("preparedVoters", "must be among the replicas");
+  const wanted = replicas.filter((node) => target.includes(node) || prepared.includes(node));
+  if (!isSubsequence(addingReplicas, wanted)) {
     fields.reject("addingReplicas", "must be among the target replicas");
   }
   const isRaft = known.config.replicationMode === "raft";
@@ -240,5 +244,19 @@ function readPartition(fields: Fields): PartitionMetadata {
     ...fields.optionalInteger("uncleanEpoch", (value) => value as LeaderEpoch),
     ...fields.optionalInteger("forcedEpoch", (value) => value as LeaderEpoch),
     ...fields.optionalNodes("departed"),
+    ...(fields.has("founders") && {
+      founders: fields
+        .inners("founders")
+        .map((one) => ({ node: one.node("node"), generation: one.integer("generation") })),
+    }),
+    ...(fields.has("joins") && {
+      joins: fields
+        .inners("joins")
+        .map((one) => ({ node: one.node("node"), count: one.integer("count") })),
+    }),
+    ...(fields.has("preparedVoters") && {
+      preparedVoters: fields.nodeLists("preparedVoters") ?? [],
+    }),
+    ...fields.optionalInteger("transferee", (value) => value as NodeId),
   };
 }

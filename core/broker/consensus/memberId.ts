@@ -4,10 +4,10 @@ import type { NodeId } from "../../base/ids.ts";
 const GENERATION_UNIT = 2 ** 32;
 
 /**
- * A node's ID in a partition's Raft group. It equals the node ID for the first disk and changes whenever the
- * disk is replaced, because the node has then lost its votes and acknowledgments (KIP-853 uses directory IDs
- * for this). Messages from the old disk are thus never attributed to the new one, regardless of the order in
- * which nodes learn of the replacement.
+ * A node's ID in a partition's Raft group. Its generation grows whenever the disk is replaced or a
+ * reassignment adds the replica, because the node then has none of its earlier votes and acknowledgments
+ * (KIP-853 uses directory IDs for this). Messages from the old member are thus never attributed to the new one,
+ * regardless of the order in which nodes learn of the change.
  */
 export function memberId(node: NodeId, generation: number): NodeId {
   return (node + generation * GENERATION_UNIT) as NodeId;

@@ -322,18 +322,22 @@ export class ReadyLoop {
     this.#observer?.after({ kind: "tick" });
   }
 
-  /** Transfers leadership to the most up-to-date active voter, for example when this node's disk is full. */
-  transferLeadership(): void {
-    if (this.raft.role !== "leader") return;
+  /** Transfers leadership, by default to the most up-to-date active voter. */
+  transferLeadership(to: NodeId | undefined = this.#bestSuccessor()): void {
+    if (to === undefined) return;
+    this.raft.transferLeader(to);
+    this.#observer?.after({ kind: "tick" });
+  }
+
+  #bestSuccessor(): NodeId | undefined {
+    if (this.raft.role !== "leader") return undefined;
     const { progress } = this.raft.status();
     let to: ProgressStatus | null = null;
     for (const one of progress) {
       if (one.id === this.raft.id || one.learner || !one.recentActive) continue;
       if (to === null || one.match > to.match) to = one;
     }
-    if (to === null) return;
-    this.raft.transferLeader(to.id);
-    this.#observer?.after({ kind: "tick" });
+    return to?.id;
   }
 
   timeOut(): void {

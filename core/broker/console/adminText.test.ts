@@ -4,7 +4,8 @@ import { NO_NODE, index, nodeId } from "../../base/ids.ts";
 import { DEFAULT_TOPIC_CONFIG } from "../../metadata/index.ts";
 import type { ClusterMetadata } from "../../metadata/index.ts";
 import { confStateOf } from "../../raft/index.ts";
-import { nextForPartition, seenEpochs } from "../controller/elector.ts";
+import { seenEpochs } from "../../metadata/clusterMetadata.ts";
+import { nextForPartition } from "../controller/elector.ts";
 import { applyAll, fence, nodesOf, withTopic } from "../testing/metadataOf.ts";
 import { adminText } from "./adminText.ts";
 import { parseAdminCommand } from "./commandLine.ts";
@@ -133,6 +134,7 @@ test("all commands describe a cluster with a broker down", () => {
     leader epoch: 0
     partition epoch: 2
     min ISR: 3
+    waiting for: n4 to catch up
 
     replica  role      in sync  alive  moving
     n4       follower  no       yes    coming

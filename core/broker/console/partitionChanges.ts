@@ -14,10 +14,13 @@ import {
   targetOf,
 } from "../../metadata/index.ts";
 import type { ClusterMetadata, PartitionKey, PartitionMetadata } from "../../metadata/index.ts";
+import { seenEpochs } from "../../metadata/clusterMetadata.ts";
+import { hasQuorum } from "../../metadata/majority.ts";
+import { awaitedByMove } from "../../metadata/moveProgress.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import { done, proposing, rejected, waiting } from "../controller/change.ts";
 import type { Change, ChangeStep, Proposal } from "../controller/change.ts";
-import { forcedLeader, preferredLeader, seenEpochs, smallerIsr } from "../controller/elector.ts";
+import { forcedLeader, preferredLeader, smallerIsr } from "../controller/elector.ts";
 import { replicasProblem } from "../controller/manualReplicas.ts";
 import { nodeNames } from "./names.ts";
 import { planRebalance } from "./rebalance.ts";
@@ -35,10 +38,6 @@ export function reassign(
   const of = partitionOf(before, topic, partition);
   if (of === undefined) return () => noPartition(topic, partition);
   const key = partitionKey(topic, partition);
-  if (of.group !== 0) {
-    const message = `${key} is replicated by a Raft group and cannot be reassigned.`;
-    return () => rejected(ErrorCode.INVALID_REQUEST, message);
-  }
   const problem = replicasProblem(before, key, replicas);
   if (problem !== null) return () => rejected(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem);
   const factor = targetOf(of).length;
@@ -67,7 +66,7 @@ export function cancelReassignment(
     return () => rejected(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, `${key} is not being reassigned.`);
   }
   const replicas = originOf(of);
-  if (!replicas.some((node) => of.isr.includes(node))) {
+  if (of.group === 0 && !replicas.some((node) => of.isr.includes(node))) {
     const message = `Canceling would lose records, because no original replica of ${key} is in sync.`;
     return () => rejected(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
   }
@@ -95,7 +94,16 @@ function moveAll(before: ClusterMetadata, moves: readonly Move[]): Change {
     const rows = moves.map(({ of, replicas }) => {
       return [of.topic, of.partition, nodeNames(targetOf(of)), nodeNames(replicas)];
     });
-    const facts = [{ name: "partitions that change", value: moves.length }];
+    const awaited = moves.flatMap(({ of: { topic, partition } }) => {
+      const of = partitionOf(metadata, topic, partition);
+      return (of && awaitedByMove(metadata, of)) ?? [];
+    });
+    const facts = [
+      { name: "partitions that change", value: moves.length },
+      ...(awaited.length > 0
+        ? [{ name: "waiting for", value: [...new Set(awaited)].join("; ") }]
+        : []),
+    ];
     return done(facts, ["topic", "partition", "from", "to"], rows);
   };
 }
@@ -151,22 +159,23 @@ function isrProblem(
 /** Elects the first replica of each partition, in one topic or in all topics. */
 export function electPreferredLeaders(before: ClusterMetadata, topic: string | null): Change {
   if (topic !== null && !before.topics.has(topic)) return () => noTopic(topic);
-  const requested = [...before.partitions].filter(
-    ([, of]) => of.group === 0 && (topic === null || of.topic === topic),
-  );
+  const requested = [...before.partitions].filter(([, of]) => topic === null || of.topic === topic);
   return (metadata) => {
     const proposals: Proposal[] = [];
     const rows: (string | number)[][] = [];
+    let isWaiting = false;
     for (const [key, { leader }] of requested) {
       const of = metadata.partitions.get(key);
       if (of === undefined || !isSameTopic(before, metadata, of.topic)) continue;
       const command = preferredLeader(metadata, of);
-      if (command !== null) proposals.push({ purpose: key, command, basis: of });
+      isWaiting ||= command !== null;
+      if (command !== null && command.leader !== of.transferee)
+        proposals.push({ purpose: key, command, basis: of });
       if (of.leader === of.replicas[0] && of.leader === leader) continue;
       const outcome = of.leader === of.replicas[0] ? "elected" : "not in sync or not alive";
       rows.push([of.topic, of.partition, nodeNames(of.replicas.slice(0, 1)), outcome]);
     }
-    if (proposals.length > 0) return waiting("Some leaders have not been elected yet.", proposals);
+    if (isWaiting) return waiting("Some leaders have not been elected yet.", proposals);
     const elected = rows.filter((row) => row[3] === "elected").length;
     const columns = ["topic", "partition", "preferred leader", "outcome"];
     return done([{ name: "leaders elected", value: elected }], columns, rows);
@@ -203,12 +212,13 @@ function preferredStep(metadata: ClusterMetadata, of: PartitionMetadata): Change
   const command = preferredLeader(metadata, of);
   if (command === null) {
     const message =
-      of.group === 0
+      of.group === 0 || hasQuorum(metadata, of, (node) => isAlive(metadata, node))
         ? `n${preferred}, the preferred leader of ${key}, is not in sync or not alive.`
-        : `${key} is replicated by a Raft group, which elects its own leader.`;
+        : `The Raft group of ${key} has no quorum. Start its replicas.`;
     return rejected(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, message);
   }
-  return proposing(`n${preferred} does not lead ${key} yet.`, key, command, of);
+  const message = `n${preferred} does not lead ${key} yet.`;
+  return of.transferee === preferred ? waiting(message, []) : proposing(message, key, command, of);
 }
 
 /** A Raft group never elects uncleanly: without a majority, it has no leader. */

@@ -17,6 +17,8 @@ import type {
 } from "../../metadata/index.ts";
 import type { ConfState } from "../../raft/index.ts";
 import { otherEntries } from "../../metadata/otherOptions.ts";
+import { hasQuorum, majorityOf } from "../../metadata/majority.ts";
+import { awaitedByMove } from "../../metadata/moveProgress.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { AdminCommand, AdminResponse, AdminResult } from "../../wire/index.ts";
 import { done, rejected } from "../controller/change.ts";
@@ -221,12 +223,14 @@ function partitionInfo(metadata: ClusterMetadata, topic: string, partition: numb
     { name: "partition epoch", value: partitionEpoch },
     { name: "min ISR", value: minIsrOf(metadata, of) },
   ];
+  const awaited = awaitedByMove(metadata, of);
+  if (awaited !== null) facts.push({ name: "waiting for", value: awaited });
   const rows = of.replicas.map((node) => {
     const role = node === leader ? "leader" : "follower";
-    const isMoving = addingReplicas.includes(node)
-      ? "coming"
-      : removingReplicas.includes(node)
-        ? "going"
+    const isMoving = removingReplicas.includes(node)
+      ? "going"
+      : addingReplicas.includes(node)
+        ? "coming"
         : "";
     const isInSync = isr.includes(node) ? "yes" : "no";
     return [nodeNameOrNone(node), role, isInSync, isAlive(metadata, node) ? "yes" : "no", isMoving];
@@ -285,23 +289,24 @@ function ofTopic({ partitions }: ClusterMetadata, topic: string | null): Partiti
 function conditionOf(metadata: ClusterMetadata, of: PartitionMetadata): Condition {
   const { replicas, addingReplicas, group, leader } = of;
   const inSyncCount = inSync(metadata, of).length;
-  const isLed = group === 0 ? leader !== NO_NODE : inSyncCount > replicas.length / 2;
+  const isLed =
+    group === 0 ? leader !== NO_NODE : hasQuorum(metadata, of, (node) => isAlive(metadata, node));
   if (!isLed) return "offline";
-  if (inSyncCount < minIsrOf(metadata, of)) return "under min ISR";
+  if (group === 0 && inSyncCount < minIsrOf(metadata, of)) return "under min ISR";
   if (inSyncCount < replicas.length - addingReplicas.length) return "under-replicated";
   return isReassigning(of) ? "being moved" : "whole";
 }
 
-/** The replicas that count as in sync. A Raft group has no ISR, so these are its live replicas. */
-function inSync(metadata: ClusterMetadata, { group, isr, replicas }: PartitionMetadata) {
-  return group === 0 ? isr : replicas.filter((node) => isAlive(metadata, node));
+/** The replicas that count as in sync. A Raft group has no ISR, so these are its live voters. */
+function inSync(metadata: ClusterMetadata, { group, isr }: PartitionMetadata) {
+  return group === 0 ? isr : isr.filter((node) => isAlive(metadata, node));
 }
 
 /** Capped at the number of replicas (Kafka: effectiveMinIsr). A Raft group needs a quorum instead. */
 function minIsrOf(
   { topics }: ClusterMetadata,
-  { topic, replicas, group }: PartitionMetadata,
+  { topic, replicas, addingReplicas, group }: PartitionMetadata,
 ): number {
-  if (group !== 0) return Math.floor(replicas.length / 2) + 1;
+  if (group !== 0) return majorityOf(replicas.length - addingReplicas.length);
   return Math.min(topics.get(topic)?.config.minInsyncReplicas ?? 1, replicas.length);
 }

@@ -11,7 +11,8 @@ import {
   partitionKey,
 } from "../../metadata/index.ts";
 import type { ClusterMetadata } from "../../metadata/index.ts";
-import { nextForPartition, seenEpochs } from "../controller/elector.ts";
+import { seenEpochs } from "../../metadata/clusterMetadata.ts";
+import { nextForPartition } from "../controller/elector.ts";
 import { applyAll, fence, nodesOf, withTopic } from "../testing/metadataOf.ts";
 import { planRebalance } from "./rebalance.ts";
 
@@ -164,7 +165,7 @@ test("replicas on a removed node move to other nodes if enough of them remain", 
   expect(planRebalance(gone)).toEqual([]);
 });
 
-test("partitions with a Raft group do not move", () => {
+test("partitions with a Raft group move too", () => {
   const raft = withTopic(nodesOf(2), "r", 3, 1, { replicationMode: "raft" });
   const grown = applyAll(raft, {
     kind: "addNode",
@@ -172,5 +173,5 @@ test("partitions with a Raft group do not move", () => {
     address: "n3:9092",
     generation: 0,
   });
-  expect(planRebalance(grown)).toEqual([]);
+  expect(planRebalance(grown).map(({ replicas }) => replicas)).toEqual([[3]]);
 });

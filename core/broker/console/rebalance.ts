@@ -14,14 +14,10 @@ export interface Move {
  * change. It first replaces replicas on removed nodes. It then moves replicas from the most to the least
  * loaded nodes until the counts differ by at most one, unless a partition would span fewer racks. Finally, it
  * balances the preferred leaders among the existing replicas, which copies nothing. Fenced nodes receive no
- * replicas, and partitions in "raft" mode are never moved.
+ * replicas.
  */
 export function planRebalance(metadata: ClusterMetadata): Move[] {
-  const spread = new Map(
-    [...metadata.partitions.values()]
-      .filter(({ group }) => group === 0)
-      .map((of) => [of, [...targetOf(of)]]),
-  );
+  const spread = new Map([...metadata.partitions.values()].map((of) => [of, [...targetOf(of)]]));
   const alive = aliveIds(metadata);
   const loads = new Map(alive.map((node) => [node, 0]));
   for (const of of metadata.partitions.values()) {
@@ -66,8 +62,7 @@ type Stuck = Map<string, readonly [from: NodeId, to: NodeId]>;
 
 /**
  * Moves one replica from the most loaded node to the least loaded one. The source has more partitions than
- * the target, so at least one can move, unless every candidate is in "raft" mode or would then span fewer
- * racks.
+ * the target, so at least one can move, unless every candidate would then span fewer racks.
  */
 function moveOne(
   metadata: ClusterMetadata,

@@ -499,12 +499,12 @@ describe("an administrator", () => {
     ).toMatchObject({ errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION });
   });
 
-  test("cannot reassign a partition with a Raft group", () => {
+  test("can reassign a partition with a Raft group", () => {
     const cluster = bootedControllers();
     cluster.createTopics(1, request("t", 1, 3, { "replication.mode": "raft" }));
     const replicas = [3, 2, 1].map(nodeId);
     const command = { kind: "reassign", topic: "t", partition: 0, replicas } as const;
-    expect(administer(cluster, command).errorCode).toBe(ErrorCode.INVALID_REQUEST);
+    expect(administer(cluster, command).errorCode).toBe(ErrorCode.NONE);
   });
 
   test("can remove replicas from an ISR, and is given the reason if that is not possible", () => {

@@ -291,11 +291,14 @@ export class Controller {
     if (metadata === this.#seenBalanced) return;
     let isBalanced = true;
     for (const of of metadata.partitions.values()) {
+      // Stored runs depend on a Raft group keeping the leader that it has elected.
+      if (of.group !== 0 && config.strictConfigs !== true) continue;
       const command = preferredLeader(metadata, of);
-      if (command === null) continue;
+      if (command === null || command.leader === of.transferee) continue;
       isBalanced = false;
       const isProposed = this.#propose(partitionKey(of.topic, of.partition), command, of);
-      if (isProposed) this.#context.out.event(leaderProposed(of.leader, command, "preferred"));
+      if (isProposed && command.kind === "setPartitionLeader")
+        this.#context.out.event(leaderProposed(of.leader, command, "preferred"));
     }
     if (isBalanced) this.#seenBalanced = metadata;
   }

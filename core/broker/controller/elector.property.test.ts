@@ -4,7 +4,8 @@ import { NO_NODE, nodeId } from "../../base/ids.ts";
 import { applyCommand, isAlive, partitionKey } from "../../metadata/index.ts";
 import type { ClusterMetadata, MetadataCommand, PartitionMetadata } from "../../metadata/index.ts";
 import { nodesOf, withTopic } from "../testing/metadataOf.ts";
-import { nextForPartition, preferredLeader, seenEpochs } from "./elector.ts";
+import { seenEpochs } from "../../metadata/clusterMetadata.ts";
+import { nextForPartition, preferredLeader } from "./elector.ts";
 
 const NODES = [1, 2, 3, 4].map(nodeId);
 const TOPICS = ["clean", "unclean", "raft"];

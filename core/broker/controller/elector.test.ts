@@ -2,7 +2,8 @@ import { describe, expect, test } from "vitest";
 import { NO_NODE, nodeId } from "../../base/ids.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../metadata/index.ts";
 import { applyAll, fence, nodesOf, withTopic } from "../testing/metadataOf.ts";
-import { nextForPartition, preferredLeader, seenEpochs } from "./elector.ts";
+import { seenEpochs } from "../../metadata/clusterMetadata.ts";
+import { nextForPartition, preferredLeader } from "./elector.ts";
 
 function partition(metadata: ClusterMetadata): PartitionMetadata {
   return metadata.partitions.get("t-0")!;
@@ -70,10 +71,13 @@ describe("the elector", () => {
     expect(next(returned)).toMatchObject({ leader: 2, unclean: true });
   });
 
-  test("ignores partitions with a Raft group", () => {
+  test("elects no leader for a Raft group, but requests a transfer", () => {
     const raft = withTopic(nodesOf(3), "t", 1, 3, { replicationMode: "raft" });
     expect(next(fence(raft, 1))).toBe(null);
-    expect(preferredLeader(raft, { ...partition(raft), leader: nodeId(2) })).toBe(null);
+    expect(preferredLeader(raft, { ...partition(raft), leader: nodeId(2) })).toMatchObject({
+      kind: "transferLeadership",
+      leader: 1,
+    });
   });
 
   test("completes a reassignment when all target replicas are in sync", () => {

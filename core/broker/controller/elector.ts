@@ -1,14 +1,17 @@
 import { required } from "../../base/assert.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
+import { seenEpochs } from "../../metadata/clusterMetadata.ts";
 import { isAlive, isReassigned } from "../../metadata/index.ts";
 import type {
   ClusterMetadata,
   CompleteReassignment,
   PartitionMetadata,
   SetPartitionLeader,
+  TransferLeadership,
   UpdateIsr,
 } from "../../metadata/index.ts";
+import { hasQuorum } from "../../metadata/majority.ts";
 
 /**
  * The next change that a partition in "isr" mode needs, or null. The result depends only on the committed
@@ -27,11 +30,13 @@ export function nextForPartition(
 export function preferredLeader(
   metadata: ClusterMetadata,
   of: PartitionMetadata,
-): SetPartitionLeader | null {
+): SetPartitionLeader | TransferLeadership | null {
   const preferred = of.replicas[0];
-  if (of.group !== 0 || preferred === undefined || preferred === of.leader) return null;
+  if (preferred === undefined || preferred === of.leader) return null;
   if (!of.isr.includes(preferred) || !isAlive(metadata, preferred)) return null;
-  return leadBy(of, preferred, false);
+  if (of.group === 0) return leadBy(of, preferred, false);
+  if (!hasQuorum(metadata, of, (node) => isAlive(metadata, node))) return null;
+  return { kind: "transferLeadership", ...seenEpochs(of), leader: preferred };
 }
 
 /** Elects any live replica of an offline partition, whether or not its topic allows unclean elections. */
@@ -112,10 +117,4 @@ function finishedReassignment(
   of: PartitionMetadata,
 ): CompleteReassignment | null {
   return isReassigned(metadata, of) ? { kind: "completeReassignment", ...seenEpochs(of) } : null;
-}
-
-/** The epochs that a command expects; it has no effect if they have changed (KIP-497). */
-export function seenEpochs(of: PartitionMetadata) {
-  const { topic, partition, leaderEpoch, partitionEpoch } = of;
-  return { topic, partition, leaderEpoch, partitionEpoch };
 }

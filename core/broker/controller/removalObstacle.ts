@@ -21,12 +21,16 @@ export function lostMajority(
     { name: "the metadata group", voters: metadataVoters, current: metadataVoters, otherFixes: [] },
     ...[...metadata.partitions]
       .filter(([, { group, replicas }]) => group !== 0 && replicas.includes(node))
-      .map(([key, of]) => ({
-        name: `the Raft group of ${key}`,
-        voters: possibleVoters(metadata, of),
-        current: of.isr,
-        otherFixes: waysToGiveUp(metadata, of),
-      })),
+      .flatMap(([key, of]) =>
+        possibleVoters(metadata, of)
+          .filter((voters) => voters.includes(node))
+          .map((voters) => ({
+            name: `the Raft group of ${key}`,
+            voters,
+            current: of.isr.filter((id) => voters.includes(id)),
+            otherFixes: waysToGiveUp(metadata, of),
+          })),
+      ),
   ];
   for (const { name, voters, current, otherFixes } of groups) {
     const live = current.filter((id) => remains(id) && isAlive(id));

@@ -1,23 +1,27 @@
 import { NO_BYTES } from "../../base/bytes.ts";
 import { leaderEpoch, NO_INDEX, NO_NODE } from "../../base/ids.ts";
 import type { Index, NodeId, Term } from "../../base/ids.ts";
-import { isAlive, isMember } from "../../metadata/index.ts";
+import { seenEpochs } from "../../metadata/clusterMetadata.ts";
+import { isAlive, isMember, isReassigning } from "../../metadata/index.ts";
 import type {
   ClusterMetadata,
+  MetadataCommand,
   PartitionKey,
   PartitionMetadata,
   ReportPartitionLeader,
 } from "../../metadata/index.ts";
-import { majorityOf, possibleVoters } from "../../metadata/majority.ts";
-import type { ConfChangeSingle, RawNode } from "../../raft/index.ts";
+import { hasQuorum, possibleVoters } from "../../metadata/majority.ts";
+import type { RawNode } from "../../raft/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { CurrentLeader } from "../../wire/index.ts";
 import type { GroupReads } from "../consensus/groupReads.ts";
+import type { BrokerConfig } from "../config.ts";
 import type { OpenReady } from "../consensus/openReady.ts";
 import type { ReadyLoop } from "../consensus/readyLoop.ts";
 import type { Snapshots } from "../consensus/snapshots.ts";
 import { decodePartitionSnapshot } from "../storage/partitionSnapshot.ts";
-import { memberId, nodeOfMember } from "../consensus/memberId.ts";
+import { nodeOfMember } from "../consensus/memberId.ts";
+import { isObsolete, nextStep } from "./membershipPlan.ts";
 import type { MemberSnapshots } from "./memberSnapshots.ts";
 import type { PartitionState, RaftProposal } from "./partitionState.ts";
 import { batchEntry } from "./producerEntries.ts";
@@ -47,10 +51,15 @@ export class PartitionGroup {
   campaignTicks = 0;
   /** False if the group's membership may differ from what the metadata specifies. */
   areMembersCurrent = false;
-  /** When this node last reported its leadership to the metadata. */
+  /** When this node last proposed a metadata command as the leader. */
   reportedAtUs = Number.NEGATIVE_INFINITY;
   /** When a membership change was last proposed. */
   #changedAtUs = Number.NEGATIVE_INFINITY;
+  /** The earliest time for this leader's next transfer; null until one is needed. */
+  #transferAtUs: number | null = null;
+  /** See `LeaderState.recentCommit`. */
+  #recent = { commit: NO_INDEX, atUs: Number.NEGATIVE_INFINITY };
+  #earlierVoters: readonly NodeId[] = [];
   #leader: NodeId = NO_NODE;
   #term: Term;
   /** The index of the last snapshot that was used to release segments. */
@@ -123,6 +132,8 @@ export class PartitionGroup {
     // Proposals of an earlier term can no longer be acknowledged here.
     this.state.leadershipLost(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     this.areMembersCurrent = false;
+    this.#transferAtUs = null;
+    this.#earlierVoters = [];
     this.reportedAtUs = Number.NEGATIVE_INFINITY;
     return { leaderId: nodeOfMember(lead), leaderEpoch: leaderEpoch(term) };
   }
@@ -147,73 +158,77 @@ export class PartitionGroup {
     const known = metadata.partitions.get(this.key);
     if (known === undefined || known.leaderEpoch > this.raft.term) return null;
     const { topic, partition, replicas, partitionEpoch } = known;
-    const { voters, learners } = this.loop.confState;
-    const isr = replicas.filter(
-      (node) => isMember(metadata, node) && voters.includes(this.#memberOn(node, metadata)),
-    );
-    const present = [...voters, ...learners].map(nodeOfMember);
+    const { voters, votersOutgoing, learners } = this.loop.confState;
+    // A leader that is leaving stays in the ISR until it has handed over.
+    const current = [...voters, ...votersOutgoing, this.raft.id]
+      .filter((id) => !isObsolete(metadata, known, id))
+      .map(nodeOfMember);
+    const isr = replicas.filter((node) => isMember(metadata, node) && current.includes(node));
+    const present = [...voters, ...votersOutgoing, ...learners].map(nodeOfMember);
     const departed = replicas.filter(
       (node) => metadata.nodes.get(node)?.state === "removed" && !present.includes(node),
     );
-    const counted = possibleVoters(metadata, known);
+    const counted = possibleVoters(metadata, known).flat();
     // A departure needs its own entry only once the controller could miss a majority because of it.
     const isMiscounted =
       departed.some((node) => counted.includes(node)) &&
-      isr.filter((node) => isAlive(metadata, node)).length < majorityOf(counted.length);
+      !hasQuorum(metadata, known, (node) => isr.includes(node) && isAlive(metadata, node));
     const epoch = leaderEpoch(this.raft.term);
     if (known.leaderEpoch === epoch && isr.join() === known.isr.join() && !isMiscounted)
       return null;
     const place = { topic, partition, leader: nodeOfMember(this.raft.id), leaderEpoch: epoch };
-    const members = isr.length < replicas.length && { isr, departed, partitionEpoch };
+    const isImplied = isr.length === replicas.length && known.founders === undefined;
+    const members = !isImplied && { isr, departed, partitionEpoch };
     return { kind: "reportPartitionLeader", ...place, ...members };
   }
 
   /**
-   * Proposes the next membership change that brings the group in line with the replicas' current disks. Each
-   * step is derived from the committed state, so a new leader picks up where the previous one left off.
+   * Takes the next step that brings the group's members and leader in line with the metadata. Returns the
+   * command to propose if that step is one of the metadata log.
    */
-  changeMembers(metadata: ClusterMetadata, nowUs: number, retryUs: number): void {
-    const step = this.#nextStep(metadata);
-    this.areMembersCurrent = step === "none";
-    if (typeof step === "string" || nowUs - this.#changedAtUs < retryUs) return;
-    const { applied, pendingConfIndex } = this.raft.status();
-    if (pendingConfIndex > applied) return;
-    this.loop.proposeConfChange({ transition: "auto", changes: [step], context: NO_BYTES });
-    this.#changedAtUs = nowUs;
-  }
-
-  /**
-   * Removed members leave first, because they make a quorum harder to reach. New members join as learners and
-   * are promoted later.
-   */
-  #nextStep(metadata: ClusterMetadata): ConfChangeSingle | "wait" | "none" {
-    const { voters, learners } = this.loop.confState;
-    const wanted = this.metadata.replicas.map((node) => this.#memberOn(node, metadata));
-    const isGone = (id: NodeId): boolean => !wanted.includes(id) && id !== this.raft.id;
-    const gone = voters.find(isGone) ?? learners.find(isGone);
-    if (gone !== undefined) return { type: "ConfChangeRemoveNode", nodeId: gone };
-    const missing = wanted.filter((id) => !voters.includes(id));
-    for (const nodeId of missing) {
-      // The node has not started with its new disk yet.
-      if (metadata.nodes.get(nodeOfMember(nodeId))?.state === "removed") continue;
-      if (!learners.includes(nodeId)) return { type: "ConfChangeAddLearnerNode", nodeId };
-      if (this.#hasCaughtUp(nodeId)) return { type: "ConfChangeAddNode", nodeId };
+  changeMembers(
+    metadata: ClusterMetadata,
+    nowUs: number,
+    { tickUs, electionTicks, proposalRetryUs }: BrokerConfig,
+  ): MetadataCommand | null {
+    const { metadata: partition, loop } = this;
+    const status = this.raft.status();
+    const electionUs = electionTicks * tickUs;
+    if (nowUs - this.#recent.atUs >= electionUs)
+      this.#recent = { commit: status.commit, atUs: nowUs };
+    const step = nextStep({
+      metadata,
+      partition,
+      status,
+      recentCommit: this.#recent.commit,
+      earlierVoters: this.#earlierVoters,
+    });
+    this.areMembersCurrent = step.kind === "none";
+    switch (step.kind) {
+      case "change":
+        // Stored runs depend on this pause between the steps that replace a disk.
+        if (!isReassigning(partition) && nowUs - this.#changedAtUs < proposalRetryUs) return null;
+        if (
+          loop.proposeConfChange({ transition: "auto", changes: step.changes, context: NO_BYTES })
+        )
+          this.#earlierVoters = status.confState.voters;
+        this.#changedAtUs = nowUs;
+        return null;
+      case "transfer":
+        // The successor cannot campaign until it has applied the last membership change.
+        this.#transferAtUs ??= nowUs + tickUs / 2;
+        if (nowUs < this.#transferAtUs) return null;
+        loop.transferLeadership(step.to);
+        // A failed transfer blocks proposals for one election timeout, so they get the next one.
+        this.#transferAtUs = nowUs + 2 * electionUs;
+        return null;
+      case "prepareVoters":
+      case "completeReassignment":
+        return this.dueReport(metadata) === null
+          ? { kind: step.kind, ...seenEpochs(partition) }
+          : null;
+      default:
+        return null;
     }
-    return missing.length === 0 ? "none" : "wait";
-  }
-
-  /** The member on a node's newest disk, which the group may know before this node's metadata does. */
-  #memberOn(node: NodeId, { nodes }: ClusterMetadata): NodeId {
-    const { voters, learners } = this.loop.confState;
-    const members = [...voters, ...learners].filter((id) => nodeOfMember(id) === node);
-    return Math.max(memberId(node, nodes.get(node)?.generation ?? 0), ...members) as NodeId;
-  }
-
-  /** Whether the member has all committed entries, so that it would not delay commits as a voter. */
-  #hasCaughtUp(member: NodeId): boolean {
-    const { progress, commit } = this.raft.status();
-    return progress.some(
-      ({ id, match, state }) => id === member && state === "replicate" && match >= commit,
-    );
   }
 }

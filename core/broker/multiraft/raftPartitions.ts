@@ -1,13 +1,14 @@
 import { assert } from "../../base/assert.ts";
 import { leaderEpoch, NO_NODE } from "../../base/ids.ts";
 import type { NodeId, Offset } from "../../base/ids.ts";
-import { partitionKey } from "../../metadata/clusterMetadata.ts";
+import { isReassigning, partitionKey } from "../../metadata/clusterMetadata.ts";
 import type {
   ClusterMetadata,
   PartitionKey,
   PartitionMetadata,
 } from "../../metadata/clusterMetadata.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
+import { foundersOf, joinsOf, mayVoteAlone } from "../../metadata/raftGroup.ts";
 import type { Message } from "../../raft/index.ts";
 import { RawNode } from "../../raft/rawNode.ts";
 import type { WalWriter } from "../../wal/index.ts";
@@ -29,6 +30,7 @@ import { replicationTimeoutUs } from "../timeouts.ts";
 import { EntryObserver } from "./entryObserver.ts";
 import { generationOfMember, memberId, nodeOfMember } from "../consensus/memberId.ts";
 import { queryLastRecord } from "./lastRecord.ts";
+import { isObsolete } from "./membershipPlan.ts";
 import { MemberSnapshots } from "./memberSnapshots.ts";
 import { PartitionGroup } from "./partitionGroup.ts";
 import { PartitionState } from "./partitionState.ts";
@@ -67,6 +69,7 @@ interface RaftPartitionsParts {
  */
 export class RaftPartitions {
   readonly #parts: RaftPartitionsParts;
+  /** This node's member ID in a group that no reassignment has added it to. */
   readonly #self: NodeId;
   readonly #isReachable: GroupPeers["isReachable"];
   /** Null if events are disabled. */
@@ -84,6 +87,8 @@ export class RaftPartitions {
   readonly #unreported = new Set<PartitionGroup>();
   /** Groups recovered from disk whose partitions are not in the metadata yet. */
   readonly #unassigned: Set<number>;
+  /** Added replicas that wait until the files of their predecessors on this node are gone. */
+  readonly #delayed = new Map<PartitionKey, readonly [PartitionMetadata, ReplicaLog]>();
   #nodes: ClusterMetadata["nodes"] | null = null;
 
   constructor(parts: RaftPartitionsParts) {
@@ -136,9 +141,16 @@ export class RaftPartitions {
     if (known?.group === metadata.group) {
       known.metadata = metadata;
       known.areMembersCurrent = false;
+      if (isReassigning(metadata)) known.reportedAtUs = Number.NEGATIVE_INFINITY;
       return;
     }
     if (known !== undefined) this.removed(key);
+    if (this.#ownId(metadata) !== this.#self && !this.#parts.store.prepareReuse(metadata.group)) {
+      log.group = metadata.group;
+      this.#delayed.set(key, [metadata, log]);
+      return;
+    }
+    this.#delayed.delete(key);
     const isNew = this.#bootstrap(metadata);
     const group = this.#open(key, metadata, log);
     this.#unassigned.delete(group.group);
@@ -156,6 +168,7 @@ export class RaftPartitions {
 
   /** Called when this node no longer has a replica of the partition. */
   removed(key: PartitionKey): void {
+    this.#delayed.delete(key);
     const group = this.#groups.get(key);
     if (group === undefined) return this.#dropUnassigned(this.#parts.store.recoveredGroupOf(key));
     group.state.leadershipLost(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
@@ -171,19 +184,27 @@ export class RaftPartitions {
     this.#parts.onProgress();
   }
 
+  /** Called for a partition that has no replica on this node, whose group may still be on its disk. */
+  movedAway({ group }: PartitionMetadata): void {
+    this.#dropUnassigned(group);
+  }
+
+  #ownId(metadata: PartitionMetadata): NodeId {
+    const { config, generation } = this.#parts;
+    return memberId(config.id, generation + joinsOf(metadata, config.id));
+  }
+
   /**
-   * Creates a group with its initial members, which are the disks that the replicas had when they were
-   * assigned. Those are the current disks unless one has been replaced since, which would have increased the
-   * partition epoch. In that case this node waits to learn the membership from the leader. Returns true if
-   * the group is new.
+   * Creates a group with its initial members if this replica is one of them. Any other replica waits to learn
+   * the membership from the leader. Returns true if the group is new.
    */
-  #bootstrap({ group, replicas, partitionEpoch }: PartitionMetadata): boolean {
+  #bootstrap(partition: PartitionMetadata): boolean {
     const { store, metadata, config } = this.#parts;
+    const { group } = partition;
     if (store.has(group) && !store.storageOf(group).isPartlyBootstrapped) return false;
-    const { nodes } = metadata();
-    const generationOf = (replica: NodeId): number => nodes.get(replica)?.generation ?? 0;
-    if (partitionEpoch > 0 && replicas.some((replica) => generationOf(replica) > 0)) return false;
-    const members = replicas.map((node) => memberId(node, generationOf(node)));
+    const founders = foundersOf(metadata(), partition);
+    const members = founders.map(({ node, generation }) => memberId(node, generation));
+    if (!members.includes(this.#ownId(partition))) return false;
     if (members.every((id) => config.partitionVoters?.includes(id))) return false;
     store.storageOf(group).bootstrap(members);
     return true;
@@ -214,7 +235,7 @@ export class RaftPartitions {
     });
     const loop = new ReadyLoop({
       config,
-      id: this.#self,
+      id: this.#ownId(metadata),
       storage,
       clock,
       wal,
@@ -222,7 +243,8 @@ export class RaftPartitions {
       snapshots,
       peers: {
         // A sole voter needs no peer to win, so no peer would expose an outdated disk first.
-        canVote: () => metadata.replicas.length > 1 || this.#parts.isRegistered(),
+        canVote: () =>
+          this.#parts.isRegistered() || !mayVoteAlone(this.#groups.get(key)?.metadata ?? metadata),
         isReachable: this.#isReachable,
         send: (message) => this.#send(group, message, log.logEndOffset),
       },
@@ -241,6 +263,7 @@ export class RaftPartitions {
 
   tick(): void {
     this.#updateFromMetadata();
+    for (const replica of this.#delayed.values()) this.changed(...replica);
     const { metadata, clock, config } = this.#parts;
     for (const group of this.#groups.values()) {
       const { loop, raft } = group;
@@ -253,7 +276,8 @@ export class RaftPartitions {
         if (group.campaignTicks > 0) this.#campaignAgain(group);
       }
       if (!group.areMembersCurrent && group.isReadable) {
-        group.changeMembers(metadata(), clock.nowUs, config.proposalRetryUs);
+        const command = group.changeMembers(metadata(), clock.nowUs, config);
+        if (command !== null) this.#propose(group, command);
         this.#unreported.add(group);
       }
       if (raft.hasReady()) this.#touched(group);
@@ -267,7 +291,11 @@ export class RaftPartitions {
     const { group: number, generation, logEndOffset = FIRST_OFFSET } = peerMessage;
     const group = this.#byNumber.get(number);
     if (group === undefined) return;
-    const sender = memberId(from, generation);
+    const { id } = group.raft;
+    if (peerMessage.toGeneration !== generationOfMember(id)) return;
+    const sender = memberId(from, generation + (peerMessage.joins ?? 0));
+    // A replica that slept through its removal would depose the leader with every campaign.
+    if (isObsolete(this.#parts.metadata(), group.metadata, sender)) return;
     group.memberSnapshots.memberLogEnds(sender, logEndOffset);
     // This snapshot could refer to segments that the restore in progress will remove. The leader will resend
     // it.
@@ -275,8 +303,8 @@ export class RaftPartitions {
     if (this.#parts.wal.isOnReserve && hasRecords(peerMessage.message)) return;
     const message = group.memberSnapshots.received(peerMessage.message);
     if (message === null) return;
-    const isSame = sender === from && message.to === this.#self;
-    group.loop.step(isSame ? message : { ...message, from: sender, to: this.#self });
+    const isSame = sender === from && message.to === id;
+    group.loop.step(isSame ? message : { ...message, from: sender, to: id });
     group.reads.messageHandled(message);
     this.#touched(group);
   }
@@ -377,15 +405,16 @@ export class RaftPartitions {
 
   /** Reports this node's leadership until the metadata reflects it. */
   #report(group: PartitionGroup): void {
-    const { metadata, propose, clock, config } = this.#parts;
     if (!group.isReadable) return;
-    const report = group.dueReport(metadata());
-    if (report === null) {
-      this.#unreported.delete(group);
-      return;
-    }
+    const report = group.dueReport(this.#parts.metadata());
+    if (report === null) this.#unreported.delete(group);
+    else this.#propose(group, report);
+  }
+
+  #propose(group: PartitionGroup, command: MetadataCommand): void {
+    const { propose, clock, config } = this.#parts;
     if (clock.nowUs - group.reportedAtUs < config.proposalRetryUs) return;
-    if (propose(report)) group.reportedAtUs = clock.nowUs;
+    if (propose(command)) group.reportedAtUs = clock.nowUs;
   }
 
   #campaignAgain(group: PartitionGroup): void {
@@ -435,7 +464,8 @@ export class RaftPartitions {
     const to = nodeOfMember(message.to);
     const isSame = to === message.to && message.from === config.id;
     const named = isSame ? message : { ...message, from: config.id, to };
-    out.sendRaft(group, named, generationOfMember(message.to), logEndOffset);
+    const joins = generationOfMember(message.from) - this.#parts.generation;
+    out.sendRaft(group, named, generationOfMember(message.to), logEndOffset, joins);
   }
 }
 

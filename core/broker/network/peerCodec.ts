@@ -29,7 +29,14 @@ interface Form {
 
 const stamp = DISK_STAMP;
 const HEADS: { readonly [Each in Kind]: Table } = {
-  raft: { group: int32, generation: int32, toGeneration: int32, logEndOffset: int64, stamp },
+  raft: {
+    group: int32,
+    generation: int32,
+    toGeneration: int32,
+    logEndOffset: int64,
+    joins: int32,
+    stamp,
+  },
   request: { correlationId: int64, generation: int32, stamp },
   response: { correlationId: int64, stamp },
 };
@@ -119,6 +126,7 @@ export function decodePeerMessage(frame: Uint8Array): PeerMessageDecoded {
   }
   if (kind === "raft") {
     if (body["commitTerm"] === null) delete body["commitTerm"];
+    if (message["joins"] === 0) delete message["joins"];
     // `responses` is used only within a node.
     body["responses"] = [];
     const problem = messageProblem(body as unknown as RaftMessage);

@@ -7,6 +7,7 @@ import type {
   PartitionMetadata,
   TopicMetadata,
 } from "../../metadata/clusterMetadata.ts";
+import { joinsOf } from "../../metadata/raftGroup.ts";
 import type { Clock } from "../clock.ts";
 import type { Outbox } from "../outbox.ts";
 import { LedPartition } from "./ledPartition.ts";
@@ -24,6 +25,8 @@ export interface RaftRoles {
   changed(metadata: PartitionMetadata, log: ReplicaLog): void;
   /** Called when this node no longer has a replica of the partition. */
   removed(key: PartitionKey): void;
+  /** Called for a partition that has no replica on this node. */
+  movedAway(metadata: PartitionMetadata): void;
 }
 
 const NO_NODES: readonly NodeId[] = [];
@@ -206,8 +209,11 @@ export class Partitions {
   ): void {
     if (!metadata.replicas.includes(this.#self)) {
       if (this.logs.has(key)) this.#drop(key, before);
-      return;
+      return this.raft?.movedAway(metadata);
     }
+    // A snapshot may skip the removal of a replica that was then added again.
+    const hasRejoined = before && joinsOf(before, this.#self) !== joinsOf(metadata, this.#self);
+    if (hasRejoined && this.logs.has(key)) this.#drop(key, before);
     this.mayCompleteRequests = true;
     const log = this.#log(key, metadata, topic.topicId);
     log.startAt(metadata.logStartOffset ?? FIRST_OFFSET);

@@ -130,6 +130,15 @@ export class RaftStore implements DiskUser {
     this.#markers.push(sequence);
   }
 
+  /**
+   * Whether a group that may have been dropped can be stored again. Until its old snapshots are durably
+   * removed, recovery would take them for the new member's.
+   */
+  prepareReuse(group: number): boolean {
+    if (this.has(group)) return true;
+    return !this.#gone.some((one) => one.group === group) && this.#files.syncRemovals();
+  }
+
   // The WAL
 
   /** The records that a new WAL segment must start with. */
@@ -240,7 +249,7 @@ export class RaftStore implements DiskUser {
     const busy = this.#files.saving?.group;
     this.#gone = this.#gone.filter(({ group, sequence }) => {
       if (sequence > durable || group === busy) return true;
-      assert(!this.#storages.has(group), "group numbers must not be reused");
+      assert(!this.#storages.has(group), "a group must not be stored while it is being dropped");
       this.#files.forget(group);
       return false;
     });

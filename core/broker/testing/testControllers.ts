@@ -14,7 +14,7 @@ import { createTopics } from "../apis/topics/createTopics.ts";
 import { MetadataState } from "../consensus/metadataState.ts";
 import { BrokerLifecycle } from "../controller/brokerLifecycle.ts";
 import { Controller } from "../controller/controller.ts";
-import { seenEpochs } from "../controller/elector.ts";
+import { seenEpochs } from "../../metadata/clusterMetadata.ts";
 import { Topics } from "../controller/topics.ts";
 import { Outbox } from "../outbox.ts";
 import { Partitions } from "../replicas/partitions.ts";

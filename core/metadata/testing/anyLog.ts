@@ -7,6 +7,7 @@ import {
   EMPTY_METADATA,
   isAlive,
   memberIds,
+  originOf,
   partitionKey,
   replicationFactorOf,
 } from "../clusterMetadata.ts";
@@ -155,6 +156,19 @@ export const anyCommand: fc.Arbitrary<MetadataCommand> = fc.oneof(
     ...epochs,
   }),
   weighted(9, { kind: fc.constant("completeReassignment" as const), ...partition, ...epochs }),
+  weighted(4, {
+    kind: fc.constant("prepareVoters" as const),
+    ...partition,
+    topic: fc.constantFrom("r", "r", "a"),
+    ...epochs,
+  }),
+  weighted(2, {
+    kind: fc.constant("transferLeadership" as const),
+    ...partition,
+    topic: fc.constantFrom("r", "r", "a"),
+    leader: anyNode,
+    ...epochs,
+  }),
   weighted(2, {
     kind: fc.constant("reportPartitionLeader" as const),
     topic: fc.constantFrom("r", "r", "b", "a"),
@@ -276,8 +290,10 @@ function partitionSeenIn(
 ): MetadataCommand {
   const seen = { leaderEpoch: current.leaderEpoch, partitionEpoch: current.partitionEpoch };
   switch (command.kind) {
+    case "prepareVoters":
+    case "transferLeadership":
     case "completeReassignment":
-      return { ...command, ...seen };
+      return withTopicId(state, { ...command, ...seen });
     case "setPartitionLeader": {
       const isOnline = current.isr.some((id) => isAlive(state, id));
       return {
@@ -300,8 +316,13 @@ function partitionSeenIn(
       const replicas = [...wanted].slice(0, Math.max(1, command.replicas.length));
       return withTopicId(state, { ...command, ...seen, replicas });
     }
-    case "reportPartitionLeader":
-      return { ...command, leaderEpoch: leaderEpoch(current.leaderEpoch + 1) };
+    case "reportPartitionLeader": {
+      const voters = current.founders && {
+        ...seen,
+        isr: current.preparedVoters?.at(-1) ?? originOf(current),
+      };
+      return { ...command, ...voters, leaderEpoch: leaderEpoch(current.leaderEpoch + 1) };
+    }
     case "deleteRecords":
       return { ...command, leaderEpoch: current.leaderEpoch };
   }

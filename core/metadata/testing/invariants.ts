@@ -40,7 +40,12 @@ export function expectInvariants(state: ClusterMetadata): void {
       "replicas to remove come last",
     );
     assert(target.length > 0, "a reassignment leaves at least one replica");
-    assert(minus(addingReplicas, target).length === 0, "added replicas are in the target");
+    const prepared = partition.preparedVoters?.flat() ?? [];
+    assert(minus(prepared, replicas).length === 0, "possible voters are replicas");
+    assert(
+      minus(addingReplicas, [...target, ...prepared]).length === 0,
+      "added replicas are in the target, or may be voters",
+    );
     for (const id of isr) {
       assert(state.nodes.get(id)?.state === "member", "only members are in an ISR");
     }
@@ -214,7 +219,7 @@ function expectAllowedPartitionChange(
   if (kind === "reassignPartition" || kind === "completeReassignment") {
     const dropped = minus(earlier.replicas, later.replicas);
     assert(
-      gained === (dropped.length > 0 ? 1 : 0),
+      gained === (dropped.length > 0 && later.group === 0 ? 1 : 0),
       "removing a replica increments the leader epoch (KIP-455)",
     );
     assert(entered.length === 0, "a reassignment adds no replica to the ISR");
@@ -236,6 +241,7 @@ function expectAllowedPartitionChange(
         dropped.join() === earlier.removingReplicas.join(),
         "completion removes the old replicas",
       );
+      if (later.group > 0) return assert(left.length === 0, "completion removes no voter");
       const added = earlier.addingReplicas;
       assert(minus(added, earlier.isr).length === 0, "completion waits for the new replicas");
       const { minInsyncReplicas } = before.topics.get(later.topic)!.config;
@@ -249,6 +255,13 @@ function expectAllowedPartitionChange(
     case "removeNode":
       assert(gained === 0 && !isMoved && entered.length === 0, "a removal only shrinks ISRs");
       assert(minus(left, [command.node]).length === 0, "only the removed node leaves the ISR");
+      return;
+    case "prepareVoters":
+    case "transferLeadership":
+      assert(
+        gained === 0 && !isMoved && later.isr === earlier.isr,
+        "only the group changes its leader and voters",
+      );
       return;
     case "updateIsr":
       assert(gained === 0 && !isMoved, "an ISR change keeps the leader");

@@ -87,7 +87,7 @@ export interface LedProbe {
 /** A partition's Raft group on a node. */
 export interface GroupProbe {
   readonly group: number;
-  readonly raft: RaftProbe;
+  readonly raft: RaftProbe & { readonly id: NodeId };
   readonly loop: { readonly storage: StorageProbe };
   /** How far the node has applied the group's log. */
   readonly state: { readonly appliedIndex: Index };

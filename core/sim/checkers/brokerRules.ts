@@ -7,6 +7,7 @@ import {
   topicOfId,
   withTopicNames,
 } from "../../metadata/clusterMetadata.ts";
+import { generationOfMember } from "../../broker/consensus/memberId.ts";
 import type { ClusterMetadata, PartitionKey } from "../../metadata/clusterMetadata.ts";
 import { ErrorCode } from "../../wire/errorCode.ts";
 import type {
@@ -55,6 +56,8 @@ interface LiveBroker {
   /** The broker's pending DeleteRecords requests. */
   readonly deletions: Set<DeleteRecordsRequest>;
   appliedIndex: Index | -1;
+  /** The Raft group of an added replica starts some time after the metadata has changed. */
+  groupCount: number;
   kept: ReadonlyMap<PartitionKey, WatchedReplica>;
 }
 
@@ -142,6 +145,7 @@ export class BrokerRules {
       machine,
       deletions: new Set(),
       appliedIndex: -1,
+      groupCount: 0,
       kept: NO_REPLICAS,
     });
     return this.stepped(broker.id, nowUs) ?? this.#checkAllKept(broker.id);
@@ -163,7 +167,9 @@ export class BrokerRules {
     let breach: Breach | null = null;
     const hasApplied = broker.appliedIndex !== live.appliedIndex;
     const mayDelete = !isMessage || hasApplied || live.deletions.size > 0;
-    if (hasApplied) {
+    const groupCount = broker.raftPartitions?.groups.size ?? 0;
+    if (hasApplied || groupCount !== live.groupCount) {
+      live.groupCount = groupCount;
       live.appliedIndex = broker.appliedIndex;
       const isNewer = broker.appliedIndex > this.#appliedIndex;
       if (isNewer) breach = this.#adopt(broker);
@@ -436,7 +442,7 @@ function requestedStart({ deletions }: LiveBroker, key: PartitionKey): number {
 }
 
 function watchReplica(
-  { broker: { id, generation }, machine: { diskLosses } }: LiveBroker,
+  { broker: { id }, machine: { diskLosses } }: LiveBroker,
   rules: PartitionRules,
   log: ReplicaProbe,
   group: GroupProbe | null,
@@ -449,7 +455,7 @@ function watchReplica(
   const hashState = (): number => log.logEndOffset;
   const member = new MemberWatch({
     id,
-    generation,
+    generation: generationOfMember(group.raft.id),
     diskLosses,
     source: group,
     storage,

@@ -95,6 +95,8 @@ const WORDS: Readonly<Record<EntryCommand["kind"], string>> = {
   setPartitionLeader: "leader",
   updateIsr: "isr",
   reassignPartition: "move",
+  prepareVoters: "voters",
+  transferLeadership: "transfer",
   completeReassignment: "moved",
   reportPartitionLeader: "elected",
   deleteRecords: "start",
@@ -143,6 +145,10 @@ export function commandText(command: EntryCommand): RichText {
       return say`the ISR of ${partitionNoun(command)} becomes ${nodeSet(command.isr)}`;
     case "reassignPartition":
       return say`${partitionNoun(command)} moves to ${nodeList(command.replicas)}`;
+    case "prepareVoters":
+      return say`${partitionNoun(command)} may change its voters`;
+    case "transferLeadership":
+      return say`${nodeNoun(command.leader)} is to take over ${partitionNoun(command)}`;
     case "completeReassignment":
       return say`${partitionNoun(command)} has moved`;
     case "reportPartitionLeader":

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../base/ids.ts";
-import { isReassigning, partitionKey } from "../../../metadata/index.ts";
+import { isReassigning, partitionKey, targetOf } from "../../../metadata/index.ts";
 import { byTopic } from "../../../wire/byTopic.ts";
 import { ErrorCode } from "../../../wire/index.ts";
 import type {
@@ -24,7 +24,7 @@ export function listPartitionReassignmentsResponse(
       topic,
       partition,
       replicas,
-      addingReplicas: ascending(of.addingReplicas),
+      addingReplicas: ascending(of.addingReplicas.filter((node) => targetOf(of).includes(node))),
       removingReplicas: ascending(of.removingReplicas),
     };
   });

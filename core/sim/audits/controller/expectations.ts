@@ -32,7 +32,7 @@ import type {
   RequestOf,
   Response,
 } from "../../../wire/index.ts";
-import { possibleVoters } from "../../../metadata/majority.ts";
+import { hasQuorum, possibleVoters } from "../../../metadata/majority.ts";
 import type { Sessions } from "./sessions.ts";
 import {
   areDistinctMembers,
@@ -420,15 +420,18 @@ function reassignment(
     if (replicas === null) {
       if (!isReassigning(of)) return [ErrorCode.NO_REASSIGNMENT_IN_PROGRESS];
       goals.add(origin.join());
-      return [!origin.some((node) => of.isr.includes(node)) && INVALID_REPLICA_ASSIGNMENT];
+      return [
+        of.group === 0 &&
+          !origin.some((node) => of.isr.includes(node)) &&
+          INVALID_REPLICA_ASSIGNMENT,
+      ];
     }
     goals.add(replicas.join());
     return [
-      of.group > 0 && INVALID_REQUEST,
       !mayResize && replicas.length !== targetOf(of).length && ErrorCode.INVALID_REPLICATION_FACTOR,
       !(
         areDistinctMembers(metadata, replicas) &&
-        keepsMinIsr(metadata, of, [...replicas, ...origin])
+        (of.group > 0 || keepsMinIsr(metadata, of, [...replicas, ...origin]))
       ) && INVALID_REPLICA_ASSIGNMENT,
     ];
   };
@@ -443,9 +446,8 @@ function reassignment(
 /** Whether the controller can move the partition's leadership to its preferred replica. */
 export function canPreferredLead(metadata: ClusterMetadata, of: PartitionMetadata): boolean {
   const first = of.replicas[0]!;
-  return (
-    of.group === 0 && first !== of.leader && of.isr.includes(first) && isAlive(metadata, first)
-  );
+  if (of.group > 0 && !hasQuorum(metadata, of, (node) => isAlive(metadata, node))) return false;
+  return first !== of.leader && of.isr.includes(first) && isAlive(metadata, first);
 }
 
 function election(target: Target, isUnclean: boolean): Expectation {
@@ -461,8 +463,13 @@ function election(target: Target, isUnclean: boolean): Expectation {
     return [!isPossible && ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE];
   };
   const asksFor = (command: MetadataCommand): boolean =>
-    command.kind === "setPartitionLeader" && (isUnclean || command.isForced !== true);
+    isUnclean ? command.kind === "setPartitionLeader" : isCleanElection(command);
   return ofPartition(target, errors, isDone, asksFor);
+}
+
+function isCleanElection(command: MetadataCommand): boolean {
+  if (command.kind === "transferLeadership") return true;
+  return command.kind === "setPartitionLeader" && command.isForced !== true;
 }
 
 function preferredElections(topic: string | null): Expectation {
@@ -471,9 +478,7 @@ function preferredElections(topic: string | null): Expectation {
     key: topic ?? "all topics",
     errors: ({ topics }) => [topic !== null && !topics.has(topic) && UNKNOWN_TOPIC_OR_PARTITION],
     asksFor: (command) =>
-      command.kind === "setPartitionLeader" &&
-      command.isForced !== true &&
-      command.topic === (topic ?? command.topic),
+      isCleanElection(command) && "topic" in command && command.topic === (topic ?? command.topic),
     isDone(metadata) {
       const { partitions, topics } = (first ??= metadata);
       const isOwed = (of: PartitionMetadata): boolean =>
@@ -524,7 +529,15 @@ export function isQuorumAtStake(
     isShort(voters, voters) ||
     [...metadata.partitions.values()].some(
       (of) =>
-        of.group > 0 && of.replicas.includes(node) && isShort(of.isr, possibleVoters(metadata, of)),
+        of.group > 0 &&
+        possibleVoters(metadata, of).some(
+          (set) =>
+            set.includes(node) &&
+            isShort(
+              of.isr.filter((id) => set.includes(id)),
+              set,
+            ),
+        ),
     )
   );
 }

@@ -72,7 +72,7 @@ export function unfinishedWork(
 function isObsolete(
   name: string,
   names: readonly string[],
-  { wal, replicas, metadata, isInService }: Broker,
+  { id, wal, replicas, metadata, isInService }: Broker,
   incarnation: number,
 ): boolean {
   if (isWal(name)) return segmentOfFileName(name)! < wal!.segments[0]!.segment;
@@ -84,7 +84,9 @@ function isObsolete(
   if (group === undefined) return isTemporary(name);
   // Each crash may leave an older snapshot, which the group's next one removes.
   const count = names.filter((other) => snapshotOfFileName(other)?.group === group).length;
-  const isAssigned = [...metadata.partitions.values()].some((one) => one.group === group);
+  const isAssigned = [...metadata.partitions.values()].some(
+    (one) => one.group === group && one.replicas.includes(id),
+  );
   const isDropped = group > 0 && group < metadata.nextGroup && !isAssigned;
   return count > incarnation || (isDropped && isInService);
 }

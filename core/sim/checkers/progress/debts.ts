@@ -3,9 +3,17 @@ import { NO_NODE } from "../../../base/ids.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import type { Broker } from "../../../broker/index.ts";
 import { nodeOfMember } from "../../../broker/consensus/memberId.ts";
-import { isMember, memberIds, partitionKey } from "../../../metadata/index.ts";
+import {
+  isMember,
+  isReassigning,
+  memberIds,
+  partitionKey,
+  targetOf,
+} from "../../../metadata/index.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../../metadata/index.ts";
+import { hasQuorum } from "../../../metadata/majority.ts";
 import type { RawNode } from "../../../raft/index.ts";
+import { describeConfState } from "../../../raft/describe.ts";
 import type { ActionWorld } from "../../actions/action.ts";
 import type { Breach, ViolationSite } from "../checker.ts";
 import { isQuorum } from "../raft/quorum.ts";
@@ -100,14 +108,15 @@ export class Debts {
   get isWritable(): boolean {
     if (this.controller === null || this.all.some(({ rule }) => rule === LEADER_ELECTED))
       return false;
-    const { partitions, topics } = this.controller.metadata;
+    const { metadata } = this.controller;
+    const { partitions, topics } = metadata;
     const isUp = (node: NodeId): boolean => this.#core.some(({ id }) => id === node);
-    return [...partitions.values()].every(({ topic, leader, replicas, group }) => {
+    return [...partitions.values()].every((of) => {
+      const { topic, leader, replicas, group } = of;
+      if (!isUp(leader)) return false;
+      if (group > 0) return hasQuorum(metadata, of, (node) => isUp(node) && !this.#slow.has(node));
       const { minInsyncReplicas } = topics.get(topic)!.config;
-      const needed =
-        group > 0 ? (replicas.length + 1) / 2 : Math.min(minInsyncReplicas, replicas.length);
-      const counted = replicas.filter((node) => isUp(node) && !(group > 0 && this.#slow.has(node)));
-      return isUp(leader) && counted.length >= needed;
+      return replicas.filter(isUp).length >= Math.min(minInsyncReplicas, replicas.length);
     });
   }
 
@@ -264,13 +273,33 @@ export class Debts {
       .filter(({ voters }) => voters.length > 0);
     const isTimely = (id: NodeId): boolean =>
       members.some(({ raft }) => raft.id === id) && !this.#slow.has(nodeOfMember(id));
-    if (configs.length === 0 || !configs.every((config) => isQuorum(config, isTimely))) return;
+    const isAvailable = (node: NodeId): boolean =>
+      replicas.some(({ id }) => id === node) && !this.#slow.has(node);
+    // Once a move is complete, a majority of the new replicas must do without the old ones.
+    const { nodes } = this.controller!.metadata;
+    const hasMoved =
+      partition.founders !== undefined &&
+      partition.replicas.every((node) => nodes.get(node)!.generation === 0) &&
+      hasQuorum(this.controller!.metadata, partition, isAvailable);
+    const canElect = configs.length > 0 && configs.every((config) => isQuorum(config, isTimely));
+    if (!hasMoved && !canElect) return;
     const leader = this.#addGroup(members, key);
     if (leader === null) return;
     if (partition.leader !== nodeOfMember(leader.id))
       this.#add(`The metadata has not named the leader of ${key} in term ${leader.term}`, {
         partition: key,
       });
+    const { transferee } = partition;
+    if (transferee !== undefined && isAvailable(transferee))
+      this.#add(`${nodeName(transferee)} has not taken over ${key}`, { partition: key });
+    if (transferee !== undefined || isReassigning(partition)) this.terms.delete(key);
+    if (isReassigning(partition)) {
+      const step = `${describeConfState(leader.status().confState)} in epoch ${partition.partitionEpoch}`;
+      const isCopying = members.some(({ state }) => state.appliedIndex < leader.lastIndex);
+      if (!isCopying && targetOf(partition).every(isAvailable))
+        this.#add(`The reassignment of ${key} has stayed at ${step}`, { partition: key });
+      return;
+    }
     for (const { raft } of members) {
       if (!leader.status().confState.voters.includes(raft.id))
         this.#add(

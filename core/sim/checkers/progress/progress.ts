@@ -175,19 +175,19 @@ export class Progress {
     // An admin command may move leadership.
     if (this.#hasOperation()) calm.activeAtUs = nowUs;
     if (nowUs - calm.activeAtUs < graceUs) return null;
+    const intervalUs = controller?.config.preferredLeaderCheckUs ?? 0;
+    const mayRebalance = intervalUs > 0 && nowUs >= intervalUs;
     for (const [partition, term] of terms) {
       const stable = calm.terms.get(partition) ?? term;
       calm.terms.set(partition, stable);
-      if (term === stable) continue;
+      if (term === stable || (mayRebalance && isLedByPreferred(controller, partition))) continue;
       const text = `Without any fault, ${groupName(partition)} went from a stable leader in term ${stable} to term ${term}.`;
       return { rule: NO_NEEDLESS_WORK, text, partition, term };
     }
     if (controller === null) return null;
     const { appliedIndex, config } = controller;
     const hasCause =
-      clients.probes.length > 1 ||
-      config.logRetentionCheckIntervalMs !== undefined ||
-      (config.preferredLeaderCheckUs > 0 && nowUs >= config.preferredLeaderCheckUs);
+      clients.probes.length > 1 || config.logRetentionCheckIntervalMs !== undefined || mayRebalance;
     if (hasCause) calm.causedAtUs = nowUs;
     // A dead broker is fenced after its session, and a cluster that keeps undoing its work never stops owing.
     const idleUs = nowUs - Math.max(calm.activeAtUs, calm.causedAtUs);
@@ -293,4 +293,9 @@ export class Progress {
 /** With small segments, one fetch response can keep a healthy disk busy for longer than any deadline. */
 function hasBacklog({ wal, config }: Broker): boolean {
   return wal?.inFlight != null && wal.pendingBytes > BACKLOG_SEGMENTS_MAX * config.segmentBytesMax;
+}
+
+function isLedByPreferred(controller: Broker | null, partition = ""): boolean {
+  const of = controller?.metadata.partitions.get(partition);
+  return of !== undefined && of.leader === of.replicas[0];
 }

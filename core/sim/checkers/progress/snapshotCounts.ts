@@ -2,6 +2,7 @@ import type { Evidence } from "../checker.ts";
 import { nodeName } from "../../../base/format.ts";
 import type { Broker, BrokerInput } from "../../../broker/index.ts";
 import type { ReplicaLog } from "../../../broker/replicas/replicaLog.ts";
+import { describeConfState } from "../../../raft/describe.ts";
 import type { DiskOperation, SnapshotFile } from "../../../wal/index.ts";
 
 /** The snapshots of one Raft group. */
@@ -13,6 +14,8 @@ interface Count {
   fromIndex: number | null;
   /** The end of a partition's segments at its last snapshot. */
   flushedEnd: number;
+  /** The partition's members in its last snapshot. */
+  members?: string;
 }
 
 const METADATA_GROUP = 0;
@@ -48,7 +51,7 @@ export class SnapshotCounts {
     return this.#check(saving);
   }
 
-  #check({ group, index }: SnapshotFile): Evidence | null {
+  #check({ group, index, members }: SnapshotFile): Evidence | null {
     const { id, config, metadata, wal, isDiskFull, replicas } = this.broker;
     const log = [...replicas.values()].find((one) => group > 0 && one.group === group);
     // The partition was deleted in the same step.
@@ -56,6 +59,11 @@ export class SnapshotCounts {
     const count = this.#countOf(group);
     if (!isDiskFull) count.taken++;
     if (log !== undefined && this.#freesSpace(log, count)) count.excused++;
+    // A lagging member gets no snapshot that predates a step of a reassignment.
+    if (log !== undefined && metadata.partitions.get(log.key)?.founders !== undefined) {
+      if (count.members !== describeConfState(members)) count.excused++;
+      count.members = describeConfState(members);
+    }
     const applied = Math.max(0, index - (count.fromIndex ??= index));
     // A new member needs a snapshot that lists it, and a full WAL segment may need one to be removed.
     const segment = wal?.segments.at(-1)?.segment ?? 0;

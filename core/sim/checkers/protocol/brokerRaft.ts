@@ -3,6 +3,8 @@ import type { NodeId } from "../../../base/ids.ts";
 import { hasCheckQuorum } from "../../../broker/config.ts";
 import type { Broker, BrokerInput, BrokerOutput, PeerMessage } from "../../../broker/index.ts";
 import { generationOfMember, memberId, nodeOfMember } from "../../../broker/consensus/memberId.ts";
+import { isObsolete } from "../../../broker/multiraft/membershipPlan.ts";
+import { mayVoteAlone } from "../../../metadata/raftGroup.ts";
 import { maxElectionTicksOf } from "../../../raft/config.ts";
 import type { Message, RawNode } from "../../../raft/index.ts";
 import type { Report } from "../checker.ts";
@@ -72,7 +74,7 @@ export class BrokerRaft {
     for (const { group, campaignTicks, metadata } of this.#broker.raftPartitions?.groups.values() ??
       []) {
       // A sole voter must not campaign before the cluster has accepted its disk.
-      if (metadata.replicas.length === 1 && this.#broker.brokerEpoch === null) continue;
+      if (this.#broker.brokerEpoch === null && mayVoteAlone(metadata)) continue;
       this.members.get(group)?.ticking();
       if (campaignTicks > 0) this.members.get(group)?.commanding();
     }
@@ -119,13 +121,22 @@ export class BrokerRaft {
     if (envelope.kind !== "raft" || envelope.toGeneration < own) return;
     const { group, message } = envelope;
     if (group > 0) {
+      const sender = memberId(from, generation + (envelope.joins ?? 0));
+      if (!this.#isBetweenMembers(sender, envelope)) return;
       const isCertain = !this.#mayDrop(envelope);
-      return this.members.get(group)?.receiving(memberId(from, generation), message, isCertain);
+      return this.members.get(group)?.receiving(sender, message, isCertain);
     }
     if (!this.#canVote && concernsVoters(message)) return;
     this.members.get(0)?.receiving(from, message);
     this.readQuorum.receiving(from, message);
     this.#reads?.receiving(message);
+  }
+
+  #isBetweenMembers(sender: NodeId, { group, toGeneration }: RaftEnvelope): boolean {
+    const { metadata, raftPartitions } = this.#broker;
+    const own = raftPartitions?.groups.get(this.members.get(group)?.key ?? "");
+    if (own === undefined || toGeneration !== generationOfMember(own.raft.id)) return false;
+    return !isObsolete(metadata, own.metadata, sender);
   }
 
   /** A partition's snapshot may not fit its segments, and a broker that is short of space takes no records. */
@@ -142,7 +153,8 @@ export class BrokerRaft {
 
   #checkGroups(): void {
     const { appliedIndex, raft, stopped } = this.#broker;
-    if (appliedIndex !== this.#appliedIndex) this.#findGroups();
+    const count = Number(raft !== null) + (this.#broker.raftPartitions?.groups.size ?? 0);
+    if (appliedIndex !== this.#appliedIndex || count !== this.members.size) this.#findGroups();
     for (const member of this.members.values()) member.stepped(stopped === null);
     if (raft === null && stopped === null) this.#checkStandalone();
   }
@@ -160,7 +172,7 @@ export class BrokerRaft {
     }
   }
 
-  /** A broker's groups change only when it applies metadata. */
+  /** A broker's groups change when it applies metadata, or when an added replica starts. */
   #findGroups(): void {
     const broker = this.#broker;
     const { raft, storage, config } = broker;
@@ -203,7 +215,7 @@ export class BrokerRaft {
     const member = new RaftMember({
       ...source,
       node: broker.id,
-      generation: broker.generation,
+      generation: group === 0 ? broker.generation : generationOfMember(source.raft.id),
       synced: synced.group(group),
       history: historyOf(group),
       report,
@@ -258,7 +270,7 @@ class BrokerHost implements RaftHost {
   /** A broker drops its messages to a node for a while after that node's disk was removed. */
   reaches(id: NodeId): boolean {
     const known = this.#broker.metadata.nodes.get(nodeOfMember(id));
-    return generationOfMember(id) === 0 && (known?.generation ?? 0) === 0;
+    return (known?.generation ?? 0) === 0;
   }
 }
 

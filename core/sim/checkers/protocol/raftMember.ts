@@ -60,6 +60,7 @@ interface MemberParts extends MemberSource {
 /** Checks one incarnation of a Raft node against the messages that it has received, and against its disk. */
 export class RaftMember {
   readonly raft: RawNode;
+  readonly key: MemberSource["key"];
   readonly #parts: MemberParts;
   readonly #claims: FollowerClaims;
   readonly #duties: RaftDuties | undefined;
@@ -78,6 +79,7 @@ export class RaftMember {
   constructor(parts: MemberParts) {
     const { raft, host, history } = parts;
     this.raft = raft;
+    this.key = parts.key;
     this.#parts = parts;
     this.#claims = new FollowerClaims(raft, this.#report);
     this.#duties = host && new RaftDuties(raft, host, history.transfers, this.#report);

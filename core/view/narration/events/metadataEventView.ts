@@ -61,6 +61,8 @@ export function commandAppliedView(
       return partitionChanged(command, because);
     // The proposal and commit events already describe these entries.
     case "assignPartition":
+    case "prepareVoters":
+    case "transferLeadership":
     case "allocateProducerIds":
     case "alterConfigs":
       return null;

@@ -1,0 +1,144 @@
+/**
+ * Derives a Raft group's next membership change from the committed metadata and the applied configuration, so
+ * that a new leader picks up where the previous one left off.
+ */
+import type { Index, NodeId } from "../../base/ids.ts";
+import { isAlive, isReassigning, originOf, targetOf } from "../../metadata/index.ts";
+import type { ClusterMetadata, PartitionMetadata } from "../../metadata/index.ts";
+import { majorityOf } from "../../metadata/majority.ts";
+import { isPrepared, joinsOf } from "../../metadata/raftGroup.ts";
+import type { ConfChangeSingle, RaftStatus } from "../../raft/index.ts";
+import { memberId, nodeOfMember } from "../consensus/memberId.ts";
+
+export type MembershipStep =
+  | { readonly kind: "change"; readonly changes: readonly ConfChangeSingle[] }
+  | { readonly kind: "transfer"; readonly to: NodeId }
+  /** A command for the metadata log. */
+  | { readonly kind: "prepareVoters" | "completeReassignment" }
+  | { readonly kind: "wait" | "none" };
+
+/** The state from which a leader plans. */
+export interface LeaderState {
+  readonly metadata: ClusterMetadata;
+  readonly partition: PartitionMetadata;
+  readonly status: RaftStatus;
+  /** The commit index at most one election timeout ago, which a member can reach under constant writes. */
+  readonly recentCommit: Index;
+  /** The voters when this leader proposed its last membership change; empty before the first. */
+  readonly earlierVoters: readonly NodeId[];
+}
+
+const WAIT: MembershipStep = { kind: "wait" };
+
+/** The newest member on a node, as far as this metadata knows. */
+export function memberOn({ nodes }: ClusterMetadata, of: PartitionMetadata, node: NodeId): NodeId {
+  return memberId(node, (nodes.get(node)?.generation ?? 0) + joinsOf(of, node));
+}
+
+/** Whether a member's disk or replica is gone. It never returns, so even outdated metadata can be trusted. */
+export function isObsolete(metadata: ClusterMetadata, of: PartitionMetadata, id: NodeId): boolean {
+  const node = nodeOfMember(id);
+  const newest = memberOn(metadata, of, node);
+  return id < newest || (id === newest && !of.replicas.includes(node));
+}
+
+export function nextStep(state: LeaderState): MembershipStep {
+  const { metadata, partition, status } = state;
+  const { voters, learners, votersOutgoing } = status.confState;
+  // Raft leaves a joint configuration without a proposal.
+  if (status.pendingConfIndex > status.applied || votersOutgoing.length > 0) return WAIT;
+  // Obsolete members leave first, because they make a quorum harder to reach.
+  const gone = [...voters, ...learners].find(
+    (id) => id !== status.id && isObsolete(metadata, partition, id),
+  );
+  if (gone !== undefined) return change("ConfChangeRemoveNode", gone);
+  // Metadata that predates this term may lack a reassignment that an earlier leader has carried out.
+  if (partition.leaderEpoch !== (status.term as number)) return WAIT;
+  return restoreReplica(state) ?? move(state) ?? electPreferred(state) ?? rest(state);
+}
+
+/** A replica with a replaced disk joins as a learner, and votes once it has all committed entries. */
+function restoreReplica(state: LeaderState): MembershipStep | null {
+  const { partition, status } = state;
+  if (partition.preparedVoters !== undefined) return null;
+  const { voters, learners } = status.confState;
+  for (const id of membersOn(state, originOf(partition))) {
+    if (voters.includes(id)) continue;
+    if (!learners.includes(id)) return change("ConfChangeAddLearnerNode", id);
+    if (hasReached(status, id, status.commit)) return change("ConfChangeAddNode", id);
+  }
+  return null;
+}
+
+function move(state: LeaderState): MembershipStep | null {
+  const { partition, status } = state;
+  if (!isReassigning(partition)) return null;
+  const { voters, learners } = status.confState;
+  const target = targetOf(partition);
+  const wanted = membersOn(state, target);
+  const absent = wanted.find((id) => !voters.includes(id) && !learners.includes(id));
+  if (absent !== undefined) return change("ConfChangeAddLearnerNode", absent);
+
+  const ready = target.filter((node) => isReady(state, node));
+  if (ready.length < majorityOf(target.length)) return null;
+  if (!isPrepared(partition)) {
+    const added = target.filter((node) => partition.addingReplicas.includes(node));
+    return added.every((node) => ready.includes(node)) ? { kind: "prepareVoters" } : null;
+  }
+
+  const promoted = wanted.filter((id) => !voters.includes(id));
+  const demoted = voters.filter((id) => !wanted.includes(id));
+  const changes = [
+    ...promoted.map((nodeId) => ({ type: "ConfChangeAddNode", nodeId }) as const),
+    ...demoted.map((nodeId) => ({ type: "ConfChangeAddLearnerNode", nodeId }) as const),
+  ];
+  if (changes.length > 0) return { kind: "change", changes };
+  const [successor] = membersOn(state, ready);
+  if (!voters.includes(status.id) && successor !== undefined)
+    return { kind: "transfer", to: successor };
+  const [leaving] = learners;
+  if (leaving !== undefined) return change("ConfChangeRemoveNode", leaving);
+  // A follower applies a change only once it knows that it is committed, which any later change proves.
+  if (state.earlierVoters.join() !== voters.join())
+    return change("ConfChangeUpdateNode", status.id);
+  return { kind: "completeReassignment" };
+}
+
+function electPreferred(state: LeaderState): MembershipStep | null {
+  const { metadata, partition } = state;
+  const { transferee } = partition;
+  if (transferee === undefined || !isReady(state, transferee)) return null;
+  return { kind: "transfer", to: memberOn(metadata, partition, transferee) };
+}
+
+function rest({ metadata, partition, status }: LeaderState): MembershipStep {
+  if (isReassigning(partition) || partition.transferee !== undefined) return WAIT;
+  const members = partition.replicas.map((node) => memberOn(metadata, partition, node));
+  return members.every((id) => status.confState.voters.includes(id)) ? { kind: "none" } : WAIT;
+}
+
+/** Omits the nodes that have not started with their new disks yet. */
+function membersOn({ metadata, partition }: LeaderState, nodes: readonly NodeId[]): NodeId[] {
+  return nodes
+    .filter((node) => metadata.nodes.get(node)?.state !== "removed")
+    .map((node) => memberOn(metadata, partition, node));
+}
+
+/** Whether a node keeps up with the log, so that it would not delay commits as a voter (thesis 4.2.1). */
+function isReady(
+  { metadata, partition, status, recentCommit }: LeaderState,
+  node: NodeId,
+): boolean {
+  const id = memberOn(metadata, partition, node);
+  return isAlive(metadata, node) && hasReached(status, id, recentCommit);
+}
+
+function hasReached({ progress }: RaftStatus, member: NodeId, index: Index): boolean {
+  return progress.some(
+    ({ id, match, state }) => id === member && state === "replicate" && match >= index,
+  );
+}
+
+function change(type: ConfChangeSingle["type"], nodeId: NodeId): MembershipStep {
+  return { kind: "change", changes: [{ type, nodeId }] };
+}
