@@ -39,7 +39,7 @@ export const rebalance: Move = (actor) =>
 
 export const reassign: Move<Driver> = (driver) => {
   const target = driver.anyPartition();
-  if (target === undefined || target.group > 0) return;
+  if (target === undefined) return;
   const { topic, partition } = target;
   // Fewer than two replicas would not meet min.insync.replicas.
   const replicas = driver.someNodes(driver.chance.between(2, 4));

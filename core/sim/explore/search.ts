@@ -19,6 +19,7 @@ export type ProfileName =
   | "controller"
   | "groups"
   | "coordinators"
+  | "moves"
   | "slow"
   | "defaults"
   /** No search has this profile; the name remains so that programs for release 0.4.0 compile. */

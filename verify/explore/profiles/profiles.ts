@@ -8,6 +8,7 @@ import { COORDINATORS } from "./coordinators.ts";
 import { DEFAULTS } from "./defaults.ts";
 import { GROUPS } from "./groups.ts";
 import { LIBRARY } from "./library.ts";
+import { MOVES } from "./moves.ts";
 import { SLOW } from "./slow.ts";
 
 const PROFILES = {
@@ -16,6 +17,7 @@ const PROFILES = {
   controller: CONTROLLER,
   groups: GROUPS,
   coordinators: COORDINATORS,
+  moves: MOVES,
   slow: SLOW,
   defaults: DEFAULTS,
 };

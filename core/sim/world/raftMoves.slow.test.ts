@@ -1,0 +1,233 @@
+import { describe, expect, test } from "vitest";
+import { nodeId } from "../../base/ids.ts";
+import { nodeOfMember } from "../../broker/consensus/memberId.ts";
+import { isReassigning } from "../../metadata/index.ts";
+import { awaitedByMove } from "../../metadata/moveProgress.ts";
+import { scriptedActions, scriptedRun } from "../story/scriptedRun.ts";
+import { World } from "./world.ts";
+
+const KEY = "orders-0";
+const SNAPSHOTS = "snapshotEntries=4 snapshotTrailingEntries=0 partitionFlushBytes=1";
+
+/** Seven nodes, of which n7 is the controller. orders-0 starts on the first ones, and has three records. */
+function cluster({ replicationFactor = 3, options = "" } = {}) {
+  const world = new World(
+    scriptedRun(`cluster seed=3 nodeCount=7 checkProgress=true ${options}`).run,
+  );
+  const broker = (node: number) => world.processes[node - 1]!.broker;
+  const group = (node: number) => broker(node)?.raftPartitions?.groups.get(KEY);
+  const partition = () => broker(7)!.metadata.partitions.get(KEY)!;
+  const play = (...lines: string[]) => {
+    const { actions, endsAtUs } = scriptedActions(lines.join("\n"), world.nowUs);
+    for (const { atUs, ...action } of actions) {
+      world.runUntil(atUs);
+      expect(world.act(action)).toMatchObject({ ok: true });
+    }
+    world.runUntil(endsAtUs);
+    expect(world.violation).toBeNull();
+  };
+  const until = (isReached: () => unknown) => {
+    const endUs = world.nowUs + 30_000_000;
+    while (!isReached() && world.nowUs < endUs && world.violation === null) world.stepTimestamp();
+    expect(world.violation).toBeNull();
+    expect(isReached()).toBeTruthy();
+  };
+  const config = (node: number) => {
+    const { voters = [], votersOutgoing = [], learners = [] } = group(node)?.loop.confState ?? {};
+    return [votersOutgoing, voters, learners]
+      .map((ids) => ids.map(nodeOfMember).sort().join(""))
+      .join("/");
+  };
+  const start = (to: string) => play(`admin reassign ${KEY} ${to}`);
+  const arrive = (to: string) =>
+    until(() => !isReassigning(partition()) && partition().replicas.join() === to);
+  const move = (to: string) => {
+    start(to);
+    arrive(to);
+  };
+  /** The log end offset on each node that has a replica. */
+  const ends = () =>
+    Object.fromEntries(
+      world.processes.flatMap(({ node }) =>
+        group(node) ? [[node, group(node)!.state.log.logEndOffset]] : [],
+      ),
+    );
+  const awaited = () => awaitedByMove(broker(7)!.metadata, partition());
+  const files = (node: number) =>
+    world
+      .disk(nodeId(node))
+      .files.map(({ name }) => name)
+      .filter((name) => /orders|g1\b/.test(name));
+  play(
+    "timeOut n7",
+    `createTopic orders replicationFactor=${replicationFactor} minInsyncReplicas=1 replicationMode=raft`,
+    "run 3s",
+  );
+  for (const value of [1, 2, 3]) play(`produce orders 0 key=a value=${value}`, "run 500ms");
+  return {
+    world,
+    group,
+    partition,
+    play,
+    until,
+    config,
+    start,
+    arrive,
+    move,
+    ends,
+    awaited,
+    files,
+  };
+}
+
+test("adds learners, swaps the voters in one joint change, hands over, and deletes the old replicas last", () => {
+  const { start, until, config, partition, ends, play, group } = cluster();
+  const seen = new Set<string>();
+  start("4,5,3");
+  until(() => {
+    seen.add(config(3));
+    if (partition().replicas.includes(nodeId(1))) expect(group(1)).toBeDefined();
+    return partition().replicas.join() === "4,5,3";
+  });
+  expect([...seen]).toEqual([
+    "/123/",
+    "/123/4",
+    "/123/45",
+    "123/345/",
+    "/345/12",
+    "/345/2",
+    "/345/",
+  ]);
+  expect(partition()).toMatchObject({ leader: 4, leaderEpoch: 3, isr: [4, 5, 3] });
+  play("produce orders 0 key=a value=4", "run 2s");
+  expect(ends()).toEqual({ 3: 4, 4: 4, 5: 4 });
+});
+
+test("changes the replication factor in both directions", () => {
+  const { move, config, ends, play } = cluster({ options: SNAPSHOTS });
+  move("5");
+  expect(config(5)).toBe("/5/");
+  move("1,2,4,5,6");
+  play("run 1s");
+  expect([config(1), ends()]).toEqual(["/12456/", { 1: 3, 2: 3, 4: 3, 5: 3, 6: 3 }]);
+});
+
+test("a preferred election transfers the leadership", () => {
+  const { move, play, partition } = cluster();
+  move("3,1,2");
+  play("run 2s");
+  expect(partition().leader).toBe(1);
+  play("admin elect-preferred-leaders", "run 2s");
+  expect(partition()).toMatchObject({ leader: 3, leaderEpoch: 3 });
+  expect(partition().transferee).toBeUndefined();
+});
+
+describe.each(["/123/4", "/123/456", "123/456/", "/456/123"])("at the configuration %s", (step) => {
+  test("a new leader resumes the move after a power cut", () => {
+    const { start, until, config, play, arrive, ends } = cluster({ options: SNAPSHOTS });
+    start("4,5,6");
+    until(() => config(1) === step);
+    play("powerCut", "powerOn", "run 3s");
+    arrive("4,5,6");
+    play("run 2s");
+    expect(ends()).toEqual({ 4: 3, 5: 3, 6: 3 });
+  });
+
+  test("a cancellation returns to the original replicas, which keep their logs", () => {
+    const { start, until, config, play, move, ends, group } = cluster();
+    const { state } = group(2)!;
+    start("4,5,6");
+    until(() => config(1) === step);
+    move("1,2,3");
+    play("run 5s");
+    expect([config(2), ends()]).toEqual(["/123/", { 1: 3, 2: 3, 3: 3 }]);
+    expect(group(2)!.state).toBe(state);
+  });
+});
+
+test.each([
+  [["kill n4"], "n4 to come online"],
+  [["kill n2", "kill n3"], "a quorum (down: n2 and n3)"],
+])("after %j, a move waits for %s, and can be canceled", (faults, reason) => {
+  const { start, play, move, awaited, group } = cluster();
+  play(...faults, "run 5s");
+  start("4,5,6");
+  play("run 5s");
+  expect(awaited()).toBe(reason);
+  move("1,2,3");
+  play("run 1s");
+  expect([awaited(), group(5)]).toEqual([null, undefined]);
+});
+
+test("a replica that is added again is a new member, and restarts as one", () => {
+  const { move, group, play, ends } = cluster({ options: SNAPSHOTS });
+  const ids = [group(3)!.raft.id];
+  for (let left = 2; left > 0; left--) {
+    move("1,2");
+    move("1,2,3");
+    ids.push(group(3)!.raft.id);
+  }
+  expect(new Set(ids).size).toBe(3);
+  play("kill n3", "restart n3", "run 3s");
+  expect([group(3)!.raft.id, ends()[3]]).toEqual([ids[2], 3]);
+});
+
+test.each([
+  ["kill n3", "restart n3"],
+  ["cut n3", "heal"],
+])("a replica that has missed both its removal and its return catches up (%s)", (fault, remedy) => {
+  const { move, start, arrive, play, ends } = cluster({ options: SNAPSHOTS });
+  play(fault, "run 3s");
+  move("1,2");
+  start("1,2,3");
+  play("createTopic other partitionCount=6", "produce orders 0 key=a value=4", "run 8s", remedy);
+  arrive("1,2,3");
+  expect(ends()).toEqual({ 1: 4, 2: 4, 3: 4 });
+});
+
+test("new replicas start no group of their own while the old one is down", () => {
+  const { start, arrive, play, group, ends } = cluster({ replicationFactor: 1 });
+  play("kill n1", "run 3s");
+  start("4,5,6");
+  play("run 10s");
+  for (const node of [4, 5, 6])
+    expect(group(node)!.raft.status()).toMatchObject({ term: 0, lastIndex: 0 });
+  play("restart n1");
+  arrive("4,5,6");
+  expect(ends()).toMatchObject({ 4: 3, 5: 3, 6: 3 });
+});
+
+test.each([3, 1])(
+  "a move from %i replicas is not complete until the new voters can elect a leader",
+  (replicationFactor) => {
+    const { world, start, until, config, play, partition, arrive } = cluster({ replicationFactor });
+    start("1,4,5");
+    until(() => config(1).startsWith("/145/"));
+    // The new voters do not learn that the joint configuration has ended.
+    play("setLink n1 n4 isCut=true", "setLink n1 n5 isCut=true");
+    for (const { from, id } of world.flights())
+      if (from.name === "n1") world.act({ kind: "dropMessage", message: id });
+    play("run 900ms");
+    expect(config(4)).toMatch(/^1\d*\/145/);
+    expect(isReassigning(partition())).toBe(true);
+    play("setLink n1 n4", "setLink n1 n5");
+    arrive("1,4,5");
+    play("kill n1");
+    until(() => partition().leader !== 1);
+  },
+);
+
+test("a replica that has missed its removal cannot depose the leader, and deletes its files when it learns", () => {
+  const { move, play, group, files } = cluster({
+    options: `checkQuorum=false preVote=false ${SNAPSHOTS}`,
+  });
+  play("holdStage n3 send on", "cut n3", "run 4s");
+  move("1,2,4");
+  const { term } = group(1)!.raft;
+  play("heal", "run 6s");
+  expect(group(3)!.raft.term).toBeGreaterThan(term);
+  expect(group(1)!.raft.status()).toMatchObject({ term, role: "leader" });
+  expect(files(3)).not.toEqual([]);
+  play("kill n3", "restart n3", "run 8s");
+  expect(files(3)).toEqual([]);
+});

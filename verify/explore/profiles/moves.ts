@@ -1,0 +1,148 @@
+import { isReassigning, originOf } from "../../../core/metadata/index.ts";
+import type { RawNode } from "../../../core/raft/index.ts";
+import { linger } from "../../../core/sim/explore/director.ts";
+import type { Director, Move, Profile } from "../../../core/sim/explore/director.ts";
+import * as faults from "../../../core/sim/explore/faults/moves.ts";
+import { endFaults, REPLICATION_OPTIONS, starve } from "../../../core/sim/explore/profiles/isr.ts";
+import { CONFIGS, ELECTION_RULES, nodeCounts } from "../../../core/sim/explore/profiles/options.ts";
+import {
+  consume,
+  KEY,
+  oftenAtLeader,
+  PARTITION_TRIGGERS,
+  partitionOf,
+  produce,
+  TOPIC,
+} from "../../../core/sim/explore/profiles/partitionMoves.ts";
+import { electLeader } from "../../../core/sim/explore/profiles/raft.ts";
+import { endure, retry } from "../../../core/sim/explore/strategies.ts";
+import type { SimWorld } from "../../../core/sim/explore/faults/simWorld.ts";
+import type { Process } from "../../../core/sim/node/process.ts";
+
+const raftOf = ({ broker }: Process): RawNode | undefined =>
+  broker?.raftPartitions?.groups.get(KEY)?.raft;
+
+function moveTo(director: Director, replicas: readonly number[]): void {
+  director.act({
+    kind: "admin",
+    command: { kind: "reassign", topic: TOPIC, partition: 0, replicas },
+  });
+}
+
+const move: Move = (director) =>
+  moveTo(director, director.someNodes(director.pick([1, 2, 3, 3, 3, 4])));
+
+const cancel: Move = (director) => {
+  const partition = partitionOf(director.world);
+  if (partition !== undefined) moveTo(director, originOf(partition));
+};
+
+/** Starts a move, and disturbs it at some of its steps. */
+function moveRound(director: Director): void {
+  endFaults(director, director.pick([1, 1, 2]));
+  for (let left = director.pick([0, 1, 4]); left > 0; left--)
+    produce(-1)(director, director.anyNode());
+  move(director, director.anyNode());
+  for (let left = director.chance.between(1, 12); left > 0; left--) {
+    const at = director.until(["leaderAppended", "partitionChanged"], "election");
+    if (at === null) return;
+    if (director.oneIn(5)) director.fault(director.oneIn(2) ? at : director.anyNode());
+    else if (director.oneIn(8)) director.request();
+    if (director.oneIn(2)) director.calm();
+  }
+}
+
+/** A node's role, and its part in the configuration that it has applied. */
+function standing(process: Process): string {
+  const status = raftOf(process)?.status();
+  if (status === undefined) return process.state;
+  const { voters, votersOutgoing } = status.confState;
+  return [status.role === "leader", voters.includes(status.id), votersOutgoing.length > 0].join();
+}
+
+/** Reassignments of a partition in "raft" mode. Every run ends healed, so every move must complete. */
+export const MOVES: Profile = {
+  options: [
+    nodeCounts(4, 3, 4, 5, 5, 6),
+    ...REPLICATION_OPTIONS.slice(0, 2),
+    ELECTION_RULES,
+    CONFIGS,
+    [
+      {},
+      {
+        snapshotEntries: 4,
+        snapshotTrailingEntries: 0,
+        partitionFlushBytes: 1,
+        partitionMemoryBytes: 0,
+      },
+    ],
+    [{}, {}, { segmentBytes: 2_048 }],
+  ],
+  setup(director) {
+    electLeader(director);
+    director.act({
+      kind: "createTopic",
+      topic: TOPIC,
+      partitionCount: 1,
+      replicationFactor: director.pick([3, 3, 2, 1]),
+      minInsyncReplicas: 1,
+      replicationMode: "raft",
+    });
+    director.calm("heartbeat");
+  },
+  round: moveRound,
+  ending(director, isFaultless) {
+    const any = director as unknown as Director<SimWorld>;
+    if (!isFaultless && director.oneIn(4)) endure(any);
+    retry(any);
+    produce(-1)(director, director.anyNode());
+    director.player.wait({ kind: "settled" });
+  },
+  requests: [
+    [move, 4],
+    [cancel, 3],
+    [produce(-1), 3],
+    [produce(-1, true), 2],
+    [consume, 1],
+    [faults.electPreferredLeaders, 1],
+  ],
+  faults: [
+    [oftenAtLeader(faults.plain("kill")), 5],
+    [oftenAtLeader(faults.isolate), 5],
+    [faults.reboot, 5],
+    [faults.plain("pause"), 3],
+    [faults.plain("tear"), 2],
+    [faults.rebootAll, 1],
+    [faults.cutLink, 2],
+    [starve, 3],
+    [faults.diskFault("slow"), 1],
+    [faults.diskFault("full"), 1],
+    [faults.disturb("dropMessage"), 3],
+    [faults.disturb("holdMessage"), 2],
+    [faults.disturb("duplicateMessage"), 1],
+    [cancel, 3],
+    [move, 2],
+    [linger, 2],
+  ],
+  triggers: {
+    ...PARTITION_TRIGGERS,
+    leaderAppended: (process) =>
+      raftOf(process)?.role === "leader" ? raftOf(process)!.lastIndex : 0,
+  },
+  situation: (world) =>
+    [partitionOf(world)?.preparedVoters?.length, ...world.processes.map(standing).sort()].join(" "),
+  milestones: {
+    "a joint configuration": ({ processes }) =>
+      processes.some((each) => raftOf(each)?.status().confState.votersOutgoing.length),
+    "a new target after the voters may have changed": (world) =>
+      (partitionOf(world)?.preparedVoters?.length ?? 0) > 1,
+    "a replica that was added twice": (world) =>
+      partitionOf(world)?.joins?.some(({ count }) => count > 1) === true,
+    "a replica that has missed its removal": (world) => {
+      const of = partitionOf(world);
+      const isStray = (each: Process): boolean =>
+        each.state === "paused" && raftOf(each) !== undefined && !of!.replicas.includes(each.node);
+      return of !== undefined && !isReassigning(of) && world.processes.some(isStray);
+    },
+  },
+};
