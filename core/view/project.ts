@@ -5,7 +5,7 @@ import type { ClusterMetadata } from "../metadata/index.ts";
 import type { RaftStatus } from "../raft/index.ts";
 import type { Action } from "../sim/actions/actions.ts";
 import { TopicHistory } from "../sim/checkers/topicHistory.ts";
-import type { DiskWrite, WorldEvent } from "../sim/index.ts";
+import type { CauseLog, DiskWrite, WorldEvent } from "../sim/index.ts";
 import { withRoleLoop } from "../sim/world/worldEvent.ts";
 import { newestMetadata, NO_METADATA } from "./cluster/appliedMetadata.ts";
 import type { AppliedMetadata } from "./cluster/appliedMetadata.ts";
@@ -45,13 +45,15 @@ import { nodeName } from "./narration/richText.ts";
 import { RunFold } from "./cluster/runView.ts";
 import { sentenceView } from "./narration/status/sentence.ts";
 import type { Scene } from "./narration/status/sentence.ts";
+import { Step } from "./narration/status/step.ts";
+import { decisionsSince } from "./decisions/round.ts";
 import type { WorldSource } from "./source.ts";
 import { EventContext } from "./cluster/eventContext.ts";
 import type { NodeContext } from "./cluster/eventContext.ts";
 import { leaderOf, summaryView } from "./cluster/summaryView.ts";
 import { EVENTS_MAX } from "./model/world.ts";
 import type { DiskBytesView } from "./model/disk.ts";
-import type { EventView } from "./model/event.ts";
+import type { EventView, SentenceView } from "./model/event.ts";
 import type { WriteView } from "./model/node.ts";
 import type { ReadyStageView } from "./model/ready.ts";
 import type { LookedAt, WorldView } from "./model/world.ts";
@@ -93,6 +95,8 @@ export class Projector {
   readonly continuingActions = new Set<Action>();
   /** The actions that set up a scenario, which are not the user's. Add each before the next projection. */
   readonly setupActions = new Set<Action>();
+  /** The world's `causes`, from which the sentence sums up the nodes' decisions in Manual mode. */
+  causes: CauseLog | null = null;
   /** The result of each node's most recent recovery. */
   readonly #recovered = new Map<number, Recovered>();
   readonly #run = new RunFold();
@@ -108,7 +112,7 @@ export class Projector {
   /** The events since the last projection. */
   #newEvents: WorldEvent[] = [];
   #events: readonly EventView[] = [];
-  #lastActionId = 0;
+  readonly #step = new Step();
   #context: EventContext | null = null;
   /** The newest metadata that any node has applied. */
   #metadata: AppliedMetadata = NO_METADATA;
@@ -206,20 +210,17 @@ export class Projector {
       const group = groupOfEvent(event.event);
       const isFollowed = group === null || group > 0 === (context.followed !== null);
       const view = isFollowed ? eventView(event, context, describeMore) : null;
-      if (view !== null) described.push(this.#isFactual ? factualEvent(view, event) : view);
+      const told = isFollowed ? this.#addToStep(event, view, context) : null;
+      if (told !== null) described.push(told);
       if (group === null || group === 0) {
         this.#brokers.observe(event, context);
         this.#writePaths.observe(event);
         this.#topic.observe(event);
       }
       if (!isFollowed) continue;
-      this.#truncated.observe(
-        event,
-        event.event.kind === "actionTaken" && !this.continuingActions.has(event.event.action),
-      );
+      this.#truncated.observe(event, event.id === this.#step.startId);
       this.#writeLabels.observe(event, context);
       this.#raft.observe(event, context.followed);
-      if (event.event.kind === "actionTaken") this.#lastActionId = event.id;
       context.observe(event);
       this.#run.observe(event, context, view);
       if (event.event.kind === "processStarted") this.#recovered.delete(event.node);
@@ -232,6 +233,39 @@ export class Projector {
     return context;
   }
 
+  /** Returns the event as the event list shows it. */
+  #addToStep(one: WorldEvent, view: EventView | null, context: EventContext): EventView | null {
+    const { id, event } = one;
+    if (
+      event.kind === "actionTaken" &&
+      event.fault === undefined &&
+      !this.continuingActions.has(event.action)
+    )
+      this.#step.start(id, event.action, this.setupActions.has(event.action));
+    const isSetup =
+      context.group === -1 ||
+      (this.#step.isSetup && (context.isManual || event.kind === "actionTaken"));
+    const shown = context.isPlain && isSetup ? null : view;
+    const told = shown && this.#isFactual ? factualEvent(shown, one) : shown;
+    this.#step.observe(one, told, context);
+    return told;
+  }
+
+  #sentence(scene: Scene, { group, isManual }: EventContext): SentenceView {
+    const step = this.#step;
+    const state = this.#isFactual ? factualSentence : this.#brokers.sentence;
+    const followed = scene.raft?.followed;
+    if (followed === undefined || this.#isFactual) return sentenceView(scene, step.news, state);
+    const messages = (isManual && !step.isSetup && this.causes?.messages) || [];
+    return groupSentence(
+      scene,
+      followed,
+      step,
+      decisionsSince(messages, group, step.startId),
+      state,
+    );
+  }
+
   #project(world: WorldSource, context: EventContext): WorldView {
     const slices = this.#slices(world, context);
     const { heartbeatTicks, tickUs, silentPowerOff, clientRequestTimeoutUs } = world.options;
@@ -242,19 +276,9 @@ export class Projector {
       configurationOf: (node) => context.configurationOf(node),
       diskOf: (name) => this.#diskOf(world, name)?.disk ?? null,
     };
-    const stateSentence = this.#isFactual ? factualSentence : this.#brokers.sentence;
     return {
       ...slices,
-      sentence:
-        slices.raft.followed === undefined
-          ? sentenceView(scene, this.#events, stateSentence)
-          : groupSentence(
-              scene,
-              slices.raft.followed,
-              this.#events,
-              this.#lastActionId,
-              stateSentence,
-            ),
+      sentence: this.#sentence(scene, context),
       suggestion: this.#brokers.suggest(scene, context.actionKinds, this.#disks),
     };
   }

@@ -15,6 +15,17 @@ const then = (script: string, ...lines: string[]) =>
   script + lines.map((line) => `\n${line}\nrun 200ms`).join("");
 const ELECTED = byHand(5, timeOut("n1"), Array(6).fill(DELIVER));
 const RECORD = "produce orders 0 key=z value=1 node=n1";
+const COMPACTED = then(
+  ELECTED,
+  RECORD,
+  "dropInbox orders-0 node=n5",
+  DELIVER,
+  DELIVER,
+  "dropInbox orders-0",
+  "snapshot n1 raftGroup=orders-0",
+  "heartbeat n1 raftGroup=orders-0",
+  ...Array<string>(4).fill(DELIVER),
+);
 
 function play(
   script: string,
@@ -114,6 +125,7 @@ test.each([
     "n2",
     "+term +timer! +follow",
   ],
+  ["snapshot would replace n5's log", COMPACTED, "n5", "+term +retain +discard! +reset"],
 ])("previews that this %s", (headline, script, node, rules) => {
   const message = preview(play(script), node);
   const marks = { passed: "+", failed: "-", notReached: "" };
@@ -125,25 +137,17 @@ test.each([
   ).toBe(rules);
 });
 
+test("labels no departure when a stale append is rejected, as in Figure 2", () => {
+  const { response, departures } = preview(play(then(ELECTED, RECORD, timeOut("n2"))), "n2");
+  expect([response, departures]).toEqual([{ term: 2, success: false }, []]);
+});
+
 test("shows only the fields for edited code", () => {
   expect(preview(play(FIGURE_8, "orders-0", "facts"), "n3")).toMatchObject({
     fields: { prevLogIndex: 2 },
     isPreview: false,
     rules: [],
   });
-});
-
-test.each([
-  ["Record a is on a majority, but not committed.", FIGURE_8],
-  ["The append to n5 was lost: that node is down.", then(FIGURE_8, `${DELIVER} node=n5`)],
-  [
-    "The append to n3 had crossed the link before it was cut.",
-    `${FIGURE_8}\ncut n3\n${DELIVER} node=n3`,
-  ],
-  ["n1 is waiting for metadata.", then(ELECTED, "cut n1\nrun 3s", "kill n1", "restart n1")],
-  ["orders-0 has no Raft group at this time.", then(ELECTED, "deleteTopic orders\nrun 1s")],
-])("has the headline: %s", (headline, script) => {
-  expect(plainText(play(script).view().sentence.what)).toBe(headline);
 });
 
 test("draws the stored log of a node that waits for its metadata", () => {

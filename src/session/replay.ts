@@ -56,6 +56,7 @@ export class Replay {
   ) {
     this.#followedGroup = followedGroup;
     this.#projector = new Projector(shown);
+    this.#projector.causes = this.causes;
     this.#projector.narrate(narration);
     this.#projector.follow(followedGroup);
     this.narration = narration;

@@ -34,7 +34,7 @@ const cut: ActionTable<CutAction> = {
     did: say`isolated ${name}`,
     effect: say`${name} isolated`,
     fault: "cut",
-    note: "No messages between brokers cross the network partition; clients can still reach both sides.",
+    note: "No messages between nodes cross the network partition; clients can still reach both sides.",
     tone: "bad",
     isMarked: true,
   }),
@@ -129,7 +129,7 @@ function describeLink(action: SetLinkAction): ActionText {
     const note =
       extraLatencyUs > 0
         ? `The rest take ${extra} longer.`
-        : "Brokers resend lost messages as needed.";
+        : "Nodes resend lost messages as needed.";
     return { did, effect: `${lossPercent}% loss on ${ends}`, fault, note };
   }
   if (extraLatencyUs > 0) {
@@ -217,7 +217,7 @@ const dropMessage: ActionTable<MessageAction<"dropMessage">> = {
     effect: say`${name} dropped`,
     fault: "dropped message",
     note: isBetweenBrokers
-      ? "It never arrives; brokers resend lost messages as needed."
+      ? "It never arrives; nodes resend lost messages as needed."
       : "This closes the connection, because TCP cannot skip a message.",
     tone: "bad",
   }),

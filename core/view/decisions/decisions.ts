@@ -38,7 +38,7 @@ const does = (verb: string, past: string, object: string): Outcome => [
   `${past} ${object}`,
 ];
 
-const member = (id: NodeId): Noun => nodeNoun(nodeOfMember(id));
+export const member = (id: NodeId): Noun => nodeNoun(nodeOfMember(id));
 
 const terms = (d: { term: number; messageTerm: number }, n: Noun): RichText =>
   say`The message has ${termNoun(d.messageTerm)}, and ${n} is in ${termNoun(d.term)}`;

@@ -71,7 +71,7 @@ describe("narration of link faults", () => {
   test("describes message loss and delay", () => {
     expect(set({ lossPercent: 30 })).toBe(
       "2 warn: You made the link from n1 to n3 drop 30% of messages. " +
-        "Brokers resend lost messages as needed.",
+        "Nodes resend lost messages as needed.",
     );
     expect(set({ lossPercent: 30, extraLatencyUs: 5_000 })).toMatch(/The rest take 5 ms longer\.$/);
     expect(set({ extraLatencyUs: 200_000 })).toMatch(
@@ -115,7 +115,7 @@ describe("message faults", () => {
   test("are described with the message's label", () => {
     expect(touch("dropMessage")).toBe(
       "2 bad: You dropped the ack of entry 20 from n1 to n2. It never arrives; " +
-        "brokers resend lost messages as needed.",
+        "nodes resend lost messages as needed.",
     );
     expect(touch("holdMessage")).toBe(
       "2 warn: You held the ack of entry 20 from n1 to n2. " +

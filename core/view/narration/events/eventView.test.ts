@@ -277,7 +277,7 @@ describe("narration of power and network events", () => {
       describer.describe(0, { kind: "actionTaken", action: { atUs: 1, kind: "cut", nodes: [2] } }),
     ).toBe(
       "2 bad: You isolated n2. " +
-        "No messages between brokers cross the network partition; clients can still reach both sides.",
+        "No messages between nodes cross the network partition; clients can still reach both sides.",
     );
     expect(describer.context.effectiveLeader()).toBeNull();
     expect(describer.describe(0, { kind: "actionTaken", action: { atUs: 2, kind: "heal" } })).toBe(

@@ -69,7 +69,7 @@ export function raftEventView(
       return draft(
         1,
         "plain",
-        say`${n} proposed ${entryNoun(event.index)} (${entryWord({ type: event.entryType }, proposedCommand(event))}).`,
+        say`${n} proposed ${entryNoun(event.index)} (${entryWord({ type: event.entryType, data: event.data }, proposedCommand(event))}).`,
         proposal(event),
       );
     case "logTruncated":

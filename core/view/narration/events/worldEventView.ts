@@ -21,7 +21,11 @@ export function worldEventView(event: WorldEvent, context: EventContext): EventD
     case "powerLost": {
       // A `diskReplaced` event follows and describes the larger loss.
       if (context.node(event.node).diskChange !== undefined) return null;
-      const loss = context.node(event.node).hasDiskLied ? lieText(what) : lossText(what);
+      const loss = context.node(event.node).hasDiskLied
+        ? lieText(what)
+        : context.isPlain
+          ? ALL_ON_DISK
+          : lossText(what);
       return nodeLost(event, say`${nodeNoun(event.node)} lost power.`, loss, context);
     }
     case "started":
@@ -68,6 +72,7 @@ export function worldEventView(event: WorldEvent, context: EventContext): EventD
 
 type Of<Kind> = Extract<WorldEvent["event"], { kind: Kind }>;
 
+const ALL_ON_DISK = "Everything it acknowledged is on its disk.";
 const PAGE_CACHE_SURVIVES =
   "The machine keeps running, so the process's unsynced writes still reach the disk.";
 
@@ -105,7 +110,7 @@ function lossText(event: Extract<SimulationEvent, { kind: "powerLost" }>): strin
     return `It lost ${count(event.lostBytes, "unsynced byte", "unsynced bytes")}.`;
   }
   if (event.writeInterrupted) return "The power failed during a write.";
-  return "Everything it acknowledged is on its disk.";
+  return ALL_ON_DISK;
 }
 
 function recovered(

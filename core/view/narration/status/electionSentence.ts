@@ -1,6 +1,16 @@
+import { majorityOf } from "../../../metadata/majority.ts";
 import { JOINT_RULE } from "../majority.ts";
-import { nameNoun, say, seconds, termNoun } from "../richText.ts";
-import { isActive, isJoint, nodesOf, termOf, votersOf } from "./sceneWords.ts";
+import { count, joined, nameNoun, say, seconds, termNoun } from "../richText.ts";
+import {
+  configurationOf,
+  formMajority,
+  isActive,
+  isJoint,
+  nameList,
+  nodesOf,
+  termOf,
+  votersOf,
+} from "./sceneWords.ts";
 import type { Scene, Sentences } from "./sentence.ts";
 import type { NodeView } from "../../model/node.ts";
 
@@ -71,4 +81,45 @@ export function nextTimer(nodes: readonly NodeView[]): NodeView | null {
     if (first?.timer == null || node.timer.expiresAtUs < first.timer.expiresAtUs) first = node;
   }
   return first;
+}
+
+/** Describes the votes that a node has counted. Returns null unless it is campaigning. */
+export function tally(scene: Scene, node: NodeView | undefined): Sentences | null {
+  if (node?.role !== "candidate" && node?.role !== "preCandidate") return null;
+  const word = node.role === "candidate" ? "vote" : "pre-vote";
+  const granted = Object.values(node.votes).filter((vote) => vote === "granted").length;
+  const has = say`${nameNoun(node.name)} has received ${count(granted, word, `${word}s`)}`;
+  const subject = `campaign:${node.name}`;
+  if (isJoint(scene, node))
+    return { what: say`${has}, but has not won.`, why: say`${JOINT_RULE}`, subject };
+  const rejecters = Object.keys(node.votes).filter((name) => node.votes[name] === "refused");
+  return {
+    what: say`${has} and needs ${majorityOf(configurationOf(scene, node).voters.length)}.`,
+    why:
+      rejecters.length > 0
+        ? say`${nameList(rejecters)} rejected it.`
+        : say`A vote counts once its response is delivered.`,
+    subject,
+  };
+}
+
+/** Describes a term in which every available voter has voted, and no candidate has a majority. */
+export function splitVote(scene: Scene): Sentences | null {
+  const { term, leader } = scene.summary;
+  const voted = votersOf(scene).filter((node) => node.term === term && node.votedFor !== null);
+  if (
+    leader !== null ||
+    votersOf(scene).some((node) => isActive(node) && !node.isolated && !voted.includes(node))
+  )
+    return null;
+  const camps = voted
+    .filter(({ name, votedFor }) => name === votedFor)
+    .map((node) => ({ node, voters: voted.filter(({ votedFor }) => votedFor === node.name) }));
+  if (camps.length < 2 || camps.some(({ node, voters }) => formMajority(scene, voters, node)))
+    return null;
+  return {
+    what: say`The vote in ${termNoun(term)} is split.`,
+    why: say`${joined(camps.map(({ node, voters }) => say`${nameNoun(node.name)} got ${count(voters.length, "vote", "votes")}`))}, so no candidate has a majority.`,
+    subject: `election:${term}`,
+  };
 }

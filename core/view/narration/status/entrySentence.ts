@@ -195,7 +195,7 @@ export function entryShort(scene: Scene, leader: NodeView | null, index: number)
   const members = nodesOf(scene).filter(({ hasNoReplica }) => !hasNoReplica);
   const holders = members.filter(({ name }) => entryRef(scene.logs[name], index) === subject);
   return {
-    what: say`${atStart(entryName(log, index))} is on ${spelled(holders.length)} of ${spelled(members.length)} nodes, but is not committed.`,
+    what: say`${atStart(entryName(log, index))} is on ${holders.length === members.length ? "all" : `${spelled(holders.length)} of`} ${spelled(members.length)} nodes, but is not committed.`,
     why: isJoint(scene, leader)
       ? say`${JOINT_RULE}`
       : say`${nameNoun(leader.name)} needs to know that ${majorityText(configurationOf(scene, leader), "voters")} have it.`,

@@ -1,48 +1,93 @@
-import type { EventView, SentenceView } from "../../model/event.ts";
+import { deedsOf } from "../../decisions/round.ts";
+import type { Decided } from "../../decisions/round.ts";
+import type { SentenceView } from "../../model/event.ts";
 import type { FollowedGroupView } from "../../model/raft.ts";
-import { count, nameNoun, say } from "../richText.ts";
+import { nameNoun, nodeName, say } from "../richText.ts";
+import { tally } from "./electionSentence.ts";
 import { nodesOf } from "./sceneWords.ts";
 import type { Scene, Sentences } from "./sentence.ts";
-import { sentenceView } from "./sentence.ts";
+import { newsSentence, sentenceView } from "./sentence.ts";
 import { ruleBroken } from "./stateSentence.ts";
+import type { News, Step } from "./step.ts";
+import { duplicated, overwritten, readEnded, stepSentence } from "./stepSentence.ts";
+import type { Outcome } from "./stepSentence.ts";
 
 /** The status sentence while a partition's Raft group is followed. */
 export function groupSentence(
   whole: Scene,
-  { partition, group, isManual }: FollowedGroupView,
-  events: readonly EventView[],
-  lastActionId: number,
+  { partition, group, isManual, isPlain }: FollowedGroupView,
+  step: Step,
+  decisions: readonly Decided[],
   stateSentence: (scene: Scene) => Sentences,
 ): SentenceView {
   if (group === null && whole.safety.violation === null) {
     return {
       eventId: 0,
-      what: say`${partition} has no Raft group at this time.`,
-      why: say`Go to another time, or follow the metadata group.`,
+      what: isPlain
+        ? say`Raft is not running at this time.`
+        : say`${partition} has no Raft group at this time.`,
+      why: say`Go to another time${isPlain ? "" : ", or follow the metadata group"}.`,
     };
   }
   // A record waits for its entry and not for an ISR.
-  const scene = { ...whole, partitions: {}, requests: [] };
-  // Time barely passes in Manual mode, so news ends with the next action.
-  const isOver = isManual || scene.quorum !== null;
-  const recent = isOver ? events.filter(({ id }) => id >= lastActionId) : events;
-  // An election matters more than a message that was lost on the side.
-  const news =
-    isManual && recent.some(({ drama }) => drama) ? recent.filter(({ drama }) => drama) : recent;
-  return sentenceView(
-    scene,
-    news,
-    () =>
-      ruleBroken(scene) ??
-      awaitingMetadata(scene) ??
-      (isManual ? manualElection(scene) : null) ??
-      stateSentence(scene),
-  );
+  const scene = { ...whole, partitions: {}, requests: [], ...(isPlain && { clients: [] }) };
+  const outcome = { scene, step, decisions, deeds: deedsOf(decisions) };
+  const state = (): Sentences =>
+    ruleBroken(scene) ??
+    recordWaiting(outcome) ??
+    awaitingMetadata(scene) ??
+    (isManual ? manualElection(scene) : null) ??
+    stateSentence(scene);
+  if (!isManual)
+    return sentenceView(
+      scene,
+      step.news,
+      state,
+      (main) => REFINEMENTS[main.event.kind]?.(outcome) ?? newsSentence(main),
+    );
+  const summary = ruleBroken(scene) ?? stepSentence(outcome);
+  const decided = outcome.deeds.map(({ decision, brief }) => [
+    nodeName(decision.by),
+    { text: brief, tone: decision.kind.endsWith("Rejected") ? "warn" : "plain" },
+  ]);
+  return {
+    eventId: summary === null ? 0 : step.startId,
+    ...(summary ?? state()),
+    ...(decided.length > 0 && { decided: Object.fromEntries(decided) }),
+  };
+}
+
+/** The summaries that need no decisions, by the event that they replace. */
+const REFINEMENTS: Partial<Record<News["event"]["kind"], typeof stepSentence>> = {
+  logTruncated: overwritten,
+  produceAnswered: duplicated,
+  duplicateFound: duplicated,
+  readProgressed: readEnded,
+};
+
+/** Describes a record that the user has just sent, and that is not in the leader's log. */
+function recordWaiting({ scene, step }: Outcome): Sentences | null {
+  const record = scene.sent?.at(-1);
+  if (!step.isSending || record?.state !== "waiting") return null;
+  if (scene.logs[scene.summary.leader ?? ""]?.cells.at(-1)?.subject === record.key) return null;
+  return {
+    what: say`Record ${record.key} is not acknowledged yet.`,
+    why:
+      record.to === null
+        ? say`The client has yet to send it.`
+        : say`The client sent it to ${nameNoun(record.to)}.`,
+    subject: `record:${record.id}`,
+  };
 }
 
 function awaitingMetadata(scene: Scene): Sentences | null {
   const node = nodesOf(scene).find(({ awaitsMetadata }) => awaitsMetadata);
   if (node === undefined) return null;
+  if (scene.raft?.followed?.isPlain)
+    return {
+      what: say`${nameNoun(node.name)} is still starting.`,
+      why: say`Unlike in the paper, a node starts Raft only once it can reach a majority.`,
+    };
   return {
     what: say`${nameNoun(node.name)} is waiting for metadata.`,
     why: say`It opens its Raft group once it has caught up with the cluster's controller.`,
@@ -61,12 +106,5 @@ function manualElection(scene: Scene): Sentences | null {
       why: say`Timers are stopped. Time out a node to start an election.`,
     };
   }
-  const { name, role, votes, votesNeeded } = candidate;
-  const word = role === "candidate" ? "vote" : "pre-vote";
-  const granted = Object.values(votes).filter((vote) => vote === "granted").length;
-  return {
-    what: say`${nameNoun(name)} has received ${count(granted, word, `${word}s`)} and needs ${votesNeeded}.`,
-    why: say`A vote counts once its response is delivered.`,
-    subject: `campaign:${name}`,
-  };
+  return tally(scene, candidate);
 }

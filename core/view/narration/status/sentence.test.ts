@@ -2,13 +2,23 @@ import { expect, test } from "vitest";
 import { plainText, say } from "../richText.ts";
 import { sentenceView } from "./sentence.ts";
 import { leader, node, request, scene } from "../../testing/scene.ts";
+import { nodeId } from "../../../base/ids.ts";
+import { EventContext } from "../../cluster/eventContext.ts";
 import type { EventView } from "../../model/event.ts";
+import { Step } from "./step.ts";
 
 const calm = scene([node(1), leader, node(3)]);
 const STATE = { what: say`A state.`, why: say`It lasts.` };
 
 function said(of: typeof calm, events: readonly EventView[]): string {
-  const { eventId, what } = sentenceView(of, events, () => STATE);
+  const step = new Step();
+  for (const view of events)
+    step.observe(
+      { ...view, node: nodeId(1), event: { kind: "syncLied" } },
+      view,
+      new EventContext(3),
+    );
+  const { eventId, what } = sentenceView(of, step.news, () => STATE);
   return `${eventId} ${plainText(what)}`;
 }
 
@@ -42,5 +52,7 @@ test("a data loss event is not displaced by newer events", () => {
   const loss = { ...event(1, 7_000_000, 2), drama: "loss" } as const;
   const events = [loss, event(2, 7_900_000, 2)];
   expect(said({ ...calm, requests: [request] }, events)).toBe("1 Event 1.");
-  expect(said({ ...calm, nowUs: 9_500_001 }, events)).toBe("2 Event 2.");
+  expect(said({ ...calm, nowUs: 9_500_001 }, [...events, event(3, 9_500_001, 2)])).toBe(
+    "3 Event 3.",
+  );
 });

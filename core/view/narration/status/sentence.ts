@@ -1,10 +1,11 @@
 import type { DiskView } from "../../model/disk.ts";
-import type { EventView, SentenceView } from "../../model/event.ts";
+import type { SentenceView } from "../../model/event.ts";
 import type { RaftView } from "../../model/raft.ts";
 import type { RequestView } from "../../model/request.ts";
 import type { RichText } from "../../model/text.ts";
 import type { WorldView } from "../../model/world.ts";
 import type { Configuration } from "../majority.ts";
+import type { News } from "./step.ts";
 
 /** How long an important event stays in the status sentence. */
 const EVENT_SHOWN_US = 2_500_000;
@@ -30,7 +31,9 @@ export type Scene = Pick<
   | "groups"
   | "clients"
 > & {
-  readonly raft?: Pick<RaftView, "checkQuorum" | "withheldIndex" | "followed">;
+  readonly raft?: Pick<RaftView, "checkQuorum" | "withheldIndex" | "followed" | "joint"> &
+    Partial<Pick<RaftView, "reads">>;
+  readonly sent?: WorldView["sent"];
   readonly heartbeatUs: number;
   /** The configuration that a node has applied or, for 0, the last leader's. */
   readonly configurationOf?: (node: number) => Configuration;
@@ -45,44 +48,85 @@ export interface Sentences {
   readonly what: RichText;
   readonly why: RichText;
   readonly subject?: string;
+  readonly eventId?: number;
 }
 
 /**
- * Returns the status sentence. The latest important event is shown for `EVENT_SHOWN_US`, unless a newer produce
- * request is pending. Otherwise `stateSentence` describes the current state.
+ * The status sentence of a run whose timers are running. The step's main event gives way to the state once it is old,
+ * unless it stays true and the state only names the leader.
  */
 export function sentenceView(
   scene: Scene,
-  events: readonly EventView[],
+  all: readonly News[],
   stateSentence: (scene: Scene) => Sentences,
+  describe: (main: News) => Sentences | null = newsSentence,
 ): SentenceView {
   // Repeated campaigns are no news while a leader is at work.
-  const isLed = scene.summary.leader !== null && !scene.raft?.followed?.isManual;
-  const event = newestOf(
-    isLed ? events.filter(({ series }) => series === undefined) : events,
-    scene.nowUs,
-  );
-  const waiting = waitingProduce(scene);
-  const isOvertaken =
-    event !== null && event.drama !== "loss" && waiting !== null && waiting.sentAtUs >= event.atUs;
-  if (event !== null && !isOvertaken) {
-    const { id, what, why, subject, isIntervention } = event;
-    return {
-      eventId: id,
-      what,
-      why,
-      ...(subject !== undefined && { subject: isIntervention ? "waiting" : subject }),
-    };
-  }
-  return { eventId: 0, ...stateSentence(scene) };
+  const news = all.filter(({ view }) => scene.summary.leader === null || view.series === undefined);
+  // Events expire together, or a lesser one would flash up after the main one.
+  const lastUs = news.at(-1)?.atUs ?? 0;
+  const main = mainNews(news.filter(({ atUs }) => atUs >= lastUs - EVENT_SHOWN_US));
+  const state = (): SentenceView => ({ eventId: 0, ...stateSentence(scene) });
+  if (main === undefined) return state();
+  if (rankOf(main) < DISASTER && (waitingProduce(scene)?.sentAtUs ?? -1) >= main.atUs)
+    return state();
+  const later = lastUs < scene.nowUs - EVENT_SHOWN_US ? state() : null;
+  if (later !== null && !(later.subject === "leader" && LASTING.has(main.event.kind))) return later;
+  return { eventId: main.id, ...(describe(main) ?? stateSentence(scene)) };
 }
 
-/** Data loss and a violation take priority over any newer event. */
-function newestOf(events: readonly EventView[], nowUs: number): EventView | null {
-  const news = events.filter((one) => one.importance === 2 && one.atUs >= nowUs - EVENT_SHOWN_US);
+/** The results that stay true until there is other news. */
+const LASTING: ReadonlySet<News["event"]["kind"]> = new Set([
+  "produceAnswered",
+  "requestEnded",
+  "duplicateFound",
+  "readProgressed",
+  "membershipChanged",
+  "logTruncated",
+  "replicaTruncated",
+  "snapshotTaken",
+  "snapshotInstalled",
+]);
+
+const [ASIDE, PROGRESS, RESULT, DISASTER] = [0, 1, 2, 3];
+
+function rankOf({ event, view }: News): number {
+  if (view.drama === "loss" || view.drama === "violation") return DISASTER;
+  switch (event.kind) {
+    case "roleChanged":
+      return event.to === "leader" ? RESULT : PROGRESS;
+    case "commandApplied":
+      return event.command.kind === "updateIsr" ? PROGRESS : RESULT;
+    case "requestEnded":
+      return view.tone === "warn" ? ASIDE : RESULT;
+    case "damageFound":
+      return RESULT;
+    default:
+      return LASTING.has(event.kind) ? RESULT : PROGRESS;
+  }
+}
+
+/** The newest event of the highest rank. */
+export function mainNews(news: readonly News[]): News | undefined {
+  const rank = Math.max(...news.map(rankOf));
+  const main = news.findLast((one) => rankOf(one) === rank);
+  // A duplicate is acknowledged like a new record, which would hide it.
   return (
-    news.findLast(({ drama }) => drama === "loss" || drama === "violation") ?? news.at(-1) ?? null
+    (main?.event.kind === "produceAnswered" &&
+      news.find(({ event }) => event.kind === "duplicateFound")) ||
+    main
   );
+}
+
+export function newsSentence(news: News | undefined): Sentences | null {
+  if (news === undefined) return null;
+  const { id, what, why, subject, isIntervention } = news.view;
+  return {
+    eventId: id,
+    what,
+    why,
+    ...(subject !== undefined && { subject: isIntervention ? "waiting" : subject }),
+  };
 }
 
 export const waitingProduce = (scene: Scene): RequestView | null =>

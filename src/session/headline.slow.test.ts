@@ -1,0 +1,114 @@
+import { expect, test } from "vitest";
+import { plainText } from "../../core/base/richText.ts";
+import { FIGURE_7, FIGURE_8, byHand, emptyLogs } from "../../core/sim/paperScripts.ts";
+import { scriptedRun } from "../../core/sim/story/scriptedRun.ts";
+import { Replay } from "./replay.ts";
+
+const DELIVER = "deliverInbox orders-0";
+const QUIET = `${DELIVER} untilQuiet=true\nrun 2s`;
+const to = (node: number) => `${DELIVER} node=n${node}`;
+const on = (line: string) => `${line} raftGroup=orders-0`;
+const send = (key: string, node = 1) => `produce orders 0 key=${key} value=1 node=n${node}`;
+const ELECTED = byHand(3, on("timeOut n1"), QUIET);
+const KAFKA = "cluster\ntimeOut n2\nrun 2s\ncreateTopic orders partitionCount=3\nrun 3s";
+const KAFKA_WORDS =
+  /orders|topic|(?<!network )partition|broker|acks=|offset|producer|ISR|controller|metadata|_/i;
+
+/** The view after the user's steps. */
+function play(setup: string, steps: readonly string[]) {
+  const { run, endsAtUs } = scriptedRun(setup + steps.map((one) => `\n${one}\nrun 200ms`).join(""));
+  const scripted = run.actions.slice(0, scriptedRun(setup).run.actions.length);
+  const roles = new WeakMap(scripted.map((action) => [action, "setup" as const]));
+  const replay = new Replay(
+    run,
+    null,
+    "explained",
+    undefined,
+    setup === KAFKA ? null : "orders-0",
+    roles,
+  );
+  while (replay.runChunk(run.actions, endsAtUs).kind === "unfinished");
+  expect(replay.nowUs).toBe(endsAtUs);
+  return replay.view();
+}
+
+const N5_CAMPAIGNS = [
+  "kill n1",
+  "dropInbox orders-0",
+  "restart n5\nrun 4s",
+  on("timeOut n5"),
+  "dropInbox orders-0",
+  on("timeOut n5"),
+];
+const DEPOSED = ["cut n1", on("timeOut n2"), QUIET, send("b", 2), QUIET];
+
+test.each([
+  ["Record a is on a majority, but not committed.", FIGURE_8, []],
+  ["The append to n5 was lost: that node is down.", FIGURE_8, [to(5)]],
+  ["n3 and n4 voted for n5, and n2 rejected n5.", FIGURE_8, [...N5_CAMPAIGNS, DELIVER]],
+  ["Record a was overwritten.", FIGURE_8, [...N5_CAMPAIGNS, QUIET]],
+  ["Record a is committed.", FIGURE_8, [QUIET]],
+  ["n1 repaired the logs of six followers.", FIGURE_7, [QUIET]],
+  [
+    "The vote in term 1 is split.",
+    byHand(3),
+    ["cut n3", on("timeOut n1"), on("timeOut n2"), DELIVER],
+  ],
+  ["n2 and n3 stored record a.", ELECTED, [send("a"), `${DELIVER}\nrun 5s`]],
+  ["n1 lost power.", ELECTED, [send("a"), "kill n1"]],
+  ["n1 answered the read with stale data.", ELECTED, [...DEPOSED, on("readRecord n1 local")]],
+  ["n1 cannot answer the read yet.", ELECTED, [...DEPOSED, on("readRecord n1 readIndex")]],
+  [
+    "n2 and n3 rejected n1's stale term.",
+    ELECTED,
+    [...DEPOSED, "heal", on("heartbeat n1"), DELIVER],
+  ],
+  ["Record a was applied twice.", ELECTED, [send("a"), QUIET, "resend node=n1", QUIET]],
+  [
+    "Record a is in the log twice, but was applied once.",
+    ELECTED,
+    [`${send("a")} idempotent=true\nrun 1s`, QUIET, "resend node=n1", QUIET],
+  ],
+  ["n1 is still starting.", ELECTED, ["cut n1\nrun 3s", "kill n1", "restart n1"]],
+  ["Raft is not running at this time.", ELECTED, ["deleteTopic orders\nrun 1s"]],
+  [
+    "n1 committed the record and acknowledged it.",
+    emptyLogs(3),
+    [on("timeOut n1"), `${send("a")}\nrun 5s`],
+  ],
+])("has the headline, and no Kafka words: %s", (headline, setup, steps) => {
+  const { sentence, events } = play(setup, steps);
+  expect(plainText(sentence.what)).toBe(headline);
+  for (const { what, why } of [sentence, ...events])
+    expect(plainText([...what, ...why])).not.toMatch(KAFKA_WORDS);
+});
+
+test("sums up a round, and names each node's decision", () => {
+  const { what, why, decided } = play(FIGURE_7, [DELIVER]).sentence;
+  expect(plainText(what)).toBe("Four followers rejected the append, and two truncated.");
+  expect(plainText(why)).toBe("n1 asked each for entry 10 of term 6.");
+  expect(decided).toMatchObject({
+    n2: { text: "Rejected: it has no entry 10", tone: "warn" },
+    n4: { text: "Truncated from entry 11", tone: "plain" },
+    n7: { text: "Rejected: entry 10 has term 3" },
+  });
+});
+
+test("cuts a step at its action, although the one before has the same timestamp", () => {
+  const { sentence } = play(ELECTED, [send("a"), `${to(2)}\ncut n3\n${to(3)}`]);
+  expect(plainText(sentence.what)).toBe("n3 stored record a.");
+  expect(plainText(sentence.why)).toBe("The append to n3 had crossed the link before it was cut.");
+});
+
+test("reports nothing from a scenario's setup", () => {
+  const { events, sentence } = play(ELECTED, []);
+  expect([events, sentence.decided]).toEqual([[], undefined]);
+});
+
+test("ranks a failover above the ISR changes that follow it", () => {
+  const { sentence, events } = play(KAFKA, ["kill n1\nrun 2s"]);
+  expect(plainText(events.findLast(({ importance }) => importance === 2)!.what)).toContain(
+    "left the ISR",
+  );
+  expect(plainText(sentence.what)).toContain("is the partition leader");
+});
