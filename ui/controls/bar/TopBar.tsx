@@ -12,6 +12,7 @@ import { About } from "./About.tsx";
 import { Brand } from "./Brand.tsx";
 import { GuideLink } from "./GuideLink.tsx";
 import { Popover } from "./Popover.tsx";
+import { PresentButton } from "./PresentButton.tsx";
 import { ThemeToggle } from "./ThemeToggle.tsx";
 import { hasOwnRuns } from "../../route.ts";
 
@@ -68,6 +69,7 @@ export function SiteMenu({ onShare }: MenuProps): ReactNode {
               <Icon name="metrics" /> Metrics
             </button>
           ) : null}
+          <PresentButton className="bare" />
           <DialogButton name="glossary" close={close}>
             <Icon name="legend" /> Glossary
           </DialogButton>

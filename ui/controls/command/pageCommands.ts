@@ -1,10 +1,10 @@
 import { DIALS_FIRST } from "../focusTargets.ts";
 import type { PageState, ScenarioTitle, ShareKind } from "../../page.ts";
+import { isInLab, isOnStage } from "../../route.ts";
 import { does, shows } from "./command.ts";
 import type { Command } from "./command.ts";
 import { panelCommands, selects } from "./panelCommands.ts";
 import { workshopAddress } from "../../screens/learn/lessonAddress.ts";
-import { isInLab } from "../../route.ts";
 
 /** Commands that control the page rather than the cluster. */
 export function pageCommands(state: PageState): readonly Command[] {
@@ -19,6 +19,7 @@ export function pageCommands(state: PageState): readonly Command[] {
       key: "O",
       does: does({ kind: "navigate", to: { screen } }),
     },
+    presentCommand(state),
     ...panelCommands(state),
     {
       ...base,
@@ -146,3 +147,17 @@ const THEMES = [
   ["dark", "Use the dark theme"],
   ["system", "Use the system theme"],
 ] as const;
+
+/** Moves the Lab's run to the stage, or back. */
+export function presentCommand(state: PageState): Command {
+  const isProjected = !isOnStage(state);
+  const isFree = isInLab(state) && state.lesson === null && state.realBrokers == null;
+  return {
+    ...base,
+    id: "present",
+    name: isProjected ? "Present this run" : "Exit to the Lab",
+    words: "stage projector lecture",
+    disabledReason: isFree ? null : "Open a scenario in the Lab first.",
+    does: does({ kind: "navigate", to: { screen: "lab", isProjected } }),
+  };
+}

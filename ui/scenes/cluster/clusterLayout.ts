@@ -138,7 +138,8 @@ export function labLayout(width: number, height: number, contents: LabContents):
     lineCount: isLow && isMany ? 1 : isMany || (isLow && (isStacked || !isFew)) ? 2 : 3,
     labelHeight: (isMany ? line : 2 * line) + buttonHeight,
     labelRise: isLow && isMany ? line / 2 : line,
-    labelWidth: 7.4 * box.text,
+    // Only the stage is this narrow, where full-width labels would leave no room for the nodes.
+    labelWidth: (width < 320 ? 5.4 : 7.4) * box.text,
     isStacked: (at) => (at === 0 ? isMany || (isStacked && nodeCount > 4) : isStacked),
     stackedWidth: 9 * box.text,
     stackedMargin: isFew ? 0.23 * width : Math.max(4.4 * box.text, 0.155 * width),

@@ -43,7 +43,7 @@ export function Legend(): ReactNode {
 
 /** The leader's matchIndex and nextIndex for a follower, below its cells. */
 export function Progress({ row: { progress }, layout }: RowParts): ReactNode {
-  if (progress === null || progress.state === "itself") return null;
+  if (progress === null) return null;
   const { cellHeight, rowGap, gap } = layout;
   return (["match", "next"] as const).map((name) => {
     const index = progress[name];
@@ -58,7 +58,7 @@ export function Progress({ row: { progress }, layout }: RowParts): ReactNode {
         role="img"
         aria-label={`${name}Index ${index}`}
       >
-        {index === 0 ? null : (
+        {index === 0 || progress.state === "itself" ? null : (
           <path className="fill-ink" d={MARKS[name]} transform={`scale(${rowGap * 0.46})`} />
         )}
       </g>

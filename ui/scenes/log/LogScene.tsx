@@ -118,10 +118,10 @@ function LessonLogs({ earlier, ...props }: SceneProps<LogSpec>): ReactNode {
 function Logs(props: Omit<LogInput, "world"> & Pick<RowParts, "onPick">): ReactNode {
   const { spec, isAnswerHidden, before, isLab = false, onPick } = props;
   const box = useSceneBox();
-  const isJoint = useView(({ world }) => world?.raft.joint !== undefined);
+  const countMax = useView(({ world }) => columnsMax(box, isLab ? world : null));
   const select = useMemo(
-    () => pictureSelector({ spec, isAnswerHidden, before, isLab }, columnsMax(box, isLab, isJoint)),
-    [spec, isAnswerHidden, before, isLab, box, isJoint],
+    () => pictureSelector({ spec, isAnswerHidden, before, isLab }, countMax),
+    [spec, isAnswerHidden, before, isLab, countMax],
   );
   const picture = useView(select);
   if (picture === null) return null;

@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { useView } from "../../pageContext.ts";
 import { Actionable } from "../marks/Actionable.tsx";
 import { Fitting, Label, Line, Span } from "../marks/Label.tsx";
 import { placed, toneClass } from "../marks/paint.ts";
@@ -17,18 +18,23 @@ import { RowCells } from "./RowCells.tsx";
 /** A node with its log, its note and its state machine. The origin is at the top of its cells. */
 export function NodeRow({ y, ...parts }: RowParts & { readonly y: number }): ReactNode {
   const { row, layout, picture } = parts;
+  const isSelected = useView(
+    ({ selection }) => selection?.kind === "log" && selection.node === row.name,
+  );
   const note = row.note ?? (picture.hasInboxes ? null : progressNote(row));
-  const { radius, cellHeight, isStacked, columns, rowGap } = layout;
-  const height = Math.max(2 * radius, cellHeight) + Math.min(6, rowGap);
+  const { radius, cellHeight, isStacked, columns, rowGap, rowTop, pitch } = layout;
   return (
-    <g className="mark-moves" style={placed(0, y)}>
+    <g
+      className={isSelected && picture.isLab ? "mark-moves log-selected" : "mark-moves"}
+      style={placed(0, y)}
+    >
       <Actionable
         of={`node:${row.name}`}
         label={`${row.name}, ${row.title.toLowerCase()}, term ${row.term}${voteText(row)}`}
         x={1}
-        y={(cellHeight - height) / 2}
+        y={rowTop + 1}
         width={(columns[0]?.x ?? 0) - 5}
-        height={height}
+        height={pitch - 1}
       >
         <RaftNode
           x={layout.nodeX}

@@ -122,8 +122,8 @@ function commandNames(entry: LogCellView | undefined): string[] {
   if (kind === "records") return [subject];
   if (change === "enterJoint") return [label, "joint"];
   if (change === "learners") return [label, "learn"];
-  if (kind === "assignPartition") return ["assign replicas", "replicas"];
-  if (kind === "registerBroker") return [`register ${subject}`, "register"];
+  if (kind === "assignPartition") return ["assign replicas", "replicas", command];
+  if (kind === "registerBroker") return [`register ${subject}`, "register", command];
   return [label, kind === "createTopic" ? subject : command];
 }
 
@@ -157,7 +157,8 @@ function Entry({ piece, picture, layout, height, showsCommand, isFaded }: EntryP
     firstTerm !== term
       ? small
       : Math.min(1.25 * small, notes.length === 0 ? height * 0.7 : height - 1.2 * small - 8);
-  const inline = picture.isLab && isLow ? notes.map((name) => `${term} ${name}`) : [];
+  const inline =
+    picture.isLab && isLow && span.width >= 3 * small ? notes.map((name) => `${term} ${name}`) : [];
   return (
     <Cell
       {...span}

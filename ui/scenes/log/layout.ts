@@ -1,3 +1,4 @@
+import type { WorldView } from "@chronik/core/view";
 import type { SceneBox } from "../sceneBox.ts";
 import type { Column } from "./columns.ts";
 import { asksFor } from "./facts.ts";
@@ -51,12 +52,14 @@ const CELL_MIN_EM = 2.8;
 
 export const isNarrow = ({ width, small }: SceneBox): boolean => width < 44 * small;
 
-/** The number of full columns that a box has room for. */
-export function columnsMax(box: SceneBox, isLab = false, isJoint = false): number {
+/** The number of full columns that a box has room for, in a lesson or in the Lab with this view. */
+export function columnsMax(box: SceneBox, lab: WorldView | null = null): number {
   const ems = box.width / box.small;
-  if (!isLab) return Math.max(4, Math.min(10, Math.floor((ems - 24) / 4.5)));
+  if (lab === null) return Math.max(4, Math.min(10, Math.floor((ems - 24) / 4.5)));
   const count = isNarrow(box) ? (ems - 4) / 2 : (ems - 26) / 2.7;
-  return Math.max(4, Math.floor(count) - (isJoint ? 3 : 0));
+  const { followed, joint } = lab.raft;
+  // A metadata command needs a wider cell than a record.
+  return Math.max(4, Math.floor(count * (followed ? 1 : 0.7)) - (joint ? 3 : 0));
 }
 
 /** Sizes are in ems of the box's smallest text, so that the projector scales them. */

@@ -1,5 +1,6 @@
-import type { LogRowView, NodeView, WorldView } from "@chronik/core/view";
+import type { LogRowView, WorldView } from "@chronik/core/view";
 import { describe, expect, test } from "vitest";
+import { termHue } from "../marks/hues.ts";
 import { sceneBox } from "../sceneBox.ts";
 import { entryWords } from "./labWords.ts";
 import { columnsMax, logLayout } from "./layout.ts";
@@ -7,48 +8,8 @@ import { shownMessages } from "./messages.ts";
 import { logPicture } from "./picture.ts";
 import type { LogPicture } from "./picture.ts";
 import type { LogSpec } from "./spec.ts";
-
-type Given = readonly [terms: string, log?: Partial<LogRowView>, node?: Partial<NodeView>];
-
-/** A world with one node per argument. Each digit of `terms` is an entry. */
-function worldOf(given: readonly Given[], changes: Partial<WorldView> = {}): WorldView {
-  const nodeNames = given.map((_, at) => `n${at + 1}`);
-  const byName = (of: (each: Given, name: string) => object) =>
-    Object.fromEntries(given.map((each, at) => [nodeNames[at], of(each, nodeNames[at]!)]));
-  const leader = nodeNames[given.findIndex(([, , node]) => node?.role === "leader")] ?? null;
-  return {
-    nowUs: 100,
-    nodeNames,
-    nodes: byName(([, , node], name) => {
-      return { name, process: "running", role: "follower", term: 3, votesNeeded: 2, ...node };
-    }),
-    logs: byName(([terms, log], node) => ({
-      node,
-      cells: terms
-        .split("")
-        .map((term, at) => ({ index: at + 1, term: Number(term), state: "disk" })),
-      lastIndex: terms.length,
-      persistedIndex: terms.length,
-      lastTerm: Number(terms.at(-1)),
-      snapshotIndex: 0,
-      commit: 1,
-      progress: null,
-      stranded: [],
-      ...log,
-    })),
-    log: { firstIndex: 1, columns: [], leaders: { 1: "n1", 2: "n3" } },
-    summary: { leader, term: 3 },
-    safety: { violation: null },
-    raft: {},
-    links: [],
-    cuts: [],
-    flights: [],
-    requests: [],
-    diskFaults: {},
-    writtenLogs: {},
-    ...changes,
-  } as unknown as WorldView;
-}
+import { worldOf } from "./testing.ts";
+import type { Given } from "./testing.ts";
 
 function pictureOf(
   world: WorldView,
@@ -224,4 +185,47 @@ test("shows one message per pair of nodes, and prefers entries to heartbeats", (
     { ...base, id: 5, kind: "heartbeat", to: "n3" },
   ] as never;
   expect(shownMessages(flights, 100).map(({ id }) => id)).toEqual([3, 5]);
+});
+
+describe("the table in Manual mode", () => {
+  const followed = { isManual: true };
+  const joint = { old: ["n1", "n2", "n3"], new: ["n3", "n4", "n5"] };
+  const sentence = { decided: { n2: { text: "Stored entry 2", tone: "plain" } } };
+  const tableOf = (given: readonly Given[], isAnswerHidden = false): LogPicture => {
+    const world = worldOf(given, { raft: { followed, joint }, sentence } as never);
+    return logPicture(
+      { world, spec: { kind: "log" }, before: null, isAnswerHidden, isLab: true },
+      12,
+    );
+  };
+  const replicating: Given[] = [["13", {}, { role: "leader" }], ["13"], ["12"], ["13"], ["1"]];
+
+  test("counts the leader's last entry in each set of voters", () => {
+    expect(tableOf(replicating).voterSets).toMatchObject([
+      { subject: "entry 2", counted: ["n1", "n2"], hasMajority: true },
+      { counted: ["n4"], hasMajority: false },
+    ]);
+  });
+
+  test("counts a candidate's votes in each set of voters", () => {
+    const votes = { n3: "refused", n4: "granted", n5: "granted" } as const;
+    expect(
+      tableOf([["1"], ["1"], ["1"], ["1"], ["1", {}, { role: "candidate", votes }]]).voterSets,
+    ).toMatchObject([
+      { subject: "votes for n5", counted: [], hasMajority: false },
+      { counted: ["n4", "n5"], hasMajority: true },
+    ]);
+  });
+
+  test("hides decisions and majorities during a question", () => {
+    expect(notesOf(tableOf(replicating))[1]).toBe("Stored entry 2");
+    const asking = tableOf(replicating, true);
+    expect(notesOf(asking).join("")).toBe("");
+    expect(asking.voterSets.map(({ hasMajority }) => hasMajority)).toEqual([null, null]);
+  });
+
+  test("gives all terms different colors", () => {
+    const { hues } = tableOf([["12345678", {}, { term: 13 }]]);
+    expect(new Set(Object.values(hues).map(termHue)).size).toBe(9);
+  });
 });

@@ -16,6 +16,8 @@ export function Headline(): ReactNode {
   const hasFailed = useView((state) => state.boot === "failed");
   const opening = useView(({ scenario }) => openingText(scenario.title));
   const isReal = useView((state) => state.realBrokers != null);
+  // A step's summary continues in its second sentence.
+  const isManual = useView(({ world }) => world?.raft.followed?.isManual === true);
   const ofMessage = useView(({ message }) =>
     message === "missing" ? undefined : message?.headline,
   );
@@ -37,19 +39,14 @@ export function Headline(): ReactNode {
   }
   const { what, why, subject } = sentence;
   const isTraced = subject !== undefined && !isReal;
+  const isAlone = isTraced && !isViolated && !isManual;
   return (
-    <div
-      className={
-        isTraced && !isViolated && plainText(what).length <= SHORT_MAX
-          ? "headline"
-          : "headline long"
-      }
-    >
+    <div className={isAlone && plainText(what).length <= SHORT_MAX ? "headline" : "headline long"}>
       <h1>
         <ExplainedText text={what} />
       </h1>{" "}
       {isTraced ? <WhyButton subject={subject} atUs={atUs} fact="Explain the headline" /> : null}
-      {isTraced && !isViolated ? null : (
+      {isAlone ? null : (
         <p>
           <ExplainedText text={why} />
         </p>

@@ -1,21 +1,25 @@
 import type { ReactNode } from "react";
 import { LabBar } from "../../controls/bar/LabBar.tsx";
+import { PresentButton } from "../../controls/bar/PresentButton.tsx";
 import { HiddenEvents } from "../../controls/time/Events.tsx";
 import { TimePanel } from "../../controls/time/TimePanel.tsx";
 import { useView } from "../../pageContext.ts";
+import { useIsPhone } from "../../shared/layout.ts";
 import { Actions } from "./Actions.tsx";
 import { Announcer } from "./Announcer.tsx";
 import { Cluster } from "./Cluster.tsx";
 import { Subject } from "./Subject.tsx";
 import { showsBoard, useTab } from "./tools/tabs.ts";
 import { Tools } from "./tools/Tools.tsx";
-import { PresentButton, ToolsButton } from "./tools/ToolsButton.tsx";
+import { ToolsButton } from "./tools/ToolsButton.tsx";
 import { WhyActions } from "./why/WhyActions.tsx";
 
 /** The Lab: a headline, the ring or the tools, and actions, beside the board or a selection. lab.css arranges them. */
 export function Lab(): ReactNode {
   const isWhy = useView(({ selection }) => selection?.kind === "why");
   const hasBoard = useView(showsBoard);
+  const isPhone = useIsPhone();
+  const isFollowing = useView(({ followed }) => followed !== null);
   const tab = useTab();
   const layout = tab !== null ? "has-tools" : hasBoard ? "" : "has-selection";
   const isOpening = useView(({ world, boot }) => world === null && boot !== "failed");
@@ -30,7 +34,8 @@ export function Lab(): ReactNode {
         {tab === "events" ? null : <HiddenEvents />}
       </main>
       <TimePanel>
-        <PresentButton />
+        {/* The first screen and a phone have room for it only in the top bar's menu. */}
+        {isFollowing && !isPhone ? <PresentButton className="tools-button" /> : null}
         <ToolsButton isOpen={tab !== null} />
       </TimePanel>
       <Announcer />

@@ -3,6 +3,7 @@ import { HiddenEvents } from "../../controls/time/Events.tsx";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
+import { ProducerRow } from "../../scenes/board/Clients.tsx";
 import { Ring } from "../../scenes/cluster/Ring.tsx";
 import { Legend } from "../../scenes/log/LabDetails.tsx";
 import { Scene, wallScale } from "../../scenes/Scene.tsx";
@@ -93,10 +94,14 @@ function wordsOf(state: PageState): {
 /** Enlarges the Lab's smallest text to the stage's. */
 const ENLARGEMENT = 20 / 11;
 
-/** The ring or the tools beside the board, as in the Lab. */
+const RAFT_PARTS = ["log", "ready"] as const;
+const BROKER_PARTS = [...RAFT_PARTS, "partitions"] as const;
+
+/** The ring beside the board, or one of the Lab's panels. */
 function Enlarged({ hasRing }: { readonly hasRing: boolean }): ReactNode {
   const [ref, { width, height }] = useSize<HTMLDivElement>({ width: 0, height: 0 });
   const tab = useTab();
+  const isFollowing = useView(({ followed }) => followed !== null);
   const wall = wallScale(true);
   const scale = wall === null ? 1 : wall * ENLARGEMENT;
   return (
@@ -105,8 +110,17 @@ function Enlarged({ hasRing }: { readonly hasRing: boolean }): ReactNode {
         className="stage-enlarged"
         style={{ width: width / scale, height: height / scale, transform: `scale(${scale})` }}
       >
-        {hasRing ? <Ring /> : null}
-        {tab === null ? <Subject /> : <Tools tab={tab} />}
+        {hasRing ? (
+          <div className="stage-ring">
+            <Ring />
+            <ProducerRow />
+          </div>
+        ) : null}
+        {tab === null ? (
+          <Subject parts={isFollowing ? RAFT_PARTS : BROKER_PARTS} />
+        ) : (
+          <Tools tab={tab} />
+        )}
       </div>
     </div>
   );
