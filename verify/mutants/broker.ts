@@ -227,4 +227,40 @@ export const BROKER_MUTANTS: readonly Mutant[] = [
     ],
     harm: "After a topic with flushed records is deleted, the write-ahead log still refers to its segments, and the node refuses to restart.",
   },
+  {
+    id: "returning-replica-keeps-id",
+    area: "moves",
+    hunk: ["core/metadata/reassignment.ts#withNewMembers", "joinsOf(current, node) + 1", "1"],
+    harm: "A replica is added, deleted and added again as the same member, without its votes and entries.",
+  },
+  {
+    id: "added-replica-bootstraps",
+    area: "moves",
+    hunk: [
+      "core/broker/multiraft/raftPartitions.ts##bootstrap",
+      "founders.map(({ node, generation }) => memberId(node, generation))",
+      "partition.replicas.map((node) => memberId(node, joinsOf(partition, node)))",
+    ],
+    harm: "The new replicas of a move commit first entries of their own, and may elect a leader without any record.",
+  },
+  {
+    id: "move-completes-early",
+    area: "moves",
+    hunk: [
+      "core/broker/multiraft/membershipPlan.ts#move",
+      "const [leaving] = learners;",
+      'if (voters.length > 0) return { kind: "completeReassignment" }; const [leaving] = learners;',
+    ],
+    harm: "The leader fails while the new voters are still in the joint configuration, whose old voters are deleted.",
+  },
+  {
+    id: "removed-replica-is-heard",
+    area: "moves",
+    hunk: [
+      "core/broker/multiraft/raftPartitions.ts#step",
+      "if (isObsolete(this.#parts.metadata(), group.metadata, sender)) return;",
+      "",
+    ],
+    harm: "Without pre-vote and CheckQuorum, a replica that has missed its removal deposes the leader with every campaign.",
+  },
 ];

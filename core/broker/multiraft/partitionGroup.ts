@@ -219,7 +219,7 @@ export class PartitionGroup {
         this.#transferAtUs ??= nowUs + tickUs / 2;
         if (nowUs < this.#transferAtUs) return null;
         loop.transferLeadership(step.to);
-        // A failed transfer blocks proposals for one election timeout, so they get the next one.
+        // Fixed because a failed transfer blocks proposals for one election timeout, and they get the next.
         this.#transferAtUs = nowUs + 2 * electionUs;
         return null;
       case "prepareVoters":
