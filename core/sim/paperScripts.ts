@@ -3,27 +3,26 @@
 const GROUP = "orders-0";
 
 /** One partition whose Raft group is in term 0. The client waits for a day, because Manual mode may take as long. */
-export const emptyLogs = (nodeCount: number): string => `
-  cluster nodeCount=${nodeCount} emptyRaftLogs=true preVote=false checkQuorum=false commitInVotes=false keepElectionTimer=true rejectStaleTerms=true snapshotTrailingEntries=0 oneEntryPerMessage=true produceTimeoutMs=86400000 clientRequestTimeoutUs=86400s
+export const emptyLogs = (nodeCount: number, voterCount = nodeCount, options = ""): string => `
+  cluster nodeCount=${nodeCount} emptyRaftLogs=true preVote=false checkQuorum=false commitInVotes=false keepElectionTimer=true rejectStaleTerms=true snapshotTrailingEntries=0 oneEntryPerMessage=true produceTimeoutMs=86400000 clientRequestTimeoutUs=86400s ${options}
   timeOut n1
   run until=700ms
-  createTopic orders replicationMode=raft replicationFactor=${nodeCount} node=n1
+  createTopic orders replicationMode=raft replicationFactor=${voterCount} node=n1
   run until=1500ms`;
 
-type Steps = readonly (string | readonly string[])[];
-
 /** Leaves enough time after each step for its writes and messages, whatever the seed. */
-export const inTurn = (...steps: Steps): string =>
-  steps
-    .flat()
-    .map((step) => `${step}\nrun 200ms`)
-    .join("\n");
-
-export const byHand = (nodeCount: number, ...steps: Steps): string =>
-  [emptyLogs(nodeCount), `setManual ${GROUP} on`, "run 1ms", inTurn(...steps)].join("\n");
+export const byHand = (
+  nodeCount: number,
+  ...steps: readonly (string | readonly string[])[]
+): string =>
+  [
+    emptyLogs(nodeCount),
+    `setManual ${GROUP} on`,
+    "run 1ms",
+    ...steps.flat().flatMap((step) => [step, "run 200ms"]),
+  ].join("\n");
 
 export const DELIVER = `deliverInbox ${GROUP}`;
-export const UNTIL_QUIET = `${DELIVER} untilQuiet=true\nrun 500ms`;
 export const DROP = `dropInbox ${GROUP}`;
 export const deliverTo = (...nodes: number[]): string[] =>
   nodes.map((node) => `${DELIVER} node=n${node}`);
@@ -31,7 +30,6 @@ export const dropFor = (...nodes: number[]): string[] =>
   nodes.map((node) => `${DROP} node=n${node}`);
 const roundTrips = (count: number): string[] => Array<string>(2 * count).fill(DELIVER);
 export const timeOut = (node: number): string => `timeOut n${node} raftGroup=${GROUP}`;
-export const heartbeat = (node: number): string => `heartbeat n${node} raftGroup=${GROUP}`;
 export const elect = (node: number): string[] => [timeOut(node), ...roundTrips(1)];
 /** The node may have to wait for a new controller before it opens the group. */
 export const restart = (node: number): string => `restart n${node}\nrun 4s`;
@@ -41,8 +39,7 @@ export const send = (node: number, keys: string): string[] =>
     .map((key) => `produce orders 0 key=${key} value=${parseInt(key, 36) - 9} node=n${node}`);
 
 /** n1 is the new leader, and n2 to n7 are the followers (a) to (f). Each line is one term. */
-export const FIGURE_7: string = byHand(
-  7,
+export const FIGURE_7_STEPS: readonly string[] = [
   [elect(1), send(1, "ab"), roundTrips(3)].flat(),
   [elect(7), send(7, "cd"), DROP, "kill n7", restart(7)].flat(),
   [elect(7), send(7, "efgh"), DROP].flat(),
@@ -69,7 +66,9 @@ export const FIGURE_7: string = byHand(
   ].flat(),
   [elect(5), send(5, "p"), DROP].flat(),
   elect(1),
-);
+].flat();
+
+export const FIGURE_7: string = byHand(7, FIGURE_7_STEPS);
 
 /** The panels (a) to (c). n1 missed term 2, so it takes two timeouts to reach a term that it can win. */
 export const FIGURE_8: string = byHand(

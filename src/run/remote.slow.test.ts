@@ -60,7 +60,7 @@ test("asks before a step, and leaves the headline to the run after it", async ()
 });
 
 test("loses no quick press across chapters, and each step equals its URL", async () => {
-  await start("?chapter=election&step=5&projector=1");
+  await start("?chapter=election&step=4&projector=1");
   const first = shown();
   press("forward", 7);
   expect(search()).toBe("?projector=1&chapter=replication&step=2-result");

@@ -16,6 +16,7 @@ export interface SetVotersAction {
 
 const setVoters: ActionTable<SetVotersAction> = {
   fields: { raftGroup, nodes },
+  words: ["raftGroup", "nodes"],
   check: ({ raftGroup, nodes }, world) => {
     const partition = raftPartitionOf(raftGroup, world);
     if (partition === undefined) return noGroup(raftGroup);

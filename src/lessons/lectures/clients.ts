@@ -1,13 +1,4 @@
-import {
-  byHand,
-  DELIVER,
-  DROP,
-  heartbeat,
-  inTurn,
-  send,
-  timeOut,
-  UNTIL_QUIET,
-} from "@chronik/core/sim/paperScripts";
+import { byHand, DELIVER, DROP, heartbeat, inTurn, send, timeOut, UNTIL_QUIET } from "./scripts.ts";
 import type { Chapter } from "./chapter.ts";
 
 const read = (node: number, mode: string): string =>

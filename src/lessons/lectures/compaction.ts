@@ -8,7 +8,7 @@ import {
   send,
   timeOut,
   UNTIL_QUIET,
-} from "@chronik/core/sim/paperScripts";
+} from "./scripts.ts";
 import type { Chapter } from "./chapter.ts";
 
 export const compaction: Chapter = [

@@ -8,7 +8,7 @@ import {
   inTurn,
   timeOut,
   UNTIL_QUIET,
-} from "@chronik/core/sim/paperScripts";
+} from "./scripts.ts";
 import type { Chapter } from "./chapter.ts";
 
 export const election: Chapter = [
@@ -30,20 +30,12 @@ export const election: Chapter = [
   },
   {
     script: inTurn(UNTIL_QUIET, "cut n1", timeOut(2), dropFor(5), timeOut(3)),
-    question: "n2 and n3 both time out. Who gets each vote?",
+    question: "n2 and n3 both time out. Who wins term 2?",
     situation: "n1 is isolated. n2’s request reaches n4 first, but its request to n5 was lost.",
     given: ["raft orders-0 candidates=2 inboxes=(0 1 1 2 1)", "n1 side=1"],
-    act: { label: "Deliver this round", script: inTurn(DELIVER) },
-    note: "A node votes for at most one candidate per term: first come, first served.",
-    checks: ["raft orders-0 votes=(n1 n2 n3 n2 n3)"],
-  },
-  {
-    question: "The responses arrive. Who leads term 2?",
-    situation: "Four of the five nodes have voted in this term.",
-    given: ["raft orders-0 terms=(1 2 2 2 2)"],
-    act: { label: "Deliver this round", script: inTurn(DELIVER) },
-    note: "The vote is split. A majority is three of all five nodes, however many can be reached.",
-    checks: ["raft orders-0 leader=none candidates=2 mostVotes=2 inboxes=(0 0 0 0 0)"],
+    act: { label: "Deliver two rounds", script: inTurn(DELIVER, DELIVER) },
+    note: "Each node votes once per term, first come, first served. Two votes are not a majority of five.",
+    checks: ["raft orders-0 leader=none votes=(n1 n2 n3 n2 n3) inboxes=(0 0 0 0 0)"],
   },
   {
     question: "n3 times out first. Will n2 and n4 vote for it?",

@@ -2,12 +2,12 @@ import {
   byHand,
   DELIVER,
   deliverTo,
-  FIGURE_7,
+  FIGURE_7_STEPS,
   inTurn,
   send,
   timeOut,
   UNTIL_QUIET,
-} from "@chronik/core/sim/paperScripts";
+} from "./scripts.ts";
 import type { Chapter } from "./chapter.ts";
 
 export const replication: Chapter = [
@@ -35,7 +35,7 @@ export const replication: Chapter = [
     checks: ["raft orders-0 logs=(11 11 11 1 1) commits=(2 1 1 1 1)", "acknowledged=1"],
   },
   {
-    script: FIGURE_7,
+    script: byHand(7, FIGURE_7_STEPS),
     hidesRecords: true,
     question: "Which followers accept the new leader’s entry 11?",
     situation:
@@ -71,7 +71,7 @@ export const replication: Chapter = [
     hidesRecords: true,
     question: "Does n1 need a special step to finish the repair?",
     situation: "Four followers still lack entries.",
-    act: { label: "Deliver until quiet", script: inTurn(UNTIL_QUIET, "run 500ms") },
+    act: { label: "Deliver until quiet", script: inTurn(UNTIL_QUIET) },
     note: "AppendEntries alone made all seven logs equal. The leader’s own log never changed.",
     checks: [`raft orders-0 settled=yes logs=(${Array(7).fill("11144556668").join(" ")})`],
   },

@@ -9,7 +9,7 @@ import {
   send,
   timeOut,
   UNTIL_QUIET,
-} from "@chronik/core/sim/paperScripts";
+} from "./scripts.ts";
 import type { Chapter } from "./chapter.ts";
 
 /** n1's first election fails, so that entries 2 and 3 have the terms of the paper's Figure 8. */

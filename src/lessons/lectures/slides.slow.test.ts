@@ -5,7 +5,7 @@ import { SessionPage } from "../../session/sessionPage.ts";
 import { observerAt } from "../play/rehearsal.ts";
 import { SLIDES } from "./slides.ts";
 
-describe.each(LECTURE_CHAPTERS.toSpliced(3, 1))("$name", (chapter) => {
+describe.each(LECTURE_CHAPTERS)("$name", (chapter) => {
   const slides = SLIDES.filter((slide) => slide.chapter === chapter);
 
   test("proves every text by its run, and no outcome holds before its step", () => {

@@ -5,18 +5,20 @@ import type { Chapter, Slide } from "./chapter.ts";
 import { clients } from "./clients.ts";
 import { compaction } from "./compaction.ts";
 import { election } from "./election.ts";
+import { membership } from "./membership.ts";
 import { replication } from "./replication.ts";
 import { safety } from "./safety.ts";
 
-const CHAPTERS: Partial<Record<ChapterTitle["name"], Chapter>> = {
+const CHAPTERS: Readonly<Record<ChapterTitle["name"], Chapter>> = {
   election,
   replication,
   safety,
+  membership,
   compaction,
   clients,
 };
 
 /** Both lectures, in the order in which Forward shows them. */
 export const SLIDES: readonly Slide[] = LECTURE_CHAPTERS.flatMap((chapter) =>
-  CHAPTERS[chapter.name] ? slidesOf(chapter, CHAPTERS[chapter.name]!) : [],
+  slidesOf(chapter, CHAPTERS[chapter.name]),
 );
