@@ -173,11 +173,9 @@ test("following a group leaves the trace unchanged", () => {
 test("explains a withheld commit, and the campaign that won", () => {
   const replay = play(FIGURE_8);
   const answer = (ref: string) => plainText(replay.explain({ ref, atUs: replay.nowUs }).answer);
-  expect(answer("entry:2")).toMatch(/entry 2 in term 1.*on a majority.*n1 leads term 3/);
-  expect(answer("entry:3")).toContain("The append is in n3's inbox.");
-  expect(answer("leader")).toMatch(
-    /votes that it needed for term 2.*started the election for term 3/,
-  );
+  expect(answer("entry:2")).toMatch(/^Record a is from term 1.*own term 3.*overwrite it/);
+  expect(answer("entry:3")).toContain("has not been delivered to n3");
+  expect(answer("leader")).toMatch(/voted for n1 in term 3.*started the election for term 3/);
 });
 
 test("lists every campaign of an isolated node, and folds them among the key events", () => {

@@ -24,9 +24,9 @@ const RECORD = "produce orders 0 key=a value=1";
 test.each([
   ["kill n2; run 1ms", /waiting for a leader.*n1 and n3 can reach a majority/],
   ["cut n2; run 1ms", /waiting for a leader that can commit/],
-  ["cut n2; run 1ms; heal", /n2 can reach every voter/],
+  ["cut n2; run 1ms; heal", /n2 leads term 1 and can reach every voter/],
   ["timeOut n1; run 500ms", /pre-vote.*n2 and n3 ignored n1/],
-  [`diskFault n1 full on; ${RECORD}; run 500ms`, /disk full at 5.000/],
+  [`diskFault n1 full on; ${RECORD}; run 500ms`, /because you .*disk full/],
   [
     `injectFault dropResponse api=Produce; ${RECORD}; run 1s`,
     /stored twice.*dropped the response.*not idempotent/,
@@ -36,11 +36,7 @@ test.each([
 });
 
 test.each([
-  [
-    "cut n2; run 400ms; kill n2; run 3s",
-    "leader",
-    /because you isolated n2.*and then you powered off n2/,
-  ],
+  ["cut n2; run 400ms; kill n2; run 3s", "leader", /because you isolated n2\.$/],
   ["skewClock n1 percent=300; kill n2; run 700ms", "role:n1", /That timer ran fast/],
   [
     "holdStage n2 persist on; createTopic b node=n2; run 300ms",

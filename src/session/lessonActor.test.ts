@@ -16,7 +16,7 @@ test("Why? tells a lesson's actions from the user's", async () => {
   const page = openPage({ seed: 1, options: DEFAULT_RUN_OPTIONS, actions: [] }, 0);
   const lesson = await loadLesson("ask-before-a-new-term");
   page.ask({ kind: "cue", ticket: 1, lesson, position: { at: "result", step: 1 } });
-  expect(explained(page, "leader")).toContain("The lesson timed out n1 at 0.000 s");
+  expect(explained(page, "leader")).toContain("The lesson timed out n1, which");
   expect(explained(page, "node:n3")).toContain("because the lesson isolated n3");
   expect(explained(page, "node:n3")).toContain("The lesson isolated n3.");
   expect(explained(page, "node:n3")).not.toMatch(/\byou\b/i);

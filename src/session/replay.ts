@@ -203,7 +203,8 @@ export class Replay {
     const group = raft.followed === undefined ? 0 : (raft.followed.group ?? -1);
     const run = { world: this.#world, causes: this.causes, events, narration: this.narration };
     const lessonActions = [...this.#projector.lessonActions];
-    return explain(question, { ...run, lessonActions, group });
+    const setupActions = [...this.#projector.setupActions];
+    return explain(question, { ...run, lessonActions, setupActions, group });
   }
 
   /** See `groupActivity`. An action counts as work until time has passed, so that each one can be rewound. */

@@ -28,6 +28,8 @@ export interface Delivery {
   readonly handledIn: Turn | null;
   /** How the message was lost, or null. */
   readonly loss: "cut" | "loss" | "nodeDown" | "dropped" | null;
+  /** The event and the turn in which it was lost; absent if it was not. */
+  readonly lostIn?: { readonly eventId: number; readonly turnId: number } | undefined;
   /** What Raft decided when it handled the message; absent if it has not. */
   readonly decisions?: readonly RaftDecision[] | undefined;
 }
@@ -60,6 +62,7 @@ interface KeptDelivery extends Delivery, Kept {
   sentIn: Turn;
   handledIn: Turn | null;
   loss: Delivery["loss"];
+  lostIn: Delivery["lostIn"];
   decisions: Delivery["decisions"];
 }
 
@@ -160,6 +163,7 @@ export class CauseLog {
       sentIn,
       handledIn: null,
       loss: null,
+      lostIn: undefined,
       decisions: undefined,
       rank,
       bytes,
@@ -183,6 +187,7 @@ export class CauseLog {
       const lost = this.#end(event.flight);
       if (lost === null) return;
       lost.loss = event.reason;
+      lost.lostIn = { eventId: id, turnId: this.#turn.id };
       this.#missed(lost);
       if (lost.rank < CONTROL) return;
     } else if (IMPLIED.has(event.kind) || (event.kind === "readyTaken" && !event.mustSync)) return;

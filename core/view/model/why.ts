@@ -19,23 +19,24 @@ export interface Question {
    * | `ready:n2` | Why the messages of its last synced Ready wait for the fsync, or do not |
    * | `entry:17:2` | Why entry 17 of term 2 is committed, or not. `entry:17` is the committed or else the newest one |
    * | `survival:5` | Why the newest leader has entry 5, which an earlier one committed |
-   * | `message:812` | Why a Raft message was sent |
+   * | `message:812`, `delivery:812` | Why a Raft message was sent; why its receiver accepted or rejected it |
    * | `partition:orders-0` | Why it has no leader or is below min ISR; otherwise its latest change |
    * | `isr:orders-0`, `replica:orders-0:n2` | Why replicas are missing from the ISR; why one left or joined it |
    * | `request:7`, `record`, `record:a` | Why it is still waiting, or was acknowledged, rejected, unanswered or lost |
-   * | `duplicate:a`, `watermark:a` | Why the record with that key was stored twice; why consumers can read it, or not |
+   * | `duplicate:a`, `watermark:a` | Why the record with that key was stored twice, or its retry skipped; why consumers can read it, or not |
    * | `event:812`, `last:logTruncated:n3` | An event, by its id or as the last of its kind. |
    */
   readonly ref: string;
   readonly atUs: number;
 }
 
-/** The causes of a fact, as a short paragraph and the contents of a space-time diagram. */
+/** The causes of a fact, as a short answer and the contents of a space-time diagram. */
 export interface Explanation {
   readonly question: Question;
   /** For example "Why is n1 the Raft leader?". */
   readonly title: string;
   readonly fact: ExplainedFact;
+  /** One or two sentences, with the deciding cause first. */
   readonly answer: RichText;
   /** The clients and nodes that take part, such as "c1" and "n2". */
   readonly lanes: readonly string[];

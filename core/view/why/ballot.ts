@@ -3,11 +3,9 @@ import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { Message } from "../../raft/message.ts";
 import type { RaftDecision } from "../../raft/trace.ts";
 import type { CausedEvent, Delivery } from "../../sim/index.ts";
-import { majorityOf } from "../../metadata/majority.ts";
 import { reasonFor, voteText } from "../decisions/decisions.ts";
 import {
   joined,
-  nodeList,
   nodeName,
   nodeNoun,
   type Noun,
@@ -16,8 +14,9 @@ import {
   say,
   termNoun,
 } from "../narration/richText.ts";
-import { duration, type Ladder, paragraph } from "./answer.ts";
-import type { Blame, Fault } from "./faults.ts";
+import { blamedAll, duration, type Finding, type Reasons, shown, tell } from "./answer.ts";
+import { arrow, type Marks, step } from "./diagram.ts";
+import type { Fault } from "./faults.ts";
 import {
   decisionOn,
   type EventOf,
@@ -26,6 +25,7 @@ import {
   raftMessage,
   type RoleChange,
 } from "./past.ts";
+import type { Voters } from "./voters.ts";
 
 /** One round of votes or pre-votes, as of its end or, while it lasts, as of now. */
 export interface Ballot {
@@ -36,7 +36,7 @@ export interface Ballot {
   readonly isWon: boolean;
   /** The other voters. */
   readonly votes: readonly Vote[];
-  readonly needed: number;
+  readonly voters: Voters;
 }
 
 type Verdict = Extract<RaftDecision, { readonly kind: (typeof VERDICTS)[number] }>;
@@ -46,11 +46,11 @@ const VERDICTS = ["voteCast", "voteRejected", "voteIgnored", "lowerTermIgnored"]
 /** A request's way to one voter and back. */
 interface Vote {
   readonly voter: number;
-  readonly state: "counted" | "denied" | "requestLost" | "responseLost" | "blocked" | "pending";
+  readonly state: "counted" | "denied" | "unreached" | "lost" | "granted" | "pending";
   readonly request: Delivery | null;
   readonly verdict: Verdict | undefined;
   readonly response: Delivery | null;
-  readonly blame: Blame | null;
+  readonly blame: Fault | null;
 }
 
 export const isCampaign = ({ event }: RoleChange): boolean =>
@@ -66,10 +66,10 @@ export function ballotOf(now: Past, start: RoleChange): Ballot {
     end,
     isPreVote: start.event.to === "preCandidate",
     isWon: cause === "preVoteWon" || cause === "electionWon",
-    votes: voters
+    votes: voters.all
       .filter((voter) => voter !== start.node)
       .map((voter) => voteOf(past, start, voter)),
-    needed: majorityOf(voters.length),
+    voters,
   };
 }
 
@@ -102,7 +102,7 @@ function voteOf(past: Past, { node, event, turn }: RoleChange, voter: number): V
     request,
     verdict,
     response,
-    blame: fault && { fault, message: response ?? request },
+    blame: fault && { ...fault, blocked: response ?? request },
   });
 
   if (responseIn(tallied)?.reject === false) return vote("counted");
@@ -110,14 +110,13 @@ function voteOf(past: Past, { node, event, turn }: RoleChange, voter: number): V
   if (verdict !== undefined && past.last("voteRefused", (one) => one.event.decision === verdict))
     return vote("denied");
   const last = response ?? request;
-  const delay = (past.blameFor(response) ?? past.blameFor(request))?.fault;
+  const delay = past.blameFor(response) ?? past.blameFor(request);
   if (last !== null && past.isLost(last))
-    return vote(last === request ? "requestLost" : "responseLost", delay);
-  if (response !== null) return vote("pending", delay);
+    return vote(last === request ? "unreached" : "lost", delay);
+  if (response !== null) return vote(verdict?.kind === "voteCast" ? "granted" : "pending", delay);
   const obstacle =
-    (handled && past.faults.onNode(voter, ["down"], handled.handledIn.atUs, past.atUs)) ??
-    past.obstacle(node, voter);
-  if (obstacle !== null) return vote("blocked", obstacle);
+    (handled && past.crashSince(voter, handled.handledIn)) ?? past.obstacle(node, voter);
+  if (obstacle !== null) return vote(handled ? "lost" : "unreached", obstacle);
   const writer = request === null ? node : handled === null ? 0 : voter;
   return vote("pending", past.faultOn(writer, "held", "fullDisk", "slowDisk") ?? delay);
 }
@@ -128,75 +127,63 @@ export const votersIn = ({ votes }: Ballot, ...states: readonly Vote["state"][])
 
 /** Whether the responses that may still come would make a majority. */
 export const isOpen = (ballot: Ballot): boolean =>
-  ballot.end === null && votersIn(ballot, "counted", "pending").length + 1 >= ballot.needed;
+  ballot.end === null &&
+  ballot.voters.isMajority([
+    ballot.start.node,
+    ...votersIn(ballot, "counted", "granted", "pending"),
+  ]);
 
-/** Draws the requests, decisions and responses of the voters in one state. */
-export function drawVotes(
-  ladder: Ladder,
-  past: Past,
-  ballot: Ballot,
-  state: "counted" | "denied",
-): void {
-  for (const { request, response, verdict } of ballot.votes.filter((one) => one.state === state)) {
-    const cast = past.last(
-      state === "counted" ? "voteGranted" : "voteRefused",
-      ({ event }) => event.decision === verdict,
-    );
-    if (cast !== null) drawVote(ladder, cast, true);
-    ladder.message(request);
-    ladder.message(response);
-  }
+/** The requests, decisions and responses of the voters in one state. */
+export function voteMarks(past: Past, { votes }: Ballot, state: Vote["state"]): Marks {
+  const kind = state === "denied" ? "voteRefused" : "voteGranted";
+  return votes
+    .filter((one) => one.state === state)
+    .map(({ request, response, verdict }) => {
+      const cast = past.last(kind, ({ event }) => event.decision === verdict);
+      return [cast && voteStep(cast, true), arrow(request), arrow(response)];
+    });
 }
 
-export function drawVote(
-  ladder: Ladder,
-  cast: EventOf<"voteGranted" | "voteRefused">,
-  isMinor = false,
-): void {
+export function voteStep(cast: EventOf<"voteGranted" | "voteRefused">, isMinor = false): Marks {
   const tone = cast.event.kind === "voteGranted" ? "plain" : "warn";
-  ladder.event(cast, voteText(cast.node, cast.event), reasonFor(cast.event), { tone, isMinor });
+  return step(cast, voteText(cast.node, cast.event), reasonFor(cast.event), { tone, isMinor });
 }
 
-/** Draws and describes the votes that a round without a majority has, and why the others are missing. */
-export function drawShortfall(ladder: Ladder, past: Past, ballot: Ballot): RichText {
-  const { start, end, isPreVote, votes, needed } = ballot;
-  const n = nodeNoun(start.node);
-  drawVotes(ladder, past, ballot, "denied");
-  const counted = votersIn(ballot, "counted");
-  const tally = say`${counted.length + 1} of the ${needed} ${isPreVote ? "pre-votes" : "votes"} that it`;
-  const has = end === null ? say`${n} has ${tally} needs` : say`${n} got ${tally} needed`;
-  const missing = (state: Vote["state"], clause: (voters: RichText) => RichText): RichText =>
-    ladder.blamedEach(
-      votersIn(ballot, state),
-      (node) => votes.find(({ voter }) => voter === node)?.blame ?? null,
-      clause,
-    );
-  const denials = groupBy(
-    votes.filter(({ state }) => state === "denied"),
-    ({ verdict }) => plainText(denial(verdict!, n)),
-  );
-  const split = splitVote(past, ballot);
-  return paragraph(
-    split ?? say`${has}${isPreVote ? "" : say` for ${termNoun(start.event.term)}`}.`,
-    ...Array.from(denials.values())
-      .filter(([{ verdict }]) => split === null || !isVoteTaken(verdict))
-      .map(
-        (group) =>
-          say`${nodeList(group.map(({ voter }) => voter))} ${denial(group[0].verdict!, n)}.`,
+/** Why a round has no majority: what it waits for while it can still be won, then rejections, then other losses. */
+export function shortfall(past: Past, ballot: Ballot): Reasons {
+  const { start, end, isPreVote, votes, voters } = ballot;
+  const [n, word] = [nodeNoun(start.node), isPreVote ? "pre-vote" : "vote"];
+  const counted = [start.node, ...votersIn(ballot, "counted")];
+  if (voters.isMajority(counted)) return [tell`${n}'s own vote counts only once it is on its disk`];
+  const clause = ({ state, verdict }: Vote, nodes: RichText): Finding => {
+    if (state === "denied") return tell`${nodes} ${denial(verdict!, n)}`;
+    if (state === "unreached") return tell`${n}'s request could not reach ${nodes}`;
+    if (state === "lost") return tell`The response from ${nodes} was lost`;
+    if (end !== null) return tell`No response from ${nodes} arrived in time`;
+    return state === "granted"
+      ? tell`${nodes} granted the ${word}, but it counts only once the response reaches ${n}`
+      : tell`${n} is still waiting for ${nodes} to respond`;
+  };
+  const isAwaited = ({ state }: Vote): boolean =>
+    end === null && (state === "granted" || state === "pending");
+  const needed = votes.filter(({ voter }) => voters.lacking(counted).includes(voter));
+  const relevant = needed.filter((one) => isOpen(ballot) || !isAwaited(one));
+  const states =
+    votersIn(ballot, "granted").length > 0 ? ["denied", "granted"] : ["denied", "pending"];
+  const rank = ({ state }: Vote): number => (end === null ? states : ["denied"]).indexOf(state);
+  const causes = [...groupBy(relevant, (one) => plainText(clause(one, []).text)).values()]
+    .sort((a, b) => rank(b[0]) - rank(a[0]) || b.length - a.length)
+    .map((group) =>
+      blamedAll(
+        group.map(({ voter }) => voter),
+        (node) => group.find(({ voter }) => voter === node)?.blame,
+        (nodes) => clause(group[0], nodes),
       ),
-    missing("requestLost", (voters) => say`${n}'s request did not reach ${voters}`),
-    missing("responseLost", (voters) => say`The response from ${voters} was lost`),
-    missing(
-      "blocked",
-      (voters) => say`No response ${end === null ? "can" : "could"} come from ${voters}`,
-    ),
-    missing("pending", (voters) =>
-      end === null
-        ? say`${n} is still waiting for ${voters}`
-        : say`No response from ${voters} arrived in time`,
-    ),
-    slowRoundTrip(ballot),
-  );
+    );
+  const tally = tell`${n} ${end === null ? "has" : "got"} ${word}s from ${voters.shareOf(counted)}`;
+  const [most = tally, next = tally] = voters.isJoint ? [tally, ...causes] : causes;
+  const [first, second] = splitVote(past, ballot) ?? [most, slowRoundTrip(ballot) ?? next];
+  return [shown(first, causes, voteMarks(past, ballot, "denied")), second];
 }
 
 const isVoteTaken = (verdict: Verdict | undefined): boolean =>
@@ -221,15 +208,21 @@ export const candidatesOf = (past: Past, term: number): readonly RoleChange[] =>
   past.all("roleChanged", ({ event }) => event.to === "candidate" && event.term === term);
 
 /** Null unless the candidates of this round's term have kept each other from a majority. */
-function splitVote(past: Past, { start, end, isPreVote, votes, needed }: Ballot): RichText | null {
+export function splitVote(
+  past: Past,
+  { start, end, isPreVote, votes, voters }: Ballot,
+): Reasons | null {
   const { term } = start.event;
   if (isPreVote || !votes.some(({ verdict }) => isVoteTaken(verdict))) return null;
   const rivals = candidatesOf(past, term);
-  const sizes = rivals.map(({ node }) => 1 + new Set(supportersOf(past, node, term)).size);
-  if (sizes.some((size) => size >= needed) || rivals.some((one) => isOpen(ballotOf(past, one))))
+  const camps = rivals.map(({ node }) => [...new Set([node, ...supportersOf(past, node, term)])]);
+  if (rivals.some((one, at) => voters.isMajority(camps[at]!) || isOpen(ballotOf(past, one))))
     return null;
-  const shares = rivals.map(({ node }, at) => say`${sizes[at]!} for ${nodeNoun(node)}`);
-  return say`The vote in ${termNoun(term)} ${end === null ? "is" : "was"} split: ${joined(shares)}. A node votes only once per term, and a majority is ${needed}.`;
+  const shares = rivals.map(({ node }, at) => say`${camps[at]!.length} for ${nodeNoun(node)}`);
+  return [
+    tell`The vote in ${termNoun(term)} ${end === null ? "is" : "was"} split: ${joined(shares)}`,
+    tell`A node votes only once per term, so no candidate got a majority of the ${voters.all.length} voters`,
+  ];
 }
 
 const supportersOf = (past: Past, candidate: number, term: number): number[] =>
@@ -241,9 +234,9 @@ const supportersOf = (past: Past, candidate: number, term: number): number[] =>
     .map(({ node }) => node);
 
 /** Null unless the round ended before a request and its response could cross a slow link. */
-function slowRoundTrip({ start, end, votes }: Ballot): RichText | null {
-  const { request, response } = votes.find(({ blame }) => blame?.fault.kind === "slowLink") ?? {};
+export function slowRoundTrip({ start, end, votes }: Ballot): Finding | null {
+  const { request, response } = votes.find(({ blame }) => blame?.kind === "slowLink") ?? {};
   if (end === null || !request) return null;
   const trip = duration((response ?? request).flight.arrivesAtUs - request.flight.sentAtUs);
-  return say`${response ? "A round trip" : "The first half of a round trip alone"} took ${trip}, and the campaign lasted only ${duration(end.atUs - start.atUs)}.`;
+  return tell`${response ? "A round trip" : "The first half of a round trip alone"} took ${trip}, and a campaign lasted only ${duration(end.atUs - start.atUs)}`;
 }

@@ -1,43 +1,54 @@
 import { startsCampaign } from "../cluster/eventContext.ts";
+import { capitalize, nodeName, nodeNoun, say, termNoun } from "../narration/richText.ts";
 import {
-  capitalize,
-  count,
-  nodeName,
-  nodeNoun,
-  type RichText,
-  say,
-  seconds,
-  termNoun,
-} from "../narration/richText.ts";
-import { type Answer, because, FORGOTTEN, Ladder, paragraph } from "./answer.ts";
+  type Answer,
+  answer,
+  blamed,
+  type Finding,
+  FORGOTTEN,
+  leadershipEnd,
+  type Reasons,
+  shown,
+  stated,
+  tell,
+} from "./answer.ts";
 import {
   type Ballot,
   ballotOf,
   candidatesOf,
-  drawShortfall,
-  drawVotes,
   isCampaign,
   isOpen,
+  shortfall,
+  slowRoundTrip,
+  splitVote,
+  voteMarks,
 } from "./ballot.ts";
+import { arrow, type Marks, step } from "./diagram.ts";
 import { decisionOn, isKind, type Past, raftMessage, type RoleChange } from "./past.ts";
 import {
   blameSince,
-  drawSilence,
   type Expectation,
   findSilence,
+  silenceMarks,
   skewedClock,
   stalledWrite,
 } from "./silence.ts";
 
-/** Explains why a node started a round of votes or pre-votes, and says how that round has gone. */
+/** Explains why a node started a round of votes or pre-votes. */
 export function explainCampaign(now: Past, start: RoleChange): Answer {
   const { node, event } = start;
   const did =
     event.to === "candidate" ? `become a candidate in term ${event.term}` : "start a pre-vote";
-  const ladder = new Ladder(now);
-  const cause = campaignCause(ladder, now, start);
-  const outcome = drawOutcome(ladder, now, ballotOf(now, start));
-  return ladder.finish("candidate", `Why did ${nodeName(node)} ${did}?`, paragraph(cause, outcome));
+  const [ballot, cause] = [ballotOf(now, start), campaignCause(now, start)];
+  const [outcome] = ballot.isWon ? [] : defeat(now, ballot);
+  const failed = event.cause === "electionTimeout" && failedBefore(now, start);
+  const again = tell`${nodeNoun(node)}'s election timer expired again before its last campaign had a majority`;
+  const reasons: Reasons = failed
+    ? [again, shortfall(now, failed)[0]]
+    : event.cause === "preVoteWon"
+      ? [cause[0], tell`A majority then granted its pre-vote`]
+      : [cause[0], cause[1] || (!isOpen(ballot) && outcome)];
+  return answer("candidate", `Why did ${nodeName(node)} ${did}?`, reasons, cause, outcome);
 }
 
 /** Explains why a round has no majority, or ended without one. */
@@ -48,72 +59,51 @@ export function explainDefeat(now: Past, start: RoleChange): Answer {
   const name = nodeName(start.node);
   const title =
     end === null ? `Why has ${name} not won ${goal}?` : `Why did ${name} not win ${goal}?`;
-  const ladder = new Ladder(now);
-  return ladder.finish("notElected", title, drawStanding(ladder, now, start));
+  return answer("notElected", title, standing(now, start));
 }
 
-/** Draws and describes a round without a majority and, while it is still open, the failure of the one before. */
-export function drawStanding(ladder: Ladder, now: Past, start: RoleChange): RichText {
+/** Why a round has no majority. While it is open, the steps also show the failure of the one before. */
+export function standing(now: Past, start: RoleChange): Reasons {
   const ballot = ballotOf(now, start);
-  const failures = isOpen(ballot) && drawFailures(ladder, now, start);
-  const earlier = campaignsOf(now, start).length - 1;
-  const after =
-    !failures && earlier > 0
-      ? `, after ${count(earlier, "failed campaign", "failed campaigns")}`
-      : "";
+  const failed = isOpen(ballot) && !now.isManual && failedBefore(now, start);
   const rivals = ballot.isPreVote ? [] : candidatesOf(now, start.event.term);
-  for (const one of [start, ...rivals]) drawStart(ladder, one);
-  drawVotes(ladder, now, ballot, "counted");
-  return paragraph(
-    failures,
-    say`${startText(start)} at ${seconds(start.atUs)}${after}.`,
-    !failures && drawOutcome(ladder, now, ballot),
-  );
+  const [first, second] =
+    failed && slowRoundTrip(failed) ? shortfall(now, failed) : defeat(now, ballot);
+  const earlier = failed && [startStep(failed.start), shortfall(now, failed)];
+  const votes = [voteMarks(now, ballot, "counted"), voteMarks(now, ballot, "granted")];
+  return [shown(first, [start, ...rivals].map(startStep), votes, earlier), second];
 }
 
-const startText = ({ node, event }: RoleChange): RichText =>
-  event.to === "candidate"
-    ? say`${nodeNoun(node)} became a candidate in ${termNoun(event.term)}`
-    : say`${nodeNoun(node)} started a pre-vote`;
-
-/** Adds the start of a round as one step. */
-export function drawStart(ladder: Ladder, start: RoleChange): void {
-  const { to, cause } = start.event;
-  const why =
-    cause === "preVoteWon"
-      ? say`A majority had granted its pre-vote.`
-      : to === "candidate"
-        ? say`It voted for itself.`
-        : say`A pre-vote changes no term.`;
-  ladder.event(start, say`${startText(start)}.`, why, {
-    kind: cause === "electionTimeout" ? "timeout" : "event",
-  });
-  if (cause !== "preVoteWon") return;
-  ladder.message(start.turn.message?.sentIn.message);
-  ladder.message(start.turn.message);
+/** The start of a round as one step. */
+export function startStep(start: RoleChange): Marks {
+  const { to, cause, term } = start.event;
+  const [n, { message }] = [nodeNoun(start.node), start.turn];
+  const [what, why] =
+    to === "candidate"
+      ? [say`${n} became a candidate in ${termNoun(term)}.`, say`It voted for itself.`]
+      : [say`${n} started a pre-vote.`, say`A pre-vote changes no term.`];
+  if (cause !== "preVoteWon")
+    return step(start, what, why, { kind: cause === "electionTimeout" ? "timeout" : "event" });
+  const granted = step(start, what, say`A majority had granted its pre-vote.`);
+  return [granted, arrow(message?.sentIn.message), arrow(message)];
 }
 
-function drawOutcome(ladder: Ladder, now: Past, ballot: Ballot): RichText {
-  const { start, end, isWon, isPreVote } = ballot;
-  const n = nodeNoun(start.node);
-  if (end === null) return drawShortfall(ladder, now, ballot);
-  const at = seconds(end.atUs);
-  if (isWon) return say`${n} won that ${isPreVote ? "pre-vote" : "election"} at ${at}.`;
-  const shortfall = drawShortfall(ladder, now, ballot);
+/** Like `shortfall`, but starts with the crash or the news that cut the round short. */
+function defeat(now: Past, ballot: Ballot): Reasons {
+  const { start, end } = ballot;
+  const [n, [first, second]] = [nodeNoun(start.node), shortfall(now, ballot)];
+  if (end === null || (isKind(end, "roleChanged") && isCampaign(end))) return [first, second];
   if (!isKind(end, "roleChanged"))
-    return paragraph(shortfall, ladder.blamed(say`The campaign ended`, now.faults.crashAt(end)));
-  if (isCampaign(end)) return say`${shortfall} ${n} tried again at ${at}.`;
+    return [blamed(tell`${n}'s campaign ended`, now.faults.crashAt(end)), first];
   const { cause, term } = end.event;
   const sender = nodeNoun(end.turn.message?.flight.from.id ?? 0);
   const news =
     cause === "leaderFound"
-      ? say`heard from ${sender}, the leader of ${termNoun(term)}`
-      : cause === "higherTerm"
-        ? say`learned of ${termNoun(term)} from ${sender}`
-        : say`could no longer get a majority`;
-  ladder.event(end, say`${n} became a follower again.`, say`It ${news}.`);
-  ladder.message(end.turn.message);
-  return say`${shortfall} ${n} gave up at ${at}, when it ${news}.`;
+      ? say`heard from ${sender}, which had already won ${termNoun(term)}`
+      : cause === "higherTerm" && say`learned of the newer ${termNoun(term)} from ${sender}`;
+  const why = say`It ${news || "could no longer get a majority"}.`;
+  const marks = [step(end, say`${n} became a follower again.`, why), arrow(end.turn.message)];
+  return news ? [shown(tell`${n} ${news}`, marks), first] : [shown(first, marks), second];
 }
 
 /** The timeouts with which a node has campaigned since it was last a follower, up to this round. */
@@ -130,95 +120,89 @@ export function campaignsOf(past: Past, round: RoleChange): readonly RoleChange[
   );
 }
 
-/** Counts the campaigns that failed before this round, and explains the last of them. Null if there are none. */
-function drawFailures(ladder: Ladder, now: Past, round: RoleChange): RichText | null {
+/** The last round of the campaign that failed before this round's, or null. */
+function failedBefore(now: Past, round: RoleChange): Ballot | null {
   const starts = campaignsOf(now, round);
   const failed = starts.length > 1 ? now.before(starts.at(-1)!).role(round.node) : null;
-  if (failed === null) return null;
-  drawStart(ladder, failed);
-  const shortfall = drawShortfall(ladder, now, ballotOf(now, failed));
-  return paragraph(
-    starts.length > 2 &&
-      say`${starts.length - 1} campaigns by ${nodeNoun(round.node)} failed, the last one as follows.`,
-    shortfall,
-  );
+  return failed && ballotOf(now, failed);
 }
 
-/** Draws and describes a node's first campaign and, if that failed, how the node came to this round. */
-export function campaignCause(ladder: Ladder, now: Past, round: RoleChange): RichText {
+/** Why a node campaigned. A timer that only repeats a campaign is traced back to the first one. */
+export function campaignCause(now: Past, round: RoleChange): Reasons {
   const starts = campaignsOf(now, round);
-  const [first, last = round] = [starts[0], starts.at(-1)];
+  const [first, last = round, failed] = [starts[0], starts.at(-1), failedBefore(now, round)];
   const isKept = first?.event.from === "follower" && now.keeps("control", first.atUs);
-  const cause = isKept ? timeoutCause(ladder, now, first) : FORGOTTEN;
-  const failures = drawFailures(ladder, now, round);
-  const again = failures && timeoutCause(ladder, now, last);
-  drawStart(ladder, round);
-  return paragraph(cause, failures, again, last !== round && say`A majority granted its pre-vote.`);
+  const origin: Reasons = isKept ? timeoutCause(now, first) : [FORGOTTEN];
+  if (failed === null) return [shown(origin[0], startStep(round)), origin[1]];
+  const [again] = timeoutCause(now, last);
+  const split =
+    splitVote(now, failed) &&
+    tell`${again} after the split vote in ${termNoun(failed.start.event.term)}`;
+  const cause = last.event.cause === "electionTimeout" ? (split ?? origin[0]) : again;
+  return [
+    shown(cause, origin, again, [failed.start, round].map(startStep), shortfall(now, failed)),
+  ];
 }
 
-function timeoutCause(ladder: Ladder, now: Past, start: RoleChange): RichText {
+function timeoutCause(now: Past, start: RoleChange): Reasons {
   const { node, event, turn } = start;
-  const [n, at] = [nodeNoun(node), seconds(start.atUs)];
+  const [n, past] = [nodeNoun(node), now.before(start)];
   const goal =
     event.to === "candidate" ? say`the election for ${termNoun(event.term)}` : say`a pre-vote`;
   if (event.cause === "askedToTakeOver" && turn.message !== null) {
-    const { from, sentAtUs } = turn.message.flight;
-    ladder.event(
-      start,
-      say`${n} started ${goal}.`,
-      say`${nodeNoun(from.id)} handed over its leadership.`,
-    );
-    ladder.message(turn.message);
-    return ladder.blamed(
-      say`${nodeNoun(from.id)} asked ${n} to take over`,
-      now.faults.onNode(from.id, ["fullDisk"], sentAtUs),
-    );
+    const cause = handOver(now.through(turn.message.sentIn), turn.message.flight.from.id, node);
+    const why = say`It did not wait for its election timer.`;
+    return [shown(cause, step(start, say`${n} started ${goal}.`, why), arrow(turn.message))];
   }
   if (event.cause === "askedToTimeOut") {
-    const forced = now.last(
+    const forced = past.last(
       "actionTaken",
-      ({ id, event: { action } }) =>
-        id < start.id &&
+      ({ event: { action } }) =>
         action.kind === "timeOut" &&
         action.node === node &&
         (action.raftGroup === undefined) === (now.group === 0),
     );
-    if (forced === null || forced.id < (now.before(start).role(node)?.id ?? 0))
-      return say`${n} is the first replica of a new Raft group, so it did not wait for its election timer.`;
-    const what = say`${capitalize(now.actorOf(forced))} timed out ${n}`;
-    ladder.event(forced, say`${what}.`, say`It did not wait for its election timer.`, {
-      kind: "fault",
-      tone: "warn",
-      lane: nodeName(node),
-    });
-    return say`${what} at ${seconds(forced.atUs)}, so it started ${goal}.`;
+    if (forced === null || forced.id < (past.role(node)?.id ?? 0))
+      return [
+        tell`${n} is the first member of a new Raft group, so it did not wait for its election timer`,
+      ];
+    const what = tell`${capitalize(now.actorOf(forced))} timed out ${n}`;
+    const options = { kind: "fault", tone: "warn", lane: n.text } as const;
+    const deed = stated(forced, what, say`It did not wait for its election timer.`, options);
+    return [tell`${deed}, which started ${goal}`];
   }
   const isFirst = event.from === "follower";
-  const expired = say`${n}'s election timer expired${isFirst ? "" : " again"}`;
-  ladder.event(start, say`${expired}.`, say`It started ${goal}.`, { kind: "timeout" });
-  const past = now.before(start);
-  const skew = past.faultOn(node, "fastClock");
-  const { leader } = past;
-  const unheard =
-    leader !== null &&
-    leader.atUs > past.atUs - past.electionTimeoutUs / 2 &&
-    past.obstacle(node, leader.node);
-  return isFirst
-    ? paragraph(
-        say`${leaderSilence(ladder, past, start)}, so ${expired} at ${at}.`,
-        unheard &&
-          ladder.blamed(
-            say`${n} could not exchange messages with the new leader, ${nodeNoun(leader.node)}`,
-            unheard,
-          ),
-        skew && ladder.blamed(say`That timer ran fast`, skew),
-      )
-    : say`${expired} at ${at}, which started ${goal}.`;
+  const what = tell`${n}'s election timer expired${isFirst ? "" : " again"}`;
+  const expired = stated(start, what, say`It started ${goal}.`, { kind: "timeout" });
+  if (!isFirst) return [expired];
+  const [skew, { leader }] = [past.faultOn(node, "fastClock"), past];
+  const isNew = leader !== null && leader.atUs > past.atUs - past.electionTimeoutUs / 2;
+  const unheard = isNew && past.obstacle(node, leader.node);
+  return [
+    tell`${expired} ${leaderSilence(past, node)}`,
+    unheard
+      ? blamed(tell`${n} could not hear the new leader, ${nodeNoun(leader.node)}`, unheard)
+      : skew && blamed(tell`That timer ran fast`, skew),
+  ];
 }
 
-/** Draws and describes why no leader had reset a follower's election timer. */
-function leaderSilence(ladder: Ladder, past: Past, { node, event }: RoleChange): RichText {
-  const n = nodeNoun(node);
+/** Why a leader transferred its leadership. */
+export function handOver(past: Past, from: number, to: number): Finding {
+  const asked = tell`${nodeNoun(from)} asked ${nodeNoun(to)} to take over`;
+  const voters = past.lastOn(from, "membershipChanged")?.event.voters;
+  return voters?.every((one) => one !== from)
+    ? tell`${asked}, because ${nodeNoun(from)} is not one of the new voters`
+    : blamed(asked, past.faultOn(from, "fullDisk"));
+}
+
+/** A node's start, which sets its election timer. */
+export function timerStart(past: Past, node: number): Marks {
+  const what = say`${nodeNoun(node)} started as a follower.`;
+  return step(past.start(node), what, say`It picked a random election timeout.`, { isMinor: true });
+}
+
+/** Completes "n1's election timer expired" with the reason why no leader had reset it. */
+function leaderSilence(past: Past, node: number): Finding {
   const followed = past.lastOn(node, "leaderLearned")?.event.term;
   // A leader that was elected moments ago has had no time to reset the timer.
   const settledUs = past.atUs - past.electionTimeoutUs / 2;
@@ -226,27 +210,12 @@ function leaderSilence(ladder: Ladder, past: Past, { node, event }: RoleChange):
     (one) => one.atUs <= settledUs || one.node === node || one.event.term === followed,
   );
   const start = past.start(node);
-  const term = event.to === "candidate" ? event.term - 1 : event.term;
-  const isVacant =
-    term > (leadership?.elected.event.term ?? 0) &&
-    past.winner(term) === null &&
-    candidatesOf(past, term).length > 0;
-  const vacancy = isVacant ? say`, and no node had won ${termNoun(term)}` : "";
-  if (leadership === null && !past.keeps("control")) return say`${n} heard from no leader`;
-  if (leadership === null || (leadership.end?.id ?? Infinity) < (start?.id ?? 0)) {
-    if (start !== null)
-      ladder.event(
-        start,
-        say`${n} started as a follower.`,
-        say`It picked a random election timeout.`,
-        { isMinor: true },
-      );
-    return say`${n} had heard from no leader since it started${vacancy}`;
-  }
+  if (leadership === null && !past.keeps("control")) return tell`without a heartbeat`;
+  if (leadership === null || (leadership.end?.id ?? Infinity) < (start?.id ?? 0))
+    return shown(tell`with no word from a leader since it started`, timerStart(past, node));
   const { elected, end } = leadership;
-  const leader = elected.node;
-  if (leader === node && end !== null)
-    return say`${n} heard from no other leader after ${ladder.leadershipEnd(elected, end)}${vacancy}`;
+  const [leader, ended] = [elected.node, end && leadershipEnd(past, elected, end)];
+  if (leader === node && ended) return tell`without word from another leader after ${ended}`;
   const expected: Expectation = {
     from: leader,
     to: node,
@@ -258,34 +227,22 @@ function leaderSilence(ladder: Ladder, past: Past, { node, event }: RoleChange):
   };
   const silence = findSilence(past, expected, Math.max(elected.atUs, start?.atUs ?? 0));
   if (decisionOn(silence.heard, "lowerTermIgnored", "staleLeaderRejected"))
-    return say`${n} no longer followed ${nodeNoun(leader)}, the leader of the earlier ${termNoun(elected.event.term)}${vacancy}`;
+    return tell`because it no longer followed ${nodeNoun(leader)}, the leader of the earlier ${termNoun(elected.event.term)}`;
   const { fromUs } = silence;
   const endUs = end?.atUs ?? past.atUs;
   // An end early in the silence explains it, unless a heartbeat was blocked before.
   const hasEndedEarly =
     endUs - fromUs < (isKind(end, "roleChanged") ? 1 : (past.atUs - fromUs) / 2);
-  const found = blameSince(past.at(endUs), expected, fromUs);
-  const blocked = hasEndedEarly && !found?.message ? null : found;
-  const blame =
-    blocked ??
-    (end === null
-      ? past.faultOn(node, "fastClock")
-        ? null
-        : (skewedClock(past, node, leader) ?? stalledWrite(past, leader, fromUs))
-      : null);
-  drawSilence(
-    ladder,
-    past,
-    expected,
-    { ...silence, blame },
-    say`${nodeNoun(leader)} was the leader.`,
+  const found = blameSince(end === null ? past : past.before(end), expected, fromUs);
+  const blocked = hasEndedEarly && !found?.blocked ? null : found;
+  const silent = shown(
+    tell`without a heartbeat from ${nodeNoun(leader)}`,
+    silenceMarks(past, expected, silence),
   );
-  const missing = say`No heartbeat arrived from ${nodeNoun(leader)}`;
-  if (blocked === null && end !== null)
-    return say`${missing} after ${ladder.leadershipEnd(elected, end)}${vacancy}`;
-  const later =
-    end === null || isKind(end, "roleChanged")
-      ? ""
-      : say`, and then ${ladder.leadershipEnd(elected, end)}`;
-  return say`${missing}${blocked === null ? " in time" : ""}${because(blame)}${later}${vacancy}`;
+  if (blocked === null && ended) return tell`${silent}, because ${ended}`;
+  const slowed =
+    !past.faultOn(node, "fastClock") &&
+    (skewedClock(past, node, leader) ?? stalledWrite(past, leader, fromUs));
+  const cause = blamed(silent, blocked ?? slowed, say`${nodeNoun(leader)} was the leader.`);
+  return shown(cause, !isKind(end, "roleChanged") && ended);
 }

@@ -55,7 +55,7 @@ const votesFor = (evidence: Evidence, name: string, term: string): number =>
 const majority = ({ world }: Evidence): number => (world.options.nodeCount >> 1) + 1;
 const acted =
   (kind: string): Check =>
-  ({ world }, name, time) =>
+  ({ world }, time, name) =>
     world.run.actions.some(
       (one) =>
         one.kind === kind &&
@@ -70,7 +70,7 @@ const committedTerms = ({ world }: Evidence, index: string): unknown[] =>
       : [],
   );
 
-/** Statements that answers make. <N> is a node, <L> a list of nodes, <D> a number and <T> a time. */
+/** Statements that answers make. <N> is a node, <L> a list of nodes, <D> a number and <T> the time of a step. */
 export const CLAIMS: Readonly<Record<string, Check>> = {
   "Why is <N> the Raft leader": (e, n) => raftOf(e, n)?.role === "leader",
   "Why is <N> a follower\\?": (e, n) => raftOf(e, n)?.role === "follower",
@@ -79,29 +79,25 @@ export const CLAIMS: Readonly<Record<string, Check>> = {
     had(e, n, { kind: "roleChanged", to: "leader", term }),
   "<N> not w[io]n term <D>": (e, n, term) =>
     !had(e, n, { kind: "roleChanged", to: "leader", term }),
-  "<N> became a candidate in term <D> at <T>": (e, n, term, at) =>
+  "<T> <N> became a candidate in term <D>": (e, at, n, term) =>
     had(e, n, { to: "candidate", term }, at),
-  "<N>'s election timer expired (?:again )?at <T>": (e, n, at) =>
-    had(e, n, { cause: "electionTimeout" }, at),
-  "<N>'s election timer expired again at <T>, which started the election for term <D>": (
-    e,
-    n,
-    at,
-    term,
-  ) => had(e, n, { to: "candidate", term }, at),
-  "no node had won term <D>, so <N>'s election timer expired at <T>": (e, term, n, at) =>
-    find(e, n, { kind: "termRaised", to: term }).some(
-      ({ atUs }) => atUs < parseFloat(at) * 1e6 - 1_000,
-    ),
-  "<N> stepped down at <T>": (e, n, at) => had(e, n, { from: "leader" }, at),
-  "<N> gave up (?:its campaign )?at <T>": (e, n, at) =>
+  "<T> <N>'s election timer expired": (e, at, n) => had(e, n, { cause: "electionTimeout" }, at),
+  "<T> <N> stepped down": (e, at, n) => had(e, n, { from: "leader" }, at),
+  "<T> <N> (?:gave up|became a follower)": (e, at, n) =>
     had(e, n, { kind: "roleChanged", to: "follower" }, at),
-  "<L> voted for it in term <D>, .*?\\(<D> of": (e, voters, term, size) =>
+  "<L> confirmed [^,.]*, which with n\\d's own copy made a majority \\(<D> of": (_, nodes, size) =>
+    nodesIn(nodes).length + 1 === Number(size),
+  "<L> voted for n\\d in term <D>, .*?\\(<D> of": (e, voters, term, size) =>
     had(e, voters, { kind: "voteGranted", preVote: false, term }) &&
     nodesIn(voters).length + 1 === Number(size) &&
     Number(size) >= majority(e),
-  "<N> (?:got|has) <D> of the <D> votes that it need\\w+ for term <D>": (e, n, got, needed, term) =>
-    Number(got) <= votesFor(e, n, term) && Number(needed) === majority(e),
+  "<N> not w[io]n term <D>\\?.* votes from <D> of \\d voters, and a majority is <D>": (
+    e,
+    n,
+    term,
+    got,
+    needed,
+  ) => Number(got) <= votesFor(e, n, term) && Number(needed) === majority(e),
   "The vote in term <D> \\w+ split: <D> for <N>": (e, term, size, n) =>
     Number(size) === votesFor(e, n, term) && find(e, ANY, { to: "leader", term }).length === 0,
   "<L> (?:rejected|ignored) <N>, because": (e, voters, n) =>
@@ -116,19 +112,19 @@ export const CLAIMS: Readonly<Record<string, Check>> = {
     });
     return /andidate/.test(raftOf(e, n)?.role ?? "") && refusals.every(({ id }) => id < start.id);
   },
-  "carried term <D> to <N> at <T>": (e, to, n, at) => had(e, n, { kind: "termRaised", to }, at),
+  "carried term <D> to <N>": (e, to, n) => had(e, n, { kind: "termRaised", to }),
   "<N> appended entry <D> in term <D>": (e, n, index, term) =>
     had(e, n, { kind: "entryProposed", index, term }),
-  "Why is entry <D> committed\\? n\\d appended entry \\d+ in term <D>": (e, index, term) =>
+  "Why is entry <D> committed\\?.*? n\\d appended entry \\d+ in term <D>": (e, index, term) =>
     committedTerms(e, index).every((one) => one === Number(term)),
   "Why is entry <D> of term <D> not committed": (e, index, term) =>
     !committedTerms(e, index).includes(Number(term)),
   "<N> truncated entr\\w+ <D>": (e, n, fromIndex) => had(e, n, { kind: "logTruncated", fromIndex }),
   "<N> appended record \\w+ at offset <D>": (e, n, baseOffset) =>
     had(e, n, { kind: "recordsAppended", baseOffset }),
-  "[Yy]ou powered off <N> at <T>": acted("kill"),
-  "[Yy]ou paused <N> at <T>": acted("pause"),
-  "[Yy]ou timed out <N> at <T>": acted("timeOut"),
+  "<T> You powered off <N>": acted("kill"),
+  "<T> You paused <N>": acted("pause"),
+  "<T> You timed out <N>": acted("timeOut"),
 };
 
 /** Finds the statements in a text, and checks each. */
@@ -141,4 +137,13 @@ export function* claimsIn(
     for (const [claim, ...words] of text.matchAll(new RegExp(source, "g")))
       yield { pattern, claim, isTrue: check(evidence, ...words) };
   }
+}
+
+const WORDS_MAX = 34;
+
+/** Whether an answer has one or two short sentences, without semicolons that would hide more. */
+export function isBrief(answer: string): boolean {
+  const sentences = answer.split(/(?<=\.) /);
+  const isShort = (one: string): boolean => one.split(" ").length <= WORDS_MAX && one.endsWith(".");
+  return sentences.length <= 2 && sentences.every(isShort) && !answer.includes(";");
 }

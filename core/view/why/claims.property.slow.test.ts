@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { Driver, SECOND_US } from "../../../verify/chaos/driver.ts";
+import { formatSeconds } from "../../base/format.ts";
 import { plainText } from "../../base/richText.ts";
 import { IS_FULL_SCALE, scaled } from "../../base/testScale.contract.ts";
 import { CauseLog } from "../../sim/index.ts";
@@ -7,7 +8,7 @@ import type { Flight, WorldEvent } from "../../sim/index.ts";
 import { withRoleLoop } from "../../sim/world/worldEvent.ts";
 import type { Explanation } from "../model/why.ts";
 import { Projector } from "../project.ts";
-import { CLAIMS, claimsIn } from "./claims.contract.ts";
+import { CLAIMS, claimsIn, isBrief } from "./claims.contract.ts";
 import { explain } from "./explain.ts";
 import { judge, Oracle } from "./oracle.contract.ts";
 import { actAtRandom, buttonsOf, randomRun } from "./randomRuns.contract.ts";
@@ -56,11 +57,13 @@ test("in random runs, every button's answer is about its sentence, and its claim
         const { title, fact, steps } = answer;
         const text = [
           title,
-          ...[answer.answer, ...steps.map(({ what }) => what)].map(plainText),
+          plainText(answer.answer),
+          ...steps.map(({ atUs, what }) => `${formatSeconds(atUs)} ${plainText(what)}`),
         ].join(" ");
         if (fact === "unknown" || fact === "forgotten" || text.includes("not recorded"))
           fail(answer, `no answer to “${sentence}”`);
         if (/undefined|NaN|null|\bn0\b| \.|\.\.| {2}/.test(text)) fail(answer, "garbled text");
+        if (!isBrief(plainText(answer.answer))) fail(answer, "too long");
         if (!haveSameSubject(title, sentence)) fail(answer, `not about “${sentence}”`);
         // An action's answer is about the time in its title.
         const isEarlier = title.startsWith("What is the cluster") && ref !== "waiting";

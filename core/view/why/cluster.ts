@@ -1,22 +1,32 @@
 import { messageNoun } from "../cluster/flightView.ts";
 import { longestTicks } from "../cluster/nodeView.ts";
-import { majorityOf } from "../../metadata/majority.ts";
 import {
-  atStart,
   nodeList,
   nodeName,
   nodeNoun,
   partitionNoun,
   plainText,
-  type RichText,
   say,
   seconds,
   termNoun,
 } from "../narration/richText.ts";
 import { isAre } from "../narration/status/sceneWords.ts";
-import { type Answer, duration, forgotten, Ladder, paragraph } from "./answer.ts";
-import { ballotOf, isCampaign, isOpen } from "./ballot.ts";
-import { drawStanding } from "./campaign.ts";
+import {
+  type Answer,
+  answer,
+  blamed,
+  blamedAll,
+  duration,
+  type Finding,
+  forgotten,
+  leadershipEnd,
+  type Reasons,
+  shown,
+  tell,
+} from "./answer.ts";
+import { isCampaign } from "./ballot.ts";
+import { standing, timerStart } from "./campaign.ts";
+import { arrow, electionStep, type Marks, type Maybe, span } from "./diagram.ts";
 import { explainElection } from "./election.ts";
 import { fenceOf } from "./fence.ts";
 import { explainRole, followingOf } from "./node.ts";
@@ -30,76 +40,69 @@ export function explainLeadership(past: Past): Answer {
   if (past.isStandalone) return explainRole(past, 1);
   const title = "Why is there no Raft leader?";
   if (!past.keeps("control") && past.leadership() === null) return forgotten(title);
-  const ladder = new Ladder(past);
-  return ladder.finish(
-    "noLeader",
-    title,
-    paragraph(drawLastLeader(ladder, past), drawSuccession(ladder, past)),
-  );
+  const [lost, next] = [lastLeaderEnd(past), succession(past)];
+  const reasons: Reasons =
+    lost && !next[1] ? [tell`The last leadership ended when ${lost}`, next[0]] : next;
+  return answer("noLeader", title, reasons, lost);
 }
 
 /** Explains which voters a node cannot reach. */
 export function explainQuorum(past: Past, node: number): Answer {
-  const [name, ladder] = [nodeName(node), new Ladder(past)];
-  const lacking = unreachableVoters(past, node);
+  const [name, lacking] = [nodeName(node), unreachableVoters(past, node)];
   const goal = reachesMajority(past, node) ? plainText(nodeList(lacking)) : "a majority";
   const title =
     lacking.length === 0 ? `Why does ${name} have a quorum?` : `Why can ${name} not reach ${goal}?`;
-  return ladder.finish("quorum", title, drawQuorum(ladder, past, node));
+  return answer("quorum", title, quorumOf(past, node));
 }
 
-/** Lists what has to happen before the cluster is at rest again. */
+/** Explains what has to happen before the cluster is at rest again. */
 export function explainWaiting(past: Past): Answer {
   if (past.isStandalone) return explainRole(past, 1);
   const title = `What is the cluster waiting for at ${seconds(past.atUs)}?`;
   if (!past.keeps("control") && past.leadership() === null) return forgotten(title);
-  const ladder = new Ladder(past);
   const { leader } = past;
-  const finish = (...sentences: readonly (RichText | false)[]): Answer =>
-    ladder.finish("waiting", title, paragraph(...sentences));
-  if (leader === null)
-    return finish(
-      say`It is waiting for a leader.`,
-      drawLastLeader(ladder, past),
-      drawSuccession(ladder, past),
-    );
-  const { node } = leader;
-  const [n, term] = [nodeNoun(node), termNoun(leader.event.term)];
-  const stall = past.faultOn(node, "paused", "held");
-  if (stall !== null || !reachesMajority(past, node)) {
-    const stuck =
-      stall === null
-        ? drawQuorum(ladder, past, node)
-        : ladder.blamed(say`${n} cannot make progress`, stall);
-    return finish(
-      say`It is waiting for a leader that can commit. ${n} still acts as the leader of ${term}.`,
-      stuck,
-      drawSuccession(ladder, past),
+  if (leader === null) {
+    const [lost, next] = [lastLeaderEnd(past), succession(past)];
+    return answer(
+      "waiting",
+      title,
+      [tell`It is waiting for a leader${lost ? tell`, because ${lost}` : ""}`, next[0]],
+      next,
     );
   }
-  const peers = past
-    .voters(node)
-    .filter((one) => one !== node && past.obstacle(node, one) === null);
+  const { node } = leader;
+  const [n, term, quorum] = [nodeNoun(node), termNoun(leader.event.term), quorumOf(past, node)];
+  const stall = past.faultOn(node, "paused", "held");
+  if (stall !== null || !reachesMajority(past, node)) {
+    const stuck = stall === null ? quorum[0] : blamed(tell`${n} cannot make progress`, stall);
+    return answer(
+      "waiting",
+      title,
+      [stuck, tell`The cluster is waiting for a leader that can commit`],
+      succession(past),
+    );
+  }
+  const peers = reachableVoters(past, node).filter((one) => one !== node);
   const ahead = peers.filter((one) => past.term(one) > leader.event.term);
   const unaware = peers.filter(
     (one) => !ahead.includes(one) && followingOf(past, one)?.event.term !== leader.event.term,
   );
-  const waits = paragraph(
-    ahead.length > 0 &&
-      say`It is waiting for an election, because ${nodeList(ahead)} ${isAre(ahead)} in a later term than the leader.`,
-    unaware.length > 0 &&
-      say`${nodeList(unaware)} ${isAre(unaware)} waiting for a message from ${n}.`,
-    past.group === 0 && controllerWaits(past, node),
-  );
-  ladder.election(leader, say`It still leads.`);
-  return finish(
-    waits.length > 0 ? waits : say`No election is needed.`,
-    say`${n} leads ${term}.`,
-    drawQuorum(ladder, past, node),
-  );
+  const wait =
+    ahead.length > 0
+      ? tell`It is waiting for an election, because ${nodeList(ahead)} ${isAre(ahead)} in a later term than the leader`
+      : unaware.length > 0
+        ? tell`${nodeList(unaware)} ${isAre(unaware)} waiting for a message from the leader, ${n}`
+        : past.group === 0 && controllerWait(past, node);
+  const reached =
+    unreachableVoters(past, node).length === 0
+      ? "every voter"
+      : past.voters(node).shareOf([node, ...peers]);
+  const calm = tell`No election is needed, because ${n} leads ${term} and can reach ${reached}`;
+  const won = electionStep(leader, say`It still leads.`);
+  return answer("waiting", title, wait ? [wait, ahead.length === 0 && calm] : [calm], won, quorum);
 }
 
-function controllerWaits(past: Past, controller: number): RichText {
+function controllerWait(past: Past, controller: number): Maybe<Finding> {
   const names = new Set(
     past.all("isrChanged", () => true).map(({ event }) => partitionNoun(event).text),
   );
@@ -123,66 +126,64 @@ function controllerWaits(past: Past, controller: number): RichText {
       partitions.some((one) => one.replicas.includes(node) && !isInIsr(node, one)),
   );
   const timeout = duration(past.world.options.brokerSessionTimeoutUs);
-  return paragraph(
-    leaving.length > 0 &&
-      say`The controller has not fenced ${nodeList(leaving)} yet. It waits ${timeout} for a broker's heartbeat before it replaces that broker as a partition leader and removes it from the ISRs.`,
-    joining.length > 0 &&
-      say`${nodeList(joining)} must catch up with the partition leaders to rejoin the ISRs.`,
-  );
+  return leaving.length > 0
+    ? tell`The controller waits ${timeout} for a heartbeat from ${nodeList(leaving)} before it changes partition leaders and ISRs`
+    : joining.length > 0 &&
+        tell`${nodeList(joining)} must catch up with the partition leaders to rejoin the ISRs`;
 }
 
 const unreachableVoters = (past: Past, node: number): readonly number[] =>
-  past.voters(node).filter((voter) => past.obstacle(node, voter) !== null);
+  past.voters(node).all.filter((voter) => past.obstacle(node, voter) !== null);
 
-const reachableCount = (past: Past, node: number): number =>
-  past.voters(node).length - unreachableVoters(past, node).length;
+const reachableVoters = (past: Past, node: number): readonly number[] =>
+  past.voters(node).all.filter((voter) => past.obstacle(node, voter) === null);
 
-const reachesMajority = (past: Past, node: number): boolean =>
-  reachableCount(past, node) >= majorityOf(past.voters(node).length);
+export const reachesMajority = (past: Past, node: number): boolean =>
+  past.voters(node).isMajority(reachableVoters(past, node));
 
-/** Draws and describes the faults between a node and the other voters. */
-export function drawQuorum(ladder: Ladder, past: Past, node: number): RichText {
-  const [n, lacking, { length }] = [
-    nodeNoun(node),
-    unreachableVoters(past, node),
-    past.voters(node),
+/** The faults between a node and the other voters. */
+export function quorumOf(past: Past, node: number): Reasons {
+  const [n, lacking] = [nodeNoun(node), unreachableVoters(past, node)];
+  if (lacking.length === 0) return [tell`${n} can reach every voter`];
+  return [
+    blamedAll(
+      lacking,
+      (voter) => past.obstacle(node, voter),
+      (voters) => tell`${n} cannot reach ${voters}`,
+    ),
+    tell`It is left with ${past.voters(node).shareOf(reachableVoters(past, node))}`,
   ];
-  if (lacking.length === 0) return say`${n} can reach every voter.`;
-  const faults = ladder.blamedEach(
-    lacking,
-    (voter) => past.obstacle(node, voter),
-    (voters) => say`${n} cannot exchange messages with ${voters}`,
-  );
-  return say`${faults} That leaves ${length - lacking.length} of ${length} voters, ${reachesMajority(past, node) ? "which is still a majority" : `and a majority is ${majorityOf(length)}`}.`;
 }
 
-function drawLastLeader(ladder: Ladder, past: Past): RichText {
+function lastLeaderEnd(past: Past): Maybe<Finding> {
   const { elected, end } = past.leadership() ?? {};
-  return elected && end
-    ? say`${atStart(termNoun(elected.event.term))} lost its leader when ${ladder.leadershipEnd(elected, end)}.`
-    : say`No election has been won yet.`;
+  return elected && end && leadershipEnd(past, elected, end);
 }
 
-/** Draws and describes why no new leader has been elected yet. */
-function drawSuccession(ladder: Ladder, past: Past): RichText {
+/** Why no new leader has been elected yet. */
+function succession(past: Past): Reasons {
   if (past.group !== 0 && past.last("groupOpened") === null)
-    return say`The partition's Raft group does not exist until the controller has created its topic.`;
+    return [tell`The Raft group has not been created yet`];
   const leader = past.leader?.node;
-  const running = past.nodes.filter(
-    (node) => past.faultOn(node, "down", "paused") === null && past.voters(node).includes(node),
-  );
+  const voters = past.nodes.filter((node) => past.voters(node).all.includes(node));
+  const running = voters.filter((node) => past.faultOn(node, "down", "paused") === null);
   const able = running.filter((node) => node !== leader && reachesMajority(past, node));
-  const [best] = running.toSorted((a, b) => reachableCount(past, b) - reachableCount(past, a));
+  const [best] = running.toSorted(
+    (a, b) => reachableVoters(past, b).length - reachableVoters(past, a).length,
+  );
   if (best === undefined)
-    return ladder.blamedEach(
-      past.voters(1),
-      (node) => past.faultOn(node, "down", "paused"),
-      (nodes) => say`${nodes} cannot campaign or vote`,
-    );
+    return [
+      blamedAll(
+        voters,
+        (node) => past.faultOn(node, "down", "paused"),
+        (nodes) => tell`${nodes} cannot campaign or vote`,
+      ),
+    ];
   if (able.length === 0)
-    return leader === undefined
-      ? say`No node can reach a majority. ${drawQuorum(ladder, past, best)}`
-      : say`No other node can reach a majority.`;
+    return [
+      tell`No node can reach a majority of the voters`,
+      leader === undefined && quorumOf(past, best)[0],
+    ];
   const sinceId = past.leadership()?.elected.id ?? 0;
   const round =
     able
@@ -194,36 +195,27 @@ function drawSuccession(ladder: Ladder, past: Past): RichText {
       "roleChanged",
       (one) => one.id > sinceId && one.event.to === "candidate" && able.includes(one.node),
     );
-  const standing = round && drawStanding(ladder, past, round);
-  if (round !== null && isOpen(ballotOf(past, round))) return paragraph(standing);
-  if (past.isManual)
-    return paragraph(
-      standing,
-      say`Timers are stopped, so no election starts until you time out a node.`,
-    );
-  const { options } = past.world;
-  const range = `${duration(past.electionTimeoutUs)} to ${duration(longestTicks(past.world) * options.tickUs)}`;
-  if (round === null) for (const node of able) drawTimerReset(ladder, past, node);
-  return paragraph(
-    standing,
-    say`${nodeList(able)} can reach a majority, but a node campaigns only when its random election timeout of ${range} expires.`,
-  );
+  const campaign = round && standing(past, round);
+  if (campaign && past.endOf(round) === null) return campaign;
+  const range = `${duration(past.electionTimeoutUs)} to ${duration(longestTicks(past.world) * past.world.options.tickUs)}`;
+  const timers = past.isManual
+    ? tell`Timers are stopped, so no election starts until you time out a node`
+    : shown(
+        tell`${nodeList(able)} can reach a majority, but must wait for an election timeout of ${range}`,
+        round === null && able.map((node) => timerReset(past, node)),
+      );
+  return campaign ? [campaign[0], timers] : [timers];
 }
 
-function drawTimerReset(ladder: Ladder, past: Past, node: number): void {
-  const [n, start] = [nodeNoun(node), past.start(node)];
+function timerReset(past: Past, node: number): Marks {
   const heard = past.handledWith(
     node,
     ({ kind }) => kind === "heartbeatAccepted" || kind === "appendAccepted",
   );
-  if (heard !== null && heard.handledIn.atUs > (start?.atUs ?? 0)) {
-    ladder.message(heard, `last ${messageNoun(heard.flight)}`);
-    ladder.span("waiting", n.text, heard.handledIn.atUs, past.atUs, "timer");
-  } else if (start !== null)
-    ladder.event(
-      start,
-      say`${n} started as a follower.`,
-      say`It picked a random election timeout.`,
-      { isMinor: true },
-    );
+  if (heard === null || heard.handledIn.id < (past.start(node)?.turn.id ?? 0))
+    return timerStart(past, node);
+  return [
+    arrow(heard, `last ${messageNoun(heard.flight)}`),
+    span("waiting", nodeName(node), heard.handledIn.atUs, past.atUs, "timer"),
+  ];
 }

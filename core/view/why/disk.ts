@@ -5,11 +5,23 @@ import {
   nodeList,
   nodeName,
   nodeNoun,
-  type RichText,
   say,
-  seconds,
 } from "../narration/richText.ts";
-import { type Answer, Ladder, paragraph, UNRECORDED, untraced } from "./answer.ts";
+import {
+  type Answer,
+  answer,
+  blamed,
+  blamedAll,
+  faultStep,
+  type Finding,
+  quoted,
+  shown,
+  stated,
+  tell,
+  UNRECORDED,
+  untraced,
+} from "./answer.ts";
+import { type Marks, span, step } from "./diagram.ts";
 import type { Fault, NodeFaultKind } from "./faults.ts";
 import { type EventOf, isKind, type Past } from "./past.ts";
 
@@ -59,33 +71,26 @@ export function explainDiskEvent(now: Past, one: EventOf<keyof typeof EFFECTS>):
   const { question, effect, faults } = EFFECTS[event.kind];
   const title = `Why did ${nodeName(node)}${question}?`;
   const [fault] = faults
-    .flatMap((kind) => now.faults.onNode(node, [kind], 0, atUs) ?? [])
+    .flatMap((kind) => now.through(turn).faults.onNode(node, [kind], 0, atUs) ?? [])
     .filter(({ event: cause }) => isKind(cause, "actionTaken"))
     .sort((a, b) => b.event.id - a.event.id);
   if (fault === undefined) return untraced(now, title);
-  const [ladder, n] = [new Ladder(now), nodeNoun(node)];
-  const detail = event.kind === "outOfService" ? say`${firstSentenceOf(event.reason)}` : [];
+  const detail = event.kind === "outOfService" ? firstSentenceOf(event.reason) : "";
   const isStillOut = event.kind === "outOfService" && now.faultOn(node, "down")?.event === one;
   const obstacle = isStillOut ? now.lastOn(node, "outOfService")?.event.obstacle : undefined;
-  ladder.event(one, say`${n} ${effect}.`, detail, { tone: "bad" });
-  if (turn.write !== null) ladder.span("fsync", n.text, turn.write.startedAtUs, atUs, "write");
-  return ladder.finish(
-    "event",
-    title,
-    paragraph(
-      say`At ${seconds(atUs)}, ${n} ${effect}${ladder.blame(fault, say`A disk fault shows only when the disk is next used.`)}.`,
-      obstacle !== undefined && say`${obstacle}`,
-    ),
-  );
+  const what = stated(one, tell`${nodeNoun(node)} ${effect}`, say`${obstacle ?? detail}`, {
+    tone: "bad",
+  });
+  const cause = blamed(what, fault, say`A disk fault shows only when the disk is next used.`);
+  const write = turn.write && span("fsync", nodeName(node), turn.write.startedAtUs, atUs, "write");
+  return answer("event", title, [cause, obstacle !== undefined && quoted(obstacle)], write);
 }
 
-/** Draws and describes how these nodes have lost synced data since `sinceUs`. Empty if none has. */
-export function drawDataLoss(
-  ladder: Ladder,
-  past: Past,
-  nodes: readonly number[],
-  sinceUs = 0,
-): RichText {
+export const lieStep = (lie: Fault | null): Marks =>
+  faultStep(lie, say`Its fsyncs report success, but persist nothing.`);
+
+/** How these nodes have lost synced data since `sinceUs`. Null if none has. */
+export function dataLoss(past: Past, nodes: readonly number[], sinceUs = 0): Finding | null {
   const lies = nodes.flatMap((node) => {
     const lieAt = ({ atUs }: CausedEvent): Fault | null =>
       past.faults.onNode(node, ["lyingDisk"], sinceUs, atUs);
@@ -96,40 +101,32 @@ export function drawDataLoss(
     );
     return crash === null ? [] : { node, lie: lieAt(crash), crash: past.faults.crashAt(crash) };
   });
-  for (const { lie } of lies)
-    ladder.blame(lie, say`Its fsyncs report success, but persist nothing.`);
   const liars = lies.map(({ node }) => node);
   const replacement = (node: number): Fault | null =>
     past.faults.all.findLast(
       (one) => one.kind === "replacedDisk" && one.target === node && one.event.atUs >= sinceUs,
     ) ?? null;
-  return paragraph(
-    liars.length > 0 &&
-      say`The fsyncs on ${nodeList(liars)} lied: they reported success while the data was only in the page cache.`,
-    ladder.blamedEach(
-      liars,
-      (node) => lies[liars.indexOf(node)]!.crash,
-      (all) => say`${all} then lost that data`,
-    ),
-    ladder.blamedEach(
-      nodes.filter(replacement),
-      replacement,
-      (all) => say`${all} lost synced data`,
-    ),
+  const wiped = nodes.filter(replacement);
+  const wipe =
+    wiped.length === 0
+      ? null
+      : blamedAll(wiped, replacement, (all) => tell`${all} lost synced data`);
+  if (liars.length === 0) return wipe;
+  return shown(
+    tell`The fsyncs on ${nodeList(liars)} lied, so a power failure destroyed data that had been reported on disk`,
+    lies.map(({ lie, crash }) => [lieStep(lie), faultStep(crash, say`The page cache was lost.`)]),
+    wipe,
   );
 }
 
 /** Explains a violated invariant by the faults that break the protocol's assumptions. */
 export function explainViolation(past: Past, broken: EventOf<"ruleBroken">): Answer {
   const { rule, text, nodes = [] } = broken.event.violation;
-  const ladder = new Ladder(past);
-  const loss = drawDataLoss(ladder, past, past.nodes);
-  const evidence = say`${asSentence(text)}`;
-  ladder.event(broken, say`“${rule}” was violated.`, evidence, {
-    tone: "bad",
-    lane: nodeName(broken.node || (nodes[0] ?? 1)),
-  });
-  const cause =
-    loss.length === 0 ? UNRECORDED : say`Replication assumes that synced data survives. ${loss}`;
-  return ladder.finish("violation", `Why was “${rule}” violated?`, paragraph(evidence, cause));
+  const [loss, lane] = [dataLoss(past, past.nodes), nodeName(broken.node || (nodes[0] ?? 1))];
+  return answer(
+    "violation",
+    `Why was “${rule}” violated?`,
+    loss ? [loss, tell`Replication assumes that synced data survives`] : [quoted(text), UNRECORDED],
+    step(broken, say`“${rule}” was violated.`, say`${asSentence(text)}`, { tone: "bad", lane }),
+  );
 }

@@ -1,31 +1,30 @@
 import type { VoteRefusal } from "../../broker/event.ts";
 import type { Delivery } from "../../sim/index.ts";
 import { flightView, messageNoun } from "../cluster/flightView.ts";
-import { reasonFor, rulingsOn, voteVerb } from "../decisions/decisions.ts";
-import {
-  nodeList,
-  nodeName,
-  nodeNoun,
-  type RichText,
-  say,
-  seconds,
-  termNoun,
-} from "../narration/richText.ts";
+import { reasonFor, voteVerb } from "../decisions/decisions.ts";
+import { nodeList, nodeName, nodeNoun, say, termNoun } from "../narration/richText.ts";
 import {
   type Answer,
-  forgotten,
+  answer,
+  blamed,
+  blamedAll,
+  type Finding,
   FORGOTTEN,
-  Ladder,
-  paragraph,
-  plainAnswer,
+  forgotten,
+  leadershipEnd,
+  type Reasons,
+  shown,
+  stated,
+  tell,
   UNRECORDED,
   untraced,
 } from "./answer.ts";
-import { ballotOf, candidatesOf, drawVote, drawVotes, votersIn } from "./ballot.ts";
-import { campaignCause, drawStanding, drawStart } from "./campaign.ts";
-import type { Blame, Fault } from "./faults.ts";
+import { ballotOf, candidatesOf, voteMarks, votersIn, voteStep } from "./ballot.ts";
+import { campaignCause, standing, startStep } from "./campaign.ts";
+import { arrow, electionStep, type Marks, step } from "./diagram.ts";
+import type { Fault } from "./faults.ts";
 import type { EventOf, Past, RoleChange } from "./past.ts";
-import { drawSilence, findSilence, responses, skewedClock, stalledWrite } from "./silence.ts";
+import { findSilence, responses, silenceMarks, skewedClock, stalledWrite } from "./silence.ts";
 
 /** Explains why a node won an election. */
 export function explainElection(now: Past, elected: RoleChange): Answer {
@@ -36,43 +35,32 @@ export function explainElection(now: Past, elected: RoleChange): Answer {
   const past = now.before(elected);
   const start = past.role(node);
   if (start === null || !past.keeps("control", start.atUs)) return forgotten(title);
-  const ladder = new Ladder(now);
-  const cause = campaignCause(ladder, past, start);
-  const ballot = ballotOf(now, start);
+  const [cause, ballot] = [campaignCause(past, start), ballotOf(now, start)];
   const voters = votersIn(ballot, "counted");
-  const share = `${voters.length + 1} of ${ballot.votes.length + 1}`;
-  drawVotes(ladder, past, ballot, "counted");
-  ladder.event(
-    elected,
-    say`${n} won the election for ${term}.`,
-    say`With its own vote, it had ${share}.`,
-    { kind: "elected", tone: "ok" },
-  );
+  const majority = ballot.voters.shareOf([node, ...voters]);
   const votes =
     voters.length === 0
-      ? say`Its own vote is a majority, so it won ${term}.`
-      : say`${nodeList(voters)} voted for it in ${term}, which with its own vote made a majority (${share}).`;
-  const newest = now.leadership()?.elected ?? elected;
-  const stale =
-    isCurrent &&
-    newest !== elected &&
-    ladder.blamed(
-      say`${n} does not know yet that ${nodeNoun(newest.node)} has won ${termNoun(newest.event.term)}`,
-      now.obstacle(newest.node, node),
-    );
-  return ladder.finish(
-    "leader",
-    title,
-    paragraph(cause, votes, drawOutdatedRival(ladder, past, start), stale),
-  );
+      ? tell`${n}'s own vote is a majority`
+      : tell`${nodeList(voters)} voted for ${n} in ${term}, which with its own vote made ${majority}`;
+  const won = step(elected, say`${n} won the election for ${term}.`, say`It had ${majority}.`, {
+    kind: "elected",
+    tone: "ok",
+  });
+  const stale = isCurrent && unawareness(now, elected);
+  const marks = [cause, voteMarks(past, ballot, "counted"), won, outdatedRival(past, start)];
+  return answer("leader", title, stale ? [stale, votes] : [votes, cause[0]], marks);
 }
 
-/** Names a node that campaigned just before the winner, and failed the election restriction. */
-function drawOutdatedRival(
-  ladder: Ladder,
-  past: Past,
-  { id, node, atUs }: RoleChange,
-): RichText | null {
+/** Null unless a leader has a successor. */
+export function unawareness(past: Past, elected: RoleChange): Finding | null {
+  const { node, event } = past.leadership()?.elected ?? elected;
+  if (event === elected.event) return null;
+  const unaware = tell`${nodeNoun(elected.node)} has not heard yet that ${nodeNoun(node)} won ${termNoun(event.term)}`;
+  return blamed(unaware, past.obstacle(node, elected.node));
+}
+
+/** The winner's rejection of a node that campaigned just before it, and failed the election restriction. */
+function outdatedRival(past: Past, { id, node, atUs }: RoleChange): Marks {
   const sinceUs = Math.max(past.leadership()?.elected.atUs ?? 0, atUs - 2 * past.electionTimeoutUs);
   const rejection = past.last(
     "voteRefused",
@@ -83,9 +71,10 @@ function drawOutdatedRival(
       one.event.reason === "logNotUpToDate",
   );
   if (rejection === null) return null;
-  drawVote(ladder, rejection);
-  ladder.message(past.handledWith(node, (one) => one === rejection.event.decision));
-  return say`${nodeNoun(rejection.event.candidate)} had asked first, but ${nodeNoun(node)} rejected it for its outdated log: ${reasonFor(rejection.event)}`;
+  return [
+    voteStep(rejection),
+    arrow(past.handledWith(node, (one) => one === rejection.event.decision)),
+  ];
 }
 
 /** Explains why a term has no leader, or else its leader's election. Null if no node campaigned in it. */
@@ -94,13 +83,12 @@ export function explainTermElection(now: Past, term: number): Answer | null {
   const end = winner && now.endOf(winner);
   if (winner !== null && end === null) return explainElection(now, winner);
   if (start === undefined) return null;
-  const ladder = new Ladder(now);
-  ladder.election(winner, say`A term has at most one leader.`);
-  const answer =
+  const reasons: Reasons =
     winner && end
-      ? say`${nodeNoun(winner.node)} led it until ${ladder.leadershipEnd(winner, end)}.`
-      : drawStanding(ladder, now, start);
-  return ladder.finish("noLeader", `Why does term ${term} have no leader?`, answer);
+      ? [tell`${nodeNoun(winner.node)} led it until ${leadershipEnd(now, winner, end)}`]
+      : standing(now, start);
+  const won = electionStep(winner, say`A term has at most one leader.`);
+  return answer("noLeader", `Why does term ${term} have no leader?`, reasons, won);
 }
 
 /** Explains a node's response to a request for a vote or a pre-vote. */
@@ -112,7 +100,6 @@ export function explainVote(now: Past, cast: EventOf<"voteGranted" | "voteRefuse
   const title = `Why did ${nodeName(node)} ${voteVerb(event)} ${noun}?`;
   const request = past.handledWith(node, (one) => one === decision);
   if (request === null) return untraced(now, title);
-  const ladder = new Ladder(now);
   const start = past.last(
     "roleChanged",
     (one) =>
@@ -121,36 +108,27 @@ export function explainVote(now: Past, cast: EventOf<"voteGranted" | "voteRefuse
       one.event.to === (preVote ? "preCandidate" : "candidate") &&
       one.event.term === term - Number(preVote),
   );
-  if (start !== null) drawStart(ladder, start);
-  ladder.message(request);
-  drawVote(ladder, cast);
   const reason = event.kind === "voteRefused" ? event.reason : null;
-  const isLease = decision?.kind === "voteIgnored";
-  const rule = isLease
-    ? say`With CheckQuorum, a node ignores candidates while it leads, and for an election timeout after it hears from a leader.`
-    : say`${VOTE_RULES[reason ?? "granted"]}`;
-  const leader = past.lastOn(node, "leaderLearned")?.event.leader ?? 0;
-  const facts = !isLease
-    ? rulingsOn(request)
-    : past.role(node)?.event.to === "leader"
-      ? say`${n} was the leader.`
-      : say`${n} was following ${nodeNoun(leader)}.`;
-  const earlier = reason === "alreadyVoted" && drawEarlierVote(ladder, past, node, term);
-  return ladder.finish(
-    reason === null ? "voted" : "voteRejected",
-    title,
-    paragraph(
-      rule,
-      say`The request arrived at ${seconds(request.handledIn.atUs)}:`,
-      facts,
-      earlier,
-    ),
-  );
+  const leader = nodeNoun(past.lastOn(node, "leaderLearned")?.event.leader ?? 0);
+  const rule = tell`${VOTE_RULES[reason ?? (preVote ? "preVote" : "granted")]}`;
+  const reasons: Reasons =
+    decision?.kind === "voteIgnored"
+      ? [
+          tell`${n} ${past.role(node)?.event.to === "leader" ? "was the leader" : say`had recently heard from its leader, ${leader}`}`,
+          tell`With CheckQuorum, a node that knows of an active leader ignores candidates`,
+        ]
+      : [
+          tell`${reasonFor(event)}`,
+          reason === "alreadyVoted" ? earlierVote(past, node, term, rule) : rule,
+        ];
+  const marks = [start && startStep(start), arrow(request), voteStep(cast)];
+  return answer(reason === null ? "voted" : "voteRejected", title, reasons, marks);
 }
 
-const VOTE_RULES: Readonly<Record<VoteRefusal | "granted", string>> = {
+const VOTE_RULES: Readonly<Record<VoteRefusal | "granted" | "preVote", string>> = {
+  preVote: "A pre-vote needs a log that is at least as up-to-date as the voter's.",
   granted:
-    "A node supports a candidate whose log is at least as up-to-date as its own, unless it has voted for another in that term.",
+    "A node votes for the first candidate of a term whose log is at least as up-to-date as its own.",
   alreadyVoted: "A node votes for at most one candidate per term.",
   logNotUpToDate:
     "A leader must have every committed entry, so a node rejects a candidate whose log is less up-to-date than its own.",
@@ -158,24 +136,20 @@ const VOTE_RULES: Readonly<Record<VoteRefusal | "granted", string>> = {
   staleTerm: "A node never votes in a term that is earlier than its own.",
 };
 
-function drawEarlierVote(ladder: Ladder, past: Past, node: number, term: number): RichText | null {
+function earlierVote(past: Past, node: number, term: number, rule: Finding): Finding {
   const own = candidatesOf(past, term).find((one) => one.node === node);
   const granted = past.last(
     "voteGranted",
     (one) => one.node === node && !one.event.preVote && one.event.term === term,
   );
-  if (granted !== null) drawVote(ladder, granted);
-  else if (own !== undefined) drawStart(ladder, own);
-  const [cast, start] = [granted ?? own, past.start(node)];
-  if (cast === undefined) return null;
-  const when = say`It cast that vote at ${seconds(cast.atUs)}`;
-  if (start === null || start.id < cast.id) return say`${when}.`;
-  ladder.event(
+  const [cast, start] = [granted ? voteStep(granted) : own && startStep(own), past.start(node)];
+  if (start === null || start.id < ((granted ?? own)?.id ?? Infinity)) return shown(rule, cast);
+  const restart = stated(
     start,
-    say`${nodeNoun(node)} restarted.`,
+    tell`${nodeNoun(node)} restarted`,
     say`It read its term and vote from its disk.`,
   );
-  return say`${when}, and read it back from its disk when it restarted.`;
+  return shown(tell`${restart} after that vote, but read it back from its disk`, cast);
 }
 
 /** Explains why a Raft leader became a follower. */
@@ -185,42 +159,34 @@ export function explainStepDown(now: Past, change: RoleChange): Answer {
   const title = `Why did ${nodeName(node)} step down?`;
   const past = now.before(change);
   if (!past.keeps("control", past.atUs - past.electionTimeoutUs)) return forgotten(title);
-  const ladder = new Ladder(now);
   const what = say`${n} stepped down.`;
   if (event.cause === "quorumLost") {
-    const rule = say`A leader steps down if it does not hear from a majority within an election timeout.`;
-    ladder.event(change, what, say`It had not heard from a majority for an election timeout.`, {
-      kind: "timeout",
-      tone: "warn",
-    });
-    return ladder.finish("steppedDown", title, paragraph(rule, silentVoters(ladder, past, node)));
+    const rule = tell`A leader steps down if it does not hear from a majority within an election timeout`;
+    const why = say`It had not heard from a majority for an election timeout.`;
+    const last = step(change, what, why, { kind: "timeout", tone: "warn" });
+    return answer("steppedDown", title, [silentVoters(past, node), rule], last);
   }
-  if (event.cause !== "higherTerm" || turn.message === null)
-    return plainAnswer("steppedDown", title, UNRECORDED);
-  ladder.event(change, what, reasonFor(event), { tone: "warn" });
-  const rule = say`A leader that sees a higher term becomes a follower.`;
-  return ladder.finish(
-    "steppedDown",
-    title,
-    paragraph(drawNewTerm(ladder, past, turn.message, event.term), rule),
-  );
+  const last = step(change, what, reasonFor(event), { tone: "warn" });
+  if (event.cause !== "higherTerm" || turn.message === null) {
+    const isVoter = now.through(turn).voters(node).all.includes(node);
+    return answer(
+      "steppedDown",
+      title,
+      [isVoter ? UNRECORDED : tell`${n} is no longer a voter`],
+      last,
+    );
+  }
+  const [carried, origin] = newTerm(past, turn.message, event.term);
+  const cause = tell`${carried}, and a leader that sees a higher term becomes a follower`;
+  return answer("steppedDown", title, [cause, origin], last);
 }
 
 /** Follows a term back through the messages that spread it, to the candidate that started it. */
-export function drawNewTerm(
-  ladder: Ladder,
-  past: Past,
-  message: Delivery,
-  number: number,
-): RichText {
-  const { from, to, sentAtUs } = message.flight;
+export function newTerm(past: Past, message: Delivery, number: number): Reasons {
+  const { from, to } = message.flight;
   const term = termNoun(number);
-  let origin = from.id;
   const carriers = [message];
-  for (const carrier of carriers) {
-    const { flight, sentIn } = carrier;
-    ladder.message(carrier, `${carrierNoun(carrier)}, ${term.text}`);
-    origin = flight.from.id;
+  for (const { flight, sentIn } of carriers) {
     const raised = past.last(
       "termRaised",
       (one) => one.node === flight.from.id && one.event.to === number && one.turn.id <= sentIn.id,
@@ -228,29 +194,32 @@ export function drawNewTerm(
     if (raised?.event.decision?.kind === "higherTermReceived" && raised.turn.message !== null)
       carriers.push(raised.turn.message);
   }
+  const origin = carriers.at(-1)!.flight.from.id;
   const start = candidatesOf(past, number).find(({ node }) => node === origin);
-  const winner = past.at(sentAtUs).winner(number);
-  const hasWon = winner?.node === from.id;
-  if (hasWon) ladder.election(winner, say`${nodeNoun(to.id)} did not know of it.`);
-  return paragraph(
-    start === undefined ? FORGOTTEN : campaignCause(ladder, past, start),
-    hasWon && say`${nodeNoun(from.id)} won ${term}.`,
-    say`${nodeNoun(from.id)}'s ${carrierNoun(message)} carried ${term} to ${nodeNoun(to.id)} at ${seconds(past.atUs)}.`,
+  const winner = past.through(message.sentIn).winner(number);
+  const cause: Reasons = start === undefined ? [FORGOTTEN] : campaignCause(past, start);
+  const carried = shown(
+    tell`${nodeNoun(from.id)}'s ${carrierNoun(message)} carried ${term} to ${nodeNoun(to.id)}`,
+    carriers.map((one) => arrow(one, `${carrierNoun(one)}, ${term.text}`)),
+    electionStep(winner?.node === from.id && winner, say`${nodeNoun(to.id)} did not know of it.`),
+    cause,
   );
+  return [carried, cause[0]];
 }
 
 /** A response with a higher term acknowledges nothing. */
 const carrierNoun = ({ flight }: Delivery): string =>
   flightView(flight).answer ? "response" : messageNoun(flight);
 
-/** Draws and describes why a leader did not hear from its followers. */
-function silentVoters(ladder: Ladder, past: Past, leader: number): RichText {
+/** Why a leader did not hear from its followers. */
+function silentVoters(past: Past, leader: number): Finding {
   const skew = past.faultOn(leader, "fastClock")?.event.event;
   const percent =
     skew?.kind === "actionTaken" && "percent" in skew.action ? skew.action.percent : 100;
   const sinceUs = past.atUs - (past.electionTimeoutUs * 100) / percent;
-  const blames = new Map<number, Blame | Fault | null>();
-  for (const voter of past.voters(leader).filter((one) => one !== leader)) {
+  const blames = new Map<number, Fault | null>();
+  const marks: Marks[] = [];
+  for (const voter of past.voters(leader).all.filter((one) => one !== leader)) {
     const expected = responses(past.group, voter, leader);
     const silence = findSilence(past, expected, past.role(leader)?.atUs ?? 0);
     if (silence.heard !== null && silence.fromUs > sinceUs) continue;
@@ -259,7 +228,7 @@ function silentVoters(ladder: Ladder, past: Past, leader: number): RichText {
       .between(nodeName(leader), nodeName(voter), ({ flight }) => flight.sentAtUs > sinceUs)
       .some(expected.prompts!);
     const held = wasAsked ? null : past.faults.onNode(leader, ["held"], sinceUs, past.atUs);
-    drawSilence(ladder, past, expected, { ...silence, blame: null }, []);
+    marks.push(silenceMarks(past, expected, silence));
     blames.set(
       voter,
       held ??
@@ -268,9 +237,10 @@ function silentVoters(ladder: Ladder, past: Past, leader: number): RichText {
         stalledWrite(past, wasAsked ? voter : leader, silence.fromUs),
     );
   }
-  return ladder.blamedEach(
+  const cause = blamedAll(
     [...blames.keys()],
-    (voter) => blames.get(voter) ?? null,
-    (voters) => say`No response arrived in time from ${voters}`,
+    (voter) => blames.get(voter),
+    (voters) => tell`No response arrived in time from ${voters}`,
   );
+  return shown(cause, marks);
 }

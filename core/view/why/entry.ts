@@ -2,9 +2,7 @@ import type { Index } from "../../base/index.ts";
 import type { Message } from "../../raft/message.ts";
 import type { CausedEvent, Delivery } from "../../sim/index.ts";
 import { proposedCommand } from "../cluster/commands.ts";
-import { majorityOf } from "../../metadata/majority.ts";
 import { reasonFor } from "../decisions/decisions.ts";
-import type { RichText } from "../model/text.ts";
 import { entryFacts } from "../narration/commandText.ts";
 import {
   atStart,
@@ -12,15 +10,31 @@ import {
   nodeList,
   nodeName,
   nodeNoun,
+  type Noun,
+  type RichText,
   say,
-  seconds,
   termNoun,
 } from "../narration/richText.ts";
-import { type Answer, Ladder, paragraph, plainAnswer, untraced } from "./answer.ts";
+import {
+  type Answer,
+  answer,
+  blamed,
+  blamedAll,
+  type Finding,
+  FORGOTTEN,
+  leadershipEnd,
+  type Reasons,
+  shown,
+  tell,
+  untraced,
+} from "./answer.ts";
 import { ballotOf, votersIn } from "./ballot.ts";
-import type { Blame, Fault } from "./faults.ts";
+import { arrival, arrow, electionStep, type Marks, step } from "./diagram.ts";
+import { dataLoss } from "./disk.ts";
+import type { Fault, NodeFaultKind } from "./faults.ts";
 import { decisionOn, type EventOf, type Past, raftMessage } from "./past.ts";
-import { blameSince, missingConfirmation, responses } from "./silence.ts";
+import { blameSince, missingConfirmations, responses } from "./silence.ts";
+import type { Voters } from "./voters.ts";
 
 /** An entry that the leader of a Raft group replicates. */
 export interface Replication {
@@ -30,7 +44,7 @@ export interface Replication {
   /** The leader's term. */
   readonly term: number;
   readonly index: number;
-  readonly voters: readonly number[];
+  readonly voters: Voters;
   /** For example "entry 13". */
   readonly subject: RichText;
 }
@@ -41,21 +55,16 @@ export type Proposal = EventOf<"entryProposed">;
 export function explainEntry(past: Past, index: number, term?: number): Answer | null {
   const title = `Why is entry ${index} committed?`;
   if (past.isStandalone && past.last("commandApplied", (one) => one.event.index >= index)) {
-    return plainAnswer(
-      "committed",
-      title,
-      say`The broker runs alone, without Raft, so an entry is committed once it is on its disk.`,
-    );
+    return answer("committed", title, [
+      tell`The broker runs alone, without Raft, so an entry is committed once it is on its disk`,
+    ]);
   }
-  const founders = past.world.options.emptyRaftLogs
-    ? undefined
-    : past.first("groupOpened", () => true)?.event.replicas;
+  const founders = past.isPlain ? undefined : past.first("groupOpened", () => true)?.event.replicas;
   if (past.group > 0 && index <= (founders?.length ?? 0) && (term ?? 1) === 1)
-    return plainAnswer(
-      "committed",
-      title,
-      say`It lists one of the group's first members. Every replica starts with these entries, so they need no leader.`,
-    );
+    return answer("committed", title, [
+      tell`It lists one of the group's first members`,
+      tell`Every replica starts with these entries, so they need no leader`,
+    ]);
   const commit = commitOf(past, index);
   const committed = committedEntry(past, index);
   const proposal =
@@ -75,14 +84,57 @@ export function explainEntry(past: Past, index: number, term?: number): Answer |
       ? untraced(past, `What became of entry ${index}?`)
       : explainUnwritten(past, index, term ?? past.leader?.event.term ?? 0);
   }
-  const ladder = new Ladder(past);
-  return commit !== null && proposal === committed
-    ? ladder.finish("committed", title, drawCommitted(ladder, past, proposal, commit))
-    : ladder.finish(
-        "uncommitted",
-        `Why is entry ${index} of term ${proposal.event.term} not committed?`,
-        drawUncommitted(ladder, past, proposal),
-      );
+  const { text } = entryName(proposal);
+  const named = text !== entryNoun(index).text && `entry ${index} (${text})`;
+  if (commit !== null && proposal === committed)
+    return answer(
+      "committed",
+      named ? `Why is ${named} committed?` : title,
+      commitCause(past, proposal, commit),
+    );
+  const entry = named || `entry ${index} of term ${proposal.event.term}`;
+  const question = isOverwritten(past, proposal)
+    ? `Why was ${entry} overwritten?`
+    : `Why is ${entry} not committed?`;
+  return answer("uncommitted", question, uncommittedCause(past, proposal));
+}
+
+/** Explains a leader's commit by its last entry from an earlier term, if it has one: that is the one that was at risk. */
+export function explainCommit(now: Past, commit: EventOf<"committed">): Answer | null {
+  const { from, to } = commit.event;
+  const term = now.before(commit).term(commit.node);
+  const inherited = now
+    .all(
+      "entryProposed",
+      ({ event }) => from < event.index && event.index <= to && event.term < term,
+    )
+    .filter(
+      (one) =>
+        commitOf(now, one.event.index) === commit && committedEntry(now, one.event.index) === one,
+    );
+  const main = inherited.findLast(({ event }) => proposedCommand(event)) ?? inherited.at(-1);
+  const found = explainEntry(now, main?.event.index ?? to);
+  return found && to > from + 1
+    ? { ...found, title: `Why are entries ${from + 1} to ${to} committed?` }
+    : found;
+}
+
+/** Whether a node has truncated an entry that the newest leader lacks. */
+function isOverwritten(past: Past, proposal: Proposal): boolean {
+  const { index, term } = proposal.event;
+  const truncated = past.last(
+    "logTruncated",
+    ({ id, event: { toIndex, decision } }) =>
+      id > proposal.id &&
+      decision?.kind === "conflictFound" &&
+      decision.index <= index &&
+      index <= toIndex &&
+      proposalIn(past, term, decision.index)?.event.term === decision.existingTerm,
+  );
+  return (
+    truncated !== null &&
+    proposalIn(past, past.leadership()?.elected.event.term ?? term, index) !== proposal
+  );
 }
 
 /** An entry has no event until a Ready carries it. Null unless its term's leader has it. */
@@ -99,22 +151,19 @@ function explainUnwritten(past: Past, index: number, term: number): Answer | nul
   if (elected === null || raft?.termAt(index as Index) !== term) return null;
   if (commitOf(past, index) !== null && committedEntry(past, index) === null)
     return untraced(past, `What became of entry ${index}?`);
-  const [ladder, n, end] = [new Ladder(past), nodeNoun(elected.node), past.endOf(elected)];
+  const [n, end] = [nodeNoun(elected.node), past.endOf(elected)];
   const stall = (end === null ? past : past.before(end)).faultOn(
     elected.node,
     "held",
     "fullDisk",
     "slowDisk",
   );
-  return ladder.finish(
-    "uncommitted",
-    `Why is entry ${index} of term ${term} not committed?`,
-    paragraph(
-      say`${n} appended it in memory, and an entry reaches the disk and the followers only with the next Ready.`,
-      ladder.blamed(say`${n}'s previous Ready ${end === null ? "is" : "was"} still open`, stall),
-      end && say`Then ${ladder.leadershipEnd(elected, end)}.`,
-    ),
-  );
+  return answer("uncommitted", `Why is entry ${index} of term ${term} not committed?`, [
+    blamed(tell`${n}'s previous Ready ${end === null ? "is" : "was"} still open`, stall),
+    end === null
+      ? tell`An entry reaches the disk and the followers only with the next Ready`
+      : tell`The entry was only in memory when ${leadershipEnd(past, elected, end)}`,
+  ]);
 }
 
 export const proposalOf = (past: Past, index: number, term: number): Proposal | null =>
@@ -151,137 +200,118 @@ export function committedEntry(past: Past, index: number): Proposal | null {
   return decision?.kind === "commitAdvanced" ? proposalIn(past, decision.term, index) : null;
 }
 
-/** Adds the commit of an entry as one step, with its own question. */
-export function drawCommit(
-  ladder: Ladder,
-  past: Past,
-  index: number,
-  why: RichText,
-  isMinor = false,
-): void {
+/** The commit of an entry as one step, with its own question. */
+export function commitStep(past: Past, index: number, why: RichText, isMinor = false): Marks {
   const commit = commitOf(past, index);
-  if (commit === null) return;
+  if (commit === null) return null;
   const question = { ref: `entry:${index}`, atUs: commit.atUs };
-  ladder.event(commit, say`${atStart(entryNoun(index))} was committed.`, why, {
+  const own = step(commit, say`${atStart(entryNoun(index))} was committed.`, why, {
     question,
     isMinor,
   });
   const ack = commit.turn.message;
-  if (ack === null || raftMessage(ack, past.group, "MsgAppResp") === null) return;
-  ladder.message(
-    past.before(commit).handled(commit.node, ack.flight.from.id, carries(past.group, index)).at(-1),
-  );
-  ladder.message(ack);
+  if (ack === null || raftMessage(ack, past.group, "MsgAppResp") === null) return own;
+  const appends = past
+    .before(commit)
+    .handled(commit.node, ack.flight.from.id, carries(past.group, index));
+  return [own, arrow(appends.at(-1)), arrow(ack)];
 }
 
-function drawCommitted(
-  ladder: Ladder,
-  now: Past,
-  proposal: Proposal,
-  commit: EventOf<"committed">,
-): RichText {
-  const { node: leader } = commit;
-  const past = now.before(commit);
-  const [n, entry, term] = [
-    nodeNoun(leader),
-    entryNoun(proposal.event.index),
-    Math.max(past.term(leader), proposal.event.term),
-  ];
+/** "record a" for an entry with one record, and otherwise "entry 5". */
+export function entryName({ event }: Proposal): Noun {
+  const [command, noun] = [proposedCommand(event), entryNoun(event.index)];
+  const isRecord = command?.kind === "records" && command.names.length === 1;
+  return isRecord ? { ...noun, text: `record ${command.names[0]}` } : noun;
+}
+
+export function commitCause(now: Past, proposal: Proposal, commit: EventOf<"committed">): Reasons {
+  const [leader, past, name] = [commit.node, now.before(commit), entryName(proposal)];
+  const [n, term] = [nodeNoun(leader), Math.max(past.term(leader), proposal.event.term)];
   const isInherited = proposal.event.term < term;
-  const proposed = drawProposal(ladder, proposal);
-  if (isInherited)
-    ladder.election(
-      past.role(leader),
-      say`It had ${entry}, but could not commit it by counting replicas.`,
-    );
   const replication = replicationOf(
     past,
     leader,
     term,
     isInherited ? commit.event.to : proposal.event.index,
   );
-  const { index, voters, subject } = replication;
-  const confirmed = drawAcks(ladder, past, replication);
-  const majority = `a majority (${majorityOf(voters.length)} of ${voters.length})`;
-  ladder.event(
-    commit,
-    say`${n} committed ${entry}.`,
-    say`${atStart(entryNoun(index))} was on the disks of ${majority}.`,
-    { tone: "ok" },
-  );
-  const others = voters.filter((voter) => voter !== leader && !confirmed.includes(voter));
-  const liars = [leader, ...confirmed].filter((node) => past.faultOn(node, "lyingDisk"));
-  return paragraph(
-    proposed,
-    isInherited &&
-      say`A leader counts replicas only for entries of its own term, so ${n} committed it together with ${subject} of ${termNoun(term)}.`,
-    confirmed.length === 0
-      ? say`Its own disk is ${majority}.`
-      : say`${nodeList(confirmed)} confirmed ${isInherited ? "that entry" : "it"}, so ${majority} had reported it on disk.`,
-    liars.length > 0 && say`On ${nodeList(liars)}, the fsync lied.`,
-    others.length > 0 && say`The commit did not have to wait for ${nodeList(others)}.`,
-  );
+  const { index, voters } = replication;
+  const { holders, counted } = majorityFor(past, replication);
+  const [entry, majority] = [atStart(entryNoun(index)), voters.shareOf(holders)];
+  const why = say`${entry} was on the disks of ${majority}.`;
+  const marks = [
+    proposalStep(proposal),
+    step(commit, say`${n} committed ${name}.`, why, { tone: "ok" }),
+  ];
+  const liars = holders.filter((node) => past.faultOn(node, "lyingDisk"));
+  const lie = liars.length > 0 && tell`On ${nodeList(liars)}, the fsync lied`;
+  if (isInherited) {
+    const cause = tell`${entry} of ${n}'s own ${termNoun(term)} reached ${majority}, which also commits ${name} before it`;
+    const won = electionStep(
+      past.role(leader),
+      say`It had ${name}, but could not commit it by counting replicas.`,
+    );
+    const safety = tell`That majority rejects any candidate without ${name}, so no leader can overwrite it`;
+    return [shown(cause, marks, counted, won), lie || safety];
+  }
+  const others = voters.all.filter((voter) => voter !== leader && !holders.includes(voter));
+  const more =
+    proposal.event.entryType === "EntryNormal"
+      ? others.length > 0 && tell`The commit did not have to wait for ${nodeList(others)}`
+      : tell`The configuration in that entry takes effect only once it is applied`;
+  return [shown(counted, marks), lie || more];
 }
 
-const replicationOf = (past: Past, leader: number, term: number, index: number): Replication => ({
-  group: past.group,
-  leader,
-  term,
-  index,
-  voters: past.voters(leader),
-  subject: [entryNoun(index)],
-});
+/** The nodes whose copies committed an entry. `past` ends with that commit. */
+export function majorityFor(
+  past: Past,
+  replication: Replication,
+): { readonly holders: readonly number[]; readonly counted: Finding } {
+  const { leader, voters, subject } = replication;
+  const [n, { nodes, marks }] = [nodeNoun(leader), acksOf(past, replication)];
+  const holders = voters.isMajority(nodes) ? nodes : [leader, ...nodes].sort((a, b) => a - b);
+  const own = holders === nodes ? "" : say` with ${n}'s own copy`;
+  const counted =
+    nodes.length === 0
+      ? tell`${n}'s own disk is ${voters.shareOf(holders)}`
+      : tell`${nodeList(nodes)} confirmed ${subject}, which${own} made ${voters.shareOf(holders)}`;
+  return { holders, counted: shown(counted, marks) };
+}
 
-/** Draws and describes why an entry is not committed. */
-export function drawUncommitted(ladder: Ladder, past: Past, proposal: Proposal): RichText {
+function replicationOf(past: Past, leader: number, term: number, index: number): Replication {
+  const proposal = proposalOf(past, index, term);
+  const subject = [proposal === null ? entryNoun(index) : entryName(proposal)];
+  return { group: past.group, leader, term, index, voters: past.voters(leader), subject };
+}
+
+export function uncommittedCause(past: Past, proposal: Proposal): Reasons {
   const { index, term } = proposal.event;
   const { elected = null, end = null } = past.leadership() ?? {};
   const [leader, latest] = [elected?.node ?? proposal.node, elected?.event.term ?? term];
-  const n = nodeNoun(leader);
-  if (proposalIn(past, latest, index) !== proposal) {
-    const isDecided =
-      past.last(
-        "committed",
-        ({ event: { decision } }) =>
-          decision?.kind === "commitAdvanced" && decision.term === latest,
-      ) !== null;
-    return paragraph(
-      drawStranded(ladder, past, proposal, latest),
-      isDecided &&
-        say`${n} has committed an entry of its own term, so this one can never be committed.`,
-    );
-  }
-  const proposed = drawProposal(ladder, proposal);
-  if (elected !== null && end !== null) {
-    const fate = say`A later leader commits it if it has the entry, and otherwise overwrites it.`;
-    return paragraph(
-      proposed,
-      drawReach(ladder, past, proposal),
-      say`It was still uncommitted when ${ladder.leadershipEnd(elected, end)}.`,
-      fate,
-    );
-  }
+  if (proposalIn(past, latest, index) !== proposal) return stranded(past, proposal, latest);
+  const name = shown(tell`${atStart(entryName(proposal))}`, proposalStep(proposal));
+  if (elected !== null && end !== null)
+    return [
+      shown(
+        tell`${name} was still uncommitted when ${leadershipEnd(past, elected, end)}`,
+        reach(past, proposal),
+      ),
+      tell`The next leader commits it if it has the entry, and otherwise overwrites it`,
+    ];
   const own = past.first(
     "entryProposed",
     ({ event }) => event.term === latest && event.index >= index,
   );
-  if (own === proposal)
-    return paragraph(
-      proposed,
-      missingAcks(ladder, past, replicationOf(past, leader, term, index), proposal),
-    );
-  ladder.election(elected, say`It had ${entryNoun(index)} from an earlier term.`);
-  const rule = say`${n} leads ${termNoun(latest)}, and commits an earlier term's entry only together with one of its own, because until then a node with a later last term could win and overwrite it.`;
-  return paragraph(
-    proposed,
-    drawWithheld(ladder, past, proposal),
-    rule,
-    own && missingAcks(ladder, past, replicationOf(past, leader, latest, own.event.index), own),
-  );
+  const acks = own && missingAcks(past, replicationOf(past, leader, latest, own.event.index), own);
+  if (acks && own === proposal) return [shown(acks[0], name), acks[1]];
+  const withheld = withheldCommit(past, proposal);
+  const rule = tell`${name} is from ${termNoun(term)}, and ${nodeNoun(leader)} commits it only together with an entry of its own ${termNoun(latest)}`;
+  const risk = tell`Until then, a node whose log ends in a later term could win and overwrite it`;
+  const won = electionStep(elected, say`It had ${entryNoun(index)} from an earlier term.`);
+  return [shown(rule, won, withheld, acks), withheld ? risk : acks?.[0]];
 }
 
 /** Null unless a later leader has counted the entry on a majority, as in the Raft paper's Figure 8. */
-function drawWithheld(ladder: Ladder, past: Past, proposal: Proposal): RichText | null {
+function withheldCommit(past: Past, proposal: Proposal): Finding | null {
   const { index } = proposal.event;
   const withheld = past.last(
     "raftDeclined",
@@ -291,22 +321,16 @@ function drawWithheld(ladder: Ladder, past: Past, proposal: Proposal): RichText 
       proposalIn(past, decision.term, index) === proposal,
   );
   if (withheld === null) return null;
-  ladder.event(
-    withheld,
-    say`${nodeNoun(withheld.node)} withheld the commit.`,
-    reasonFor(withheld.event),
-    { tone: "warn" },
+  const n = nodeNoun(withheld.node);
+  return shown(
+    tell`${n} had counted it on a majority, but that does not commit an entry from an earlier term`,
+    step(withheld, say`${n} withheld the commit.`, reasonFor(withheld.event), { tone: "warn" }),
+    arrow(withheld.turn.message),
   );
-  ladder.message(withheld.turn.message);
-  return say`${nodeNoun(withheld.node)} counted it on a majority at ${seconds(withheld.atUs)}, but in a later term, so that did not commit it.`;
 }
 
 /** Null unless the leader of a later term has replicated the entry. */
-function drawLateCopy(
-  ladder: Ladder,
-  past: Past,
-  { event: { index, term } }: Proposal,
-): RichText | null {
+function lateCopy(past: Past, { event: { index, term } }: Proposal): Finding | null {
   const copy = past.messagesWithEntries.findLast((one) => {
     const append = raftMessage(one, past.group, "MsgApp");
     return (
@@ -319,97 +343,71 @@ function drawLateCopy(
   });
   if (copy === undefined || !past.isHandled(copy)) return null;
   const what = say`${nodeNoun(copy.flight.from.id)} copied it to ${nodeNoun(copy.flight.to.id)} only in ${termNoun(raftMessage(copy, past.group, "MsgApp")!.term)}`;
-  ladder.arrival(copy, say`${what}.`, say`The entry kept ${termNoun(term)}.`);
-  return say`${what}, and a leader does not commit an earlier term's entry by counting replicas, even on a majority.`;
-}
-
-/** Draws and describes who appended an entry, why it was not committed, and who won `laterTerm` without it. */
-export function drawStranded(
-  ladder: Ladder,
-  past: Past,
-  proposal: Proposal,
-  laterTerm: number,
-): RichText {
-  const { index, term } = proposal.event;
-  const elected = past.winner(laterTerm);
-  ladder.election(elected, say`Its log did not have ${entryNoun(index)} of ${termNoun(term)}.`);
-  const isStale = elected !== null && elected.id < proposal.id;
-  const commit = commitOf(past, index);
-  const wasCommitted = commit !== null && committedEntry(past, index) === proposal;
-  return paragraph(
-    drawProposal(ladder, proposal),
-    wasCommitted
-      ? say`It was committed at ${seconds(commit.atUs)}.`
-      : (drawWithheld(ladder, past, proposal) ??
-          drawLateCopy(ladder, past, proposal) ??
-          drawReach(ladder, past, proposal)),
-    elected &&
-      (isStale
-        ? say`${nodeNoun(elected.node)} had already won ${termNoun(laterTerm)}.`
-        : say`${nodeNoun(elected.node)} won ${termNoun(laterTerm)} without that entry.`),
+  return shown(
+    tell`${what}, and copies alone do not commit an entry from an earlier term`,
+    arrival(copy, say`${what}.`, say`The entry kept ${termNoun(term)}.`),
   );
 }
 
-/** Draws and describes how far an entry got while its author was the leader. */
-function drawReach(ladder: Ladder, now: Past, proposal: Proposal): RichText {
-  const {
-    node: leader,
-    event: { index, term },
-  } = proposal;
+/** Who won `laterTerm` without an entry, and why that entry had not been committed. */
+export function stranded(past: Past, proposal: Proposal, laterTerm: number): Reasons {
+  const { index, term } = proposal.event;
+  const [elected, name] = [
+    past.winner(laterTerm),
+    say`${entryName(proposal)} of ${termNoun(term)}`,
+  ];
+  if (elected === null) return [FORGOTTEN];
+  const [n, later] = [nodeNoun(elected.node), termNoun(laterTerm)];
+  const won =
+    elected.id < proposal.id
+      ? tell`${n} had already won ${later} when ${nodeNoun(proposal.node)} appended ${name}`
+      : tell`${n} won ${later} without ${name}, and a leader's log overrides the others`;
+  return [
+    shown(won, proposalStep(proposal), electionStep(elected, say`Its log did not have ${name}.`)),
+    committedEntry(past, index) === proposal
+      ? (dataLoss(past, past.nodes) ?? tell`That entry had been committed`)
+      : (withheldCommit(past, proposal) ?? lateCopy(past, proposal) ?? reach(past, proposal)),
+  ];
+}
+
+/** Why an entry's author could not commit it while it was the leader. */
+function reach(now: Past, proposal: Proposal): Finding {
+  const [leader, { index, term }] = [proposal.node, proposal.event];
   const elected = now.winner(term);
   const end = elected && now.endOf(elected);
   const past = end === null ? now : now.before(end);
   const replication = replicationOf(past, leader, term, index);
-  const { voters } = replication;
-  const missing = voters.filter(
-    (voter) => voter !== leader && past.handled(voter, leader, confirms(replication)).length === 0,
-  );
-  const causeOf = (voter: number): Blame | Fault | null =>
-    gapCause(past, proposal, voter) ?? (end && now.faults.crashAt(end));
-  return paragraph(
-    say`A commit needs ${majorityOf(voters.length)} of ${voters.length} nodes.`,
-    ladder.blamedEach(
-      missing,
-      causeOf,
-      (nodes) => say`${nodeNoun(leader)} got no confirmation from ${nodes}`,
-    ),
+  return blamedAll(
+    replication.voters.lacking([leader, ...acksOf(past, replication).nodes]),
+    (voter) => gapCause(past, proposal, voter) ?? (end && now.faults.crashAt(end)),
+    () => tell`No majority had confirmed that entry to ${nodeNoun(leader)}`,
   );
 }
 
 /** The fault that kept an entry's author from replicating it to a node. */
 export function gapCause(
   past: Past,
-  { node: leader, event, atUs }: Proposal,
+  { node: leader, event, turn }: Proposal,
   node: number,
-): Blame | Fault | null {
-  const [append] = past.between(
-    nodeName(leader),
-    nodeName(node),
-    (one) => one.flight.sentAtUs >= atUs && carries(past.group, event.index)(one),
-  );
+): Fault | null {
+  const sent = past.between(nodeName(leader), nodeName(node), carries(past.group, event.index));
   return (
-    past.blameFor(append) ??
-    past.at(atUs).obstacle(leader, node) ??
-    blameSince(past, responses(past.group, node, leader), atUs)
+    past.blameFor(sent.find(({ sentIn }) => sentIn.id >= turn.id)) ??
+    past.through(turn).obstacle(leader, node) ??
+    blameSince(past, responses(past.group, node, leader), turn.atUs)
   );
 }
 
-export function drawProposal(ladder: Ladder, proposal: Proposal): RichText {
+export function proposalStep(proposal: Proposal): Marks {
   const { index, term, entryType } = proposal.event;
   const command = proposedCommand(proposal.event);
   const what = say`${nodeNoun(proposal.node)} appended ${entryNoun(index)} in ${termNoun(term)}.`;
-  const plain =
-    entryType === "EntryNormal"
-      ? "A new leader starts its term with an empty entry."
-      : "It changes the membership.";
-  ladder.event(
-    proposal,
-    what,
+  if (entryType !== "EntryNormal") return step(proposal, what, say`It changes the membership.`);
+  const why =
     command === null
-      ? say`${plain}`
-      : say`Command: ${entryFacts({ type: entryType }, command).label ?? ""}.`,
-  );
-  return what;
+      ? say`A new leader starts its term with an empty entry.`
+      : say`Command: ${entryFacts({ type: entryType }, command).label ?? ""}.`;
+  return step(proposal, what, why);
 }
 
 /** Explains why the newest leader has an entry that an earlier one committed. Null if there is no such pair. */
@@ -418,30 +416,28 @@ export function explainSurvival(now: Past, index: number): Answer | null {
   const proposal = elected && proposalIn(now, elected.event.term, index);
   const start = elected && now.before(elected).role(elected.node);
   if (!commit || !proposal || !start || commit.id > elected.id) return null;
-  const command = proposedCommand(proposal.event);
-  const name = command?.kind === "records" ? `record ${command.names[0]}` : `entry ${index}`;
-  const [ladder, past, ballot] = [new Ladder(now), now.before(commit), ballotOf(now, start)];
-  ladder.event(
-    proposal,
-    say`${nodeNoun(proposal.node)} appended ${name} to its log.`,
-    say`It was the leader.`,
+  const [name, past] = [entryName(proposal), now.before(commit)];
+  const { holders, counted } = majorityFor(
+    past,
+    replicationOf(past, commit.node, past.term(commit.node), index),
   );
-  const replication = {
-    ...replicationOf(past, commit.node, past.term(commit.node), index),
-    subject: say`${name}`,
-  };
-  const holders = [commit.node, ...drawAcks(ladder, past, replication)].sort((a, b) => a - b);
-  const voters = [elected.node, ...votersIn(ballot, "counted")].sort((a, b) => a - b);
+  const voters = [elected.node, ...votersIn(ballotOf(now, start), "counted")].sort((a, b) => a - b);
   const shared = holders.filter((node) => voters.includes(node));
-  ladder.election(elected, say`${nodeList(voters)} voted for it.`);
-  return ladder.finish(
+  return answer(
     "committed",
-    `Why did ${name} survive?`,
-    paragraph(
-      say`${nodeList(holders)} stored ${name}, and ${nodeList(voters)} elected ${nodeNoun(elected.node)}.`,
-      shared.length > 0 && say`Both majorities include ${nodeList(shared)}.`,
-      say`A node votes only for a candidate whose log is at least as up-to-date as its own, so no node without ${name} could win.`,
+    `Why did ${name.text} survive?`,
+    [
+      tell`A majority had stored ${name}, and none of those nodes votes for a candidate without it`,
+      shared.length > 0 &&
+        tell`That majority and the one that elected ${nodeNoun(elected.node)} both include ${nodeList(shared)}`,
+    ],
+    step(
+      proposal,
+      say`${nodeNoun(proposal.node)} appended ${name} to its log.`,
+      say`It was the leader.`,
     ),
+    counted,
+    electionStep(elected, say`${nodeList(voters)} voted for it.`),
   );
 }
 
@@ -456,81 +452,46 @@ function confirms({ group, term, index }: Replication): (one: Delivery) => boole
   return (one) => isAck(raftMessage(one, group, "MsgAppResp"));
 }
 
-/** Draws the acknowledgments of an entry that have reached its leader, and returns their senders. */
-export function drawAcks(ladder: Ladder, past: Past, replication: Replication): readonly number[] {
-  const { group, leader, index, voters, subject } = replication;
-  return voters.filter((voter) => {
-    const [ack] = past.handled(voter, leader, confirms(replication));
-    if (ack === undefined) return false;
-    const appends = past.handled(leader, voter, carries(group, index));
-    ladder.message(appends.findLast((one) => one.handledIn.id <= ack.sentIn.id));
-    const why = say`A follower responds only after its disk reports the write.`;
-    ladder.arrival(ack, say`${nodeNoun(voter)} confirmed ${subject}.`, why, { isMinor: true });
-    return true;
-  });
+/** The followers whose confirmations have reached the leader. */
+export interface Confirmed {
+  readonly nodes: readonly number[];
+  readonly marks: Marks;
 }
 
-/** The number of missing confirmations that an answer describes one by one. */
-export const DESCRIBED_MAX = 3;
-
-/** Draws and describes why an entry has not reached a majority. */
-export function missingAcks(
-  ladder: Ladder,
-  past: Past,
-  replication: Replication,
-  proposal: CausedEvent,
-): RichText {
+function acksOf(past: Past, replication: Replication): Confirmed {
   const { group, leader, index, voters, subject } = replication;
-  const { faults, atUs } = past;
-  const n = nodeNoun(leader);
-  const confirmed = drawAcks(ladder, past, replication);
-  const needed = majorityOf(voters.length);
-  const needs = say`A commit needs ${needed} of ${voters.length} disks`;
-  const hasEnough = confirmed.length + 1 >= needed;
-  const kinds =
-    group === past.group ? (["paused", "held"] as const) : (["down", "paused"] as const);
-  const stall = faults.onNode(leader, hasEnough ? [...kinds, "fullDisk", "slowDisk"] : kinds, atUs);
-  if (stall !== null || hasEnough) {
-    const state =
-      stall === null || hasEnough
-        ? say`${n} has not finished its own write`
-        : say`${n} cannot make progress`;
-    return say`${needs}, and ${ladder.blamed(state, stall)}`;
+  const acks = voters.all.flatMap(
+    (one) => past.handled(one, leader, confirms(replication))[0] ?? [],
+  );
+  const why = say`A follower responds only after its disk reports the write.`;
+  const marks = acks.map((ack) => {
+    const voter = ack.flight.from.id;
+    const append = past.through(ack.sentIn).handled(leader, voter, carries(group, index)).at(-1);
+    return [arrow(append), arrival(ack, say`${nodeNoun(voter)} confirmed ${subject}.`, why, true)];
+  });
+  return { nodes: acks.map(({ flight }) => flight.from.id), marks };
+}
+
+/** Why an entry has not reached a majority. */
+export function missingAcks(past: Past, replication: Replication, { turn }: CausedEvent): Reasons {
+  const { group, leader, index, voters, subject } = replication;
+  const [n, acks] = [nodeNoun(leader), acksOf(past, replication)];
+  const holders = [leader, ...acks.nodes];
+  const stalls: NodeFaultKind[] =
+    group === past.group ? ["down", "paused", "held"] : ["down", "paused"];
+  const stall = past.faultOn(leader, ...stalls);
+  if (voters.isMajority(holders)) {
+    const fault = stall ?? past.faultOn(leader, "fullDisk", "slowDisk");
+    return [blamed(shown(tell`${n} has not finished its own write`, acks), fault)];
   }
-  const missing = voters.filter((voter) => voter !== leader && !confirmed.includes(voter));
-  const unreached = missing.filter(
-    (voter) =>
-      past.obstacle(leader, voter) !== null &&
-      past.handled(
-        leader,
-        voter,
-        (one) => one.flight.sentAtUs >= proposal.atUs && carries(group, index)(one),
-      ).length === 0,
+  const tally = shown(tell`So far, ${n} counts copies on ${voters.shareOf(holders)}`, acks);
+  if (stall !== null) return [blamed(tell`${n} cannot make progress`, stall), tally];
+  const matchers = { stalls, carries: carries(group, index), confirms: confirms(replication) };
+  const awaited = voters
+    .lacking(holders)
+    .map((voter) => ({ ...responses(group, voter, leader), ...matchers }));
+  const cause = missingConfirmations(past, awaited, subject, turn, (nodes) =>
+    voters.isMajority([...holders, ...nodes]),
   );
-  const blocked = ladder.blamedEach(
-    unreached,
-    (voter) => past.obstacle(leader, voter),
-    (nodes) => say`${n} cannot exchange messages with ${nodes}`,
-  );
-  const states = missing
-    .filter((voter) => !unreached.includes(voter))
-    .slice(0, DESCRIBED_MAX)
-    .map((voter) => {
-      const awaited = {
-        ...responses(group, voter, leader),
-        subject,
-        carries: carries(group, index),
-        confirms: confirms(replication),
-        stalls:
-          group === past.group
-            ? (["down", "paused", "held"] as const)
-            : (["down", "paused"] as const),
-      };
-      return missingConfirmation(ladder, past, awaited, proposal.atUs);
-    });
-  const sofar =
-    confirmed.length === 0
-      ? say`no follower has`
-      : say`only ${nodeList(confirmed)} ${confirmed.length === 1 ? "has" : "have"}`;
-  return paragraph(say`${needs}, and ${sofar} confirmed ${subject}.`, blocked, ...states);
+  return voters.isJoint ? [tally, cause] : [cause, tally];
 }

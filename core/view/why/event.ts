@@ -7,10 +7,10 @@ import { explainCampaign, explainDefeat } from "./campaign.ts";
 import { explainWaiting } from "./cluster.ts";
 import { explainDiskEvent, explainViolation } from "./disk.ts";
 import { explainElection, explainStepDown, explainVote } from "./election.ts";
-import { explainEntry } from "./entry.ts";
+import { explainCommit, explainEntry } from "./entry.ts";
 import { explainFence, explainSessionEnd } from "./fence.ts";
 import { explainLostOffsets } from "./loss.ts";
-import { explainMessageLoss } from "./message.ts";
+import { explainDelivery, explainMessageLoss } from "./message.ts";
 import { explainMembership, explainNewTerm } from "./node.ts";
 import { explainIsrChange, explainLeaderChange, findPartition } from "./partition.ts";
 import type { EventOf, Past, RoleChange } from "./past.ts";
@@ -41,8 +41,10 @@ const ANSWERS: Answers = {
   voteRefused: explainVote,
   raftDeclined: (now, one) => {
     const { decision } = one.event;
-    if (decision?.kind !== "commitWithheld") return explainMismatch(now, one);
-    const then = explainEntry(now.at(one.atUs), decision.index, decision.entryTerm);
+    if (decision?.kind === "appendRejected") return explainMismatch(now, one);
+    if (decision?.kind !== "commitWithheld")
+      return one.turn.message && explainDelivery(now, one.turn.message);
+    const then = explainEntry(now.through(one.turn), decision.index, decision.entryTerm);
     return (
       then && {
         ...then,
@@ -51,22 +53,11 @@ const ANSWERS: Answers = {
     );
   },
   committed: (now, one) =>
-    one.event.decision === undefined
-      ? explainFollowedCommit(now, one)
-      : explainEntry(now, one.event.to),
+    one.event.decision === undefined ? explainFollowedCommit(now, one) : explainCommit(now, one),
   logTruncated: explainTruncation,
   snapshotSent: explainSnapshot,
   snapshotInstalled: explainSnapshot,
-  membershipChanged: (now, one) => {
-    const past = now.before(one);
-    const { voters, learners } = one.event;
-    const node =
-      voters.find((id) => !past.voters(one.node).includes(id)) ??
-      learners.find(
-        (id) => !past.lastOn(one.node, "membershipChanged")?.event.learners.includes(id),
-      );
-    return node === undefined ? null : explainMembership(now, one, node);
-  },
+  membershipChanged: explainMembership,
   readProgressed: explainRead,
   messageLost: explainMessageLoss,
   ruleBroken: explainViolation,
@@ -109,8 +100,8 @@ export function explainEvent(now: Past, one: CausedEvent): Answer | null {
 }
 
 /** An action has no cause in the run, so the question is what it leaves the cluster waiting for. */
-function explainAftermath(now: Past, { atUs }: CausedEvent): Answer {
-  return explainWaiting(now.at(atUs));
+function explainAftermath(now: Past, { turn }: CausedEvent): Answer {
+  return explainWaiting(now.through(turn));
 }
 
 function explainRoleChange(now: Past, change: RoleChange): Answer | null {
@@ -127,7 +118,9 @@ function explainCommand(now: Past, one: EventOf<"commandApplied">): Answer | nul
   const { index, command } = one.event;
   if (command.kind === "fenceBroker") return explainFence(now, one, command.node);
   const partition =
-    "partition" in command ? findPartition(now.at(one.atUs), partitionNoun(command).text) : null;
+    "partition" in command
+      ? findPartition(now.through(one.turn), partitionNoun(command).text)
+      : null;
   const isOwn = ({ applied }: { readonly applied: EventOf<"commandApplied"> }): boolean =>
     applied.event.index === index;
   const [led, resized] = [partition?.leaderChanges.find(isOwn), partition?.isrChanges.find(isOwn)];

@@ -1,11 +1,11 @@
-import type { CausedEvent, Delivery, RequestRecord } from "../../sim/index.ts";
 import { valueName } from "../../sim/client/records.ts";
+import type { CausedEvent, Delivery, RequestRecord } from "../../sim/index.ts";
 import type { ClientRequest } from "../../wire/index.ts";
-import { RecordReader } from "../cluster/recordReader.ts";
 import { clientName } from "../cluster/eventContext.ts";
-import type { RichText } from "../model/text.ts";
-import { nodeName, nodeNoun, say, seconds } from "../narration/richText.ts";
-import type { Ladder } from "./answer.ts";
+import { RecordReader } from "../cluster/recordReader.ts";
+import { nodeName, nodeNoun, say } from "../narration/richText.ts";
+import { type Finding, type Reasons, shown, tell } from "./answer.ts";
+import { step } from "./diagram.ts";
 import type { EventOf, Past } from "./past.ts";
 
 /** A request's way to its broker and back. */
@@ -25,10 +25,10 @@ export interface Exchange {
 
 /** Explains a broker's handling of a request. */
 export interface Handling {
-  /** Draws and describes why the broker had not responded by the end of `past`. */
-  waiting(past: Past): RichText;
-  /** Draws and describes why the broker responded as it did. `past` ends with its response. */
-  responded(past: Past, error: string | null): RichText;
+  /** Why the broker had not responded by the end of `past`. */
+  waiting(past: Past): Reasons;
+  /** Why the broker responded as it did, or null if only the error is known. `past` ends with its response. */
+  responded(past: Past, error: string | null): Reasons | null;
 }
 
 /** Finds the messages of a request that the client began with the event `sent`. */
@@ -96,12 +96,8 @@ function firstValue(request: ClientRequest): string | null {
   return first === undefined ? null : valueName(first.value);
 }
 
-/** Adds the oldest unanswered request before this one on its connection, with its own question. Null if there is none. */
-export function drawQueue(
-  ladder: Ladder,
-  past: Past,
-  { id, client, node }: RequestRecord,
-): RichText | null {
+/** The oldest unanswered request before this one on its connection, or null. */
+export function queueHead(past: Past, { id, client, node }: RequestRecord): Finding | null {
   const head = past.world.history.requests.find(
     (one) =>
       one.id < id &&
@@ -112,11 +108,18 @@ export function drawQueue(
   const sent = past.last("requestSent", ({ event }) => event.request === head?.id);
   if (head === undefined || sent === null) return null;
   const question = { ref: `request:${head.id}`, atUs: past.atUs };
-  ladder.event(
-    sent,
-    say`An earlier request went to ${nodeNoun(node)}.`,
-    say`It uses the same connection.`,
-    { lane: clientName(client), question },
+  const [n, lane] = [nodeNoun(node), clientName(client)];
+  return shown(
+    tell`${n} serves a connection's requests in order, and an earlier one has no response yet`,
+    step(sent, say`An earlier request went to ${n}.`, say`It uses the same connection.`, {
+      lane,
+      question,
+    }),
   );
-  return say`It serves a connection's requests in order, and the one sent at ${seconds(head.sentAtUs)} has no response.`;
 }
+
+/** Dates the reasons for a wait, which are in the present tense, to its end. */
+export const atTimeout = (waiting: Reasons, end: Finding): Reasons => [
+  shown(waiting[0], waiting),
+  tell`That was the state when ${end}`,
+];

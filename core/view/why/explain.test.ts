@@ -245,9 +245,7 @@ describe("a scripted run with a known cause", () => {
 
 test("names what did not happen, and the fault that prevented it", () => {
   const { answer, messages, spans } = play("cut n2; run 5s").ask("leader");
-  expect(plainText(answer)).toContain(
-    "No heartbeat arrived from n2, because you isolated n2 at 4.000 s",
-  );
+  expect(plainText(answer)).toContain("without a heartbeat from n2, because you isolated n2.");
   expect(messages).toContainEqual(
     expect.objectContaining({ kind: "heartbeat", from: "n2", fate: "lost" }),
   );

@@ -1,5 +1,5 @@
-import type { OperationRecord, RequestRecord } from "../../sim/client/history.ts";
-import type { Action, CauseLog } from "../../sim/index.ts";
+import type { OperationRecord } from "../../sim/client/history.ts";
+import type { Action, CauseLog, RequestRecord } from "../../sim/index.ts";
 import { groupOfEvent } from "../cluster/followedGroup.ts";
 import { requestOf } from "../cluster/requests/lastRequests.ts";
 import type { EventView } from "../model/event.ts";
@@ -8,19 +8,28 @@ import { isIntervention } from "../narration/events/eventSubject.ts";
 import type { Narration } from "../narration/facts.ts";
 import { nodeName, partitionNoun, plainText, say, seconds } from "../narration/richText.ts";
 import type { WorldSource } from "../source.ts";
-import { type Answer, forgotten, plainAnswer, untraced } from "./answer.ts";
+import {
+  type Answer,
+  answer,
+  forgotten,
+  type Reasons,
+  sentenceOf,
+  tell,
+  untraced,
+} from "./answer.ts";
 import { isCampaign } from "./ballot.ts";
 import { explainDefeat } from "./campaign.ts";
 import { explainLeadership, explainQuorum, explainWaiting } from "./cluster.ts";
+import { diagramOf } from "./diagram.ts";
 import { explainTermElection } from "./election.ts";
 import { explainEntry, explainSurvival } from "./entry.ts";
 import { explainEvent, isExplainedKind } from "./event.ts";
-import { explainMessage, explainReady } from "./message.ts";
+import { explainDelivery, explainMessage, explainReady } from "./message.ts";
 import { explainNode, explainRole, explainTerm } from "./node.ts";
 import { explainIsr, explainPartition, explainReplica, findPartition } from "./partition.ts";
 import { Past, RunIndex } from "./past.ts";
 import { explainProgress } from "./repair.ts";
-import { explainDuplicate, explainRequest, recordOf } from "./request.ts";
+import { explainDuplicate, explainRequest, explainResponse, recordOf } from "./request.ts";
 
 /** The recorded run that `explain` reads. */
 export interface ExplainedRun {
@@ -32,59 +41,71 @@ export interface ExplainedRun {
   readonly events?: readonly EventView[];
   /** With "facts", the answer lists only what happened, because the code may not follow the rules. */
   readonly narration?: Narration;
-  /** The elements of `World.run.actions` that a lesson took. The answer attributes all others to "you". */
+  /** The elements of `World.run.actions` that a lesson took. */
   readonly lessonActions?: readonly Action[];
+  /** Those that a scenario took. The answer attributes the actions in neither list to "you". */
+  readonly setupActions?: readonly Action[];
   /** `FollowedGroupView.group`, which questions about the leader, a node or an entry are about. Default: the metadata. */
   readonly group?: number;
 }
 
 /** Explains why an object was in its state at the time of the question. */
 export function explain(question: Question, run: ExplainedRun): Explanation {
-  const { world, narration = "explained" } = run;
-  const answer =
-    question.atUs > world.nowUs
+  const {
+    world,
+    causes,
+    events = [],
+    group: followed = 0,
+    lessonActions = [],
+    setupActions = [],
+  } = run;
+  const { ref, atUs } = question;
+  const actors = new Map([
+    ...lessonActions.map((one) => [one, "the lesson"] as const),
+    ...setupActions.map((one) => [one, "the scenario"] as const),
+  ]);
+  const past = new Past(new RunIndex(causes, world, actors, groupOf(ref, causes, followed)), atUs);
+  const { fact, title, reasons, marks } =
+    atUs > world.nowUs
       ? unknown(
           "The run has not reached that time.",
-          `It ends at ${seconds(world.nowUs)}, and the question is about ${seconds(question.atUs)}.`,
+          `It ends at ${seconds(world.nowUs)}, and the question is about ${seconds(atUs)}.`,
         )
-      : answerInGroup(question, run);
-  if (narration === "explained" || answer.steps.length === 0) return { question, ...answer };
-  const steps = answer.steps.map((step) => ({ ...step, why: [] }));
-  const note = say`The code is edited, so the steps show only what happened, and not the rules that correct code follows.`;
-  return { question, ...answer, steps, answer: note };
+      : answerTo(ref.startsWith(OF_METADATA) ? ref.slice(OF_METADATA.length) : ref, past, events);
+  const isHidden = past.isPlain && !ref.startsWith(OF_METADATA);
+  const diagram = diagramOf(isHidden ? past.inGroup(followed) : past, [reasons, marks]);
+  const isEdited = run.narration === "facts" && diagram.steps.length > 0;
+  const steps = diagram.steps.map(({ question: next, why, ...rest }) => ({
+    ...rest,
+    why: isEdited ? [] : why,
+    question:
+      next && past.group !== followed && OF_RAFT.test(next.ref)
+        ? { ...next, ref: OF_METADATA + next.ref }
+        : next,
+  }));
+  const [first, second] = isEdited ? EDITED : reasons;
+  const text = second ? say`${sentenceOf(first)} ${sentenceOf(second)}` : sentenceOf(first);
+  return { question, fact, title, answer: text, ...diagram, steps };
 }
+
+const EDITED: Reasons = [
+  tell`The code is edited, so the steps show only what happened, and not the rules that correct code follows`,
+];
 
 const OF_METADATA = "metadata:";
 const OF_RAFT =
-  /^(leader$|waiting$|(node|role|term|campaign|quorum|progress|ready|entry|survival|election|message|last):)/;
+  /^(leader$|waiting$|(node|role|term|campaign|quorum|progress|ready|entry|survival|election|message|delivery|last):)/;
 
 /** Partitions and requests depend on the metadata group, whichever group is followed. */
-function answerInGroup({ ref, atUs }: Question, run: ExplainedRun): Answer {
-  const { world, causes, events = [], lessonActions = [], group: followed = 0 } = run;
+function groupOf(ref: string, causes: CauseLog, followed: number): number {
   const eventId = Number(/^event:(\d+)$/.exec(ref)?.[1]);
   const event = causes.events.find(({ id }) => id === eventId)?.event;
   const isFollowed =
     event === undefined ? OF_RAFT.test(ref) : isIntervention(event) || event.kind === "messageLost";
-  const group = isFollowed ? followed : ((event && groupOfEvent(event)) ?? 0);
-  const past = new Past(new RunIndex(causes, world, lessonActions, group), atUs);
-  const answer = answerTo(
-    ref.startsWith(OF_METADATA) ? ref.slice(OF_METADATA.length) : ref,
-    past,
-    events,
-  );
-  if (group === followed) return answer;
-  const steps = answer.steps.map(({ question, ...step }) => ({
-    ...step,
-    question:
-      question && OF_RAFT.test(question.ref)
-        ? { ...question, ref: OF_METADATA + question.ref }
-        : question,
-  }));
-  return { ...answer, steps };
+  return isFollowed ? followed : ((event && groupOfEvent(event)) ?? 0);
 }
 
-const unknown = (title: string, text: string): Answer =>
-  plainAnswer("unknown", title, say`${text}`);
+const unknown = (title: string, text: string): Answer => answer("unknown", title, [tell`${text}`]);
 
 /** Returns null if the object does not exist. */
 type Resolver = (past: Past, name: string, detail: string) => Answer | null;
@@ -98,16 +119,16 @@ const nodeOf = (past: Past, name: string): number | null =>
 /** Builds a resolver for references that have only a name. */
 function about<Subject>(
   find: (past: Past, name: string) => Subject | null,
-  answer: (past: Past, subject: Subject) => Answer | null,
+  resolve: (past: Past, subject: Subject) => Answer | null,
 ): Resolver {
   return (past, name, detail) => {
     const subject = detail === "" ? find(past, name) : null;
-    return subject === null ? null : answer(past, subject);
+    return subject === null ? null : resolve(past, subject);
   };
 }
 
-const numbered = (answer: (past: Past, number: number) => Answer | null): Resolver =>
-  about((_, name) => numberOf(name), answer);
+const numbered = (resolve: (past: Past, number: number) => Answer | null): Resolver =>
+  about((_, name) => numberOf(name), resolve);
 
 /** The kinds of `Question.ref`, apart from "event". */
 const RESOLVERS: Readonly<Record<string, Resolver>> = {
@@ -131,6 +152,7 @@ const RESOLVERS: Readonly<Record<string, Resolver>> = {
   },
   survival: numbered(explainSurvival),
   message: about((past, name) => past.message(Number(name)), explainMessage),
+  delivery: about((past, name) => past.message(Number(name)), explainDelivery),
   last: (past, kind, node) => {
     const one = isExplainedKind(kind)
       ? past.last(kind, (event) => node === "" || nodeName(event.node) === node)
@@ -151,7 +173,10 @@ const RESOLVERS: Readonly<Record<string, Resolver>> = {
     return request === null || request.sentAtUs > past.atUs ? null : explainRequest(past, request);
   }),
   record: about(operationOf, explainRecord),
-  duplicate: about(lastAttempt, explainDuplicate),
+  duplicate: about(lastAttempt, (past, request) => {
+    const found = recordOf(past, request)?.duplicate;
+    return found ? explainResponse(past, found) : explainDuplicate(past, request);
+  }),
   watermark: about(
     lastAttempt,
     (past, request) => recordOf(past, request)?.explainWatermark() ?? null,
@@ -224,8 +249,10 @@ function explainRecord(past: Past, { id, record, endedAtUs }: OperationRecord): 
   const inner = explainRequest(past, request);
   if (request.facts.kind === "produce" || inner.fact === "forgotten") return inner;
   const result =
-    inner.fact === "acknowledged" ? say`The last response named no leader.` : inner.answer;
-  const answer = say`The producer must first look up the leader of ${partitionNoun(record!)}. ${result}`;
+    inner.fact === "acknowledged" ? tell`The last response named no leader` : inner.reasons[0];
+  const lookup = past.isPlain
+    ? tell`The client must first find the leader`
+    : tell`The producer must first look up the leader of ${partitionNoun(record!)}`;
   const fact = endedAtUs !== null && endedAtUs <= past.atUs ? "unanswered" : "waiting";
-  return { ...inner, fact, title: "Why has the record not been sent?", answer };
+  return answer(fact, "Why has the record not been sent?", [lookup, result], inner.reasons, inner);
 }

@@ -20,6 +20,10 @@ export interface Fault {
   readonly to: number;
   /** Infinity while the fault lasts. */
   toUs: number;
+  /** The event that ended it; Infinity while it lasts. */
+  endId: number;
+  /** The first message that it kept from arriving in time, where it is blamed for one. */
+  readonly blocked?: Delivery | null;
 }
 
 export type NodeFaultKind =
@@ -37,12 +41,6 @@ export type NodeFaultKind =
   | "replacedDisk"
   | "droppedInbox"
   | "disconnect";
-
-/** A fault, and the first message that it kept from arriving in time, if there was one. */
-export interface Blame {
-  readonly fault: Fault;
-  readonly message: Delivery | null;
-}
 
 /** A fault must account for this share of a silence, so that a brief disturbance is not blamed for it. */
 const SHARE_MIN = 0.2;
@@ -204,8 +202,11 @@ export class Faults {
     toUs = fromUs,
   ): Fault | null {
     for (const kind of kinds) {
-      const fault = this.#find(kind, node, 0, fromUs, toUs);
-      if (fault !== null) return fault;
+      const fault = this.all.findLast(
+        (one) =>
+          one.kind === kind && one.target === node && one.event.atUs <= toUs && one.toUs > fromUs,
+      );
+      if (fault !== undefined) return fault;
     }
     return null;
   }
@@ -232,69 +233,58 @@ export class Faults {
   }
 
   /** The fault that keeps two nodes from exchanging messages, in either direction. */
-  cutBetween(one: number, other: number, atUs: number): Fault | null {
-    // Unlike a message that is lost at this time, the state excludes a cut that has just been healed.
-    const find = (from: number, to: number): Fault | undefined =>
-      this.all.find(
-        (cut) =>
-          cut.kind === "cut" &&
-          cut.target === from &&
-          cut.to === to &&
-          cut.event.atUs <= atUs &&
-          atUs < cut.toUs,
-      );
-    return find(one, other) ?? find(other, one) ?? null;
+  cutBetween(one: number, other: number): Fault | null {
+    return this.#inForce("cut", one, other) ?? this.#inForce("cut", other, one);
   }
 
-  /** The fault that has lost or delayed a message by `atUs`, or null. */
-  of({ flight, handledIn, loss }: Delivery, atUs: number): Fault | null {
-    const { from, to, sentAtUs, arrivesAtUs, lostAtUs } = flight;
-    const endUs = Math.min(lostAtUs ?? handledIn?.atUs ?? Infinity, atUs);
-    const own = this.#find("message", flight.id, 0, sentAtUs, endUs);
-    if (lostAtUs !== null && lostAtUs <= atUs) {
-      if (loss === "cut") return this.#find("cut", from.id, to.id, lostAtUs, lostAtUs);
-      if (loss === "loss") return this.#find("lossy", from.id, to.id, sentAtUs, sentAtUs);
-      if (loss === "nodeDown") return this.onNode(to.id, ["down"], lostAtUs);
-      if (own?.event.atUs === lostAtUs || flight.payload.kind !== "raft") return own;
-      return this.startedOn(to.id, "droppedInbox", (event) => event.atUs === lostAtUs) ?? own;
-    }
+  /** The fault that has lost a message, or null. */
+  ofLoss({ flight: { id, from, to, payload }, sentIn, lostIn, loss }: Delivery): Fault | null {
+    const eventId = lostIn?.eventId;
+    if (loss === "cut") return this.#inForce("cut", from.id, to.id, eventId);
+    if (loss === "loss") return this.#inForce("lossy", from.id, to.id, sentIn.eventId);
+    if (loss === "nodeDown") return this.#inForce("down", to.id, 0, eventId);
+    const inbox = this.startedOn(to.id, "droppedInbox", ({ turn }) => turn.id === lostIn?.turnId);
+    return (payload.kind === "raft" ? inbox : null) ?? this.#inForce("message", id, 0, eventId);
+  }
+
+  /** The fault that has delayed a message until `endUs`, or null. */
+  ofDelay({ flight, sentIn }: Delivery, endUs: number): Fault | null {
+    const { id, from, to, sentAtUs, arrivesAtUs } = flight;
+    const own = this.#inForce("message", id, 0);
     if (own !== null || to.kind !== "node") return own;
     if (arrivesAtUs < endUs) return this.onNode(to.id, ["paused"], arrivesAtUs);
     const isLate = from.kind === "node" && endUs - sentAtUs > this.#options.latencyMaxUs;
-    return isLate ? this.#find("slowLink", from.id, to.id, sentAtUs, sentAtUs) : null;
+    return isLate ? this.#inForce("slowLink", from.id, to.id, sentIn.eventId) : null;
   }
 
   /**
-   * Finds the fault that accounts for most of a period in which `sender` was not heard. `expected` are the
+   * Finds the fault that accounts for most of a period in which `sender` was not heard. `blocking` are the faults of the
    * messages that would have ended the silence, and `stalls` the faults that keep `sender` from sending them.
    */
   blame(
     sender: number,
     stalls: readonly NodeFaultKind[],
-    expected: readonly Delivery[],
+    blocking: readonly Fault[],
     fromUs: number,
     toUs: number,
-  ): Blame | null {
-    const spells: (Blame & { readonly fromUs: number; readonly toUs: number })[] = [];
+  ): Fault | null {
+    const spells: { readonly fault: Fault; readonly fromUs: number; readonly toUs: number }[] = [];
     for (const fault of this.all) {
       if (fault.target !== sender || !stalls.some((kind) => kind === fault.kind)) continue;
       if (fault.event.atUs > toUs || fault.toUs < fromUs) continue;
-      spells.push({ fault, message: null, fromUs: fault.event.atUs, toUs: fault.toUs });
+      spells.push({ fault, fromUs: fault.event.atUs, toUs: fault.toUs });
     }
-    for (const message of expected) {
-      const { sentAtUs, lostAtUs } = message.flight;
-      if ((lostAtUs ?? message.handledIn?.atUs ?? toUs) < fromUs) continue;
-      const fault = this.of(message, toUs);
-      if (fault === null) continue;
-      spells.push({ fault, message, fromUs: sentAtUs, toUs: message.handledIn?.atUs ?? toUs });
+    for (const fault of blocking) {
+      const { flight, handledIn } = fault.blocked!;
+      spells.push({ fault, fromUs: flight.sentAtUs, toUs: handledIn?.atUs ?? toUs });
     }
     // Each fault accounts for the time until another one takes over.
     spells.sort((one, other) => one.fromUs - other.fromUs);
-    const shares = new Map<CausedEvent, Blame & { us: number }>();
+    const shares = new Map<CausedEvent, { readonly fault: Fault; us: number }>();
     for (const [at, spell] of spells.entries()) {
       const share = shares.get(spell.fault.event) ?? { ...spell, us: 0 };
       const startUs = Math.max(spell.fromUs, fromUs);
-      const isStall = spell.message === null;
+      const isStall = spell.fault.blocked === undefined;
       const next = isStall ? spells.find((one) => one.fromUs >= spell.toUs) : spells[at + 1];
       // A restarted node stays silent until it has found its place in the cluster again.
       const endUs = isStall && spell.fault.kind === "down" ? toUs : spell.toUs;
@@ -302,22 +292,17 @@ export class Faults {
       shares.set(spell.fault.event, share);
     }
     const [most] = [...shares.values()].sort((one, other) => other.us - one.us);
-    return most !== undefined && most.us >= (toUs - fromUs) * SHARE_MIN ? most : null;
+    return most !== undefined && most.us >= (toUs - fromUs) * SHARE_MIN ? most.fault : null;
   }
 
-  #find(
-    kind: Fault["kind"],
-    target: number,
-    to: number,
-    fromUs: number,
-    toUs: number,
-  ): Fault | null {
+  /** The fault that was in force just after an event or, by default, is now. */
+  #inForce(kind: Fault["kind"], target: number, to: number, id = Number.MAX_VALUE): Fault | null {
     const matches = (one: Fault): boolean =>
       one.kind === kind &&
       one.target === target &&
       one.to === to &&
-      one.event.atUs <= toUs &&
-      (one.toUs > fromUs || (one.toUs === fromUs && one.event.atUs < fromUs && to > 0));
+      one.event.id <= id &&
+      id < one.endId;
     // If several faults cut a link, the later ones changed nothing.
     return (kind === "cut" ? this.all.find(matches) : this.all.findLast(matches)) ?? null;
   }
@@ -375,10 +360,11 @@ class FaultLog {
   /** Ends the fault with this key, and starts another unless `kind` is null. */
   set(key: string, event: CausedEvent, kind: Fault["kind"] | null, target = 0, to = 0): void {
     const open = this.#open.get(key);
-    if (open !== undefined) open.toUs = event.atUs;
+    if (open !== undefined) [open.toUs, open.endId] = [event.atUs, event.id];
     this.#open.delete(key);
     if (kind === null) return;
-    const fault = { kind, event, actor: this.#actorOf(event), target, to, toUs: Infinity };
+    const actor = this.#actorOf(event);
+    const fault = { kind, event, actor, target, to, toUs: Infinity, endId: Infinity };
     this.#open.set(key, fault);
     this.all.push(fault);
   }

@@ -1,22 +1,15 @@
 import type { MetadataCommand } from "../../metadata/command.ts";
-import {
-  entryNoun,
-  nodeName,
-  nodeNoun,
-  type RichText,
-  say,
-  seconds,
-} from "../narration/richText.ts";
-import { type Answer, because, Ladder } from "./answer.ts";
-import { committedEntry, drawCommit } from "./entry.ts";
-import type { Blame } from "./faults.ts";
+import { entryNoun, nodeName, nodeNoun, say } from "../narration/richText.ts";
+import { type Answer, answer, blamed, type Finding, shown, tell } from "./answer.ts";
+import { electionStep, step } from "./diagram.ts";
+import { commitStep, committedEntry } from "./entry.ts";
+import type { Fault } from "./faults.ts";
 import { type EventOf, isRaft, type Past } from "./past.ts";
-import { drawSilence, type Expectation, findSilence, skewedClock } from "./silence.ts";
+import { type Expectation, findSilence, silenceMarks, skewedClock } from "./silence.ts";
 
-/** The description of a fence, and the fault behind it. */
-export interface Fencing {
-  readonly text: RichText;
-  readonly blame: Blame | null;
+/** A finding, and the fault behind it. */
+export interface Traced extends Finding {
+  readonly fault?: Fault | null;
 }
 
 /** The command that fenced a broker, if it is still fenced as far as `observer` knows. */
@@ -35,15 +28,8 @@ export function fenceOf(
   return last?.event.command.kind === "fenceBroker" ? last : null;
 }
 
-/** Draws and describes why the controller fenced a broker. */
-export function drawFence(
-  ladder: Ladder,
-  now: Past,
-  fence: EventOf<"commandApplied"> | null,
-  node: number,
-  role: RichText,
-): Fencing {
-  if (fence === null) return { text: [], blame: null };
+/** Why the controller fenced a broker. */
+export function fenceCause(now: Past, fence: EventOf<"commandApplied">, node: number): Traced {
   const { index } = fence.event;
   const entry = committedEntry(now, index);
   // A broker that shuts down is fenced at its own request, and an earlier session is not the cause.
@@ -63,52 +49,26 @@ export function drawFence(
       one.id < entry.id &&
       one.id > sinceId,
   );
-  drawCommit(ladder, now, index, say`It fenced ${nodeNoun(node)}.`, true);
-  if (ended === null)
-    return {
-      text: say`The controller fenced ${nodeNoun(node)} in ${entryNoun(index)}.`,
-      blame: null,
-    };
-  const { text, blame } = drawSessionEnd(ladder, now, ended, role);
-  return { text: say`${text} and fenced it.`, blame };
+  const cause = ended
+    ? sessionEnd(now, ended)
+    : tell`The controller fenced ${nodeNoun(node)} in ${entryNoun(index)}`;
+  return {
+    ...cause,
+    marks: [cause, commitStep(now, index, say`It fenced ${nodeNoun(node)}.`, true)],
+  };
 }
 
 /** Explains why the controller fenced a broker. */
-export function explainFence(past: Past, fence: EventOf<"commandApplied">, node: number): Answer {
-  const ladder = new Ladder(past);
-  const { text } = drawFence(
-    ladder,
-    past,
-    fence,
-    node,
-    say`${nodeNoun(node)}'s heartbeats stopped arriving.`,
-  );
-  return ladder.finish("fenced", `Why was ${nodeName(node)} fenced?`, text);
-}
+export const explainFence = (past: Past, fence: EventOf<"commandApplied">, node: number): Answer =>
+  answer("fenced", `Why was ${nodeName(node)} fenced?`, [fenceCause(past, fence, node)]);
 
 /** Explains why the controller ended a broker's session. */
-export function explainSessionEnd(past: Past, ended: EventOf<"brokerSessionEnded">): Answer {
-  const ladder = new Ladder(past);
-  const { text } = drawSessionEnd(
-    ladder,
-    past,
-    ended,
-    say`${nodeNoun(ended.event.broker)}'s heartbeats stopped arriving.`,
-  );
-  return ladder.finish(
-    "fenced",
-    `Why did ${nodeName(ended.event.broker)}'s session expire?`,
-    say`${text}.`,
-  );
-}
+export const explainSessionEnd = (past: Past, ended: EventOf<"brokerSessionEnded">): Answer =>
+  answer("fenced", `Why did ${nodeName(ended.event.broker)}'s session expire?`, [
+    sessionEnd(past, ended),
+  ]);
 
-/** The returned text has no final period. */
-function drawSessionEnd(
-  ladder: Ladder,
-  now: Past,
-  ended: EventOf<"brokerSessionEnded">,
-  role: RichText,
-): Fencing {
+function sessionEnd(now: Past, ended: EventOf<"brokerSessionEnded">): Traced {
   const past = now.before(ended);
   const { broker } = ended.event;
   const [n, controller] = [nodeNoun(broker), nodeNoun(ended.node)];
@@ -124,18 +84,17 @@ function drawSessionEnd(
   };
   const elected = past.role(ended.node);
   const silence = findSilence(past, expected, elected?.atUs ?? 0);
-  const blame = silence.blame ?? skewedClock(past, ended.node, broker);
-  drawSilence(ladder, past, expected, { ...silence, blame }, role);
-  if (silence.heard === null && elected !== null) {
-    ladder.election(elected, say`A new controller gives every broker a full session timeout.`);
-  }
+  const fault = silence.blame ?? skewedClock(past, ended.node, broker);
   const timeout = `broker.session.timeout.ms=${Math.round(past.world.options.brokerSessionTimeoutUs / 1_000)}`;
-  ladder.event(
-    ended,
-    say`${n}'s broker session expired.`,
-    say`${controller} got no heartbeat from it within ${timeout}.`,
-    { kind: "timeout" },
+  const why = say`${controller} got no heartbeat from it within ${timeout}.`;
+  const silent = shown(
+    tell`No heartbeat from ${n} reached the controller within its session timeout`,
+    silenceMarks(past, expected, silence),
+    electionStep(
+      silence.heard === null && elected,
+      say`A new controller gives every broker a full session timeout.`,
+    ),
+    step(ended, say`${n}'s broker session expired.`, why, { kind: "timeout" }),
   );
-  const text = say`No heartbeat arrived from ${n}${silence.blame === null ? " in time" : ""}${because(blame)}. At ${seconds(ended.atUs)}, the controller ${controller} ended its session`;
-  return { text, blame };
+  return { ...blamed(silent, fault, say`${n}'s heartbeats stopped arriving.`), fault };
 }

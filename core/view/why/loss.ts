@@ -1,17 +1,10 @@
 import { isLostIn } from "../cluster/losses.ts";
-import {
-  nodeName,
-  nodeNoun,
-  offsetRange,
-  partitionNoun,
-  type RichText,
-  say,
-  seconds,
-} from "../narration/richText.ts";
-import { type Answer, Ladder, paragraph, untraced } from "./answer.ts";
-import { drawDataLoss } from "./disk.ts";
+import { nodeName, nodeNoun, offsetRange, partitionNoun, say } from "../narration/richText.ts";
+import { type Answer, answer, type Reasons, shown, stated, tell, untraced } from "./answer.ts";
+import { arrow, step } from "./diagram.ts";
+import { dataLoss } from "./disk.ts";
 import { isAbout } from "./fetch.ts";
-import { drawLeaderChange, findPartition } from "./partition.ts";
+import { findPartition, leaderChange } from "./partition.ts";
 import { type Appended, type EventOf, isKind, type Past } from "./past.ts";
 
 /** The loss of an appended batch. */
@@ -23,32 +16,34 @@ export interface Loss {
   readonly takeover: EventOf<"partitionLeaderChanged"> | null;
 }
 
-/** Draws and describes how a batch was lost. */
-export function drawLoss(
-  ladder: Ladder,
-  now: Past,
-  { appended, holders, takeover }: Loss,
-  name: string,
-): RichText {
+/** How a batch was lost. */
+export function lossCause(now: Past, { appended, holders, takeover }: Loss, name: string): Reasons {
   if (takeover === null)
-    return say`${drawDataLoss(ladder, now, holders, appended.atUs)} The partition leader no longer has ${name}.`;
+    return [
+      dataLoss(now, holders, appended.atUs) ?? tell`The partition leader no longer has ${name}`,
+    ];
   const { to, leaderEpoch, logEndOffset } = takeover.event;
   const [n, successor] = [nodeNoun(appended.node), nodeNoun(to)];
   const partition = findPartition(now, partitionNoun(appended.event).text);
   const led = partition?.leaderChanges.find(({ change }) => change.leaderEpoch === leaderEpoch);
-  ladder.event(
-    takeover,
-    say`${successor} took over without ${name}.`,
-    say`Its log ended at offset ${logEndOffset}, and the other replicas follow it.`,
-    { tone: "bad" },
-  );
-  return paragraph(
-    holders.includes(to) && drawDataLoss(ladder, now.before(takeover), [to], appended.atUs),
-    partition && led && drawLeaderChange(ladder, now, partition, led),
+  const why = say`Its log ended at offset ${logEndOffset}, and the other replicas follow it.`;
+  const tookOver = stated(takeover, tell`${successor} took over without ${name}`, why, {
+    tone: "bad",
+  });
+  const [change, choice] = partition && led ? leaderChange(now, partition, led) : [];
+  const command = led?.applied.event.command;
+  const isUnclean = command?.kind === "setPartitionLeader" && command.unclean;
+  const cause =
     takeover.id < appended.id
-      ? say`${n} did not know yet that it had been replaced when it accepted ${name}.`
-      : say`${successor} did not have ${name} when it took over, and every replica follows the leader's log.`,
-  );
+      ? shown(
+          tell`${n} did not know yet that ${successor} had replaced it when it accepted ${name}`,
+          tookOver,
+        )
+      : tell`${tookOver}, and every replica follows the leader's log`;
+  const destroyed = holders.includes(to) && dataLoss(now.before(takeover), [to], appended.atUs);
+  return destroyed
+    ? [shown(destroyed, change, cause), cause]
+    : [shown(cause, change), (isUnclean && choice) || change];
 }
 
 /** Explains why a replica truncated its log, or why a new leader lacks records, by the first batch that it affects. */
@@ -63,7 +58,7 @@ export function explainLostOffsets(
   const title = isTruncation
     ? `Why did ${nodeName(node)} truncate ${offsetRange(offset, event.fromOffset - 1)} of ${place}?`
     : `Why was offset ${offset} of ${place} lost?`;
-  const past = now.at(one.atUs);
+  const past = now.through(one.turn);
   const loss = past
     .all(
       "recordsAppended",
@@ -72,20 +67,16 @@ export function explainLostOffsets(
     .flatMap((appended) => findLoss(past, appended) ?? [])
     .findLast(({ holders }) => !isTruncation || holders.includes(node));
   if (loss === undefined) return untraced(now, title);
-  const ladder = new Ladder(now);
-  const what = say`${nodeNoun(loss.appended.node)} appended offset ${offset}`;
-  ladder.event(loss.appended, say`${what}.`, say`It acted as the partition leader.`);
-  const cause = drawLoss(ladder, past, loss, "that record");
-  if (isTruncation) {
-    ladder.event(
-      one,
-      say`${nodeNoun(node)} truncated its log.`,
-      say`The leader reported that their logs diverge at offset ${offset}.`,
-      { tone: "warn" },
-    );
-    ladder.message(one.turn.message);
-  }
-  return ladder.finish("lost", title, say`${what} at ${seconds(loss.appended.atUs)}. ${cause}`);
+  const what = say`${nodeNoun(loss.appended.node)} appended offset ${offset}.`;
+  const why = say`The leader reported that their logs diverge at offset ${offset}.`;
+  return answer(
+    "lost",
+    title,
+    lossCause(past, loss, `the record at offset ${offset}`),
+    step(loss.appended, what, say`It acted as the partition leader.`),
+    step(isTruncation && one, say`${nodeNoun(node)} truncated its log.`, why, { tone: "warn" }),
+    arrow(isTruncation && one.turn.message),
+  );
 }
 
 /** Follows an appended batch from replica to replica. Returns null unless the batch is lost. */

@@ -3,46 +3,89 @@ import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { Message } from "../../raft/message.ts";
 import type { Delivery } from "../../sim/index.ts";
 import { messageNoun, raftFacts } from "../cluster/flightView.ts";
-import { rulingsOn } from "../decisions/decisions.ts";
+import { reasonFor } from "../decisions/decisions.ts";
+import { messageView } from "../decisions/messageView.ts";
+import { entryNoun, nodeNoun, type RichText, say, termNoun } from "../narration/richText.ts";
 import {
-  entryNoun,
-  nodeNoun,
-  type RichText,
-  say,
-  seconds,
-  termNoun,
-} from "../narration/richText.ts";
-import { type Answer, FORGOTTEN, Ladder, paragraph, UNRECORDED, untraced } from "./answer.ts";
-import { campaignCause } from "./campaign.ts";
-import { drawProposal, proposalOf } from "./entry.ts";
-import { decisionOn, type EventOf, type Past, raftMessage } from "./past.ts";
+  type Answer,
+  answer,
+  blamed,
+  faultStep,
+  type Finding,
+  FORGOTTEN,
+  type Reasons,
+  sentenceOf,
+  shown,
+  tell,
+  UNRECORDED,
+  untraced,
+} from "./answer.ts";
+import { campaignCause, handOver } from "./campaign.ts";
+import { arrival, arrow, electionStep, span, step } from "./diagram.ts";
+import { entryName, proposalOf, proposalStep } from "./entry.ts";
+import { decisionOn, type EventOf, type Handled, type Past } from "./past.ts";
+import { explainSnapshot } from "./repair.ts";
 
 /** Explains why a Raft message was sent. Null for any other message. */
 export function explainMessage(past: Past, delivery: Delivery): Answer | null {
   const { flight, sentIn } = delivery;
   if (flight.payload.kind !== "raft") return null;
-  const ladder = new Ladder(past);
-  const cause = drawOrigin(ladder, past.at(flight.sentAtUs), flight.payload.message);
-  const hasWaited =
-    past.last(
-      "readyTaken",
-      ({ event }) =>
-        event.ready?.persistedMessages.some(
-          (one) => one === raftMessage(delivery, past.group, one.type),
-        ) === true,
-    ) !== null;
-  ladder.message(delivery);
   const title = `Why did ${flight.from.name} send this ${messageNoun(flight)} to ${flight.to.name}?`;
-  return ladder.finish(
+  const cause = originOf(past.through(sentIn), flight.payload.message);
+  const copy = tell`It is an injected copy of an earlier message`;
+  const loss = faultStep(
+    past.isLost(delivery) && past.blameFor(delivery),
+    say`The message was lost.`,
+  );
+  return answer(
     "message",
     title,
-    paragraph(
-      flight.isDuplicate && say`It is an injected copy of an earlier message.`,
-      cause,
-      hasWaited && say`It left at ${seconds(sentIn.atUs)}, after the fsync that it depends on.`,
-      past.isLost(delivery) && ladder.blamed(say`The message was lost`, past.blameFor(delivery)),
-    ),
+    flight.isDuplicate ? [copy, cause[0]] : cause,
+    arrow(delivery),
+    loss,
   );
+}
+
+/** Explains what the receiver of a Raft message decided. Null until it has handled the message. */
+export function explainDelivery(past: Past, delivery: Delivery): Answer | null {
+  const ruling = rulingOn(delivery);
+  if (!past.isHandled(delivery) || ruling === null) return null;
+  const { from, to } = delivery.flight;
+  const stale = decisionOn(delivery, "staleLeaderRejected", "lowerTermIgnored");
+  const [rule, verb] = stale
+    ? [
+        tell`A message from an earlier term is stale, because a newer election has begun since`,
+        stale.kind === "lowerTermIgnored" ? "ignore" : "reject",
+      ]
+    : decisionOn(delivery, "appendAccepted", "appendRejected")
+      ? [CONSISTENCY, decisionOn(delivery, "appendAccepted") ? "accept" : "reject"]
+      : [];
+  const noun = `${from.name}'s ${messageNoun(delivery.flight)}`;
+  const title = verb
+    ? `Why did ${to.name} ${verb} ${noun}?`
+    : `What did ${noun} mean to ${to.name}?`;
+  const won = stale && past.through(delivery.handledIn).winner(stale.term);
+  const marks = [
+    receipt(delivery, ruling.text),
+    electionStep(won, say`${from.name} did not know of it.`),
+  ];
+  return answer("message", title, [ruling, rule], marks);
+}
+
+const CONSISTENCY = tell`A follower accepts an append only if its log matches the leader's just before the new entries`;
+
+/** The comparison that decided how the receiver handled a message, or null. */
+function rulingOn(delivery: Delivery): Finding | null {
+  const decision =
+    decisionOn(delivery, "appendAccepted") ??
+    messageView(delivery.flight, { ...delivery, state: "delivered" }, false).decision;
+  return decision && tell`${reasonFor({ decision })}`;
+}
+
+function receipt(one: Handled, why: RichText): Finding {
+  const { from, to } = one.flight;
+  const what = tell`${nodeNoun(to.id)} received ${nodeNoun(from.id)}'s ${messageNoun(one.flight)}`;
+  return shown(what, arrival(one, sentenceOf(what), why));
 }
 
 /** Explains why a message did not arrive. */
@@ -54,16 +97,11 @@ export function explainMessageLoss(
   const title = `Why was ${noun} lost?`;
   const blame = now.blameFor(now.message(flight.id));
   if (blame === null) return untraced(now, title);
-  const ladder = new Ladder(now);
-  return ladder.finish(
-    "lost",
-    title,
-    ladder.blamed(say`${noun}, sent at ${seconds(flight.sentAtUs)}, did not arrive`, blame),
-  );
+  return answer("lost", title, [blamed(tell`It did not arrive`, blame, say`${noun} was lost.`)]);
 }
 
-/** Draws and describes the input that made Raft queue a message. */
-function drawOrigin(ladder: Ladder, past: Past, message: Message): RichText {
+/** The input that made Raft queue a message. */
+function originOf(past: Past, message: Message): Reasons {
   const { type, term, entries } = message;
   const node = nodeOfMember(message.from);
   const n = nodeNoun(node);
@@ -75,38 +113,44 @@ function drawOrigin(ladder: Ladder, past: Past, message: Message): RichText {
         one.event.to === (type === "MsgVote" ? "candidate" : "preCandidate") &&
         one.event.term <= term,
     );
-    return start === null ? FORGOTTEN : campaignCause(ladder, past, start);
+    return start === null ? [FORGOTTEN] : campaignCause(past, start);
   }
+  const to = nodeOfMember(message.to);
+  if (type === "MsgTimeoutNow") return [handOver(past, node, to)];
+  if (type === "MsgProp")
+    return [tell`Only the leader appends entries, so ${n} forwards its proposal`];
+  if (type === "MsgReadIndex")
+    return [tell`${n} needs the leader's commit index before it serves a read`];
+  if (type === "MsgReadIndexResp")
+    return [
+      tell`${nodeNoun(to)} asked for a read index, and ${n} has confirmed that it still leads`,
+    ];
+  const snapshot =
+    type === "MsgSnap" &&
+    past.last("snapshotSent", (one) => one.node === node && one.event.to === to);
+  if (snapshot) return explainSnapshot(past, snapshot).reasons;
   if (type === "MsgHeartbeat") {
-    ladder.election(past.winner(term), say`A leader sends heartbeats for as long as it leads.`);
-    return say`As the leader of ${termNoun(term)}, ${n} sends regular heartbeats, which keep its followers from starting an election.`;
+    const cause = message.context?.length
+      ? tell`${n} must hear from a majority that it still leads ${termNoun(term)} before it serves a read`
+      : tell`As the leader of ${termNoun(term)}, ${n} sends heartbeats to keep its followers from starting an election`;
+    const why = say`A leader sends heartbeats for as long as it leads.`;
+    return [shown(cause, electionStep(past.winner(term), why))];
   }
   const last = entries.at(-1);
-  const proposal = last && type === "MsgApp" ? proposalOf(past, last.index, last.term) : null;
+  const proposal = last && proposalOf(past, last.index, last.term);
+  const contents = proposal
+    ? shown(
+        tell`A leader replicates every entry, and ${nodeNoun(to)} had not confirmed ${entryName(proposal)}`,
+        proposalStep(proposal),
+      )
+    : type === "MsgApp" && tell`The append carries ${n}'s commit index, ${message.commit}`;
   const prompt = past.promptOf(message);
-  const proposed =
-    proposal &&
-    say`${drawProposal(ladder, proposal)} A leader replicates every entry to its followers.`;
-  if (prompt === null || decisionOn(prompt, "votesCounted") || rulingsOn(prompt).length === 0) {
-    if (type === "MsgProp")
-      return say`Only the leader appends entries, so ${n} forwards its proposal.`;
-    return (
-      proposed ??
-      (type === "MsgApp"
-        ? say`The append has no entries, and carries ${n}'s commit index, ${message.commit}.`
-        : UNRECORDED)
-    );
-  }
-  const what = say`${n} received ${nodeNoun(prompt.flight.from.id)}'s ${messageNoun(prompt.flight)}`;
-  ladder.arrival(
-    prompt,
-    say`${what}.`,
-    say`It queued the ${raftFacts(message).noun ?? "message"}.`,
-  );
-  return paragraph(
-    proposed,
-    say`${what} at ${seconds(prompt.handledIn.atUs)}: ${rulingsOn(prompt)}`,
-  );
+  const ruling = prompt && !decisionOn(prompt, "votesCounted") && rulingOn(prompt);
+  if (!ruling) return [contents || UNRECORDED];
+  const received = receipt(prompt, ruling.text);
+  return contents
+    ? [shown(contents, received)]
+    : [tell`${received}, and this is its response`, ruling];
 }
 
 /** Explains the order of the fsync and the messages in a node's last Ready that needed one. */
@@ -115,7 +159,7 @@ export function explainReady(past: Past, node: number): Answer | null {
   const ready = taken?.event.ready;
   if (taken === null || ready === undefined) return null;
   const { number, entries, snapshot, hardState, messages, persistedMessages } = ready;
-  const [ladder, n] = [new Ladder(past), nodeNoun(node)];
+  const n = nodeNoun(node);
   const [first, last] = [entries[0]?.index, entries.at(-1)?.index];
   const vote =
     hardState === null || hardState.vote === NO_NODE
@@ -133,55 +177,49 @@ export function explainReady(past: Past, node: number): Answer | null {
     all.findLast(({ type }) => !type.startsWith("MsgHeartbeat") && type !== "MsgProp");
   const [held, early] = [mainOf(persistedMessages), mainOf(messages)];
   const prompt = past.promptOf(held ?? null);
-  if (prompt !== null)
-    ladder.arrival(
-      prompt,
-      say`${n} received ${nodeNoun(prompt.flight.from.id)}'s ${messageNoun(prompt.flight)}.`,
-      say`Raft changed its state in memory.`,
-    );
-  ladder.event(taken, say`${n} took Ready ${number}.`, say`It must persist ${state}.`);
-  for (const message of [...messages, ...persistedMessages])
-    ladder.message(past.deliveryOf(message));
-  const stores = say`Ready ${number} stores ${state}.`;
+  const marks = [
+    prompt && receipt(prompt, say`Raft changed its state in memory.`),
+    step(taken, say`${n} took Ready ${number}.`, say`It must persist ${state}.`),
+    [...messages, ...persistedMessages].map((one) => arrow(past.deliveryOf(one))),
+  ];
+  const finish = (title: string, ...reasons: Reasons): Answer =>
+    answer("ready", title, reasons, marks);
   if (held === undefined) {
     return early === undefined
-      ? ladder.finish(
-          "ready",
+      ? finish(
           `Why does ${n.text}'s Ready ${number} need an fsync?`,
-          say`${stores} Raft relies on a node's term, vote and log to survive a power failure.`,
+          tell`It stores ${state}, which must survive a power failure`,
         )
-      : ladder.finish(
-          "ready",
+      : finish(
           `Why may ${n.text} send before its fsync?`,
-          say`${stores} A leader's append makes no promise about its own disk, so the followers can write in parallel. ${n} counts itself toward the majority only after its own fsync.`,
+          tell`A leader's append makes no promise about its own disk, so the followers can write in parallel`,
+          tell`${n} counts itself toward the majority only after its own fsync`,
         );
   }
   const noun = raftFacts(held).noun ?? "message";
-  const sent = past.deliveryOf(held);
-  const crash = sent === null ? past.faults.onNode(node, ["down"], taken.atUs, past.atUs) : null;
   const risk = held.reject
     ? "return to an earlier term"
     : held.type === "MsgAppResp"
       ? "lose an entry that the leader has counted"
       : "vote a second time in that term";
-  const rule = say`If ${n} sent its ${noun} first and then lost power, it could ${risk}.`;
+  const rule = tell`If ${n} sent its ${noun} first and then lost power, it could ${risk}`;
+  if (past.deliveryOf(held) !== null)
+    return finish(`Why did ${n.text}'s ${noun} wait for the fsync?`, rule);
+  const crash = past.crashSince(node, taken.turn);
   const hold = past.faultOn(node, "paused", "fullDisk", "held", "slowDisk");
-  const [title, fate] =
-    sent !== null
-      ? [
-          `Why did ${n.text}'s ${noun} wait for the fsync?`,
-          say`The ${noun} left at ${seconds(sent.flight.sentAtUs)}, after the fsync.`,
-        ]
-      : crash !== null
-        ? [
-            `Why was ${n.text}'s ${noun} never sent?`,
-            ladder.blamed(say`The waiting ${noun} was lost`, crash),
-          ]
-        : [
-            `Why does ${n.text}'s ${noun} wait for the fsync?`,
-            ladder.blamed(say`The ${noun} is still waiting`, hold),
-          ];
-  if (sent === null)
-    ladder.span("waiting", n.text, taken.atUs, crash?.event.atUs ?? past.atUs, `${noun} waits`);
-  return ladder.finish("ready", title, paragraph(stores, rule, fate));
+  const waits = shown(
+    rule,
+    span("waiting", n.text, taken.atUs, crash?.event.atUs ?? past.atUs, `${noun} waits`),
+  );
+  return crash === null
+    ? finish(
+        `Why does ${n.text}'s ${noun} wait for the fsync?`,
+        waits,
+        hold && blamed(tell`It is still waiting`, hold),
+      )
+    : finish(
+        `Why was ${n.text}'s ${noun} never sent?`,
+        blamed(tell`It was lost while it waited for the fsync`, crash),
+        waits,
+      );
 }

@@ -2,26 +2,33 @@ import { majorityOf } from "../../metadata/majority.ts";
 import { reasonFor } from "../decisions/decisions.ts";
 import {
   count,
+  nodeList,
   nodeName,
   nodeNoun,
-  type RichText,
+  nodeSet,
   say,
-  seconds,
   termNoun,
 } from "../narration/richText.ts";
 import {
   type Answer,
+  answer,
+  blamed,
+  type Finding,
   forgotten,
-  Ladder,
-  paragraph,
-  plainAnswer,
+  quoted,
+  type Reasons,
+  shown,
+  stated,
   stopReason,
+  tell,
   untraced,
 } from "./answer.ts";
 import { candidatesOf, isCampaign } from "./ballot.ts";
-import { campaignCause, campaignsOf, drawStanding, explainCampaign } from "./campaign.ts";
+import { campaignCause, campaignsOf, explainCampaign, standing } from "./campaign.ts";
+import { arrow, electionStep, step } from "./diagram.ts";
 import { explainDiskEvent } from "./disk.ts";
-import { drawNewTerm, explainElection, explainStepDown } from "./election.ts";
+import { explainElection, explainStepDown, newTerm, unawareness } from "./election.ts";
+import { commitCause, commitOf, committedEntry } from "./entry.ts";
 import { type EventOf, isKind, type Past } from "./past.ts";
 
 /** Explains the most notable part of a node's state: a recent step down, or else its role. */
@@ -41,7 +48,6 @@ export function explainNode(past: Past, node: number): Answer {
 /** Explains why a node is down or paused, or else why it has its role. */
 export function explainRole(past: Past, node: number): Answer {
   const [name, n] = [nodeName(node), nodeNoun(node)];
-  const ladder = new Ladder(past);
   const fault = past.faultOn(node, "down", "paused");
   if (fault !== null) {
     if (isKind(fault.event, "outOfService"))
@@ -51,48 +57,52 @@ export function explainRole(past: Past, node: number): Answer {
       state === "down"
         ? say`It handles no messages until it is restarted.`
         : say`Its messages queue up until it is resumed.`;
-    return ladder.finish(
-      state,
-      `Why is ${name} ${state}?`,
-      paragraph(say`${n} is ${state}${ladder.blame(fault, effect)}.`, stopReason(fault), effect),
-    );
+    const [cause, reason] = [blamed(tell`${n} is ${state}`, fault, effect), stopReason(fault)];
+    const own = state === "paused" && past.role(node);
+    const stale = own && own.event.to === "leader" && unawareness(past, own);
+    const more =
+      reason === null
+        ? tell`${stale ? say`So it has not heard of the new leader` : effect}`
+        : quoted(reason);
+    return answer(state, `Why is ${name} ${state}?`, [cause, more]);
   }
   if (past.isStandalone)
-    return plainAnswer(
-      "leader",
-      `Why is ${name} in charge?`,
-      say`${n} runs alone, without Raft, so it needs no election.`,
-    );
+    return answer("leader", `Why is ${name} in charge?`, [
+      tell`${n} runs alone, without Raft, so it needs no election`,
+    ]);
   const [role, start] = [past.role(node), past.start(node)];
   if (role === null && !past.keeps("control", start?.atUs))
     return forgotten(`Why is ${name} in this role?`);
   if (role?.event.to === "leader") return explainElection(past, role);
   if (role !== null && isCampaign(role)) return explainCampaign(past, role);
   const members = past.lastOn(past.leader?.node ?? node, "membershipChanged");
-  if (members?.event.learners.some((one) => one === node))
-    return explainMembership(past, members, node);
-  return ladder.finish(
-    "follower",
-    `Why is ${name} a follower?`,
-    paragraph(drawFollowerStart(ladder, past, node), drawFollowing(ladder, past, node)),
-  );
+  if (members?.event.learners.some((one) => one === node)) return explainJoin(past, members, node);
+  const [origin, state] = [followerStart(past, node), following(past, node)];
+  return answer("follower", `Why is ${name} a follower?`, [origin, state]);
 }
 
-function drawFollowerStart(ladder: Ladder, past: Past, node: number): RichText {
+function followerStart(past: Past, node: number): Finding {
   const [n, role, start] = [nodeNoun(node), past.role(node), past.start(node)];
   if (role !== null) {
-    const what = say`${n} ${role.event.from === "leader" ? "stepped down" : "gave up its campaign"}`;
-    ladder.event(role, say`${what}.`, reasonFor(role.event), { isFolded: true });
-    return say`${what} at ${seconds(role.atUs)}.`;
+    const { from, cause, term } = role.event;
+    const what = tell`${n} ${from === "leader" ? "stepped down" : "gave up its campaign"}`;
+    const when =
+      cause === "higherTerm"
+        ? say`learned of ${termNoun(term)}`
+        : cause === "leaderFound"
+          ? "heard from a leader"
+          : "had no majority";
+    return tell`${stated(role, what, reasonFor(role.event), { isFolded: true })} when it ${when}`;
   }
-  if (start === null) return say`Every node starts as a follower.`;
   const isRestart = (past.lastOn(node, "processStarted")?.event.incarnation ?? 1) > 1;
   const rule = isRestart
-    ? say`Raft stores the term, the vote and the log, but not the role, so every node restarts as a follower.`
-    : say`Every node starts as a follower.`;
-  const what = say`${n} ${isRestart ? "restarted" : "started"}`;
-  ladder.event(start, say`${what}.`, say`It was a follower in ${termNoun(start.event.term)}.`);
-  return isRestart ? say`${what} at ${seconds(start.atUs)}. ${rule}` : rule;
+    ? tell`Raft does not store the role, so every node restarts as a follower`
+    : tell`Every node starts as a follower`;
+  const what = say`${n} ${isRestart ? "restarted" : "started"}.`;
+  return shown(
+    rule,
+    start && step(start, what, say`It was a follower in ${termNoun(start.event.term)}.`),
+  );
 }
 
 /** The event with which a follower learned the leader of its current term; null if it knows of none. */
@@ -104,58 +114,103 @@ export function followingOf(past: Past, node: number): EventOf<"leaderLearned"> 
     : null;
 }
 
-function drawFollowing(ladder: Ladder, past: Past, node: number): RichText {
+function following(past: Past, node: number): Finding {
   const [n, term, learned] = [nodeNoun(node), termNoun(past.term(node)), followingOf(past, node)];
   const timer = past.isManual ? "timers are stopped" : "its election timer is still running";
-  if (learned === null)
-    return say`${n} knows of no leader in ${term}, and ${past.voters(node).includes(node) ? timer : "it is not a voter"}.`;
-  const leader = nodeNoun(learned.event.leader);
-  const elected = past.winner(learned.event.term);
-  ladder.election(elected, say`A term has at most one leader.`);
-  ladder.event(learned, say`${n} heard from ${leader}.`, say`It follows the leader of ${term}.`);
-  ladder.message(learned.turn.message);
-  const hasEnded = elected !== null && past.endOf(elected) !== null;
-  const since = hasEnded
-    ? say`${leader} no longer leads, but ${n} does not know that, and ${timer}.`
-    : say`Every heartbeat that arrives resets its election timer.`;
-  return say`${n} heard from ${leader}, the leader of ${term}, at ${seconds(learned.atUs)}. ${since}`;
+  if (!past.voters(node).all.includes(node))
+    return tell`${n} is not a voter, so it never campaigns`;
+  if (learned === null) return tell`${n} knows of no leader in ${term}, and ${timer}`;
+  const [leader, elected] = [nodeNoun(learned.event.leader), past.winner(learned.event.term)];
+  return shown(
+    elected !== null && past.endOf(elected) !== null
+      ? tell`${n} does not know that ${leader} no longer leads, and ${timer}`
+      : tell`${n} has heard from ${leader}, the leader of ${term}`,
+    electionStep(elected, say`A term has at most one leader.`),
+    step(learned, say`${n} heard from ${leader}.`, say`It follows the leader of ${term}.`),
+    arrow(learned.turn.message),
+  );
+}
+
+/** Explains how a configuration differs from the one before. */
+export function explainMembership(now: Past, change: EventOf<"membershipChanged">): Answer {
+  const { voters, learners, votersOutgoing = [] } = change.event;
+  const [past, n] = [now.before(change), nodeNoun(change.node)];
+  const [before, known] = [past.voters(change.node), past.lastOn(change.node, "membershipChanged")];
+  const entry = past
+    .all("entryProposed", ({ event }) => event.entryType !== "EntryNormal")
+    .findLast(
+      (one) =>
+        one.event.index <= (past.lastOn(change.node, "committed")?.event.to ?? 0) &&
+        committedEntry(past, one.event.index) === one,
+    );
+  const marks = [
+    entry && commitCause(past, entry, commitOf(past, entry.event.index)!),
+    step(
+      change,
+      say`${n} switched its configuration.`,
+      say`A configuration takes effect when it is applied.`,
+    ),
+  ];
+  const finish = (title: string, ...reasons: Reasons): Answer =>
+    answer("quorum", title, reasons, marks);
+  if (votersOutgoing.length > 0)
+    return finish(
+      "Why is the configuration joint?",
+      tell`The voters are changing from ${nodeSet(votersOutgoing)} to ${nodeSet(voters)}, and the nodes cannot all switch at once`,
+      tell`While every election and commit needs both majorities, neither set can decide alone`,
+    );
+  if (before.isJoint)
+    return finish(
+      "Why did the joint configuration end?",
+      tell`A majority of the old voters and one of the new stored the entry that ends it`,
+      tell`The old voters can no longer decide alone, so a majority of ${nodeList(voters)} is now enough`,
+    );
+  const added =
+    voters.find((id) => !before.all.includes(id)) ??
+    learners.find((id) => !known?.event.learners.includes(id));
+  if (added !== undefined) return explainJoin(now, change, added);
+  return finish(
+    "Why did the members change?",
+    tell`${n} applied a committed configuration with the voters ${nodeSet(voters)}`,
+  );
 }
 
 /** Explains why a node is a learner or a voter in the configuration of `change`. */
-export function explainMembership(
-  now: Past,
-  change: EventOf<"membershipChanged">,
-  node: number,
-): Answer {
+function explainJoin(now: Past, change: EventOf<"membershipChanged">, node: number): Answer {
   const [name, n] = [nodeName(node), nodeNoun(node)];
   const list = change.event.learners.some((one) => one === node) ? "learners" : "voters";
   const has = ({ event }: EventOf<"membershipChanged">): boolean =>
     event[list].some((one) => one === node);
-  const asked = now.last("joinAsked", (one) => one.node === node && one.id < change.id);
-  const joined = now.first(
-    "joinAsked",
-    (one) => one.node === node && one.event.generation === asked?.event.generation,
+  const own = now.all(
+    "membershipChanged",
+    (one) => one.node === change.node && one.id <= change.id,
   );
-  const first =
-    now.first("membershipChanged", (one) => has(one) && one.id > (joined?.id ?? 0)) ?? change;
-  const ladder = new Ladder(now);
-  if (joined !== null) ladder.event(joined, say`${n} asked to join.`, say`Its log was empty.`);
+  const first = own[own.findLastIndex((one) => !has(one)) + 1]!;
+  const wasVoter = now.before(first).voters(change.node).all.includes(node);
+  const joined = now.group === 0 && now.before(first).lastOn(node, "joinAsked");
   const { length } = change.event.voters;
   const role = list === "learners" ? "learner" : "voter";
-  ladder.event(
-    first,
-    say`${nodeNoun(first.node)} made ${n} a ${role}.`,
-    say`The membership change was committed.`,
-  );
-  ladder.message(first.turn.message);
-  const rule =
-    role === "learner"
-      ? say`A node with an empty log would hold up commits if it counted toward the majority, so ${n} joined as a learner at ${seconds(first.atUs)}. A learner receives every entry, and votes only once it is promoted.`
-      : say`${n} had caught up as a learner, and its promotion was committed at ${seconds(first.atUs)}.`;
-  return ladder.finish(
+  return answer(
     "follower",
     `Why did ${name} become a ${role}?`,
-    say`${rule} With ${count(length, "voter", "voters")}, a majority is ${majorityOf(length)}.`,
+    role === "learner"
+      ? [
+          wasVoter
+            ? tell`${n} is not one of the new voters, and stays a learner until it is removed`
+            : tell`${n} joined with an empty log, which would hold up commits if it counted toward the majority`,
+          tell`A learner receives every entry, but does not vote`,
+        ]
+      : [
+          tell`${n} had caught up as a learner, and its promotion was committed`,
+          tell`With ${count(length, "voter", "voters")}, a majority is ${majorityOf(length)}`,
+        ],
+    step(joined, say`${n} asked to join.`, say`Its log was empty.`),
+    step(
+      first,
+      say`${nodeNoun(first.node)} made ${n} a ${role}.`,
+      say`The membership change was committed.`,
+    ),
+    arrow(first.turn.message),
   );
 }
 
@@ -164,43 +219,39 @@ export function explainTerm(past: Past, node: number): Answer {
   const [name, term, role] = [nodeName(node), past.term(node), past.role(node)];
   const title = `Why is ${name} in term ${term}?`;
   if (role?.event.to === "preCandidate" && past.endOf(role) === null) {
-    const ladder = new Ladder(past);
-    const rule = say`A node starts an election, and with it a new term, only after a majority has granted its pre-vote.`;
-    return ladder.finish(
-      "term",
-      `Why is ${name} still in term ${term}?`,
-      paragraph(rule, drawStanding(ladder, past, role)),
-    );
+    const rule = tell`A node starts a new term only after a majority has granted its pre-vote`;
+    return answer("term", `Why is ${name} still in term ${term}?`, [rule, standing(past, role)[0]]);
   }
   const raised = past.last("termRaised", (one) => one.node === node && one.event.to === term);
   if (raised !== null) return { ...explainNewTerm(past, raised), title };
   return term > 0
     ? untraced(past, title)
-    : plainAnswer(
-        "term",
-        title,
-        say`${nodeNoun(node)} has neither started an election nor heard of one.`,
-      );
+    : answer("term", title, [
+        tell`${nodeNoun(node)} has neither started an election nor heard of one`,
+      ]);
 }
 
 /** Explains why a node's term rose. */
 export function explainNewTerm(now: Past, raised: EventOf<"termRaised">): Answer {
   const { node, event, turn } = raised;
   const title = `Why did ${nodeName(node)} move to term ${event.to}?`;
-  const ladder = new Ladder(now);
   const start = candidatesOf(now, event.to).find((one) => one.turn === turn);
   if (start !== undefined)
-    return ladder.finish(
-      "term",
-      title,
-      say`Every election starts a new term. ${campaignCause(ladder, now, start)}`,
-    );
+    return answer("term", title, [
+      campaignCause(now, start)[0],
+      tell`Every election starts a new term`,
+    ]);
   if (turn.message === null) return untraced(now, title);
-  ladder.event(raised, say`${nodeNoun(node)} moved to ${termNoun(event.to)}.`, reasonFor(event));
-  const origin = drawNewTerm(ladder, now.before(raised), turn.message, event.to);
-  return ladder.finish(
+  const [carried, origin] = newTerm(now.before(raised), turn.message, event.to);
+  const moved = step(
+    raised,
+    say`${nodeNoun(node)} moved to ${termNoun(event.to)}.`,
+    reasonFor(event),
+  );
+  return answer(
     "term",
     title,
-    say`${origin} A node adopts a term that is higher than its own.`,
+    [tell`${carried}, and a node adopts any higher term`, origin],
+    moved,
   );
 }

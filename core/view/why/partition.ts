@@ -3,7 +3,6 @@ import type { CausedEvent, Delivery } from "../../sim/index.ts";
 import { newestMetadata, NO_METADATA } from "../cluster/appliedMetadata.ts";
 import { partitionName } from "../cluster/eventContext.ts";
 import { leaderReason } from "../decisions/leaderReason.ts";
-import type { RichText } from "../model/text.ts";
 import { commandText } from "../narration/commandText.ts";
 import {
   atStart,
@@ -15,27 +14,31 @@ import {
   partitionNoun,
   plainText,
   say,
-  seconds,
   termNoun,
   type TopicPartition,
 } from "../narration/richText.ts";
 import { isSameList } from "../reuse.ts";
 import {
   type Answer,
-  because,
+  answer,
+  blamed,
+  blamedAll,
   duration,
-  forgotten,
+  type Finding,
   FORGOTTEN,
-  Ladder,
-  paragraph,
-  plainAnswer,
+  forgotten,
+  type Reasons,
+  sentenceOf,
+  shown,
+  tell,
 } from "./answer.ts";
-import { committedEntry, drawCommit } from "./entry.ts";
+import { arrival, arrow, electionStep, step } from "./diagram.ts";
+import { commitStep, committedEntry } from "./entry.ts";
 import type { Fault } from "./faults.ts";
-import { drawFence, fenceOf, type Fencing } from "./fence.ts";
+import { fenceCause, fenceOf, type Traced } from "./fence.ts";
 import { fetches, isAbout } from "./fetch.ts";
 import { type EventOf, isKind, isRaft, type Past, raftMessage } from "./past.ts";
-import { blameSince, drawSilence, type Expectation, findSilence, skewedClock } from "./silence.ts";
+import { blameSince, type Expectation, findSilence, silenceMarks, skewedClock } from "./silence.ts";
 
 type Applied = EventOf<"commandApplied">;
 
@@ -54,6 +57,8 @@ export interface Change<Kind extends keyof Changes> {
 export interface Partition extends TopicPartition {
   readonly name: string;
   readonly replicas: readonly number[];
+  /** Whether it is being reassigned, so that `replicas` has both the old and the new ones. */
+  readonly isMoving: boolean;
   readonly minIsr: number;
   /** The partition's Raft group, or 0 if it has an ISR. */
   readonly group: number;
@@ -75,6 +80,7 @@ export function findPartition(past: Past, name: string): Partition | null {
   let isrChanges: Change<"isrChanged">[] = [];
   let leaderChanges: Change<"partitionLeaderChanged">[] = [];
   let target = replicas;
+  let isMoving = false;
   let isRaftMode = (current?.group ?? 0) > 0;
   let applied: Applied | null = null;
   let appliedIndex = 0;
@@ -93,10 +99,10 @@ export function findPartition(past: Past, name: string): Partition | null {
         [replicas, isrChanges, leaderChanges] = [undefined, [], []];
       if (!("partition" in command) || command.partition !== place.partition) continue;
       if ("replicas" in command) {
-        target = command.replicas;
+        [target, isMoving] = [command.replicas, command.kind !== "assignPartition"];
         replicas = [...new Set([...(replicas ?? []), ...target])];
       }
-      if (command.kind === "completeReassignment") replicas = target;
+      if (command.kind === "completeReassignment") [replicas, isMoving] = [target, false];
     } else if (applied?.turn === one.turn && applied.node === one.node) {
       if (isKind(one, "isrChanged") && isAbout(one.event, place))
         isrChanges.push({ applied, change: one.event });
@@ -111,6 +117,7 @@ export function findPartition(past: Past, name: string): Partition | null {
     ...place,
     name,
     replicas,
+    isMoving,
     minIsr: Math.min(minIsr, replicas.length),
     group,
     isrChanges,
@@ -123,21 +130,14 @@ export function explainPartition(past: Past, partition: Partition): Answer {
   const { name, replicas, minIsr, group, isrChanges, leaderChanges } = partition;
   const [led, isr] = [leaderChanges.at(-1), isrChanges.at(-1)?.change.to];
   const leader = led?.change.to ?? 0;
-  const down = past.faults.onNode(leader, ["down"], past.atUs);
-  if (down !== null) {
-    const ladder = new Ladder(past);
-    ladder.blame(down, say`${nodeNoun(leader)} was the partition leader.`);
-    const next =
+  const down = past.faultOn(leader, "down");
+  if (down !== null)
+    return answer("offline", `Why does ${name} have no running leader?`, [
+      blamed(tell`Its leader is down`, down, say`${nodeNoun(leader)} was the partition leader.`),
       group === 0
-        ? say`The controller replaces a leader only after its broker session has expired, which takes ${duration(past.world.options.brokerSessionTimeoutUs)} and needs a Raft leader.`
-        : say`The partition's Raft group must elect another one, and report it to the controller.`;
-    const cause = say`Its leader ${nodeNoun(leader)} is down${because({ fault: down })}.`;
-    return ladder.finish(
-      "offline",
-      `Why does ${name} have no running leader?`,
-      paragraph(cause, next),
-    );
-  }
+        ? tell`The controller replaces it once its session expires, which takes ${duration(past.world.options.brokerSessionTimeoutUs)} and needs a Raft leader`
+        : tell`The partition's Raft group must elect another one, and report it to the controller`,
+    ]);
   const missing = replicas.filter((node) => group === 0 && isr?.includes(node) === false);
   const isOffline = led !== undefined && leader === 0;
   if (isr !== undefined && !isOffline && group === 0 && isr.length < minIsr)
@@ -158,19 +158,19 @@ export function explainReplica(past: Past, partition: Partition, node: number): 
   const { name, group, isrChanges, leaderChanges } = partition;
   const [n, led] = [nodeNoun(node), leaderChanges.at(-1)];
   if (led?.change.to === node) return explainLeaderChange(past, partition, led);
-  if (group !== 0) {
-    const answer = say`${partitionNoun(partition)} is replicated by its own Raft group, which needs a majority instead of an ISR. ${n} is one of its replicas.`;
-    return plainAnswer("follower", `Why is ${nodeName(node)} a follower of ${name}?`, answer);
-  }
+  if (group !== 0)
+    return answer("follower", `Why is ${n.text} a follower of ${name}?`, [
+      tell`${n} is a member of the partition's Raft group, which needs a majority instead of an ISR`,
+    ]);
   const last = isrChanges.findLast(
     ({ change }) => change.from.includes(node) !== change.to.includes(node),
   );
   if (last === undefined && !past.keeps("control"))
     return forgotten(`Why does ${name} have this ISR?`);
-  if (last === undefined) {
-    const answer = say`${n} has never been in the ISR. A replica joins once it has caught up with the partition leader.`;
-    return plainAnswer("outOfIsr", `Why is ${nodeName(node)} not in the ISR of ${name}?`, answer);
-  }
+  if (last === undefined)
+    return answer("outOfIsr", `Why is ${n.text} not in the ISR of ${name}?`, [
+      tell`${n} is a new replica, and joins only once it has caught up with the partition leader`,
+    ]);
   return explainIsrChange(past, partition, last, [node]);
 }
 
@@ -182,38 +182,40 @@ export function explainIsrChange(
   nodes: readonly number[],
 ): Answer {
   const { applied, change } = last;
-  const [ladder, n] = [new Ladder(past), nodeList(nodes)];
+  const n = nodeList(nodes);
   const title = (verb: string): string =>
     `Why did ${plainText(n)} ${verb} the ISR of ${partition.name}?`;
-  if (nodes.some((node) => !change.to.includes(node))) {
-    const causes = nodes.map((node) => drawLeave(ladder, past, partition, last, node));
-    return ladder.finish(
-      "outOfIsr",
-      title("leave"),
-      paragraph(...causes, say`That left ${nodeList(change.to)}.`),
-    );
-  }
+  const committed = commitStep(
+    past,
+    applied.event.index,
+    say`The ISR became ${nodeSet(change.to)}.`,
+  );
+  const causes = nodes
+    .filter((node) => !change.to.includes(node))
+    .map((node) => leaveCause(past, partition, last, node));
+  if (causes[0]) return answer("outOfIsr", title("leave"), causes[0], causes, committed);
   const proposal = proposalFor(past, applied);
-  drawCommit(ladder, past, applied.event.index, say`The ISR became ${nodeSet(change.to)}.`);
   if (!isKind(proposal, "isrProposed")) {
-    const answer = say`${n} has been in sync since ${entryNoun(applied.event.index)}: ${commandText(applied.event.command)}. It stays in the ISR until it lags or its broker is fenced.`;
-    return ladder.finish(
+    const cause = tell`${atStart(entryNoun(applied.event.index))} put ${n} there, and a replica is removed only if it lags or is fenced`;
+    return answer(
       "inIsr",
       `Why is ${plainText(n)} in the ISR of ${partition.name}?`,
-      answer,
+      [cause],
+      committed,
     );
   }
   const leader = nodeNoun(proposal.node);
-  ladder.event(
-    proposal,
-    say`${leader} proposed the ISR ${nodeSet(change.to)}.`,
-    say`${n}'s fetch had reached the high watermark.`,
-  );
-  ladder.message(proposal.turn.message);
-  return ladder.finish(
+  return answer(
     "inIsr",
     title("join"),
-    say`${n}'s fetch at ${seconds(proposal.atUs)} showed that it had caught up, so the partition leader ${leader} added it to the ISR.`,
+    [tell`${n}'s fetch showed the partition leader ${leader} that it had caught up`],
+    step(
+      proposal,
+      say`${leader} proposed the ISR ${nodeSet(change.to)}.`,
+      say`${n}'s fetch had reached the high watermark.`,
+    ),
+    arrow(proposal.turn.message),
+    committed,
   );
 }
 
@@ -222,98 +224,84 @@ export function explainIsr(past: Past, partition: Partition): Answer {
   const { name, minIsr, replicas, isrChanges } = partition;
   const size = isrChanges.at(-1)?.change.to.length ?? replicas.length;
   if (size >= replicas.length) return explainPartition(past, partition);
-  const ladder = new Ladder(past);
-  const answer = drawIsr(ladder, past, partition);
   return size < minIsr
-    ? ladder.finish("belowMinIsr", `Why is ${name} below min ISR?`, answer)
-    : ladder.finish("outOfIsr", `Why is ${name} under-replicated?`, answer);
+    ? answer("belowMinIsr", `Why is ${name} below min ISR?`, shrunkIsr(past, partition))
+    : answer("outOfIsr", `Why is ${name} under-replicated?`, shrunkIsr(past, partition));
 }
 
-/** Draws and describes why replicas are missing from a partition's ISR. */
-export function drawIsr(ladder: Ladder, past: Past, partition: Partition): RichText {
+/** Why replicas are missing from a partition's ISR. */
+export function shrunkIsr(past: Past, partition: Partition): Reasons {
   const { replicas, minIsr, isrChanges } = partition;
   const isr: readonly number[] = isrChanges.at(-1)?.change.to ?? [];
-  if (isr.length === 0) return FORGOTTEN;
-  const causes = replicas
-    .filter((node) => !isr.includes(node))
-    .slice(0, 3)
-    .map((node) => drawAbsence(ladder, past, partition, node));
-  return paragraph(
-    ...causes,
-    say`That left ${nodeList(isr)} in sync, ${isr.length < minIsr ? "but" : "and"} min.insync.replicas is ${minIsr}.`,
-  );
+  if (isr.length === 0) return [FORGOTTEN];
+  return [
+    absence(
+      past,
+      partition,
+      replicas.filter((node) => !isr.includes(node)),
+    ),
+    tell`Only ${nodeList(isr)} remained in sync, ${isr.length < minIsr ? "but" : "and"} min.insync.replicas is ${minIsr}`,
+  ];
 }
 
-/** Adds a replica's earlier removal from the ISR as its fault and one step with its own question. */
-export function drawAbsence(
-  ladder: Ladder,
+/** Why replicas are out of the ISR. Each removal after `sinceId` is shown in full, and an earlier one as one step. */
+export function absence(
   past: Past,
   partition: Partition,
-  node: number,
-): RichText {
-  const left = partition.isrChanges.findLast(({ change }) => change.from.includes(node));
-  if (left === undefined) return say`${nodeNoun(node)} is not in sync.`;
-  const { applied, change } = left;
-  const { blame, reason } = leaveCause(new Ladder(past), past, partition, left, node);
-  const leavers = change.from.filter((one) => !change.to.includes(one));
-  ladder.blame(blame?.fault, say`${nodeNoun(node)} was in the ISR.`);
-  const question = { ref: `replica:${partition.name}:${nodeName(node)}`, atUs: applied.atUs };
-  ladder.event(applied, say`${nodeList(leavers)} left the ISR.`, reason, {
-    tone: "warn",
-    question,
+  nodes: readonly number[],
+  sinceId = Infinity,
+): Finding {
+  const removals = nodes.flatMap((node) => {
+    const left = partition.isrChanges.findLast(({ change }) => change.from.includes(node));
+    if (left === undefined) return [];
+    const { applied, change } = left;
+    const [cause, rule = cause] = leaveCause(past, partition, left, node);
+    const what = say`${nodeList(change.from.filter((one) => !change.to.includes(one)))} left the ISR.`;
+    const question = { ref: `replica:${partition.name}:${nodeName(node)}`, atUs: applied.atUs };
+    const marks =
+      applied.id > sinceId
+        ? [cause, rule, commitStep(past, applied.event.index, what)]
+        : step(applied, what, sentenceOf(rule), { tone: "warn", question });
+    return { node, fault: cause.fault, marks };
   });
-  return say`${nodeNoun(node)} left the ISR at ${seconds(applied.atUs)}${because(blame)}.`;
-}
-
-/** Draws and describes why a replica was removed from the ISR, up to the commit of that change. */
-export function drawLeave(
-  ladder: Ladder,
-  past: Past,
-  partition: Partition,
-  left: Change<"isrChanged">,
-  node: number,
-  committed: RichText = say`The ISR became ${nodeSet(left.change.to)}.`,
-): RichText {
-  const { text } = leaveCause(ladder, past, partition, left, node);
-  drawCommit(ladder, past, left.applied.event.index, committed);
-  return text;
-}
-
-interface Cause extends Fencing {
-  /** A short sentence for a step. */
-  readonly reason: RichText;
+  if (removals.length === 0)
+    return tell`${nodeList(nodes)} had not caught up since the reassignment`;
+  const cause = blamedAll(
+    removals.map(({ node }) => node),
+    (node) => removals.find((one) => one.node === node)?.fault,
+    (all) => tell`${all} left the ISR`,
+  );
+  return shown(cause, removals);
 }
 
 function leaveCause(
-  ladder: Ladder,
   now: Past,
   partition: Partition,
   left: Change<"isrChanged">,
   node: number,
-): Cause {
+): readonly [cause: Traced, rule?: Finding] {
   const n = nodeNoun(node);
   const { applied, change } = left;
   const { command, index } = applied.event;
   const proposal = proposalFor(now, applied);
-  if (!isKind(proposal, "isrProposed") || proposal.event.cause === "requested") {
-    const reason = isKind(proposal, "leaderProposed")
-      ? leaderReason(proposal.event)
-      : proposal !== null
-        ? say`An administrator removed ${n} from the ISR.`
-        : command.kind === "updateIsr"
-          ? FORGOTTEN
-          : say`${atStart(entryNoun(index))} removed ${n}: ${commandText(command)}.`;
-    return { text: reason, reason, blame: null };
-  }
+  if (isKind(proposal, "leaderProposed")) return [tell`${leaderReason(proposal.event)}`];
+  if (!isKind(proposal, "isrProposed"))
+    return [
+      command.kind === "updateIsr"
+        ? FORGOTTEN
+        : tell`${atStart(entryNoun(index))} removed ${n}: ${commandText(command)}`,
+    ];
+  if (proposal.event.cause === "requested")
+    return [tell`An administrator removed ${n} from the ISR`];
   const past = now.before(proposal);
   const proposer = nodeNoun(proposal.node);
   const what = say`${proposer} proposed the ISR ${nodeSet(change.to)} in ${entryNoun(index)}.`;
   const role = say`${n} was in the ISR of ${partitionNoun(partition)}.`;
   if (proposal.event.cause === "fenced") {
-    const { text, blame } = drawFence(ladder, past, fenceOf(past, proposal.node, node), node, role);
-    const reason = say`A fenced broker cannot stay in an ISR.`;
-    ladder.event(proposal, what, reason);
-    return { text: paragraph(text, reason), reason, blame };
+    const fence = fenceOf(past, proposal.node, node);
+    const why = say`A fenced broker cannot stay in an ISR.`;
+    const rule = { text: why, marks: step(proposal, what, why) };
+    return fence === null ? [rule] : [fenceCause(past, fence, node), rule];
   }
   const lagUs = past.world.options.replicaLagTimeMaxUs;
   const expected = fetches(node, proposal.node);
@@ -323,19 +311,23 @@ function leaveCause(
   );
   const silence = findSilence(past, expected, leads?.atUs ?? 0);
   const isSilent = past.atUs - silence.fromUs > lagUs / 2;
-  const slow = slowWrite(past, partition, node, past.atUs - lagUs);
-  const blame =
+  const fault =
     (isSilent ? silence.blame : blameSince(past, expected, past.atUs - lagUs)) ??
-    (slow && { fault: slow, message: null }) ??
+    slowWrite(past, partition, node, past.atUs - lagUs) ??
     skewedClock(past, proposal.node, proposal.node);
-  if (isSilent) drawSilence(ladder, past, expected, { ...silence, blame }, role);
-  else ladder.blame(blame, role);
   const limit = `replica.lag.time.max.ms=${Math.round(lagUs / 1_000)}`;
-  ladder.event(proposal, what, say`${n} exceeded ${limit}.`, { kind: "timeout" });
-  drawNewController(ladder, now.before(applied), blame?.fault.event.atUs ?? silence.fromUs, index);
-  const lag = isSilent ? say`No fetch arrived from ${n}` : say`${n} could not keep up`;
-  const text = say`${lag}${because(blame)}. After ${duration(lagUs)}, the partition leader ${proposer} removed it from the ISR.`;
-  return { text, reason: say`It exceeded ${limit}.`, blame };
+  const elected = now.winner(committedEntry(now, index)?.event.term ?? 0);
+  const isNew = elected !== null && elected.atUs > (fault?.event.atUs ?? silence.fromUs);
+  const lag = shown(
+    isSilent ? tell`No fetch from ${n} reached ${proposer}` : tell`${n} could not keep up`,
+    isSilent && silenceMarks(past, expected, silence),
+    step(proposal, what, say`${n} exceeded ${limit}.`, { kind: "timeout" }),
+    electionStep(isNew && elected, say`No ISR can change without a Raft leader.`),
+  );
+  return [
+    { ...blamed(lag, fault, role), fault },
+    tell`The partition leader removes a replica that lags for ${duration(lagUs)}`,
+  ];
 }
 
 /** A slow disk is to blame only if the follower has waited for it for most of the period. */
@@ -387,13 +379,6 @@ function forwardedProposal(past: Past, { event }: EventOf<"entryProposed">): Del
   );
 }
 
-/** Adds the election of the leader that appended an entry, if it happened after `sinceUs`. */
-function drawNewController(ladder: Ladder, past: Past, sinceUs: number, index: number): void {
-  const elected = past.winner(committedEntry(past, index)?.event.term ?? 0);
-  if (elected === null || elected.atUs <= sinceUs) return;
-  ladder.election(elected, say`No ISR can change without a Raft leader.`);
-}
-
 /** Explains why a partition got this leader, or none. */
 export function explainLeaderChange(
   past: Past,
@@ -401,68 +386,72 @@ export function explainLeaderChange(
   led: Change<"partitionLeaderChanged">,
 ): Answer {
   const { to } = led.change;
-  const ladder = new Ladder(past);
-  const answer = drawLeaderChange(ladder, past, partition, led);
+  const reasons = leaderChange(past, partition, led);
   const isCurrent = led.applied === partition.leaderChanges.at(-1)?.applied;
   if (to === 0)
-    return ladder.finish(
+    return answer(
       "offline",
       `Why ${isCurrent ? "does" : "did"} ${partition.name} have no leader?`,
-      answer,
+      reasons,
     );
   const title = `Why ${isCurrent ? "is" : "did"} ${nodeName(to)} ${isCurrent ? "" : "become "}the leader of ${partition.name}?`;
-  return ladder.finish("partitionLeader", title, answer);
+  return answer("partitionLeader", title, reasons);
 }
 
-/** Draws and describes the cause of a change of a partition's leader. */
-export function drawLeaderChange(
-  ladder: Ladder,
+/** The cause of a change of a partition's leader, up to its commit. */
+export function leaderChange(
   now: Past,
   partition: Partition,
   led: Change<"partitionLeaderChanged">,
-): RichText {
-  const {
-    applied,
-    change: { from, to, leaderEpoch },
-  } = led;
-  const { index, command } = applied.event;
-  const [n, past] = [nodeNoun(to), now.before(applied)];
+): Reasons {
+  const { to, leaderEpoch } = led.change;
+  const { index, command } = led.applied.event;
   const outcome =
     to === 0
       ? say`${partitionNoun(partition)} has no leader.`
-      : say`${n} leads ${partitionNoun(partition)} in epoch ${leaderEpoch}.`;
-  drawCommit(ladder, now, index, outcome);
-  if (command.kind === "reportPartitionLeader")
-    return drawGroupElection(ladder, past, partition, led);
-  if (command.kind === "assignPartition") {
-    return say`The controller assigned the new partition to ${nodeList(command.replicas)} in ${entryNoun(index)}, and the first available replica became its leader.`;
-  }
+      : say`${nodeNoun(to)} leads ${partitionNoun(partition)} in epoch ${leaderEpoch}.`;
+  const [first, second] =
+    command.kind === "reportPartitionLeader"
+      ? groupElection(now.before(led.applied), partition, led)
+      : appointment(now, led);
+  return [shown(first, second, commitStep(now, index, outcome)), second];
+}
+
+function appointment(now: Past, { applied, change }: Change<"partitionLeaderChanged">): Reasons {
+  const [{ from, to }, { index, command }] = [change, applied.event];
+  if (command.kind === "assignPartition")
+    return [
+      tell`The controller assigned the new partition to ${nodeList(command.replicas)}, and the first available replica became its leader`,
+    ];
   const proposal = proposalFor(now, applied);
   if (!isKind(proposal, "leaderProposed"))
-    return command.kind === "setPartitionLeader"
-      ? FORGOTTEN
-      : say`${nodeNoun(from)} stopped being a replica in ${entryNoun(index)}: ${commandText(command)}.`;
+    return [
+      command.kind === "setPartitionLeader"
+        ? FORGOTTEN
+        : tell`${nodeNoun(from)} stopped being a replica in ${entryNoun(index)}: ${commandText(command)}`,
+    ];
   const { cause, unclean } = proposal.event;
-  const reason = leaderReason(proposal.event);
+  const [n, past, text] = [nodeNoun(to), now.before(proposal), leaderReason(proposal.event)];
   const what = say`${nodeNoun(proposal.node)} proposed ${to === 0 ? "to take the partition offline" : say`${n} as the partition leader`}.`;
-  ladder.event(proposal, what, reason, { tone: unclean || to === 0 ? "warn" : "plain" });
-  const role = say`${nodeNoun(from)} was the leader of ${partitionNoun(partition)}.`;
+  const reason = {
+    text,
+    marks: step(proposal, what, text, { tone: unclean || to === 0 ? "warn" : "plain" }),
+  };
   if (cause === "restarted")
-    return say`${n} went down${ladder.blame(past.faults.onNode(to, ["down"], 0, proposal.atUs), role)}. ${reason}`;
-  const fence = cause === "leaderLost" ? fenceOf(past.before(proposal), proposal.node, from) : null;
-  return paragraph(drawFence(ladder, past, fence, from, role).text, reason);
+    return [reason, blamed(tell`${n} had been down`, past.faults.crashAt(proposal))];
+  const fence = cause === "leaderLost" && fenceOf(past, proposal.node, from);
+  return fence ? [fenceCause(past, fence, from), reason] : [reason];
 }
 
 /** Only a followed Raft group emits events, so a partition's election is read from its messages. */
-function drawGroupElection(
-  ladder: Ladder,
+function groupElection(
   past: Past,
   { group }: Partition,
   { change }: Change<"partitionLeaderChanged">,
-): RichText {
+): Reasons {
   const { from, to, leaderEpoch: term } = change;
   const n = nodeNoun(to);
-  const won = say`${n} won ${termNoun(term)} in the partition's own Raft group, and reported that to the controller.`;
+  const won = tell`${n} won ${termNoun(term)} in the partition's own Raft group`;
   const isVote = (one: Delivery): boolean => {
     const vote = raftMessage(one, group, "MsgVoteResp");
     return vote?.term === term && !vote.reject;
@@ -470,21 +459,20 @@ function drawGroupElection(
   const [vote] = past.nodes
     .flatMap((voter) => past.handled(voter, to, isVote))
     .sort((a, b) => a.handledIn.id - b.handledIn.id);
-  if (vote === undefined) return won;
+  if (vote === undefined) return [won];
   const voter = vote.flight.from.id;
   const [request] = past.handled(
     to,
     voter,
     (one) => raftMessage(one, group, "MsgVote")?.term === term,
   );
-  ladder.message(request);
-  ladder.arrival(
-    vote,
-    say`${nodeNoun(voter)} voted for ${n}.`,
-    say`The partition's Raft group holds its own elections.`,
+  const why = say`The partition's Raft group holds its own elections.`;
+  const voted = shown(
+    won,
+    arrow(request),
+    arrival(vote, say`${nodeNoun(voter)} voted for ${n}.`, why),
   );
-  if (from === 0 || from === to || request === undefined) return won;
-  const campaign = past.at(request.flight.sentAtUs);
+  if (from === 0 || from === to || request === undefined) return [voted];
   const expected: Expectation = {
     from,
     to,
@@ -492,8 +480,6 @@ function drawGroupElection(
     matches: isRaft(group, "MsgHeartbeat", "MsgApp"),
     stalls: ["down", "paused"],
   };
-  const { blame } = findSilence(campaign, expected, 0);
-  if (blame === null) return won;
-  ladder.blame(blame, say`${nodeNoun(from)} was the partition leader.`);
-  return paragraph(say`No heartbeat arrived from ${nodeNoun(from)}${because(blame)}.`, won);
+  const { blame } = findSilence(past.through(request.sentIn), expected, 0);
+  return [voted, blame && blamed(tell`No heartbeat had arrived from ${nodeNoun(from)}`, blame)];
 }

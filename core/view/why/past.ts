@@ -12,7 +12,8 @@ import type {
 } from "../../sim/index.ts";
 import { groupOfEvent } from "../cluster/followedGroup.ts";
 import type { WorldSource } from "../source.ts";
-import { type Blame, type Fault, Faults, type NodeFaultKind } from "./faults.ts";
+import { type Fault, Faults, type NodeFaultKind } from "./faults.ts";
+import { Voters } from "./voters.ts";
 
 type EventKind = CausedEvent["event"]["kind"];
 
@@ -40,7 +41,8 @@ const ENDS_PROCESS = ["powerLost", "processKilled", "stopped", "outOfService"] a
 export class RunIndex {
   readonly log: CauseLog;
   readonly world: WorldSource;
-  readonly lessonActions: ReadonlySet<Action>;
+  /** The actors of the actions that the user did not take. */
+  readonly actors: ReadonlyMap<Action, string>;
   readonly byKind = new Map<EventKind, CausedEvent[]>();
   /** Keyed by the names of the sender and the receiver. */
   readonly byLink = new Map<string, Map<string, Delivery[]>>();
@@ -50,9 +52,9 @@ export class RunIndex {
   /** The Raft group whose events are listed; 0 for the metadata log. */
   readonly group: number;
 
-  constructor(log: CauseLog, world: WorldSource, lessonActions: readonly Action[], group = 0) {
+  constructor(log: CauseLog, world: WorldSource, actors: RunIndex["actors"], group: number) {
     this.group = group;
-    this.lessonActions = new Set(lessonActions);
+    this.actors = actors;
     this.log = log;
     this.world = world;
     for (const one of log.events) {
@@ -68,18 +70,20 @@ export class RunIndex {
   }
 }
 
-/** A run's recorded history up to a point in time. Everything later is hidden. */
+/** A run's recorded history up to a question, or to an earlier turn or event, since many of those can share one time. */
 export class Past {
   readonly world: WorldSource;
   readonly atUs: number;
   readonly #index: RunIndex;
+  readonly #lastTurnId: number;
   readonly #lastEventId: number;
   #faults: Faults | null = null;
 
-  constructor(index: RunIndex, atUs: number, lastEventId = Infinity) {
+  constructor(index: RunIndex, atUs: number, lastTurnId = Infinity, lastEventId = Infinity) {
     this.#index = index;
     this.world = index.world;
     this.atUs = atUs;
+    this.#lastTurnId = lastTurnId;
     this.#lastEventId = lastEventId;
   }
 
@@ -88,20 +92,31 @@ export class Past {
     return this.#index.group;
   }
 
-  /** The history up to an earlier time. */
-  at(atUs: number): Past {
-    return new Past(this.#index, atUs);
+  /** The same history, with the elections and entries of another group. */
+  inGroup(group: number): Past {
+    if (group === this.group) return this;
+    const index = new RunIndex(this.#index.log, this.world, this.#index.actors, group);
+    return new Past(index, this.atUs, this.#lastTurnId, this.#lastEventId);
+  }
+
+  /** The history up to the end of a turn. */
+  through({ id, atUs }: Turn): Past {
+    return new Past(this.#index, atUs, id);
   }
 
   /** The history just before an event. */
-  before({ id, atUs }: CausedEvent): Past {
-    return new Past(this.#index, atUs, id - 1);
+  before({ id, atUs, turn }: CausedEvent): Past {
+    return new Past(this.#index, atUs, turn.id, id - 1);
+  }
+
+  includes({ id, atUs }: Turn): boolean {
+    return atUs <= this.atUs && id <= this.#lastTurnId;
   }
 
   /** The events of these kinds, oldest first. */
   events(...kinds: readonly EventKind[]): readonly CausedEvent[] {
     const isPast = (one: CausedEvent): boolean =>
-      one.atUs <= this.atUs && one.id <= this.#lastEventId;
+      this.includes(one.turn) && one.id <= this.#lastEventId;
     const [first = [], ...others] = kinds.map((kind) =>
       upTo(this.#index.byKind.get(kind) ?? [], isPast),
     );
@@ -111,12 +126,12 @@ export class Past {
   }
 
   event(id: number): CausedEvent | null {
-    return this.#index.log.events.find((one) => one.id === id && one.atUs <= this.atUs) ?? null;
+    return this.#index.log.events.find((one) => one.id === id && this.includes(one.turn)) ?? null;
   }
 
   /** The messages that carry entries of the group. */
   get messagesWithEntries(): readonly Delivery[] {
-    return upTo(this.#index.withEntries, ({ flight }) => flight.sentAtUs <= this.atUs);
+    return upTo(this.#index.withEntries, ({ sentIn }) => this.includes(sentIn));
   }
 
   get faults(): Faults {
@@ -135,7 +150,7 @@ export class Past {
   actorOf({ event }: CausedEvent): string {
     if (event.kind !== "actionTaken") return "";
     if (event.fault !== undefined) return `request fault ${event.fault}`;
-    return this.#index.lessonActions.has(event.action) ? "the lesson" : "you";
+    return this.#index.actors.get(event.action) ?? "you";
   }
 
   /** Whether nothing of this kind has been dropped since `fromUs`. */
@@ -169,11 +184,8 @@ export class Past {
   }
 
   message(id: number): Delivery | null {
-    return (
-      this.#index.log.messages.find(
-        ({ flight }) => flight.id === id && flight.sentAtUs <= this.atUs,
-      ) ?? null
-    );
+    const found = this.#index.log.messages.find(({ flight }) => flight.id === id);
+    return found !== undefined && this.includes(found.sentIn) ? found : null;
   }
 
   /** The delivery of a message that Raft has queued; null until the message is sent. */
@@ -204,14 +216,24 @@ export class Past {
     return all.sort((one, other) => one.handledIn.id - other.handledIn.id).at(-1) ?? null;
   }
 
-  isLost({ flight }: Delivery): boolean {
-    return (flight.lostAtUs ?? Infinity) <= this.atUs;
+  isLost({ flight, lostIn }: Delivery): boolean {
+    const { turnId = 0, eventId = 0 } = lostIn ?? {};
+    const isLater = turnId > this.#lastTurnId || eventId > this.#lastEventId;
+    return !isLater && (flight.lostAtUs ?? Infinity) <= this.atUs;
   }
 
   /** The fault that has lost or delayed a message, or null. */
-  blameFor(message: Delivery | null | undefined): Blame | null {
-    const fault = message && this.faults.of(message, this.atUs);
-    return fault ? { fault, message } : null;
+  blameFor(blocked: Delivery | null | undefined): Fault | null {
+    if (blocked == null) return null;
+    const fault = this.isLost(blocked)
+      ? this.faults.ofLoss(blocked)
+      : this.faults.ofDelay(blocked, this.isHandled(blocked) ? blocked.handledIn.atUs : this.atUs);
+    return fault && { ...fault, blocked };
+  }
+
+  /** A node's first crash in or after a turn. */
+  crashSince(node: number, { id }: Turn): Fault | null {
+    return this.faults.startedOn(node, "down", ({ turn }) => turn.id >= id);
   }
 
   /** The first fault of these kinds that affects a node now. */
@@ -221,17 +243,17 @@ export class Past {
 
   /** The fault that now keeps `node` from exchanging messages with `peer`. */
   obstacle(node: number, peer: number): Fault | null {
-    return this.faultOn(peer, "down", "paused") ?? this.faults.cutBetween(node, peer, this.atUs);
+    return this.faultOn(peer, "down", "paused") ?? this.faults.cutBetween(node, peer);
   }
 
   isHandled(message: Delivery): message is Handled {
-    return message.handledIn !== null && message.handledIn.atUs <= this.atUs;
+    return message.handledIn !== null && this.includes(message.handledIn);
   }
 
   /** The messages between two nodes or clients, by name. */
   between(from: string, to: string, matches: (one: Delivery) => boolean): Delivery[] {
     const all = this.#index.byLink.get(from)?.get(to) ?? [];
-    return all.filter((one) => one.flight.sentAtUs <= this.atUs && matches(one));
+    return all.filter((one) => this.includes(one.sentIn) && matches(one));
   }
 
   /** The handled messages between two nodes, in the order in which they were handled. */
@@ -248,13 +270,11 @@ export class Past {
   }
 
   /** The voters of the group, as far as `node` knows. */
-  voters(node: number): readonly number[] {
-    const change = this.last("membershipChanged", (one) => one.node === node);
-    return (
-      change?.event.voters ??
-      this.last("groupOpened")?.event.replicas ??
-      this.nodes.slice(0, this.world.options.nodeCount)
-    );
+  voters(node: number): Voters {
+    const change = this.lastOn(node, "membershipChanged")?.event;
+    if (change !== undefined) return new Voters(change.voters, change.votersOutgoing);
+    const founders = this.first("groupOpened", () => true)?.event.replicas;
+    return new Voters(founders ?? this.nodes.slice(0, this.world.options.nodeCount));
   }
 
   /** The latest leadership among those that match. */
@@ -297,6 +317,11 @@ export class Past {
     return raised !== null && raised.id > (start?.id ?? 0)
       ? raised.event.to
       : (start?.event.term ?? 0);
+  }
+
+  /** Whether the run is Raft as in the paper, which is explained without Kafka's words. */
+  get isPlain(): boolean {
+    return this.world.options.emptyRaftLogs === true;
   }
 
   get isStandalone(): boolean {

@@ -1,82 +1,111 @@
 import { entryFacts } from "../narration/commandText.ts";
 import { readReason } from "../narration/events/raftEventView.ts";
-import { nodeNoun, type RichText, say, seconds } from "../narration/richText.ts";
-import { type Answer, Ladder, paragraph } from "./answer.ts";
-import { drawQuorum } from "./cluster.ts";
-import { commitOf, committedEntry, gapCause, type Proposal } from "./entry.ts";
+import { entryNoun, nodeName, nodeNoun, say } from "../narration/richText.ts";
+import {
+  type Answer,
+  answer,
+  blamed,
+  type Finding,
+  sentenceOf,
+  shown,
+  stated,
+  tell,
+} from "./answer.ts";
+import { isCampaign } from "./ballot.ts";
+import { campaignCause } from "./campaign.ts";
+import { quorumOf, reachesMajority } from "./cluster.ts";
+import { electionStep, type Maybe, step } from "./diagram.ts";
+import { unawareness } from "./election.ts";
+import { carries, commitOf, committedEntry, entryName, type Proposal } from "./entry.ts";
 import type { EventOf, Past } from "./past.ts";
 
-/** Explains the result of a read of the metadata, or why it has none. */
+/** Explains the result of a read, or why it has none. */
 export function explainRead(now: Past, one: EventOf<"readProgressed">): Answer {
-  const { node } = one;
-  const { read } = one.event;
-  const [ladder, past, n] = [new Ladder(now), now.before(one), nodeNoun(node)];
-  const { state, topics = [], appliedIndex = 0 } = read;
+  const [{ node }, { read }] = [one, one.event];
+  const [past, n] = [now.before(one), nodeNoun(node)];
+  const { state, topics = [], record, index, leaseLeftUs, appliedIndex = 0 } = read;
+  const reason = tell`${readReason(read)}`;
   if (state !== "served") {
+    const rule =
+      state === "applying"
+        ? tell`${n} must first apply ${entryNoun(index ?? 0)}, the leader's commit index at the time of the read`
+        : tell`The leader may have been replaced, so a majority must confirm that it still leads`;
     const hasFailed = state === "failed";
-    const rule = say`A leader must hear from a majority before it confirms a read.`;
-    ladder.event(
-      one,
-      say`The read on ${n} ${hasFailed ? "failed" : "began to wait"}.`,
-      hasFailed ? readReason(read) : rule,
-      { tone: "warn" },
-    );
-    const title = hasFailed
-      ? `Why did the read on ${n.text} fail?`
-      : `Why did the read on ${n.text} have to wait?`;
-    return ladder.finish(
+    const [cause, obstacle] = [
+      hasFailed ? reason : rule,
+      state !== "applying" && readObstacle(past, node),
+    ];
+    return answer(
       "read",
-      title,
-      paragraph(
-        rule,
-        hasFailed && readReason(read),
-        say`At ${seconds(one.atUs)}: ${drawQuorum(ladder, past, node)}`,
-      ),
+      `Why did the read on ${n.text} ${hasFailed ? "fail" : "have to wait"}?`,
+      read.failure === "timedOut" && obstacle ? [obstacle, rule] : [cause, obstacle],
+      step(one, say`The read on ${n} ${hasFailed ? "failed" : "had to wait"}.`, sentenceOf(cause), {
+        tone: "warn",
+      }),
     );
   }
-  const value = topics.length === 0 ? "no topics" : topics.join(", ");
-  ladder.event(one, say`${n} returned ${value}.`, say`It reads the state that it has applied.`, {
-    kind: "response",
-  });
-  const clock = read.leaseLeftUs === undefined ? null : past.faultOn(node, "slowClock");
-  const mode =
-    read.index !== undefined && read.leaseLeftUs === undefined
-      ? say`ReadIndex waits for every write that was committed before the read.`
-      : readReason(read);
-  const write = past.last("entryProposed", ({ event }) => event.command?.kind === "createTopic");
-  return ladder.finish(
+  const value =
+    record === undefined
+      ? topics.join(", ") || "no topics"
+      : record
+        ? `record ${record.key || record.value}`
+        : "no record";
+  const clock = leaseLeftUs !== undefined && past.faultOn(node, "slowClock");
+  const mode = clock
+    ? blamed(tell`${n} trusted its lease by a slow clock`, clock)
+    : index === undefined
+      ? tell`A local read returns what ${n} has applied, and asks no other node`
+      : reason;
+  return answer(
     "read",
     `Why did the read on ${n.text} return ${value}?`,
-    paragraph(
-      mode,
-      clock && ladder.blamed(say`That clock was slow`, clock),
-      write === null
-        ? past.keeps("control") && say`No request to create a topic had reached a leader's log yet.`
-        : drawWrite(ladder, past, write, node, appliedIndex),
-    ),
+    [mode, latestWrite(past, node, appliedIndex)],
+    step(one, say`${n} returned ${value}.`, say`It reads the state that it has applied.`, {
+      kind: "response",
+    }),
   );
 }
 
-/** Draws and describes how far the creation of a topic had come when a node served a read. */
-function drawWrite(
-  ladder: Ladder,
-  past: Past,
-  write: Proposal,
-  node: number,
-  appliedIndex: number,
-): RichText {
-  const { index, command } = write.event;
-  const name = `“${entryFacts({ type: "EntryNormal" }, command).label}”`;
-  const commit = commitOf(past, index);
-  ladder.event(
-    write,
-    say`${nodeNoun(write.node)} appended ${name}.`,
-    say`A write takes effect when it is committed.`,
+/** What keeps a read on a node from being confirmed, apart from messages that are under way. */
+function readObstacle(past: Past, node: number): Maybe<Finding> {
+  const [own, newest] = [past.role(node), past.leadership()?.elected];
+  const isLeader = own?.event.to === "leader";
+  const stale = isLeader && unawareness(past, own);
+  if (stale) return shown(stale, electionStep(newest, say`A majority has left the old term.`));
+  if (!reachesMajority(past, node)) return quorumOf(past, node)[0];
+  if (own && isCampaign(own)) return campaignCause(past, own)[0];
+  const isNew = isLeader && (past.lastOn(node, "committed")?.id ?? 0) < own.id;
+  return isNew && tell`${nodeNoun(node)} must also commit an entry of its own term first`;
+}
+
+/** The last committed write that a read missed or, if it missed none, how far the newest write had come. */
+function latestWrite(past: Past, node: number, appliedIndex: number): Maybe<Finding> {
+  const writes = past.all("entryProposed", ({ event }) =>
+    past.group === 0
+      ? event.command?.kind === "createTopic"
+      : event.entryType === "EntryNormal" && Boolean(event.data?.length),
   );
-  if (commit === null || committedEntry(past, index) !== write)
-    return say`The write ${name} had not been committed.`;
-  const committed = say`${nodeNoun(commit.node)} committed ${name}`;
-  ladder.event(commit, say`${committed}.`, say`A majority had it.`);
-  const n = nodeNoun(node);
-  return say`${committed} at ${seconds(commit.atUs)}, ${appliedIndex >= index ? say`and ${n} had applied it.` : say`but ${ladder.blamed(say`${n} had not applied it`, gapCause(past, write, node))}`}`;
+  const isCommitted = (one: Proposal): boolean => committedEntry(past, one.event.index) === one;
+  const missed = writes.findLast((one) => one.event.index > appliedIndex && isCommitted(one));
+  const write = missed ?? writes.at(-1);
+  if (write === undefined)
+    return past.keeps("control") && tell`No write had reached a leader's log yet`;
+  const { index, command } = write.event;
+  const name =
+    command === null ? entryName(write) : `“${entryFacts({ type: "EntryNormal" }, command).label}”`;
+  const why = say`A write takes effect when it is committed.`;
+  const appended = stated(write, tell`${nodeNoun(write.node)} appended ${name}`, why);
+  const commit = isCommitted(write) && commitOf(past, index);
+  if (!commit) return tell`${appended}, but that write had not been committed`;
+  const committed = stated(
+    commit,
+    shown(tell`${nodeNoun(commit.node)} committed ${name}`, appended),
+    say`A majority had it.`,
+  );
+  if (!missed) return shown(tell`The newest committed write was ${name}`, committed);
+  const append = past
+    .between(nodeName(commit.node), nodeName(node), carries(past.group, index))
+    .at(-1);
+  const fault = past.obstacle(node, commit.node) ?? past.blameFor(append);
+  return tell`${committed}, but ${blamed(tell`${nodeNoun(node)} had not applied it`, fault)}`;
 }

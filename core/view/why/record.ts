@@ -1,32 +1,48 @@
 import type { CausedEvent, Delivery, RequestRecord } from "../../sim/index.ts";
 import { errorName } from "../../wire/index.ts";
 import { clientName, partitionName } from "../cluster/eventContext.ts";
-import { majorityOf } from "../../metadata/majority.ts";
-import type { RichText } from "../model/text.ts";
+import { errorReason } from "../narration/errorReason.ts";
 import {
   nodeList,
   nodeNoun,
   nodeSet,
   partitionNoun,
   plainText,
+  type RichText,
   say,
   type TopicPartition,
 } from "../narration/richText.ts";
-import { type Answer, because, Ladder, paragraph } from "./answer.ts";
-import { DESCRIBED_MAX, drawAcks, missingAcks, type Replication } from "./entry.ts";
-import { carriesOffset, fetchOffset, fetches, isAbout } from "./fetch.ts";
-import { drawLoss, findLoss } from "./loss.ts";
-import { drawQueue, type Exchange, type Handling } from "./exchange.ts";
 import {
-  drawAbsence,
-  drawIsr,
-  drawLeaderChange,
-  drawLeave,
-  findPartition,
-  type Partition,
-} from "./partition.ts";
+  type Answer,
+  answer,
+  blamed,
+  type Finding,
+  quoted,
+  type Reasons,
+  shown,
+  stated,
+  tell,
+} from "./answer.ts";
+import { arrival, arrow, type Marks, step } from "./diagram.ts";
+import { lieStep } from "./disk.ts";
+import { explainStepDown } from "./election.ts";
+import {
+  commitCause,
+  commitOf,
+  committedEntry,
+  type Confirmed,
+  majorityFor,
+  missingAcks,
+  proposalOf,
+  uncommittedCause,
+} from "./entry.ts";
+import { atTimeout, type Exchange, type Handling, queueHead } from "./exchange.ts";
+import { carriesOffset, fetches, fetchOffset, isAbout } from "./fetch.ts";
+import { findLoss, lossCause } from "./loss.ts";
+import { absence, findPartition, leaderChange, type Partition, shrunkIsr } from "./partition.ts";
 import { type Appended, type EventOf, isKind, type Past } from "./past.ts";
-import { type Confirmation, missingConfirmation } from "./silence.ts";
+import { type Confirmation, missingConfirmations } from "./silence.ts";
+import { Voters } from "./voters.ts";
 
 type ProduceFacts = Extract<RequestRecord["facts"], { kind: "produce" }>;
 
@@ -37,20 +53,16 @@ export class ProducedRecord implements Handling {
   /** The record's key, if that is short enough to name it; otherwise "". */
   readonly label: string;
   readonly name: string;
-  readonly #ladder: Ladder;
   readonly #now: Past;
   readonly #exchange: Exchange;
   readonly #facts: ProduceFacts;
   readonly #node: number;
-  /** The replicas outside the ISR when the record was acknowledged. */
-  #without: readonly number[] = [];
 
-  constructor(ladder: Ladder, now: Past, exchange: Exchange, facts: ProduceFacts) {
+  constructor(now: Past, exchange: Exchange, facts: ProduceFacts) {
     const key = facts.recordCount === 1 ? (facts.key ?? "") : "";
     this.label = key.length <= NAME_LENGTH_MAX ? key.trim() : "";
     const unnamed = facts.recordCount === 1 ? "the record" : "the batch";
     this.name = this.label === "" ? unnamed : `record ${this.label}`;
-    this.#ladder = ladder;
     this.#now = now;
     this.#exchange = exchange;
     this.#facts = facts;
@@ -78,143 +90,127 @@ export class ProducedRecord implements Handling {
     return say`It is for ${partitionNoun(this.#facts)}, with acks=${acks === -1 ? "all" : acks}.`;
   }
 
-  waiting(past: Past): RichText {
-    const [ladder, n] = [this.#ladder, nodeNoun(this.#node)];
-    const decided = this.#own("produceDecided");
-    if (decided === null || decided.atUs > past.atUs) {
-      return paragraph(
-        say`${n} has received ${this.name}, but has not begun to append it.`,
-        drawQueue(ladder, past, this.#exchange.request),
-      );
-    }
-    const proposal = this.#proposal();
-    const partition = this.#partition(past);
-    if (proposal !== null && partition !== null) {
-      return paragraph(
-        this.#drawProposal(proposal),
-        missingAcks(ladder, past, this.#replication(proposal, partition), proposal),
-      );
-    }
-    const { errorCode } = decided.event;
-    if (errorCode !== 0)
-      return say`${n} has rejected ${this.name} with ${errorName(errorCode)}, but responds to a connection's requests in order.`;
-    const appended = this.#drawAppend(past);
-    if (appended === null || partition === null)
-      return this.#drawForward() ?? say`${n} has received ${this.name} and has not responded yet.`;
-    if (this.#durable(past, appended) === null) {
-      return ladder.blamed(
-        say`${n} has appended ${this.name}, but has not finished syncing it to its disk`,
-        past.faultOn(this.#node, "fullDisk", "slowDisk"),
-      );
-    }
-    if (this.#facts.acks === 1 || this.#watermark(past, appended) !== null) {
-      return say`${n} is ready to acknowledge ${this.name}, but responds to a connection's requests in order.`;
-    }
-    return this.#heldBack(past, appended, partition);
+  /** The name of the number by which a leader recognizes a retry. */
+  get serial(): string {
+    return this.#now.isPlain ? "serial number" : "sequence number";
   }
 
-  /** Describes why the high watermark has not passed the record. */
-  #heldBack(past: Past, appended: Appended, partition: Partition): RichText {
-    const [ladder, n, isr] = [this.#ladder, nodeNoun(this.#node), this.#isr(past)];
+  waiting(past: Past): Reasons {
+    const [n, decided] = [nodeNoun(this.#node), this.#own("produceDecided")];
+    const received = tell`${n} has received ${this.name} and has not responded yet`;
+    const inOrder = (verb: string): Finding =>
+      tell`${n} is ready to ${verb} ${this.name}, but responds to a connection's requests in order`;
+    if (decided === null || !past.includes(decided.turn))
+      return [queueHead(past, this.#exchange.request) ?? received];
+    const [proposal, partition, appended] = [this.#proposal(), this.#partition(past), this.stored];
+    if (proposal !== null && partition !== null)
+      return this.#consensus(past, proposal, partition, false);
+    if (decided.event.errorCode !== 0) return [inOrder("reject")];
+    if (appended === null || partition === null) return [this.#forwarded() ?? received];
+    if (this.#durable(past, appended) === null) {
+      const fault = past.faultOn(this.#node, "fullDisk", "slowDisk");
+      return [blamed(tell`${n} has not finished syncing ${this.name} to its disk`, fault)];
+    }
+    const isReady = this.#facts.acks === 1 || this.#watermark(past, appended) !== null;
+    return isReady ? [inOrder("acknowledge")] : this.#heldBack(past, appended, partition);
+  }
+
+  /** Why the high watermark has not passed the record. */
+  #heldBack(past: Past, appended: Appended, partition: Partition): Reasons {
+    const [n, isr] = [nodeNoun(this.#node), this.#isr(past)];
     const successor = partition.leaderChanges.at(-1);
     if (
       successor !== undefined &&
       successor.change.to !== this.#node &&
       this.#epoch(past, this.#node) < successor.change.leaderEpoch
     ) {
-      const stale = say`${n} does not know yet that it is no longer the partition leader, so it waits for fetches that will not come.`;
-      return paragraph(stale, drawLeaderChange(ladder, past, partition, successor));
+      const stale = tell`${n} does not know yet that it has been replaced, so it waits for fetches that will not come`;
+      return [stale, leaderChange(past, partition, successor)[0]];
     }
-    if (isr.length < partition.minIsr) {
-      const rule = say`The high watermark cannot pass ${this.name} while too few replicas are in sync.`;
-      return paragraph(rule, drawIsr(ladder, past, partition));
-    }
-    const confirmed = this.#drawConfirmations(past, appended, isr);
-    const missing = isr.filter((node) => node !== this.#node && !confirmed.includes(node));
-    if (missing.length === 0) {
-      return say`The whole ISR has ${this.name}, but the high watermark also waits for a replica that is rejoining the ISR.`;
-    }
-    const states = missing.slice(0, DESCRIBED_MAX).map((node) => {
-      const isUp = past.faults.onNode(node, ["down", "paused"], past.atUs) === null;
-      const isBehind = this.#epoch(past, node) < this.#epoch(past, this.#node);
-      return isUp && isBehind && past.keeps("control")
-        ? say`${nodeNoun(node)} has not learned yet that ${n} leads the partition in this epoch.`
-        : missingConfirmation(ladder, past, this.#confirmation(node, appended), appended.atUs);
-    });
-    return paragraph(
-      say`${this.#facts.acks === -1 ? "acks=all" : "The high watermark"} waits for the whole ISR: ${nodeList(isr)}.`,
-      ...states,
-    );
+    if (isr.length < partition.minIsr) return shrunkIsr(past, partition);
+    const confirmed = this.#confirmed(past, appended, isr);
+    const missing = isr.filter((node) => node !== this.#node && !confirmed.nodes.includes(node));
+    if (missing.length === 0)
+      return [
+        shown(
+          tell`The high watermark also waits for a replica that is rejoining the ISR`,
+          confirmed,
+        ),
+      ];
+    const isUnaware = (node: number): boolean =>
+      past.obstacle(this.#node, node) === null &&
+      this.#epoch(past, node) < this.#epoch(past, this.#node);
+    const awaited = missing.map((node) => this.#confirmation(node, appended));
+    const cause =
+      missing.every(isUnaware) && past.keeps("control")
+        ? tell`${nodeList(missing)} must first learn that ${n} leads the partition in this epoch`
+        : missingConfirmations(
+            past,
+            awaited,
+            say`${this.name}`,
+            appended.turn,
+            ({ length }) => length === missing.length,
+          );
+    return [
+      shown(cause, confirmed),
+      tell`${this.#waiter} waits for the whole ISR: ${nodeList(isr)}`,
+    ];
   }
 
-  responded(past: Past, error: string | null): RichText {
+  get #waiter(): string {
+    return this.#facts.acks === -1 ? "acks=all" : "The high watermark";
+  }
+
+  responded(past: Past, error: string | null): Reasons | null {
     if (error !== null) return this.#rejected(past, error);
-    const lies = this.#isr(past).filter(
-      (node) => (this.#facts.acks === -1 || node === this.#node) && past.faultOn(node, "lyingDisk"),
+    const [n, { acks }] = [nodeNoun(this.#node), this.#facts];
+    const liars = this.#isr(past).filter(
+      (node) => (acks === -1 || node === this.#node) && past.faultOn(node, "lyingDisk"),
     );
-    for (const node of lies)
-      this.#ladder.blame(
-        past.faultOn(node, "lyingDisk"),
-        say`Its fsyncs report success, but persist nothing.`,
-      );
-    if (lies.length === 0) return this.#accepted(past);
-    const [n, { stored }] = [nodeNoun(this.#node), this];
-    if (stored !== null)
-      this.#ladder.event(
-        stored,
-        say`${n} appended ${this.name}.`,
-        say`It is the partition leader.`,
-      );
-    return say`Every replica that ${n} waited for had reported ${this.name} on disk. But the fsyncs on ${nodeList(lies)} lied, which a broker cannot detect.`;
-  }
-
-  #accepted(past: Past): RichText {
-    const [ladder, n] = [this.#ladder, nodeNoun(this.#node)];
-    const proposal = this.#proposal();
-    const partition = this.#partition(past);
-    if (proposal !== null && partition !== null) return this.#committed(past, proposal, partition);
-    const appended = this.#drawAppend(past);
-    if (appended === null || partition === null)
-      return this.#drawForward() ?? say`${n} accepted ${this.name}.`;
-    if (!this.#exchange.caused(appended)) {
-      return say`${n} already had ${this.name} at offset ${appended.event.baseOffset}. The producer is idempotent, so the retry was acknowledged without being stored again.`;
-    }
-    if (this.#facts.acks === 1) {
-      const durable = this.#durable(past, appended);
-      if (durable !== null)
-        ladder.event(
-          durable,
-          say`${n} synced ${this.name} to its disk.`,
-          say`With acks=1, it does not wait for any follower.`,
-        );
-      return say`acks=1 waits only for the partition leader's disk, so ${n} acknowledged ${this.name} as soon as it had synced it.`;
-    }
-    const raised = this.#watermark(past, appended);
-    return raised === null
-      ? say`${n} accepted ${this.name}.`
-      : this.#replicated(past.before(raised), appended, raised, partition);
+    if (liars.length > 0)
+      return [
+        tell`Every replica that ${n} waited for had reported ${this.name} on disk`,
+        shown(
+          tell`The fsyncs on ${nodeList(liars)} lied, which ${n} cannot detect`,
+          liars.map((node) => lieStep(past.faultOn(node, "lyingDisk"))),
+        ),
+      ];
+    if (this.duplicate !== null)
+      return [
+        tell`The retry had the same ${this.serial} as the original, so ${n} recognized ${this.name}`,
+        tell`It repeated its response without ${this.#isRaft ? "applying" : "storing"} the record again`,
+      ];
+    const [proposal, partition, appended] = [this.#proposal(), this.#partition(past), this.stored];
+    if (proposal !== null && partition !== null)
+      return this.#consensus(past, proposal, partition, true);
+    const accepted = this.#forwarded() ?? tell`${n} accepted ${this.name}`;
+    if (appended === null || partition === null) return [accepted];
+    if (acks !== 1) return this.#replicated(past, appended, partition) ?? [accepted];
+    const what = say`${n} synced ${this.name} to its disk.`;
+    const synced = step(
+      this.#durable(past, appended),
+      what,
+      say`It does not wait for any follower.`,
+    );
+    return [
+      shown(
+        tell`acks=1 waits only for the partition leader's disk, and ${n} had synced ${this.name}`,
+        synced,
+      ),
+    ];
   }
 
   /** Explains why consumers can read the record, or cannot yet. Null unless an ISR replicates it. */
   explainWatermark(): Answer | null {
-    const now = this.#now;
-    const [appended, partition] = [this.#drawAppend(now), this.#partition(now)];
-    if (appended === null || partition === null) return null;
-    const raised = this.#watermark(now, appended);
-    const rule = say`Consumers read only below the high watermark.`;
+    const [now, appended, partition] = [this.#now, this.stored, this.#partition(this.#now)];
+    if (appended === null || partition === null || this.#isRaft) return null;
+    const passed = this.#replicated(now, appended, partition);
+    const cause = passed ?? this.#heldBack(now, appended, partition);
+    const rule = tell`Consumers read only below the high watermark, which waits for the whole ISR`;
+    const title = `Why is ${this.name} ${passed ? "" : "not "}readable?`;
     return (
       this.explainLoss() ??
-      (raised === null
-        ? this.#ladder.finish(
-            "uncommitted",
-            `Why is ${this.name} not readable?`,
-            paragraph(rule, this.#heldBack(now, appended, partition)),
-          )
-        : this.#ladder.finish(
-            "committed",
-            `Why is ${this.name} readable?`,
-            paragraph(rule, this.#replicated(now.before(raised), appended, raised, partition)),
-          ))
+      answer(passed ? "committed" : "uncommitted", title, [cause[0], rule], cause, this.marks)
     );
   }
 
@@ -222,15 +218,16 @@ export class ProducedRecord implements Handling {
   isDecidedBy(one: CausedEvent): boolean {
     return (
       this.#exchange.caused(one) ||
+      one === this.duplicate ||
       (isKind(one, "produceAnswered") && one.event.baseOffset === this.stored?.event.baseOffset)
     );
   }
 
   /** The append that stored the record or, for a retry that the leader recognized, its original. */
   get stored(): Appended | null {
-    const [proposal, duplicate] = [this.#proposal(), this.#own("duplicateFound")];
-    if (proposal !== null) return this.#applied(this.#now, proposal);
-    if (duplicate === null) return this.#own("recordsAppended");
+    const [proposal, duplicate] = [this.#proposal(), this.duplicate];
+    if (duplicate === null)
+      return proposal ? this.#applied(this.#now, proposal) : this.#own("recordsAppended");
     return this.#now
       .before(duplicate)
       .last(
@@ -240,212 +237,177 @@ export class ProducedRecord implements Handling {
   }
 
   /** Explains an acknowledged record or, if it has since been lost, the loss. */
-  explainAcknowledged(ended: CausedEvent, cause: RichText): Answer {
-    const { outcome, client } = this.#exchange.request;
-    const offset = outcome.kind === "answered" ? outcome.baseOffset : -1;
+  explainAcknowledged(ended: CausedEvent, reasons: Reasons, marks: Marks): Answer {
+    const { request, response } = this.#exchange;
+    const offset = request.outcome.kind === "answered" ? request.outcome.baseOffset : -1;
     const what = say`${this.sender} received ${this.#isRaft ? "the acknowledgment" : `offset ${offset}`}.`;
-    const options = { lane: clientName(client), kind: "response", tone: "ok" } as const;
-    const loss = this.explainLoss((ladder) => {
-      ladder.event(ended, what, say`The record was acknowledged.`, options);
-      ladder.message(this.#exchange.response);
-    });
-    if (loss !== null) return loss;
-    this.#ladder.event(ended, what, say`The record is acknowledged.`, options);
-    const without =
-      this.#without.length === 0 ? "" : ` without ${plainText(nodeList(this.#without))}`;
-    return this.#ladder.finish(
-      "acknowledged",
-      this.#own("duplicateFound") === null
-        ? `Why was ${this.name} acknowledged${without}?`
-        : `Why was ${this.name} acknowledged, but stored only once?`,
-      cause,
-    );
+    const options = { lane: clientName(request.client), kind: "response", tone: "ok" } as const;
+    const last = [step(ended, what, say`The record was acknowledged.`, options), arrow(response)];
+    const { stored } = this;
+    const raised =
+      stored && this.#facts.acks === -1 && !this.#isRaft && this.#watermark(this.#now, stored);
+    const absent = raised ? this.#absent(this.#now.before(raised)) : [];
+    const without = absent.length === 0 ? "" : ` without ${plainText(nodeList(absent))}`;
+    const once = `, but ${this.#isRaft ? "applied" : "stored"} only once`;
+    const title = `Why was ${this.name} acknowledged${this.duplicate ? once : without}?`;
+    return this.explainLoss(last) ?? answer("acknowledged", title, reasons, marks, last);
   }
 
   /** Explains a record with acks=0. `undelivered` explains a request that the broker has not handled. */
-  explainUnacknowledged(undelivered: () => RichText): Answer {
-    const [ladder, now, n] = [this.#ladder, this.#now, nodeNoun(this.#node)];
-    const { message, hit } = this.#exchange;
-    const silent = say`With acks=0 there is no response, so the producer does not know.`;
-    const lost = (cause: RichText): Answer =>
-      ladder.finish("lost", `Why was ${this.name} lost?`, paragraph(cause, silent));
-    const decided = this.#own("produceDecided");
-    const title = `Why was ${this.name} not acknowledged?`;
-    const rule = say`With acks=0, the producer expects no response.`;
-    if (decided === null) {
-      const isLost = hit !== null || (message !== null && now.isLost(message));
-      return isLost
-        ? lost(undelivered())
-        : ladder.finish("unacknowledged", title, paragraph(rule, undelivered()));
-    }
-    if (decided.event.errorCode !== 0) {
+  explainUnacknowledged(undelivered: () => Reasons, marks: Marks): Answer {
+    const [now, { message, hit }, decided] = [
+      this.#now,
+      this.#exchange,
+      this.#own("produceDecided"),
+    ];
+    const silent = tell`With acks=0 there is no response, so the producer does not know`;
+    const lost = (cause: Reasons): Answer =>
+      answer("lost", `Why was ${this.name} lost?`, [cause[0], silent], cause, marks);
+    if (decided === null && (hit !== null || (message !== null && now.isLost(message))))
+      return lost(undelivered());
+    if (decided !== null && decided.event.errorCode !== 0) {
       const error = errorName(decided.event.errorCode);
-      const cause = this.#rejected(now.at(decided.atUs), error);
-      return lost(paragraph(say`${n} rejected it with ${error}.`, cause));
+      return lost(this.#rejected(now.through(decided.turn), error) ?? [quoted(errorReason(error))]);
     }
-    const loss = this.explainLoss();
-    if (loss !== null) return loss;
-    const proposal = this.#proposal();
-    const stored = proposal === null ? this.#drawForward() : this.#drawProposal(proposal);
-    const appended = this.#drawAppend(now);
-    const fate =
-      stored ??
-      (appended && say`${n} appended ${this.name} at offset ${appended.event.baseOffset}.`);
-    return ladder.finish("unacknowledged", title, paragraph(rule, fate));
+    const rule = tell`With acks=0, the producer expects no response`;
+    const way = decided === null ? undelivered()[0] : this.#forwarded();
+    return (
+      this.explainLoss() ??
+      answer("unacknowledged", `Why was ${this.name} not acknowledged?`, [rule, way], marks)
+    );
   }
 
-  /** Describes why the high watermark passed the record. */
-  #replicated(
-    past: Past,
-    appended: Appended,
-    raised: EventOf<"highWatermarkAdvanced">,
-    partition: Partition,
-  ): RichText {
-    const ladder = this.#ladder;
-    const isr = this.#isr(past);
-    const confirmed = this.#drawConfirmations(past, appended, isr);
-    const complete = say`The whole ISR has ${this.name}: the high watermark rose to ${raised.event.to}.`;
-    const before = this.#isr(past.before(appended));
-    const absent = partition.replicas.filter((node) => !isr.includes(node));
-    this.#without = absent;
-    // The change is committed before the leader applies it, so it is the last one that removed the replica.
-    const shrunk = findPartition(past, partition.name) ?? partition;
-    const causes = absent.slice(0, 2).map((node) => {
-      const left = shrunk.isrChanges.findLast(({ change }) => change.from.includes(node));
-      if (!before.includes(node) || left === undefined)
-        return drawAbsence(ladder, past, shrunk, node);
-      return drawLeave(
-        ladder,
-        past,
-        shrunk,
-        left,
-        node,
-        left.applied.turn === raised.turn ? complete : undefined,
-      );
-    });
-    const isDrawn =
-      shrunk.isrChanges.some(
-        ({ applied }) => applied.turn === raised.turn && applied.node === raised.node,
-      ) && before.length > isr.length;
-    if (!isDrawn)
-      ladder.event(
+  /** Why the high watermark passed the record; null if it has not. */
+  #replicated(now: Past, appended: Appended, partition: Partition): Reasons | null {
+    const raised = this.#watermark(now, appended);
+    if (raised === null) return null;
+    const past = now.before(raised);
+    const [isr, absent] = [this.#isr(past), this.#absent(past)];
+    const complete = shown(
+      tell`The whole ISR ${nodeSet(isr)} had ${this.name} on disk`,
+      this.#confirmed(past, appended, isr),
+      step(
         raised,
         say`The high watermark rose to ${raised.event.to}.`,
         say`The whole ISR has ${this.name}.`,
-      );
-    const copies =
-      confirmed.length === 0
-        ? say`${nodeNoun(this.#node)} had synced ${this.name}`
-        : say`${nodeNoun(this.#node)} had synced ${this.name} and ${nodeList(confirmed)} had confirmed it`;
-    const waiter = this.#facts.acks === -1 ? "acks=all" : "It";
-    return absent.length === 0
-      ? say`${waiter} waits for the whole ISR. When ${copies}, the high watermark passed it.`
-      : paragraph(
-          say`${waiter} waits for the ISR, not for every replica.`,
-          ...causes,
-          say`That left ${nodeList(isr)}, which had the record.`,
-        );
+        { isMinor: absent.length > 0 },
+      ),
+    );
+    if (absent.length === 0)
+      return [complete, tell`${this.#waiter} waits for every in-sync replica`];
+    const cause = absence(past, this.#partition(past) ?? partition, absent, appended.id);
+    return [
+      cause,
+      shown(
+        tell`${this.#waiter} waits only for the ISR, and ${nodeList(isr)} had ${this.name}`,
+        complete,
+      ),
+    ];
   }
 
-  /** Describes why the partition's Raft group committed the record. */
-  #committed(
+  /** Why the partition's Raft group has committed the record, or has not. */
+  #consensus(
     past: Past,
     proposal: EventOf<"partitionEntryReached">,
     partition: Partition,
-  ): RichText {
-    const proposed = this.#drawProposal(proposal);
-    const applied = this.#applied(past, proposal);
-    const confirmed = drawAcks(
-      this.#ladder,
-      applied === null ? past : past.before(applied),
-      this.#replication(proposal, partition),
-    );
-    const { length } = partition.replicas;
-    const majority = `a majority (${majorityOf(length)} of ${length})`;
-    if (applied !== null) {
-      const what = say`${nodeNoun(this.#node)} counted a majority.`;
-      this.#ladder.event(
-        applied,
-        what,
-        say`${majorityOf(length)} of ${length} disks had ${this.name}.`,
-      );
+    isApplied: boolean,
+  ): Reasons {
+    const [{ index, term }, { group, replicas, isMoving }] = [proposal.event, partition];
+    const [n, raft] = [nodeNoun(this.#node), past.inGroup(group)];
+    const entry = proposalOf(raft, index, term);
+    if (entry !== null) {
+      if (committedEntry(raft, index) !== entry) return uncommittedCause(raft, entry);
+      const cause = commitCause(raft, entry, commitOf(raft, index)!);
+      return isApplied
+        ? cause
+        : [shown(tell`The record is committed, but ${n} has not told the client yet`, cause)];
     }
-    const copies =
-      confirmed.length === 0
-        ? say`its own disk is ${majority}`
-        : say`${nodeList(confirmed)} confirmed it, which made ${majorityOf(length)} of ${length}`;
-    return paragraph(
-      proposed,
-      say`A Raft leader acknowledges a record once a majority has it on disk, and ${copies}.`,
+    // A group that is not followed reports neither its commits nor its configurations.
+    const appended = step(
+      proposal,
+      say`${n} appended ${this.name} to its Raft log.`,
+      say`A leader copies its log to the followers.`,
     );
+    const rule = shown(
+      tell`A Raft leader acknowledges a record once a majority has it on disk`,
+      appended,
+    );
+    if (isMoving) return [rule];
+    const [voters, subject] = [new Voters(replicas), say`${this.name}`];
+    const replication = { group, leader: this.#node, term, index, voters, subject };
+    const applied = isApplied && this.#applied(past, proposal);
+    if (applied) return [majorityFor(past.before(applied), replication).counted, rule];
+    const [first, second] = missingAcks(past, replication, proposal);
+    return [shown(first, appended), second];
   }
 
-  /** Describes what led to an error, or nothing if the error's name is all that is known. */
-  #rejected(past: Past, error: string): RichText {
-    const [ladder, n] = [this.#ladder, nodeNoun(this.#node)];
-    const decided = this.#own("produceDecided");
-    const partition = this.#partition(past);
-    if (decided === null) return [];
+  #rejected(past: Past, error: string): Reasons | null {
+    const [n, decided, partition] = [
+      nodeNoun(this.#node),
+      this.#own("produceDecided"),
+      this.#partition(past),
+    ];
+    if (decided === null || partition === null) return null;
     const isImmediate = decided.event.errorCode !== 0;
-    if (isImmediate)
-      ladder.event(decided, say`${n} rejected ${this.name}.`, say`The error is ${error}.`, {
-        tone: "warn",
-      });
-    else if (error === "REQUEST_TIMED_OUT")
-      return paragraph(say`This was the state at the timeout:`, this.waiting(past));
-    else {
-      const proposal = this.#proposal();
-      if (proposal === null) this.#drawAppend(past);
-      else this.#drawProposal(proposal);
-    }
-    if (partition === null) return [];
+    if (!isImmediate && error === "REQUEST_TIMED_OUT")
+      return atTimeout(this.waiting(past), tell`${n} timed out`);
     const isTooFew =
       error === "NOT_ENOUGH_REPLICAS" || error === "NOT_ENOUGH_REPLICAS_AFTER_APPEND";
     if (isTooFew && this.#isr(past).length < partition.minIsr) {
       const known = past.last("isrChanged", (one) => this.#isHere(one));
-      const then = findPartition(past.at(known?.atUs ?? past.atUs), partition.name) ?? partition;
+      const then = (known && this.#partition(past.through(known.turn))) ?? partition;
       const changes = then.isrChanges.slice(
         0,
         then.isrChanges.findLastIndex(({ change }) => change.to.join() === known?.event.to.join()) +
           1,
       );
-      return drawIsr(ladder, past, { ...then, isrChanges: changes });
+      return shrunkIsr(past, { ...then, isrChanges: changes });
     }
     if (error === "KAFKA_STORAGE_ERROR")
-      return ladder.blamed(say`${n} could not write`, past.faultOn(this.#node, "fullDisk"));
-    const started = past.last("processStarted", (one) => one.node === this.#node);
-    const crash = started && past.faults.onNode(this.#node, ["down"], started.atUs - 1);
-    if (error === "LEADER_NOT_AVAILABLE" && crash !== null) {
-      ladder.blame(crash, say`${n} had a replica of the partition.`);
-      const rule = this.#isRaft
-        ? "It had restarted, but could not serve the partition yet."
-        : "A restarted leader accepts records only after the controller has given it a new leader epoch.";
-      return say`It had been down${because({ fault: crash })}. ${rule}`;
-    }
-    if (error !== "NOT_LEADER_OR_FOLLOWER") return [];
+      return [blamed(tell`${n} could not write`, past.faultOn(this.#node, "fullDisk"))];
+    const crash = past.faults.crashAt(decided);
+    if (error === "LEADER_NOT_AVAILABLE" && crash !== null && !this.#isRaft)
+      return [
+        tell`A restarted leader accepts records only after the controller has given it a new leader epoch`,
+        blamed(tell`${n} had been down`, crash),
+      ];
+    if (error !== "NOT_LEADER_OR_FOLLOWER" && error !== "LEADER_NOT_AVAILABLE") return null;
     const known = past.last("partitionLeaderChanged", (one) => this.#isHere(one));
     const leader = (isImmediate ? decided.event.steps.at(-1)?.leader : known?.event.to) ?? 0;
-    const state =
-      leader === 0 ? say`knew of no leader` : say`knew that ${nodeNoun(leader)} was the leader`;
-    if (leader === this.#node)
-      return isImmediate
-        ? []
-        : say`It had accepted ${this.name}, but lost its leadership before it could acknowledge it.`;
     const led = partition.leaderChanges.find(
-      ({ change }) => change.leaderEpoch === known?.event.leaderEpoch,
+      ({ change }) => change.leaderEpoch === known?.event.leaderEpoch && change.to === leader,
     );
-    if (led !== undefined && led.change.to === leader) {
-      const what =
-        leader === 0
-          ? say`${partitionNoun(partition)} lost its leader.`
-          : say`${nodeNoun(leader)} became the partition leader.`;
-      ladder.event(led.applied, what, say`Only the leader accepts records.`, { isFolded: true });
+    const what =
+      leader === 0
+        ? say`${partitionNoun(partition)} lost its leader.`
+        : say`${nodeNoun(leader)} became the partition leader.`;
+    const isShown = leader !== this.#node && !past.isPlain;
+    const change = step(isShown && led?.applied, what, say`Only the leader accepts records.`, {
+      isFolded: true,
+    });
+    if (!isImmediate) {
+      const role = this.#isRaft && past.inGroup(partition.group).role(this.#node);
+      const cause =
+        role &&
+        role.event.from === "leader" &&
+        explainStepDown(past.inGroup(partition.group), role);
+      return [
+        shown(
+          tell`${n} lost its leadership before it could acknowledge ${this.name}`,
+          change,
+          cause,
+        ),
+        cause && cause.reasons[0],
+      ];
     }
-    return say`${isImmediate ? "Only the partition leader accepts records." : `It lost its leadership before it could acknowledge ${this.name}.`} ${n} ${state}.`;
+    if (leader === this.#node) return null;
+    const state =
+      leader === 0 ? say`knew of none` : say`knew that ${nodeNoun(leader)} was the leader`;
+    return [shown(tell`Only the leader accepts records, and ${n} ${state}`, change)];
   }
 
   /** Returns null if the partition's current leader has the record. */
-  explainLoss(drawAcknowledgment?: (ladder: Ladder) => void): Answer | null {
+  explainLoss(acknowledgment?: Marks): Answer | null {
     const [now, n] = [this.#now, nodeNoun(this.#node)];
     const partition = this.#partition(now);
     const title = `Why was ${this.name} lost?`;
@@ -464,119 +426,105 @@ export class ProducedRecord implements Handling {
       );
       if (this.#facts.acks !== 0 || later === null || now.first("recordsAppended", isOurs) !== null)
         return null;
-      const proposed = this.#drawProposal(proposal);
       const led = partition?.leaderChanges.find(({ change }) => change.leaderEpoch > term);
-      const change = partition && led && drawLeaderChange(this.#ladder, now, partition, led);
-      return this.#ladder.finish(
-        "lost",
-        title,
-        paragraph(
-          proposed,
-          say`It was never committed, and a later leader's log replaced it.`,
-          change,
-        ),
-      );
+      const change = partition && led && leaderChange(now, partition, led)[0];
+      const cause = stated(proposal, tell`${n} appended ${this.name}`, this.promise);
+      return answer("lost", title, [
+        tell`${cause}, but a later leader's log replaced it before it was committed`,
+        change,
+      ]);
     }
     const appended = this.#own("recordsAppended");
     const loss = appended && findLoss(now, appended);
-    if (appended === null || loss === null) return null;
-    const ladder = new Ladder(now);
-    ladder.message(this.#exchange.message, this.arrow);
-    ladder.event(
-      appended,
-      say`${n} appended ${this.name} at offset ${appended.event.baseOffset}.`,
-      this.promise,
-    );
-    drawAcknowledgment?.(ladder);
-    const { acks } = this.#facts;
+    if (loss === null) return null;
+    const [{ acks }, [cause, more]] = [this.#facts, lossCause(now, loss, this.name)];
     const promise =
-      acks === -1
-        ? say`Every replica that ${n} waited for had reported ${this.name} on disk.`
-        : say`With acks=${acks}, ${n} did not wait for ${acks === 0 ? "its disk or " : ""}any follower.`;
-    return ladder.finish("lost", title, paragraph(promise, drawLoss(ladder, now, loss, this.name)));
-  }
-
-  /** Adds the leader's append or, for a retry that it recognized, the original one. */
-  #drawAppend(past: Past): Appended | null {
-    const duplicate = this.#own("duplicateFound");
-    const n = nodeNoun(this.#node);
-    if (duplicate !== null) {
-      const { baseOffset } = duplicate.event;
-      this.#ladder.event(
-        duplicate,
-        say`${n} already had ${this.name} at offset ${baseOffset}.`,
-        say`Its sequence number identified the retry.`,
-      );
-      return this.stored;
-    }
-    const appended = this.#own("recordsAppended");
-    if (appended === null) return null;
-    const why =
-      this.#facts.acks === -1
-        ? say`With acks=all, it waits for the whole ISR: ${nodeSet(this.#isr(past.before(appended)))}.`
-        : say`It is the partition leader.`;
-    this.#ladder.event(
-      appended,
-      say`${n} appended ${this.name} at offset ${appended.event.baseOffset}.`,
-      why,
+      acks === -1 ? more : tell`With acks=${acks}, ${n} did not wait for any follower`;
+    return answer(
+      "lost",
+      title,
+      [cause, promise],
+      arrow(this.#exchange.message, this.arrow),
+      this.marks,
+      acknowledgment,
     );
-    return appended;
   }
 
-  #drawProposal(proposal: EventOf<"partitionEntryReached">): RichText {
-    const what = say`${nodeNoun(this.#node)} appended ${this.name} to its Raft log.`;
-    this.#ladder.event(proposal, what, say`A leader copies its log to the followers.`);
-    return what;
+  /** The broker's first decision: to append the record to an ISR's log, to reject it, or to treat it as a retry. */
+  get marks(): Marks {
+    const [n, appended, decided] = [
+      nodeNoun(this.#node),
+      this.#own("recordsAppended"),
+      this.#own("produceDecided"),
+    ];
+    const isRejected = decided?.event.errorCode !== 0;
+    return [
+      step(isRejected && decided, say`${n} rejected ${this.name}.`, [], { tone: "warn" }),
+      step(
+        this.duplicate,
+        say`${n} already had ${this.name}.`,
+        say`Its ${this.serial} identified the retry.`,
+      ),
+      appended &&
+        !this.#isRaft &&
+        this.storedStep(appended, say`It acted as the partition leader.`),
+    ];
   }
 
-  #drawForward(): RichText | null {
+  storedStep(appended: Appended, why: RichText): Marks {
+    const [n, { entry, baseOffset }] = [nodeNoun(appended.node), appended.event];
+    const what = entry
+      ? say`${n} applied ${this.name} from entry ${entry.index}.`
+      : say`${n} appended ${this.name} at offset ${baseOffset}.`;
+    return step(appended, what, why);
+  }
+
+  /** The event that recognized a retry. A Raft group does so only when it applies the entry. */
+  get duplicate(): EventOf<"duplicateFound"> | null {
+    const proposal = this.#proposal();
+    if (proposal === null) return this.#own("duplicateFound");
+    if (this.#exchange.request.attempt === 1 || this.#applied(this.#now, proposal)) return null;
+    return this.#now.first("duplicateFound", (one) => one.id > proposal.id && this.#isHere(one));
+  }
+
+  #forwarded(): Finding | null {
     const forwarded = this.#own("produceForwarded");
     if (forwarded === null) return null;
-    const what = say`${nodeNoun(this.#node)} forwarded ${this.name} to ${nodeNoun(forwarded.event.to)}.`;
-    this.#ladder.event(forwarded, what, say`It is not the partition leader.`);
-    return say`${what} It passes on that leader's response.`;
+    const what = tell`${nodeNoun(this.#node)} forwarded ${this.name} to ${nodeNoun(forwarded.event.to)}`;
+    return tell`${stated(forwarded, what, say`It is not the leader.`)}, and passes on that leader's response`;
   }
 
-  /** Draws the fetches that have confirmed the record, and returns their senders. */
-  #drawConfirmations(past: Past, appended: Appended, isr: readonly number[]): readonly number[] {
-    return isr.filter((node) => {
-      const { carries, confirms } = this.#confirmation(node, appended);
-      const isNew = ({ flight }: Delivery): boolean => flight.sentAtUs >= appended.atUs;
-      const [fetch] = past.handled(node, this.#node, (one) => isNew(one) && confirms(one));
-      if (fetch === undefined) return false;
+  #confirmed(past: Past, appended: Appended, isr: readonly number[]): Confirmed {
+    const isNew = ({ sentIn }: Delivery): boolean => sentIn.id >= appended.turn.id;
+    const all = isr.flatMap((node) => {
+      const awaited = this.#confirmation(node, appended);
+      const fetch = past.handled(node, this.#node, awaited.confirms).find(isNew);
+      if (fetch === undefined) return [];
       const offset = fetchOffset(fetch, this.#facts);
-      const copy = past.handled(this.#node, node, (one) => isNew(one) && carries(one))[0];
-      this.#ladder.message(copy, `record ${this.label}`.trim());
-      this.#ladder.message(fetch, `Fetch offset ${offset}`);
+      const [copy] = past.handled(this.#node, node, (one) => isNew(one) && awaited.carries(one));
       const why = say`It synced ${this.name} before it fetched from offset ${offset}.`;
-      this.#ladder.arrival(fetch, say`${nodeNoun(node)} confirmed ${this.name}.`, why, {
-        isMinor: true,
-      });
-      return true;
+      const marks = [
+        arrow(copy, `record ${this.label}`.trim()),
+        arrow(fetch, `Fetch offset ${offset}`),
+        arrival(fetch, say`${nodeNoun(node)} confirmed ${this.name}.`, why, true),
+      ];
+      return { node, marks };
     });
+    return { nodes: all.map(({ node }) => node), marks: all };
   }
 
   #confirmation(follower: number, { event }: Appended): Confirmation {
     return {
       ...fetches(follower, this.#node),
-      subject: say`${this.name}`,
       carries: (one) => carriesOffset(one, event, event.baseOffset),
       confirms: (one) => fetchOffset(one, event) > event.lastOffset,
     };
   }
 
-  #replication(
-    { event }: EventOf<"partitionEntryReached">,
-    { group, replicas }: Partition,
-  ): Replication {
-    return {
-      group,
-      leader: this.#node,
-      term: event.term,
-      index: event.index,
-      voters: replicas,
-      subject: say`${this.name}`,
-    };
+  /** The replicas outside the ISR. */
+  #absent(past: Past): readonly number[] {
+    const isr = this.#isr(past);
+    return this.#partition(past)?.replicas.filter((node) => !isr.includes(node)) ?? [];
   }
 
   /** An event about the record's partition, from when the broker began to serve the request. */

@@ -10,17 +10,27 @@ import {
   seconds,
   termNoun,
 } from "../narration/richText.ts";
-import { type Answer, forgotten, Ladder, paragraph, untraced } from "./answer.ts";
+import {
+  type Answer,
+  answer,
+  blamed,
+  type Finding,
+  forgotten,
+  shown,
+  tell,
+  untraced,
+} from "./answer.ts";
+import { arrival, arrow, electionStep, type Marks, step } from "./diagram.ts";
 import {
   carries,
   commitOf,
-  drawCommit,
-  drawProposal,
-  drawStranded,
+  commitStep,
   gapCause,
   type Proposal,
   proposalIn,
   proposalOf,
+  proposalStep,
+  stranded,
 } from "./entry.ts";
 import { decisionOn, type EventOf, type Handled, isRaft, type Past, raftMessage } from "./past.ts";
 
@@ -31,57 +41,47 @@ export function explainMismatch(now: Past, declined: EventOf<"raftDeclined">): A
   const append = raftMessage(turn.message, now.group, "MsgApp");
   if (event.decision?.kind !== "appendRejected" || append === null) return untraced(now, title);
   const { index, logTerm, ownTerm } = event.decision;
-  const [ladder, past, n] = [new Ladder(now), now.before(declined), nodeNoun(node)];
-  ladder.event(declined, say`${n} rejected the append.`, reasonFor(event), { tone: "warn" });
-  ladder.message(turn.message);
+  const [past, n] = [now.before(declined), nodeNoun(node)];
   const own =
     ownTerm === 0 ? say`${n}'s log was shorter` : say`${n}'s was from ${termNoun(ownTerm)}`;
-  const check = say`${nodeNoun(nodeOfMember(append.from))}'s append had to follow ${entryNoun(index)} of ${termNoun(logTerm)}, but ${own}.`;
+  const check = tell`${nodeNoun(nodeOfMember(append.from))}'s append had to follow ${entryNoun(index)} of ${termNoun(logTerm)}, but ${own}`;
   const proposal = proposalOf(past, index, ownTerm || logTerm);
   const origin =
-    proposal === null
-      ? null
-      : ownTerm === 0
-        ? drawGap(ladder, past, proposal, node)
-        : drawStranded(ladder, past, proposal, append.term);
-  return ladder.finish("mismatch", title, paragraph(check, origin));
+    proposal &&
+    (ownTerm === 0 ? [gapOf(past, proposal, node)] : stranded(past, proposal, append.term));
+  const rejected = step(declined, say`${n} rejected the append.`, reasonFor(event), {
+    tone: "warn",
+  });
+  const marks = [origin, proposal && proposalStep(proposal), rejected, arrow(turn.message)];
+  return answer("mismatch", title, [check, origin?.[0]], marks);
 }
 
-/** Draws and describes why a node lacks an entry. */
-function drawGap(ladder: Ladder, past: Past, proposal: Proposal, node: number): RichText {
+/** Why a node lacks an entry; null if the run shows no cause. */
+function gapOf(past: Past, proposal: Proposal, node: number): Finding | null {
   const { index, term } = proposal.event;
   const n = nodeNoun(node);
   const stored = past.handledWith(
     node,
     (one) => one.kind === "entriesMissing" && one.firstIndex <= index && index <= one.lastIndex,
   );
-  const hadUs =
+  const entries = raftMessage(stored, past.group, "MsgApp")?.entries ?? [];
+  const had =
     proposal.node === node
-      ? proposal.atUs
-      : raftMessage(stored, past.group, "MsgApp")?.entries.some(
-            (one) => one.index === index && one.term === term,
-          )
-        ? stored!.handledIn.atUs
-        : null;
-  const proposed = drawProposal(ladder, proposal);
-  if (hadUs !== null)
-    return paragraph(
-      proposed,
-      ladder.blamed(
-        say`${n} had lost that entry again`,
-        past.faults.onNode(node, ["down"], hadUs, past.atUs),
-      ),
-    );
-  const cause = gapCause(past, proposal, node);
+      ? proposal.turn
+      : entries.some((one) => one.index === index && one.term === term) && stored?.handledIn;
+  if (!past.before(proposal).voters(proposal.node).all.includes(node))
+    return tell`${n} had joined with an empty log`;
+  const fault = had ? past.crashSince(node, had) : gapCause(past, proposal, node);
+  if (fault !== null)
+    return blamed(tell`${n} had ${had ? "lost" : "missed"} ${entryNoun(index)}`, fault);
   const [earlier] = past.between(
     nodeName(proposal.node),
     nodeName(node),
     (one) => !past.isHandled(one) && !past.isLost(one) && carries(past.group, index)(one),
   );
-  if (cause !== null || earlier === undefined)
-    return paragraph(proposed, ladder.blamed(say`${n} had not stored that entry`, cause));
-  ladder.message(earlier);
-  return say`${proposed} The append with that entry was still on its way.`;
+  return earlier
+    ? shown(tell`The append with ${entryNoun(index)} was still on its way`, arrow(earlier))
+    : null;
 }
 
 /** Explains why a follower removed entries from its log. */
@@ -94,19 +94,13 @@ export function explainTruncation(now: Past, truncated: EventOf<"logTruncated">)
   const delivery = past.handledWith(node, (one) => one === decision);
   const append = raftMessage(delivery, now.group, "MsgApp");
   if (decision?.kind !== "conflictFound" || append === null) return untraced(now, title);
-  const [ladder, n] = [new Ladder(now), nodeNoun(node)];
+  const [n, leader] = [nodeNoun(node), nodeNoun(nodeOfMember(append.from))];
   const proposal = proposalOf(past, decision.index, decision.existingTerm);
-  ladder.event(truncated, say`${n} truncated ${entries}.`, reasonFor(event), { tone: "warn" });
-  ladder.message(delivery);
-  const match = append.index > 0 ? say`matched ${n}'s log at ${entryNoun(append.index)}, and ` : "";
-  return ladder.finish(
-    "truncated",
-    title,
-    paragraph(
-      proposal && drawStranded(ladder, past, proposal, append.term),
-      say`${nodeNoun(nodeOfMember(append.from))}'s append ${match}had ${entryNoun(decision.index)} of ${termNoun(decision.conflictingTerm)}. A follower removes a conflicting entry and all that follow it.`,
-    ),
-  );
+  const origin = proposal && stranded(past, proposal, append.term);
+  const conflict = tell`${n}'s ${entryNoun(decision.index)} of ${termNoun(decision.existingTerm)} conflicted with ${leader}'s of ${termNoun(decision.conflictingTerm)}, and the leader's log wins`;
+  const rule = say`A follower removes a conflicting entry and all that follow it.`;
+  const removed = step(truncated, say`${n} truncated ${entries}.`, rule, { tone: "warn" });
+  return answer("truncated", title, [conflict, origin?.[1]], origin, removed, arrow(delivery));
 }
 
 /** Explains why a follower was sent a snapshot instead of entries. */
@@ -117,7 +111,7 @@ export function explainSnapshot(
   const { event } = one;
   const [leader, node] =
     event.kind === "snapshotSent" ? [one.node, event.to] : [event.from, one.node];
-  const [ladder, past, n] = [new Ladder(now), now.before(one), nodeNoun(node)];
+  const [past, n, sender] = [now.before(one), nodeNoun(node), nodeNoun(leader)];
   const sent = now.last(
     "snapshotSent",
     (other) => other.id <= one.id && other.node === leader && other.event.to === node,
@@ -127,39 +121,29 @@ export function explainSnapshot(
     (other) => other.node === leader && other.event.index === event.index,
   );
   const proposal = proposalIn(past, past.term(leader), event.index);
-  const isNew =
-    past.last("joinAsked", (other) => other.node === node && other.id > (proposal?.id ?? 0)) !==
-    null;
-  const gap = isNew
-    ? say`${n} had joined with an empty log.`
-    : ladder.blamed(say`${n} had fallen behind`, proposal && gapCause(past, proposal, node));
-  if (taken !== null)
-    ladder.event(
-      taken,
-      say`${nodeNoun(leader)} took a snapshot.`,
-      say`It covers the log up to ${entryNoun(event.index)}.`,
-    );
-  if (sent !== null)
-    ladder.event(
+  const last = entryNoun(event.index);
+  const cause = shown(
+    tell`${sender} had replaced the entries that ${n} needed next with its snapshot up to ${last}`,
+    step(taken, say`${sender} took a snapshot.`, say`It covers the log up to ${last}.`),
+    step(
       sent,
-      say`${nodeNoun(leader)} sent its snapshot.`,
+      say`${sender} sent its snapshot.`,
       say`Its log no longer had the entries that ${n} needed.`,
-    );
-  ladder.event(one, say`${n} installed the snapshot.`, say`It replaces the log.`);
-  if (sent !== one)
-    ladder.message(past.handled(leader, node, isRaft(past.group, "MsgSnap")).at(-1));
-  return ladder.finish(
-    "progress",
-    `Why did ${nodeName(node)} need a snapshot?`,
-    say`${gap} ${nodeNoun(leader)} had discarded the entries that ${n} needed next, so it sent its snapshot up to ${entryNoun(event.index)} instead.`,
+    ),
+    step(one, say`${n} installed the snapshot.`, say`It replaces the log.`),
+    arrow(sent !== one && past.handled(leader, node, isRaft(past.group, "MsgSnap")).at(-1)),
   );
+  return answer("progress", `Why did ${n.text} need a snapshot?`, [
+    cause,
+    proposal && gapOf(past, proposal, node),
+  ]);
 }
 
 /** Explains the leader's matchIndex, nextIndex and state for a follower. Null if there is no such leader. */
 export function explainProgress(past: Past, node: number): Answer | null {
   const elected = past.leader;
   if (elected === null || elected.node === node) return null;
-  const [ladder, n, leader] = [new Ladder(past), nodeNoun(node), nodeNoun(elected.node)];
+  const [n, leader] = [nodeNoun(node), nodeNoun(elected.node)];
   const own = past
     .handled(node, elected.node, isRaft(past.group, "MsgAppResp"))
     .filter(({ handledIn }) => handledIn.id > elected.turn.id);
@@ -171,56 +155,59 @@ export function explainProgress(past: Past, node: number): Answer | null {
   const title = `Why is ${n.text}'s matchIndex ${match}?`;
   if (ack === undefined && !past.keeps("control", elected.atUs))
     return forgotten(`Why does ${n.text} have this matchIndex?`);
-  const draw = (response: Handled, what: RichText): RichText => {
+  const received = (response: Handled, noun: RichText): Marks => {
     const append = past.promptOf(raftMessage(response, past.group, "MsgAppResp"));
-    ladder.message(append);
-    ladder.arrival(
-      response,
-      say`${what}.`,
-      reasonFor({ decision: decisionOn(append, "appendRejected", "appendAccepted") }),
-    );
-    return say`${what} at ${seconds(response.handledIn.atUs)}`;
+    const why = reasonFor({ decision: decisionOn(append, "appendRejected", "appendAccepted") });
+    return [arrow(append), arrival(response, say`${leader} received ${n}'s ${noun}.`, why)];
   };
-  ladder.election(
-    elected,
-    say`A new leader sets every matchIndex to 0, and every nextIndex to just after its own log.`,
-  );
-  const isRejected = rejection !== undefined && rejection.handledIn.id > (ack?.handledIn.id ?? 0);
   const obstacle = past.obstacle(elected.node, node);
-  return ladder.finish(
-    "progress",
-    title,
-    paragraph(
-      ack === undefined
-        ? say`${n} has confirmed no entry since ${leader} was elected.`
-        : say`${draw(ack, say`${leader} received ${n}'s confirmation of ${entryNoun(match)}`)}, and none of a later entry.`,
-      isRejected &&
-        say`${draw(rejection, say`${leader} received a rejection`)}, and lowered nextIndex to ${decisionOn(rejection, "nextIndexLowered")!.next}.`,
-      ack === undefined || isRejected
-        ? say`Until an append is accepted, a leader sends one at a time (Probe), or a snapshot if it has discarded the entries.`
-        : say`Once the logs match, a leader moves nextIndex past each entry that it sends, without waiting for the response (Replicate).`,
-      obstacle && ladder.blamed(say`${leader} cannot exchange messages with ${n}`, obstacle),
+  const cutOff = obstacle && blamed(tell`${leader} cannot reach ${n}`, obstacle);
+  const marks = [
+    electionStep(
+      elected,
+      say`A new leader sets every matchIndex to 0, and every nextIndex to just after its own log.`,
     ),
-  );
+    ack && received(ack, say`confirmation of ${entryNoun(match)}`),
+    cutOff,
+  ];
+  if (rejection !== undefined && rejection.handledIn.id > (ack?.handledIn.id ?? 0)) {
+    const { index, next } = decisionOn(rejection, "nextIndexLowered")!;
+    return answer(
+      "progress",
+      `Why did ${n.text}'s nextIndex drop to ${next}?`,
+      [
+        tell`${n} rejected an append, because its log did not match ${leader}'s at ${entryNoun(index)}`,
+        tell`A leader steps back until the logs match, and only then raises matchIndex`,
+      ],
+      marks,
+      received(rejection, say`rejection`),
+    );
+  }
+  const cause =
+    ack === undefined
+      ? tell`${leader} has received no confirmation from ${n} since it was elected`
+      : tell`The last confirmation that ${leader} has received from ${n} is for ${entryNoun(match)}`;
+  return answer("progress", title, [cause, cutOff], marks);
 }
 
 /** Explains how a follower learned of a commit. */
 export function explainFollowedCommit(now: Past, commit: EventOf<"committed">): Answer {
   const { node, event, turn } = commit;
-  const [ladder, n, entry] = [new Ladder(now), nodeNoun(node), entryNoun(event.to)];
+  const [n, entry] = [nodeNoun(node), entryNoun(event.to)];
   const title = `Why did ${n.text} commit ${entry.text} only at ${seconds(commit.atUs)}?`;
   const first = commitOf(now, event.to);
   if (first === null || turn.message === null) return untraced(now, title);
-  drawCommit(ladder, now, event.to, say`Only the leader counts the replicas.`);
-  ladder.event(
-    commit,
-    say`${n} learned of the commit.`,
-    reasonFor({ decision: decisionOn(turn.message, "commitFollowed") }),
-  );
-  ladder.message(turn.message);
-  return ladder.finish(
+  const { flight } = turn.message;
+  const why = reasonFor({ decision: decisionOn(turn.message, "commitFollowed") });
+  return answer(
     "committed",
     title,
-    say`Only the leader knows when a majority has an entry. ${nodeNoun(first.node)} committed ${entry} at ${seconds(first.atUs)}, and ${n} learned the new commit index from a later ${messageNoun(turn.message.flight)}.`,
+    [
+      tell`${n} learned the new commit index only from ${nodeNoun(flight.from.id)}'s ${messageNoun(flight)}`,
+      tell`Only the leader can tell when a majority has an entry`,
+    ],
+    commitStep(now, event.to, say`Only the leader counts the replicas.`),
+    step(commit, say`${n} learned of the commit.`, why),
+    arrow(turn.message),
   );
 }

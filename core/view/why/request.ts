@@ -1,17 +1,37 @@
-import type { CausedEvent, Delivery, RequestRecord } from "../../sim/index.ts";
 import { describeHit } from "../../sim/client/requests/faultText.ts";
+import type { CausedEvent, Delivery, RequestRecord } from "../../sim/index.ts";
 import { errorName } from "../../wire/index.ts";
 import { clientName } from "../cluster/eventContext.ts";
 import { flightView, messageNoun } from "../cluster/flightView.ts";
-import type { RichText } from "../model/text.ts";
 import { errorReason } from "../narration/errorReason.ts";
-import { asSentence, entryNoun, nodeName, nodeNoun, say, seconds } from "../narration/richText.ts";
-import { type Answer, duration, forgotten, Ladder, paragraph, untraced } from "./answer.ts";
-import { committedEntry, drawCommit, drawUncommitted } from "./entry.ts";
-import { type Exchange, findExchange, type Handling } from "./exchange.ts";
+import {
+  capitalize,
+  entryNoun,
+  nodeName,
+  nodeNoun,
+  type RichText,
+  say,
+} from "../narration/richText.ts";
+import {
+  type Answer,
+  answer,
+  blamed,
+  duration,
+  type Finding,
+  forgotten,
+  quoted,
+  type Reasons,
+  shown,
+  stated,
+  tell,
+  untraced,
+} from "./answer.ts";
+import { arrow, type Marks, span, step } from "./diagram.ts";
+import { commitStep, committedEntry, proposalStep, uncommittedCause } from "./entry.ts";
+import { atTimeout, type Exchange, findExchange, type Handling } from "./exchange.ts";
 import { isAbout } from "./fetch.ts";
 import { findLoss } from "./loss.ts";
-import type { Appended, EventOf, Past } from "./past.ts";
+import type { EventOf, Past } from "./past.ts";
 import { ProducedRecord } from "./record.ts";
 
 /** Explains why a request is still waiting, or why it ended as it did. */
@@ -22,45 +42,30 @@ export function explainRequest(past: Past, request: RequestRecord): Answer {
     return forgotten(`What became of request ${id}?`);
   const exchange = findExchange(past, request, sent);
   const { message, response } = exchange;
-  const ladder = new Ladder(past);
-  const [client, n] = [clientName(request.client), nodeNoun(request.node)];
-  const record =
-    facts.kind === "produce" ? new ProducedRecord(ladder, past, exchange, facts) : null;
-  const handling = record ?? otherRequest(ladder, exchange);
-  const noun =
-    exchange.isSent && message !== null ? `the ${messageNoun(message.flight)}` : "the request";
-  const name = record?.name ?? noun;
+  const [lane, n] = [clientName(request.client), nodeNoun(request.node)];
+  const record = facts.kind === "produce" ? new ProducedRecord(past, exchange, facts) : null;
+  const handling = record ?? otherRequest(exchange);
+  const isNamed = exchange.isSent && message !== null && !past.isPlain;
+  const name = record?.name ?? (isNamed ? `the ${messageNoun(message.flight)}` : "the request");
   const actor = record?.sender ?? "The client";
-  const retry = drawEarlierAttempt(ladder, past, request);
-  ladder.event(sent, say`${actor} sent ${name} to ${n}.`, record?.promise ?? [], {
-    lane: client,
-    isMinor: true,
-  });
-  ladder.message(message, exchange.isSent ? record?.arrow : undefined);
   const ended = past.last("requestEnded", ({ event }) => event.request === id);
-  if (record !== null && outcome.kind === "sent" && ended !== null) {
-    return record.explainUnacknowledged(() => unanswered(ladder, past, exchange, handling));
-  }
-  ladder.span(
-    "waiting",
-    client,
-    sentAtUs,
-    ended?.atUs ?? past.atUs,
-    `waits ${duration((ended?.atUs ?? past.atUs) - sentAtUs)}`,
-  );
-  if (ended === null) {
-    return ladder.finish(
+  const endUs = ended?.atUs ?? past.atUs;
+  const marks = [
+    earlierAttempt(past, request),
+    step(sent, say`${actor} sent ${name} to ${n}.`, record?.promise ?? [], { lane, isMinor: true }),
+    arrow(message, exchange.isSent ? record?.arrow : undefined),
+    span("waiting", lane, sentAtUs, endUs, `waits ${duration(endUs - sentAtUs)}`),
+    record?.marks,
+  ];
+  if (ended === null)
+    return answer(
       "waiting",
       `Why is ${name} still waiting?`,
-      paragraph(unanswered(ladder, past, exchange, handling), retry),
+      unanswered(past, exchange, handling),
+      marks,
     );
-  }
-  const last = { lane: client, kind: "response" } as const;
-  const operation = past.world.history.operations[request.operation - 1];
-  const hasGivenUp =
-    operation?.state === "gaveUp" && (operation.endedAtUs ?? Infinity) <= past.atUs;
-  const isRetrying = operation !== undefined && (operation.endedAtUs ?? Infinity) > past.atUs;
-  const next = hasGivenUp ? say`${actor} has given up.` : isRetrying && say`${actor} keeps trying.`;
+  if (record !== null && outcome.kind === "sent")
+    return record.explainUnacknowledged(() => unanswered(past, exchange, handling), marks);
   if (outcome.kind !== "answered") {
     const isTimeout = outcome.kind === "unanswered" && outcome.reason === "timedOut";
     const isRefused = outcome.kind === "unanswered" && outcome.reason === "refused";
@@ -75,71 +80,62 @@ export function explainRequest(past: Past, request: RequestRecord): Answer {
           one.outcome.kind === "unanswered" &&
           one.outcome.reason === "timedOut",
       );
-    const cause = paragraph(
-      (isTimeout || isAbandoned) && say`This was the state at the timeout:`,
-      unanswered(ladder, past.before(ended), exchange, handling),
-    );
-    const end = isTimeout
-      ? say`${actor} timed out after ${duration(ended.atUs - sentAtUs)}.`
+    const state = unanswered(past.before(ended), exchange, handling);
+    const what = isTimeout
+      ? tell`${actor} timed out after ${duration(endUs - sentAtUs)}`
       : isAbandoned
-        ? say`${actor} closed the connection when another request on it timed out.`
-        : say`The connection to ${n} was ${isRefused ? "refused" : "closed"}.`;
-    ladder.event(ended, end, say`It got no response.`, {
-      ...last,
-      kind: isTimeout ? "timeout" : "response",
-      tone: "bad",
-    });
-    return ladder.finish(
-      "unanswered",
-      `Why did ${name} get no response?`,
-      paragraph(
-        cause,
-        end,
-        !isTimeout && !isRefused && drawClosing(ladder, past, ended, exchange),
-        next,
-      ),
-    );
+        ? tell`${actor} closed the connection when another request on it timed out`
+        : tell`The connection to ${n} was ${isRefused ? "refused" : "closed"}`;
+    const kind = isTimeout ? "timeout" : "response";
+    const end = stated(ended, what, say`It got no response.`, { lane, kind, tone: "bad" });
+    const closed = !isTimeout && !isRefused && closingCause(past, ended, exchange);
+    const reasons: Reasons =
+      isTimeout || isAbandoned
+        ? atTimeout(state, tell`the client timed out`)
+        : [closed || state[0]];
+    return answer("unanswered", `Why did ${name} get no response?`, reasons, marks, state, end);
   }
   const error = outcome.errorCode === 0 ? null : errorName(outcome.errorCode);
-  ladder.message(response);
   const { hit } = exchange;
-  const isInjected = hit?.event.spec.effect === "error" && hit.event.spec.error === error;
-  const cause = isInjected
-    ? drawHit(ladder, hit)
-    : handling.responded(past.at(response?.flight.sentAtUs ?? ended.atUs), error);
+  const injected = hit && injection(past, hit);
+  const cause: Reasons | null =
+    injected && hit.event.spec.error === error
+      ? [injected]
+      : handling.responded(past.through(response?.sentIn ?? ended.turn), error);
+  const what = say`${actor} received ${error === null ? "the response" : errorNoun(past, error)}.`;
+  const tone = error === null ? "ok" : "bad";
+  const last = [step(ended, what, [], { lane, kind: "response", tone }), arrow(response)];
   if (error !== null) {
-    const reason = isInjected ? [] : say`${asSentence(outcome.errorMessage ?? errorReason(error))}`;
-    ladder.event(ended, say`${actor} received ${error}.`, [], { ...last, tone: "bad" });
     const title =
       error === "REQUEST_TIMED_OUT" ? `Why did ${name} time out?` : `Why was ${name} rejected?`;
-    return ladder.finish(
+    return answer(
       "rejected",
       title,
-      paragraph(say`${n} responded with ${error}.`, cause.length > 0 ? cause : reason, next),
+      cause ?? [errorCause(past, error, outcome.errorMessage)],
+      marks,
+      last,
     );
   }
-  const delay = hit !== null && drawHit(ladder, hit);
-  if (record !== null) return record.explainAcknowledged(ended, paragraph(cause, delay, retry));
-  ladder.event(ended, say`${actor} received the response.`, [], { ...last, tone: "ok" });
-  const answer = paragraph(
-    cause,
-    say`${n} responded without an error at ${seconds(response?.flight.sentAtUs ?? ended.atUs)}.`,
-    delay,
-    retry,
+  const reasons = cause ?? [tell`${n} responded without an error`];
+  return (
+    record?.explainAcknowledged(ended, reasons, [marks, injected]) ??
+    answer("acknowledged", `Why did ${name} succeed?`, reasons, marks, injected, last)
   );
-  return ladder.finish("acknowledged", `Why did ${name} succeed?`, answer);
 }
 
+const errorNoun = ({ isPlain }: Past, error: string): string => (isPlain ? "an error" : error);
+
+const errorCause = ({ isPlain }: Past, error: string, message?: string | null): Finding =>
+  isPlain
+    ? tell`The node was not ready to serve the request`
+    : quoted(message ?? errorReason(error));
+
 /** Follows a Produce request; null for any other request, and for one that is no longer kept. */
-export function recordOf(
-  past: Past,
-  request: RequestRecord,
-  ladder = new Ladder(past),
-): ProducedRecord | null {
+export function recordOf(past: Past, request: RequestRecord): ProducedRecord | null {
   const sent = past.last("requestSent", ({ event }) => event.request === request.id);
   return sent === null || request.facts.kind !== "produce"
     ? null
-    : new ProducedRecord(ladder, past, findExchange(past, request, sent), request.facts);
+    : new ProducedRecord(past, findExchange(past, request, sent), request.facts);
 }
 
 /** Explains a broker's decision on a record, whether or not the response reaches the client. */
@@ -148,11 +144,15 @@ export function explainResponse(
   one: EventOf<"produceDecided" | "produceAnswered" | "duplicateFound">,
 ): Answer {
   const { node, event, atUs } = one;
-  const [ladder, past] = [new Ladder(now), now.at(atUs)];
+  const past = now.through(one.turn);
   const error =
     event.kind === "duplicateFound" || event.errorCode === 0 ? null : errorName(event.errorCode);
   const verb =
-    error !== null ? "reject" : event.kind === "duplicateFound" ? "already have" : "acknowledge";
+    error !== null
+      ? "reject"
+      : event.kind === "duplicateFound"
+        ? "skip the retry of"
+        : "acknowledge";
   const title = (name: string): string => `Why did ${nodeName(node)} ${verb} ${name}?`;
   const request = now.world.history.requests
     .filter(
@@ -164,18 +164,14 @@ export function explainResponse(
     )
     .slice(-CANDIDATES_MAX)
     .findLast((sent) => recordOf(past, sent)?.isDecidedBy(one));
-  const record = request && recordOf(past, request, ladder);
+  const record = request && recordOf(past, request);
   if (!record) return untraced(now, title("the record"));
   if (request.outcome.kind === "sent") return explainRequest(past, request);
-  const cause = record.responded(past, error);
+  const cause = record.responded(past, error) ?? [errorCause(past, error ?? "")];
   const loss = error === null ? record.explainLoss() : null;
   return (
     loss ??
-    ladder.finish(
-      error === null ? "acknowledged" : "rejected",
-      title(record.name),
-      cause.length > 0 ? cause : say`${asSentence(errorReason(error ?? ""))}`,
-    )
+    answer(error === null ? "acknowledged" : "rejected", title(record.name), cause, record.marks)
   );
 }
 
@@ -197,49 +193,59 @@ export function explainDuplicate(past: Past, request: RequestRecord): Answer | n
       findLoss(past, first) !== null
     )
       continue;
-    const ladder = new Ladder(past);
-    const stored = ({ node, event }: Appended): RichText =>
-      say`${nodeNoun(node)} appended ${record.name} at offset ${event.baseOffset}`;
-    for (const one of [first, second]) {
-      ladder.event(
-        one,
-        say`${stored(one)}.`,
-        one === first ? record.promise : say`Nothing marked the request as a retry.`,
-      );
-      ladder.message(one.turn.message);
-    }
-    const hit = past.last("requestFaultHit", ({ turn }) => turn === first.turn);
-    const crash = past.faults.onNode(
-      earlier.node,
-      ["down"],
-      first.atUs,
-      earlier.endedAtUs ?? first.atUs,
-    );
-    drawEarlierAttempt(ladder, past, request);
-    return ladder.finish(
+    const [n, { name, serial }] = [nodeNoun(second.node), record];
+    return answer(
       "duplicated",
-      `Why was ${record.name} stored twice?`,
-      paragraph(
-        say`${stored(first)}.`,
-        hit && drawHit(ladder, hit),
-        ladder.blamed(say`The producer got no acknowledgment`, crash),
-        say`It sent the record again, and ${stored(second)}. The producer is not idempotent, so no sequence number identified the retry.`,
-      ),
+      `Why was ${name} ${past.isPlain ? "applied" : "stored"} twice?`,
+      [
+        retryCause(past, earlier, request, record),
+        tell`${past.isPlain ? "It" : "The producer is not idempotent, so it"} had no ${serial} by which ${n} could recognize the retry`,
+      ],
+      record.storedStep(first, say`This was the original.`),
+      record.storedStep(second, say`Nothing marked the request as a retry.`),
+      [first, second].map(({ turn }) => arrow(turn.message)),
+      earlierAttempt(past, request),
     );
   }
   return null;
 }
 
-/** Draws and describes where a request without a response had got to by the end of `past`. */
-function unanswered(ladder: Ladder, past: Past, exchange: Exchange, handling: Handling): RichText {
+/** Why a client sent a record again after the attempt `earlier`. */
+function retryCause(
+  now: Past,
+  earlier: RequestRecord,
+  retry: RequestRecord,
+  record: ProducedRecord,
+): Finding {
+  const [sent, again] = [earlier, retry].map(({ id }) =>
+    now.last("requestSent", ({ event }) => event.request === id)!,
+  );
+  const [past, { name, sender }] = [now.before(again!), record];
+  const { hit, response } = findExchange(past, earlier, sent!);
+  if (hit !== null)
+    return tell`${injection(past, hit)}, so ${sender.toLowerCase()} sent ${name} again`;
+  const resent = past.last(
+    "actionTaken",
+    ({ id, event }) => id > sent!.id && event.action.kind === "resend",
+  );
+  const isAcknowledged = earlier.outcome.kind === "answered" && earlier.outcome.errorCode === 0;
+  const fault =
+    !isAcknowledged && (past.blameFor(response) ?? past.crashSince(earlier.node, sent!.turn));
+  return resent && !fault
+    ? stated(resent, tell`${capitalize(past.actorOf(resent))} resent ${name}`, [], {
+        lane: clientName(retry.client),
+      })
+    : blamed(tell`${sender} resent ${name} after it got no acknowledgment`, fault);
+}
+
+/** Where a request without a response had got to by the end of `past`. */
+function unanswered(past: Past, exchange: Exchange, handling: Handling): Reasons {
   const { request, message, isSent, response, hit } = exchange;
-  const { faults, atUs } = past;
   const n = nodeNoun(request.node);
-  const travel = (one: Delivery, subject: RichText, goal: RichText): RichText => {
-    const fault = faults.of(one, atUs);
-    const isLost = past.isLost(one);
-    const isMoving = fault === null && one.flight.arrivesAtUs > atUs;
-    const state = say`${subject} ${isLost ? "never reached" : isMoving ? "is on its way to" : "has not been read by"} ${goal}`;
+  const travel = (one: Delivery, subject: RichText, goal: RichText): Finding => {
+    const [fault, isLost] = [past.blameFor(one), past.isLost(one)];
+    const isMoving = fault === null && one.flight.arrivesAtUs > past.atUs;
+    const state = tell`${subject} ${isLost ? "never reached" : isMoving ? "is on its way to" : "has not been read by"} ${goal}`;
     const muted =
       !isLost &&
       !isMoving &&
@@ -248,43 +254,44 @@ function unanswered(ladder: Ladder, past: Past, exchange: Exchange, handling: Ha
         "clientMuted",
         ({ node, event }) => node === one.flight.to.id && event.clientId === one.flight.from.name,
       );
-    if (muted)
-      return say`${state}, which has muted the connection until its ${muted.event.waitsFor === "disk" ? "disk catches up" : "earlier requests complete"}.`;
-    ladder.message(one);
-    return ladder.blamed(state, fault);
+    return muted
+      ? tell`${state}, which has muted the connection until its ${muted.event.waitsFor === "disk" ? "disk catches up" : "earlier requests complete"}`
+      : blamed(state, fault && { ...fault, blocked: null });
   };
-  if (message === null) return say`The client has not connected to ${n}.`;
+  if (message === null) return [tell`The client has not connected to ${n}`];
   if (!past.isHandled(message))
-    return travel(message, say`${isSent ? "The request" : "The client's handshake"}`, [n]);
-  if (response !== null && response.flight.sentAtUs <= atUs && !past.isHandled(response)) {
-    const view = flightView(response.flight);
-    const cause =
-      isSent &&
-      (view.refused
-        ? say`${n} has responded with an error.`
-        : handling.responded(past.at(view.sentAtUs), null));
-    return paragraph(
-      cause,
-      travel(response, say`${n}'s response${isSent ? "" : " to the handshake"}`, say`the client`),
+    return [travel(message, say`${isSent ? "The request" : "The client's handshake"}`, [n])];
+  if (response !== null && past.includes(response.sentIn) && !past.isHandled(response)) {
+    const isAccepted = isSent && !flightView(response.flight).refused;
+    const way = travel(
+      response,
+      say`${n}'s response${isSent ? "" : " to the handshake"}`,
+      say`the client`,
     );
+    return [
+      shown(
+        way,
+        arrow(response),
+        isAccepted && handling.responded(past.through(response.sentIn), null),
+      ),
+    ];
   }
-  const crash = faults.onNode(request.node, ["down"], message.handledIn.atUs, atUs);
+  const crash = past.crashSince(request.node, message.handledIn);
   if (crash !== null)
-    return ladder.blamed(say`${n} had received the request but did not respond`, crash);
-  if (hit !== null && hit.event.spec.effect !== "isolateBroker") return drawHit(ladder, hit);
-  const pause = faults.onNode(request.node, ["paused"], atUs);
-  if (pause === null)
-    return isSent ? handling.waiting(past) : say`The client is still connecting to ${n}.`;
-  return ladder.blamed(say`${n} has received the request but cannot respond`, pause);
+    return [blamed(tell`${n} had received the request but did not respond`, crash)];
+  if (hit !== null && hit.event.spec.effect !== "isolateBroker") return [injection(past, hit)];
+  const pause = past.faultOn(request.node, "paused");
+  if (pause !== null)
+    return [blamed(tell`${n} has received the request but cannot respond`, pause)];
+  return isSent ? handling.waiting(past) : [tell`The client is still connecting to ${n}`];
 }
 
-/** Draws and describes why a connection was closed, unless the request's own way already shows that. */
-function drawClosing(
-  ladder: Ladder,
+/** Why a connection was closed, unless the request's own way already shows that. */
+function closingCause(
   past: Past,
   { turn }: CausedEvent,
   { request, message }: Exchange,
-): RichText | null {
+): Finding | null {
   const [n, closing] = [nodeNoun(request.node), turn.message?.sentIn];
   if (closing === undefined || message === null) return null;
   const disconnect = past.faults.startedOn(
@@ -292,12 +299,12 @@ function drawClosing(
     "disconnect",
     (one) => one.turn === closing,
   );
-  if (disconnect !== null) return ladder.blamed(say`No response could arrive`, disconnect);
-  const crash = past.faults.onNode(request.node, ["down"], closing.atUs);
+  if (disconnect !== null) return blamed(tell`No response could arrive`, disconnect);
+  const crash = past.through(closing).faultOn(request.node, "down");
   if (crash !== null)
     return past.isHandled(message) || past.isLost(message)
       ? null
-      : ladder.blamed(say`${n} had gone down`, crash);
+      : blamed(tell`${n} had gone down`, crash);
   const rejection = past.last(
     "produceDecided",
     ({ turn: own, event }) => own === closing && event.errorCode !== 0,
@@ -312,21 +319,31 @@ function drawClosing(
   const isSilent = sent?.some((one) => recordOf(past, one)?.isDecidedBy(rejection!));
   return !isSilent
     ? null
-    : say`${n} had rejected a record with acks=0, which a broker reports by closing the connection.`;
+    : tell`${n} had rejected a record with acks=0, which a broker reports by closing the connection`;
 }
 
-function drawHit(ladder: Ladder, hit: EventOf<"requestFaultHit">): RichText {
-  const text = say`${describeHit(hit.event)}`;
-  ladder.event(hit, text, say`The fault was injected between the client and the broker.`, {
+const INJECTIONS: Readonly<Record<EventOf<"requestFaultHit">["event"]["spec"]["effect"], string>> =
+  {
+    error: "failed the request",
+    delay: "delayed the response",
+    dropRequest: "dropped the request",
+    dropResponse: "dropped the response",
+    disconnect: "closed the connection",
+    killBroker: "powered off the receiver",
+    isolateBroker: "isolated the receiver",
+    rebalance: "started a rebalance",
+  };
+
+function injection({ isPlain }: Past, hit: EventOf<"requestFaultHit">): Finding {
+  const what = tell`An injected fault ${INJECTIONS[hit.event.spec.effect]}`;
+  return stated(hit, what, isPlain ? [] : say`${describeHit(hit.event)}`, {
     kind: "fault",
     tone: "bad",
   });
-  return text;
 }
 
-/** Adds the previous attempt of a retried request as one step, with its own question. */
-function drawEarlierAttempt(ladder: Ladder, past: Past, request: RequestRecord): RichText {
-  const { id, operation, attempt, facts } = request;
+/** The previous attempt of a retried request as one step, with its own question. */
+function earlierAttempt(past: Past, { id, client, operation, facts }: RequestRecord): Marks {
   const earlier = past.world.history.requests.findLast(
     (one) => one.id < id && one.operation === operation && one.facts.kind === facts.kind,
   );
@@ -334,58 +351,48 @@ function drawEarlierAttempt(ladder: Ladder, past: Past, request: RequestRecord):
   if (operation === 0 || facts.kind === "fetch" || earlier === undefined || ended === null)
     return [];
   const { outcome } = earlier;
-  const failure =
-    outcome.kind === "answered" ? `failed with ${errorName(outcome.errorCode)}` : "got no response";
+  const result =
+    outcome.kind !== "answered"
+      ? "got no response"
+      : outcome.errorCode === 0
+        ? "succeeded"
+        : `failed with ${errorNoun(past, errorName(outcome.errorCode))}`;
   const question = { ref: `request:${earlier.id}`, atUs: ended.atUs };
-  const options = {
-    lane: clientName(request.client),
-    tone: "warn",
-    question,
-    isMinor: true,
-  } as const;
-  ladder.event(
+  const options = { lane: clientName(client), tone: "warn", question, isMinor: true } as const;
+  return step(
     ended,
-    say`Attempt ${earlier.attempt} ${failure}.`,
+    say`Attempt ${earlier.attempt} ${result}.`,
     say`It went to ${nodeNoun(earlier.node)}.`,
     options,
   );
-  return say`This is attempt ${attempt}.`;
 }
 
 /** A request other than Produce waits, if at all, for an entry of the metadata log. */
-function otherRequest(ladder: Ladder, { request, caused }: Exchange): Handling {
+function otherRequest({ request, caused }: Exchange): Handling {
   const n = nodeNoun(request.node);
-  const isCommitted = (past: Past, index: number): boolean =>
-    committedEntry(past, index) === past.first("entryProposed", caused);
-  const drawProposal = (past: Past): number | null => {
-    const proposal = past.first("entryProposed", caused);
-    if (proposal === null) return null;
-    const { index, term } = proposal.event;
-    const question = isCommitted(past, index)
-      ? null
-      : { ref: `entry:${index}:${term}`, atUs: past.atUs };
-    ladder.event(
-      proposal,
-      say`${n} appended ${entryNoun(index)}.`,
-      say`The change takes effect when it is committed.`,
-      { question },
-    );
-    return index;
-  };
   return {
     waiting(past) {
-      const index = drawProposal(past);
-      if (index === null || isCommitted(past, index))
-        return say`${n} has received the request and has not responded yet.`;
-      return say`The change takes effect only when its entry is committed. ${drawUncommitted(ladder, past, past.first("entryProposed", caused)!)}`;
+      const proposal = past.first("entryProposed", caused);
+      if (proposal === null || committedEntry(past, proposal.event.index) === proposal)
+        return [tell`${n} has received the request and has not responded yet`];
+      const cause = uncommittedCause(past, proposal);
+      return [
+        cause[0],
+        shown(tell`The change takes effect only when that entry is committed`, cause),
+      ];
     },
     responded(past, error) {
-      const index = drawProposal(past);
-      if (index === null) return [];
-      if (!isCommitted(past, index))
-        return say`It had appended the change as ${entryNoun(index)}, but could not commit it.`;
-      drawCommit(ladder, past, index, say`A majority had it on disk.`);
-      return error === null ? say`The change was committed as ${entryNoun(index)}.` : [];
+      const proposal = past.first("entryProposed", caused);
+      if (proposal === null) return null;
+      const { index } = proposal.event;
+      const entry = shown(tell`${entryNoun(index)}`, proposalStep(proposal));
+      if (committedEntry(past, index) !== proposal)
+        return [
+          tell`${n} had appended the change as ${entry}, but could not commit it`,
+          uncommittedCause(past, proposal)[0],
+        ];
+      const committed = commitStep(past, index, say`A majority had it on disk.`);
+      return error === null ? [shown(tell`The change was committed as ${entry}`, committed)] : null;
     },
   };
 }

@@ -1,9 +1,9 @@
-import type { Delivery } from "../../sim/index.ts";
-import type { RichText } from "../model/text.ts";
-import { nodeName, nodeNoun, say } from "../narration/richText.ts";
-import { duration, type Ladder } from "./answer.ts";
-import type { Blame, NodeFaultKind } from "./faults.ts";
-import { type Handled, isRaft, type Past } from "./past.ts";
+import type { Delivery, Turn } from "../../sim/index.ts";
+import { nodeList, nodeName, type RichText } from "../narration/richText.ts";
+import { blamedAll, duration, type Finding, shown, tell } from "./answer.ts";
+import { arrow, type Marks, span } from "./diagram.ts";
+import type { Fault, NodeFaultKind } from "./faults.ts";
+import { decisionOn, type Handled, isRaft, type Past } from "./past.ts";
 
 /** Messages that one node expects from another. */
 export interface Expectation {
@@ -23,7 +23,7 @@ export interface Silence {
   /** The last message that arrived; null if none has since the receiver began to wait. */
   readonly heard: Handled | null;
   readonly fromUs: number;
-  readonly blame: Blame | null;
+  readonly blame: Fault | null;
 }
 
 /** Finds a timeout's last reset, at or after `sinceUs`, and the fault that has prevented another. */
@@ -35,43 +35,33 @@ export function findSilence(past: Past, expected: Expectation, sinceUs: number):
 }
 
 /** The fault that accounts for most of the time since `fromUs` in which expected messages were missing. */
-export function blameSince(past: Past, expected: Expectation, fromUs: number): Blame | null {
+export function blameSince(past: Past, expected: Expectation, fromUs: number): Fault | null {
   const { from, to, matches, prompts, stalls } = expected;
   const [sender, receiver] = [nodeName(from), nodeName(to)];
-  const messages = [
+  const blocking = [
     ...past.between(sender, receiver, matches),
     ...(prompts === undefined ? [] : past.between(receiver, sender, prompts)),
-  ];
-  return past.faults.blame(from, stalls, messages, fromUs, past.atUs);
+  ]
+    .filter(({ flight, handledIn }) => (flight.lostAtUs ?? handledIn?.atUs ?? Infinity) >= fromUs)
+    .flatMap((one) => past.blameFor(one) ?? []);
+  return past.faults.blame(from, stalls, blocking, fromUs, past.atUs);
 }
 
-/** Draws a silence with its last message and its fault. `role` describes why the silent node mattered. */
-export function drawSilence(
-  ladder: Ladder,
-  past: Past,
-  { from, noun }: Expectation,
-  { heard, fromUs, blame }: Silence,
-  role: RichText,
-): void {
-  ladder.message(heard, `last ${noun}`);
-  const label = `no ${noun} for ${duration(past.atUs - fromUs)}`;
-  ladder.span("silent", nodeName(from), fromUs, past.atUs, label);
-  ladder.blame(blame, role);
+/** A silence, and the last message before it. */
+export function silenceMarks({ atUs }: Past, { from, noun }: Expectation, silence: Silence): Marks {
+  const { heard, fromUs } = silence;
+  const label = `no ${noun} for ${duration(atUs - fromUs)}`;
+  return [arrow(heard, `last ${noun}`), span("silent", nodeName(from), fromUs, atUs, label)];
 }
 
 /** A timer can expire although every message arrives, if the two clocks run at different rates. */
-export function skewedClock(past: Past, waiting: number, sender: number): Blame | null {
-  const fault = past.faultOn(waiting, "fastClock") ?? past.faultOn(sender, "slowClock");
-  return fault && { fault, message: null };
-}
+export const skewedClock = (past: Past, waiting: number, sender: number): Fault | null =>
+  past.faultOn(waiting, "fastClock") ?? past.faultOn(sender, "slowClock");
 
 /** The disk fault that has kept a node's Ready open, and so its later messages back, since `fromUs`. */
-export function stalledWrite(past: Past, node: number, fromUs: number): Blame | null {
+export function stalledWrite(past: Past, node: number, fromUs: number): Fault | null {
   const isWriting = (past.lastOn(node, "readyTaken")?.atUs ?? 0) >= fromUs - past.electionTimeoutUs;
-  const fault = isWriting
-    ? past.faults.onNode(node, ["fullDisk", "slowDisk"], fromUs, past.atUs)
-    : null;
-  return fault && { fault, message: null };
+  return isWriting ? past.faults.onNode(node, ["fullDisk", "slowDisk"], fromUs, past.atUs) : null;
 }
 
 /** The responses with which a Raft follower keeps its leader in office and replication going. */
@@ -88,65 +78,78 @@ export function responses(group: number, follower: number, leader: number): Expe
 
 /** A confirmation that a leader waits for. */
 export interface Confirmation extends Expectation {
-  /** The thing to confirm, such as "entry 13". */
-  readonly subject: RichText;
-  /** Matches the messages that bring it to `from`. */
+  /** Matches the messages that bring the entry or record to `from`. */
   readonly carries: (one: Delivery) => boolean;
   /** Matches the messages that confirm it. */
   readonly confirms: (one: Delivery) => boolean;
 }
 
-/** Describes how far a missing confirmation had come, and draws the fault that held it up. */
-export function missingConfirmation(
-  ladder: Ladder,
-  past: Past,
-  awaited: Confirmation,
-  sinceUs: number,
-): RichText {
-  const { from, to, subject, carries, confirms, stalls } = awaited;
-  const { faults, atUs } = past;
-  const isNew = ({ flight }: Delivery): boolean => flight.sentAtUs >= sinceUs;
-  const sent = past.between(nodeName(to), nodeName(from), (one) => isNew(one) && carries(one));
-  const isRejected = (one: Delivery): boolean =>
-    past.isHandled(one) && one.decisions?.some(({ kind }) => kind === "appendRejected") === true;
-  const received = sent.filter((one) => !isRejected(one)).find((one) => past.isHandled(one));
-  const response = past.between(nodeName(from), nodeName(to), (one) => isNew(one) && confirms(one));
-  const node = nodeNoun(from);
-  ladder.message(received ?? sent.at(-1));
-  const last = response.at(-1);
-  if (last !== undefined) {
-    ladder.message(last);
-    const blame = past.blameFor(last);
-    const fate = past.isLost(last)
-      ? "was lost"
-      : isInInbox(last, atUs)
-        ? "is in the leader's inbox"
-        : blame === null
-          ? "is on its way"
-          : "is held up";
-    if (!past.isHandled(last)) return ladder.blamed(say`${node}'s confirmation ${fate}`, blame);
-    return say`${node}'s confirmation has not been counted.`;
-  }
-  if (received !== undefined) {
-    const kinds = [...stalls, "fullDisk", "slowDisk"] as const;
-    const fault =
-      faults.onNode(from, kinds, atUs) ??
-      faults.onNode(from, ["down"], received.handledIn.atUs, atUs);
-    const state = say`${node} has received ${subject} but not confirmed it`;
-    if (fault !== null) return ladder.blamed(state, fault);
-    return say`${node} has received ${subject}, and must sync it to disk before it confirms.`;
-  }
-  const attempt = sent.at(-1);
-  if (attempt !== undefined && isRejected(attempt))
-    return say`${node} rejected ${subject}, because its log does not match before it.`;
-  const isMoving = attempt !== undefined && !past.isLost(attempt);
-  if (isMoving && isInInbox(attempt, atUs)) return say`The append is in ${node}'s inbox.`;
-  if (isMoving && past.blameFor(attempt) === null)
-    return say`${node} is about to receive ${subject}.`;
-  const blame =
-    blameSince(past, awaited, sinceUs) ?? past.blameFor(attempt) ?? past.obstacle(to, from);
-  return ladder.blamed(say`${node} has not received ${subject}`, blame);
+/** How far a missing confirmation has come, furthest first. */
+const STAGES = {
+  confirmed: (nodes, it) =>
+    tell`${nodes} stored ${it}, but the leader has not received that confirmation yet`,
+  received: (nodes, it) => tell`${nodes} must sync ${it} to disk before confirming it`,
+  inInbox: (nodes, it) => tell`The append with ${it} has not been delivered to ${nodes} yet`,
+  sent: (nodes, it) => tell`The message with ${it} is still on its way to ${nodes}`,
+  rejected: (nodes, it) => tell`${nodes} rejected the append with ${it}`,
+  unsent: (nodes, it) => tell`The leader must hear from ${nodes} before it sends ${it}`,
+} satisfies Record<string, (nodes: RichText, subject: RichText) => Finding>;
+
+interface Whereabouts {
+  readonly node: number;
+  readonly stage: keyof typeof STAGES;
+  readonly fault: Fault | null;
+  readonly marks: Marks;
 }
 
-const isInInbox = ({ flight }: Delivery, atUs: number): boolean =>
-  flight.isInInbox === true && (flight.heldAtUs ?? Infinity) <= atUs;
+/** Why confirmations are missing: because of faults, unless the unhindered nodes are enough. */
+export function missingConfirmations(
+  past: Past,
+  awaited: readonly Confirmation[],
+  subject: RichText,
+  since: Turn,
+  areEnough: (nodes: readonly number[]) => boolean,
+): Finding {
+  const all = awaited.map((one) => whereabouts(past, one, since));
+  const nodesOf = (some: readonly Whereabouts[]): number[] => some.map(({ node }) => node);
+  const free = all.filter(({ fault }) => fault === null);
+  const hindered = blamedAll(
+    nodesOf(all),
+    (node) => all.find((one) => one.node === node)?.fault,
+    (nodes) => tell`The leader has no confirmation of ${subject} from ${nodes}`,
+  );
+  const [furthest] = Object.entries(STAGES).flatMap(([name, describe]) => {
+    const nodes = nodesOf(free.filter(({ stage }) => stage === name));
+    return nodes.length === 0 ? [] : describe(nodeList(nodes), subject);
+  });
+  return shown(furthest && areEnough(nodesOf(free)) ? furthest : hindered, hindered, all);
+}
+
+function whereabouts(past: Past, awaited: Confirmation, since: Turn): Whereabouts {
+  const { from, to, stalls } = awaited;
+  const isNew = ({ sentIn }: Delivery): boolean => sentIn.id >= since.id;
+  const sent = past.between(nodeName(to), nodeName(from), awaited.carries).filter(isNew);
+  const isRejected = (one: Delivery): boolean =>
+    past.isHandled(one) &&
+    decisionOn(one, "appendRejected", "staleLeaderRejected", "lowerTermIgnored") !== undefined;
+  const received = sent.filter((one) => !isRejected(one)).find((one) => past.isHandled(one));
+  const response = past.between(nodeName(from), nodeName(to), awaited.confirms).findLast(isNew);
+  const [attempt, obstacle] = [sent.at(-1), past.obstacle(to, from)];
+  const marks = [arrow(received ?? attempt), arrow(response)];
+  const at = (stage: Whereabouts["stage"], fault: Fault | null): Whereabouts => ({
+    node: from,
+    stage,
+    fault,
+    marks,
+  });
+  if (response !== undefined) return at("confirmed", past.blameFor(response));
+  if (received !== undefined) {
+    const stall = past.faultOn(from, ...stalls, "fullDisk", "slowDisk");
+    return at("received", stall ?? past.crashSince(from, received.handledIn));
+  }
+  if (attempt !== undefined && isRejected(attempt)) return at("rejected", obstacle);
+  const fault = obstacle ?? past.blameFor(attempt);
+  if (attempt !== undefined && !past.isLost(attempt))
+    return at(attempt.flight.isInInbox ? "inInbox" : "sent", fault);
+  return at("unsent", fault ?? blameSince(past, awaited, since.atUs));
+}

@@ -32,12 +32,12 @@ test.each([
       /^Why is n2 the Raft leader.*timer expired/,
       /^Why was record a acknowledged/,
       /^Why is n1 the Raft leader/,
-      /^Why did record a survive.*Both majorities include n1\./,
+      /^Why did record a survive.*both include n1\./,
     ],
   ],
   [
     "two-ask-at-once",
-    [/split: 2 for n3 and 2 for n4/, /was split.*expired again.*in term 3/, /round trip/],
+    [/split: 2 for n3 and 2 for n4/, /in term 3.*expired again after the split vote/, /round trip/],
   ],
   [
     "a-real-outage",
