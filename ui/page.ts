@@ -267,7 +267,12 @@ export type Intent =
   | { readonly kind: "compare"; readonly branch: string | null }
   /** Opens a built-in scenario. `openRun` reopens the cluster with other options. */
   | { readonly kind: "openScenario"; readonly name: string }
-  | { readonly kind: "openRun"; readonly seed: number; readonly options: Partial<RunOptions> }
+  | {
+      readonly kind: "openRun";
+      readonly seed: number;
+      readonly options: Partial<RunOptions>;
+      readonly isManual?: boolean;
+    }
   | { readonly kind: "openFile"; readonly name: string; readonly bytes: Uint8Array }
   /** Opens a run in the Lab, paused at `atUs`, and simulates it with edited code. */
   | {

@@ -338,7 +338,12 @@ export class Projector {
       network: { ...world.network },
       partitionNames: partitionList.map(({ name }) => name),
       partitions,
-      requests: this.#brokers.requests(world.history.requests),
+      requests: context.isPlain
+        ? this.#brokers.plainRequests(
+            world.history.requests,
+            [...this.setupActions].at(-1)?.atUs ?? 0,
+          )
+        : this.#brokers.requests(world.history.requests),
       history: topicHistoryView(this.#topic, nodeNames),
       safety: safetyView(world),
       flights: this.#flights.of(flightsOf(world, context), (flight) =>

@@ -66,6 +66,7 @@ export interface BrokerSource extends Pick<
   | "pendingProduces"
   | "groups"
 > {
+  readonly snapshotSaving?: Broker["snapshotSaving"];
   readonly outOfService?: string | null;
   readonly repairObstacle?: string | null;
   readonly raft: RaftSource | null;

@@ -22,6 +22,7 @@ function setUp() {
       safety: { violation: null },
     },
     selectedNode: "n1",
+    followed: null,
     playback: { stepBy: "event", seeking: null, autoSlow: true },
     route: { screen: "lab" },
     brush: null,

@@ -3,15 +3,9 @@ import { parseAdminCommand } from "@chronik/core/broker/admin";
 import type { ActionBody } from "@chronik/core/sim";
 import { CLIENTS_MAX } from "@chronik/core/sim";
 import type { AdminCommand } from "@chronik/core/view";
+import { aimedAction } from "../../ui/controls/command/groupScope.ts";
 import { playDisabledReason } from "../../ui/controls/time/playButton.ts";
-import type {
-  Intent,
-  NewClient,
-  PageState,
-  ProduceByKey,
-  Selection,
-  ShareKind,
-} from "../../ui/page.ts";
+import type { Intent, NewClient, PageState, Selection, ShareKind } from "../../ui/page.ts";
 import { isInLab, isOnStage } from "../../ui/route.ts";
 import type { Destination } from "../../ui/route.ts";
 import type { LessonIntent } from "../../ui/screens/lesson/lesson.ts";
@@ -60,7 +54,7 @@ function dispatch(intent: Intent, parts: IntentParts): void {
     case "act": {
       dropToast(store);
       const { world } = store.pending();
-      const action = inGroup(intent.action, store.pending());
+      const action = aimedAction(intent.action, store.pending());
       if (action.kind === "setManual" ? action.on : world?.raft.followed?.isManual)
         return player.actAndSettle(action);
       player.send({ kind: "act", action });
@@ -208,25 +202,6 @@ function dispatch(intent: Intent, parts: IntentParts): void {
     default:
       intent satisfies never;
   }
-}
-
-/** Aims a node's action at the followed Raft group, so that no button has to. */
-function inGroup(
-  action: ActionBody | ProduceByKey,
-  { followed: raftGroup, world }: PageState,
-): ActionBody | ProduceByKey {
-  const { kind } = action;
-  if (
-    kind === "produce" &&
-    world?.raft.followed?.isManual &&
-    `${action.topic}-${action.partition}` === raftGroup
-  ) {
-    // The client's own search for the leader needs timers, and would outlast the step.
-    return { ...action, node: action.node ?? world.nodes[world.summary.leader ?? ""]?.id ?? null };
-  }
-  const isOfMember =
-    kind === "timeOut" || kind === "heartbeat" || kind === "holdStage" || kind === "snapshot";
-  return isOfMember && raftGroup !== null ? { ...action, raftGroup } : action;
 }
 
 /** A lesson opens and closes an explanation on its own screen. */

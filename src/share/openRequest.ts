@@ -14,7 +14,12 @@ export const SEED_DEFAULT = 1042;
 export type OpenRequest =
   | { readonly kind: "openAddress"; readonly search: string; readonly hash: string }
   | { readonly kind: "openScenario"; readonly name: string; readonly seed?: number }
-  | { readonly kind: "openRun"; readonly seed: number; readonly options: Partial<RunOptions> }
+  | {
+      readonly kind: "openRun";
+      readonly seed: number;
+      readonly options: Partial<RunOptions>;
+      readonly isManual?: boolean;
+    }
   | { readonly kind: "openFile"; readonly name: string; readonly bytes: Uint8Array };
 
 export type FileRequest = Extract<OpenRequest, { readonly kind: "openFile" }>;

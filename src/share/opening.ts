@@ -1,6 +1,6 @@
-import type { Action, Run } from "@chronik/core/sim";
-import { firstVisit } from "@chronik/core/sim";
-import { completeRunOptions, runOptionsError } from "@chronik/core/sim/actions";
+import type { Action, Run, RunOptions } from "@chronik/core/sim";
+import { DEFAULT_RUN_OPTIONS, firstVisit } from "@chronik/core/sim";
+import { changedOptions, completeRunOptions, runOptionsError } from "@chronik/core/sim/actions";
 import { pageOptions } from "@chronik/core/sim/base";
 import type { Scenario } from "@chronik/core/sim/scenarios";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";
@@ -121,20 +121,65 @@ function scenarioOpening(scenario: Scenario, seed: number): Opening {
   });
 }
 
-/** Opens the default scenario with custom cluster options. */
-async function openOptions({ seed, options }: OpenRequestOf<"openRun">): Promise<Parsed<Opening>> {
+/** Opens the default scenario, or the paper's, with custom cluster options. */
+async function openOptions({
+  seed,
+  options,
+  isManual = false,
+}: OpenRequestOf<"openRun">): Promise<Parsed<Opening>> {
   const error = runOptionsError(options);
   if (error !== null) {
     return reject("This cluster cannot be opened.", `${error}.`, "Choose other values.");
   }
   const visit = firstVisit(seed);
   const complete = completeRunOptions(options);
+  if (complete.emptyRaftLogs)
+    return { ok: true, value: await paperOpening(seed, complete, isManual) };
   const { nodeCount } = complete;
   const actions = visit.actions.map((action) => withReplicasFor(nodeCount, action));
   const run = { ...visit, actions, options: complete };
   const title = `${nodeCount} ${nodeCount === 1 ? "broker" : "brokers"}, custom settings`;
   const address = await formatUrl({ run, viewAtUs: 0, origin: HERE, scenario: "", caption: "" });
   return { ok: true, value: createOpening({ run, viewAtUs: null, title, address }) };
+}
+
+async function paperOpening(
+  seed: number,
+  options: RunOptions,
+  isManual: boolean,
+): Promise<Opening> {
+  const { nodeCount, initialVoters: replicationFactor = nodeCount } = options;
+  // The scripts take each step at a fixed time, which a slower cluster misses unless its client retries.
+  const isOnTime = (["latencyMaxUs", "syncMaxUs", "tickUs", "electionTicks"] as const).every(
+    (name) => options[name] === DEFAULT_RUN_OPTIONS[name],
+  );
+  const opening = scenarioOpening(
+    findScenario(isManual && isOnTime ? "paper-manual" : "paper")!,
+    seed,
+  );
+  const actions = opening.run.actions.map((action): Action => {
+    if (action.kind !== "createTopic") return action;
+    const { node: _, ...retried } = action;
+    return { ...(isOnTime ? action : retried), replicationFactor, minInsyncReplicas: 1 };
+  });
+  const run = { ...opening.run, actions, options };
+  const title = `Raft on ${nodeCount} ${nodeCount === 1 ? "node" : "nodes"}`;
+  const address = await formatUrl({
+    run,
+    viewAtUs: opening.viewAtUs!,
+    origin: HERE,
+    scenario: "",
+    caption: "",
+  });
+  return {
+    ...opening,
+    run,
+    title,
+    address,
+    scenario: "",
+    script: setupOf(run),
+    options: changedOptions(options),
+  };
 }
 
 /** Caps a topic's replication factor at the node count. */

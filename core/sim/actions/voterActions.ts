@@ -2,6 +2,7 @@
 import { nodeId } from "../../base/ids.ts";
 import { say } from "../../base/richText.ts";
 import { targetOf } from "../../metadata/clusterMetadata.ts";
+import { mostUpToDateBroker } from "../node/mostUpToDateBroker.ts";
 import type { ActionTable, ActionWorld } from "./action.ts";
 import { nodes, raftGroup } from "./fields.ts";
 import { nodeActions, noGroup, raftPartitionOf } from "./nodeActions.ts";
@@ -25,7 +26,7 @@ const setVoters: ActionTable<SetVotersAction> = {
     if (repeated !== undefined) return `n${repeated} is listed twice. Name each voter once.`;
     const target = targetOf(partition);
     const isSame = target.length === nodes.length && target.every((node) => nodes.includes(node));
-    return isSame ? "These voters are already chosen. Add or remove one." : null;
+    return isSame ? "These voters are already chosen. Add or remove one." : mustHaveMajority(world);
   },
   take: ({ raftGroup, nodes }, world) => reassign(raftGroup, () => nodes, world),
   describe: (_, { name }) => ({
@@ -47,12 +48,23 @@ const addVoter: ActionTable<AddVoterAction> = {
   fields: { raftGroup },
   check: ({ raftGroup }, world) =>
     raftPartitionOf(raftGroup, world)
-      ? nodeActions.addNode.check!(ADD_NODE, world)
+      ? (nodeActions.addNode.check!(ADD_NODE, world) ?? mustHaveMajority(world))
       : noGroup(raftGroup),
   take: ({ raftGroup }, world) =>
     world.addNode((node) => reassign(raftGroup, (voters) => [...voters, node], world)),
   describe: (_, target) => nodeActions.addNode.describe(ADD_NODE, target),
 };
+
+/** The request goes through the metadata group, in which every node votes. */
+function mustHaveMajority({ processes }: ActionWorld): string | null {
+  const members = mostUpToDateBroker(processes)?.raft?.status().confState.voters ?? [];
+  const active = processes.filter(
+    ({ node, state, isPaused }) => members.includes(node) && state === "running" && !isPaused,
+  );
+  return 2 * active.length > members.length
+    ? null
+    : "Changing the voters needs a majority of all nodes to be running. Restart or resume more of them.";
+}
 
 function reassign(
   name: string,

@@ -26,7 +26,7 @@ import { RecordReader } from "./recordReader.ts";
 import { PartitionDetails } from "./records/partitionDetails.ts";
 import { SentRecords } from "./records/sentRecords.ts";
 import { payloadFacts } from "./requests/requestFacts.ts";
-import { adminTarget, RequestViews } from "./requests/requestView.ts";
+import { adminTarget, plainRequest, RequestViews } from "./requests/requestView.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { BatchReader, ClientReaders } from "../readers.ts";
 import type { WorldSource } from "../source.ts";
@@ -50,6 +50,9 @@ export interface BrokerScene {
   readonly partitions: Readonly<Record<string, PartitionView>>;
   readonly context: EventContext;
 }
+
+/** In a paper scenario, this operation creates the group. */
+const FIRST_OPERATION = 1;
 
 /** Builds the views of clients, partitions, groups and requests. */
 export class BrokerViews {
@@ -145,6 +148,13 @@ export class BrokerViews {
       const isErrorInjected = hit.spec.effect === "error" && hit.spec.error === view.errorName;
       return { ...view, fault: hitLabel(hit), isErrorInjected };
     });
+  }
+
+  /** The requests since a paper scenario's setup, in the paper's words. */
+  plainRequests(records: readonly RequestRecord[], setupEndUs: number): readonly RequestView[] {
+    return this.requests(records)
+      .filter(({ sentAtUs, operation }) => sentAtUs > setupEndUs && operation !== FIRST_OPERATION)
+      .flatMap((view) => plainRequest(view, requestOf(records, view.id)!) ?? []);
   }
 
   readonly sentence = stateSentence;

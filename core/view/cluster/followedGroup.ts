@@ -4,7 +4,7 @@ import type { RaftContext } from "../../broker/event.ts";
 import type { ReadyStage } from "../../broker/io.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { PartitionMetadata } from "../../metadata/clusterMetadata.ts";
-import { partitionKey } from "../../metadata/clusterMetadata.ts";
+import { isReassigning, partitionKey } from "../../metadata/clusterMetadata.ts";
 import type { RaftStatus } from "../../raft/status.ts";
 import type { WorldEvent } from "../../sim/world/worldEvent.ts";
 import type { Flight } from "../../sim/network/network.ts";
@@ -128,22 +128,26 @@ export function statusOf({ broker, remains }: MemberProcess): RaftStatus | null 
 
 /** A restarted node that has no metadata by then is probably cut off from the controller. */
 const METADATA_WAIT_MAX_US = 5_000_000;
+/** The next step of a change of voters may wait for a tick, and for a commit of the metadata or its retry. */
+const CHANGE_WAIT_US = 1_500_000;
 
 /**
  * What a partition's Raft group is doing without its timers: "busy" with writes or messages, including those of the
- * interactive client, only waiting for a restarted node's "metadata", or "idle".
+ * interactive client, only waiting for "metadata" or a snapshot file, or "idle".
  */
 export function groupActivity(world: WorldSource, name: string): "busy" | "metadata" | "idle" {
   const { nowUs, processes } = world;
   const partition = newestMetadata(processes, NO_METADATA).metadata.partitions.get(name);
   if (partition === undefined) return "idle";
-  const isMoving = ({ payload, heldAtUs, lostAtUs, arrivesAtUs }: Flight): boolean =>
-    heldAtUs === null &&
-    lostAtUs === null &&
-    arrivesAtUs > nowUs &&
-    (payload.kind === "raft"
-      ? payload.group === partition.group
-      : "client" in payload && payload.client === 1);
+  const flights = world
+    .flights()
+    .filter(({ payload }) =>
+      payload.kind === "raft"
+        ? payload.group === partition.group
+        : "client" in payload && payload.client === 1,
+    );
+  const isMoving = ({ heldAtUs, lostAtUs, arrivesAtUs }: Flight): boolean =>
+    heldAtUs === null && lostAtUs === null && arrivesAtUs > nowUs;
   const active = processes.filter(({ state, isPaused }) => state === "running" && !isPaused);
   const isWriting = ({ broker }: ProcessSource): boolean => {
     const loop = loopOf(broker, partition);
@@ -151,10 +155,30 @@ export function groupActivity(world: WorldSource, name: string): "busy" | "metad
     if (loop === undefined || open == null || broker?.isDiskFull) return false;
     return !loop.held.has(open.stage) || (open.stage === "sendAfter" && !open.isDurable);
   };
-  if (active.some(isWriting) || world.flights().some(isMoving)) return "busy";
+  if (active.some(isWriting) || flights.some(isMoving)) return "busy";
   const isWaiting = (one: ProcessSource): boolean =>
     nowUs - one.sinceUs < METADATA_WAIT_MAX_US && awaitsMetadata(one, partition);
-  return active.some(isWaiting) ? "metadata" : "idle";
+  const isSaving = ({ broker }: ProcessSource): boolean =>
+    broker?.snapshotSaving?.group === partition.group && !broker.isDiskFull;
+  const isChanging =
+    isReassigning(partition) &&
+    flights.some(
+      ({ heldAtUs, lostAtUs, arrivesAtUs }) =>
+        nowUs - (lostAtUs ?? heldAtUs ?? arrivesAtUs) < CHANGE_WAIT_US,
+    );
+  return active.some(isWaiting) || active.some(isSaving) || isChanging || awaitsController(world)
+    ? "metadata"
+    : "idle";
+}
+
+/** Whether the client's latest operation is an admin command, or a record that still needs its producer ID. */
+function awaitsController({ nowUs, history: { operations, requests } }: WorldSource): boolean {
+  const last = operations.at(-1);
+  if (last?.state !== "running" || nowUs - last.startedAtUs >= METADATA_WAIT_MAX_US) return false;
+  return (
+    last.kind === "admin" ||
+    requests.findLast(({ operation }) => operation === last.id)?.facts.kind === "initProducerId"
+  );
 }
 
 /** The events that every Raft group has. */

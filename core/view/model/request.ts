@@ -20,6 +20,8 @@ export interface RequestView {
   readonly errorCode: number;
   /** The result, such as "offset 41", or a hint for an error, such as "n2 leads orders-1". */
   readonly text: string;
+  /** The request in the Raft paper's words, such as "Record a to n1". Set only in the paper's scenarios. */
+  readonly plainTitle?: string;
   /** Set if a request fault hit the request: "fault 1: response dropped". */
   readonly fault?: string;
   /** Whether that fault returned the error, so that `fault` names it. */

@@ -79,8 +79,10 @@ function NodesForm({ close }: { readonly close: () => void }): ReactNode {
   const { dispatch, runOptions } = usePage();
   const { seed, options } = useView((state) => state.scenario);
   const [nodeCount, setNodeCount] = useState(options.nodeCount ?? runOptions.defaults.nodeCount);
+  const isManual = useView(({ world }) => world?.raft.followed?.isManual ?? false);
   const restart = (): void => {
-    dispatch({ kind: "openRun", seed, options: { ...options, nodeCount } });
+    const { initialVoters: _, ...kept } = options;
+    dispatch({ kind: "openRun", seed, options: { ...kept, nodeCount }, isManual });
     close();
   };
   return (

@@ -1,9 +1,10 @@
 import type { ClientView } from "@chronik/core/view";
 import type { PageState } from "../../page.ts";
+import { leaderOf } from "../../scenes/cluster/group.ts";
 import { nextRecord } from "../../scenes/partition/nextRecord.ts";
 import { selectPartition } from "../../shared/selectPartition.ts";
 import { ACKS, ACKS_CHOICES } from "../form/acks.ts";
-import { acts, does, firstReason, starts } from "./command.ts";
+import { acts, does, firstReason, forAction, starts } from "./command.ts";
 import type { Command } from "./command.ts";
 import { selects } from "./panelCommands.ts";
 import { transactionCommands } from "./transactionCommands.ts";
@@ -21,7 +22,7 @@ export function clientCommands(name: string, state: PageState): readonly Command
     does: selects({ kind: "clients" }),
   };
   if (world === null || client === undefined)
-    return name === "c1" ? [...acksCommands(state), show] : [];
+    return name === "c1" ? [...acksCommands(state), ...resendCommands(state), show] : [];
   // An external client runs outside the simulation, so the page cannot stop it.
   if (client.kind === "guest") {
     const { what: clientId } = client;
@@ -67,10 +68,42 @@ export function acksCommands(state: PageState): readonly Command[] {
   return ACKS_CHOICES.map((acks) => ({
     id: `acks:${acks}`,
     name: `Send the next record with acks=${acks}`,
+    plainName: acks === "all" ? "Send a record" : null,
     section: "client",
     disabledReason: null,
     does: acts({ kind: "produce", node: null, topic, partition, key, value, acks: ACKS[acks] }),
   }));
+}
+
+/** The client of the Raft paper's section 8, for the followed group. */
+export function resendCommands({ world, followed }: PageState): readonly Command[] {
+  const target = world?.partitions[followed ?? ""];
+  if (world === null || target === undefined) return [];
+  const { topic, partition } = target;
+  const base = { section: "client", words: "command retry duplicate idempotent" };
+  const noLeader = [
+    leaderOf(Object.values(world.nodes)) === undefined,
+    "There is no leader.",
+  ] as const;
+  const record = { topic, partition, ...nextRecord(world.sent), node: null, acks: -1 } as const;
+  return [
+    {
+      ...base,
+      id: "sendNumbered",
+      name: "Send a record with a serial number",
+      disabledReason: firstReason(noLeader),
+      does: acts({ kind: "produce", ...record, idempotent: true }),
+    },
+    {
+      ...base,
+      id: "resend",
+      ...forAction({ kind: "resend", node: null }),
+      disabledReason: firstReason(
+        [world.sent.at(-1)?.partition !== followed, "Send a record first."],
+        noLeader,
+      ),
+    },
+  ];
 }
 
 /** Adds a consumer to the group of a client. */

@@ -39,6 +39,7 @@ function adminCommands({ world }: PageState): readonly Command[] {
     (world?.nodeNames.length ?? 0) >= NODES_MAX,
     `A cluster can have at most ${NODES_MAX} nodes.`,
   ]);
+  const followed = world?.raft.followed;
   const hasPreVote = world?.raft.preVote ?? true;
   const hasCheckQuorum = world?.raft.checkQuorum ?? true;
   return [
@@ -56,6 +57,7 @@ function adminCommands({ world }: PageState): readonly Command[] {
       ...base,
       id: "addNode",
       ...forAction({ kind: "addNode" }),
+      ...(followed?.isPlain && { does: acts({ kind: "addVoter", raftGroup: followed.partition }) }),
       words: "broker join member",
       disabledReason: cannotGrow,
     },
@@ -64,7 +66,9 @@ function adminCommands({ world }: PageState): readonly Command[] {
       id: "addLearner",
       ...forAction({ kind: "addLearner" }),
       words: "join member non-voting",
-      disabledReason: cannotGrow,
+      disabledReason: followed?.isPlain
+        ? "Add a node instead: it starts as a learner."
+        : cannotGrow,
     },
     {
       ...base,

@@ -15,6 +15,8 @@ export interface Command {
    * The label in a menu that already names the object. Must be a substring of `name`, which is the default.
    */
   readonly short?: string;
+  /** Replaces a name with Kafka's words in the paper's scenarios. Null leaves the command out there. */
+  readonly plainName?: string | null;
   /** Extra search terms. */
   readonly words?: string;
   /** In the format of `pressedKey`: "K", "Shift+B", "Space". */

@@ -1,6 +1,7 @@
 import { DISK_FAULTS, DISK_FAULT_TABLE, READY_STAGES, SAMPLE_RECORD } from "@chronik/core/view";
 import type { MetadataReadView, NodeView } from "@chronik/core/view";
 import type { PageState } from "../../page.ts";
+import { nextRecord } from "../../scenes/partition/nextRecord.ts";
 import { acts, does, firstReason, forAction, withoutKey } from "./command.ts";
 import type { Command, Submenu } from "./command.ts";
 import {
@@ -10,6 +11,7 @@ import {
   notVoting,
   processCommands,
 } from "./processCommands.ts";
+import { voterCommands } from "./raftGroupCommands.ts";
 
 /** Commands for a node; empty if the node does not exist. */
 export function nodeCommands(name: string, state: PageState): readonly Command[] {
@@ -24,7 +26,9 @@ export function nodeCommands(name: string, state: PageState): readonly Command[]
     ...linkMenus(name, state),
     ...promoteCommands(node, state),
     ...memberCommands(node, state),
+    ...voterCommands(name, state),
     ...readCommands(node),
+    ...recordReadCommands(node, state),
     sendTo(node, state),
     showReceived(node),
   ];
@@ -234,12 +238,13 @@ function showReceived({ name, id }: NodeView): Command {
 
 /** Sends a record for the selected partition directly to this node. */
 function sendTo({ name, id }: NodeView, state: PageState): Command {
-  const partition = state.world?.partitions[state.selectedPartition ?? ""];
+  const partition = state.world?.partitions[state.followed ?? state.selectedPartition ?? ""];
   const to = partition?.name ?? "a partition";
   return {
     id: `sendTo:${name}`,
     name: `Send a record to ${to} via ${name}`,
     short: `Send a record to ${to}`,
+    plainName: `Send a record to ${name}`,
     words: "produce write",
     section: "member",
     disabledReason: firstReason([partition === undefined, "There is no topic yet."]),
@@ -252,6 +257,7 @@ function sendTo({ name, id }: NodeView, state: PageState): Command {
             topic: partition.topic,
             partition: partition.partition,
             ...SAMPLE_RECORD,
+            ...(state.followed !== null && nextRecord(state.world?.sent ?? [])),
           }),
   };
 }
@@ -269,6 +275,29 @@ function readCommands(node: NodeView): readonly Command[] {
     section: "member",
     submenu,
     disabledReason: firstReason(notVoting(node), ...notActive(node)),
+  }));
+}
+
+/** Reads of the followed partition's last record. */
+export function recordReadCommands(
+  node: NodeView,
+  { followed: raftGroup, world }: PageState,
+): readonly Command[] {
+  if (raftGroup === null) return [];
+  const { name, id, hasNoReplica = false } = node;
+  const submenu: Submenu = { name: `Read on ${name}`, short: "Read", picks: "any" };
+  const hasLeases = world?.raft.checkQuorum === true && !world.raft.followed?.isManual;
+  return READ_MODES.map((mode) => ({
+    id: `readRecord:${mode}:${name}`,
+    ...forAction({ kind: "readRecord", node: id, mode, raftGroup }),
+    words: "stale linearizable raft",
+    section: "member",
+    submenu,
+    disabledReason: firstReason(
+      ...notActive(node),
+      [hasNoReplica, `${name} is not a member of this group.`],
+      [mode === "lease" && !hasLeases, "A lease needs CheckQuorum on, and Manual mode off."],
+    ),
   }));
 }
 

@@ -2,7 +2,13 @@ import { flightLabel } from "@chronik/core/view";
 import type { PageState } from "../../page.ts";
 import { groupNames, transactionalIds } from "../../screens/lab/selection.ts";
 import { stageMenu } from "../../screens/stage/stageMenu.ts";
-import { acksCommands, clientCommands, joinCommands, requestCommands } from "./clientCommands.ts";
+import {
+  acksCommands,
+  clientCommands,
+  joinCommands,
+  requestCommands,
+  resendCommands,
+} from "./clientCommands.ts";
 import { clusterCommands, powerCommands } from "./clusterCommands.ts";
 import type { Command } from "./command.ts";
 import { does } from "./command.ts";
@@ -13,7 +19,12 @@ import { holdCommands, nodeCommands, stageCommands, diskMenuCommands } from "./n
 import { pageCommands } from "./pageCommands.ts";
 import { nodeSceneCommands, selects, showCommand, whyCommand } from "./panelCommands.ts";
 import { isInternal, partitionCommands, topicCommands } from "./partitionCommands.ts";
-import { inboxCommands, messagesTo, raftGroupCommands } from "./raftGroupCommands.ts";
+import {
+  inboxCommands,
+  manualCommands,
+  messagesTo,
+  raftGroupCommands,
+} from "./raftGroupCommands.ts";
 import { possibleCommands } from "./realBrokers.ts";
 import { groupCommands, requestFaultCommands } from "./requestFaultCommands.ts";
 import { branchCommands, eventJumpCommands, readySteps, timeCommands } from "./timeCommands.ts";
@@ -56,7 +67,12 @@ function ownCommands(ref: string, state: PageState): ObjectCommands | null {
   switch (kind) {
     case "node": {
       const own = nodeCommands(name, state);
-      const all = [...own, ...nodeSceneCommands(name), ...powerCommands(state)];
+      const all = [
+        ...manualCommands(name, state),
+        ...own,
+        ...nodeSceneCommands(name),
+        ...powerCommands(state),
+      ];
       return { title: name, commands: own.length === 0 ? [] : all };
     }
     case "disk": {
@@ -180,6 +196,7 @@ export function allCommands(state: PageState): readonly Command[] {
     ...topics.filter((topic) => !isInternal(topic)).flatMap((topic) => topicCommands(topic, state)),
     ...partitions.flatMap((name) => partitionCommands(name, state)),
     ...acksCommands(state),
+    ...resendCommands(state),
     ...(world?.clients ?? []).flatMap(({ name }) => clientCommands(name, state)),
     ...(inFlight.length === 0 ? messageCommands(null, state) : []),
     ...inFlight.flatMap((flight) => messageCommands(flight, state)),

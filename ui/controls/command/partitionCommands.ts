@@ -25,6 +25,7 @@ function recordCommands({ name, topic, partition }: PartitionView): readonly Com
       id: `send:${name}`,
       name: `Send a record to ${name}`,
       short: "Send a record",
+      plainName: null,
       words: "produce",
       does: acts({ kind: "produce", node: null, topic, partition, ...SAMPLE_RECORD }),
     },

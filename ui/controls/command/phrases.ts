@@ -8,9 +8,10 @@ import { acts, does, firstReason, forAction } from "./command.ts";
 import type { Command, Effect } from "./command.ts";
 import { linkState } from "./linkCommands.ts";
 import { messageCommands } from "./messageCommands.ts";
+import { votersCommand } from "./raftGroupCommands.ts";
 
 /** A palette command with typed arguments, such as a number or a name. */
-interface Phrase {
+interface Phrase extends Pick<Command, "plainName"> {
   /** The text shown in the palette. Choosing it types everything before "…" into the field. */
   readonly form: string;
   readonly words: string;
@@ -129,6 +130,7 @@ const PHRASES: readonly Phrase[] = [
   },
   {
     form: "Create topic … (for example payments 6 partitions)",
+    plainName: null,
     words: "new admin",
     pattern:
       /^(?:create|new) topic (?<topic>[\w.-]+)(?: (?:with )?(?<partitions>\d+)(?: partitions?)?)?(?:,? (?<copies>\d+) (?:replicas?|copies))?(?:,? min isr (?<minIsr>\d+))?(?:,? (?<raft>raft))?$/i,
@@ -136,6 +138,7 @@ const PHRASES: readonly Phrase[] = [
   },
   {
     form: "Produce … (for example k1=paid to orders-0)",
+    plainName: null,
     words: "send write record idempotently",
     pattern:
       /^(?:produce|send|write) (?<key>[^=]*)=(?<value>.*?) to (?<topic>[\w.-]+)-(?<partition>\d+)(?: (?:via|at) (?<node>n\d))?(?: acks=?(?<acks>0|1|all))?(?<idempotent> idempotent(?:ly)?)?$/i,
@@ -181,10 +184,17 @@ const PHRASES: readonly Phrase[] = [
   },
 ];
 
+/** Its template is among the commands of the followed group. */
+const VOTERS: Pick<Phrase, "pattern" | "read"> = {
+  pattern: /^(?:change |set )?(?:the )?voters (?:to )?(?<names>n\d+(?:[ ,]+(?:and )?n\d+)*)$/i,
+  read: ({ names = "" }, state) =>
+    votersCommand([...new Set(names.toLowerCase().match(/n\d+/g))], state),
+};
+
 /** Parses `text` as a phrase; null if no phrase matches. */
 export function readPhrase(text: string, state: PageState): Command | null {
   const plain = text.trim().replaceAll(/\s+/g, " ");
-  for (const { pattern, read } of PHRASES) {
+  for (const { pattern, read } of [...PHRASES, VOTERS]) {
     const groups = pattern.exec(plain)?.groups;
     const command = groups === undefined ? null : read(groups, state);
     if (command === null) continue;
@@ -194,14 +204,17 @@ export function readPhrase(text: string, state: PageState): Command | null {
 }
 
 /** The phrase templates. Choosing one fills in its prefix. */
-export const PHRASE_COMMANDS: readonly Command[] = PHRASES.map(({ form, words }) => ({
-  id: `phrase:${form}`,
-  name: form,
-  words,
-  section: "phrase",
-  disabledReason: null,
-  does: [{ kind: "palette", text: form.slice(0, form.indexOf("…")) }],
-}));
+export const PHRASE_COMMANDS: readonly Command[] = PHRASES.map(
+  ({ form, words, plainName = form }) => ({
+    id: `phrase:${form}`,
+    name: form,
+    plainName,
+    words,
+    section: "phrase",
+    disabledReason: null,
+    does: [{ kind: "palette", text: form.slice(0, form.indexOf("…")) }],
+  }),
+);
 
 const DEFAULT_REPLICAS = 3;
 

@@ -1,6 +1,7 @@
 import type { ActionBody } from "@chronik/core/view";
 import type { PageState } from "../../page.ts";
 import type { Command, Effect } from "./command.ts";
+import { groupScoped } from "./groupScope.ts";
 
 /** Client and admin actions. All other actions need a simulated machine. */
 const POSSIBLE: ReadonlySet<ActionBody["kind"]> = new Set([
@@ -43,12 +44,13 @@ export function unsupportedReason(
   return PROCESS_ACTIONS.has(kind) ? null : ONLY_PROCESSES;
 }
 
-/** For menus: drops the commands that work only on simulated brokers. */
+/** For menus: drops the commands that work only on simulated brokers, or only for another Raft group. */
 export function possibleCommands(
   commands: readonly Command[],
-  { realBrokers }: PageState,
+  state: PageState,
 ): readonly Command[] {
-  if (realBrokers == null) return commands;
+  const { realBrokers } = state;
+  if (realBrokers == null) return groupScoped(commands, state);
   return commands.filter(
     ({ does }) =>
       // These effects open clock and link commands.

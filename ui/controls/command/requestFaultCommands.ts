@@ -6,9 +6,11 @@ import { acts, firstReason } from "./command.ts";
 import type { Command, Effect } from "./command.ts";
 import { selects } from "./panelCommands.ts";
 
+const LOST_RESPONSE = { api: "Produce", effect: "dropResponse" } as const;
+
 /** The faults that the palette offers directly. The Clients tab offers all. */
 const COMMON: readonly Omit<ActionOf<"injectFault">, "kind">[] = [
-  { api: "Produce", effect: "dropResponse" },
+  LOST_RESPONSE,
   { api: "Produce", effect: "dropRequest" },
   { api: "Produce", effect: "error", error: "NOT_LEADER_OR_FOLLOWER" },
   { api: "Produce", effect: "delay", delayMs: 1_000 },
@@ -24,6 +26,7 @@ const INJECTIONS: readonly Command[] = COMMON.map((spec) => ({
   ...base,
   id: `injectFault:${spec.api}:${spec.effect}`,
   name: faultTitle(spec),
+  plainName: spec === LOST_RESPONSE ? "Lose the next response" : null,
   does: acts({ kind: "injectFault", ...spec }),
 }));
 
@@ -38,6 +41,7 @@ export function requestFaultCommands(state: PageState): readonly Command[] {
         ...base,
         id: `lostAcknowledgment:${idempotent}`,
         name: `Lose an acknowledgment ${idempotent ? "with" : "without"} idempotence`,
+        plainName: `Lose an acknowledgment ${idempotent ? "with" : "without"} a serial number`,
         words: "duplicate retry fault",
         disabledReason: firstReason([effects.length === 0, "There is no topic yet."]),
         does: effects,
@@ -67,7 +71,7 @@ export function requestFaultCommands(state: PageState): readonly Command[] {
 
 /** Sends a record to the selected partition and drops its response. Empty if there is no partition. */
 export function lostAcknowledgment(state: PageState, idempotent: boolean): readonly Effect[] {
-  const selected = selectPartition(state);
+  const selected = state.world?.partitions[state.followed ?? ""] ?? selectPartition(state);
   if (selected === null) return [];
   const target = { topic: selected.topic, partition: selected.partition };
   const record = { key: idempotent ? "k2" : "k1", value: "paid", acks: -1, node: null } as const;

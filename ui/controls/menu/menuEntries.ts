@@ -8,17 +8,32 @@ export type MenuEntry =
 const MORE: Submenu = { name: "More…", short: "More…", picks: "any" };
 const ITEMS_BEFORE_MORE = 6;
 
-/** The commands that a long menu shows before "More…", by the start of their id. */
+/** The commands that a long menu shows before "More…", by the start of their id. Earlier ones win if there are too many. */
 const MAIN_IDS = Object.values({
   any: ["why"],
-  node: ["kill", "killProcess", "restart", "pause", "timeOut", "cut", "repair", "removeNode"],
+  manual: ["deliverInbox", "heartbeat"],
+  node: [
+    "kill",
+    "restart",
+    "timeOut",
+    "cut",
+    "killProcess",
+    "pause",
+    "repair",
+    "removeNode",
+    "voter",
+  ],
   disk: ["fault:lyingSync", "fault:slow", "tear", "failSync", "flipBit", "wipeDisk"],
   partition: ["send", "read", "reassign", "producer", "consumer"],
   client: ["commit", "abort", "crash"],
 }).flat();
 
-const isMain = (entry: MenuEntry): boolean =>
-  entry.kind === "command" && MAIN_IDS.some((id) => entry.command.id.startsWith(`${id}:`));
+function rankOf(entry: MenuEntry): number {
+  const rank = MAIN_IDS.findIndex(
+    (id) => entry.kind === "command" && entry.command.id.startsWith(`${id}:`),
+  );
+  return rank < 0 ? MAIN_IDS.length : rank;
+}
 
 /** A menu's main items, or those that a lesson has `chosen`, and then "More…" with the others. */
 export function menuEntries(
@@ -37,7 +52,7 @@ export function menuEntries(
 function mainEntries(all: readonly MenuEntry[]): readonly MenuEntry[] {
   // "More…" takes a line too, so it never hides a single item.
   if (all.length <= ITEMS_BEFORE_MORE + 1) return all;
-  const ranked = all.toSorted((a, b) => Number(isMain(b)) - Number(isMain(a)));
+  const ranked = all.toSorted((a, b) => rankOf(a) - rankOf(b));
   return all.filter((entry) => ranked.indexOf(entry) < ITEMS_BEFORE_MORE);
 }
 

@@ -1,6 +1,7 @@
 import { withoutKey } from "../command/command.ts";
 import type { Command } from "../command/command.ts";
 import { withCurrentName } from "../command/formerNames.ts";
+import { groupScoped } from "../command/groupScope.ts";
 import { allCommands, keyCommands, objectCommands } from "../command/objectCommands.ts";
 import { pageCommands, scenarioCommands } from "../command/pageCommands.ts";
 import { PHRASE_COMMANDS, readPhrase } from "../command/phrases.ts";
@@ -28,13 +29,16 @@ export function paletteOptions(
   if (text.trim() === "") {
     const recent = recentIds.flatMap((id) => all.find((command) => command.id === id) ?? []);
     const listed = [...selectionCommands(state), ...recent, ...keyCommands(state)];
-    return offered([], [...listed, ...PHRASE_COMMANDS], state);
+    return offered([], groupScoped([...listed, ...PHRASE_COMMANDS], state), state);
   }
   const typed = readPhrase(text, state);
-  const searched = [...all, ...PHRASE_COMMANDS, ...eventCommands(state)];
+  const searched = groupScoped([...all, ...PHRASE_COMMANDS, ...eventCommands(state)], state);
   const queries = new Set([withCurrentName(text), text]);
   const found = [...queries].flatMap((query) => searchCommands(searched, query));
-  return offered(typed === null ? [] : [typed], found, state).slice(0, OPTIONS_MAX);
+  // Scripts rely on command names, so a full name also finds a command that this screen does not list.
+  const isListed = found.some(({ name }) => name === text);
+  const named = isListed ? [] : all.filter(({ name }) => name === text);
+  return offered(typed === null ? [] : [typed], [...named, ...found], state).slice(0, OPTIONS_MAX);
 }
 
 /** The commands that the selected object's menu starts with. */

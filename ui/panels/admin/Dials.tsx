@@ -1,5 +1,6 @@
 import type { NetworkView, RunOptions } from "@chronik/core/view";
 import { useState } from "react";
+import { isPlain } from "../../controls/command/groupScope.ts";
 import { DIALS_FIRST } from "../../controls/focusTargets.ts";
 import { FieldForm } from "../../controls/form/FieldForm.tsx";
 import { NumberField } from "../../controls/form/NumberField.tsx";
@@ -18,6 +19,7 @@ export function Dials() {
   const network = useView((state) => state.world?.network ?? null);
   const options = useView((state) => state.scenario.options);
   const seed = useView((state) => state.scenario.seed);
+  const hasBrokers = !useView(isPlain);
   const { defaults } = usePage().runOptions;
   // The sections stay unfolded while a new run opens.
   const { latencyMinUs, latencyMaxUs } = network ?? defaults;
@@ -33,10 +35,12 @@ export function Dials() {
         {restarts}
         <TimerForm key={JSON.stringify(timing)} timing={timing} seed={seed} />
       </Fold>
-      <Fold title="Broker options">
-        {restarts}
-        <BrokerOptions key={JSON.stringify(options)} options={options} seed={seed} />
-      </Fold>
+      {hasBrokers ? (
+        <Fold title="Broker options">
+          {restarts}
+          <BrokerOptions key={JSON.stringify(options)} options={options} seed={seed} />
+        </Fold>
+      ) : null}
     </>
   );
 }

@@ -25,7 +25,7 @@ export function useRequestRows(): readonly RequestRow[] {
 /** A request's response, or what its partition leader waits for; null if neither is known yet. */
 export function useOutcomeText(request: RequestView): string | null {
   return useView((state) => {
-    const pending = pendingOf(state, request);
+    const pending = request.plainTitle === undefined ? pendingOf(state, request) : null;
     const partition = state.world?.partitions[request.target] ?? null;
     return responseText(request) ?? (pending === null ? null : reasonText(pending, partition));
   });

@@ -37,3 +37,25 @@ export function reasonText(
 
 type Proposal = Pick<PartitionView, "proposedIsr" | "proposedInEntry">;
 const NOTHING_PROPOSED: Proposal = { proposedIsr: null, proposedInEntry: null };
+
+/** The state of a request without a response, in a few words. `key` is that of its record. */
+export function awaitedText(
+  state: PageState,
+  request: RequestView,
+  key: string | undefined,
+): string {
+  const { logs = {}, nodes = {} } = state.world ?? {};
+  const isDown = nodes[request.to]?.process !== "running";
+  const entry = logs[request.to]?.cells.findLast(
+    ({ kind, subject, state }) =>
+      kind === "records" && subject === key && (isDown || state !== "committed"),
+  );
+  if (entry === undefined)
+    return `waits for ${formatList(pendingOf(state, request)?.waitsFor ?? []) || request.to}`;
+  // A node that is down or deposed does not learn what became of its entry.
+  const committed = Object.values(logs)
+    .flatMap(({ cells }) => cells)
+    .find(({ index, state }) => index === entry.index && state === "committed");
+  if (committed === undefined) return `waits for entry ${entry.index} to commit`;
+  return `${committed.term === entry.term ? "committed" : "overwritten"}, but the client was never told`;
+}

@@ -16,8 +16,8 @@ export function requestTitle(request: RequestView): string {
 }
 
 /** For example "Produce to orders-1 via n2". */
-export function requestName({ kind, target, to }: RequestView): string {
-  return `${VERBS[kind]} ${target}${to === "" ? "" : ` via ${to}`}`;
+export function requestName({ kind, target, to, plainTitle }: RequestView): string {
+  return plainTitle ?? `${VERBS[kind]} ${target}${to === "" ? "" : ` via ${to}`}`;
 }
 
 /** For example "offset 41" or "NOT_LEADER_OR_FOLLOWER (6): n2 is the partition leader"; null while pending. */

@@ -1,10 +1,9 @@
-import { formatList } from "@chronik/core/base";
 import type { GroupView, RequestView, WorldView } from "@chronik/core/view";
 import { memo } from "react";
 import type { ReactNode } from "react";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import { usePage, useView } from "../../pageContext.ts";
-import { pendingOf } from "../../panels/request/pendingText.ts";
+import { awaitedText } from "../../panels/request/pendingText.ts";
 import { hasFailed } from "../../panels/request/requestRows.ts";
 import type { RequestRow } from "../../panels/request/requestRows.ts";
 import { useOutcomeText, useRequestRows } from "../../panels/request/Requests.tsx";
@@ -82,22 +81,22 @@ function Newest(row: RequestRow): ReactNode {
   const { request } = row;
   const { dispatch } = usePage();
   const record = useView(({ world }) => world?.sent.find(({ id }) => id === request.operation));
-  const awaited = useList((state) => {
-    const entry = state.world?.logs[request.to]?.cells.findLast(
-      ({ kind, subject, state }) =>
-        kind === "records" && subject === record?.key && state !== "committed",
-    );
-    return entry === undefined
-      ? (pendingOf(state, request)?.waitsFor ?? [])
-      : [`entry ${entry.index} to commit`];
-  });
+  const wait = useView((state) =>
+    request.state === "waiting" ? awaitedText(state, request, record?.key) : null,
+  );
   const isBad = record?.isLost === true || hasFailed(request);
-  const outcome = record?.isLost ? `lost, though ${record.state}` : outcomeOf(request, awaited);
+  const outcome = record?.isLost ? `lost, though ${record.state}` : (wait ?? outcomeOf(request));
   return (
     <Choice
       of={`request:${request.id}`}
       className="board-request"
-      onClick={() => dispatch({ kind: "inspect", what: { kind: "request", id: request.id } })}
+      onClick={() =>
+        dispatch(
+          request.plainTitle === undefined
+            ? { kind: "inspect", what: { kind: "request", id: request.id } }
+            : { kind: "select", selection: { kind: "clients" } },
+        )
+      }
     >
       <span className="hidden-text">
         <RequestText {...row} />
@@ -113,9 +112,8 @@ function Newest(row: RequestRow): ReactNode {
   );
 }
 
-function outcomeOf(request: RequestView, awaited: readonly string[]): string {
+function outcomeOf(request: RequestView): string {
   const { kind, state, acks, to } = request;
-  if (state === "waiting") return `waits for ${awaited.length === 0 ? to : formatList(awaited)}`;
   if (kind === "produce" && state === "ok")
     return acks === "0" ? `sent to ${to}` : `acknowledged by ${to}`;
   return request.errorName ?? shortResponseText(request) ?? "";

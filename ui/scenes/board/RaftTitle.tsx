@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { isPlain } from "../../controls/command/groupScope.ts";
 import { raftPartitions } from "../../controls/command/raftGroupCommands.ts";
 import { Picker } from "../../controls/form/Picker.tsx";
 import { Toggle } from "../../controls/form/Toggle.tsx";
@@ -13,8 +14,11 @@ export function RaftTitle({ columnEnd }: { readonly columnEnd: number }): ReactN
   const act = useAct();
   const followed = useView((state) => state.followed ?? METADATA);
   const groups = useList((state) =>
-    state.lesson === null ? [...new Set([METADATA, ...raftPartitions(state), followed])] : [],
+    state.lesson === null && !isPlain(state)
+      ? [...new Set([METADATA, ...raftPartitions(state), followed])]
+      : [],
   );
+  const hasName = !useView(isPlain);
   const preVote = useView(({ world }) => world?.raft.preVote ?? true);
   const checkQuorum = useView(({ world }) => world?.raft.checkQuorum ?? true);
   const hasSwitches = useView(
@@ -24,7 +28,7 @@ export function RaftTitle({ columnEnd }: { readonly columnEnd: number }): ReactN
   return (
     <div className="board-title raft-title" style={{ gridColumnEnd: columnEnd }}>
       <h2>
-        <b>Raft</b> {groups.length > 1 ? null : followed}
+        <b>Raft</b> {groups.length > 1 || !hasName ? null : followed}
       </h2>
       {groups.length > 1 ? (
         <Picker

@@ -30,9 +30,11 @@ export function ClientResults(): ReactNode {
   );
 }
 
-function resultsOf({ sent, raft, nodes }: WorldView): Result[] {
+function resultsOf({ sent, requests, raft, nodes }: WorldView): Result[] {
   const records = sent
     .filter(({ partition }) => partition === raft.followed?.partition)
+    // The view has no requests for the records of a scenario's setup.
+    .filter(({ id }) => requests.some(({ operation }) => operation === id))
     .map(({ key, attempts, sequence, state, isRejected, attemptAtUs }): Result => ({
       atUs: attemptAtUs,
       command: `Client ${attempts > 1 ? "resent" : "sent"} ${key}${sequence === null ? "" : ", with a serial number"}`,

@@ -4,7 +4,17 @@ import type { PageState } from "../../page.ts";
 import { chapterAddress, LECTURE_CHAPTERS } from "../learn/lectures.ts";
 
 /** The ids of the commands behind "More actions". */
-const ACTIONS = ["untilQuiet", "dropInbox:", "resend", "healAll", "addNode", "manual", "palette"];
+const ACTIONS = [
+  "untilQuiet",
+  "dropInbox:",
+  "sendNumbered",
+  "resend",
+  "healAll",
+  "addNode",
+  "chooseVoters",
+  "manual",
+  "palette",
+];
 
 /** The commands of one of the menus in the stage's bar. */
 export function stageMenu(

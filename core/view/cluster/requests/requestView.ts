@@ -59,6 +59,24 @@ function requestView(request: RequestRecord): RequestView {
   };
 }
 
+/** Rewords a request for the paper's scenarios. Returns null for one that only the Kafka underneath needs. */
+export function plainRequest(view: RequestView, { facts }: RequestRecord): RequestView | null {
+  const { state, to, errorName: error } = view;
+  if (facts.kind === "initProducerId" || (facts.kind === "admin" && state !== "error")) return null;
+  if (error === "NOT_CONTROLLER") return null;
+  if (facts.kind !== "produce") return view;
+  const serial = facts.sequence === undefined ? "" : ` with serial number ${facts.sequence}`;
+  const failure = error === "NOT_LEADER_OR_FOLLOWER" ? `${to} is not the leader` : view.text;
+  const text = state === "ok" && facts.acks !== 0 ? "committed" : failure;
+  return {
+    ...view,
+    plainTitle: `Record ${facts.key}${serial} to ${to}`,
+    acks: null,
+    errorName: null,
+    text,
+  };
+}
+
 export const ACKS = { 0: "0", 1: "1", [-1]: "all" } as const;
 
 function targetOf(facts: RequestRecord["facts"]): string {

@@ -1,14 +1,16 @@
 import { useId } from "react";
 import type { KeyboardEvent, MouseEvent, ReactNode } from "react";
+import { isPlain } from "../../../controls/command/groupScope.ts";
 import { TOOLS_BUTTON } from "../../../controls/focusTargets.ts";
 import { Events } from "../../../controls/time/Events.tsx";
-import { usePage } from "../../../pageContext.ts";
+import { usePage, useView } from "../../../pageContext.ts";
 import { AdminPanel } from "../../../panels/admin/AdminPanel.tsx";
 import { ClientsPanel } from "../../../panels/clients/ClientsPanel.tsx";
 import { takeFocus } from "../../../shared/frame.ts";
 import { Icon } from "../../../shared/glyph/Icon.tsx";
 import { keyOf, modifierOf } from "../../../shared/keys.ts";
 import { selectionTitle } from "../selection.ts";
+import { PlainClient, PlainCluster } from "./PlainTools.tsx";
 import { TABS } from "./tabs.ts";
 import type { Tab } from "./tabs.ts";
 
@@ -16,6 +18,12 @@ const PANELS: Readonly<Record<Tab, ReactNode>> = {
   clients: <ClientsPanel />,
   admin: <AdminPanel />,
   events: <Events isTab />,
+};
+
+const PLAIN_PANELS: typeof PANELS = {
+  ...PANELS,
+  clients: <PlainClient />,
+  admin: <PlainCluster />,
 };
 
 /** A new panel takes the focus rather than its tab, which would keep Space and the arrows from controlling time. */
@@ -27,6 +35,7 @@ function focusPanel(panel: HTMLElement | null): void {
 export function Tools({ tab }: { readonly tab: Tab }): ReactNode {
   const { dispatch } = usePage();
   const id = useId();
+  const panels = useView(isPlain) ? PLAIN_PANELS : PANELS;
   const close = ({ detail }: MouseEvent): void => {
     if (detail === 0) takeFocus(document.getElementById(TOOLS_BUTTON));
     dispatch({ kind: "select", selection: null });
@@ -77,7 +86,7 @@ export function Tools({ tab }: { readonly tab: Tab }): ReactNode {
         aria-labelledby={id + tab}
         tabIndex={-1}
       >
-        {PANELS[tab]}
+        {panels[tab]}
       </div>
     </div>
   );
