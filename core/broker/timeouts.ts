@@ -64,6 +64,11 @@ export function fetchTimeoutUs(config: FetchLimits, lastFetchUs = 0): number {
   return Math.max(config.fetchTimeoutUs, 2 * config.fetchMaxWaitMs * 1_000, slowLinkUs);
 }
 
+/** A failed leadership transfer blocks proposals for one election timeout, so they get the next one. */
+export function transferRetryUs(config: Pick<BrokerConfig, "electionTicks" | "tickUs">): number {
+  return 2 * config.electionTicks * config.tickUs;
+}
+
 /** A follower may take as long to store a snapshot as it may to store records. */
 export function snapshotSendTimeoutUs(
   config: Pick<BrokerConfig, "replicaLagTimeMaxUs" | "snapshotSendTimeoutUs">,

@@ -38,7 +38,9 @@ export function reassign(
   const of = partitionOf(before, topic, partition);
   if (of === undefined) return () => noPartition(topic, partition);
   const key = partitionKey(topic, partition);
-  const problem = replicasProblem(before, key, replicas);
+  // This is how the console cancels a move, whose original replicas may be on removed nodes.
+  const isReturn = isReassigning(of) && replicas.join() === originOf(of).join();
+  const problem = isReturn ? null : replicasProblem(before, key, replicas);
   if (problem !== null) return () => rejected(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem);
   const factor = targetOf(of).length;
   if (!mayChangeFactor && replicas.length !== factor) {

@@ -12,7 +12,8 @@ import { memberId, nodeOfMember } from "../consensus/memberId.ts";
 
 export type MembershipStep =
   | { readonly kind: "change"; readonly changes: readonly ConfChangeSingle[] }
-  | { readonly kind: "transfer"; readonly to: NodeId }
+  /** The successors take turns, because the leader may be unable to reach one. */
+  | { readonly kind: "transfer"; readonly to: readonly NodeId[] }
   /** A command for the metadata log. */
   | { readonly kind: "prepareVoters" | "completeReassignment" }
   | { readonly kind: "wait" | "none" };
@@ -93,9 +94,7 @@ function move(state: LeaderState): MembershipStep | null {
     ...demoted.map((nodeId) => ({ type: "ConfChangeAddLearnerNode", nodeId }) as const),
   ];
   if (changes.length > 0) return { kind: "change", changes };
-  const [successor] = membersOn(state, ready);
-  if (!voters.includes(status.id) && successor !== undefined)
-    return { kind: "transfer", to: successor };
+  if (!voters.includes(status.id)) return { kind: "transfer", to: membersOn(state, ready) };
   const [leaving] = learners;
   if (leaving !== undefined) return change("ConfChangeRemoveNode", leaving);
   // A follower applies a change only once it knows that it is committed, which any later change proves.
@@ -108,7 +107,7 @@ function electPreferred(state: LeaderState): MembershipStep | null {
   const { metadata, partition } = state;
   const { transferee } = partition;
   if (transferee === undefined || !isReady(state, transferee)) return null;
-  return { kind: "transfer", to: memberOn(metadata, partition, transferee) };
+  return { kind: "transfer", to: [memberOn(metadata, partition, transferee)] };
 }
 
 function rest({ metadata, partition, status }: LeaderState): MembershipStep {

@@ -21,6 +21,7 @@ import type { ReadyLoop } from "../consensus/readyLoop.ts";
 import type { Snapshots } from "../consensus/snapshots.ts";
 import { decodePartitionSnapshot } from "../storage/partitionSnapshot.ts";
 import { nodeOfMember } from "../consensus/memberId.ts";
+import { transferRetryUs } from "../timeouts.ts";
 import { isObsolete, nextStep } from "./membershipPlan.ts";
 import type { MemberSnapshots } from "./memberSnapshots.ts";
 import type { PartitionState, RaftProposal } from "./partitionState.ts";
@@ -57,6 +58,7 @@ export class PartitionGroup {
   #changedAtUs = Number.NEGATIVE_INFINITY;
   /** The earliest time for this leader's next transfer; null until one is needed. */
   #transferAtUs: number | null = null;
+  #transferCount = 0;
   /** See `LeaderState.recentCommit`. */
   #recent = { commit: NO_INDEX, atUs: Number.NEGATIVE_INFINITY };
   #earlierVoters: readonly NodeId[] = [];
@@ -133,6 +135,7 @@ export class PartitionGroup {
     this.state.leadershipLost(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     this.areMembersCurrent = false;
     this.#transferAtUs = null;
+    this.#transferCount = 0;
     this.#earlierVoters = [];
     this.reportedAtUs = Number.NEGATIVE_INFINITY;
     return { leaderId: nodeOfMember(lead), leaderEpoch: leaderEpoch(term) };
@@ -218,9 +221,8 @@ export class PartitionGroup {
         // The successor cannot campaign until it has applied the last membership change.
         this.#transferAtUs ??= nowUs + tickUs / 2;
         if (nowUs < this.#transferAtUs) return null;
-        loop.transferLeadership(step.to);
-        // Fixed because a failed transfer blocks proposals for one election timeout, and they get the next.
-        this.#transferAtUs = nowUs + 2 * electionUs;
+        loop.transferLeadership(step.to[this.#transferCount++ % step.to.length]);
+        this.#transferAtUs = nowUs + transferRetryUs({ tickUs, electionTicks });
         return null;
       case "prepareVoters":
       case "completeReassignment":

@@ -231,3 +231,36 @@ test("a replica that has missed its removal cannot depose the leader, and delete
   play("kill n3", "restart n3", "run 8s");
   expect(files(3)).toEqual([]);
 });
+
+test("a leaving leader hands over to another voter if it cannot reach the first", () => {
+  const { start, until, config, play, arrive, partition } = cluster();
+  start("4,5,6");
+  until(() => config(4) === "/456/123");
+  play("setLink n1 n4 isCut=true");
+  arrive("4,5,6");
+  expect(partition().leader).toBe(5);
+});
+
+test("a move that replaces a removed node can be canceled", () => {
+  const { start, play, move, config } = cluster();
+  play("kill n3", "kill n4", "run 5s", "removeNode n3", "run 5s");
+  start("1,2,4");
+  play("run 2s");
+  expect(config(1)).toBe("/12/4");
+  move("1,2,3");
+  play("run 3s");
+  expect(config(1)).toBe("/12/");
+});
+
+test("a demoted leader with a longer log does not block a voter that is still in the joint configuration", () => {
+  const { world, start, until, config, play, arrive } = cluster({ replicationFactor: 1 });
+  start("4");
+  until(() => config(1) === "/4/1");
+  play("setLink n1 n4 isCut=true");
+  for (const { from, id } of world.flights())
+    if (from.name === "n1") world.act({ kind: "dropMessage", message: id });
+  play("produce orders 0 key=a value=4", "run 4s");
+  expect(config(4)).toBe("1/4/");
+  play("setLink n1 n4");
+  arrive("4");
+});

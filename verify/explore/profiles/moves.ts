@@ -19,6 +19,9 @@ import { endure, retry } from "../../../core/sim/explore/strategies.ts";
 import type { SimWorld } from "../../../core/sim/explore/faults/simWorld.ts";
 import type { Process } from "../../../core/sim/node/process.ts";
 
+/** Long enough for most moves to complete. */
+const MOVE_TICKS = 25;
+
 const raftOf = ({ broker }: Process): RawNode | undefined =>
   broker?.raftPartitions?.groups.get(KEY)?.raft;
 
@@ -42,7 +45,10 @@ function moveRound(director: Director): void {
   endFaults(director, director.pick([1, 1, 2]));
   for (let left = director.pick([0, 1, 4]); left > 0; left--)
     produce(-1)(director, director.anyNode());
+  if (director.oneIn(4))
+    director.pick([faults.plain("pause"), faults.isolate])(director, director.anyNode());
   move(director, director.anyNode());
+  if (director.oneIn(4)) return director.sleep(MOVE_TICKS * director.world.options.tickUs);
   for (let left = director.chance.between(1, 12); left > 0; left--) {
     const at = director.until(["leaderAppended", "partitionChanged"], "election");
     if (at === null) return;

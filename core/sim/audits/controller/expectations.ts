@@ -430,7 +430,8 @@ function reassignment(
     return [
       !mayResize && replicas.length !== targetOf(of).length && ErrorCode.INVALID_REPLICATION_FACTOR,
       !(
-        areDistinctMembers(metadata, replicas) &&
+        (areDistinctMembers(metadata, replicas) ||
+          (isReassigning(of) && replicas.join() === origin.join())) &&
         (of.group > 0 || keepsMinIsr(metadata, of, [...replicas, ...origin]))
       ) && INVALID_REPLICA_ASSIGNMENT,
     ];

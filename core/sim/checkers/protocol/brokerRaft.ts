@@ -122,7 +122,7 @@ export class BrokerRaft {
     const { group, message } = envelope;
     if (group > 0) {
       const sender = memberId(from, generation + (envelope.joins ?? 0));
-      if (!this.#isBetweenMembers(sender, envelope)) return;
+      if (!this.#reachesGroup(sender, envelope)) return;
       const isCertain = !this.#mayDrop(envelope);
       return this.members.get(group)?.receiving(sender, message, isCertain);
     }
@@ -132,10 +132,11 @@ export class BrokerRaft {
     this.#reads?.receiving(message);
   }
 
-  #isBetweenMembers(sender: NodeId, { group, toGeneration }: RaftEnvelope): boolean {
-    const { metadata, raftPartitions } = this.#broker;
+  #reachesGroup(sender: NodeId, { group, toGeneration, message }: RaftEnvelope): boolean {
+    const { metadata, raftPartitions, brokerEpoch } = this.#broker;
     const own = raftPartitions?.groups.get(this.members.get(group)?.key ?? "");
     if (own === undefined || toGeneration !== generationOfMember(own.raft.id)) return false;
+    if (brokerEpoch === null && mayVoteAlone(own.metadata) && concernsVoters(message)) return false;
     return !isObsolete(metadata, own.metadata, sender);
   }
 
