@@ -114,7 +114,9 @@ export function blamedAll(
   const named = groups.slice(0, NAMED_FAULTS_MAX).flat();
   const deeds = distinct(named, ({ fault }) => plainText(faultWords(fault))).map(
     ({ fault }, at, all) =>
-      all[at - 1]?.fault.actor === fault.actor ? faultWords(fault, "") : faultWords(fault),
+      at > 0 && all.every((one) => one.fault.actor === fault.actor)
+        ? faultWords(fault, "")
+        : faultWords(fault),
   );
   return shown(
     tell`${about(hits.filter((one) => named.includes(one)))}, because ${joined(deeds)}`,

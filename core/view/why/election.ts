@@ -46,9 +46,19 @@ export function explainElection(now: Past, elected: RoleChange): Answer {
     kind: "elected",
     tone: "ok",
   });
+  const outranked = ballot.votes.flatMap(({ voter, verdict: one }) =>
+    one?.kind === "voteCast" &&
+    one.candidateTerm > one.lastTerm &&
+    one.candidateIndex <= one.lastIndex
+      ? voter
+      : [],
+  );
+  const rank =
+    outranked.length > 0 &&
+    tell`It lacked entries that ${nodeList(outranked)} had, but a log that ends in a later term is more up-to-date`;
   const stale = isCurrent && unawareness(now, elected);
   const marks = [cause, voteMarks(past, ballot, "counted"), won, outdatedRival(past, start)];
-  return answer("leader", title, stale ? [stale, votes] : [votes, cause[0]], marks);
+  return answer("leader", title, stale ? [stale, votes] : [votes, rank || cause[0]], marks);
 }
 
 /** Null unless a leader has a successor. */

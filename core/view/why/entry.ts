@@ -303,7 +303,7 @@ export function uncommittedCause(past: Past, proposal: Proposal): Reasons {
   );
   const acks = own && missingAcks(past, replicationOf(past, leader, latest, own.event.index), own);
   if (acks && own === proposal) return [shown(acks[0], name), acks[1]];
-  const withheld = withheldCommit(past, proposal);
+  const withheld = withheldCommit(past, proposal) ?? lateCopy(past, proposal);
   const rule = tell`${name} is from ${termNoun(term)}, and ${nodeNoun(leader)} commits it only together with an entry of its own ${termNoun(latest)}`;
   const risk = tell`Until then, a node whose log ends in a later term could win and overwrite it`;
   const won = electionStep(elected, say`It had ${entryNoun(index)} from an earlier term.`);

@@ -10,7 +10,7 @@ import { explainElection, explainStepDown, explainVote } from "./election.ts";
 import { explainCommit, explainEntry } from "./entry.ts";
 import { explainFence, explainSessionEnd } from "./fence.ts";
 import { explainLostOffsets } from "./loss.ts";
-import { explainDelivery, explainMessageLoss } from "./message.ts";
+import { explainMessageLoss } from "./message.ts";
 import { explainMembership, explainNewTerm } from "./node.ts";
 import { explainIsrChange, explainLeaderChange, findPartition } from "./partition.ts";
 import type { EventOf, Past, RoleChange } from "./past.ts";
@@ -41,9 +41,7 @@ const ANSWERS: Answers = {
   voteRefused: explainVote,
   raftDeclined: (now, one) => {
     const { decision } = one.event;
-    if (decision?.kind === "appendRejected") return explainMismatch(now, one);
-    if (decision?.kind !== "commitWithheld")
-      return one.turn.message && explainDelivery(now, one.turn.message);
+    if (decision?.kind !== "commitWithheld") return explainMismatch(now, one);
     const then = explainEntry(now.through(one.turn), decision.index, decision.entryTerm);
     return (
       then && {

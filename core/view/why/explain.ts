@@ -20,11 +20,12 @@ import {
 import { isCampaign } from "./ballot.ts";
 import { explainDefeat } from "./campaign.ts";
 import { explainLeadership, explainQuorum, explainWaiting } from "./cluster.ts";
+import { explainDelivery } from "./delivery.ts";
 import { diagramOf } from "./diagram.ts";
 import { explainTermElection } from "./election.ts";
 import { explainEntry, explainSurvival } from "./entry.ts";
 import { explainEvent, isExplainedKind } from "./event.ts";
-import { explainDelivery, explainMessage, explainReady } from "./message.ts";
+import { explainMessage, explainReady } from "./message.ts";
 import { explainNode, explainRole, explainTerm } from "./node.ts";
 import { explainIsr, explainPartition, explainReplica, findPartition } from "./partition.ts";
 import { Past, RunIndex } from "./past.ts";

@@ -46,34 +46,6 @@ export function explainMessage(past: Past, delivery: Delivery): Answer | null {
   );
 }
 
-/** Explains what the receiver of a Raft message decided. Null until it has handled the message. */
-export function explainDelivery(past: Past, delivery: Delivery): Answer | null {
-  const ruling = rulingOn(delivery);
-  if (!past.isHandled(delivery) || ruling === null) return null;
-  const { from, to } = delivery.flight;
-  const stale = decisionOn(delivery, "staleLeaderRejected", "lowerTermIgnored");
-  const [rule, verb] = stale
-    ? [
-        tell`A message from an earlier term is stale, because a newer election has begun since`,
-        stale.kind === "lowerTermIgnored" ? "ignore" : "reject",
-      ]
-    : decisionOn(delivery, "appendAccepted", "appendRejected")
-      ? [CONSISTENCY, decisionOn(delivery, "appendAccepted") ? "accept" : "reject"]
-      : [];
-  const noun = `${from.name}'s ${messageNoun(delivery.flight)}`;
-  const title = verb
-    ? `Why did ${to.name} ${verb} ${noun}?`
-    : `What did ${noun} mean to ${to.name}?`;
-  const won = stale && past.through(delivery.handledIn).winner(stale.term);
-  const marks = [
-    receipt(delivery, ruling.text),
-    electionStep(won, say`${from.name} did not know of it.`),
-  ];
-  return answer("message", title, [ruling, rule], marks);
-}
-
-const CONSISTENCY = tell`A follower accepts an append only if its log matches the leader's just before the new entries`;
-
 /** The comparison that decided how the receiver handled a message, or null. */
 function rulingOn(delivery: Delivery): Finding | null {
   const decision =
@@ -82,7 +54,7 @@ function rulingOn(delivery: Delivery): Finding | null {
   return decision && tell`${reasonFor({ decision })}`;
 }
 
-function receipt(one: Handled, why: RichText): Finding {
+export function receipt(one: Handled, why: RichText): Finding {
   const { from, to } = one.flight;
   const what = tell`${nodeNoun(to.id)} received ${nodeNoun(from.id)}'s ${messageNoun(one.flight)}`;
   return shown(what, arrival(one, sentenceOf(what), why));

@@ -162,7 +162,7 @@ export function explainMembership(now: Past, change: EventOf<"membershipChanged"
   if (before.isJoint)
     return finish(
       "Why did the joint configuration end?",
-      tell`A majority of the old voters and one of the new stored the entry that ends it`,
+      tell`Majorities of both the old and the new voters stored the entry that ends it`,
       tell`The old voters can no longer decide alone, so a majority of ${nodeList(voters)} is now enough`,
     );
   const added =

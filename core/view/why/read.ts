@@ -15,7 +15,7 @@ import { isCampaign } from "./ballot.ts";
 import { campaignCause } from "./campaign.ts";
 import { quorumOf, reachesMajority } from "./cluster.ts";
 import { electionStep, type Maybe, step } from "./diagram.ts";
-import { unawareness } from "./election.ts";
+import { explainStepDown, unawareness } from "./election.ts";
 import { carries, commitOf, committedEntry, entryName, type Proposal } from "./entry.ts";
 import type { EventOf, Past } from "./past.ts";
 
@@ -72,8 +72,11 @@ function readObstacle(past: Past, node: number): Maybe<Finding> {
   const isLeader = own?.event.to === "leader";
   const stale = isLeader && unawareness(past, own);
   if (stale) return shown(stale, electionStep(newest, say`A majority has left the old term.`));
-  if (!reachesMajority(past, node)) return quorumOf(past, node)[0];
+  const deposed = own?.event.from === "leader" && own.event.cause === "higherTerm";
+  if (deposed) return explainStepDown(past, own).reasons[0];
   if (own && isCampaign(own)) return campaignCause(past, own)[0];
+  if (!reachesMajority(past, node)) return quorumOf(past, node)[0];
+
   const isNew = isLeader && (past.lastOn(node, "committed")?.id ?? 0) < own.id;
   return isNew && tell`${nodeNoun(node)} must also commit an entry of its own term first`;
 }

@@ -178,7 +178,7 @@ export class ProducedRecord implements Handling {
     if (this.duplicate !== null)
       return [
         tell`The retry had the same ${this.serial} as the original, so ${n} recognized ${this.name}`,
-        tell`It repeated its response without ${this.#isRaft ? "applying" : "storing"} the record again`,
+        tell`It responded without ${this.#isRaft ? "applying" : "storing"} the record again`,
       ];
     const [proposal, partition, appended] = [this.#proposal(), this.#partition(past), this.stored];
     if (proposal !== null && partition !== null)
@@ -414,8 +414,6 @@ export class ProducedRecord implements Handling {
     const proposal = this.#proposal();
     if (proposal !== null) {
       const { index, term } = proposal.event;
-      const isOurs = ({ event }: Appended): boolean =>
-        isAbout(event, this.#facts) && event.entry?.index === index && event.entry.term === term;
       const later = now.first(
         "recordsAppended",
         ({ event }) =>
@@ -424,8 +422,7 @@ export class ProducedRecord implements Handling {
           event.entry.index >= index &&
           event.entry.term > term,
       );
-      if (this.#facts.acks !== 0 || later === null || now.first("recordsAppended", isOurs) !== null)
-        return null;
+      if (this.#facts.acks !== 0 || later === null || this.#applied(now, proposal)) return null;
       const led = partition?.leaderChanges.find(({ change }) => change.leaderEpoch > term);
       const change = partition && led && leaderChange(now, partition, led)[0];
       const cause = stated(proposal, tell`${n} appended ${this.name}`, this.promise);
@@ -541,14 +538,15 @@ export class ProducedRecord implements Handling {
     );
   }
 
+  /** The first node's application of the entry, since its author may have crashed before that. */
   #applied(
     past: Past,
     { event: { index, term } }: EventOf<"partitionEntryReached">,
   ): Appended | null {
-    return past.last(
+    return past.first(
       "recordsAppended",
-      (one) =>
-        this.#isHere(one) && one.event.entry?.index === index && one.event.entry.term === term,
+      ({ event }) =>
+        isAbout(event, this.#facts) && event.entry?.index === index && event.entry.term === term,
     );
   }
 

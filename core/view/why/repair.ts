@@ -32,7 +32,15 @@ import {
   proposalStep,
   stranded,
 } from "./entry.ts";
-import { decisionOn, type EventOf, type Handled, isRaft, type Past, raftMessage } from "./past.ts";
+import {
+  decisionOn,
+  type EventOf,
+  type Handled,
+  isRaft,
+  type Past,
+  raftMessage,
+  type RoleChange,
+} from "./past.ts";
 
 /** Explains why an append failed a follower's consistency check. */
 export function explainMismatch(now: Past, declined: EventOf<"raftDeclined">): Answer {
@@ -140,8 +148,11 @@ export function explainSnapshot(
 }
 
 /** Explains the leader's matchIndex, nextIndex and state for a follower. Null if there is no such leader. */
-export function explainProgress(past: Past, node: number): Answer | null {
-  const elected = past.leader;
+export function explainProgress(
+  past: Past,
+  node: number,
+  elected: RoleChange | null = past.leader,
+): Answer | null {
   if (elected === null || elected.node === node) return null;
   const [n, leader] = [nodeNoun(node), nodeNoun(elected.node)];
   const own = past
@@ -187,7 +198,13 @@ export function explainProgress(past: Past, node: number): Answer | null {
     ack === undefined
       ? tell`${leader} has received no confirmation from ${n} since it was elected`
       : tell`The last confirmation that ${leader} has received from ${n} is for ${entryNoun(match)}`;
-  return answer("progress", title, [cause, cutOff], marks);
+  const retry =
+    rejection &&
+    shown(
+      tell`After a rejection, ${leader} had stepped back and resent its log from ${entryNoun(decisionOn(rejection, "nextIndexLowered")!.next)}`,
+      received(rejection, say`rejection`),
+    );
+  return answer("progress", title, [cause, cutOff ?? retry], marks);
 }
 
 /** Explains how a follower learned of a commit. */

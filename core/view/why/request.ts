@@ -28,7 +28,7 @@ import {
 } from "./answer.ts";
 import { arrow, type Marks, span, step } from "./diagram.ts";
 import { commitStep, committedEntry, proposalStep, uncommittedCause } from "./entry.ts";
-import { atTimeout, type Exchange, findExchange, type Handling } from "./exchange.ts";
+import { atTimeout, type Exchange, findExchange, type Handling, queueHead } from "./exchange.ts";
 import { isAbout } from "./fetch.ts";
 import { findLoss } from "./loss.ts";
 import type { EventOf, Past } from "./past.ts";
@@ -190,7 +190,7 @@ export function explainDuplicate(past: Past, request: RequestRecord): Answer | n
     if (
       !first ||
       first.event.baseOffset === second.event.baseOffset ||
-      findLoss(past, first) !== null
+      (first.event.entry === undefined && findLoss(past, first) !== null)
     )
       continue;
     const [n, { name, serial }] = [nodeNoun(second.node), record];
@@ -199,7 +199,7 @@ export function explainDuplicate(past: Past, request: RequestRecord): Answer | n
       `Why was ${name} ${past.isPlain ? "applied" : "stored"} twice?`,
       [
         retryCause(past, earlier, request, record),
-        tell`${past.isPlain ? "It" : "The producer is not idempotent, so it"} had no ${serial} by which ${n} could recognize the retry`,
+        tell`${past.isPlain ? "The record" : "The producer is not idempotent, so the record"} had no ${serial} by which ${n} could recognize the retry`,
       ],
       record.storedStep(first, say`This was the original.`),
       record.storedStep(second, say`Nothing marked the request as a retry.`),
@@ -235,7 +235,7 @@ function retryCause(
     ? stated(resent, tell`${capitalize(past.actorOf(resent))} resent ${name}`, [], {
         lane: clientName(retry.client),
       })
-    : blamed(tell`${sender} resent ${name} after it got no acknowledgment`, fault);
+    : blamed(tell`${sender} had to resend ${name} without an acknowledgment`, fault);
 }
 
 /** Where a request without a response had got to by the end of `past`. */
@@ -374,7 +374,9 @@ function otherRequest({ request, caused }: Exchange): Handling {
     waiting(past) {
       const proposal = past.first("entryProposed", caused);
       if (proposal === null || committedEntry(past, proposal.event.index) === proposal)
-        return [tell`${n} has received the request and has not responded yet`];
+        return [
+          queueHead(past, request) ?? tell`${n} has received the request and has not responded yet`,
+        ];
       const cause = uncommittedCause(past, proposal);
       return [
         cause[0],

@@ -199,6 +199,7 @@ function readWaiting({ scene, step }: Outcome): Sentences | null {
   return {
     what: say`${nameNoun(read.node)} cannot answer the read yet.`,
     why: say`A leader must first hear from a majority that it is still the leader.`,
+    subject: `event:${read.id}`,
   };
 }
 
