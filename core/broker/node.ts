@@ -23,7 +23,7 @@ import { CatchUp } from "./identity/catchUp.ts";
 import type { DiskGuard } from "./identity/diskGuard.ts";
 import { nextIncarnation } from "./identity/incarnation.ts";
 import type { PeerMessage } from "./io.ts";
-import type { DiskUser, Origin, Outbox } from "./outbox.ts";
+import type { DiskUser, Outbox, PeerOrigin } from "./outbox.ts";
 import { Partitions } from "./replicas/partitions.ts";
 import type { Serving, ServingParts } from "./serving.ts";
 import { RaftStore } from "./storage/raftStore.ts";
@@ -266,10 +266,12 @@ export class BrokerNode {
   }
 
   /** Brokers send each other only these requests; any others are ignored. */
-  #peerRequest(origin: Origin, request: Request): void {
+  #peerRequest(origin: PeerOrigin, request: Request): void {
     switch (request.api) {
       case "brokerHeartbeat":
         return this.#controller.heartbeat(origin, request);
+      case "copyRecords":
+        return this.serving.raftPartitions.receivePiece(origin, request);
       case "join":
       case "fetch":
       case "produce":

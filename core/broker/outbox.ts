@@ -30,6 +30,8 @@ export type Origin =
 /** Identifies one client request: the response is matched by object identity. */
 export type ClientOrigin = Extract<Origin, { readonly kind: "client" }>;
 
+export type PeerOrigin = Extract<Origin, { readonly kind: "peer" }>;
+
 /** Returns the client's connection, or null for a broker. */
 export function connectionOf(origin: Origin): number | null {
   return origin.kind === "peer" || origin.kind === "local" ? null : origin.connection;

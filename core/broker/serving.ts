@@ -100,6 +100,16 @@ export class Serving {
       out.disk({ kind: "remove", id: disk.nextId(), file });
       out.disk({ kind: "syncDirectory", id: disk.nextId() });
     });
+    this.#flusher = new SegmentFlusher({
+      config,
+      wal,
+      partitions,
+      out,
+      leftovers,
+      owner: { node: config.id, generation },
+      nextOperationId: disk.nextId,
+      release: () => store.release(),
+    });
     this.raftPartitions = new RaftPartitions({
       config,
       clock,
@@ -107,6 +117,7 @@ export class Serving {
       wal,
       store,
       reader: this.#reader,
+      flusher: this.#flusher,
       generation,
       metadata: () => state.metadata,
       isRegistered: () =>
@@ -130,16 +141,6 @@ export class Serving {
     const verifier: Verifier = { verify: (request, done) => transactions().verify(request, done) };
     // With a leading spread, V8 would give each broker's context its own hidden class.
     const context = { partitions, raftPartitions, leadershipSources, verifier, ...parts.context };
-    this.#flusher = new SegmentFlusher({
-      config,
-      wal,
-      partitions,
-      out,
-      leftovers,
-      owner: { node: config.id, generation },
-      nextOperationId: disk.nextId,
-      release: () => store.release(),
-    });
     this.#forwarding = new ControllerForwarding(context);
     this.#cleaning = createCleaning(context, this.#reader, this.#flusher, disk.nextId);
     const diskUsers = [this.#flusher, this.#flusher.indexes, this.#reader, this.#cleaning];
@@ -278,6 +279,8 @@ export class Serving {
       this.produce.handleForwardedResponse(from, correlationId, response);
     else if (response.api === "addPartitionsToTxn" || response.api === "writeTxnMarkers")
       this.#transactions?.responded(correlationId, response);
+    else if (response.api === "copyRecords")
+      this.raftPartitions.copies.responded(from, correlationId, response);
     else this.#forwarding.handleResponse(correlationId, response);
   }
 

@@ -260,6 +260,8 @@ export type {
 export type {
   BrokerHeartbeatRequest,
   BrokerHeartbeatResponse,
+  CopyRecordsRequest,
+  CopyRecordsResponse,
   DiskStatusRequest,
   JoinRequest,
   JoinResponse,

@@ -1,6 +1,6 @@
 import type { CreateTopicsRequest } from "./apis/createTopics.ts";
 import type { WriteTxnMarkersRequest } from "./apis/transactions/writeTxnMarkers.ts";
-import type { NodeId } from "../base/ids.ts";
+import type { NodeId, Offset } from "../base/ids.ts";
 import type { ErrorCode } from "./errorCode.ts";
 
 /**
@@ -82,4 +82,26 @@ export interface JoinResponse {
 /** Carries only the disk stamp that every message has, and gets no response. */
 export interface DiskStatusRequest {
   readonly api: "diskStatus";
+}
+
+/** A piece of the records that a member of a partition's Raft group needs before its leader's snapshot. */
+export interface CopyRecordsRequest {
+  readonly api: "copyRecords";
+  readonly group: number;
+  readonly term: number;
+  /** The range of the leader's segments that the snapshot relies on. */
+  readonly firstOffset: Offset;
+  readonly endOffset: Offset;
+  /** The leader may have removed tombstones before this offset. */
+  readonly tombstonesEnd: Offset;
+  /** Changes whenever the leader removes tombstones. */
+  readonly removalId: number;
+  /** Whole batches; empty if the leader only queries the next offset. */
+  readonly records: Uint8Array;
+}
+/** Sent once the member has all records before `nextOffset` on its disk. */
+export interface CopyRecordsResponse {
+  readonly api: "copyRecords";
+  readonly group: number;
+  readonly nextOffset: Offset;
 }

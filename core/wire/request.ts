@@ -3,6 +3,8 @@ import type { ClientRequest, ClientResponse } from "./apis.ts";
 import type {
   BrokerHeartbeatRequest,
   BrokerHeartbeatResponse,
+  CopyRecordsRequest,
+  CopyRecordsResponse,
   DiskStatusRequest,
   JoinRequest,
   JoinResponse,
@@ -14,6 +16,12 @@ export type Request =
   | BrokerHeartbeatRequest
   | JoinRequest
   | DiskStatusRequest
+  | CopyRecordsRequest
   | AdminRequest;
 /** The response to any `Request`: Kafka's, and those that only Chronik's brokers and console exchange. */
-export type Response = ClientResponse | BrokerHeartbeatResponse | JoinResponse | AdminResponse;
+export type Response =
+  | ClientResponse
+  | BrokerHeartbeatResponse
+  | JoinResponse
+  | CopyRecordsResponse
+  | AdminResponse;

@@ -152,7 +152,8 @@ export class Compactor {
 
   /** Removing a tombstone would force such a follower to start over (`TombstoneRemoval`). */
   #isFollowerCatchingUp(log: ReplicaLog, end: Offset): boolean {
-    const { clock, config, partitions } = this.#context;
+    const { clock, config, partitions, raftPartitions } = this.#context;
+    if (raftPartitions.copies.has(log)) return true;
     const followers = partitions.led.get(log.key)?.followers.values() ?? [];
     return [...followers].some(
       ({ logEndOffset, fetchedAtUs }) =>

@@ -16,7 +16,14 @@ export function snapshotOfLog(
   if (held.kind !== "bytes") assert(false, `${log.key}: unflushed batches must be in memory`);
   const segmentsEnd = flushedEndOffset > firstOffset ? flushedEndOffset : FIRST_OFFSET;
   const batches = [held.bytes, ...following.map(({ bytes }) => bytes)];
-  return encodePartitionSnapshot(segmentsEnd, producers, batches);
+  return encodePartitionSnapshot(segmentsEnd, producers, batches, log.series);
+}
+
+/** Splits the records of a snapshot, or of a piece that precedes one. */
+export function batchesOf({ key }: ReplicaLog, records: Uint8Array): readonly HeldBatch[] {
+  const split = splitBatches(records);
+  if (!split.ok) assert(false, `${key}: invalid batches in a snapshot: ${split.message}`);
+  return split.batches.map((bytes) => storedBatch(headerOf(bytes), bytes));
 }
 
 /** How a snapshot changes a log. */
@@ -31,9 +38,7 @@ interface LogUpdate {
  * because they may have included tombstones for values that the log still contains.
  */
 export function logUpdate(log: ReplicaLog, { segmentsEnd, batches }: PartitionSnapshot): LogUpdate {
-  const split = splitBatches(batches);
-  if (!split.ok) assert(false, `${log.key}: invalid batches in a snapshot: ${split.message}`);
-  const all = split.batches.map((bytes) => storedBatch(headerOf(bytes), bytes));
+  const all = batchesOf(log, batches);
   const missing = all.filter(({ baseOffset }) => baseOffset >= log.logEndOffset);
   const hasGap = missing[0] !== undefined && missing[0].baseOffset > log.logEndOffset;
   const replacesLog = hasGap || (segmentsEnd === FIRST_OFFSET && missing.some(isCompacted));

@@ -5,8 +5,10 @@ import { FIRST_OFFSET } from "../replicas/replicaLog.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
 import type { SegmentReader } from "../segments/segmentReader.ts";
 import { decodePartitionSnapshot, encodePartitionSnapshot } from "../storage/partitionSnapshot.ts";
+import { completeCopy } from "./incomingCopy.ts";
 import { logUpdate, snapshotOfLog } from "./logSnapshot.ts";
-import { SegmentsCopy } from "./segmentsCopy.ts";
+import type { OutgoingCopies } from "./outgoingCopies.ts";
+import { INLINE_BYTES_MAX, SegmentsCopy } from "./segmentsCopy.ts";
 
 /**
  * Converts the snapshots that members of a partition's Raft group send each other. A stored snapshot refers
@@ -15,13 +17,22 @@ import { SegmentsCopy } from "./segmentsCopy.ts";
 export class MemberSnapshots {
   readonly #log: ReplicaLog;
   readonly #reader: Pick<SegmentReader, "request">;
+  readonly #outgoing: OutgoingCopies;
+  readonly #inlineBytesMax: number;
   readonly #memberEnds = new Map<NodeId, Offset>();
   /** The segment reads in progress, by member. */
   readonly #copies = new Map<NodeId, SegmentsCopy>();
 
-  constructor(log: ReplicaLog, reader: Pick<SegmentReader, "request">) {
+  constructor(
+    log: ReplicaLog,
+    reader: Pick<SegmentReader, "request">,
+    outgoing: OutgoingCopies,
+    pieceBytes: number,
+  ) {
     this.#log = log;
     this.#reader = reader;
+    this.#outgoing = outgoing;
+    this.#inlineBytesMax = Math.min(pieceBytes, INLINE_BYTES_MAX);
   }
 
   /** Records the log end offset that a member has reported. */
@@ -30,8 +41,8 @@ export class MemberSnapshots {
   }
 
   /**
-   * Converts a local snapshot for another member by adding the flushed batches that the member lacks. The
-   * snapshot is unavailable while those are being read from disk, and Raft retries later.
+   * Converts a local snapshot for another member by adding the flushed batches that the member lacks, or by
+   * copying them first if they are many. Meanwhile the snapshot is unavailable, and Raft retries later.
    */
   forMember({ metadata, data }: Snapshot, to: NodeId): Snapshot | "snapshotTemporarilyUnavailable" {
     const { segmentsEnd, producers, batches } = decodePartitionSnapshot(data);
@@ -40,6 +51,11 @@ export class MemberSnapshots {
     const memberEnd = knownEnd < this.#log.tombstoneRemoval.endOffset ? FIRST_OFFSET : knownEnd;
     if (memberEnd >= segmentsEnd) return { metadata, data };
     const from = offset(Math.max(memberEnd, this.#log.firstOffset));
+    if (this.#log.bytesBetween(from, segmentsEnd) > this.#inlineBytesMax) {
+      this.#copies.delete(to);
+      const isCopied = this.#outgoing.copyUpTo(this.#log, to, segmentsEnd);
+      return isCopied ? { metadata, data } : "snapshotTemporarilyUnavailable";
+    }
     let copy = this.#copies.get(to);
     // After a restart, a member's log may be shorter than before.
     if (copy === undefined || copy.from > from || copy.isOvertaken) {
@@ -77,14 +93,20 @@ export class MemberSnapshots {
 
   /**
    * Converts the snapshot in an incoming message to the local form, which refers to this node's segments.
-   * Returns null if the snapshot builds on records that this node lost in a restart.
+   * Returns null if the snapshot builds on records that this node lost in a restart. `isApplying` is true if
+   * committed entries will be applied before the snapshot, which may discard an incoming copy.
    */
-  received(message: Message): Message | null {
+  received(message: Message, isApplying: boolean): Message | null {
     if (message.snapshot === null) return message;
     const { metadata, data } = message.snapshot;
     const snapshot = decodePartitionSnapshot(data);
     const { segmentsEnd, producers } = snapshot;
     const log = this.#log;
+    const copy = isApplying ? null : completeCopy(log, segmentsEnd);
+    if (copy !== null) {
+      const own = encodePartitionSnapshot(segmentsEnd, producers, [snapshot.batches], copy.series);
+      return { ...message, snapshot: { metadata, data: own } };
+    }
     if (segmentsEnd > log.logEndOffset) return null;
     const { replacesLog, batches } = logUpdate(log, snapshot);
     if (replacesLog) return message;

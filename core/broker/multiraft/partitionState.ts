@@ -12,6 +12,7 @@ import type { SequenceCheck } from "../replicas/producerStates.ts";
 import { FIRST_OFFSET, storedBatch } from "../replicas/replicaLog.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
 import { decodePartitionSnapshot } from "../storage/partitionSnapshot.ts";
+import type { IncomingCopy } from "./incomingCopy.ts";
 import { logUpdate, snapshotOfLog } from "./logSnapshot.ts";
 import { evictIfUnmarked, manyProducersBytes, readExpiryEntry } from "./producerEntries.ts";
 
@@ -35,6 +36,7 @@ export interface RaftProposal {
  */
 export class PartitionState implements StateMachine {
   readonly log: ReplicaLog;
+  readonly copy: IncomingCopy;
   readonly #out: Outbox;
   readonly #sequenceOf: (index: Index) => number;
   #appliedIndex: Index = NO_INDEX;
@@ -50,8 +52,14 @@ export class PartitionState implements StateMachine {
    * `log` holds the contents of the partition's segments, up to the offset where the group's snapshot takes
    * over. `sequenceOf` returns the sequence number of an entry's WAL record.
    */
-  constructor(log: ReplicaLog, out: Outbox, sequenceOf: (index: Index) => number) {
+  constructor(
+    log: ReplicaLog,
+    copy: IncomingCopy,
+    out: Outbox,
+    sequenceOf: (index: Index) => number,
+  ) {
     this.log = log;
+    this.copy = copy;
     this.#out = out;
     this.#sequenceOf = sequenceOf;
   }
@@ -136,6 +144,7 @@ export class PartitionState implements StateMachine {
     this.#appliedTerm = metadata.term;
     const snapshot = decodePartitionSnapshot(data);
     const { segmentsEnd, producers } = snapshot;
+    this.copy.finish(snapshot);
     assert(segmentsEnd <= log.logEndOffset, `${log.key}: the snapshot must start within the log`);
     const { replacesLog, batches } = logUpdate(log, snapshot);
     if (replacesLog) {
@@ -179,6 +188,7 @@ export class PartitionState implements StateMachine {
    */
   #append(entry: Entry, header: BatchHeader): void {
     const { log } = this;
+    this.copy.discard();
     const baseOffset = log.logEndOffset;
     const lastOffset = offset(baseOffset + header.recordCount - 1);
     const leaderEpoch = asLeaderEpoch(entry.term);

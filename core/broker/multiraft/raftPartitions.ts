@@ -13,7 +13,7 @@ import type { Message } from "../../raft/index.ts";
 import { RawNode } from "../../raft/rawNode.ts";
 import type { WalWriter } from "../../wal/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
-import type { CurrentLeader } from "../../wire/index.ts";
+import type { CopyRecordsRequest, CurrentLeader } from "../../wire/index.ts";
 import type { Clock } from "../clock.ts";
 import type { BrokerConfig } from "../config.ts";
 import { GroupReads } from "../consensus/groupReads.ts";
@@ -21,7 +21,7 @@ import { ReadyLoop } from "../consensus/readyLoop.ts";
 import type { GroupPeers } from "../consensus/readyLoop.ts";
 import { Snapshots } from "../consensus/snapshots.ts";
 import type { PeerMessage } from "../io.ts";
-import type { Outbox } from "../outbox.ts";
+import type { Outbox, PeerOrigin } from "../outbox.ts";
 import { FIRST_OFFSET } from "../replicas/replicaLog.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
 import type { SegmentReader } from "../segments/segmentReader.ts";
@@ -31,7 +31,10 @@ import { EntryObserver } from "./entryObserver.ts";
 import { generationOfMember, memberId, nodeOfMember } from "../consensus/memberId.ts";
 import { queryLastRecord } from "./lastRecord.ts";
 import { isObsolete } from "./membershipPlan.ts";
+import { IncomingCopy } from "./incomingCopy.ts";
+import type { CopyFlusher } from "./incomingCopy.ts";
 import { MemberSnapshots } from "./memberSnapshots.ts";
+import { OutgoingCopies } from "./outgoingCopies.ts";
 import { PartitionGroup } from "./partitionGroup.ts";
 import { PartitionState } from "./partitionState.ts";
 import type { RaftProposal } from "./partitionState.ts";
@@ -41,6 +44,8 @@ export type { RaftProposal } from "./partitionState.ts";
 
 /** When the WAL has more segments than this, groups that still need the oldest one take a snapshot. */
 const SEGMENTS_KEPT = 4;
+/** Snapshots are this much rarer during a copy, so that the member finds the entries that follow its own. */
+const COPY_INTERVAL_FACTOR = 16;
 
 interface RaftPartitionsParts {
   readonly config: BrokerConfig;
@@ -49,6 +54,7 @@ interface RaftPartitionsParts {
   readonly wal: WalWriter;
   readonly store: RaftStore;
   readonly reader: Pick<SegmentReader, "request">;
+  readonly flusher: CopyFlusher;
   /** The generation of this node's disk. */
   readonly generation: number;
   /** The metadata that this node has applied. */
@@ -68,6 +74,7 @@ interface RaftPartitionsParts {
  * Ticking an idle group is cheap and allocates nothing. Leaders send separate heartbeats for each group.
  */
 export class RaftPartitions {
+  readonly copies: OutgoingCopies;
   readonly #parts: RaftPartitionsParts;
   /** This node's member ID in a group that no reassignment has added it to. */
   readonly #self: NodeId;
@@ -83,6 +90,8 @@ export class RaftPartitions {
   #waiting: PartitionGroup[] = [];
   /** Groups that are reading segments for a member's snapshot. */
   readonly #copying = new Set<PartitionGroup>();
+  /** Groups that are writing a piece, each with the request to respond to. */
+  readonly #receiving = new Map<PartitionGroup, PeerOrigin>();
   /** Groups that this node leads, but whose leadership may not be in the metadata yet. */
   readonly #unreported = new Set<PartitionGroup>();
   /** Groups recovered from disk whose partitions are not in the metadata yet. */
@@ -94,6 +103,10 @@ export class RaftPartitions {
   constructor(parts: RaftPartitionsParts) {
     const { config, generation, metadata, store } = parts;
     this.#parts = parts;
+    this.copies = new OutgoingCopies(parts, ({ group }) => {
+      const raft = this.#byNumber.get(group)?.raft;
+      return raft?.role === "leader" ? raft.term : null;
+    });
     this.#observer = parts.out.wantsEvents ? new EntryObserver(parts.out) : null;
     this.#self = memberId(config.id, generation);
     this.#unassigned = new Set([...store.groups].filter((group) => group > 0));
@@ -178,6 +191,7 @@ export class RaftPartitions {
     this.#leaders.delete(key);
     this.#unreported.delete(group);
     this.#copying.delete(group);
+    this.#receiving.delete(group);
     this.#queue = this.#queue.filter((one) => one !== group);
     this.#waiting = this.#waiting.filter((one) => one !== group);
     this.#parts.store.drop(group.group, group.snapshots);
@@ -214,21 +228,24 @@ export class RaftPartitions {
     const { config, clock, out, wal, store, reader } = this.#parts;
     const { group } = metadata;
     const storage = store.storageOf(group);
-    const state = new PartitionState(log, out, (index) => storage.sequenceOf(index) ?? 0);
+    const copy = new IncomingCopy(log, this.#parts.flusher);
+    const state = new PartitionState(log, copy, out, (index) => storage.sequenceOf(index) ?? 0);
     log.group = group;
-    const memberSnapshots = new MemberSnapshots(log, reader);
+    const memberSnapshots = new MemberSnapshots(log, reader, this.copies, config.fetchMaxBytes);
     storage.whole = (snapshot, to) => memberSnapshots.forMember(snapshot, to);
     const snapshot = storage.snapshot();
     if (snapshot.metadata.index > 0) state.restore(snapshot);
     else
       assert(log.logEndOffset === FIRST_OFFSET, `${key}: a group without a snapshot must be empty`);
     const events = key === config.followedGroup ? out.forGroup(group) : null;
+    const interval = (): number =>
+      config.snapshotEntries * (this.copies.has(log) ? COPY_INTERVAL_FACTOR : 1);
     const snapshots = new Snapshots({
       store,
       storage,
       state,
       // This limits snapshot writes to half the volume of the log itself.
-      intervalAfter: () => (state.isSnapshotSmall ? config.snapshotEntries : 0),
+      intervalAfter: () => (state.isSnapshotSmall ? interval() : 0),
       segmentBytesMax: config.segmentBytesMax,
       trailingEntries: config.snapshotTrailingEntries,
       events,
@@ -271,6 +288,8 @@ export class RaftPartitions {
       group.memberSnapshots.tick(replicationTimeoutUs(config) / config.tickUs);
       group.releaseSegments();
       group.reads.run();
+      // Retention cannot free the space of a copy.
+      if (this.#parts.wal.isOnReserve && !group.isRestoring) group.state.copy.discard();
       if (config.controls?.manualGroups?.has(group.group) !== true) {
         loop.tick();
         if (group.campaignTicks > 0) this.#campaignAgain(group);
@@ -284,6 +303,7 @@ export class RaftPartitions {
     }
     for (const group of this.#unreported) this.#report(group);
     this.#takeOverdueSnapshots();
+    this.copies.tick();
   }
 
   /** Handles a message for one of this node's groups. Messages for unknown groups are dropped. */
@@ -301,12 +321,32 @@ export class RaftPartitions {
     // it.
     if (peerMessage.message.snapshot !== null && group.isRestoring) return;
     if (this.#parts.wal.isOnReserve && hasRecords(peerMessage.message)) return;
-    const message = group.memberSnapshots.received(peerMessage.message);
+    const isApplying = group.state.appliedIndex < group.raft.commit;
+    const message = group.memberSnapshots.received(peerMessage.message, isApplying);
     if (message === null) return;
     const isSame = sender === from && message.to === id;
     group.loop.step(isSame ? message : { ...message, from: sender, to: id });
     group.reads.messageHandled(message);
     this.#touched(group);
+  }
+
+  /** Handles a piece of the records that precede a snapshot. The leader retries if there is no response. */
+  receivePiece(origin: PeerOrigin, request: CopyRecordsRequest): void {
+    const group = this.#byNumber.get(request.group);
+    if (group?.raft.term !== request.term || group.isRestoring || this.#parts.wal.isOnReserve)
+      return;
+    if (!group.state.copy.receive(request, origin.correlationId)) return;
+    this.#receiving.set(group, origin);
+    this.#acknowledgePieces();
+  }
+
+  #acknowledgePieces(): void {
+    for (const [group, origin] of this.#receiving) {
+      const nextOffset = group.state.copy.flush();
+      if (nextOffset === null) continue;
+      this.#receiving.delete(group);
+      this.#parts.out.respond(origin, { api: "copyRecords", group: group.group, nextOffset });
+    }
   }
 
   /** Transfers leadership of all groups to other members, for example when this node's disk is full. */
@@ -320,6 +360,8 @@ export class RaftPartitions {
 
   /** Called when a disk operation completes, which may unblock open Readys and snapshots. */
   diskCompleted(): void {
+    this.#acknowledgePieces();
+    this.copies.run();
     for (const group of this.#waiting) this.#touched(group);
     for (const group of this.#copying) {
       const { raft, memberSnapshots } = group;

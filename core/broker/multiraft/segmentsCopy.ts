@@ -6,7 +6,10 @@ import { headerOf } from "../replicas/replicaLog.ts";
 import type { ReplicaLog, TombstoneRemoval } from "../replicas/replicaLog.ts";
 import type { ReadTicket, SegmentReader } from "../segments/segmentReader.ts";
 
-/** Reads a partition's flushed batches for a member of its Raft group that lacks them. */
+/** A snapshot carries at most this many flushed bytes, because all groups may send theirs concurrently. */
+export const INLINE_BYTES_MAX = 1_048_576;
+
+/** Reads the few flushed batches that travel inside the snapshot for a member that lacks them. */
 export class SegmentsCopy {
   readonly from: Offset;
   /** Ticks since the last call to `upTo`. */
@@ -49,7 +52,12 @@ export class SegmentsCopy {
     while (this.#end < this.#wantedEnd) {
       // One log entry may cover batches on both sides of the requested end.
       const { flushedEndOffset } = this.#log;
-      this.#ticket ??= this.#reader.request(this.#log, this.#end, flushedEndOffset, Infinity);
+      this.#ticket ??= this.#reader.request(
+        this.#log,
+        this.#end,
+        flushedEndOffset,
+        INLINE_BYTES_MAX,
+      );
       const { result } = this.#ticket;
       if (result === "waiting") return false;
       this.#ticket = null;

@@ -73,7 +73,7 @@ test("round-trips every kind of message that brokers send", () => {
 });
 
 test("the format hash changes only deliberately, because brokers with different hashes cannot connect", () => {
-  expect(PEER_FORMAT).toMatchInlineSnapshot(`"88866472"`);
+  expect(PEER_FORMAT).toMatchInlineSnapshot(`"f27be777"`);
 });
 
 test("a forwarded request keeps the topic ids added by the forwarding broker", () => {

@@ -10,13 +10,18 @@ import { describeQuorum } from "../../wire/apis/tools/describeQuorum.ts";
 import { unregisterBroker } from "../../wire/apis/tools/unregisterBroker.ts";
 import { addPartitionsToTxn } from "../../wire/apis/transactions/addPartitionsToTxn.ts";
 import { writeTxnMarkers } from "../../wire/apis/transactions/writeTxnMarkers.ts";
-import type { BrokerHeartbeatRequest, JoinRequest, JoinResponse } from "../../wire/index.ts";
-import { bool, int16, int32, int64, list, message } from "../../wire/schema.ts";
+import type {
+  BrokerHeartbeatRequest,
+  CopyRecordsRequest,
+  JoinRequest,
+  JoinResponse,
+} from "../../wire/index.ts";
+import { bool, bytes, int16, int32, int64, list, message } from "../../wire/schema.ts";
 import { nullable, string, struct, uuid } from "../../wire/schema.ts";
 import type { Layout, Message, Table, Type } from "../../wire/schema.ts";
 import type { DiskMark, DiskStamp } from "../identity/diskMarks.ts";
 
-/** An inter-broker API: a client API, or one of the three APIs that only brokers use. */
+/** An inter-broker API: a client API, or one of the APIs that only brokers use. */
 interface PeerApi {
   readonly request: Table;
   readonly response: Table;
@@ -46,6 +51,15 @@ const brokerHeartbeat = {
   diskId: optional(3, string),
   wantShutDown: bool,
 } satisfies Record<keyof Omit<BrokerHeartbeatRequest, "api">, Layout>;
+const copyRecords = {
+  group: int32,
+  term: int64,
+  firstOffset: int64,
+  endOffset: int64,
+  tombstonesEnd: int64,
+  removalId: int64,
+  records: bytes,
+} satisfies Record<keyof Omit<CopyRecordsRequest, "api">, Layout>;
 
 const markerOrder = {
   brokerEpoch: int64,
@@ -81,6 +95,7 @@ export const PEER_APIS: Readonly<Record<string, PeerApi>> = {
       { request: inOneVersion(request.fields), response: inOneVersion(response.fields) },
     ]),
   ),
+  copyRecords: { request: copyRecords, response: { group: int32, nextOffset: int64 } },
 };
 
 const starts = {

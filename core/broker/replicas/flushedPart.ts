@@ -47,6 +47,8 @@ export class FlushedPart {
   compactedTo: Offset = 0 as Offset;
   /** Null if there is no checkpoint file. */
   checkpoint: Checkpoint | null = null;
+  /** True if the first file follows the files of another log (`ReplicaLog.incoming`). */
+  continuesLog = false;
   readonly #log: FlushedLog;
   #files: readonly PartitionFile[] = [];
   /** The end offset once the write in flight completes. */
@@ -118,6 +120,14 @@ export class FlushedPart {
     if (files.length === 0 && endOffset > 0) this.noteBegin(0);
     // Keep all WAL records until the extra data is removed.
     if (this.nextCut() !== null) this.#firstCut = 0;
+  }
+
+  /** Forgets all files, and returns their names for removal. */
+  takeFiles(): readonly string[] {
+    const files = this.checkpoint === null ? this.#files : [...this.#files, this.checkpoint];
+    this.#files = [];
+    this.checkpoint = null;
+    return files.map(({ file }) => file);
   }
 
   /** Drops the first `count` files and records the new name of the next one. */

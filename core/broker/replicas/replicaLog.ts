@@ -167,6 +167,10 @@ export class ReplicaLog {
   readonly key: PartitionKey;
   /** The number of the Raft group that replicates the log; 0 in "isr" mode. */
   group = 0;
+  /** Distinguishes the segment files from those of a log that this one has replaced, or will replace. */
+  series = 0;
+  /** The records that are being copied from the group's leader, and are not part of this log yet. */
+  incoming: ReplicaLog | null = null;
   /** The group's snapshot needs the segment that ends at this offset, and all later ones. */
   snapshotSegmentsEnd = FIRST_OFFSET;
   /** The first offset that clients can read. The metadata determines which records are deleted. */

@@ -142,6 +142,12 @@ export class TransactionIndex {
     this.#aborted.length = this.#abortedAt(to);
   }
 
+  /** Takes everything from this offset onward from the index of a log that starts there. */
+  continueWith(next: TransactionIndex, from: Offset): void {
+    this.rewind(from, next.copyOpen());
+    for (const aborted of next.#aborted) this.#aborted.push(aborted);
+  }
+
   #reopen(open: Iterable<OpenTransaction>): void {
     this.#open = new Map(Array.from(open, (one) => [one.firstBatch.producerId, { ...one }]));
     this.#unstable = new Set(this.#open.values());

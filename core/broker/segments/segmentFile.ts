@@ -41,25 +41,38 @@ export const UNFINISHED = ".new";
 /** Most file systems limit names to 255 bytes, which leaves this many for the topic. */
 const TOPIC_LENGTH_MAX = 180;
 const ID_DIGITS = 8;
-const FILE_NAME = /^(.+-\d+(?:\.g(\d+))?\.[0-9a-f]{8})\.(\d{20})(\.first)?\.log$/;
+const FILE_NAME = /^(.+-\d+(?:\.g(\d+)(?:s(\d+))?)?\.[0-9a-f]{8})\.(\d{20})(\.first)?\.log$/;
 
 interface LogIdentity extends Pick<SegmentIdentity, "topic" | "topicId" | "partition"> {
   /** See `ReplicaLog.group`. */
   readonly group?: number;
+  /** See `ReplicaLog.series`. */
+  readonly series?: number;
 }
 
 /** The common prefix of a log's segment files. The topic ID distinguishes topics with the same name. */
-export function segmentPrefix({ topic, topicId, partition, group = 0 }: LogIdentity): string {
+export function segmentPrefix({
+  topic,
+  topicId,
+  partition,
+  group = 0,
+  series = 0,
+}: LogIdentity): string {
   const key = partitionKey(topic.length > TOPIC_LENGTH_MAX ? topicId : topic, partition);
-  const groupPart = group === 0 ? "" : `.g${group}`;
-  return `${key}${groupPart}.${topicId.slice(0, ID_DIGITS)}`;
+  return `${key}${groupSuffix(group, series)}.${topicId.slice(0, ID_DIGITS)}`;
+}
+
+/** The part of a file name that follows the partition's name. */
+export function groupSuffix(group: number, series: number): string {
+  if (group === 0) return "";
+  return series === 0 ? `.g${group}` : `.g${group}s${series}`;
 }
 
 /**
  * For example, "orders-1.0a1b2c3d.00000000000000000042.log", or
- * "orders-1.g7.0a1b2c3d.00000000000000000042.log" for Raft group 7. The name identifies the log even if the
- * header is torn. If a log does not start at offset 0, its first file ends in ".first.log", so that a missing
- * file can be detected.
+ * "orders-1.g7.0a1b2c3d.00000000000000000042.log" for Raft group 7 ("g7s1" in series 1). The name identifies
+ * the log even if the header is torn. If a log does not start at offset 0, its first file ends in ".first.log",
+ * so that a missing file can be detected.
  */
 export function partitionFileName(
   identity: LogIdentity,
@@ -77,14 +90,14 @@ export function prefixOfFileName(file: string): string | null {
 
 /** Whether the name marks this file as the first of its log. */
 export function isFirstFile(file: string): boolean {
-  return FILE_NAME.exec(file)?.[4] !== undefined;
+  return FILE_NAME.exec(file)?.[5] !== undefined;
 }
 
 /** The offset before which each log's segments were removed, by file prefix. Omits the logs that start at 0. */
 export function firstOffsetsOf(files: Iterable<string>): ReadonlyMap<string, number> {
   const offsets = new Map<string, number>();
   for (const file of files) {
-    const [, prefix, , baseOffset, first] = FILE_NAME.exec(file) ?? [];
+    const [, prefix, , , baseOffset, first] = FILE_NAME.exec(file) ?? [];
     if (prefix === undefined || first === undefined) continue;
     offsets.set(prefix, Math.max(Number(baseOffset), offsets.get(prefix) ?? 0));
   }
@@ -94,6 +107,11 @@ export function firstOffsetsOf(files: Iterable<string>): ReadonlyMap<string, num
 /** The number of the Raft group that replicates the log; 0 in "isr" mode. */
 export function groupOfFileName(file: string): number {
   return Number(FILE_NAME.exec(file)?.[2] ?? 0);
+}
+
+/** See `ReplicaLog.series`. */
+export function seriesOfFileName(file: string): number {
+  return Number(FILE_NAME.exec(file)?.[3] ?? 0);
 }
 
 export function encodeSegmentHeader(identity: SegmentIdentity): Uint8Array {

@@ -139,6 +139,8 @@ export class SegmentFlusher implements DiskUser {
     for (const log of partitions.dropped.splice(0)) {
       const { topic, partition } = log;
       assert(partitions.logs.get(log.key) !== log, "a replica in use must not be deleted");
+      // The group's snapshot may already refer to the copy.
+      this.discardIncoming(log, wal.lastSequence);
       const { neededSequence, batches, flushed } = log;
       const isInFiles =
         batches.length > 0 || flushed.files.length > 0 || flushed.checkpoint !== null;
@@ -151,6 +153,22 @@ export class SegmentFlusher implements DiskUser {
       }
       out.event({ kind: "replicaRemoved", topic, partition });
     }
+  }
+
+  /** Removes the files of a log's incoming copy, once the WAL is durable up to `sequence`. */
+  discardIncoming(log: ReplicaLog, sequence: number = this.#parts.wal.durableSequence): void {
+    const { incoming } = log;
+    if (incoming === null) return;
+    log.incoming = null;
+    this.#deleted.push(incoming);
+    incoming.truncate(FIRST_OFFSET, true);
+    incoming.flushed.discard(sequence);
+  }
+
+  /** Flushes all of a log's committed batches, without waiting for a tick. */
+  flushNow(log: ReplicaLog): void {
+    log.flushesTo = log.highWatermark;
+    if (!this.#due.includes(log)) this.#due.push(log);
   }
 
   #writeDeletion(log: ReplicaLog): void {
@@ -176,12 +194,14 @@ export class SegmentFlusher implements DiskUser {
     const isWalLarge = wal.isOnReserve || wal.closedBytes >= config.segmentBytesMax;
     const overdueBefore = isWalLarge ? wal.segmentStart : 0;
     const due: ReplicaLog[] = [];
-    for (const log of partitions.logs.values()) {
+    const visit = (log: ReplicaLog): void => {
       log.dropFromMemory(config.partitionMemoryBytes);
       config.joinBatches?.(log);
       this.indexes?.tick(log);
       if (this.#isDue(log, overdueBefore)) due.push(log);
-    }
+      if (log.incoming !== null) visit(log.incoming);
+    };
+    for (const log of partitions.logs.values()) visit(log);
     // Logs that pin the oldest WAL segment go first; otherwise the last of many logs would starve.
     this.#due = due
       .map((log) => ({ log, sequence: Math.min(log.neededSequence, wal.segmentStart) }))
@@ -224,6 +244,10 @@ export class SegmentFlusher implements DiskUser {
     return flushableBytes <= wal.writtenBytes * RESERVE_FLUSH_SHARE;
   }
 
+  #isIncoming(log: ReplicaLog): boolean {
+    return this.#parts.partitions.logs.get(log.key)?.incoming === log;
+  }
+
   /** Deleted logs that still need the WAL. */
   #deletedLogs(): readonly ReplicaLog[] {
     return [...this.#deleted, ...this.#parts.partitions.dropped];
@@ -238,7 +262,7 @@ export class SegmentFlusher implements DiskUser {
     log.dropFromMemory(config.partitionMemoryBytes);
     if (log.neededSequence === Number.POSITIVE_INFINITY) log.isInWal = false;
     const { topic, partition, flushedEndOffset: toOffset } = log;
-    if (out.wantsEvents && toOffset > fromOffset) {
+    if (out.wantsEvents && toOffset > fromOffset && !this.#isIncoming(log)) {
       out.event({ kind: "batchesFlushed", topic, partition, fromOffset, toOffset, file });
     }
     // Move on to other logs, unless this one has enough for another flush.
@@ -356,6 +380,8 @@ export class SegmentFlusher implements DiskUser {
 
   #nextFlush(log: ReplicaLog): DiskOperation | null {
     if (!this.#mayWrite || log.flushed.nextCut() !== null || log.flushableBytes === 0) return null;
+    // A copy bypasses the WAL, so it could overtake the deletion of files with the same names.
+    if (this.#isIncoming(log) && this.#deleted.some(({ key }) => key === log.key)) return null;
     const { owner, config } = this.#parts;
     const baseOffset = log.flushedEndOffset;
     const { topic, topicId, partition } = log;
@@ -371,7 +397,8 @@ export class SegmentFlusher implements DiskUser {
     // As in Kafka, a segment rolls before it would overflow. An empty one takes a batch of any size.
     const isFull = usedBytes > 0 && first.sizeBytes > freeBytes;
     if (last === undefined || isFull || log.isSegmentOver) {
-      const file = partitionFileName(log, baseOffset, last === undefined);
+      const isFirst = last === undefined && !log.flushed.continuesLog;
+      const file = partitionFileName(log, baseOffset, isFirst);
       const header = encodeSegmentHeader({ ...owner, topic, topicId, partition, baseOffset });
       const begun = { file, baseOffset, headerBytes: header.length };
       log.flushed.willBegin();

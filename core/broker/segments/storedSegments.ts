@@ -14,6 +14,7 @@ import {
   partitionFileName,
   prefixOfFileName,
   readPartitionSegmentHeader,
+  seriesOfFileName,
 } from "./segmentFile.ts";
 import type { SegmentIdentity } from "./segmentFile.ts";
 import type { SegmentIndexes } from "./segmentIndexes.ts";
@@ -29,6 +30,7 @@ export interface StoredSegments {
   readonly log: Pick<SegmentIdentity, "topic" | "topicId" | "partition"> | null;
   /** See `ReplicaLog.group`. */
   readonly group: number;
+  readonly series: number;
   /** All file names in base offset order, including obsolete files. */
   readonly names: readonly string[];
   /** The files with readable batches. The last one may hold more than these batches. */
@@ -47,6 +49,12 @@ interface SegmentsFound extends StoredSegments {
   readonly newIndexes: Map<PartitionFile, Uint8Array>;
 }
 
+/** The segments that a Raft group's snapshot relies on (`PartitionSnapshot`). */
+export interface SegmentsEnd {
+  readonly segmentsEnd: Offset;
+  readonly series: number;
+}
+
 /** The context needed to read segment files. */
 export interface ReadOptions {
   readonly owner: SegmentOwner;
@@ -58,13 +66,14 @@ export interface ReadOptions {
    * For each Raft group with a snapshot, the offset up to which the snapshot relies on the partition's
    * segments.
    */
-  readonly segmentEnds: ReadonlyMap<number, Offset>;
+  readonly segmentEnds: ReadonlyMap<number, SegmentsEnd>;
 }
 
 export function noSegments(names: readonly string[] = [], group = 0): SegmentsFound {
   return {
     log: null,
     group,
+    series: seriesOfFileName(names[0] ?? ""),
     names,
     files: [],
     batches: [],
@@ -96,13 +105,15 @@ function* readLog(
   const found = noSegments(names, groupOfFileName(required(names[0], "a log must have a file")));
   const { group } = found;
   const cutTo =
-    (group === 0 ? options.cuts.get(prefix) : options.segmentEnds.get(group)) ??
+    (group === 0 ? options.cuts.get(prefix) : options.segmentEnds.get(group)?.segmentsEnd) ??
     Number.POSITIVE_INFINITY;
   // Files before the one marked as first were about to be removed.
   for (const file of names.slice(Math.max(0, names.findLastIndex(isFirstFile)))) {
     const source = options.indexes?.open(image, file) ?? wholeSegment(listedFile(image, file));
     const problem = yield* readFile(file, source, options.owner, cutTo, found);
     if (problem !== null) return { ...found, problem: `${file}: ${problem}` };
+    // The remaining files are removed, and an interrupted copy may have left many.
+    if (group > 0 && offsetAfter(found.batches.at(-1)) >= cutTo) break;
   }
   return found;
 }
@@ -125,7 +136,8 @@ function* readFile(
   const expected = before === undefined && isFirstFile(file) ? baseOffset : offsetAfter(before);
   const mistake = misplaced(header, log, owner);
   if (mistake !== null) return mistake;
-  const name = partitionFileName({ ...header, group: found.group }, baseOffset, isFirstFile(file));
+  const { group, series } = found;
+  const name = partitionFileName({ ...header, group, series }, baseOffset, isFirstFile(file));
   if (name !== file) return `it has the header of ${name}`;
   if (baseOffset !== expected) {
     return `it starts at offset ${baseOffset}, not ${expected}, so ${missingFile(found)}`;
@@ -153,10 +165,10 @@ function* readFile(
 }
 
 /** Names the file that should continue the readable segments. */
-export function missingFile({ log, group, names, files, batches }: StoredSegments): string {
+export function missingFile({ log, group, series, names, files, batches }: StoredSegments): string {
   const end = offsetAfter(batches.at(-1));
   assert(log !== null, "an unreadable first header must be reported instead of a missing file");
-  const next = partitionFileName({ ...log, group }, end);
+  const next = partitionFileName({ ...log, group, series }, end);
   const last = files.at(-1)?.file;
   if (names.includes(next)) return `${next} is truncated`;
   if (last !== undefined) return `${last} is truncated or ${next} is missing`;

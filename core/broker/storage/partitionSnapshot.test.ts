@@ -17,7 +17,17 @@ test("a version 2 partition snapshot starts with the producers' last batches", (
   const golden =
     "feffffffffffffff 01000000 0300000000000000 0400 05000000 0600000000000000 02000000 0201000000000000 09";
   expect(Buffer.from(data).toString("hex")).toBe(golden.replaceAll(" ", ""));
-  expect(decodePartitionSnapshot(data)).toEqual({ segmentsEnd: 258, producers, batches });
+  expect(decodePartitionSnapshot(data)).toEqual({
+    segmentsEnd: 258,
+    series: 0,
+    producers,
+    batches,
+  });
+  const inSeries = encodePartitionSnapshot(offset(258), producers, [batches], 3);
+  expect(decodePartitionSnapshot(inSeries)).toEqual({
+    ...decodePartitionSnapshot(data),
+    series: 3,
+  });
 });
 
 test("a snapshot may contain more batches than the maximum number of function arguments", () => {

@@ -7,7 +7,8 @@ import { hasTransaction, readTransaction, writeTransaction } from "../segments/t
 
 /**
  * A snapshot of a partition's Raft group. It holds the batches that are not in the partition's segments. A
- * snapshot sent to another node holds all batches that the node lacks, because its segments differ.
+ * snapshot sent to another node also holds the flushed batches that the node lacks, unless they were copied
+ * ahead of it (`IncomingCopy`).
  *
  * Recovery is correct after a power failure at any point. Everything below `segmentsEnd` was durable in
  * segments when the snapshot was taken, and the segment that ends there is kept as long as the snapshot
@@ -21,6 +22,8 @@ export interface PartitionSnapshot {
    * deleted.
    */
   readonly segmentsEnd: Offset;
+  /** See `ReplicaLog.series`. */
+  readonly series: number;
   /**
    * The idempotent producer state, which must outlive the records because every member uses it to detect
    * retries and to fence producers. Null in version 1, where the log has all batches and the state is derived from them.
@@ -33,10 +36,12 @@ export interface PartitionSnapshot {
 /** Not a valid offset, so it cannot be confused with the first field of version 1. */
 const VERSION_2 = -2;
 const VERSION_3 = -3;
+const SERIES = -4;
 
 /**
  * The format is little-endian. Version 1 consists of the last line only. Version 3 starts with -3, and ends
- * each of the producers' batches with the field of `writeTransaction`.
+ * each of the producers' batches with the field of `writeTransaction`. A series other than 0 precedes any
+ * version as -4 i64 | series u32.
  *
  *     -2 i64 | count u32
  *     | (producer id i64 | epoch i16 | base sequence i32 | base offset i64 | record count i32)...
@@ -46,8 +51,13 @@ export function encodePartitionSnapshot(
   segmentsEnd: Offset,
   producers: PartitionSnapshot["producers"],
   batches: readonly Uint8Array[],
+  series = 0,
 ): Uint8Array {
   const head = new ByteWriter("little");
+  if (series > 0) {
+    head.i64(SERIES);
+    head.u32(series);
+  }
   if (producers !== null) {
     const withTransactions = hasTransaction(producers);
     head.i64(withTransactions ? VERSION_3 : VERSION_2);
@@ -73,12 +83,14 @@ export function encodePartitionSnapshot(
  */
 export function decodePartitionSnapshot(data: Uint8Array): PartitionSnapshot {
   const reader = new ByteReader(data, "little");
-  const first = reader.i64();
+  const tag = reader.i64();
+  const series = tag === SERIES ? reader.u32() : 0;
+  const first = tag === SERIES ? reader.i64() : tag;
   const producers =
     first === VERSION_2 || first === VERSION_3 ? readProducers(reader, first) : null;
   const segmentsEnd = offset(producers === null ? first : reader.i64());
   assert(!reader.failed && segmentsEnd >= 0, "a partition snapshot has the end of the segments");
-  return { segmentsEnd, producers, batches: data.subarray(reader.position) };
+  return { segmentsEnd, series, producers, batches: data.subarray(reader.position) };
 }
 
 function readProducers(reader: ByteReader, version: number): readonly SequencedBatch[] {

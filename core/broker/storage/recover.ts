@@ -1,6 +1,6 @@
 import { required, unreachable } from "../../base/assert.ts";
 import { NO_INDEX, NO_NODE, NO_TERM } from "../../base/ids.ts";
-import type { Index, Offset } from "../../base/ids.ts";
+import type { Index } from "../../base/ids.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { PartitionKey } from "../../metadata/clusterMetadata.ts";
 import { confStateOf, NO_LIMIT_BYTES } from "../../raft/index.ts";
@@ -23,6 +23,7 @@ import type { BrokerConfig } from "../config.ts";
 import type { BrokerEvent } from "../event.ts";
 import type { ReplicaLog } from "../replicas/replicaLog.ts";
 import { prefixOfFileName } from "../segments/segmentFile.ts";
+import type { SegmentsEnd } from "../segments/storedSegments.ts";
 import { decodePartitionSnapshot } from "./partitionSnapshot.ts";
 import { RecoveredGroup } from "./recoveredGroup.ts";
 import { RecoveredReplicas } from "./recoveredReplicas.ts";
@@ -119,12 +120,12 @@ function withoutUnknownGroups(
 }
 
 /** For each group with a snapshot, the offset up to which the partition's log is in segments. */
-function segmentEndsOf(groups: ReadonlyMap<number, GroupFound>): Map<number, Offset> {
-  const ends = new Map<number, Offset>();
+function segmentEndsOf(groups: ReadonlyMap<number, GroupFound>): Map<number, SegmentsEnd> {
+  const ends = new Map<number, SegmentsEnd>();
   for (const [group, { storage }] of groups) {
     const { metadata, data } = storage.snapshot();
     if (group === METADATA_GROUP || metadata.index === NO_INDEX) continue;
-    ends.set(group, decodePartitionSnapshot(data).segmentsEnd);
+    ends.set(group, decodePartitionSnapshot(data));
   }
   return ends;
 }

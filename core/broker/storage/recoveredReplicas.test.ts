@@ -61,7 +61,9 @@ function replay(
     else if (record.kind === "openReplica") replicas.open(record);
     else replicas.truncate(record);
   }
-  const ends = segmentEnds.map(([group, end]) => [group, offset(end)] as const);
+  const ends = segmentEnds.map(
+    ([group, end]) => [group, { segmentsEnd: offset(end), series: 0 }] as const,
+  );
   return finish(replicas.finish(image, OWNER, new Map(ends)));
 }
 

@@ -9,10 +9,10 @@ import type { OpenReplicaRecord, ProduceRecord, TruncateReplicaRecord } from "..
 import { readBatchHeader } from "../../wire/index.ts";
 import { FIRST_OFFSET, ReplicaLog, storedBatch } from "../replicas/replicaLog.ts";
 import type { StoredBatch } from "../replicas/replicaLog.ts";
-import { firstOffsetsOf, segmentPrefix, UNFINISHED } from "../segments/segmentFile.ts";
+import { firstOffsetsOf, groupSuffix, segmentPrefix, UNFINISHED } from "../segments/segmentFile.ts";
 import type { SegmentIndexes } from "../segments/segmentIndexes.ts";
 import { missingFile, noSegments, readStoredSegments } from "../segments/storedSegments.ts";
-import type { SegmentOwner, StoredSegments } from "../segments/storedSegments.ts";
+import type { SegmentOwner, SegmentsEnd, StoredSegments } from "../segments/storedSegments.ts";
 
 /**
  * One log's records in the WAL. They may start at any offset, because WAL segments are removed once none of
@@ -102,7 +102,7 @@ export class RecoveredReplicas {
   *finish(
     image: DiskImage,
     owner: SegmentOwner,
-    segmentEnds: ReadonlyMap<number, Offset> = NO_GROUPS,
+    segmentEnds: ReadonlyMap<number, SegmentsEnd> = NO_GROUPS,
     indexes?: SegmentIndexes,
   ): Steps<ReplicasFound> {
     const firstOffsets = firstOffsetsOf(image.keys());
@@ -125,9 +125,12 @@ export class RecoveredReplicas {
     for (const [prefix, segments] of stored) {
       const { log: place, group, names, problem } = segments;
       const key = place === null ? prefix.slice(0, prefix.lastIndexOf(".")) : logKey(place);
-      const start = group === 0 ? null : (missing.get(group) ?? 0);
-      missing.delete(group);
-      // The WAL has a newer topic with this name, or the group was dropped or needs no segments.
+      const needed = missing.get(group);
+      const isNeeded = needed?.series === segments.series;
+      const groupStart = isNeeded ? needed.segmentsEnd : 0;
+      const start = group === 0 ? null : groupStart;
+      if (isNeeded) missing.delete(group);
+      // The WAL has a newer topic with this name, or the group was dropped or needs none of these segments.
       if (group === 0 ? logs.has(key) : start === 0) {
         leftovers.push(...names);
         continue;
@@ -146,8 +149,8 @@ export class RecoveredReplicas {
       // Any WAL records under the name of a raft-mode partition belong to an earlier, deleted topic.
       logs.set(key, log);
     }
-    for (const [group, end] of missing) {
-      const files = `*.g${group}.*.log`;
+    for (const [group, { segmentsEnd: end, series }] of missing) {
+      const files = `*${groupSuffix(group, series)}.*.log`;
       if (end > 0) return { ok: false, sentence: `Raft group ${group}: ${allMissing(files)}.` };
     }
     const unneeded = indexes?.recoverCheckpoints(image, logs.values(), leftovers);
@@ -168,7 +171,7 @@ export class RecoveredReplicas {
 
 /** The number of batches appended to a log per recovery step. */
 const STEP_BATCHES = 10_000;
-const NO_GROUPS: ReadonlyMap<number, Offset> = new Map();
+const NO_GROUPS: ReadonlyMap<number, SegmentsEnd> = new Map();
 
 function emptyPart(topic: string, partition: number, topicId: string): WalPart {
   const unknown = { start: null, flushedEnd: 0, missing: null };
@@ -200,6 +203,7 @@ function* assemble(
   const { batches: stored, files: storedFiles, names, newIndexes, problem } = segments;
   const log = new ReplicaLog(topic, partition, topicId);
   log.group = segments.group;
+  log.series = segments.series;
   const lacks = (at: number): string => `Record ${at} of ${log.key} is missing from the log.`;
   if (missing !== null) return lacks(missing);
   if (start === null && problem !== null) return `${problem}.`;

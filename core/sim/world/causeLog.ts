@@ -372,6 +372,8 @@ const entryBytes = ({ entries, snapshot }: Pick<Ready, "entries" | "snapshot">):
 
 function payloadBytes(payload: Payload): number {
   if (payload.kind === "raft") return entryBytes(payload.message);
+  if (payload.kind === "request" && payload.request.api === "copyRecords")
+    return payload.request.records.length;
   let bytes = 0;
   if (payload.kind === "request" && payload.request.api === "fetch") {
     return payload.request.partitions.length * PARTITION_BYTES;

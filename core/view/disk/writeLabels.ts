@@ -203,7 +203,7 @@ function addRecords(
 }
 
 /** Matches a replica segment file: partition name, topic id prefix and base offset. */
-const REPLICA_SEGMENT = /^(.+-\d+)(?:\.g\d+)?\.[0-9a-f]{8}\.\d{20}\.log$/;
+const REPLICA_SEGMENT = /^(.+-\d+)(?:\.g\d+(?:s\d+)?)?\.[0-9a-f]{8}\.\d{20}\.log$/;
 
 /** Returns "entry 20", "term and vote", "3 records of orders-1", or a combination. */
 function appendLabel(

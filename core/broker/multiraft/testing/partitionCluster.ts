@@ -28,7 +28,7 @@ export type RaftMessage = Extract<PeerMessage, { kind: "raft" }>;
  */
 export class PartitionCluster extends TestEnvironment<PartitionNode> {
   metadata: ClusterMetadata = EMPTY_METADATA;
-  /** Called for every message; returning false drops the message. */
+  /** Called for every Raft message; returning false drops the message. */
   arrives: (from: number, to: number, message: RaftMessage) => boolean = () => true;
   protected override pollUs = 5_000;
   readonly #config: Partial<BrokerConfig> & Pick<BrokerConfig, "peers">;
@@ -38,7 +38,7 @@ export class PartitionCluster extends TestEnvironment<PartitionNode> {
     const peers = Array.from({ length: nodeCount }, (_, at) => nodeId(at + 1));
     this.#config = { contract: "on", peers, ...config };
     this.fateOf = (from, to, message) =>
-      this.arrives(from, to, message as RaftMessage) ? "arrives" : "lost";
+      message.kind !== "raft" || this.arrives(from, to, message) ? "arrives" : "lost";
     for (const node of peers)
       this.apply({ kind: "addNode", node, address: `n${node}:9092`, generation: 0 });
     for (const node of peers) this.start(node);

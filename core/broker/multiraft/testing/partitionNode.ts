@@ -70,9 +70,20 @@ export class PartitionNode implements TestNode {
       );
     this.store = new RaftStore({ recovered, wal, nextOperationId, neededElsewhere });
     this.#reader = new SegmentReader({ mayCompleteRequests: false }, nextOperationId);
+    this.#flusher = new SegmentFlusher({
+      config,
+      wal,
+      partitions: { logs, dropped: this.#dropped },
+      out,
+      leftovers: recovered.leftovers,
+      owner: { node: config.id, generation },
+      nextOperationId,
+      release: () => this.store.release(),
+    });
     this.partitions = new RaftPartitions({
       isRegistered: () => true,
       reader: this.#reader,
+      flusher: this.#flusher,
       config,
       clock: cluster,
       out,
@@ -85,16 +96,6 @@ export class PartitionNode implements TestNode {
         return true;
       },
       onProgress: () => {},
-    });
-    this.#flusher = new SegmentFlusher({
-      config,
-      wal,
-      partitions: { logs, dropped: this.#dropped },
-      out,
-      leftovers: recovered.leftovers,
-      owner: { node: config.id, generation },
-      nextOperationId,
-      release: () => this.store.release(),
     });
     // This needs the flusher: a new WAL segment starts with the flusher's carry-over records.
     this.store.begin();
@@ -155,7 +156,13 @@ export class PartitionNode implements TestNode {
   }
 
   #receive(from: NodeId, message: PeerMessage): void {
-    assert(message.kind === "raft", "only Raft messages are sent");
+    if (message.kind === "request" && message.request.api === "copyRecords") {
+      const { correlationId, request } = message;
+      return this.partitions.receivePiece({ kind: "peer", from, correlationId }, request);
+    }
+    if (message.kind === "response" && message.response.api === "copyRecords")
+      return this.partitions.copies.responded(from, message.correlationId, message.response);
+    assert(message.kind === "raft", "only Raft messages and pieces are sent");
     // As in `Generations`, messages from or to a replaced disk are dropped.
     const { generation } = this.#cluster.metadata.nodes.get(from)!;
     if (message.generation < generation || message.toGeneration < this.#out.generation) return;

@@ -118,6 +118,7 @@ function fetchedBatch(response: Response): Pick<FlightView, "batch"> {
 
 function kindOf(api: Request["api"]): MessageFacts["kind"] {
   if (api === "produce" || api === "fetch") return api;
+  if (api === "copyRecords") return "snapshot";
   return api === "brokerHeartbeat" || api === "diskStatus" ? "heartbeat" : "client";
 }
 
@@ -134,6 +135,11 @@ export function requestText(
     case "createTopics": {
       const names = request.topics.map(({ topic }) => topic).join(", ");
       return [`request to create topic ${names}`, "create topic"];
+    }
+    case "copyRecords": {
+      const from = readBatchHeader(request.records)?.baseOffset;
+      if (from === undefined) return [apiNoun(request.api), ""];
+      return [`copy of the records from offset ${from}`, "records"];
     }
     case "endTxn":
       return [apiNoun(request.api), request.committed ? "commit" : "abort"];
@@ -184,6 +190,8 @@ function resultCaption(response: Response): string {
       return `offset ${response.partitions[0]?.baseOffset ?? -1}`;
     case "createTopics":
       return "created";
+    case "copyRecords":
+      return `next offset ${response.nextOffset}`;
     case "initProducerId":
       return `producer id ${response.producerId}`;
     case "joinGroup":

@@ -1,0 +1,148 @@
+import { NO_BYTES } from "../../base/bytes.ts";
+import type { NodeId, Offset, Term } from "../../base/ids.ts";
+import type { CopyRecordsResponse } from "../../wire/index.ts";
+import { nodeOfMember } from "../consensus/memberId.ts";
+import type { BrokerContext } from "../context.ts";
+import type { ReplicaLog, TombstoneRemoval } from "../replicas/replicaLog.ts";
+import type { ReadTicket, SegmentReader } from "../segments/segmentReader.ts";
+import { replicationTimeoutUs, roundTripTimeoutUs } from "../timeouts.ts";
+
+/** The pieces under way to one broker, over all partitions: one can be read while the other is written. */
+const PIECES_MAX = 2;
+
+interface Parts extends Pick<BrokerContext, "config" | "clock" | "out"> {
+  readonly reader: Pick<SegmentReader, "request">;
+}
+
+interface Copy {
+  readonly log: ReplicaLog;
+  readonly to: NodeId;
+  readonly term: Term;
+  /** The offset up to which the snapshot relies on segments. */
+  endOffset: Offset;
+  /** When Raft last requested the snapshot, as it does at every heartbeat response. */
+  wantedAtUs: number;
+  state:
+    | { readonly kind: "idle" }
+    | { readonly kind: "ready"; readonly nextOffset: Offset }
+    | { readonly kind: "reading"; readonly ticket: ReadTicket; readonly removal: TombstoneRemoval }
+    | { readonly kind: "sent"; readonly id: number; readonly isPiece: boolean; atUs: number };
+}
+
+/**
+ * Sends lagging members the flushed records that a snapshot relies on, in pieces of `fetchMaxBytes`. A member
+ * responds with the offset that it needs next once a piece is on its disk (`IncomingCopy`). The first request
+ * and all retries carry no records, so a new leader resumes a copy, and a slow member never gets a backlog.
+ */
+export class OutgoingCopies {
+  readonly #parts: Parts;
+  readonly #leadingTermOf: (log: ReplicaLog) => Term | null;
+  /** By group and node. The copy that has waited longest is first. */
+  readonly #copies = new Map<string, Copy>();
+  readonly #removalIds = new WeakMap<TombstoneRemoval, number>();
+  #lastRemovalId = 0;
+  #logs = new Set<ReplicaLog>();
+
+  constructor(parts: Parts, leadingTermOf: (log: ReplicaLog) => Term | null) {
+    this.#parts = parts;
+    this.#leadingTermOf = leadingTermOf;
+  }
+
+  /** Whether a member is copying this log, or has just done so and may still need the entries that follow. */
+  has(log: ReplicaLog): boolean {
+    return this.#logs.has(log);
+  }
+
+  /** Starts or continues a copy. Returns true once the member has all records before `endOffset`. */
+  copyUpTo(log: ReplicaLog, member: NodeId, endOffset: Offset): boolean {
+    const term = this.#leadingTermOf(log);
+    if (term === null) return false;
+    const to = nodeOfMember(member);
+    const key = keyOf(log.group, to);
+    const known = this.#copies.get(key);
+    const state = known?.term === term ? known.state : IDLE;
+    const copy = { log, to, term, endOffset, wantedAtUs: this.#parts.clock.nowUs, state };
+    this.#copies.set(key, copy);
+    this.#logs.add(log);
+    const isDone = state.kind === "ready" && state.nextOffset >= endOffset;
+    // If Raft requests the snapshot again, the member may have lost the copy in a restart.
+    if (isDone) copy.state = IDLE;
+    else if (state.kind === "idle") this.#send(copy, NO_BYTES);
+    return isDone;
+  }
+
+  responded(from: NodeId, id: number, { group, nextOffset }: CopyRecordsResponse): void {
+    const key = keyOf(group, from);
+    const copy = this.#copies.get(key);
+    // The response to a retry counts too.
+    if (copy?.state.kind !== "sent" || id < copy.state.id) return;
+    copy.state = { kind: "ready", nextOffset };
+    this.#copies.delete(key);
+    this.#copies.set(key, copy);
+    this.run();
+  }
+
+  tick(): void {
+    if (this.#copies.size === 0) return;
+    const { clock, config } = this.#parts;
+    this.#logs = new Set();
+    for (const [key, { log, wantedAtUs }] of this.#copies) {
+      if (clock.nowUs - wantedAtUs > replicationTimeoutUs(config)) this.#copies.delete(key);
+      else this.#logs.add(log);
+    }
+    this.run();
+  }
+
+  /** Advances each copy until it has to wait for the disk, for its member or for its turn. */
+  run(): void {
+    if (this.#copies.size === 0) return;
+    const { clock, config } = this.#parts;
+    const overdueUs = clock.nowUs - roundTripTimeoutUs(config);
+    const pieces = new Map<NodeId, number>();
+    const count = ({ to, state }: Copy): void => {
+      const hasPiece = state.kind === "reading" || (state.kind === "sent" && state.isPiece);
+      if (hasPiece) pieces.set(to, (pieces.get(to) ?? 0) + 1);
+    };
+    for (const [key, copy] of this.#copies) {
+      if (this.#leadingTermOf(copy.log) !== copy.term) this.#copies.delete(key);
+      else if (copy.wantedAtUs >= overdueUs) count(copy);
+    }
+    for (const copy of this.#copies.values()) {
+      const { state, to } = copy;
+      const isWanted = copy.wantedAtUs >= overdueUs;
+      if (isWanted && state.kind === "sent" && state.atUs < overdueUs) this.#send(copy, NO_BYTES);
+      if (isWanted && state.kind === "ready" && (pieces.get(to) ?? 0) < PIECES_MAX) {
+        this.#read(copy, state.nextOffset);
+        count(copy);
+      }
+      if (copy.state.kind !== "reading" || copy.state.ticket.result === "waiting") continue;
+      // A piece that predates a removal may hold a value whose tombstone is gone.
+      const isCurrent = copy.state.removal === copy.log.tombstoneRemoval;
+      this.#send(copy, isCurrent ? copy.state.ticket.result : NO_BYTES);
+    }
+  }
+
+  #read(copy: Copy, from: Offset): void {
+    const { config, reader } = this.#parts;
+    const { log, endOffset } = copy;
+    if (from >= endOffset) return;
+    const ticket = reader.request(log, from, endOffset, config.fetchMaxBytes);
+    copy.state = { kind: "reading", ticket, removal: log.tombstoneRemoval };
+  }
+
+  #send(copy: Copy, records: Uint8Array): void {
+    const { out, clock } = this.#parts;
+    const { log, to, term, endOffset, state } = copy;
+    const { group, firstOffset, tombstoneRemoval } = log;
+    const removalId = this.#removalIds.get(tombstoneRemoval) ?? ++this.#lastRemovalId;
+    this.#removalIds.set(tombstoneRemoval, removalId);
+    const source = { firstOffset, endOffset, tombstonesEnd: tombstoneRemoval.endOffset, removalId };
+    const id = out.sendRequest(to, { api: "copyRecords", group, term, ...source, records });
+    if (state.kind === "sent") state.atUs = clock.nowUs;
+    else copy.state = { kind: "sent", id, isPiece: records.length > 0, atUs: clock.nowUs };
+  }
+}
+
+const IDLE: Copy["state"] = { kind: "idle" };
+
+const keyOf = (group: number, node: NodeId): string => `${group} ${node}`;
