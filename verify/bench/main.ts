@@ -30,6 +30,7 @@ ${suites.map(describeSuite).join("\n")}
 These benchmarks have their own options (npm run bench -- NAME --help):
   broker   throughput of three broker processes, compared with Apache Kafka
   start    startup time of a broker with a large data directory
+  move     time and memory to reassign a large partition, in both replication modes
   cluster  latency and throughput of the test cluster, measured with kafkajs
   faults   which planted bugs of eight small services exploreFaults finds
   replays  whether runs with real clients and faults replay to the same trace
@@ -46,6 +47,7 @@ const OTHERS: Readonly<Record<string, (args: readonly string[]) => Promise<void>
   page: async (args) => (await import("./page/page.ts")).measurePage(args),
   broker: async (args) => (await import("./broker/measureBroker.ts")).measureBroker(args),
   start: async (args) => (await import("./broker/measureStart.ts")).measureStart(args),
+  move: async (args) => (await import("./broker/measureMove.ts")).measureMove(args),
   cluster: async (args) => (await import("./core/cluster.ts")).measureCluster(args),
   faults: async (args) => (await import("./faults.ts")).measureFaults(args),
   replays: async (args) => (await import("./core/replays.ts")).measureReplays(args),

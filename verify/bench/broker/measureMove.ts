@@ -1,0 +1,143 @@
+/** `npm run bench -- move`: measures the reassignment of a large partition in both replication modes. */
+import { tmpdir } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+import { nodeId } from "../../../core/base/ids.ts";
+import {
+  Cluster,
+  leaderOf,
+  throwIfFailed,
+  withRetries,
+} from "../../../core/host/client/cluster.ts";
+import { openTopicWriter } from "../../../core/host/client/topicWriter.ts";
+import { existingFolder } from "../../../scripts/callerFolder.ts";
+import { readOptions } from "../../../scripts/options.mjs";
+import { kafkaClient, withAdmin } from "../../clients/kafkajs.ts";
+import { BrokerCluster } from "../../processes/brokerCluster.ts";
+import { compile } from "../../processes/compile.ts";
+import { machine, peakResidentBytesOf } from "../../processes/machine.ts";
+
+const USAGE = `Usage: npm run bench -- move [OPTIONS]
+Moves a partition's follower to a third broker while a producer writes, in "isr" and in "raft" mode.
+
+  --megabytes N,M  sizes of the partition (default 200,2000); needs three times as much disk space
+  --port N         the first of three ports (default 28220)
+  --disk DIR       where to create the data directories (default: the system's temporary directory)`;
+
+const MEGABYTE = 1_000_000;
+const PLACE = { topic: "orders", partition: 0 };
+const RECORD = { key: null, value: new Uint8Array(1_000).fill(120) };
+const BATCH_RECORDS = 100;
+const TIMEOUT_MS = 10_000;
+const MOVE_MS_MAX = 600_000;
+const PAUSE_MS = 10;
+/** Enough time for restarted brokers to elect their leaders. */
+const SETTLE_MS = 5_000;
+
+export async function measureMove(args: readonly string[]): Promise<void> {
+  const { values } = readOptions(USAGE, {
+    args: [...args],
+    options: {
+      megabytes: { type: "string", default: "200,2000" },
+      port: { type: "string", default: "28220" },
+      disk: { type: "string", default: tmpdir() },
+    },
+  });
+  const sizes = values.megabytes.split(",").map(Number);
+  if (!sizes.every((size) => Number.isInteger(size) && size > 0)) {
+    console.error(`--megabytes must list positive integers, got "${values.megabytes}".`);
+    process.exit(1);
+  }
+  const disk = existingFolder("bench", values.disk);
+  const program = await compile(new URL("../../processes/brokerProcess.ts", import.meta.url));
+  process.on("exit", () => program.remove());
+  process.on("SIGINT", () => process.exit(130));
+  for (const megabytes of sizes) {
+    for (const mode of ["isr", "raft"]) {
+      const brokers = new BrokerCluster(program.path, disk, Number(values.port), [], {
+        stderr: "ignore",
+      });
+      const kill = (): void => brokers.kill();
+      process.on("exit", kill);
+      await fill(brokers, mode, megabytes);
+      console.log(`${megabytes} MB, ${mode}: ${await move(brokers, mode)}`);
+      await brokers.stop();
+      process.off("exit", kill);
+    }
+  }
+  console.log(machine());
+}
+
+/** Ends with a restart, so that the brokers' peak memory does not include these writes. */
+async function fill(brokers: BrokerCluster, mode: string, megabytes: number): Promise<void> {
+  await brokers.start();
+  const replicaAssignment = [{ partition: 0, replicas: [1, 2] }];
+  const configEntries = [{ name: "replication.mode", value: mode }];
+  const topics = [{ topic: PLACE.topic, replicaAssignment, configEntries }];
+  await withAdmin(kafkaClient(brokers.addresses), (admin) => admin.createTopics({ topics }));
+  const client = new Cluster(brokers.addresses);
+  const writer = await openTopicWriter(client, PLACE.topic, -1);
+  const batch = Array.from({ length: BATCH_RECORDS }, () => RECORD);
+  for (let left = megabytes * MEGABYTE; left > 0; left -= BATCH_RECORDS * RECORD.value.length)
+    await writer.write(batch);
+  client.close();
+  await Promise.all([1, 2, 3].map((id) => brokers.stopBroker(id, "SIGINT")));
+  await brokers.start();
+  await sleep(SETTLE_MS);
+}
+
+async function move(brokers: BrokerCluster, mode: string): Promise<string> {
+  const client = new Cluster(brokers.addresses);
+  const writer = await openTopicWriter(client, PLACE.topic, -1);
+  await writer.write([RECORD]);
+  const before = await leadership(client, mode);
+  const startedMs = performance.now();
+  const { partitions } = await client.requestController({
+    api: "alterPartitionReassignments",
+    timeoutMs: TIMEOUT_MS,
+    partitions: [{ ...PLACE, replicas: [before.leader, 3].map(nodeId) }],
+  });
+  throwIfFailed(partitions[0]!, PLACE.topic);
+  let longestMs = 0;
+  while (await isMoving(client)) {
+    const sentMs = performance.now();
+    if (sentMs - startedMs > MOVE_MS_MAX) throw new Error(`The move took over ${MOVE_MS_MAX} ms.`);
+    await writer.write([RECORD]);
+    longestMs = Math.max(longestMs, performance.now() - sentMs);
+    await sleep(PAUSE_MS);
+  }
+  const seconds = (performance.now() - startedMs) / 1_000;
+  const peaks = brokers.pids.map((pid) => Math.round(peakResidentBytesOf(pid) / MEGABYTE));
+  const after = await leadership(client, mode);
+  client.close();
+  return [
+    `${seconds.toFixed(1)} s`,
+    `peak memory ${peaks[before.leader - 1]} MB (leader) and ${peaks[2]} MB (new replica)`,
+    `${after.terms - before.terms} elections`,
+    `slowest write ${longestMs.toFixed(0)} ms`,
+  ].join(", ");
+}
+
+async function isMoving(client: Cluster): Promise<boolean> {
+  const { partitions } = await withRetries(() =>
+    client.requestController({
+      api: "listPartitionReassignments",
+      timeoutMs: TIMEOUT_MS,
+      partitions: null,
+    }),
+  );
+  return partitions.length > 0;
+}
+
+/** The partition's leader, and the sum of the terms of all Raft groups. */
+function leadership(client: Cluster, mode: string): Promise<{ leader: number; terms: number }> {
+  return withRetries(async () => {
+    const topic = await client.topic(PLACE.topic);
+    const partition = topic.partitions[0]!;
+    const quorum = await client.requestController({
+      api: "describeQuorum",
+      partitions: [{ topic: "__cluster_metadata", partition: 0 }],
+    });
+    const terms = quorum.partitions[0]!.leaderEpoch + (mode === "raft" ? partition.leaderEpoch : 0);
+    return { leader: leaderOf(topic, partition), terms };
+  });
+}
