@@ -22,6 +22,20 @@ export function counterName({ event }: WorldEvent): string {
   }
 }
 
+const COUNTED_COPIES = new WeakSet<object>();
+
+/** A copy emits no event, but its member writes to the WAL before the copy ends. */
+export function countCopies(driver: Driver, { node, event }: WorldEvent): void {
+  if (event.kind !== "writeStarted") return;
+  const broker = driver.world.processes.find(({ broker }) => broker?.id === node)?.broker;
+  for (const { incoming, series } of broker?.replicas.values() ?? []) {
+    if (incoming === null || COUNTED_COPIES.has(incoming)) continue;
+    COUNTED_COPIES.add(incoming);
+    driver.count("copiesInPieces");
+    if (incoming.series !== series) driver.count("replacingCopies");
+  }
+}
+
 /** Updates the counters from the final state and the client history. */
 export function countOutcome(driver: Driver): void {
   const { history, processes, losses } = driver.world;

@@ -3,7 +3,9 @@ import { splitChance } from "../../core/sim/world/chance.ts";
 import type { Run } from "../../core/sim/run/run.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../core/sim/run/runOptions.ts";
 import type { World } from "../../core/sim/world/world.ts";
-import { counterName, countOutcome } from "./coverage.ts";
+import type { WorldEvent } from "../../core/sim/world/worldEvent.ts";
+import { copies } from "./copies.ts";
+import { countCopies, counterName, countOutcome } from "./coverage.ts";
 import { Driver } from "./driver.ts";
 import type { Profile } from "./driver.ts";
 import { operator } from "./operator/profile.ts";
@@ -32,6 +34,7 @@ export const RANDOM_RUNS = {
   cleaning,
   operator,
   transactions,
+  copies,
   defaults,
 };
 
@@ -64,6 +67,7 @@ export const SERIES: readonly Series[] = [
   { kind: "cleaning", modes: BOTH, firstSeed: 201, runCount: 10 },
   { kind: "operator", modes: BOTH, firstSeed: 1, runCount: 60 },
   { kind: "transactions", modes: BOTH, firstSeed: 1, runCount: 10 },
+  { kind: "copies", modes: ["raft"], firstSeed: 1, runCount: 12 },
   { kind: "defaults", modes: BOTH, firstSeed: 1, runCount: 12 },
 ];
 
@@ -93,10 +97,17 @@ export function playSeed(
   const { counts } = result;
   const count = (name: string, by = 1): void => void (counts[name] = (counts[name] ?? 0) + by);
   const setup = profile.setUp(seed, modes);
-  const driver = new Driver(
+  // A world emits its first events while it is being created.
+  let isCreated = false;
+  const onEvent = (event: WorldEvent): void => {
+    count(counterName(event));
+    if (isCreated) countCopies(driver, event);
+  };
+  const driver: Driver = new Driver(
     profile === defaults ? setup : { ...setup, run: halfShipped(setup.run) },
-    { keepRecent: false, onEvent: (event) => count(counterName(event)) },
+    { keepRecent: false, onEvent },
   );
+  isCreated = true;
   const { world } = driver;
   profile.play(driver);
   // A final check advances the world, so it can also violate an invariant.

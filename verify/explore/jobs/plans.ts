@@ -44,7 +44,7 @@ followed by the coverage counters. Exits with code 1 if any seed fails.
   --kind K        the profile (default clients):
 ${PROFILE_LINES.join("\n")}
   --seeds A..B    the first and last seed (default 1..100)
-  --modes M,N     the replication modes of topics in the last six profiles (default isr,raft)
+  --modes M,N     the replication modes of topics in clients and later profiles (default isr,raft)
   --shard I/N     run only the seeds for which seed % N is I (default 0/1)
 ${CORES_USAGE}`;
 
