@@ -40,6 +40,9 @@ const N5_CAMPAIGNS = [
   "dropInbox orders-0",
   on("timeOut n5"),
 ];
+const FIVE = byHand(5, on("timeOut n1"), QUIET);
+const SHRINK = "setVoters orders-0 n1 n2 n3\nrun 1s";
+const JOINT = [SHRINK, DELIVER, DELIVER];
 const DEPOSED = ["cut n1", on("timeOut n2"), QUIET, send("b", 2), QUIET];
 
 test.each([
@@ -52,17 +55,34 @@ test.each([
   [
     "The vote in term 1 is split.",
     byHand(3),
-    ["cut n3", on("timeOut n1"), on("timeOut n2"), DELIVER],
+    ["cut n3", on("timeOut n1"), on("timeOut n2"), QUIET],
   ],
   ["n2 and n3 stored record a.", ELECTED, [send("a"), `${DELIVER}\nrun 5s`]],
   ["n1 lost power.", ELECTED, [send("a"), "kill n1"]],
-  ["n1 answered the read with stale data.", ELECTED, [...DEPOSED, on("readRecord n1 local")]],
+  [
+    "A read on n1 returned stale data: no record.",
+    ELECTED,
+    [...DEPOSED, on("readRecord n1 local")],
+  ],
   ["n1 cannot answer the read yet.", ELECTED, [...DEPOSED, on("readRecord n1 readIndex")]],
   [
     "n2 and n3 rejected n1's stale term.",
     ELECTED,
     [...DEPOSED, "heal", on("heartbeat n1"), DELIVER],
   ],
+  [
+    "n1 stepped down, and its read failed.",
+    ELECTED,
+    [...DEPOSED, "heal", on("readRecord n1 readIndex"), QUIET],
+  ],
+  ["n1 proposed the joint configuration in entry 2.", FIVE, [SHRINK]],
+  ["n1 entered the joint configuration.", FIVE, JOINT],
+  [
+    "Entry 3 is on three of five nodes, but is not committed.",
+    FIVE,
+    [...JOINT, to(4), to(5), to(1)],
+  ],
+  ["The voters are now n1, n2 and n3.", FIVE, [...JOINT, DELIVER, DELIVER]],
   ["Record a was applied twice.", ELECTED, [send("a"), QUIET, "resend node=n1", QUIET]],
   [
     "Record a is in the log twice, but was applied once.",
@@ -111,4 +131,9 @@ test("ranks a failover above the ISR changes that follow it", () => {
     "left the ISR",
   );
   expect(plainText(sentence.what)).toContain("is the partition leader");
+});
+
+test("needs the old voters' majority too in a joint configuration", () => {
+  const { sentence } = play(FIVE, [...JOINT, "kill n3", "kill n4", "kill n5"]);
+  expect(plainText(sentence.why)).toMatch(/^A joint configuration needs/);
 });

@@ -80,6 +80,7 @@ const DEEDS: { readonly [K in Kind]?: (d: Decided<K>, all: readonly Decided<K>[]
     brief: `Rejected: ${d.ownTerm === 0 ? `it has no entry ${d.index}` : `entry ${d.index} has term ${d.ownTerm}`}`,
   }),
   conflictFound: (d) => ({ did: `truncated from entry ${d.index}`, general: "truncated" }),
+  transferCaughtUp: (d) => ({ did: `asked ${member(d.transferee).text} to take over` }),
   timeoutNowReceived: () => ({ did: "was asked to take over" }),
   voteCast: (d) => ({
     did: `${d.type === "MsgVote" ? "voted" : "would vote"} for ${member(d.from).text}`,
@@ -109,7 +110,7 @@ const DEEDS: { readonly [K in Kind]?: (d: Decided<K>, all: readonly Decided<K>[]
     general: "learned of new commits",
     brief: `Committed up to entry ${d.commit}`,
   }),
-  higherTermReceived: (d) => ({ did: `moved to term ${d.messageTerm}` }),
+  higherTermReceived: (d) => ({ did: `moved to term ${d.messageTerm}`, isMinor: true }),
   followerProbed: (_, all) => ({
     did: `resumed replication to ${senders(all)}`,
     brief: "Resumed replication",
@@ -127,6 +128,7 @@ const DEEDS: { readonly [K in Kind]?: (d: Decided<K>, all: readonly Decided<K>[]
   ackOutdated: (_, all) => ({
     did: `learned nothing new from ${senders(all)}`,
     brief: "Learned nothing new",
+    isMinor: true,
   }),
   lowerTermIgnored: ignored("stale"),
   messageIgnored: ignored("late"),

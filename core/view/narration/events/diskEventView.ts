@@ -201,17 +201,24 @@ function membershipChanged(
       say`It has all committed entries and now counts toward the majority.`,
     );
   }
-  const learns = learners.filter((learner) => !context.members.learners.includes(learner));
-  if (learns.length > 0) {
+  if (learners.some((learner) => !context.members.learners.includes(learner))) {
     return draft(
       2,
       "ok",
-      say`${nodeList(learns)} ${learns.length === 1 ? "is a learner" : "are learners"}.`,
-      say`${learns.length === 1 ? "It" : "Each"} receives every entry, but cannot vote until it has caught up.`,
+      say`${nodeList(learners)} ${learners.length === 1 ? "is a learner" : "are learners"}.`,
+      say`${learners.length === 1 ? "It" : "Each"} receives every entry, but cannot vote until it has caught up.`,
     );
   }
   const members: readonly number[] = [...voters, ...learners];
   const left = context.members.voters.filter((voter) => !members.includes(voter));
+  const gone = context.members.learners.filter((learner) => !members.includes(learner));
+  if (gone.length > 0)
+    return draft(
+      2,
+      "plain",
+      say`${nodeList(gone)} has left; the voters are ${nodeSet(voters)}.`,
+      say`A learner has no vote, so the majority stays the same.`,
+    );
   if (left.length === 0) return null;
   return draft(
     2,

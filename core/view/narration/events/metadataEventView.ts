@@ -54,9 +54,13 @@ export function commandAppliedView(
       return leaderMoved(command, context);
     case "updateIsr":
       return isrChanged(command, context);
+    case "reportPartitionLeader":
+      // A leader reports again in the same term when its voters change.
+      return context.partitionOf(command)?.leaderEpoch === command.leaderEpoch
+        ? null
+        : partitionChanged(command, because);
     case "reassignPartition":
     case "completeReassignment":
-    case "reportPartitionLeader":
     case "deleteRecords":
       return partitionChanged(command, because);
     // The proposal and commit events already describe these entries.

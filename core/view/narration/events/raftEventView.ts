@@ -257,7 +257,9 @@ function committed(
     "ok",
     what,
     liars.length === 0
-      ? reasonFor(event)
+      ? context.members.votersOutgoing
+        ? say`Majorities of the old and the new voters have ${them} on disk.`
+        : reasonFor(event)
       : reportedOnDisk(
           say`${majorityText(context.members, "nodes")} say that they have ${them}`,
           liars,

@@ -53,7 +53,7 @@ export interface Sentences {
 
 /**
  * The status sentence of a run whose timers are running. The step's main event gives way to the state once it is old,
- * unless it stays true and the state only names the leader.
+ * unless it stays true and the state is only about roles.
  */
 export function sentenceView(
   scene: Scene,
@@ -71,7 +71,11 @@ export function sentenceView(
   if (rankOf(main) < DISASTER && (waitingProduce(scene)?.sentAtUs ?? -1) >= main.atUs)
     return state();
   const later = lastUs < scene.nowUs - EVENT_SHOWN_US ? state() : null;
-  if (later !== null && !(later.subject === "leader" && LASTING.has(main.event.kind))) return later;
+  if (
+    later !== null &&
+    !(/^(leader|role:)/.test(later.subject ?? "") && LASTING.has(main.event.kind))
+  )
+    return later;
   return { eventId: main.id, ...(describe(main) ?? stateSentence(scene)) };
 }
 

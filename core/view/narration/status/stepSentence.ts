@@ -67,7 +67,7 @@ const SUMMARIES: readonly Summary[] = [
   ({ scene, decisions }) =>
     decisions.some(({ kind }) => kind === "commitWithheld") ? entryWithheld(scene) : null,
   acksLacking,
-  readWaiting,
+  ({ scene, step }) => readWaiting(scene, step.startId),
   appended,
   round,
   ({ step }) =>
@@ -80,7 +80,9 @@ const SUMMARIES: readonly Summary[] = [
     ),
   latest(({ event }) => event.kind === "actionTaken" && event.action.kind === "heartbeat"),
   lost,
-  latest(({ event }) => event.kind === "actionTaken"),
+  latest(({ event }) => event.kind === "actionTaken" && event.action.kind !== "deliverInbox"),
+  // Raft reports no decision about a forwarded read.
+  ({ scene, step }) => (step.of("actionTaken").length > 0 ? readWaiting(scene, 0) : null),
 ];
 
 /** Sums up a step in Manual mode. Returns null if nothing happened in it. */
@@ -185,17 +187,26 @@ export function readEnded({ scene, step }: Outcome): Sentences | null {
     ({ node, endedAtUs }) => endedAtUs === news?.atUs && node === nodeName(news.node),
   );
   const sentences = newsSentence(news);
-  if (sentences === null || !read?.isStale) return sentences;
+  if (sentences === null || read === undefined) return sentences;
+  const n = nameNoun(read.node);
+  if (read.failure === "leaderChanged") {
+    // On a follower, the election that ended the read is the greater news.
+    const wasLeader = step
+      .of("roleChanged")
+      .some(({ node, event }) => node === news?.node && event.from === "leader");
+    return wasLeader ? { ...sentences, what: say`${n} stepped down, and its read failed.` } : null;
+  }
+  if (!read.isStale) return sentences;
   return {
     ...sentences,
-    what: say`${nameNoun(read.node)} answered the read with stale data.`,
-    why: say`${sentences.what} A newer record was already committed.`,
+    what: say`A read on ${n} returned stale data: ${read.record ? `record ${read.record.key}` : "no record"}.`,
+    why: say`A newer record was already committed, but ${n} asked no other node.`,
   };
 }
 
-function readWaiting({ scene, step }: Outcome): Sentences | null {
+function readWaiting(scene: Scene, sinceId: number): Sentences | null {
   const read = scene.raft?.reads?.findLast(({ state }) => state === "confirming");
-  if (read === undefined || read.id < step.startId) return null;
+  if (read === undefined || read.id < sinceId) return null;
   return {
     what: say`${nameNoun(read.node)} cannot answer the read yet.`,
     why: say`A leader must first hear from a majority that it is still the leader.`,
@@ -227,14 +238,15 @@ function repaired(
   };
 }
 
-/** Leaves a round of votes to `round`, unless it has split the vote. */
+/** Leaves a round of votes to `round`, until a candidate has counted them. */
 function election({ scene, step, decisions }: Outcome): Sentences | null {
   const hasVotes = decisions.some(
     ({ kind }) => kind === "voteCast" || kind === "voteRejected" || kind === "voteIgnored",
   );
   const counter = decisions.findLast((one) => one.kind === "votesCounted" && one.result !== "won");
-  const split = hasVotes || counter ? splitVote(scene) : null;
-  if (split !== null || (hasVotes && counter === undefined)) return split;
+  if (hasVotes && counter === undefined) return null;
+  const split = counter && splitVote(scene);
+  if (split) return split;
   const changes = step.of("roleChanged").filter(({ view }) => view.importance === 2);
   const last = changes.at(-1);
   const isCounting = counter !== undefined && last?.event.cause !== "preVoteWon";
@@ -268,15 +280,27 @@ function jointEntryShort({ scene, decisions }: Outcome): Sentences | null {
     : null;
 }
 
+const CHANGES: Readonly<Record<NonNullable<LogCellView["change"]>, string>> = {
+  learners: "a learner",
+  enterJoint: "the joint configuration",
+  leaveJoint: "the new configuration",
+  voters: "a membership change",
+};
+
 function appended({ scene, step, decisions }: Outcome): Sentences | null {
   const last = step.of("entryProposed").at(-1);
-  if (last === undefined) return null;
-  const { index, entryType } = last.event;
+  if (last === undefined || scene.nodes[nodeName(last.node)]?.role !== "leader") return null;
+  const { index } = last.event;
   if (decisions.some((one) => one.kind === "entriesMissing" && one.lastIndex >= index)) return null;
-  if (entryType !== "EntryNormal") return newsSentence(last);
+  const [n, log] = [nodeNoun(last.node), scene.logs[nodeName(last.node)]];
+  const change = log?.cells.find((cell) => cell.index === index)?.change;
   return {
-    what: say`${nodeNoun(last.node)} appended ${entryName(scene.logs[nodeName(last.node)], index)}, which is not committed yet.`,
-    why: say`No other node has ${entryNoun(index)} so far.`,
+    what: change
+      ? say`${n} proposed ${CHANGES[change]} in ${entryNoun(index)}.`
+      : say`${n} appended ${entryName(log, index)}, which is not committed yet.`,
+    why: change
+      ? last.view.why
+      : say`It is ${entryNoun(index)} in ${n}'s log, and has not reached any other node.`,
     subject: refOf(last.event),
   };
 }
@@ -299,7 +323,7 @@ function round({ step, deeds }: Outcome): Sentences | null {
   const first = say`${isCounted ? `${capitalize(spelled(main.length))} ${noun}` : nodes(main)} ${main.every((one) => one.did === did) ? did : keyOf(main[0]!)}`;
   const both =
     other &&
-    say`${first}, and ${isCounted ? spelled(other.length) : nodes(other)} ${other.length === 1 ? other[0]!.did : keyOf(other[0]!)}.`;
+    say`${first}, and ${isCounted ? spelled(other.length) : nodes(other)} ${!isCounted && other.every((one) => one.did === other[0]!.did) ? other[0]!.did : keyOf(other[0]!)}.`;
   const fits = both !== undefined && !other?.[0]?.isMinor && plainText(both).length <= LINE_MAX;
   // Among votes, the rejection is the one that needs a reason.
   const asked = fits && other?.[0]?.decision.kind === "voteRejected" ? other[0].decision : decision;
