@@ -38,8 +38,8 @@ function changeOf({ type, data }: DescribedEntry): Change {
   if (decoded === undefined || "error" in decoded) return "voters";
   const change = asV2(decoded);
   if (leavesJoint(change)) return "leaveJoint";
-  if (change.changes.every((one) => one.type === "ConfChangeAddLearnerNode")) return "learners";
-  return entersJoint(change) ? "enterJoint" : "voters";
+  if (entersJoint(change)) return "enterJoint";
+  return change.changes[0]?.type === "ConfChangeAddLearnerNode" ? "learners" : "voters";
 }
 
 /** Returns the one-word heading of a log column. `command` is the decoded entry. */

@@ -7,10 +7,9 @@ import { tally } from "./electionSentence.ts";
 import { nodesOf } from "./sceneWords.ts";
 import type { Scene, Sentences } from "./sentence.ts";
 import { newsSentence, sentenceView } from "./sentence.ts";
-import { ruleBroken } from "./stateSentence.ts";
+import { recordWaiting, ruleBroken } from "./stateSentence.ts";
 import type { News, Step } from "./step.ts";
 import { duplicated, overwritten, readEnded, stepSentence } from "./stepSentence.ts";
-import type { Outcome } from "./stepSentence.ts";
 
 /** The status sentence while a partition's Raft group is followed. */
 export function groupSentence(
@@ -34,7 +33,7 @@ export function groupSentence(
   const outcome = { scene, step, decisions, deeds: deedsOf(decisions) };
   const state = (): Sentences =>
     ruleBroken(scene) ??
-    recordWaiting(outcome) ??
+    (step.isSending ? recordWaiting(scene) : null) ??
     awaitingMetadata(scene) ??
     (isManual ? manualElection(scene) : null) ??
     stateSentence(scene);
@@ -64,21 +63,6 @@ const REFINEMENTS: Partial<Record<News["event"]["kind"], typeof stepSentence>> =
   duplicateFound: duplicated,
   readProgressed: readEnded,
 };
-
-/** Describes a record that the user has just sent, and that is not in the leader's log. */
-function recordWaiting({ scene, step }: Outcome): Sentences | null {
-  const record = scene.sent?.at(-1);
-  if (!step.isSending || record?.state !== "waiting") return null;
-  if (scene.logs[scene.summary.leader ?? ""]?.cells.at(-1)?.subject === record.key) return null;
-  return {
-    what: say`Record ${record.key} is not acknowledged yet.`,
-    why:
-      record.to === null
-        ? say`The client has yet to send it.`
-        : say`The client sent it to ${nameNoun(record.to)}.`,
-    subject: `record:${record.id}`,
-  };
-}
 
 function awaitingMetadata(scene: Scene): Sentences | null {
   const node = nodesOf(scene).find(({ awaitsMetadata }) => awaitsMetadata);

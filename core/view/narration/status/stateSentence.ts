@@ -89,6 +89,7 @@ const KINDS: readonly Kind[] = [
   campaignsAlone,
   belowMinIsr,
   aboutEntry(entryWaiting),
+  (scene) => (scene.raft?.followed ? null : recordWaiting(scene)),
   staleLeader,
   stranded,
   nodesUnavailable,
@@ -198,6 +199,24 @@ function requestWaiting(scene: Scene): Sentences | null {
     waitingProduce(scene) ?? scene.requests.findLast(({ state }) => state === "waiting");
   if (request === undefined) return null;
   return { ...waitingFor(scene, request), subject: `request:${request.id}` };
+}
+
+/** Describes the client's latest record while it waits, unless it is the leader's newest entry. */
+export function recordWaiting({ sent, logs, summary }: Scene): Sentences | null {
+  const record = sent?.at(-1);
+  if (
+    record?.state !== "waiting" ||
+    logs[summary.leader ?? ""]?.cells.at(-1)?.subject === record.key
+  )
+    return null;
+  return {
+    what: say`${record.key === "" ? "The record" : `Record ${record.key}`} is not acknowledged yet.`,
+    why:
+      record.to === null
+        ? say`The client has yet to send it.`
+        : say`The client sent it to ${nameNoun(record.to)}.`,
+    subject: `record:${record.id}`,
+  };
 }
 
 function waitingFor(scene: Scene, request: RequestView): Sentences {

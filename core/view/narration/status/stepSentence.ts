@@ -335,8 +335,19 @@ function round({ step, deeds }: Outcome): Sentences | null {
   return {
     what: fits ? both : say`${first}.`,
     why: (asked.kind === "voteRejected" ? null : aside?.view.what) ?? reasonOf(asked, main),
-    subject: `delivery:${asked.flight.id}`,
+    subject: subjectOf(asked, step),
   };
+}
+
+/** A decision's own event makes a more exact question than its message. */
+function subjectOf({ kind, by, flight }: Decided, step: Step): string {
+  if (kind === "nextIndexLowered") return `progress:${flight.from.name}`;
+  const own = step.news.findLast(
+    ({ node, event }) =>
+      node === by &&
+      (event.kind === kind || ("decision" in event && event.decision?.kind === kind)),
+  );
+  return own?.view.subject ?? `delivery:${flight.id}`;
 }
 
 function reasonOf(d: Decided, group: readonly Deed[]): RichText {
