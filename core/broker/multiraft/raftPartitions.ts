@@ -501,8 +501,9 @@ export class RaftPartitions {
   }
 
   /** Inter-broker messages carry node IDs and generations instead of member IDs. */
-  #send(group: number, message: Message, logEndOffset: Offset): void {
+  #send(group: number, sent: Message, logEndOffset: Offset): void {
     const { out, config } = this.#parts;
+    const message = sent.reject ? (this.#byNumber.get(group)?.withCommit(sent) ?? sent) : sent;
     const to = nodeOfMember(message.to);
     const isSame = to === message.to && message.from === config.id;
     const named = isSame ? message : { ...message, from: config.id, to };
