@@ -367,9 +367,8 @@ class BrokerReplicas implements Machine {
     }
     if (this.#areFilesChecked) return;
     this.#areFilesChecked = true;
-    const used = new Set(
-      [...broker.replicas.values()].flatMap(({ flushed }) => flushed.files.map(({ file }) => file)),
-    );
+    const logs = [...broker.replicas.values()].flatMap((log) => [log, log.incoming ?? log]);
+    const used = new Set(logs.flatMap(({ flushed }) => flushed.files.map(({ file }) => file)));
     const stray = this.disk.files.find(
       ({ name }) => prefixOfFileName(name) !== null && !used.has(name),
     );
