@@ -202,7 +202,11 @@ function findUnreadableText(minTextPx: number): string[] {
 
   function sizeOf(element: Element): number {
     const drawn = element.closest("foreignObject") ?? element;
-    const matrix = drawn instanceof SVGGraphicsElement ? drawn.getScreenCTM() : null;
+    const enlarged = element.closest<HTMLElement>("div[style*='scale(']");
+    const matrix =
+      drawn instanceof SVGGraphicsElement
+        ? drawn.getScreenCTM()
+        : enlarged && new DOMMatrix(enlarged.style.transform);
     const scale = matrix === null ? 1 : Math.hypot(matrix.a, matrix.b);
     return Number.parseFloat(getComputedStyle(element).fontSize) * scale;
   }

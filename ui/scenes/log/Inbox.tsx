@@ -25,8 +25,7 @@ export function Inbox({ row, layout: { notes, isStacked, rowTop, pitch } }: RowP
   const room = notes.width > 14 * small && cutFrom.length === 0 ? 2 : 1;
   const chips = kinds.length > room ? [messages] : kinds;
   const hasChips = chips.length + cutFrom.length > 0;
-  const hasNote = note !== null && (!hasChips || (!isStacked && pitch >= 2.9 * small));
-  const decision = hasNote ? <Span tone={note.tone}>{note.title}</Span> : null;
+  const isOneLine = isStacked || (hasChips && pitch < 2.9 * small);
   const status = `${title}, term ${term}`;
   return (
     <Label
@@ -34,12 +33,12 @@ export function Inbox({ row, layout: { notes, isStacked, rowTop, pitch } }: RowP
       key={messages.map(({ id }) => id).join()}
       {...notes}
       y={isStacked ? rowTop / 2 : rowTop + pitch / 2}
-      className={`log-inbox${isStacked ? " is-stacked" : hasNote ? " has-note" : ""}`}
+      className={`log-inbox${isStacked ? " is-stacked" : note !== null && hasChips ? " has-note" : ""}`}
     >
       <Line>
         {isStacked ? (
           <Span tone="quiet">
-            <Fitting texts={[status + voteText(row), status, `term ${term}`, ""]} />
+            <Fitting texts={[status + voteText(row), status, `term ${term}`]} />
           </Span>
         ) : null}
         {cutFrom.length === 0 ? null : (
@@ -55,9 +54,13 @@ export function Inbox({ row, layout: { notes, isStacked, rowTop, pitch } }: RowP
         {chips.map((alike) => (
           <Chip key={alike[0]!.id} messages={alike} />
         ))}
-        {isStacked ? decision : null}
+        {isOneLine && note !== null ? (
+          <Span tone={note.tone}>
+            <Fitting texts={[note.title, ""]} after={2} />
+          </Span>
+        ) : null}
       </Line>
-      {isStacked ? null : decision}
+      {isOneLine || note === null ? null : <Span tone={note.tone}>{note.title}</Span>}
     </Label>
   );
 }
@@ -75,9 +78,7 @@ function Chip({ messages }: { readonly messages: readonly FlightView[] }): React
   };
   return count > 1 ? (
     <button {...look} aria-label={`${count} ${noun}s for ${to}`} {...opensMenu(`inbox:${to}`)}>
-      <Fitting
-        texts={[`${count} ${noun}s`, `${count} ${noun.split(" ").at(-1)}s`, String(count)]}
-      />
+      <Fitting texts={[`${count} ${noun}s`, `${count} ${noun.split(" ").at(-1)}s`]} />
     </button>
   ) : (
     <button
@@ -87,7 +88,7 @@ function Chip({ messages }: { readonly messages: readonly FlightView[] }): React
       data-ref={`message:${id}`}
       onClick={() => dispatch({ kind: "select", selection: { kind: "message", message: id } })}
     >
-      <Fitting texts={[`${shortTitle(first)} from ${from}`, shortTitle(first), noun, "1"]} />
+      <Fitting texts={[`${shortTitle(first)} from ${from}`, shortTitle(first), noun]} />
     </button>
   );
 }

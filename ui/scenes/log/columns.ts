@@ -26,6 +26,7 @@ export interface Piece {
 
 /** The number of entries in full color if the spec selects none. */
 const DEFAULT_COUNT = 6;
+const LAB_COUNT_MIN = 5;
 
 /** Collapses the logs to at most `countMax` full columns, with context on either side. */
 export function columnsOf(input: LogInput, countMax: number): Column[] {
@@ -35,7 +36,16 @@ export function columnsOf(input: LogInput, countMax: number): Column[] {
     Math.max(log.lastIndex, lostEntries(input, log).at(-1)?.index ?? 0),
   );
   const end = Math.max(focus, ...ends);
-  if (input.isLab) return foldedColumns(Object.values(world.logs), end, countMax);
+  if (input.isLab) {
+    const logs = Object.values(world.logs);
+    // nextIndex gets a column if there is room, which a joint configuration needs for its voters.
+    const nexts = world.raft.joint ? [] : logs.map(({ progress }) => progress?.next ?? 0);
+    return foldedColumns(
+      logs,
+      Math.max(end, Math.min(countMax, Math.max(LAB_COUNT_MIN, ...nexts))),
+      countMax,
+    );
+  }
   const wanted = spec.from ?? spec.entry?.index ?? end - DEFAULT_COUNT + 1;
   const to =
     spec.to !== undefined && spec.to >= world.log.firstIndex

@@ -3,7 +3,6 @@ import { HiddenEvents } from "../../controls/time/Events.tsx";
 import { WhyButton } from "../../controls/WhyButton.tsx";
 import type { PageState } from "../../page.ts";
 import { useView } from "../../pageContext.ts";
-import { ProducerRow } from "../../scenes/board/Clients.tsx";
 import { Ring } from "../../scenes/cluster/Ring.tsx";
 import { Legend } from "../../scenes/log/LabDetails.tsx";
 import { Scene, wallScale } from "../../scenes/Scene.tsx";
@@ -110,12 +109,7 @@ function Enlarged({ hasRing }: { readonly hasRing: boolean }): ReactNode {
         className="stage-enlarged"
         style={{ width: width / scale, height: height / scale, transform: `scale(${scale})` }}
       >
-        {hasRing ? (
-          <div className="stage-ring">
-            <Ring />
-            <ProducerRow />
-          </div>
-        ) : null}
+        {hasRing ? <Ring /> : null}
         {tab === null ? (
           <Subject parts={isFollowing ? RAFT_PARTS : BROKER_PARTS} />
         ) : (
