@@ -1,5 +1,6 @@
 import { AxeBuilder } from "@axe-core/playwright";
 import { expect, test } from "./cluster.ts";
+import { auditText } from "./lessonAudit.ts";
 
 test("the Log scene shows the leader's progress, and describes the entry that is picked", async ({
   cluster,
@@ -37,4 +38,36 @@ test("the Partition scene shows who left the ISR, and starts a consumer", async 
   await scene.getByRole("button", { name: "Start a consumer" }).click();
   await cluster.runFor(5);
   await expect(scene.getByRole("button", { name: "Consumer. Read: a." })).toBeVisible();
+});
+
+test("the stage opens menus, rules and answers in large type, by keyboard", async ({
+  cluster,
+  page,
+}) => {
+  const press = (name: string | RegExp) =>
+    page.getByRole("button", { name }).first().press("Enter");
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await cluster.open("?scenario=figure-7&select=log:n1");
+  await expect(cluster.region("Scene").getByRole("img", { name: "nextIndex 11" })).toHaveCount(6);
+  await expect(cluster.region("Scene").getByRole("button", { name: "Deliver all" })).toBeVisible();
+
+  await press("Present");
+  await expect(page.getByRole("button", { name: "Exit to the Lab" })).toBeVisible();
+  await press(/^n2, follower, term 8, voted for n1/);
+  await expect(page.getByRole("menuitem").first()).toHaveCSS("font-size", "20px");
+  await page.keyboard.press("Escape");
+  expect((await new AxeBuilder({ page }).setLegacyMode(true).analyze()).violations).toEqual([]);
+
+  await press(/n1 to n2/);
+  await expect(page.getByRole("region", { name: "Rules" })).toContainText("has no entry 10");
+  expect(await auditText(page, 20)).toEqual([]);
+  await press(/^Close$/);
+  await page.keyboard.press("PageDown");
+  await expect(page.getByRole("status", { name: "Announcements" })).toContainText("rejected");
+  await press("Why? Explain the headline");
+  await expect(page.getByRole("list", { name: "Steps" })).toBeVisible();
+  expect(await auditText(page, 20)).toEqual([]);
+
+  await press("Exit to the Lab");
+  await expect(page.getByRole("button", { name: "Tools" })).toBeVisible();
 });

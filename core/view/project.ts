@@ -37,7 +37,7 @@ import {
 import { cutViews, linkViews, nodeView, writeView } from "./cluster/nodeView.ts";
 import { cached, Memos } from "./memo.ts";
 import type { Members } from "./cluster/nodeView.ts";
-import { RaftFold } from "./cluster/raftView.ts";
+import { jointView, RaftFold } from "./cluster/raftView.ts";
 import { readyView } from "./cluster/readyView.ts";
 import { RequestTracer } from "./inspector/requestTracer.ts";
 import { reuse } from "./reuse.ts";
@@ -311,16 +311,17 @@ export class Projector {
           world,
           process,
           statuses[at] ?? null,
-          members,
+          // A leader that is cut off may not have applied the newest configuration.
+          (statuses[at]?.applied ?? 0) > (leader?.applied ?? Infinity)
+            ? statuses[at]!.confState
+            : members,
           writeViews[at] ?? [],
           context.node(process.node),
         ),
       ),
       raft: {
         ...this.#raft.view(world, leader),
-        ...(members?.votersOutgoing[0] !== undefined && {
-          joint: { old: members.votersOutgoing.map(nodeName), new: members.voters.map(nodeName) },
-        }),
+        ...jointView(statuses),
         ...(context.followed !== null && {
           followed: {
             partition: context.followed,

@@ -168,3 +168,14 @@ export class RaftFold {
     this.#reads = this.#reads.map((one) => (one.id === view.id ? view : one));
   }
 }
+
+/** The newest configuration that any node has applied, if it is joint. */
+export function jointView(statuses: readonly (RaftStatus | null)[]): Pick<RaftView, "joint"> {
+  const known = statuses.filter((one) => one !== null).sort((a, b) => b.applied - a.applied);
+  const { voters = [], votersOutgoing = [] } = known[0]?.confState ?? {};
+  if (votersOutgoing.length === 0) return {};
+  const appliedBy = known
+    .filter(({ confState }) => isSameList(confState.votersOutgoing, votersOutgoing))
+    .map(({ id }) => nodeName(nodeOfMember(id)));
+  return { joint: { old: votersOutgoing.map(nodeName), new: voters.map(nodeName), appliedBy } };
+}

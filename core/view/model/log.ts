@@ -85,8 +85,8 @@ export interface LogCellView {
   readonly state: "memory" | "disk" | "committed";
   /** Absent if the entry is not known. A "noOp" is a new leader's empty entry. */
   readonly kind?: MetadataCommand["kind"] | "noOp" | "membership" | "records";
-  /** The effect of a "membership" entry. "voters" adds or removes one member without a joint configuration. */
-  readonly change?: "learners" | "enterJoint" | "leaveJoint" | "voters";
+  /** The effect of a "membership" entry. If it is about one node, that is the `subject`. */
+  readonly change?: "learners" | "enterJoint" | "leaveJoint" | "removal" | "voters";
   /** The topic, resource or node that the command is about, or the key of the last record. */
   readonly subject?: string;
   /** The command in one word, such as "topic". */

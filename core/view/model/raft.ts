@@ -20,8 +20,13 @@ export interface RaftView {
   readonly reads: readonly MetadataReadView[];
   /** Absent while the view follows the metadata group. */
   readonly followed?: FollowedGroupView;
-  /** The two sets of voters, while the leader (or else the node that has applied the most) is in a joint configuration. */
-  readonly joint?: { readonly old: readonly string[]; readonly new: readonly string[] };
+  /** The two sets of voters, while the node that has applied the most is in a joint configuration. */
+  readonly joint?: {
+    readonly old: readonly string[];
+    readonly new: readonly string[];
+    /** The nodes on which it is in effect. */
+    readonly appliedBy: readonly string[];
+  };
   /** The entry that the leader knows to be on a majority but may not commit, because it is from an earlier term. */
   readonly withheldIndex?: number;
   /** @deprecated Use `Projector.follow`. The Raft group of the first partition that has one, until that is called. */

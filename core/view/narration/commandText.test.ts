@@ -4,7 +4,9 @@ import { encodeConfChange } from "../../raft/membership/confChange.ts";
 import { entryFacts } from "./commandText.ts";
 
 test.each([
-  ["learners", ["ConfChangeAddLearnerNode", "ConfChangeAddLearnerNode"]],
+  ["learners", ["ConfChangeAddLearnerNode"]],
+  ["removal", ["ConfChangeRemoveNode"]],
+  ["enterJoint", ["ConfChangeAddLearnerNode", "ConfChangeAddLearnerNode"]],
   ["enterJoint", ["ConfChangeAddNode", "ConfChangeRemoveNode"]],
   ["leaveJoint", []],
   ["voters", ["ConfChangeAddNode"]],

@@ -1,3 +1,4 @@
+import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
 import {
   asV2,
@@ -30,21 +31,25 @@ const CHANGE_WORDS: Readonly<Record<Change, string>> = {
   learners: "learners",
   enterJoint: "old + new",
   leaveJoint: "new",
+  removal: "remove",
   voters: "voters",
 };
 
-function changeOf({ type, data }: DescribedEntry): Change {
+function changeOf({ type, data }: DescribedEntry): { change: Change; subject?: string } {
   const decoded = data && decodeConfChange({ type, data });
-  if (decoded === undefined || "error" in decoded) return "voters";
+  if (decoded === undefined || "error" in decoded) return { change: "voters" };
   const change = asV2(decoded);
-  if (leavesJoint(change)) return "leaveJoint";
-  if (entersJoint(change)) return "enterJoint";
-  return change.changes[0]?.type === "ConfChangeAddLearnerNode" ? "learners" : "voters";
+  if (leavesJoint(change)) return { change: "leaveJoint" };
+  if (entersJoint(change)) return { change: "enterJoint" };
+  const single = change.changes[0]!;
+  const subject = nodeName(nodeOfMember(single.nodeId));
+  if (single.type === "ConfChangeAddLearnerNode") return { change: "learners", subject };
+  return { change: single.type === "ConfChangeRemoveNode" ? "removal" : "voters", subject };
 }
 
 /** Returns the one-word heading of a log column. `command` is the decoded entry. */
 export function entryWord(entry: DescribedEntry, command: EntryCommand | null): string {
-  if (entry.type !== "EntryNormal") return CHANGE_WORDS[changeOf(entry)];
+  if (entry.type !== "EntryNormal") return CHANGE_WORDS[changeOf(entry).change];
   // A new leader's empty entry has no command.
   return command === null ? "no-op" : WORDS[command.kind];
 }
@@ -56,7 +61,7 @@ export function entryFacts(
 ): Pick<LogCellView, "kind" | "change" | "subject" | "command" | "label"> {
   const word = entryWord(entry, command);
   if (entry.type !== "EntryNormal")
-    return { kind: "membership", change: changeOf(entry), command: word, label: word };
+    return { kind: "membership", ...changeOf(entry), command: word, label: word };
   if (command === null) return { kind: "noOp", command: word, label: word };
   if (command.kind === "records") {
     const label = entryText(entry, command);

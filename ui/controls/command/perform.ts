@@ -42,17 +42,14 @@ export function leaveSelection({ dispatch, store }: PagePort): void {
   dispatch({ kind: "select", selection: selectionsBelow.at(-1) ?? null });
 }
 
-/** Leaves one thing per key press: a dialog, a popover or a text field, and otherwise the selection. */
+/** Leaves one thing per key press: a dialog, a popover or a text field, then the selection, and then the stage. */
 function escape(page: PagePort): void {
   const { route, selection } = page.store.getState();
   const inner = document.querySelector(":popover-open, input:focus:read-write");
-  if (
-    inner === null &&
-    dialogStore.getState() === null &&
-    route.screen === "lab" &&
-    selection !== null
-  ) {
-    leaveSelection(page);
+  if (inner === null && dialogStore.getState() === null && route.screen === "lab") {
+    if (selection !== null) leaveSelection(page);
+    else if (route.isProjected)
+      page.dispatch({ kind: "navigate", to: { screen: "lab", isProjected: false } });
   }
   closeDialog();
   page.dispatch({ kind: "brush", id: null });

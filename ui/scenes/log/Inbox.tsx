@@ -35,6 +35,7 @@ export function Inbox({ row, layout: { notes, isStacked, rowTop, pitch } }: RowP
       y={isStacked ? rowTop / 2 : rowTop + pitch / 2}
       className={`log-inbox${isStacked ? " is-stacked" : note !== null && hasChips ? " has-note" : ""}`}
     >
+      {isOneLine || note === null ? null : <Span tone={note.tone}>{note.title}</Span>}
       <Line>
         {isStacked ? (
           <Span tone="quiet">
@@ -60,7 +61,6 @@ export function Inbox({ row, layout: { notes, isStacked, rowTop, pitch } }: RowP
           </Span>
         ) : null}
       </Line>
-      {isOneLine || note === null ? null : <Span tone={note.tone}>{note.title}</Span>}
     </Label>
   );
 }

@@ -213,6 +213,7 @@ function commitPath({ rows, isLab }: LogPicture, index: number, layout: LogLayou
   // A stacked row has its words where the line would continue.
   const reach = isStacked || isLab ? 2 : rowGap / 2;
   const strokes = rows.map(({ commit }, at) => {
+    if (isLab && commit === 0) return "";
     const [x, top] = [lineAfter(layout, commit ?? index), (rowYs[at] ?? 0) - reach];
     return `M${x} ${top}v${cellHeight + 2 * reach}`;
   });

@@ -41,7 +41,7 @@ const WITH_COMMANDS: LogSpec = { kind: "log", show: ["commit", "commands"] };
 const TERMS_ONLY: LogSpec = { kind: "log", show: ["commit"] };
 
 /** The heights of the headings and of a row, in em. */
-const LAB_EM = { head: 2, rowMin: 2, stackedRowMin: 4.2, rowMax: 4.3, stackedRowMax: 6.4 };
+const LAB_EM = { head: 2, rowMin: 2, stackedRowMin: 4.2, rowMax: 4.3, tallRowMax: 6.4 };
 
 function LabLogs({ isAnswerHidden }: Pick<SceneProps, "isAnswerHidden">): ReactNode {
   const given = useSceneBox();
@@ -62,7 +62,7 @@ function LabLogs({ isAnswerHidden }: Pick<SceneProps, "isAnswerHidden">): ReactN
     return (
       <EmptyScene words="There is no Raft log: this node keeps its metadata in its own write-ahead log." />
     );
-  const { head, rowMin, stackedRowMin, rowMax, stackedRowMax } = LAB_EM;
+  const { head, rowMin, stackedRowMin, rowMax, tallRowMax } = LAB_EM;
   const footer = (
     <>
       {showsRecords ? <ClientResults /> : null}
@@ -82,7 +82,9 @@ function LabLogs({ isAnswerHidden }: Pick<SceneProps, "isAnswerHidden">): ReactN
       <Footed
         footer={footer}
         heightMin={head + count * (isNarrow(box) ? stackedRowMin : rowMin)}
-        heightMax={isStage ? Infinity : head + count * (isNarrow(box) ? stackedRowMax : rowMax)}
+        heightMax={
+          isStage ? Infinity : head + count * (isNarrow(box) || count <= 3 ? tallRowMax : rowMax)
+        }
       >
         <Logs
           spec={showsRecords ? WITH_COMMANDS : TERMS_ONLY}

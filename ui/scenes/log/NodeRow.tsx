@@ -79,7 +79,7 @@ function Status({ row, picture: { isLab, hasInboxes }, layout }: RowParts): Reac
   return (
     <Label {...status} y={rowTop + pitch / 2} className="log-status" mark={`term:${row.term}`}>
       <Span size={pitch > 2.6 * text ? large : text} isStrong>
-        {row.term}
+        {row.hasState ? row.term : "–"}
       </Span>
       <span>{row.votedFor ?? "–"}</span>
       {lines.map((line) => (

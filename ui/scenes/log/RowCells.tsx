@@ -121,7 +121,8 @@ function commandNames(entry: LogCellView | undefined): string[] {
   const { kind, change, subject = "", command, label } = entry;
   if (kind === "records") return [subject];
   if (change === "enterJoint") return [label, "joint"];
-  if (change === "learners") return [label, "learn"];
+  if (change === "learners") return [`learner ${subject}`, `+ ${subject}`];
+  if (change === "removal") return [`remove ${subject}`, `− ${subject}`];
   if (kind === "assignPartition") return ["assign replicas", "replicas", command];
   if (kind === "registerBroker") return [`register ${subject}`, "register", command];
   return [label, kind === "createTopic" ? subject : command];
@@ -156,7 +157,10 @@ function Entry({ piece, picture, layout, height, showsCommand, isFaded }: EntryP
   const labSize =
     firstTerm !== term
       ? small
-      : Math.min(1.25 * small, notes.length === 0 ? height * 0.7 : height - 1.2 * small - 8);
+      : Math.min(
+          (height > 4 * small ? 1.7 : 1.25) * small,
+          notes.length === 0 ? height * 0.7 : height - 1.2 * small - 8,
+        );
   const inline =
     picture.isLab && isLow && span.width >= 3 * small ? notes.map((name) => `${term} ${name}`) : [];
   return (

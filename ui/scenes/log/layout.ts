@@ -104,7 +104,7 @@ function rowLayout(
   const cuts = rows.at(-1)?.side ?? 0;
   const fixed = commitHeight + headHeight + nextHeight + clientHeight + cuts * cutHeight;
   const pitch = Math.min(
-    (isLab ? (isStacked ? 6.4 : 4.3) : isStacked ? 8 : 10.5) * em,
+    (isLab ? (isStacked || rows.length <= 3 ? 6.4 : 4.3) : isStacked ? 8 : 10.5) * em,
     (height - fixed) / Math.max(1, rows.length),
   );
   const rowGap = isLab

@@ -76,7 +76,10 @@ const note = (tone: Tone, title: string, ...lines: string[]): Note => ({ title, 
 
 function decisionNote({ world }: LogInput, { node }: Member): Note | null {
   const decided = world.sentence.decided?.[node.name];
-  return decided ? note(decided.tone === "plain" ? "ink" : "bad", decided.text) : null;
+  // A removed node has deleted the log that its decision was about.
+  return decided && !node.hasNoReplica
+    ? note(decided.tone === "plain" ? "ink" : "bad", decided.text)
+    : null;
 }
 
 function lossNote(input: LogInput, { log }: Member): Note | null {

@@ -189,7 +189,7 @@ test("shows one message per pair of nodes, and prefers entries to heartbeats", (
 
 describe("the table in Manual mode", () => {
   const followed = { isManual: true };
-  const joint = { old: ["n1", "n2", "n3"], new: ["n3", "n4", "n5"] };
+  const joint = { old: ["n1", "n2", "n3"], new: ["n3", "n4", "n5"], appliedBy: ["n1", "n5"] };
   const sentence = { decided: { n2: { text: "Stored entry 2", tone: "plain" } } };
   const tableOf = (given: readonly Given[], isAnswerHidden = false): LogPicture => {
     const world = worldOf(given, { raft: { followed, joint }, sentence } as never);
@@ -205,6 +205,10 @@ describe("the table in Manual mode", () => {
       { subject: "entry 2", counted: ["n1", "n2"], hasMajority: true },
       { counted: ["n4"], hasMajority: false },
     ]);
+  });
+
+  test("counts nothing for a leader that still uses the old configuration", () => {
+    expect(tableOf([["1"], ["13", {}, { role: "leader" }]]).voterSets[0]?.hasMajority).toBeNull();
   });
 
   test("counts a candidate's votes in each set of voters", () => {

@@ -60,6 +60,8 @@ export interface Row {
   readonly role: RoleView;
   readonly condition: Condition;
   readonly term: number;
+  /** False for a node without a replica. */
+  readonly hasState: boolean;
   readonly votedFor: string | null;
   /** For example "Leader" and "slow disk". The subtitle is usually empty. */
   readonly title: string;
@@ -130,6 +132,7 @@ export function logPicture(given: LogInput, columnsMax: number): LogPicture {
         role: node.role,
         condition: conditionOf(node),
         term: node.term,
+        hasState: !node.hasNoReplica,
         votedFor: node.votedFor,
         ...nodeWords(input, node),
         isTitleDrawn:

@@ -12,15 +12,17 @@ export interface VoterSet {
   readonly hasMajority: boolean | null;
 }
 
-/** Counts the votes of the candidate in the latest term, or else the replicas of the leader's last entry. */
+/** Counts a candidate's votes, or else the replicas of the leader's last entry, if that node uses the configuration. */
 export function voterSets({ world, isAnswerHidden }: LogInput): VoterSet[] {
   const { joint } = world.raft;
   if (joint === undefined) return [];
-  const hasLeader = world.nodes[world.summary.leader ?? ""]?.term === world.summary.term;
-  const candidate = Object.values(world.nodes).find(
-    ({ role, term }) => !hasLeader && role === "candidate" && term === world.summary.term,
+  const campaigner = joint.appliedBy.find(
+    (name) =>
+      world.nodes[name]?.role === "candidate" && world.nodes[name].term === world.summary.term,
   );
-  const entry = leaderLog(world)?.cells.at(-1);
+  const leader = world.nodes[joint.appliedBy.find((name) => name === world.summary.leader) ?? ""];
+  const candidate = leader?.term === world.summary.term ? undefined : world.nodes[campaigner ?? ""];
+  const entry = leader && leaderLog(world)?.cells.at(-1);
   const counts = (voter: string): boolean => {
     if (candidate !== undefined) return candidate.votes[voter] === "granted";
     const own = entry && entryAt(world.logs[voter], entry.index);

@@ -41,7 +41,7 @@ export function StageBar(): ReactNode {
         ) : selected === "why" ? null : (
           <ProduceForm hasFields={false} />
         )}
-        {selected !== undefined ? (
+        {selected !== undefined && !(selected === "log" && isManual) ? (
           <button
             type="button"
             className="button"

@@ -275,7 +275,7 @@ function acksLacking({ scene, deeds }: Outcome): Sentences | null {
 /** An ack that commits nothing in a joint configuration is later news than entering that configuration. */
 function jointEntryShort({ scene, decisions }: Outcome): Sentences | null {
   const ack = decisions.findLast((one) => one.kind === "ackCounted");
-  return ack && scene.raft?.joint
+  return ack && scene.raft?.joint?.appliedBy.includes(scene.summary.leader ?? "")
     ? entryShort(scene, scene.nodes[nodeName(ack.by)] ?? null, ack.index)
     : null;
 }
@@ -284,6 +284,7 @@ const CHANGES: Readonly<Record<NonNullable<LogCellView["change"]>, string>> = {
   learners: "a learner",
   enterJoint: "the joint configuration",
   leaveJoint: "the new configuration",
+  removal: "a membership change",
   voters: "a membership change",
 };
 
