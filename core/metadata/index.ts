@@ -38,6 +38,7 @@ export type {
   PartitionMetadata,
   TopicMetadata,
 } from "./clusterMetadata.ts";
+export { hasQuorum } from "./majority.ts";
 export { decodeCommand, encodeCommand } from "./codec.ts";
 export type { CommandDecoded } from "./codec.ts";
 export type {

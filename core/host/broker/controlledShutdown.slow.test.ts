@@ -99,3 +99,23 @@ test("a controlled shutdown that cannot finish ends within 8 s, even if timers f
   expect(cluster.nowUs - startUs).toBeGreaterThan(3_000_000);
   expect(cluster.nowUs - startUs).toBeLessThan(8_000_000);
 });
+
+test("the only voter of a Raft group does not wait for a learner that is down", async () => {
+  const cluster = booted(SHIPPED_BROKER_CONFIG);
+  cluster.createTopic("orders", 1, 1, 1, { "replication.mode": "raft" });
+  const { leader } = cluster.controller.metadata.partitions.get("orders-0")!;
+  const { id } = cluster.alive.find((one) => one.id !== leader && one !== cluster.controller)!;
+  cluster.kill(id);
+  cluster.administer(cluster.controller.id, {
+    kind: "reassign",
+    topic: "orders",
+    partition: 0,
+    replicas: [id],
+  });
+  cluster.run(1_000_000);
+  const startUs = cluster.nowUs;
+  const pause = async (ms: number): Promise<void> => cluster.run(ms * 1_000);
+  const nowMs = (): number => cluster.nowUs / 1_000;
+  await handOver(cluster.broker(leader), (input) => cluster.step(leader, input), pause, nowMs);
+  expect(cluster.nowUs - startUs).toBeLessThan(1_000_000);
+});

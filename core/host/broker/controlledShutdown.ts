@@ -1,6 +1,6 @@
 import type { NodeId } from "../../base/ids.ts";
 import type { Broker, BrokerInput } from "../../broker/index.ts";
-import { isAlive, partitionKey } from "../../metadata/index.ts";
+import { hasQuorum, isAlive, originOf, partitionKey } from "../../metadata/index.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../metadata/index.ts";
 
 /** The timeout for each of the two waits. This leaves one second of the documented 8 s for closing files. */
@@ -37,11 +37,17 @@ function hasLivePeer({ id, metadata, stopped, outOfService }: Broker): boolean {
 
 /** Whether every partition would keep enough in-sync replicas without this broker. */
 function hasEnoughOtherReplicas({ id, metadata }: Broker): boolean {
-  return sharedBy(id, metadata).every(({ topic, group, replicas, isr }) => {
+  return sharedBy(id, metadata).every((of) => {
+    const { topic, group, replicas, isr } = of;
     const others = isr.filter((node) => node !== id && isAlive(metadata, node));
+    if (group > 0) {
+      const isNoneAwaited = [...originOf(of), ...isr].every(
+        (node) => node === id || others.includes(node),
+      );
+      return isNoneAwaited || hasQuorum(metadata, of, (node) => others.includes(node));
+    }
     const { minInsyncReplicas = 1 } = metadata.topics.get(topic)?.config ?? {};
-    const needed = group > 0 ? Math.floor(replicas.length / 2) + 1 : minInsyncReplicas;
-    return others.length >= Math.min(needed, replicas.length - 1);
+    return others.length >= Math.min(minInsyncReplicas, replicas.length - 1);
   });
 }
 
@@ -49,7 +55,8 @@ function hasEnoughOtherReplicas({ id, metadata }: Broker): boolean {
 function isDrained({ id, metadata, led, raft, raftPartitions }: Broker): boolean {
   if (led.size > 0 || raft?.role === "leader") return false;
   return sharedBy(id, metadata).every(({ topic, partition, group, isr }) => {
-    if (group === 0) return isr.length === 1 || !isr.includes(id);
+    if (isr.length === 1) return true;
+    if (group === 0) return !isr.includes(id);
     return raftPartitions?.groups.get(partitionKey(topic, partition))?.raft.role !== "leader";
   });
 }

@@ -57,6 +57,11 @@ function messageOf(change: BrokerChange): readonly [LogLevel, string] {
         `${nodes(changed)} ${what} in ${partition}: ISR ${nodes(to)}.`,
       ];
     }
+    case "reassignmentEnded":
+      return [
+        "info",
+        `Reassignment of ${change.partition} ended with the replicas ${nodes(change.replicas)}.`,
+      ];
     case "brokerFenced":
       return [
         "warn",

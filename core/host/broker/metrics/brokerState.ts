@@ -1,5 +1,6 @@
 import type { Broker } from "../../../broker/index.ts";
-import type { PartitionKey, PartitionMetadata } from "../../../metadata/index.ts";
+import { hasQuorum, originOf } from "../../../metadata/index.ts";
+import type { NodeId, PartitionKey } from "../../../metadata/index.ts";
 import type { BrokerHealth } from "../monitoring/health.ts";
 import { gauge } from "./exposition.ts";
 import type { Labels, Metric } from "./exposition.ts";
@@ -18,12 +19,10 @@ function clusterState(
   const partitions = [...metadata.partitions.values()];
   const led = partitions.filter(({ leader }) => leader === id);
   const alive = [...metadata.nodes.keys()].filter((node) => health.isAlive(node));
-  // A Raft group has no ISR, and needs a majority of its replicas.
-  const inSyncCount = ({ group, isr, replicas }: PartitionMetadata): number =>
-    (group === 0 ? isr : replicas).filter((node) => alive.includes(node)).length;
-  const isLacking = led.filter((one) => inSyncCount(one) < one.replicas.length);
+  const isAlive = (node: NodeId): boolean => alive.includes(node);
+  const isLacking = led.filter((one) => one.isr.filter(isAlive).length < originOf(one).length);
   const offline = partitions.filter((one) =>
-    one.group === 0 ? !alive.includes(one.leader) : inSyncCount(one) <= one.replicas.length / 2,
+    one.group === 0 ? !isAlive(one.leader) : !hasQuorum(metadata, one, isAlive),
   );
   return [
     gauge("chronik_raft_term", "Current term of the metadata log.", raft?.term ?? 0),

@@ -1,4 +1,5 @@
 import type { Broker } from "../../../broker/index.ts";
+import { isReassigning } from "../../../metadata/index.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../../metadata/index.ts";
 
 /** A state change worth logging. Partitions are named like "orders-0", and brokers by id. */
@@ -20,6 +21,12 @@ export type BrokerChange =
       readonly partition: string;
       readonly from: readonly number[];
       readonly to: readonly number[];
+    }
+  /** Completed or canceled. Reported only by the partition's leader. */
+  | {
+      readonly event: "reassignmentEnded";
+      readonly partition: string;
+      readonly replicas: readonly number[];
     }
   | { readonly event: "brokerFenced"; readonly broker: number }
   | { readonly event: "brokerUnfenced"; readonly broker: number }
@@ -87,7 +94,7 @@ export class BrokerChanges {
       if (now.leader === id && was !== id) gained.push(key);
       if (now.leader !== id && was === id) lost.push(key);
       if (now.leader === 0 && was !== 0) offline.push(key);
-      if (now.leader === id && old !== undefined) this.#compareIsr(key, old, now);
+      if (now.leader === id && old !== undefined) this.#compareReplicas(key, old, now);
     }
     for (const [key, { leader }] of before) {
       if (leader === id && !metadata.partitions.has(key)) lost.push(key);
@@ -97,7 +104,12 @@ export class BrokerChanges {
     if (offline.length > 0) this.#listener({ event: "partitionsOffline", partitions: offline });
   }
 
-  #compareIsr(partition: string, { isr: from }: PartitionMetadata, { isr: to }: PartitionMetadata) {
+  #compareReplicas(partition: string, old: PartitionMetadata, now: PartitionMetadata): void {
+    if (isReassigning(old) && !isReassigning(now))
+      return this.#listener({ event: "reassignmentEnded", partition, replicas: now.replicas });
+    // A Raft group's ISR lists its voters, which a reassignment changes on purpose.
+    if (now.group > 0 && isReassigning(now)) return;
+    const [from, to] = [old.isr, now.isr];
     if (to.length === from.length) return;
     const event = to.length < from.length ? "isrShrunk" : "isrExpanded";
     this.#listener({ event, partition, from, to });

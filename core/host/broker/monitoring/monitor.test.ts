@@ -137,3 +137,22 @@ test("the debug log shows persisted entries, the hard state and applied commands
   expect(log).toMatch(/DEBUG Persisted HardState term=\d+ vote=\d+ commit=\d+/);
   expect(log).toMatch(/DEBUG Applied AssignPartition at index \d+: .*topic="orders"/);
 });
+
+test("the learners and the leaving voters of a Raft group raise no alarm", () => {
+  const { cluster, broker, others, log, metric } = monitored(3, controller);
+  const [other, spare] = [others[0]!, others[1]!];
+  const move = (...replicas: typeof others): void => {
+    cluster.administer(broker.id, { kind: "reassign", topic: "ledger", partition: 0, replicas });
+    cluster.run(6 * SECOND_US);
+  };
+  cluster.administer(broker.id, { kind: "deleteTopic", topic: "orders" });
+  cluster.createTopic("ledger", 1, 3, 1, { "replication.mode": "raft" });
+  move(broker.id);
+  move(broker.id, other);
+  move(broker.id);
+  expect(log()).not.toContain("in sync");
+  expect(log()).toContain(`Reassignment of ledger-0 ended with the replicas n${broker.id}.`);
+  cluster.kill(spare);
+  move(spare);
+  expect(["partitions_offline", "partitions_under_replicated"].map(metric)).toEqual([0, 0]);
+});

@@ -2,8 +2,8 @@
 import { nodeName } from "../../../base/format.ts";
 import { NO_NODE } from "../../../base/ids.ts";
 import type { Broker } from "../../../broker/index.ts";
-import { isMember } from "../../../metadata/index.ts";
-import type { PartitionMetadata } from "../../../metadata/index.ts";
+import { hasQuorum, isMember, isReassigning } from "../../../metadata/index.ts";
+import type { ClusterMetadata, PartitionMetadata } from "../../../metadata/index.ts";
 import type { Process, RequestOutcome, World } from "../../../sim/index.ts";
 import { mostUpToDateBroker } from "../../../sim/node/mostUpToDateBroker.ts";
 import type { Check } from "../conditions.ts";
@@ -59,13 +59,15 @@ function whyNotServing(
     return `n${node} has not registered with the controller.`;
   }
   for (const [key, partition] of metadata.partitions) {
-    if (!partition.replicas.includes(node) || !canBeLed(partition, majority)) continue;
+    if (!partition.replicas.includes(node) || !canBeLed(metadata, partition, majority)) continue;
     const leader = majority.find(({ id }) => id === partition.leader);
     const isLed =
       partition.group === 0
         ? leader?.led.get(key)?.leaderEpoch === partition.leaderEpoch
         : leader?.raftPartitions?.groups.get(key)?.raft.role === "leader";
     if (!isLed) return `${key} has no leader.`;
+    // Learners become voters together, so they may wait for another broker.
+    if (partition.group > 0 && isReassigning(partition)) continue;
     // A leader's restart can push its followers out too, which would make the next kill unsafe.
     const behind = majority.find(
       ({ id, generation }) =>
@@ -79,9 +81,13 @@ function whyNotServing(
   return null;
 }
 
-function canBeLed({ group, isr, replicas }: PartitionMetadata, up: readonly Broker[]): boolean {
-  if (group === 0) return up.some(({ id }) => isr.includes(id));
-  return up.filter(({ id }) => replicas.includes(id)).length > replicas.length / 2;
+function canBeLed(
+  metadata: ClusterMetadata,
+  of: PartitionMetadata,
+  up: readonly Broker[],
+): boolean {
+  if (of.group === 0) return up.some(({ id }) => of.isr.includes(id));
+  return hasQuorum(metadata, of, (node) => up.some(({ id }) => id === node));
 }
 
 export function isVoter(node: number): Check {

@@ -126,6 +126,19 @@ test("readRecord resolves to the last record of a partition in raft mode", async
   );
 });
 
+test("produce and restart do not wait for the learners of a move", async () => {
+  const topics = { orders: { replicationFactor: 1, replicationMode: "raft" } } as const;
+  const cluster = await clusterForTest({ brokers: 5, topics });
+  expect(await cluster.leaderOf("orders", 0)).toBe(1);
+  for (const node of [4, 5]) await cluster.kill(node);
+  await cluster.act({ kind: "setVoters", raftGroup: "orders-0", nodes: [4, 5] });
+  await cluster.waitFor(
+    ({ majority }) => majority[0]?.metadata.partitions.get("orders-0")?.replicas.length === 3,
+  );
+  await cluster.produce({ topic: "orders", value: "1" });
+  await cluster.restart(4);
+});
+
 test("invalid arguments are rejected by name", async () => {
   const cluster = await clusterForTest();
   const cases: readonly (readonly [Promise<unknown>, string])[] = [

@@ -8,6 +8,7 @@ import type { Broker } from "../../../broker/index.ts";
 import { isInternalTopic, OFFSETS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
 import { memberIds, partitionKey } from "../../../metadata/index.ts";
 import type { ClusterMetadata, PartitionKey, TopicMetadata } from "../../../metadata/index.ts";
+import { majorityOf, possibleVoters } from "../../../metadata/majority.ts";
 import type { World } from "../../../sim/index.ts";
 import { mostUpToDateBroker } from "../../../sim/node/mostUpToDateBroker.ts";
 import { suggest } from "../../terminal/suggest.ts";
@@ -87,8 +88,12 @@ export function toLeader(
     const { replicas, leaderEpoch } = known;
     const { replicationMode, minInsyncReplicas } = current.config;
     const inSyncMin = needsReplicas ? Math.min(minInsyncReplicas, replicas.length) : 1;
-    const needed = replicationMode === "raft" ? majoritySize(replicas) : inSyncMin;
-    requireRunning(world, replicas, needed, `${key} needs ${needed} of its replicas`);
+    const [nodes = [], ...others] =
+      replicationMode === "raft" ? possibleVoters(metadataOf(world), known) : [replicas];
+    const needed = replicationMode === "raft" ? majorityOf(nodes.length) : inSyncMin;
+    // While the voters change, the metadata does not show which of them the group needs.
+    if (others.length === 0)
+      requireRunning(world, nodes, needed, `${key} needs ${needed} of its replicas`);
     const [leader] = activeBrokers(world)
       .filter((broker) => broker.replicas.get(key)?.topicId === topicId)
       .sort((a, b) => ledEpoch(b, key) - ledEpoch(a, key));
@@ -138,7 +143,7 @@ function obstacles({ processes, cuts }: World): string {
 
 function requireQuorum(world: World, problem: string): void {
   const members = memberIds(metadataOf(world));
-  const needed = majoritySize(members);
+  const needed = majorityOf(members.length);
   requireRunning(world, members, needed, `${problem}. An election needs ${needed} brokers`);
 }
 
@@ -153,5 +158,3 @@ function requireRunning(
   const are = down.length === 1 ? "is" : "are";
   throw new Outage(`${problem}, but ${nodeNames(down)} ${are} not running. Use restart().`);
 }
-
-const majoritySize = (nodes: readonly number[]): number => Math.floor(nodes.length / 2) + 1;
