@@ -196,3 +196,25 @@ test("brokers load the producer entries and the offsets with a topic id that 0.4
     { topic: "crowded", committedOffset: 7, metadata: "kept" },
   ]);
 });
+
+test("a raft-mode partition that 0.5.0 stored moves to another broker and back", () => {
+  const cluster = startBrokersOn(
+    ["n1", "n2", "n3"].map((name) => join(import.meta.dirname, "0.5.0", "data", name)),
+    SHIPPED_BROKER_CONFIG,
+  );
+  const placed = () => cluster.controller.metadata.partitions.get("ledger-0")!;
+  expect(placed().replicas).toEqual([1, 2]);
+  for (const replicas of [[3], [2, 1]].map((ids) => ids.map(nodeId))) {
+    cluster.administer(cluster.controller.id, {
+      kind: "reassign",
+      topic: "ledger",
+      partition: 0,
+      replicas,
+    });
+    cluster.runUntil(() => placed().replicas.join() === replicas.join());
+    const { leader } = placed();
+    expect(summaryOf(cluster, cluster.broker(leader).replicas.get("ledger-0")!, leader)).toBe(
+      "24 records, SHA-256 46a4d08c6d535ce4",
+    );
+  }
+});

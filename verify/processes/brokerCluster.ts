@@ -17,7 +17,8 @@ interface BrokerSettings {
 
 /** Three broker processes, with their data in a temporary directory. */
 export class BrokerCluster {
-  readonly addresses: readonly string[];
+  readonly addresses: string[] = [];
+  readonly #firstPort: number;
   readonly #folder: string;
   readonly #program: string;
   readonly #nodeOptions: readonly string[];
@@ -38,8 +39,14 @@ export class BrokerCluster {
     this.#stderr = stderr;
     const lines = Object.entries(properties).map(([name, value]) => `${name}=${value}\n`);
     writeFileSync(this.#configFile, lines.join(""));
-    const ports = Array.from({ length: BROKERS }, (_, at) => firstPort + at);
-    this.addresses = ports.map((port) => `127.0.0.1:${port}`);
+    this.#firstPort = firstPort;
+    this.reserveAddresses(BROKERS);
+  }
+
+  /** Lets `startBroker` start this many more brokers. */
+  reserveAddresses(count: number): void {
+    for (let left = count; left > 0; left--)
+      this.addresses.push(`127.0.0.1:${this.#firstPort + this.addresses.length}`);
   }
 
   get #configFile(): string {
@@ -56,7 +63,7 @@ export class BrokerCluster {
 
   /** Resolves once the broker is in service. */
   async startBroker(id: number): Promise<void> {
-    const cluster = this.addresses.join();
+    const cluster = this.addresses.slice(0, Math.max(BROKERS, id)).join();
     const data = join(this.#folder, `n${id}`);
     const options = ["--id", `${id}`, "--cluster", cluster, "--data", data];
     const broker = spawn(
@@ -81,8 +88,13 @@ export class BrokerCluster {
     await ended;
   }
 
-  async createTopic(topic: string, numPartitions: number): Promise<void> {
-    const topics = [{ topic, numPartitions, replicationFactor: BROKERS }];
+  async createTopic(
+    topic: string,
+    numPartitions: number,
+    configs: Readonly<Record<string, string>> = {},
+  ): Promise<void> {
+    const configEntries = Object.entries(configs).map(([name, value]) => ({ name, value }));
+    const topics = [{ topic, numPartitions, replicationFactor: BROKERS, configEntries }];
     await withAdmin(kafkaClient(this.addresses), (admin) => admin.createTopics({ topics }));
   }
 

@@ -11,6 +11,7 @@ const FILES = [
   "demo",
   "fileErrors",
   "listener",
+  "replaceBrokers",
   "runbooks",
   "runBroker",
   "security",

@@ -1,5 +1,5 @@
 import { deleteRecords } from "../steps/offsets.ts";
-import { isrOnly, send } from "../steps/steps.ts";
+import { send } from "../steps/steps.ts";
 import type { Cases, Steps } from "../steps/steps.ts";
 import {
   batch,
@@ -41,7 +41,6 @@ export default {
     deleteRecords("$t", 3, { request: { timeoutMs: 0 } }),
   ],
   "then-move": [
-    isrOnly,
     before(4),
     send(
       "AlterPartitionReassignments",

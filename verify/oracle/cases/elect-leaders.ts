@@ -7,14 +7,12 @@ import {
   reassign,
   UNCLEAN,
 } from "../steps/admin.ts";
-import { isrOnly } from "../steps/steps.ts";
 import type { Cases } from "../steps/steps.ts";
 import { batch, filledTopic, produce, topic } from "../steps/topics.ts";
 
 /** failover.ts has the elections that need a stopped broker. */
 export default {
   preferred: [
-    isrOnly,
     filledTopic("$t"),
     reassign("$t", [2, 1]),
     electPreferred("$t"),

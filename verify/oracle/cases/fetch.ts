@@ -164,7 +164,6 @@ export default {
   "follower-v11": filled(0, { version: 11, ...CAUGHT_UP }),
   "follower-past-end": [isrOnly, filled(10, { to: 2 })],
   "broker-without-replica": [
-    isrOnly,
     topic("$t"),
     [12, 16].map((version) =>
       fetch("$t", 0, { version, to: 3, fields: { currentLeaderEpoch: 5 } }),

@@ -1,5 +1,4 @@
 import { admin, ledBy, placement, reassign, reassignments } from "../steps/admin.ts";
-import { isrOnly } from "../steps/steps.ts";
 import type { Cases, Steps } from "../steps/steps.ts";
 import { batch, fetch, filledTopic, metadata, produce, topic } from "../steps/topics.ts";
 
@@ -9,7 +8,6 @@ const KEEP_COUNT = { request: { allowReplicationFactorChange: false } };
 function moveTo(replicas: number[], options = {}): Steps {
   const to = replicas[0]!;
   return [
-    isrOnly,
     filledTopic("$t"),
     reassign("$t", replicas, options),
     metadata("$t", { until: { replicaNodes: replicas, isrNodes: replicas.length }, quiet: true }),
@@ -22,7 +20,7 @@ function moveTo(replicas: number[], options = {}): Steps {
 }
 
 function rejected(replicas: number[] | null, options = {}): Steps {
-  return [isrOnly, topic("$t"), reassign("$t", replicas, options), placement("$t")];
+  return [topic("$t"), reassign("$t", replicas, options), placement("$t")];
 }
 
 export default {
