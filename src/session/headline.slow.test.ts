@@ -51,7 +51,7 @@ test.each([
   ["n3 and n4 voted for n5, and n2 rejected n5.", FIGURE_8, [...N5_CAMPAIGNS, DELIVER]],
   ["Record a was overwritten.", FIGURE_8, [...N5_CAMPAIGNS, QUIET]],
   ["Record a is committed.", FIGURE_8, [QUIET]],
-  ["n1 repaired the logs of six followers.", FIGURE_7, [QUIET]],
+  ["n1 finished the repair: all seven logs are equal.", FIGURE_7, [QUIET]],
   [
     "The vote in term 1 is split.",
     byHand(3),
@@ -83,6 +83,16 @@ test.each([
     [...JOINT, to(4), to(5), to(1)],
   ],
   ["The voters are now n1, n2 and n3.", FIVE, [...JOINT, DELIVER, DELIVER]],
+  [
+    "n1 has received 3 votes, but too few from the new voters.",
+    FIVE,
+    [...JOINT, "kill n1", "restart n1\nrun 4s", on("timeOut n1"), to(4), to(5), to(1)],
+  ],
+  [
+    "n2 is the Raft leader in term 2, after a handover.",
+    ELECTED,
+    ["setVoters orders-0 n2 n3\nrun 1s", ...Array<string>(6).fill(DELIVER)],
+  ],
   ["Record a was applied twice.", ELECTED, [send("a"), QUIET, "resend node=n1", QUIET]],
   [
     "Record a is in the log twice, but was applied once.",

@@ -36,7 +36,7 @@ export interface Deed extends Words {
 
 const REFUSALS = {
   staleTerm: "stale term",
-  alreadyVoted: "it has already voted",
+  alreadyVoted: "it already voted",
   leaderStillHeard: "it has a leader",
   logNotUpToDate: "its log is newer",
   lowerPriority: "lower priority",
@@ -87,7 +87,7 @@ const DEEDS: { readonly [K in Kind]?: (d: Decided<K>, all: readonly Decided<K>[]
   }),
   voteRejected: (d) => ({
     did: `rejected ${member(d.from).text}`,
-    brief: `Rejected: ${REFUSALS[d.reason]}`,
+    brief: `No vote: ${REFUSALS[d.reason]}`,
   }),
   voteIgnored: (d) => ({
     did: `ignored ${member(d.from).text}`,
@@ -123,7 +123,7 @@ const DEEDS: { readonly [K in Kind]?: (d: Decided<K>, all: readonly Decided<K>[]
   appendAccepted: () => ({ did: "had nothing new to store" }),
   followerUpToDate: (_, all) => ({
     did: `found ${senders(all)} up to date`,
-    brief: "Had nothing to resend",
+    brief: `Heard from ${senders(all)}`,
   }),
   ackOutdated: (_, all) => ({
     did: `learned nothing new from ${senders(all)}`,

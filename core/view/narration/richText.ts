@@ -35,7 +35,7 @@ export const spelled = (number: number): string =>
 
 /** Returns "entry 4" or "entries 4 to 6". */
 export const entrySpan = (from: number, to: number): string =>
-  from === to ? `entry ${from}` : `entries ${from} to ${to}`;
+  from === to ? `entry ${from}` : `entries ${from} ${to === from + 1 ? "and" : "to"} ${to}`;
 
 /** Returns "offset 4" or "offsets 4 to 6". */
 export const offsetRange = (from: number, to: number): string =>

@@ -161,7 +161,7 @@ function elected(node: NodeId, event: RoleChanged, context: EventContext): Event
   return draft(
     2,
     "ok",
-    say`${nodeNoun(node)} is the Raft leader in ${termNoun(event.term)}.`,
+    say`${nodeNoun(node)} is the Raft leader in ${termNoun(event.term)}${campaignCause === "askedToTakeOver" ? ", after a handover" : ""}.`,
     // The cause of the election is unknown for real brokers that the page only observes.
     campaignCause === null
       ? say`A majority voted for it.`

@@ -1,6 +1,6 @@
 import { majorityOf } from "../../../metadata/majority.ts";
 import { JOINT_RULE } from "../majority.ts";
-import { count, joined, nameNoun, say, seconds, termNoun } from "../richText.ts";
+import { count, joined, nameNoun, nodeName, say, seconds, termNoun } from "../richText.ts";
 import {
   configurationOf,
   formMajority,
@@ -90,11 +90,19 @@ export function tally(scene: Scene, node: NodeView | undefined): Sentences | nul
   const granted = Object.values(node.votes).filter((vote) => vote === "granted").length;
   const has = say`${nameNoun(node.name)} has received ${count(granted, word, `${word}s`)}`;
   const subject = `campaign:${node.name}`;
-  if (isJoint(scene, node))
-    return { what: say`${has}, but has not won.`, why: say`${JOINT_RULE}`, subject };
+  const { voters, votersOutgoing } = configurationOf(scene, node);
+  if (votersOutgoing !== undefined) {
+    const old = votersOutgoing.filter((id) => node.votes[nodeName(id)] === "granted");
+    const lacking = old.length < majorityOf(votersOutgoing.length) ? "old" : "new";
+    return {
+      what: say`${has}, but too few from the ${lacking} voters.`,
+      why: say`${JOINT_RULE}`,
+      subject,
+    };
+  }
   const rejecters = Object.keys(node.votes).filter((name) => node.votes[name] === "refused");
   return {
-    what: say`${has} and needs ${majorityOf(configurationOf(scene, node).voters.length)}.`,
+    what: say`${has} and needs ${majorityOf(voters.length)}.`,
     why:
       rejecters.length > 0
         ? say`${nameList(rejecters)} rejected it.`

@@ -45,9 +45,16 @@ export function groupSentence(
       (main) => REFINEMENTS[main.event.kind]?.(outcome) ?? newsSentence(main),
     );
   const summary = ruleBroken(scene) ?? stepSentence(outcome);
+  const deposed = step.of("roleChanged").filter(({ event }) => event.from === "leader");
   const decided = outcome.deeds.map(({ decision, brief }) => [
     nodeName(decision.by),
-    { text: brief, tone: decision.kind.endsWith("Rejected") ? "warn" : "plain" },
+    {
+      text:
+        decision.kind === "higherTermReceived" && deposed.some(({ node }) => node === decision.by)
+          ? "Stepped down"
+          : brief,
+      tone: decision.kind.endsWith("Rejected") ? "warn" : "plain",
+    },
   ]);
   return {
     eventId: summary === null ? 0 : step.startId,

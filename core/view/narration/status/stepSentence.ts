@@ -231,8 +231,13 @@ function repaired(
   );
   const nodes = sorted(repairs.map(({ by }) => by));
   if (leader === undefined || nodes.length < countMin) return null;
+  const rows = Object.values(logs);
+  const isComplete =
+    nodes.length > 1 && rows.every(({ progress }) => progress?.match === leader.lastIndex);
   return {
-    what: say`${nameNoun(leader.node)} repaired the log${nodes.length === 1 ? "" : "s"} of ${nodes.length > NAMES_MAX ? `${spelled(nodes.length)} followers` : nodeList(nodes)}.`,
+    what: isComplete
+      ? say`${nameNoun(leader.node)} finished the repair: all ${spelled(rows.length)} logs are equal.`
+      : say`${nameNoun(leader.node)} repaired the log${nodes.length === 1 ? "" : "s"} of ${nodeList(nodes)}.`,
     why: say`It sent its own entries, starting after the last one that matched.`,
     subject: `progress:${nodeName(nodes[0]!)}`,
   };
