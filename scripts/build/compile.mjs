@@ -1,8 +1,10 @@
 /** Compiles the sources of `@chronik/core` to declaration files. `npm run check` checks their types. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { root, run, tool } from "../install.mjs";
 import { entryPoints } from "./entryPoints.mjs";
+
+const RELATIVE_IMPORT = /(\bfrom |\bimport[( ])"(\.[^"]+)\.ts"/g;
 
 /**
  * Replaces the directory `dist` with the declarations of the entry points.
@@ -52,11 +54,17 @@ function compile({ project, files, from, to }) {
   run(tool("tsc"), ["-p", config]);
   rmSync(config);
 
-  // The compiler does not rewrite import extensions in declarations.
-  for (const file of readdirSync(to, { recursive: true })) {
-    if (!file.endsWith(".d.ts")) continue;
-    const path = join(to, file);
+  const declarationOf = (folder, source) => join(folder, source.replace(/\.ts$/, ".d.ts"));
+  const imported = new Set(files.map((file) => declarationOf(to, file)));
+  for (const path of imported) {
     const text = readFileSync(path, "utf8");
-    writeFileSync(path, text.replace(/(\bfrom |\bimport\()"(\.[^"]+)\.ts"/g, '$1"$2.js"'));
+    for (const [, , module] of text.matchAll(RELATIVE_IMPORT))
+      imported.add(declarationOf(dirname(path), `${module}.ts`));
+    // The compiler does not rewrite import extensions in declarations.
+    writeFileSync(path, text.replace(RELATIVE_IMPORT, '$1"$2.js"'));
+  }
+  // The compiler also declares the modules that only implementations import, which no user can reach.
+  for (const file of readdirSync(to, { recursive: true })) {
+    if (file.endsWith(".d.ts") && !imported.has(join(to, file))) rmSync(join(to, file));
   }
 }

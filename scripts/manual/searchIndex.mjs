@@ -13,7 +13,6 @@ const API_PAGES = {
 const excludeSelectors = [
   ".tsd-page-title",
   ".tsd-signature",
-  ".tsd-index-group",
   ".tsd-hierarchy",
   ".tsd-sources",
   ".tsd-tag",

@@ -1,6 +1,14 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
-import { Application, Comment, CommentTag, Converter, ReflectionKind, UnknownType } from "typedoc";
+import {
+  Application,
+  Comment,
+  CommentTag,
+  Converter,
+  DefaultTheme,
+  ReflectionKind,
+  UnknownType,
+} from "typedoc";
 import ts from "typescript";
 import { root } from "../install.mjs";
 import { replaceLinks } from "../markdownLinks.mjs";
@@ -10,6 +18,13 @@ const { exports } = JSON.parse(readFileSync(join(root, "core", "package.json"), 
 /** The layers whose README is written for their users. */
 const WITH_README = ["raft", "wal", "wire"];
 const OPAQUE = "This type is opaque: pass it along, but do not rely on its members.";
+
+/** Omits a page's index, because "On This Page" lists the same members. */
+class ThemeWithoutIndex extends DefaultTheme {
+  getRenderContext(page) {
+    return Object.assign(super.getRenderContext(page), { index: () => undefined });
+  }
+}
 
 /**
  * Validates the declarations in `dist`, and writes the pages to `out` if it is given. Returns false after
@@ -24,6 +39,7 @@ export async function runTypeDoc(dist, out) {
   const files = [...modules.map(({ file }) => file), ...opaqueLists.filter(existsSync)];
 
   const app = await Application.bootstrap(createOptions(files), []);
+  app.renderer.defineTheme("chronik", ThemeWithoutIndex);
   app.options.setCompilerOptions(files, { skipLibCheck: true, strict: true, types: ["node"] }, []);
   // Links are resolved by name, so the modules must have theirs by then.
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, (context) => {
@@ -64,6 +80,7 @@ function createOptions(files) {
     sortEntryPoints: false,
     name: "@chronik/core",
     readme: join(root, "scripts", "reference", "index.md"),
+    theme: "chronik",
     logLevel: "Warn",
     // The project's own compiler checks the types.
     skipErrorChecking: true,
