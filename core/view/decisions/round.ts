@@ -5,6 +5,7 @@ import type { Delivery } from "../../sim/world/causeLog.ts";
 import { Commands } from "../cluster/commands.ts";
 import { messageNoun } from "../cluster/flightView.ts";
 import { capitalize, entrySpan, nodeList, plainText, spelled } from "../narration/richText.ts";
+import { cached } from "../memo.ts";
 import { commandText } from "../narration/commandText.ts";
 import { distinct, member } from "./decisions.ts";
 
@@ -146,17 +147,25 @@ export function decisionsSince(
 ): readonly Decided[] {
   return messages
     .filter(
-      ({ handledIn, flight: { payload } }) =>
-        (handledIn?.eventId ?? -1) >= eventId && payload.kind === "raft" && payload.group === group,
+      ({ decisions, handledIn, flight }) =>
+        decisions !== undefined &&
+        (handledIn?.eventId ?? -1) >= eventId &&
+        flight.payload.kind === "raft" &&
+        flight.payload.group === group,
     )
     .sort((a, b) => a.handledIn!.id - b.handledIn!.id)
-    .flatMap(({ decisions = [], flight }) =>
-      distinct(decisions).map((one) => ({ ...one, by: nodeOfMember(one.node), flight })),
-    )
+    .flatMap((delivery) => cached(DECIDED, delivery, decidedOn));
+}
+
+/** Every frame sums up the step again. */
+const DECIDED = new WeakMap<Delivery, readonly Decided[]>();
+
+const decidedOn = ({ decisions = [], flight }: Delivery): readonly Decided[] =>
+  distinct(decisions)
     .filter(
       (one) => one.kind in DEEDS && (one.kind !== "commitFollowed" || one.commit > one.previous),
-    );
-}
+    )
+    .map((one) => ({ by: nodeOfMember(one.node), flight, ...one }));
 
 /** The setbacks that are no longer news after a success with the same peer. */
 const OVERCOME_BY: Partial<Record<Kind, Kind>> = {
