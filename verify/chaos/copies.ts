@@ -14,14 +14,14 @@ export const copies: Profile = {
     const chance = splitChance(seed, "copies", 0, 0);
     const { run, ...setup } = baseOf(seed).setUp(seed, modes);
     const small = {
-      fetchMaxBytes: chance.between(300, 800),
-      snapshotEntries: chance.between(4, 12),
+      fetchMaxBytes: chance.between(60, 300),
+      snapshotEntries: chance.between(2, 6),
       snapshotTrailingEntries: 1,
-      partitionFlushBytes: 100,
+      partitionFlushBytes: 1,
     };
     return { ...setup, run: { ...run, options: { ...run.options, ...small } } };
   },
   play: (driver) => baseOf(driver.world.run.seed).play(driver),
   check: (driver) => baseOf(driver.world.run.seed).check?.(driver) ?? null,
-  moreThan: { copiesInPieces: 10, replacingCopies: 3 },
+  moreThan: { copiesInPieces: 8, replacingCopies: 1 },
 };

@@ -81,6 +81,8 @@ export const MOVES: Profile = {
         partitionFlushBytes: 1,
         partitionMemoryBytes: 0,
       },
+      // New replicas get their records in pieces.
+      { snapshotEntries: 2, snapshotTrailingEntries: 0, partitionFlushBytes: 1, fetchMaxBytes: 60 },
     ],
     [{}, {}, { segmentBytes: 2_048 }],
   ],
@@ -138,6 +140,8 @@ export const MOVES: Profile = {
   situation: (world) =>
     [partitionOf(world)?.preparedVoters?.length, ...world.processes.map(standing).sort()].join(" "),
   milestones: {
+    "a copy in pieces": ({ processes }) =>
+      processes.some(({ broker }) => broker?.replicas.get(KEY)?.incoming?.flushed.files.length),
     "a joint configuration": ({ processes }) =>
       processes.some((each) => raftOf(each)?.status().confState.votersOutgoing.length),
     "a new target after the voters may have changed": (world) =>
