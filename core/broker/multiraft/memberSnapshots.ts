@@ -8,7 +8,7 @@ import { decodePartitionSnapshot, encodePartitionSnapshot } from "../storage/par
 import { completeCopy } from "./incomingCopy.ts";
 import { logUpdate, snapshotOfLog } from "./logSnapshot.ts";
 import type { OutgoingCopies } from "./outgoingCopies.ts";
-import { INLINE_BYTES_MAX, SegmentsCopy } from "./segmentsCopy.ts";
+import { SegmentsCopy } from "./segmentsCopy.ts";
 
 /**
  * Converts the snapshots that members of a partition's Raft group send each other. A stored snapshot refers
@@ -17,8 +17,8 @@ import { INLINE_BYTES_MAX, SegmentsCopy } from "./segmentsCopy.ts";
 export class MemberSnapshots {
   readonly #log: ReplicaLog;
   readonly #reader: Pick<SegmentReader, "request">;
-  readonly #outgoing: OutgoingCopies;
-  readonly #inlineBytesMax: number;
+  /** Null in the Workshop drafts of earlier releases. */
+  readonly #outgoing: OutgoingCopies | null;
   readonly #memberEnds = new Map<NodeId, Offset>();
   /** The segment reads in progress, by member. */
   readonly #copies = new Map<NodeId, SegmentsCopy>();
@@ -26,13 +26,11 @@ export class MemberSnapshots {
   constructor(
     log: ReplicaLog,
     reader: Pick<SegmentReader, "request">,
-    outgoing: OutgoingCopies,
-    pieceBytes: number,
+    outgoing: OutgoingCopies | null = null,
   ) {
     this.#log = log;
     this.#reader = reader;
     this.#outgoing = outgoing;
-    this.#inlineBytesMax = Math.min(pieceBytes, INLINE_BYTES_MAX);
   }
 
   /** Records the log end offset that a member has reported. */
@@ -51,7 +49,7 @@ export class MemberSnapshots {
     const memberEnd = knownEnd < this.#log.tombstoneRemoval.endOffset ? FIRST_OFFSET : knownEnd;
     if (memberEnd >= segmentsEnd) return { metadata, data };
     const from = offset(Math.max(memberEnd, this.#log.firstOffset));
-    if (this.#log.bytesBetween(from, segmentsEnd) > this.#inlineBytesMax) {
+    if (this.#outgoing?.needsPieces(this.#log.bytesBetween(from, segmentsEnd)) === true) {
       this.#copies.delete(to);
       const isCopied = this.#outgoing.copyUpTo(this.#log, to, segmentsEnd);
       return isCopied ? { metadata, data } : "snapshotTemporarilyUnavailable";

@@ -6,6 +6,7 @@ import type { BrokerContext } from "../context.ts";
 import type { ReplicaLog, TombstoneRemoval } from "../replicas/replicaLog.ts";
 import type { ReadTicket, SegmentReader } from "../segments/segmentReader.ts";
 import { replicationTimeoutUs, roundTripTimeoutUs } from "../timeouts.ts";
+import { INLINE_BYTES_MAX } from "./segmentsCopy.ts";
 
 /** The pieces under way to one broker, over all partitions: one can be read while the other is written. */
 const PIECES_MAX = 2;
@@ -46,6 +47,11 @@ export class OutgoingCopies {
   constructor(parts: Parts, leadingTermOf: (log: ReplicaLog) => Term | null) {
     this.#parts = parts;
     this.#leadingTermOf = leadingTermOf;
+  }
+
+  /** Whether these missing records are too large to travel inside the snapshot. */
+  needsPieces(sizeBytes: number): boolean {
+    return sizeBytes > Math.min(this.#parts.config.fetchMaxBytes, INLINE_BYTES_MAX);
   }
 
   /** Whether a member is copying this log, or has just done so and may still need the entries that follow. */

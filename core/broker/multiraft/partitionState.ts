@@ -36,7 +36,8 @@ export interface RaftProposal {
  */
 export class PartitionState implements StateMachine {
   readonly log: ReplicaLog;
-  readonly copy: IncomingCopy;
+  /** Null in the Workshop drafts of earlier releases, whose leaders send no pieces. */
+  readonly copy: IncomingCopy | null;
   readonly #out: Outbox;
   readonly #sequenceOf: (index: Index) => number;
   #appliedIndex: Index = NO_INDEX;
@@ -54,9 +55,9 @@ export class PartitionState implements StateMachine {
    */
   constructor(
     log: ReplicaLog,
-    copy: IncomingCopy,
     out: Outbox,
     sequenceOf: (index: Index) => number,
+    copy: IncomingCopy | null = null,
   ) {
     this.log = log;
     this.copy = copy;
@@ -144,7 +145,7 @@ export class PartitionState implements StateMachine {
     this.#appliedTerm = metadata.term;
     const snapshot = decodePartitionSnapshot(data);
     const { segmentsEnd, producers } = snapshot;
-    this.copy.finish(snapshot);
+    this.copy?.finish(snapshot);
     assert(segmentsEnd <= log.logEndOffset, `${log.key}: the snapshot must start within the log`);
     const { replacesLog, batches } = logUpdate(log, snapshot);
     if (replacesLog) {
@@ -188,7 +189,7 @@ export class PartitionState implements StateMachine {
    */
   #append(entry: Entry, header: BatchHeader): void {
     const { log } = this;
-    this.copy.discard();
+    this.copy?.discard();
     const baseOffset = log.logEndOffset;
     const lastOffset = offset(baseOffset + header.recordCount - 1);
     const leaderEpoch = asLeaderEpoch(entry.term);

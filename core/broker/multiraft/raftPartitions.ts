@@ -229,9 +229,9 @@ export class RaftPartitions {
     const { group } = metadata;
     const storage = store.storageOf(group);
     const copy = new IncomingCopy(log, this.#parts.flusher);
-    const state = new PartitionState(log, copy, out, (index) => storage.sequenceOf(index) ?? 0);
+    const state = new PartitionState(log, out, (index) => storage.sequenceOf(index) ?? 0, copy);
     log.group = group;
-    const memberSnapshots = new MemberSnapshots(log, reader, this.copies, config.fetchMaxBytes);
+    const memberSnapshots = new MemberSnapshots(log, reader, this.copies);
     storage.whole = (snapshot, to) => memberSnapshots.forMember(snapshot, to);
     const snapshot = storage.snapshot();
     if (snapshot.metadata.index > 0) state.restore(snapshot);
@@ -289,7 +289,7 @@ export class RaftPartitions {
       group.releaseSegments();
       group.reads.run();
       // Retention cannot free the space of a copy.
-      if (this.#parts.wal.isOnReserve && !group.isRestoring) group.state.copy.discard();
+      if (this.#parts.wal.isOnReserve && !group.isRestoring) group.state.copy?.discard();
       if (config.controls?.manualGroups?.has(group.group) !== true) {
         loop.tick();
         if (group.campaignTicks > 0) this.#campaignAgain(group);
@@ -335,14 +335,14 @@ export class RaftPartitions {
     const group = this.#byNumber.get(request.group);
     if (group?.raft.term !== request.term || group.isRestoring || this.#parts.wal.isOnReserve)
       return;
-    if (!group.state.copy.receive(request, origin.correlationId)) return;
+    if (group.state.copy?.receive(request, origin.correlationId) !== true) return;
     this.#receiving.set(group, origin);
     this.#acknowledgePieces();
   }
 
   #acknowledgePieces(): void {
     for (const [group, origin] of this.#receiving) {
-      const nextOffset = group.state.copy.flush();
+      const nextOffset = group.state.copy?.flush() ?? null;
       if (nextOffset === null) continue;
       this.#receiving.delete(group);
       this.#parts.out.respond(origin, { api: "copyRecords", group: group.group, nextOffset });
