@@ -25,6 +25,7 @@ import { eventView } from "./narration/events/eventView.ts";
 import type { DescribeEvent } from "./narration/events/eventView.ts";
 import { Inspector } from "./inspector/inspector.ts";
 import { flightView, FlightViews } from "./cluster/flightView.ts";
+import { plainFacts } from "./cluster/requests/requestFacts.ts";
 import { topicHistoryView } from "./cluster/historyView.ts";
 import {
   LogCells,
@@ -348,9 +349,10 @@ export class Projector {
       history: topicHistoryView(this.#topic, nodeNames),
       safety: safetyView(world),
       flights: this.#flights.of(flightsOf(world, context), (flight) =>
-        flightView(flight, (payload) =>
-          this.#brokers.describePayload(payload, this.#metadata.metadata.topics),
-        ),
+        flightView(flight, (payload) => {
+          const facts = this.#brokers.describePayload(payload, this.#metadata.metadata.topics);
+          return context.isPlain ? plainFacts(facts) : facts;
+        }),
       ),
       writes: writeViews.flat(),
       diskFaults: byName(processes, ({ node }) => world.disk(node).faults),

@@ -228,7 +228,7 @@ const holdStage: ActionTable<HoldStageAction> = {
     note: on
       ? raftGroup === undefined
         ? "Its next metadata log Ready stops there; topic records are still written."
-        : `Its next Ready for ${raftGroup} stops there.`
+        : "Its next Ready in this Raft group stops there."
       : "Any Ready waiting there continues immediately.",
   }),
   command: ({ stage }, node) => {
@@ -348,9 +348,10 @@ export function mustRunGroup(
   if (error !== null || raftGroup === undefined || partitionLoopOf(action, world)) return error;
   const partition = raftPartitionOf(raftGroup, world);
   if (partition === undefined) return noGroup(raftGroup);
+  const name = world.options.emptyRaftLogs ? "the Raft group" : raftGroup;
   return partition.replicas.includes(nodeId(node))
-    ? `n${node} is waiting for the metadata of ${raftGroup}. Let it reach a majority of the nodes first.`
-    : `n${node} has no replica of ${raftGroup}.`;
+    ? `n${node} is waiting to open ${name}. Let it reach a majority of the nodes first.`
+    : `n${node} is not a member of ${name}.`;
 }
 
 export function partitionLoopOf(

@@ -121,3 +121,37 @@ test("initialVoters leaves the other nodes outside the group", () => {
   expect(groupOn(1).loop.confState.voters).toEqual([1, 2, 3]);
   expect([groupOn(1).raft.commit, groupOn(4), world.violation]).toEqual([2, undefined, null]);
 });
+
+test("a read in a joint configuration needs a majority of both sets of voters", () => {
+  const { world, groupOn, readOn } = play(
+    ["setVoters orders-0 n1 n4 n5", "run 1s"],
+    "nodeCount=5 initialVoters=3",
+  );
+  const deliver = (node?: number): void => {
+    world.act({ kind: "deliverInbox", raftGroup, ...(node && { node }) });
+    world.runUntil(world.nowUs + 300_000);
+  };
+  const isJoint = () => groupOn(1).loop.confState.votersOutgoing.length > 0;
+  for (let left = 40; left > 0 && !isJoint(); left--) deliver();
+  world.act({ kind: "dropInbox", raftGroup });
+  world.act({ kind: "readRecord", node: 1, mode: "readIndex", raftGroup });
+  for (const node of [1, 4, 5, 1]) deliver(node);
+  expect([readOn(1)?.state, readOn(1)?.confirmedBy.toSorted((a, b) => a - b)]).toEqual([
+    "confirming",
+    [1, 4, 5],
+  ]);
+  for (const node of [2, 1]) deliver(node);
+  expect([isJoint(), readOn(1)?.record?.key, world.violation]).toEqual([true, "a", null]);
+});
+
+test.each([
+  [[], [], "needs at least one voter"],
+  [[], [1, 1], "n1 is listed twice"],
+  [[], [1, 4], "There is no n4"],
+  [[], [3, 2, 1], "already chosen"],
+  [["kill n2", "kill n3"], [1], "needs a majority of all nodes"],
+])("after %j, setVoters rejects %j", (steps, nodes, text) => {
+  expect(play(steps).world.act({ kind: "setVoters", raftGroup, nodes })).toMatchObject({
+    message: expect.stringContaining(text),
+  });
+});

@@ -85,7 +85,11 @@ function eventDetail({ node, event }: WorldEvent, context: EventContext): Detail
         : null;
     case "produceAnswered":
       return event.errorCode === 0 && event.acks !== 0
-        ? detail("record", [], `offset ${event.baseOffset} acknowledged`)
+        ? detail(
+            "record",
+            [],
+            context.isPlain ? "acknowledged" : `offset ${event.baseOffset} acknowledged`,
+          )
         : null;
     case "transactionChanged":
       return event.cause === "load"

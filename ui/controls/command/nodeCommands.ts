@@ -6,7 +6,7 @@ import { acts, does, firstReason, forAction, withoutKey } from "./command.ts";
 import type { Command, Submenu } from "./command.ts";
 import {
   cutCommands,
-  notActive,
+  notInGroup,
   notRunning,
   notVoting,
   processCommands,
@@ -102,7 +102,7 @@ function diskCommands(node: NodeView, state: PageState): readonly Command[] {
       "failSync",
       firstReason([faults?.failSync ?? false, "The next fsync is already set to fail."]),
     ),
-    once("snapshot", firstReason(...notActive(node))),
+    once("snapshot", firstReason(...notInGroup(node))),
     ...wholeDiskCommands(node, state).map((command) => ({ ...command, submenu })),
   ];
 }
@@ -158,7 +158,7 @@ export function holdCommands(node: NodeView, state: PageState): readonly Command
       section: "ready",
       submenu: { name: `Ready loop on ${name}`, short: "Ready loop", picks: "any" },
       isOn,
-      disabledReason: firstReason(notVoting(node), ...notActive(node)),
+      disabledReason: firstReason(notVoting(node), ...notInGroup(node)),
     };
   });
 }
@@ -274,7 +274,7 @@ function readCommands(node: NodeView): readonly Command[] {
     words: "metadata stale linearizable raft",
     section: "member",
     submenu,
-    disabledReason: firstReason(notVoting(node), ...notActive(node)),
+    disabledReason: firstReason(notVoting(node), ...notInGroup(node)),
   }));
 }
 
@@ -284,7 +284,7 @@ export function recordReadCommands(
   { followed: raftGroup, world }: PageState,
 ): readonly Command[] {
   if (raftGroup === null) return [];
-  const { name, id, hasNoReplica = false } = node;
+  const { name, id } = node;
   const submenu: Submenu = { name: `Read on ${name}`, short: "Read", picks: "any" };
   const hasLeases = world?.raft.checkQuorum === true && !world.raft.followed?.isManual;
   return READ_MODES.map((mode) => ({
@@ -293,11 +293,10 @@ export function recordReadCommands(
     words: "stale linearizable raft",
     section: "member",
     submenu,
-    disabledReason: firstReason(
-      ...notActive(node),
-      [hasNoReplica, `${name} is not a member of this group.`],
-      [mode === "lease" && !hasLeases, "A lease needs CheckQuorum on, and Manual mode off."],
-    ),
+    disabledReason: firstReason(...notInGroup(node), [
+      mode === "lease" && !hasLeases,
+      "A lease needs CheckQuorum on, and Manual mode off.",
+    ]),
   }));
 }
 

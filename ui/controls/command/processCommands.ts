@@ -15,11 +15,12 @@ export const notVoting = ({ name, membership }: NodeView): readonly [boolean, st
   `${name} runs without Raft.`,
 ];
 
-/** The `firstReason` conditions for commands that the process itself must execute. */
-export const notActive = (node: NodeView): readonly (readonly [boolean, string])[] => [
+/** The `firstReason` conditions for commands that the node executes in the followed group. */
+export const notInGroup = (node: NodeView): readonly (readonly [boolean, string])[] => [
   notRunning(node),
   [node.isPaused, `${node.name} is paused. Resume it first.`],
   [node.isOutOfService === true, `${node.name} is out of service.`],
+  [node.hasNoReplica === true, `${node.name} is not a member of this group.`],
 ];
 
 export function processCommands(
@@ -71,7 +72,7 @@ export function processCommands(
       words: "election timer campaign",
       key: "T",
       section: "process",
-      disabledReason: firstReason(notVoting(node), ...notActive(node)),
+      disabledReason: firstReason(notVoting(node), ...notInGroup(node)),
     },
   ];
 }

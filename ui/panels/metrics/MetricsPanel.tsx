@@ -1,6 +1,7 @@
 import type { EventView } from "@chronik/core/view";
 import { useEffect } from "react";
 import type { ReactNode } from "react";
+import { isPlain } from "../../controls/command/groupScope.ts";
 import { plainText } from "../../shared/glyph/Rich.tsx";
 import type { ComparedWorld, ComparisonState } from "../../page.ts";
 import { usePage, useView } from "../../pageContext.ts";
@@ -131,13 +132,14 @@ interface TablesProps {
 }
 
 function Tables({ other, mine, titles }: TablesProps): ReactNode {
+  const hasKafka = !useView(isPlain);
   const partitions = comparedPartitions(mine, other);
   return (
     <>
       <table className="metrics-totals" aria-label="Totals">
         <TableHead columns={["Totals", ...titles, "change"]} />
         <tbody>
-          {metricRows(other, mine).map(({ name, was, now, change }) => (
+          {metricRows(other, mine, hasKafka).map(({ name, was, now, change }) => (
             <tr key={name}>
               <th scope="row">{name}</th>
               <td className="quiet">{was}</td>
@@ -149,7 +151,7 @@ function Tables({ other, mine, titles }: TablesProps): ReactNode {
       </table>
       <div className="metrics-details">
         <DifferenceTable label="Nodes" columns={NODE_COLUMNS} rows={comparedNodes(mine, other)} />
-        {partitions.length === 0 ? (
+        {!hasKafka ? null : partitions.length === 0 ? (
           <p className="quiet">No partition differs.</p>
         ) : (
           <DifferenceTable

@@ -44,8 +44,8 @@ export interface MetricRow {
   readonly change: string;
 }
 
-export function metricRows(was: Counted, now: Counted): readonly MetricRow[] {
-  return METRICS.map(({ name, of, text }) => {
+export function metricRows(was: Counted, now: Counted, hasKafka = true): readonly MetricRow[] {
+  return [...METRICS, ...(hasKafka ? KAFKA_METRICS : [])].map(({ name, of, text }) => {
     const [before, after] = [of(was), of(now)];
     const sign = after > before ? "+" : "−";
     const change = after === before ? "" : `${sign}${text(Math.abs(after - before))}`;
@@ -89,6 +89,9 @@ const METRICS: readonly Metric[] = [
       ),
     ),
   ),
+];
+
+const KAFKA_METRICS: readonly Metric[] = [
   count("Under-replicated partitions", ({ partitions }) =>
     countWhere(Object.values(partitions), ({ underReplicated }) => underReplicated),
   ),

@@ -36,7 +36,7 @@ function Card({ node }: { readonly node: string }): ReactNode {
   const gate = useView(({ world }) => world?.readies[node]?.gate ?? null);
   const awaitsMetadata = useView(({ world }) => world?.nodes[node]?.awaitsMetadata);
   if (stages === undefined) return null;
-  if (awaitsMetadata) return <span className="board-aside cut-short">Waiting for metadata</span>;
+  if (awaitsMetadata) return <span className="board-aside cut-short">Waiting to start</span>;
   const ready = { node, number, open, stages, gate };
   const state = readyState(ready);
   const look = number === 0 ? "is-none" : open ? "is-open" : "is-done";

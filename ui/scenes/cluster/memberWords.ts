@@ -37,7 +37,8 @@ const ROLES: Readonly<Record<Exclude<Member["role"], "leader">, readonly string[
 export function roleLine(member: NodeView, leader: readonly string[]): Wording {
   const condition = conditionText(member);
   const { membership, role } = member;
-  if (member.hasNoReplica && condition === null) return { texts: ["No replica"], tone: "quiet" };
+  if (member.hasNoReplica && condition === null)
+    return { texts: ["Not a member", "Outside"], tone: "quiet" };
   if (membership === "outside" && !member.hasNoReplica)
     return { texts: [isUp(member) ? "Joining" : "Removed"], tone: "quiet" };
   if (condition !== null) return { texts: [capitalize(condition), "Off"], tone: "bad" };
@@ -60,7 +61,7 @@ export function stateLine(node: NodeView): Wording | null {
   if (node.diskChange) return fault(`disk ${node.diskChange}`);
   if (node.process === "stopped") return fault(stopReason(node));
   if (node.isOutOfService) return fault("disk not trusted");
-  if (node.awaitsMetadata) return { texts: ["waiting for metadata", "no metadata"], tone: "warn" };
+  if (node.awaitsMetadata) return { texts: ["waiting to start", "starting"], tone: "warn" };
   if (node.hasDiskLied) return fault("fsync lied");
   if (node.isDiskFull) return fault("disk full", "warn");
   if (node.clockPercent !== 100) return fault(`clock at ${node.clockPercent}%`, "warn");

@@ -109,7 +109,7 @@ function WritePath(props: SceneProps<DiskSpec> & { readonly isLab: boolean }): R
           <Span tone="ink" isStrong>
             Newest {partition === null ? "entries" : "records"}
           </Span>{" "}
-          of {log === METADATA_LOG ? "the metadata log" : log}
+          of {log === METADATA_LOG ? "the metadata log" : log === followed ? "the Raft log" : log}
         </Label>
       ) : (
         <Heading layout={layout} node={isPerReplica ? null : first.node} partition={partition} />

@@ -31,7 +31,7 @@ export function ProcessWindow({ isWiped, ...rect }: VesselProps): ReactNode {
           tone={isWiped ? "bad" : "quiet"}
           isCode
         >
-          <Fitting texts={["broker process", "broker"]} />
+          <Fitting texts={["server process", "process"]} />
         </Label>
       ) : null}
     </g>

@@ -58,6 +58,16 @@ export function payloadFacts(
   }
 }
 
+/** Renames a client's message for the paper's scenarios. */
+export function plainFacts(facts: MessageFacts): MessageFacts {
+  const { api, answer, refused } = facts;
+  if (api === undefined) return facts;
+  const [request, response] =
+    api === "produce" ? ["record", "acknowledgment"] : ["request", "response"];
+  const title = answer ? (refused ? "rejection" : response) : request;
+  return { ...facts, noun: title, title, caption: api === "produce" ? title : "" };
+}
+
 const UNREADABLE: MessageFacts = {
   kind: "client",
   answer: true,
