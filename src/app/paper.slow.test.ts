@@ -82,6 +82,18 @@ test("a node that lags behind a snapshot installs it", async () => {
 
 test.each([
   [["Add a node"], "n1 n2 n3 n4 n5 n6"],
+  [
+    [
+      "Power off n1",
+      "Time out n2",
+      QUIET,
+      "Send a record with a serial number",
+      QUIET,
+      "Add a node",
+    ],
+    "n1 n2 n3 n4 n5 n6",
+  ],
+  [["Isolate n1", "Time out n2", QUIET, "Remove n1"], "n2 n3 n4 n5"],
   [["Remove n1"], "n2 n3 n4 n5"],
   [["Power off n5", "Remove n5"], "n1 n2 n3 n4"],
   [["Change the voters to n2"], "n2"],

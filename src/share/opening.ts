@@ -133,8 +133,7 @@ async function openOptions({
   }
   const visit = firstVisit(seed);
   const complete = completeRunOptions(options);
-  if (complete.emptyRaftLogs)
-    return { ok: true, value: await paperOpening(seed, complete, isManual) };
+  if (complete.emptyRaftLogs) return openPaper(seed, complete, isManual);
   const { nodeCount } = complete;
   const actions = visit.actions.map((action) => withReplicasFor(nodeCount, action));
   const run = { ...visit, actions, options: complete };
@@ -143,20 +142,23 @@ async function openOptions({
   return { ok: true, value: createOpening({ run, viewAtUs: null, title, address }) };
 }
 
-async function paperOpening(
+async function openPaper(
   seed: number,
   options: RunOptions,
   isManual: boolean,
-): Promise<Opening> {
+): Promise<Parsed<Opening>> {
   const { nodeCount, initialVoters: replicationFactor = nodeCount } = options;
   // The scripts take each step at a fixed time, which a slower cluster misses unless its client retries.
   const isOnTime = (["latencyMaxUs", "syncMaxUs", "tickUs", "electionTicks"] as const).every(
     (name) => options[name] === DEFAULT_RUN_OPTIONS[name],
   );
-  const opening = scenarioOpening(
-    findScenario(isManual && isOnTime ? "paper-manual" : "paper")!,
-    seed,
-  );
+  if (isManual && !isOnTime)
+    return reject(
+      "This cluster cannot be opened.",
+      "A run with custom timers cannot start in Manual mode.",
+      "Turn Manual mode off first.",
+    );
+  const opening = scenarioOpening(findScenario(isManual ? "paper-manual" : "paper")!, seed);
   const actions = opening.run.actions.map((action): Action => {
     if (action.kind !== "createTopic") return action;
     const { node: _, ...retried } = action;
@@ -171,15 +173,8 @@ async function paperOpening(
     scenario: "",
     caption: "",
   });
-  return {
-    ...opening,
-    run,
-    title,
-    address,
-    scenario: "",
-    script: setupOf(run),
-    options: changedOptions(options),
-  };
+  const custom = { run, title, address, scenario: "", options: changedOptions(options) };
+  return { ok: true, value: { ...opening, ...custom, script: setupOf(run) } };
 }
 
 /** Caps a topic's replication factor at the node count. */

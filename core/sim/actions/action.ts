@@ -2,7 +2,7 @@ import type { FieldsOf } from "../../base/field.ts";
 import type { RichText, Tone } from "../../base/richText.ts";
 import type { BrokerControls } from "../../broker/config.ts";
 import type { BrokerInput } from "../../broker/index.ts";
-import type { ClientSide } from "../client/clientSide.ts";
+import type { AdminHooks, ClientSide } from "../client/clientSide.ts";
 import type { DiskBackup } from "../disk/diskFaults.ts";
 import type { MovingFlight, Network } from "../network/network.ts";
 import type { NodeProcess } from "../node/process.ts";
@@ -116,7 +116,7 @@ export interface ActionWorld {
   readonly restart: (process: NodeProcess) => void;
   readonly resume: (process: NodeProcess) => void;
   readonly setWallClock: (toMs: number) => void;
-  readonly addNode: (onJoined?: (node: number) => void) => void;
+  readonly addNode: (hooks?: AdminHooks) => void;
   readonly flipBit: (process: NodeProcess, file: string, byte: number, bit: number) => void;
   readonly replaceDisk: (process: NodeProcess, backup: DiskBackup | null) => void;
 }

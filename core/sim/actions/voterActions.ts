@@ -1,5 +1,6 @@
 /** Actions on the voters of a partition's Raft group, which client 1 changes by reassigning the partition. */
 import { nodeId } from "../../base/ids.ts";
+import type { NodeId } from "../../base/ids.ts";
 import { say } from "../../base/richText.ts";
 import { targetOf } from "../../metadata/clusterMetadata.ts";
 import { mostUpToDateBroker } from "../node/mostUpToDateBroker.ts";
@@ -26,7 +27,7 @@ const setVoters: ActionTable<SetVotersAction> = {
     if (repeated !== undefined) return `n${repeated} is listed twice. Name each voter once.`;
     const target = targetOf(partition);
     const isSame = target.length === nodes.length && target.every((node) => nodes.includes(node));
-    return isSame ? "These voters are already chosen. Add or remove one." : mustHaveMajority(world);
+    return isSame ? "These voters are already chosen. Add or remove one." : obstacleOf(world);
   },
   take: ({ raftGroup, nodes }, world) => reassign(raftGroup, () => nodes, world),
   describe: (_, { name }) => ({
@@ -48,15 +49,21 @@ const addVoter: ActionTable<AddVoterAction> = {
   fields: { raftGroup },
   check: ({ raftGroup }, world) =>
     raftPartitionOf(raftGroup, world)
-      ? (nodeActions.addNode.check!(ADD_NODE, world) ?? mustHaveMajority(world))
+      ? (nodeActions.addNode.check!(ADD_NODE, world) ?? obstacleOf(world))
       : noGroup(raftGroup),
-  take: ({ raftGroup }, world) =>
-    world.addNode((node) => reassign(raftGroup, (voters) => [...voters, node], world)),
+  take: ({ raftGroup }, world) => {
+    const node = world.processes.length + 1;
+    const onDone = (): void => reassign(raftGroup, (voters) => [...voters, node], world);
+    world.addNode({ onDone, findController: () => controllerOf(world) });
+  },
   describe: (_, target) => nodeActions.addNode.describe(ADD_NODE, target),
 };
 
 /** The request goes through the metadata group, in which every node votes. */
-function mustHaveMajority({ processes }: ActionWorld): string | null {
+function obstacleOf({ processes, clients }: ActionWorld): string | null {
+  // A change is derived from the committed voters, so it would undo one that is still on its way.
+  if (clients.hasOpenCommand)
+    return "An earlier change has not reached the cluster yet. Let time run, and try again.";
   const members = mostUpToDateBroker(processes)?.raft?.status().confState.voters ?? [];
   const active = processes.filter(
     ({ node, state, isPaused }) => members.includes(node) && state === "running" && !isPaused,
@@ -64,6 +71,13 @@ function mustHaveMajority({ processes }: ActionWorld): string | null {
   return 2 * active.length > members.length
     ? null
     : "Changing the voters needs a majority of all nodes to be running. Restart or resume more of them.";
+}
+
+function controllerOf({ processes }: ActionWorld): NodeId | null {
+  const leaders = processes.flatMap(({ broker }) =>
+    broker?.raft?.role === "leader" ? broker.raft : [],
+  );
+  return leaders.sort((a, b) => b.term - a.term)[0]?.id ?? null;
 }
 
 function reassign(
@@ -78,6 +92,7 @@ function reassign(
   world.clients.invoke({
     kind: "admin",
     command: { kind: "reassign", topic, partition, replicas },
+    findController: () => controllerOf(world),
   });
 }
 

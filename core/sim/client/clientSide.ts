@@ -30,6 +30,8 @@ export interface ClientSide {
   isRunning(client: number): boolean;
   /** Starts an operation on the interactive client, which retries it until it succeeds or times out. */
   invoke(operation: ClientOperation): void;
+  /** Whether an admin command of the interactive client is in progress. */
+  readonly hasOpenCommand: boolean;
   /** The interactive client's latest record. */
   readonly lastRecord: ProduceOperation | null;
   /** Starts another attempt to send `lastRecord`. See `ProduceOperation.node`. */
@@ -41,7 +43,7 @@ export interface ClientSide {
   takeStep(client: number, step: TransactionStep): void;
   stop(client: number, isCrash: boolean): void;
   /** Asks the cluster to accept a new node. */
-  requestAddNode(node: NodeId, address: string, onDone?: () => void): void;
+  requestAddNode(node: NodeId, address: string, hooks?: AdminHooks): void;
   /**
    * Converts a payload that has reached a broker into an input. Returns null if the broker should ignore it.
    */
@@ -224,8 +226,15 @@ export interface AdminOperation {
   readonly kind: "admin" | "repair";
   readonly command: AdminCommand;
   /** Called once the command has succeeded. */
-  readonly onDone?: (() => void) | undefined;
+  readonly onDone?: () => void;
+  /**
+   * Replaces the client's own search, which a silent or isolated controller stalls for a whole request timeout: a day
+   * in Manual mode. The command is sent again whenever the result changes.
+   */
+  readonly findController?: () => NodeId | null;
 }
+
+export type AdminHooks = Pick<AdminOperation, "onDone" | "findController">;
 
 /**
  * A producer that sends records until it is stopped. `client` must be at least 2, because 1 is the

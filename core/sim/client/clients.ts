@@ -2,6 +2,7 @@ import { assert } from "../../base/assert.ts";
 import type { NodeId } from "../../base/ids.ts";
 import type { ClientProbe } from "./clientProbe.ts";
 import type {
+  AdminHooks,
   ClientSide,
   ClientWorld,
   ConsumerSettings,
@@ -78,6 +79,10 @@ class Clients extends Connections implements ClientSide {
     ];
   }
 
+  get hasOpenCommand(): boolean {
+    return this.#interactive.hasOpenCommand;
+  }
+
   get lastRecord(): ClientSide["lastRecord"] {
     return this.#interactive.lastRecord;
   }
@@ -90,8 +95,8 @@ class Clients extends Connections implements ClientSide {
     return this.#programs.get(client)?.isOver === false;
   }
 
-  requestAddNode(node: NodeId, address: string, onDone?: () => void): void {
-    this.invoke({ kind: "admin", command: { kind: "addNode", node, address }, onDone });
+  requestAddNode(node: NodeId, address: string, hooks?: AdminHooks): void {
+    this.invoke({ kind: "admin", command: { kind: "addNode", node, address }, ...hooks });
   }
 
   startProducer(settings: ProducerSettings): void {

@@ -44,7 +44,7 @@ interface Operation<Invocation extends ClientOperation = ClientOperation> {
   fetchOffset: Offset;
   /** Assigned to an idempotent record at its first attempt, and repeated by every retry. */
   stamp?: Stamp;
-  /** Set once a resend has taken over the operation, so that earlier attempts neither repeat nor end it. */
+  /** Set once another attempt has taken over the operation, so that earlier attempts neither repeat nor end it. */
   isReplaced?: true;
 }
 
@@ -111,6 +111,14 @@ export class InteractiveClient {
     this.#attempt(operation);
   }
 
+  get hasOpenCommand(): boolean {
+    const sinceUs = this.#host.nowUs - this.#options.clientCreateTimeoutUs;
+    return this.#history.operations.some(
+      ({ kind, state, startedAtUs }) =>
+        kind === "admin" && state === "running" && startedAtUs > sinceUs,
+    );
+  }
+
   get lastRecord(): ProduceOperation | null {
     return this.#lastProduce?.invocation ?? null;
   }
@@ -129,6 +137,8 @@ export class InteractiveClient {
     const { invocation } = operation;
     if (operation.isReplaced) return;
     if (this.#host.nowUs > operation.deadlineUs) return this.#end(operation, "gaveUp");
+    if (invocation.kind === "admin" && invocation.findController)
+      return this.#followController(operation, invocation);
     const node = this.#nodeFor(invocation);
     if (node === null || this.#lacksTopicId(operation)) return this.#refreshMetadata(operation);
     switch (invocation.kind) {
@@ -340,6 +350,25 @@ export class InteractiveClient {
         this.#handleAdminResponse(operation, invocation, node, reply.response);
       else this.#handleNoResponse(operation, node);
     });
+  }
+
+  #followController(operation: Operation, invocation: AdminOperation): void {
+    const node = invocation.findController!();
+    if (node === null) return this.#retryLater(operation);
+    this.#command(operation, invocation, node);
+    const { id, attempt, deadlineUs } = operation;
+    const watch = (): boolean => {
+      if (operation.attempt !== attempt || this.#history.operations[id - 1]!.state !== "running")
+        return false;
+      if (invocation.findController!() === node && this.#host.nowUs <= deadlineUs) {
+        this.#host.startTimer(this.#options.clientRetryBackoffUs, watch);
+        return false;
+      }
+      this.#attempt({ ...operation });
+      operation.isReplaced = true;
+      return true;
+    };
+    watch();
   }
 
   #handleAdminResponse(

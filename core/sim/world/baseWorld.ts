@@ -555,9 +555,9 @@ export class BaseWorld {
       restart: (process) => nodes.restart(process),
       resume: (process) => nodes.resume(process),
       setWallClock: (toMs) => nodes.setWallClock(toMs),
-      addNode: (onJoined) => {
+      addNode: (hooks) => {
         const { node, address } = nodes.add();
-        clients.requestAddNode(node, address, () => onJoined?.(node));
+        clients.requestAddNode(node, address, hooks);
       },
       flipBit: (process, file, byte, bit) => nodes.flipBit(process, file, byte, bit),
       replaceDisk: (process, backup) => nodes.replaceDisk(process, backup),

@@ -161,7 +161,9 @@ export function groupActivity(world: WorldSource, name: string): "busy" | "metad
   const isSaving = ({ broker }: ProcessSource): boolean =>
     broker?.snapshotSaving?.group === partition.group && !broker.isDiskFull;
   const isChanging =
-    isReassigning(partition) &&
+    active.some(({ broker }) =>
+      isReassigning(broker?.metadata.partitions.get(name) ?? partition),
+    ) &&
     flights.some(
       ({ heldAtUs, lostAtUs, arrivesAtUs }) =>
         nowUs - (lostAtUs ?? heldAtUs ?? arrivesAtUs) < CHANGE_WAIT_US,
