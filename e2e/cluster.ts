@@ -20,7 +20,7 @@ export type { BrokerId } from "./fixture/arguments.ts";
 export type { Acks, NewRecord, TopicOptions } from "./fixture/clients.ts";
 export type { DiskFault, MessageRef, Stage } from "./fixture/faults.ts";
 export type { Fault, FaultOptions } from "./fixture/requestFaults.ts";
-export type { RaftMessage, Verdict } from "./fixture/raft.ts";
+export type { RaftMembers, RaftMessage, RaftRead, Verdict } from "./fixture/raft.ts";
 export type { StepUnit } from "./fixture/run.ts";
 export type { Why, WhyQuestion, WhyStep } from "./fixture/why.ts";
 

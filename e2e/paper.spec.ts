@@ -83,7 +83,7 @@ test("takes one click to force an election, append a record or read a message, a
   await take(page, ["Drop"]);
   await expect(headline(page)).toHaveText("This append was dropped.");
   await cluster.runFor(1);
-  await expect(cluster.requests().first()).toContainText("offset 0");
+  await expect(cluster.requests().first()).toContainText("Record a to n4: committed");
 });
 
 test("selects a message while it moves", async ({ cluster, page }) => {
@@ -219,4 +219,46 @@ test("opens a message from the diagram of an answer", async ({ cluster, page }) 
   await button(page, "Why? Explain the headline").click();
   await page.locator('.subject [data-ref^="message:"]').getByText("ack 2", { exact: true }).click();
   await slowExpect(headline(page)).toHaveText("This ack left entry 2 uncommitted.");
+});
+
+test("reads, resends and changes the voters through the fixture", async ({ cluster }) => {
+  await cluster.open("?scenario=paper-manual&speed=10");
+  await cluster.timeOut("n1");
+  await cluster.deliverUntilQuiet();
+
+  await cluster.produce({ partition: "orders-0", key: "a", value: "1", idempotent: true });
+  await cluster.resend();
+  await cluster.deliverUntilQuiet();
+  expect(await cluster.readRecord("n1", "readIndex")).toMatchObject({ state: "confirming" });
+  await cluster.deliverUntilQuiet();
+  expect(await cluster.lastRead()).toMatchObject({ record: { offset: 0, key: "a" } });
+
+  await cluster.setVoters("n1", "n4", "n5");
+  await cluster.deliverUntilQuiet();
+  expect(await cluster.members()).toMatchObject({ voters: ["n1", "n4", "n5"] });
+  await expect(cluster.setVoters(1, 8)).rejects.toThrow("There is no node n8.");
+  expect(await cluster.adminCommand("list-partitions")).toContain("orders");
+  expect(await cluster.inbox("n1")).toEqual([]);
+});
+
+test("shows no Kafka words on the paper's screens", async ({ cluster, page }) => {
+  const kafka =
+    /.*(orders|topic|(?<!network )partition|broker|acks=|offset|produce|consume|idempot|(?<!Kafka’s )ISR|metadata|controller|watermark|[A-Z]_[A-Z]).*/gi;
+  await cluster.open("?scenario=figure-7&speed=10");
+  for (const command of [
+    "Show the overview",
+    "Send a record",
+    "Deliver until quiet",
+    "Show the client",
+    "Show voters, network and timers",
+    "Find an event",
+    "Show all events",
+    "Show the Log scene",
+    "Show the Ready scene",
+    "Show the Disk scene",
+    "Show metrics",
+  ]) {
+    await cluster.runCommand(command);
+    expect.soft((await page.locator("main").innerText()).match(kafka), command).toBeNull();
+  }
 });

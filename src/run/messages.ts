@@ -28,6 +28,9 @@ export class Messages {
     this.#store = store;
     this.#player = player;
     this.#isIdle = isIdle;
+    addEventListener("chronik:raft", (event) => {
+      (event as CustomEvent<(world: unknown) => void>).detail(store.pending().world);
+    });
     addEventListener("chronik:message", (event) => {
       event.preventDefault();
       this.#queue.push((event as CustomEvent<Query>).detail);

@@ -89,7 +89,7 @@ export function PlainClient(): ReactNode {
 export function PlainCluster(): ReactNode {
   const voters = useList(chosenVoters);
   return (
-    <section aria-label="Admin" data-hides-kafka={useView(({ followed }) => followed)}>
+    <section aria-label="Admin" data-plain-group={useView(({ followed }) => followed)}>
       <h2>Voters</h2>
       <Voters key={voters.join()} voters={voters} />
       <CommandTask
