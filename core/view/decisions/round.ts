@@ -103,6 +103,7 @@ const DEEDS: { readonly [K in Kind]?: (d: Decided<K>, all: readonly Decided<K>[]
   entriesMissing: (d, [first]) => ({
     did: `stored ${(first!.firstIndex === d.lastIndex && recordIn(d.flight)) || entrySpan(first!.firstIndex, d.lastIndex)}`,
     general: "stored new entries",
+    brief: `Stored ${entrySpan(first!.firstIndex, d.lastIndex)}`,
   }),
   votesCounted: (d) => ({ did: d.result === "lost" ? "lost the election" : "counted the votes" }),
   commitFastForwarded: (d) => ({ did: `already had entry ${d.snapshotIndex}` }),
