@@ -71,3 +71,10 @@ test("the stage opens menus, rules and answers in large type, by keyboard", asyn
   await press("Exit to the Lab");
   await expect(page.getByRole("button", { name: "Tools" })).toBeVisible();
 });
+
+test("a phone shows a resent record's effect beside the step's button", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.goto("/?chapter=clients&step=5-result&projector=1");
+  await expect(page.getByRole("list", { name: "Client" })).toContainText("state machine: a, a");
+  expect(await auditText(page, 12)).toEqual([]);
+});

@@ -1,6 +1,7 @@
 import type { WorldView } from "@chronik/core/view";
 import type { ReactNode } from "react";
 import { useView } from "../../pageContext.ts";
+import { useDetails } from "../../shared/hooks/useDetails.ts";
 import { toneClass } from "../marks/paint.ts";
 import type { Tone } from "../marks/paint.ts";
 import { readWords } from "./readWords.ts";
@@ -19,6 +20,7 @@ const APPLIED_MAX = 6;
 /** The client's latest records and reads in the followed group, oldest first. */
 export function ClientResults(): ReactNode {
   const world = useView((state) => (state.world?.raft.followed?.isManual ? state.world : null));
+  useDetails("partition", world?.raft.followed?.partition ?? null);
   const results =
     world === null ? [] : [...resultsOf(world).slice(-RESULTS_MAX), ...stateMachine(world)];
   if (results.length === 0) return null;
