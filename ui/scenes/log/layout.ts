@@ -50,13 +50,13 @@ const INBOX_EM = { joint: 10.4, alone: 16 };
 /** Rows are stacked if their cells would be narrower than this. */
 const CELL_MIN_EM = 2.8;
 
-export const isNarrow = ({ width, small }: SceneBox): boolean => width < 44 * small;
+export const isNarrow = ({ width, small }: SceneBox): boolean => width < 47 * small;
 
 /** The number of full columns that a box has room for, in a lesson or in the Lab with this view. */
 export function columnsMax(box: SceneBox, lab: WorldView | null = null): number {
   const ems = box.width / box.small;
   if (lab === null) return Math.max(4, Math.min(10, Math.floor((ems - 24) / 4.5)));
-  const count = isNarrow(box) ? (ems - 4) / 2 : (ems - 26) / 2.7;
+  const count = isNarrow(box) ? (ems - 4) / 2 : Math.max(12, (ems - 26) / 2.7);
   const { followed, joint } = lab.raft;
   // A metadata command needs a wider cell than a record.
   return Math.max(4, Math.floor(count * (followed ? 1 : 0.7)) - (joint ? 3 : 0));
@@ -206,7 +206,7 @@ function columnLayout(
     gap,
     pad: isRoomy ? 5 : 3.5,
     notes: isStacked
-      ? { x: left, width: width - left - votersWidth }
+      ? { x: left, width: width - left - 1.1 * votersWidth }
       : { x: notesX, width: notesEnd - notesX },
     machines: machineWidth > 0 ? { x: machineX, width: machineWidth } : null,
   };

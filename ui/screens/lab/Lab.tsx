@@ -4,7 +4,6 @@ import { PresentButton } from "../../controls/bar/PresentButton.tsx";
 import { HiddenEvents } from "../../controls/time/Events.tsx";
 import { TimePanel } from "../../controls/time/TimePanel.tsx";
 import { useView } from "../../pageContext.ts";
-import { useIsPhone } from "../../shared/layout.ts";
 import { Actions } from "./Actions.tsx";
 import { Announcer } from "./Announcer.tsx";
 import { Cluster } from "./Cluster.tsx";
@@ -18,7 +17,6 @@ import { WhyActions } from "./why/WhyActions.tsx";
 export function Lab(): ReactNode {
   const isWhy = useView(({ selection }) => selection?.kind === "why");
   const hasBoard = useView(showsBoard);
-  const isPhone = useIsPhone();
   const isFollowing = useView(({ followed }) => followed !== null);
   const tab = useTab();
   const layout = tab !== null ? "has-tools" : hasBoard ? "" : "has-selection";
@@ -34,8 +32,8 @@ export function Lab(): ReactNode {
         {tab === "events" ? null : <HiddenEvents />}
       </main>
       <TimePanel>
-        {/* The first screen and a phone have room for it only in the top bar's menu. */}
-        {isFollowing && !isPhone ? <PresentButton className="tools-button" /> : null}
+        {/* The first screen and a narrow window have room for it only in the top bar's menu. */}
+        {isFollowing ? <PresentButton className="tools-button if-wide" /> : null}
         <ToolsButton isOpen={tab !== null} />
       </TimePanel>
       <Announcer />

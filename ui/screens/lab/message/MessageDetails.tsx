@@ -50,6 +50,7 @@ function Rules({
   readonly isAnswerHidden: boolean;
 }): ReactNode {
   const { flight, state, isPreview, rules, decision, response, departures } = message;
+  const figure = flight.kind === "snapshot" ? 13 : 2;
   const when = isPreview
     ? "if delivered now"
     : state === "inFlight"
@@ -60,7 +61,7 @@ function Rules({
   return (
     <section className="message-rules" aria-label="Rules">
       <h2>
-        <b>{flight.to}’s rules</b> {when} <small>Raft paper, Figure 2</small>
+        <b>{flight.to}’s rules</b> {when} <small>Raft paper, Figure {figure}</small>
       </h2>
       <ol>
         {rules.map((rule) => (
@@ -81,7 +82,9 @@ function Rules({
           ))}
         </p>
         {departures.length === 0 ? null : (
-          <p className="quiet">Beyond Figure 2: {departures.join(" ")}</p>
+          <p className="quiet">
+            Beyond Figure {figure}: {departures.join(" ")}
+          </p>
         )}
       </footer>
     </section>
