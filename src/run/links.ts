@@ -160,12 +160,13 @@ export class Links {
     return { stage: slide ? slideAddress(slide, "?projector=1") : "?projector=1" };
   }
 
-  #shared(run: Run, { nowUs: viewAtUs, traceHash }: Frame): SharedRun {
+  #shared(run: Run, { nowUs: viewAtUs, traceHash, setupCount = 0 }: Frame): SharedRun {
     const { caption, followed, selection: shown, scenario } = this.#host.store.pending();
     // A link holds one branch, so it has nothing to compare.
     const selection = shown?.kind === "compare" ? null : shown;
     const origin = { release: RELEASE, traceHash };
-    return { run, viewAtUs, origin, scenario: scenario.name, caption, selection, followed };
+    const source = { scenario: scenario.name, ...(scenario.name === "" && { setupCount }) };
+    return { run, viewAtUs, origin, ...source, caption, selection, followed };
   }
 }
 

@@ -1,6 +1,11 @@
 import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
-import { expect, test } from "vitest";
+import { assert, expect, test } from "vitest";
 import { loadLesson } from "../lessons/lessons.ts";
+import { splitAddress } from "../share/address.ts";
+import { formatLink } from "../share/link.ts";
+import { openingOf } from "../share/opening.ts";
+import { HERE } from "../share/origin.ts";
+import { formatRunFile } from "../share/runFile.ts";
 import { openPage } from "./sessionPage.ts";
 import type { SessionPage } from "./sessionPage.ts";
 
@@ -26,3 +31,33 @@ test("Why? tells a lesson's actions from the user's", async () => {
   expect(explained(page, "node:n2")).toContain("because you powered off n2");
   expect(explained(page, "node:n3")).toContain("because the lesson isolated n3");
 });
+
+test.each(["link", "file"])(
+  "a %s of a lesson's run does not blame the user for its script",
+  async (kind) => {
+    const page = openPage({ seed: 1, options: DEFAULT_RUN_OPTIONS, actions: [] }, 0);
+    const lesson = await loadLesson("ask-before-a-new-term");
+    page.ask({ kind: "cue", ticket: 1, lesson, position: { at: "result", step: 1 } });
+    page.ask({ kind: "act", action: { kind: "kill", node: 2 } });
+    const { nowUs: viewAtUs, setupCount = 0, branch } = page.frame;
+    const shared = {
+      run: branch!.run,
+      viewAtUs,
+      setupCount,
+      origin: HERE,
+      scenario: "",
+      caption: "",
+    };
+    const link = await formatLink(shared);
+    const opened = await openingOf(
+      kind === "link" && link.ok
+        ? { kind: "openAddress", ...splitAddress(link.value) }
+        : { kind: "openFile", name: "run", bytes: new TextEncoder().encode(formatRunFile(shared)) },
+    );
+    assert(opened.ok);
+    const { run, script = [] } = opened.value;
+    page.ask({ kind: "open", run, viewAtUs, script });
+    expect(explained(page, "node:n2")).toContain("because you powered off n2");
+    expect(explained(page, "node:n3")).toContain("because the scenario isolated n3");
+  },
+);

@@ -137,6 +137,8 @@ export interface Frame {
   readonly cue: { readonly ticket: number; readonly cue: Cue } | null;
   /** The lesson's exercise as of `nowUs`; null if none is open. */
   readonly attempt: Attempt | null;
+  /** The number of the branch's first actions that a lesson or a scenario took. */
+  readonly setupCount?: number;
   /** At the result of a lesson's step, the question that its "Why?" asks. */
   readonly why?: Pick<Explanation, "question" | "title">;
   /** The response to an "explain" command. */

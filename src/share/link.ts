@@ -1,4 +1,4 @@
-import type { Action, Run } from "@chronik/core/sim";
+import type { Action } from "@chronik/core/sim";
 import { changedOptions, completeRunOptions, STORED_DEFAULTS } from "@chronik/core/sim/actions";
 import { withCaption } from "../../ui/panels/share/caption.ts";
 import { LINK_ACTIONS_MAX, LINK_BYTES_MAX, LINK_LENGTH_MAX } from "./limits.ts";
@@ -25,7 +25,7 @@ const PLAIN_LENGTH_MAX = 1_500;
 
 /** The query and hash of a link that reproduces a run and opens it at `viewAtUs`. */
 export async function formatLink(shared: SharedRun): Promise<Parsed<string>> {
-  const { run, viewAtUs, origin, scenario, caption, selection = null } = shared;
+  const { run, viewAtUs, origin, scenario, caption, setupCount, selection = null } = shared;
   const { seed, options, actions } = run;
   if (actions.length > LINK_ACTIONS_MAX) return tooLong(`It has ${actions.length} actions.`);
   const link: LinkText = {
@@ -34,6 +34,7 @@ export async function formatLink(shared: SharedRun): Promise<Parsed<string>> {
     options: changedOptions(options, STORED_DEFAULTS),
     actions,
     at: viewAtUs,
+    ...(setupCount && { setupCount }),
   };
   const text = JSON.stringify(link);
   const bytes = new TextEncoder().encode(text);
@@ -60,7 +61,7 @@ export function findRunText(hash: string): string | null {
 export async function parseRunText(
   encoded: string,
   advice?: string,
-): Promise<Parsed<{ readonly run: Run; readonly viewAtUs: number }>> {
+): Promise<Parsed<Pick<SharedRun, "run" | "viewAtUs" | "setupCount">>> {
   const rejectText = (reason: string): Parsed<never> => rejectLink(reason, advice);
   if (encoded.length > LINK_LENGTH_MAX) {
     return rejectText(`It is ${encoded.length} characters long; the limit is ${LINK_LENGTH_MAX}.`);
@@ -72,7 +73,7 @@ export async function parseRunText(
   if (data === undefined) return rejectText("It is corrupt or truncated.");
   const checked = checkLinkText(data);
   if (!checked.ok) return rejectText(`${checked.error}.`);
-  const { seed, options, at } = checked.value;
+  const { seed, options, at, setupCount } = checked.value;
   if (checked.value.actions.length > LINK_ACTIONS_MAX) {
     return rejectText(`It has more than ${LINK_ACTIONS_MAX} actions.`);
   }
@@ -83,7 +84,7 @@ export async function parseRunText(
     options: completeRunOptions(options, STORED_DEFAULTS),
     actions: actions.value,
   };
-  return { ok: true, value: { run, viewAtUs: at } };
+  return { ok: true, value: { run, viewAtUs: at, ...(setupCount && { setupCount }) } };
 }
 
 function* checkActions(

@@ -169,6 +169,7 @@ async function openPaper(
   const address = await formatUrl({
     run,
     viewAtUs: opening.viewAtUs!,
+    setupCount: actions.length,
     origin: HERE,
     scenario: "",
     caption: "",
@@ -195,7 +196,9 @@ async function sharedOpening(shared: SharedRun, title: string): Promise<Parsed<O
   const known = findScenario(shared.scenario);
   const named = {
     scenario: known?.name ?? "",
-    script: known ? setupOf(known.run(shared.run.seed)) : [],
+    script: known
+      ? setupOf(known.run(shared.run.seed))
+      : setupOf(shared.run).slice(0, shared.setupCount ?? 0),
     title: known?.title ?? title,
     shown: known?.shown ?? null,
   };

@@ -16,11 +16,12 @@ import type { SharedRun } from "./sharedRun.ts";
  * in time order.
  */
 export function formatRunFile({ run, viewAtUs, origin, ...named }: SharedRun): string {
-  const { scenario } = named;
+  const { scenario, setupCount } = named;
   const caption = normalizeCaption(named.caption);
   return formatRun(run, {
     release: origin.release,
     ...(scenario === "" ? {} : { scenario }),
+    ...(setupCount && { setupCount }),
     ...(caption === "" ? {} : { caption }),
     ...(origin.traceHash === "" ? {} : { traceHash: origin.traceHash }),
     viewAtUs,
@@ -56,10 +57,11 @@ export async function parseRunFile(name: string, text: string): Promise<Parsed<S
     }),
   );
   if (!read.ok) return rejectFile(name, read.error, newerReleaseAdvice(read.header));
-  const { viewAtUs, scenario = "", caption = "" } = read.header;
+  const { viewAtUs, scenario = "", caption = "", setupCount } = read.header;
   const { release = FIRST_RELEASE, traceHash = "" } = read.header;
   const shared = { run: read.run, viewAtUs, origin: { release, traceHash }, scenario };
-  return { ok: true, value: { ...shared, caption: normalizeCaption(caption) } };
+  const setup = setupCount ? { setupCount } : {};
+  return { ok: true, value: { ...shared, ...setup, caption: normalizeCaption(caption) } };
 }
 
 export function rejectFile(

@@ -13,6 +13,7 @@ export interface LinkText extends Pick<RunHeader, "seed" | "options"> {
   readonly v: 1;
   readonly actions: readonly unknown[];
   readonly at: number;
+  readonly setupCount?: number;
 }
 
 const LINK_FIELDS: FieldTable = {
@@ -21,6 +22,7 @@ const LINK_FIELDS: FieldTable = {
   options: RUN_HEADER_FIELDS.options,
   actions: customField(Array.isArray, "a list"),
   at: RUN_HEADER_FIELDS.viewAtUs,
+  setupCount: RUN_HEADER_FIELDS.setupCount,
 };
 
 export const checkLinkText = (data: unknown): Checked<LinkText> =>

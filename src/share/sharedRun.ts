@@ -11,6 +11,8 @@ export interface SharedRun {
   readonly origin: Origin;
   /** The name of the scenario that the run started from, or "". */
   readonly scenario: string;
+  /** Without a scenario, the number of first actions that were scripted, as by a lesson. */
+  readonly setupCount?: number;
   /** The sender's caption, or "". */
   readonly caption: string;
   /** Only a link keeps the selection and the followed Raft group. */

@@ -61,4 +61,5 @@ export const RUN_HEADER_FIELDS = {
   scenario: optional(matching(/^[a-z0-9-]{1,64}$/, "a name")),
   caption: optional(text(() => true, "a string")),
   viewAtUs: integer(0, TIME_MAX_US),
+  setupCount: optional(integer(0, Number.MAX_SAFE_INTEGER)),
 } satisfies Record<string, AnyField>;

@@ -28,6 +28,8 @@ export interface RunFacts {
   readonly release?: string;
   /** The time to show when the file is opened. */
   readonly viewAtUs: number;
+  /** The number of first actions that a script took, and not the user. */
+  readonly setupCount?: number;
   /** The trace hash at `viewAtUs`. */
   readonly traceHash?: string;
   /** The name of the scenario that the run started from. */
