@@ -1,5 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { plainText } from "../../core/base/richText.ts";
+import { isBrief, KAFKA_WORDS } from "../../core/view/why/claims.contract.ts";
 import { World } from "@chronik/core/sim";
 import type { ActionBody, WorldEvent } from "@chronik/core/sim";
 import { SCENARIOS } from "@chronik/core/sim/scenarios";
@@ -130,10 +132,11 @@ function playByHand(seed: number): string[] {
     "record",
     ...rows.slice(-20).map(({ id }) => `event:${id}`),
   ]) {
-    const { answer } = replay.explain({ ref, atUs });
-    expect(answer.map(({ text }) => text).join(""), `seed ${seed}, ${ref}`).not.toMatch(
-      /^$|undefined|NaN/,
-    );
+    const { title, answer, steps } = replay.explain({ ref, atUs });
+    const texts = [answer, ...steps.flatMap(({ what, why }) => [what, why])].map(plainText);
+    expect(plainText(answer), `seed ${seed}, ${ref}`).toSatisfy(isBrief);
+    expect([title, ...texts].join(" "), `seed ${seed}, ${ref}`).not.toMatch(KAFKA_WORDS);
+    expect(plainText(answer), `seed ${seed}, ${ref}`).not.toMatch(/^$|undefined|NaN/);
   }
   return kinds;
 }

@@ -112,16 +112,21 @@ export function blamedAll(
   const about = (some: typeof hits): Finding => clause(nodeList(some.map(({ node }) => node)));
   const groups = [...groupBy(hits, ({ fault }) => fault.event).values()];
   const named = groups.slice(0, NAMED_FAULTS_MAX).flat();
-  const deeds = distinct(named, ({ fault }) => plainText(faultWords(fault))).map(
-    ({ fault }, at, all) =>
-      at > 0 && all.every((one) => one.fault.actor === fault.actor)
-        ? faultWords(fault, "")
-        : faultWords(fault),
-  );
+  const deeds = deedList(named.map(({ fault }) => fault));
   return shown(
-    tell`${about(hits.filter((one) => named.includes(one)))}, because ${joined(deeds)}`,
+    tell`${about(hits.filter((one) => named.includes(one)))}, because ${deeds}`,
     groups.map((group) => faultStep(group[0].fault, sentenceOf(about(group)))),
   );
+}
+
+/** Lists faults without repeating a common actor or verb: "you powered off n1 and n2". */
+function deedList(faults: readonly Fault[]): RichText {
+  const all = distinct(faults, (one) => plainText(faultWords(one)));
+  const [first = [], ...others] = all.map((one) => faultWords(one));
+  if ([first, ...others].every((one) => one.length === 2 && one[0]!.text === first[0]!.text))
+    return joined([first, ...others.map((one) => one.slice(1))]);
+  const isOneActor = all.every(({ actor }) => actor === all[0]!.actor);
+  return joined([first, ...(isOneActor ? all.slice(1).map((one) => faultWords(one, "")) : others)]);
 }
 
 /** A clause such as "n2 stepped down" or "you powered off n2". */

@@ -186,9 +186,6 @@ export function shortfall(past: Past, ballot: Ballot): Reasons {
   return [shown(first, causes, voteMarks(past, ballot, "denied")), second];
 }
 
-const isVoteTaken = (verdict: Verdict | undefined): boolean =>
-  verdict?.kind === "voteRejected" && verdict.reason === "alreadyVoted";
-
 /** Reads the same for one voter and for several. */
 function denial(verdict: Verdict, n: Noun): RichText {
   if (verdict.kind === "voteIgnored")
@@ -213,7 +210,10 @@ export function splitVote(
   { start, end, isPreVote, votes, voters }: Ballot,
 ): Reasons | null {
   const { term } = start.event;
-  if (isPreVote || !votes.some(({ verdict }) => isVoteTaken(verdict))) return null;
+  const reasons = new Set(
+    votes.map(({ verdict }) => verdict?.kind === "voteRejected" && verdict.reason),
+  );
+  if (isPreVote || !reasons.has("alreadyVoted") || reasons.has("logNotUpToDate")) return null;
   const rivals = candidatesOf(past, term);
   const camps = rivals.map(({ node }) => [...new Set([node, ...supportersOf(past, node, term)])]);
   if (rivals.some((one, at) => voters.isMajority(camps[at]!) || isOpen(ballotOf(past, one))))
@@ -221,7 +221,7 @@ export function splitVote(
   const shares = rivals.map(({ node }, at) => say`${camps[at]!.length} for ${nodeNoun(node)}`);
   return [
     tell`The vote in ${termNoun(term)} ${end === null ? "is" : "was"} split: ${joined(shares)}`,
-    tell`A node votes only once per term, so no candidate got a majority of the ${voters.all.length} voters`,
+    tell`A node votes only once per term, and no candidate got a majority of the ${voters.all.length} voters`,
   ];
 }
 

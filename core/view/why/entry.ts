@@ -377,11 +377,13 @@ function reach(now: Past, proposal: Proposal): Finding {
   const end = elected && now.endOf(elected);
   const past = end === null ? now : now.before(end);
   const replication = replicationOf(past, leader, term, index);
-  return blamedAll(
-    replication.voters.lacking([leader, ...acksOf(past, replication).nodes]),
-    (voter) => gapCause(past, proposal, voter) ?? (end && now.faults.crashAt(end)),
-    () => tell`No majority had confirmed that entry to ${nodeNoun(leader)}`,
-  );
+  const { voters } = replication;
+  const lacking = voters.lacking([leader, ...acksOf(past, replication).nodes]);
+  const faultOf = (voter: number): Fault | null =>
+    gapCause(past, proposal, voter) ?? (end && now.faults.crashAt(end));
+  const unhindered = voters.all.filter((one) => !lacking.includes(one) || !faultOf(one));
+  const short = tell`No majority had confirmed that entry to ${nodeNoun(leader)}`;
+  return voters.isMajority(unhindered) ? short : blamedAll(lacking, faultOf, () => short);
 }
 
 /** The fault that kept an entry's author from replicating it to a node. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { plainText } from "../../base/richText.ts";
 import { CauseLog, World } from "../../sim/index.ts";
-import { byHand } from "../../sim/paperScripts.ts";
+import { byHand, emptyLogs, FIGURE_8 } from "../../sim/paperScripts.ts";
 import { SCENARIOS } from "../../sim/scenarios.ts";
 import { scriptedRun } from "../../sim/story/scriptedRun.ts";
 import type { ExplainedFact, Explanation } from "../model/why.ts";
@@ -261,6 +261,40 @@ test("blames each lost vote request on the action that emptied its inbox", () =>
   const { answer } = explain({ ref: "campaign:n1", atUs: endsAtUs }, { world, causes, group: 1 });
   expect(plainText(answer)).toContain("you dropped the messages to n2");
   expect(plainText(answer)).toContain("dropped all messages");
+});
+
+describe("in the paper's scenario", () => {
+  const DELIVER = "deliverInbox orders-0";
+  const ELECTED = ["timeOut n1 raftGroup=orders-0", ...Array<string>(4).fill(DELIVER)];
+  const SEND = "produce orders 0 key=a value=1";
+
+  function answerAfter(script: string, ref: string): string {
+    const { run, endsAtUs } = scriptedRun(script);
+    const causes = new CauseLog();
+    const world = new World(run, { causes, followedGroup: "orders-0", checkers: false });
+    world.runUntil(endsAtUs);
+    return plainText(explain({ ref, atUs: endsAtUs }, { world, causes, group: 1 }).answer);
+  }
+
+  test("counts only the acks before the commit, although all arrive at one time", () => {
+    const script = byHand(5, ELECTED, `${SEND} node=n1`, DELIVER, DELIVER);
+    expect(answerAfter(script, "record")).toMatch(/^n\d and n\d confirmed record a.*\(3 of 5\)/);
+  });
+
+  test("blames a crash that began and ended at the time of a loss", () => {
+    const script = byHand(3, ELECTED[0]!, `kill n2\n${DELIVER}\nrestart n2`);
+    expect(answerAfter(script, "campaign:n1")).toContain("n2, because you powered off n2");
+  });
+
+  test("explains a commit by the entry from an earlier term", () => {
+    const script = `${FIGURE_8}\n${DELIVER} node=n3\nrun 200ms\n${DELIVER} node=n1\nrun 1ms`;
+    expect(answerAfter(script, "last:committed:n1")).toMatch(/also commits record a.*overwrite/);
+  });
+
+  test("names the injected fault behind a duplicate", () => {
+    const script = `${emptyLogs(3)}\nrun 3s\ninjectFault dropResponse api=Produce\n${SEND}\nrun 2s`;
+    expect(answerAfter(script, "duplicate:a")).toMatch(/^An injected fault dropped the response/);
+  });
 });
 
 test("folds a side chain into a step whose question explains it", () => {

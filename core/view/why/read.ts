@@ -15,8 +15,9 @@ import { isCampaign } from "./ballot.ts";
 import { campaignCause } from "./campaign.ts";
 import { quorumOf, reachesMajority } from "./cluster.ts";
 import { electionStep, type Maybe, step } from "./diagram.ts";
-import { explainStepDown, unawareness } from "./election.ts";
+import { unawareness } from "./election.ts";
 import { carries, commitOf, committedEntry, entryName, type Proposal } from "./entry.ts";
+import { explainNewTerm } from "./node.ts";
 import type { EventOf, Past } from "./past.ts";
 
 /** Explains the result of a read, or why it has none. */
@@ -31,10 +32,11 @@ export function explainRead(now: Past, one: EventOf<"readProgressed">): Answer {
         ? tell`${n} must first apply ${entryNoun(index ?? 0)}, the leader's commit index at the time of the read`
         : tell`The leader may have been replaced, so a majority must confirm that it still leads`;
     const hasFailed = state === "failed";
-    const [cause, obstacle] = [
-      hasFailed ? reason : rule,
-      state !== "applying" && readObstacle(past, node),
-    ];
+    const cause = hasFailed ? reason : rule;
+    const raised = read.failure === "leaderChanged" && past.lastOn(node, "termRaised");
+    const obstacle = raised
+      ? explainNewTerm(past, raised).reasons[0]
+      : state !== "applying" && readObstacle(past, node);
     return answer(
       "read",
       `Why did the read on ${n.text} ${hasFailed ? "fail" : "have to wait"}?`,
@@ -72,8 +74,6 @@ function readObstacle(past: Past, node: number): Maybe<Finding> {
   const isLeader = own?.event.to === "leader";
   const stale = isLeader && unawareness(past, own);
   if (stale) return shown(stale, electionStep(newest, say`A majority has left the old term.`));
-  const deposed = own?.event.from === "leader" && own.event.cause === "higherTerm";
-  if (deposed) return explainStepDown(past, own).reasons[0];
   if (own && isCampaign(own)) return campaignCause(past, own)[0];
   if (!reachesMajority(past, node)) return quorumOf(past, node)[0];
 
