@@ -3,7 +3,6 @@ import type { NodeId } from "../../base/ids.ts";
 import type { BrokerEvent, RaftContext } from "../../broker/event.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { RaftDecision, RaftDetail, RaftEvent, VoteRequest } from "../../raft/trace.ts";
-import type { Delivery } from "../../sim/world/causeLog.ts";
 import { count, entryNoun, entrySpan, nodeNoun, say, termNoun } from "../narration/richText.ts";
 import type { Noun, RichText } from "../narration/richText.ts";
 import type { RuleId } from "./rules.ts";
@@ -280,14 +279,6 @@ export const distinct = (decisions: readonly RaftDecision[]): readonly RaftDecis
 /** The reason for an event. It is empty for real brokers, whose decisions the page does not see. */
 export const reasonFor = ({ decision }: RaftContext): RichText =>
   (decision && rulingOf(decision)?.sentence) ?? [];
-
-/** The sentences of the rules that decided something when a node handled a message. */
-export function rulingsOn({ decisions = [] }: Pick<Delivery, "decisions">): RichText {
-  const sentences = distinct(decisions).flatMap((one) =>
-    one.kind === "termMatched" ? [] : (rulingOf(one) ?? []),
-  );
-  return sentences.flatMap(({ sentence }, at) => say`${at === 0 ? "" : " "}${sentence}`);
-}
 
 type VoteEvent = Extract<BrokerEvent, { kind: "voteGranted" | "voteRefused" }>;
 

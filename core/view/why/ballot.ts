@@ -56,6 +56,12 @@ interface Vote {
 export const isCampaign = ({ event }: RoleChange): boolean =>
   event.to === "candidate" || event.to === "preCandidate";
 
+/** The start of the round in which a node asked for votes in a term. A pre-vote is about the next term. */
+export function roundOf(past: Past, node: number, term: number, isPre: boolean): RoleChange | null {
+  const [role, own] = isPre ? ["preCandidate", term - 1] : ["candidate", term];
+  return past.lastOn(node, "roleChanged", ({ event }) => event.to === role && event.term === own);
+}
+
 export function ballotOf(now: Past, start: RoleChange): Ballot {
   const end = now.endOf(start);
   const past = end === null ? now : now.before(end);
@@ -215,7 +221,10 @@ export function splitVote(
   );
   if (isPreVote || !reasons.has("alreadyVoted") || reasons.has("logNotUpToDate")) return null;
   const rivals = candidatesOf(past, term);
-  const camps = rivals.map(({ node }) => [...new Set([node, ...supportersOf(past, node, term)])]);
+  const cast = past.all("voteGranted", ({ event }) => !event.preVote && event.term === term);
+  const camps = rivals.map(({ node }) => [
+    ...new Set([node, ...cast.flatMap((one) => (one.event.candidate === node ? one.node : []))]),
+  ]);
   if (rivals.some((one, at) => voters.isMajority(camps[at]!) || isOpen(ballotOf(past, one))))
     return null;
   const shares = rivals.map(({ node }, at) => say`${camps[at]!.length} for ${nodeNoun(node)}`);
@@ -224,14 +233,6 @@ export function splitVote(
     tell`A node votes only once per term, and no candidate got a majority of the ${voters.all.length} voters`,
   ];
 }
-
-const supportersOf = (past: Past, candidate: number, term: number): number[] =>
-  past
-    .all(
-      "voteGranted",
-      ({ event }) => !event.preVote && event.candidate === candidate && event.term === term,
-    )
-    .map(({ node }) => node);
 
 /** Null unless the round ended before a request and its response could cross a slow link. */
 export function slowRoundTrip({ start, end, votes }: Ballot): Finding | null {

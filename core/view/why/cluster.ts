@@ -103,9 +103,7 @@ export function explainWaiting(past: Past): Answer {
 }
 
 function controllerWait(past: Past, controller: number): Maybe<Finding> {
-  const names = new Set(
-    past.all("isrChanged", () => true).map(({ event }) => partitionNoun(event).text),
-  );
+  const names = new Set(past.all("isrChanged").map(({ event }) => partitionNoun(event).text));
   // Every partition costs a pass over the history, and a few show which brokers are affected.
   const partitions = [...names]
     .slice(0, 12)

@@ -4,7 +4,7 @@ import { messageNoun } from "../cluster/flightView.ts";
 import { reasonFor } from "../decisions/decisions.ts";
 import { decisionsSince, deedsOf } from "../decisions/round.ts";
 import type { ExplainedKind } from "../narration/events/eventSubject.ts";
-import { type Answer, answer, tell, UNRECORDED } from "./answer.ts";
+import { type Answer, answer, shown, tell, UNRECORDED } from "./answer.ts";
 import { isCampaign } from "./ballot.ts";
 import { explainDefeat } from "./campaign.ts";
 import { explainEvent } from "./event.ts";
@@ -20,10 +20,7 @@ const REPEATED = "Messages can be late or repeated, so one that brings nothing n
 
 /** The decisions that have no event of their own. */
 const WORDINGS: Partial<Record<RaftDecision["kind"], Wording>> = {
-  appendAccepted: [
-    "accept",
-    "A follower accepts an append if its log matches the leader's just before the new entries",
-  ],
+  appendAccepted: ["accept", "A follower accepts an append if the logs match just before it"],
   heartbeatAccepted: ["accept", "A node follows any leader whose term is at least its own"],
   staleLeaderRejected: ["reject", STALE],
   lowerTermIgnored: ["ignore", STALE],
@@ -32,18 +29,9 @@ const WORDINGS: Partial<Record<RaftDecision["kind"], Wording>> = {
   appendOutdated: ["ignore", REPEATED],
   rejectionOutdated: ["ignore", REPEATED],
   snapshotIgnored: ["skip", REPEATED],
-  ackOutdated: [
-    "learn nothing from",
-    "A follower confirms every append, even one without new entries",
-  ],
-  followerProbed: [
-    "send an append after",
-    "A leader retries until a follower has confirmed its whole log",
-  ],
-  followerUpToDate: [
-    "resend nothing after",
-    "A leader sends only the entries that a follower lacks",
-  ],
+  ackOutdated: ["learn nothing from", "A follower also confirms appends without new entries"],
+  followerProbed: ["resend after", "A leader retries until a follower has confirmed its whole log"],
+  followerUpToDate: ["resend nothing after", "A leader sends only what a follower lacks"],
 };
 
 /** Explains the main decision of a Raft message's receiver. Null until it has handled the message. */
@@ -51,20 +39,14 @@ export function explainDelivery(now: Past, delivery: Delivery): Answer | null {
   const kind = deedsOf(decisionsSince([delivery], now.group, 0))[0]?.decision.kind;
   if (!now.isHandled(delivery) || kind === undefined) return null;
   const { from, to } = delivery.flight;
-  const isAccepted = kind === "entriesMissing";
-  const decision = decisionOn(delivery, isAccepted ? "appendAccepted" : kind);
+  const decision = decisionOn(delivery, kind === "entriesMissing" ? "appendAccepted" : kind);
   const [verb = "act on", rule] = WORDINGS[decision?.kind ?? kind] ?? [];
   const terms = kind === "heartbeatAccepted" && decisionOn(delivery, "termMatched");
   const values = reasonFor({ decision: terms || decision });
-  return (
-    (rule === undefined ? explainEffect(now, delivery, kind) : null) ??
-    answer(
-      "message",
-      `Why did ${to.name} ${verb} ${from.name}'s ${messageNoun(delivery.flight)}?`,
-      [values.length > 0 ? tell`${values}` : UNRECORDED, rule !== undefined && tell`${rule}`],
-      receipt(delivery, values),
-    )
-  );
+  const title = `Why did ${to.name} ${verb} ${from.name}'s ${messageNoun(delivery.flight)}?`;
+  const cause = shown(values.length > 0 ? tell`${values}` : UNRECORDED, receipt(delivery, values));
+  if (rule !== undefined) return answer("message", title, [cause, tell`${rule}`]);
+  return explainEffect(now, delivery, kind) ?? answer("message", title, [cause]);
 }
 
 /** The event that each remaining decision leads to, in the same turn or with the next Ready. */
@@ -89,9 +71,7 @@ function explainEffect(now: Past, delivery: Handled, kind: RaftDecision["kind"])
   const past = now.through(handledIn);
   if (kind === "ackCounted" || kind === "nextIndexLowered")
     return explainProgress(past, from.id, past.role(to.id));
-  const round =
-    kind === "votesCounted" &&
-    past.last("roleChanged", (one) => one.node === to.id && isCampaign(one));
+  const round = kind === "votesCounted" && past.lastOn(to.id, "roleChanged", isCampaign);
   if (round) return explainDefeat(now, round);
   const effects = EVENTS[kind]
     ? now.all(EVENTS[kind], ({ node, turn }) => node === to.id && turn.id >= handledIn.id)

@@ -167,14 +167,12 @@ function statesOf(past: Past): readonly ExplanationSpan[] {
     ...past.faults.all.flatMap(({ kind, target, event, toUs }) =>
       kind === "down" ? { kind, term: null, ...period(target, event, toUs) } : [],
     ),
-    ...past
-      .all("roleChanged", () => true)
-      .flatMap((one) => {
-        const { to: kind, term } = one.event;
-        return kind === "leader"
-          ? { kind, term, ...period(one.node, one, past.endOf(one)?.atUs) }
-          : [];
-      }),
+    ...past.all("roleChanged").flatMap((one) => {
+      const { to: kind, term } = one.event;
+      return kind === "leader"
+        ? { kind, term, ...period(one.node, one, past.endOf(one)?.atUs) }
+        : [];
+    }),
   ];
 }
 

@@ -19,7 +19,7 @@ import {
   UNRECORDED,
   untraced,
 } from "./answer.ts";
-import { ballotOf, candidatesOf, voteMarks, votersIn, voteStep } from "./ballot.ts";
+import { ballotOf, candidatesOf, roundOf, voteMarks, votersIn, voteStep } from "./ballot.ts";
 import { campaignCause, standing, startStep } from "./campaign.ts";
 import { arrow, electionStep, type Marks, step } from "./diagram.ts";
 import type { Fault } from "./faults.ts";
@@ -57,7 +57,7 @@ export function explainElection(now: Past, elected: RoleChange): Answer {
     outranked.length > 0 &&
     tell`It lacked entries that ${nodeList(outranked)} had, but a log that ends in a later term is more up-to-date`;
   const stale = isCurrent && unawareness(now, elected);
-  const marks = [cause, voteMarks(past, ballot, "counted"), won, outdatedRival(past, start)];
+  const marks = [cause, voteMarks(past, ballot, "counted"), won];
   return answer("leader", title, stale ? [stale, votes] : [votes, rank || cause[0]], marks);
 }
 
@@ -67,24 +67,6 @@ export function unawareness(past: Past, elected: RoleChange): Finding | null {
   if (event === elected.event) return null;
   const unaware = tell`${nodeNoun(elected.node)} has not heard yet that ${nodeNoun(node)} won ${termNoun(event.term)}`;
   return blamed(unaware, past.obstacle(node, elected.node));
-}
-
-/** The winner's rejection of a node that campaigned just before it, and failed the election restriction. */
-function outdatedRival(past: Past, { id, node, atUs }: RoleChange): Marks {
-  const sinceUs = Math.max(past.leadership()?.elected.atUs ?? 0, atUs - 2 * past.electionTimeoutUs);
-  const rejection = past.last(
-    "voteRefused",
-    (one) =>
-      one.node === node &&
-      one.id < id &&
-      one.atUs > sinceUs &&
-      one.event.reason === "logNotUpToDate",
-  );
-  if (rejection === null) return null;
-  return [
-    voteStep(rejection),
-    arrow(past.handledWith(node, (one) => one === rejection.event.decision)),
-  ];
 }
 
 /** Explains why a term has no leader, or else its leader's election. Null if no node campaigned in it. */
@@ -110,14 +92,7 @@ export function explainVote(now: Past, cast: EventOf<"voteGranted" | "voteRefuse
   const title = `Why did ${nodeName(node)} ${voteVerb(event)} ${noun}?`;
   const request = past.handledWith(node, (one) => one === decision);
   if (request === null) return untraced(now, title);
-  const start = past.last(
-    "roleChanged",
-    (one) =>
-      one.node === candidate &&
-      one.turn.id <= request.sentIn.id &&
-      one.event.to === (preVote ? "preCandidate" : "candidate") &&
-      one.event.term === term - Number(preVote),
-  );
+  const start = roundOf(past.through(request.sentIn), candidate, term, preVote);
   const reason = event.kind === "voteRefused" ? event.reason : null;
   const leader = nodeNoun(past.lastOn(node, "leaderLearned")?.event.leader ?? 0);
   const rule = tell`${VOTE_RULES[reason ?? (preVote ? "preVote" : "granted")]}`;
@@ -148,9 +123,10 @@ const VOTE_RULES: Readonly<Record<VoteRefusal | "granted" | "preVote", string>> 
 
 function earlierVote(past: Past, node: number, term: number, rule: Finding): Finding {
   const own = candidatesOf(past, term).find((one) => one.node === node);
-  const granted = past.last(
+  const granted = past.lastOn(
+    node,
     "voteGranted",
-    (one) => one.node === node && !one.event.preVote && one.event.term === term,
+    (one) => !one.event.preVote && one.event.term === term,
   );
   const [cast, start] = [granted ? voteStep(granted) : own && startStep(own), past.start(node)];
   if (start === null || start.id < ((granted ?? own)?.id ?? Infinity)) return shown(rule, cast);
@@ -197,9 +173,10 @@ export function newTerm(past: Past, message: Delivery, number: number): Reasons 
   const term = termNoun(number);
   const carriers = [message];
   for (const { flight, sentIn } of carriers) {
-    const raised = past.last(
+    const raised = past.lastOn(
+      flight.from.id,
       "termRaised",
-      (one) => one.node === flight.from.id && one.event.to === number && one.turn.id <= sentIn.id,
+      (one) => one.event.to === number && one.turn.id <= sentIn.id,
     );
     if (raised?.event.decision?.kind === "higherTermReceived" && raised.turn.message !== null)
       carriers.push(raised.turn.message);

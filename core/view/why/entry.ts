@@ -59,7 +59,7 @@ export function explainEntry(past: Past, index: number, term?: number): Answer |
       tell`The broker runs alone, without Raft, so an entry is committed once it is on its disk`,
     ]);
   }
-  const founders = past.isPlain ? undefined : past.first("groupOpened", () => true)?.event.replicas;
+  const founders = past.isPlain ? undefined : past.first("groupOpened")?.event.replicas;
   if (past.group > 0 && index <= (founders?.length ?? 0) && (term ?? 1) === 1)
     return answer("committed", title, [
       tell`It lists one of the group's first members`,
@@ -103,15 +103,8 @@ export function explainEntry(past: Past, index: number, term?: number): Answer |
 export function explainCommit(now: Past, commit: EventOf<"committed">): Answer | null {
   const { from, to } = commit.event;
   const term = now.before(commit).term(commit.node);
-  const inherited = now
-    .all(
-      "entryProposed",
-      ({ event }) => from < event.index && event.index <= to && event.term < term,
-    )
-    .filter(
-      (one) =>
-        commitOf(now, one.event.index) === commit && committedEntry(now, one.event.index) === one,
-    );
+  const entries = now.all("entryProposed", ({ event }) => from < event.index && event.index <= to);
+  const inherited = entries.filter((one) => one.event.term < term && isCommitted(now, one));
   const main = inherited.findLast(({ event }) => proposedCommand(event)) ?? inherited.at(-1);
   const found = explainEntry(now, main?.event.index ?? to);
   return found && to > from + 1
@@ -199,6 +192,9 @@ export function committedEntry(past: Past, index: number): Proposal | null {
   const decision = commit?.event.decision;
   return decision?.kind === "commitAdvanced" ? proposalIn(past, decision.term, index) : null;
 }
+
+export const isCommitted = (past: Past, proposal: Proposal): boolean =>
+  committedEntry(past, proposal.event.index) === proposal;
 
 /** The commit of an entry as one step, with its own question. */
 export function commitStep(past: Past, index: number, why: RichText, isMinor = false): Marks {
@@ -351,7 +347,7 @@ function lateCopy(past: Past, { event: { index, term } }: Proposal): Finding | n
 
 /** Who won `laterTerm` without an entry, and why that entry had not been committed. */
 export function stranded(past: Past, proposal: Proposal, laterTerm: number): Reasons {
-  const { index, term } = proposal.event;
+  const { term } = proposal.event;
   const [elected, name] = [
     past.winner(laterTerm),
     say`${entryName(proposal)} of ${termNoun(term)}`,
@@ -364,7 +360,7 @@ export function stranded(past: Past, proposal: Proposal, laterTerm: number): Rea
       : tell`${n} won ${later} without ${name}, and a leader's log overrides the others`;
   return [
     shown(won, proposalStep(proposal), electionStep(elected, say`Its log did not have ${name}.`)),
-    committedEntry(past, index) === proposal
+    isCommitted(past, proposal)
       ? (dataLoss(past, past.nodes) ?? tell`That entry had been committed`)
       : (withheldCommit(past, proposal) ?? lateCopy(past, proposal) ?? reach(past, proposal)),
   ];

@@ -1,10 +1,17 @@
 import type { Delivery } from "../../sim/index.ts";
 import { readBatchHeader, splitBatches } from "../../wire/recordBatch.ts";
 import type { TopicPartition } from "../narration/richText.ts";
+import type { EventOf, Past } from "./past.ts";
 import type { Expectation } from "./silence.ts";
 
 export const isAbout = (one: TopicPartition, other: TopicPartition): boolean =>
   one.topic === other.topic && one.partition === other.partition;
+
+/** A node's latest knowledge of a partition's leader. */
+export const knownLeader = (past: Past, node: number, place: TopicPartition): LeaderChange | null =>
+  past.lastOn(node, "partitionLeaderChanged", ({ event }) => isAbout(event, place));
+
+type LeaderChange = EventOf<"partitionLeaderChanged">;
 
 /** The fetches with which a follower confirms records to its leader. */
 export function fetches(follower: number, leader: number): Expectation {

@@ -3,7 +3,7 @@ import { nodeName, nodeNoun, offsetRange, partitionNoun, say } from "../narratio
 import { type Answer, answer, type Reasons, shown, stated, tell, untraced } from "./answer.ts";
 import { arrow, step } from "./diagram.ts";
 import { dataLoss } from "./disk.ts";
-import { isAbout } from "./fetch.ts";
+import { isAbout, knownLeader } from "./fetch.ts";
 import { findPartition, leaderChange } from "./partition.ts";
 import { type Appended, type EventOf, isKind, type Past } from "./past.ts";
 
@@ -85,12 +85,7 @@ export function findLoss(past: Past, appended: Appended): Loss | null {
   /** The time at which each replica got the batch. */
   const copies = new Map<number, number>();
   const holders = new Set<number>();
-  const own = past
-    .before(appended)
-    .last(
-      "partitionLeaderChanged",
-      (one) => one.node === appended.node && isAbout(one.event, appended.event),
-    );
+  const own = knownLeader(past.before(appended), appended.node, appended.event);
   let epoch = own?.event.leaderEpoch ?? 0;
   let lost: EventOf<"partitionLeaderChanged"> | null = null;
   const kinds = [
@@ -130,9 +125,10 @@ export function findLoss(past: Past, appended: Appended): Loss | null {
     const sinceUs = copies.get(node) ?? 0;
     const crash = past.first("powerLost", (one) => one.node === node && one.atUs >= sinceUs);
     const lie = past.faults.onNode(node, ["lyingDisk"], sinceUs);
-    const wipe = past.last(
+    const wipe = past.lastOn(
+      node,
       "diskReplaced",
-      (one) => one.node === node && one.atUs >= sinceUs && (one.event.backupAtUs ?? 0) < sinceUs,
+      (one) => one.atUs >= sinceUs && (one.event.backupAtUs ?? 0) < sinceUs,
     );
     return (
       wipe !== null || (crash?.event.keptBytes === 0 && lie !== null && lie.toUs >= crash.atUs)

@@ -5,7 +5,7 @@ import type { Delivery } from "../../sim/index.ts";
 import { messageNoun, raftFacts } from "../cluster/flightView.ts";
 import { reasonFor } from "../decisions/decisions.ts";
 import { messageView } from "../decisions/messageView.ts";
-import { entryNoun, nodeNoun, type RichText, say, termNoun } from "../narration/richText.ts";
+import { entrySpan, nodeNoun, type RichText, say, termNoun } from "../narration/richText.ts";
 import {
   type Answer,
   answer,
@@ -20,6 +20,7 @@ import {
   UNRECORDED,
   untraced,
 } from "./answer.ts";
+import { roundOf } from "./ballot.ts";
 import { campaignCause, handOver } from "./campaign.ts";
 import { arrival, arrow, electionStep, span, step } from "./diagram.ts";
 import { entryName, proposalOf, proposalStep } from "./entry.ts";
@@ -78,13 +79,7 @@ function originOf(past: Past, message: Message): Reasons {
   const node = nodeOfMember(message.from);
   const n = nodeNoun(node);
   if (type === "MsgVote" || type === "MsgPreVote") {
-    const start = past.last(
-      "roleChanged",
-      (one) =>
-        one.node === node &&
-        one.event.to === (type === "MsgVote" ? "candidate" : "preCandidate") &&
-        one.event.term <= term,
-    );
+    const start = roundOf(past, node, term, type === "MsgPreVote");
     return start === null ? [FORGOTTEN] : campaignCause(past, start);
   }
   const to = nodeOfMember(message.to);
@@ -98,8 +93,7 @@ function originOf(past: Past, message: Message): Reasons {
       tell`${nodeNoun(to)} asked for a read index, and ${n} has confirmed that it still leads`,
     ];
   const snapshot =
-    type === "MsgSnap" &&
-    past.last("snapshotSent", (one) => one.node === node && one.event.to === to);
+    type === "MsgSnap" && past.lastOn(node, "snapshotSent", (one) => one.event.to === to);
   if (snapshot) return explainSnapshot(past, snapshot).reasons;
   if (type === "MsgHeartbeat") {
     const cause = message.context?.length
@@ -142,9 +136,7 @@ export function explainReady(past: Past, node: number): Answer | null {
       ? say`a snapshot`
       : first === undefined
         ? say`${termNoun(hardState?.term ?? 0)}${vote}`
-        : first === last
-          ? [entryNoun(first)]
-          : say`entries ${first} to ${last!}`;
+        : entrySpan(first, last!);
   const mainOf = (all: readonly Message[]): Message | undefined =>
     all.findLast(({ type }) => !type.startsWith("MsgHeartbeat") && type !== "MsgProp");
   const [held, early] = [mainOf(persistedMessages), mainOf(messages)];

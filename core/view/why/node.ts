@@ -28,7 +28,7 @@ import { campaignCause, campaignsOf, explainCampaign, standing } from "./campaig
 import { arrow, electionStep, step } from "./diagram.ts";
 import { explainDiskEvent } from "./disk.ts";
 import { explainElection, explainStepDown, newTerm, unawareness } from "./election.ts";
-import { commitCause, commitOf, committedEntry } from "./entry.ts";
+import { commitCause, commitOf, isCommitted } from "./entry.ts";
 import { type EventOf, isKind, type Past } from "./past.ts";
 
 /** Explains the most notable part of a node's state: a recent step down, or else its role. */
@@ -40,7 +40,7 @@ export function explainNode(past: Past, node: number): Answer {
       ? past.before(campaignsOf(past, role)[0] ?? role).role(node)
       : role;
   if (change?.event.from !== "leader") return explainRole(past, node);
-  const learned = past.last("leaderLearned", (one) => one.node === node && one.id > change.id);
+  const learned = past.lastOn(node, "leaderLearned", (one) => one.id > change.id);
   const isNews = learned === null || (change === role && learned.event.term <= change.event.term);
   return isNews ? explainStepDown(past, change) : explainRole(past, node);
 }
@@ -77,8 +77,8 @@ export function explainRole(past: Past, node: number): Answer {
   if (role !== null && isCampaign(role)) return explainCampaign(past, role);
   const members = past.lastOn(past.leader?.node ?? node, "membershipChanged");
   if (members?.event.learners.some((one) => one === node)) return explainJoin(past, members, node);
-  const [origin, state] = [followerStart(past, node), following(past, node)];
-  return answer("follower", `Why is ${name} a follower?`, [origin, state]);
+  const reasons: Reasons = [followerStart(past, node), following(past, node)];
+  return answer("follower", `Why is ${name} a follower?`, reasons);
 }
 
 function followerStart(past: Past, node: number): Finding {
@@ -136,20 +136,13 @@ export function explainMembership(now: Past, change: EventOf<"membershipChanged"
   const { voters, learners, votersOutgoing = [] } = change.event;
   const [past, n] = [now.before(change), nodeNoun(change.node)];
   const [before, known] = [past.voters(change.node), past.lastOn(change.node, "membershipChanged")];
-  const entry = past
-    .all("entryProposed", ({ event }) => event.entryType !== "EntryNormal")
-    .findLast(
-      (one) =>
-        one.event.index <= (past.lastOn(change.node, "committed")?.event.to ?? 0) &&
-        committedEntry(past, one.event.index) === one,
-    );
+  const commit = past.lastOn(change.node, "committed")?.event.to ?? 0;
+  const changes = past.all("entryProposed", ({ event }) => event.entryType !== "EntryNormal");
+  const entry = changes.findLast((one) => one.event.index <= commit && isCommitted(past, one));
+  const why = say`A configuration takes effect when it is applied.`;
   const marks = [
     entry && commitCause(past, entry, commitOf(past, entry.event.index)!),
-    step(
-      change,
-      say`${n} switched its configuration.`,
-      say`A configuration takes effect when it is applied.`,
-    ),
+    step(change, say`${n} switched its configuration.`, why),
   ];
   const finish = (title: string, ...reasons: Reasons): Answer =>
     answer("quorum", title, reasons, marks);
@@ -171,7 +164,7 @@ export function explainMembership(now: Past, change: EventOf<"membershipChanged"
   if (added !== undefined) return explainJoin(now, change, added);
   return finish(
     "Why did the members change?",
-    tell`${n} applied a committed configuration with the voters ${nodeSet(voters)}`,
+    tell`${n} applied a committed configuration that keeps only ${nodeList([...voters, ...learners])}`,
   );
 }
 
@@ -181,11 +174,8 @@ function explainJoin(now: Past, change: EventOf<"membershipChanged">, node: numb
   const list = change.event.learners.some((one) => one === node) ? "learners" : "voters";
   const has = ({ event }: EventOf<"membershipChanged">): boolean =>
     event[list].some((one) => one === node);
-  const own = now.all(
-    "membershipChanged",
-    (one) => one.node === change.node && one.id <= change.id,
-  );
-  const first = own[own.findLastIndex((one) => !has(one)) + 1]!;
+  const own = now.through(change.turn).all("membershipChanged", (one) => one.node === change.node);
+  const first = own[own.findLastIndex((one) => one.id < change.id && !has(one)) + 1]!;
   const wasVoter = now.before(first).voters(change.node).all.includes(node);
   const joined = now.group === 0 && now.before(first).lastOn(node, "joinAsked");
   const { length } = change.event.voters;
@@ -222,7 +212,7 @@ export function explainTerm(past: Past, node: number): Answer {
     const rule = tell`A node starts a new term only after a majority has granted its pre-vote`;
     return answer("term", `Why is ${name} still in term ${term}?`, [rule, standing(past, role)[0]]);
   }
-  const raised = past.last("termRaised", (one) => one.node === node && one.event.to === term);
+  const raised = past.lastOn(node, "termRaised", (one) => one.event.to === term);
   if (raised !== null) return { ...explainNewTerm(past, raised), title };
   return term > 0
     ? untraced(past, title)
@@ -243,15 +233,7 @@ export function explainNewTerm(now: Past, raised: EventOf<"termRaised">): Answer
     ]);
   if (turn.message === null) return untraced(now, title);
   const [carried, origin] = newTerm(now.before(raised), turn.message, event.to);
-  const moved = step(
-    raised,
-    say`${nodeNoun(node)} moved to ${termNoun(event.to)}.`,
-    reasonFor(event),
-  );
-  return answer(
-    "term",
-    title,
-    [tell`${carried}, and a node adopts any higher term`, origin],
-    moved,
-  );
+  const moved = say`${nodeNoun(node)} moved to ${termNoun(event.to)}.`;
+  const cause = tell`${carried}, and a node adopts any higher term`;
+  return answer("term", title, [cause, origin], step(raised, moved, reasonFor(event)));
 }

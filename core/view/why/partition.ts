@@ -36,7 +36,7 @@ import { arrival, arrow, electionStep, step } from "./diagram.ts";
 import { commitStep, committedEntry } from "./entry.ts";
 import type { Fault } from "./faults.ts";
 import { fenceCause, fenceOf, type Traced } from "./fence.ts";
-import { fetches, isAbout } from "./fetch.ts";
+import { fetches, isAbout, knownLeader } from "./fetch.ts";
 import { type EventOf, isKind, isRaft, type Past, raftMessage } from "./past.ts";
 import { blameSince, type Expectation, findSilence, silenceMarks, skewedClock } from "./silence.ts";
 
@@ -305,10 +305,7 @@ function leaveCause(
   }
   const lagUs = past.world.options.replicaLagTimeMaxUs;
   const expected = fetches(node, proposal.node);
-  const leads = past.last(
-    "partitionLeaderChanged",
-    (one) => one.node === proposal.node && isAbout(one.event, partition),
-  );
+  const leads = knownLeader(past, proposal.node, partition);
   const silence = findSilence(past, expected, leads?.atUs ?? 0);
   const isSilent = past.atUs - silence.fromUs > lagUs / 2;
   const fault =

@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/groupBy.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { nodeOfMember } from "../../broker/consensus/memberId.ts";
 import type { Message } from "../../raft/message.ts";
@@ -22,6 +23,9 @@ export type EventOf<Kind extends EventKind> = Omit<CausedEvent, "event"> & {
   readonly event: CausedEvent["event"] & { readonly kind: Kind };
 };
 
+type Filter<Kind extends EventKind> = (one: EventOf<Kind>) => boolean;
+const any = (): boolean => true;
+
 export type RoleChange = EventOf<"roleChanged">;
 export type Appended = EventOf<"recordsAppended">;
 
@@ -43,12 +47,11 @@ export class RunIndex {
   readonly world: WorldSource;
   /** The actors of the actions that the user did not take. */
   readonly actors: ReadonlyMap<Action, string>;
-  readonly byKind = new Map<EventKind, CausedEvent[]>();
+  readonly byKind: ReadonlyMap<EventKind, readonly CausedEvent[]>;
   /** Keyed by the names of the sender and the receiver. */
-  readonly byLink = new Map<string, Map<string, Delivery[]>>();
-  /** The messages that carry entries of the group. */
-  readonly withEntries: Delivery[] = [];
-
+  readonly byLink = new Map<string, ReadonlyMap<string, readonly Delivery[]>>();
+  /** The messages that can carry entries of the group. */
+  readonly withEntries: readonly Delivery[];
   /** The Raft group whose events are listed; 0 for the metadata log. */
   readonly group: number;
 
@@ -57,16 +60,13 @@ export class RunIndex {
     this.actors = actors;
     this.log = log;
     this.world = world;
-    for (const one of log.events) {
-      if ((groupOfEvent(one.event) ?? group) === group)
-        valueOf(this.byKind, one.event.kind, newList).push(one);
+    const events = log.events.filter(({ event }) => (groupOfEvent(event) ?? group) === group);
+    this.byKind = groupBy(events, ({ event }) => event.kind);
+    for (const [from, sent] of groupBy(log.messages, ({ flight }) => flight.from.name)) {
+      const byReceiver = groupBy(sent, ({ flight }) => flight.to.name);
+      this.byLink.set(from, byReceiver);
     }
-    for (const one of log.messages) {
-      const { from, to, payload } = one.flight;
-      valueOf(valueOf(this.byLink, from.name, newMap), to.name, newList).push(one);
-      const isOwn = payload.kind === "raft" && payload.group === group;
-      if (isOwn && payload.message.entries.length > 0) this.withEntries.push(one);
-    }
+    this.withEntries = log.messages.filter(isRaft(group, "MsgApp", "MsgProp"));
   }
 }
 
@@ -129,7 +129,7 @@ export class Past {
     return this.#index.log.events.find((one) => one.id === id && this.includes(one.turn)) ?? null;
   }
 
-  /** The messages that carry entries of the group. */
+  /** The messages that can carry entries of the group. */
   get messagesWithEntries(): readonly Delivery[] {
     return upTo(this.#index.withEntries, ({ sentIn }) => this.includes(sentIn));
   }
@@ -158,29 +158,20 @@ export class Past {
     return this.#index.log.keptFromUs[kind] <= Math.max(0, fromUs);
   }
 
-  last<Kind extends EventKind>(
-    kind: Kind,
-    matches: (one: EventOf<Kind>) => boolean = () => true,
-  ): EventOf<Kind> | null {
-    return (this.events(kind) as readonly EventOf<Kind>[]).findLast(matches) ?? null;
-  }
-
-  first<Kind extends EventKind>(
-    kind: Kind,
-    matches: (one: EventOf<Kind>) => boolean,
-  ): EventOf<Kind> | null {
-    return (this.events(kind) as readonly EventOf<Kind>[]).find(matches) ?? null;
-  }
-
-  all<Kind extends EventKind>(
-    kind: Kind,
-    matches: (one: EventOf<Kind>) => boolean,
-  ): EventOf<Kind>[] {
+  all<Kind extends EventKind>(kind: Kind, matches: Filter<Kind> = any): EventOf<Kind>[] {
     return (this.events(kind) as readonly EventOf<Kind>[]).filter(matches);
   }
 
-  lastOn<Kind extends EventKind>(node: number, kind: Kind): EventOf<Kind> | null {
-    return this.last(kind, (one) => one.node === node);
+  first<Kind extends EventKind>(kind: Kind, matches: Filter<Kind> = any): EventOf<Kind> | null {
+    return (this.events(kind) as readonly EventOf<Kind>[]).find(matches) ?? null;
+  }
+
+  last<Kind extends EventKind>(kind: Kind, matches: Filter<Kind> = any): EventOf<Kind> | null {
+    return (this.events(kind) as readonly EventOf<Kind>[]).findLast(matches) ?? null;
+  }
+
+  lastOn<K extends EventKind>(node: number, kind: K, matches: Filter<K> = any): EventOf<K> | null {
+    return this.last(kind, (one) => one.node === node && matches(one));
   }
 
   message(id: number): Delivery | null {
@@ -273,17 +264,14 @@ export class Past {
   voters(node: number): Voters {
     const change = this.lastOn(node, "membershipChanged")?.event;
     if (change !== undefined) return new Voters(change.voters, change.votersOutgoing);
-    const founders = this.first("groupOpened", () => true)?.event.replicas;
+    const founders = this.first("groupOpened")?.event.replicas;
     return new Voters(founders ?? this.nodes.slice(0, this.world.options.nodeCount));
   }
 
   /** The latest leadership among those that match. */
-  leadership(matches: (elected: Leadership["elected"]) => boolean = () => true): Leadership | null {
-    let elected: Leadership["elected"] | null = null;
-    for (const one of this.events("roleChanged")) {
-      if (!isKind(one, "roleChanged") || one.event.to !== "leader" || !matches(one)) continue;
-      if (elected === null || one.event.term >= elected.event.term) elected = one;
-    }
+  leadership(matches: Filter<"roleChanged"> = any): Leadership | null {
+    const wins = this.all("roleChanged", (one) => one.event.to === "leader" && matches(one));
+    const elected = wins.sort((one, other) => one.event.term - other.event.term).at(-1) ?? null;
     return elected && { elected, end: this.endOf(elected) };
   }
 
@@ -343,7 +331,7 @@ export class Past {
   /** The node's last role change since it started. */
   role(node: number): RoleChange | null {
     const startedId = this.last("processStarted", (one) => one.node === node)?.id ?? 0;
-    return this.last("roleChanged", (one) => one.node === node && one.id > startedId);
+    return this.lastOn(node, "roleChanged", (one) => one.id > startedId);
   }
 }
 
@@ -383,15 +371,6 @@ export function decisionOn<Kind extends RaftDecision["kind"]>(
 }
 
 const memberName = (id: NodeId): string => `n${nodeOfMember(id)}`;
-
-const newList = <Item>(): Item[] => [];
-const newMap = <Key, Value>(): Map<Key, Value> => new Map();
-
-function valueOf<Key, Value>(map: Map<Key, Value>, key: Key, create: () => NoInfer<Value>): Value {
-  let value = map.get(key);
-  if (value === undefined) map.set(key, (value = create()));
-  return value;
-}
 
 /** The leading items for which `isIncluded` holds. */
 function upTo<Item>(items: readonly Item[], isIncluded: (item: Item) => boolean): readonly Item[] {

@@ -16,7 +16,7 @@ import { campaignCause } from "./campaign.ts";
 import { quorumOf, reachesMajority } from "./cluster.ts";
 import { electionStep, type Maybe, step } from "./diagram.ts";
 import { unawareness } from "./election.ts";
-import { carries, commitOf, committedEntry, entryName, type Proposal } from "./entry.ts";
+import { carries, commitOf, entryName, isCommitted } from "./entry.ts";
 import { explainNewTerm } from "./node.ts";
 import type { EventOf, Past } from "./past.ts";
 
@@ -24,48 +24,39 @@ import type { EventOf, Past } from "./past.ts";
 export function explainRead(now: Past, one: EventOf<"readProgressed">): Answer {
   const [{ node }, { read }] = [one, one.event];
   const [past, n] = [now.before(one), nodeNoun(node)];
-  const { state, topics = [], record, index, leaseLeftUs, appliedIndex = 0 } = read;
+  const { state, failure, topics = [], record, index, leaseLeftUs, appliedIndex = 0 } = read;
   const reason = tell`${readReason(read)}`;
   if (state !== "served") {
     const rule =
       state === "applying"
         ? tell`${n} must first apply ${entryNoun(index ?? 0)}, the leader's commit index at the time of the read`
         : tell`The leader may have been replaced, so a majority must confirm that it still leads`;
-    const hasFailed = state === "failed";
-    const cause = hasFailed ? reason : rule;
-    const raised = read.failure === "leaderChanged" && past.lastOn(node, "termRaised");
-    const obstacle = raised
-      ? explainNewTerm(past, raised).reasons[0]
-      : state !== "applying" && readObstacle(past, node);
+    const cause = failure ? reason : rule;
+    const began = past.lastOn(node, "readProgressed")?.id ?? one.id;
+    const raised = failure === "leaderChanged" && past.lastOn(node, "termRaised");
+    const obstacle =
+      raised && raised.id > began
+        ? explainNewTerm(past, raised).reasons[0]
+        : state !== "applying" && readObstacle(past, node);
+    const what = say`The read on ${n} ${failure ? "failed" : "had to wait"}.`;
     return answer(
       "read",
-      `Why did the read on ${n.text} ${hasFailed ? "fail" : "have to wait"}?`,
-      read.failure === "timedOut" && obstacle ? [obstacle, rule] : [cause, obstacle],
-      step(one, say`The read on ${n} ${hasFailed ? "failed" : "had to wait"}.`, sentenceOf(cause), {
-        tone: "warn",
-      }),
+      `Why did the read on ${n.text} ${failure ? "fail" : "have to wait"}?`,
+      failure === "timedOut" && obstacle ? [obstacle, rule] : [cause, obstacle],
+      step(one, what, sentenceOf(cause), { tone: "warn" }),
     );
   }
-  const value =
-    record === undefined
-      ? topics.join(", ") || "no topics"
-      : record
-        ? `record ${record.key || record.value}`
-        : "no record";
+  const nothing = record === null ? "no record" : "no topics";
+  const value = record ? `record ${record.key || record.value}` : topics.join(", ") || nothing;
   const clock = leaseLeftUs !== undefined && past.faultOn(node, "slowClock");
   const mode = clock
     ? blamed(tell`${n} trusted its lease by a slow clock`, clock)
     : index === undefined
       ? tell`A local read returns what ${n} has applied, and asks no other node`
       : reason;
-  return answer(
-    "read",
-    `Why did the read on ${n.text} return ${value}?`,
-    [mode, latestWrite(past, node, appliedIndex)],
-    step(one, say`${n} returned ${value}.`, say`It reads the state that it has applied.`, {
-      kind: "response",
-    }),
-  );
+  const title = `Why did the read on ${n.text} return ${value}?`;
+  const returned = step(one, say`${n} returned ${value}.`, reason.text, { kind: "response" });
+  return answer("read", title, [mode, latestWrite(past, node, appliedIndex)], returned);
 }
 
 /** What keeps a read on a node from being confirmed, apart from messages that are under way. */
@@ -76,7 +67,6 @@ function readObstacle(past: Past, node: number): Maybe<Finding> {
   if (stale) return shown(stale, electionStep(newest, say`A majority has left the old term.`));
   if (own && isCampaign(own)) return campaignCause(past, own)[0];
   if (!reachesMajority(past, node)) return quorumOf(past, node)[0];
-
   const isNew = isLeader && (past.lastOn(node, "committed")?.id ?? 0) < own.id;
   return isNew && tell`${nodeNoun(node)} must also commit an entry of its own term first`;
 }
@@ -88,8 +78,7 @@ function latestWrite(past: Past, node: number, appliedIndex: number): Maybe<Find
       ? event.command?.kind === "createTopic"
       : event.entryType === "EntryNormal" && Boolean(event.data?.length),
   );
-  const isCommitted = (one: Proposal): boolean => committedEntry(past, one.event.index) === one;
-  const missed = writes.findLast((one) => one.event.index > appliedIndex && isCommitted(one));
+  const missed = writes.findLast((one) => one.event.index > appliedIndex && isCommitted(past, one));
   const write = missed ?? writes.at(-1);
   if (write === undefined)
     return past.keeps("control") && tell`No write had reached a leader's log yet`;
@@ -98,13 +87,10 @@ function latestWrite(past: Past, node: number, appliedIndex: number): Maybe<Find
     command === null ? entryName(write) : `“${entryFacts({ type: "EntryNormal" }, command).label}”`;
   const why = say`A write takes effect when it is committed.`;
   const appended = stated(write, tell`${nodeNoun(write.node)} appended ${name}`, why);
-  const commit = isCommitted(write) && commitOf(past, index);
+  const commit = isCommitted(past, write) && commitOf(past, index);
   if (!commit) return tell`${appended}, but that write had not been committed`;
-  const committed = stated(
-    commit,
-    shown(tell`${nodeNoun(commit.node)} committed ${name}`, appended),
-    say`A majority had it.`,
-  );
+  const what = shown(tell`${nodeNoun(commit.node)} committed ${name}`, appended);
+  const committed = stated(commit, what, say`A majority had it.`);
   if (!missed) return shown(tell`The newest committed write was ${name}`, committed);
   const append = past
     .between(nodeName(commit.node), nodeName(node), carries(past.group, index))

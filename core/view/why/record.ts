@@ -37,7 +37,7 @@ import {
   uncommittedCause,
 } from "./entry.ts";
 import { atTimeout, type Exchange, type Handling, queueHead } from "./exchange.ts";
-import { carriesOffset, fetches, fetchOffset, isAbout } from "./fetch.ts";
+import { carriesOffset, fetches, fetchOffset, isAbout, knownLeader } from "./fetch.ts";
 import { findLoss, lossCause } from "./loss.ts";
 import { absence, findPartition, leaderChange, type Partition, shrunkIsr } from "./partition.ts";
 import { type Appended, type EventOf, isKind, type Past } from "./past.ts";
@@ -372,7 +372,7 @@ export class ProducedRecord implements Handling {
         blamed(tell`${n} had been down`, crash),
       ];
     if (error !== "NOT_LEADER_OR_FOLLOWER" && error !== "LEADER_NOT_AVAILABLE") return null;
-    const known = past.last("partitionLeaderChanged", (one) => this.#isHere(one));
+    const known = knownLeader(past, this.#node, this.#facts);
     const leader = (isImmediate ? decided.event.steps.at(-1)?.leader : known?.event.to) ?? 0;
     const led = partition.leaderChanges.find(
       ({ change }) => change.leaderEpoch === known?.event.leaderEpoch && change.to === leader,
@@ -566,11 +566,7 @@ export class ProducedRecord implements Handling {
 
   /** The partition's leader epoch as a node knew it, or -1. */
   #epoch(past: Past, node: number): number {
-    const known = past.last(
-      "partitionLeaderChanged",
-      (one) => one.node === node && isAbout(one.event, this.#facts),
-    );
-    return known?.event.leaderEpoch ?? -1;
+    return knownLeader(past, node, this.#facts)?.event.leaderEpoch ?? -1;
   }
 
   /** The ISR as the request's broker knew it. */

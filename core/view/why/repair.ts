@@ -3,6 +3,7 @@ import { messageNoun } from "../cluster/flightView.ts";
 import { reasonFor } from "../decisions/decisions.ts";
 import {
   entryNoun,
+  entrySpan,
   nodeName,
   nodeNoun,
   type RichText,
@@ -96,7 +97,7 @@ function gapOf(past: Past, proposal: Proposal, node: number): Finding | null {
 export function explainTruncation(now: Past, truncated: EventOf<"logTruncated">): Answer {
   const { node, event } = truncated;
   const { fromIndex, toIndex, decision } = event;
-  const entries = fromIndex === toIndex ? `entry ${toIndex}` : `entries ${fromIndex} to ${toIndex}`;
+  const entries = entrySpan(fromIndex, toIndex);
   const title = `Why did ${nodeName(node)} truncate ${entries}?`;
   const past = now.before(truncated);
   const delivery = past.handledWith(node, (one) => one === decision);
@@ -124,10 +125,7 @@ export function explainSnapshot(
     "snapshotSent",
     (other) => other.id <= one.id && other.node === leader && other.event.to === node,
   );
-  const taken = past.last(
-    "snapshotTaken",
-    (other) => other.node === leader && other.event.index === event.index,
-  );
+  const taken = past.lastOn(leader, "snapshotTaken", (other) => other.event.index === event.index);
   const proposal = proposalIn(past, past.term(leader), event.index);
   const last = entryNoun(event.index);
   const cause = shown(

@@ -27,7 +27,13 @@ import {
   untraced,
 } from "./answer.ts";
 import { arrow, type Marks, span, step } from "./diagram.ts";
-import { commitStep, committedEntry, proposalStep, uncommittedCause } from "./entry.ts";
+import {
+  commitStep,
+  committedEntry,
+  isCommitted,
+  proposalStep,
+  uncommittedCause,
+} from "./entry.ts";
 import { atTimeout, type Exchange, findExchange, type Handling, queueHead } from "./exchange.ts";
 import { isAbout } from "./fetch.ts";
 import { findLoss } from "./loss.ts";
@@ -235,7 +241,7 @@ function retryCause(
     ? stated(resent, tell`${capitalize(past.actorOf(resent))} resent ${name}`, [], {
         lane: clientName(retry.client),
       })
-    : blamed(tell`${sender} had to resend ${name} without an acknowledgment`, fault);
+    : blamed(tell`${sender} got no acknowledgment and resent ${name}`, fault);
 }
 
 /** Where a request without a response had got to by the end of `past`. */
@@ -373,7 +379,7 @@ function otherRequest({ request, caused }: Exchange): Handling {
   return {
     waiting(past) {
       const proposal = past.first("entryProposed", caused);
-      if (proposal === null || committedEntry(past, proposal.event.index) === proposal)
+      if (proposal === null || isCommitted(past, proposal))
         return [
           queueHead(past, request) ?? tell`${n} has received the request and has not responded yet`,
         ];

@@ -2,6 +2,7 @@ import { DEFAULT_RUN_OPTIONS } from "@chronik/core/sim";
 import { expect, test } from "vitest";
 import { plainText } from "../../../core/base/richText.ts";
 import { sampled } from "../../../core/base/testScale.contract.ts";
+import { isBrief } from "../../../core/view/why/claims.contract.ts";
 import { groupOfScene } from "../../../ui/scenes/scene.ts";
 import { openPage } from "../../session/sessionPage.ts";
 import { CHAPTERS, LESSON_NAMES, loadLesson } from "../lessons.ts";
@@ -19,6 +20,7 @@ async function answersOf(name: string) {
     page.ask({ kind: "explain", question: why.question });
     const { title, answer, steps } = page.frame.explanation!;
     expect(why.title).toBe(title);
+    expect(plainText(answer)).toSatisfy(isBrief);
     expect(steps, title).not.toEqual([]);
     const texts = [answer, ...steps.flatMap((one) => [one.what, one.why])];
     return [title, ...texts.map(plainText)].join(" ");
