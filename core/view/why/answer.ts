@@ -167,7 +167,8 @@ export const stopReason = ({ event: { event } }: Fault): string | null =>
   event.kind === "stopped" || event.kind === "outOfService" ? asSentence(event.reason) : null;
 
 /** The first sentence of a text that another layer wrote, without the advice after a semicolon. */
-export const quoted = (text: string): Finding => tell`${firstSentenceOf(asSentence(text.split(";")[0]!))}`;
+export const quoted = (text: string): Finding =>
+  tell`${firstSentenceOf(asSentence(text.split(";")[0]!))}`;
 
 /** Formats a duration, such as "720 ms" or "1.5 s", with a no-break space. */
 export function duration(us: number): string {

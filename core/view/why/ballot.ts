@@ -203,7 +203,7 @@ function denial(verdict: Verdict, n: Noun): RichText {
     return say`rejected ${n}, because ${n}'s log ${verdict.candidateTerm < verdict.lastTerm ? "ended in an earlier term" : "was shorter"}`;
   return verdict.vote === verdict.node
     ? say`rejected ${n} while campaigning for the same term`
-    : say`had already voted for ${nodeNoun(nodeOfMember(verdict.vote))}`;
+    : say`rejected ${n} after voting for ${nodeNoun(nodeOfMember(verdict.vote))}`;
 }
 
 /** The starts of all campaigns for a term. */

@@ -19,7 +19,15 @@ import {
   UNRECORDED,
   untraced,
 } from "./answer.ts";
-import { ballotOf, candidatesOf, roundOf, voteMarks, votersIn, voteStep } from "./ballot.ts";
+import {
+  ballotOf,
+  candidatesOf,
+  roundOf,
+  splitVote,
+  voteMarks,
+  votersIn,
+  voteStep,
+} from "./ballot.ts";
 import { campaignCause, standing, startStep } from "./campaign.ts";
 import { arrow, electionStep, type Marks, step } from "./diagram.ts";
 import type { Fault } from "./faults.ts";
@@ -71,7 +79,8 @@ export function unawareness(past: Past, elected: RoleChange): Finding | null {
 
 /** Explains why a term has no leader, or else its leader's election. Null if no node campaigned in it. */
 export function explainTermElection(now: Past, term: number): Answer | null {
-  const [winner, start] = [now.winner(term), candidatesOf(now, term)[0]];
+  const [winner, starts] = [now.winner(term), candidatesOf(now, term)];
+  const start = starts.find((one) => splitVote(now, ballotOf(now, one))) ?? starts[0];
   const end = winner && now.endOf(winner);
   if (winner !== null && end === null) return explainElection(now, winner);
   if (start === undefined) return null;

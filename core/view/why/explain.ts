@@ -245,9 +245,15 @@ function lastAttempt(past: Past, name: string): RequestRecord | null {
 }
 
 function explainRecord(past: Past, { id, record, endedAtUs }: OperationRecord): Answer {
-  // Records that wait at the same time share one lookup.
-const isLookup = ({ operation, facts, sentAtUs }: RequestRecord): boolean => operation > 0 && facts.kind === "metadata" && sentAtUs <= Math.min(past.atUs, endedAtUs ?? Infinity);
-const request = lastAttempt(past, String(id)) ?? requestsOf(past, id).at(-1) ?? past.world.history.requests.findLast(isLookup);
+  // A record without a request of its own waits for another record's lookup.
+  const isLookup = ({ operation, facts, sentAtUs }: RequestRecord): boolean =>
+    operation > 0 &&
+    facts.kind === "metadata" &&
+    sentAtUs <= Math.min(past.atUs, endedAtUs ?? Infinity);
+  const request =
+    lastAttempt(past, String(id)) ??
+    requestsOf(past, id).at(-1) ??
+    past.world.history.requests.findLast(isLookup);
   if (request === undefined) return forgotten(`What became of record ${id}?`);
   const inner = explainRequest(past, request);
   if (request.facts.kind === "produce" || inner.fact === "forgotten") return inner;
