@@ -34,8 +34,7 @@ export const clients: Chapter = [
   },
   {
     question: "What does n1 return with ReadIndex?",
-    situation:
-      "With ReadIndex, a leader notes its commit index, and sends heartbeats before it responds.",
+    situation: "The leader notes its commit index, and exchanges heartbeats before it responds.",
     act: { label: "ReadIndex on n1", script: inTurn(read(1, "readIndex")) },
     note: "No majority confirms that n1 still leads, so the client waits instead of reading stale data.",
     checks: ["reads n1 orders-0 state=confirming confirmedBy=n1"],
@@ -58,22 +57,22 @@ export const clients: Chapter = [
   },
   {
     script: unanswered(false),
-    question: "The client resends record a. How often is it applied?",
+    question: "The client resends record a. Is it applied again?",
     situation:
       "A new run: n1 replicated record a, but failed before it could respond. n2 now leads.",
     given: UNANSWERED,
     act: RESEND,
-    note: "Twice: n2 cannot tell a retry from a new command.",
+    note: "n2 cannot tell a retry from a new command.",
     checks: ["orders-0 n2 holds=(a=1, a=1)"],
   },
   {
     script: unanswered(true),
-    question: "How often is it applied if it has a serial number?",
+    question: "Is it applied again if it has a serial number?",
     situation:
       "The same failure, but this client numbers its commands, and a retry keeps its number.",
     given: UNANSWERED,
     act: RESEND,
-    note: "Once: the log has it twice, but the state machine skips a serial number that it has applied.",
+    note: "The state machine remembers each client’s serial numbers, and skips a repeated one.",
     checks: ["orders-0 n2 holds=(a=1)", "raft orders-0 commits=(down 4 4)", "acknowledged=1"],
   },
 ];

@@ -46,14 +46,14 @@ export const compaction: Chapter = [
     situation: "n3’s response to the next heartbeat makes n1 try again.",
     given: ["raft orders-0 logs=(sssss33 1112333 11)"],
     act: { label: "Exchange heartbeats", script: inTurn(heartbeat(1), DELIVER, DELIVER) },
-    note: "A leader sends InstallSnapshot when it has discarded the next entry that a follower needs.",
+    note: "A leader sends InstallSnapshot once it has discarded an entry that a follower needs.",
     checks: ["raft orders-0 inboxes=(0 0 1) logs=(sssss33 1112333 11)"],
   },
   {
     question: "What does n3 do with its own log?",
     situation: "The snapshot ends at entry 5 of term 3.",
     act: { label: "Deliver the snapshot", script: inTurn(DELIVER) },
-    note: "Figure 13: without a matching entry 5, it discards its whole log and resets its state machine.",
+    note: "Figure 13: without a matching entry 5, it discards its log and loads the snapshot.",
     checks: ["raft orders-0 logs=(sssss33 1112333 sssss)", "orders-0 n3 holds=(a=1, b=2)"],
   },
   {

@@ -23,21 +23,20 @@ export const membership: Chapter = [
     situation: "The voters are n1, n2 and n3. The two new nodes have no log yet.",
     given: ["raft orders-0 voters=(n1 n2 n3) logs=(1 1 1 - -)"],
     act: { label: "Start the change", script: addLearners("n3 n4 n5") },
-    note: "They first catch up as learners, without a vote, so that their empty logs cannot delay a commit.",
+    note: "Both first catch up without a vote, so that their empty logs cannot delay a commit.",
     checks: ["raft orders-0 voters=(n1 n2 n3) learners=(n4 n5) logs=(111 111 111 - -)"],
   },
   {
     script: CATCH_UP,
-    question: "Entry 4, “old + new”, reaches only n2. Is it committed?",
-    situation:
-      "Unlike in the paper, but as in etcd, a configuration takes effect when applied, not when appended.",
+    question: "Does entry 4, “old + new”, commit if only n2 gets it?",
+    situation: "Unlike in the paper, a configuration takes effect when applied, not when appended.",
     given: ["raft orders-0 logs=(1111 111 111 111 111) voters=(n1 n2 n3)"],
     act: { label: "Deliver to n2, n1", script: inTurn(deliverTo(2, 1)) },
-    note: "Here the old majority is enough; Figure 11 would need both. n1 has now appended entry 5, “new”.",
+    note: "Yes: as in etcd, but not in Figure 11, the old majority decides. n1 then appends “new”.",
     checks: ["raft orders-0 logs=(11111 1111 111 111 111) commits=(4 3 3 3 3)"],
   },
   {
-    question: "Entry 5 reaches n2 and n4. Is it committed?",
+    question: "Does entry 5 commit if n2 and n4 get it?",
     situation:
       "n1 is in the joint configuration: the old voters are n1 to n3, and the new ones n3 to n5.",
     act: { label: "Deliver to n2, n4, n1", script: inTurn(deliverTo(2, 4, 1)) },
@@ -45,10 +44,10 @@ export const membership: Chapter = [
     checks: ["raft orders-0 logs=(11111 11111 111 11111 111) commits=(4 4 3 4 3)"],
   },
   {
-    question: "It reaches n5 too. Can it commit without n3?",
+    question: "Does it commit if n5 gets it too, but not n3?",
     situation: "n3 is the only voter in both configurations.",
     act: { label: "Deliver to n5, n1", script: inTurn(deliverTo(5, 1)) },
-    note: "n1 and n2 are an old majority, and n4 and n5 a new one. From now on, only the new voters count.",
+    note: "Yes: n1 and n2 are a majority of the old voters, and n4 and n5 of the new ones.",
     checks: ["raft orders-0 commits=(5 4 3 4 4) voters=(n3 n4 n5)"],
   },
   {
@@ -56,7 +55,7 @@ export const membership: Chapter = [
     situation: "It has committed a configuration that leaves n1 and n2 without a vote.",
     given: ["raft orders-0 leader=n1 learners=(n1 n2)"],
     act: { label: "Deliver until quiet", script: inTurn(UNTIL_QUIET, "run 1s") },
-    note: "In the paper, it just steps down. Here it hands over, and its successor removes n1 and n2.",
+    note: "In the paper, n1 just steps down. Here it hands over, and n3 removes n1 and n2.",
     checks: ["raft orders-0 leaders=n3 running=3 voters=(n3 n4 n5) settled=yes"],
   },
   {
@@ -68,17 +67,17 @@ export const membership: Chapter = [
     ),
     question: "n1 and n2 are cut off. Can n1 win with two votes?",
     situation:
-      "Figure 10, in a new run: three voters grow to five, but n1 and n2 still use the old configuration.",
+      "A new run, for Figure 10: three voters grow to five. n1 and n2 have not applied entry 4.",
     given: ["raft orders-0 logs=(1111 1111 11111 11111 11111) commits=(3 3 4 4 4)", "n1 side=2"],
     act: { label: "Let n1 campaign", script: inTurn(elect(1)) },
-    note: "n1 has not applied entry 4, so two of the three old voters elect it: Figure 10’s first leader.",
+    note: "n1 still counts only the three old voters. This is the first of Figure 10’s two leaders.",
     checks: ["raft orders-0 leader=n1 term=2 voters=(n1 n2 n3)"],
   },
   {
     script: inTurn(DROP),
     question: "Can n5 win the same term with three of five votes?",
     situation:
-      "In Figure 10, n3, n4 and n5 have switched straight to five voters, and elect a second leader.",
+      "In Figure 10, n3, n4 and n5 switch straight to five voters, and elect a second leader.",
     act: { label: "Let n5 campaign", script: inTurn(elect(5)) },
     note: "Its joint configuration also needs two old voters, and both n1 and n2 have voted for n1.",
     checks: ["raft orders-0 leaders=n1 terms=(2 2 2 2 2) votes=(n1 n1 n5 n5 n5) mostVotes=3"],

@@ -21,14 +21,14 @@ export const replication: Chapter = [
     checks: ["raft orders-0 logs=(11 1 1 1 1) inboxes=(0 1 1 1 1)", "acknowledged=0"],
   },
   {
-    question: "n2 stores record a. Is it committed?",
+    question: "Is record a committed once n2 has stored it?",
     situation: "The other three requests are delayed.",
     act: { label: "Deliver to n2, n1", script: inTurn(deliverTo(2, 1)) },
     note: "n3, n4 and n5 could still elect a leader that has never seen it.",
     checks: ["raft orders-0 logs=(11 11 1 1 1) commits=(1 1 1 1 1)"],
   },
   {
-    question: "n3 stores it too. Is it committed, and who knows?",
+    question: "Is it committed once n3 has it too? Who will know?",
     situation: "n4 and n5 have still not received it.",
     act: { label: "Deliver to n3, n1", script: inTurn(deliverTo(3, 1)) },
     note: "n1 responds to the client. Followers learn the commit index from its next AppendEntries.",
@@ -44,7 +44,7 @@ export const replication: Chapter = [
       "raft orders-0 leader=n1 logs=(11144556668 111445566 1114 11144556666 111445566677 1114444 11122233333)",
     ],
     act: { label: "Deliver this round", script: inTurn(DELIVER) },
-    note: "A follower accepts only if it has entry 10 of term 6. It then deletes any entries that conflict.",
+    note: "A follower accepts only if it has entry 10 of term 6. It then deletes what conflicts.",
     checks: [
       "raft orders-0 logs=(11144556668 111445566 1114 11144556668 11144556668 1114444 11122233333)",
     ],
@@ -54,7 +54,7 @@ export const replication: Chapter = [
     question: "What does n1 do about the four rejections?",
     situation: "For each follower, nextIndex is the entry that the leader will send next.",
     act: { label: "Deliver this round", script: inTurn(DELIVER) },
-    note: "Figure 2 lowers nextIndex by one. Here a hint in the rejection skips further, as §5.3 suggests.",
+    note: "Figure 2 lowers nextIndex by one. Here a rejection’s hint skips further (end of §5.3).",
     checks: ["raft orders-0 next=(12 10 5 12 12 6 4)"],
   },
   {

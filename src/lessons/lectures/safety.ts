@@ -53,7 +53,7 @@ export const safety: Chapter = [
   {
     script: N5_RETURNS,
     question: "Record a is on a majority. Can n5 still win?",
-    situation: "n1 has failed again, and n5 is back.",
+    situation: "n1 has failed again. n5 is back, too late to win term 4, and will try term 5.",
     given: ["raft orders-0 logs=(down 22 22 2 23)"],
     act: { label: "Let n5 campaign", script: N5_CAMPAIGNS },
     note: "n5’s log ended in term 3, and those of n2, n3 and n4 in term 2, so all three voted for it.",
@@ -64,7 +64,7 @@ export const safety: Chapter = [
     situation: "n5 leads term 5, and starts to replicate its log.",
     given: ["raft orders-0 leader=n5 term=5"],
     act: { label: "Deliver until quiet", script: inTurn(UNTIL_QUIET) },
-    note: "Figure 8 (d): a majority was not enough. The client was never told that it was committed.",
+    note: "Figure 8 (d): a majority was not enough. No client had been promised this record.",
     checks: ["raft orders-0 logs=(down 235 235 235 235)", "acknowledged=0"],
   },
   {
@@ -80,7 +80,7 @@ export const safety: Chapter = [
   {
     script: N5_RETURNS,
     question: "Can n5 win this time?",
-    situation: "As before, n1 has failed, and n5 is back.",
+    situation: "As before, n1 has failed, and n5 will try term 5.",
     given: ["raft orders-0 logs=(down 224 224 2 23)"],
     act: { label: "Let n5 campaign", script: N5_CAMPAIGNS },
     note: "Every majority includes a node with entry 3, so every future leader has record a (§5.4.3).",

@@ -44,7 +44,7 @@ describe.each(LECTURE_CHAPTERS)("$name", (chapter) => {
     for (const { question, situation, note, act } of slides.map(({ step }) => step)) {
       expect.soft(question).toMatch(/^.{1,59}\?$/);
       expect.soft(act.label).toMatch(/^.{1,24}$/);
-      for (const line of [situation, note]) expect.soft(line).toMatch(/^.{1,99}\.$/);
+      for (const line of [situation, note]) expect.soft(line).toMatch(/^.{1,89}\.$/);
     }
   });
 });
