@@ -59,7 +59,9 @@ class Visit {
     const { traceHash, name } = scenario;
     const run = { traceHash, name, nowUs: state.world?.nowUs, speed: playback.speed };
     const step = [lesson?.address, lesson?.phase, lesson?.exercise, isOnProjector(state)];
-    return { ...page, ...run, selection, caption, followed, step };
+    // The note may be the response to a press.
+    const stage = { ...state.stage, note: null };
+    return { ...page, ...run, selection, caption, followed, step, stage };
   }
 
   /** The state that only the open run has. */
@@ -76,6 +78,7 @@ const STARTS = [
   "",
   "?seed=7",
   "?scenario=figure-8",
+  "?chapter=election&step=5-result",
   "?lessons",
   "?lessons=half-a-write&view=notes",
   "?workshop=append-entries",
@@ -102,6 +105,11 @@ function clicksOn(state: PageState): readonly Intent[] {
     });
     return [...common, ...presses];
   }
+  if (state.stage?.chapter)
+    return [
+      ...common,
+      ...(["forward", "back"] as const).map((move): Intent => ({ kind: "stage", move })),
+    ];
   // A scenario's URL holds its time only once the user has acted.
   const waits: Intent[] = location.hash === "" ? [] : [{ kind: "runFor", spanUs: 500_000 }];
   return [

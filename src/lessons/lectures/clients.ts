@@ -36,7 +36,7 @@ export const clients: Chapter = [
     question: "What does n1 return with ReadIndex?",
     situation: "The leader notes its commit index, and exchanges heartbeats before it responds.",
     act: { label: "ReadIndex on n1", script: inTurn(read(1, "readIndex")) },
-    note: "No majority confirms that n1 still leads, so the client waits instead of reading stale data.",
+    note: "No majority confirms that n1 still leads, so the client waits and reads nothing stale.",
     checks: ["reads n1 orders-0 state=confirming confirmedBy=n1"],
   },
   {

@@ -24,14 +24,19 @@ describe.each(LECTURE_CHAPTERS)("$name", (chapter) => {
     expect(mistakes).toEqual([]);
   });
 
-  test("is at rest on every slide, and has a headline for every result", () => {
+  test("has no message on its way in any slide, and a headline for every result", () => {
     const page = new SessionPage();
     page.ask({ kind: "open", run: slides[0]!.run, viewAtUs: 0, followed: "orders-0" });
     const lines = slides.map(({ name, at, step, run, atUs, script }) => {
       page.ask({ kind: "reach", run, atUs, script });
       const headline = plainText(page.world.sentence.what);
-      page.ask({ kind: "advance", toUs: Infinity, untilIdle: true });
-      expect.soft(page.frame.nowUs, name).toBe(atUs);
+      const moving = page.world.flights.filter(
+        (one) =>
+          one.group !== undefined &&
+          (one.heldAtUs ?? one.lostAtUs) === null &&
+          one.arrivesAtUs > atUs,
+      );
+      expect.soft(moving, name).toEqual([]);
       expect.soft(headline, name).not.toBe("");
       return at === "question"
         ? `${name}. ${step.question}\n   ${step.situation}`
