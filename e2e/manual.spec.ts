@@ -101,7 +101,10 @@ test("every link from the documentation into the page opens without an error", a
 });
 
 // paper.spec.ts stages Figure 8.
-test("the lecture's election, replication and repair end as it says", async ({ cluster, page }) => {
+test("an election, a commit and Figure 7's repair can be staged by hand", async ({
+  cluster,
+  page,
+}) => {
   const drain = async () => {
     const waiting = cluster
       .region("Inboxes")

@@ -8,7 +8,7 @@ const USAGE = `Usage: npm run screenshots [-- OPTIONS]
 Renders the important states of the production build in light, in dark and on a phone, and writes
 docs/screenshot.png for the README and docs/images for the manual.
   --out DIR    for all of them (default: test-results/screenshots)
-  --only NAME  only the states that have this in their names
+  --only NAME  only the states that have this in their names; "lectures" is every step on the stage
   --no-build   uses the last build`;
 
 const PORT = Number(process.env.CHRONIK_PORT ?? 4198);
@@ -237,6 +237,12 @@ for (const [name, state] of Object.entries(PICTURES)) {
   if (`manual-${name}`.includes(flags.only))
     await shoot(name, state, { viewport: LAPTOP }, savePicture);
 }
+for (const { look, ...options } of LOOKS) {
+  const name = `${look}-lectures`;
+  const state = { address: "?chapter=election", heading: /\?$/, bring: () => {} };
+  const viewport = options.hasTouch ? PHONE : LAPTOP;
+  if (name.includes(flags.only)) await shoot(name, state, { ...options, viewport }, saveSlides);
+}
 await browser.close();
 await server.close();
 const shown = join(out, "light-05-five-in-trouble.png");
@@ -272,6 +278,18 @@ async function shoot(name, { address, heading, bring }, options, save) {
 
 async function savePng(page, name) {
   await page.screenshot({ path: join(out, `${name}.png`) });
+}
+
+/** Presses Page Down until the URL stops changing. */
+async function saveSlides(page, name) {
+  for (let before = null; ; await page.keyboard.press("PageDown")) {
+    await page.locator("main[aria-busy=false]").waitFor();
+    const query = new URLSearchParams(await page.evaluate(() => location.search));
+    const slide = `${query.get("chapter")}-${query.get("step") ?? 1}`;
+    if (slide === before) return;
+    before = slide;
+    await page.screenshot({ path: join(out, `${name}-${slide}.png`), animations: "disabled" });
+  }
 }
 
 /** The package contains these, so they are WebP and in one theme. */

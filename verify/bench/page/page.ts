@@ -21,6 +21,7 @@ import {
 } from "./pageBrowser.ts";
 import { measureExperiments } from "./pageExperiments.ts";
 import { measureFrames } from "./pageFrames.ts";
+import { measureLectures } from "./pageLectures.ts";
 import { measureLoad } from "./pageLoad.ts";
 import { paceMs } from "./pace.ts";
 import {
@@ -54,7 +55,7 @@ const EVENTS = 1_000_000;
 
 const USAGE = `Usage: npm run bench -- page [NAME...] [--quick] [--dist DIR] [--base DIR] [--json]
 Builds the page and measures it in a headless Chromium.
-  NAME        load, frames, story, scenes, lab, paper, experiments, workshop, calm, busy, heap or scrub (default: all)
+  NAME        load, frames, story, scenes, lab, paper, lectures, experiments, workshop, calm, busy, heap or scrub (default: all)
   --quick     watch the heap for one minute instead of ten
   --events N  number of events in the scrubbed run (default: 1000000)
   --dist DIR  measure an existing build
@@ -79,6 +80,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   scenes: ({ browser, server }) => measureScenes(browser, server.origin),
   lab: ({ browser, server }) => measureLab(browser, server.origin),
   paper: ({ browser, server }) => measurePaper(browser, server.origin),
+  lectures: ({ browser, server }) => measureLectures(browser, server.origin),
   experiments: ({ browser, server }) => measureExperiments(browser, server.origin),
   workshop: ({ browser, server }) => measureCounterexamples(browser, server.origin),
   calm: measureCalm,

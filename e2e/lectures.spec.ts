@@ -1,0 +1,80 @@
+import type { Page } from "@playwright/test";
+import { expect, test } from "./cluster.ts";
+import { auditText } from "./lessonAudit.ts";
+import { replayedHash } from "./runningBrokers.ts";
+
+// A commit line would cross the labels while it slides.
+test.use({ viewport: { width: 1280, height: 720 }, contextOptions: { reducedMotion: "reduce" } });
+
+const headline = (page: Page) => page.getByRole("heading", { level: 1 });
+const shown = (page: Page) => page.locator("main.stage-screen[aria-busy=false]").waitFor();
+
+/** The chapter and step in the address bar, such as "safety 2-result". */
+const placeOf = (page: Page): Promise<string> =>
+  page.evaluate(() => {
+    const query = new URLSearchParams(location.search);
+    return `${query.get("chapter")} ${query.get("step") ?? 1}`;
+  });
+
+async function press(page: Page, key: string, times = 1): Promise<void> {
+  for (let count = 0; count < times; count++) await page.keyboard.press(key);
+  await shown(page);
+}
+
+const scrollingElements = (page: Page): Promise<string[]> =>
+  page.evaluate(() =>
+    [...document.querySelectorAll("*")]
+      .filter(
+        (one) =>
+          one === document.documentElement || /auto|scroll/.test(getComputedStyle(one).overflow),
+      )
+      .filter(
+        (one) => one.scrollHeight > one.clientHeight + 1 || one.scrollWidth > one.clientWidth + 1,
+      )
+      .map((one) => `scrolls: ${one.tagName}.${one.className}`),
+  );
+
+/** The words with which the stage judges a message or an entry. */
+const VERDICT =
+  /would|differs|must reach|not committed|rejected|refused|replaced|granted|voted for/i;
+
+for (const [lecture, stepCounts] of [
+  ["Lecture 1", { election: 5, replication: 7, safety: 6 }],
+  ["Lecture 2", { membership: 7, compaction: 5, clients: 6 }],
+] as const) {
+  test(`presents ${lecture} with Page Down and Page Up alone`, async ({ cluster, page }) => {
+    test.slow();
+    const places = Object.entries(stepCounts).flatMap(([chapter, length]) =>
+      Array.from({ length }, (_, at) => [
+        `${chapter} ${at + 1}`,
+        `${chapter} ${at + 1}-result`,
+      ]).flat(),
+    );
+    await page.goto("/?lessons");
+    await page.getByRole("link", { name: lecture }).click();
+    await shown(page);
+    const first = await headline(page).innerText();
+    for (const [at, place] of places.entries()) {
+      if (at > 0) await press(page, "PageDown");
+      expect(await placeOf(page)).toBe(place);
+      expect
+        .soft([...(await auditText(page, 20)), ...(await scrollingElements(page))], place)
+        .toEqual([]);
+      const isQuestion = !place.endsWith("result");
+      expect.soft(await headline(page).innerText(), place).toMatch(isQuestion ? /\?$/ : /\.$/);
+      if (!isQuestion) continue;
+      expect.soft(await page.locator(".stage-picture").innerText(), place).not.toMatch(VERDICT);
+      await expect(page.getByRole("button", { name: /^Why\?/ })).toHaveCount(0);
+    }
+
+    await page.keyboard.press("Escape");
+    await expect(page).toHaveURL(/view=lab/);
+    expect(replayedHash(await cluster.link())).toBe(await cluster.hash());
+    await page.goBack();
+    await shown(page);
+
+    await press(page, "PageUp", places.length - 1);
+    expect(await placeOf(page)).toBe(places[0]);
+    await expect(headline(page)).toHaveText(first);
+  });
+}
