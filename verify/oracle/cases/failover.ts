@@ -31,6 +31,22 @@ const AT_LEADER = { to: "leader:$t", mask: ["leaderId"] } as const;
 const OLD_EPOCH = "@old.topics.0.partitions.0.leaderEpoch";
 const NEW_EPOCH = "@new.topics.0.partitions.0.leaderEpoch";
 
+/** Two moves wait for broker 3, and one of them is canceled before it restarts. */
+const MOVES: Steps = [
+  reassign("$moved", [1, 3]),
+  reassignments("$moved"),
+  placement("$moved"),
+  reassign("$canceled", [3, 2]),
+  reassignments("$canceled"),
+  reassign("$canceled", null),
+  reassignments("$canceled"),
+  placement("$canceled"),
+  restart,
+  metadata("$moved", { until: { replicaNodes: [1, 3] }, quiet: true }),
+  placement("$moved"),
+  reassignments("$moved"),
+];
+
 /** Stops a broker that has a replica of $t, and waits until the others know that it is fenced. */
 function fence(broker: number): Steps {
   // A Raft group may still be electing its next leader by then.
@@ -122,6 +138,7 @@ export default {
     committed(7),
   ],
   "changes-while-stopped": [
+    // A Raft group of two cannot lose a member.
     isrOnly,
     filledTopic("$t", { replicas: [1, 3] }),
     filledTopic("$moved"),
@@ -129,18 +146,14 @@ export default {
     fence(3),
     create([counted("$wide", 1, 3), assigned("$offline", [3]), assigned("$new", [3, 1])]),
     placement("$new"),
-    reassign("$moved", [1, 3]),
-    reassignments("$moved"),
-    placement("$moved"),
-    reassign("$canceled", [3, 2]),
-    reassignments("$canceled"),
-    reassign("$canceled", null),
-    reassignments("$canceled"),
-    placement("$canceled"),
-    restart,
-    metadata("$moved", { until: { replicaNodes: [1, 3] }, quiet: true }),
-    placement("$moved"),
-    reassignments("$moved"),
+    MOVES,
+  ],
+  "moves-to-stopped-broker": [
+    topic("$t", ON_ALL),
+    filledTopic("$moved"),
+    topic("$canceled"),
+    fence(3),
+    MOVES,
   ],
   "unclean-election": [
     isrOnly,
