@@ -58,6 +58,41 @@ test("reassigns a partition from its menu and elects the preferred leader", asyn
   await expectReplayed(cluster);
 });
 
+test("moves a raft-mode partition from its menu, shows what the move waits for, and cancels it", async ({
+  cluster,
+  page,
+}) => {
+  await cluster.open(ADDRESS);
+  await runInPalette(
+    page,
+    "Create topic ledger with 1 partition",
+    "create topic ledger 1, 1 replica, raft",
+  );
+  await cluster.runFor(2);
+  const ledger = cluster.partition("ledger-0");
+  const from = await cluster.partitionLeader("ledger-0");
+  const [to = ""] = (await cluster.followers()).filter((node) => node !== from);
+  const move = async (): Promise<void> => {
+    await ledger.click({ button: "right" });
+    await page.getByRole("menuitem", { name: "Move ledger-0", exact: true }).click();
+    await page.getByRole("menuitem", { name: `Move ledger-0 from ${from} to ${to}` }).click();
+    await cluster.runFor(8);
+  };
+  await cluster.kill(to);
+  await move();
+  await expect(page.getByRole("img", { name: `${to}: Learner` })).toBeVisible();
+  await expect(page.getByText(`Waiting for ${to} to come online.`)).toBeVisible();
+  await page.getByRole("button", { name: "Cancel the move" }).click();
+  await cluster.runFor(2);
+  await expect(ledger).toHaveAccessibleName(
+    `ledger-0, led by ${from}, in sync ${from}, a Raft group`,
+  );
+  await cluster.restart(to);
+  await move();
+  await expect(ledger).toHaveAccessibleName(`ledger-0, led by ${to}, in sync ${to}, a Raft group`);
+  await expectReplayed(cluster);
+});
+
 test("with racks, a consumer fetches from the replica in its own rack", async ({
   cluster,
   page,

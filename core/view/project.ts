@@ -1,6 +1,6 @@
 import { hexWord } from "../base/hex.ts";
 import type { NodeId } from "../base/ids.ts";
-import { metadataHash } from "../metadata/index.ts";
+import { metadataHash, originOf } from "../metadata/index.ts";
 import type { ClusterMetadata } from "../metadata/index.ts";
 import type { RaftStatus } from "../raft/index.ts";
 import type { Action } from "../sim/actions/actions.ts";
@@ -297,7 +297,7 @@ export class Projector {
     const statuses = processes.map(statusOf);
     const leading = leaderOf(processes, context);
     const leader = statuses[processes.findIndex((one) => one === leading)] ?? null;
-    const members = membersOf(statuses, leader, followed?.replicas);
+    const members = membersOf(statuses, leader, followed && originOf(followed));
     const partitions = Object.fromEntries(
       partitionList.map((partition) => [partition.name, partition]),
     );

@@ -89,7 +89,7 @@ function memberOf(broker: BrokerSource, partition: PartitionMetadata | undefined
   };
 }
 
-function loopOf(
+export function loopOf(
   broker: BrokerSource | null,
   { topic, partition, group }: PartitionMetadata,
 ): ReadyLoop | undefined {

@@ -7,6 +7,7 @@ import type {
   TopicConfig,
 } from "../../metadata/index.ts";
 import type { IsrEntries } from "./isrEntries.ts";
+import { moveView } from "./moveView.ts";
 import { Memo } from "../memo.ts";
 import { nodeName } from "../narration/richText.ts";
 import type { TopicPartition } from "../narration/richText.ts";
@@ -89,14 +90,23 @@ export class PartitionViews {
         if (process !== undefined)
           replicaLogs.push(this.#replicaLogView(place, process, leader, log, showsAll));
       }
+      const move = moveView(metadata, partition, processes);
       const from = this.#from;
       from.length = 0;
-      from.push(proposedIsr, proposedInEntry, lossCount, readableTo, lastChange);
+      from.push(
+        proposedIsr,
+        proposedInEntry,
+        lossCount,
+        readableTo,
+        lastChange,
+        move && JSON.stringify(move),
+      );
       for (const log of replicaLogs) from.push(log);
       const state = { proposedIsr, proposedInEntry, lossCount, readableTo, replicaLogs };
       const make = (): PartitionView => ({
         ...partitionView(key, partition, config, state),
         ...(lastChange && { lastChange }),
+        ...(move && { move }),
       });
       return place.view.of(from, make, shown[key]);
     });

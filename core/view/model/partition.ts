@@ -17,6 +17,8 @@ export interface PartitionView {
   /** The replicas that a reassignment adds and removes. */
   readonly addingReplicas: readonly string[];
   readonly removingReplicas: readonly string[];
+  /** Absent unless the partition is being reassigned. */
+  readonly move?: MoveView;
   readonly isr: readonly string[];
   /** The ISR proposed by the leader; null once it is committed. */
   readonly proposedIsr: readonly string[] | null;
@@ -38,6 +40,18 @@ export interface PartitionView {
   readonly lastChange?: { readonly node: string; readonly atUs: number };
   /** Sorted by node. */
   readonly replicaLogs: readonly ReplicaLogView[];
+}
+
+/** A reassignment in progress. */
+export interface MoveView {
+  readonly origin: readonly string[];
+  readonly target: readonly string[];
+  /** Whether a Raft group is returning to its original voters. */
+  readonly isCanceled: boolean;
+  /** Completes "The move waits for". */
+  readonly waitsFor: string;
+  /** The Raft group's newest applied configuration, with `oldVoters` while it is joint. Absent in "isr" mode. */
+  readonly members?: Readonly<Record<"voters" | "oldVoters" | "learners", readonly string[]>>;
 }
 
 /** One replica's log as that broker sees it. A follower's high watermark may lag behind the leader's. */

@@ -38,6 +38,8 @@ export interface Submenu {
   /** The label in the parent menu. */
   readonly short: string;
   readonly picks: "one" | "any";
+  /** Whether a long menu shows it before "More…". */
+  readonly isMain?: true;
 }
 
 /** An intent, or a change that affects only the page layout. */

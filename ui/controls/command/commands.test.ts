@@ -4,6 +4,7 @@ import type { Command } from "./command.ts";
 import { cutLinks, linkCommands } from "./linkCommands.ts";
 import { allCommands, objectCommands } from "./objectCommands.ts";
 import { partitionCommands } from "./partitionCommands.ts";
+import { readPhrase } from "./phrases.ts";
 import { pageWith } from "./testing.ts";
 
 const LINK = {
@@ -184,6 +185,21 @@ describe("the Play command", () => {
 });
 
 describe("partition commands", () => {
+  test("move it to a typed list of nodes", () => {
+    const typed = (nodes: string) => readPhrase(`move orders-0 to ${nodes}`, pageWith())!;
+    expect(typed("n3 and n1").does.map(intentOf)).toEqual([
+      { kind: "command", line: "reassign orders-0 3,1" },
+    ]);
+    expect(
+      ["n3, n1", "n1, n7", "n2 n2", "n1,n2,n3"].map((nodes) => typed(nodes).disabledReason),
+    ).toEqual([
+      null,
+      "There is no node n7.",
+      "n2 is listed twice.",
+      "These replicas are already chosen. Edit the list.",
+    ]);
+  });
+
   test("rotate the replicas through the console's reassign command", () => {
     const { name, does } = byId(partitionCommands("orders-0", pageWith()), "reassign:orders-0");
     expect(name).toBe("Reassign orders-0 to n2, n3, n1");

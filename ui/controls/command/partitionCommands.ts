@@ -2,8 +2,9 @@ import { SAMPLE_RECORD } from "@chronik/core/view";
 import type { PartitionView } from "@chronik/core/view";
 import { PRODUCE_KEY } from "../focusTargets.ts";
 import type { PageState } from "../../page.ts";
-import { acts, does, firstReason, starts } from "./command.ts";
+import { acts, firstReason, starts } from "./command.ts";
 import type { Command, Effect, Submenu } from "./command.ts";
+import { moveCommands } from "./moveCommands.ts";
 import { selects } from "./panelCommands.ts";
 
 /** Commands for a partition and its topic; empty if the partition does not exist. */
@@ -12,7 +13,7 @@ export function partitionCommands(name: string, state: PageState): readonly Comm
   if (partition === undefined) return [];
   return [
     ...recordCommands(partition),
-    reassignCommand(partition, state),
+    ...moveCommands(partition, state),
     ...topicCommands(partition.topic, state),
   ];
 }
@@ -45,30 +46,6 @@ function recordCommands({ name, topic, partition }: PartitionView): readonly Com
       does: acts({ kind: "consume", topic, partition, node: null }),
     },
   ];
-}
-
-/** Rotates the replica list so that the second replica becomes the preferred leader. */
-function reassignCommand(partition: PartitionView, { world }: PageState): Command {
-  const { name, replicas } = partition;
-  const [first, ...others] = replicas;
-  const rotated = first === undefined ? [] : [...others, first];
-  const ids = rotated.flatMap((node) => world?.nodes[node]?.id ?? []);
-  return {
-    id: `reassign:${name}`,
-    name: `Reassign ${name} to ${rotated.join(", ")}`,
-    words: "replicas rotate leader admin",
-    section: "replicas",
-    disabledReason: firstReason(
-      [replicas.length < 2, "The partition has only one replica."],
-      [ids.length < rotated.length, "One replica is on a node that has left the cluster."],
-      [partition.mode === "raft", "A Raft group elects its own leader."],
-      [
-        partition.addingReplicas.length + partition.removingReplicas.length > 0,
-        "A reassignment is already in progress.",
-      ],
-    ),
-    does: does({ kind: "command", line: `reassign ${name} ${ids.join(",")}` }),
-  };
 }
 
 const PARTITIONS_MAX = 100;

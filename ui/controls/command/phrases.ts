@@ -8,6 +8,7 @@ import { acts, does, firstReason, forAction } from "./command.ts";
 import type { Command, Effect } from "./command.ts";
 import { linkState } from "./linkCommands.ts";
 import { messageCommands } from "./messageCommands.ts";
+import { moveTo } from "./moveCommands.ts";
 import { votersCommand } from "./raftGroupCommands.ts";
 
 /** A palette command with typed arguments, such as a number or a name. */
@@ -191,10 +192,21 @@ const VOTERS: Pick<Phrase, "pattern" | "read"> = {
     votersCommand([...new Set(names.toLowerCase().match(/n\d+/g))], state),
 };
 
+/** Its template is among each partition's commands. */
+const MOVE: Pick<Phrase, "pattern" | "read"> = {
+  pattern: /^move (?<name>\S+) to (?<names>n\d+(?:[ ,]+(?:and )?n\d+)*)$/i,
+  read: ({ name = "", names = "" }, state) => {
+    const partition = state.world?.partitions[name];
+    return partition?.name === name
+      ? moveTo(partition, names.toLowerCase().match(/n\d+/g)!, state)
+      : null;
+  },
+};
+
 /** Parses `text` as a phrase; null if no phrase matches. */
 export function readPhrase(text: string, state: PageState): Command | null {
   const plain = text.trim().replaceAll(/\s+/g, " ");
-  for (const { pattern, read } of [...PHRASES, VOTERS]) {
+  for (const { pattern, read } of [...PHRASES, VOTERS, MOVE]) {
     const groups = pattern.exec(plain)?.groups;
     const command = groups === undefined ? null : read(groups, state);
     if (command === null) continue;

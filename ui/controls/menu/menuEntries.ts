@@ -24,11 +24,12 @@ const MAIN_IDS = Object.values({
     "voter",
   ],
   disk: ["fault:lyingSync", "fault:slow", "tear", "failSync", "flipBit", "wipeDisk"],
-  partition: ["send", "read", "reassign", "producer", "consumer"],
+  partition: ["send", "read", "reassign", "cancelMove", "producer", "consumer"],
   client: ["commit", "abort", "crash"],
 }).flat();
 
 function rankOf(entry: MenuEntry): number {
+  if (entry.kind === "submenu" && entry.submenu.isMain) return 0;
   const rank = MAIN_IDS.findIndex(
     (id) => entry.kind === "command" && entry.command.id.startsWith(`${id}:`),
   );

@@ -14,6 +14,7 @@ import { entrySentence, logSentence, snapshotText } from "./labels.ts";
 import { collapsedColumns, edgeOf, lastColumns, termAt } from "./logColumns.ts";
 import type { LogColumn } from "./logColumns.ts";
 import { Choice, EntryName, RECENT_US, Tile, useSelect } from "./marks.tsx";
+import { MemberTags } from "./Moves.tsx";
 import { keyOf } from "../../shared/keys.ts";
 
 const CYLINDER = ["M2.5 4c0-2.4 11-2.4 11 0s-11 2.4-11 0v8c0 2.4 11 2.4 11 0V4"];
@@ -24,6 +25,7 @@ export const Nodes = memo(function Nodes({
 }: {
   readonly nodes: readonly string[];
 }): ReactNode {
+  const followed = useView((state) => state.followed);
   return (
     <div className="board-part board-nodes">
       <div className="board-head" />
@@ -47,6 +49,7 @@ export const Nodes = memo(function Nodes({
           >
             <Drawing shape={CYLINDER} />
           </Choice>
+          {followed === null ? null : <MemberTags partition={followed} node={node} />}
         </div>
       ))}
     </div>
@@ -151,10 +154,13 @@ function Quorum(): ReactNode {
     quorum?.holders.some(({ node }) => world?.nodes[node]?.hasDiskLied),
   );
   const withheld = useView(({ world }) => world?.raft.followed && world.raft.withheldIndex);
+  const isJoint = useView(({ world }) => world?.raft.joint !== undefined);
   if (quorum === null) return null;
   const { index, holders, needed } = quorum;
   const disks = holders.filter(({ state }) => state === "disk").length;
-  const text = `Entry ${index} is ${hasLied ? "reportedly " : ""}on ${disks} ${disks === 1 ? "disk" : "disks"} and needs ${needed}`;
+  const text = isJoint
+    ? `Entry ${index} needs an old and a new majority`
+    : `Entry ${index} is ${hasLied ? "reportedly " : ""}on ${disks} ${disks === 1 ? "disk" : "disks"} and needs ${needed}`;
   return (
     <span className="board-quorum" data-ref={`entry:${index}`}>
       {withheld === undefined ? text : `Entry ${withheld} is from an earlier term. ${text}.`}

@@ -8,6 +8,7 @@ import { Icon } from "../../shared/glyph/Icon.tsx";
 import { useList } from "../../shared/hooks/useList.ts";
 import type { CellLook } from "../marks/Cell.tsx";
 import { Pennant } from "../marks/Pennant.tsx";
+import { memberRole } from "../partition/memberRole.ts";
 import { nodeSet, partitionSentence, replicaSentence } from "./labels.ts";
 import { Choice, RECENT_US, recordText, Tile, useSelect } from "./marks.tsx";
 
@@ -191,9 +192,11 @@ export function Records({ partition, log }: Omit<ReplicaProps, "hasChanged">): R
 }
 
 function replicaNote(partition: PartitionView, { node, role, alive }: ReplicaLogView): Note {
+  const member = memberRole(partition.move, node);
+  if (member !== null) return ["plain", member.title];
   if (role === "leader") return alive ? ["plain", "Leader"] : ["bad", "Leader down"];
-  if (partition.addingReplicas.includes(node)) return ["warn", "Adding"];
   if (partition.removingReplicas.includes(node)) return ["warn", "Removing"];
+  if (partition.addingReplicas.includes(node)) return ["warn", "Adding"];
   return role === "outOfIsr" ? ["warn", "Out of ISR"] : ["plain", ""];
 }
 

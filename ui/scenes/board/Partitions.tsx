@@ -15,6 +15,7 @@ import { useList } from "../../shared/hooks/useList.ts";
 import { topicOf } from "../../shared/partitionName.ts";
 import { partitionSentence } from "./labels.ts";
 import { Choice, RECENT_US, useSelect } from "./marks.tsx";
+import { MemberTags } from "./Moves.tsx";
 import { isrTone, PartitionColumn, Records, ReplicaMark, SentTile } from "./PartitionColumn.tsx";
 import { usePartitionShape } from "./usePartitionShape.ts";
 
@@ -31,6 +32,8 @@ const FITTING_MAX = 24;
 export const FEW_MAX = 12;
 /** The width of the partition in use, in slim columns. */
 const USED_SPAN = 4;
+/** The least width of a slim column at which a wide one fits the tags of its members. */
+const MOVING_PITCH = 22;
 /** The names of the internal topics are wider than their columns. */
 const SHORT_NAMES = new Map([
   ["__consumer_offsets", "Offsets"],
@@ -44,6 +47,11 @@ export const Partitions = memo(function Partitions(props: PartitionsProps): Reac
   const used = useView(({ world }) =>
     isCompact && names.length <= FEW_MAX ? (world?.sent.at(-1)?.partition ?? null) : null,
   );
+  // One wide column is enough to show how a Raft group moves, and a rebalance may move all of them.
+  const moving = useView(({ world }) =>
+    names.find((name) => world?.partitions[name]?.move?.members),
+  );
+  const wide = moving ?? used;
   const canChange = useView(
     ({ world, realBrokers }) => world !== null && realBrokers !== "watched",
   );
@@ -53,8 +61,11 @@ export const Partitions = memo(function Partitions(props: PartitionsProps): Reac
   const topics = groups(names, topicOf);
   const pitch = names.length > FITTING_MAX ? 24 : 17;
   const tracks = topics.map(([, own]) => {
-    const span = own.length + (own.includes(used ?? "") ? USED_SPAN - 1 : 0);
-    return `minmax(${Math.max(52, own.length * pitch)}px, ${Math.max(2, span)}fr)`;
+    const span = own.length + (own.includes(wide ?? "") ? USED_SPAN - 1 : 0);
+    const width = own.includes(moving ?? "")
+      ? span * Math.max(pitch, MOVING_PITCH)
+      : own.length * pitch;
+    return `minmax(${Math.max(52, width)}px, ${Math.max(2, span)}fr)`;
   });
   return (
     <section className="board-partitions" aria-label="Partitions">
@@ -85,7 +96,7 @@ export const Partitions = memo(function Partitions(props: PartitionsProps): Reac
                       name={name}
                       nodes={nodes}
                       isFirst={name === names[0]}
-                      isUsed={name === used}
+                      details={name === moving ? "members" : name === wide ? "records" : null}
                     />
                   ))}
                   <Acknowledged topic={topic} />
@@ -148,15 +159,15 @@ interface SlimColumnProps {
   readonly name: string;
   readonly nodes: readonly string[];
   readonly isFirst: boolean;
-  /** Whether the newest record went to this partition. */
-  readonly isUsed: boolean;
+  /** The contents of a wide column. */
+  readonly details: "records" | "members" | null;
 }
 
 const SlimColumn = memo(function SlimColumn({
   name,
   nodes,
   isFirst,
-  isUsed,
+  details,
 }: SlimColumnProps): ReactNode {
   const select = useSelect();
   const partition = usePartitionShape(name);
@@ -166,8 +177,8 @@ const SlimColumn = memo(function SlimColumn({
   const label = partitionSentence(partition);
   return (
     <div
-      className={lit ? "board-column lit" : "board-column"}
-      style={isUsed ? { gridColumn: `span ${USED_SPAN}` } : undefined}
+      className={`board-column${lit ? " lit" : ""}${details === "members" ? " is-moving" : ""}`}
+      style={details ? { gridColumn: `span ${USED_SPAN}` } : undefined}
       title={label}
       {...brush}
     >
@@ -193,9 +204,13 @@ const SlimColumn = memo(function SlimColumn({
               className={partition.isr.includes(node) ? "board-slot in-isr" : "board-slot"}
             >
               {log === undefined ? null : <ReplicaMark role={log.role} isDown={!log.alive} />}
-              {isUsed ? <SlimRecords name={name} node={node} /> : null}
-              {isMoving ? (
-                <b className="board-move">{partition.addingReplicas.includes(node) ? "+" : "−"}</b>
+              {details === "records" ? <SlimRecords name={name} node={node} /> : null}
+              {details === "members" ? (
+                <MemberTags partition={name} node={node} />
+              ) : isMoving ? (
+                <b className="board-move">
+                  {partition.removingReplicas.includes(node) ? "−" : "+"}
+                </b>
               ) : null}
             </div>
           );

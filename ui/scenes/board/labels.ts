@@ -12,12 +12,13 @@ import { bytesText } from "../../shared/timeText.ts";
 
 /** The accessible name of a partition's column. */
 export function partitionSentence(partition: PartitionView): string {
-  const { name, mode, replicas, isr, minInsyncReplicas } = partition;
+  const { name, mode, replicas, isr, minInsyncReplicas, move } = partition;
   const out = replicas.filter((node) => !isr.includes(node));
   const parts = [name, leaderText(partition), `in sync ${isr.join(", ")}`];
   if (out.length > 0) parts.push(`out of sync ${out.join(", ")}`);
   if (partition.belowMinIsr) parts.push(`below min ISR ${minInsyncReplicas}`);
   if (mode === "raft") parts.push("a Raft group");
+  if (move) parts.push(`moving to ${move.target.join(", ")}`, `waiting for ${move.waitsFor}`);
   return parts.join(", ");
 }
 

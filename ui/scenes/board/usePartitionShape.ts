@@ -22,6 +22,7 @@ function sameShape(a: PartitionView, b: PartitionView): boolean {
     a.leader === b.leader &&
     a.leaderAlive === b.leaderAlive &&
     a.replicas === b.replicas &&
+    a.move === b.move &&
     a.isr === b.isr &&
     a.belowMinIsr === b.belowMinIsr &&
     a.offline === b.offline &&

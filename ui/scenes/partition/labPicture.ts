@@ -1,5 +1,6 @@
 import type { ReplicaLogView, WorldView } from "@chronik/core/view";
 import { countText } from "../../shared/countText.ts";
+import { memberRole } from "./memberRole.ts";
 import { phrase } from "./picture.ts";
 import type { CellPicture, Phrase } from "./picture.ts";
 import type { ReplicaPicture, Subject } from "./replicaPicture.ts";
@@ -20,17 +21,19 @@ export function withLabDetails(
   const lag = isTroubled && role !== "leader" ? lagOf(log, subject) : [];
   const start = logStartOffset === 0 ? "" : `log start offset ${logStartOffset}, `;
   const place = isJoining ? "joining ISR" : isOut ? "out of ISR" : "in ISR";
+  const member = memberRole(partition.move, node);
   return {
     ...replica,
     title: isOut && !replica.hasPennant ? phrase("warn", "Out of the ISR") : replica.title,
     notes: [
       ...(world.nodes[node]?.hasDiskLied ? [phrase("bad", "fsync lied")] : []),
+      ...(member === null ? [] : [phrase("ink", member.title.toLowerCase())]),
       ...replica.notes,
       ...(isJoining ? [phrase("ok", "joining the ISR", "joining")] : []),
       ...(role === "leader"
         ? [phrase("quiet", `${mode === "raft" ? "term" : "epoch"} ${leaderEpoch}`)]
         : []),
-      ...(role === "inIsr" && !isTroubled ? [phrase("quiet", "in sync")] : []),
+      ...(role === "inIsr" && !isTroubled && member === null ? [phrase("quiet", "in sync")] : []),
     ],
     cells: replica.cells.map((cell) => withRecordDetails(cell, log, name)),
     lab: {
@@ -73,8 +76,10 @@ function withRecordDetails(cell: CellPicture, log: ReplicaLogView, partition: st
 export function partitionFacts({ partitions, losses }: WorldView, name: string): Phrase[] {
   const partition = partitions[name];
   if (partition === undefined) return [];
-  const { replicas, partitionEpoch, addingReplicas, removingReplicas, uncleanLossCount } =
-    partition;
+  const { replicas, partitionEpoch, move, removingReplicas, uncleanLossCount } = partition;
+  const addingReplicas = partition.addingReplicas.filter(
+    (node) => !removingReplicas.includes(node),
+  );
   const start = Math.max(0, ...partition.replicaLogs.map((log) => log.logStartOffset));
   const lost = losses.filter((loss) => loss.partition === name).map(({ value }) => value);
   const listed = [...(lost.length > LOST_MAX ? ["…"] : []), ...lost.slice(-LOST_MAX)].join(", ");
@@ -84,6 +89,7 @@ export function partitionFacts({ partitions, losses }: WorldView, name: string):
     start > 0 && phrase("quiet", `starts at offset ${start}`),
     addingReplicas.length > 0 && phrase("ink", `adding ${addingReplicas.join(", ")}`),
     removingReplicas.length > 0 && phrase("ink", `removing ${removingReplicas.join(", ")}`),
+    move !== undefined && phrase("ink", `waiting for ${move.waitsFor}`),
     uncleanLossCount > lost.length &&
       phrase("bad", `${uncleanLossCount} lost in unclean elections`),
     lost.length > 0 &&

@@ -175,10 +175,15 @@ function decisionWords(decision: DecisionView | null): Phrase {
 const setText = (nodes: readonly string[]): string => `{${nodes.toSorted().join(", ")}}`;
 
 function isrPicture(subject: Subject): IsrPicture {
-  const { mode, replicas, isr, leader } = subject.partition;
+  const { mode, replicas, isr, leader, move } = subject.partition;
   const isOffline = leader === null;
   if (mode === "raft") {
-    const majority = `majority: any ${Math.floor(replicas.length / 2) + 1} of ${replicas.length}`;
+    const { voters = replicas, oldVoters = [] } = move?.members ?? {};
+    const needed = ({ length }: readonly string[]): number => Math.floor(length / 2) + 1;
+    const majority =
+      oldVoters.length > 0
+        ? `majority: ${needed(oldVoters)} old, ${needed(voters)} new`
+        : `majority: any ${needed(voters)} of ${voters.length}`;
     const remark = phrase("quiet", `Raft ${majority}`, majority);
     return { members: "No ISR", remark, isOffline, hasBracket: false, why: null };
   }

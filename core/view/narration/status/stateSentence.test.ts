@@ -394,6 +394,19 @@ describe("the sentence about work in progress", () => {
     expect(moved(["n1", "n2", "n3"])).toBe(
       "orders-0 is moving to n3. All target replicas are in sync. Then n1 is removed.",
     );
+    const members = { voters: ["n1"], oldVoters: [], learners: ["n3"] };
+    const raft = partition({
+      move: {
+        origin: ["n1"],
+        target: ["n3"],
+        isCanceled: false,
+        waitsFor: "n3 to catch up",
+        members,
+      },
+    });
+    expect(said({ ...calm, partitions: { p: raft } })).toBe(
+      "orders-0 is moving to n3. The move waits for n3 to catch up.",
+    );
     const shrinking = partition({ removingReplicas: ["n1"] });
     expect(said({ ...calm, partitions: { p: shrinking } })).toMatch(/^orders-0 is moving off n1\./);
   });

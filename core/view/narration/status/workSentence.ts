@@ -32,16 +32,22 @@ export function rebalancing({ groups }: Scene): Sentences | null {
 
 export function moving({ partitions }: Scene): Sentences | null {
   const partition = Object.values(partitions).find(
-    ({ addingReplicas, removingReplicas }) => addingReplicas.length + removingReplicas.length > 0,
+    ({ addingReplicas, removingReplicas, move }) =>
+      move !== undefined || addingReplicas.length + removingReplicas.length > 0,
   );
   if (partition === undefined) return null;
-  const { addingReplicas, removingReplicas, isr } = partition;
+  const { addingReplicas, removingReplicas, isr, move } = partition;
   const missing = addingReplicas.filter((name) => !isr.includes(name));
   const removal =
     removingReplicas.length === 0
       ? say``
       : say` Then ${nameList(removingReplicas)} ${isAre(removingReplicas)} removed.`;
   const place = { text: partition.name, ref: `partition:${partition.name}` };
+  if (move?.members !== undefined)
+    return {
+      what: say`${place} is moving ${move.isCanceled ? "back " : ""}to ${nameList(move.target)}.`,
+      why: say`The move waits for ${move.waitsFor}.`,
+    };
   return {
     what:
       addingReplicas.length === 0
