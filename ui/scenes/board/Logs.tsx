@@ -154,7 +154,9 @@ function Quorum(): ReactNode {
     quorum?.holders.some(({ node }) => world?.nodes[node]?.hasDiskLied),
   );
   const withheld = useView(({ world }) => world?.raft.followed && world.raft.withheldIndex);
-  const isJoint = useView(({ world }) => world?.raft.joint !== undefined);
+  const isJoint = useView(({ world }) =>
+    world?.raft.joint?.appliedBy.includes(world.summary.leader ?? ""),
+  );
   if (quorum === null) return null;
   const { index, holders, needed } = quorum;
   const disks = holders.filter(({ state }) => state === "disk").length;
