@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { sceneBox } from "../sceneBox.ts";
 import { columnsMax, logLayout, spanOf } from "./layout.ts";
