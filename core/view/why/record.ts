@@ -572,12 +572,8 @@ export class ProducedRecord implements Handling {
   /** The ISR as the request's broker knew it. */
   #isr(past: Past): readonly number[] {
     const known = past.last("isrChanged", (one) => this.#isHere(one))?.event.to;
-    return (
-      known ??
-      this.#partition(past)?.isrChanges.at(-1)?.change.to ??
-      this.#partition(past)?.replicas ??
-      []
-    );
+    const partition = known ? null : this.#partition(past);
+    return known ?? partition?.isrChanges.at(-1)?.change.to ?? partition?.replicas ?? [];
   }
 
   #partition(past: Past): Partition | null {
