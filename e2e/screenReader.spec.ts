@@ -26,18 +26,15 @@ function activate(control: HTMLElement): void {
   }
 }
 
-test("each step in Manual mode announces its headline, and Undo its toast", async ({ page }) => {
+test("each step in Manual mode announces its headline, and so does Undo", async ({ page }) => {
   await page.goto("/?scenario=paper-manual");
   await expect(button(page, /^Time out n1/)).toBeVisible();
-  for (const name of [/^Time out n1/, /^Deliver all$/, /^Deliver all$/, /^Drop all$/]) {
+  for (const name of [/^Time out n1/, /^Deliver all$/, /^Deliver all$/, /^Drop all$/, /^Undo/]) {
     const heard = await listen(page);
     await button(page, name).press("Enter");
     await settled(page);
     await expect.poll(heard).toContain(await page.getByRole("heading", { level: 1 }).textContent());
   }
-  const heard = await listen(page);
-  await button(page, /^Undo/).press("Enter");
-  await expect.poll(heard).toContain("was undone");
 });
 
 test("Space chooses an answer, and the result and the next step are announced", async ({

@@ -2,12 +2,16 @@
 
 const GROUP = "orders-0";
 
-/** One partition whose Raft group is in term 0. The client waits for a day, because Manual mode may take as long. */
-export const emptyLogs = (nodeCount: number, voterCount = nodeCount, options = ""): string => `
-  cluster nodeCount=${nodeCount} emptyRaftLogs=true preVote=false checkQuorum=false commitInVotes=false keepElectionTimer=true rejectStaleTerms=true snapshotTrailingEntries=0 oneEntryPerMessage=true produceTimeoutMs=86400000 clientRequestTimeoutUs=86400s ${options}
+/** The client waits for a day, because Manual mode may take as long. */
+export const PAPER_OPTIONS =
+  "emptyRaftLogs=true preVote=false checkQuorum=false commitInVotes=false keepElectionTimer=true rejectStaleTerms=true snapshotTrailingEntries=0 oneEntryPerMessage=true produceTimeoutMs=86400000 clientRequestTimeoutUs=86400s";
+
+/** One partition whose Raft group is in term 0. */
+export const emptyLogs = (nodeCount: number): string => `
+  cluster nodeCount=${nodeCount} ${PAPER_OPTIONS}
   timeOut n1
   run until=700ms
-  createTopic orders replicationMode=raft replicationFactor=${voterCount} node=n1
+  createTopic orders replicationMode=raft replicationFactor=${nodeCount} node=n1
   run until=1500ms`;
 
 /** Leaves enough time after each step for its writes and messages, whatever the seed. */
@@ -32,43 +36,44 @@ const roundTrips = (count: number): string[] => Array<string>(2 * count).fill(DE
 export const timeOut = (node: number): string => `timeOut n${node} raftGroup=${GROUP}`;
 export const elect = (node: number): string[] => [timeOut(node), ...roundTrips(1)];
 /** The node may have to wait for a new controller before it opens the group. */
-export const restart = (node: number): string => `restart n${node}\nrun 4s`;
+export const restart = (node: number, wait = "4s"): string => `restart n${node}\nrun ${wait}`;
 export const send = (node: number, keys: string): string[] =>
   keys
     .split("")
     .map((key) => `produce orders 0 key=${key} value=${parseInt(key, 36) - 9} node=n${node}`);
 
 /** n1 is the new leader, and n2 to n7 are the followers (a) to (f). Each line is one term. */
-export const FIGURE_7_STEPS: readonly string[] = [
-  [elect(1), send(1, "ab"), roundTrips(3)].flat(),
-  [elect(7), send(7, "cd"), DROP, "kill n7", restart(7)].flat(),
-  [elect(7), send(7, "efgh"), DROP].flat(),
+export const figure7Steps = (restartWait?: string): readonly string[] =>
   [
-    elect(6),
-    dropFor(7),
-    roundTrips(2),
-    send(6, "i"),
-    dropFor(3),
-    DELIVER,
-    send(6, "jk"),
-    DROP,
-  ].flat(),
-  [elect(1), dropFor(3, 6, 7), send(1, "l"), roundTrips(3)].flat(),
-  [
-    elect(4),
-    dropFor(3, 6, 7),
-    send(4, "m"),
-    roundTrips(3),
-    send(4, "n"),
-    deliverTo(1, 5),
-    send(4, "o"),
-    DROP,
-  ].flat(),
-  [elect(5), send(5, "p"), DROP].flat(),
-  elect(1),
-].flat();
+    [elect(1), send(1, "ab"), roundTrips(3)].flat(),
+    [elect(7), send(7, "cd"), DROP, "kill n7", restart(7, restartWait)].flat(),
+    [elect(7), send(7, "efgh"), DROP].flat(),
+    [
+      elect(6),
+      dropFor(7),
+      roundTrips(2),
+      send(6, "i"),
+      dropFor(3),
+      DELIVER,
+      send(6, "jk"),
+      DROP,
+    ].flat(),
+    [elect(1), dropFor(3, 6, 7), send(1, "l"), roundTrips(3)].flat(),
+    [
+      elect(4),
+      dropFor(3, 6, 7),
+      send(4, "m"),
+      roundTrips(3),
+      send(4, "n"),
+      deliverTo(1, 5),
+      send(4, "o"),
+      DROP,
+    ].flat(),
+    [elect(5), send(5, "p"), DROP].flat(),
+    elect(1),
+  ].flat();
 
-export const FIGURE_7: string = byHand(7, FIGURE_7_STEPS);
+export const FIGURE_7: string = byHand(7, figure7Steps());
 
 /** The panels (a) to (c). n1 missed term 2, so it takes two timeouts to reach a term that it can win. */
 export const FIGURE_8: string = byHand(

@@ -96,7 +96,7 @@ test("withdraws its texts off the script, and Back leads to them again after a r
 test("withdraws its texts at another time", async () => {
   await start("?chapter=election&step=2-result");
   const result = shown();
-  app.dispatch({ kind: "seek", atUs: 1_600_000 });
+  app.dispatch({ kind: "seek", atUs: state().world!.nowUs - 30_000 });
   settle();
   expect(state().stage?.note).toBeNull();
   press("back");

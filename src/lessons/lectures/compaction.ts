@@ -41,7 +41,7 @@ export const compaction: Chapter = [
     checks: ["raft orders-0 logs=(sssss33 1112333 down)"],
   },
   {
-    script: inTurn(restart(3)),
+    script: inTurn(restart(3, "400ms")),
     question: "n3 is back, and needs entry 3. What does n1 send?",
     situation: "n3’s response to the next heartbeat makes n1 try again.",
     given: ["raft orders-0 logs=(sssss33 1112333 11)"],

@@ -2,7 +2,7 @@ import {
   byHand,
   DELIVER,
   deliverTo,
-  FIGURE_7_STEPS,
+  figure7Steps,
   inTurn,
   send,
   timeOut,
@@ -35,7 +35,7 @@ export const replication: Chapter = [
     checks: ["raft orders-0 logs=(11 11 11 1 1) commits=(2 1 1 1 1)", "acknowledged=1"],
   },
   {
-    script: byHand(7, FIGURE_7_STEPS),
+    script: byHand(7, figure7Steps("400ms")),
     hidesRecords: true,
     question: "Which followers accept the new leader’s entry 11?",
     situation:

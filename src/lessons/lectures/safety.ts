@@ -26,8 +26,16 @@ const PANEL_A = byHand(
 );
 const N5_CAMPAIGNS = inTurn(elect(5));
 /** A restarted node has missed a term, so its first timeout only catches up. */
-const N1_RETURNS = inTurn(DROP, "kill n5", restart(1), timeOut(1), DROP, elect(1), dropFor(4, 5));
-const N5_RETURNS = inTurn(DROP, "kill n1", restart(5), timeOut(5), DROP);
+const N1_RETURNS = inTurn(
+  DROP,
+  "kill n5",
+  restart(1, "2s"),
+  timeOut(1),
+  DROP,
+  elect(1),
+  dropFor(4, 5),
+);
+const N5_RETURNS = inTurn(DROP, "kill n1", restart(5, "2s"), timeOut(5), DROP);
 const COPY_TO_N3 = inTurn(deliverTo(3, 1, 3, 1));
 const AT_PANEL_C = "raft orders-0 leader=n1 logs=(224 22 22 2 down) commits=(1 1 1 1 down)";
 

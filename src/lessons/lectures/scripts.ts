@@ -1,5 +1,5 @@
 /** The directives that chapters are written in. */
-import { DELIVER, emptyLogs } from "@chronik/core/sim/paperScripts";
+import { DELIVER, PAPER_OPTIONS } from "@chronik/core/sim/paperScripts";
 
 export {
   DELIVER,
@@ -7,7 +7,7 @@ export {
   DROP,
   dropFor,
   elect,
-  FIGURE_7_STEPS,
+  figure7Steps,
   restart,
   send,
   timeOut,
@@ -28,7 +28,12 @@ export const inTurn = (...steps: Steps): string =>
 
 /** Starts a run in Manual mode, in which the first `voterCount` nodes form the group. */
 export const withVoters = (voterCount: number, nodeCount: number, ...steps: Steps): string =>
-  `${emptyLogs(nodeCount, voterCount, `${HARDWARE} initialVoters=${voterCount}`)}\n${inTurn("setManual orders-0 on", ...steps)}`;
+  `cluster nodeCount=${nodeCount} initialVoters=${voterCount} ${PAPER_OPTIONS} ${HARDWARE}
+  timeOut n1
+  run 200ms
+  createTopic orders replicationMode=raft replicationFactor=${voterCount} node=n1
+  run 100ms
+  ${inTurn("setManual orders-0 on", ...steps)}`;
 
 export const byHand = (nodeCount: number, ...steps: Steps): string =>
   withVoters(nodeCount, nodeCount, ...steps);
