@@ -50,6 +50,8 @@ const KINDS: { readonly [Kind in MetadataCommand["kind"]]: true } = {
   setPartitionLeader: true,
   updateIsr: true,
   reassignPartition: true,
+  prepareVoters: true,
+  transferLeadership: true,
   completeReassignment: true,
   reportPartitionLeader: true,
   deleteRecords: true,

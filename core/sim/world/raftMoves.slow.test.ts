@@ -200,14 +200,17 @@ test("new replicas start no group of their own while the old one is down", () =>
 test.each([3, 1])(
   "a move from %i replicas is not complete until the new voters can elect a leader",
   (replicationFactor) => {
-    const { world, start, until, config, play, partition, arrive } = cluster({ replicationFactor });
+    const { world, start, until, config, play, partition, arrive } = cluster({
+      replicationFactor,
+      options: "electionTicks=40",
+    });
     start("1,4,5");
     until(() => config(1).startsWith("/145/"));
     // The new voters do not learn that the joint configuration has ended.
     play("setLink n1 n4 isCut=true", "setLink n1 n5 isCut=true");
     for (const { from, id } of world.flights())
       if (from.name === "n1") world.act({ kind: "dropMessage", message: id });
-    play("run 900ms");
+    play("run 3s");
     expect(config(4)).toMatch(/^1\d*\/145/);
     expect(isReassigning(partition())).toBe(true);
     play("setLink n1 n4", "setLink n1 n5");

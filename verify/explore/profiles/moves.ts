@@ -1,3 +1,4 @@
+import type { NodeId } from "../../../core/base/ids.ts";
 import { isReassigning, originOf } from "../../../core/metadata/index.ts";
 import type { RawNode } from "../../../core/raft/index.ts";
 import { linger } from "../../../core/sim/explore/director.ts";
@@ -25,7 +26,7 @@ const MOVE_TICKS = 25;
 const raftOf = ({ broker }: Process): RawNode | undefined =>
   broker?.raftPartitions?.groups.get(KEY)?.raft;
 
-function moveTo(director: Director, replicas: readonly number[]): void {
+function moveTo(director: Director, replicas: readonly NodeId[]): void {
   director.act({
     kind: "admin",
     command: { kind: "reassign", topic: TOPIC, partition: 0, replicas },
@@ -151,7 +152,7 @@ export const MOVES: Profile = {
     "a replica that has missed its removal": (world) => {
       const of = partitionOf(world);
       const isStray = (each: Process): boolean =>
-        each.state === "paused" && raftOf(each) !== undefined && !of!.replicas.includes(each.node);
+        each.isPaused && raftOf(each) !== undefined && !of!.replicas.includes(each.node);
       return of !== undefined && !isReassigning(of) && world.processes.some(isStray);
     },
   },

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { index, offset, term } from "../../../base/ids.ts";
+import { index, nodeId, offset, term } from "../../../base/ids.ts";
 import type { RaftProbe } from "../raft/raftStep.ts";
 import type { StorageProbe } from "../raft/storageProbe.ts";
 import { EMPTY_METADATA } from "../../../metadata/clusterMetadata.ts";
@@ -37,7 +37,7 @@ function leadsGroup({ groups }: StubBroker, inTerm: number, isReadable = true): 
   };
   groups.set(KEY, {
     group: 1,
-    raft,
+    raft: Object.assign(raft, { id: nodeId(1) }),
     isReadable,
     loop: { storage },
     state: { appliedIndex: index(0) },

@@ -45,7 +45,7 @@ function joins({ groups }: StubBroker, state: GroupState): void {
   };
   const probe: GroupProbe = {
     group,
-    raft,
+    raft: Object.assign(raft, { id: nodeId(1) }),
     isReadable: false,
     loop: { storage },
     state: { appliedIndex: applied },
