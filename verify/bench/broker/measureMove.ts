@@ -9,6 +9,7 @@ import {
   withRetries,
 } from "../../../core/host/client/cluster.ts";
 import { openTopicWriter } from "../../../core/host/client/topicWriter.ts";
+import { encodeRecordBatch } from "../../../core/wire/index.ts";
 import { existingFolder } from "../../../scripts/callerFolder.ts";
 import { readOptions } from "../../../scripts/options.mjs";
 import { kafkaClient, withAdmin } from "../../clients/kafkajs.ts";
@@ -27,6 +28,7 @@ const MEGABYTE = 1_000_000;
 const PLACE = { topic: "orders", partition: 0 };
 const RECORD = { key: null, value: new Uint8Array(1_000).fill(120) };
 const BATCH_RECORDS = 100;
+const BATCHES_IN_FLIGHT = 50;
 const TIMEOUT_MS = 10_000;
 const MOVE_MS_MAX = 600_000;
 const PAUSE_MS = 10;
@@ -75,10 +77,29 @@ async function fill(brokers: BrokerCluster, mode: string, megabytes: number): Pr
   const topics = [{ topic: PLACE.topic, replicaAssignment, configEntries }];
   await withAdmin(kafkaClient(brokers.addresses), (admin) => admin.createTopics({ topics }));
   const client = new Cluster(brokers.addresses);
-  const writer = await openTopicWriter(client, PLACE.topic, -1);
-  const batch = Array.from({ length: BATCH_RECORDS }, () => RECORD);
-  for (let left = megabytes * MEGABYTE; left > 0; left -= BATCH_RECORDS * RECORD.value.length)
-    await writer.write(batch);
+  const records = encodeRecordBatch({
+    baseOffset: 0,
+    leaderEpoch: -1,
+    firstTimestampMs: Date.now(),
+    records: Array.from({ length: BATCH_RECORDS }, () => RECORD),
+  });
+  const partitions = [{ ...PLACE, records }];
+  const request = {
+    api: "produce",
+    transactionalId: null,
+    acks: -1,
+    timeoutMs: TIMEOUT_MS,
+    partitions,
+  } as const;
+  for (let left = megabytes * MEGABYTE; left > 0; left -= BATCHES_IN_FLIGHT * records.length) {
+    await withRetries(async () => {
+      const topic = await client.topic(PLACE.topic);
+      const leader = leaderOf(topic, topic.partitions[0]!);
+      const sends = Array.from({ length: BATCHES_IN_FLIGHT }, () => client.send(leader, request));
+      for (const response of await Promise.all(sends))
+        throwIfFailed(response.partitions[0]!, PLACE.topic);
+    });
+  }
   client.close();
   await Promise.all([1, 2, 3].map((id) => brokers.stopBroker(id, "SIGINT")));
   await brokers.start();
