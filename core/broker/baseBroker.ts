@@ -281,7 +281,7 @@ export class BaseBroker {
   /** The progress of the most recent `readRecord` input for a partition, or without one, `lastRead`. */
   lastReadOf(raftGroup?: string): MetadataRead | null {
     if (raftGroup === undefined) return this.lastRead;
-    return this.raftPartitions?.groups.get(raftGroup)?.reads.last ?? null;
+    return this.raftPartitions?.groups.get(raftGroup)?.reads?.last ?? null;
   }
 
   /** The cluster metadata up to `appliedIndex`, which may lag behind the controller's. */
@@ -395,7 +395,7 @@ function dispatch(node: BrokerNode, input: BrokerInput, moreFollow: boolean): st
       node.reads?.start(input.mode);
       break;
     case "readRecord":
-      node.serving.raftPartitions.wake(input.raftGroup)?.reads.start(input.mode);
+      node.serving.raftPartitions.wake(input.raftGroup)?.reads?.start(input.mode);
       break;
     case "takeSnapshot":
       node.group(input.raftGroup)?.snapshots.take();

@@ -42,7 +42,8 @@ export class PartitionGroup {
   readonly snapshots: Snapshots;
   readonly memberSnapshots: MemberSnapshots;
   readonly state: PartitionState;
-  readonly reads: GroupReads;
+  /** Null in the Workshop drafts of earlier releases. */
+  readonly reads: GroupReads | null;
   metadata: PartitionMetadata;
   /** True while the group is in the run queue. */
   isQueued = false;
@@ -74,7 +75,7 @@ export class PartitionGroup {
     snapshots: Snapshots,
     memberSnapshots: MemberSnapshots,
     state: PartitionState,
-    reads: GroupReads,
+    reads: GroupReads | null = null,
   ) {
     this.key = key;
     this.group = metadata.group;

@@ -185,7 +185,7 @@ export class RaftPartitions {
     const group = this.#groups.get(key);
     if (group === undefined) return this.#dropUnassigned(this.#parts.store.recoveredGroupOf(key));
     group.state.leadershipLost(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-    group.reads.close();
+    group.reads?.close();
     this.#groups.delete(key);
     this.#byNumber.delete(group.group);
     this.#leaders.delete(key);
@@ -287,7 +287,7 @@ export class RaftPartitions {
       group.snapshots.tick();
       group.memberSnapshots.tick(replicationTimeoutUs(config) / config.tickUs);
       group.releaseSegments();
-      group.reads.run();
+      group.reads?.run();
       // Retention cannot free the space of a copy.
       if (this.#parts.wal.isOnReserve && !group.isRestoring) group.state.copy?.discard();
       if (config.controls?.manualGroups?.has(group.group) !== true) {
@@ -326,7 +326,7 @@ export class RaftPartitions {
     if (message === null) return;
     const isSame = sender === from && message.to === id;
     group.loop.step(isSame ? message : { ...message, from: sender, to: id });
-    group.reads.messageHandled(message);
+    group.reads?.messageHandled(message);
     this.#touched(group);
   }
 
@@ -385,7 +385,7 @@ export class RaftPartitions {
       this.#observer?.willRun(group, this.#parts.wal.durableSequence);
       group.loop.run();
       this.#observer?.ran(group);
-      group.reads.run();
+      group.reads?.run();
       if (group.memberSnapshots.isCopying) this.#copying.add(group);
       if (group.state.appliedIndex > appliedIndex) this.#parts.onProgress();
       const isWaiting = group.openReady !== null;
