@@ -64,7 +64,7 @@ export const READS: Profile = {
     "a read of a partition's last record": ({ processes }) =>
       processes.some(({ broker }) =>
         [...(broker?.raftPartitions?.groups.values() ?? [])].some(
-          ({ reads }) => reads.last?.record,
+          ({ reads }) => reads?.last?.record,
         ),
       ),
     "a read served under a lease": (world) =>
