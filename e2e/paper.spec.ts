@@ -84,6 +84,7 @@ test("takes one click to force an election, append a record or read a message, a
   await expect(headline(page)).toHaveText("This append was dropped.");
   await cluster.runFor(1);
   await expect(cluster.requests().first()).toContainText("Record a to n4: committed");
+  await expect(cluster.requests().first()).toContainText("offset 0");
 });
 
 test("selects a message while it moves", async ({ cluster, page }) => {

@@ -32,7 +32,7 @@ export interface LeaderState {
 const WAIT: MembershipStep = { kind: "wait" };
 
 /** The newest member on a node, as far as this metadata knows. */
-export function memberOn({ nodes }: ClusterMetadata, of: PartitionMetadata, node: NodeId): NodeId {
+function memberOn({ nodes }: ClusterMetadata, of: PartitionMetadata, node: NodeId): NodeId {
   return memberId(node, (nodes.get(node)?.generation ?? 0) + joinsOf(of, node));
 }
 

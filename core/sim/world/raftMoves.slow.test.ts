@@ -35,7 +35,12 @@ function cluster({ replicationFactor = 3, options = "" } = {}) {
   const config = (node: number) => {
     const { voters = [], votersOutgoing = [], learners = [] } = group(node)?.loop.confState ?? {};
     return [votersOutgoing, voters, learners]
-      .map((ids) => ids.map(nodeOfMember).sort().join(""))
+      .map((ids) =>
+        ids
+          .map(nodeOfMember)
+          .sort((a, b) => a - b)
+          .join(""),
+      )
       .join("/");
   };
   const start = (to: string) => play(`admin reassign ${KEY} ${to}`);

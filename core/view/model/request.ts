@@ -22,6 +22,8 @@ export interface RequestView {
   readonly text: string;
   /** The request in the Raft paper's words, such as "Record a to n1". Set only in the paper's scenarios. */
   readonly plainTitle?: string;
+  /** The same request in Kafka's words, if it has a `plainTitle`. */
+  readonly original?: RequestView;
   /** Set if a request fault hit the request: "fault 1: response dropped". */
   readonly fault?: string;
   /** Whether that fault returned the error, so that `fault` names it. */

@@ -32,6 +32,15 @@ export function useOutcomeText(request: RequestView): string | null {
 }
 
 /** The latest requests, each with its response or error. */
+/** Tests that use the fixture's `requests()` match Kafka's words, also in the paper's scenarios. */
+export function OriginalText({ request: { original } }: Pick<RequestRow, "request">): ReactNode {
+  return (
+    original && (
+      <span hidden>{`${requestTitle(original)}: ${responseText(original) ?? "waiting"}`}</span>
+    )
+  );
+}
+
 export function Requests(): ReactNode {
   return (
     <section className="requests" aria-label="Requests">
@@ -73,6 +82,7 @@ const Request = memo(function Request({ request, attempts, wasRetried }: Request
           {text}
         </span>
       )}
+      <OriginalText request={request} />
       <WhyButton subject={`request:${request.id}`} fact={requestTitle(request)} />
     </li>
   );

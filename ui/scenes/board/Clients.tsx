@@ -6,7 +6,7 @@ import { usePage, useView } from "../../pageContext.ts";
 import { awaitedText } from "../../panels/request/pendingText.ts";
 import { hasFailed } from "../../panels/request/requestRows.ts";
 import type { RequestRow } from "../../panels/request/requestRows.ts";
-import { useOutcomeText, useRequestRows } from "../../panels/request/Requests.tsx";
+import { OriginalText, useOutcomeText, useRequestRows } from "../../panels/request/Requests.tsx";
 import { requestName, requestTitle, shortResponseText } from "../../panels/request/requestText.ts";
 import { useTab } from "../../screens/lab/tools/tabs.ts";
 import { countText } from "../../shared/countText.ts";
@@ -74,7 +74,13 @@ const RequestText = memo(function RequestText({
 }: RequestRow): ReactNode {
   const title = wasRetried ? `${attempts} via ${request.to}` : requestTitle(request);
   const retry = wasRetried || attempts === "" ? "" : ` (${attempts})`;
-  return `${title}${retry}: ${useOutcomeText(request) ?? "waiting"}`;
+  const text = `${title}${retry}: ${useOutcomeText(request) ?? "waiting"}`;
+  return (
+    <>
+      {text}
+      <OriginalText request={request} />
+    </>
+  );
 });
 
 function Newest(row: RequestRow): ReactNode {

@@ -26,7 +26,7 @@ export function lastColumns(last: number, count: number): readonly LogColumn[] {
 }
 
 /** The indexes after which a log diverges from the leader's, and after which it is uncommitted. */
-export const breaksOf = ({ stranded, commit }: LogRowView): readonly number[] => [
+const breaksOf = ({ stranded, commit }: LogRowView): readonly number[] => [
   (stranded[0] ?? 1) - 1,
   commit,
 ];

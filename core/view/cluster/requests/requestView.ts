@@ -70,6 +70,7 @@ export function plainRequest(view: RequestView, { facts }: RequestRecord): Reque
   const text = state === "ok" && facts.acks !== 0 ? "committed" : failure;
   return {
     ...view,
+    original: view,
     plainTitle: `Record ${facts.key}${serial} to ${to}`,
     acks: null,
     errorName: null,
