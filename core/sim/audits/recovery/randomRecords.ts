@@ -69,6 +69,9 @@ function ofGroup(chance: Chance, hasContexts: boolean): History {
     phrases.push(`entry ${at}`);
   }
   isConsistent &&= (entries[0]?.index ?? 1) === 1;
+  // A membership change proves that the previous one is committed.
+  const proven = entries.filter(({ type }) => type !== "EntryNormal").at(-2)?.index ?? 0;
+  state &&= { ...state, commit: index(Math.max(state.commit, proven)) };
   const isRecovered = ({ groups }: Recovered): boolean => {
     const storage = groups.get(UNUSED_GROUP)?.storage;
     if (storage === undefined || show(storage.initialState().hardState) !== show(state))
