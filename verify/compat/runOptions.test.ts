@@ -97,6 +97,7 @@ test.each(Object.entries(RUN_OPTIONS))("%s has the same rule everywhere", async 
   const others = {
     electionTicks: { heartbeatTicks: 1 },
     maxElectionTicks: { electionTicks: 2, heartbeatTicks: 1 },
+    initialVoters: { emptyRaftLogs: true, nodeCount: 9 },
   }[name];
   for (const value of valid) await expectVerdict({ ...others, [name]: value }, true);
   for (const value of invalid) await expectVerdict({ ...others, [name]: value }, false);

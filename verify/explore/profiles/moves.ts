@@ -5,6 +5,7 @@ import { linger } from "../../../core/sim/explore/director.ts";
 import type { Director, Move, Profile } from "../../../core/sim/explore/director.ts";
 import * as faults from "../../../core/sim/explore/faults/moves.ts";
 import { endFaults, REPLICATION_OPTIONS, starve } from "../../../core/sim/explore/profiles/isr.ts";
+import { replace } from "../../../core/sim/explore/profiles/membership.ts";
 import { CONFIGS, ELECTION_RULES, nodeCounts } from "../../../core/sim/explore/profiles/options.ts";
 import {
   consume,
@@ -131,6 +132,7 @@ export const MOVES: Profile = {
     [faults.disturb("duplicateMessage"), 1],
     [cancel, 3],
     [move, 2],
+    [replace, 4],
     [linger, 2],
   ],
   triggers: {

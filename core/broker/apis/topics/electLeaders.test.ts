@@ -44,14 +44,16 @@ test("an unclean election on request does not need the topic's permission", () =
   expect(cluster.restart(2).metadata.partitions.get("orders-0")).toEqual(elected);
 });
 
-test("a Raft group keeps the leader that it elected", () => {
+test("a Raft group transfers its leadership once the preferred replica is back", () => {
   const cluster = booted();
   cluster.createTopic("orders", 1, 3, 2, { "replication.mode": "raft" });
   expect(elect(cluster, PREFERRED)).toBe(ErrorCode.ELECTION_NOT_NEEDED);
   cluster.kill(1);
   cluster.run(5_000_000);
-  cluster.restart(1);
-  cluster.run(2_000_000);
   expect(elect(cluster, PREFERRED)).toBe(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE);
+  const preferred = cluster.restart(1);
+  cluster.run(2_000_000);
+  expect(elect(cluster, PREFERRED)).toBe(ErrorCode.NONE);
+  expect(preferred.raftPartitions?.isReadable("orders-0")).toBe(true);
   expect(elect(cluster, UNCLEAN)).toBe(ErrorCode.ELECTION_NOT_NEEDED);
 });

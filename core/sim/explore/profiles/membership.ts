@@ -19,7 +19,7 @@ const remove: Move = (director, { node }) => {
 };
 
 /** The node rejoins with an empty disk. */
-const replace: Move = (director, { node }) => {
+export const replace: Move = (director, { node }) => {
   director.act({ kind: "kill", node });
   director.act({ kind: "repair", node });
 };
