@@ -19,7 +19,7 @@ test("all panels agree on a five-broker cluster with two failed nodes", async ({
   const bar = page.getByRole("banner");
   await expect(bar.getByRole("button", { name: /^\d+ invariants hold$/ })).toBeVisible();
   await expect(page.getByRole("heading", { level: 1 })).toContainText(
-    `Entry ${last} is one fsync away from being committed.`,
+    `Entry ${last} is one fsync away from a majority.`,
   );
 
   // The diagram.

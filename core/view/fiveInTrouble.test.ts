@@ -176,7 +176,7 @@ describe("five brokers, two in trouble", () => {
   test("the status sentence and the events describe the situation", () => {
     const { what, why, eventId } = view.sentence;
     expect(eventId).toBe(0);
-    expect(plainText(what)).toBe(`Entry ${LAST} is one fsync away from being committed.`);
+    expect(plainText(what)).toBe(`Entry ${LAST} is one fsync away from a majority.`);
     expect(plainText(why)).toBe(
       "n2 and n3 have it on disk. " +
         "With n4 down and n5 unreachable, n1 must be the third, and its disk is slow.",

@@ -93,6 +93,11 @@ test.each([
     ELECTED,
     ["setVoters orders-0 n2 n3\nrun 1s", ...Array<string>(6).fill(DELIVER)],
   ],
+  [
+    "n1 appended entry 3, which is not committed yet.",
+    ELECTED,
+    [send("a"), QUIET, "resend node=n1"],
+  ],
   ["Record a was applied twice.", ELECTED, [send("a"), QUIET, "resend node=n1", QUIET]],
   [
     "Record a is in the log twice, but was applied once.",
@@ -128,6 +133,10 @@ test("cuts a step at its action, although the one before has the same timestamp"
   const { sentence } = play(ELECTED, [send("a"), `${to(2)}\ncut n3\n${to(3)}`]);
   expect(plainText(sentence.what)).toBe("n3 stored record a.");
   expect(plainText(sentence.why)).toBe("The append to n3 had crossed the link before it was cut.");
+});
+
+test("states that a proposed change is uncommitted, which its answer explains", () => {
+  expect(plainText(play(FIVE, [SHRINK]).sentence.why)).toContain("not committed yet");
 });
 
 test("reports nothing from a scenario's setup", () => {

@@ -59,7 +59,7 @@ const heal: ActionTable<HealAction> = {
   describe: ({ nodes }, { name }) => ({
     did: nodes === undefined ? "healed all network partitions" : say`reconnected ${name}`,
     effect: nodes === undefined ? "network healed" : say`${name} reconnected`,
-    note: "Any node that fell behind now catches up.",
+    note: "Messages that were already lost stay lost.",
     tone: "ok",
     isMarked: true,
   }),
@@ -136,7 +136,7 @@ function describeLink(action: SetLinkAction): ActionText {
     const note = "Every round trip over it is slower.";
     return { did: say`added ${extra} to ${link}`, effect: `${ends} slowed down`, fault, note };
   }
-  const note = "Any node that fell behind now catches up.";
+  const note = "Messages that were already lost stay lost.";
   return { did: say`restored ${link}`, effect: `${ends} restored`, note, tone: "ok" };
 }
 

@@ -104,7 +104,10 @@ export function explainCommit(now: Past, commit: EventOf<"committed">): Answer |
   const { from, to } = commit.event;
   const term = now.before(commit).term(commit.node);
   const entries = now.all("entryProposed", ({ event }) => from < event.index && event.index <= to);
-  const inherited = entries.filter((one) => one.event.term < term && isCommitted(now, one));
+  const inherited = entries.filter(
+    (one) =>
+      one.event.term < term && isCommitted(now, one) && commitOf(now, one.event.index) === commit,
+  );
   const main = inherited.findLast(({ event }) => proposedCommand(event)) ?? inherited.at(-1);
   const found = explainEntry(now, main?.event.index ?? to);
   return found && to > from + 1

@@ -25,6 +25,8 @@ export interface Exchange {
 
 /** Explains a broker's handling of a request. */
 export interface Handling {
+  /** True if the broker is known to have had no response ready by the end of `past`. */
+  isPending?(past: Past): boolean;
   /** Why the broker had not responded by the end of `past`. */
   waiting(past: Past): Reasons;
   /** Why the broker responded as it did, or null if only the error is known. `past` ends with its response. */

@@ -291,6 +291,31 @@ describe("in the paper's scenario", () => {
     expect(answerAfter(script, "last:committed:n1")).toMatch(/also commits record a.*overwrite/);
   });
 
+  test("names the followers that a majority still needs, and not those that are furthest", () => {
+    const probed = [`${DELIVER} node=n2`, `${DELIVER} node=n1`];
+    const script = byHand(5, ELECTED.slice(0, 3), probed, `${SEND} node=n1`);
+    expect(answerAfter(script, "entry:2")).toMatch(
+      /^The leader has yet to send record a to n3, n4 and n5/,
+    );
+  });
+
+  test("does not explain a commit by an entry that an earlier leader had committed", () => {
+    const replaced = ["timeOut n2 raftGroup=orders-0", ...ELECTED.slice(1)];
+    const script = byHand(3, ELECTED, "dropInbox orders-0", replaced);
+    expect(answerAfter(script, "last:committed:n2")).toContain("entry 2, which with n2's own copy");
+  });
+
+  test("blames a follower's waiting read on its unreachable leader", () => {
+    const script = byHand(3, ELECTED, "kill n1", "readRecord n2 readIndex raftGroup=orders-0");
+    expect(answerAfter(script, "last:readProgressed:n2")).toMatch(/^n2 .* you powered off n1/);
+  });
+
+  test.each(["dropResponse", "delay"])("blames %s only once there is a response", (effect) => {
+    const sent = [...ELECTED, `injectFault ${effect} delayMs=9000 api=Produce`, `${SEND} node=n1`];
+    expect(answerAfter(byHand(3, sent), "record")).toContain("has not been delivered");
+    expect(answerAfter(byHand(3, sent, DELIVER, DELIVER), "record")).toMatch(/^An injected fault/);
+  });
+
   test("names the injected fault behind a duplicate", () => {
     const script = `${emptyLogs(3)}\nrun 3s\ninjectFault dropResponse api=Produce\n${SEND}\nrun 2s`;
     expect(answerAfter(script, "duplicate:a")).toMatch(/^An injected fault dropped the response/);

@@ -17,7 +17,7 @@ import { quorumOf, reachesMajority } from "./cluster.ts";
 import { electionStep, type Maybe, step } from "./diagram.ts";
 import { unawareness } from "./election.ts";
 import { carries, commitOf, entryName, isCommitted } from "./entry.ts";
-import { explainNewTerm } from "./node.ts";
+import { explainNewTerm, followingOf } from "./node.ts";
 import type { EventOf, Past } from "./past.ts";
 
 /** Explains the result of a read, or why it has none. */
@@ -31,13 +31,14 @@ export function explainRead(now: Past, one: EventOf<"readProgressed">): Answer {
       state === "applying"
         ? tell`${n} must first apply ${entryNoun(index ?? 0)}, the leader's commit index at the time of the read`
         : tell`The leader may have been replaced, so a majority must confirm that it still leads`;
-    const cause = failure ? reason : rule;
+    const unreached = state === "confirming" && unreachableLeader(past, node);
+    const cause = failure ? reason : unreached || rule;
     const began = past.lastOn(node, "readProgressed")?.id ?? one.id;
     const raised = failure === "leaderChanged" && past.lastOn(node, "termRaised");
     const obstacle =
       raised && raised.id > began
         ? explainNewTerm(past, raised).reasons[0]
-        : state !== "applying" && readObstacle(past, node);
+        : state !== "applying" && !unreached && readObstacle(past, node);
     const what = say`The read on ${n} ${failure ? "failed" : "had to wait"}.`;
     return answer(
       "read",
@@ -57,6 +58,15 @@ export function explainRead(now: Past, one: EventOf<"readProgressed">): Answer {
   const title = `Why did the read on ${n.text} return ${value}?`;
   const returned = step(one, say`${n} returned ${value}.`, reason.text, { kind: "response" });
   return answer("read", title, [mode, latestWrite(past, node, appliedIndex)], returned);
+}
+
+function unreachableLeader(past: Past, node: number): Maybe<Finding> {
+  const leader = followingOf(past, node) && past.winner(past.term(node));
+  const fault = leader && leader.node !== node && past.obstacle(node, leader.node);
+  return (
+    fault &&
+    blamed(tell`${nodeNoun(node)} cannot reach the leader that must confirm the read`, fault)
+  );
 }
 
 /** What keeps a read on a node from being confirmed, apart from messages that are under way. */

@@ -95,6 +95,19 @@ export class ProducedRecord implements Handling {
     return this.#now.isPlain ? "serial number" : "sequence number";
   }
 
+  isPending(past: Past): boolean {
+    const taken = this.#proposal() ?? this.#own("recordsAppended");
+    if (taken === null) return false;
+    // An error has no offset that would tie it to its request.
+    return !past.last(
+      "produceAnswered",
+      (one) =>
+        one.id > taken.id &&
+        this.#isHere(one) &&
+        (one.event.errorCode !== 0 || this.isDecidedBy(one)),
+    );
+  }
+
   waiting(past: Past): Reasons {
     const [n, decided] = [nodeNoun(this.#node), this.#own("produceDecided")];
     const received = tell`${n} has received ${this.name} and has not responded yet`;

@@ -285,7 +285,9 @@ function unanswered(past: Past, exchange: Exchange, handling: Handling): Reasons
   const crash = past.crashSince(request.node, message.handledIn);
   if (crash !== null)
     return [blamed(tell`${n} had received the request but did not respond`, crash)];
-  if (hit !== null && hit.event.spec.effect !== "isolateBroker") return [injection(past, hit)];
+  const effect = hit?.event.spec.effect;
+  const isEarly = (effect === "dropResponse" || effect === "delay") && handling.isPending?.(past);
+  if (hit !== null && effect !== "isolateBroker" && !isEarly) return [injection(past, hit)];
   const pause = past.faultOn(request.node, "paused");
   if (pause !== null)
     return [blamed(tell`${n} has received the request but cannot respond`, pause)];

@@ -92,7 +92,8 @@ const STAGES = {
   inInbox: (nodes, it) => tell`The append with ${it} has not been delivered to ${nodes} yet`,
   sent: (nodes, it) => tell`The message with ${it} is still on its way to ${nodes}`,
   rejected: (nodes, it) => tell`${nodes} rejected the append with ${it}`,
-  unsent: (nodes, it) => tell`The leader must hear from ${nodes} before it sends ${it}`,
+  unsent: (nodes, it) =>
+    tell`The leader has yet to send ${it} to ${nodes}, because it must first hear from the receiver`,
 } satisfies Record<string, (nodes: RichText, subject: RichText) => Finding>;
 
 interface Whereabouts {
@@ -118,11 +119,15 @@ export function missingConfirmations(
     (node) => all.find((one) => one.node === node)?.fault,
     (nodes) => tell`The leader has no confirmation of ${subject} from ${nodes}`,
   );
-  const [furthest] = Object.entries(STAGES).flatMap(([name, describe]) => {
+  // The deciding stage is the one whose nodes complete the set that is needed.
+  const counted: number[] = [];
+  for (const [name, describe] of Object.entries(STAGES)) {
     const nodes = nodesOf(free.filter(({ stage }) => stage === name));
-    return nodes.length === 0 ? [] : describe(nodeList(nodes), subject);
-  });
-  return shown(furthest && areEnough(nodesOf(free)) ? furthest : hindered, hindered, all);
+    counted.push(...nodes);
+    if (nodes.length > 0 && areEnough(counted))
+      return shown(describe(nodeList(nodes), subject), hindered, all);
+  }
+  return shown(hindered, hindered, all);
 }
 
 function whereabouts(past: Past, awaited: Confirmation, since: Turn): Whereabouts {

@@ -281,7 +281,7 @@ describe("narration of power and network events", () => {
     );
     expect(describer.context.effectiveLeader()).toBeNull();
     expect(describer.describe(0, { kind: "actionTaken", action: { atUs: 2, kind: "heal" } })).toBe(
-      "2 ok: You healed all network partitions. Any node that fell behind now catches up.",
+      "2 ok: You healed all network partitions. Messages that were already lost stay lost.",
     );
     expect(describer.context.effectiveLeader()).toBe(2);
   });

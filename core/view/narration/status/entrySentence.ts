@@ -108,7 +108,7 @@ function oneMissing(
   const what = isAllHeld
     ? say`${entryOf(quorum)} is waiting at a breakpoint on ${names(waiting)}.`
     : writing.length > 0
-      ? say`${entryOf(quorum)} is one fsync away from being committed.`
+      ? say`${entryOf(quorum)} is one fsync away from a majority.`
       : say`${entryOf(quorum)} must reach one more disk to be committed.`;
   const where =
     holders.length === 0 ? say`` : say`${nameList(holders)} ${hasHave(holders)} it on disk. `;

@@ -147,10 +147,10 @@ describe("the newest entry", () => {
     );
   });
 
-  test("is reported as one fsync away from being committed", () => {
+  test("is reported as one fsync away from a majority", () => {
     const readies = { n1: ready("n1", "persist", "writing") };
     expect(said({ ...calm, readies, quorum: quorum("memory", "disk", "none") })).toBe(
-      "Entry 20 is one fsync away from being committed. n2 has it on disk. " +
+      "Entry 20 is one fsync away from a majority. n2 has it on disk. " +
         "Any one of n1 and n3 can complete the majority.",
     );
   });
@@ -162,7 +162,7 @@ describe("the newest entry", () => {
       logs: { n3: row("n3", 19) },
       readies: { n1: ready("n1", "persist", "writing") },
     };
-    const what = "Entry 20 is one fsync away from being committed. n2 and n3 have it on disk. ";
+    const what = "Entry 20 is one fsync away from a majority. n2 and n3 have it on disk. ";
     expect(said(trouble)).toBe(`${what}With n4 down and n5 unreachable, n1 must be the third.`);
     expect(said({ ...trouble, diskFaults: { n1: { ...NO_DISK_FAULTS, slow: true } } })).toBe(
       `${what}With n4 down and n5 unreachable, n1 must be the third, and its disk is slow.`,
@@ -236,6 +236,13 @@ describe("the sentence about waiting", () => {
       "The client is waiting for a response from n2. " +
         "A connection is served in order, and its request from 7.500 s is still pending.",
     );
+  });
+
+  test("does not name a leader among the replicas that it waits for", () => {
+    const unsynced = { ...replicaLog("n2", "leader", 1), durableOffset: 0 };
+    const replicaLogs = [replicaLog("n1", "inIsr", 0), unsynced];
+    const partitions = { "orders-0": partition({ replicaLogs }) };
+    expect(said({ ...calm, requests: [request], partitions })).toMatch(/^n2 waits for n1 before/);
   });
 
   test("names the replicas that an acks=all request is waiting for", () => {

@@ -295,7 +295,7 @@ function replicasLacking(scene: Scene, request: RequestView): string[] {
   const leader = logs.find(({ role }) => role === "leader");
   if (leader === undefined || leader.logEndOffset <= partition.highWatermark) return [];
   return logs
-    .filter(({ durableOffset }) => durableOffset < leader.logEndOffset)
+    .filter(({ role, durableOffset }) => role !== "leader" && durableOffset < leader.logEndOffset)
     .map(({ node }) => node);
 }
 

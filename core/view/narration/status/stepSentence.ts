@@ -300,13 +300,18 @@ function appended({ scene, step, decisions }: Outcome): Sentences | null {
   if (decisions.some((one) => one.kind === "entriesMissing" && one.lastIndex >= index)) return null;
   const [n, log] = [nodeNoun(last.node), scene.logs[nodeName(last.node)]];
   const change = log?.cells.find((cell) => cell.index === index)?.change;
+  // The original of a resent record may be committed, so only its entry is known not to be.
+  const isResent = (scene.sent?.at(-1)?.attempts ?? 0) > 1;
+  const name = isResent ? entryNoun(index) : entryName(log, index);
   return {
     what: change
       ? say`${n} proposed ${CHANGES[change]} in ${entryNoun(index)}.`
-      : say`${n} appended ${entryName(log, index)}, which is not committed yet.`,
+      : say`${n} appended ${name}, which is not committed yet.`,
     why: change
-      ? last.view.why
-      : say`It is ${entryNoun(index)} in ${n}'s log, and has not reached any other node.`,
+      ? say`It is not committed yet, and takes effect once it is committed and applied.`
+      : isResent
+        ? say`It holds ${entryName(log, index)}, and has not reached any other node.`
+        : say`It is ${entryNoun(index)} in ${n}'s log, and has not reached any other node.`,
     subject: refOf(last.event),
   };
 }
