@@ -51,6 +51,7 @@ test.each([
   ["n3 and n4 voted for n5, and n2 rejected n5.", FIGURE_8, [...N5_CAMPAIGNS, DELIVER]],
   ["Record a was overwritten.", FIGURE_8, [...N5_CAMPAIGNS, QUIET]],
   ["Record a is committed.", FIGURE_8, [QUIET]],
+  ["n2 stored entry 10.", FIGURE_7, [DELIVER, DELIVER, to(2)]],
   ["n1 finished the repair: all seven logs are equal.", FIGURE_7, [QUIET]],
   [
     "The vote in term 1 is split.",

@@ -64,9 +64,12 @@ function senders(all: readonly Decided[]): string {
 
 const RECORDS = new Commands(true);
 
+/** Null for a record of an earlier term, because a repair is about indexes, and Figure 7 shows no records. */
 function recordIn({ payload }: Flight): string | null {
-  const entry = payload.kind === "raft" ? payload.message.entries.at(-1) : undefined;
-  const command = entry?.type === "EntryNormal" ? RECORDS.of(entry) : null;
+  if (payload.kind !== "raft") return null;
+  const { entries, term } = payload.message;
+  const entry = entries.at(-1);
+  const command = entry?.type === "EntryNormal" && entry.term === term ? RECORDS.of(entry) : null;
   return command && plainText(commandText(command));
 }
 
