@@ -2,6 +2,8 @@ import { expect, test } from "vitest";
 import { plainText } from "../../core/base/richText.ts";
 import { FIGURE_7, FIGURE_8, byHand, emptyLogs } from "../../core/sim/paperScripts.ts";
 import { scriptedRun } from "../../core/sim/story/scriptedRun.ts";
+import { membership } from "../lessons/lectures/membership.ts";
+import { safety } from "../lessons/lectures/safety.ts";
 import { Replay } from "./replay.ts";
 
 const DELIVER = "deliverInbox orders-0";
@@ -138,6 +140,29 @@ test("cuts a step at its action, although the one before has the same timestamp"
 
 test("states that a proposed change is uncommitted, which its answer explains", () => {
   expect(plainText(play(FIVE, [SHRINK]).sentence.why)).toContain("not committed yet");
+});
+
+const firstTwo = (chapter: typeof safety): string =>
+  chapter
+    .slice(0, 2)
+    .flatMap(({ script = "", act }) => [script, act.script])
+    .join("\n");
+
+test("does not credit a new leader with its predecessor's appends", () => {
+  const { what } = play(firstTwo(membership), [on("snapshot n1"), QUIET]).sentence;
+  expect(plainText(what)).toBe("n3 is the Raft leader in term 2, after a handover.");
+});
+
+test("does not suggest that counting commits an entry of an earlier term", () => {
+  const { why } = play(safety[0]!.script!, [
+    firstTwo(safety).replace(safety[0]!.script!, ""),
+  ]).sentence;
+  expect(plainText(why)).toBe("A leader counts replicas only for entries of its own term.");
+});
+
+test("does not say that a leaving voter is catching up", () => {
+  const { why } = play(ELECTED, ["setVoters orders-0 n2 n3\nrun 1s", DELIVER, DELIVER]).sentence;
+  expect(plainText(why)).toBe("It receives every entry, but has no vote.");
 });
 
 test("reports nothing from a scenario's setup", () => {

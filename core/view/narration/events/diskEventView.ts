@@ -206,7 +206,7 @@ function membershipChanged(
       2,
       "ok",
       say`${nodeList(learners)} ${learners.length === 1 ? "is a learner" : "are learners"}.`,
-      say`${learners.length === 1 ? "It" : "Each"} receives every entry, but cannot vote until it has caught up.`,
+      say`${learners.length === 1 ? "It" : "Each"} receives every entry, but has no vote.`,
     );
   }
   const members: readonly number[] = [...voters, ...learners];

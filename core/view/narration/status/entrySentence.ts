@@ -191,14 +191,18 @@ export function entryShort(scene: Scene, leader: NodeView | null, index: number)
   const log = scene.logs[leader?.name ?? ""];
   if (leader === null || log === undefined || index <= scene.summary.commit) return null;
   const subject = entryRef(log, index);
-  if (!log.cells.some((cell) => cell.index === index)) return null;
+  const entry = log.cells.find((cell) => cell.index === index);
+  if (entry === undefined) return null;
   const members = nodesOf(scene).filter(({ hasNoReplica }) => !hasNoReplica);
   const holders = members.filter(({ name }) => entryRef(scene.logs[name], index) === subject);
   return {
     what: say`${atStart(entryName(log, index))} is on ${holders.length === members.length ? "all" : `${spelled(holders.length)} of`} ${spelled(members.length)} nodes, but is not committed.`,
-    why: isJoint(scene, leader)
-      ? say`${JOINT_RULE}`
-      : say`${nameNoun(leader.name)} needs to know that ${majorityText(configurationOf(scene, leader), "voters")} have it.`,
+    why:
+      entry.term < leader.term
+        ? say`A leader counts replicas only for entries of its own term.`
+        : isJoint(scene, leader)
+          ? say`${JOINT_RULE}`
+          : say`${nameNoun(leader.name)} needs to know that ${majorityText(configurationOf(scene, leader), "voters")} have it.`,
     subject,
   };
 }

@@ -221,8 +221,9 @@ function repaired(
 ): Sentences | null {
   const leader = logs[summary.leader ?? ""];
   const repairs = decisions.filter(
-    ({ kind, by, flight: { payload } }) =>
+    ({ kind, by, flight: { from, payload } }) =>
       kind === "entriesMissing" &&
+      from.name === summary.leader &&
       logs[nodeName(by)]?.progress?.match === leader?.lastIndex &&
       ((payload.kind === "raft" && payload.message.entries[0]!.term < summary.term) ||
         decisions.some(
