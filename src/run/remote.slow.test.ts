@@ -103,6 +103,15 @@ test("withdraws its texts at another time", async () => {
   expect(shown()).toEqual(result);
 });
 
+test("steps back to a state in which every node is down", async () => {
+  await start("?chapter=election&step=2-result");
+  act({ kind: "powerCut" });
+  const down = shown();
+  press("forward");
+  press("back");
+  expect(shown()).toEqual(down);
+});
+
 test("shares a link that opens the step, and replays to the same trace without the page", async () => {
   await start("?chapter=safety&step=2-result");
   const sent = shown();

@@ -15,15 +15,15 @@ export const NO_METADATA: AppliedMetadata = {
   appliedIndex: NO_INDEX,
 };
 
-/** Returns the newest metadata among `known` and the running nodes. */
+/** Returns the newest metadata among `known` and the nodes. A replay that ends with all of them down knows none yet. */
 export function newestMetadata(
   processes: readonly ProcessSource[],
   known: AppliedMetadata,
 ): AppliedMetadata {
   let newest = known;
-  for (const { state, broker } of processes) {
-    if (state !== "running" || broker === null) continue;
-    if (broker.appliedIndex > newest.appliedIndex) {
+  for (const process of processes) {
+    const broker = process.state === "running" ? process.broker : process.remains;
+    if (broker != null && broker.appliedIndex > newest.appliedIndex) {
       newest = { metadata: broker.metadata, appliedIndex: broker.appliedIndex };
     }
   }
