@@ -1,9 +1,9 @@
-import type { LogCellView } from "@chronik/core/view";
 import type { ReactNode, SVGProps } from "react";
 import { Cell } from "../marks/Cell.tsx";
 import { useSceneBox } from "../sceneBox.ts";
 import type { Piece } from "./columns.ts";
 import type { LostEntry } from "./facts.ts";
+import { commandNames } from "./labWords.ts";
 import { spanOf } from "./layout.ts";
 import type { LogLayout } from "./layout.ts";
 import type { RowParts } from "./LogGuides.tsx";
@@ -113,19 +113,6 @@ function Snapshot({ row, picture: { isLab }, layout }: RowParts): ReactNode {
       />
     </g>
   );
-}
-
-/** The words for a command, from the longest to the shortest. */
-function commandNames(entry: LogCellView | undefined): string[] {
-  if (entry?.label === undefined) return [];
-  const { kind, change, subject = "", command, label } = entry;
-  if (kind === "records") return [subject];
-  if (change === "enterJoint") return [label, "joint"];
-  if (change === "learners") return [`learner ${subject}`, `+ ${subject}`];
-  if (change === "removal") return [`remove ${subject}`, `− ${subject}`];
-  if (kind === "assignPartition") return ["assign replicas", "replicas", command];
-  if (kind === "registerBroker") return [`register ${subject}`, "register", command];
-  return [label, kind === "createTopic" ? subject : command];
 }
 
 interface EntryProps {

@@ -1,4 +1,4 @@
-import type { WorldView } from "@chronik/core/view";
+import type { LogCellView, WorldView } from "@chronik/core/view";
 import { bytesText } from "../../shared/timeText.ts";
 import { entryAt, leaderLog, membersOf } from "./facts.ts";
 import type { Row } from "./picture.ts";
@@ -56,3 +56,16 @@ export function nodeWords({ logs, writtenLogs }: WorldView, name: string): strin
 
 export const voteText = ({ votedFor }: Row): string =>
   votedFor === null ? "" : `, voted for ${votedFor}`;
+
+/** The words for a command, from the longest to the shortest. */
+export function commandNames(entry: LogCellView | undefined): string[] {
+  if (entry?.label === undefined) return [];
+  const { kind, change, subject = "", command, label } = entry;
+  if (kind === "records") return [subject];
+  if (change === "enterJoint") return [label, "joint"];
+  if (change === "learners") return [`learner ${subject}`, "learner", subject];
+  if (change === "removal") return [`remove ${subject}`, `− ${subject}`];
+  if (kind === "assignPartition") return ["assign replicas", "replicas", command];
+  if (kind === "registerBroker") return [`register ${subject}`, "register", command];
+  return [label, kind === "createTopic" ? subject : command];
+}

@@ -1,8 +1,8 @@
-import type { LogRowView, WorldView } from "@chronik/core/view";
+import type { LogCellView, LogRowView, WorldView } from "@chronik/core/view";
 import { describe, expect, test } from "vitest";
 import { termHue } from "../marks/hues.ts";
 import { sceneBox } from "../sceneBox.ts";
-import { entryWords } from "./labWords.ts";
+import { commandNames, entryWords } from "./labWords.ts";
 import { columnsMax, logLayout } from "./layout.ts";
 import { shownMessages } from "./messages.ts";
 import { logPicture } from "./picture.ts";
@@ -232,4 +232,9 @@ describe("the table in Manual mode", () => {
     const { hues } = tableOf([["12345678", {}, { term: 13 }]]);
     expect(new Set(Object.values(hues).map(termHue)).size).toBe(9);
   });
+});
+
+test("a learner's entry does not claim to add the node, which may be a leaving voter", () => {
+  const entry = { change: "learners", subject: "n1", label: "learners" } as LogCellView;
+  expect(commandNames(entry)).toEqual(["learner n1", "learner", "n1"]);
 });
