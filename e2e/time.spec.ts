@@ -92,6 +92,12 @@ test("the speed menu sets the speed and the step unit", async ({ cluster, page }
   await expect(page.getByRole("button", { name: "Next tick" })).toBeVisible();
   await speed.press("ArrowRight");
   await expect(menu.getByRole("radio", { name: "5×", exact: true })).toBeChecked();
+  await speed.press("Escape");
+  await speed.press("Space");
+  await expect(page.getByRole("button", { name: "Pause", exact: true })).toBeVisible();
+  await expect(menu).toBeHidden();
+  await speed.press("Enter");
+  await expect(menu).toBeVisible();
 });
 
 test(

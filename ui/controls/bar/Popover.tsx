@@ -1,10 +1,11 @@
 import { useId, useRef, useState } from "react";
-import type { KeyboardEvent, ReactNode, ToggleEvent } from "react";
+import type { ComponentProps, KeyboardEvent, ReactNode, ToggleEvent } from "react";
 import { keyOf } from "../../shared/keys.ts";
 
 interface PopoverProps {
   readonly label: string;
   readonly button: ReactNode;
+  readonly buttonProps?: ComponentProps<"button">;
   readonly className: string;
   readonly side: "start" | "end-side";
   /** Receives a function that closes the popover. */
@@ -12,7 +13,7 @@ interface PopoverProps {
 }
 
 /** A button and the native popover that it opens. */
-export function Popover({ label, button, className, side, children }: PopoverProps) {
+export function Popover({ label, button, buttonProps, className, side, children }: PopoverProps) {
   const [isOpen, setOpen] = useState(false);
   const invoker = useRef<HTMLButtonElement>(null);
   const id = useId();
@@ -39,6 +40,7 @@ export function Popover({ label, button, className, side, children }: PopoverPro
         aria-label={label}
         aria-expanded={isOpen}
         popoverTarget={id}
+        {...buttonProps}
       >
         {button}
       </button>

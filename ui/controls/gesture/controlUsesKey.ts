@@ -2,7 +2,8 @@ import { keyOf, modifierOf } from "../../shared/keys.ts";
 /** Controls that handle arrow keys themselves. */
 const ARROW_KEY_CONTROLS =
   "input, select, textarea, [role=slider], [role=listbox], [role=tablist], [role=menu], [role=grid]";
-const SPACE_CONTROLS = "button, summary, [role=button], [type=checkbox], [type=radio]";
+const SPACE_CONTROLS =
+  "button:not([role=slider]), summary, [role=button], [type=checkbox], [type=radio]";
 const TEXT_FIELDS = "input:not([type=range], [type=radio], [type=checkbox]), select, textarea";
 
 /**

@@ -1,4 +1,3 @@
-import { useRef } from "react";
 import type { ReactNode } from "react";
 import type { PageState, StepUnit } from "../../page.ts";
 import { usePage, useView } from "../../pageContext.ts";
@@ -97,29 +96,36 @@ function StepButton({ to }: { to: "previous" | "next" }): ReactNode {
 
 const factorText = (speed: number): string => speedText(speed) + (speed < 1 ? "×" : "");
 
-/** The current speed, which the arrow keys change and a click opens as a menu. */
+/** The current speed, which the arrow keys change and a click or Enter opens as a menu. */
 function Speed(): ReactNode {
   const { dispatch } = usePage();
   const speed = useView((state) => state.playback.speed);
-  const box = useRef<HTMLDivElement>(null);
   const range = { value: speedStep(speed), max: SPEEDS.length - 1, step: 1, leap: 3 };
   const setStep = (step: number): void => dispatch({ kind: "setSpeed", speed: speedAtStep(step) });
   return (
-    <div className="speed" ref={box}>
-      <span
-        role="slider"
-        tabIndex={0}
-        aria-label="Speed"
-        aria-valuemin={0}
-        aria-valuemax={range.max}
-        aria-valuenow={range.value}
-        aria-valuetext={`${speedText(speed)} of real time`}
-        onKeyDown={(event) => moveSlider(event, range, setStep)}
-        onClick={() => box.current?.querySelector<HTMLElement>("[popover]")?.showPopover()}
+    <div className="speed">
+      <Popover
+        label="Time options"
+        className=""
+        side="end-side"
+        button={
+          <>
+            <span>{factorText(speed)}</span>
+            <Icon name="down" />
+          </>
+        }
+        buttonProps={{
+          role: "slider",
+          "aria-label": "Speed",
+          "aria-haspopup": "dialog",
+          "aria-expanded": undefined,
+          "aria-valuemin": 0,
+          "aria-valuemax": range.max,
+          "aria-valuenow": range.value,
+          "aria-valuetext": `${speedText(speed)} of real time`,
+          onKeyDown: (event) => moveSlider(event, range, setStep),
+        }}
       >
-        {factorText(speed)}
-      </span>
-      <Popover label="Time options" button={<Icon name="down" />} className="" side="end-side">
         {() => <PlaybackOptions />}
       </Popover>
     </div>

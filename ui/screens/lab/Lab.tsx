@@ -17,7 +17,6 @@ import { WhyActions } from "./why/WhyActions.tsx";
 export function Lab(): ReactNode {
   const isWhy = useView(({ selection }) => selection?.kind === "why");
   const hasBoard = useView(showsBoard);
-  const isFollowing = useView(({ followed }) => followed !== null);
   const tab = useTab();
   const layout = tab !== null ? "has-tools" : hasBoard ? "" : "has-selection";
   const isOpening = useView(({ world, boot }) => world === null && boot !== "failed");
@@ -32,8 +31,8 @@ export function Lab(): ReactNode {
         {tab === "events" ? null : <HiddenEvents />}
       </main>
       <TimePanel>
-        {/* The first screen and a narrow window have room for it only in the top bar's menu. */}
-        {isFollowing ? <PresentButton className="tools-button if-wide" /> : null}
+        {/* A narrow window has room for it only in the top bar's menu. */}
+        <PresentButton className="tools-button if-wide" />
         <ToolsButton isOpen={tab !== null} />
       </TimePanel>
       <Announcer />
