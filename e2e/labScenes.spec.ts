@@ -62,7 +62,13 @@ test("the stage opens menus, rules and answers in large type, by keyboard", asyn
   await expect(page.getByRole("region", { name: "Rules" })).toContainText("has no entry 10");
   expect(await auditText(page, 20)).toEqual([]);
   await press(/^Close$/);
-  await page.keyboard.press("PageDown");
+  await page.keyboard.press("Control+k");
+  await expect(page.locator(".palette > input")).toHaveCSS("font-size", "20px");
+  await page.keyboard.press("Escape");
+  // A remote has no key that closes a menu.
+  await press("More actions");
+  await page.getByRole("menuitem").first().press("PageDown");
+  await expect(page.getByRole("menu")).toBeHidden();
   await expect(page.getByRole("status", { name: "Announcements" })).toContainText("rejected");
   await press("Why? Explain the headline");
   await expect(page.getByRole("list", { name: "Steps" })).toBeVisible();
@@ -70,6 +76,17 @@ test("the stage opens menus, rules and answers in large type, by keyboard", asyn
 
   await press("Exit to the Lab");
   await expect(page.getByRole("button", { name: "Tools" })).toBeVisible();
+});
+
+test("Present is visible beside Kafka's board, whose button fits on the stage", async ({
+  cluster,
+  page,
+}) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await cluster.open("?scenario=nine-brokers&paused=1");
+  await page.getByRole("button", { name: "Present" }).click();
+  const create = page.locator(".stage-screen").getByRole("button", { name: "Create the topic" });
+  expect(await create.evaluate((one) => one.scrollHeight - one.clientHeight)).toBe(0);
 });
 
 test("a phone shows a resent record's effect beside the step's button", async ({ page }) => {

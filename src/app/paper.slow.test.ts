@@ -72,6 +72,20 @@ test.each([
   expect(world().sent).toMatchObject([{ state: "acknowledged", attempts: 2, offset }]);
 });
 
+test("the tools do not cover the stage unless they are opened there", async () => {
+  await elected();
+  run("Show the client", "Present this run");
+  expect(state().selection).toBeNull();
+  run("Lose an acknowledgment without a serial number");
+  expect(state().selection).toBeNull();
+});
+
+test("a record's toast names no partition", async () => {
+  await start("?scenario=paper&paused=1");
+  run("Send a record");
+  expect(state().toast?.text).toBe("You sent a record.");
+});
+
 test("a node that lags behind a snapshot installs it", async () => {
   await elected();
   run("Power off n5", "Send a record", "Send a record", QUIET, "Take a snapshot on n1");

@@ -4,6 +4,7 @@ import { isInLab, isOnStage } from "../../route.ts";
 import { does, shows } from "./command.ts";
 import type { Command } from "./command.ts";
 import { panelCommands, selects } from "./panelCommands.ts";
+import { showsBoard } from "../../screens/lab/tools/tabs.ts";
 import { workshopAddress } from "../../screens/learn/lessonAddress.ts";
 
 /** Commands that control the page rather than the cluster. */
@@ -151,6 +152,8 @@ const THEMES = [
 /** Moves the Lab's run to the stage, or back. */
 export function presentCommand(state: PageState): Command {
   const isProjected = !isOnStage(state);
+  // The stage has no room for the tools beside the board.
+  const closesTools = isProjected && state.selection !== null && showsBoard(state);
   const isFree = isInLab(state) && state.lesson === null && state.realBrokers == null;
   return {
     ...base,
@@ -158,6 +161,9 @@ export function presentCommand(state: PageState): Command {
     name: isProjected ? "Present this run" : "Exit to the Lab",
     words: "stage projector lecture",
     disabledReason: isFree ? null : "Open a scenario in the Lab first.",
-    does: does({ kind: "navigate", to: { screen: "lab", isProjected } }),
+    does: [
+      ...(closesTools ? does({ kind: "select", selection: null }) : []),
+      ...does({ kind: "navigate", to: { screen: "lab", isProjected } }),
+    ],
   };
 }

@@ -1,6 +1,7 @@
 import { faultTitle } from "@chronik/core/view";
 import type { ActionOf, GroupView } from "@chronik/core/view";
 import type { PageState } from "../../page.ts";
+import { isOnStage } from "../../route.ts";
 import { selectPartition } from "../../shared/selectPartition.ts";
 import { acts, firstReason } from "./command.ts";
 import type { Command, Effect } from "./command.ts";
@@ -84,7 +85,7 @@ export function lostAcknowledgment(state: PageState, idempotent: boolean): reado
       ...target,
     }),
     ...acts({ kind: "produce", ...target, ...record, idempotent }),
-    ...selects({ kind: "requests" }),
+    ...(isOnStage(state) ? [] : selects({ kind: "requests" })),
   ];
 }
 

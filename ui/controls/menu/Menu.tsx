@@ -87,6 +87,8 @@ function OpenMenu({ own, of, submenu, at, onPerform, onClose }: OpenMenuProps) {
     onPerform(command);
   };
   const onKeyDown = (event: KeyboardEvent): void => {
+    // A presentation remote has only these keys, which go on to the page.
+    if (["PageDown", "PageUp"].includes(keyOf(event))) return onClose();
     const items = menuItems(root.current);
     const from = items.findIndex((item) => item === document.activeElement);
     const focus = (index: number): void => items[(index + items.length) % items.length]?.focus();

@@ -22,3 +22,12 @@ test("help explains why a shortcut is disabled", () => {
     "n2 is already running.",
   );
 });
+
+test("on the stage, help gives Space and the arrows to Forward and Back", () => {
+  const rows = helpGroups({ ...pageWith(), route: { screen: "lab", isProjected: true } }).flatMap(
+    (group) => group.rows,
+  );
+  const meanings = (key: string) =>
+    rows.filter(({ keys }) => keys.includes(key)).map(({ meaning }) => meaning);
+  expect(["Space", "→", "←"].map(meanings)).toEqual([["Forward"], ["Forward"], ["Back"]]);
+});

@@ -6,6 +6,7 @@ import { selectCommands } from "../../controls/command/objectCommands.ts";
 import { pageCommands } from "../../controls/command/pageCommands.ts";
 import { branchCommands, timeCommands } from "../../controls/command/timeCommands.ts";
 import type { PageState } from "../../page.ts";
+import { isOnStage } from "../../route.ts";
 
 /** A group of related shortcuts. */
 export interface KeyGroup {
@@ -24,9 +25,13 @@ interface KeyRow {
 export function helpGroups(state: PageState): readonly KeyGroup[] {
   const node = state.selectedNode;
   const story = shortcutRows(lessonCommands(state));
+  const remote = isOnStage(state) ? REMOTE_ROWS : [];
+  const playback = shortcutRows([...timeCommands(state), ...branchCommands(state)]).filter(
+    ({ keys }) => !remote.some((row) => row.keys.includes(keys.at(-1)!)),
+  );
   return [
     ...(story.length === 0 ? [] : [{ title: "Story", rows: story }]),
-    { title: "Playback", rows: shortcutRows([...timeCommands(state), ...branchCommands(state)]) },
+    { title: "Playback", rows: [...remote, ...playback] },
     {
       title: `Selected node (${node})`,
       rows: [...selectRow(selectCommands(state)), ...shortcutRows(nodeCommands(node, state))],
@@ -59,6 +64,11 @@ const KEY_TEXTS: ReadonlyMap<string, string> = new Map([
   ["ArrowDown", "↓"],
   ["Escape", "Esc"],
 ]);
+
+const REMOTE_ROWS: readonly KeyRow[] = [
+  { keys: ["PgDn", "→", "Space"], meaning: "Forward", disabledReason: null },
+  { keys: ["PgUp", "←"], meaning: "Back", disabledReason: null },
+];
 
 /** Gestures and navigation keys that are not commands. */
 const OBJECT_ROWS: readonly KeyRow[] = [

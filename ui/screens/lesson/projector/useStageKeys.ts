@@ -18,7 +18,7 @@ export function useStageKeys(): void {
   useOwnKeys((event) => {
     const move = MOVES[keyOf(event)];
     if (move === undefined || event.defaultPrevented || modifierOf(event) !== null) return true;
-    if (isWithin(event, "[role=menu], dialog, input, select, textarea")) return true;
+    if (isWithin(event, "dialog, input, select, textarea")) return true;
     // Space activates the focused control.
     if (keyOf(event) === " " && isWithin(event, "button, summary")) return true;
     event.preventDefault();
