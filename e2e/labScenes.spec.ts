@@ -84,6 +84,7 @@ test("Present is visible beside Kafka's board, whose button fits on the stage", 
 }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await cluster.open("?scenario=nine-brokers&paused=1");
+  await cluster.at(1);
   await page.getByRole("button", { name: "Present" }).click();
   const create = page.locator(".stage-screen").getByRole("button", { name: "Create the topic" });
   expect(await create.evaluate((one) => one.scrollHeight - one.clientHeight)).toBe(0);

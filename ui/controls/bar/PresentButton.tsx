@@ -4,18 +4,24 @@ import { LearnIcon } from "../../screens/learn/LearnIcon.tsx";
 import { presentCommand } from "../command/pageCommands.ts";
 import { perform } from "../command/perform.ts";
 
+interface PresentButtonProps {
+  readonly className: string;
+  readonly hasText?: boolean;
+}
+
 /** Opens the Lab's run on the stage. */
-export function PresentButton({ className }: { readonly className: string }): ReactNode {
+export function PresentButton({ className, hasText = true }: PresentButtonProps): ReactNode {
   const page = usePage();
   if (useView((state) => presentCommand(state).disabledReason !== null)) return null;
   return (
     <button
       type="button"
       className={`button ${className}`}
-      title="Show this run in large type, for a projector"
+      aria-label="Present"
+      title="Present this run in large type, for a projector"
       onClick={() => perform(presentCommand(page.store.getState()), page)}
     >
-      <LearnIcon name="projector" /> Present
+      <LearnIcon name="projector" /> {hasText ? "Present" : null}
     </button>
   );
 }

@@ -17,6 +17,7 @@ import { WhyActions } from "./why/WhyActions.tsx";
 export function Lab(): ReactNode {
   const isWhy = useView(({ selection }) => selection?.kind === "why");
   const hasBoard = useView(showsBoard);
+  const isFollowing = useView(({ followed }) => followed !== null);
   const tab = useTab();
   const layout = tab !== null ? "has-tools" : hasBoard ? "" : "has-selection";
   const isOpening = useView(({ world, boot }) => world === null && boot !== "failed");
@@ -31,8 +32,8 @@ export function Lab(): ReactNode {
         {tab === "events" ? null : <HiddenEvents />}
       </main>
       <TimePanel>
-        {/* A narrow window has room for it only in the top bar's menu. */}
-        <PresentButton className="tools-button if-wide" />
+        {/* Kafka's board has words enough, and a narrow window has the button in the top bar's menu. */}
+        <PresentButton className="tools-button if-wide" hasText={isFollowing} />
         <ToolsButton isOpen={tab !== null} />
       </TimePanel>
       <Announcer />
