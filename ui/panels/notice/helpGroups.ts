@@ -65,10 +65,12 @@ const KEY_TEXTS: ReadonlyMap<string, string> = new Map([
   ["Escape", "Esc"],
 ]);
 
-const REMOTE_ROWS: readonly KeyRow[] = [
-  { keys: ["PgDn", "→", "Space"], meaning: "Forward", disabledReason: null },
-  { keys: ["PgUp", "←"], meaning: "Back", disabledReason: null },
-];
+const REMOTE_ROWS: readonly KeyRow[] = Object.entries({
+  Forward: ["PgDn", "→", "Space"],
+  Back: ["PgUp", "←"],
+}).flatMap(([meaning, keys]) =>
+  keys.map((key) => ({ keys: [key], meaning, disabledReason: null })),
+);
 
 /** Gestures and navigation keys that are not commands. */
 const OBJECT_ROWS: readonly KeyRow[] = [
