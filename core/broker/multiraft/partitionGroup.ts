@@ -11,7 +11,7 @@ import type {
   ReportPartitionLeader,
 } from "../../metadata/index.ts";
 import { hasQuorum, possibleVoters } from "../../metadata/majority.ts";
-import type { Message, RawNode } from "../../raft/index.ts";
+import type { RawNode } from "../../raft/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { CurrentLeader } from "../../wire/index.ts";
 import type { GroupReads } from "../consensus/groupReads.ts";
@@ -155,20 +155,6 @@ export class PartitionGroup {
       return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     }
     return state.proposed(raft.lastIndex, raft.term);
-  }
-
-  /**
-   * Adds the commit index to a learner's rejection of a vote, even without `commitInVotes`. A demoted voter
-   * with a longer log would otherwise block candidates that are still in the joint configuration forever.
-   */
-  withCommit(rejection: Message): Message {
-    if (rejection.type !== "MsgVoteResp" && rejection.type !== "MsgPreVoteResp") return rejection;
-    const { id, commit } = this.raft;
-    const commitTerm = this.raft.termAt(commit);
-    const isDemoted = isReassigning(this.metadata) && this.loop.confState.learners.includes(id);
-    return isDemoted && typeof commitTerm === "number"
-      ? { ...rejection, commit, commitTerm }
-      : rejection;
   }
 
   /** The command that records this node's leadership and the group's voters; null if the metadata is up to date. */

@@ -250,7 +250,7 @@ export class RaftPartitions {
       trailingEntries: config.snapshotTrailingEntries,
       events,
     });
-    const loop = new ReadyLoop({
+    const loop: ReadyLoop = new ReadyLoop({
       config,
       id: this.#ownId(metadata),
       storage,
@@ -263,7 +263,7 @@ export class RaftPartitions {
         canVote: () =>
           this.#parts.isRegistered() || !mayVoteAlone(this.#groups.get(key)?.metadata ?? metadata),
         isReachable: this.#isReachable,
-        send: (message) => this.#send(group, message, log.logEndOffset),
+        send: (message) => this.#send(group, withCommit(message, loop), log.logEndOffset),
       },
       maxMessageBytes: config.fetchMaxBytes,
       events,
@@ -501,15 +501,25 @@ export class RaftPartitions {
   }
 
   /** Inter-broker messages carry node IDs and generations instead of member IDs. */
-  #send(group: number, sent: Message, logEndOffset: Offset): void {
+  #send(group: number, message: Message, logEndOffset: Offset): void {
     const { out, config } = this.#parts;
-    const message = sent.reject ? (this.#byNumber.get(group)?.withCommit(sent) ?? sent) : sent;
     const to = nodeOfMember(message.to);
     const isSame = to === message.to && message.from === config.id;
     const named = isSame ? message : { ...message, from: config.id, to };
     const joins = generationOfMember(message.from) - this.#parts.generation;
     out.sendRaft(group, named, generationOfMember(message.to), logEndOffset, joins);
   }
+}
+
+/**
+ * Adds the commit index to a learner's rejection of a vote, even without `commitInVotes`. A demoted voter with
+ * a longer log would otherwise block candidates that are still in the joint configuration forever.
+ */
+function withCommit(message: Message, { raft, confState }: ReadyLoop): Message {
+  const { type, reject } = message;
+  if (!reject || type === "MsgAppResp" || !confState.learners.includes(raft.id)) return message;
+  const commitTerm = raft.termAt(raft.commit);
+  return typeof commitTerm === "number" ? { ...message, commit: raft.commit, commitTerm } : message;
 }
 
 function hasRecords({ snapshot, entries }: Message): boolean {
