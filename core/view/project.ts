@@ -97,7 +97,7 @@ export class Projector {
   /** The actions that set up a scenario, which are not the user's. Add each before the next projection. */
   readonly setupActions = new Set<Action>();
   /** The world's `causes`, from which the sentence sums up the nodes' decisions in Manual mode. */
-  causes: CauseLog | null = null;
+  causes?: CauseLog;
   /** The result of each node's most recent recovery. */
   readonly #recovered = new Map<number, Recovered>();
   readonly #run = new RunFold();

@@ -86,7 +86,7 @@ export interface LogCellView {
   /** Absent if the entry is not known. A "noOp" is a new leader's empty entry. */
   readonly kind?: MetadataCommand["kind"] | "noOp" | "membership" | "records";
   /** The effect of a "membership" entry. If it is about one node, that is the `subject`. */
-  readonly change?: "learners" | "enterJoint" | "leaveJoint" | "removal" | "voters";
+  readonly change?: "learners" | "enterJoint" | "leaveJoint" | "removal" | "voters" | "none";
   /** The topic, resource or node that the command is about, or the key of the last record. */
   readonly subject?: string;
   /** The command in one word, such as "topic". */

@@ -6,6 +6,7 @@ import { entryFacts } from "./commandText.ts";
 test.each([
   ["learners", ["ConfChangeAddLearnerNode"]],
   ["removal", ["ConfChangeRemoveNode"]],
+  ["none", ["ConfChangeUpdateNode"]],
   ["enterJoint", ["ConfChangeAddLearnerNode", "ConfChangeAddLearnerNode"]],
   ["enterJoint", ["ConfChangeAddNode", "ConfChangeRemoveNode"]],
   ["leaveJoint", []],

@@ -33,6 +33,7 @@ const CHANGE_WORDS: Readonly<Record<Change, string>> = {
   leaveJoint: "new",
   removal: "remove",
   voters: "voters",
+  none: "no-op",
 };
 
 function changeOf({ type, data }: DescribedEntry): { change: Change; subject?: string } {
@@ -42,6 +43,7 @@ function changeOf({ type, data }: DescribedEntry): { change: Change; subject?: s
   if (leavesJoint(change)) return { change: "leaveJoint" };
   if (entersJoint(change)) return { change: "enterJoint" };
   const single = change.changes[0]!;
+  if (single.type === "ConfChangeUpdateNode") return { change: "none" };
   const subject = nodeName(nodeOfMember(single.nodeId));
   if (single.type === "ConfChangeAddLearnerNode") return { change: "learners", subject };
   return { change: single.type === "ConfChangeRemoveNode" ? "removal" : "voters", subject };

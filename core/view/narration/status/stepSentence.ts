@@ -292,6 +292,7 @@ const CHANGES: Readonly<Record<NonNullable<LogCellView["change"]>, string>> = {
   leaveJoint: "the new configuration",
   removal: "a membership change",
   voters: "a membership change",
+  none: "the same voters again",
 };
 
 function appended({ scene, step, decisions }: Outcome): Sentences | null {
@@ -300,13 +301,13 @@ function appended({ scene, step, decisions }: Outcome): Sentences | null {
   const { index } = last.event;
   if (decisions.some((one) => one.kind === "entriesMissing" && one.lastIndex >= index)) return null;
   const [n, log] = [nodeNoun(last.node), scene.logs[nodeName(last.node)]];
-  const change = log?.cells.find((cell) => cell.index === index)?.change;
+  const { change, subject } = log?.cells.find((cell) => cell.index === index) ?? {};
   // The original of a resent record may be committed, so only its entry is known not to be.
   const isResent = (scene.sent?.at(-1)?.attempts ?? 0) > 1;
   const name = isResent ? entryNoun(index) : entryName(log, index);
   return {
     what: change
-      ? say`${n} proposed ${CHANGES[change]} in ${entryNoun(index)}.`
+      ? say`${n} proposed ${change === "learners" ? say`making ${nameNoun(subject!)} ` : ""}${CHANGES[change]} in ${entryNoun(index)}.`
       : say`${n} appended ${name}, which is not committed yet.`,
     why: change
       ? say`It is not committed yet, and takes effect once it is committed and applied.`
