@@ -111,6 +111,10 @@ async function move(brokers: BrokerCluster, mode: string): Promise<string> {
   const writer = await openTopicWriter(client, PLACE.topic, -1);
   await writer.write([RECORD]);
   const before = await leadership(client, mode);
+  const readPeaks = (): number[] =>
+    brokers.pids.map((pid) => Math.round(peakResidentBytesOf(pid) / MEGABYTE));
+  // The peak includes the replay of the WAL at startup.
+  const startupPeak = readPeaks()[before.leader - 1];
   const startedMs = performance.now();
   const { partitions } = await client.requestController({
     api: "alterPartitionReassignments",
@@ -127,12 +131,12 @@ async function move(brokers: BrokerCluster, mode: string): Promise<string> {
     await sleep(PAUSE_MS);
   }
   const seconds = (performance.now() - startedMs) / 1_000;
-  const peaks = brokers.pids.map((pid) => Math.round(peakResidentBytesOf(pid) / MEGABYTE));
+  const peaks = readPeaks();
   const after = await leadership(client, mode);
   client.close();
   return [
     `${seconds.toFixed(1)} s`,
-    `peak memory ${peaks[before.leader - 1]} MB (leader) and ${peaks[2]} MB (new replica)`,
+    `peak memory ${peaks[before.leader - 1]} MB (leader; ${startupPeak} MB before the move) and ${peaks[2]} MB (new replica)`,
     `${after.terms - before.terms} elections`,
     `slowest write ${longestMs.toFixed(0)} ms`,
   ].join(", ");
