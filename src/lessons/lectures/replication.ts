@@ -2,6 +2,7 @@ import {
   byHand,
   DELIVER,
   deliverTo,
+  elect,
   figure7Steps,
   inTurn,
   send,
@@ -9,6 +10,9 @@ import {
   UNTIL_QUIET,
 } from "./scripts.ts";
 import type { Chapter } from "./chapter.ts";
+
+const FIGURE_7 = figure7Steps("400ms");
+const TERM_4_AT = FIGURE_7.indexOf(timeOut(6));
 
 export const replication: Chapter = [
   {
@@ -35,7 +39,17 @@ export const replication: Chapter = [
     checks: ["raft orders-0 logs=(11 11 11 1 1) commits=(2 1 1 1 1)", "acknowledged=1"],
   },
   {
-    script: byHand(7, figure7Steps("400ms")),
+    script: byHand(7, FIGURE_7.slice(0, TERM_4_AT)),
+    hidesRecords: true,
+    question: "n6 times out. Can it win with a much shorter log?",
+    situation: "A new run: n7 led terms 2 and 3, but none of its entries reached another node.",
+    given: ["raft orders-0 leader=n7 term=3 logs=(111 111 111 111 111 111 11122233333)"],
+    act: { label: "Let n6 campaign", script: inTurn(elect(6)) },
+    note: "n6 and n7 now disagree on entry 4. Four more changes of leader produce Figure 7.",
+    checks: ["raft orders-0 leader=n6 term=4 logs=(111 111 111 111 111 1114 11122233333)"],
+  },
+  {
+    script: inTurn(FIGURE_7.slice(TERM_4_AT + elect(6).length)),
     hidesRecords: true,
     question: "Which followers accept the new leader’s entry 11?",
     situation:
