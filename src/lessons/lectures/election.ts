@@ -34,7 +34,7 @@ export const election: Chapter = [
     situation: "n1 is isolated. n2’s request reaches n4 first, but its request to n5 was lost.",
     given: ["raft orders-0 candidates=2 inboxes=(0 1 1 2 1)", "n1 side=1"],
     act: { label: "Deliver two rounds", script: inTurn(DELIVER, DELIVER) },
-    note: "A node votes once per term, for the first to ask. Two votes are no majority of five.",
+    note: "A node votes once per term, first come, first served. Two of five is not a majority.",
     checks: ["raft orders-0 leader=none votes=(n1 n2 n3 n2 n3) inboxes=(0 0 0 0 0)"],
   },
   {

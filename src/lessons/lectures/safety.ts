@@ -46,7 +46,7 @@ export const safety: Chapter = [
     situation: "Figure 8 (a): n1 copied record a to n2, and then failed. Entry 1 is its no-op.",
     given: ["raft orders-0 logs=(down 22 2 2 2)"],
     act: { label: "Let n5 campaign", script: N5_CAMPAIGNS },
-    note: "Figure 8 (b): only n2 refused, as its log is more up to date. n5 writes its own entry 2.",
+    note: "Figure 8 (b): only n2, whose log is more up to date, rejected it. n5 writes entry 2.",
     checks: ["raft orders-0 leader=n5 votes=(down - n5 n5 n5) logs=(down 22 2 2 23)"],
   },
   {
