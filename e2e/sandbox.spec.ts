@@ -146,7 +146,7 @@ test("an explanation that cannot be drawn gives a message and a way back", async
     page,
     `const { prototype } = Array;
      if (isInLab) prototype.toSorted = function (compare) {
-       if (this[0]?.step?.what) this.at(-1).step.what = null;
+       if (this[0]?.turn && this[0].what) this.at(-1).what = null;
        return [...this].sort(compare);
      };
      return false;`,

@@ -75,7 +75,11 @@ test("all panels agree on a five-broker cluster with two failed nodes", async ({
 
   // Time and events.
   await expect(cluster.region("Time")).toContainText("n4 lost power");
-  for (const text of ["You isolated n5.", "n4 lost power.", `n2 proposed entry ${last} (isr).`]) {
+  for (const text of [
+    "The scenario isolated n5.",
+    "n4 lost power.",
+    `n2 proposed entry ${last} (isr).`,
+  ]) {
     await expect(cluster.events().filter({ hasText: text })).not.toHaveCount(0);
   }
   const listedCount = await cluster.events().count();
