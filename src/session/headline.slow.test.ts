@@ -154,9 +154,7 @@ test("does not credit a new leader with its predecessor's appends", () => {
 });
 
 test("does not suggest that counting commits an entry of an earlier term", () => {
-  const { why } = play(safety[0]!.script!, [
-    firstTwo(safety).replace(safety[0]!.script!, ""),
-  ]).sentence;
+  const { why } = play(safety[0].script, [firstTwo(safety).replace(safety[0].script, "")]).sentence;
   expect(plainText(why)).toBe("A leader counts replicas only for entries of its own term.");
 });
 

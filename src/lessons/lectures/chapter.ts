@@ -36,7 +36,7 @@ export interface Slide extends ScriptedPoint {
   readonly step: ChapterStep;
 }
 
-/** Nothing happens by itself in Manual mode, so the scripts alone give every time, without a rehearsal. */
+/** Manual mode stops the timers, so the scripts alone give every time, without a rehearsal. */
 export function slidesOf(chapter: ChapterTitle, steps: Chapter): readonly Slide[] {
   let point: ScriptedPoint;
   return steps.flatMap((step, index) => {
