@@ -39,7 +39,7 @@ const VERDICT =
   /would|differs|must reach|not committed|rejected|refused|replaced|granted|voted for/i;
 
 for (const [lecture, stepCounts] of [
-  ["Lecture 1", { election: 5, replication: 7, safety: 6 }],
+  ["Lecture 1", { election: 5, replication: 8, safety: 6 }],
   ["Lecture 2", { membership: 7, compaction: 5, clients: 6 }],
 ] as const) {
   test(`presents ${lecture} with Page Down and Page Up alone`, async ({ cluster, page }) => {
