@@ -252,6 +252,61 @@ test("Ctrl+C reports the runs that have passed", async () => {
   );
 });
 
+describe("a failure is saved and printed before shrinking ends", () => {
+  const CRASH = 'if (body.type === "cas") process.exit(7)';
+  /** Slows down once the run file contains the text, so that the signal arrives during shrinking. */
+  const stallAt = (mark: string): string => `const fs = await import("node:fs");
+    if (fs.existsSync("raft-failure.jsonl") && fs.readFileSync("raft-failure.jsonl", "utf8").includes('${mark}'))
+      appendFileSync("stalled", "x"), await new Promise((resolve) => setTimeout(resolve, 1000))`;
+
+  async function interrupt(change: string, signal: NodeJS.Signals, ...options: string[]) {
+    const folder = project(change);
+    const { child, ended } = start(folder, "check", "--json", ...options, "--", ...NODE);
+    await vi.waitFor(() => expect(linesOf(folder, "stalled")[0]).toContain("xx"), WAIT);
+    child.kill(signal);
+    const { out, err, code } = await ended;
+    const replayed = await raft(folder, "check", "--json", "--replay=raft-failure.jsonl");
+    expect(err).toMatch(/Violated: [^]*exited with code 7[^]*Saved to raft-failure.jsonl/);
+    expect([code, replayed.code]).toEqual([signal, 1]);
+    return { out, saved: JSON.parse(replayed.out) as Report };
+  }
+
+  test("Ctrl+C reports the smallest run so far", async () => {
+    const { out, saved } = await interrupt(
+      `${stallAt('"isShrunk":true')}; ${CRASH}`,
+      "SIGINT",
+      "--runs=500",
+    );
+    const { verdict, actions } = saved;
+    expect(JSON.parse(out)).toMatchObject({ result: "failed", isShrunk: true, verdict, actions });
+  });
+
+  test("even while another core is still playing earlier runs", async () => {
+    const seeds = project("if (step === 1) appendFileSync('seeds', body.seed + '\\n')");
+    await check(seeds, "--runs=1");
+    const change = `${stallAt("verdict")};
+      if (step === 1) globalThis.isFirstCore ??= body.seed === ${linesOf(seeds, "seeds")[0]};
+      if (!globalThis.isFirstCore) ${CRASH}`;
+    const { saved } = await interrupt(change, "SIGKILL", "--runs=1000", "--cores=2");
+    expect(saved.isShrunk).toBe(false);
+  });
+});
+
+test("a replay that takes another course does not claim a fix", async () => {
+  const folder = project("if (step === 2) break");
+  await check(folder);
+  const lucky = project("if (step === 1) writeSync(1, line({ type: 'save', data: { luck: 1 } }))");
+  const { out } = await raft(
+    lucky,
+    "check",
+    "--replay",
+    join(folder, "raft-failure.jsonl"),
+    "--",
+    ...NODE,
+  );
+  expect(out).toMatch(/^NOT REPRODUCED.*may still be there[^]*recording in step 1:/);
+});
+
 test("names the checks that lacked state", async () => {
   const { out } = await check(project(`lines = lines.replace(/"state":/, '"hidden":')`));
   expect(out).toMatch(/^PASSED[^]*Not checked[^]*: role and term/);

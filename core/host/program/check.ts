@@ -1,8 +1,5 @@
-import { appendFileSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { decodeText } from "../../base/decodeText.ts";
-import { formatNodeRun } from "../../sim/program/formatNodeRun.ts";
-import type { NodeRun } from "../../sim/program/nodeRun.ts";
 import { ProgramError, STAGES } from "../../sim/program/protocol.ts";
 import { readNodeRun } from "../../sim/program/readNodeRun.ts";
 import { readCount } from "../cli/command.ts";
@@ -15,6 +12,7 @@ import { printable } from "../terminal/printable.ts";
 import { CHRONIK, PYTHON, shellWords } from "../terminal/shellWords.ts";
 import { suggest } from "../terminal/suggest.ts";
 import { buildSolution } from "./course/build.ts";
+import { FailureFile } from "./failureFile.ts";
 import { Leftovers } from "./leftovers.ts";
 import { planJobs } from "./plan.ts";
 import type { Plan } from "./plan.ts";
@@ -23,11 +21,12 @@ import {
   type Audience,
   createReport,
   type Effort,
+  formatFinding,
   formatInterruption,
   formatReport,
 } from "./report.ts";
 import type { Report } from "./report.ts";
-import type { Job, Outcome } from "./searchThread.ts";
+import type { Job, Notice, Outcome } from "./searchThread.ts";
 import type { Subject } from "./subject.ts";
 import { runJobs } from "./threads.ts";
 import { readWholeFile, RUN_BYTES_MAX } from "../terminal/readWholeFile.ts";
@@ -45,16 +44,32 @@ interface Execution {
   readonly effort: Effort;
   readonly outcomes: readonly Outcome[];
   /** Absent if the program could not be built. */
-  readonly subject?: Subject;
+  readonly subject: Subject | undefined;
+}
+
+interface Task {
+  jobsFor(subject: Subject): Job[];
+  /** Returns any text to show immediately. */
+  onFound?(found: Extract<Notice, { kind: "found" }>, subject: Subject): string | null;
+  /** Called before a signal ends the command. */
+  onSignal(soFar: Execution): void;
 }
 
 type Result = readonly [report: Report, audience?: Audience | undefined];
 
 /** Runs `chronik raft check`, and returns its exit code. */
 export async function check(words: readonly string[], values: OptionValues): Promise<number> {
-  const isReplay = values["replay"] !== undefined;
   const target = readTarget(words, values);
-  const [report, audience] = await (isReplay ? replay : search)(target, values);
+  const result = await (values["replay"] === undefined ? search : replay)(target, values);
+  const [report] = result;
+  printResult(result, target, values);
+  const isInteractive = process.stdin.isTTY && process.stdout.isTTY && !process.env["CI"];
+  if (report.runFile !== null && isInteractive && !values["json"] && !values["no-open"])
+    await openInBrowser(report.runFile);
+  return EXIT_CODES[report.result];
+}
+
+function printResult([report, audience]: Result, target: Target, values: OptionValues): void {
   // `printable` writes JSON's own escapes, so the values are unchanged.
   if (values["json"]) print(printable(JSON.stringify(report, null, 2)));
   else
@@ -63,14 +78,11 @@ export async function check(words: readonly string[], values: OptionValues): Pro
   if (report.runFile !== null && !values["json"]) {
     const file = shellWords([report.runFile]);
     print(`\nRun file: ${file}\nOpen it:  ${CHRONIK} page --open ${file}`);
-    if (!isReplay)
+    if (values["replay"] === undefined)
       print(
         `Rerun it: ${CHRONIK} raft check --replay ${file} ${target.isCourse ? "--course mit" : "--"} ${shellWords(target.words)}`,
       );
-    const isInteractive = process.stdin.isTTY && process.stdout.isTTY && !process.env["CI"];
-    if (isInteractive && !values["no-open"]) await openInBrowser(report.runFile);
   }
-  return EXIT_CODES[report.result];
 }
 
 async function search(target: Target, values: OptionValues): Promise<Result> {
@@ -80,22 +92,46 @@ async function search(target: Target, values: OptionValues): Promise<Result> {
       `Name the program after "--": ${CHRONIK} raft check -- ${PYTHON} node.py`,
       2,
     );
-  const file = String(values["out"] ?? "raft-failure.jsonl");
-  await withFileErrors("write", file, () => {
-    const isNew = !existsSync(file);
-    appendFileSync(file, "");
-    if (isNew) rmSync(file, { force: true });
+  const path = String(values["out"] ?? "raft-failure.jsonl");
+  const file = await withFileErrors("write", path, () => new FailureFile(path));
+  let keptRank = Infinity;
+  let unreadable: string | null = null;
+
+  function conclude({ effort, outcomes, subject }: Execution): Result {
+    const { nodeRun } = file;
+    if (nodeRun === null && unreadable !== null)
+      throw new CommandError(`A run failed, but cannot be recorded: ${unreadable}`);
+    file.save();
+    return [createReport(effort, outcomes, nodeRun && { nodeRun, file: path }), subject];
+  }
+
+  const execution = await execute(target, plan, {
+    jobsFor: ({ options }) => planJobs({ ...plan, options }),
+    onFound({ rank, recording }, subject) {
+      if (rank > keptRank) return null;
+      const read = readNodeRun(recording);
+      if (!read.ok) {
+        // A smaller version may be within the limits of a run file.
+        unreadable = read.error;
+        return null;
+      }
+      const [found, isFirst] = [read.value, file.nodeRun === null];
+      const notes = subject.notesFor?.(found);
+      keptRank = rank;
+      file.keep(notes ? { ...found, verdict: { ...found.verdict, notes } } : found);
+      return isFirst ? formatFinding(found.verdict, file.isSaved ? path : null) : null;
+    },
+    onSignal(soFar) {
+      if (file.nodeRun === null && unreadable === null)
+        return console.error(formatInterruption(soFar.effort));
+      try {
+        printResult(conclude(soFar), target, values);
+      } catch (error) {
+        console.error(printable((error as Error).message));
+      }
+    },
   });
-  const { effort, outcomes, subject } = await execute(target, plan, ({ options }) =>
-    planJobs({ ...plan, options }),
-  );
-  const recording = outcomes.find((outcome) => outcome.recording)?.recording;
-  if (recording === undefined) return [createReport(effort, outcomes, null), subject];
-  const found = parse(recording, file);
-  const notes = subject?.notesFor?.(found);
-  const nodeRun = notes ? { ...found, verdict: { ...found.verdict, notes } } : found;
-  await withFileErrors("write", file, () => writeFileSync(file, formatNodeRun(nodeRun)));
-  return [createReport(effort, outcomes, { nodeRun, file }), subject];
+  return conclude(execution);
 }
 
 async function replay(target: Target, values: OptionValues): Promise<Result> {
@@ -107,7 +143,9 @@ async function replay(target: Target, values: OptionValues): Promise<Result> {
     );
   const file = String(values["replay"]);
   const bytes = await withFileErrors("read", file, () => readWholeFile(file, RUN_BYTES_MAX));
-  const nodeRun = parse(decodeText(bytes, TextDecoder).text, file);
+  const read = readNodeRun(decodeText(bytes, TextDecoder).text);
+  if (!read.ok) throw new CommandError(`Cannot replay ${file}: ${read.error}`);
+  const nodeRun = read.value;
   const settings = { stage: nodeRun.run.options.stage, seed: nodeRun.run.seed };
   if (target.words.length === 0)
     return [
@@ -116,26 +154,22 @@ async function replay(target: Target, values: OptionValues): Promise<Result> {
         file,
       }),
     ];
-  const { effort, outcomes, subject } = await execute(target, settings, () => [
-    { replay: nodeRun },
-  ]);
+  const { effort, outcomes, subject } = await execute(target, settings, {
+    jobsFor: () => [{ replay: nodeRun }],
+    onSignal: (soFar) => console.error(formatInterruption(soFar.effort)),
+  });
   return [createReport({ ...effort, reached: null }, outcomes, null), subject];
-}
-
-function parse(text: string, file: string): NodeRun {
-  const read = readNodeRun(text);
-  if (read.ok) return read.value;
-  throw new CommandError(`Cannot replay ${file}: ${read.error}`);
 }
 
 async function execute(
   { words, isCourse }: Target,
   { stage, seed }: Pick<Plan, "stage" | "seed">,
-  jobsFor: (subject: Subject) => Job[],
+  task: Task,
 ): Promise<Execution> {
   const leftovers = await withFileErrors("write to", tmpdir(), () => new Leftovers());
   const progress = new Progress();
   let jobs: Job[] = [];
+  let subject: Subject | undefined;
   const effort = (): Effort => ({
     stage,
     seed,
@@ -146,20 +180,23 @@ async function execute(
   });
   leftovers.onSignal = () => {
     progress.stop();
-    console.error(formatInterruption(effort(), progress.hasFailed));
+    task.onSignal({ effort: effort(), outcomes: [], subject });
   };
   try {
-    const subject = isCourse
+    subject = isCourse
       ? await buildSolution(words[0]!, stage, leftovers)
       : { launch: { command: words } };
-    jobs = jobsFor(subject);
-    const outcomes = await runJobs(subject.launch, jobs, leftovers, (notice) =>
-      progress.notify(notice),
-    );
+    jobs = task.jobsFor(subject);
+    const outcomes = await runJobs(subject.launch, jobs, leftovers, (notice) => {
+      progress.notify(notice);
+      const text = notice.kind === "found" && task.onFound?.(notice, subject!);
+      if (text) progress.say(text);
+    });
     return { effort: effort(), outcomes, subject };
   } catch (error) {
     if (!(error instanceof ProgramError)) throw error;
-    return { effort: effort(), outcomes: [{ error: { message: error.message, stderr: "" } }] };
+    const outcomes = [{ error: { message: error.message, stderr: "" } }];
+    return { effort: effort(), outcomes, subject };
   } finally {
     progress.stop();
     leftovers.remove();

@@ -11,7 +11,6 @@ export class Progress {
   runs = 0;
   /** The time until the latest run ended, which excludes shrinking. */
   seconds = 0;
-  hasFailed = false;
   readonly reached: Reach = {};
   #startMs: number | undefined;
   readonly #timer: NodeJS.Timeout = setInterval(
@@ -19,24 +18,31 @@ export class Progress {
     process.stderr.isTTY ? 200 : 5_000,
   );
   #actions: number | null = null;
+  #attempts = 0;
   #isConnected = false;
 
   notify(notice: Notice): void {
     this.#startMs ??= performance.now();
     this.#isConnected ||= notice.kind === "connected";
-    if (notice.kind === "shrinking") this.#actions = notice.actions;
-    else if (notice.kind === "stderr") {
+    if (notice.kind === "shrinking") {
+      this.#actions = notice.actions;
+      this.#attempts += 1;
+    } else if (notice.kind === "stderr") {
       const { step, dest } = notice.input;
       const lines = printable(notice.text.trimEnd().replaceAll("\t", "    "));
       this.stop();
       console.error(lines.replace(/^/gm, `[step ${step}, ${dest}] `));
     } else if (notice.kind === "played") {
       this.runs += 1;
-      this.hasFailed ||= notice.hasFailed;
       for (const [name, count] of Object.entries(notice.reach) as [SituationName, number][])
         this.reached[name] = (this.reached[name] ?? 0) + count;
       this.seconds = Math.round(performance.now() - this.#startMs) / 1000;
     }
+  }
+
+  /** Prints text that stays above the updating line. */
+  say(text: string): void {
+    console.error((process.stderr.isTTY ? CLEAR_LINE : "") + printable(text));
   }
 
   stop(): void {
@@ -49,7 +55,7 @@ export class Progress {
     const elapsedMs = performance.now() - this.#startMs;
     let status = `Searching: ${formatCount(this.runs, "run")}`;
     if (this.#actions !== null)
-      status = `Shrinking a failure: ${formatCount(this.#actions, "action")}`;
+      status = `Shrinking a failure: ${formatCount(this.#actions, "action")} left, attempt ${this.#attempts}`;
     else if (!this.#isConnected && elapsedMs > SLOW_START_MS)
       status = "Waiting for the first run. Does the program flush stdout?";
     const line = `[${Math.round(elapsedMs / 1000)} s] ${status}`;

@@ -126,23 +126,29 @@ export function formatReport(
 const list = (title: string, items: readonly string[]): string => [title, ...items].join("\n  ");
 
 function headline(
-  { verdict, stage, runs, seconds, seed, cores, reached }: Report,
+  { verdict, stage, runs, seconds, seed, cores, reached, difference }: Report,
   stages: readonly StageName[],
 ): string {
-  if (reached === null)
-    return verdict
-      ? `FAILED ${stage} in the replay.`
-      : "PASSED this one run. Search again without --replay to confirm the fix.";
+  if (reached === null) {
+    if (verdict) return `FAILED ${stage} in the replay.`;
+    // A fix changes the run, but so does chance, after which the recorded faults may miss.
+    return difference
+      ? "NOT REPRODUCED: the run took another course, so the bug may still be there. Search again without --replay."
+      : "PASSED this one run. Search again without --replay.";
+  }
   const effort = `${formatCount(runs, "run")} in ${seconds.toFixed(1)} s (seed ${seed}, ${formatCount(cores, "core")})`;
   const next = stages[stages.indexOf(stage) + 1];
   if (verdict) return `FAILED ${stage} after ${effort}.`;
   return `PASSED ${stage}: no violation in ${effort}.${next ? ` Next: --stage ${next}` : ""}`;
 }
 
-export function formatInterruption(effort: Effort, hasFailed: boolean): string {
+/** What the user reads while the failure is being shrunk. */
+export const formatFinding = (verdict: NodeVerdict, savedTo: string | null): string =>
+  `${formatVerdict(verdict)}\n${savedTo === null ? "" : `Saved to ${savedTo}. `}` +
+  "Shrinking the run; Ctrl+C keeps the smallest one so far.\n";
+
+export function formatInterruption(effort: Effort): string {
   const start = `INTERRUPTED ${effort.stage} after ${formatCount(effort.runs, "run")} in ${effort.seconds.toFixed(1)} s`;
-  if (hasFailed)
-    return `${start}. A run had failed, but was not saved yet. The same command finds it again.`;
   return `${start}, without a violation.\n\n${formatReach(effort)}`.trimEnd();
 }
 

@@ -27,8 +27,6 @@ export interface ThreadData {
 
 export interface Outcome {
   verdict?: NodeVerdict | null;
-  /** The text of the run file. */
-  recording?: string;
   error?: { readonly message: string; readonly stderr: string };
   difference?: Difference | null;
   unchecked?: ProgramSearch["unchecked"];
@@ -36,7 +34,9 @@ export interface Outcome {
 
 export type Notice =
   | { readonly kind: "loaded" | "connected" }
-  | { readonly kind: "played"; readonly reach: Reach; readonly hasFailed: boolean }
+  | { readonly kind: "played"; readonly reach: Reach }
+  /** A failed run, or a smaller version of it, as the text of a run file. */
+  | { readonly kind: "found"; readonly rank: number; readonly recording: string }
   | { readonly kind: "shrinking"; readonly actions: number }
   | { readonly kind: "stderr"; readonly input: Input; readonly text: string };
 export type FromThread =
@@ -86,10 +86,8 @@ function search({ stage, options, seconds, batches }: SearchJob): Outcome {
       }
       // The time that the program takes to build and start does not count.
       endMs ??= performance.now() + seconds * 1000;
-      post({ kind: "played", reach: batch.reach, hasFailed: finding !== null });
-      if (finding !== null && isFirstFailure(rank)) {
-        outcome.recording = formatNodeRun(conclude(batch, finding));
-      }
+      post({ kind: "played", reach: batch.reach });
+      if (finding !== null) conclude(batch, finding, rank);
       outcome.difference ??= batch.difference;
       if (outcome.unchecked?.length !== 0) outcome.unchecked = batch.unchecked;
       if (finding !== null) return outcome;
@@ -98,18 +96,21 @@ function search({ stage, options, seconds, batches }: SearchJob): Outcome {
   return outcome;
 }
 
-function conclude(batch: ProgramSearch, finding: Finding): NodeRun {
-  for (const steps = batch.conclude(finding); ;) {
+function conclude(batch: ProgramSearch, finding: Finding, rank: number): void {
+  const steps = batch.conclude(finding);
+  for (let posted: NodeRun | null = null; ;) {
     const { done, value } = steps.next();
-    if (done) return value;
-    post({ kind: "shrinking", actions: value });
+    if (value !== posted) post({ kind: "found", rank, recording: formatNodeRun(value) });
+    if (done || (posted === null && !isFirstFailure(rank))) return;
+    posted = value;
+    post({ kind: "shrinking", actions: value.run.actions.length });
   }
 }
 
 function replay(nodeRun: NodeRun): Outcome {
   try {
     const outcome = rerun(program, nodeRun);
-    post({ kind: "played", reach: {}, hasFailed: outcome.verdict !== null });
+    post({ kind: "played", reach: {} });
     return outcome;
   } catch (error) {
     return errorOf(error);

@@ -94,25 +94,26 @@ export class ProgramSearch {
     return null;
   }
 
-  /** Shrinks and records the finding of the latest run. Yields the number of actions after each replay. */
-  *conclude(finding: Finding): Generator<number, NodeRun> {
-    let [shortest, best] = [this.#world!, finding.run];
+  /** Shrinks the finding of the latest run. Yields the smallest recording so far: at once, and after each replay. */
+  *conclude(finding: Finding): Generator<NodeRun, NodeRun> {
+    let [shortest, best] = [recordFailure(this.#world!, false), finding.run];
+    yield shortest;
     try {
       this.#repeat(shortest.tape);
       let steps = 0;
       // Each variant has its own recording, so a program that does not repeat its runs merely shrinks less.
       for (const { run } of shrink(finding)) {
         // A new best run is always the one that was just replayed.
-        if (run !== best) [shortest, best] = [this.#world!, run];
-        yield run.actions.length;
+        if (run !== best) [shortest, best] = [recordFailure(this.#world!, true), run];
+        yield shortest;
         steps += this.#world!.tape.length;
         if (steps > SHRINKING_STEPS_MAX) break;
       }
       this.#repeat(shortest.tape);
-      return recordFailure(shortest, true);
+      return { ...shortest, isShrunk: true };
     } catch (error) {
       // A variant may hang or flood, which does not make the finding any less true.
-      if (error instanceof ProgramError) return recordFailure(shortest, best !== finding.run);
+      if (error instanceof ProgramError) return shortest;
       throw error;
     }
   }

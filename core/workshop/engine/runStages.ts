@@ -35,7 +35,7 @@ function* searchStages(program: Program, { seed, runsPerStage }: StagesJob): Ste
       const shrinking = search.conclude(finding);
       let step = shrinking.next();
       for (; step.done !== true; step = shrinking.next()) {
-        yield { kind: "searching", ...tally, stage, actionsLeft: step.value };
+        yield { kind: "searching", ...tally, stage, actionsLeft: step.value.run.actions.length };
       }
       requireDeterminism(search);
       return { kind: "failedStage", ...tally, stage, runFile: formatNodeRun(step.value) };
