@@ -33,13 +33,20 @@ const STATES = {
     bring: (page) => page.waitForTimeout(700),
   },
   "02-election": {
-    address: "?seed=1042",
+    address: "?scenario=five-brokers&seed=1042&paused=1",
     async bring(page) {
+      for (let count = 0; count < 3; count++)
+        await page.getByRole("button", { name: "Send a record" }).click();
+      await give(page, "run for 1");
+      await opened(page);
       await killLeader(page);
-      await glyph(page, /^n\d, (pre-)?candidate/)
-        .first()
-        .waitFor();
-      await page.keyboard.press("Space");
+      await page.getByRole("button", { name: "Dismiss" }).click();
+      // A voter is then writing its vote to disk, while its Ready holds the response.
+      const voters = glyph(page, /^n\d, follower.*term 2/);
+      for (let step = 0; step < 200 && (await voters.count()) < 2; step++) {
+        await page.keyboard.press(".");
+        await page.waitForTimeout(150);
+      }
     },
   },
   "03-after-a-kill": {
@@ -245,7 +252,7 @@ for (const { look, ...options } of LOOKS) {
 }
 await browser.close();
 await server.close();
-const shown = join(out, "light-05-five-in-trouble.png");
+const shown = join(out, "light-02-election.png");
 if (existsSync(shown)) copyFileSync(shown, join(root, "docs", "screenshot.png"));
 say(`Screenshots are in ${out}`);
 
