@@ -470,7 +470,7 @@ describe("--course mit", () => {
     [
       [[LEADS, "oops()"]],
       "election",
-      /does not compile:\n {2}my läb\/src\/raft\/raft.go:\d+:\d+: undefined: oops$/,
+      /does not compile:\n {2}my läb\/src\/raft\/raft.go:\d+:\d+: undefined: oops\nIf "go build" accepts.*$/,
     ],
     [[["CommandId", "Slot"]], "election", /ApplyMsg must have/],
     [

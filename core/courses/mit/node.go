@@ -40,6 +40,8 @@ type runState struct {
 	saves    []save
 	requests map[string]request // By command.
 	applied  map[int]appliedCommand
+
+	persisters map[string]reflect.Value // The latest of each node.
 }
 
 type save struct{ state, snapshot []byte }
@@ -83,8 +85,10 @@ func hostProblem() string {
 	if !hasMethod(t.Out(0), "GetState", 0, 2) || !hasMethod(t.Out(0), "Start", 1, 3) {
 		return "Raft must have the lab's methods GetState() (int, bool) and Start(interface{}) (int, int, bool)."
 	}
-	if field, _ := t.In(2).Elem().FieldByName("raftstate"); field.Type != reflect.TypeFor[[]byte]() {
-		return "Persister must have the lab's field raftstate []byte, which a restart restores."
+	for _, name := range []string{"raftstate", "snapshot"} {
+		if field, _ := t.In(2).Elem().FieldByName(name); field.Type != reflect.TypeFor[[]byte]() {
+			return "Persister must have the lab's field " + name + " []byte, which a restart restores."
+		}
 	}
 	if fields := applyFields(); fields.command == nil || fields.index == nil {
 		return "ApplyMsg must have the lab's fields Command and CommandIndex."
@@ -107,6 +111,14 @@ func hasMethod(t reflect.Type, name string, parameters, results int) bool {
 
 func startRun() {
 	run = runState{calls: map[string]*call{}, requests: map[string]request{}, applied: map[int]appliedCommand{}}
+	run.persisters = map[string]reflect.Value{}
+}
+
+// The solution's own mutexes let time pass, so a stall is not evidence of a deadlock.
+func init() {
+	hostOnStall = func(lines string) {
+		panic("Time cannot pass while a goroutine waits for sync.Once or a library's mutex. Use sync.Mutex there. " + lines)
+	}
 }
 
 func startNode(b *hostBubble) hostNode {
@@ -205,16 +217,27 @@ func (n *node) fail(reason, format string, args ...any) {
 // load fills a new persister from the simulated disk.
 func (n *node) load(persister reflect.Value) {
 	field := func(name string) *[]byte {
-		if value := persister.FieldByName(name); value.IsValid() {
-			return (*[]byte)(unsafe.Pointer(value.UnsafeAddr()))
-		}
-		return new([]byte)
+		return (*[]byte)(unsafe.Pointer(persister.FieldByName(name).UnsafeAddr()))
 	}
+	if previous, isRestart := run.persisters[n.id]; isRestart {
+		rejectOtherData(previous)
+	}
+	run.persisters[n.id] = persister
 	if n.Disk.Node != nil {
 		n.saved = run.saves[fromJSON[int](n.Disk.Node)]
 	}
 	n.raftState, n.snapshot = field("raftstate"), field("snapshot")
 	*n.raftState, *n.snapshot = bytes.Clone(n.saved.state), bytes.Clone(n.saved.snapshot)
+}
+
+// rejectOtherData keeps a solution from being blamed for data that the simulated disk has dropped.
+func rejectOtherData(persister reflect.Value) {
+	for i := range persister.NumField() {
+		name, value := persister.Type().Field(i).Name, persister.Field(i)
+		if name != "raftstate" && name != "snapshot" && value.Type() == reflect.TypeFor[[]byte]() && value.Len() > 0 {
+			panic("A restart would lose the Persister's field " + name + ". Save its data in raftstate or snapshot.")
+		}
+	}
 }
 
 // syncDisk saves the persister's contents if they have changed.

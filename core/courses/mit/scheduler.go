@@ -47,8 +47,15 @@ var sites = map[callers]*site{}
 // takeOver attributes all locks and loops to this node, which is right because only one bubble runs at a time.
 func (n *node) takeOver() { labsync.Observe, labsync.ObserveLoop = n.observeLock, n.observeLoop }
 
-func (n *node) observeLock(event labsync.Event) {
-	if event == labsync.Unlocked {
+func (n *node) observeLock(lock *labsync.RWMutex, event labsync.Event) {
+	switch {
+	case !labsync.InBubble():
+		return
+	case event == labsync.Locking && labsync.IsHeldByOther(lock, &n.held):
+		panic("Another node holds this mutex, but only one node runs at a time. Give each node its own mutex.")
+	case event == labsync.Locked:
+		labsync.Claim(lock, &n.held)
+	case event == labsync.Unlocked:
 		n.syncDisk() // The persister's own mutex makes this run after every save.
 	}
 	mu.Lock()
@@ -67,7 +74,7 @@ func (n *node) observeLock(event labsync.Event) {
 }
 
 func (n *node) observeLoop(id string) {
-	if n.isSpinning(id) {
+	if labsync.InBubble() && n.isSpinning(id) {
 		n.hasSpun = true
 		time.Sleep(spinPause)
 	}

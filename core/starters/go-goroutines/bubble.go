@@ -10,6 +10,7 @@ import (
 	"bufio"
 	"encoding/json"
 	"fmt"
+	"math"
 	"math/rand"
 	"os"
 	"os/exec"
@@ -31,6 +32,9 @@ const (
 	hostGoroutinesMax = 1000
 	hostReplaceCode   = 75
 	hostChildVariable = "RAFT_NODE_CHILD"
+	// A bubble starts in 2000, before any time that init has read, so it skips a century. Rounding
+	// to math/rand's modulus keeps the numbers of a generator that is seeded from the clock.
+	hostClockSkip = 100 * 365 * 24 * time.Hour / math.MaxInt32 * math.MaxInt32
 )
 
 type jsonObject = map[string]any
@@ -140,6 +144,7 @@ func runBubble(inputs <-chan hostInput, results chan<- []hostOutput, leads map[s
 	in := <-inputs
 	b := &hostBubble{id: in.Dest, nowMs: in.Now, callCounts: map[string]int{}}
 	panicOn(json.Unmarshal(in.Body, b))
+	time.Sleep(hostClockSkip)
 	// All bubbles start at one instant, so without a lead over the checker's clock, generators that
 	// are seeded from the time would be equal. A restart keeps the lead, so no clock goes back.
 	epoch := time.Now()
@@ -187,6 +192,9 @@ func (b *hostBubble) emit(dest string, body jsonObject) {
 // hasStalled is set once a node is stuck on a mutex, which the next run must not be blamed for.
 var hasStalled bool
 
+// hostOnStall runs before a stall is reported as a deadlock.
+var hostOnStall = func(lines string) {}
+
 // awaitStep returns the step's outputs, or a failure if a mutex keeps the step from ending.
 func awaitStep(in hostInput, results <-chan []hostOutput) []hostOutput {
 	for wait := 100 * time.Millisecond; ; wait *= 2 {
@@ -204,12 +212,19 @@ func awaitStep(in hostInput, results <-chan []hostOutput) []hostOutput {
 		}
 		if running < 0 && stalled >= 0 {
 			hasStalled = true
+			lines := blockedLines(all, all[stalled].bubble)
+			hostOnStall(lines)
 			text := "A mutex stays locked while all goroutines are blocked. Unlock it before time.Sleep, " +
-				"Call, a wait on a channel and every return. " + blockedLines(all, all[stalled].bubble)
+				"Call, a wait on a channel and every return. " + lines
 			return []hostOutput{
 				{in.Dest, "host", jsonObject{"type": "fail", "reason": "deadlock", "text": text}},
 				{in.Dest, "host", jsonObject{"type": "done", "step": in.Step}},
 			}
+		}
+		outside := slices.IndexFunc(all, func(g hostGoroutine) bool { return hostOutside.MatchString(g.stack) && g.line() != "" })
+		if outside >= 0 && wait > 2*time.Second {
+			fmt.Fprintf(os.Stderr, "A goroutine at %s waits for a channel or timer of the package, so the checker's time cannot pass. Create one for each node.\n", all[outside].line())
+			return <-results
 		}
 	}
 }
@@ -219,6 +234,7 @@ type hostGoroutine struct{ bubble, reason, stack string }
 var (
 	hostHeader  = regexp.MustCompile(`^goroutine \d+ \[([^,]+).*synctest bubble (\d+)`)
 	hostWaiting = regexp.MustCompile(`^(sleep|chan |select|sync)`)
+	hostOutside = regexp.MustCompile(`^goroutine \d+ \[(chan \w+|select),`) // Lacks "(durable)".
 	hostMethod  = regexp.MustCompile(`\n(?:main|lab/labrpc|lab/sync)\.\(\*\w+\)\.(Call|R?Lock)\(`)
 	hostFrame   = regexp.MustCompile(`\n` + hostUserPackage + `.*\n\t.*[/\\](.+\.go):(\d+)`)
 )

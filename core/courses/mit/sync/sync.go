@@ -2,7 +2,10 @@
 // fake clock stands still while a goroutine waits for a real mutex.
 package sync
 
-import "sync"
+import (
+	"sync"
+	"time"
+)
 
 type (
 	Cond      = sync.Cond
@@ -20,6 +23,12 @@ var (
 
 func OnceValue[T any](f func() T) func() T { return sync.OnceValue(f) }
 
+// InBubble is false in init and in its goroutines, whose real clock has a monotonic reading.
+func InBubble() bool {
+	now := time.Now()
+	return now == now.Round(0)
+}
+
 // Event is the change in the number of locks held.
 type Event int
 
@@ -30,7 +39,7 @@ const (
 )
 
 // Observe may block, to let other goroutines go first.
-var Observe = func(Event) {}
+var Observe = func(*RWMutex, Event) {}
 
 // ObserveLoop runs in each iteration of a loop that might spin, and sleeps if it does.
 var ObserveLoop = func(id string) {}
@@ -45,6 +54,15 @@ func (m *Mutex) Unlock()       { m.rw.release(writer) }
 type RWMutex struct {
 	holders int // The number of readers, or writer.
 	waiters []waiter
+	node    *int // Identifies the node that holds it.
+}
+
+// Claim records the node that has locked m.
+func Claim(m *RWMutex, node *int) { m.node = node }
+
+// IsHeldByOther reports whether another node has locked m for writing.
+func IsHeldByOther(m *RWMutex, node *int) bool {
+	return m.holders == writer && m.node != nil && m.node != node
 }
 
 type waiter struct {
@@ -78,7 +96,7 @@ func (m *RWMutex) admit(kind int) bool {
 }
 
 func (m *RWMutex) acquire(kind int, waits bool) bool {
-	Observe(Locking)
+	Observe(m, Locking)
 	guard.Lock()
 	switch {
 	case len(m.waiters) == 0 && m.admit(kind):
@@ -92,7 +110,7 @@ func (m *RWMutex) acquire(kind int, waits bool) bool {
 		guard.Unlock()
 		return false
 	}
-	Observe(Locked)
+	Observe(m, Locked)
 	return true
 }
 
@@ -102,11 +120,11 @@ func (m *RWMutex) release(kind int) {
 		guard.Unlock()
 		panic("sync: unlock of unlocked mutex")
 	}
-	m.holders -= kind
+	m.holders, m.node = m.holders-kind, nil
 	for len(m.waiters) > 0 && m.admit(m.waiters[0].kind) {
 		close(m.waiters[0].ready)
 		m.waiters = m.waiters[1:]
 	}
 	guard.Unlock()
-	Observe(Unlocked)
+	Observe(m, Unlocked)
 }

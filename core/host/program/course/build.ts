@@ -7,13 +7,18 @@ import { FAST_IO } from "../../../sim/explore/profiles/options.ts";
 import { ProgramError, STAGES } from "../../../sim/program/protocol.ts";
 import type { StageName } from "../../../sim/program/protocol.ts";
 import { withFileErrors } from "../../terminal/fileError.ts";
+import { ADAPTER_FOLDER } from "../goPanic.ts";
 import type { Leftovers } from "../leftovers.ts";
 import type { Subject } from "../subject.ts";
 import { findRaft } from "./findRaft.ts";
 import { GO_MINOR_MIN, layOutModule } from "./module.ts";
 import { courseNotes } from "./notes.ts";
+import { createWorkingFolder } from "./workingFolder.ts";
 
 const INSTALL_GO = `Install Go 1.${GO_MINOR_MIN} or newer from https://go.dev/dl/. Your go.mod can keep its version.`;
+const COPY_LIMITS =
+  'If "go build" accepts your code, this is a limit of the checker. Its copy omits files for go:embed, replace directives, go.work and vendor. ' +
+  "It also omits your changes to the tester, its persister, labrpc and labgob, and has its own sync and go-deadlock.";
 
 /** @throws ProgramError */
 export async function buildSolution(
@@ -33,20 +38,24 @@ export async function buildSolution(
     );
 
   if (process.stderr.isTTY) console.error(`Building ${raft}`);
-  await withFileErrors("write to", leftovers.folder, () => {
+  const sources = join(leftovers.folder, ADAPTER_FOLDER);
+  const workingFolder = await withFileErrors("write to", leftovers.folder, () => {
     for (const [name, source] of files) {
-      mkdirSync(dirname(join(leftovers.folder, name)), { recursive: true });
-      writeFileSync(join(leftovers.folder, name), source);
+      mkdirSync(dirname(join(sources, name)), { recursive: true });
+      writeFileSync(join(sources, name), source);
     }
+    return createWorkingFolder(resolve(raft), join(leftovers.folder, "work"));
   });
-  const cwd = join(leftovers.folder, "lab");
+  const cwd = join(sources, "lab");
   const program = join(cwd, "raft.exe");
   const { code, stderr } = await go(["build", "-buildvcs=false", "-o", program], cwd, leftovers);
   if (code !== 0)
-    throw new ProgramError(`${raft} does not compile:\n${inOwnPaths(stderr, cwd, folder)}`);
-  // The solution's timeouts are fixed, and assume a fast network and disk. Any log files that it writes stay in `cwd`.
+    throw new ProgramError(
+      `The checker's copy of ${raft} does not compile:\n${inOwnPaths(stderr, cwd, folder)}\n${COPY_LIMITS}`,
+    );
+  // The solution's timeouts are fixed, and assume a fast network and disk.
   return {
-    launch: { command: [program], cwd },
+    launch: { command: [program], cwd: workingFolder },
     options: FAST_IO,
     stages,
     isCourse: true,

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { decodeText } from "../../../base/decodeText.ts";
+import { ProgramError } from "../../../sim/program/protocol.ts";
 
 export interface GoFile {
   readonly name: string;
@@ -14,7 +15,7 @@ export interface GoFile {
 const STRING_OR_COMMENT =
   /"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`[^`]*`|\/\/[^\n]*|\/\*[^]*?\*\//g;
 
-const PACKAGE_CLAUSE = /^\s*package\s+(\w+)/;
+const PACKAGE_CLAUSE = /^\s*package\s+([\p{L}\p{Nd}_]+)/u;
 
 export const readText = (path: string): string => decodeText(readFileSync(path), TextDecoder).text;
 
@@ -32,19 +33,39 @@ export function readGoFiles(folder: string): GoFile[] {
     });
 }
 
-export const packageName = ({ code }: GoFile): string | undefined => PACKAGE_CLAUSE.exec(code)?.[1];
+function packageClause({ path, code }: GoFile): RegExpExecArray {
+  const clause = PACKAGE_CLAUSE.exec(code);
+  if (clause !== null) return clause;
+  throw new ProgramError(
+    `Cannot copy ${path}: it has no package clause. Start it with a line such as "package raft".`,
+  );
+}
+
+/** @throws ProgramError */
+export const packageName = (file: GoFile): string => packageClause(file)[1]!;
+
+/** @throws ProgramError unless `before` occurs exactly once. */
+export function replaceOnce(text: string, before: string, after: string): string {
+  const parts = text.split(before);
+  if (parts.length === 2) return parts.join(after);
+  throw new ProgramError(
+    `Cannot edit the checker's copy: "${before}" occurs ${parts.length - 1} times instead of once. Reinstall @chronik/core.`,
+  );
+}
 
 /**
  * Replaces each import path, and adds a hook to each loop that might spin, which would stop the simulated clock.
  * Compiler errors and stack traces name the original file and line.
+ *
+ * @throws ProgramError
  */
-export function relocate(
-  { name, path, text, code }: GoFile,
-  replace: (importPath: string) => string,
-): string {
-  const importsEnd = code.search(/^\s*(?:func|type|var|const)\b|$(?![^])/m);
+export function relocate(file: GoFile, replace: (importPath: string) => string): string {
+  const { name, path, text, code } = file;
+  // A string may contain anything that the patterns look for.
+  const syntax = code.replace(STRING_OR_COMMENT, (token) => "_".repeat(token.length));
+  const importsEnd = syntax.search(/\b(?:func|type|var|const)\b|$(?![^])/m);
   const loops = [
-    ...code.matchAll(/^[ \t]*for\b(?!.*\brange\b)(?:[^;{\n]*|[ \t]*;[^{\n]*)\{(?=[ \t\r]*$)/gm),
+    ...syntax.matchAll(/^[ \t]*for\b(?!.*\brange\b)(?:[^;{\n]*|[ \t]*;[^{\n]*)\{(?=[ \t\r]*$)/gm),
   ];
   let result = text;
   for (const { 0: header, index } of loops.reverse()) {
@@ -56,8 +77,9 @@ export function relocate(
   ].reverse()) {
     result = `${result.slice(0, index)}"${replace(quoted.slice(1, -1))}"${result.slice(index + quoted.length)}`;
   }
-  const clauseEnd = PACKAGE_CLAUSE.exec(code)?.[0].length ?? 0;
-  if (loops.length > 0)
+  if (loops.length > 0) {
+    const clauseEnd = packageClause(file)[0].length;
     result = `${result.slice(0, clauseEnd)}; import chronik "lab/sync"${result.slice(clauseEnd)}`;
+  }
   return `//line ${path}:1:1\n${result}`;
 }

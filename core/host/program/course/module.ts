@@ -4,7 +4,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { sourceFolder } from "../../packageFiles.ts";
 import { SOLUTION_PATH } from "../goPanic.ts";
 import { declaresMake } from "./findRaft.ts";
-import { packageName, readGoFiles, readText, relocate } from "./goSource.ts";
+import { packageName, readGoFiles, readText, relocate, replaceOnce } from "./goSource.ts";
 import type { GoFile } from "./goSource.ts";
 
 /** The first release with testing/synctest. */
@@ -14,6 +14,7 @@ const DEFAULT_LANGUAGE = "1.21";
 
 /** Our packages, by the last part of the import path that they replace. */
 const SUBSTITUTES = new Map([
+  ["go-deadlock", "lab/deadlock"],
   ["labrpc", "lab/labrpc"],
   ["labgob", "lab/labgob"],
   ["tester", "lab/tester"],
@@ -48,7 +49,7 @@ export function layOutModule(raft: string, goRoot: string): Module {
   let hasDependencies = false;
 
   function resolveImport(path: string, importer: string): string {
-    if (path === "sync") return "lab/sync";
+    if (path === "sync" || path === "math/rand") return `lab/${basename(path)}`;
     if (!path.startsWith(".") && hasGoFiles(join(goRoot, "src", path))) return path;
     const substitute = SUBSTITUTES.get(basename(path));
     if (substitute !== undefined) return substitute;
@@ -94,7 +95,7 @@ export function layOutModule(raft: string, goRoot: string): Module {
   if (!own.some(declaresPersister) && own.some(({ code }) => /\*\s*Persister\b/.test(code)))
     files.set(
       `${SOLUTION_PATH}/chronik_persister.go`,
-      files.get("lab/tester/persister.go")!.replace("package tester", clause),
+      replaceOnce(files.get("lab/tester/persister.go")!, "package tester", clause),
     );
   files.set(
     `${SOLUTION_PATH}/chronik_constants.go`,
