@@ -23,6 +23,9 @@ interface RoundTrip {
   response: Message | null;
 }
 
+const isRejected = ({ response }: RoundTrip): boolean =>
+  response !== null && outcomeOf(response.payload.body) === false;
+
 export function findStall(verdict: Verdict, world: ProgramWorld): { stall?: Stall } {
   const { kind, rule, atUs } = verdict;
   if (kind !== "liveness" || rule === LOGS_BOUNDED.name) return {};
@@ -31,15 +34,18 @@ export function findStall(verdict: Verdict, world: ProgramWorld): { stall?: Stal
   const end = rule === LEADER_ELECTED.name ? "from" : "to";
   const weight = ([first]: readonly RoundTrip[]): number => {
     const { request, response } = first!;
-    if (response !== null && outcomeOf(response.payload.body) === false) return 3;
+    if (isRejected(first!)) return 3;
     return Number(response === null) + Number(request.from.kind === "client");
   };
-  const [trips] = (rule === LEADER_STAYS.name ? [] : roundTrips(world))
-    .map(repeatedEnd)
+  const groups = rule === LEADER_STAYS.name ? [] : roundTrips(world).map(withoutUnfinished);
+  const [trips] = groups
+    .flatMap((group) => [repeatedEnd(group), ...recurringRejections(group)])
     .filter((each) => each.length >= REPEATS_MIN && suspects.includes(each[0]!.request[end].name))
     .filter((each) => atUs - each.at(-1)!.atUs < SILENT_TIMEOUTS * electionUs(world.options))
     .sort((a, b) => weight(b) - weight(a) || b.length - a.length);
-  return { stall: trips ? repetition(trips, end) : lastReceived(suspects[0]!, world) };
+  if (trips === undefined) return { stall: lastReceived(suspects[0]!, world) };
+  const group = groups.find((each) => each.includes(trips[0]!))!;
+  return { stall: repetition(group.slice(group.indexOf(trips[0]!)), trips.length, end) };
 }
 
 /** The nodes that owe the missing progress, with the most likely one first. */
@@ -89,17 +95,22 @@ function roundTrips({ journal }: ProgramWorld): RoundTrip[][] {
   return [...groups.values()];
 }
 
+/** The run may have ended before the last response. */
+const withoutUnfinished = (trips: readonly RoundTrip[]): readonly RoundTrip[] =>
+  trips.at(-1)!.response === null && trips.at(-2)?.response ? trips.slice(0, -1) : trips;
+
+/** The leader's commit index does not bear on a rejection. */
+const comparedFields = (trip: RoundTrip, body: MessageBody): [string, unknown][] =>
+  Object.entries(body).filter(
+    ([name, value]) => typeof value !== "object" && !(isRejected(trip) && /commit/i.test(name)),
+  );
+
 /** The last round trips that are alike, apart from fields that keep changing, such as counters and times. */
-function repeatedEnd(all: readonly RoundTrip[]): readonly RoundTrip[] {
-  // The run may have ended before the last response.
-  const trips = all.at(-1)!.response === null && all.at(-2)?.response ? all.slice(0, -1) : all;
+function repeatedEnd(trips: readonly RoundTrip[]): readonly RoundTrip[] {
   const [middle, last] = [trips[trips.length >> 1]!, trips.at(-1)!];
-  const isRejected = last.response !== null && outcomeOf(last.response.payload.body) === false;
   const differs = (trip: RoundTrip, part: "request" | "response"): boolean => {
     const bodyOf = (each: RoundTrip): MessageBody => each[part]?.payload.body ?? { type: "" };
-    return Object.entries(bodyOf(last)).some(([name, value]) => {
-      // The leader's commit index does not bear on a rejection.
-      if (typeof value === "object" || (isRejected && /commit/i.test(name))) return false;
+    return comparedFields(last, bodyOf(last)).some(([name, value]) => {
       const isSteady =
         name === "type" || typeof value === "boolean" || value === bodyOf(middle)[name];
       return isSteady && value !== bodyOf(trip)[name];
@@ -110,19 +121,48 @@ function repeatedEnd(all: readonly RoundTrip[]): readonly RoundTrip[] {
   );
 }
 
-function repetition(trips: readonly RoundTrip[], end: "from" | "to"): Stall {
+/** Each set of alike rejections that still recurs, even with other round trips between them. */
+function recurringRejections(trips: readonly RoundTrip[]): RoundTrip[][] {
+  const rejected = trips.filter(isRejected);
+  const fields = rejected.map((trip) =>
+    comparedFields(trip, trip.request.payload.body).map(String),
+  );
+  const counts = new Map<string, number>();
+  for (const field of fields.flat()) counts.set(field, (counts.get(field) ?? 0) + 1);
+  const sets = new Map<string, RoundTrip[]>();
+  for (const [at, trip] of rejected.entries()) {
+    // A value that does not recur is a counter or a time.
+    const key = fields[at]!.filter((field) => counts.get(field)! >= REPEATS_MIN)
+      .sort()
+      .join();
+    if (!sets.has(key)) sets.set(key, []);
+    sets.get(key)!.push(trip);
+  }
+  return [...sets.values()].filter((set) => {
+    const [first, last] = [trips.indexOf(set[0]!), trips.indexOf(set.at(-1)!)];
+    const period = (last - first) / set.length;
+    return trips.length - 1 - last < REPEATS_MIN * period;
+  });
+}
+
+/** `count` of the round trips are like the first. */
+function repetition(trips: readonly RoundTrip[], count: number, end: "from" | "to"): Stall {
   const { atUs, request, response } = trips[0]!;
   const { from, to, payload } = request;
+  const rejections =
+    count === trips.length
+      ? "each one"
+      : `${trips.filter(isRejected).length} of them. The most frequent rejection occurred ${count} times`;
   const reaction =
     response === null
       ? "responded to none in time"
-      : outcomeOf(response.payload.body) === false
-        ? "rejected each one"
+      : isRejected(trips[0]!)
+        ? `rejected ${rejections}`
         : `responded to each with ${excerpt(response.payload.body.type)}`;
   return {
     node: request[end].name,
     text: `${request[end].name} is stuck. From ${formatSeconds(atUs)} on, ${to.name} received ${trips.length} ${excerpt(payload.body.type)} requests from ${from.name}, and ${reaction}.`,
-    count: trips.length,
+    count,
     sinceUs: atUs,
     messages: [request, response].flatMap(quote),
   };

@@ -27,14 +27,22 @@ export function courseNotes(failure: NodeRun): string[] {
         "delays only replies for so long, so its tests may not find this failure.",
     );
   }
-  // Shrinking removes the option if the run also fails without it.
-  if (failure.run.options.threadDelayMs) {
+  // The adapter writes a note for each delay.
+  if (failure.run.options.threadDelayMs && hasOutput(failure.journal, "note")) {
+    // Shrinking removes needless delays, but may run out of steps first after a missed deadline.
+    const needsDelays = failure.isShrunk && failure.verdict.kind !== "liveness";
     notes.push(
-      "This may be a race. Some goroutines in this run wait a few milliseconds before a Lock or after an Unlock, as on a busy machine. The page's steps name the lines.",
+      `${needsDelays ? "This may be a race. " : ""}Some goroutines in this run wait a few milliseconds before a Lock or after an Unlock, as on a busy machine. The page's steps name the lines.`,
     );
   }
+  notes.push(
+    "n1 is the peer with me == 0, n2 has me == 1, and so on. Your own fields, such as LeaderId, count from 0.",
+  );
   return notes;
 }
+
+const hasOutput = (journal: NodeRun["journal"], type: string): boolean =>
+  journal.some(({ exchange }) => exchange.out.some(({ body }) => body.type === type));
 
 function lastFinishedStage({
   run,
@@ -46,10 +54,8 @@ function lastFinishedStage({
   if (isStuck && !journal.some(({ state }) => state.applied))
     return ["election", "No node applied a command."];
   const hasRestart = journal.filter(isStart).length > run.options.nodeCount;
-  const hasSaved = journal.some(({ exchange }) =>
-    exchange.out.some(({ body }) => body.type === "save"),
-  );
-  if (hasRestart && !hasSaved) return ["replication", "No node saved anything in its persister."];
+  if (hasRestart && !hasOutput(journal, "save"))
+    return ["replication", "No node saved anything in its persister."];
   return verdict.rule === LOGS_BOUNDED.name
     ? ["persistence", "Snapshot did not save the snapshot."]
     : null;
