@@ -10,6 +10,7 @@ import {
   type NodeRun,
   type NodeStep,
   type NodeVerdict,
+  outcomeOf,
   type ProgramAction,
   snapshotIndex,
 } from "@chronik/core/sim/program";
@@ -21,6 +22,7 @@ import type {
   RichText,
 } from "@chronik/core/view";
 import type { RecordedNode } from "./projectNodes.ts";
+import { inRunOrder } from "./runOrder.ts";
 import { effectText, hasVoted, inputText, messageFacts } from "./wording.ts";
 
 const ROWS_MAX = 7;
@@ -49,21 +51,16 @@ export function explainFailure(failure: Failure): Explanation {
     misfit === null
       ? (verdict.stall?.node ?? nodeName(verdict.nodes?.[0] ?? 1))
       : `c${misfit.operation.client}`;
-  const earlier = chosen.filter((step) => step !== culprit);
-  // A node can take a step, crash and restart at one time, in that order.
-  const steps = [
-    ...earlier.filter((step) => !isStart(step)).map((step) => stepRow(step, verdict)),
-    ...faults.map((fault) =>
-      row(
-        fault.atUs,
-        laneOf(fault, failure),
-        "fault",
-        `${describeNodeAction(fault, failure)}.`,
-        "",
-      ),
-    ),
-    ...earlier.filter(isStart).map((step) => stepRow(step, verdict)),
-  ].toSorted((a, b) => a.atUs - b.atUs);
+  const earlier = inRunOrder(
+    chosen.filter((step) => step !== culprit),
+    faults,
+    failure,
+  );
+  const steps = earlier.map((each) =>
+    "exchange" in each
+      ? stepRow(each, verdict)
+      : row(each.atUs, laneOf(each, failure), "fault", `${describeNodeAction(each, failure)}.`, ""),
+  );
   const repeats = verdict.stall?.count ?? 0;
   const last =
     culprit === undefined
@@ -89,7 +86,17 @@ export function explainFailure(failure: Failure): Explanation {
       .filter((one) => requests.has(one) || one.lostAtUs !== null || one.to.kind === "client")
       .slice(-MESSAGES_PER_STEP_MAX),
   ]);
-  const messages = [...new Set(flights)].map((flight) => messageOf(flight, verdict.atUs));
+  const messages = [...new Set(flights)].map((flight) => {
+    const sender = failure.journal.find(({ sent }) => sent.includes(flight));
+    const sentBeforeStep = earlier.findIndex(
+      (each) =>
+        "exchange" in each &&
+        each.atUs === flight.sentAtUs &&
+        each.node === sender?.node &&
+        each.exchange.in.step > sender.exchange.in.step,
+    );
+    return { ...messageOf(flight, verdict.atUs), ...(sentBeforeStep >= 0 && { sentBeforeStep }) };
+  });
   const lanes = [
     lastLane,
     ...messages.flatMap(({ from, to }) => [from, to]),
@@ -151,6 +158,7 @@ function rankedSteps(verdict: NodeVerdict, failure: Failure): NodeStep[] {
   const changesEntry = ({ before, state }: NodeStep): boolean =>
     position !== undefined &&
     position > snapshotIndex(state) &&
+    state.log !== undefined &&
     !isEqual(entryAt(before, position), entryAt(state, position));
   const commitsEntry = ({ before, state }: NodeStep): boolean =>
     position !== undefined && (before.commit ?? 0) < position && (state.commit ?? 0) >= position;
@@ -169,7 +177,7 @@ function rankedSteps(verdict: NodeVerdict, failure: Failure): NodeStep[] {
     ...past.filter(becameLeader).slice(0, 2),
     past.find((step) => isStart(step) && step.atUs > 0),
     ...past.filter(changesEntry),
-    ...past.filter((step) => step.atUs > 0 && effectText(step) !== ""),
+    ...past.filter((step) => step.atUs > 0 && effectText(step, verdict) !== ""),
   ].filter((step) => step !== undefined);
   // A program without state, or one that does nothing, has only its last steps to show.
   return [...new Set(ranked.length > 1 ? ranked : [...ranked, ...past.slice(0, 3)])];
@@ -182,9 +190,12 @@ function stalledSteps({ verdict, journal }: Failure): NodeStep[] {
   return [...steps, ...journal.filter((step) => repeatsStall(step, verdict)).slice(1, 2)];
 }
 
-export function repeatsStall({ atUs, cause }: NodeStep, { stall }: NodeVerdict): boolean {
-  const request = stall?.messages[0];
+export function repeatsStall({ atUs, cause, sent }: NodeStep, { stall }: NodeVerdict): boolean {
+  const [request, response] = stall?.messages ?? [];
   if (request === undefined || cause === null || atUs < stall!.sinceUs) return false;
+  // A node that is stuck in a cycle accepts some requests between its rejections.
+  const isAccepted = sent.some(({ payload }) => outcomeOf(payload.body) === true);
+  if (isAccepted && response !== undefined && outcomeOf(response.body) === false) return false;
   return (
     cause.from.name === request.src &&
     cause.to.name === request.dest &&
@@ -193,12 +204,14 @@ export function repeatsStall({ atUs, cause }: NodeStep, { stall }: NodeVerdict):
 }
 
 /** The last election before a stall, and the last changes at both ends of its request. */
-function causesOfStall(first: NodeStep, { journal }: Failure): NodeStep[] {
+function causesOfStall(first: NodeStep, { journal, verdict }: Failure): NodeStep[] {
   const earlier = journal.slice(0, journal.indexOf(first));
   const lastChange = ({ name }: Message["from"]): NodeStep | undefined =>
     earlier.findLast(
       (step) =>
-        nodeName(step.node) === name && step.state !== step.before && effectText(step) !== "",
+        nodeName(step.node) === name &&
+        step.state !== step.before &&
+        effectText(step, verdict) !== "",
     );
   const { from, to } = first.cause!;
   return [earlier.findLast(becameLeader), lastChange(to), lastChange(from)].filter(
@@ -241,30 +254,29 @@ function responsesAbout({ history, journal }: Failure): (NodeStep | undefined)[]
 
 function stepRow(step: NodeStep, verdict: NodeVerdict): ExplanationStep {
   const { cause, exchange } = step;
-  const [name, effect] = [nodeName(step.node), effectText(step)];
+  const [name, effect] = [nodeName(step.node), effectText(step, verdict)];
   const breaksRule = exchange.in.step === verdict.figure2Step;
   const why = [
     effect === "" || isStart(step) ? "" : `Input: ${inputText(step)}.`,
     cause !== null && cause.movesFromUs > cause.sentAtUs
       ? `It was sent at ${formatSeconds(cause.sentAtUs)}.`
       : "",
+    breaksRule ? "This step breaks the rule of Figure 2." : "",
   ];
-  const kind = becameLeader(step)
-    ? "elected"
-    : cause === null && !isStart(step)
-      ? "timeout"
-      : "event";
+  const kind = becameLeader(step) ? "elected" : isTimeout(step) ? "timeout" : "event";
   const what = `${name} ${effect || `handled ${inputText(step)}`}.`;
   return {
-    ...row(
-      step.atUs,
-      name,
-      kind,
-      what,
-      breaksRule ? "This step breaks the rule of Figure 2." : why.filter(Boolean).join(" "),
-    ),
+    ...row(step.atUs, name, kind, what, why.filter(Boolean).join(" ")),
     tone: breaksRule ? "bad" : "plain",
   };
+}
+
+/** Other timers send heartbeats, apply entries or merely poll a deadline. */
+function isTimeout({ cause, exchange, before, state }: NodeStep): boolean {
+  const { type, name } = exchange.in.body;
+  if (cause !== null || type === "init") return false;
+  if (type === "campaign" || name === "election") return true;
+  return state.role !== "follower" && (state.role !== before.role || state.term !== before.term);
 }
 
 function row(

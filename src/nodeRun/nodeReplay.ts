@@ -197,7 +197,7 @@ function stepView(step: NodeStep, verdict: NodeVerdict): StepView {
     atUs: step.atUs,
     node: nodeName(step.node),
     input: inputText(step),
-    effect: effectText(step),
+    effect: effectText(step, verdict),
     isStalled: repeatsStall(step, verdict),
     // A stack trace or a failed assertion comes last.
     printed: (printed.length > PRINTED_MAX

@@ -8,6 +8,7 @@ import {
   matchIndex,
   type Message,
   type NodeStep,
+  type NodeVerdict,
   outcomeOf,
   plainName,
   requestType,
@@ -112,8 +113,9 @@ export function inputText({ cause, exchange }: NodeStep): string {
 }
 
 /** Completes a sentence that starts with the node's name; "" for a step that changed nothing. */
-export function effectText(step: NodeStep): string {
-  if (hostTexts(step, "fail").length > 0) return "crashed";
+export function effectText(step: NodeStep, { kind, rule }: NodeVerdict): string {
+  if (hostTexts(step, "fail").length > 0)
+    return kind === "exception" ? "crashed" : `violated "${brief(rule, 80)}"`;
   if (isStart(step)) return startText(step);
   const responses = step.sent.filter(({ to }) => to.kind === "client").slice(-3);
   const effects = [
@@ -156,7 +158,8 @@ function electionText(step: NodeStep): string {
 }
 
 function logTexts({ before, state }: NodeStep): string[] {
-  const kept = matchIndex(before, state);
+  // A log that is not reported has not been deleted.
+  const kept = before.log && state.log ? matchIndex(before, state) : Infinity;
   const range = (verb: string, after = 0, last = 0): string =>
     last > after ? `${verb} ${entriesText(after + 1, last)}` : "";
   const snapshot = snapshotIndex(state);

@@ -118,6 +118,8 @@ export interface ExplanationMessage {
   readonly from: string;
   readonly to: string;
   readonly sentAtUs: number;
+  /** The index of the first step that its sender took afterwards, if that step has the same time. */
+  readonly sentBeforeStep?: number;
   /** When it arrived or was lost, or the question's time if it is still in flight. */
   readonly endedAtUs: number;
   readonly fate: "arrived" | "lost" | "pending";

@@ -59,6 +59,12 @@ export function stepsLadder(
     return Math.max(2, scalePoint(between, pixels).padding(1)(atUs) ?? 0);
   };
 
+  /** The previous row if it has the same lane and time, or else the border between the rows. */
+  const placeBefore = (index: number): number => {
+    const [previous, { lane, atUs }] = [steps[index - 1], steps[index]!];
+    return rowAt(index - (previous?.lane === lane && previous.atUs === atUs ? 1 : 0.5));
+  };
+
   return {
     spans: [
       ...lanes.map((_, lane): LaneSpan => ({ kind: "line", lane, from: 0, to: bottom })),
@@ -73,8 +79,9 @@ export function stepsLadder(
           notes: span.label === "" ? [] : [span.label, ""],
         })),
     ],
-    messages: messages.map(({ from, to, sentAtUs, endedAtUs, ...message }, id) => {
-      const sent = placeOf(from, sentAtUs, true);
+    messages: messages.map(({ from, to, sentAtUs, endedAtUs, sentBeforeStep, ...message }, id) => {
+      const sent =
+        sentBeforeStep === undefined ? placeOf(from, sentAtUs, true) : placeBefore(sentBeforeStep);
       return {
         ...message,
         id,
