@@ -3,9 +3,9 @@ import { isUtf8 } from "node:buffer";
 import { stepError } from "../../sim/program/exchange.ts";
 import { crashReply, STEP_LINES_MAX } from "../../sim/program/protocol.ts";
 import type { Input, Program, ProgramError, Reply } from "../../sim/program/protocol.ts";
-import { STEP_BYTES_MAX } from "./connection.ts";
 import type { Connection, Ending } from "./connection.ts";
 import { describePanic } from "./goPanic.ts";
+import { STEP_BYTES_MAX } from "./transport.ts";
 
 interface Message {
   readonly src?: unknown;
@@ -13,7 +13,7 @@ interface Message {
   readonly body: { readonly type?: unknown; readonly step?: unknown };
 }
 
-/** A new process gets an empty file for stderr, because Windows cannot truncate one that is in use. */
+/** The relay gives a new process an empty file for stderr, because Windows cannot truncate one that is in use. */
 const STDERR_FILE_BYTES_MAX = 64 << 20;
 const QUOTE_LENGTH_MAX = 200;
 const NEWLINE = 10;

@@ -1,26 +1,14 @@
-import { closeSync, fstatSync, openSync, readSync, writeFileSync } from "node:fs";
+import { closeSync } from "node:fs";
 import { ProgramError } from "../../sim/program/protocol.ts";
+import { openFifos } from "./fifoTransport.ts";
 import { receive } from "./mailbox.ts";
 import type { Mailbox } from "./mailbox.ts";
+import { openRelay } from "./relayTransport.ts";
+import { POLL_MS, STDERR_BYTES_KEPT, STEP_BYTES_MAX } from "./transport.ts";
+import type { FromPipes, ToPipes, Transport } from "./transport.ts";
 
-export const STEP_BYTES_MAX = 4 << 20;
-const STDERR_BYTES_KEPT = 8_192;
 const START_SECONDS = 30;
 const STEP_SECONDS = 10;
-const POLL_MS = 20;
-
-/** A string is text for stdin. The other messages get the response "ready". */
-export type ToPipes =
-  | string
-  | { readonly kind: "start"; readonly stderr: number }
-  | { readonly kind: "stop" };
-
-/** A string has the bytes of stdout as Latin-1, which crosses threads faster than a buffer. */
-export type FromPipes =
-  | string
-  | { readonly kind: "ready"; readonly error?: string }
-  | { readonly kind: "stdinClosed" | "stdoutClosed" }
-  | { readonly kind: "exit"; readonly status: string };
 
 /** The reason why a step cannot end. */
 export type Ending =
@@ -28,14 +16,15 @@ export type Ending =
   | { readonly kind: "timeout"; readonly seconds: number }
   | { readonly kind: "stdinClosed" | "stdoutClosed" | "flood" };
 
-/** Blocking access to one process, whose pipes `pipeThread.ts` owns. */
+/** Blocking access to one process, which `pipeThread.ts` starts and stops. */
 export class Connection {
   /** The number of bytes of stderr that have been taken. */
   stderrBytes = 0;
   readonly #pipes: Mailbox;
-  /** A file, so that it is complete when "done" arrives on stdout. */
-  readonly #stderr: number;
-  readonly #buffer: Buffer = Buffer.allocUnsafe(STDERR_BYTES_KEPT);
+  readonly #transport: Transport;
+  /** The end of the stderr that has not been taken, as Latin-1. */
+  #stderrEnd = "";
+  #stderrSize = 0;
   #closed: Ending | null = null;
   #steps = 0;
   #waitedMs = 0;
@@ -43,16 +32,23 @@ export class Connection {
   /** @throws ProgramError if the process cannot be started. */
   constructor(pipes: Mailbox, stderrPath: string) {
     this.#pipes = pipes;
-    writeFileSync(stderrPath, "");
-    this.#stderr = openSync(stderrPath, "a+");
-    this.#request({ kind: "start", stderr: this.#stderr });
+    this.#transport = openFifos(pipes, stderrPath) ?? openRelay(pipes, stderrPath);
+    const { start } = this.#transport;
+    try {
+      this.#request(start);
+    } catch (error) {
+      this.#transport.close();
+      throw error;
+    } finally {
+      for (const fd of start.stdio) if (fd !== "pipe") closeSync(fd);
+    }
   }
 
   /** Starts a step. */
   writeLine(line: string): void {
     this.#steps++;
     this.#waitedMs = 0;
-    this.#pipes.port.postMessage(`${line}\n`, []);
+    this.#transport.write(`${line}\n`);
   }
 
   /** Appends output to the buffer, and returns the number of bytes. */
@@ -60,32 +56,38 @@ export class Connection {
     const seconds = this.#steps === 1 ? START_SECONDS : STEP_SECONDS;
     while (this.#waitedMs < seconds * 1000) {
       const startMs = performance.now();
-      const message = receive(this.#pipes, POLL_MS) as FromPipes | undefined;
+      const message = this.#transport.read();
       // The limit keeps Ctrl+Z and a suspended laptop from causing a timeout.
       this.#waitedMs += Math.min(POLL_MS, performance.now() - startMs);
       if (typeof message === "string") return buffer.write(message, offset, "latin1");
       if (message?.kind === "exit") return message;
-      if (message !== undefined && message.kind !== "ready") this.#closed = message;
-      if (fstatSync(this.#stderr).size - this.stderrBytes > STEP_BYTES_MAX)
-        return { kind: "flood" };
+      if (message !== undefined) this.#closed = message;
+      this.#collectStderr();
+      if (this.#stderrSize > STEP_BYTES_MAX) return { kind: "flood" };
     }
     return this.#closed ?? { kind: "timeout", seconds };
   }
 
   /** Returns the end and the size of the new output. */
   takeStderr(): { readonly text: string; readonly size: number } {
-    const [fd, buffer, start] = [this.#stderr, this.#buffer, this.stderrBytes];
-    const count = readSync(fd, buffer, 0, STDERR_BYTES_KEPT, start);
-    const size = count < STDERR_BYTES_KEPT ? count : fstatSync(fd).size - start;
-    if (size > count) readSync(fd, buffer, 0, count, start + size - count);
+    this.#collectStderr();
+    const [end, size] = [this.#stderrEnd, this.#stderrSize];
+    if (size === 0) return { text: "", size };
+    [this.#stderrEnd, this.#stderrSize] = ["", 0];
     this.stderrBytes += size;
-    const text = buffer.toString("utf8", 0, count).replaceAll("\r\n", "\n");
-    return { text: size > count ? `…${text}` : text, size };
+    const text = Buffer.from(end, "latin1").toString().replaceAll("\r\n", "\n");
+    return { text: size > end.length ? `…${text}` : text, size };
   }
 
   close(): void {
     this.#request({ kind: "stop" });
-    closeSync(this.#stderr);
+    this.#transport.close();
+  }
+
+  #collectStderr(): void {
+    const { end, size } = this.#transport.readStderr();
+    this.#stderrEnd = (this.#stderrEnd + end).slice(-STDERR_BYTES_KEPT);
+    this.#stderrSize += size;
   }
 
   /** Discards any output that precedes the response. */

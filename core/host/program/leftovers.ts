@@ -5,15 +5,24 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { IS_SOURCE, programUrl } from "../packageFiles.ts";
-import { IS_WINDOWS, killTree, spawnTree } from "./processTree.ts";
+import { closeSlot, createSlot, runningPids, spawnInSlot } from "./processSlot.ts";
+import type { ProcessSlot } from "./processSlot.ts";
+import { IS_WINDOWS, killOrphans, killTree, spawnTree } from "./processTree.ts";
 import type { Launch } from "./processTree.ts";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+const REMOVE_ATTEMPTS = 5;
 
 export function removeLeftovers(pids: Iterable<number>, folder: string): void {
   for (const pid of pids) killTree(pid);
-  // A killed process may briefly keep files open, or create more.
-  rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+  // A killed process may briefly keep files open, or create more, which the retries of `rmSync` do not list.
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return rmSync(folder, { recursive: true, force: true, maxRetries: 2 });
+    } catch (error) {
+      if (attempt === REMOVE_ATTEMPTS) throw error;
+    }
+  }
 }
 
 /** The processes and temporary files of a check, which are removed however the command ends. */
@@ -21,7 +30,7 @@ export class Leftovers {
   readonly folder: string = realpathSync(mkdtempSync(join(tmpdir(), "chronik-raft-")));
   /** Called before a signal ends the command. */
   onSignal: (() => void) | null = null;
-  readonly #pids = new Set<number>();
+  readonly #slots: ProcessSlot[] = [];
   readonly #guard: ChildProcess;
 
   constructor() {
@@ -37,29 +46,33 @@ export class Leftovers {
   }
 
   spawn(launch: Launch, options: SpawnOptions): ChildProcess {
-    const child = spawnTree(launch, options);
-    const { pid } = child;
-    if (pid === undefined) return child;
-    this.track(pid, true);
+    const child = spawnInSlot(this.addSlot(), () => spawnTree(launch, options))!;
+    this.updateGuard();
     return child.on("exit", () => {
-      killTree(pid);
-      this.track(pid, false);
+      killOrphans(child.pid!);
+      this.updateGuard();
     });
   }
 
-  track(pid: number, isRunning: boolean): void {
-    this.#pids[isRunning ? "add" : "delete"](pid);
-    this.#guard.stdin!.write(`${JSON.stringify([...this.#pids])}\n`);
+  addSlot(): ProcessSlot {
+    const slot = createSlot();
+    this.#slots.push(slot);
+    return slot;
+  }
+
+  /** Must be called whenever a slot's process has started or exited. */
+  updateGuard(): void {
+    this.#guard.stdin!.write(`${JSON.stringify(runningPids(this.#slots))}\n`);
   }
 
   killAll(): void {
-    for (const pid of this.#pids) killTree(pid);
+    for (const pid of runningPids(this.#slots)) killTree(pid);
   }
 
   remove(): void {
-    for (const signal of SIGNALS) process.off(signal, this.#exit);
-    removeLeftovers(this.#pids, this.folder);
+    removeLeftovers(this.#slots.flatMap(closeSlot), this.folder);
     this.#guard.kill("SIGKILL");
+    for (const signal of SIGNALS) process.off(signal, this.#exit);
   }
 
   readonly #exit = (signal: NodeJS.Signals): void => {

@@ -18,14 +18,20 @@ export function spawnTree(
   return spawn(file, args, { ...options, cwd, detached: !IS_WINDOWS, windowsHide: true });
 }
 
+/** The process must not have been reported as exited, because its id may then be reused. */
 export function killTree(pid: number): void {
-  if (IS_WINDOWS)
-    return void spawnSync("taskkill", ["/T", "/F", "/PID", `${pid}`], { windowsHide: true });
+  const args = ["/T", "/F", "/PID", `${pid}`];
+  if (IS_WINDOWS && spawnSync("taskkill", args, { windowsHide: true }).status === 0) return;
   try {
-    process.kill(-pid, "SIGKILL");
+    process.kill(IS_WINDOWS ? pid : -pid, "SIGKILL");
   } catch {
     // The whole group has already exited.
   }
+}
+
+/** Kills the children of a process that has just exited. Their group reserves its id, but Windows has no groups. */
+export function killOrphans(pid: number): void {
+  if (!IS_WINDOWS) killTree(pid);
 }
 
 export function describeSpawnError(file: string, { code, message }: NodeJS.ErrnoException): string {

@@ -5,7 +5,7 @@ import { IS_SOURCE, programUrl } from "../packageFiles.ts";
 import type { Leftovers } from "./leftovers.ts";
 import { deliver, sharedInteger } from "./mailbox.ts";
 import { isMaelstromNode, MAELSTROM_ADVICE } from "./maelstrom.ts";
-import type { PipeThreadData, ProcessChange } from "./pipeThread.ts";
+import type { PipeThreadData } from "./pipeThread.ts";
 import type { Launch } from "./processTree.ts";
 import type { FromThread, Job, Notice, Outcome, ThreadData } from "./searchThread.ts";
 
@@ -43,10 +43,11 @@ export async function runJobs(
     const [bell, pipes] = [sharedInteger(0), { port: port1, bell: sharedInteger(0) }];
     const stderrPath = join(leftovers.folder, `stderr-${at}`);
     const search = startThread("searchThread", { job, pipes, stderrPath, bell, failedRank }, port1);
-    const relay = startThread("pipeThread", { launch, mailbox: { ...pipes, port: port2 } }, port2);
+    const [mailbox, slot] = [{ ...pipes, port: port2 }, leftovers.addSlot()];
+    const relay = startThread("pipeThread", { launch, mailbox, slot }, port2);
     let silence: NodeJS.Timeout | undefined;
-    relay.on("message", ({ pid, isRunning }: ProcessChange) => {
-      leftovers.track(pid, isRunning);
+    relay.on("message", () => {
+      leftovers.updateGuard();
       silence ??= setTimeout(
         async () => (await speaksMaelstrom()) && leftovers.killAll(),
         SILENCE_MS,
