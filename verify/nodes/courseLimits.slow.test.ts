@@ -84,6 +84,11 @@ withGo.each<[string, string, RegExp]>([
     'import ("sync"; "time")\nvar o sync.Once\nfunc onMake() { o.Do(func() { time.Sleep(time.Second) }) }',
     /waits for sync.Once.*extra.go:4/,
   ],
+  [
+    "a timer from init",
+    'import "time"\nvar t = time.NewTimer(time.Hour)\nfunc onMake() { go func() { <-t.C }() }',
+    /extra.go:4 waits for a channel or timer.*\nThis is a limit/,
+  ],
   ["a renamed snapshot", PERSISTER.replaceAll("snapshot", "image"), /field snapshot \[\]byte/],
   [
     "go:embed",

@@ -223,8 +223,7 @@ func awaitStep(in hostInput, results <-chan []hostOutput) []hostOutput {
 		}
 		outside := slices.IndexFunc(all, func(g hostGoroutine) bool { return hostOutside.MatchString(g.stack) && g.line() != "" })
 		if outside >= 0 && wait > 2*time.Second {
-			fmt.Fprintf(os.Stderr, "A goroutine at %s waits for a channel or timer of the package, so the checker's time cannot pass. Create one for each node.\n", all[outside].line())
-			return <-results
+			panic("A goroutine at " + all[outside].line() + " waits for a channel or timer outside its synctest bubble.")
 		}
 	}
 }
