@@ -122,3 +122,8 @@ test("on Windows, a failed taskkill has a fallback, and an exited process is not
   const { stderr: pid } = check("relay", shell("[ $step = 1 ] && echo $$ >&2 && echo text"), env);
   expect(readFileSync(log, "utf8").trim().split("\n")).toContain(pid.trim());
 });
+
+test("a wrapper, which may hide the temporary folder, gets an unchanged NODE_OPTIONS", () => {
+  const wrapper = shell('echo "$NODE_OPTIONS" >&2');
+  expect(check("FIFOs", wrapper, { NODE_OPTIONS: "--no-warnings" }).stderr).toBe("--no-warnings\n");
+});

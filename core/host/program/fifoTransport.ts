@@ -46,17 +46,13 @@ export function openFifos(pipes: Mailbox, prefix: string): Transport | null {
 
   const preload = `${prefix}.cjs`;
   writeFileSync(preload, BLOCKING_STDERR);
-  const env = {
-    NODE_OPTIONS:
-      `${process.env["NODE_OPTIONS"] ?? ""} --require ${JSON.stringify(preload)}`.trim(),
-  };
   const alarm: Alarm = { path: paths[1], isReading: sharedInteger(0) };
   let unsent: Buffer | null = null;
   let exit: Output | undefined;
   let [stderrInStep, stderrInPreviousStep] = [0, 0];
 
   return {
-    start: { kind: "start", stdio, env, alarm },
+    start: { kind: "start", stdio, preload, alarm },
     write(text) {
       unsent = unsent === null ? Buffer.from(text) : Buffer.concat([unsent, Buffer.from(text)]);
       [stderrInStep, stderrInPreviousStep] = [0, stderrInStep];

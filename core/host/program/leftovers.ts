@@ -76,8 +76,9 @@ export class Leftovers {
   }
 
   readonly #exit = (signal: NodeJS.Signals): void => {
-    this.remove();
+    // While the handlers are installed, a second signal, such as the one that npx forwards, cannot cut the report short.
     this.onSignal?.();
+    this.remove();
     // Windows cannot send SIGHUP.
     process.kill(process.pid, IS_WINDOWS ? "SIGTERM" : signal);
   };

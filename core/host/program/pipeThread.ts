@@ -36,8 +36,8 @@ mailbox.port.on("message", (message: ToPipes) => {
   else void stop();
 });
 
-async function start({ stdio, env, alarm }: Start): Promise<void> {
-  const options = { stdio: [...stdio], env: { ...process.env, ...env } };
+async function start({ stdio, preload, alarm }: Start): Promise<void> {
+  const options = { stdio: [...stdio], env: environmentWith(preload) };
   let child: ChildProcess | null;
   try {
     child = spawnInSlot(slot, () => spawnTree(launch, options));
@@ -67,6 +67,15 @@ async function start({ stdio, env, alarm }: Start): Promise<void> {
   announceSlot();
   if (closed) await Promise.race([closed, setTimeout(DRAIN_MS).then(() => setImmediate())]);
   relay({ kind: "exit", status: signal ? `signal ${signal}` : `code ${code}` });
+}
+
+/** Only a plain start of Node.js gets the script, because a sandbox may hide our temporary folder. */
+function environmentWith(preload: string | undefined): NodeJS.ProcessEnv {
+  const { NODE_OPTIONS: options = "" } = process.env;
+  const isNode = /(?:^|\/)(?:node|npm|npx|tsx)$/.test(launch.command[0]!);
+  const isRestricted = [options, ...launch.command].some((word) => word.includes("-permission"));
+  if (preload === undefined || !isNode || isRestricted) return process.env;
+  return { ...process.env, NODE_OPTIONS: `${options} --require ${JSON.stringify(preload)}` };
 }
 
 async function stop(): Promise<void> {

@@ -7,8 +7,8 @@ export interface Start {
   readonly kind: "start";
   /** The process's ends of the streams. The thread relays each "pipe". */
   readonly stdio: readonly (number | "pipe")[];
-  /** Additional environment variables. */
-  readonly env?: NodeJS.ProcessEnv;
+  /** A script that a Node.js program runs first. */
+  readonly preload?: string;
   readonly alarm?: Alarm;
 }
 
