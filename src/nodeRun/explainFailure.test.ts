@@ -104,7 +104,13 @@ test.each(["campaign", "timer"])(
         lines: [TICK, ["n2", { type: "vote" }]],
         state: { role: "follower", term: 1, voted_for: "n2" },
       },
-      { lines: [["n2", { type: "ping" }]], state: { role: "candidate", term: 2 } },
+      {
+        lines: [
+          ["n2", { type: "ping" }],
+          ["host", { type: "save", data: {} }],
+        ],
+        state: { role: "candidate", term: 2 },
+      },
     ];
     const next: Handlers[string] = () => outputs.shift() ?? {};
     const { explanation } = summaryOf(
@@ -119,7 +125,15 @@ test.each(["campaign", "timer"])(
     const kinds = explanation.steps.map(({ kind }) => kind);
     expect(kinds).toEqual(["event", "fault", "timeout", "fault", "event"]);
     const { messages = [], marks = [] } = stepsLadder(explanation, 50, 0);
-    expect(messages.find(({ ref }) => ref === "message:1")!.from.at).toBeLessThan(marks[2]!.at);
+    expect(messages.find(({ ref }) => ref === "message:1")!.from.at).toBe(marks[1]!.at);
+    const fromFault = stepsLadder(
+      { ...explanation, steps: explanation.steps.slice(1), messages: [] },
+      50,
+      0,
+    );
+    expect(fromFault.spans).toContainEqual(
+      expect.objectContaining({ kind: "write", from: marks[1]!.at }),
+    );
   },
 );
 

@@ -59,10 +59,21 @@ export function stepsLadder(
     return Math.max(2, scalePoint(between, pixels).padding(1)(atUs) ?? 0);
   };
 
-  /** The previous row if it has the same lane and time, or else the border between the rows. */
+  /** The last earlier row with the same lane and time, or else the row's upper border. */
   const placeBefore = (index: number): number => {
-    const [previous, { lane, atUs }] = [steps[index - 1], steps[index]!];
-    return rowAt(index - (previous?.lane === lane && previous.atUs === atUs ? 1 : 0.5));
+    const { lane, atUs } = steps[index]!;
+    const earlier = steps
+      .slice(0, index)
+      .findLastIndex((step) => step.lane === lane && step.atUs === atUs);
+    return rowAt(earlier < 0 ? index - 0.5 : earlier);
+  };
+
+  /** A write starts at a step of its node, not at a simultaneous fault. */
+  const startOf = ({ kind, lane, fromUs }: ExplanationSpan): number => {
+    const index = steps.findIndex(
+      (step) => step.lane === lane && step.atUs === fromUs && step.kind !== "fault",
+    );
+    return kind === "fsync" && index >= 0 ? rowAt(index) : placeOf(lane, fromUs);
   };
 
   return {
@@ -73,7 +84,7 @@ export function stepsLadder(
         .map((span): LaneSpan => ({
           kind: span.kind === "fsync" ? "write" : span.kind,
           lane: lanes.indexOf(span.lane),
-          from: placeOf(span.lane, span.fromUs),
+          from: startOf(span),
           to: isOpenEnded(span) ? bottom : placeOf(span.lane, span.toUs),
           hue: span.term ?? "ink",
           notes: span.label === "" ? [] : [span.label, ""],
