@@ -157,6 +157,10 @@ func termOf(args reflect.Value) reflect.Value {
 
 func isInteger(value reflect.Value) bool { return value.CanInt() || value.CanUint() }
 
+func isBytes(value reflect.Value) bool {
+	return value.Kind() == reflect.Slice && value.Type().Elem().Kind() == reflect.Uint8
+}
+
 func isTrue(value reflect.Value) bool { return value.Kind() == reflect.Bool && value.Bool() }
 
 func intOf(value reflect.Value) int {

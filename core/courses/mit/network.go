@@ -15,6 +15,7 @@ const shortTimeoutMs, longTimeoutMs = 100, 2200
 type network struct {
 	open      []*call
 	callCount int
+	handlers  []string // The methods that have received a request.
 }
 
 type call struct {
@@ -33,6 +34,7 @@ func (n *node) call(peer, name string, args, reply any) bool {
 	locked(func() {
 		run.calls[id], n.open = c, append(n.open, c)
 		n.callCount++
+		n.excuseHandlers()
 		n.sawRequest(n.id, c)
 	})
 	n.send(peer, method, id, c.args)
@@ -87,11 +89,27 @@ func (n *node) receive(peer string, body []byte) {
 	}
 	args, reply := reflect.New(handler.Type().In(0)), reflect.New(handler.Type().In(1).Elem())
 	transfer(c.args, args)
-	handler.Call([]reflect.Value{args.Elem(), reply})
+	locked(func() {
+		for _, path := range findFields(c.args, ``, isBytes) {
+			n.sawSnapshot(path.in(c.args).Bytes())
+		}
+		if !slices.Contains(n.handlers, c.method) {
+			n.handlers = append(n.handlers, c.method)
+		}
+	})
+	n.watch(c.method, func() { handler.Call([]reflect.Value{args.Elem(), reply}) })
+	locked(n.excuseHandlers)
 	n.syncDisk()
 	c.reply = clone(reply)
 	locked(func() { n.sawRequest(peer, c) })
 	n.send(peer, c.method+"_res", id, c.reply)
+}
+
+// excuseHandlers runs when the node shows that it works, in which case a blocked handler is only a lost reply.
+func (n *node) excuseHandlers() {
+	if n.held == 0 {
+		n.pending = slices.DeleteFunc(n.pending, func(each *invocation) bool { return slices.Contains(n.handlers, each.method) })
+	}
 }
 
 func (n *node) send(peer, kind, id string, fields reflect.Value) {
@@ -143,7 +161,7 @@ func display(value reflect.Value) any {
 			}
 		}
 		return fields
-	case value.Kind() == reflect.Slice && value.Type().Elem().Kind() == reflect.Uint8:
+	case isBytes(value):
 		return fmt.Sprintf("%d bytes", value.Len())
 	case value.Kind() == reflect.Slice:
 		items := make([]any, value.Len())

@@ -40,6 +40,9 @@ type runState struct {
 	saves    []save
 	requests map[string]request // By command.
 	applied  map[int]appliedCommand
+	indexes  map[string]int         // The index at which each command was first applied.
+	starts   map[string]startResult // By command.
+	hasNoOp  bool                   // Whether a log has had an entry that no client requested.
 
 	persisters map[string]reflect.Value // The latest of each node.
 }
@@ -111,6 +114,7 @@ func hasMethod(t reflect.Type, name string, parameters, results int) bool {
 
 func startRun() {
 	run = runState{calls: map[string]*call{}, requests: map[string]request{}, applied: map[int]appliedCommand{}}
+	run.indexes, run.starts = map[string]int{}, map[string]startResult{}
 	run.persisters = map[string]reflect.Value{}
 }
 

@@ -17,6 +17,7 @@ type observer struct {
 	// The last term in which the node stood for election, heard from a leader, and cast its vote.
 	candidacy, leader, vote claim
 	snapshotIndex           int
+	offeredIndex            int // No snapshot that the node has received or loaded has a higher index.
 	observed, reported      jsonObject
 }
 
@@ -26,8 +27,9 @@ type claim struct {
 }
 
 type reportedEntry struct {
-	Term int      `json:"term"`
-	Op   *request `json:"op"`
+	Term    int      `json:"term"`
+	Op      *request `json:"op"`
+	command string
 }
 
 // pollState calls GetState, and returns false if that blocks.
@@ -37,10 +39,17 @@ func (n *node) pollState() bool {
 	}
 	n.isPolling = true
 	go func() {
+		var starts []startResult
+		locked(func() { starts, n.newStarts = n.newStarts, nil })
 		results := n.invoke("GetState")
 		n.term, n.isLeader, n.isPolling = intOf(results[0]), results[1].Bool(), false
 		// A node may hold its mutex at the end of every step, so the state is read as soon as GetState has had its turn.
-		locked(func() { n.observed = n.observe() })
+		locked(func() {
+			n.observed = n.observe()
+			for _, start := range starts {
+				n.checkStartTerm(start)
+			}
+		})
 	}()
 	synctest.Wait()
 	if n.isPolling && n.hasSpun {
@@ -93,10 +102,17 @@ func (n *node) observe() jsonObject {
 	if n.Config["snapshot_entries"] > 0 {
 		state["snapshot_index"] = n.savedSnapshotIndex()
 	}
-	if root := reflect.ValueOf(n.raft); n.reportsLog() {
-		state["log"] = entriesOf(layout.log.in(root))
-		if layout.commit != nil {
-			state["commit"] = max(intOf(layout.commit.in(root))-layout.noCommit, n.applied)
+	commit := n.applied
+	if layout.commit != nil {
+		commit = max(intOf(layout.commit.in(reflect.ValueOf(n.raft)))-layout.noCommit, commit)
+		state["commit"] = commit
+	}
+	if n.reportsWholeLog() {
+		state["log"] = n.wholeLog()
+	} else if layout.log != nil {
+		state["log"] = false
+		if log, term := n.logAfterSnapshot(commit); log != nil {
+			state["log"], state["snapshot_term"] = log, term
 		}
 	}
 	return state
@@ -121,8 +137,7 @@ func (c claim) in(term int) any {
 	return c.node
 }
 
-// reportsLog is false with snapshots, after which the index of a slice's first entry is uncertain.
-func (n *node) reportsLog() bool { return layout.log != nil && n.Config["snapshot_entries"] == 0 }
+func (n *node) reportsWholeLog() bool { return layout.log != nil && n.Config["snapshot_entries"] == 0 }
 
 func (n *node) savedSnapshotIndex() int {
 	if n.snapshotIndex < n.snapshotAt && len(*n.snapshot) > 0 {
@@ -135,17 +150,64 @@ func (n *node) savedSnapshotIndex() int {
 	return n.snapshotIndex
 }
 
-func entriesOf(log reflect.Value) []reportedEntry {
-	entries := []reportedEntry{}
-	for i := layout.placeholders; log.IsValid() && i < log.Len(); i++ {
+// sawSnapshot learns from bytes that may be a snapshot, also a wrapped or a partial one.
+func (n *node) sawSnapshot(data []byte) {
+	if offered, ok := decodeStore(data); ok {
+		n.offeredIndex = max(n.offeredIndex, offered.applied)
+	} else if len(data) > 0 {
+		n.offeredIndex = len(run.applied)
+	}
+}
+
+// entries returns the solution's slice, with any placeholder.
+func (n *node) entries() []reportedEntry {
+	log, entries := layout.log.in(reflect.ValueOf(n.raft)), []reportedEntry{}
+	for i := 0; log.IsValid() && i < log.Len(); i++ {
 		entry := reportedEntry{Term: max(intOf(layout.entryTerm.in(log.Index(i))), 0)}
-		if r, ok := run.requests[commandOf(layout.entryCommand.in(log.Index(i)))]; ok {
-			entry.Op = &r
+		command := commandOf(layout.entryCommand.in(log.Index(i)))
+		if r, ok := run.requests[command]; ok {
+			entry.Op, entry.command = &r, command
 		}
-		// A placeholder may also be added after Make.
-		if i > 0 || entry != (reportedEntry{}) {
-			entries = append(entries, entry)
-		}
+		entries = append(entries, entry)
 	}
 	return entries
+}
+
+func (n *node) wholeLog() []reportedEntry {
+	entries := n.entries()
+	// A placeholder may also be added after Make.
+	if len(entries) > 0 && (layout.placeholders > 0 || entries[0] == reportedEntry{}) {
+		return entries[1:]
+	}
+	return entries
+}
+
+// logAfterSnapshot locates the entries by the results of Start, because solutions trim their slices in many ways.
+// The log is nil if it is uncertain, because a wrong guess would report a bug that does not exist.
+func (n *node) logAfterSnapshot(commit int) (log []reportedEntry, snapshotTerm int) {
+	base, newest := n.snapshotIndex, max(n.snapshotAt, n.offeredIndex)
+	last := run.starts[run.applied[base].command]
+	log = []reportedEntry{}
+	isCertain := last.index == base
+	for i, entry := range n.entries() {
+		switch start, isStarted := run.starts[entry.command]; {
+		case entry.Op == nil:
+			// A solution may hide its no-ops from the service, whose indexes then differ from the log's.
+			isPlaceholder := i == 0 && (entry.Term <= last.term || base == 0 && layout.placeholders > 0)
+			run.hasNoOp = run.hasNoOp || i > 0 || !isPlaceholder && isCertain && newest <= base
+			isCertain = isCertain && isPlaceholder
+		case len(log) == 0 && isStarted && (start.index < base || start == last):
+			// This is a placeholder that has kept its command, or the log has yet to be trimmed.
+		case isStarted && start.index == base+len(log)+1 && start.term == entry.Term, !isStarted && len(log) > 0:
+			log = append(log, entry)
+		default:
+			isCertain = false
+		}
+	}
+	// A snapshot that is installed, but not yet saved, may have emptied the log or made it obsolete.
+	isCurrent := newest <= base || newest <= base+len(log) && log[newest-base-1].command == run.applied[newest].command
+	if !isCertain || !isCurrent || run.hasNoOp || len(log) == 0 && commit > base {
+		return nil, 0
+	}
+	return log, max(last.term, 0)
 }

@@ -17,6 +17,7 @@ type service struct {
 	snapshotAt int             // The index of the last snapshot that it took or received.
 	isRestored bool            // Whether it has applied nothing since a restart.
 	waiting    map[string]bool // The commands to which it owes a response.
+	newStarts  []startResult   // The results whose terms have yet to be checked.
 }
 
 type store struct {
@@ -36,6 +37,13 @@ type request struct {
 
 type appliedCommand struct{ node, command string }
 
+// startResult is a leader's promise of the index and term that a command has if it is ever committed.
+type startResult struct {
+	node, command string
+	index, term   int
+	termBefore    int // The last result of GetState before the call.
+}
+
 // command is unique within a run, and readable in a solution's log lines.
 func (r request) command() string {
 	detail := map[string]string{"write": fmt.Sprint("=", r.Value), "cas": fmt.Sprintf(" %d to %d", r.From, r.To)}
@@ -45,6 +53,7 @@ func (r request) command() string {
 func (n *node) startService(applyCh reflect.Value) {
 	n.store, _ = decodeStore(n.saved.snapshot)
 	n.snapshotAt, n.isRestored, n.waiting = n.applied, n.Disk.Node != nil, map[string]bool{}
+	locked(func() { n.sawSnapshot(n.saved.snapshot) })
 	go func() {
 		for message, ok := applyCh.Recv(); ok; message, ok = applyCh.Recv() {
 			n.handleApply(indirect(message))
@@ -58,8 +67,38 @@ func (n *node) submit(client string, body []byte) {
 	command := r.command()
 	locked(func() { run.requests[command], n.waiting[command] = r, true })
 	<-n.made
-	if isLeader := n.invoke("Start", command)[2].Bool(); !isLeader {
+	termBefore := n.term
+	if results := n.invoke("Start", command); !results[2].Bool() {
 		n.emit(client, jsonObject{"type": "error", "in_reply_to": r.MsgID, "code": notLeader})
+	} else if isInteger(results[0]) && isInteger(results[1]) {
+		start := startResult{n.id, command, intOf(results[0]), intOf(results[1]), termBefore}
+		locked(func() {
+			run.starts[command], n.newStarts = start, append(n.newStarts, start)
+			n.checkStartIndex(command) // The command may be applied before Start returns.
+		})
+	}
+}
+
+// checkStartIndex ignores which other command gets the promised index, because a deposed leader's entry may be replaced.
+func (n *node) checkStartIndex(command string) {
+	start, isStarted := run.starts[command]
+	if index, isApplied := run.indexes[command]; isStarted && isApplied && index != start.index {
+		n.fail("start_result", "Start returned index %d for %q on %s, but applyCh delivered that command at index %d.", start.index, command, start.node, index)
+	}
+}
+
+// checkStartTerm needs a call of GetState that began after Start had returned.
+func (n *node) checkStartTerm(start startResult) {
+	term := min(max(start.term, start.termBefore), n.term)
+	for i, entry := range n.entries() {
+		// The first entry may be a placeholder that has kept its command.
+		if i > 0 && entry.command == start.command {
+			term = entry.Term
+			break
+		}
+	}
+	if term != start.term {
+		n.fail("start_result", "Start returned term %d for %q, but accepted that command in term %d.", start.term, start.command, term)
 	}
 }
 
@@ -89,11 +128,15 @@ func (n *node) apply(index int, command string) {
 	n.syncDisk()
 	locked(func() {
 		n.applied, n.isRestored = index, false
-		// With a log, the checker reports this itself, and in more detail.
+		// With the whole log, the checker reports this itself, and in more detail.
 		if first, ok := run.applied[index]; !ok {
 			run.applied[index] = appliedCommand{n.id, command}
-		} else if first.command != command && !n.reportsLog() {
+		} else if first.command != command && !n.reportsWholeLog() {
 			n.fail("apply_conflict", "applyCh delivered %q at index %d, where %s had applied %q.", command, index, first.node, first.command)
+		}
+		if _, ok := run.indexes[command]; !ok {
+			run.indexes[command] = index
+			n.checkStartIndex(command)
 		}
 		if r, ok := run.requests[command]; ok {
 			if response := n.execute(r); n.waiting[command] {

@@ -25,7 +25,10 @@ const STATE: FieldTable = {
   voted_for: maybe(node),
   leader: maybe(node),
   log: maybe(
-    custom((log) => Array.isArray(log) && log.every(isEntry), 'an array of {"term":…,"op":…}'),
+    custom(
+      (log) => log === false || (Array.isArray(log) && log.every(isEntry)),
+      'an array of {"term":…,"op":…}',
+    ),
   ),
   // The indexes of the entries after it must be exact too.
   snapshot_index: optional(integer(0, 2 ** 52)),

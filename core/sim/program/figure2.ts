@@ -72,7 +72,7 @@ export function diagnose(journal: readonly NodeStep[], nodeCount: number): Diagn
     // A leader may send its entries while it is still saving them.
     const mayBeUnsaved = step.doneAtUs === null && step.state.role === "leader";
     if (step.sent.length > 0 && !mayBeUnsaved) lastSent.set(node, step);
-    else if (lastSent.has(node) && hasRemoved(step)) lastSent.delete(node);
+    else if (lastSent.has(node) && mayHaveRemoved(step)) lastSent.delete(node);
   }
   return {};
 }
@@ -80,8 +80,10 @@ export function diagnose(journal: readonly NodeStep[], nodeCount: number): Diagn
 const termOf = ({ term = 0 }: NodeState): number => term;
 const hasAdded = ({ before, state }: NodeStep): boolean =>
   before.log !== undefined && matchIndex(before, state) < lastIndex(state);
-const hasRemoved = ({ before, state }: NodeStep): boolean =>
+const mayHaveRemoved = ({ before, state }: NodeStep): boolean =>
   matchIndex(before, state) < lastIndex(before);
+const hasRemoved = (step: NodeStep): boolean =>
+  step.state.log !== undefined && mayHaveRemoved(step);
 const hasCommitted = ({ before, state }: NodeStep): boolean =>
   state.log !== undefined && (state.commit ?? 0) > (before.commit ?? Infinity);
 const hasVotedForSender = ({ before, state, cause }: NodeStep): boolean =>
@@ -142,7 +144,7 @@ function votedForStaleLog(facts: Facts): string | null {
   if (!hasVotedForSender(facts) || sender?.state.role !== "candidate" || !sender.state.log)
     return null;
   const other = sender.state;
-  if (compareLogs(other, before) >= 0) return null;
+  if (!before.log || compareLogs(other, before) >= 0) return null;
   const end = (of: NodeState): string => `index ${lastIndex(of)}, term ${lastTerm(of)}`;
   return `voted for ${state.voted_for}, whose log ends at ${end(other)}, although its own ends at ${end(before)}`;
 }
@@ -167,7 +169,7 @@ function wonWithoutMajority(facts: Facts): string | null {
 }
 
 function appendedAfterMismatch(facts: Facts): string | null {
-  if (!isFromLeader(facts) || !hasAdded(facts)) return null;
+  if (!isFromLeader(facts) || !facts.sender.state.log || !hasAdded(facts)) return null;
   const match = matchIndex(facts.state, facts.sender.state);
   if (match >= lastIndex(facts.state)) return null;
   return `accepted entries, but its log still differs from the leader's at index ${match + 1}`;
@@ -177,6 +179,7 @@ function truncatedNeedlessly(facts: Facts): string | null {
   const { before, state } = facts;
   if (!hasRemoved(facts) || hasAdded(facts) || snapshotIndex(state) !== snapshotIndex(before))
     return null;
+  if (facts.sender && !facts.sender.state.log) return null;
   const first = lastIndex(state) + 1;
   // Deleting a conflicting entry early is harmless.
   const leaders = facts.sender && termAt(facts.sender.state, first);
@@ -185,7 +188,7 @@ function truncatedNeedlessly(facts: Facts): string | null {
 }
 
 function committedUnverified(facts: Facts): string | null {
-  if (!isFromLeader(facts) || !hasCommitted(facts)) return null;
+  if (!isFromLeader(facts) || !facts.sender.state.log || !hasCommitted(facts)) return null;
   const { commit } = facts.state;
   const match = matchIndex(facts.state, facts.sender.state);
   if (commit! <= match) return null;
@@ -198,7 +201,9 @@ function committedEarly(facts: Facts): string | null {
   const commit = state.commit!;
   const term = termAt(state, commit);
   if (term === undefined) return `committed index ${commit}, which is not in its log`;
-  const replicas = nodesThat(facts, (step) => termAt(step.state, commit) === term);
+  const mayHaveEntry = ({ state: other }: NodeStep): boolean =>
+    other.log ? termAt(other, commit) === term : termOf(other) >= term;
+  const replicas = nodesThat(facts, mayHaveEntry);
   if (2 * replicas <= nodeCount)
     return `committed entry ${commit}, which only ${replicas} of ${nodeCount} nodes had`;
   if (term === state.term || replicas === nodeCount) return null;

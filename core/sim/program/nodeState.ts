@@ -10,6 +10,11 @@ export function stateAfter(before: NodeState, { body }: Output): NodeState {
   if (fields.every((field) => isEqual(reported[field], before[field]))) return before;
   const state = { ...before, ...reported };
   if (state.log === null) state.log = [];
+  // An omitted field keeps its value, so a node withdraws a log that it cannot determine with `false`.
+  if ((state.log as unknown) === false) {
+    delete state.log;
+    delete state.snapshot_term;
+  }
   if (state.kv === null) state.kv = {};
   // Figure 2's min(leaderCommit, index of last new entry) can lower the commit index.
   if (before.commit !== undefined) state.commit = Math.max(before.commit, state.commit!);

@@ -38,11 +38,17 @@ const NO_DEADLOCK: Rule = {
   meaning: "No thread of a node waits forever for a lock or for another thread.",
 };
 
+const START_RESULT: Rule = {
+  name: "Start returns the entry's index and term",
+  meaning: "A command that is committed has the index and term that its leader returned for it.",
+};
+
 /** The invariants that a program can check itself, by the `reason` of its `fail`. */
 const FAILURE_RULES = new Map<unknown, Rule>([
   ["deadlock", NO_DEADLOCK],
   ["apply_order", APPLIED_IN_ORDER],
   ["apply_conflict", STORES_AGREE],
+  ["start_result", START_RESULT],
 ]);
 
 /** The nodes of a `Program`, with clients of their key-value store. */
@@ -74,7 +80,13 @@ export class ProgramWorld extends NodeWorld<ProgramCall> implements NodeHost, Re
     this.options = run.options;
     this.#program = program;
     this.checks = [...this.#stateChecks.checks, ...PROGRESS_CHECKS];
-    this.rules = [...this.checks.map(({ rule }) => rule), LINEARIZABLE, NO_CRASH, NO_DEADLOCK];
+    this.rules = [
+      ...this.checks.map(({ rule }) => rule),
+      LINEARIZABLE,
+      NO_CRASH,
+      NO_DEADLOCK,
+      START_RESULT,
+    ];
     this.processes = Array.from(
       { length: run.options.nodeCount },
       (_, at) => new ProgramNode(nodeId(at + 1), this),

@@ -61,7 +61,9 @@ export const SITUATIONS: Readonly<Record<SituationName, Situation>> = {
     field: "log",
     count: changes(
       ({ before, state }) =>
-        before.log !== state.log && matchIndex(before, state) < lastIndex(before),
+        state.log !== undefined &&
+        before.log !== state.log &&
+        matchIndex(before, state) < lastIndex(before),
     ),
   },
   restarts: {

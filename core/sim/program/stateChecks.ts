@@ -99,6 +99,8 @@ export class StateChecks {
   }
 
   #checkFigure3(node: NodeId, before: NodeState, state: NodeState): Breach | null {
+    // The changes to a log while it was not reported are unknown.
+    if (!before.log && state.log) this.#watches.set(node, new RaftWatch(node));
     const watch = this.#watches.get(node)!;
     const isChecked = (rule: Rule): boolean =>
       this.checks.some((it) => it.rule === rule && it.fields.every((field) => field in state));
@@ -106,14 +108,19 @@ export class StateChecks {
       watch.refresh(probeOf(seen, last)) ? firstBreach(this.#checkers, watch, isChecked) : null;
     const compacted = snapshotIndex(state) - snapshotIndex(before);
     const { log } = before;
-    if (compacted === 0 || !log || termAt(before, snapshotIndex(state)) !== state.snapshot_term)
+    if (
+      compacted === 0 ||
+      !log ||
+      !state.log ||
+      termAt(before, snapshotIndex(state)) !== state.snapshot_term
+    )
       return see(state, before);
     // An entry can be committed and compacted in one step, and the checkers must see it in between.
     const whole = {
       ...state,
       snapshot_index: snapshotIndex(before),
       snapshot_term: before.snapshot_term ?? 0,
-      log: [...log.slice(0, compacted), ...state.log!],
+      log: [...log.slice(0, compacted), ...state.log],
     };
     return see(whole, before) ?? see(state, whole);
   }

@@ -48,12 +48,17 @@ export function writeSolution(
     [`${api}/message.go`]: `package ${api}\n${APPLY_MSG}`,
     ...(year === 2025 && { "go.mod": "module renamed\ngo 1.22\n" }),
   };
+  const unmatched = new Set(edits);
   for (const [name, source] of Object.entries(files)) {
     const path = join(folder, "src", name);
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(
-      path,
-      [...YEARS[year], ...edits].reduce((text, edit) => text.replaceAll(...edit), source),
-    );
+    let text = source;
+    for (const edit of [...YEARS[year], ...edits]) {
+      if (text.includes(edit[0])) unmatched.delete(edit);
+      text = text.replaceAll(...edit);
+    }
+    writeFileSync(path, text);
   }
+  const [stale] = unmatched;
+  if (stale) throw new Error(`The solution does not contain "${stale[0]}". Update the edit.`);
 }

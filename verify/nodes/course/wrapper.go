@@ -98,11 +98,15 @@ func (p *Peer) GetState() (int, bool) {
 }
 
 func (p *Peer) Start(command any) (int, int, bool) {
-	state := p.node().State()
-	if state.Role == "leader" {
-		go p.node().Execute(Request{Key: command.(string)})
+	rf := p.node()
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	if rf.role == "leader" {
+		rf.log = append(rf.log, Entry{rf.currentTerm, &Request{Key: command.(string)}})
+		rf.persist()
+		rf.broadcast()
 	}
-	return len(state.Log) + 1, state.Term, state.Role == "leader"
+	return len(rf.log) - 1, rf.currentTerm, rf.role == "leader"
 }
 
 func (p *Peer) Snapshot(index int, snapshot []byte) {
