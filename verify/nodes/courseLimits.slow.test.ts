@@ -64,6 +64,27 @@ withGo(
   },
 );
 
+withGo("the time is after a deadline once a sleep or timer for it has ended", async () => {
+  const report = await check(`import "time"
+    const d = 30 * time.Millisecond
+    func onMake() {
+      for _, wait := range []func(){
+        func() { time.Sleep(d) },
+        func() { <-time.After(d) },
+        func() { <-time.NewTimer(d).C },
+        func() { t := time.NewTimer(time.Hour); t.Reset(d); <-t.C },
+        func() { t := time.NewTicker(d); <-t.C; t.Stop() },
+        func() { c := make(chan int); time.AfterFunc(d, func() { close(c) }); <-c },
+      } {
+        go func(wait func()) {
+          start := time.Now()
+          if wait(); time.Since(start) <= d { panic("woke exactly at the deadline") }
+        }(wait)
+      }
+    }`);
+  expect(report).toMatchObject({ code: 0, verdict: null, error: null });
+});
+
 const PERSISTER = `${readFileSync(join(root, "core/courses/mit/tester/persister.go"), "utf8")
   .replace("package tester", "")
   .replace("lab/sync", "sync")}\nfunc onMake() {}`;

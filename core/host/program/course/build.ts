@@ -18,7 +18,7 @@ import { createWorkingFolder } from "./workingFolder.ts";
 const INSTALL_GO = `Install Go 1.${GO_MINOR_MIN} or newer from https://go.dev/dl/. Your go.mod can keep its version.`;
 const COPY_LIMITS =
   'If "go build" accepts your code, this is a limit of the checker. Its copy omits files for go:embed, replace directives, go.work and vendor. ' +
-  "It also omits your changes to the tester, its persister, labrpc and labgob, and has its own sync and go-deadlock.";
+  "It also omits your changes to the tester, its persister, labrpc and labgob, and has its own sync, time and go-deadlock.";
 
 /** @throws ProgramError */
 export async function buildSolution(

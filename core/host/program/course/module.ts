@@ -49,7 +49,7 @@ export function layOutModule(raft: string, goRoot: string): Module {
   let hasDependencies = false;
 
   function resolveImport(path: string, importer: string): string {
-    if (path === "sync" || path === "math/rand") return `lab/${basename(path)}`;
+    if (["sync", "time", "math/rand"].includes(path)) return `lab/${basename(path)}`;
     if (!path.startsWith(".") && hasGoFiles(join(goRoot, "src", path))) return path;
     const substitute = SUBSTITUTES.get(basename(path));
     if (substitute !== undefined) return substitute;
