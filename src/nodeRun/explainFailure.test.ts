@@ -7,6 +7,7 @@ import { recordFailure } from "../../core/sim/program/recordFailure.ts";
 import { stepsLadder } from "../../ui/screens/lab/why/stepsLadder.ts";
 import type { NodeRunSummary } from "../../ui/screens/nodeRun/nodeRun.ts";
 import { openNodeRun } from "./nodeReplay.ts";
+import { projectNodes } from "./projectNodes.ts";
 import { effectText } from "./wording.ts";
 
 const SECOND = 1_000_000;
@@ -165,4 +166,16 @@ test.each([
     messages: [{ body: { PrevLogIndex: index } }, { body: { Success: false } }],
   });
   expect(summaryOf(run).steps.filter(({ isStalled }) => isStalled)).toHaveLength(rejected);
+});
+
+test("a withdrawn log is not shown as an empty one", () => {
+  const run = record({
+    init: (input) => ({
+      ...init(input),
+      state: { term: 0, log: input.dest === "n2" ? false : [] },
+    }),
+    timer: () => ({ lines: [FAIL] }),
+  });
+  const { logs } = projectNodes(run, SECOND / 2);
+  expect(Object.values(logs).map((log) => log.isUnreported)).toEqual([false, true, false]);
 });

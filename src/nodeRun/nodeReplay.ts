@@ -178,7 +178,7 @@ function scenesOf(
 function isCountable(index: number, processes: Failure["processes"]): boolean {
   const entries = processes.flatMap(({ state }) => entryAt(state, index) ?? []);
   return (
-    processes.every(({ state }) => snapshotIndex(state) < index) &&
+    processes.every(({ state }) => state.log !== undefined && snapshotIndex(state) < index) &&
     entries.every((a) => entries.every((b) => a.term !== b.term || isEqual(a.op, b.op)))
   );
 }

@@ -236,6 +236,7 @@ function logView(
       .map((key) => `${brief(key)}=${brief(kv[key])}`),
     note: "",
     noteTone: "plain",
+    isUnreported: state.log === undefined && state.term !== undefined,
     tornIndex: null,
     tornTerm: 0,
     stranded: [],

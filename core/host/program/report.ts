@@ -7,6 +7,7 @@ import type { Difference } from "../../sim/program/programSearch.ts";
 import { includesStage, STAGES } from "../../sim/program/protocol.ts";
 import type { StageName } from "../../sim/program/protocol.ts";
 import { type Reach, type SituationName, SITUATIONS } from "../../sim/program/reach.ts";
+import { NAMES_NOTE } from "./course/notes.ts";
 import type { Outcome } from "./searchThread.ts";
 
 const STDERR_LINES_MAX = 30;
@@ -108,6 +109,7 @@ export function formatReport(
     verdict?.stall && formatStall(verdict.stall),
     report.isShrunk !== null && formatActions(report),
     ...(verdict?.notes ?? []).map((note) => `Note: ${note}`),
+    verdict && isCourse && isReplay && `Note: ${NAMES_NOTE}`,
     stderr.trim() !== "" && list("The end of stderr:", lines),
     difference &&
       (isCourse && !isReplay ? GOROUTINE_ORDER : formatDifference(difference, isReplay)),

@@ -36,6 +36,8 @@ export interface LogRowView {
   /** A short status, such as "on disk", "writing 20", "stranded 17, 18" or "19 is torn". */
   readonly note: string;
   readonly noteTone: Tone;
+  /** Whether a user's program has withdrawn its log, so that the row's entries are unknown. */
+  readonly isUnreported?: boolean;
   /** The entry whose write was torn by a power loss. Recovery will truncate it. */
   readonly tornIndex: number | null;
   /** The term in which the node wrote the torn entry; 0 if there is none. */

@@ -50,6 +50,7 @@ export function notesOf(input: LogInput, columns: readonly Column[]): Map<string
     if (!input.isAnswerHidden) fill(decisionNote);
     return notes;
   }
+  fill((_, { log }) => (log.isUnreported ? note("ink", "Log not reported") : null));
   fill(lossNote);
   if (input.isLab) fill(statusNote);
   fill(snapshotNote);

@@ -7,6 +7,9 @@ import { isStart } from "../../../sim/program/recording.ts";
 /** The longest delay of a request in the course's network. */
 const REQUEST_DELAY_MAX_US = 27_000;
 
+export const NAMES_NOTE =
+  "n1 is the peer with me == 0, n2 has me == 1, and so on. Your own fields, such as LeaderId, count from 0.";
+
 /** Relates a failure to the lab's parts and to its tests. */
 export function courseNotes(failure: NodeRun): string[] {
   const notes: string[] = [];
@@ -35,10 +38,7 @@ export function courseNotes(failure: NodeRun): string[] {
       `${needsDelays ? "This may be a race. " : ""}Some goroutines in this run wait a few milliseconds before a Lock or after an Unlock, as on a busy machine. The page's steps name the lines.`,
     );
   }
-  notes.push(
-    "n1 is the peer with me == 0, n2 has me == 1, and so on. Your own fields, such as LeaderId, count from 0.",
-  );
-  return notes;
+  return [...notes, NAMES_NOTE];
 }
 
 const hasOutput = (journal: NodeRun["journal"], type: string): boolean =>
