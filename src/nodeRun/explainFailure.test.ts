@@ -179,3 +179,28 @@ test("a withdrawn log is not shown as an empty one", () => {
   const { logs } = projectNodes(run, SECOND / 2);
   expect(Object.values(logs).map((log) => log.isUnreported)).toEqual([false, true, false]);
 });
+
+test("entries from a newer request that is handled late do not break Figure 2", () => {
+  const log: object[] = [];
+  const handlers: Handlers = {
+    init: ({ dest }) => ({
+      state: { role: dest === "n1" ? "leader" : "follower", term: 1, log: [] },
+    }),
+    campaign: () => ({
+      lines: [["n2", { type: "Append", last: log.push({ term: 1 }) }]],
+      state: { log: [...log] },
+    }),
+    Append: ({ body }) => (body["last"] === 1 ? { state: { log }, lines: [TICK] } : {}),
+    timer: () => ({ lines: [FAIL] }),
+  };
+  const send = (atUs: number): ProgramAction => ({ atUs, kind: "timeOut", node: 1 });
+  const message = record(handlers, send(1)).messages[0]!.id;
+  log.length = 0;
+  const run = record(
+    handlers,
+    send(1),
+    { atUs: 2, kind: "delayMessage", message, byUs: SECOND },
+    send(3),
+  );
+  expect(run.verdict.figure2).toBeUndefined();
+});

@@ -168,9 +168,24 @@ function wonWithoutMajority(facts: Facts): string | null {
   return `became leader of term ${state.term} with ${votes} of ${nodeCount} votes`;
 }
 
+/** A node with threads may also finish a newer request in this step, which had arrived earlier. */
+function matchWithLeader({ node, state, sender, earlier }: Facts & { sender: NodeStep }): number {
+  const since = earlier.slice(earlier.lastIndexOf(sender));
+  const received = new Set(
+    since.filter((step) => step.node === node).map(({ cause }) => cause?.payload),
+  );
+  const senders = since.filter(
+    (step) =>
+      step.node === sender.node &&
+      step.state.term === sender.state.term &&
+      step.sent.some(({ payload }) => received.has(payload)),
+  );
+  return Math.max(...senders.map((step) => matchIndex(state, step.state)));
+}
+
 function appendedAfterMismatch(facts: Facts): string | null {
   if (!isFromLeader(facts) || !facts.sender.state.log || !hasAdded(facts)) return null;
-  const match = matchIndex(facts.state, facts.sender.state);
+  const match = matchWithLeader(facts);
   if (match >= lastIndex(facts.state)) return null;
   return `accepted entries, but its log still differs from the leader's at index ${match + 1}`;
 }
@@ -190,7 +205,7 @@ function truncatedNeedlessly(facts: Facts): string | null {
 function committedUnverified(facts: Facts): string | null {
   if (!isFromLeader(facts) || !facts.sender.state.log || !hasCommitted(facts)) return null;
   const { commit } = facts.state;
-  const match = matchIndex(facts.state, facts.sender.state);
+  const match = matchWithLeader(facts);
   if (commit! <= match) return null;
   return `committed index ${commit}, but its log matches the leader's only up to index ${match}`;
 }
