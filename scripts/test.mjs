@@ -60,7 +60,8 @@ const failedSteps = [];
 
 // The build comes first, because the commands that some unit tests start serve the page.
 if (selected.browser !== null || !existsSync(join(root, "dist", "index.html"))) {
-  step("build", tool("vite"), ["build", "--logLevel", "warn"]);
+  // With an inherited NODE_ENV, such as "test", Vite would bundle React's development build.
+  step("build", tool("vite"), ["build", "--logLevel", "warn"], { NODE_ENV: "production" });
   step("size check", "node", ["scripts/build/size.mjs"]);
 }
 if (selected.browser !== null && selected !== TIERS.quick)
