@@ -54,7 +54,7 @@ export async function measureMove(args: readonly string[]): Promise<void> {
   process.on("exit", () => program.remove());
   process.on("SIGINT", () => process.exit(130));
   for (const megabytes of sizes) {
-    for (const mode of ["raft"]) {
+    for (const mode of ["isr", "raft"]) {
       const brokers = new BrokerCluster(program.path, disk, Number(values.port), [], {
         stderr: "ignore",
       });
@@ -116,25 +116,6 @@ async function move(brokers: BrokerCluster, mode: string): Promise<string> {
   // The peak includes the replay of the WAL at startup.
   const startupPeak = readPeaks()[before.leader - 1];
   const startedMs = performance.now();
-  const fs = await import("node:fs");
-  const show = () =>
-    console.log(
-      brokers.pids
-        .map((p) =>
-          fs
-            .readFileSync(`/proc/${p}/status`, "utf8")
-            .match(/Vm(HWM|RSS):\s+\d+/g)!
-            .join(" ")
-            .replace(/\s+/g, " "),
-        )
-        .join(" ; "),
-    );
-  show();
-  setInterval(() => {
-    try {
-      show();
-    } catch {}
-  }, 4000).unref();
   const { partitions } = await client.requestController({
     api: "alterPartitionReassignments",
     timeoutMs: TIMEOUT_MS,
