@@ -144,7 +144,7 @@ function headline(
   return `PASSED ${stage}: no violation in ${effort}.${next ? ` Next: --stage ${next}` : ""}`;
 }
 
-/** What the user reads while the failure is being shrunk. */
+/** Formats the verdict that is printed before shrinking starts. */
 export const formatFinding = (verdict: NodeVerdict, savedTo: string | null): string =>
   `${formatVerdict(verdict)}\n${savedTo === null ? "" : `Saved to ${savedTo}. `}` +
   "Shrinking the run; Ctrl+C keeps the smallest one so far.\n";
