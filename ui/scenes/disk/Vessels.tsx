@@ -31,7 +31,7 @@ export function ProcessWindow({ isWiped, ...rect }: VesselProps): ReactNode {
           tone={isWiped ? "bad" : "quiet"}
           isCode
         >
-          <Fitting texts={["server process", "process"]} />
+          <Fitting texts={["server process", "server"]} />
         </Label>
       ) : null}
     </g>
