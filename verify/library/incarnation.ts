@@ -116,7 +116,7 @@ export class Incarnation {
     this.flow = new FlowRules(raft, member.storage, settings, this.fail);
     this.#machine = machine;
     this.#host = member.host!;
-    this.#readys = new ReadyRules(raft, settings, this.fail);
+    this.#readys = new ReadyRules(raft, member.storage, settings, this.fail);
     const storage = disk.durable;
     this.#protocol = new RaftMember({
       key: null,

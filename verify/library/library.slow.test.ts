@@ -58,6 +58,17 @@ test.each<[Partial<LibraryOptions>, Method]>([
   expect(world.processes[1]!.disk.durable.snapshot().metadata.index).toBe(0);
 });
 
+test("a node that restarts with `applied` beyond its stored commit index hands that index out", () => {
+  const world = new LibraryWorld({ seed: 1, options: DEFAULT_RUN_OPTIONS, actions: [] });
+  world.act({ kind: "timeOut", node: 1 });
+  world.runUntil(800_000);
+  world.act({ kind: "call", node: 2, method: "save" });
+  world.act({ kind: "powerCut" });
+  expect(world.processes[1]!.disk.durable.initialState().hardState?.commit).toBe(0);
+  world.act({ kind: "restart", node: 2 });
+  expect(judge(world.run, 900_000, {}, BARE_NODES).verdict).toBeNull();
+});
+
 describe("on faulty code", () => {
   /** Makes the calls on n1 once it leads, and returns the violated invariant. */
   function ruleAfter(

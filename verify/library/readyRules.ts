@@ -36,8 +36,11 @@ export class ReadyRules {
   /** Whether only a `LightReady` has reported the commit index, which a host need not store. */
   #isCommitUnstored = false;
 
-  constructor(raft: RawNode, settings: Settings, fail: Fail) {
-    const { term, vote, commit, lead, role } = raft;
+  constructor(raft: RawNode, storage: Storage, settings: Settings, fail: Fail) {
+    const { term, vote, lead, role } = raft;
+    // The option `applied` may raise the commit index, which the host has then yet to store.
+    const storedCommit = storage.initialState().hardState?.commit ?? 0;
+    const commit = index(Math.max(storedCommit, storage.firstIndex() - 1));
     this.#raft = raft;
     this.#settings = settings;
     this.#fail = fail;
