@@ -28,8 +28,8 @@ export async function measureCounterexamples(
     await page.goto(`${origin}/?workshop=${id}`);
     return page;
   };
-  const cold: Timing[] = [];
-  const warm: Timing[] = [];
+  const cold: (Timing | null)[] = [];
+  const warm: (Timing | null)[] = [];
   for (const exercise of EXERCISES) {
     const sources = Object.values(SOLUTIONS[exercise.id]!.wrong).map(
       (body) => solve(exercise, body)[exercise.region]!,
@@ -47,27 +47,28 @@ export async function measureCounterexamples(
   return [...figuresOf("warm", warm, 2), ...figuresOf("cold", cold, 8)];
 }
 
-/** The page keeps the time, because polling it would take CPU time from the search. */
-async function secondsToCounterexample(page: Page, source: string): Promise<Timing> {
-  const result = page.getByRole("region", { name: "Result" });
-  const hasResult = (await result.getByText("Found in run").count()) > 0;
+/** Returns null if the search ends without a run, as it does when a wrong call does no harm. */
+async function secondsToCounterexample(page: Page, source: string): Promise<Timing | null> {
   await page.getByRole("textbox", { name: /^Code of / }).focus();
   await page.keyboard.press("ControlOrMeta+a");
   await page.keyboard.insertText(source);
-  if (hasResult) await result.getByText("Outdated").waitFor();
+  // The page keeps the time, because polling it would take CPU time from the search.
   const watch = await page.evaluateHandle((timeoutMs) => {
     const startedMs = performance.now();
+    let hasStarted = false;
     let found: number | undefined;
-    const timing = new Promise<Timing>((resolve, reject) => {
-      setTimeout(reject, timeoutMs, new Error("The search found no counterexample."));
+    const timing = new Promise<Timing | null>((resolve, reject) => {
+      setTimeout(reject, timeoutMs, new Error(`The search did not end within ${timeoutMs} ms.`));
       new MutationObserver((_, observer) => {
+        const isRunning = document.querySelector(".work-run[aria-keyshortcuts=Escape]") !== null;
+        hasStarted ||= isRunning;
+        if (!hasStarted) return;
         const text = document.body.textContent;
-        if (text.includes("Outdated") || !/Shrinking the run|Found in run/.test(text)) return;
         const seconds = (performance.now() - startedMs) / 1_000;
-        found ??= seconds;
-        if (!text.includes("Found in run")) return;
+        if (text.includes("Shrinking the run")) found ??= seconds;
+        if (isRunning) return;
         observer.disconnect();
-        resolve({ found, drawn: seconds });
+        resolve(text.includes("Found in run") ? { found: found ?? seconds, drawn: seconds } : null);
       }).observe(document.body, { subtree: true, childList: true, characterData: true });
     });
     return { timing };
@@ -76,11 +77,17 @@ async function secondsToCounterexample(page: Page, source: string): Promise<Timi
   return watch.evaluate(({ timing }) => timing);
 }
 
-function figuresOf(state: string, timings: readonly Timing[], max: number): readonly Figure[] {
+function figuresOf(state: string, all: readonly (Timing | null)[], max: number): readonly Figure[] {
+  const timings = all.filter((timing) => timing !== null);
   const found = timings.map((timing) => timing.found);
   const drawn = timings.map((timing) => timing.drawn);
   const what = `Run to counterexample, ${state}`;
   return [
+    {
+      what: `Counterexamples for ${all.length} samples, ${state}`,
+      value: timings.length,
+      unit: "",
+    },
     { what: `Run to violation, ${state}: p80`, value: quantile(found, 0.8)!, unit: "s" },
     { what: `${what}: median`, value: median(drawn)!, unit: "s" },
     { what: `${what}: p80`, value: quantile(drawn, 0.8)!, unit: "s", max },
