@@ -46,6 +46,34 @@ const diskFault: ActionTable<DiskFaultAction> = {
   command: (action, node) => label(DISK_FAULT_TABLE[action.fault].title, "on")(action, node),
 };
 
+/** Gives a node's disk a capacity. Unlike with the fault "full", deleting files then makes room again. */
+const limitDisk: ActionTable<{
+  readonly kind: "limitDisk";
+  readonly node: number;
+  /** The total size that the files may reach, or 0 for no limit. Larger files that already exist are kept. */
+  readonly capacityBytes: number;
+}> = {
+  fields: { node, capacityBytes: integer(0, 2 ** 31) },
+  words: ["node", "capacityBytes"],
+  isTraced: true,
+  take: ({ node, capacityBytes }, world) => {
+    processOf(node, world).disk.capacityBytes = capacityBytes;
+  },
+  describe: ({ capacityBytes }, { name }) =>
+    capacityBytes === 0
+      ? {
+          did: say`removed the size limit of the disk on ${name}`,
+          effect: say`disk on ${name} enlarged`,
+          note: "The disk can no longer fill up.",
+        }
+      : {
+          did: say`limited the disk on ${name} to ${String(capacityBytes)} bytes`,
+          effect: say`small disk on ${name}`,
+          fault: "small disk",
+          note: "A write that does not fit fails partway through.",
+        },
+};
+
 /** Makes the node's next fsync fail. The bytes that it should have persisted are lost. */
 const failSync: ActionTable<{ readonly kind: "failSync"; readonly node: number }> = {
   fields: { node },
@@ -171,6 +199,7 @@ const restoreDisk: ActionTable<NodeAction<"restoreDisk">> = {
 
 export const diskActions = {
   diskFault,
+  limitDisk,
   failSync,
   tear,
   flipBit,

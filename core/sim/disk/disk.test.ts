@@ -377,6 +377,18 @@ describe("disk faults", () => {
     expect([...parts].toSorted((a, b) => a - b)).toEqual([0, 1, 2]);
   });
 
+  test("a capacity fails only what does not fit, until files are removed", () => {
+    const { disk, run, contents } = withFile([1]);
+    disk.capacityBytes = 5;
+    const ends = run(create("a"), append([7, 7], true, "a"), append([2, 3, 4], true));
+    expect(ends.map(({ error }) => error?.kind)).toEqual([undefined, undefined, "full"]);
+    expect(contents()).toEqual([1, 2, 3]);
+    expect(run({ kind: "remove", file: "a" }, append([4, 5], true))[1]!.error).toBeNull();
+    disk.capacityBytes = 2;
+    expect(run(append([6], true))).toMatchObject([{ error: { kind: "full" } }]);
+    expect(contents()).toEqual([1, 2, 3, 4, 5]);
+  });
+
   test("full fails an operation before it syncs anything", () => {
     const { disk, submit } = withFile([1]);
     disk.setFault("full", true);

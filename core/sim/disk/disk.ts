@@ -112,6 +112,7 @@ export class Disk implements DiskProbe {
   label: DiskLabel = { serial: 0, marks: [] };
   /** True as long as no fsync on this disk has lied. */
   isHonest = true;
+  capacityBytes = 0;
 
   /** If `keepRecent` is false, `recentWrites` is always empty. `blocks` is shared by all disks. */
   constructor(
@@ -155,6 +156,15 @@ export class Disk implements DiskProbe {
   /** The files under the names that the last directory sync has covered. */
   get durableFiles(): readonly DiskFile[] {
     return this.#files.list(true);
+  }
+
+  /** Whether a write may fail for lack of space. */
+  get mayBeFull(): boolean {
+    return this.#faults.full || this.capacityBytes > 0;
+  }
+
+  get usedBytes(): number {
+    return this.#files.sizeBytes;
   }
 
   get lastCrash(): DiskCrash | undefined {
@@ -346,12 +356,19 @@ export class Disk implements DiskProbe {
     const file = this.#files.find(operation.file);
     if (file === undefined) return { error: noSuchFile(operation.kind), appended: null };
     const { bytes } = operation;
-    const isFull = this.#faults.full && bytes.length > 0;
-    const written = isFull ? bytes.subarray(0, this.#fullChance.below(bytes.length)) : bytes;
+    const fittingBytes = this.#fittingBytes(bytes.length);
+    const isFull = fittingBytes < bytes.length;
+    const written = isFull ? bytes.subarray(0, fittingBytes) : bytes;
     const from = file.sizeBytes;
     this.#files.append(file, written);
     const appended = { name: operation.file, file, from, to: file.sizeBytes };
     return { error: isFull ? NO_SPACE : null, appended };
+  }
+
+  #fittingBytes(sizeBytes: number): number {
+    if (this.#faults.full && sizeBytes > 0) return this.#fullChance.below(sizeBytes);
+    if (this.capacityBytes === 0) return sizeBytes;
+    return Math.min(sizeBytes, Math.max(0, this.capacityBytes - this.usedBytes));
   }
 
   #execute(operation: DiskOperation): DiskResult {

@@ -130,6 +130,8 @@ export interface DiskProbe {
   /** Sorted by name. */
   readonly files: readonly DiskFile[];
   readonly faults: DiskFaults;
+  /** The total size that the files may reach, as set by the `limitDisk` action. 0 or absent means no limit. */
+  readonly capacityBytes?: number;
   /** The latest backup, if one was taken. */
   readonly backup?: DiskBackup | undefined;
   /** Recorded only in a world that keeps recent history for its view. */

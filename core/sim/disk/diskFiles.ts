@@ -47,6 +47,13 @@ export class DiskFiles {
     this.#shared = shared;
   }
 
+  /** The total size of all files. */
+  get sizeBytes(): number {
+    let sum = 0;
+    for (const file of this.#names.values()) sum += file.sizeBytes;
+    return sum;
+  }
+
   find(name: string): FileImage | undefined {
     return this.#names.get(name);
   }

@@ -90,6 +90,8 @@ const EFFECTS: { readonly [Kind in Action["kind"]]: Effect<ActionOf<Kind>> | nul
     const kind = DISK_FAULTS[fault];
     if (kind !== null) log.setOnNode(kind, event, on ? kind : null, node);
   },
+  limitDisk: (log, event, { capacityBytes, node }) =>
+    log.setOnNode("capacity", event, capacityBytes > 0 ? "fullDisk" : null, node),
   tear: harmDisk,
   failSync: harmDisk,
   flipBit: harmDisk,

@@ -50,6 +50,7 @@ const SCOPES: {
   skewClock: ["group"],
   repair: ["group"],
   diskFault: ["group"],
+  limitDisk: ["group"],
   tear: ["group"],
   failSync: ["group"],
   flipBit: ["group"],

@@ -98,6 +98,8 @@ export interface DiskMethods {
     readonly fault: DiskFault;
     readonly on: boolean;
   }): Promise<void>;
+  /** Limits the total size of a broker's files, so that its disk can fill up. A capacity of 0 removes the limit. */
+  limitDisk(options: { readonly node: BrokerId; readonly capacityBytes: number }): Promise<void>;
   /** Makes a broker's next fsync fail, which stops the broker. Does not wait for that fsync. */
   failSync(broker: BrokerId): Promise<void>;
   /** Powers off a broker in the middle of its next write. Does not wait for that write. */

@@ -64,11 +64,11 @@ export class RecoveryChecks {
     const isChanged = activity.write !== disk.current;
     const isUnnoticed = ranOutOfSpace(activity.write, input) && !broker.isDiskFull;
     activity.write = disk.current;
-    const isBusy = isChanged || disk.current !== null || disk.faults.full;
+    const isBusy = isChanged || disk.current !== null || disk.mayBeFull;
     const isNew = process.sinceUs + broker.config.tickUs >= nowUs;
     if (isBusy || isNew || broker.heldStages.size > 0) activity.idleTicks = 0;
     const wal = broker.wal!;
-    if (disk.faults.full || !wal.isFull || wal.isReleasing) activity.retryCount = 0;
+    if (disk.mayBeFull || !wal.isFull || wal.isReleasing) activity.retryCount = 0;
     let work: Breach | null = isUnnoticed ? NOT_FULL : null;
     if (wal.inFlight !== null && disk.current?.operation.id === wal.inFlight.id && isChanged)
       work = ++activity.retryCount > RETRY_OPERATIONS_MAX ? STILL_FULL : null;

@@ -37,7 +37,7 @@ export function toleratedCoreOf(world: ActionWorld): Core {
   for (const { node, state, broker, disk, clock, isPaused, isShuttingDown } of processes) {
     if (state !== "running" || broker === null) continue;
     const isHeld = isPaused || isShuttingDown || hasBreakpoint(broker);
-    if (isHeld || clock.percent !== 100 || disk.faults.full) return NO_CORE;
+    if (isHeld || clock.percent !== 100 || disk.mayBeFull) return NO_CORE;
     const factor = disk.faults.slow ? options.slowDiskFactor : 1;
     const writeUs = factor * (options.syncMaxUs + options.writeMaxUs);
     const hopUs = settings.latencyMaxUs + extraLatencyUs(node, world) + writeUs;

@@ -16,6 +16,7 @@ test("every fault has a remedy that the world accepts, and that ends it", () => 
     { kind: "injectFault", effect: "disconnect" },
     { kind: "setNetwork", latencyMinUs: 10, latencyMaxUs: 20, lossPercent: 5 },
     { kind: "diskFault", node: 1, fault: "lyingSync", on: true },
+    { kind: "limitDisk", node: 1, capacityBytes: 1_000_000 },
     { kind: "cut", nodes: [1] },
     { kind: "setLink", from: 1, to: 2, ...HEALTHY_LINK, isCut: true },
     { kind: "skewClock", node: 2, percent: 50 },

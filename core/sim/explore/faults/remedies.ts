@@ -56,6 +56,7 @@ function* nodeRemedies(process: Process, world: World): Generator<ActionBody, vo
   for (const fault of DISK_FAULTS) {
     if (world.disk(node).faults[fault]) yield { kind: "diskFault", node, fault, on: false };
   }
+  if (world.disk(node).capacityBytes) yield { kind: "limitDisk", node, capacityBytes: 0 };
   yield* linkRemedies(node, world);
   if (clock.percent !== 100) yield { kind: "skewClock", node, percent: 100 };
   const byMs = world.wallClockMs - clock.wallClockMs(world.nowUs);
