@@ -37,6 +37,12 @@ export interface BrokerConfig extends GroupTimeouts, ConsumerTimingConfig, Trans
    * replica.selector.class=RackAwareReplicaSelector). Must be the same on all brokers. Default: false.
    */
   readonly rackAwareReplicaSelector?: boolean;
+  /**
+   * Fixes the metadata version, without a message or a log entry. A version above 1 must be the same on all
+   * brokers, and suits only brokers that always run the same release, as in a simulation. Default: the
+   * controller raises the version once all brokers have announced that they support it.
+   */
+  readonly metadataVersion?: number;
   /** Returns a uniformly random integer in [0, n). A broker has no other source of randomness. */
   readonly random: (n: number) => number;
   /**

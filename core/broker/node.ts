@@ -109,7 +109,7 @@ export class BrokerNode {
     );
     partitions.mayContinue = (id) => config.controls?.continuedProducers?.has(id) ?? false;
     this.partitions = partitions;
-    const state = new MetadataState(partitions, out);
+    const state = new MetadataState(partitions, out, config.metadataVersion);
     state.dynamicConfigsChanged = defaultsUpdater(config, state);
     this.#generations = new Generations(id, generation, state);
     store.begin();

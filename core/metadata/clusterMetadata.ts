@@ -17,6 +17,8 @@ export interface ClusterMetadata {
   readonly clusterId?: string;
   /** The configs that clients have set on brokers and groups, keyed by resource. Absent if there are none. */
   readonly dynamicConfigs?: Readonly<Record<string, OtherOptions>>;
+  /** Absent in version 1; see `metadataVersionOf`. */
+  readonly metadataVersion?: number;
 }
 
 /** A broker's membership and registration. The entry remains after the broker is removed. */

@@ -35,7 +35,7 @@ export function encodeMetadata(state: ClusterMetadata): Uint8Array {
   const problem: Problem = { path: null, message: "" };
   const canonical = <Row>(rows: ReadonlyMap<unknown, Row>, read: (fields: Fields) => Row) =>
     [...rows.values()].map((row) => read(new Fields(row, "", problem)));
-  const { nextProducerId, nextGroup, clusterId, dynamicConfigs } = state;
+  const { nextProducerId, nextGroup, clusterId, dynamicConfigs, metadataVersion } = state;
   const text = JSON.stringify({
     nodes: canonical(state.nodes, readNode),
     topics: canonical(state.topics, readTopic).map(({ grownFrom = 0, ...topic }) => ({
@@ -52,6 +52,7 @@ export function encodeMetadata(state: ClusterMetadata): Uint8Array {
         resource,
         otherOptions,
       })),
+    metadataVersion,
   });
   assert(problem.path === null, `${problem.path} ${problem.message}`);
   return utf8Encode(text);
@@ -91,7 +92,11 @@ function readMetadata(fields: Fields): ClusterMetadata {
   const groups = new Set<number>();
   const nextProducerId = fields.integer("nextProducerId", EMPTY_METADATA.nextProducerId);
   const nextGroup = readCountFromOne(fields, "nextGroup", EMPTY_METADATA.nextGroup);
-  const named = { ...fields.optionalText("clusterId"), ...readDynamicConfigs(fields) };
+  const named = {
+    ...fields.optionalText("clusterId"),
+    ...readDynamicConfigs(fields),
+    ...fields.optionalInteger("metadataVersion", Number),
+  };
   const metadata = { nodes, topics, partitions, nextProducerId, nextGroup, ...named };
   for (const one of fields.inners("partitions")) {
     const partition = readPartition(one);

@@ -3,6 +3,7 @@ import { NO_TERM } from "../../base/ids.ts";
 import type { Index, NodeId } from "../../base/ids.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
 import { encodeCommand, withTopicId } from "../../metadata/index.ts";
+import { mayPropose } from "../../metadata/metadataVersion.ts";
 import { confStateOf, NO_LIMIT_BYTES } from "../../raft/index.ts";
 import type { Entry } from "../../raft/message.ts";
 import type { WalWriter } from "../../wal/index.ts";
@@ -50,6 +51,7 @@ export class LocalMetadataLog implements MetadataLog {
   }
 
   propose(command: MetadataCommand): boolean {
+    if (!mayPropose(this.#state.metadata, command)) return false;
     const index = ++this.#lastIndex as Index;
     const data = encodeCommand(withTopicId(this.#state.metadata, command));
     const entry: Entry = { term: NO_TERM, index, type: "EntryNormal", data };

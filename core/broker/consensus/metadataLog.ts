@@ -16,7 +16,7 @@ export interface MetadataLog {
   /**
    * Returns false if the command was dropped. True means only that it was proposed; it may never be
    * committed. A partition command is bound to the topic ID that this node currently has for the topic's
-   * name.
+   * name. A command that needs a higher metadata version than the cluster's is dropped.
    */
   propose(command: MetadataCommand): boolean;
   /** Does all work that does not have to wait for the disk. */

@@ -14,6 +14,7 @@ import {
   decodeMetadata,
   encodeMetadata,
 } from "../../metadata/index.ts";
+import { withMetadataVersion } from "../../metadata/metadataVersion.ts";
 import type { Entry, Snapshot } from "../../raft/message.ts";
 import type { Outbox } from "../outbox.ts";
 import type { Partitions } from "../replicas/partitions.ts";
@@ -21,7 +22,7 @@ import type { ReadValue } from "./metadataRead.ts";
 
 /** The cluster metadata that this broker has applied so far. */
 export class MetadataState {
-  #metadata: ClusterMetadata = EMPTY_METADATA;
+  #metadata: ClusterMetadata;
   #appliedIndex: Index = NO_INDEX;
   #appliedTerm: Term = NO_TERM;
   readonly #partitions: Partitions;
@@ -30,8 +31,12 @@ export class MetadataState {
   /** Called when the configs of brokers or groups may have changed. */
   dynamicConfigsChanged: (() => void) | null = null;
   readonly #out: Outbox;
+  /** See `BrokerConfig.metadataVersion`. */
+  readonly #fixedVersion: number;
 
-  constructor(partitions: Partitions, out: Outbox) {
+  constructor(partitions: Partitions, out: Outbox, fixedVersion = 1) {
+    this.#fixedVersion = fixedVersion;
+    this.#metadata = withMetadataVersion(EMPTY_METADATA, fixedVersion);
     this.#partitions = partitions;
     this.#out = out;
   }
@@ -86,9 +91,10 @@ export class MetadataState {
     this.#appliedTerm = entry.term;
   }
 
-  /** Serializes the metadata for a snapshot. */
+  /** Serializes the metadata for a snapshot, which replaces the log and so omits a version that no entry has set. */
   encode(): Uint8Array {
-    return encodeMetadata(this.#metadata);
+    const { metadataVersion, ...logged } = this.#metadata;
+    return encodeMetadata(metadataVersion === this.#fixedVersion ? logged : this.#metadata);
   }
 
   /**
@@ -103,7 +109,7 @@ export class MetadataState {
       assert(false, `snapshot ${metadata.index}: ${decoded.path}: ${decoded.message}`);
     }
     const before = this.#metadata;
-    this.#metadata = decoded.metadata;
+    this.#metadata = withMetadataVersion(decoded.metadata, this.#fixedVersion);
     this.#appliedIndex = metadata.index;
     this.#appliedTerm = metadata.term;
     if (before.dynamicConfigs ?? decoded.metadata.dynamicConfigs) this.dynamicConfigsChanged?.();

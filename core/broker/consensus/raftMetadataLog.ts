@@ -1,6 +1,7 @@
 import type { NodeId } from "../../base/ids.ts";
 import type { MetadataCommand } from "../../metadata/command.ts";
 import { encodeCommand, withTopicId } from "../../metadata/index.ts";
+import { mayPropose } from "../../metadata/metadataVersion.ts";
 import type { ConfState, Message } from "../../raft/index.ts";
 import type { Outbox } from "../outbox.ts";
 import { METADATA_GROUP } from "../storage/walStorage.ts";
@@ -45,6 +46,7 @@ export class RaftMetadataLog implements MetadataLog {
    * during one write, and need even longer to write them.
    */
   propose(command: MetadataCommand): boolean {
+    if (!mayPropose(this.#state.metadata, command)) return false;
     const bound = withTopicId(this.#state.metadata, command);
     const behind = this.#loop.openReady?.ready.number;
     if (behind === undefined) return this.#loop.propose(encodeCommand(bound));

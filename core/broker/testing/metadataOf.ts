@@ -8,6 +8,7 @@ import {
   memberIds,
 } from "../../metadata/index.ts";
 import type { ClusterMetadata, CreateTopic, MetadataCommand } from "../../metadata/index.ts";
+import { METADATA_VERSION, withMetadataVersion } from "../../metadata/metadataVersion.ts";
 
 /** The metadata after these commands, each of which must have an effect. */
 export function applyAll(
@@ -30,7 +31,7 @@ export function nodesOf(nodeCount: number): ClusterMetadata {
         { kind: "addNode", node, address: `n${node}:9092`, generation: 0 },
         { kind: "registerBroker", node, incarnation: node },
       ),
-    EMPTY_METADATA,
+    withMetadataVersion(EMPTY_METADATA, METADATA_VERSION),
   );
 }
 

@@ -2,6 +2,7 @@ import { assert } from "../../base/assert.ts";
 import { nodeId, offset } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { utf8Encode } from "../../base/utf8.ts";
+import { METADATA_VERSION } from "../../metadata/metadataVersion.ts";
 import type { DiskImage } from "../../wal/disk.ts";
 import {
   API_VERSIONS,
@@ -200,6 +201,7 @@ export class TestCluster extends TestEnvironment<Broker> {
     const rack = this.#racks[id - 1];
     const config = {
       ...DEFAULT_BROKER_CONFIG,
+      metadataVersion: METADATA_VERSION,
       peers: [],
       id,
       random: this.random,

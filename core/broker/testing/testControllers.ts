@@ -15,6 +15,7 @@ import { MetadataState } from "../consensus/metadataState.ts";
 import { BrokerLifecycle } from "../controller/brokerLifecycle.ts";
 import { Controller } from "../controller/controller.ts";
 import { seenEpochs } from "../../metadata/clusterMetadata.ts";
+import { mayPropose, METADATA_VERSION } from "../../metadata/metadataVersion.ts";
 import { Topics } from "../controller/topics.ts";
 import { Outbox } from "../outbox.ts";
 import { Partitions } from "../replicas/partitions.ts";
@@ -61,7 +62,7 @@ export class TestControllers {
   readonly silent = new Set<number>();
 
   constructor(nodeCount: number, config: Partial<BrokerConfig> = {}) {
-    this.#config = config;
+    this.#config = { metadataVersion: METADATA_VERSION, ...config };
     this.#peers = Array.from({ length: nodeCount }, (_, at) => nodeId(at + 1));
     for (const id of this.#peers) this.#controllers.set(id, this.#create(id));
   }
@@ -138,6 +139,7 @@ export class TestControllers {
 
   propose(command: MetadataCommand): boolean {
     if (this.leader === NO_NODE || this.silent.has(this.leader)) return false;
+    if (!mayPropose(this.metadata, command)) return false;
     this.log.push(withTopicId(this.metadata, command));
     this.proposed.push(command);
     return true;
@@ -175,7 +177,7 @@ export class TestControllers {
     const config = { ...DEFAULT_BROKER_CONFIG, peers: this.#peers, id, random, ...this.#config };
     const recovered = index(this.#committed);
     const partitions = new Partitions(id, new Map(), recovered, () => true, this.clock, out);
-    const state = new MetadataState(partitions, out);
+    const state = new MetadataState(partitions, out, config.metadataVersion);
     const hasApplied = (): boolean => state.appliedIndex === this.#committed;
     const leader = (): NodeId => this.leader;
     const metadataLog: MetadataLog = {

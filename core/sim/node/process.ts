@@ -2,6 +2,7 @@ import { assert } from "../../base/assert.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { DEFAULT_BROKER_CONFIG } from "../../broker/index.ts";
 import type { Broker, BrokerConfig, BrokerInput, OpenReady } from "../../broker/index.ts";
+import { METADATA_VERSION } from "../../metadata/metadataVersion.ts";
 import { splitChance } from "../world/chance.ts";
 import type { Chance } from "../world/chance.ts";
 import type { Disk, PowerLoss } from "../disk/disk.ts";
@@ -262,6 +263,7 @@ function brokerConfig(
     id: node,
     peers,
     events,
+    metadataVersion: options.metadataVersion ?? METADATA_VERSION,
     ...(shareBatch === undefined ? {} : { shareBatch }),
     ...(rack === undefined ? {} : { rack }),
     addressOf: (id) =>

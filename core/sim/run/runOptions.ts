@@ -10,6 +10,7 @@ import {
 } from "../../base/field.ts";
 import type { Field, TableValues } from "../../base/field.ts";
 import { PARTITIONS_MAX } from "../../broker/controller/creatableTopic.ts";
+import { METADATA_VERSION } from "../../metadata/metadataVersion.ts";
 import { findInvariantId, INVARIANT_NOUN } from "../checkers/invariantIds.ts";
 
 /** The maximum number of nodes in a cluster, including removed ones. */
@@ -204,6 +205,8 @@ export const RUN_OPTIONS = {
   followAtOnce: optional(boolean),
   /** See `BrokerConfig.commitInVotes`. True in `DEFAULT_RUN_OPTIONS`, but false if omitted, as in older runs. */
   commitInVotes: optional(boolean),
+  /** The metadata version. With 1, brokers behave as they do beside a broker of release 0.6.0. Default the latest. */
+  metadataVersion: optional(integer(1, METADATA_VERSION)),
   /** See `BrokerConfig.strictConfigs`. */
   strictConfigs: optional(boolean),
   /**

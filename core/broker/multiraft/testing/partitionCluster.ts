@@ -8,6 +8,7 @@ import {
   partitionKey,
 } from "../../../metadata/index.ts";
 import type { ClusterMetadata, MetadataCommand } from "../../../metadata/index.ts";
+import { METADATA_VERSION, withMetadataVersion } from "../../../metadata/metadataVersion.ts";
 import type { DiskImage } from "../../../wal/disk.ts";
 import type { WalWriter } from "../../../wal/index.ts";
 import { DEFAULT_BROKER_CONFIG } from "../../config.ts";
@@ -27,7 +28,7 @@ export type RaftMessage = Extract<PeerMessage, { kind: "raft" }>;
  * change immediately, and the others see it when they restart.
  */
 export class PartitionCluster extends TestEnvironment<PartitionNode> {
-  metadata: ClusterMetadata = EMPTY_METADATA;
+  metadata: ClusterMetadata;
   /** Called for every Raft message; returning false drops the message. */
   arrives: (from: number, to: number, message: RaftMessage) => boolean = () => true;
   protected override pollUs = 5_000;
@@ -37,6 +38,7 @@ export class PartitionCluster extends TestEnvironment<PartitionNode> {
     super(seed);
     const peers = Array.from({ length: nodeCount }, (_, at) => nodeId(at + 1));
     this.#config = { contract: "on", peers, ...config };
+    this.metadata = withMetadataVersion(EMPTY_METADATA, config.metadataVersion ?? METADATA_VERSION);
     this.fateOf = (from, to, message) =>
       message.kind !== "raft" || this.arrives(from, to, message) ? "arrives" : "lost";
     for (const node of peers)

@@ -1,0 +1,34 @@
+import type { ClusterMetadata } from "./clusterMetadata.ts";
+import type { MetadataCommand } from "./command.ts";
+
+/** The highest metadata version that this release can apply. Release 0.6.0 applies 1, and 0.7.0 applies 2. */
+export const METADATA_VERSION = 2;
+
+type FieldVersions = {
+  readonly [Command in MetadataCommand as Command["kind"]]?: {
+    readonly [Field in keyof Command]?: number;
+  };
+};
+
+/**
+ * The version that introduced each field, if that is not 1. A new command lists its `kind`. A command without
+ * such a field must keep its effect, or brokers of two releases would compute different metadata.
+ */
+export const FIELD_VERSIONS: FieldVersions = {};
+
+/** The metadata version that every broker of the cluster can apply (Kafka: metadata.version). It never falls. */
+export function metadataVersionOf(state: ClusterMetadata): number {
+  return state.metadataVersion ?? 1;
+}
+
+/** Whether every broker can apply the command. A broker stops at a committed command that it cannot decode. */
+export function mayPropose(state: ClusterMetadata, command: MetadataCommand): boolean {
+  return Object.entries(FIELD_VERSIONS[command.kind] ?? {}).every(
+    ([field, version]) => !(field in command) || version <= metadataVersionOf(state),
+  );
+}
+
+/** Returns the state with at least this version. Version 1 is not stored, because 0.6.0 rejects the field. */
+export function withMetadataVersion(state: ClusterMetadata, version: number): ClusterMetadata {
+  return version > metadataVersionOf(state) ? { ...state, metadataVersion: version } : state;
+}
