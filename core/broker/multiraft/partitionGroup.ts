@@ -1,28 +1,16 @@
-import { NO_BYTES } from "../../base/bytes.ts";
 import { leaderEpoch, NO_INDEX, NO_NODE } from "../../base/ids.ts";
 import type { Index, NodeId, Term } from "../../base/ids.ts";
-import { seenEpochs } from "../../metadata/clusterMetadata.ts";
-import { isAlive, isMember, isReassigning } from "../../metadata/index.ts";
-import type {
-  ClusterMetadata,
-  MetadataCommand,
-  PartitionKey,
-  PartitionMetadata,
-  ReportPartitionLeader,
-} from "../../metadata/index.ts";
-import { hasQuorum, possibleVoters } from "../../metadata/majority.ts";
+import type { PartitionKey, PartitionMetadata } from "../../metadata/index.ts";
 import type { RawNode } from "../../raft/index.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { CurrentLeader } from "../../wire/index.ts";
 import type { GroupReads } from "../consensus/groupReads.ts";
-import type { BrokerConfig } from "../config.ts";
 import type { OpenReady } from "../consensus/openReady.ts";
 import type { ReadyLoop } from "../consensus/readyLoop.ts";
 import type { Snapshots } from "../consensus/snapshots.ts";
 import { decodePartitionSnapshot } from "../storage/partitionSnapshot.ts";
 import { nodeOfMember } from "../consensus/memberId.ts";
-import { transferRetryUs } from "../timeouts.ts";
-import { isObsolete, nextStep } from "./membershipPlan.ts";
+import { GroupLeadership } from "./groupLeadership.ts";
 import type { MemberSnapshots } from "./memberSnapshots.ts";
 import type { PartitionState, RaftProposal } from "./partitionState.ts";
 import { batchEntry } from "./producerEntries.ts";
@@ -51,18 +39,7 @@ export class PartitionGroup {
   isWaiting = false;
   /** The number of remaining ticks during which this node campaigns whenever the group has no leader. */
   campaignTicks = 0;
-  /** False if the group's membership may differ from what the metadata specifies. */
-  areMembersCurrent = false;
-  /** When this node last proposed a metadata command as the leader. */
-  reportedAtUs = Number.NEGATIVE_INFINITY;
-  /** When a membership change was last proposed. */
-  #changedAtUs = Number.NEGATIVE_INFINITY;
-  /** The earliest time for this leader's next transfer; null until one is needed. */
-  #transferAtUs: number | null = null;
-  #transferCount = 0;
-  /** See `LeaderState.recentCommit`. */
-  #recent = { commit: NO_INDEX, atUs: Number.NEGATIVE_INFINITY };
-  #earlierVoters: readonly NodeId[] = [];
+  #leadership: GroupLeadership;
   #leader: NodeId = NO_NODE;
   #term: Term;
   /** The index of the last snapshot that was used to release segments. */
@@ -86,6 +63,12 @@ export class PartitionGroup {
     this.state = state;
     this.reads = reads;
     this.#term = loop.raft.term;
+    this.#leadership = new GroupLeadership(loop);
+  }
+
+  /** Idle unless this node is the leader. */
+  get leadership(): GroupLeadership {
+    return this.#leadership;
   }
 
   get raft(): RawNode {
@@ -134,11 +117,7 @@ export class PartitionGroup {
     this.state.isLeading = role === "leader";
     // Proposals of an earlier term can no longer be acknowledged here.
     this.state.leadershipLost(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    this.areMembersCurrent = false;
-    this.#transferAtUs = null;
-    this.#transferCount = 0;
-    this.#earlierVoters = [];
-    this.reportedAtUs = Number.NEGATIVE_INFINITY;
+    this.#leadership = new GroupLeadership(this.loop);
     return { leaderId: nodeOfMember(lead), leaderEpoch: leaderEpoch(term) };
   }
 
@@ -155,83 +134,5 @@ export class PartitionGroup {
       return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     }
     return state.proposed(raft.lastIndex, raft.term);
-  }
-
-  /** The command that records this node's leadership and the group's voters; null if the metadata is up to date. */
-  dueReport(metadata: ClusterMetadata): ReportPartitionLeader | null {
-    const known = metadata.partitions.get(this.key);
-    if (known === undefined || known.leaderEpoch > this.raft.term) return null;
-    const { topic, partition, replicas, partitionEpoch } = known;
-    const { voters, votersOutgoing, learners } = this.loop.confState;
-    // A leader that is leaving stays in the ISR until it has handed over.
-    const current = [...voters, ...votersOutgoing, this.raft.id]
-      .filter((id) => !isObsolete(metadata, known, id))
-      .map(nodeOfMember);
-    const isr = replicas.filter((node) => isMember(metadata, node) && current.includes(node));
-    const present = [...voters, ...votersOutgoing, ...learners].map(nodeOfMember);
-    const departed = replicas.filter(
-      (node) => metadata.nodes.get(node)?.state === "removed" && !present.includes(node),
-    );
-    const counted = possibleVoters(metadata, known).flat();
-    // A departure needs its own entry only once the controller could miss a majority because of it.
-    const isMiscounted =
-      departed.some((node) => counted.includes(node)) &&
-      !hasQuorum(metadata, known, (node) => isr.includes(node) && isAlive(metadata, node));
-    const epoch = leaderEpoch(this.raft.term);
-    if (known.leaderEpoch === epoch && isr.join() === known.isr.join() && !isMiscounted)
-      return null;
-    const place = { topic, partition, leader: nodeOfMember(this.raft.id), leaderEpoch: epoch };
-    const isImplied = isr.length === replicas.length && known.founders === undefined;
-    const members = !isImplied && { isr, departed, partitionEpoch };
-    return { kind: "reportPartitionLeader", ...place, ...members };
-  }
-
-  /**
-   * Takes the next step that brings the group's members and leader in line with the metadata. Returns the
-   * command to propose if that step is one of the metadata log.
-   */
-  changeMembers(
-    metadata: ClusterMetadata,
-    nowUs: number,
-    { tickUs, electionTicks, proposalRetryUs }: BrokerConfig,
-  ): MetadataCommand | null {
-    const { metadata: partition, loop } = this;
-    const status = this.raft.status();
-    const electionUs = electionTicks * tickUs;
-    if (nowUs - this.#recent.atUs >= electionUs)
-      this.#recent = { commit: status.commit, atUs: nowUs };
-    const step = nextStep({
-      metadata,
-      partition,
-      status,
-      recentCommit: this.#recent.commit,
-      earlierVoters: this.#earlierVoters,
-    });
-    this.areMembersCurrent = step.kind === "none";
-    switch (step.kind) {
-      case "change":
-        // Stored runs depend on this pause between the steps that replace a disk.
-        if (!isReassigning(partition) && nowUs - this.#changedAtUs < proposalRetryUs) return null;
-        if (
-          loop.proposeConfChange({ transition: "auto", changes: step.changes, context: NO_BYTES })
-        )
-          this.#earlierVoters = status.confState.voters;
-        this.#changedAtUs = nowUs;
-        return null;
-      case "transfer":
-        // The successor cannot campaign until it has applied the last membership change.
-        this.#transferAtUs ??= nowUs + tickUs / 2;
-        if (nowUs < this.#transferAtUs) return null;
-        loop.transferLeadership(step.to[this.#transferCount++ % step.to.length]);
-        this.#transferAtUs = nowUs + transferRetryUs({ tickUs, electionTicks });
-        return null;
-      case "prepareVoters":
-      case "completeReassignment":
-        return this.dueReport(metadata) === null
-          ? { kind: step.kind, ...seenEpochs(partition) }
-          : null;
-      default:
-        return null;
-    }
   }
 }

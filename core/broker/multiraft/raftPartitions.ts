@@ -153,8 +153,8 @@ export class RaftPartitions {
     const known = this.#groups.get(key);
     if (known?.group === metadata.group) {
       known.metadata = metadata;
-      known.areMembersCurrent = false;
-      if (isReassigning(metadata)) known.reportedAtUs = Number.NEGATIVE_INFINITY;
+      known.leadership.areMembersCurrent = false;
+      if (isReassigning(metadata)) known.leadership.reportedAtUs = Number.NEGATIVE_INFINITY;
       return;
     }
     if (known !== undefined) this.removed(key);
@@ -281,7 +281,7 @@ export class RaftPartitions {
   tick(): void {
     this.#updateFromMetadata();
     for (const replica of this.#delayed.values()) this.changed(...replica);
-    const { metadata, clock, config } = this.#parts;
+    const { config } = this.#parts;
     for (const group of this.#groups.values()) {
       const { loop, raft } = group;
       group.snapshots.tick();
@@ -294,16 +294,21 @@ export class RaftPartitions {
         loop.tick();
         if (group.campaignTicks > 0) this.#campaignAgain(group);
       }
-      if (!group.areMembersCurrent && group.isReadable) {
-        const command = group.changeMembers(metadata(), clock.nowUs, config);
-        if (command !== null) this.#propose(group, command);
-        this.#unreported.add(group);
-      }
+      if (group.isReadable) this.#lead(group);
       if (raft.hasReady()) this.#touched(group);
     }
     for (const group of this.#unreported) this.#report(group);
     this.#takeOverdueSnapshots();
     this.copies.tick();
+  }
+
+  #lead(group: PartitionGroup): void {
+    const { metadata, clock, config } = this.#parts;
+    const { leadership } = group;
+    if (leadership.areMembersCurrent) return;
+    const command = leadership.changeMembers(metadata(), group.metadata, clock.nowUs, config);
+    if (command !== null) this.#propose(group, command);
+    this.#unreported.add(group);
   }
 
   /** Handles a message for one of this node's groups. Messages for unknown groups are dropped. */
@@ -448,15 +453,15 @@ export class RaftPartitions {
   /** Reports this node's leadership until the metadata reflects it. */
   #report(group: PartitionGroup): void {
     if (!group.isReadable) return;
-    const report = group.dueReport(this.#parts.metadata());
+    const report = group.leadership.dueReport(this.#parts.metadata(), group.metadata);
     if (report === null) this.#unreported.delete(group);
     else this.#propose(group, report);
   }
 
   #propose(group: PartitionGroup, command: MetadataCommand): void {
     const { propose, clock, config } = this.#parts;
-    if (clock.nowUs - group.reportedAtUs < config.proposalRetryUs) return;
-    if (propose(command)) group.reportedAtUs = clock.nowUs;
+    if (clock.nowUs - group.leadership.reportedAtUs < config.proposalRetryUs) return;
+    if (propose(command)) group.leadership.reportedAtUs = clock.nowUs;
   }
 
   #campaignAgain(group: PartitionGroup): void {
@@ -470,7 +475,7 @@ export class RaftPartitions {
     const { nodes, nextGroup, partitions } = this.#parts.metadata();
     if (nodes !== this.#nodes) {
       this.#nodes = nodes;
-      for (const group of this.#groups.values()) group.areMembersCurrent = false;
+      for (const group of this.#groups.values()) group.leadership.areMembersCurrent = false;
     }
     if (this.#unassigned.size === 0) return;
     const assigned = new Set([...partitions.values()].map(({ group }) => group));

@@ -30,7 +30,22 @@ export const ALIASES: readonly Alias[] = [
   ],
   [
     "core/broker/multiraft/partitionGroup.ts#PartitionGroup",
-    "isReportDue(metadata: ClusterMetadata): boolean { return this.dueReport(metadata) !== null; }",
+    `get areMembersCurrent(): boolean { return this.leadership.areMembersCurrent; }
+    set areMembersCurrent(value: boolean) { this.leadership.areMembersCurrent = value; }
+    get reportedAtUs(): number { return this.leadership.reportedAtUs; }
+    set reportedAtUs(value: number) { this.leadership.reportedAtUs = value; }
+    changeMembers(metadata: ClusterMetadata, nowUs: number, config: BrokerConfig): MetadataCommand | null {
+      return this.leadership.changeMembers(metadata, this.metadata, nowUs, config);
+    }
+    dueReport(metadata: ClusterMetadata): ReportPartitionLeader | null {
+      return this.leadership.dueReport(metadata, this.metadata);
+    }
+    isReportDue(metadata: ClusterMetadata): boolean { return this.dueReport(metadata) !== null; }`,
+  ],
+  [
+    "core/broker/multiraft/partitionGroup.ts",
+    `import type { ClusterMetadata, MetadataCommand, ReportPartitionLeader } from "../../metadata/index.ts";
+    import type { BrokerConfig } from "../config.ts";`,
   ],
   [
     "core/sim/client/transactions/transactionalProducer.ts#TransactionalProducer",
