@@ -61,6 +61,8 @@ export class Debts {
   readonly #core: readonly Broker[];
   readonly #slow: Core["slow"];
   readonly #slowHopUs: number;
+  /** The metadata does not show this, because it lists a replaced disk before that disk votes. */
+  #hasGroupWithoutQuorum = false;
 
   constructor({ brokers: core, slow, slowHopUs }: Core, world: ActionWorld) {
     this.#slowHopUs = slowHopUs;
@@ -108,6 +110,7 @@ export class Debts {
   get isWritable(): boolean {
     if (this.controller === null || this.all.some(({ rule }) => rule === LEADER_ELECTED))
       return false;
+    if (this.#hasGroupWithoutQuorum) return false;
     const { metadata } = this.controller;
     const { partitions, topics } = metadata;
     const isUp = (node: NodeId): boolean => this.#core.some(({ id }) => id === node);
@@ -282,7 +285,10 @@ export class Debts {
       partition.replicas.every((node) => nodes.get(node)!.generation === 0) &&
       hasQuorum(this.controller!.metadata, partition, isAvailable);
     const canElect = configs.length > 0 && configs.every((config) => isQuorum(config, isTimely));
-    if (!hasMoved && !canElect) return;
+    if (!hasMoved && !canElect) {
+      this.#hasGroupWithoutQuorum = true;
+      return;
+    }
     const leader = this.#addGroup(members, key);
     if (leader === null) return;
     if (partition.leader !== nodeOfMember(leader.id))
