@@ -9,6 +9,7 @@ import type { Recovered } from "../../../broker/storage/recover.ts";
 import type { WalStorage } from "../../../broker/storage/walStorage.ts";
 import { confStateOf, MemoryStorage, NO_LIMIT_BYTES } from "../../../raft/index.ts";
 import type { Entry, Snapshot } from "../../../raft/index.ts";
+import { isConfChange } from "../../../raft/message.ts";
 import type { Evidence } from "../../checkers/checker.ts";
 import type { SyncedGroup, SyncedLog } from "../../checkers/protocol/syncedLog.ts";
 
@@ -59,8 +60,10 @@ function wrongLog(found: MemoryStorage, synced: SyncedGroup): string | null {
 
 function wrongContents(found: MemoryStorage, own: WalStorage): string | null {
   const commit = found.initialState().hardState?.commit ?? 0;
-  const ownCommit = own.initialState().hardState?.commit ?? 0;
-  if (commit > ownCommit) return `with commit index ${commit} instead of ${ownCommit}`;
+  // A membership change proves that the previous one is committed.
+  const proven = entriesOf(found).filter(isConfChange).at(-2)?.index ?? 0;
+  const known = Math.max(own.initialState().hardState?.commit ?? 0, proven);
+  if (commit > known) return `with commit index ${commit} instead of ${known}`;
   const [snapshot, kept] = [found.snapshot(), own.snapshot()];
   const at = snapshot.metadata.index;
   if (at > 0 && at === kept.metadata.index) {

@@ -1,13 +1,16 @@
 import { afterEach, expect, test, vi } from "vitest";
+import { NO_INDEX } from "../../../base/ids.ts";
 import { RecoveredGroup } from "../../../broker/storage/recoveredGroup.ts";
 import { RecoveredReplicas } from "../../../broker/storage/recoveredReplicas.ts";
 import { WalStorage } from "../../../broker/storage/walStorage.ts";
+import { isConfChange } from "../../../raft/message.ts";
 import { WalWriter } from "../../../wal/index.ts";
 import { WalIndex } from "../../../wal/walIndex.ts";
 import type { ActionBody } from "../../actions/actions.ts";
 import { DEFAULT_RUN_OPTIONS } from "../../run/runOptions.ts";
 import type { RunOptions } from "../../run/runOptions.ts";
 import { World } from "../../world/world.ts";
+import { entriesOf } from "./recoveredState.ts";
 
 const SECOND_US = 1_000_000;
 const CREATE = {
@@ -56,6 +59,33 @@ function violation(): string | undefined {
 
 test("the shipped code recovers every copy and removes its obsolete files", () => {
   expect(violation()).toBeUndefined();
+});
+
+/** The third node receives several membership changes at once, and syncs them before its commit index. */
+function violationWhileGrowing(): string | undefined {
+  const world = cluster({ recoveryCheckBytes: 60_000 });
+  return play(world, 1, { kind: "addNode" }) ?? play(world, 1, { kind: "addNode" });
+}
+
+test("a recovery may commit a membership change that has a later one", () => {
+  expect(violationWhileGrowing()).toBeUndefined();
+});
+
+test("finds a recovery that commits the last membership change too", () => {
+  const finish: RecoveredGroup["finish"] = Reflect.get(RecoveredGroup.prototype, "finish");
+  vi.spyOn(RecoveredGroup.prototype, "finish").mockImplementation(function (
+    this: RecoveredGroup,
+    ...args
+  ) {
+    const result = finish.apply(this, args);
+    if (!result.ok) return result;
+    const { hardState } = result.storage.initialState();
+    const last = entriesOf(result.storage).findLast(isConfChange)?.index ?? NO_INDEX;
+    if (hardState?.commit === NO_INDEX && result.storage.lastIndex() > 8)
+      result.storage.setHardState({ ...hardState, commit: last });
+    return result;
+  });
+  expect(violationWhileGrowing()).toMatch(/would recover the metadata log with commit index/);
 });
 
 test("finds lost records without a crash", () => {
