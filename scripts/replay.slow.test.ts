@@ -3,6 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { formatRun } from "@chronik/core/sim/actions";
+import { SCENARIOS } from "@chronik/core/sim/scenarios";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 const ROOT = fileURLToPath(new URL("../", import.meta.url));
@@ -59,6 +61,15 @@ describe("npm run replay", () => {
       expect([status, stdout.trim().slice(-16)]).toEqual([0, hash]);
       expect(stderr.trim()).toMatch(said);
     }
+  });
+
+  test("reports a violated invariant, and fails", () => {
+    const { seed, run } = SCENARIOS.find(({ name }) => name === "lying-disk")!;
+    writeFileSync(join(folder, "violating.jsonl"), formatRun(run(seed), { viewAtUs: 10_000_000 }));
+    const { status, stdout, stderr } = replay("violating.jsonl");
+    expect(stdout).toMatch(/\ntrace hash [0-9a-f]{16}\n$/);
+    expect(stderr).toMatch(/^The run violates "Acknowledged records are kept" at \d+ us: /);
+    expect(status).toBe(1);
   });
 
   test.each([

@@ -1,6 +1,7 @@
 /**
  * `npm run replay -- LINK | FILE`: replays a link or a run file in Node.js and prints its trace hash, which
- * the page shows next to the seed. Warns if the run had a different hash when it was shared.
+ * the page shows next to the seed. Warns if the run had a different hash when it was shared, and fails if it
+ * violates an invariant.
  */
 import { createReadStream, existsSync } from "node:fs";
 import { basename, resolve } from "node:path";
@@ -39,6 +40,11 @@ console.log(`trace hash ${traceHash}`);
 const { nowUs, violation } = world;
 const other = otherCourse(opening.value, { nowUs, halted: violation !== null, traceHash });
 if (other !== null) console.error(`${other.title} ${other.detail}`);
+if (violation !== null) {
+  const { rule, atUs, text } = violation;
+  console.error(printable(`The run violates "${rule}" at ${atUs} us: ${text}`));
+  process.exitCode = 1;
+}
 
 async function fileToOpen(name: string) {
   const path = resolve(callerFolder("replay"), name);
