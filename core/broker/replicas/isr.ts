@@ -3,6 +3,7 @@ import type { NodeId, Offset } from "../../base/ids.ts";
 import type { PartitionsContext } from "../context.ts";
 import { leaderProposed } from "../event.ts";
 import { mayJoinIsr, raiseHighWatermark } from "./highWatermark.ts";
+import { NOT_CAUGHT_UP } from "./ledPartition.ts";
 import type { FollowerProgress, LedPartition } from "./ledPartition.ts";
 
 /**
@@ -26,6 +27,10 @@ export class IsrKeeper {
     const progress = led.followers.get(replica);
     if (progress === undefined) return;
     assert(fetchOffset <= led.log.logEndOffset, "a follower must not be ahead of its leader");
+    // A broker that has restarted may have missed any number of records.
+    if (brokerEpoch !== progress.brokerEpoch && !led.isInMaximalIsr(replica)) {
+      Object.assign(progress, NOT_CAUGHT_UP);
+    }
     progress.brokerEpoch = brokerEpoch;
     this.#updateProgress(led, progress, fetchOffset);
     raiseHighWatermark(this.#context, led);

@@ -10,8 +10,9 @@ export interface FollowerProgress {
   logEndOffset: Offset;
   /** The last time the follower was fully caught up with the leader. */
   caughtUpAtUs: number;
-  /** The time of the last fetch, and the leader's log end offset at that time. */
+  /** The time of the last fetch. */
   fetchedAtUs: number;
+  /** The leader's log end offset at that time; infinite if reaching it would not count as catching up. */
   leaderEndOffsetAtFetch: Offset;
   /** The broker epoch in the last fetch (KIP-903); 0 before the first fetch. */
   brokerEpoch: number;
@@ -20,6 +21,15 @@ export interface FollowerProgress {
    */
   copiesSince?: TombstoneRemoval;
 }
+
+/**
+ * The progress of a follower outside the ISR whose lag is unknown. The high watermark waits for a follower that has
+ * recently caught up, so this one must first show that with its next fetches.
+ */
+export const NOT_CAUGHT_UP: Pick<FollowerProgress, "caughtUpAtUs" | "leaderEndOffsetAtFetch"> = {
+  caughtUpAtUs: Number.NEGATIVE_INFINITY,
+  leaderEndOffsetAtFetch: Number.POSITIVE_INFINITY as Offset,
+};
 
 /** An ISR change that this leader has proposed and that may still be committed. */
 export interface ProposedIsr {
@@ -95,6 +105,12 @@ export class LedPartition {
     const isInOrder = metadata.partitionEpoch >= this.#metadata.partitionEpoch;
     assert(isInOrder, "a partition epoch must never decrease");
     const isSameReplicas = this.#metadata.replicas === metadata.replicas;
+    for (const [replica, progress] of this.#followers) {
+      const hasLeft = this.#metadata.isr.includes(replica) && !metadata.isr.includes(replica);
+      // The controller removes a fenced follower long before its last fetch is too old to count.
+      const wasLagging = this.#proposals.some(({ isr }) => !isr.includes(replica));
+      if (hasLeft && !wasLagging) Object.assign(progress, NOT_CAUGHT_UP);
+    }
     this.#metadata = metadata;
     this.#proposals = [];
     if (!isSameReplicas) this.#updateFollowers(nowUs);
@@ -157,13 +173,12 @@ export class LedPartition {
     for (const replica of replicas) {
       if (replica === leader || this.#followers.has(replica)) continue;
       // A new leader gives ISR members the full lag time to catch up.
-      const caughtUpAtUs = isr.includes(replica) ? nowUs : Number.NEGATIVE_INFINITY;
+      const caughtUp = { caughtUpAtUs: nowUs, leaderEndOffsetAtFetch: offset(0) };
       this.#followers.set(replica, {
         logEndOffset: offset(0),
-        caughtUpAtUs,
         fetchedAtUs: nowUs,
-        leaderEndOffsetAtFetch: offset(0),
         brokerEpoch: 0,
+        ...(isr.includes(replica) ? caughtUp : NOT_CAUGHT_UP),
       });
     }
   }

@@ -27,6 +27,9 @@ interface Follower {
   caughtUpAtUs: number;
 }
 
+/** Outside the ISR, only the fetches of one incarnation count, and only those since the controller removed it. */
+const UNKNOWN_LAG = { caughtUpAtUs: -Infinity, leaderEnd: Infinity };
+
 /** Checks that a leader changes its ISR and raises its high watermark when it may, and no later (KIP-497). */
 export class IsrWatch {
   readonly led: LedPartition;
@@ -38,6 +41,8 @@ export class IsrWatch {
   readonly #followers = new Map<NodeId, Follower>();
   /** The ISR, and the replicas that a proposal may have added to it. */
   #maximalIsr = new Set<NodeId>();
+  /** The replicas that a pending proposal omits. */
+  readonly #leaving = new Set<NodeId>();
   #proposal: ProposedIsr | undefined;
   #proposedAtUs = -Infinity;
   #metadata: PartitionMetadata | null = null;
@@ -76,6 +81,8 @@ export class IsrWatch {
     const end = epochEndIn(log, lastFetchedEpoch);
     if (lastFetchedEpoch !== -1 && fetchOffset > log.firstOffset && diverges(one, end)) return;
     const leaderEnd = log.durableEndOffset;
+    if (brokerEpoch !== follower.brokerEpoch && !this.#maximalIsr.has(replica))
+      Object.assign(follower, UNKNOWN_LAG);
     if (fetchOffset >= leaderEnd) follower.caughtUpAtUs = nowUs;
     else if (fetchOffset >= follower.leaderEnd) follower.caughtUpAtUs = follower.fetchedAtUs;
     follower.highestOffset = Math.max(follower.highestOffset, fetchOffset);
@@ -119,6 +126,11 @@ export class IsrWatch {
     const added = this.#metadata && metadata.isr.find((id) => !this.#maximalIsr.has(id));
     if (added)
       this.#report(`has not waited for ${nodeName(added)} since it proposed it for the ISR`);
+    for (const [id, follower] of this.#followers) {
+      const hasLeft = this.#metadata?.isr.includes(id) && !metadata.isr.includes(id);
+      if (hasLeft && !this.#leaving.has(id)) Object.assign(follower, UNKNOWN_LAG);
+    }
+    this.#leaving.clear();
     this.#metadata = metadata;
     this.#maximalIsr = new Set(metadata.isr);
     this.#proposedAtUs = -Infinity;
@@ -126,14 +138,14 @@ export class IsrWatch {
       if (!this.led.followers.has(id)) this.#followers.delete(id);
     for (const [id, identity] of this.led.followers) {
       if (this.#followers.get(id)?.identity === identity) continue;
-      const caughtUpAtUs = metadata.isr.includes(id) ? nowUs : -Infinity;
-      const offsets = { offset: 0, highestOffset: 0, leaderEnd: 0 };
+      const lag = metadata.isr.includes(id) ? { caughtUpAtUs: nowUs, leaderEnd: 0 } : UNKNOWN_LAG;
       this.#followers.set(id, {
         identity,
-        ...offsets,
+        offset: 0,
+        highestOffset: 0,
         brokerEpoch: 0,
         fetchedAtUs: nowUs,
-        caughtUpAtUs,
+        ...lag,
       });
     }
   }
@@ -174,6 +186,7 @@ export class IsrWatch {
     for (const [id, follower] of this.#followers) {
       if (isr.includes(id) === proposal.isr.includes(id)) continue;
       isChanged = true;
+      if (isr.includes(id)) this.#leaving.add(id);
       const obstacle = isr.includes(id) ? null : this.#obstacleTo(id, follower);
       if (obstacle !== null)
         this.#report(`proposed ${nodeName(id)} for the ISR, but it ${obstacle}`);
