@@ -3,7 +3,7 @@ import type { NodeId } from "../base/ids.ts";
 import { isAlive, isReassigning, targetOf } from "./clusterMetadata.ts";
 import type { ClusterMetadata, PartitionMetadata } from "./clusterMetadata.ts";
 import { hasQuorum, possibleVoters } from "./majority.ts";
-import { isPrepared } from "./raftGroup.ts";
+import { awaitedReplicas, isPrepared } from "./raftGroup.ts";
 
 /** Completes "The reassignment waits for ..."; null if the partition is not being reassigned. */
 export function awaitedByMove(state: ClusterMetadata, of: PartitionMetadata): string | null {
@@ -16,11 +16,12 @@ export function awaitedByMove(state: ClusterMetadata, of: PartitionMetadata): st
     const cause = down.length > 0 ? ` (down: ${named(down)})` : "";
     return `${of.group === 0 ? "a leader" : "a quorum"}${cause}`;
   }
-  if (isPrepared(of)) return "the Raft group to change its voters";
   const behind = targetOf(of).filter((node) => !of.isr.includes(node) || !isUp(node));
-  const added = behind.filter((node) => of.addingReplicas.includes(node));
-  const awaited = added.length > 0 ? added : behind;
-  if (awaited.length === 0) return of.group === 0 ? "the controller" : "the partition's leader";
+  const required = awaitedReplicas(of).filter((node) => behind.includes(node));
+  const awaited = required.length > 0 ? required : behind;
   const down = awaited.filter((node) => !isUp(node));
-  return down.length > 0 ? `${named(down)} to come online` : `${named(awaited)} to catch up`;
+  if (down.length > 0) return `${named(down)} to come online`;
+  if (isPrepared(of)) return "the Raft group to change its voters";
+  if (awaited.length > 0) return `${named(awaited)} to catch up`;
+  return of.group === 0 ? "the controller" : "the partition's leader";
 }

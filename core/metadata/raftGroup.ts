@@ -27,3 +27,13 @@ export function mayVoteAlone(of: PartitionMetadata): boolean {
 export function isPrepared(of: PartitionMetadata): boolean {
   return of.preparedVoters?.at(-1)?.join() === targetOf(of).join();
 }
+
+/**
+ * The replicas that must all keep up before the group switches to its target: the added ones or, because a
+ * smaller group has fewer to spare, the whole target of a reduction.
+ */
+export function awaitedReplicas(of: PartitionMetadata): readonly NodeId[] {
+  const target = targetOf(of);
+  if (target.length < originOf(of).length) return target;
+  return target.filter((node) => of.addingReplicas.includes(node));
+}

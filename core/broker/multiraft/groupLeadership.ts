@@ -1,6 +1,6 @@
 import { NO_BYTES } from "../../base/bytes.ts";
 import { leaderEpoch, NO_INDEX } from "../../base/ids.ts";
-import type { NodeId } from "../../base/ids.ts";
+import type { NodeId, PartitionEpoch } from "../../base/ids.ts";
 import { partitionKey, seenEpochs } from "../../metadata/clusterMetadata.ts";
 import { isAlive, isMember, isReassigning } from "../../metadata/index.ts";
 import type {
@@ -34,6 +34,8 @@ export class GroupLeadership {
   /** See `LeaderState.recentCommit`. */
   #recent = { commit: NO_INDEX, atUs: Number.NEGATIVE_INFINITY };
   #earlierVoters: readonly NodeId[] = [];
+  /** The partition epoch of the last membership change, if that was a probe. */
+  #probedEpoch: PartitionEpoch | null = null;
 
   constructor(loop: ReadyLoop) {
     this.#loop = loop;
@@ -84,24 +86,33 @@ export class GroupLeadership {
     const electionUs = electionTicks * tickUs;
     if (nowUs - this.#recent.atUs >= electionUs)
       this.#recent = { commit: status.commit, atUs: nowUs };
+    const isProbed = this.#probedEpoch === partition.partitionEpoch;
     const step = nextStep({
       metadata,
       partition,
       status,
       recentCommit: this.#recent.commit,
       earlierVoters: this.#earlierVoters,
+      isProbed,
     });
     this.areMembersCurrent = step.kind === "none";
     switch (step.kind) {
       case "change":
+      case "probe": {
         // Stored runs depend on this pause between the steps that replace a disk.
-        if (!isReassigning(partition) && nowUs - this.#changedAtUs < proposalRetryUs) return null;
-        if (
-          loop.proposeConfChange({ transition: "auto", changes: step.changes, context: NO_BYTES })
-        )
-          this.#earlierVoters = status.confState.voters;
+        const isPaced = !isReassigning(partition) && !isProbed;
+        if (isPaced && nowUs - this.#changedAtUs < proposalRetryUs) return null;
         this.#changedAtUs = nowUs;
+        const changes =
+          step.kind === "change"
+            ? step.changes
+            : [{ type: "ConfChangeUpdateNode", nodeId: status.id } as const];
+        if (!loop.proposeConfChange({ transition: "auto", changes, context: NO_BYTES }))
+          return null;
+        this.#earlierVoters = status.confState.voters;
+        this.#probedEpoch = step.kind === "probe" ? partition.partitionEpoch : null;
         return null;
+      }
       case "transfer":
         // The successor cannot campaign until it has applied the last membership change.
         this.#transferAtUs ??= nowUs + tickUs / 2;

@@ -6,12 +6,14 @@ import type { Index, NodeId } from "../../base/ids.ts";
 import { isAlive, isReassigning, originOf, targetOf } from "../../metadata/index.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../metadata/index.ts";
 import { majorityOf } from "../../metadata/majority.ts";
-import { isPrepared, joinsOf } from "../../metadata/raftGroup.ts";
+import { awaitedReplicas, isPrepared, joinsOf } from "../../metadata/raftGroup.ts";
 import type { ConfChangeSingle, RaftStatus } from "../../raft/index.ts";
 import { memberId, nodeOfMember } from "../consensus/memberId.ts";
 
 export type MembershipStep =
   | { readonly kind: "change"; readonly changes: readonly ConfChangeSingle[] }
+  /** A change without effect, which shows who still stores entries: an idle group's progress can be of any age. */
+  | { readonly kind: "probe" }
   /** The successors take turns, because the leader may be unable to reach one. */
   | { readonly kind: "transfer"; readonly to: readonly NodeId[] }
   /** A command for the metadata log. */
@@ -27,9 +29,12 @@ export interface LeaderState {
   readonly recentCommit: Index;
   /** The voters when this leader proposed its last membership change; empty before the first. */
   readonly earlierVoters: readonly NodeId[];
+  /** Whether that change was a probe, proposed in the current partition epoch. */
+  readonly isProbed: boolean;
 }
 
 const WAIT: MembershipStep = { kind: "wait" };
+const PROBE: MembershipStep = { kind: "probe" };
 
 /** The newest member on a node, as far as this metadata knows. */
 function memberOn({ nodes }: ClusterMetadata, of: PartitionMetadata, node: NodeId): NodeId {
@@ -58,7 +63,7 @@ export function nextStep(state: LeaderState): MembershipStep {
   return restoreReplica(state) ?? move(state) ?? electPreferred(state) ?? rest(state);
 }
 
-/** A replica with a replaced disk joins as a learner, and votes once it has all committed entries. */
+/** A replica with a replaced disk joins as a learner, and votes once it keeps up with the log. */
 function restoreReplica(state: LeaderState): MembershipStep | null {
   const { partition, status } = state;
   if (partition.preparedVoters !== undefined) return null;
@@ -66,7 +71,12 @@ function restoreReplica(state: LeaderState): MembershipStep | null {
   for (const id of membersOn(state, originOf(partition))) {
     if (voters.includes(id)) continue;
     if (!learners.includes(id)) return change("ConfChangeAddLearnerNode", id);
-    if (hasReached(status, id, status.commit)) return change("ConfChangeAddNode", id);
+    if (!keepsUp(state, id)) continue;
+    const promotion = change("ConfChangeAddNode", id);
+    const needed = majorityOf(voters.length + 1);
+    if (needed === majorityOf(voters.length)) return promotion;
+    if ([...voters, id].filter((one) => keepsUp(state, one)).length >= needed)
+      return afterProbe(state, promotion);
   }
   return null;
 }
@@ -82,24 +92,26 @@ function move(state: LeaderState): MembershipStep | null {
 
   const ready = target.filter((node) => isReady(state, node));
   if (ready.length < majorityOf(target.length)) return null;
-  if (!isPrepared(partition)) {
-    const added = target.filter((node) => partition.addingReplicas.includes(node));
-    return added.every((node) => ready.includes(node)) ? { kind: "prepareVoters" } : null;
-  }
+  const areAwaitedReady = awaitedReplicas(partition).every((node) => ready.includes(node));
+  if (!isPrepared(partition))
+    return areAwaitedReady ? afterProbe(state, { kind: "prepareVoters" }) : null;
 
-  const promoted = wanted.filter((id) => !voters.includes(id));
+  // An original replica that is behind stays a learner, so that it cannot block a cancellation.
+  const promoted = membersOn(state, [...new Set([...awaitedReplicas(partition), ...ready])]).filter(
+    (id) => !voters.includes(id),
+  );
   const demoted = voters.filter((id) => !wanted.includes(id));
   const changes = [
     ...promoted.map((nodeId) => ({ type: "ConfChangeAddNode", nodeId }) as const),
     ...demoted.map((nodeId) => ({ type: "ConfChangeAddLearnerNode", nodeId }) as const),
   ];
-  if (changes.length > 0) return { kind: "change", changes };
+  if (changes.length > 0)
+    return areAwaitedReady ? afterProbe(state, { kind: "change", changes }) : null;
   if (!voters.includes(status.id)) return { kind: "transfer", to: membersOn(state, ready) };
-  const [leaving] = learners;
+  const leaving = learners.find((id) => !wanted.includes(id));
   if (leaving !== undefined) return change("ConfChangeRemoveNode", leaving);
   // A follower applies a change only once it knows that it is committed, which any later change proves.
-  if (state.earlierVoters.join() !== voters.join())
-    return change("ConfChangeUpdateNode", status.id);
+  if (state.earlierVoters.join() !== voters.join()) return PROBE;
   return { kind: "completeReassignment" };
 }
 
@@ -107,7 +119,7 @@ function electPreferred(state: LeaderState): MembershipStep | null {
   const { metadata, partition } = state;
   const { transferee } = partition;
   if (transferee === undefined || !isReady(state, transferee)) return null;
-  return { kind: "transfer", to: [memberOn(metadata, partition, transferee)] };
+  return afterProbe(state, { kind: "transfer", to: [memberOn(metadata, partition, transferee)] });
 }
 
 function rest({ metadata, partition, status }: LeaderState): MembershipStep {
@@ -123,19 +135,22 @@ function membersOn({ metadata, partition }: LeaderState, nodes: readonly NodeId[
     .map((node) => memberOn(metadata, partition, node));
 }
 
-/** Whether a node keeps up with the log, so that it would not delay commits as a voter (thesis 4.2.1). */
-function isReady(
-  { metadata, partition, status, recentCommit }: LeaderState,
-  node: NodeId,
-): boolean {
-  const id = memberOn(metadata, partition, node);
-  return isAlive(metadata, node) && hasReached(status, id, recentCommit);
+function isReady(state: LeaderState, node: NodeId): boolean {
+  const { metadata, partition } = state;
+  return isAlive(metadata, node) && keepsUp(state, memberOn(metadata, partition, node));
 }
 
-function hasReached({ progress }: RaftStatus, member: NodeId, index: Index): boolean {
-  return progress.some(
+/** Whether a member would not delay commits as a voter (thesis 4.2.1), and has the last change or probe. */
+function keepsUp({ status, recentCommit }: LeaderState, member: NodeId): boolean {
+  const index = Math.max(recentCommit, status.pendingConfIndex);
+  return status.progress.some(
     ({ id, match, state }) => id === member && state === "replicate" && match >= index,
   );
+}
+
+/** Delays a step that would block writes if the members it relies on had just died. */
+function afterProbe({ isProbed }: LeaderState, step: MembershipStep): MembershipStep {
+  return isProbed ? step : PROBE;
 }
 
 function change(type: ConfChangeSingle["type"], nodeId: NodeId): MembershipStep {
