@@ -4,6 +4,7 @@ import type { AllocateProducerIds, MetadataCommand } from "./command.ts";
 import { changed, isCountFrom, noOp } from "./commandApplied.ts";
 import type { CommandApplied } from "./commandApplied.ts";
 import { alterConfigs } from "./dynamicConfigs.ts";
+import { raiseMetadataVersion } from "./metadataVersion.ts";
 import { addNode, admitNode, registerBroker, removeNode, setFenced } from "./nodeCommands.ts";
 import {
   assignPartition,
@@ -75,4 +76,5 @@ const APPLIERS: {
   reportPartitionLeader,
   deleteRecords,
   allocateProducerIds,
+  raiseMetadataVersion,
 };

@@ -133,6 +133,7 @@ const GOLDEN: readonly (readonly [MetadataCommand, string])[] = [
     { kind: "allocateProducerIds", count: 1000, firstProducerId: 2000, node: nodeId(2) },
     `{"kind":"allocateProducerIds","node":2,"firstProducerId":2000,"count":1000}`,
   ],
+  [{ version: 2, kind: "raiseMetadataVersion" }, `{"kind":"raiseMetadataVersion","version":2}`],
 ];
 
 describe.each(GOLDEN)("$kind", (command, text) => {

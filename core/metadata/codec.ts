@@ -109,7 +109,7 @@ type Readers = {
 };
 
 /** The fields of each kind, in the order in which they are encoded. */
-const READERS: Readers = {
+export const READERS: Readers = {
   addNode: (fields) => ({
     node: fields.node("node"),
     address: fields.text("address"),
@@ -219,6 +219,7 @@ const READERS: Readers = {
     firstProducerId: fields.integer("firstProducerId"),
     count: fields.integer("count"),
   }),
+  raiseMetadataVersion: (fields) => ({ version: fields.integer("version") }),
 };
 
 function isKind(kind: string): kind is Kind {

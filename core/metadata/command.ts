@@ -253,6 +253,15 @@ export interface AllocateProducerIds {
 }
 
 /**
+ * Raises the metadata version, after every broker has announced that it supports `version`. Brokers of
+ * earlier releases can no longer join.
+ */
+export interface RaiseMetadataVersion {
+  readonly kind: "raiseMetadataVersion";
+  readonly version: number;
+}
+
+/**
  * The payload of an entry in the metadata log. Store it with `encodeCommand`, and apply it with
  * `applyCommand`.
  */
@@ -277,4 +286,5 @@ export type MetadataCommand =
   | CompleteReassignment
   | ReportPartitionLeader
   | DeleteRecords
-  | AllocateProducerIds;
+  | AllocateProducerIds
+  | RaiseMetadataVersion;

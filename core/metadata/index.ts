@@ -57,6 +57,7 @@ export type {
   GroupHash,
   MetadataCommand,
   PrepareVoters,
+  RaiseMetadataVersion,
   ReassignPartition,
   RegisterBroker,
   RemoveNode,

@@ -35,7 +35,8 @@ test("nodes that apply the same bytes reach the same hash", () => {
   );
 });
 
-const KINDS: { readonly [Kind in MetadataCommand["kind"]]: true } = {
+/** The commands that change a table. */
+const KINDS: Record<Exclude<MetadataCommand["kind"], "raiseMetadataVersion">, true> = {
   addNode: true,
   removeNode: true,
   admitNode: true,

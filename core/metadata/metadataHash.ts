@@ -11,7 +11,8 @@ import type {
 import { TOPIC_OPTIONS } from "./topicOptions.ts";
 
 /**
- * Computes a checksum of the whole state. Tables are hashed in key order, so equal states have equal hashes.
+ * Computes a checksum of the state. Tables are hashed in key order, so equal states have equal hashes. The
+ * metadata version is omitted, so that the same commands give the same hash in every release.
  */
 export function metadataHash(state: ClusterMetadata): number {
   const writer = new ByteWriter("little", 1024);

@@ -1,5 +1,7 @@
 import type { ClusterMetadata } from "./clusterMetadata.ts";
-import type { MetadataCommand } from "./command.ts";
+import type { MetadataCommand, RaiseMetadataVersion } from "./command.ts";
+import { changed, noOp } from "./commandApplied.ts";
+import type { CommandApplied } from "./commandApplied.ts";
 
 /** The highest metadata version that this release can apply. Release 0.6.0 applies 1, and 0.7.0 applies 2. */
 export const METADATA_VERSION = 2;
@@ -26,6 +28,15 @@ export function mayPropose(state: ClusterMetadata, command: MetadataCommand): bo
   return Object.entries(FIELD_VERSIONS[command.kind] ?? {}).every(
     ([field, version]) => !(field in command) || version <= metadataVersionOf(state),
   );
+}
+
+export function raiseMetadataVersion(
+  state: ClusterMetadata,
+  { version }: RaiseMetadataVersion,
+): CommandApplied {
+  const raised = withMetadataVersion(state, version);
+  if (raised !== state) return changed(raised);
+  return noOp(state, `the metadata version is already ${metadataVersionOf(state)}`);
 }
 
 /** Returns the state with at least this version. Version 1 is not stored, because 0.6.0 rejects the field. */

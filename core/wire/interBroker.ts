@@ -53,6 +53,8 @@ export interface BrokerHeartbeatRequest {
   readonly diskId?: string;
   /** The broker is about to stop, so leadership of its partitions must move to other brokers. */
   readonly wantShutDown?: boolean;
+  /** The highest metadata version that the broker can apply. Default: 1. */
+  readonly metadataVersion?: number;
 }
 /** The controller's response to a heartbeat. It travels in a peer message, never in a Kafka frame. */
 export interface BrokerHeartbeatResponse {

@@ -1,6 +1,6 @@
 import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
-import { isMember } from "../../metadata/index.ts";
+import { isMember, METADATA_VERSION } from "../../metadata/index.ts";
 import { Proposer } from "../consensus/proposer.ts";
 import { leaderProposed } from "../event.ts";
 import { othersOf } from "../identity/diskMarks.ts";
@@ -114,6 +114,7 @@ export class BrokerLifecycle {
       ...advertised,
       ...(diskId !== undefined && { diskId }),
       ...(this.wantShutDown && { wantShutDown: true }),
+      ...(config.metadataVersion === undefined && { metadataVersion: METADATA_VERSION }),
     };
     if (leader === config.id) {
       this.#controller.heartbeatReceived(heartbeat);

@@ -5,6 +5,7 @@ import {
   isAlive,
   isMember,
   memberIds,
+  metadataVersionOf,
   partitionKey,
   replicationFactorOf,
 } from "../../metadata/index.ts";
@@ -45,6 +46,8 @@ interface Session {
   /** The rack, addresses and disk ID from the broker's last heartbeat. */
   place?: Pick<BrokerHeartbeatRequest, "rack" | "address" | "peerAddress" | "diskId">;
   hasEnded: boolean;
+  /** The metadata version in the last heartbeat, and since when the broker has announced it. */
+  announced?: { readonly version: number; readonly sinceUs: number };
 }
 
 /**
@@ -105,6 +108,8 @@ export class Controller {
     this.#seen = metadata;
     this.#isWaiting = false;
     this.#addInitialMembers();
+    // This precedes the registration, so that a standalone broker is idle once it is in service.
+    this.#raiseMetadataVersion();
     for (const node of metadata.nodes.values()) this.#updateBroker(node);
     const placement = new Placement(metadata);
     this.#assignmentsLeft = CREATIONS_IN_FLIGHT_MAX;
@@ -145,6 +150,7 @@ export class Controller {
     brokerId,
     incarnation,
     wantShutDown = false,
+    metadataVersion: version = 1,
     ...place
   }: Omit<BrokerHeartbeatRequest, "api">): ErrorCode {
     if (!this.#isActive) return ErrorCode.NOT_CONTROLLER;
@@ -161,7 +167,31 @@ export class Controller {
     session.incarnation = incarnation;
     session.place = place;
     session.hasEnded = wantShutDown;
+    if (session.announced?.version !== version) {
+      session.announced = { version, sinceUs: session.heardAtUs };
+    }
+    if (version > metadataVersionOf(this.#metadata)) this.#raiseMetadataVersion();
     return ErrorCode.NONE;
+  }
+
+  /**
+   * Raises the version to the lowest one that the brokers announce. They must all have announced theirs at the
+   * same time, because a broker that has stopped since may return with its previous release.
+   */
+  #raiseMetadataVersion(): void {
+    if (!this.isReady) return;
+    const brokers = [...this.#metadata.nodes.values()].filter(({ state }) => state !== "removed");
+    let version = Number.POSITIVE_INFINITY;
+    let [fromUs, untilUs] = [0, Number.POSITIVE_INFINITY];
+    for (const { node } of brokers) {
+      const session = this.#sessions.get(node);
+      if (session?.announced === undefined || session.hasEnded) return;
+      version = Math.min(version, session.announced.version);
+      fromUs = Math.max(fromUs, session.announced.sinceUs);
+      untilUs = Math.min(untilUs, session.heardAtUs);
+    }
+    if (fromUs > untilUs || version <= metadataVersionOf(this.#metadata)) return;
+    this.#proposer.propose("metadata version", { kind: "raiseMetadataVersion", version });
   }
 
   /**

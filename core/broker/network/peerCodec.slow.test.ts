@@ -72,7 +72,7 @@ test("round-trips every kind of message that brokers send", () => {
   }
 });
 
-test("the format hash changes only deliberately, because brokers with different hashes cannot connect", () => {
+test("the format is that of 0.6.0, which rejects a broker with any other", () => {
   expect(PEER_FORMAT).toMatchInlineSnapshot(`"f27be777"`);
 });
 
@@ -105,6 +105,12 @@ const stamp = {
 test.each<PeerMessage>([
   { kind: "request", correlationId: 1, generation: 0, request: heartbeat },
   { kind: "request", correlationId: 1, generation: 0, request: { ...heartbeat, diskId: "d" } },
+  {
+    kind: "request",
+    correlationId: 1,
+    generation: 0,
+    request: { ...heartbeat, metadataVersion: 2 },
+  },
   { kind: "request", correlationId: 1, generation: 0, request: join },
   { kind: "request", correlationId: 1, generation: 0, request: { ...join, lostDisk: "empty" } },
   { kind: "request", correlationId: 1, generation: 1, request: { api: "diskStatus" }, stamp },

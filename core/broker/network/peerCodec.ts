@@ -2,11 +2,9 @@ import { assert } from "../../base/assert.ts";
 import { joinBytes, pooledCopy } from "../../base/bytes.ts";
 import { crc32c } from "../../base/crc32c.ts";
 import { GatheringWriter } from "../../base/gatheringWriter.ts";
-import { utf8Encode } from "../../base/utf8.ts";
 import type { Message as RaftMessage } from "../../raft/message.ts";
 import { messageProblem } from "../../raft/wellFormed.ts";
 import { StructCodec } from "../../wire/codec.ts";
-import { crc32 } from "../../wire/compression/checksums.ts";
 import { FrameReader } from "../../wire/frameReader.ts";
 import type { Request, Response } from "../../wire/index.ts";
 import { int32, int64 } from "../../wire/schema.ts";
@@ -42,7 +40,7 @@ const HEADS: { readonly [Each in Kind]: Table } = {
 };
 
 /** A message starts with its index in this list. */
-const FORMS: readonly Form[] = [
+export const FORMS: readonly Form[] = [
   { kind: "raft", api: "", head: HEADS.raft, body: RAFT_MESSAGE },
   ...Object.entries(PEER_APIS).flatMap(([api, { request, response }]): Form[] => [
     { kind: "request", api, head: HEADS.request, body: request },
@@ -51,12 +49,10 @@ const FORMS: readonly Form[] = [
 ];
 
 /**
- * A hash of the schemas of all peer messages. Brokers with different values cannot decode each other's
- * messages, so a transport should compare them when it connects.
+ * Identifies the encoding of peer messages, which releases since 0.6.0 only extend. Brokers with different
+ * values cannot decode each other's messages, so a transport should compare them when it connects.
  */
-export const PEER_FORMAT: string = crc32(utf8Encode(JSON.stringify(FORMS)))
-  .toString(16)
-  .padStart(8, "0");
+export const PEER_FORMAT: string = "f27be777";
 
 const VERSION = { version: 0, isFlexible: true };
 const CODECS = FORMS.map(({ kind, api, head, body }, number) => ({

@@ -50,6 +50,7 @@ const brokerHeartbeat = {
   peerAddress: optional(2, string),
   diskId: optional(3, string),
   wantShutDown: bool,
+  metadataVersion: optional(4, int16),
 } satisfies Record<keyof Omit<BrokerHeartbeatRequest, "api">, Layout>;
 const copyRecords = {
   group: int32,
@@ -66,7 +67,10 @@ const markerOrder = {
   leaderEpochs: list(struct({ topic: string, partition: int32, leaderEpoch: int32 })),
 };
 
-/** The order determines the message numbers on the wire. */
+/**
+ * The order determines the message numbers on the wire. The previous release must be able to read every
+ * message, so a new field needs a tag. A new API goes last, and waits for a metadata version.
+ */
 export const PEER_APIS: Readonly<Record<string, PeerApi>> = {
   brokerHeartbeat: { request: brokerHeartbeat, response: errorOnly.fields },
   join: { request: join, response: joinResponse },

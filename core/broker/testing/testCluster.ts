@@ -40,6 +40,9 @@ export interface TestRequest {
   readonly apiVersion: number;
 }
 
+/** Called whenever a broker starts. */
+type VersionOf = (id: NodeId) => Pick<BrokerConfig, "metadataVersion">;
+
 /** A cluster of brokers, with methods that send them client requests. */
 export class TestCluster extends TestEnvironment<Broker> {
   readonly events: { readonly node: number; readonly atUs: number; readonly event: BrokerEvent }[] =
@@ -49,18 +52,27 @@ export class TestCluster extends TestEnvironment<Broker> {
   readonly #config: Partial<BrokerConfig>;
   /** The rack of each initial node. */
   readonly #racks: readonly string[];
+  readonly #versionOf: VersionOf;
   readonly #requests: TestRequest[] = [];
   /** Keyed by negative correlation IDs, which brokers never use. */
   readonly #peerRequests = new Map<number, TestRequest>();
 
   constructor(
     nodeCount: number,
-    { racks = [], ...config }: Partial<BrokerConfig> & { readonly racks?: readonly string[] } = {},
+    {
+      racks = [],
+      versionOf = () => ({ metadataVersion: METADATA_VERSION }),
+      ...config
+    }: Partial<BrokerConfig> & {
+      readonly racks?: readonly string[];
+      readonly versionOf?: VersionOf;
+    } = {},
     hold: (bytes: Uint8Array) => Uint8Array = (bytes) => bytes,
   ) {
     super(12345);
     this.#hold = hold;
     this.#racks = racks;
+    this.#versionOf = versionOf;
     const ids = Array.from({ length: nodeCount }, (_, at) => nodeId(at + 1));
     // Preferred leader election is off, so that leadership stays where a test puts it.
     this.#config = {
@@ -201,7 +213,7 @@ export class TestCluster extends TestEnvironment<Broker> {
     const rack = this.#racks[id - 1];
     const config = {
       ...DEFAULT_BROKER_CONFIG,
-      metadataVersion: METADATA_VERSION,
+      ...this.#versionOf(id),
       peers: [],
       id,
       random: this.random,

@@ -273,6 +273,7 @@ export function asSeenIn(state: ClusterMetadata, command: MetadataCommand): Meta
       return { ...command, replicas: memberIds(state).slice(0, replicationFactorOf(state, known)) };
     }
     case "alterConfigs":
+    case "raiseMetadataVersion":
       return command;
     case "allocateProducerIds":
       return { ...command, firstProducerId: state.nextProducerId };

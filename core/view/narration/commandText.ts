@@ -76,6 +76,7 @@ export function entryFacts(
 
 function commandSubject(command: MetadataCommand): string {
   if ("topic" in command) return command.topic;
+  if ("version" in command) return String(command.version);
   return "resource" in command ? command.resource.trim() : nodeName(command.node);
 }
 
@@ -108,6 +109,7 @@ const WORDS: Readonly<Record<EntryCommand["kind"], string>> = {
   reportPartitionLeader: "elected",
   deleteRecords: "start",
   allocateProducerIds: "ids",
+  raiseMetadataVersion: "version",
 };
 
 /** Describes a command, such as "the ISR of orders-1 becomes {n2, n3}". */
@@ -164,5 +166,7 @@ export function commandText(command: EntryCommand): RichText {
       return say`${partitionNoun(command)} starts at offset ${command.logStartOffset}`;
     case "allocateProducerIds":
       return say`${nodeNoun(command.node)} is allocated ${command.count} producer ids`;
+    case "raiseMetadataVersion":
+      return say`the metadata version becomes ${command.version}`;
   }
 }

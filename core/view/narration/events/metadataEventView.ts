@@ -69,6 +69,7 @@ export function commandAppliedView(
     case "transferLeadership":
     case "allocateProducerIds":
     case "alterConfigs":
+    case "raiseMetadataVersion":
       return null;
   }
 }
