@@ -7,12 +7,16 @@ import { nowUs } from "./clock.ts";
 import type { ClusterPeers } from "./net/clusterPeers.ts";
 import type { Listener } from "./net/listener.ts";
 import type { PeerLinks } from "./net/peerLinks.ts";
+import type { PeerReleases } from "./net/peerReleases.ts";
 import type { Security } from "./security/security.ts";
+
+/** The correlation id of a `status` command, whose response also lists the brokers' releases. */
+export const STATUS_ID = 1;
 
 /** Observes a broker, for logs and metrics. */
 export interface BrokerObserver {
   /** Called after recovery, before the first step. */
-  recovered?(recovery: Recovery, security: Security): void;
+  recovered?(recovery: Recovery, security: Security, releases: PeerReleases): void;
   /** May add information about the process to an admin command's response. */
   amended?(response: AdminResponse): AdminResponse;
   /** Called after each step with its input and outputs. The input is null when the broker starts. */
@@ -27,6 +31,7 @@ export interface BrokerObserver {
 interface LoopHost {
   readonly peers: ClusterPeers;
   readonly links: PeerLinks;
+  readonly releases: PeerReleases;
   readonly storage: BrokerStorage;
   readonly observer: BrokerObserver | undefined;
   /** Called after each batch of inputs. */
@@ -110,7 +115,7 @@ export class BrokerLoop {
   }
 
   #dispatch({ broker, listener }: Running, input: BrokerInput | null, atUs: number): void {
-    const { links, storage, observer } = this.#host;
+    const { links, releases, storage, observer } = this.#host;
     const outputs = broker.takeOutputs();
     for (const output of outputs) {
       switch (output.kind) {
@@ -134,7 +139,11 @@ export class BrokerLoop {
           storage.submit(output.operation);
           break;
         case "adminReply": {
-          const { connection, response } = output;
+          const { connection, correlationId } = output;
+          const response =
+            correlationId === STATUS_ID
+              ? releases.status(output.response, broker.metadata)
+              : output.response;
           listener.adminReply(connection, observer?.amended?.(response) ?? response);
           break;
         }

@@ -1,8 +1,10 @@
 import { nodeId } from "../../broker/index.ts";
 import type { Broker } from "../../broker/index.ts";
+import { metadataVersionOf } from "../../metadata/index.ts";
 import { warnOperator } from "./brokerOptions.ts";
 import type { BrokerOptions } from "./brokerOptions.ts";
 import type { DataDirectory } from "../storage/disk/dataDirectory.ts";
+import type { Identity } from "../storage/disk/identity.ts";
 import { ClusterPeers } from "./net/clusterPeers.ts";
 import { handshakeOf } from "./net/handshake.ts";
 import type { ClusterDescription, Handshake } from "./net/handshake.ts";
@@ -33,6 +35,11 @@ export class Membership {
     return { name, isNamed, clusterId, voters, addresses: this.peers.addresses };
   }
 
+  /** Stored with the identity, so that it is known before the broker has recovered its metadata. */
+  get metadataVersion(): number {
+    return this.#directory.identity.metadataVersion;
+  }
+
   get handshake(): Handshake {
     const { id, addresses } = this.#options;
     const { name, voters, clusterId } = this.#directory.identity;
@@ -49,12 +56,15 @@ export class Membership {
     return isAdopting || broker === null;
   }
 
-  /** Saves the cluster id once the metadata has one. */
+  /** Saves the cluster id once the metadata has one, and the metadata version when it rises. */
   metadataApplied({ metadata }: Broker): void {
     this.peers.metadataApplied(metadata);
     const { clusterId } = metadata;
-    if (clusterId === undefined || this.#directory.identity.clusterId !== "") return;
-    this.#directory.save({ clusterId }).catch(({ message }: Error) => this.#host.fail(message));
+    if (clusterId !== undefined && this.#directory.identity.clusterId === "") {
+      this.#save({ clusterId });
+    }
+    const metadataVersion = metadataVersionOf(metadata);
+    if (metadataVersion > this.metadataVersion) this.#save({ metadataVersion });
   }
 
   replaceDisk(broker: Broker, generation: number): void {
@@ -64,6 +74,10 @@ export class Membership {
       const text = `The cluster has removed the lost disk. Rejoining with an empty one.${kept}`;
       warnOperator(this.#options, "diskReplaced", text);
     });
+  }
+
+  #save(changes: Partial<Identity>): void {
+    this.#directory.save(changes).catch(({ message }: Error) => this.#host.fail(message));
   }
 
   /** A broker without data takes the founding voters from the running cluster, regardless of its own list. */

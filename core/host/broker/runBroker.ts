@@ -4,8 +4,8 @@ import { nodeId, observeBroker } from "../../broker/index.ts";
 import type { Broker, BrokerHost } from "../../broker/index.ts";
 import { enableNativeCode } from "../native.ts";
 import type { BrokerDirectory } from "../storage/brokerDirectory.ts";
-import { BrokerLoop } from "./brokerLoop.ts";
-import { brokerConfigOf, openDirectory } from "./brokerOptions.ts";
+import { BrokerLoop, STATUS_ID } from "./brokerLoop.ts";
+import { brokerConfigOf, openDirectory, warnOperator } from "./brokerOptions.ts";
 import type { BrokerOptions } from "./brokerOptions.ts";
 import { nowUs } from "./clock.ts";
 import { handOver } from "./controlledShutdown.ts";
@@ -13,6 +13,7 @@ import { Membership } from "./membership.ts";
 import { Listener } from "./net/listener.ts";
 import type { ListenerHost } from "./net/listener.ts";
 import { PeerLinks } from "./net/peerLinks.ts";
+import { PeerReleases } from "./net/peerReleases.ts";
 import { Security } from "./security/security.ts";
 
 const ADMIN_TIMEOUT_MS = 5_000;
@@ -53,6 +54,7 @@ class BrokerProcess implements RunningBroker {
   readonly #security: Security;
   readonly #storage: BrokerDirectory;
   readonly #membership: Membership;
+  readonly #releases: PeerReleases;
   readonly #links: PeerLinks;
   readonly #loop: BrokerLoop;
   #end: (reason: string | null) => void = () => {};
@@ -72,16 +74,22 @@ class BrokerProcess implements RunningBroker {
       fail: (reason) => void this.#stop(reason),
     });
     this.#membership = membership;
+    const releases = new PeerReleases(options.id, (text) =>
+      warnOperator(options, "peerRejected", text),
+    );
+    this.#releases = releases;
     this.#links = new PeerLinks({
       handshake: () => membership.handshake,
       credentials: () => security.credentials,
       addressOf: (peer) => membership.peers.addressOf(peer),
       described: (peer, cluster) => membership.described(this.#loop.broker, peer, cluster),
-      log: options.log,
+      metadataVersion: () => membership.metadataVersion,
+      releases,
     });
     this.#loop = new BrokerLoop({
       peers: membership.peers,
       links: this.#links,
+      releases,
       storage,
       observer: options.observer,
       stepped: (broker) => this.#stepped(broker),
@@ -118,7 +126,12 @@ class BrokerProcess implements RunningBroker {
       get cluster() {
         return membership.description;
       },
+      get metadataVersion() {
+        return membership.metadataVersion;
+      },
       id,
+      introduced: ({ from, release }, rejection) =>
+        this.#releases.met(from, "inbound", release, rejection),
       clientFrame: (connection, frame, address) => {
         // Recovery can take minutes, during which other brokers can serve the client.
         if (loop.broker === null && addresses.length > 1) {
@@ -132,7 +145,7 @@ class BrokerProcess implements RunningBroker {
         loop.submit({
           kind: "adminRequest",
           connection,
-          correlationId: 0,
+          correlationId: command.kind === "clusterStatus" ? STATUS_ID : 0,
           request: { api: "admin", command, timeoutMs: ADMIN_TIMEOUT_MS },
         }),
       observe: () => loop.broker && observeBroker(loop.broker, loop.startedAtUs, nowUs()),
@@ -153,7 +166,7 @@ class BrokerProcess implements RunningBroker {
       { ...config, host: describeHost(path, this.#security) },
       (completion) => this.#loop.submit({ kind: "diskCompletion", completion }),
     );
-    this.#options.observer?.recovered?.(loaded.recovery, this.#security);
+    this.#options.observer?.recovered?.(loaded.recovery, this.#security, this.#releases);
     this.#loop.start(loaded, this.#listener!);
   }
 

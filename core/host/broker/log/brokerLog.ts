@@ -69,6 +69,11 @@ function messageOf(change: BrokerChange): readonly [LogLevel, string] {
       ];
     case "brokerUnfenced":
       return ["info", `n${change.broker} is no longer fenced.`];
+    case "metadataVersionRaised":
+      return [
+        "info",
+        `The metadata version is ${change.version}, so no broker can go back to an earlier release.`,
+      ];
     case "diskFull":
       return ["error", "The disk is full. Nothing is acknowledged until there is space."];
     case "diskSpaceReturned":

@@ -53,6 +53,10 @@ export class BrokerMetrics implements MetricsSource {
     return this.#health.problem()?.message ?? null;
   }
 
+  healthWarnings(): readonly string[] {
+    return this.#health.warnings();
+  }
+
   metrics(): string {
     const { isrShrunk, isrExpanded, electionStarted } = this.#changeCounts;
     const syncs: Metric = {

@@ -10,6 +10,8 @@ export interface MetricsSource {
   metrics(): string;
   /** Why the broker is not serving clients; null if it is healthy. */
   healthProblem(): string | null;
+  /** Problems that leave this broker healthy. */
+  healthWarnings(): readonly string[];
 }
 
 /** Serves /metrics for Prometheus and /healthz for Kubernetes probes. */
@@ -22,7 +24,8 @@ export async function serveMetrics(address: string, source: MetricsSource): Prom
     if (pathname !== "/healthz")
       return respond(response, 404, "Not found. Use /metrics or /healthz.");
     const problem = source.healthProblem();
-    return respond(response, problem === null ? 200 : 503, problem ?? "ok");
+    if (problem !== null) return respond(response, 503, problem);
+    return respond(response, 200, ["ok", ...source.healthWarnings()].join("\n"));
   });
   await once(server.listen(hostAndPort(address)), "listening");
   // An error such as too many open files is transient, so keep listening.

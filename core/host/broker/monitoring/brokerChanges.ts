@@ -1,5 +1,5 @@
 import type { Broker } from "../../../broker/index.ts";
-import { isReassigning } from "../../../metadata/index.ts";
+import { isReassigning, metadataVersionOf } from "../../../metadata/index.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../../metadata/index.ts";
 
 /** A state change worth logging. Partitions are named like "orders-0", and brokers by id. */
@@ -30,6 +30,7 @@ export type BrokerChange =
     }
   | { readonly event: "brokerFenced"; readonly broker: number }
   | { readonly event: "brokerUnfenced"; readonly broker: number }
+  | { readonly event: "metadataVersionRaised"; readonly version: number }
   | { readonly event: "diskFull" }
   | { readonly event: "diskSpaceReturned" };
 
@@ -60,6 +61,9 @@ export class BrokerChanges {
     this.#metadata = metadata;
     // The recovered state is the baseline, not a change.
     if (before === null) return;
+    const version = metadataVersionOf(metadata);
+    if (version > metadataVersionOf(before))
+      this.#listener({ event: "metadataVersionRaised", version });
     if (before.nodes !== metadata.nodes) this.#compareNodes(before, metadata);
     if (before.partitions !== metadata.partitions) this.#comparePartitions(broker, before);
   }

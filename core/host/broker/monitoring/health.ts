@@ -19,6 +19,8 @@ export interface ProcessState {
   /** How long the disk has been working on the current sync. */
   diskStalledUs(atUs: number): number;
   securityProblem(): string | null;
+  /** See `PeerReleases.rejections`. */
+  peerRejections(): readonly string[];
 }
 
 /** Decides whether a broker is healthy. Without a controller its metadata is stale, so it also tracks its peers. */
@@ -56,7 +58,12 @@ export class BrokerHealth {
     const known = broker.metadata.nodes.get(broker.id);
     return known?.state === "member" && known.isFenced && broker.brokerEpoch !== null
       ? absent("The broker is fenced: the controller is not receiving its heartbeats.")
-      : absent("The broker has not joined the cluster yet.");
+      : absent(["The broker has not joined the cluster yet.", ...this.warnings()].join(" "));
+  }
+
+  /** The peers that this broker cannot talk to. They do not make it unhealthy, or one would fail all probes. */
+  warnings(): readonly string[] {
+    return this.#process.peerRejections();
   }
 
   /** Without a controller no broker gets fenced, so count only the brokers heard from recently. */
@@ -87,6 +94,8 @@ export class BrokerHealth {
       return `The disk has not completed a write for ${DISK_STALL_US / 1_000_000} s.`;
     }
     if (!this.#isRecent(broker, this.#controllerHeardAtUs)) {
+      const causes = this.warnings();
+      if (causes.length > 0) return `No controller is reachable. ${causes.join(" ")}`;
       return "No controller is reachable: a majority of the brokers must be running and connected.";
     }
     return this.#process.securityProblem();

@@ -5,6 +5,7 @@ import { DebugLog } from "../log/debugLog.ts";
 import type { EventLog } from "../log/eventLog.ts";
 import { BrokerMetrics } from "../metrics/brokerMetrics.ts";
 import type { BrokerObserver } from "../brokerLoop.ts";
+import type { PeerReleases } from "../net/peerReleases.ts";
 import type { Security } from "../security/security.ts";
 import { BrokerChanges } from "./brokerChanges.ts";
 import { BrokerHealth } from "./health.ts";
@@ -19,6 +20,7 @@ export class Monitor implements BrokerObserver {
   readonly #changes: BrokerChanges;
   readonly #syncs: SyncTimer;
   #security: Pick<Security, "problem"> | null = null;
+  #releases: Pick<PeerReleases, "rejections"> | undefined;
   #loggedFault: string | null = null;
 
   constructor(log: EventLog, hasMetrics: boolean) {
@@ -27,6 +29,7 @@ export class Monitor implements BrokerObserver {
     this.health = new BrokerHealth({
       diskStalledUs: (atUs) => this.#syncs.stalledUs(atUs),
       securityProblem: () => this.#security?.problem ?? null,
+      peerRejections: () => this.#releases?.rejections() ?? [],
     });
     this.metrics = hasMetrics ? new BrokerMetrics(this.health) : null;
     this.#changes = new BrokerChanges((change) => {
@@ -39,7 +42,12 @@ export class Monitor implements BrokerObserver {
     });
   }
 
-  recovered(recovery: Recovery, security: Pick<Security, "problem">): void {
+  recovered(
+    recovery: Recovery,
+    security: Pick<Security, "problem">,
+    releases?: Pick<PeerReleases, "rejections">,
+  ): void {
+    this.#releases = releases;
     this.#security = security;
     if (recovery.ok) logRecovery(this.#log, recovery.event);
   }

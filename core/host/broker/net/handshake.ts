@@ -2,13 +2,20 @@ import { version } from "../../packageFiles.ts";
 import type { ClusterIdentity } from "../../storage/disk/identity.ts";
 import { readJsonPeerFrame } from "./peerFrame.ts";
 import { PEER_FORMAT } from "../../../broker/index.ts";
+import { METADATA_VERSION } from "../../../metadata/index.ts";
+
+/** What each side of a connection tells the other about its program. */
+export interface Release {
+  readonly release: string;
+  /** The highest metadata version that the broker can apply. Default: 1. */
+  readonly metadataVersion?: number;
+}
 
 /**
  * The first message from a broker or admin client. Every release must be able to parse every other release's
  * handshake.
  */
-export interface Handshake {
-  readonly release: string;
+export interface Handshake extends Release {
   /** The inter-broker message format: `PEER_FORMAT`. */
   readonly format: string;
   /** An admin client sends commands as text, and gets one response for each. */
@@ -32,8 +39,8 @@ export interface Proof {
 /** An admin client sends this instead of a command to get an `ObservedBroker`. */
 export const OBSERVE = "observe";
 
-/** The response to a handshake. */
-export interface HandshakeResponse {
+/** The response to a handshake. Only an admitted broker learns the release. */
+export interface HandshakeResponse extends Partial<Release> {
   /** Why the connection was rejected and how to fix that; null if it was accepted. */
   readonly refusal: string | null;
   /** The SCRAM-SHA-256 server message, in response to a handshake or a proof. */
@@ -54,11 +61,17 @@ export interface ClusterDescription extends ClusterIdentity {
 export interface HandshakeReceiver {
   readonly cluster: ClusterDescription;
   readonly id: number;
+  /** The cluster's metadata version, as far as this broker knows it. */
+  readonly metadataVersion: number;
+  /** A broker of this cluster has sent a handshake. `rejection` is null unless its release is incompatible. */
+  introduced(handshake: Handshake, rejection: string | null): void;
 }
 
 /** Limits how much state a handshake can make a broker keep. */
 const BROKER_ID_MAX = 1_000;
-const RELEASE = version();
+const RELEASE_LENGTH_MAX = 100;
+
+export const OWN_RELEASE: Release = { release: version(), metadataVersion: METADATA_VERSION };
 
 export const ADMIN_HANDSHAKE: Handshake = handshakeOf("admin", "", 0);
 
@@ -68,17 +81,18 @@ export function handshakeOf(
   from: number,
   address?: string,
 ): Handshake {
-  const own = { release: RELEASE, format: PEER_FORMAT, role, cluster, from };
+  const own = { ...OWN_RELEASE, format: PEER_FORMAT, role, cluster, from };
   return address === undefined ? own : { ...own, address };
 }
 
 /** Returns null if the frame is not a handshake. */
 export function readHandshake(frame: Uint8Array): Handshake | null {
   const handshake = Object(readJsonPeerFrame(frame)) as Partial<Handshake>;
-  const { release, format, role, cluster, from, address = "", scram = "" } = handshake;
+  const { format, role, cluster, from, address = "", scram = "" } = handshake;
   const { clusterId = "", voters = [] } = handshake;
-  const texts = [release, format, cluster, clusterId, address, scram];
+  const texts = [format, cluster, clusterId, address, scram];
   const isHandshake =
+    isRelease(handshake) &&
     isListOf(voters, Number.isSafeInteger) &&
     texts.every((text) => typeof text === "string") &&
     Number.isSafeInteger(from) &&
@@ -86,17 +100,40 @@ export function readHandshake(frame: Uint8Array): Handshake | null {
   return isHandshake ? (handshake as Handshake) : null;
 }
 
-/** Returns why the handshake is rejected, or null to accept it. */
-export function rejectionOf(
+function isRelease(value: Partial<Release>): value is Release {
+  const { release, metadataVersion = 1 } = value;
+  const isName = typeof release === "string" && release.length <= RELEASE_LENGTH_MAX;
+  return isName && Number.isSafeInteger(metadataVersion);
+}
+
+/** The release of a broker that has accepted this one's format. Only 0.6.0 does so without naming itself. */
+export function releaseIn(response: Partial<Release>): Release {
+  return isRelease(response) ? response : { release: "0.6.0" };
+}
+
+/** Returns why a peer cannot take part in a cluster of this metadata version, or null if it can. */
+export function tooOld(peer: number, of: Release, clusterVersion: number): string | null {
+  if ((of.metadataVersion ?? 1) >= clusterVersion) return null;
+  return `n${peer} runs release ${of.release}, which is too old for this cluster's metadata version ${clusterVersion}. Upgrade n${peer} to release ${OWN_RELEASE.release}.`;
+}
+
+/** Returns why the sender's release cannot work with the receiver, or null if it can. */
+export function incompatibilityOf(
+  handshake: Handshake,
+  { id, metadataVersion }: HandshakeReceiver,
+): string | null {
+  const { release, format, from } = handshake;
+  if (format === PEER_FORMAT) return tooOld(from, handshake, metadataVersion);
+  const releases = `n${from} runs release ${release} and n${id} runs ${OWN_RELEASE.release}`;
+  return `${releases}, which are incompatible. Run the same release on all brokers.`;
+}
+
+/** Returns why the sender is not a broker of the receiver's cluster, or null if it is. */
+export function identityProblem(
   handshake: Handshake,
   { cluster, id }: HandshakeReceiver,
 ): string | null {
-  const { release, format, role, from } = handshake;
-  if (role === "admin") return null;
-  if (format !== PEER_FORMAT) {
-    const releases = `n${from} runs release ${release} and n${id} runs ${RELEASE}`;
-    return `${releases}, which are incompatible. Run the same release on all brokers.`;
-  }
+  const { from } = handshake;
   if (from < 1 || from > BROKER_ID_MAX) return `${from} is not a valid broker id. Check --id.`;
   if (from === id) return `Two brokers have the id ${id}. Check --id and the list of brokers.`;
   const { cluster: name, clusterId = "", voters = cluster.voters } = handshake;

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { readHandshake, rejectionOf } from "./handshake.ts";
+import { identityProblem, incompatibilityOf, OWN_RELEASE, readHandshake } from "./handshake.ts";
 import type { HandshakeReceiver, Handshake, Proof, HandshakeResponse } from "./handshake.ts";
 import { readJsonPeerFrame } from "./peerFrame.ts";
 import { hostAndPort } from "./peerLinks.ts";
@@ -64,22 +64,31 @@ export class InboundHandshake {
    * passes.
    */
   #admit(handshake: Handshake): HandshakeResponse {
-    const untrusted = this.#trustProblem(handshake);
-    if (untrusted !== null) return { refusal: untrusted };
-    const hostProblem = this.#hostProblem(handshake);
-    const refusal = rejectionOf(handshake, this.#receiver) ?? hostProblem;
-    this.#isAdmitted = refusal === null;
-    const isBroker = handshake.role === "broker" && hostProblem === null;
-    return isBroker ? { refusal, cluster: this.#receiver.cluster } : { refusal };
+    const response = handshake.role === "admin" ? { refusal: null } : this.#toBroker(handshake);
+    this.#isAdmitted = response.refusal === null;
+    return response;
   }
 
-  #trustProblem({ role, from }: Handshake): string | null {
-    const problem = role === "admin" ? null : peerCertificateProblem(this.#socket);
+  #toBroker(handshake: Handshake): HandshakeResponse {
+    const untrusted = this.#trustProblem(handshake);
+    if (untrusted !== null) return { refusal: untrusted };
+    const receiver = this.#receiver;
+    const foreign = identityProblem(handshake, receiver);
+    const hostProblem = this.#hostProblem(handshake);
+    if (hostProblem !== null) return { refusal: foreign ?? hostProblem };
+    const { cluster } = receiver;
+    if (foreign !== null) return { refusal: foreign, cluster };
+    const refusal = incompatibilityOf(handshake, receiver);
+    receiver.introduced(handshake, refusal);
+    return { refusal, cluster, ...(refusal === null && OWN_RELEASE) };
+  }
+
+  #trustProblem({ from }: Handshake): string | null {
+    const problem = peerCertificateProblem(this.#socket);
     return problem === null ? null : `n${from}'s certificate was rejected: ${problem}.`;
   }
 
-  #hostProblem({ role, from, address = "" }: Handshake): string | null {
-    if (role === "admin") return null;
+  #hostProblem({ from, address = "" }: Handshake): string | null {
     // An unknown broker may only send a join request (`ClusterPeers.admitted`).
     const { host } = hostAndPort(this.#receiver.cluster.addresses[from - 1] || address);
     if (this.#security.isBrokerAt(host, this.#socket)) return null;

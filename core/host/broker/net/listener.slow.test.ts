@@ -6,7 +6,7 @@ import { message } from "../../../raft/message.ts";
 import { nodeId, term } from "../../../base/ids.ts";
 import { CONNECTION_LIMITS } from "./connectionLimits.ts";
 import type { ConnectionLimits } from "./connectionLimits.ts";
-import { ADMIN_HANDSHAKE, handshakeOf } from "./handshake.ts";
+import { ADMIN_HANDSHAKE, handshakeOf, OWN_RELEASE } from "./handshake.ts";
 import { Listener } from "./listener.ts";
 import type { ListenerHost } from "./listener.ts";
 import { jsonPeerFrame, PEER_MAGIC, readJsonPeerFrame } from "./peerFrame.ts";
@@ -42,6 +42,8 @@ async function listen(
     observe: () => null,
     cluster,
     id: 1,
+    metadataVersion: 1,
+    introduced: () => {},
     clientFrame: () => {},
     adminCommand: () => {},
     clientLeft: () => {},
@@ -213,7 +215,7 @@ test("rejects a client over the connection limit, but still accepts a broker", a
   expect(logged).toEqual([expect.stringContaining("Too many connections")]);
   const broker = await open(PEER_MAGIC, jsonPeerFrame(handshakeOf("broker", CLUSTER, 2)));
   const [welcome] = (await once(broker, "data")) as [Buffer];
-  expect(readJsonPeerFrame(welcome)).toEqual({ refusal: null, cluster });
+  expect(readJsonPeerFrame(welcome)).toEqual({ refusal: null, cluster, ...OWN_RELEASE });
 });
 
 const handshake = handshakeOf("broker", CLUSTER, 2);
@@ -246,6 +248,7 @@ test.each([
 
 test.each([
   ["corrupt", jsonPeerFrame(handshake).fill(0, 8)],
+  ["of a release without a numeric version", jsonPeerFrame({ ...handshake, metadataVersion: "2" })],
   ["incomplete", jsonPeerFrame({ release: 3 })],
   ["null", jsonPeerFrame(null)],
 ])("closes the connection if the handshake is %s", async (_, wrong) => {

@@ -10,8 +10,8 @@ import type { AdminCommand, AdminResponse } from "../../../wire/index.ts";
 import { ClientChannel } from "./clientChannel.ts";
 import { CONNECTION_LIMITS } from "./connectionLimits.ts";
 import type { ConnectionLimits } from "./connectionLimits.ts";
-import { OBSERVE } from "./handshake.ts";
-import type { HandshakeReceiver } from "./handshake.ts";
+import { OBSERVE, tooOld } from "./handshake.ts";
+import type { Handshake, HandshakeReceiver } from "./handshake.ts";
 import { jsonPeerFrame, PEER_MAGIC, readJsonPeerFrame } from "./peerFrame.ts";
 import { hostAndPort } from "./peerLinks.ts";
 import { InboundHandshake } from "./inboundHandshake.ts";
@@ -19,6 +19,7 @@ import { peerCertificateProblem } from "../security/brokerSocket.ts";
 import type { SaslLogin } from "../security/saslLogin.ts";
 import { Security } from "../security/security.ts";
 import { PartialFrames } from "./partialFrames.ts";
+import { rateLimitedLog } from "./rateLimitedLog.ts";
 
 /** The callbacks that handle incoming connections and frames. */
 export interface ListenerHost extends HandshakeReceiver {
@@ -331,7 +332,7 @@ export class Listener {
           if (address !== undefined) this.#host.peerConnected(from, address);
           if (admitted.role === "broker") onBrokerAdmitted();
           handler =
-            admitted.role === "admin" ? this.#administrator(socket) : this.#peer(socket, from);
+            admitted.role === "admin" ? this.#administrator(socket) : this.#peer(socket, admitted);
         }
         return null;
       },
@@ -349,9 +350,13 @@ export class Listener {
     });
   }
 
-  #peer(socket: Socket, from: number): FrameHandler {
+  #peer(socket: Socket, handshake: Handshake): FrameHandler {
+    const { from } = handshake;
     return {
       receive: (frames) => {
+        // The version may have risen since the handshake, while the peer was waiting to be added.
+        const rejection = tooOld(from, handshake, this.#host.metadataVersion);
+        if (rejection !== null) return rejection;
         for (const frame of frames) {
           const decoded = decodePeerMessage(frame);
           if (!decoded.ok) return `Invalid message from n${from}. ${decoded.reason}`;
@@ -371,23 +376,4 @@ export class Listener {
     const timer = setTimeout(() => socket.destroy(), this.#limits.firstFrameMs);
     socket.on("close", () => clearTimeout(timer));
   }
-}
-
-const LOG_LINES_MAX = 20;
-const LOG_SPAN_MS = 10_000;
-
-/** Logs at most 20 lines in ten seconds and counts the rest, because anyone who can connect can trigger them. */
-function rateLimitedLog(log: (text: string) => void): (text: string) => void {
-  let sinceMs = 0;
-  let count = 0;
-  return (text) => {
-    const nowMs = performance.now();
-    if (nowMs >= sinceMs + LOG_SPAN_MS) {
-      if (count > LOG_LINES_MAX)
-        log(`Suppressed ${count - LOG_LINES_MAX} more connection log lines.`);
-      sinceMs = nowMs;
-      count = 0;
-    }
-    if (++count <= LOG_LINES_MAX) log(text);
-  };
 }

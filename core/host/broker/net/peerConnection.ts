@@ -1,7 +1,13 @@
 import type { Socket } from "node:net";
 import { FrameSplitter } from "../../../wire/index.ts";
-import { readDescription } from "./handshake.ts";
-import type { ClusterDescription, Handshake, Proof, HandshakeResponse } from "./handshake.ts";
+import { readDescription, releaseIn } from "./handshake.ts";
+import type {
+  ClusterDescription,
+  Handshake,
+  Proof,
+  HandshakeResponse,
+  Release,
+} from "./handshake.ts";
 import { jsonPeerFrame, PEER_MAGIC, readJsonPeerFrame } from "./peerFrame.ts";
 import { connectSocket, socketProblem } from "../security/brokerSocket.ts";
 import type { Credentials } from "../security/security.ts";
@@ -10,7 +16,7 @@ import { scramClientOf } from "../security/users.ts";
 /** Callbacks for an outgoing connection to a broker. */
 interface PeerConnectionUser {
   /** The handshake succeeded, and messages may be sent. */
-  accepted(): void;
+  accepted(peer: Release): void;
   frame(frame: Uint8Array): void;
   /** Called before `accepted` or `rejected`, and only for a broker that has authenticated. */
   described?(cluster: ClusterDescription): void;
@@ -43,7 +49,7 @@ export function connectToBroker(
     if (refusal !== null) return reject(refusal ?? "The server is not a Chronik broker.");
     if (isAuthentic) {
       isAccepted = true;
-      return user.accepted();
+      return user.accepted(releaseIn(response));
     }
     if (hasProved || serverToken === "")
       return reject("Mutual authentication failed: the broker does not have the same users.");

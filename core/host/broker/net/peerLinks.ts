@@ -1,8 +1,10 @@
 import type { Socket } from "node:net";
 import { encodePeerMessageParts } from "../../../broker/index.ts";
 import type { PeerMessage } from "../../../broker/index.ts";
-import type { ClusterDescription, Handshake } from "./handshake.ts";
+import { tooOld } from "./handshake.ts";
+import type { ClusterDescription, Handshake, Release } from "./handshake.ts";
 import { connectToBroker } from "./peerConnection.ts";
+import type { PeerReleases } from "./peerReleases.ts";
 import type { Credentials } from "../security/security.ts";
 
 /** The minimum interval between connection attempts. */
@@ -20,6 +22,8 @@ interface Link {
   readonly startedAtMs: number;
   /** Messages to send once the handshake succeeds; null afterwards. */
   waiting: PeerMessage[] | null;
+  /** Set once the handshake succeeds. */
+  release?: Release;
 }
 
 /** The broker that owns the links. It is queried for each new connection, because the values can change. */
@@ -30,7 +34,9 @@ export interface LinksHost {
   addressOf(peer: number): string | undefined;
   /** Returns true if this broker has adopted the peer's cluster, so that a rejection no longer applies. */
   described(peer: number, cluster: ClusterDescription): boolean;
-  log(text: string): void;
+  /** See `HandshakeReceiver.metadataVersion`. */
+  metadataVersion(): number;
+  readonly releases: PeerReleases;
 }
 
 /** Outgoing connections to the other brokers. Incoming ones are handled by `Listener`. */
@@ -39,8 +45,6 @@ export class PeerLinks {
   /** The addresses that peers have announced, which may not be reachable from here. */
   readonly #announced = new Map<number, string>();
   readonly #links = new Map<number, Link>();
-  /** The last rejection from each peer, so that it is logged only once. */
-  readonly #rejections = new Map<number, string>();
   #isClosed = false;
 
   constructor(host: LinksHost) {
@@ -74,23 +78,31 @@ export class PeerLinks {
 
   #linkTo(peer: number): Link | null {
     const known = this.#links.get(peer);
+    const host = this.#host;
+    // The version may have risen since the handshake, and a peer stops at metadata that it cannot read.
+    if (known?.release && tooOld(peer, known.release, host.metadataVersion()) !== null) {
+      known.socket.destroy();
+    }
     if (known !== undefined && !known.socket.destroyed) return known;
     const nowMs = performance.now();
     const isTooSoon = known !== undefined && nowMs < known.startedAtMs + RETRY_MS;
     const address = this.#addressOf(peer, known);
     if (isTooSoon || this.#isClosed || address === undefined) return null;
-    const host = this.#host;
     let isAdopted = false;
     const socket = connectToBroker(hostAndPort(address), host.handshake(), host.credentials(), {
       described: (cluster) => (isAdopted = host.described(peer, cluster)),
-      accepted: () => {
+      accepted: (release) => {
+        const rejection = tooOld(peer, release, host.metadataVersion());
+        host.releases.met(peer, "outbound", release.release, rejection);
+        if (rejection !== null) return void socket.destroy();
         socket.setTimeout(0);
         for (const message of link.waiting ?? []) writeTogether(socket, message);
         link.waiting = null;
-        this.#rejections.delete(peer);
+        link.release = release;
       },
       rejected: (reason) => {
-        if (!isAdopted) this.#rejected(peer, reason);
+        if (isAdopted) return;
+        host.releases.rejected(peer, "outbound", `n${peer} rejected this broker. ${reason}`);
       },
       frame: () => {},
     });
@@ -108,12 +120,6 @@ export class PeerLinks {
     if (last === undefined || announced === undefined) return listed;
     const wasConnected = last.waiting === null;
     return wasConnected === (last.address === listed) ? listed : announced;
-  }
-
-  #rejected(peer: number, reason: string): void {
-    if (this.#rejections.get(peer) === reason) return;
-    this.#rejections.set(peer, reason);
-    this.#host.log(`n${peer} rejected this broker. ${reason}`);
   }
 }
 

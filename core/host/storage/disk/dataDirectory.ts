@@ -8,7 +8,7 @@ import type { Advice } from "./dataDirectoryError.ts";
 import { lockDirectory } from "./directoryLock.ts";
 import { createDirectory, syncDirectory } from "./directorySync.ts";
 import { newDiskId, readIdentity, writeIdentity } from "./identity.ts";
-import type { ClusterIdentity, Identity } from "./identity.ts";
+import type { Identity } from "./identity.ts";
 import { loggedIdentity } from "./loggedIdentity.ts";
 import { unlessFull } from "./noSpace.ts";
 
@@ -68,7 +68,7 @@ export class DataDirectory {
    * Saves the identity with these changes. Nothing is saved before the first call, so a rejected directory is
    * unchanged.
    */
-  async save(changes: Partial<ClusterIdentity> = {}): Promise<void> {
+  async save(changes: Partial<Identity> = {}): Promise<void> {
     await this.#write({ ...this.#identity, ...changes }).catch(unlessFull);
   }
 
@@ -128,6 +128,7 @@ async function resolveIdentity(
     generation: 0,
     isClearing: false,
     clusterId: "",
+    metadataVersion: 1,
     isUpgraded: names.length > 0,
   };
   if (stored === null) {

@@ -5,12 +5,12 @@ import { nodeId } from "../../../base/ids.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import { Fields, parseJson } from "../../../metadata/jsonFields.ts";
 import type { Problem } from "../../../metadata/jsonFields.ts";
+import { METADATA_VERSION } from "../../../metadata/metadataVersion.ts";
 import { DataDirectoryError } from "./dataDirectoryError.ts";
 import { syncDirectory } from "./directorySync.ts";
 import { readOptionalText } from "../../terminal/readWholeFile.ts";
 
 export const IDENTITY_FILE = "identity.json";
-const VERSION = 1;
 
 /** The identity shared by all brokers of a cluster. */
 export interface ClusterIdentity {
@@ -33,6 +33,8 @@ export interface Identity extends ClusterIdentity {
   readonly isClearing: boolean;
   /** Whether the directory had data before it got this file, so that it keeps the defaults of 0.2.0. */
   readonly isUpgraded: boolean;
+  /** Stored as the file's `version`, so that an earlier release rejects the directory before it reads the log. */
+  readonly metadataVersion: number;
 }
 
 /** 16 random bytes, in the format of Kafka's cluster and directory ids. */
@@ -48,10 +50,10 @@ export async function readIdentity(folder: string): Promise<Identity | null> {
   const parsed = parseJson(text.replace(/^\uFEFF/, ""));
   const problem: Problem = { path: null, message: "" };
   const fields = new Fields(parsed.ok ? parsed.value : null, "", problem);
-  const version = fields.integer("version", VERSION);
-  if (version > VERSION) {
+  const version = fields.integer("version", 1, 1);
+  if (version > METADATA_VERSION) {
     throw new DataDirectoryError(
-      `${path} has version ${version}, but this release reads only version ${VERSION}. Upgrade the broker.`,
+      `${path} has version ${version}, but this release reads only up to version ${METADATA_VERSION}. Upgrade the broker.`,
     );
   }
   const identity: Identity = {
@@ -64,6 +66,7 @@ export async function readIdentity(folder: string): Promise<Identity | null> {
     isNamed: fields.flag("isNamed"),
     clusterId: fields.text("clusterId"),
     voters: fields.nodes("voters"),
+    metadataVersion: version,
   };
   if (problem.path === null) return identity;
   const cause = parsed.ok ? `${problem.path} ${problem.message}`.trim() : "it is not JSON";
@@ -75,9 +78,10 @@ export async function readIdentity(folder: string): Promise<Identity | null> {
 /** Replaces the identity file atomically and durably. */
 export async function writeIdentity(folder: string, identity: Identity): Promise<void> {
   const path = join(folder, IDENTITY_FILE);
+  const { metadataVersion: version, ...rest } = identity;
   const handle = await open(`${path}.tmp`, "w");
   try {
-    await handle.writeFile(`${JSON.stringify({ version: VERSION, ...identity }, null, 2)}\n`);
+    await handle.writeFile(`${JSON.stringify({ version, ...rest }, null, 2)}\n`);
     await handle.sync();
   } finally {
     await handle.close();
