@@ -15,7 +15,6 @@ test.each([
   ["0:1,*", null],
   ["-1:1", null],
   ["0:1:2", null],
-  ["0:2147483648", null],
 ])("the throttled replicas %j are parsed as %j", (text, replicas) => {
   expect(parseThrottledReplicas(text)).toEqual(replicas);
 });

@@ -6,8 +6,6 @@ export type ThrottledReplicas =
   | "all"
   | readonly { readonly partition: number; readonly node: NodeId }[];
 
-const INT_MAX = 0x7fff_ffff;
-
 /**
  * Parses `leader.replication.throttled.replicas` or `follower.replication.throttled.replicas`: "*", or a list of
  * PARTITION:BROKER. Returns null for any other text, which earlier releases may have stored.
@@ -16,11 +14,8 @@ export function parseThrottledReplicas(text: string): ThrottledReplicas | null {
   const items = listItems(text).filter((item) => item !== "");
   if (items.join() === "*") return "all";
   if (!items.every((item) => /^\d+:\d+$/.test(item))) return null;
-  const replicas = items.map((item) => {
+  return items.map((item) => {
     const [partition, node] = item.split(":");
     return { partition: Number(partition), node: Number(node) as NodeId };
   });
-  return replicas.every(({ partition, node }) => Math.max(partition, node) <= INT_MAX)
-    ? replicas
-    : null;
 }

@@ -3,6 +3,7 @@ import type { OptionValue, TopicConfig, TopicMetadata, TopicOption } from "../..
 import { parseOption, valuesText } from "../../metadata/optionValue.ts";
 import { withOtherOptions } from "../../metadata/otherOptionChanges.ts";
 import { otherValuesText, PINNED } from "../../metadata/otherOptions.ts";
+import { parseThrottledReplicas } from "../../metadata/throttledReplicas.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { CreatableTopic } from "../../wire/index.ts";
 import type { BrokerConfig } from "../config.ts";
@@ -18,7 +19,6 @@ export type TopicConfigRead =
   | { readonly option: null; readonly value: string };
 
 export const SEGMENT_BYTES_MIN = 1_048_576;
-const THROTTLED_REPLICAS = /^(?:,*\*,*|(?:\d+:\d+)?(?:,(?:\d+:\d+)?)*)$/;
 /** Longer values do not fit in the responses of older versions. */
 const VALUE_CHARS_MAX = 32_767;
 
@@ -50,7 +50,7 @@ export function readTopicConfig(
   if (isStrict && name === "compression.gzip.level" && Number(value) === 0) {
     return invalid("a whole number from 1 to 9, or -1");
   }
-  if (isStrict && name.endsWith(".throttled.replicas") && !THROTTLED_REPLICAS.test(value)) {
+  if (name.endsWith(".throttled.replicas") && parseThrottledReplicas(value) === null) {
     return invalid("* or a list of PARTITION:BROKER");
   }
   return { option: null, value };
@@ -68,7 +68,11 @@ export function readTopicConfigs(
   const others: Record<string, string | null> = {};
   for (const [name, value] of new Map(configs.map((one) => [one.name, one.value]))) {
     // A value that was stored under the wider limits can be kept.
-    const read = readTopicConfig(name, value, isStrict && value !== current?.otherOptions?.[name]);
+    if (value === current?.otherOptions?.[name] && OTHER_OPTIONS.some((one) => one.name === name)) {
+      others[name] = value;
+      continue;
+    }
+    const read = readTopicConfig(name, value, isStrict);
     if ("errorCode" in read) return read;
     if (read.option === null) others[name] = read.value;
     else {

@@ -18,6 +18,22 @@ import { topic } from "../steps/topics.ts";
 const TOPIC = ofTopic("$t");
 const HOUR = { "retention.ms": "3600000" };
 const RATE = "leader.replication.throttled.rate";
+const THROTTLED = "follower.replication.throttled.replicas";
+const THROTTLED_LISTS = [
+  "junk",
+  "0:1, 0:2",
+  "0:1,*",
+  "*",
+  "*,",
+  "*,*",
+  "0:1,",
+  "0:1,,0:2",
+  ",",
+  "",
+  "0:1,0:1",
+  "-1:1",
+  "0:2147483648",
+];
 const MIN_ISR = "min.insync.replicas";
 const SET_HOUR = { name: "retention.ms", configOperation: SET, value: "3600000" };
 
@@ -34,6 +50,22 @@ export default {
   "set-bad-value": altered(SET, { "retention.ms": "soon" }, HOUR),
   "set-null": altered(SET, { "retention.ms": null }),
   "set-unknown-name": altered(SET, { "retention.hours": "1" }),
+  "set-throttled-replicas": [
+    topic("$t"),
+    THROTTLED_LISTS.map((list) => alter(TOPIC, SET, { [THROTTLED]: list })),
+  ],
+  "set-throttled-replicas-v0": [
+    topic("$t"),
+    send("IncrementalAlterConfigs", 0, {
+      resources: [
+        { ...TOPIC, configs: [{ name: THROTTLED, configOperation: SET, value: "junk" }] },
+      ],
+    }),
+    send("AlterConfigs", 0, {
+      resources: [{ ...TOPIC, configs: [{ name: THROTTLED, value: "junk" }] }],
+    }),
+  ],
+  "append-to-throttled-wildcard": altered(APPEND, { [THROTTLED]: "0:1" }, { [THROTTLED]: "*" }),
   "set-small-segment": [topic("$t"), alter(TOPIC, SET, { "segment.bytes": "1024" })],
   "set-min-isr-above-replicas": altered(SET, { [MIN_ISR]: "3" }, { [MIN_ISR]: "2" }),
   "set-min-isr-to-default": altered(SET, { [MIN_ISR]: "1" }, { [MIN_ISR]: "2" }),

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { DEFAULT_TOPIC_CONFIG } from "../../../metadata/index.ts";
 import {
   ConfigOperation,
   ConfigResourceType,
@@ -7,6 +8,7 @@ import {
   NO_TOPIC_ID,
 } from "../../../wire/index.ts";
 import type { DescribedConfig, RequestOf } from "../../../wire/index.ts";
+import { readTopicConfigs } from "../../controller/topicConfigs.ts";
 import { responseTo, booted, otherThan } from "../../testing/clusterRequests.ts";
 import { batchOf, produceResult, topicResult } from "../../testing/testCluster.ts";
 import type { TestCluster } from "../../testing/testCluster.ts";
@@ -221,11 +223,22 @@ describe("IncrementalAlterConfigs", () => {
     ["retention.ms", SET, "soon", ErrorCode.INVALID_CONFIG],
     ["retention.ms", APPEND, "1", ErrorCode.INVALID_CONFIG],
     ["retention.ms", 9, "1", ErrorCode.INVALID_REQUEST],
+    ["leader.replication.throttled.replicas", SET, "junk", ErrorCode.INVALID_CONFIG],
+    ["follower.replication.throttled.replicas", APPEND, "0:1,*", ErrorCode.INVALID_CONFIG],
     ["no.such", SET, "1", ErrorCode.INVALID_CONFIG],
     ["cleanup.policy", APPEND, "burn", ErrorCode.INVALID_CONFIG],
   ])("rejects %s with operation %i and value %j", (name, operation, value, errorCode) => {
     expect(incrementally(withOrders(), name, operation, value)).toBe(errorCode);
   });
+});
+
+test("an invalid list of throttled replicas that an earlier release stored can be kept", () => {
+  const name = "leader.replication.throttled.replicas";
+  const current = { config: DEFAULT_TOPIC_CONFIG, otherOptions: { [name]: "junk" } };
+  const read = (value: string): object =>
+    readTopicConfigs([{ name, value }], booted().broker(1).config, true, current);
+  expect(read("junk")).toMatchObject({ otherOptions: current.otherOptions });
+  expect(read("other")).toMatchObject({ errorCode: ErrorCode.INVALID_CONFIG });
 });
 
 test("topic configs survive a restart of the whole cluster", () => {

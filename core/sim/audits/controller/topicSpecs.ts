@@ -58,15 +58,15 @@ export function storedValue(name: string, text: string | null, isStrict: boolean
     return parseOption(own, text.trim().replace(/^\+?0*(?=\d+$)/, ""))?.toString() ?? null;
   const option = OTHER_OPTIONS.find((one) => one.name === name);
   const value = option && text.length < 2 ** 15 ? readOtherOption(option, text) : null;
-  if (value === null || !isStrict) return value;
+  if (value === null) return null;
   const pairs = value.split(",").filter((item) => item !== "");
+  const isReplicaList = pairs.join() === "*" || pairs.every((pair) => /^\d+:\d+$/.test(pair));
+  if (name.endsWith(".throttled.replicas") && !isReplicaList) return null;
+  if (!isStrict) return value;
   const isRefused =
     option?.status === "removed" ||
     (name === "segment.bytes" && Number(value) < 2 ** 20) ||
-    (name === "compression.gzip.level" && Number(value) === 0) ||
-    (name.endsWith(".throttled.replicas") &&
-      pairs.join() !== "*" &&
-      pairs.some((pair) => !/^\d+:\d+$/.test(pair)));
+    (name === "compression.gzip.level" && Number(value) === 0);
   return isRefused ? null : value;
 }
 
