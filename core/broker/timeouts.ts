@@ -69,6 +69,11 @@ export function transferRetryUs(config: Pick<BrokerConfig, "electionTicks" | "ti
   return 2 * config.electionTicks * config.tickUs;
 }
 
+/** How long an admin request waits for the effect of its committed change, which may take an election. */
+export function lingerTimeoutUs(config: Pick<BrokerConfig, "electionTicks" | "tickUs">): number {
+  return 2 * roundTripTimeoutUs(config);
+}
+
 /** A follower may take as long to store a snapshot as it may to store records. */
 export function snapshotSendTimeoutUs(
   config: Pick<BrokerConfig, "replicaLagTimeMaxUs" | "snapshotSendTimeoutUs">,

@@ -61,10 +61,18 @@ export function prepareVoters(state: ClusterMetadata, command: PrepareVoters): C
 }
 
 /**
- * Whether a reassignment can complete: all added replicas are in sync. Other target replicas may still be
- * down, as long as enough remain for acks=all.
+ * Whether a reassignment should complete: all added replicas are in sync, and enough remain for acks=all. As in
+ * Kafka, a move to fewer replicas waits for its whole target, because it would otherwise shrink the ISR needlessly.
  */
 export function isReassigned(state: ClusterMetadata, current: PartitionMetadata): boolean {
+  const { addingReplicas, removingReplicas, isr } = current;
+  const isReduction = addingReplicas.length < removingReplicas.length;
+  if (isReduction && without(targetOf(current), isr).length > 0) return false;
+  return mayComplete(state, current);
+}
+
+/** Weaker than `isReassigned`, because stored logs have completions that earlier releases proposed. */
+function mayComplete(state: ClusterMetadata, current: PartitionMetadata): boolean {
   const { addingReplicas, isr } = current;
   if (!isReassigning(current) || without(addingReplicas, isr).length > 0) return false;
   return keepsMinIsr(state, current, targetOf(current));
@@ -109,7 +117,7 @@ export function completeReassignment(
     if (current.group === 0) {
       const [behind] = without(addingReplicas, isr);
       if (behind !== undefined) return `node ${behind} is not in the ISR of ${key} yet`;
-      if (!isReassigned(state, current)) return `too few replicas would be in the ISR of ${key}`;
+      if (!mayComplete(state, current)) return `too few replicas would be in the ISR of ${key}`;
     } else if (!isPrepared(current) || without(isr, target).length > 0) {
       return `the Raft group of ${key} has not changed its voters yet`;
     }

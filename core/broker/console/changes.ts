@@ -7,17 +7,20 @@ import { rejected } from "../controller/change.ts";
 import type { Change, ChangeEnd } from "../controller/change.ts";
 import type { Controller, ControllerContext } from "../controller/controller.ts";
 import { leaderProposed } from "../event.ts";
+import { lingerTimeoutUs } from "../timeouts.ts";
 
 /** Creates a change from the committed metadata, once the change can start. */
 export type BeginChange = (metadata: ClusterMetadata) => Change;
 
 interface PendingChange {
   readonly begin: BeginChange;
-  readonly deadlineUs: number;
+  deadlineUs: number;
   readonly ended: (end: ChangeEnd) => void;
   readonly onAnyBroker: boolean;
   /** Null until the change has started. */
   change: Change | null;
+  /** The latest fallback of a step. It replaces a timeout. */
+  fallback?: ChangeEnd;
 }
 
 export interface ChangeOptions {
@@ -66,6 +69,7 @@ export class Changes {
   #endOf(pending: PendingChange): ChangeEnd | null {
     const { metadataLog, config, clock, state, out } = this.#context;
     if (!pending.onAnyBroker && metadataLog.leader !== config.id) {
+      if (pending.fallback?.kind === "done") return pending.fallback;
       return rejected(ErrorCode.NOT_CONTROLLER, "This broker is not the controller.");
     }
     let obstacle = "The controller is not ready yet.";
@@ -73,6 +77,10 @@ export class Changes {
       pending.change ??= pending.begin(state.metadata);
       const step = pending.change(state.metadata);
       if (step.kind !== "waiting") return step;
+      if (step.fallback !== undefined) {
+        pending.fallback = step.fallback;
+        pending.deadlineUs = Math.min(pending.deadlineUs, clock.nowUs + lingerTimeoutUs(config));
+      }
       for (const { purpose, command, basis } of step.proposals) {
         const isProposed = this.#proposer.propose(purpose, command, basis);
         if (isProposed && command.kind === "setPartitionLeader") {
@@ -91,6 +99,6 @@ export class Changes {
     }
     return clock.nowUs < pending.deadlineUs
       ? null
-      : rejected(ErrorCode.REQUEST_TIMED_OUT, obstacle);
+      : (pending.fallback ?? rejected(ErrorCode.REQUEST_TIMED_OUT, obstacle));
   }
 }

@@ -15,6 +15,8 @@ export type ChangeStep =
       /** Why the change has to wait. This becomes the error message if the request times out. */
       readonly obstacle: string;
       readonly proposals: readonly Proposal[];
+      /** The result if the wait does not end soon. Set once the request itself is committed. */
+      readonly fallback?: ChangeEnd;
     };
 
 /** The last step of a change. */
@@ -42,6 +44,12 @@ export function done(
 
 export function rejected(errorCode: ErrorCode, message: string): ChangeEnd {
   return { kind: "rejected", errorCode, message };
+}
+
+/** Waits briefly for an effect that a committed request may never have, such as a Raft group's next step. */
+export function lingering(fallback: ChangeEnd): ChangeStep {
+  const obstacle = "The request is committed, but has not taken effect yet.";
+  return { kind: "waiting", obstacle, proposals: NO_PROPOSALS, fallback };
 }
 
 export function waiting(obstacle: string, proposals = NO_PROPOSALS): ChangeStep {

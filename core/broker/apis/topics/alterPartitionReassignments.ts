@@ -1,10 +1,10 @@
-import { isAlive, isReassigned, isReassigning, partitionKey } from "../../../metadata/index.ts";
+import { isAlive, isReassigned, partitionKey, targetOf } from "../../../metadata/index.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../../metadata/index.ts";
 import type { AlterPartitionReassignmentsRequest } from "../../../wire/index.ts";
 import type { Forwarded } from "../../../wire/interBroker.ts";
 import type { BeginChange } from "../../console/changes.ts";
 import { cancelReassignment, reassign } from "../../console/partitionChanges.ts";
-import { waiting } from "../../controller/change.ts";
+import { lingering } from "../../controller/change.ts";
 import type { Change } from "../../controller/change.ts";
 import type { Origin } from "../../outbox.ts";
 import { startAll, topLevelError, validated, withOutcomes } from "../changeOutcome.ts";
@@ -56,10 +56,12 @@ function untilSettled(key: string, change: Change): Change {
     ended = step;
     const of = metadata.partitions.get(key);
     if (of === undefined || !isAboutToComplete(metadata, of)) return step;
-    return waiting(`The reassignment of ${key} has started, but is not complete yet.`);
+    return lingering(step);
   };
 }
 
 function isAboutToComplete(metadata: ClusterMetadata, of: PartitionMetadata): boolean {
-  return isReassigning(of) && isAlive(metadata, of.leader) && isReassigned(metadata, of);
+  if (!isAlive(metadata, of.leader) || !isReassigned(metadata, of)) return false;
+  // The ISR of a Raft group includes the voters that are down.
+  return of.group === 0 || targetOf(of).every((node) => isAlive(metadata, node));
 }
