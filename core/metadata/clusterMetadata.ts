@@ -81,6 +81,7 @@ export interface PartitionMetadata {
   readonly leaderEpoch: LeaderEpoch;
   /**
    * The in-sync replicas, in the order of `replicas`. Never empty, and always includes the leader, if any.
+   * In "raft" mode these are the voters, even if they are behind; see `inSyncOf`.
    */
   readonly isr: readonly NodeId[];
   readonly partitionEpoch: PartitionEpoch;
@@ -104,6 +105,13 @@ export interface PartitionMetadata {
    * Their replicas stay until it completes, even if it is canceled.
    */
   readonly preparedVoters?: readonly (readonly NodeId[])[];
+  /**
+   * In "raft" mode, the voters that the leader last reported: two sets in a joint configuration. Absent while
+   * `replicas` implies the same majority.
+   */
+  readonly voters?: readonly (readonly NodeId[])[];
+  /** In "raft" mode, the voters that lack entries which were committed an election timeout ago. Never empty. */
+  readonly lagging?: readonly NodeId[];
   /** In "raft" mode, the replica to which the current leader should transfer its leadership. */
   readonly transferee?: NodeId;
 }
@@ -245,6 +253,12 @@ export function isMember({ nodes }: ClusterMetadata, node: NodeId): boolean {
 /** Whether a node is an unfenced member, and can therefore be a leader. */
 export function isAlive(state: ClusterMetadata, node: NodeId): boolean {
   return isMember(state, node) && state.nodes.get(node)?.isFenced === false;
+}
+
+/** The replicas that count as in sync: the ISR or, in "raft" mode, the live voters that keep up. */
+export function inSyncOf(state: ClusterMetadata, of: PartitionMetadata): readonly NodeId[] {
+  const { group, isr, lagging = [] } = of;
+  return group === 0 ? isr : isr.filter((node) => isAlive(state, node) && !lagging.includes(node));
 }
 
 /** Returns the IDs of all members in ascending order. */

@@ -207,6 +207,8 @@ export const READERS: Readers = {
     leaderEpoch: fields.integer("leaderEpoch") as LeaderEpoch,
     ...fields.optionalNodes("isr"),
     ...fields.optionalNodes("departed"),
+    ...(fields.has("voters") && { voters: fields.nodeLists("voters") ?? [] }),
+    ...fields.optionalNodes("lagging"),
     ...fields.optionalInteger("partitionEpoch", (value) => value as PartitionEpoch),
   }),
   deleteRecords: (fields) => ({

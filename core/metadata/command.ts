@@ -229,6 +229,10 @@ export interface ReportPartitionLeader extends PartitionTarget {
   readonly isr?: readonly NodeId[];
   /** See `PartitionMetadata.departed`. Default: no change. */
   readonly departed?: readonly NodeId[];
+  /** See `PartitionMetadata.voters`. Default: no change. */
+  readonly voters?: readonly (readonly NodeId[])[];
+  /** See `PartitionMetadata.lagging`; empty once all voters keep up. Default: no change. */
+  readonly lagging?: readonly NodeId[];
   /** If present, the command has no effect in another partition epoch. */
   readonly partitionEpoch?: PartitionEpoch;
 }

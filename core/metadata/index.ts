@@ -13,6 +13,7 @@ export type { AssignmentOptions } from "./assignReplicas.ts";
 export {
   aliveIds,
   EMPTY_METADATA,
+  inSyncOf,
   isAlive,
   isElectingFirstLeader,
   isInternalTopic,
@@ -38,7 +39,7 @@ export type {
   PartitionMetadata,
   TopicMetadata,
 } from "./clusterMetadata.ts";
-export { hasQuorum } from "./majority.ts";
+export { canCommit, hasQuorum } from "./majority.ts";
 export { decodeCommand, encodeCommand } from "./codec.ts";
 export type { CommandDecoded } from "./codec.ts";
 export type {

@@ -28,3 +28,29 @@ export function hasQuorum(
     (voters) => voters.filter(isAvailable).length >= majorityOf(voters.length),
   );
 }
+
+/** The sets of voters that the group's leader last reported, or else those that the group may have. */
+export function votersOf(
+  state: ClusterMetadata,
+  of: PartitionMetadata,
+): readonly (readonly NodeId[])[] {
+  return of.voters ?? possibleVoters(state, of);
+}
+
+/**
+ * Whether the available nodes can commit a record in the group as last reported. A decision that must be safe
+ * during a change of voters needs `hasQuorum` instead.
+ */
+export function canCommit(
+  state: ClusterMetadata,
+  of: PartitionMetadata,
+  isAvailable: (node: NodeId) => boolean,
+): boolean {
+  // Without a report, the ISR may lack voters that a move has promoted.
+  const isUnreported = of.voters === undefined && of.preparedVoters !== undefined;
+  const counts = (node: NodeId): boolean =>
+    isAvailable(node) && (isUnreported || of.isr.includes(node));
+  return votersOf(state, of).every(
+    (voters) => voters.filter(counts).length >= majorityOf(voters.length),
+  );
+}

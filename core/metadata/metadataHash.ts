@@ -110,6 +110,8 @@ function writePartition(writer: ByteWriter, partition: PartitionMetadata): void 
   for (const { node, generation } of founders) writeText(writer, `founder=${node}.${generation}`);
   for (const { node, count } of joins) writeText(writer, `joins=${node}.${count}`);
   for (const voters of preparedVoters) writeText(writer, `prepared=${voters.join()}`);
+  for (const voters of partition.voters ?? []) writeText(writer, `voters=${voters.join()}`);
+  if (partition.lagging !== undefined) writeText(writer, `lagging=${partition.lagging.join()}`);
   if (transferee !== undefined) writeText(writer, `transferee=${transferee}`);
 }
 

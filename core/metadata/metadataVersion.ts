@@ -16,7 +16,9 @@ type FieldVersions = {
  * The version that introduced each field, if that is not 1. A new command lists its `kind`. A command without
  * such a field must keep its effect, or brokers of two releases would compute different metadata.
  */
-export const FIELD_VERSIONS: FieldVersions = {};
+export const FIELD_VERSIONS: FieldVersions = {
+  reportPartitionLeader: { voters: 2, lagging: 2 },
+};
 
 /** The metadata version that every broker of the cluster can apply (Kafka: metadata.version). It never falls. */
 export function metadataVersionOf(state: ClusterMetadata): number {

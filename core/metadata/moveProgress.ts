@@ -1,8 +1,8 @@
 import { formatList } from "../base/format.ts";
 import type { NodeId } from "../base/ids.ts";
-import { isAlive, isReassigning, targetOf } from "./clusterMetadata.ts";
+import { inSyncOf, isAlive, isReassigning, targetOf } from "./clusterMetadata.ts";
 import type { ClusterMetadata, PartitionMetadata } from "./clusterMetadata.ts";
-import { hasQuorum, possibleVoters } from "./majority.ts";
+import { canCommit, votersOf } from "./majority.ts";
 import { awaitedReplicas, isPrepared } from "./raftGroup.ts";
 
 /** Completes "The reassignment waits for ..."; null if the partition is not being reassigned. */
@@ -10,18 +10,19 @@ export function awaitedByMove(state: ClusterMetadata, of: PartitionMetadata): st
   if (!isReassigning(of)) return null;
   const isUp = (node: NodeId): boolean => isAlive(state, node);
   const named = (nodes: readonly NodeId[]): string => formatList(nodes.map((node) => `n${node}`));
-  if (of.group === 0 ? !isUp(of.leader) : !hasQuorum(state, of, isUp)) {
-    const electable = of.group === 0 ? of.isr : possibleVoters(state, of).flat();
+  if (of.group === 0 ? !isUp(of.leader) : !canCommit(state, of, isUp)) {
+    const electable = of.group === 0 ? of.isr : votersOf(state, of).flat();
     const down = [...new Set(electable)].filter((node) => !isUp(node));
     const cause = down.length > 0 ? ` (down: ${named(down)})` : "";
     return `${of.group === 0 ? "a leader" : "a quorum"}${cause}`;
   }
-  const behind = targetOf(of).filter((node) => !of.isr.includes(node) || !isUp(node));
+  const behind = targetOf(of).filter((node) => !inSyncOf(state, of).includes(node) || !isUp(node));
   const required = awaitedReplicas(of).filter((node) => behind.includes(node));
   const awaited = required.length > 0 ? required : behind;
   const down = awaited.filter((node) => !isUp(node));
   if (down.length > 0) return `${named(down)} to come online`;
-  if (isPrepared(of)) return "the Raft group to change its voters";
+  const isAnyLagging = awaited.some((node) => of.lagging?.includes(node));
+  if (isPrepared(of) && !isAnyLagging) return "the Raft group to change its voters";
   if (awaited.length > 0) return `${named(awaited)} to catch up`;
   return of.group === 0 ? "the controller" : "the partition's leader";
 }

@@ -119,13 +119,13 @@ function isrProblem(
 
 /**
  * The Raft group has already elected the leader, so any later term is accepted. A leader also reports again
- * within its term when the voters change.
+ * within its term when the voters change or fall behind.
  */
 export function reportPartitionLeader(
   state: ClusterMetadata,
   command: ReportPartitionLeader,
 ): CommandApplied {
-  const { leader, leaderEpoch, departed } = command;
+  const { leader, leaderEpoch, departed, voters } = command;
   const key = partitionKey(command.topic, command.partition);
   const current = state.partitions.get(key);
   if (current === undefined) return noOp(state, `${key} is not assigned`);
@@ -149,14 +149,18 @@ export function reportPartitionLeader(
   }
   if (!isr.includes(leader)) return noOp(state, `node ${leader} is not a replica of ${key}`);
   const partitionEpoch = (current.partitionEpoch + 1) as PartitionEpoch;
-  const { transferee: _, ...elected } = current;
+  const { transferee, lagging: before = [], ...kept } = current;
+  const lagging = command.lagging ?? before;
   return changePartition(state, key, {
-    ...(isSameLeader ? current : elected),
+    ...kept,
+    ...(isSameLeader && transferee !== undefined && { transferee }),
     leader,
     leaderEpoch,
     isr,
     partitionEpoch,
     ...(departed && { departed }),
+    ...(voters && { voters }),
+    ...(lagging.length > 0 && { lagging }),
   });
 }
 

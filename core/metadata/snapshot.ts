@@ -262,6 +262,8 @@ function readPartition(fields: Fields): PartitionMetadata {
     ...(fields.has("preparedVoters") && {
       preparedVoters: fields.nodeLists("preparedVoters") ?? [],
     }),
+    ...(fields.has("voters") && { voters: fields.nodeLists("voters") ?? [] }),
+    ...fields.optionalNodes("lagging"),
     ...fields.optionalInteger("transferee", (value) => value as NodeId),
   };
 }

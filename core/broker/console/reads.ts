@@ -2,9 +2,11 @@ import { unreachable } from "../../base/assert.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { Index, NodeId } from "../../base/ids.ts";
 import {
+  inSyncOf,
   isAlive,
   metadataHash,
   isReassigning,
+  originOf,
   partitionKey,
   replicationFactorOf,
   TOPIC_OPTIONS,
@@ -17,7 +19,7 @@ import type {
 } from "../../metadata/index.ts";
 import type { ConfState } from "../../raft/index.ts";
 import { otherEntries } from "../../metadata/otherOptions.ts";
-import { hasQuorum, majorityOf } from "../../metadata/majority.ts";
+import { canCommit, majorityOf, votersOf } from "../../metadata/majority.ts";
 import { awaitedByMove } from "../../metadata/moveProgress.ts";
 import { ErrorCode } from "../../wire/index.ts";
 import type { AdminCommand, AdminResponse, AdminResult } from "../../wire/index.ts";
@@ -178,7 +180,10 @@ function listNodes({ metadata, controller, confState }: KnownCluster): ChangeSte
 }
 
 function listPartitions(metadata: ClusterMetadata, topic: string | null): ChangeStep {
-  const rows = ofTopic(metadata, topic).map((of) => [...summary(of), conditionOf(metadata, of)]);
+  const rows = ofTopic(metadata, topic).map((of) => [
+    ...summary(metadata, of),
+    conditionOf(metadata, of),
+  ]);
   const facts: AdminResult["facts"][number][] = [];
   const known = topic === null ? undefined : metadata.topics.get(topic);
   if (known !== undefined) {
@@ -212,7 +217,7 @@ function partitionInfo(metadata: ClusterMetadata, topic: string, partition: numb
     const message = `Partition ${partition} of topic ${topic} does not exist.`;
     return rejected(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message);
   }
-  const { leader, leaderEpoch, partitionEpoch, isr, group, addingReplicas, removingReplicas } = of;
+  const { leader, leaderEpoch, partitionEpoch, group, addingReplicas, removingReplicas } = of;
   const facts = [
     { name: "topic", value: topic },
     { name: "partition", value: partition },
@@ -232,7 +237,7 @@ function partitionInfo(metadata: ClusterMetadata, topic: string, partition: numb
       : addingReplicas.includes(node)
         ? "coming"
         : "";
-    const isInSync = isr.includes(node) ? "yes" : "no";
+    const isInSync = inSyncOf(metadata, of).includes(node) ? "yes" : "no";
     return [nodeNameOrNone(node), role, isInSync, isAlive(metadata, node) ? "yes" : "no", isMoving];
   });
   return done(facts, ["replica", "role", "in sync", "alive", "moving"], rows);
@@ -243,8 +248,8 @@ function isrStatus(metadata: ClusterMetadata, topic: string | null): ChangeStep 
   const rows = ofTopic(metadata, topic).flatMap((of) => {
     const condition = conditionOf(metadata, of);
     if (condition === "whole") return [];
-    const missing = of.replicas.filter((node) => !inSync(metadata, of).includes(node));
-    return [[...summary(of), nodeNames(missing), minIsrOf(metadata, of), condition]];
+    const missing = of.replicas.filter((node) => !inSyncOf(metadata, of).includes(node));
+    return [[...summary(metadata, of), nodeNames(missing), minIsrOf(metadata, of), condition]];
   });
   const columns = [...SUMMARY_COLUMNS, "out of sync", "min ISR", "state"];
   return done(conditionCounts(metadata, topic), columns, rows);
@@ -252,15 +257,15 @@ function isrStatus(metadata: ClusterMetadata, topic: string | null): ChangeStep 
 
 const SUMMARY_COLUMNS = ["topic", "partition", "leader", "leader epoch", "replicas", "ISR"];
 
-function summary(of: PartitionMetadata): (string | number)[] {
-  const { topic, partition, leader, leaderEpoch, replicas, isr } = of;
+function summary(metadata: ClusterMetadata, of: PartitionMetadata): (string | number)[] {
+  const { topic, partition, leader, leaderEpoch, replicas } = of;
   return [
     topic,
     partition,
     nodeNameOrNone(leader),
     leaderEpoch,
     nodeNames(replicas),
-    nodeNames(isr),
+    nodeNames(inSyncOf(metadata, of)),
   ];
 }
 
@@ -287,26 +292,23 @@ function ofTopic({ partitions }: ClusterMetadata, topic: string | null): Partiti
 }
 
 function conditionOf(metadata: ClusterMetadata, of: PartitionMetadata): Condition {
-  const { replicas, addingReplicas, group, leader } = of;
-  const inSyncCount = inSync(metadata, of).length;
-  const isLed =
-    group === 0 ? leader !== NO_NODE : hasQuorum(metadata, of, (node) => isAlive(metadata, node));
-  if (!isLed) return "offline";
-  if (group === 0 && inSyncCount < minIsrOf(metadata, of)) return "under min ISR";
-  if (inSyncCount < replicas.length - addingReplicas.length) return "under-replicated";
+  const inSync = inSyncOf(metadata, of);
+  if (of.group === 0) {
+    if (of.leader === NO_NODE) return "offline";
+    if (inSync.length < minIsrOf(metadata, of)) return "under min ISR";
+  } else {
+    if (!canCommit(metadata, of, (node) => isAlive(metadata, node))) return "offline";
+    if (!canCommit(metadata, of, (node) => inSync.includes(node))) return "under min ISR";
+  }
+  // During a move, a Raft group may have more voters than original replicas.
+  if (inSync.length < Math.max(originOf(of).length, of.isr.length)) return "under-replicated";
   return isReassigning(of) ? "being moved" : "whole";
 }
 
-/** The replicas that count as in sync. A Raft group has no ISR, so these are its live voters. */
-function inSync(metadata: ClusterMetadata, { group, isr }: PartitionMetadata) {
-  return group === 0 ? isr : isr.filter((node) => isAlive(metadata, node));
-}
-
 /** Capped at the number of replicas (Kafka: effectiveMinIsr). A Raft group needs a quorum instead. */
-function minIsrOf(
-  { topics }: ClusterMetadata,
-  { topic, replicas, addingReplicas, group }: PartitionMetadata,
-): number {
-  if (group !== 0) return majorityOf(replicas.length - addingReplicas.length);
-  return Math.min(topics.get(topic)?.config.minInsyncReplicas ?? 1, replicas.length);
+function minIsrOf(metadata: ClusterMetadata, of: PartitionMetadata): number {
+  const { topic, replicas, group } = of;
+  if (group !== 0)
+    return Math.max(...votersOf(metadata, of).map(({ length }) => majorityOf(length)));
+  return Math.min(metadata.topics.get(topic)?.config.minInsyncReplicas ?? 1, replicas.length);
 }

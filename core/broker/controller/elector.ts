@@ -2,7 +2,7 @@ import { required } from "../../base/assert.ts";
 import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import { seenEpochs } from "../../metadata/clusterMetadata.ts";
-import { isAlive, isReassigned } from "../../metadata/index.ts";
+import { inSyncOf, isAlive, isReassigned } from "../../metadata/index.ts";
 import type {
   ClusterMetadata,
   CompleteReassignment,
@@ -11,7 +11,7 @@ import type {
   TransferLeadership,
   UpdateIsr,
 } from "../../metadata/index.ts";
-import { hasQuorum } from "../../metadata/majority.ts";
+import { canCommit } from "../../metadata/majority.ts";
 
 /**
  * The next change that a partition in "isr" mode needs, or null. The result depends only on the committed
@@ -33,9 +33,9 @@ export function preferredLeader(
 ): SetPartitionLeader | TransferLeadership | null {
   const preferred = of.replicas[0];
   if (preferred === undefined || preferred === of.leader) return null;
-  if (!of.isr.includes(preferred) || !isAlive(metadata, preferred)) return null;
+  if (!inSyncOf(metadata, of).includes(preferred) || !isAlive(metadata, preferred)) return null;
   if (of.group === 0) return leadBy(of, preferred, false);
-  if (!hasQuorum(metadata, of, (node) => isAlive(metadata, node))) return null;
+  if (!canCommit(metadata, of, (node) => isAlive(metadata, node))) return null;
   return { kind: "transferLeadership", ...seenEpochs(of), leader: preferred };
 }
 

@@ -1,20 +1,19 @@
 import { NO_BYTES } from "../../base/bytes.ts";
-import { leaderEpoch, NO_INDEX } from "../../base/ids.ts";
-import type { NodeId, PartitionEpoch } from "../../base/ids.ts";
+import type { NodeId, Offset, PartitionEpoch } from "../../base/ids.ts";
 import { partitionKey, seenEpochs } from "../../metadata/clusterMetadata.ts";
-import { isAlive, isMember, isReassigning } from "../../metadata/index.ts";
+import { isReassigning } from "../../metadata/index.ts";
 import type {
   ClusterMetadata,
   MetadataCommand,
   PartitionMetadata,
   ReportPartitionLeader,
 } from "../../metadata/index.ts";
-import { hasQuorum, possibleVoters } from "../../metadata/majority.ts";
 import type { BrokerConfig } from "../config.ts";
-import { nodeOfMember } from "../consensus/memberId.ts";
 import type { ReadyLoop } from "../consensus/readyLoop.ts";
 import { transferRetryUs } from "../timeouts.ts";
-import { isObsolete, nextStep } from "./membershipPlan.ts";
+import { dueReport } from "./groupReport.ts";
+import { nextStep } from "./membershipPlan.ts";
+import { VoterLag } from "./voterLag.ts";
 
 /**
  * A leader's work besides replication: it reports its group to the metadata, and changes the group as the
@@ -26,13 +25,12 @@ export class GroupLeadership {
   /** When this leader last proposed a metadata command. */
   reportedAtUs = Number.NEGATIVE_INFINITY;
   readonly #loop: ReadyLoop;
+  readonly #lag = new VoterLag();
   /** When this leader last proposed a membership change. */
   #changedAtUs = Number.NEGATIVE_INFINITY;
   /** The earliest time for the next transfer; null until one is needed. */
   #transferAtUs: number | null = null;
   #transferCount = 0;
-  /** See `LeaderState.recentCommit`. */
-  #recent = { commit: NO_INDEX, atUs: Number.NEGATIVE_INFINITY };
   #earlierVoters: readonly NodeId[] = [];
   /** The partition epoch of the last membership change, if that was a probe. */
   #probedEpoch: PartitionEpoch | null = null;
@@ -43,32 +41,26 @@ export class GroupLeadership {
 
   /** The command that records this node's leadership and the group's voters; null if the metadata is up to date. */
   dueReport(metadata: ClusterMetadata, of: PartitionMetadata): ReportPartitionLeader | null {
-    const { raft, confState } = this.#loop;
     const known = metadata.partitions.get(partitionKey(of.topic, of.partition));
-    if (known === undefined || known.leaderEpoch > raft.term) return null;
-    const { topic, partition, replicas, partitionEpoch } = known;
-    const { voters, votersOutgoing, learners } = confState;
-    // A leader that is leaving stays in the ISR until it has handed over.
-    const current = [...voters, ...votersOutgoing, raft.id]
-      .filter((id) => !isObsolete(metadata, known, id))
-      .map(nodeOfMember);
-    const isr = replicas.filter((node) => isMember(metadata, node) && current.includes(node));
-    const present = [...voters, ...votersOutgoing, ...learners].map(nodeOfMember);
-    const departed = replicas.filter(
-      (node) => metadata.nodes.get(node)?.state === "removed" && !present.includes(node),
-    );
-    const counted = possibleVoters(metadata, known).flat();
-    // A departure needs its own entry only once the controller could miss a majority because of it.
-    const isMiscounted =
-      departed.some((node) => counted.includes(node)) &&
-      !hasQuorum(metadata, known, (node) => isr.includes(node) && isAlive(metadata, node));
-    const epoch = leaderEpoch(raft.term);
-    if (known.leaderEpoch === epoch && isr.join() === known.isr.join() && !isMiscounted)
-      return null;
-    const place = { topic, partition, leader: nodeOfMember(raft.id), leaderEpoch: epoch };
-    const isImplied = isr.length === replicas.length && known.founders === undefined;
-    const members = !isImplied && { isr, departed, partitionEpoch };
-    return { kind: "reportPartitionLeader", ...place, ...members };
+    if (known === undefined) return null;
+    return dueReport(metadata, known, this.#loop, this.#lag.lagging ?? known.lagging ?? []);
+  }
+
+  /** Once per election timeout, finds the voters that are behind. Returns true if they may have to be reported. */
+  watchVoters(
+    metadata: ClusterMetadata,
+    of: PartitionMetadata,
+    logEndOffset: Offset,
+    nowUs: number,
+    { tickUs, electionTicks, controls }: BrokerConfig,
+  ): boolean {
+    const lag = this.#lag;
+    const { raft } = this.#loop;
+    if (nowUs - lag.sampledAtUs < electionTicks * tickUs) return false;
+    // In Manual mode, a message takes as long as the user likes.
+    if (controls?.manualGroups?.has(of.group) !== true) lag.measure(raft, metadata, of);
+    lag.sample(raft.commit, logEndOffset, nowUs);
+    return (lag.lagging ?? []).join() !== (of.lagging ?? []).join();
   }
 
   /**
@@ -83,15 +75,12 @@ export class GroupLeadership {
   ): MetadataCommand | null {
     const loop = this.#loop;
     const status = loop.raft.status();
-    const electionUs = electionTicks * tickUs;
-    if (nowUs - this.#recent.atUs >= electionUs)
-      this.#recent = { commit: status.commit, atUs: nowUs };
     const isProbed = this.#probedEpoch === partition.partitionEpoch;
     const step = nextStep({
       metadata,
       partition,
       status,
-      recentCommit: this.#recent.commit,
+      recentCommit: this.#lag.recentCommit,
       earlierVoters: this.#earlierVoters,
       isProbed,
     });

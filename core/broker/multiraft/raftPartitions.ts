@@ -304,7 +304,10 @@ export class RaftPartitions {
 
   #lead(group: PartitionGroup): void {
     const { metadata, clock, config } = this.#parts;
-    const { leadership } = group;
+    const { leadership, state } = group;
+    const { logEndOffset } = state.log;
+    if (leadership.watchVoters(metadata(), group.metadata, logEndOffset, clock.nowUs, config))
+      this.#unreported.add(group);
     if (leadership.areMembersCurrent) return;
     const command = leadership.changeMembers(metadata(), group.metadata, clock.nowUs, config);
     if (command !== null) this.#propose(group, command);

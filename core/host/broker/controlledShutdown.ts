@@ -1,6 +1,6 @@
 import type { NodeId } from "../../base/ids.ts";
 import type { Broker, BrokerInput } from "../../broker/index.ts";
-import { hasQuorum, isAlive, originOf, partitionKey } from "../../metadata/index.ts";
+import { hasQuorum, inSyncOf, isAlive, originOf, partitionKey } from "../../metadata/index.ts";
 import type { ClusterMetadata, PartitionMetadata } from "../../metadata/index.ts";
 
 /** The timeout for each of the two waits. This leaves one second of the documented 8 s for closing files. */
@@ -39,7 +39,7 @@ function hasLivePeer({ id, metadata, stopped, outOfService }: Broker): boolean {
 function hasEnoughOtherReplicas({ id, metadata }: Broker): boolean {
   return sharedBy(id, metadata).every((of) => {
     const { topic, group, replicas, isr } = of;
-    const others = isr.filter((node) => node !== id && isAlive(metadata, node));
+    const others = inSyncOf(metadata, of).filter((node) => node !== id && isAlive(metadata, node));
     if (group > 0) {
       const isNoneAwaited = [...originOf(of), ...isr].every(
         (node) => node === id || others.includes(node),

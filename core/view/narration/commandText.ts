@@ -52,6 +52,7 @@ function changeOf({ type, data }: DescribedEntry): { change: Change; subject?: s
 /** Returns the one-word heading of a log column. `command` is the decoded entry. */
 export function entryWord(entry: DescribedEntry, command: EntryCommand | null): string {
   if (entry.type !== "EntryNormal") return CHANGE_WORDS[changeOf(entry).change];
+  if (command !== null && "lagging" in command) return WORDS.updateIsr;
   // A new leader's empty entry has no command.
   return command === null ? "no-op" : WORDS[command.kind];
 }
@@ -161,6 +162,8 @@ export function commandText(command: EntryCommand): RichText {
     case "completeReassignment":
       return say`${partitionNoun(command)} has moved`;
     case "reportPartitionLeader":
+      if (command.lagging !== undefined)
+        return say`${nodeNoun(command.leader)} leads ${partitionNoun(command)}, and ${laggingText(command.lagging)}`;
       return say`${nodeList([command.leader])} was elected for ${partitionNoun(command)}`;
     case "deleteRecords":
       return say`${partitionNoun(command)} starts at offset ${command.logStartOffset}`;
@@ -169,4 +172,10 @@ export function commandText(command: EntryCommand): RichText {
     case "raiseMetadataVersion":
       return say`the metadata version becomes ${command.version}`;
   }
+}
+
+/** Describes the voters that a partition's leader reports as behind. */
+export function laggingText(lagging: readonly number[]): RichText {
+  if (lagging.length === 0) return say`no voter is behind`;
+  return say`${nodeList(lagging)} ${lagging.length === 1 ? "is" : "are"} behind`;
 }

@@ -1,6 +1,7 @@
 import { required } from "../../../base/assert.ts";
 import { NO_NODE } from "../../../base/ids.ts";
 import {
+  inSyncOf,
   isAlive,
   isTopicName,
   partitionKey,
@@ -35,10 +36,11 @@ function describePartition(
   topic: string,
   partition: number,
 ): MetadataPartition {
-  const { replicas, isr, group } = required(
+  const known = required(
     metadata.partitions.get(partitionKey(topic, partition)),
     "A served partition must have replicas.",
   );
+  const { replicas, group } = known;
   const { leader, leaderEpoch } = required(
     lookUpLeadership(leadershipSources, topic, partition),
     "A served partition must have a leader epoch.",
@@ -54,8 +56,8 @@ function describePartition(
     leaderId: isOffline ? -1 : leader,
     leaderEpoch,
     replicas,
-    // The stored ISR keeps its last member, and a Raft group all members, even while they are fenced.
-    isr: isr.filter((id) => isAlive(metadata, id)),
+    // The stored ISR keeps its last member even while that is fenced.
+    isr: inSyncOf(metadata, known).filter((id) => isAlive(metadata, id)),
     offlineReplicas: replicas.filter((id) => !isAlive(metadata, id)),
   };
 }

@@ -1,5 +1,5 @@
 import type { Broker } from "../../../broker/index.ts";
-import { hasQuorum, originOf } from "../../../metadata/index.ts";
+import { canCommit, inSyncOf, originOf } from "../../../metadata/index.ts";
 import type { NodeId, PartitionKey } from "../../../metadata/index.ts";
 import type { BrokerHealth } from "../monitoring/health.ts";
 import { gauge } from "./exposition.ts";
@@ -20,9 +20,11 @@ function clusterState(
   const led = partitions.filter(({ leader }) => leader === id);
   const alive = [...metadata.nodes.keys()].filter((node) => health.isAlive(node));
   const isAlive = (node: NodeId): boolean => alive.includes(node);
-  const isLacking = led.filter((one) => one.isr.filter(isAlive).length < originOf(one).length);
+  const isLacking = led.filter(
+    (one) => inSyncOf(metadata, one).filter(isAlive).length < originOf(one).length,
+  );
   const offline = partitions.filter((one) =>
-    one.group === 0 ? !isAlive(one.leader) : !hasQuorum(metadata, one, isAlive),
+    one.group === 0 ? !isAlive(one.leader) : !canCommit(metadata, one, isAlive),
   );
   return [
     gauge("chronik_raft_term", "Current term of the metadata log.", raft?.term ?? 0),

@@ -72,7 +72,7 @@ function whyNotServing(
     const behind = majority.find(
       ({ id, generation }) =>
         partition.replicas.includes(id) &&
-        !partition.isr.includes(id) &&
+        (!partition.isr.includes(id) || partition.lagging?.includes(id)) &&
         isMember(metadata, id) &&
         metadata.nodes.get(id)?.generation === generation,
     );

@@ -8,7 +8,7 @@ import type { Broker } from "../../../broker/index.ts";
 import { isInternalTopic, OFFSETS_TOPIC } from "../../../broker/replicas/internalTopic.ts";
 import { memberIds, partitionKey } from "../../../metadata/index.ts";
 import type { ClusterMetadata, PartitionKey, TopicMetadata } from "../../../metadata/index.ts";
-import { majorityOf, possibleVoters } from "../../../metadata/majority.ts";
+import { majorityOf, votersOf } from "../../../metadata/majority.ts";
 import type { World } from "../../../sim/index.ts";
 import { mostUpToDateBroker } from "../../../sim/node/mostUpToDateBroker.ts";
 import { suggest } from "../../terminal/suggest.ts";
@@ -89,9 +89,9 @@ export function toLeader(
     const { replicationMode, minInsyncReplicas } = current.config;
     const inSyncMin = needsReplicas ? Math.min(minInsyncReplicas, replicas.length) : 1;
     const [nodes = [], ...others] =
-      replicationMode === "raft" ? possibleVoters(metadataOf(world), known) : [replicas];
+      replicationMode === "raft" ? votersOf(metadataOf(world), known) : [replicas];
     const needed = replicationMode === "raft" ? majorityOf(nodes.length) : inSyncMin;
-    // While the voters change, the metadata does not show which of them the group needs.
+    // Two sets of voters mean that the group is changing, and may soon need other replicas.
     if (others.length === 0)
       requireRunning(world, nodes, needed, `${key} needs ${needed} of its replicas`);
     const [leader] = activeBrokers(world)

@@ -3,6 +3,7 @@ import type { BrokerEvent } from "../../../broker/event.ts";
 import type { MetadataCommand } from "../../../metadata/command.ts";
 import { otherEntries } from "../../../metadata/otherOptions.ts";
 import { leaderReason } from "../../decisions/leaderReason.ts";
+import { laggingText } from "../commandText.ts";
 import { draft } from "./eventDraft.ts";
 import type { EventDraft } from "./eventDraft.ts";
 import {
@@ -220,6 +221,14 @@ function partitionChanged(
         say`${because}: the new replicas are in sync, and the old ones are removed.`,
       );
     case "reportPartitionLeader":
+      if (command.lagging !== undefined) {
+        return draft(
+          1,
+          command.lagging.length > 0 ? "warn" : "plain",
+          say`${nodeNoun(command.leader)} leads ${partitionNoun(command)}, and reports that ${laggingText(command.lagging)}.`,
+          say`A voter is behind if it lacks a record that was committed an election timeout ago.`,
+        );
+      }
       return draft(
         1,
         "plain",
