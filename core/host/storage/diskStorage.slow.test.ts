@@ -14,6 +14,7 @@ import { DEFAULT_RUN_OPTIONS } from "../../sim/run/runOptions.ts";
 import { DiskStorage } from "./diskStorage.ts";
 import type { Writer } from "./diskStorage.ts";
 import type { FileStorage } from "./fileStorage.ts";
+import { decodeRejections } from "./storedMembership.ts";
 
 const ID = nodeId(1);
 const VOTERS = [1, 2, 3].map(nodeId);
@@ -63,7 +64,8 @@ class Machine {
           if (++this.operations === this.crashAt) throw new Crash();
           return disk.complete(disk.current!, 0)!.completion;
         },
-        replaceFile: () => expect.unreachable(),
+        // No test here changes the membership, so the only file is a new disk's empty list of rejections.
+        replaceFile: (_, bytes) => expect(decodeRejections(bytes)?.size).toBe(0),
         close: async () => {},
       },
       OPTIONS,

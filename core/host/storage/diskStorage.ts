@@ -23,6 +23,7 @@ import {
   isSameMembership,
   membershipAt,
   REJECTIONS_FILE,
+  unknownRejections,
 } from "./storedMembership.ts";
 import type { Rejections } from "./storedMembership.ts";
 
@@ -86,6 +87,9 @@ export class DiskStorage implements FileStorage {
     if (recovered.warning !== null)
       disk.warn(`The log in ${disk.name} has an incomplete end. ${recovered.warning}`);
     const storage = new DiskStorage(disk, recovered, options);
+    // Only a new disk and one of a release before 0.6.0 have neither file.
+    if (disk.syncedSequence === 0 && !disk.image.has(REJECTIONS_FILE))
+      storage.#saveRejections(unknownRejections(storage.#log));
     if (recovered.snapshots.snapshots.length === 0) await storage.#initialize();
     else await storage.#resume(recovered.unmarked);
     return storage;
@@ -146,10 +150,14 @@ export class DiskStorage implements FileStorage {
     if (typeof logged !== "string" && isSameMembership(logged, confState)) return;
     this.#assertOpen();
     const needed = [...this.#rejections].filter(([at]) => at > this.snapshot().metadata.index);
-    this.#rejections = new Map(needed).set(index, confState);
+    // This write blocks, because the host may persist its applied index as soon as this call returns.
+    this.#saveRejections(new Map(needed).set(index, confState));
+  }
+
+  #saveRejections(rejections: Rejections): void {
+    this.#rejections = rejections;
     try {
-      // This write blocks, because the host may persist its applied index as soon as this call returns.
-      this.#disk.replaceFile(REJECTIONS_FILE, encodeRejections(this.#rejections));
+      this.#disk.replaceFile(REJECTIONS_FILE, encodeRejections(rejections));
     } catch (error) {
       this.#fail((error as Error).message);
     }

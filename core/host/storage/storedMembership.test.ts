@@ -12,6 +12,7 @@ import { DEFAULTS } from "../../raft/testing/cluster.ts";
 import { from } from "../../raft/testing/testNode.ts";
 import { openStorage } from "../storage.ts";
 import type { FileStorage } from "../storage.ts";
+import { MARKS_FILE } from "./disk/marksFile.ts";
 import { REJECTIONS_FILE } from "./storedMembership.ts";
 
 const ID = nodeId(1);
@@ -135,4 +136,44 @@ test("a start without applied rebuilds the record of rejected changes", async ()
   await work(start());
   await open();
   expect(start(10).status().confState).toEqual(history.at(-1));
+});
+
+/** Leaves the files that a release before 0.6.0 wrote. */
+async function openAsUpgraded(): Promise<void> {
+  await storage.close();
+  for (const file of [REJECTIONS_FILE, MARKS_FILE])
+    rmSync(join(folder, "node", file), { force: true });
+  await open();
+}
+
+test("a directory of an earlier release needs a replay of each change before applied", async () => {
+  const history = await replicate(4);
+  await openAsUpgraded();
+  for (let starts = 0; starts < 2; starts++) {
+    expect(() => start(3)).toThrow(/rejected the change in entry 1\b.* once without "applied"/);
+    await open();
+  }
+  await work(start());
+  await open();
+  expect(start(4).status().confState).toEqual(history[3]);
+  expect(() => start(5)).toThrow(/rejected the change in entry 5\b/);
+});
+
+test("a directory of an earlier release needs no replay of the changes that its snapshot covers", async () => {
+  const history = await replicate(4);
+  await storage.saveSnapshot(index(4), NO_BYTES, history[3]!);
+  await openAsUpgraded();
+  const node = start(4);
+  node.step(from(2, "MsgHeartbeat", { term: 1, commit: LOG.length }));
+  const last = (await work(node)).at(-1);
+  await open();
+  expect(start(LOG.length).status().confState).toEqual(last);
+});
+
+test("a new directory that has lost its disk marks is not taken for an earlier release's", async () => {
+  const history = await replicate(2);
+  await storage.close();
+  rmSync(join(folder, "node", MARKS_FILE));
+  await open();
+  expect(start(2).status().confState).toEqual(history[1]);
 });

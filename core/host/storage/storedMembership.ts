@@ -1,17 +1,35 @@
 import { isDeepStrictEqual } from "node:util";
+import { assert } from "../../base/assert.ts";
 import { crc32c } from "../../base/crc32c.ts";
 import type { Index } from "../../base/ids.ts";
 import { utf8Decode, utf8Encode } from "../../base/utf8.ts";
 import type { WalStorage } from "../../broker/storage/walStorage.ts";
 import { NO_LIMIT_BYTES } from "../../raft/index.ts";
-import type { ConfState } from "../../raft/index.ts";
+import type { ConfState, Entry, StorageError } from "../../raft/index.ts";
 import { confStateAfter } from "../../raft/membership/membership.ts";
 import { isConfChange } from "../../raft/message.ts";
 
 export const REJECTIONS_FILE = "rejected-changes";
 
-/** The membership after each change that the host did not apply as logged, by the index of that change. */
-export type Rejections = ReadonlyMap<Index, ConfState>;
+/**
+ * The membership after each change that the host did not apply as logged, by the index of that change. It is null
+ * for a change that a release before 0.6.0 logged, until the host applies that change again.
+ */
+export type Rejections = ReadonlyMap<Index, ConfState | null>;
+
+/** Marks every change after the snapshot as one that the host may have rejected. */
+export function unknownRejections(log: WalStorage): Rejections {
+  const changes = changesUpTo(log.lastIndex(), log);
+  assert(typeof changes !== "string", "the log must have the entries after its snapshot");
+  return new Map(changes.map(({ index }) => [index, null]));
+}
+
+function changesUpTo(index: Index, log: WalStorage): readonly Entry[] | StorageError {
+  const first = (log.snapshot().metadata.index + 1) as Index;
+  if (index < first) return [];
+  const entries = log.entries(first, (index + 1) as Index, NO_LIMIT_BYTES);
+  return typeof entries === "string" ? entries : entries.filter(isConfChange);
+}
 
 /** Replays the changes between the snapshot and entry `index`. Returns the membership, or why it is unknown. */
 export function membershipAt(
@@ -19,13 +37,14 @@ export function membershipAt(
   log: WalStorage,
   rejections: Rejections,
 ): ConfState | string {
-  const { metadata } = log.snapshot();
-  let { confState } = metadata;
-  if (index <= metadata.index) return confState;
-  const entries = log.entries((metadata.index + 1) as Index, (index + 1) as Index, NO_LIMIT_BYTES);
-  if (typeof entries === "string") return `entry ${index} is ${entries}`;
-  for (const entry of entries.filter(isConfChange)) {
-    const next = rejections.get(entry.index) ?? confStateAfter(confState, entry);
+  let { confState } = log.snapshot().metadata;
+  const changes = changesUpTo(index, log);
+  if (typeof changes === "string") return `entry ${index} is ${changes}`;
+  for (const entry of changes) {
+    const recorded = rejections.get(entry.index);
+    if (recorded === null)
+      return `an earlier release did not record whether the host rejected the change in entry ${entry.index}`;
+    const next = recorded ?? confStateAfter(confState, entry);
     if ("error" in next) return `the change in entry ${entry.index} is invalid (${next.error})`;
     confState = next;
   }
