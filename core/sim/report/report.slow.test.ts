@@ -307,3 +307,12 @@ test("the report attributes a gap to the partition that the client is waiting fo
   expect(strip?.led).toBe("orders-1");
   expect(reason).toContain(`n${second} waited `);
 });
+
+test("a skipped action does not change the report, because the page drops it from the URL", () => {
+  const start = (atUs: number, isReset: boolean): Action => ({ kind: "startTest", isReset, atUs });
+  const applied = [start(READY_US, false), ...before, start(FAULT_US, true)];
+  const [, skipped] = writes({ node: leader, fromUs: 9_000_000, toUs: 9_100_000 });
+  expect(reportOf(runWith([...applied, skipped!]), END_US)).toEqual(
+    reportOf(runWith(applied), END_US),
+  );
+});

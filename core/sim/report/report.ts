@@ -33,6 +33,11 @@ export function reportOf(run: Run, untilUs: number, sinceUs?: number): RunReport
   const wanted =
     sinceUs === undefined ? lastTestSpan(run, untilUs) : { fromUs: sinceUs, toUs: untilUs };
   const recorded = playRecorded(run, wanted);
+  if (recorded.skipped.size > 0) {
+    // A request that was never sent must not select the span.
+    const actions = run.actions.filter((action) => !recorded.skipped.has(action));
+    return reportOf({ ...run, actions }, untilUs, sinceUs);
+  }
   const gap = longestGap(recorded);
   const [main = quietFinding(recorded), ...others] = collectFindings(recorded, gap);
   const { about: chosen, fault, span, ...finding } = main;

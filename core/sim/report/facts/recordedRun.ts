@@ -1,3 +1,4 @@
+import type { Action } from "../../actions/actions.ts";
 import type { NodeId } from "../../../base/ids.ts";
 import type { PartitionKey } from "../../../metadata/clusterMetadata.ts";
 import type { Violation } from "../../checkers/checker.ts";
@@ -30,6 +31,8 @@ import type { Write } from "./writes.ts";
 export interface RecordedRun {
   readonly startUs: number;
   readonly endUs: number;
+  /** The actions that could not be applied. */
+  readonly skipped: ReadonlySet<Action>;
   /** The minimum latency of a response. */
   readonly responseUs: number;
   /** The requests, writes and records are in the order in which they were first sent. */
@@ -95,6 +98,7 @@ export function playRecorded(run: Run, span: ReportSpan): RecordedRun {
     steps,
     faults: steps.flatMap(({ atUs, fault }) => (fault === null ? [] : { atUs, ...fault })),
     violation: world.violation,
+    skipped: replay.skipped,
   };
 }
 

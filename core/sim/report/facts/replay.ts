@@ -1,4 +1,5 @@
 import { nodeName } from "../../../base/format.ts";
+import type { Action } from "../../actions/actions.ts";
 import { createWorld } from "../../world/world.ts";
 import type { Exchange } from "../../client/requests/exchange.ts";
 import { affectsBroker } from "../../client/requests/faultSpec.ts";
@@ -26,6 +27,7 @@ export class Replay {
   readonly memberEvents: MemberEvent[] = [];
   readonly transactionChanges: TransactionChange[] = [];
   readonly steps: Step[] = [];
+  readonly skipped = new Set<Action>();
   readonly #fromUs: number;
   /** The index in `steps` and the number of the hits with each text. */
   readonly #hits = new Map<string, { readonly at: number; count: number }>();
@@ -81,6 +83,8 @@ export class Replay {
         const fault = isMarked ? null : { name: "request fault", label: `${event.api} fault` };
         return this.#hit({ atUs, text, fault });
       }
+      case "actionRefused":
+        return void this.skipped.add(event.action);
       case "actionTaken": {
         const { action, fault } = event;
         // Simulated time may not have moved since the previous test's last action.
