@@ -384,6 +384,8 @@ export interface BrokerControls {
   checkQuorum?: boolean;
   /** The learners that the controller must not promote yet. */
   readonly heldLearners: Set<NodeId>;
+  /** The brokers that serve clients although they may not have caught up with a controller. */
+  earlyServers?: ReadonlySet<NodeId>;
   /** The numbers of the partitions' Raft groups whose timers are stopped. */
   manualGroups?: ReadonlySet<number>;
   /** The producer IDs that may continue their sequence in an unused log, because their topic was recreated. */

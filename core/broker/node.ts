@@ -198,7 +198,9 @@ export class BrokerNode {
 
   get servesClients(): boolean {
     // A standalone node is its own controller, and has all of the metadata on its disk.
-    return this.isCaughtUp || this.readyLoop === null || this.context.config.strictConfigs !== true;
+    if (this.isCaughtUp || this.readyLoop === null) return true;
+    const { strictConfigs, controls, id } = this.context.config;
+    return strictConfigs !== true || controls?.earlyServers?.has(id) === true;
   }
 
   /** Like Kafka, the broker serves no client before it has caught up, because a client would trust stale metadata. */

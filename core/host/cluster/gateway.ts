@@ -126,10 +126,12 @@ export class Gateway {
   /**
    * Opens a connection that needs neither a socket nor a login.
    *
-   * @throws Error if the broker is not running.
+   * @throws Error if the broker is not running, or does not serve clients yet.
    */
   connect(node: number, clientId: string): InProcessConnection {
     const host = this.#hostOrThrow();
+    const whyDown = host.whyDown(node);
+    if (whyDown !== null) throw new Error(whyDown);
     const id = ++this.#count;
     const connected = host.act({ kind: "connect", socket: id, node, clientId });
     if (!connected.ok) throw new Error(connected.message);

@@ -12,6 +12,10 @@ test("a broker that restarts without a quorum refuses clients until it has caugh
   await cluster.restart(1);
   const connect = () => Connection.open(cluster.brokers[0]!, NO_CREDENTIALS);
   await expect(connect()).rejects.toThrow(/reset the connection|ECONNRESET/);
+  // The cluster's own client must not get in either.
+  const record = { topic: "orders", value: "paid", acks: 1, node: 1, timeoutMs: 200 } as const;
+  await expect(cluster.produce(record)).rejects.toThrow(/n1 has not caught up/);
+  await expect(connect()).rejects.toThrow(/reset the connection|ECONNRESET/);
   await cluster.restart(2);
   await cluster.restart(3);
   (await connect()).close();

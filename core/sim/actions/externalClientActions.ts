@@ -21,7 +21,10 @@ const socket = integer(1, 2 ** 40);
 const isBase64 = (frame: string): boolean =>
   frame.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(frame);
 
-/** Opens a connection to a broker. Socket numbers are never reused. */
+/**
+ * Opens a connection that a broker has accepted, so the broker serves it even before it has caught up with a
+ * controller. Socket numbers are never reused.
+ */
 export interface ConnectAction {
   readonly kind: "connect";
   readonly socket: number;

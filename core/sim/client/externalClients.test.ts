@@ -17,10 +17,10 @@ class Guest {
   #socket = 0;
   #correlationId = 0;
 
-  constructor() {
+  constructor(changed: Partial<Run["options"]> = {}) {
     const { options, ...run } = threeBrokers(1);
     const advertisedAddresses = ["127.0.0.1:9092", "127.0.0.1:9093", "127.0.0.1:9094"];
-    const reachable = { ...run, options: { ...options, advertisedAddresses } };
+    const reachable = { ...run, options: { ...options, ...changed, advertisedAddresses } };
     this.world = createWorld(reachable, { onSocketAnswer: (answer) => this.answers.push(answer) });
     this.world.runUntil(READY_US);
   }
@@ -110,6 +110,20 @@ describe("an external client", () => {
     });
     expect(guest.world.act({ kind: "close", socket })).toEqual({ ok: true });
     guest.world.runUntil(guest.world.nowUs + 1_000_000);
+    guest.expectEqualReplay();
+  });
+
+  test("keeps a recorded connection to a broker that has not caught up", () => {
+    const guest = new Guest({ strictConfigs: true });
+    const { world } = guest;
+    const restart = (): void => {
+      world.act({ kind: "kill", node: 1 });
+      world.act({ kind: "restart", node: 1 });
+    };
+    restart();
+    expect(guest.leader()).toBeGreaterThan(0);
+    restart();
+    expect(world.processes[0]!.broker!.servesClients).toBe(false);
     guest.expectEqualReplay();
   });
 

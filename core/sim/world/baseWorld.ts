@@ -39,6 +39,7 @@ import { RequestFaults } from "../client/requests/requestFaults.ts";
 import type { RequestFaultsHost } from "../client/requests/requestFaults.ts";
 import { brokerSettings, clusterNameOf } from "../run/brokerSettings.ts";
 import type { ActionResult, Run } from "../run/run.ts";
+import { CLIENTS_MAX } from "../run/runOptions.ts";
 import type { RunOptions } from "../run/runOptions.ts";
 import type { Extensions } from "./extensions.ts";
 import type { WorldHooks } from "./hooks.ts";
@@ -85,6 +86,7 @@ export class BaseWorld {
   readonly #script: Action[];
   /** The position in `#script` of the next action to take. */
   #scriptAt = 0;
+  readonly #earlyServers = new Set<NodeId>();
   /** A cache, which `act` clears. */
   #run: Run | null;
   #eventCount = 0;
@@ -124,6 +126,7 @@ export class BaseWorld {
       preVote: this.options.preVote ?? true,
       checkQuorum: this.options.checkQuorum ?? true,
       heldLearners: new Set(),
+      earlyServers: this.#earlyServers,
       manualGroups: this.#network.manualGroups,
     };
     const nodesSettings: NodesSettings = {
@@ -438,7 +441,20 @@ export class BaseWorld {
 
   #arriveAtBroker(receiver: NodeProcess, payload: ClientPayload): void {
     const input = this.#clients.accept(payload, receiver.incarnation);
-    if (input !== null) this.#nodes.step(receiver, input);
+    if (input === null) return;
+    if (input.kind === "clientFrame" && this.#wasLetIn(payload.client, receiver))
+      this.#earlyServers.add(receiver.node);
+    this.#nodes.step(receiver, input);
+  }
+
+  /**
+   * The test cluster starts no client before its first brokers serve, and connects an external one only to a broker
+   * that does. Such a request was therefore served when it was recorded, even if this release's broker is slower.
+   */
+  #wasLetIn(client: number, { node, incarnation }: NodeProcess): boolean {
+    const { advertisedAddresses, nodeCount } = this.options;
+    if (advertisedAddresses === undefined) return false;
+    return client > CLIENTS_MAX || (node <= nodeCount && incarnation === 1);
   }
 
   /**
@@ -614,7 +630,10 @@ export class BaseWorld {
         schedule: (atUs, timer) => scheduler.schedule(atUs, timer),
         emit: (node, event) => this.#emit(node, event),
         handleOutputs: (process, outputs) => this.#handleOutputs(process, outputs),
-        brokerStarted: (node) => this.#silentNodes.poweredOn(node),
+        brokerStarted: (node) => {
+          this.#earlyServers.delete(node);
+          this.#silentNodes.poweredOn(node);
+        },
         brokerEnded: (node, incarnation) => this.#clients.brokerEnded(node, incarnation),
       },
     );
