@@ -4,13 +4,12 @@
  */
 import { existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { replay } from "@chronik/core/sim/clients";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { describeExternalData } from "../../core/base/externalData.contract.ts";
 import { root } from "../../scripts/install.mjs";
 import { packOnce } from "../package/tarballs.ts";
 import { UserFolder } from "../package/userFolder.ts";
-import { openStoredRun } from "./storedRuns.ts";
+import { openStoredRun, replayStored } from "./storedRuns.ts";
 
 vi.setConfig({ testTimeout: 900_000, hookTimeout: 900_000 });
 
@@ -35,9 +34,9 @@ describeExternalData("the baselines of earlier releases", "CHRONIK_BASELINES", (
     const runs = ["stored/links", "stored/runs"].flatMap((folder) =>
       readdirSync(join(baseline, folder)).map((name) => `${folder}/${name}`),
     );
-    test.each(runs)("%s opens and replays", async (file) => {
+    test.each(runs)("%s opens, and skips no action", async (file) => {
       const { run, viewAtUs } = await openStoredRun(join(baseline, file));
-      expect(() => replay(run, viewAtUs ?? 10_000_000)).not.toThrow();
+      expect(replayStored(run, viewAtUs ?? 10_000_000).skipped).toEqual([]);
     });
   });
 });

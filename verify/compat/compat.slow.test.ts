@@ -13,8 +13,9 @@ import { readNodeRun } from "../../core/sim/program/index.ts";
 import { entryPoints } from "../../scripts/build/entryPoints.mjs";
 import { readReleases } from "../../scripts/build/releases.mjs";
 import { root } from "../../scripts/install.mjs";
+import { SLIDES } from "../../src/lessons/lectures/slides.ts";
 import { startBrokersOn, summaryOf } from "./storedCluster.ts";
-import { manualDeliveries, openStoredRun } from "./storedRuns.ts";
+import { manualDeliveries, openStoredRun, replayStored } from "./storedRuns.ts";
 
 interface Expected {
   /** Space-separated names by entry point; a member of a class is "Class.member". */
@@ -44,7 +45,10 @@ describe.each(Object.keys(readReleases()))("release %s", (release) => {
     expect({ seed: run.seed, actions: run.actions.length }).toEqual(facts);
     // The site opens a run on the page of the release that it names.
     expect(origin?.release).toBe(release);
-    expect(replay(run, viewAtUs!)).toMatchObject({ nowUs: viewAtUs, violation: null });
+    const { world, skipped } = replayStored(run, viewAtUs!);
+    expect(world.violation).toBeNull();
+    expect(world.nowUs).toBeGreaterThanOrEqual(viewAtUs!);
+    expect(skipped).toEqual([]);
   });
 
   test.each(Object.entries(expected.deliveries ?? {}))(
@@ -67,6 +71,17 @@ test.each([
   expect(actual).toEqual(expectedOf(release).partitions);
 });
 
+test("the test's run from release 0.3.0 gets its record acknowledged, as it did then", async () => {
+  const path = join(import.meta.dirname, "0.3.0", "runs", "test-cluster.jsonl");
+  const { run, viewAtUs } = await openStoredRun(path);
+  const errorCodes: number[] = [];
+  replay(run, viewAtUs!, {
+    onEvent: ({ event }) =>
+      void (event.kind === "produceAnswered" && errorCodes.push(event.errorCode)),
+  });
+  expect(errorCodes).toEqual([0]);
+});
+
 test("the users file from release 0.2.0 accepts the original passwords and no others", async () => {
   // Git does not keep the file mode that a broker requires.
   const temporary = mkdtempSync(join(tmpdir(), "chronik-compat-"));
@@ -79,7 +94,26 @@ test("the users file from release 0.2.0 accepts the original passwords and no ot
   expect(await users.isPassword("alice", "an earlier made-up password")).toBe(false);
 });
 
-describe.each(["0.4.0", "0.5.0"])("the node run files of release %s", (release) => {
+describe("the chapter links of release 0.6.0", () => {
+  const hasStep = (chapter: string | null, step: string | null): boolean =>
+    SLIDES.some((slide) => slide.chapter.name === chapter && slide.name === step);
+
+  test.each(["election", "replication", "safety", "membership", "compaction", "clients"])(
+    "%s still has a result for step 2",
+    (chapter) => expect(hasStep(chapter, "2-result")).toBe(true),
+  );
+
+  test("one with the teacher's own action finds its step, and replays", async () => {
+    const path = join(import.meta.dirname, "0.6.0", "chapter.txt");
+    const { searchParams } = new URL(readFileSync(path, "utf8"));
+    expect(hasStep(searchParams.get("chapter"), searchParams.get("step"))).toBe(true);
+    const { run, viewAtUs } = await openStoredRun(path);
+    expect(run.actions.at(-1)).toMatchObject({ kind: "kill", node: 5 });
+    expect(replayStored(run, viewAtUs!).skipped).toEqual([]);
+  });
+});
+
+describe.each(["0.4.0", "0.5.0", "0.6.0"])("the node run files of release %s", (release) => {
   const directory = join(import.meta.dirname, release, "failures");
 
   test.each(readdirSync(directory))("%s replays", (file) => {

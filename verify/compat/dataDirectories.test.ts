@@ -5,7 +5,8 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { nodeId, offset } from "@chronik/core/base";
+import { index, nodeId, offset } from "@chronik/core/base";
+import { isReassigning } from "@chronik/core/metadata";
 import { RawNode } from "@chronik/core/raft";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { SHIPPED_BROKER_CONFIG } from "../../core/broker/testing/shippedConfig.ts";
@@ -49,10 +50,10 @@ function startBrokersAt(wallClockMs: number): TestCluster {
   });
 }
 
-function copyOf(path: string): string {
+function copyOf(path: string, release = RELEASE): string {
   const copy = mkdtempSync(join(tmpdir(), "chronik-compat-"));
   onTestFinished(() => rmSync(copy, { recursive: true }));
-  cpSync(join(RELEASE, path), copy, { recursive: true });
+  cpSync(join(release, path), copy, { recursive: true });
   return copy;
 }
 
@@ -217,4 +218,52 @@ test("a raft-mode partition that 0.5.0 stored moves to another broker and back",
       "24 records, SHA-256 46a4d08c6d535ce4",
     );
   }
+});
+
+describe("the directories of 0.6.0", () => {
+  const release = join(import.meta.dirname, "0.6.0");
+  const stored = JSON.parse(readFileSync(join(release, "expected.json"), "utf8")) as Expected & {
+    /** The sorted replicas of each partition once its move has ended. */
+    readonly replicas: Readonly<Record<string, string>>;
+  };
+
+  // The brokers stopped while one group was joint, one was copying records, and one had half of a new series of segments.
+  test("brokers finish the moves, and serve every record", () => {
+    const cluster = startBrokersOn(
+      ["n1", "n2", "n3", "n4"].map((name) => join(release, "data", name)),
+      {
+        ...SHIPPED_BROKER_CONFIG,
+        peers: [1, 2, 3, 4, 5].map(nodeId),
+        wallClockOffsetUs: () => stored.stoppedAtMs * 1_000,
+      },
+    );
+    const partitions = () => [...cluster.controller.metadata.partitions];
+    cluster.runUntil(() =>
+      partitions().every(([, of]) => !isReassigning(of) && of.transferee === undefined),
+    );
+    const found = partitions().map(([key, { leader, replicas }]) => {
+      const log = cluster.broker(leader).replicas.get(key)!;
+      return [key, replicas.toSorted((a, b) => a - b).join(" "), summaryOf(cluster, log, leader)];
+    });
+    expect(found).toEqual(
+      Object.entries(stored.partitions).map(([key, all]) => [key, stored.replicas[key], all]),
+    );
+  });
+
+  test("a broker keeps the starts in its disk marks", async () => {
+    const folder = copyOf("data/n1", release);
+    const { saved } = await MarksFile.open(folder, (error) => expect.unreachable(error.message));
+    const starts = saved.find(({ node }) => node === 1)?.starts;
+    expect(starts?.map(({ id }) => id)).toEqual([202_751_281_409_595, 80_661_658_383_477]);
+  });
+
+  test("a Raft node that rejected a voter resumes after its applied index", async () => {
+    const id = nodeId(1);
+    const storage = await openStorage(copyOf("storage", release), { id, initialVoters: [id] });
+    onTestFinished(() => storage.close());
+    expect(storage.initialState(index(7)).confState).toMatchObject({
+      voters: [1],
+      learners: [2, 3],
+    });
+  });
 });

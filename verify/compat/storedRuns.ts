@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { Flight, Run } from "@chronik/core/sim";
+import type { Flight, Run, World } from "@chronik/core/sim";
 import { replay } from "@chronik/core/sim/clients";
 import type { Opening, OpenRequest } from "../../src/share/openRequest.ts";
 import { openingOf } from "../../src/share/opening.ts";
@@ -16,6 +16,18 @@ function requestFor(path: string): OpenRequest {
   if (path.endsWith(".jsonl")) return { kind: "openFile", name: path, bytes };
   const { search, hash } = new URL(bytes.toString().trim());
   return { kind: "openAddress", search, hash };
+}
+
+/** Replays up to `viewAtUs` or the last action, whichever is later, and lists the actions that could not be applied. */
+export function replayStored(run: Run, viewAtUs: number): { world: World; skipped: string[] } {
+  const skipped: string[] = [];
+  const world = replay(run, Math.max(viewAtUs, run.actions.at(-1)?.atUs ?? 0), {
+    onEvent: ({ atUs, event }) => {
+      if (event.kind === "actionRefused")
+        skipped.push(`${event.action.kind} at ${atUs} us: ${event.message}`);
+    },
+  });
+  return { world, skipped };
 }
 
 /** The messages that a run's actions take out of the inboxes of Manual mode, without their ids, which other traffic shifts. */
