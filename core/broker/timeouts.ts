@@ -69,7 +69,7 @@ export function transferRetryUs(config: Pick<BrokerConfig, "electionTicks" | "ti
   return 2 * config.electionTicks * config.tickUs;
 }
 
-/** How long an admin request waits for the effect of its committed change, which may take an election. */
+/** How long an admin request waits for a step that the controller cannot force, which may take an election. */
 export function lingerTimeoutUs(config: Pick<BrokerConfig, "electionTicks" | "tickUs">): number {
   return 2 * roundTripTimeoutUs(config);
 }

@@ -114,6 +114,10 @@ const GOLDEN: readonly (readonly [MetadataCommand, string])[] = [
     `{"kind":"reassignPartition",${AT},"replicas":[4,2],${SEEN_TEXT}}`,
   ],
   [
+    { kind: "reassignPartition", ...SEEN, replicas: nodes(4), keepsReplicas: true, ...PLACE },
+    `{"kind":"reassignPartition",${AT},"replicas":[4],"keepsReplicas":true,${SEEN_TEXT}}`,
+  ],
+  [
     { kind: "completeReassignment", ...SEEN, ...PLACE },
     `{"kind":"completeReassignment",${AT},${SEEN_TEXT}}`,
   ],

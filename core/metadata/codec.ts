@@ -189,6 +189,7 @@ export const READERS: Readers = {
   reassignPartition: (fields) => ({
     ...partitionFields(fields),
     replicas: fields.nodes("replicas"),
+    ...fields.optionalFlag("keepsReplicas"),
     ...epochFields(fields),
   }),
   prepareVoters: (fields) => ({ ...partitionFields(fields), ...epochFields(fields) }),

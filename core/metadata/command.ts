@@ -193,6 +193,8 @@ export interface UpdateIsr extends PartitionTarget, SeenEpochs {
 export interface ReassignPartition extends PartitionTarget, SeenEpochs {
   readonly kind: "reassignPartition";
   readonly replicas: readonly NodeId[];
+  /** In "isr" mode, true if the replicas that an earlier target added stay until this one is reached. */
+  readonly keepsReplicas?: boolean;
 }
 
 /**

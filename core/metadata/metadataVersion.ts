@@ -17,6 +17,7 @@ type FieldVersions = {
  * such a field must keep its effect, or brokers of two releases would compute different metadata.
  */
 export const FIELD_VERSIONS: FieldVersions = {
+  reassignPartition: { keepsReplicas: 2 },
   reportPartitionLeader: { voters: 2, lagging: 2 },
 };
 

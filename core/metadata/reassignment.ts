@@ -10,7 +10,7 @@ import { replicasProblem } from "./topicCommands.ts";
 
 /**
  * Starts moving a partition to other nodes, or reorders its replicas (KIP-455). This replaces any
- * reassignment in progress, so reassigning to the original replicas cancels it.
+ * reassignment in progress, so reassigning to the original replicas cancels it, unless it `keepsReplicas`.
  */
 export function reassignPartition(
   state: ClusterMetadata,
@@ -25,14 +25,31 @@ export function reassignPartition(
     // Original replicas need not be members, so that a reassignment can always be canceled.
     const problem = replicasProblem(state, key, target, replicationFactor, origin);
     if (problem !== null) return problem;
-    const replicas = replicasDuringMove(current, target);
-    const removingReplicas = without(replicas, target);
     if (target.join() === targetOf(current).join())
       return `${key} is already assigned to these replicas`;
+    if (command.keepsReplicas === true && current.group === 0)
+      return withNewTarget(state, key, current, target);
+    const replicas = replicasDuringMove(current, target);
+    const removingReplicas = without(replicas, target);
     const addingReplicas = without(replicas, origin);
     const moving = current.group === 0 ? current : withNewMembers(state, current, replicas);
     return moved(state, key, { ...moving, addingReplicas, removingReplicas }, replicas);
   });
+}
+
+/** As in Kafka, the move starts from all current replicas, so a cancellation returns to those. */
+function withNewTarget(
+  state: ClusterMetadata,
+  key: PartitionKey,
+  current: PartitionMetadata,
+  target: readonly NodeId[],
+): PartitionMetadata | string {
+  const removingReplicas = without(current.replicas, target).sort((a, b) => a - b);
+  const added = without(target, current.replicas);
+  const addingReplicas =
+    added.length > 0 ? added : target.filter((node) => current.addingReplicas.includes(node));
+  const replicas = [...target, ...removingReplicas];
+  return moved(state, key, { ...current, addingReplicas, removingReplicas }, replicas);
 }
 
 /** Counts each added replica's join, which gives it a member ID that the Raft group has never used. */

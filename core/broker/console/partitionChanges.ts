@@ -4,7 +4,6 @@ import { NO_NODE } from "../../base/ids.ts";
 import type { NodeId } from "../../base/ids.ts";
 import {
   isAlive,
-  isMajorityAlive,
   isReassigning,
   isSameTopic,
   keepsMinIsr,
@@ -13,12 +12,18 @@ import {
   replicasDuringMove,
   targetOf,
 } from "../../metadata/index.ts";
-import type { ClusterMetadata, PartitionKey, PartitionMetadata } from "../../metadata/index.ts";
+import type {
+  ClusterMetadata,
+  PartitionKey,
+  PartitionMetadata,
+  ReassignPartition,
+} from "../../metadata/index.ts";
 import { seenEpochs } from "../../metadata/clusterMetadata.ts";
-import { hasQuorum } from "../../metadata/majority.ts";
+import { canCommit } from "../../metadata/majority.ts";
+import { metadataVersionOf } from "../../metadata/metadataVersion.ts";
 import { awaitedByMove } from "../../metadata/moveProgress.ts";
 import { ErrorCode } from "../../wire/index.ts";
-import { done, proposing, rejected, waiting } from "../controller/change.ts";
+import { done, lingering, proposing, rejected, waiting } from "../controller/change.ts";
 import type { Change, ChangeStep, Proposal } from "../controller/change.ts";
 import { forcedLeader, preferredLeader, smallerIsr } from "../controller/elector.ts";
 import { replicasProblem } from "../controller/manualReplicas.ts";
@@ -47,11 +52,6 @@ export function reassign(
     const message = `The request does not allow the replication factor of ${key} to change from ${factor} to ${replicas.length}.`;
     return () => rejected(ErrorCode.INVALID_REPLICATION_FACTOR, message);
   }
-  // Replicas added by an earlier move are removed immediately unless the new target includes them.
-  if (!keepsMinIsr(before, of, replicasDuringMove(of, replicas))) {
-    const message = `${key} would have fewer in-sync replicas than min.insync.replicas.`;
-    return () => rejected(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
-  }
   return whileTopicExists(before, topic, moveAll(before, [{ of, replicas }]));
 }
 
@@ -67,12 +67,7 @@ export function cancelReassignment(
   if (!isReassigning(of)) {
     return () => rejected(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, `${key} is not being reassigned.`);
   }
-  const replicas = originOf(of);
-  if (of.group === 0 && !replicas.some((node) => of.isr.includes(node))) {
-    const message = `Canceling would lose records, because no original replica of ${key} is in sync.`;
-    return () => rejected(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
-  }
-  return whileTopicExists(before, topic, moveAll(before, [{ of, replicas }]));
+  return whileTopicExists(before, topic, moveAll(before, [{ of, replicas: originOf(of) }], true));
 }
 
 /** Spreads replicas and preferred leaders evenly. Completes when all reassignments have started. */
@@ -81,7 +76,7 @@ export function rebalance(before: ClusterMetadata): Change {
 }
 
 /** Completes when all moves have started, except those of topics that were deleted in the meantime. */
-function moveAll(before: ClusterMetadata, moves: readonly Move[]): Change {
+function moveAll(before: ClusterMetadata, moves: readonly Move[], isCancel = false): Change {
   return (metadata) => {
     const proposals: Proposal[] = [];
     for (const { of: planned, replicas } of moves) {
@@ -89,7 +84,9 @@ function moveAll(before: ClusterMetadata, moves: readonly Move[]): Change {
       const key = partitionKey(planned.topic, planned.partition);
       const of = keptPartition(metadata, key);
       if (targetOf(of).join() === replicas.join()) continue;
-      const command = { kind: "reassignPartition", ...seenEpochs(of), replicas } as const;
+      const command = moveCommand(metadata, of, replicas, isCancel);
+      if (typeof command === "string")
+        return rejected(ErrorCode.INVALID_REPLICA_ASSIGNMENT, command);
       proposals.push({ purpose: key, command, basis: of });
     }
     if (proposals.length > 0) return waiting("Some reassignments have not started yet.", proposals);
@@ -108,6 +105,32 @@ function moveAll(before: ClusterMetadata, moves: readonly Move[]): Change {
     ];
     return done(facts, ["topic", "partition", "from", "to"], rows);
   };
+}
+
+/** The command that starts a move, or why there is none. This depends on the ISR, which may change until the command is committed. */
+function moveCommand(
+  metadata: ClusterMetadata,
+  of: PartitionMetadata,
+  replicas: readonly NodeId[],
+  isCancel: boolean,
+): ReassignPartition | string {
+  const command = { kind: "reassignPartition", ...seenEpochs(of), replicas } as const;
+  // A Raft group keeps every replica that may be a voter.
+  if (of.group !== 0 || !isReassigning(of)) return command;
+  const key = partitionKey(of.topic, of.partition);
+  const kept = replicasDuringMove(of, replicas);
+  // A move may have changed the order of the original replicas.
+  const isReturn = kept.length === replicas.length && kept.length === originOf(of).length;
+  if (isCancel && isReturn) {
+    if (kept.some((node) => of.isr.includes(node))) return command;
+    return `Canceling would lose records, because no original replica of ${key} is in sync. Start one, or give the move a new target.`;
+  }
+  const mayDrop = keepsMinIsr(metadata, of, kept);
+  const canKeep = metadataVersionOf(metadata) >= 2;
+  if (mayDrop && (isReturn || !canKeep)) return command;
+  if (canKeep) return { ...command, keepsReplicas: true };
+  const dropped = of.isr.filter((node) => !kept.includes(node));
+  return `${key} would have fewer in-sync replicas than min.insync.replicas. Include ${nodeNames(dropped)} in the new target, or upgrade all brokers first.`;
 }
 
 /**
@@ -173,14 +196,17 @@ export function electPreferredLeaders(before: ClusterMetadata, topic: string | n
       isWaiting ||= command !== null;
       if (command !== null && command.leader !== of.transferee)
         proposals.push({ purpose: key, command, basis: of });
-      if (of.leader === of.replicas[0] && of.leader === leader) continue;
-      const outcome = of.leader === of.replicas[0] ? "elected" : "not in sync or not alive";
+      const isElected = of.leader === of.replicas[0] && hasLeader(metadata, of);
+      if (isElected && of.leader === leader) continue;
+      const failure = command === null ? "not in sync or not alive" : "did not take over";
+      const outcome = isElected ? "elected" : failure;
       rows.push([of.topic, of.partition, nodeNames(of.replicas.slice(0, 1)), outcome]);
     }
-    if (isWaiting) return waiting("Some leaders have not been elected yet.", proposals);
+    if (proposals.length > 0) return waiting("Some leaders have not been elected yet.", proposals);
     const elected = rows.filter((row) => row[3] === "elected").length;
     const columns = ["topic", "partition", "preferred leader", "outcome"];
-    return done([{ name: "leaders elected", value: elected }], columns, rows);
+    const end = done([{ name: "leaders elected", value: elected }], columns, rows);
+    return isWaiting ? lingering(end) : end;
   };
 }
 
@@ -207,27 +233,40 @@ function keptPartition({ partitions }: ClusterMetadata, key: PartitionKey): Part
   return required(partitions.get(key), "A partition must exist as long as its topic.");
 }
 
+/** The metadata of a Raft group keeps its last leader until another one reports. */
+function hasLeader(metadata: ClusterMetadata, of: PartitionMetadata): boolean {
+  return isAlive(metadata, of.leader) && !lacksQuorum(metadata, of);
+}
+
+function lacksQuorum(metadata: ClusterMetadata, of: PartitionMetadata): boolean {
+  return of.group !== 0 && !canCommit(metadata, of, (node) => isAlive(metadata, node));
+}
+
 function preferredStep(metadata: ClusterMetadata, of: PartitionMetadata): ChangeStep {
   const [preferred] = of.replicas;
-  if (of.leader === preferred) return done([]);
+  if (of.leader === preferred && hasLeader(metadata, of)) return done([]);
   const key = partitionKey(of.topic, of.partition);
   const command = preferredLeader(metadata, of);
   if (command === null) {
-    const message =
-      of.group === 0 || hasQuorum(metadata, of, (node) => isAlive(metadata, node))
-        ? `n${preferred}, the preferred leader of ${key}, is not in sync or not alive.`
-        : `The Raft group of ${key} has no quorum. Start its replicas.`;
+    const message = lacksQuorum(metadata, of)
+      ? `The Raft group of ${key} has no quorum. Start its replicas.`
+      : `n${preferred}, the preferred leader of ${key}, is not in sync or not alive.`;
     return rejected(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, message);
   }
-  const message = `n${preferred} does not lead ${key} yet.`;
-  return of.transferee === preferred ? waiting(message, []) : proposing(message, key, command, of);
+  if (of.transferee !== preferred)
+    return proposing(`n${preferred} does not lead ${key} yet.`, key, command, of);
+  const message = `n${preferred}, the preferred leader of ${key}, has not taken over from n${of.leader}. It will once it has caught up and can reach the other replicas.`;
+  return lingering(rejected(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, message));
 }
 
 /** A Raft group never elects uncleanly: without a majority, it has no leader. */
 function uncleanStep(metadata: ClusterMetadata, of: PartitionMetadata): ChangeStep {
-  if (of.group === 0 ? isAlive(metadata, of.leader) : isMajorityAlive(metadata, of.isr))
-    return done([]);
+  if (hasLeader(metadata, of)) return done([]);
   const key = partitionKey(of.topic, of.partition);
+  if (of.group !== 0 && !lacksQuorum(metadata, of)) {
+    const message = `The Raft group of ${key} has not elected a leader. Check the network between its replicas.`;
+    return lingering(rejected(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, message));
+  }
   const command = forcedLeader(metadata, of);
   if (command !== null) return proposing(`${key} has no leader yet.`, key, command, of);
   const message = `Too few replicas of ${key} are alive to elect a leader.`;

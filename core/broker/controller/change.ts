@@ -15,7 +15,7 @@ export type ChangeStep =
       /** Why the change has to wait. This becomes the error message if the request times out. */
       readonly obstacle: string;
       readonly proposals: readonly Proposal[];
-      /** The result if the wait does not end soon. Set once the request itself is committed. */
+      /** The result if the wait does not end soon. See `lingering`. */
       readonly fallback?: ChangeEnd;
     };
 
@@ -46,9 +46,9 @@ export function rejected(errorCode: ErrorCode, message: string): ChangeEnd {
   return { kind: "rejected", errorCode, message };
 }
 
-/** Waits briefly for an effect that a committed request may never have, such as a Raft group's next step. */
+/** Waits briefly for a step that the controller cannot force, such as a Raft group's election. */
 export function lingering(fallback: ChangeEnd): ChangeStep {
-  const obstacle = "The request is committed, but has not taken effect yet.";
+  const obstacle = "The partition has not taken its next step yet.";
   return { kind: "waiting", obstacle, proposals: NO_PROPOSALS, fallback };
 }
 

@@ -315,7 +315,8 @@ function partitionSeenIn(
     case "reassignPartition": {
       const wanted = new Set<NodeId>([...command.replicas, ...memberIds(state)]);
       const replicas = [...wanted].slice(0, Math.max(1, command.replicas.length));
-      return withTopicId(state, { ...command, ...seen, replicas });
+      const keeps = replicas.length % 2 === 0 && { keepsReplicas: true };
+      return withTopicId(state, { ...command, ...seen, replicas, ...keeps });
     }
     case "reportPartitionLeader": {
       const voters = current.founders && {

@@ -101,6 +101,71 @@ test("a move that replaces a replica does not wait for one that stays", () => {
   expectEndsOn(cluster, [1, 2, 4]);
 });
 
+describe("a new target", () => {
+  /** A move from n1 to n2 and n3 waits for n3, and n2 has the only live copy. */
+  function stuck(config: Partial<BrokerConfig> = {}): TestCluster {
+    const cluster = createCluster("isr", [1], config);
+    fence(cluster, 3);
+    expectAccepted(cluster, [2, 3]);
+    cluster.runUntil(() => orders(cluster).isr.length === 2);
+    fence(cluster, 1);
+    return cluster;
+  }
+
+  test("keeps the replicas of the earlier one until it is reached", () => {
+    const cluster = stuck();
+    expectAccepted(cluster, [4, 5]);
+    expect(orders(cluster)).toMatchObject({
+      leader: 2,
+      addingReplicas: [4, 5],
+      removingReplicas: [1, 2, 3],
+    });
+    expectEndsOn(cluster, [4, 5]);
+  });
+
+  test("can be canceled, which returns to the replicas that it found", () => {
+    const cluster = stuck();
+    expectAccepted(cluster, [3, 4]);
+    expectAccepted(cluster, null);
+    expectEndsOn(cluster, [3, 1, 2]);
+  });
+
+  test("that names the original replicas waits until they are in sync", () => {
+    const cluster = stuck();
+    expectAccepted(cluster, [1]);
+    expect(orders(cluster).leader).toBe(2);
+    cluster.restart(1);
+    expectEndsOn(cluster, [1]);
+  });
+
+  test("that names the original replicas cancels the move, if enough of them are in sync", () => {
+    const cluster = createCluster("isr", [1, 2]);
+    fence(cluster, 2);
+    expectAccepted(cluster, [2, 3]);
+    expectAccepted(cluster, [1, 2]);
+    expectEndsOn(cluster, [1, 2]);
+  });
+
+  test("must keep an in-sync replica until all brokers are upgraded", () => {
+    const cluster = stuck({ metadataVersion: 1 });
+    expect(reassign(cluster, [4, 5])).toMatchObject({
+      errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+      errorMessage: expect.stringContaining("Include n2"),
+    });
+    expectAccepted(cluster, [4, 2]);
+    expectEndsOn(cluster, [4, 2]);
+  });
+
+  test("replaces one that a Raft group cannot reach", () => {
+    const cluster = createCluster("raft", [1]);
+    fence(cluster, 3);
+    expectAccepted(cluster, [2, 3]);
+    cluster.run(2_000_000);
+    expectAccepted(cluster, [4, 5]);
+    expectEndsOn(cluster, [4, 5]);
+  });
+});
+
 describe("the response reports a move that has started", () => {
   test("although a voter of its target is down", () => {
     const cluster = createCluster("raft", [1, 2, 3]);
@@ -127,4 +192,15 @@ describe("the response reports a move that has started", () => {
     expectAccepted(cluster, null, 2_500_000);
     expect(targetOf(orders(cluster))).toEqual([1, 2, 3]);
   });
+});
+
+test("a cancellation is rejected if the original replicas leave the ISR before it is committed", () => {
+  const cluster = createCluster("isr", [1]);
+  fence(cluster, 3);
+  expectAccepted(cluster, [2, 3]);
+  cluster.runUntil(() => orders(cluster).isr.length === 2);
+  cluster.kill(1);
+  cluster.runUntil(() => orders(cluster).leader === 2);
+  expect(orders(cluster).isr).toEqual([2, 1]);
+  expect(reassign(cluster, null).errorCode).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
 });

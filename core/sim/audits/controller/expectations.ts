@@ -4,9 +4,9 @@ import { PARTITIONS_MAX } from "../../../broker/controller/creatableTopic.ts";
 import type { Broker } from "../../../broker/index.ts";
 import { isInternalTopic } from "../../../broker/replicas/internalTopic.ts";
 import {
+  inSyncOf,
   isAlive,
   isElectingFirstLeader,
-  isMajorityAlive,
   isReassigning,
   isTopicName,
   keepsMinIsr,
@@ -32,7 +32,8 @@ import type {
   RequestOf,
   Response,
 } from "../../../wire/index.ts";
-import { hasQuorum, possibleVoters } from "../../../metadata/majority.ts";
+import { canCommit, possibleVoters } from "../../../metadata/majority.ts";
+import { metadataVersionOf } from "../../../metadata/metadataVersion.ts";
 import type { Sessions } from "./sessions.ts";
 import {
   areDistinctMembers,
@@ -432,7 +433,9 @@ function reassignment(
       !(
         (areDistinctMembers(metadata, replicas) ||
           (isReassigning(of) && replicas.join() === origin.join())) &&
-        (of.group > 0 || keepsMinIsr(metadata, of, [...replicas, ...origin]))
+        (of.group > 0 ||
+          metadataVersionOf(metadata) >= 2 ||
+          keepsMinIsr(metadata, of, [...replicas, ...origin]))
       ) && INVALID_REPLICA_ASSIGNMENT,
     ];
   };
@@ -447,25 +450,36 @@ function reassignment(
 /** Whether the controller can move the partition's leadership to its preferred replica. */
 export function canPreferredLead(metadata: ClusterMetadata, of: PartitionMetadata): boolean {
   const first = of.replicas[0]!;
-  if (of.group > 0 && !hasQuorum(metadata, of, (node) => isAlive(metadata, node))) return false;
-  return first !== of.leader && of.isr.includes(first) && isAlive(metadata, first);
+  if (of.group > 0 && !canCommit(metadata, of, (node) => isAlive(metadata, node))) return false;
+  return first !== of.leader && inSyncOf(metadata, of).includes(first) && isAlive(metadata, first);
 }
 
 function election(target: Target, isUnclean: boolean): Expectation {
   const isDone = (of: PartitionMetadata, metadata: ClusterMetadata): boolean => {
-    if (!isUnclean) return of.leader === of.replicas[0];
-    return of.group > 0 ? isMajorityAlive(metadata, of.isr) : isAlive(metadata, of.leader);
+    const lives = (node: NodeId): boolean => isAlive(metadata, node);
+    const isLed = lives(of.leader) && (of.group === 0 || canCommit(metadata, of, lives));
+    return isLed && (isUnclean || of.leader === of.replicas[0]);
   };
+  /** True once the controller can only wait for the Raft group, which it may give up. */
+  let awaitsGroup = false;
   const errors = (of: PartitionMetadata, metadata: ClusterMetadata): Errors => {
     if (isDone(of, metadata)) return [ErrorCode.ELECTION_NOT_NEEDED];
+    awaitsGroup ||= of.transferee === of.replicas[0];
     if (!isUnclean)
       return [!canPreferredLead(metadata, of) && ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE];
-    const isPossible = of.group === 0 && of.replicas.some((node) => isAlive(metadata, node));
+    const lives = (node: NodeId): boolean => isAlive(metadata, node);
+    const isPossible = of.group === 0 ? of.replicas.some(lives) : canCommit(metadata, of, lives);
+    awaitsGroup ||= of.group > 0;
     return [!isPossible && ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE];
   };
   const asksFor = (command: MetadataCommand): boolean =>
     isUnclean ? command.kind === "setPartitionLeader" : isCleanElection(command);
-  return ofPartition(target, errors, isDone, asksFor);
+  const { ELIGIBLE_LEADERS_NOT_AVAILABLE, PREFERRED_LEADER_NOT_AVAILABLE } = ErrorCode;
+  const failure = isUnclean ? ELIGIBLE_LEADERS_NOT_AVAILABLE : PREFERRED_LEADER_NOT_AVAILABLE;
+  return {
+    ...ofPartition(target, errors, isDone, asksFor),
+    mayRefuse: () => awaitsGroup && failure,
+  };
 }
 
 function isCleanElection(command: MetadataCommand): boolean {
@@ -485,6 +499,7 @@ function preferredElections(topic: string | null): Expectation {
       const isOwed = (of: PartitionMetadata): boolean =>
         of.topic === (topic ?? of.topic) &&
         canPreferredLead(metadata, of) &&
+        of.transferee !== of.replicas[0] &&
         partitions.has(keyOf(of)) &&
         topics.get(of.topic)?.topicId === metadata.topics.get(of.topic)?.topicId;
       return ![...metadata.partitions.values()].some(isOwed);
